@@ -1,14 +1,22 @@
 /**
- * The format of the raw timings embedded in a page, shared by the renderer and the browser script. A block is a
- * timed batch of calls, and a quad is four blocks in ABBA or BAAB order. Each benchmark (row) is packed
- * separately, so that the page can unpack it on demand.
+ * The format of the raw timings embedded in a page, shared by the renderer and the browser script. Each benchmark (row)
+ * is packed separately, so that the page can unpack it on demand.
+ *
+ * A row is timed in rounds. In a round, the base (A) and the head (B) first warm up, and then run a series of quads.
+ * A quad is four blocks in ABBA or BAAB order, and a block is a timed batch of calls.
  */
-import type { TimingHeader, TimingRow } from "../../../records/timing/record.js";
+import type {
+  MeasuredRound,
+  Quad,
+  TimingHeader,
+  TimingRow,
+} from "../../../records/timing/record.js";
 
 /** One embedded benchmark. `quads` and `warmUps` are JSON, compressed with raw deflate and base64-encoded. */
 export interface PackedRow {
-  /** The index into `headers`, and the position among the record's rows. */
+  /** The index of the row's record in `PackedRecords.headers`. */
   readonly record: number;
+  /** The index of the row among that record's rows. */
   readonly place: number;
   readonly name: string;
   /** A SlimRow, or null if it did not fit in the page. */
@@ -25,12 +33,18 @@ export interface PackedRecords {
   readonly isExact: boolean;
 }
 
-/** A list of times, either unchanged or as whole nanoseconds per block, offset from the minimum (`least`). */
+/**
+ * A list of block times. A record has them in nanoseconds per call, with many decimals. Small integers compress better,
+ * so the times can be encoded as whole nanoseconds per block, minus the smallest (`least`). For blocks of 100 calls:
+ *
+ *     [12.503, 12.531, 12.478]   →   [1250, 1253, 1248]   →   { least: 1248, times: [2, 5, 0] }
+ */
 export interface EncodedTimes {
   readonly least: number;
   readonly times: readonly number[];
 }
 
+/** One entry per round. */
 export type WarmUpTimes = readonly { readonly base: EncodedTimes; readonly head: EncodedTimes }[];
 
 /** A row with its quad times moved into one flat list and its warm-up times removed. */
@@ -41,17 +55,21 @@ export interface SlimRow {
   readonly orders: readonly string[];
 }
 
-/** @param calls the calls per block; 0 keeps the times unchanged */
+/** In every function below, `calls` is the number of calls per block, or this value to keep the times as they are. */
+const NO_ROUNDING = 0;
+const BLOCKS_PER_QUAD = 4;
+
 export function encodeTimes(ns: readonly number[], calls: number): EncodedTimes {
-  if (calls === 0) return { least: 0, times: ns };
-  const whole = ns.map((time) => Math.round(time * calls));
-  const least = whole.length === 0 ? 0 : Math.min(...whole);
-  return { least, times: whole.map((time) => time - least) };
+  if (calls === NO_ROUNDING) return { least: 0, times: ns };
+  const perBlock = ns.map((time) => Math.round(time * calls));
+  const least = perBlock.length === 0 ? 0 : Math.min(...perBlock);
+  return { least, times: perBlock.map((time) => time - least) };
 }
 
 /** The inverse of `encodeTimes`: nanoseconds per call. A block that was rounded to 0 ns counts as 1 ns. */
 export function decodeTimes({ least, times }: EncodedTimes, calls: number): number[] {
-  return calls === 0 ? [...times] : times.map((time) => Math.max(time + least, 1) / calls);
+  if (calls === NO_ROUNDING) return [...times];
+  return times.map((time) => Math.max(time + least, 1) / calls);
 }
 
 export function slimRow(row: TimingRow, calls: number): SlimRow {
@@ -67,7 +85,7 @@ export function slimRow(row: TimingRow, calls: number): SlimRow {
   };
 }
 
-function withoutTimes(round: TimingRow["rounds"][number]): TimingRow["rounds"][number] {
+function withoutTimes(round: MeasuredRound): MeasuredRound {
   const { base, head } = round.warmUp;
   return {
     ...round,
@@ -76,30 +94,28 @@ function withoutTimes(round: TimingRow["rounds"][number]): TimingRow["rounds"][n
   };
 }
 
-/** Restores the row. Without `warmUps`, its warm-ups are empty lists. */
+/** The inverse of `slimRow`. Without `warmUps`, its warm-ups are empty lists. */
 export function wholeRow(
   { row, times, orders }: SlimRow,
   warmUps: WarmUpTimes | null,
   calls: number,
 ): TimingRow {
   const ns = decodeTimes(times, calls);
-  let next = 0;
-  const takeQuadTimes = () => {
-    const start = next;
-    next += 4;
-    return ns.slice(start, next) as [number, number, number, number];
-  };
-  const rounds = row.rounds.map((round, index) => {
-    const quads = [...(orders[index] ?? "")].map((letter) => ({
-      order: letter === "A" ? ("ABBA" as const) : ("BAAB" as const),
-      ns: takeQuadTimes(),
-    }));
-    const roundTimes = warmUps?.[index];
-    const side = (name: "base" | "head") => ({
-      ...round.warmUp[name],
-      ns: roundTimes === undefined ? [] : decodeTimes(roundTimes[name], calls),
+  // `ns` lists the blocks of all rounds in order, so each quad reads the next four.
+  let nextBlock = 0;
+  const rounds = row.rounds.map((round, index): MeasuredRound => {
+    const quads: Quad[] = [];
+    for (const firstSide of orders[index] ?? "") {
+      const quadNs = ns.slice(nextBlock, nextBlock + BLOCKS_PER_QUAD) as Quad["ns"];
+      quads.push({ order: firstSide === "A" ? "ABBA" : "BAAB", ns: quadNs });
+      nextBlock += BLOCKS_PER_QUAD;
+    }
+    const warmUpTimes = warmUps?.[index];
+    const warmUpOf = (side: "base" | "head") => ({
+      ...round.warmUp[side],
+      ns: warmUpTimes === undefined ? [] : decodeTimes(warmUpTimes[side], calls),
     });
-    return { ...round, quads, warmUp: { base: side("base"), head: side("head") } };
+    return { ...round, quads, warmUp: { base: warmUpOf("base"), head: warmUpOf("head") } };
   });
   return { ...row, rounds };
 }

@@ -1,4 +1,9 @@
-/** The terminal output of a timing report, and the remarks shown below the verdict table. */
+/**
+ * The terminal output of a timing report, and the remarks shown below the verdict table.
+ *
+ * A row is one metric of one benchmark. The "judged" rows are those that measure speed, either by time or by counting
+ * executed steps. The steps are also called the row's "work".
+ */
 import { acceptedText, type Accepted } from "../../../records/timing/accept.js";
 import { growthLines } from "../../../records/timing/figure-values.js";
 import { resultFlaw, voidingFlaw } from "../../../records/timing/flaws.js";
@@ -8,7 +13,15 @@ import { asSentence, plural } from "../../format.js";
 import { taskWarnings } from "../tasks/warnings.js";
 import { listingsOf } from "./listings.js";
 import { profileBlocks, profilesOf } from "./profiles.js";
-import { byWeight, isNotable, judgedRows, stateOf, timedRows, type Measured } from "./rows.js";
+import {
+  byWeight,
+  isNotable,
+  judgedRows,
+  stateOf,
+  timedRows,
+  type Listing,
+  type Measured,
+} from "./rows.js";
 import { suspectWords } from "./suspects.js";
 import { countTable, verdictTable } from "./tables.js";
 import { workFindings, workRemarks } from "./work.js";
@@ -22,30 +35,17 @@ export function terminalBlocks(
   all: readonly Measured[],
   accepted: readonly Accepted[],
 ): Block[] {
-  const rows = byWeight(judgedRows(all));
-  const notable = byWeight(judgedRows(all)).filter(isNotable);
-  const listingBlocks = listingsOf(records.flatMap((record) => record.rows)).flatMap(
-    ({ name, summary, changes }) => [
-      text(`${name}: ${summary}.`),
-      ...changes.slice(0, CHANGES_MAX).map((change) => text(change, "note")),
-      ...(changes.length > CHANGES_MAX
-        ? [text(`and ${changes.length - CHANGES_MAX} more`, "note")]
-        : []),
-    ],
-  );
-  const isFailed = all.some(
-    ({ row, isAccepted }) => !isAccepted && ["regressed", "wrong"].includes(stateOf(row)),
-  );
-  const suspect = isFailed ? null : suspectWords(all);
+  const judged = judgedRows(all);
+  const mostImportantFirst = byWeight(judged);
+  const notable = mostImportantFirst.filter(isNotable);
   return [
-    // A suspected slowdown does not fail the run, so it goes first, where it cannot be overlooked.
-    ...(suspect === null ? [] : [text(`? ${asSentence(suspect)}.`)]),
+    ...suspectBlocks(all),
     ...table(verdictTable(timedRows(notable))),
     ...table(countTable(notable.filter(({ row }) => row.kind === "count"))),
-    ...reasonLines(judgedRows(all)).map((line) => text(line)),
+    ...reasonLines(judged).map((line) => text(line)),
     ...workRemarks(all).map((line) => text(line)),
-    ...listingBlocks,
-    ...remarkBlocks(rows, accepted),
+    ...listingsOf(records.flatMap((record) => record.rows)).flatMap(listingBlocks),
+    ...remarkBlocks(mostImportantFirst, accepted),
     ...workFindings(all).flatMap(({ heading, lines }) => [
       text(heading, "lead"),
       ...lines.map((line) => text(line, "note")),
@@ -54,31 +54,52 @@ export function terminalBlocks(
   ];
 }
 
-/** Remarks that the table of verdicts does not show. */
+/**
+ * A warning about undecided benchmarks that look slower. They do not fail the run, so they are easy to overlook. A run
+ * that fails anyway needs no such warning.
+ */
+function suspectBlocks(all: readonly Measured[]): Block[] {
+  const hasRunFailed = all.some(
+    ({ row, isAccepted }) => !isAccepted && ["regressed", "wrong"].includes(stateOf(row)),
+  );
+  if (hasRunFailed) return [];
+  const warning = suspectWords(all);
+  return warning === null ? [] : [text(`? ${asSentence(warning)}.`)];
+}
+
+/** A listing summarises one kind of result other than speed, such as file sizes. */
+function listingBlocks({ name, summary, changes }: Listing): Block[] {
+  const lines = changes.slice(0, CHANGES_MAX);
+  if (changes.length > CHANGES_MAX) lines.push(`and ${changes.length - CHANGES_MAX} more`);
+  return [text(`${name}: ${summary}.`), ...lines.map((line) => text(line, "note"))];
+}
+
+/**
+ * Remarks that the table of verdicts does not show.
+ * @param accepted the entries of the accept file, in which a user lists intended slowdowns
+ */
 export function remarkBlocks(judged: readonly Measured[], accepted: readonly Accepted[]): Block[] {
-  const rows = timedRows(judged);
-  const overhead = Math.max(0, ...rows.map(({ row }) => row.overhead ?? 0));
+  const timed = timedRows(judged);
   return [
-    ...rows.flatMap(growthOf),
+    ...timed.flatMap(exponentLines),
     ...taskWarnings(judged.map(({ row }) => row)),
-    ...digestLines(rows.map(({ row }) => row)),
+    ...digestLines(timed.map(({ row }) => row)),
     ...accepted.map(acceptedText),
-    ...(rows.every(({ row }) => row.overhead === null)
-      ? []
-      : [`Loop overhead was at most ${(100 * overhead).toFixed(2)} % of the measured time.`]),
+    ...overheadLines(timed),
   ].map((line) => text(line));
 }
 
-/** Lists each reason once, with the benchmark's name or the number of benchmarks affected. */
+/** A row's overhead is the share of its time that the timing loop takes when it makes empty calls. */
+function overheadLines(timed: readonly Measured[]): string[] {
+  const overheads = timed.map(({ row }) => row.overhead).filter((share) => share !== null);
+  if (overheads.length === 0) return [];
+  const largest = Math.max(0, ...overheads);
+  return [`Loop overhead was at most ${(100 * largest).toFixed(2)} % of the measured time.`];
+}
+
+/** Lists each reason for a verdict or failure once, with the benchmark's name or the number of benchmarks affected. */
 function reasonLines(rows: readonly Measured[]): string[] {
-  const verdictNote = (row: TimingRow): string | null => {
-    // The remarks on step counts and the warnings about flawed benchmarks explain these verdicts better.
-    const isExplainedElsewhere = isDecidedByStepCounts(row) || voidingFlaw(row) !== undefined;
-    return isExplainedElsewhere ? null : row.verdict.note;
-  };
-  // The row's own note says what went wrong, so it takes priority over the verdict's note.
-  const reasonOf = ({ row }: Measured): string | null => row.note ?? verdictNote(row);
-  const byReason = Map.groupBy(rows, reasonOf);
+  const byReason = Map.groupBy(rows, ({ row }) => reasonOf(row));
   return [...byReason].flatMap(([reason, affected]) => {
     if (reason === null) return [];
     const subject = affected.length === 1 ? affected[0]!.name : `${affected.length} benchmarks`;
@@ -86,18 +107,29 @@ function reasonLines(rows: readonly Measured[]): string[] {
   });
 }
 
-function isDecidedByStepCounts({ verdict }: TimingRow): boolean {
-  return verdict.reason === "counts" && verdict.state !== "inconclusive";
+function reasonOf(row: TimingRow): string | null {
+  // The row's own note says why it could not be measured, so it takes priority over the verdict's note.
+  if (row.note !== null) return row.note;
+  const { verdict } = row;
+  const isDecidedByStepCounts = verdict.reason === "counts" && verdict.state !== "inconclusive";
+  const isBenchmarkDefective = voidingFlaw(row) !== undefined;
+  // `workRemarks` and `taskWarnings` explain these two cases better than the note does.
+  if (isDecidedByStepCounts || isBenchmarkDefective) return null;
+  return verdict.note;
 }
 
-/** Lists the fitted exponents for a growth metric, whose change is hard to interpret without them. */
-function growthOf({ row, name }: Measured): string[] {
+/** The metric "growth" measures how time grows with input size. These lines give each side's exponent: "size^1.020". */
+function exponentLines({ row, name }: Measured): string[] {
   if (row.metric !== "growth" || row.rounds.length < 2) return [];
   return growthLines(row).map((line) => `${name}: ${line}`);
 }
 
-/** A user's suite may have no digest. Then a faster but wrong result goes unnoticed. */
+/**
+ * Warns about benchmarks that have no digest. A digest is a hash of a benchmark's result, by which base and head are
+ * compared. Without one, a faster but wrong result can go unnoticed.
+ */
 export function digestLines(rows: readonly TimingRow[]): string[] {
+  // A result flaw means that the return values were compared after all, and differ. It has its own warning.
   const withoutDigest = rows.filter(
     (row) => row.rounds.length > 0 && row.digests.head === null && !resultFlaw(row),
   );

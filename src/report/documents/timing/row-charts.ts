@@ -1,8 +1,11 @@
 /**
- * Detail charts for one benchmark. A quad is four timed blocks that give one estimate of the change, and the floor
- * is the smallest change that counts.
+ * Detail charts for one benchmark (row). It is timed in rounds, and a round is a series of quads. A quad is four timed
+ * batches of calls, which give one log ratio, ln(head time / base time). A round's log ratio is the median over its
+ * quads. The charts plot these as relative changes (`changeOf`): 0.03 is 3 % slower.
+ *
+ * The floor is the smallest change that counts. A slowdown is rechecked in extra "confirmation" rounds.
  */
-import type { TimingRow } from "../../../records/timing/record.js";
+import type { MeasuredRound, TimingRow } from "../../../records/timing/record.js";
 import { quantile } from "../../../shared/statistics/quantile.js";
 import { quadLogRatio, roundLogRatio } from "../../../shared/statistics/quads.js";
 import type { Axis, ChartWithTable, ScatterPoint } from "../../chart.js";
@@ -13,37 +16,44 @@ import { roundEnds, shareAxis } from "../../chart-axes.js";
 
 /** Share of a round's width over which its quads are spread. */
 const SPREAD = 0.6;
-/** The series style of the lines that mark the floor. */
+/** Each series has a numbered style, which selects its colour and marker. */
+const QUAD_STYLE = 0;
+const MEDIAN_STYLE = 1;
+const CONFIRMATION_STYLE = 2;
 const FLOOR_STYLE = 6;
 const SHOWN_QUANTILES = [0.05, 0.25, 0.5, 0.75, 0.95] as const;
 
 /** The cumulative distributions of the per-quad changes and the per-round medians. */
 export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWithTable {
-  const quads = ascending(rounds.flatMap(({ quads: all }) => all.map(quadLogRatio)));
-  const medians = ascending(rounds.map(roundLogRatio));
-  const slower = quads.filter((change) => change > 0).length / quads.length;
-  const [low, high] = boundsWithMargin(quads);
+  const quadRatios = ascending(rounds.flatMap(({ quads }) => quads.map(quadLogRatio)));
+  const roundRatios = ascending(rounds.map(roundLogRatio));
+  const slowerShare = quadRatios.filter((ratio) => ratio > 0).length / quadRatios.length;
+  const [low, high] = boundsWithMargin(quadRatios);
   // A distant floor is left out, so that the shape stays visible.
   const floors = floorsOf(verdict).filter((floor) => floor > low && floor < high);
   return {
     model: {
       id: "row-distribution",
       title: "Distribution of quads",
-      summary: `the head was slower in ${formatValue(slower, "percent")} of ${plural(quads.length, "quad")} for ${id}`,
+      summary: `the head was slower in ${formatValue(slowerShare, "percent")} of ${plural(quadRatios.length, "quad")} for ${id}`,
       kind: "lines",
       x: changeAxis(low, high),
       y: shareAxis("share of quads at or below"),
       series: [
-        { label: "quads", style: 0, points: cumulativeSteps(quads, low, high) },
-        { label: "round medians", style: 1, points: cumulativeSteps(medians, low, high) },
+        { label: "quads", style: QUAD_STYLE, points: cumulativeSteps(quadRatios, low, high) },
+        {
+          label: "round medians",
+          style: MEDIAN_STYLE,
+          points: cumulativeSteps(roundRatios, low, high),
+        },
         ...floors.map((x) => ({ label: "floor", style: FLOOR_STYLE, points: verticalLine(x) })),
       ],
     },
     table: tableOf(
       "Quantiles of the changes",
       [
-        { name: "quads", values: quads },
-        { name: "round medians", values: medians },
+        { name: "quads", values: quadRatios },
+        { name: "round medians", values: roundRatios },
       ],
       [
         ["Sample", ({ name }) => name],
@@ -75,55 +85,71 @@ function floorsOf({ floor }: TimingRow["verdict"]): readonly number[] {
 /** Every quad's change in time order, with the median of each round and the floor. */
 export function differencesChart(row: TimingRow): ChartWithTable {
   const { rounds, verdict } = row;
-  const changes = rounds.flatMap(({ quads }) => quads.map(quadLogRatio));
-  const [low, high] = boundsWithFloor(ascending(changes), verdict.floor);
-  const pointOf = (x: number, logRatio: number, name: string): ScatterPoint => {
-    const change = changeOf(logRatio);
-    const y = Math.min(high, Math.max(low, change));
-    return { x, y, words: [name, formatValue(change, "change")] };
-  };
-  // The quads of either the confirmation rounds, which recheck a verdict, or the ordinary rounds.
-  const quadPoints = ({ confirms }: { confirms: boolean }): ScatterPoint[] =>
-    rounds.flatMap((round, index) =>
-      round.quads.flatMap((quad, quadIndex) => {
-        if (round.confirms !== confirms) return [];
-        // Spread a round's quads evenly around its number on the x axis.
-        const shift = ((quadIndex + 0.5) / round.quads.length - 0.5) * SPREAD;
-        const name = `round ${index + 1}, quad ${quadIndex + 1} (${quad.order})`;
-        return [pointOf(index + 1 + shift, quadLogRatio(quad), name)];
-      }),
-    );
-  const medians = rounds.map((round, index) =>
-    pointOf(index + 1, roundLogRatio(round), `round ${index + 1}: median`),
-  );
-  const slower = rounds.filter((round) => roundLogRatio(round) > 0).length;
-  const confirming = quadPoints({ confirms: true });
-  const ends = [0.5, rounds.length + 0.5] as const;
+  const quadRatios = ascending(rounds.flatMap(({ quads }) => quads.map(quadLogRatio)));
+  const yBounds = boundsWithFloor(quadRatios, verdict.floor);
+  const ordinaryQuads: ScatterPoint[] = [];
+  const confirmationQuads: ScatterPoint[] = [];
+  const medians: ScatterPoint[] = [];
+  for (const [index, round] of rounds.entries()) {
+    const roundNumber = index + 1;
+    const quadSeries = round.confirms ? confirmationQuads : ordinaryQuads;
+    quadSeries.push(...quadPoints(round, roundNumber, yBounds));
+    const name = `round ${roundNumber}: median`;
+    medians.push(changePoint(roundNumber, roundLogRatio(round), name, yBounds));
+  }
+  const slowerCount = rounds.filter((round) => roundLogRatio(round) > 0).length;
+  const xBounds = [0.5, rounds.length + 0.5] as const;
   return {
     model: {
       id: "row-differences",
       title: "Every quad in time order",
-      summary: `The head was slower in ${slower} of ${plural(rounds.length, "round")}`,
+      summary: `The head was slower in ${slowerCount} of ${plural(rounds.length, "round")}`,
       kind: "scatter",
       isFine: true,
-      x: { label: "round", format: "count", scale: "linear", min: ends[0], max: ends[1] },
-      y: changeAxis(low, high),
+      x: { label: "round", format: "count", scale: "linear", min: xBounds[0], max: xBounds[1] },
+      y: changeAxis(...yBounds),
       series: [
-        { label: "quads", style: 0, points: quadPoints({ confirms: false }) },
-        ...(confirming.length === 0
+        { label: "quads", style: QUAD_STYLE, points: ordinaryQuads },
+        ...(confirmationQuads.length === 0
           ? []
-          : [{ label: "confirmation quads", style: 2, points: confirming }]),
-        { label: "round medians", style: 1, points: medians, isLarge: true },
+          : [
+              { label: "confirmation quads", style: CONFIRMATION_STYLE, points: confirmationQuads },
+            ]),
+        { label: "round medians", style: MEDIAN_STYLE, points: medians, isLarge: true },
       ],
       lines: [0, ...floorsOf(verdict)].map((y) => ({
         label: "no change, and the floor",
         style: FLOOR_STYLE,
         isReference: true,
-        points: ends.map((x): [number, number] => [x, y]),
+        points: xBounds.map((x): [number, number] => [x, y]),
       })),
     },
     table: roundsTable(row),
   };
+}
+
+type Bounds = [low: number, high: number];
+
+/** A point for each quad of a round, spread evenly around the round's number on the x axis. */
+function quadPoints(
+  { quads }: MeasuredRound,
+  roundNumber: number,
+  yBounds: Bounds,
+): ScatterPoint[] {
+  return quads.map((quad, index) => {
+    // The middle of the quad's share of the round, between 0 and 1.
+    const position = (index + 0.5) / quads.length;
+    const x = roundNumber + (position - 0.5) * SPREAD;
+    const name = `round ${roundNumber}, quad ${index + 1} (${quad.order})`;
+    return changePoint(x, quadLogRatio(quad), name, yBounds);
+  });
+}
+
+/** A point outside the bounds is drawn at the edge, but its description (`words`) gives the true change. */
+function changePoint(x: number, logRatio: number, name: string, [low, high]: Bounds): ScatterPoint {
+  const change = changeOf(logRatio);
+  const y = Math.min(high, Math.max(low, change));
+  return { x, y, words: [name, formatValue(change, "change")] };
 }
 
 /** One line per round. The table is in the page even without scripts. */
@@ -154,17 +180,15 @@ function ascending(values: number[]): number[] {
 }
 
 /** Axis bounds that cover the middle 96 % of the values, with a margin. */
-function boundsWithMargin(sortedLogRatios: readonly number[]): [number, number] {
-  const ends = [quantile(sortedLogRatios, 0.02), quantile(sortedLogRatios, 0.98)].map(changeOf) as [
-    number,
-    number,
-  ];
-  const margin = (ends[1] - ends[0]) / 2;
-  return roundEnds(ends[0] - margin, ends[1] + margin);
+function boundsWithMargin(sortedLogRatios: readonly number[]): Bounds {
+  const low = changeOf(quantile(sortedLogRatios, 0.02));
+  const high = changeOf(quantile(sortedLogRatios, 0.98));
+  const margin = (high - low) / 2;
+  return roundEnds(low - margin, high + margin);
 }
 
-/** Axis bounds that cover the middle 96 % of the values and the floor. Outliers are clamped to the edge. */
-function boundsWithFloor(sortedLogRatios: readonly number[], floor: number): [number, number] {
+/** Axis bounds that cover the middle 96 % of the values and the floor. */
+function boundsWithFloor(sortedLogRatios: readonly number[], floor: number): Bounds {
   const low = Math.min(changeOf(quantile(sortedLogRatios, 0.02)), -floor);
   const high = Math.max(changeOf(quantile(sortedLogRatios, 0.98)), floor);
   return roundEnds(low, high);

@@ -1,4 +1,11 @@
-/** The state, sort order and formatted times of the benchmarks (rows) in a timing record. */
+/**
+ * The state, sort order and formatted times of the rows in a timing record. A row compares one metric of one benchmark
+ * between two sides, a base and a head commit.
+ *
+ * A row of the kind "wall" is timed, in rounds that each give one sample. A row of the kind "count" compares the
+ * number of executed steps instead. In both, the verdict's `delta` is the change as a log ratio, ln(head / base), and
+ * `ci95` is its 95 % interval. The verdict's `floor` is the smallest relative change that counts: 0.02 is 2 %.
+ */
 import type {
   TimingRecord,
   TimingRow,
@@ -19,7 +26,7 @@ export interface Measured {
   readonly record: TimingRecord;
   /** The row's ID, plus its metric and record where these are needed to make it unique in the page. */
   readonly name: string;
-  /** Whether the accept file permits this benchmark's slowdown. */
+  /** Whether the user has listed this benchmark's slowdown as intended, in the accept file. */
   readonly isAccepted: boolean;
 }
 
@@ -42,42 +49,57 @@ export function stateOf({ status, verdict }: TimingRow): RowState {
   return status === "incorrect" || status === "failed" ? "wrong" : verdict.state;
 }
 
-/** All benchmarks except canaries (noise checks), worst first: by slowdown relative to the floor (threshold). */
+/** All rows, the highest `rank` first. Canaries, which only check the machine's noise, are left out. */
 export function measuredRows(
   records: readonly TimingRecord[],
   accepted: readonly Accepted[] = [],
 ): readonly Measured[] {
-  const excused = new Set(
+  const acceptedRows = new Set(
     accepted.flatMap(({ row, outcome }) => (outcome === "accepted" && row !== null ? [row] : [])),
   );
   const all = records.flatMap((record) =>
     record.rows.filter(({ scope }) => scope !== "canary").map((row) => ({ row, record })),
   );
-  // Group usage rows (memory, load time) separately: they are optional, and must not rename their task's row.
-  const groupKey = (row: TimingRow): string => `${row.kind === "usage"} ${row.id}`;
-  const byId = Map.groupBy(all, ({ row }) => groupKey(row));
-  const named = all.map(({ row, record }): Measured => {
-    const sameId = byId.get(groupKey(row))!;
-    const parts = [
-      row.id,
-      ...(sameId.length > 1 || row.kind === "usage" ? [row.metric] : []),
-      ...(sameId.some((other) => other.record !== record) ? [record.header.id] : []),
-    ];
-    return { row, record, name: parts.join(" · "), isAccepted: excused.has(row) };
-  });
+  const byId = Map.groupBy(all, ({ row }) => row.id);
+  const named = all.map(({ row, record }): Measured => ({
+    row,
+    record,
+    name: uniqueName({ row, record }, byId.get(row.id)!),
+    isAccepted: acceptedRows.has(row),
+  }));
   return named.sort((a, b) => rank(b.row) - rank(a.row));
 }
 
+type RowInRecord = Pick<Measured, "row" | "record">;
+
 /**
- * The sort key of a row: its change in units of the floor. Wrong results come first, and rows
- * without a finding last.
+ * The row's ID, followed by what tells it from its namesakes: "lib/parse", "lib/parse · allocated".
+ * @param sameId all rows with this ID, including the row itself
+ */
+function uniqueName({ row, record }: RowInRecord, sameId: readonly RowInRecord[]): string {
+  // Usage rows (memory, load time) are optional. So that adding them renames no other row, they always carry their
+  // metric, and they are namesakes only of each other.
+  const isUsage = row.kind === "usage";
+  const namesakes = sameId.filter((other) => (other.row.kind === "usage") === isUsage);
+  const parts = [row.id];
+  if (isUsage || namesakes.length > 1) parts.push(row.metric);
+  if (namesakes.some((other) => other.record !== record)) parts.push(record.header.id);
+  return parts.join(" · ");
+}
+
+/** Stands in for a smaller floor, to avoid a division by 0. */
+const FLOOR_MIN = 1e-4;
+
+/**
+ * How bad a row is: its change in multiples of its floor, positive if it is slower. Wrong results rank above all
+ * others, then changed behaviour. A row without an estimate ranks lowest.
  */
 export function rank(row: TimingRow): number {
   if (stateOf(row) === "wrong") return Infinity;
   if (row.verdict.state === "behaviour-changed") return Number.MAX_VALUE;
   const { delta } = estimateOf(row);
-  const { floor } = row.verdict;
-  return delta === null ? -Infinity : delta / Math.log1p(Math.max(floor, 1e-4));
+  if (delta === null) return -Infinity;
+  return delta / Math.log1p(Math.max(row.verdict.floor, FLOOR_MIN));
 }
 
 /** The timed rows. The others hold step counts, or results other than speed. */
@@ -90,17 +112,16 @@ export function judgedRows(rows: readonly Measured[]): readonly Measured[] {
   return rows.filter(({ row }) => row.kind === "wall" || row.kind === "count");
 }
 
-/** Whether short tables list this benchmark. They omit it if its counts are equal and there is nothing else to report. */
+/** Whether short tables list this row. They omit it if its step counts are equal and nothing else is to be reported. */
 export function isNotable({ row }: Measured): boolean {
-  const { kind, rounds, verdict, work, bench, flaws } = row;
-  // A verdict from step counts is notable unless it is "equivalent". A verdict from times is notable if a round ran.
-  const hasNotableVerdict =
-    kind === "count" || verdict.reason === "counts"
-      ? verdict.state !== "equivalent"
-      : rounds.length > 0;
-  const hasEqualCounts = work?.isEqual === true;
-  // `bench` is set if the benchmark's own definition differs between the commits, and `flaws` if it has defects.
-  return !hasEqualCounts || hasNotableVerdict || bench !== undefined || flaws !== undefined;
+  const hasEqualStepCounts = row.work?.isEqual === true;
+  const wasBenchmarkEdited = row.bench !== undefined;
+  const hasDefects = row.flaws !== undefined;
+  if (!hasEqualStepCounts || wasBenchmarkEdited || hasDefects) return true;
+  const isJudgedByCounts = row.kind === "count" || row.verdict.reason === "counts";
+  if (isJudgedByCounts) return row.verdict.state !== "equivalent";
+  const wasTimed = row.rounds.length > 0;
+  return wasTimed;
 }
 
 /**
@@ -111,8 +132,9 @@ export function isOfSteps({ kind, verdict }: TimingRow): boolean {
   return kind === "count" && verdict.reason !== "clock";
 }
 
-/** The log time ratio from a counted benchmark's short cross-check, or null if it was not timed. */
+/** The log time ratio from a counted benchmark's cross-check, or null if there is no usable timing. */
 export function clockChange(row: TimingRow): number | null {
+  // A voiding flaw is a defect of the benchmark that makes its times meaningless.
   if (voidingFlaw(row) !== undefined) return null;
   if (row.verdict.reason === "clock") return row.verdict.delta;
   return row.rounds.length === 0 ? null : median(row.rounds.map(roundLogRatio));
@@ -124,8 +146,8 @@ export function estimateOf(row: TimingRow): Pick<Verdict, "delta" | "ci95"> {
   const isTimedAndUndecided =
     kind === "wall" && status === "measured" && verdict.state === "inconclusive";
   const lacksEstimate = isTimedAndUndecided && verdict.delta === null;
-  // A voiding flaw is a defect of the benchmark that makes its times meaningless.
   if (!lacksEstimate || voidingFlaw(row) !== undefined) return verdict;
+  // `quads` holds a round's timings.
   const ratios = rounds.filter(({ quads }) => quads.length > 0).map(roundLogRatio);
   if (ratios.length < 2) return { delta: ratios[0] ?? null, ci95: null };
   const estimate = trimmedEstimate(ratios);
@@ -138,30 +160,32 @@ export function isUndecided(timed: readonly Measured[]): boolean {
   return timed.length > 0 && timed.every(({ row }) => !decided.has(stateOf(row)));
 }
 
-/**
- * Sorts rows by importance to a reader: confirmed changes first, then the others by the size of their estimate.
- */
+/** Sorts rows by importance to a reader: confirmed changes first, and otherwise the largest change first. */
 export function byWeight(rows: readonly Measured[]): readonly Measured[] {
-  const weight = ({ row }: Measured): number => {
-    const changeInFloors = Math.abs(rank(row));
-    const isChange = ["regressed", "improved"].includes(row.verdict.state);
-    // The cap keeps every confirmed change ahead of every other row.
-    return (
-      (isChange ? 1e9 : 0) + (Number.isFinite(changeInFloors) ? Math.min(changeInFloors, 1e8) : 0)
-    );
-  };
-  return [...rows].sort((a, b) => weight(b) - weight(a));
+  return [...rows].sort((a, b) => importanceOf(b.row) - importanceOf(a.row));
 }
 
-/** Median over all blocks of a side, in the row's unit (usually ns per call); null where nothing was timed. */
+/** The bonus exceeds the largest size, so every confirmed change is more important than every other row. */
+const CONFIRMED_BONUS = 1e9;
+const SIZE_MAX = 1e8;
+
+function importanceOf(row: TimingRow): number {
+  const changeInFloors = Math.abs(rank(row));
+  const size = Number.isFinite(changeInFloors) ? Math.min(changeInFloors, SIZE_MAX) : 0;
+  const isConfirmed = row.verdict.state === "regressed" || row.verdict.state === "improved";
+  return isConfirmed ? CONFIRMED_BONUS + size : size;
+}
+
+/** The median of a side's times, in the row's unit (usually ns per call). Null if nothing was timed. */
 export function sideTime(row: TimingRow, side: "base" | "head"): number | null {
+  // A block is one timed batch of calls. Records call the base "A" and the head "B".
   const times = blocksOfSide(row, side === "base" ? "A" : "B").flat();
   return times.length === 0 ? null : median(times);
 }
 
 /**
- * The time to show next to a change. The head's is the base's median times the paired ratio: when the machine's speed
- * varies between rounds, two separate medians can contradict that ratio.
+ * The time to show next to a change. For the base it is the median. For the head it is the base's median times the
+ * estimated ratio, because the head's own median can contradict that ratio if the machine's speed varied.
  */
 export function pairedTime(row: TimingRow, side: "base" | "head"): number | null {
   const base = sideTime(row, "base");
@@ -173,9 +197,9 @@ export function pairedTime(row: TimingRow, side: "base" | "head"): number | null
 
 /** A text such as "1.2 µs → 3.1 µs", or null if the row is not judged by its times. */
 export function sidesText(row: TimingRow): string | null {
-  const [base, head] = (["base", "head"] as const).map((side) =>
-    isOfSteps(row) ? null : pairedTime(row, side),
-  );
+  if (isOfSteps(row)) return null;
+  const base = pairedTime(row, "base");
+  const head = pairedTime(row, "head");
   if (base === null || head === null) return null;
   // A counted benchmark's `unit` describes its steps, not its times.
   const format = row.kind === "count" ? "nanoseconds" : formatOf(row);

@@ -1,4 +1,10 @@
-/** Finds undecided benchmarks that look slower. They do not fail the run, so every output format highlights them. */
+/**
+ * Finds suspects: undecided benchmarks (rows) that look slower. They do not fail the run, so every output format
+ * highlights them.
+ *
+ * A row is judged by its time, measured in rounds, or by its count of executed steps (`row.work`). A row that is
+ * judged by steps (the kind "count") may also be timed briefly, as a cross-check.
+ */
 import { voidingFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRow, Verdict } from "../../../records/timing/record.js";
 import { CLOCK_TOLERANCE, workDelta } from "../../../records/timing/work.js";
@@ -18,27 +24,31 @@ export interface Suspect extends Measured {
   /** ln(head / base) of the time, or of the steps. */
   readonly change: number;
   readonly ci95: Verdict["ci95"];
+  /** Whether `change` refers to the time rather than the steps. */
   readonly isTime: boolean;
 }
 
-/** Undecided benchmarks whose estimated slowdown exceeds their threshold (floor) and has supporting evidence, worst first. */
+/** The suspects, the largest slowdown first. */
 export function suspectsOf(all: readonly Measured[]): readonly Suspect[] {
   return judgedRows(all)
-    .flatMap((measured): Suspect[] => {
-      const { row } = measured;
-      const { state, floor } = row.verdict;
-      if (row.status !== "measured" || (state !== "inconclusive" && state !== "advisory"))
-        return [];
-      // A voiding flaw is a defect of the benchmark that makes its times meaningless.
-      if (voidingFlaw(row) !== undefined) return [];
-      const { change, ci95, tolerance } = bestEstimate(row);
-      const threshold = Math.log1p(floor) + tolerance;
-      const isTime = row.rounds.length > 0;
-      return change !== null && change > threshold && hasEvidence(row)
-        ? [{ ...measured, change, ci95, isTime }]
-        : [];
-    })
+    .map(asSuspect)
+    .filter((suspect) => suspect !== null)
     .sort((a, b) => b.change - a.change);
+}
+
+function asSuspect(measured: Measured): Suspect | null {
+  const { row } = measured;
+  const { state, floor } = row.verdict;
+  // "advisory" means too noisy to be judged.
+  const isUndecided = state === "inconclusive" || state === "advisory";
+  if (row.status !== "measured" || !isUndecided) return null;
+  // A voiding flaw is a defect of the benchmark that makes its times meaningless.
+  if (voidingFlaw(row) !== undefined) return null;
+  const { change, ci95, tolerance } = bestEstimate(row);
+  // The floor is the smallest relative change that counts. log1p converts it to a log ratio.
+  const looksSlower = change !== null && change > Math.log1p(floor) + tolerance;
+  if (!looksSlower || !hasEvidence(row)) return null;
+  return { ...measured, change, ci95, isTime: row.rounds.length > 0 };
 }
 
 interface ChangeEstimate {
@@ -53,6 +63,7 @@ interface ChangeEstimate {
 function bestEstimate(row: TimingRow): ChangeEstimate {
   const briefTiming = row.kind === "count" ? clockChange(row) : null;
   if (briefTiming !== null) {
+    // If the brief timing contradicted the steps, it has become the verdict's own estimate, and needs no tolerance.
     const tolerance = isOfSteps(row) ? CLOCK_TOLERANCE : 0;
     return { change: briefTiming, ci95: row.verdict.ci95, tolerance };
   }
@@ -65,17 +76,20 @@ function stepChange(work: TimingRow["work"]): number | null {
   return work?.isRepeatable === true ? workDelta(work) : null;
 }
 
-/** Slowdown factors that noise rarely produces: `once` for a single round, `always` for all of several rounds. */
-const LARGE = { once: 2, always: 1.3 };
+/** Noise rarely makes a round slower by this factor. */
+const SINGLE_ROUND_FACTOR = 2;
+/** Noise rarely makes each of several rounds slower by this factor. */
+const EVERY_ROUND_FACTOR = 1.3;
 
-/** Noise often puts an estimate above the floor, so require more steps, a large change, or an interval above zero. */
+/** Noise often puts an estimate above the floor, so a suspect needs a further sign that it is slower. */
 function hasEvidence({ work, rounds, verdict }: TimingRow): boolean {
-  const steps = stepChange(work) ?? 0;
-  if (steps > Math.log1p(verdict.floor)) return true;
+  const takesMoreSteps = (stepChange(work) ?? 0) > Math.log1p(verdict.floor);
+  if (takesMoreSteps) return true;
+  // One log ratio for each round that has timings (`quads`).
   const ratios = rounds.filter(({ quads }) => quads.length > 0).map(roundLogRatio);
-  if (ratios.length < 2) return ratios.some((ratio) => ratio > Math.log(LARGE.once));
-  const [low] = intervalOf(trimmedEstimate(ratios));
-  return low > 0 || ratios.every((ratio) => ratio > Math.log(LARGE.always));
+  if (ratios.length < 2) return ratios.some((ratio) => ratio > Math.log(SINGLE_ROUND_FACTOR));
+  const [intervalLow] = intervalOf(trimmedEstimate(ratios));
+  return intervalLow > 0 || ratios.every((ratio) => ratio > Math.log(EVERY_ROUND_FACTOR));
 }
 
 /** A text such as "benchmark a may be slower (+40 % time, undecided)", or null if no undecided row looks slower. */

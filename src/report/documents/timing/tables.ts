@@ -1,4 +1,9 @@
-/** The tables of a timing report. */
+/**
+ * The tables of a timing report, which compares benchmarks between a base and a head commit.
+ *
+ * A `Cell` defines a whole column: [title, function that formats a row's cell, alignment?, title in the terminal?].
+ * The alignment is "text" (left) or "figure" (right). The terminal shows only columns that have a title for it.
+ */
 import type { TimingRecord, Verdict } from "../../../records/timing/record.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { environmentFacts } from "../../environment-facts.js";
@@ -33,8 +38,13 @@ import { workText } from "./work.js";
 const timeText = ({ row }: Measured, side: "base" | "head"): string =>
   formatValue(pairedTime(row, side), formatOf(row));
 
-/** All columns of a row that was timed. Each format takes the columns that it has room for. */
-const CELLS: readonly Cell<Measured>[] = [
+/**
+ * All columns of a row that was timed. Each format takes the columns that it has room for.
+ * - Work: the change in the count of executed steps.
+ * - Detectable: the smallest change that this run could have detected.
+ * - Floor: the smallest change that counts.
+ */
+const COLUMNS: readonly Cell<Measured>[] = [
   ["Benchmark", ({ name }) => name],
   ["Base", (measured) => timeText(measured, "base")],
   ["Head", (measured) => timeText(measured, "head")],
@@ -53,7 +63,7 @@ const CELLS: readonly Cell<Measured>[] = [
 
 /** Columns by their titles, in this order. */
 export function cellsOf(...titles: readonly string[]): readonly Cell<Measured>[] {
-  return titles.map((title) => CELLS.find(([name]) => name === title)!);
+  return titles.map((title) => COLUMNS.find(([name]) => name === title)!);
 }
 
 /** The detectable change as text. A very large one shows only that there were too few rounds. */
@@ -61,7 +71,7 @@ function detectableText({ detectable }: Verdict): string {
   return detectable !== null && detectable >= 10 ? "> 999 %" : formatValue(detectable, "percent");
 }
 
-const COLOURED: Readonly<Partial<Record<RowState, MarkedText["verdict"]>>> = {
+const COLOUR_BY_STATE: Readonly<Partial<Record<RowState, MarkedText["verdict"]>>> = {
   wrong: "worse",
   regressed: "worse",
   improved: "better",
@@ -72,40 +82,45 @@ function verdictText({ row, isAccepted }: Measured): MarkedText {
   const { status, note, verdict, bench } = row;
   const reason = verdict.note ?? note;
   const word = status === "measured" ? STATE_WORDS[stateOf(row)] : `✗ ${status}`;
-  const marks = [
-    isAccepted && "accepted",
-    bench?.renamedFrom !== undefined && "renamed",
-    bench?.differs !== undefined && "bench differs",
-  ].filter((mark) => mark !== false);
+  const marks: string[] = [];
+  if (isAccepted) marks.push("accepted");
+  // `bench` says how the benchmark's own definition differs between base and head.
+  if (bench?.renamedFrom !== undefined) marks.push("renamed");
+  if (bench?.differs !== undefined) marks.push("bench differs");
   return {
     text: [word, ...marks].join(", "),
     detail: reason === null ? "" : `: ${reason}`,
-    verdict: status === "measured" ? COLOURED[stateOf(row)] : "worse",
+    verdict: status === "measured" ? COLOUR_BY_STATE[stateOf(row)] : "worse",
   };
 }
 
 /** Leaves 16 of the terminal's 80 columns for the benchmark name. */
 const FIGURES_WIDTH_MAX = 64;
+
 export function verdictTable(rows: readonly Measured[]): Table {
   const table: Table = tableOf(
     "Time per call and its change, sorted by slowdown relative to the floor. The p-values are one-sided",
     rows,
-    CELLS.filter(([title]) => title !== "Work" || isCounted(rows)),
+    COLUMNS.filter(([title]) => title !== "Work" || isCounted(rows)),
   );
+  // `withShort` gives columns their titles in the terminal. Here these are the same as in the page.
+  const terminalTitles = ["Benchmark", ...terminalFigures(rows)];
+  return withShort(table, Object.fromEntries(terminalTitles.map((title) => [title, title])));
+}
+
+/** The titles of the columns that the terminal shows after the benchmark's name. */
+function terminalFigures(rows: readonly Measured[]): string[] {
   const titles = ["Base", "Head", "Change", "95 % interval", "Verdict"];
-  const longestText = ([title, cell]: Cell<Measured>): number =>
-    rows.reduce(
-      (longest, row, index) => Math.max(longest, asMarkedText(cell(row, index)).text.length),
-      title.length,
-    );
-  const width = sum(cellsOf(...titles), (column) => longestText(column) + GAP.length);
-  // Drop the interval column rather than split the table. The key figures below give the intervals of the changes.
-  const terminalTitles = titles.filter(
-    (title) => width <= FIGURES_WIDTH_MAX || title !== "95 % interval",
-  );
-  return withShort(
-    table,
-    Object.fromEntries(["Benchmark", ...terminalTitles].map((title) => [title, title])),
+  const width = sum(cellsOf(...titles), (column) => columnWidth(column, rows) + GAP.length);
+  if (width <= FIGURES_WIDTH_MAX) return titles;
+  // Drop the interval rather than split the table. The report's key figures also give the intervals of the changes.
+  return titles.filter((title) => title !== "95 % interval");
+}
+
+function columnWidth([title, formatCell]: Cell<Measured>, rows: readonly Measured[]): number {
+  return rows.reduce(
+    (widest, row, index) => Math.max(widest, asMarkedText(formatCell(row, index)).text.length),
+    title.length,
   );
 }
 
@@ -114,11 +129,10 @@ export function isCounted(rows: readonly Measured[]): boolean {
   return rows.some(({ row }) => row.work !== undefined);
 }
 
-/** The table for `--count`. */
+/** The table for `--count`, which judges by steps. `clockChange` is the result of a brief timing that checks them. */
 export function countTable(rows: readonly Measured[]): Table {
   const isTimed = rows.some(({ row }) => row.rounds.length > 0);
   const caption = `Counted steps per call, largest increase first${isTimed ? ", with the change in time from a short timed run" : ""}`;
-  // A fourth entry is the column's title in the terminal, which shows only those columns.
   return tableOf(caption, rows, [
     ["Benchmark", ({ name }) => name, "text", "Benchmark"],
     ["Base steps", ({ row }) => formatValue(row.work?.base, "count")],
@@ -161,10 +175,10 @@ function exactState({ row }: Measured): CellText {
   const state = stateOf(row);
   const word = (row.kind === "size" ? SIZE_WORDS[state] : undefined) ?? STATE_WORDS[state];
   const text = row.verdict.note === null ? word : `${word}, ${row.verdict.note}`;
-  return { text, verdict: COLOURED[state] };
+  return { text, verdict: COLOUR_BY_STATE[state] };
 }
 
-/** A canary is `stable` unless its change exceeds its floor and the noise. It has held if the change is also small. */
+/** A canary is a benchmark that compares identical code, so any change in it is the machine's noise. */
 export function canaryTable(records: readonly TimingRecord[]): Table {
   const canaries = records.flatMap(({ header }) =>
     header.canaries.map((canary) => ({ ...canary, record: header.id })),
@@ -176,21 +190,19 @@ export function canaryTable(records: readonly TimingRecord[]): Table {
       ["Kernel", ({ id }) => id],
       ["Record", ({ record }) => record, "text"],
       ["Moved by", ({ delta }) => changeText(delta)],
-      [
-        "State",
-        (canary) =>
-          !canary.stable
-            ? "✗ moved: timings are unreliable"
-            : isSteady([canary])
-              ? "= held"
-              : "? open",
-        "text",
-      ],
+      ["State", canaryState, "text"],
     ],
   );
 }
 
-/** Base, head and machine of each record: one row per fact, one column per record. */
+function canaryState(canary: TimingRecord["header"]["canaries"][number]): string {
+  // A canary is `stable` unless it changed significantly. A large change can be insignificant if the times vary a lot.
+  if (!canary.stable) return "✗ moved: timings are unreliable";
+  const isChangeSmall = isSteady([canary]);
+  return isChangeSmall ? "= held" : "? open";
+}
+
+/** The facts of each record (its commits, settings and machine): one row per fact, one column per record. */
 export function factsTable(records: readonly TimingRecord[]): Table {
   const facts = records.map(({ header }) => factsOf(header));
   return tableOf(
@@ -230,8 +242,8 @@ function factsOf(header: TimingRecord["header"]): ReadonlyMap<string, string> {
   ]);
 }
 
-/** Facts that always differ between records. */
-const ALWAYS_DIFFERENT = new Set(["record", "created", "class"]);
+/** Facts whose difference says nothing: the ID, the date, and "class", a hash of other facts about the machine. */
+const IGNORED_FACTS = new Set(["record", "created", "class"]);
 
 /** The facts that differ between the records. Empty for one record. */
 export function differencesTable(records: readonly TimingRecord[]): Table {
@@ -239,8 +251,9 @@ export function differencesTable(records: readonly TimingRecord[]): Table {
   return {
     caption: "Differences between these records",
     columns,
-    rows: rows.filter(
-      ([key = "", ...values]) => !ALWAYS_DIFFERENT.has(wholeText(key)) && new Set(values).size > 1,
-    ),
+    rows: rows.filter(([factName = "", ...valuePerRecord]) => {
+      const doValuesDiffer = new Set(valuePerRecord).size > 1;
+      return doValuesDiffer && !IGNORED_FACTS.has(wholeText(factName));
+    }),
   };
 }

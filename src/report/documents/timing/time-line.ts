@@ -1,5 +1,13 @@
-/** Charts one benchmark's blocks (timed batches of calls) in order, with warm-ups shaded and V8 events marked. */
-import type { MeasuredRound, TimingRow, WarmUp } from "../../../records/timing/record.js";
+/**
+ * Charts one benchmark's blocks (timed batches of calls) in order, with warm-ups shaded and V8 events marked.
+ *
+ * The benchmark is timed in rounds. In a round, both sides warm up, and then run quads: groups of four blocks, in which
+ * "A" is the base and "B" is the head. Each block takes one unit of the x axis:
+ *
+ *     base warm-up | head warm-up | ABBA BAAB … | gap | base warm-up | …
+ *     └───────────────── round 1 ───────────────┘     └─ round 2
+ */
+import type { MeasuredRound, TimingRow } from "../../../records/timing/record.js";
 import { quantile } from "../../../shared/statistics/quantile.js";
 import type { ChartWithTable, ScatterPoint, Shade } from "../../chart.js";
 import { formatValue, plural } from "../../format.js";
@@ -14,12 +22,22 @@ const GAP = 6;
 
 const SIDES = ["base", "head"] as const;
 
-interface PlacedBlock extends ScatterPoint {
-  readonly side: (typeof SIDES)[number];
+type Side = (typeof SIDES)[number];
+
+interface MeasuredBlock {
+  readonly side: Side;
+  /** The time per call. */
+  readonly ns: number;
+  /** "warm-up block 3" or "quad 2". */
+  readonly name: string;
   /** What V8 did in this block, or had done before it. */
-  readonly event?: keyof typeof EVENTS;
+  readonly event: keyof typeof EVENTS | undefined;
 }
 
+/** A block with its position in the chart, and the lines that describe it (`words`). */
+type PlacedBlock = ScatterPoint & Pick<MeasuredBlock, "side" | "event">;
+
+/** A probe is a separate process that runs the same benchmark to observe V8's JIT compiler. */
 const EVENTS = {
   collected: {
     label: "full garbage collection",
@@ -34,29 +52,8 @@ const EVENTS = {
 } as const;
 
 export function timeLineChart(row: TimingRow): ChartWithTable {
-  const blocks: PlacedBlock[] = [];
-  const shades: Shade[] = [];
-  let nextX = 0;
-  row.rounds.forEach((round, index) => {
-    const name = `round ${index + 1}${round.confirms ? " (confirmation)" : ""}`;
-    const warmUp = SIDES.flatMap((side) => warmUpBlocks(row, round, side));
-    const roundBlocks = [...warmUp, ...timedBlocks(round)].map(
-      ({ ns, words, ...block }, place) => ({
-        ...block,
-        x: nextX + place,
-        y: ns,
-        words: [
-          `${name}, ${words}`,
-          `${block.side}: ${formatValue(ns, formatOf(row))}`,
-          ...(block.event === undefined ? [] : [EVENTS[block.event].words]),
-        ],
-      }),
-    );
-    blocks.push(...roundBlocks);
-    if (warmUp.length > 0) shades.push({ from: nextX - 0.5, to: nextX + warmUp.length - 0.5 });
-    nextX += roundBlocks.length + GAP;
-  });
-  const [min, max] = scaleOf(row);
+  const { blocks, shades, width } = layOut(row);
+  const [min, max] = timeBounds(row);
   const outOfRangeCount = blocks.filter(({ y }) => y > max || y < min).length;
   const outOfRangeClause =
     outOfRangeCount === 0
@@ -74,7 +71,7 @@ export function timeLineChart(row: TimingRow): ChartWithTable {
       summary: `${plural(row.rounds.length, "round")} of two fresh processes; warm-up is shaded${outOfRangeClause}`,
       kind: "scatter",
       isFine: true,
-      x: { label: "block", format: "count", scale: "linear", min: 0, max: nextX },
+      x: { label: "block", format: "count", scale: "linear", min: 0, max: width },
       y: { label, format: "number", scale: "linear", min, max },
       series: [
         ...SIDES.map((side, style) => ({
@@ -94,67 +91,81 @@ export function timeLineChart(row: TimingRow): ChartWithTable {
   };
 }
 
-/** A block before it has a position in the chart. */
-interface MeasuredBlock extends Pick<PlacedBlock, "side" | "event"> {
-  readonly ns: number;
-  readonly words: string;
+/** Places the rounds side by side. `shades` are the x ranges of their warm-ups. */
+function layOut(row: TimingRow): { blocks: PlacedBlock[]; shades: Shade[]; width: number } {
+  const blocks: PlacedBlock[] = [];
+  const shades: Shade[] = [];
+  let x = 0;
+  for (const [index, round] of row.rounds.entries()) {
+    const roundName = `round ${index + 1}${round.confirms ? " (confirmation)" : ""}`;
+    const warmUp = SIDES.flatMap((side) => warmUpBlocks(row, round, side));
+    // A shade extends half a unit beyond its first and its last block.
+    if (warmUp.length > 0) shades.push({ from: x - 0.5, to: x + warmUp.length - 0.5 });
+    for (const { side, ns, name, event } of [...warmUp, ...quadBlocks(round)]) {
+      const words = [`${roundName}, ${name}`, `${side}: ${formatValue(ns, formatOf(row))}`];
+      if (event !== undefined) words.push(EVENTS[event].words);
+      blocks.push({ side, event, x, y: ns, words });
+      x++;
+    }
+    x += GAP;
+  }
+  return { blocks, shades, width: x };
 }
 
 function warmUpBlocks(
   { evidence }: TimingRow,
   { warmUp }: MeasuredRound,
-  side: PlacedBlock["side"],
+  side: Side,
 ): MeasuredBlock[] {
-  const shown = sampleEvenly(warmUp[side]);
-  // The number of blocks after which a probe process saw no more JIT compilation.
-  const settledAt = evidence?.tiers[side]?.blocks ?? Infinity;
-  const firstSettled = shown.find(({ block }) => block >= settledAt);
-  return shown.map((each) => ({
+  const { ns } = warmUp[side];
+  const shownIndices = evenlySpacedIndices(ns.length);
+  // The number of blocks after which the probe saw no more compilation.
+  const blocksUntilSettled = evidence?.tiers[side]?.blocks ?? Infinity;
+  const firstSettledIndex = shownIndices.find((index) => index >= blocksUntilSettled);
+  return shownIndices.map((index) => ({
     side,
-    ns: each.ns,
-    words: `warm-up block ${each.block + 1}`,
-    ...(each === firstSettled ? { event: "settled" as const } : {}),
+    ns: ns[index]!,
+    name: `warm-up block ${index + 1}`,
+    event: index === firstSettledIndex ? "settled" : undefined,
   }));
 }
 
-function timedBlocks({ quads, evidence }: MeasuredRound): MeasuredBlock[] {
-  // `majorBlocks` lists the blocks with a full garbage collection, by their index among one side's blocks.
-  const nextBlockIndex = { base: 0, head: 0 };
-  return quads.flatMap(({ order, ns }, quad) =>
-    ns.map((time, place) => {
-      const side = order[place] === "A" ? "base" : "head";
-      const blockIndex = nextBlockIndex[side]++;
-      const isCollected = evidence?.collections[side].majorBlocks.includes(blockIndex) === true;
-      return {
-        side,
-        ns: time,
-        words: `quad ${quad + 1}`,
-        ...(isCollected ? { event: "collected" as const } : {}),
-      };
-    }),
-  );
+/** At most WARM_UP_BLOCKS indices into a list of this length. */
+function evenlySpacedIndices(length: number): number[] {
+  const stride = Math.max(1, length / WARM_UP_BLOCKS);
+  const count = Math.min(length, WARM_UP_BLOCKS);
+  return Array.from({ length: count }, (_, index) => Math.floor(index * stride));
 }
 
-function sampleEvenly({ ns }: WarmUp): { readonly ns: number; readonly block: number }[] {
-  const stride = Math.max(1, ns.length / WARM_UP_BLOCKS);
-  return Array.from({ length: Math.min(ns.length, WARM_UP_BLOCKS) }, (_, index) => {
-    const block = Math.floor(index * stride);
-    return { ns: ns[block]!, block };
-  });
+function quadBlocks({ quads, evidence }: MeasuredRound): MeasuredBlock[] {
+  const blocks: MeasuredBlock[] = [];
+  const blocksSoFar = { base: 0, head: 0 };
+  for (const [quadIndex, quad] of quads.entries()) {
+    for (const [indexInQuad, ns] of quad.ns.entries()) {
+      const side = quad.order[indexInQuad] === "A" ? "base" : "head";
+      const indexInSide = blocksSoFar[side]++;
+      // `majorBlocks` lists the side's blocks that had a full garbage collection.
+      const hadCollection = evidence?.collections[side].majorBlocks.includes(indexInSide) === true;
+      const event = hadCollection ? "collected" : undefined;
+      blocks.push({ side, ns, name: `quad ${quadIndex + 1}`, event });
+    }
+  }
+  return blocks;
 }
 
-/** Axis bounds that cover the middle 96 % of the timed blocks, with a margin. Outliers are clamped to the edge. */
-function scaleOf({ rounds }: TimingRow): readonly [min: number, max: number] {
+/** The bounds of the y axis. They cover the middle 96 % of the quads' blocks, with more margin above than below. */
+function timeBounds({ rounds }: TimingRow): readonly [min: number, max: number] {
   const times = rounds.flatMap(({ quads }) => quads.flatMap(({ ns }) => ns)).sort((a, b) => a - b);
   const low = quantile(times, 0.02);
   const high = quantile(times, 0.98);
+  // Nearly equal times still get a spread of 2 % of their median.
   const spread = Math.max(quantile(times, 0.5) * 0.02, high - low);
   const [min, max] = roundEnds(low - spread / 2, high + spread);
   return [Math.max(0, min), max];
 }
 
 function mediansTable(row: TimingRow): Table {
-  const medianOf = (round: MeasuredRound, side: PlacedBlock["side"]): string =>
+  const medianOf = (round: MeasuredRound, side: Side): string =>
     formatValue(sideTime({ ...row, rounds: [round] }, side), formatOf(row));
   return tableOf("Median block time by round", row.rounds, [
     ["Round", (_, index) => String(index + 1)],

@@ -2,6 +2,9 @@
  * Explains step-count results: which functions do more work, what counts can miss, and which benchmarks were edited.
  * "Work" is the number of steps (executed JavaScript tokens or WASM instructions) per call, and a benchmark's
  * "floor" is the smallest change that counts.
+ *
+ * A row compares one metric of one benchmark between a base and a head commit. A row of the kind "count" is judged by
+ * its steps, and one of the kind "wall" by its time. Either may have step counts (`row.work`) and rounds of timing.
  */
 import { voidingFlaw } from "../../../records/timing/flaws.js";
 import {
@@ -47,42 +50,50 @@ export function placeText({
   return `${name || "(anonymous)"}${where === "" ? "" : ` (${where.replace(/^\((.*)\)/, "$1")})`}`;
 }
 
+/** ln(head steps / base steps), or 0 if that is unknown. */
 function changeOfWork({ row: { work } }: OfRow): number {
   return work === undefined ? 0 : (workDelta(work) ?? 0);
 }
 
-/** The change of a row's steps; "–" where it has no count. */
-export function workText({ row }: Measured): string {
-  const { work } = row;
-  if (work === undefined || voidingFlaw(row) !== undefined) return "–";
+/** Whether a defect of the benchmark itself (a "voiding flaw") makes its comparison meaningless. */
+function isVoid({ row }: OfRow): boolean {
+  return voidingFlaw(row) !== undefined;
+}
+
+/** The change of a row's steps: "+12 %", or "~+12 %" if the counts vary between runs, or "–" if there is none. */
+export function workText(measured: Measured): string {
+  const { work } = measured.row;
+  if (work === undefined || isVoid(measured)) return "–";
   return `${work.isRepeatable ? "" : "~"}${changeText(workDelta(work))}`;
 }
 
-/**
- * Returns 1 for a row that is slower or does more work than its floor allows, -1 for one that is faster or does less
- * work, and otherwise 0.
- */
+/** The direction of a change is a sign: multiplying a difference by it gives the movement in that direction. */
+const MORE = 1;
+const LESS = -1;
+const UNCHANGED = 0;
+
+/** The direction of the row's verdict, or else that of its work, if the work moved by more than the floor. */
 function directionOf(measured: OfRow): number {
   const { verdict, work } = measured.row;
-  if (work === undefined || voidingFlaw(measured.row) !== undefined) return 0;
-  if (verdict.state === "regressed") return 1;
-  if (verdict.state === "improved") return -1;
+  if (work === undefined || isVoid(measured)) return UNCHANGED;
+  if (verdict.state === "regressed") return MORE;
+  if (verdict.state === "improved") return LESS;
   const change = work.isRepeatable ? changeOfWork(measured) : 0;
-  return Math.abs(change) > Math.log1p(verdict.floor) ? Math.sign(change) : 0;
+  return Math.abs(change) > Math.log1p(verdict.floor) ? Math.sign(change) : UNCHANGED;
 }
 
-/** The functions that explain a change in this direction, the largest first. */
-function causesOf({ row: { work } }: OfRow, direction: number): readonly FunctionWork[] {
-  const growth = ({ base, head }: FunctionWork): number => direction * (head - base);
+/** The functions whose steps moved in this direction, the largest movement first. */
+function movedFunctions({ row: { work } }: OfRow, direction: number): readonly FunctionWork[] {
+  const movement = ({ base, head }: FunctionWork): number => direction * (head - base);
   return (work?.functions ?? [])
-    .filter((one) => growth(one) > 0)
-    .sort((a, b) => growth(b) - growth(a));
+    .filter((one) => movement(one) > 0)
+    .sort((a, b) => movement(b) - movement(a));
 }
 
 /** The function that explains a change; undefined where counts do not show it. */
-function causeOf(measured: OfRow): FunctionWork | undefined {
+function mainCauseOf(measured: OfRow): FunctionWork | undefined {
   const direction = directionOf(measured);
-  const [mainCause] = causesOf(measured, direction);
+  const [mainCause] = movedFunctions(measured, direction);
   // Counts explain a change only if they moved in its direction by more than half the floor.
   const didCountsMove =
     direction * changeOfWork(measured) > Math.log1p(measured.row.verdict.floor) / 2;
@@ -97,8 +108,8 @@ function causeOf(measured: OfRow): FunctionWork | undefined {
 
 /** "more work in mix (hash.js:12)". */
 export function causeWords(measured: OfRow): string | undefined {
-  const cause = causeOf(measured);
-  return cause && `${directionOf(measured) > 0 ? "more" : "less"} work in ${placeText(cause)}`;
+  const cause = mainCauseOf(measured);
+  return cause && `${directionOf(measured) === MORE ? "more" : "less"} work in ${placeText(cause)}`;
 }
 
 /** One row per benchmark. Rows for additional metrics would repeat the same counts. */
@@ -106,16 +117,16 @@ function primaryRows(all: readonly Measured[]): readonly Measured[] {
   return all.filter(({ row }) => row.metric === "wall" || row.kind === "count");
 }
 
-/** Slower rows first. */
+/** Regressions come first, then other rows with more work, then those with less. In each group, larger changes lead. */
 function changedRows(all: readonly Measured[]): readonly Measured[] {
-  // Sorts by regression, then by direction, then by the size of the change.
-  const weight = (one: Measured): number =>
+  // Each factor is so large that the terms after it only break ties.
+  const importance = (one: Measured): number =>
     1e6 * Number(one.row.verdict.state === "regressed") +
     1e3 * directionOf(one) +
     Math.abs(changeOfWork(one));
   return primaryRows(all)
-    .filter((one) => directionOf(one) !== 0)
-    .sort((a, b) => weight(b) - weight(a));
+    .filter((one) => directionOf(one) !== UNCHANGED)
+    .sort((a, b) => importance(b) - importance(a));
 }
 
 /** For each row that changed: its functions with file and line. */
@@ -133,13 +144,13 @@ export function workFindings(all: readonly Measured[]): readonly Finding[] {
 function findingOf(measured: Measured): Finding {
   const work = measured.row.work!;
   const direction = directionOf(measured);
-  const causes = causesOf(measured, direction).slice(0, FUNCTIONS_MAX);
+  const causes = movedFunctions(measured, direction).slice(0, FUNCTIONS_MAX);
   const edited = work.functions.filter((one) => one.isEdited && !causes.includes(one));
   const lines = [...causes, ...edited.slice(0, FUNCTIONS_MAX)].map(
     (one) => `${placeText(one)}: ${stepsText(one)}${one.isEdited ? ", edited" : ""}`,
   );
   const heading = `${measured.name}: ${workText(measured)} work`;
-  if (causeOf(measured) !== undefined) return { heading, lines };
+  if (mainCauseOf(measured) !== undefined) return { heading, lines };
   const files = work.changedFileCount === 0 ? [] : [`changed: ${filesText(work)}`];
   return { heading: `${heading}; counts do not show the cause`, lines: [...lines, ...files] };
 }
@@ -152,6 +163,10 @@ function filesText(work: { changedFiles: readonly string[]; changedFileCount: nu
   return namesText(work.changedFiles, work.changedFileCount);
 }
 
+/**
+ * "a, b, c and 2 more".
+ * @param count the total, if `names` has only the first few
+ */
 function namesText(names: readonly string[], count = names.length): string {
   const rest = count - Math.min(NAMES_MAX, names.length);
   return `${names.slice(0, NAMES_MAX).join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
@@ -173,13 +188,16 @@ export function workRemarks(all: readonly Measured[]): readonly string[] {
 
 /** Remarks on how the benchmark's own definition differs between base and head. */
 function benchRemarks({ row: { bench } }: Measured): string[] {
-  const { shared, differs, renamedFrom } = bench ?? {};
-  return [
-    renamedFrom && `probably renamed from ${renamedFrom}`,
-    shared && `${shared} changed, so both sides ran the head's version`,
-    differs &&
-      `the benchmark differs between base and head (${namesText(differs)}), so their inputs may differ too`,
-  ].filter((line) => typeof line === "string");
+  const { shared: sharedFile, differs: differingFiles, renamedFrom } = bench ?? {};
+  const remarks: string[] = [];
+  if (renamedFrom) remarks.push(`probably renamed from ${renamedFrom}`);
+  if (sharedFile) remarks.push(`${sharedFile} changed, so both sides ran the head's version`);
+  if (differingFiles) {
+    remarks.push(
+      `the benchmark differs between base and head (${namesText(differingFiles)}), so their inputs may differ too`,
+    );
+  }
+  return remarks;
 }
 
 const OUTSIDE_WORDS = {
@@ -196,43 +214,53 @@ function outsideRemarks({ row: { work } }: Measured): string[] {
   });
 }
 
-/** At most one remark on why the step counts alone do not settle this benchmark. The first case that applies wins. */
+/** At most one remark on why the step counts alone do not settle this benchmark. */
 function countRemarks(measured: Measured): string[] {
   const { work, kind, verdict, rounds } = measured.row;
-  if (work === undefined || isSameWork(work) || voidingFlaw(measured.row) !== undefined) return [];
-  // Case 1: an unchanged row that ran no edited function. It gets no remark if it was not timed, and says so if a short
-  // timing confirmed its counts (the reason "counts"). If it needed a full timing, the cases below apply.
+  // With the "same work", the counts are equal and no changed file can affect the row, so they do settle it.
+  if (work === undefined || isSameWork(work) || isVoid(measured)) return [];
+  const isTimed = rounds.length > 0;
+  const isUnchanged = directionOf(measured) === UNCHANGED;
+
+  // A row that ran no edited function gets only a short timing at first.
   const ranNoEditedFunction = work.isUnedited === true;
-  if (kind === "wall" && ranNoEditedFunction && directionOf(measured) === 0) {
-    if (rounds.length === 0) return [];
-    if (verdict.reason === "counts")
+  if (kind === "wall" && ranNoEditedFunction && isUnchanged) {
+    if (!isTimed) return [];
+    const passedShortTiming = verdict.reason === "counts";
+    if (passedShortTiming)
       return [
         `${whyCountsFallShort(work)}, but no edited function ran, and a short timed run found no change`,
       ];
   }
-  // Case 2: the counts vary or are incomplete. `uncounted` completes "it …" with the work that they miss.
+
   if (!work.isRepeatable) return [NOT_REPEATABLE];
+  // `uncounted` is a verb phrase that names the work that the counts miss.
   if (work.uncounted !== null) return [`some work is not counted: it ${work.uncounted}`];
-  // Case 3: the row passed with `--count`, but it has new code that did not run, or edits that were not timed.
-  const isPassed = kind === "count" && verdict.state === "equivalent";
-  const withUnrunCode = work.functions.filter(({ hasIdleCode }) => hasIdleCode).map(placeText);
-  if (isPassed && withUnrunCode.length > 0) {
-    return [`new code in ${namesText(withUnrunCode)} did not run in the counted calls`];
-  }
-  const isTimed = rounds.length > 0;
-  const edited = work.functions.filter(({ isEdited }) => isEdited).map(placeText);
-  if (isPassed && !isTimed && edited.length > 0) {
-    return [`${namesText(edited)} was edited; only timing can show the full effect`];
-  }
-  // Case 4: the counts are equal, but may miss a change. A row that did change has its own finding (see findingOf).
-  if (!work.isEqual || directionOf(measured) !== 0) return [];
+
+  const passedByCounts = kind === "count" && verdict.state === "equivalent";
+  const caveat = passedByCounts ? uncheckedEditsRemark(work, isTimed) : null;
+  if (caveat !== null) return [caveat];
+
+  if (!work.isEqual || !isUnchanged) return [];
   const ending = isTimed ? ", so the time was measured" : ", which counts cannot judge";
   return [`equal counts, but ${whyCountsFallShort(work)}${ending}`];
 }
 
-/** Why equal counts are not enough. `unseen` completes "it …" with something that counts cannot see. */
+/** Names the edits that a pass by step counts says little about. Null if there are none. */
+function uncheckedEditsRemark({ functions }: RowWork, isTimed: boolean): string | null {
+  const withUnrunCode = functions.filter(({ hasIdleCode }) => hasIdleCode).map(placeText);
+  if (withUnrunCode.length > 0)
+    return `new code in ${namesText(withUnrunCode)} did not run in the counted calls`;
+  const edited = functions.filter(({ isEdited }) => isEdited).map(placeText);
+  if (!isTimed && edited.length > 0)
+    return `${namesText(edited)} was edited; only timing can show the full effect`;
+  return null;
+}
+
+/** Why equal counts are not enough. */
 function whyCountsFallShort(work: RowWork): string {
   if (work.changedFileCount > 0) return `${filesText(work)} changed`;
+  // `unseen` is a verb phrase that says why the benchmark may read files that were not compared.
   return work.unseen === null ? "the counts vary" : `it ${work.unseen}`;
 }
 
