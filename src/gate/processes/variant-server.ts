@@ -1,15 +1,20 @@
-/** Answers the requests of a child process, which holds one variant at a time. */
+/**
+ * Runs in a timing process, and answers the requests of its parent. The process holds one variant at a time: one timed
+ * function of a benchmark. "prepare" loads it, and most other requests then run it in blocks, which are batches of
+ * calls that are timed together. The `Request` type describes each request.
+ */
 import { openVariant, type OpenVariant } from "./variants.js";
 import { BlockTimer, generatedLoop, PROCESS_CLOCK, type Clock } from "../timing/block-timer.js";
 import { CollectionLog } from "../timing/collections.js";
 import { writes } from "../copies/writes.js";
-import { FigureSide } from "../figures/figure-side.js";
+import { FigureSide, type HeldVariant } from "../figures/figure-side.js";
 import type { VariantSource, Reply, Request, SuiteLoader } from "./messages.js";
 import { probeTiers } from "../timing/tiers.js";
 import { TrialSide } from "./trial-side.js";
 
 interface ActiveVariant extends OpenVariant {
   readonly timer: BlockTimer;
+  /** Measures CPU and heap usage, latency under load, and the growth of the time with the input size. */
   readonly figures: FigureSide;
 }
 
@@ -17,6 +22,7 @@ export class VariantServer {
   readonly #clock: Clock;
   readonly #open: typeof openVariant;
   readonly #gcLog = new CollectionLog();
+  /** Times whole simulation trials, which need no "prepare". */
   readonly #trials = new TrialSide();
   #active: ActiveVariant | undefined;
 
@@ -25,18 +31,21 @@ export class VariantServer {
     this.#open = open;
   }
 
-  /** A request also carries the `SuiteLoader` fields, so some calls below pass it twice: as source and as loader. */
   async answer(request: Request & SuiteLoader): Promise<Reply> {
+    // Besides its own fields, a request carries those that tell how to load a user's benchmark file (a suite).
+    const loader: SuiteLoader = request;
     if (request.ask === "benches") {
-      return { listing: await (await import("../suites/file.js")).listSuite(request, request) };
+      const { listSuite } = await import("../suites/file.js");
+      return { listing: await listSuite(request, loader) };
     }
     if (request.ask === "survey") {
-      return { survey: await (await import("../wasm/survey.js")).survey(request, request) };
+      const { survey } = await import("../wasm/survey.js");
+      return { survey: await survey(request, loader) };
     }
     if (request.ask === "open-trial" || request.ask === "step-trial") {
       return this.#trials.answer(request);
     }
-    if (request.ask === "prepare") return this.#prepare(request.source, request, request.compares);
+    if (request.ask === "prepare") return this.#prepare(request.source, loader, request.compares);
     if (request.ask === "close") return this.close();
     if (this.#active === undefined) throw new Error("no variant was prepared");
     const { variant, timer, figures, task } = this.#active;
@@ -60,18 +69,14 @@ export class VariantServer {
       case "figure":
         return { figure: await figures.answer(request) };
       case "tiers": {
-        const { calls } = request;
-        // Empty blocks get their own loop, so that the variant's loop sees no other function.
-        const emptyLoop = generatedLoop();
-        const block = (run: () => unknown) => timer.block(calls, run);
-        const timeEmptyBlock = () => timer.block(1, () => 0, emptyLoop);
-        const tiers = await probeTiers(variant, timer.loop, calls, block, timeEmptyBlock);
+        const tiers = await findCompilerTiers(this.#active, request.calls);
         return tiers === null ? {} : { tiers };
       }
       case "block": {
         if (request.collects) this.#clock.collectGarbage();
         const start = this.#clock.now();
         const block = await timer.block(request.calls);
+        // The log needs the block's time span to tell which collections fell inside it.
         this.#gcLog.block(start, this.#clock.now());
         return { block };
       }
@@ -82,24 +87,12 @@ export class VariantServer {
     await this.close();
     const opened = await this.#open(source, loader, compares);
     if (opened === null) return { missing: true };
-    // `task` is set only for a variant from a user's suite.
-    const { variant, size, sizes, headlineSize, task } = opened;
-    const figures = new FigureSide(
-      {
-        run: variant.run.bind(variant),
-        newLoop: generatedLoop,
-        sizes,
-        headlineSize,
-        at: async (otherSize) => {
-          const sized = await opened.at(otherSize);
-          return { run: sized.run.bind(sized), digest: sized.digest?.() ?? null };
-        },
-      },
-      this.#clock,
-    );
+    const figures = new FigureSide(heldVariantOf(opened), this.#clock);
+    const { variant, size, task } = opened;
     this.#active = { ...opened, figures, timer: new BlockTimer(variant, this.#clock) };
-    // Stop tracking the suite's file writes until `close`, while the variant is timed.
+    // A guard checks the path of every file that a suite writes. That takes time, so it is paused until `close`.
     writes.isPaused = true;
+    // Only a variant from a suite has a `task`. `written` lists what the suite has written outside the project.
     const written = [...writes.outside];
     const taskFields = task && { task: task.facts, digests: task.results.digests, written };
     return {
@@ -117,4 +110,31 @@ export class VariantServer {
     await active?.close();
     return {};
   }
+}
+
+/** Adapts a variant to the interface that `FigureSide` needs. */
+function heldVariantOf(opened: OpenVariant): HeldVariant {
+  const { variant, sizes, headlineSize } = opened;
+  return {
+    run: variant.run.bind(variant),
+    newLoop: generatedLoop,
+    sizes,
+    headlineSize,
+    at: async (otherSize) => {
+      const sized = await opened.at(otherSize);
+      return { run: sized.run.bind(sized), digest: sized.digest?.() ?? null };
+    },
+  };
+}
+
+/** Runs blocks until V8 stops recompiling the variant, and reports which compiler tiers then run it. */
+function findCompilerTiers(
+  { variant, timer }: ActiveVariant,
+  calls: number,
+): ReturnType<typeof probeTiers> {
+  // V8 optimises a loop for the functions that it has called, so empty blocks must not use the variant's loop.
+  const emptyLoop = generatedLoop();
+  const timeBlock = (run: () => unknown) => timer.block(calls, run);
+  const timeEmptyBlock = () => timer.block(1, () => 0, emptyLoop);
+  return probeTiers(variant, timer.loop, calls, timeBlock, timeEmptyBlock);
 }

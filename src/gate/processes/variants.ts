@@ -1,6 +1,7 @@
 /**
  * Loads a variant (one timed function of a benchmark) in a child process. It may come from one of hearsay's kernels, a
- * canary (a noise check), a WASM node program, or a user's suite.
+ * canary (a noise check), a WASM node program, or a user's benchmark file (a suite). The variants of a suite are
+ * called tasks.
  */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -15,9 +16,9 @@ import { prepareTask } from "../suites/task.js";
 /** The part of a benchmark's declaration that is used here. bench/kernels/bench.ts has the full type. */
 interface DeclaredVariant extends TimedVariant {
   readonly name: string;
-  /** Describes the result of the first call. */
+  /** A short text, such as a hash, that identifies the result of the first call. Base and head must agree on it. */
   digest?(): string;
-  /** Describes the state behind that result. */
+  /** The same for the state that the call has left in memory. */
   state?(): string;
   /** Returns an error message if the result is wrong. */
   check?(): string | undefined;
@@ -25,9 +26,14 @@ interface DeclaredVariant extends TimedVariant {
 }
 interface DeclaredBench {
   readonly id: string;
+  /** The input size at which the benchmark is normally timed. */
   readonly headlineSize: number;
+  /** All input sizes, smallest first. */
   readonly sizes: readonly number[];
-  /** `only`: the variant that will run. The benchmark may omit the others. */
+  /**
+   * Builds the variants (`arms`) for one input size.
+   * @param only the variant that will run. The benchmark may omit the others.
+   */
   prepare(size: number, only?: string): Promise<{ readonly arms: readonly DeclaredVariant[] }>;
 }
 
@@ -44,8 +50,8 @@ export interface OpenVariant extends Pick<DeclaredBench, "sizes" | "headlineSize
 }
 
 /**
- * Loads the variant that `source` names. The variants of a user's suite are called tasks. A process can open only one
- * of them in this way, because the file runs once; use `walkSuite` to visit all of them.
+ * Loads the variant that `source` names. A process can open only one task in this way, because a suite runs only once;
+ * use `walkSuite` to visit all of its tasks.
  * @param compares whether to call the task many times, and keep the digest of each result
  * @returns null when the source has no such variant
  */
@@ -64,10 +70,10 @@ export async function openVariant(
   if (bench === undefined) return null;
   const { sizes, headlineSize } = bench;
   const size = source.smallest ? sizes[0]! : headlineSize;
-  const variant = await loadVariant(bench, source.variant, size);
+  const variant = await prepareVariant(bench, source.variant, size);
   if (variant === undefined) return null;
   const at = async (otherSize: number): Promise<DeclaredVariant> =>
-    (await loadVariant(bench, source.variant, otherSize))!;
+    (await prepareVariant(bench, source.variant, otherSize))!;
   return {
     variant,
     size,
@@ -78,18 +84,22 @@ export async function openVariant(
   };
 }
 
+/** Runs the suite until it is about to time the batch of tasks that contains this one, and pauses it there. */
 async function openTask(
   source: VariantSource & { readonly root: string; readonly suite: string },
   loader: SuiteLoader,
   compares: boolean,
 ): Promise<OpenVariant | null> {
-  const batch = await (await import("../suites/file.js")).openBatch(source, loader);
+  const { openBatch } = await import("../suites/file.js");
+  const batch = await openBatch(source, loader);
   if (batch === null) return null;
   const task = batch.tasks.find(({ name }) => name === source.variant)!;
   const variant = await prepareTask(task, compares).catch(async (error: unknown) => {
     await batch.close();
     throw error;
   });
+  // The facts are stored with the task's times. `isEmpty` and `rare` are only known after timing, so they get defaults.
+  // `amounts` has the items and bytes that one call processes, if the task declares them.
   const facts: TaskFacts = {
     file: source.suite,
     loader: typeof loader.vite === "string" ? "vite" : "node",
@@ -115,34 +125,42 @@ async function openTask(
   };
 }
 
-async function loadVariant(
+async function prepareVariant(
   bench: DeclaredBench,
   name: string,
   size: number,
 ): Promise<DeclaredVariant | undefined> {
-  const found = (await bench.prepare(size, name)).arms.find((one) => one.name === name);
-  // `check` and `digest` need a first call. A variant with its own loop is not called here.
-  if (found?.loop === undefined) found?.run();
-  const problem = found?.check?.();
+  const { arms: variants } = await bench.prepare(size, name);
+  const variant = variants.find((one) => one.name === name);
+  if (variant === undefined) return undefined;
+  // `check` and `digest` need a first call. A variant that brings its own timing loop is not called here.
+  if (variant.loop === undefined) variant.run();
+  const problem = variant.check?.();
   if (problem !== undefined) throw new Error(problem);
-  return found;
+  return variant;
 }
 
-async function loadBenches({
-  root,
-  suite,
-  bench,
-}: VariantSource): Promise<readonly DeclaredBench[]> {
-  if (root === null) return canaries; // A canary belongs to no checkout.
-  if (suite === null) return []; // This side lacks the file.
-  if (suite !== undefined) {
-    // The file is a node program, because `openVariant` has handled suites.
-    const url = pathToFileURL(artifact("measure", "program.js")).href;
-    const { messageBench } = (await import(url)) as {
-      messageBench: (id: string, root: string, file: string) => DeclaredBench;
-    };
-    return [messageBench(bench, root, suite)];
-  }
+/** The benchmarks of any source other than a suite. */
+async function loadBenches(source: VariantSource): Promise<readonly DeclaredBench[]> {
+  const { root, suite: file, bench } = source;
+  // A canary belongs to no checkout.
+  if (root === null) return canaries;
+  // A null file means that this side lacks the benchmark. No file at all means one of hearsay's kernels.
+  if (file === null) return [];
+  if (file === undefined) return loadKernelBenches(root);
+  return [await loadProgramBench(bench, root, file)];
+}
+
+async function loadKernelBenches(root: string): Promise<readonly DeclaredBench[]> {
   const url = pathToFileURL(join(root, "dist", "bench", "kernels.js")).href;
   return ((await import(url)) as { kernelBenches: readonly DeclaredBench[] }).kernelBenches;
+}
+
+/** The benchmark that hearsay generates for the WASM node program in `file`. */
+async function loadProgramBench(id: string, root: string, file: string): Promise<DeclaredBench> {
+  const url = pathToFileURL(artifact("measure", "program.js")).href;
+  const { messageBench } = (await import(url)) as {
+    messageBench: (id: string, root: string, file: string) => DeclaredBench;
+  };
+  return messageBench(id, root, file);
 }

@@ -1,14 +1,17 @@
-/** Profiles variants, each in a new process, and writes their .cpuprofile files. */
+/** Profiles variants (the timed functions of benchmarks), each in a new process, and writes their .cpuprofile files. */
 import { join } from "node:path";
 import { replaceWhole } from "../../records/whole-file.js";
 import type { RowProfile } from "../../records/timing/work.js";
 import { sum } from "../../shared/statistics/sum.js";
+import type { SourceLocation } from "../count/messages.js";
 import { inOneProcess, type Outcome } from "../count/process.js";
 import type { VariantSource } from "../processes/messages.js";
 import { HARNESS, type VariantProfile } from "./side.js";
 
 export interface Profiled {
+  /** The path of the .cpuprofile file. */
   readonly file: string;
+  /** Each sampled function, with its self time (`ns`) per call of the variant. */
   readonly functions: VariantProfile["functions"];
 }
 
@@ -16,6 +19,7 @@ export interface ProfilePlan {
   /** Where the files go. */
   readonly folder: string;
   readonly signal: AbortSignal;
+  /** Reports progress before each variant. `done` is the number of variants before it. */
   readonly onVariant: (name: string, done: number) => void;
 }
 
@@ -46,23 +50,28 @@ export async function profileVariants(
       results.push(outcome.status === "failed" ? outcome.reason : "it is not declared");
       continue;
     }
-    const safeName = name
-      .replace(/[^\p{L}\p{N}.]+/gu, "-")
-      .replace(/^[.-]+/, "")
-      .slice(-NAME_CHARS_MAX);
+    const safeName = safeFileName(name);
     // Compare in lower case, because some file systems are case-insensitive.
-    const unique = usedNames.has(safeName.toLowerCase())
-      ? `${safeName}-${results.length + 1}`
-      : safeName;
-    usedNames.add(unique.toLowerCase());
-    const file = join(folder, `${unique}.cpuprofile`);
+    const isTaken = usedNames.has(safeName.toLowerCase());
+    const uniqueName = isTaken ? `${safeName}-${results.length + 1}` : safeName;
+    usedNames.add(uniqueName.toLowerCase());
+    const file = join(folder, `${uniqueName}.cpuprofile`);
     replaceWhole(file, JSON.stringify(outcome.value.profile));
     results.push({ file, functions: outcome.value.functions });
   }
   return results;
 }
 
+/** For example, "bench/parse long lines" becomes "bench-parse-long-lines". A long name keeps its end. */
+function safeFileName(name: string): string {
+  return name
+    .replace(/[^\p{L}\p{N}.]+/gu, "-")
+    .replace(/^[.-]+/, "")
+    .slice(-NAME_CHARS_MAX);
+}
+
 /**
+ * Profiles one variant.
  * Before Node 26, V8 often charges an inlined function to its caller, which is the harness's loop. Such a profile is
  * taken again without inlining. That run is slower, so its shares are scaled to the time of the first.
  */
@@ -76,14 +85,14 @@ async function profileSource(
     return inOneProcess<VariantProfile>([request], signal)[0]!;
   };
   const withInlining = await profileWith([]);
-  if (withInlining.status !== "done" || harnessShare(withInlining.value) <= HARNESS_SHARE_MAX)
-    return withInlining;
+  if (withInlining.status !== "done") return withInlining;
+  if (harnessShare(withInlining.value) <= HARNESS_SHARE_MAX) return withInlining;
+
   const withoutInlining = await profileWith(NO_INLINING);
-  if (
-    withoutInlining.status !== "done" ||
-    harnessShare(withoutInlining.value) >= harnessShare(withInlining.value)
-  )
-    return withInlining;
+  if (withoutInlining.status !== "done") return withInlining;
+  const isNoBetter = harnessShare(withoutInlining.value) >= harnessShare(withInlining.value);
+  if (isNoBetter) return withInlining;
+
   const scale = callNs(withInlining.value) / callNs(withoutInlining.value);
   const functions = withoutInlining.value.functions.map((each) => ({
     ...each,
@@ -92,6 +101,7 @@ async function profileSource(
   return { status: "done", value: { ...withoutInlining.value, functions } };
 }
 
+/** The time of one call of the variant, which is the sum of all self times. */
 function callNs({ functions }: VariantProfile): number {
   return sum(functions, ({ ns }) => ns);
 }
@@ -100,25 +110,33 @@ function harnessShare(profile: VariantProfile): number {
   return (profile.functions.find(({ name }) => name === HARNESS.name)?.ns ?? 0) / callNs(profile);
 }
 
-/** Puts the functions of two profiles side by side. Lines move between commits, so file and name identify a function. */
+/** A function and its self time on each side, in nanoseconds per call of the variant. */
+type FunctionTimes = SourceLocation & { readonly base: number; readonly head: number };
+
+/** Lists the functions of two profiles with their times on both sides, the slowest first. */
 export function sideBySide(base: Profiled, head: Profiled): RowProfile {
-  const entries = [
+  // Each entry has the time of one side, so adding up the entries of a function gives its times on both.
+  const oneSided = [
     ...head.functions.map(({ ns, ...location }) => ({ ...location, base: 0, head: ns })),
     ...base.functions.map(({ ns, ...location }) => ({ ...location, base: ns, head: 0 })),
   ];
-  type Entry = (typeof entries)[number];
-  const sumEntries = (same: readonly Entry[]): Entry =>
-    same.reduce((sum, one) => ({ ...sum, base: sum.base + one.base, head: sum.head + one.head }));
-  const all = [...Map.groupBy(entries, ({ file, name }) => `${file} ${name}`).values()]
-    .map(sumEntries)
+  // Lines move between commits, so file and name identify a function.
+  const byFunction = Map.groupBy(oneSided, ({ file, name }) => `${file} ${name}`);
+  const slowestFirst = [...byFunction.values()]
+    .map(addUp)
     .sort((a, b) => Math.max(b.base, b.head) - Math.max(a.base, a.head));
-  const others = all.slice(FUNCTIONS_MAX);
-  const othersLocation = { name: "(others)", file: "", line: null };
-  return {
-    files: { base: base.file, head: head.file },
-    functions: [
-      ...all.slice(0, FUNCTIONS_MAX),
-      ...(others.length === 0 ? [] : [{ ...sumEntries(others), ...othersLocation }]),
-    ],
-  };
+  const functions = slowestFirst.slice(0, FUNCTIONS_MAX);
+  const others = slowestFirst.slice(FUNCTIONS_MAX);
+  if (others.length > 0)
+    functions.push({ ...addUp(others), name: "(others)", file: "", line: null });
+  return { files: { base: base.file, head: head.file }, functions };
+}
+
+/** Sums the times of each side. The result has the location of the first entry. */
+function addUp(entries: readonly FunctionTimes[]): FunctionTimes {
+  return entries.reduce((total, { base, head }) => ({
+    ...total,
+    base: total.base + base,
+    head: total.head + head,
+  }));
 }

@@ -1,4 +1,8 @@
-/** Profiles a variant in a child process: V8 samples the main thread while it runs the usual timing loop. */
+/**
+ * Profiles a variant (the timed function of a benchmark) in a child process. V8 samples the main thread while it runs
+ * the usual timing loop, and the samples are then mapped to source files. Samples in the harness, which is hearsay's
+ * timing code, are all charged to one entry.
+ */
 import { globSync, readFileSync, statSync } from "node:fs";
 import { Session, type Profiler, type Runtime } from "node:inspector";
 import { join } from "node:path";
@@ -25,6 +29,7 @@ export interface VariantProfile {
 const INTERVAL_US = 200;
 const SAMPLED_MS = 500;
 const WARM_UP_MS = 200;
+/** A block is one run of the timing loop. Its number of calls doubles until it lasts this long. */
 const BLOCK_MS = 5;
 
 /** V8's names for samples in which no function ran. */
@@ -34,6 +39,7 @@ const GENERATED_LOOP_NAMES = /^(loop\d+|keep|flatten)$/;
 export const HARNESS: SourceLocation = { name: "(harness)", file: "", line: null };
 
 export interface ProfileSide {
+  /** The temporary checkout from which the variant was loaded. */
   readonly root: string;
   /** Paths in the profile are rewritten to this folder, because the temporary checkout will be removed. */
   readonly repository: string;
@@ -49,31 +55,7 @@ export async function profileVariant(
   session.connect();
   post(session, "Profiler.enable");
   post(session, "Profiler.setSamplingInterval", { interval: INTERVAL_US });
-  const loop = variant.newLoop();
-  // A block is one run of the loop. Its calls double until it lasts BLOCK_MS, and carry over from the warm-up.
-  const block = { calls: 1 };
-  /** Calls the variant for `ms` of running time, and returns the nanoseconds per call. */
-  const runFor = async (ms: number): Promise<number> => {
-    const start = moment();
-    let calls = 0;
-    let end = start;
-    // `ranShare` is the share of an interval that was not spent waiting for a CPU. The outer loop makes up for waits.
-    // Keep moment() out of the inner loop: it makes a system call, which would show in the profile.
-    let leftMs = ms;
-    while (leftMs > 0) {
-      let blockStart = end.ms;
-      const until = blockStart + leftMs;
-      while (blockStart < until) {
-        await loop(variant.run, block.calls);
-        calls += block.calls;
-        if (performance.now() - blockStart < BLOCK_MS) block.calls *= 2;
-        blockStart = performance.now();
-      }
-      end = moment();
-      leftMs = ms - (end.ms - start.ms) * ranShare(start, end);
-    }
-    return (1e6 * (end.ms - start.ms) * ranShare(start, end)) / calls;
-  };
+  const runFor = createRunner(variant);
   // Profile the warm-up too: V8 attributes samples to inlined functions only in code optimised during profiling.
   post(session, "Profiler.start");
   await runFor(WARM_UP_MS);
@@ -81,22 +63,15 @@ export async function profileVariant(
   post(session, "Profiler.start");
   const callNs = await runFor(SAMPLED_MS);
   const { profile } = post<Profiler.StopReturnType>(session, "Profiler.stop");
-  // The debugger would slow WebAssembly, so it starts only now.
-  const includesEarlierScripts = true;
-  const isSkipped = (url: string): boolean => !isOwn && isHarness(url);
-  const scripts = new Scripts(session, new SideFolder(root), includesEarlierScripts, isSkipped);
-  const wasmLocationOf = wasmFinder(session, root);
-  const locations = profile.nodes.map(({ callFrame }) =>
-    callFrame.url.startsWith("wasm:")
-      ? wasmLocationOf(callFrame)
-      : scriptLocationOf(callFrame, scripts),
-  );
+  const locations = locateNodes(profile, session, root, isOwn);
   session.disconnect();
-  const top = new SideFolder(repository).top;
-  const nodes = profile.nodes.map((node, at) => withSourceLocation(node, locations[at]!, top));
+  const repositoryTop = new SideFolder(repository).top;
+  const nodes = profile.nodes.map((node, at) =>
+    withSourceLocation(node, locations[at]!, repositoryTop),
+  );
   const frames = profile.nodes.map(({ callFrame }, at) => ({
     ...locations[at]!,
-    isWasm: callFrame.url.startsWith("wasm:"),
+    isWasm: isWasmFrame(callFrame),
   }));
   return {
     profile: { ...profile, nodes },
@@ -105,82 +80,139 @@ export async function profileVariant(
   };
 }
 
+/**
+ * Returns a function that calls the variant for `ms` milliseconds, and gives the nanoseconds per call. Time that the
+ * thread spends waiting for a CPU counts towards neither. The block size carries over from one use to the next.
+ */
+function createRunner(variant: ReadyVariant): (ms: number) => Promise<number> {
+  const loop = variant.newLoop();
+  let blockCalls = 1;
+  return async function runFor(ms) {
+    // A moment is a reading of the clock (`ms`) and of the time spent waiting. `ranShare` is the share of the time
+    // between two moments that was not spent waiting.
+    const start = moment();
+    let end = start;
+    let calls = 0;
+    let leftMs = ms;
+    // The inner loop runs for `leftMs` by the clock, and the outer loop repeats it to make up for the waiting.
+    // Keep moment() out of the inner loop: it makes a system call, which would show in the profile.
+    while (leftMs > 0) {
+      let blockStart = end.ms;
+      const until = blockStart + leftMs;
+      while (blockStart < until) {
+        await loop(variant.run, blockCalls);
+        calls += blockCalls;
+        if (performance.now() - blockStart < BLOCK_MS) blockCalls *= 2;
+        blockStart = performance.now();
+      }
+      end = moment();
+      leftMs = ms - (end.ms - start.ms) * ranShare(start, end);
+    }
+    return (1e6 * (end.ms - start.ms) * ranShare(start, end)) / calls;
+  };
+}
+
+/** The source location of each profile node. This starts the debugger, which slows WebAssembly, so call it last. */
+function locateNodes(
+  { nodes }: Profiler.Profile,
+  session: Session,
+  root: string,
+  isOwn: boolean,
+): SourceLocation[] {
+  const includesEarlierScripts = true;
+  const isSkipped = (url: string): boolean => !isOwn && isHarness(url);
+  const scripts = new Scripts(session, new SideFolder(root), includesEarlierScripts, isSkipped);
+  const wasmLocationOf = wasmFinder(session, root);
+  return nodes.map(({ callFrame }) =>
+    isWasmFrame(callFrame) ? wasmLocationOf(callFrame) : scriptLocationOf(callFrame, scripts),
+  );
+}
+
+function isWasmFrame({ url }: Runtime.CallFrame): boolean {
+  return url.startsWith("wasm:");
+}
+
 function scriptLocationOf(frame: Runtime.CallFrame, scripts: Scripts): SourceLocation {
   const { functionName: name, url, scriptId, lineNumber, columnNumber } = frame;
   if (url.startsWith("node:")) return { name, file: url, line: null };
   const script = scripts.get(scriptId);
-  // The harness is hearsay's timing code. Its generated loops have no URL, so they are recognised by name. Its files
-  // are left out of `scripts`, so their `script` is null.
+  // The harness's generated loops have no URL, so they are recognised by name. Its files are skipped by `scripts`, so
+  // their `script` is null.
   const isHarnessFrame = url === "" ? GENERATED_LOOP_NAMES.test(name) : script === null;
   if (isHarnessFrame) return HARNESS;
   if (script === null) return { name, file: "", line: null };
+  // `placeAt` follows the script's source map, if it has one.
   return script.placeAt(script.offsetOf(lineNumber, Math.max(0, columnNumber)), name);
 }
+
+/** Finds the function of a WASM module that contains a byte offset. */
+type FunctionLookup = (offset: number) => SourceLocation | undefined;
 
 /**
  * Makes a function that finds the source location of a WASM frame, whose column is a byte offset in its module. V8
  * itself knows only the names from the module's name section.
  */
 function wasmFinder(session: Session, root: string): (frame: Runtime.CallFrame) => SourceLocation {
-  /** Reads a loaded module, and returns a lookup of its functions by byte offset. */
-  const read = (scriptId: string): ((offset: number) => SourceLocation | undefined) => {
-    const source = post<{ bytecode: string }>(session, "Debugger.getScriptSource", { scriptId });
-    const bytes = Buffer.from(source.bytecode, "base64");
-    const path = globSync("**/*.wasm", { cwd: root, exclude: ["**/node_modules/**"] })
-      .map((file) => join(root, file))
-      .find((file) => statSync(file).size === bytes.length && readFileSync(file).equals(bytes));
-    const module = new WasmModule(bytes);
-    const locations = wasmPlaces(new SideFolder(root), module, bytes, path);
-    const ends = module.functions.map(
-      ({ body }) => body.byteOffset - bytes.byteOffset + body.length,
-    );
-    return (offset) => locations[ends.findIndex((end) => offset < end)];
-  };
-  const modules = new Map<string, ReturnType<typeof read>>();
-  return ({ functionName, scriptId, columnNumber }) => {
-    const unknown = { name: functionName.replace(/^\$/, ""), file: "(WebAssembly)", line: null };
+  const lookups = new Map<string, FunctionLookup>();
+  return ({ functionName, scriptId, columnNumber: byteOffset }) => {
+    const fallback = { name: functionName.replace(/^\$/, ""), file: "(WebAssembly)", line: null };
     // The code that calls into a module has a frame too, but is not one of its functions.
-    if (/^(js|wasm)-to-/.test(functionName)) return unknown;
+    if (/^(js|wasm)-to-/.test(functionName)) return fallback;
     try {
-      if (!modules.has(scriptId)) modules.set(scriptId, read(scriptId));
+      if (!lookups.has(scriptId)) lookups.set(scriptId, readModule(session, root, scriptId));
     } catch {
-      // V8 has collected the module.
-      return unknown;
+      // V8 has garbage-collected the module.
+      return fallback;
     }
-    const location = modules.get(scriptId)!(columnNumber);
-    return location === undefined ? unknown : { ...location, name: location.name || unknown.name };
+    const location = lookups.get(scriptId)!(byteOffset);
+    return location === undefined
+      ? fallback
+      : { ...location, name: location.name || fallback.name };
   };
 }
 
-/** Points a profile node to its source file below `top`. Without a line or a real file, it changes at most the name. */
+/** Fetches the bytes of a loaded WASM module from the debugger, and indexes its functions. */
+function readModule(session: Session, root: string, scriptId: string): FunctionLookup {
+  const source = post<{ bytecode: string }>(session, "Debugger.getScriptSource", { scriptId });
+  const bytes = Buffer.from(source.bytecode, "base64");
+  // V8 does not know which file the module came from, so look for one with the same bytes.
+  const path = globSync("**/*.wasm", { cwd: root, exclude: ["**/node_modules/**"] })
+    .map((file) => join(root, file))
+    .find((file) => statSync(file).size === bytes.length && readFileSync(file).equals(bytes));
+  const module = new WasmModule(bytes);
+  // Both arrays have one entry per function, in the module's order. Each `body` is a view into `bytes`.
+  const locations = wasmPlaces(new SideFolder(root), module, bytes, path);
+  const endOffsets = module.functions.map(
+    ({ body }) => body.byteOffset - bytes.byteOffset + body.length,
+  );
+  return (offset) => locations[endOffsets.findIndex((end) => offset < end)];
+}
+
+/** Points a profile node to its source file in the repository, so that a profile viewer can open it. */
 function withSourceLocation(
   node: Profiler.ProfileNode,
   location: SourceLocation,
-  top: string,
+  repositoryTop: string,
 ): Profiler.ProfileNode {
-  // A name in parentheses, such as "(generated code)", is not a real file.
+  // Without a line or a real file, only the name can be improved. "(generated code)" and the like are not real files.
   if (location.line === null || location.file.startsWith("(")) {
-    return {
-      ...node,
-      callFrame: {
-        ...node.callFrame,
-        functionName: location.file === "" ? node.callFrame.functionName : location.name,
-      },
-    };
+    const functionName = location.file === "" ? node.callFrame.functionName : location.name;
+    return { ...node, callFrame: { ...node.callFrame, functionName } };
   }
-  const url = pathToFileURL(fileOf(location.file) ?? join(top, location.file)).href;
-  const isMoved = location.line !== node.callFrame.lineNumber + 1;
-  const callFrame = {
-    ...node.callFrame,
-    functionName: location.name,
-    url,
-    lineNumber: location.line - 1,
-  };
-  // Per-line samples refer to the built file, so drop them if the line has moved.
-  return isMoved ? { ...node, callFrame, positionTicks: [] } : { ...node, callFrame };
+  // `fileOf` is null for a relative path.
+  const url = pathToFileURL(fileOf(location.file) ?? join(repositoryTop, location.file)).href;
+  // V8 counts lines from 0, and a `SourceLocation` from 1.
+  const lineNumber = location.line - 1;
+  const callFrame = { ...node.callFrame, functionName: location.name, url, lineNumber };
+  if (lineNumber === node.callFrame.lineNumber) return { ...node, callFrame };
+  // The samples per line refer to the built file, whose lines differ from those of the source, so drop them.
+  return { ...node, callFrame, positionTicks: [] };
 }
 
-/** Computes self times from sample counts, not intervals, so that time spent waiting for a CPU is excluded. */
+/**
+ * Divides `callNs`, the time of one call, among the functions in proportion to their samples. It counts samples instead
+ * of adding their intervals, so that time spent waiting for a CPU is excluded.
+ */
 function selfTimes(
   { nodes }: Profiler.Profile,
   locations: readonly SourceLocation[],
@@ -190,8 +222,10 @@ function selfTimes(
     .map(({ hitCount = 0 }, at) => ({ location: locations[at]!, hitCount }))
     .filter(({ location, hitCount }) => hitCount > 0 && !IDLE.has(location.name));
   const hitsOf = (all: typeof sampled): number => sum(all, (one) => one.hitCount);
-  const hits = hitsOf(sampled);
-  return [...Map.groupBy(sampled, ({ location }) => JSON.stringify(location)).values()]
-    .map((same) => ({ ...same[0]!.location, ns: (callNs * hitsOf(same)) / hits }))
+  const totalHits = hitsOf(sampled);
+  // A function has one node for each call path that leads to it.
+  const byFunction = Map.groupBy(sampled, ({ location }) => JSON.stringify(location));
+  return [...byFunction.values()]
+    .map((group) => ({ ...group[0]!.location, ns: (callNs * hitsOf(group)) / totalHits }))
     .sort((a, b) => b.ns - a.ns);
 }

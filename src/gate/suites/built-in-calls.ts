@@ -1,6 +1,7 @@
 /**
- * Counts a task's calls to expensive built-in functions, which step counts treat as cheap. These functions are pure,
- * so V8 may remove the calls but cannot make them fast.
+ * Counts how often a task (a user's benchmarked function) calls expensive built-in functions. hearsay estimates the
+ * work of a task by counting the steps of its own code, which misses the work inside built-ins. The built-ins below are
+ * always slow, so if a task calls them and still takes almost no time, V8 has removed those calls.
  */
 import type { ReadyVariant } from "../count/side.js";
 
@@ -25,32 +26,41 @@ function isQuick(name: string, [first, second]: readonly unknown[]): boolean {
 }
 
 /**
- * @returns the built-in calls per task call, or false if the task has hooks or times itself, so that only part of its
- * work is timed
+ * Runs the task `calls` times to count its calls of built-ins.
+ * @returns their number per run of the task, or false if only a part of the task's work is timed, because the count
+ * would then not match the time
  */
 export async function countBuiltIns(variant: ReadyVariant, calls: number): Promise<number | false> {
+  // Only a task that has hooks or times itself has `empty`, a function with which that overhead is measured.
   const isPartlyTimed = variant.empty !== null;
   if (isPartlyTimed) return false;
   const loop = variant.newLoop();
-  // The first calls may fill a cache.
+  // The first runs may fill a cache, so they are not counted.
   await loop(variant.run, calls);
-  let count = 0;
-  const undo = EXPENSIVE_BUILT_INS.flatMap(([owner, names]) =>
-    names.split(" ").map((name) => {
-      const real = Reflect.get(owner, name) as (...args: unknown[]) => unknown;
-      Reflect.set(owner, name, function counting(this: unknown, ...args: unknown[]): unknown {
-        if (!isQuick(name, args)) count++;
-        return real.apply(this, args);
-      });
-      return () => Reflect.set(owner, name, real);
-    }),
+  const counter = { builtInCalls: 0 };
+  const restorers = EXPENSIVE_BUILT_INS.flatMap(([owner, names]) =>
+    names.split(" ").map((name) => wrapBuiltIn(owner, name, counter)),
   );
   try {
-    count = 0; // The patching above may itself have called counted functions.
+    counter.builtInCalls = 0; // The wrapping above has itself called `split`.
+    // A synchronous loop is not awaited, so that no other code can run and be counted.
     const pending = loop(variant.run, calls);
     if (pending instanceof Promise) await pending;
-    return count / calls;
+    return counter.builtInCalls / calls;
   } finally {
-    for (const restore of undo) restore();
+    for (const restore of restorers) restore();
   }
+}
+
+/**
+ * Replaces `owner[name]` with a wrapper that counts its calls in `counter`.
+ * @returns a function that restores the original
+ */
+function wrapBuiltIn(owner: object, name: string, counter: { builtInCalls: number }): () => void {
+  const original = Reflect.get(owner, name) as (...args: unknown[]) => unknown;
+  Reflect.set(owner, name, function counting(this: unknown, ...args: unknown[]): unknown {
+    if (!isQuick(name, args)) counter.builtInCalls++;
+    return original.apply(this, args);
+  });
+  return () => Reflect.set(owner, name, original);
 }

@@ -1,10 +1,11 @@
 /**
- * The interface to which the adapters of tinybench, mitata and vitest report while a suite file
- * runs.
+ * A user's benchmark file is written for a tool such as tinybench, mitata or Vitest. hearsay runs the file with an
+ * adapter for that tool. Instead of timing the file's tasks (its benchmarked functions), the adapter reports them to a
+ * `Collector`, which lists them or has hearsay time them.
  */
 import type { SuiteTask } from "./task.js";
 
-/** The tasks that the file is about to time. Their setup has run, and their cleanup has not. */
+/** Tasks that the file is about to time together. At this point their setup has run, and their cleanup has not. */
 export interface Batch {
   /** The names of the enclosing groups, outermost first. Empty for a group without a name. */
   readonly path: readonly string[];
@@ -17,11 +18,11 @@ export interface Collector {
    * @returns a promise that the file must await if these tasks are being timed, otherwise undefined
    */
   visit(batch: Batch): Promise<void> | undefined;
-  /** Whether a task of this group is to be timed. While the file is only listed, none is. */
+  /** Whether this group is singled out to run. Vitest's adapter then skips the others. If none is, all groups run. */
   wants(path: readonly string[]): boolean;
-  /** Called when the file has declared something. */
+  /** Called when the file has declared something, as a sign that it has not finished yet. */
   touch(): void;
-  /** A line for the user about the whole file. */
+  /** Adds a line for the user about the whole file. */
   note(line: string): void;
 }
 
@@ -35,7 +36,7 @@ const IGNORED_OPTIONS: Readonly<Record<string, string>> = {
   subtractTimerOverhead: "the clock is read once per block of calls",
 };
 
-/** Adds a note for each option of a Bench that hearsay ignores. */
+/** Adds a note for each option of tinybench's `Bench` that hearsay ignores. */
 export function noteIgnored(options: object, collector: Collector): void {
   const valueOf = (name: string): unknown => Reflect.get(options, name);
   const durationOptions = DURATION_OPTIONS.filter((name) => valueOf(name) !== undefined);

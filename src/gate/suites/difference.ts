@@ -1,4 +1,8 @@
-/** Compares the results of two tasks call by call, and describes the first difference. */
+/**
+ * Compares the results of two tasks (benchmarked functions) call by call, and describes the first difference. Each task
+ * may run in its own process, so results are compared by their digests (hashes). Only the first two that differ are
+ * fetched in full.
+ */
 import { deserialize, serialize } from "node:v8";
 import { usualDifference } from "./usual-differences.js";
 import { digestOf, firstDifference, preview, shapeOf, weightOf, type Shape } from "./shape.js";
@@ -11,14 +15,16 @@ export interface ShownResult {
   readonly input: string | null;
 }
 
+/** The results of one of the two tasks. */
 export interface SideResults {
   readonly name: string;
   /** One digest per call, in order. Empty if results are not compared. */
   readonly digests: readonly string[];
+  /** Fetches the result of a call, counted from 0. */
   show(call: number): Promise<ShownResult>;
 }
 
-/** Bytes of results that a process keeps for the message. */
+/** The bytes of results that a process keeps, so that it can show one that differs. */
 const KEPT_BYTES_MAX = 2 ** 25;
 
 /** Collects a task's results: the digest of each, and the results themselves until KEPT_BYTES_MAX is reached. */
@@ -30,10 +36,11 @@ export class KeptResults implements SideResults {
   readonly #shapes: Shape[] = [];
   #bytes = 0;
 
-  constructor(name: string, input?: (call: number) => unknown) {
+  /** @param inputOf returns the input of a call, counted from 0 */
+  constructor(name: string, inputOf?: (call: number) => unknown) {
     this.name = name;
     this.describeCall =
-      input && (async (call) => `call ${call + 1}, input ${previewOf(await input(call))}`);
+      inputOf && (async (call) => `call ${call + 1}, input ${previewOf(await inputOf(call))}`);
   }
 
   get isFull(): boolean {
@@ -75,52 +82,100 @@ export interface ResultDifference {
   readonly digests: { readonly base: string; readonly head: string };
 }
 
-/** @returns null when all calls that both sides made have equal results */
+/** How many results differ. If the results repeat, only one period is looked at, so that each input counts once. */
+interface Tally {
+  readonly firstDifferingCall: number;
+  readonly differingCount: number;
+  readonly comparedCount: number;
+  readonly resultsRepeat: boolean;
+}
+
+/**
+ * Describes the first difference in a note such as this:
+ * "results differ for 2 of 8 calls, first in call 3, at result.rows[2]: the base gives 1, the head gives 2"
+ * @returns null when all calls that both sides made have equal results
+ */
 export async function findDifference(
   base: SideResults,
   head: SideResults,
 ): Promise<ResultDifference | null> {
-  const digestPairs = base.digests
-    .slice(0, head.digests.length)
-    .map((digest, at) => [digest, head.digests[at]!]);
-  // If the results repeat, look at one cycle only, so that each input counts once.
-  const onePeriod = digestPairs.slice(0, periodOf(digestPairs.map((pair) => pair.join())));
-  const firstDifferingCall = onePeriod.findIndex(([a, b]) => a !== b);
-  if (firstDifferingCall < 0) return null;
-  const digests = {
-    base: base.digests[firstDifferingCall]!,
-    head: head.digests[firstDifferingCall]!,
-  };
-  // Fetch both results of that call, to find the place where they differ.
-  const shown = [await base.show(firstDifferingCall), await head.show(firstDifferingCall)];
-  const [baseShape, headShape] = shown.map(({ shape }) =>
-    shape === null ? null : (deserialize(Buffer.from(shape, "base64")) as Shape),
-  );
-  const lacksShape = baseShape === null || headShape === null;
-  const mismatch = lacksShape ? null : firstDifference(baseShape, headShape);
-  const [baseText, headText] =
-    mismatch?.values ?? [digests.base, digests.head].map((text) => `digest ${text}`);
-  // Build the note: how many calls differ, where the first does, both values, and a likely cause.
-  const input = shown[0]!.input ?? shown[1]!.input;
-  const differingCount = onePeriod.filter(([a, b]) => a !== b).length;
-  const resultsRepeat = onePeriod.length < digestPairs.length;
-  const hasSingleResult = onePeriod.length === 1;
-  const unit = resultsRepeat || input !== null ? "inputs" : "calls";
-  const extent = hasSingleResult ? "" : ` for ${differingCount} of ${onePeriod.length} ${unit}`;
-  const call = input ?? (hasSingleResult ? null : `call ${firstDifferingCall + 1}`);
-  const place = placeText(call, mismatch?.path);
+  const tally = tallyDifferences(base.digests, head.digests);
+  if (tally === null) return null;
+  const call = tally.firstDifferingCall;
+  const digests = { base: base.digests[call]!, head: head.digests[call]! };
+  const baseResult = await base.show(call);
+  const headResult = await head.show(call);
+  const { path, baseText, headText, likelyCause } = compareResults(baseResult, headResult, digests);
+  const where = whereText(tally, baseResult.input ?? headResult.input, path);
   const values = `${base.name} gives ${baseText}, ${head.name} gives ${headText}`;
-  const diagnosis = lacksShape ? null : usualDifference(baseShape!, headShape!);
   return {
     digests,
-    note: `results differ${extent}${place}: ${values}${diagnosis ? `. ${diagnosis}` : ""}`,
+    note: `results differ${where}: ${values}${likelyCause ? `. ${likelyCause}` : ""}`,
   };
 }
 
+/** Compares the digests of the calls that both sides made. Null if all are equal. */
+function tallyDifferences(base: readonly string[], head: readonly string[]): Tally | null {
+  const pairs = base.slice(0, head.length).map((digest, call) => [digest, head[call]!]);
+  const period = periodOf(pairs.map((pair) => pair.join()));
+  const differs = pairs
+    .slice(0, period)
+    .map(([baseDigest, headDigest]) => baseDigest !== headDigest);
+  if (!differs.includes(true)) return null;
+  return {
+    firstDifferingCall: differs.indexOf(true),
+    differingCount: differs.filter(Boolean).length,
+    comparedCount: period,
+    resultsRepeat: period < pairs.length,
+  };
+}
+
+/** The first place at which two results differ, and the value that each has there. */
+interface Mismatch {
+  /** The path within the result, such as ".rows[2]". Empty or undefined for the whole result. */
+  readonly path: string | undefined;
+  readonly baseText: string;
+  readonly headText: string;
+  /** A sentence that names a common mistake which would explain the difference. */
+  readonly likelyCause: string | null;
+}
+
+/** Finds where two results differ. If either was too large to keep, their digests stand in for the values. */
+function compareResults(
+  base: ShownResult,
+  head: ShownResult,
+  digests: ResultDifference["digests"],
+): Mismatch {
+  const digestTexts = [`digest ${digests.base}`, `digest ${digests.head}`] as const;
+  const baseShape = decodeShape(base);
+  const headShape = decodeShape(head);
+  const hasShapes = baseShape !== null && headShape !== null;
+  const difference = hasShapes ? firstDifference(baseShape, headShape) : null;
+  const [baseText, headText] = difference?.values ?? digestTexts;
+  const likelyCause = hasShapes ? usualDifference(baseShape, headShape) : null;
+  return { path: difference?.path, baseText, headText, likelyCause };
+}
+
+function decodeShape({ shape }: ShownResult): Shape | null {
+  return shape === null ? null : (deserialize(Buffer.from(shape, "base64")) as Shape);
+}
+
+/**
+ * Such as " for 2 of 8 calls, first in call 3, at result.rows[2]".
+ * @param callText describes the first differing call and its input, or is null if only its number is known
+ */
+function whereText(tally: Tally, callText: string | null, path: string | undefined): string {
+  const { firstDifferingCall, differingCount, comparedCount, resultsRepeat } = tally;
+  if (comparedCount === 1) return placeText(callText, path);
+  const unit = resultsRepeat || callText !== null ? "inputs" : "calls";
+  const place = placeText(callText ?? `call ${firstDifferingCall + 1}`, path);
+  return ` for ${differingCount} of ${comparedCount} ${unit}${place}`;
+}
+
 /** Such as ", first in call 3, at result.rows[2]". */
-function placeText(call: string | null, path: string | undefined): string {
-  if (!call) return path ? ` at result${path}` : "";
-  return path ? `, first in ${call}, at result${path}` : `, first in ${call}`;
+function placeText(callText: string | null, path: string | undefined): string {
+  if (!callText) return path ? ` at result${path}` : "";
+  return path ? `, first in ${callText}, at result${path}` : `, first in ${callText}`;
 }
 
 /**
