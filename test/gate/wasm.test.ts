@@ -18,7 +18,7 @@ import { functionAnswer, rangeFacts } from "../../src/report/documents/wasm/func
 import { TrialFailure } from "../../src/shared/errors.js";
 import { inPlace, Simulation } from "./simulated.js";
 import { wasmContent } from "../../src/report/documents/wasm/document.js";
-import { boundaryCharts } from "../../src/report/documents/wasm/charts.js";
+import { boundaryCharts, boundaryFinding } from "../../src/report/documents/wasm/charts.js";
 import { boundaryTable } from "../../src/report/documents/wasm/tables.js";
 import {
   WASM_PHASES,
@@ -317,6 +317,17 @@ describe("a boundary", () => {
     }) as Boundary["points"];
     return { kernel: "k", title: "t", points, ...fitBoundary(points) };
   }
+
+  it("confirms that WASM is faster only for small sizes, if the ratios show it", () => {
+    // The lines cross at 150.5 bytes, between the two measured sizes.
+    const crossing = boundaryOf(
+      [100, 200],
+      (bytes) => 849.5 + bytes,
+      () => 1000,
+      0.01,
+    );
+    expect(boundaryFinding(crossing)).toMatch(/^WASM is faster only below 151.B$/);
+  });
 
   it("reports where WASM is faster, and whether measured ratios show it", () => {
     const flat = (): number => 1000;

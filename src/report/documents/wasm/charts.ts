@@ -289,7 +289,13 @@ export function boundaryFinding(boundary: Boundary): string {
   // The finding comes from the fitted lines, so the measured ratios must confirm it. `surelyFasterFrom` is the size
   // from which every ratio shows that WASM is significantly faster.
   const hasSureTsWin = points.some(({ tsOverWasm: { ci95 } }) => ci95[1] !== null && ci95[1] < 1);
-  const isConfirmed = breakEven.wasmFaster === "never" ? hasSureTsWin : surelyFasterFrom !== null;
+  const hasSureWasmWin = points.some(({ tsOverWasm: { ci95 } }) => ci95[0] !== null && ci95[0] > 1);
+  const isConfirmed = {
+    always: surelyFasterFrom !== null,
+    never: hasSureTsWin,
+    above: surelyFasterFrom !== null,
+    below: hasSureWasmWin,
+  }[breakEven.wasmFaster];
   if (isConfirmed) return finding;
   return `${finding} according to the fitted lines, but the measured ratios are undecided`;
 }
