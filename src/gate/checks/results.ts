@@ -1,6 +1,7 @@
 /**
- * Compares the results of a task that has no `digest` option. A result may be anything, such as a huge graph or an
- * endless iterator, so only a limited part is read, and nothing is called or consumed.
+ * Compares what a benchmark task returns on base and head, if the task has no `digest` option to do that. A result may
+ * be anything, such as a huge graph or an endless iterator, so only a limited part is read, and nothing is called or
+ * consumed.
  */
 import { randomInt } from "node:crypto";
 import { types } from "node:util";
@@ -10,65 +11,24 @@ import type { SuiteTask } from "../suites/task.js";
 import { uniform } from "../timing/random.js";
 import { spiedTask } from "./spy.js";
 
-/** The text of each part of a value, by its path. The outer parts come first. */
+/**
+ * A summary of a result: the path and a short text of each of its parts, the outer parts first. For `{ ids: [7] }`:
+ *
+ *     result          {ids}
+ *     result.ids      a list of 1
+ *     result.ids[0]   7
+ */
 export type Leaves = readonly (readonly [path: string, text: string])[];
 
-const LEAVES_MAX = 200;
+const PARTS_MAX = 200;
 const TEXT_CHARS_MAX = 30;
 
-/** @param withoutCheckoutPath removes the checkout's path from a string, since it differs between base and head */
-function leavesOf(result: unknown, withoutCheckoutPath: (text: string) => string): Leaves {
-  const queue: (readonly [string, unknown])[] = [["result", result]];
-  const leaves: [string, string][] = [];
-  // Breadth first: the loop also visits the entries that it appends.
-  for (const [path, value] of queue) {
-    const [text, parts = []] = describe(
-      typeof value === "string" ? withoutCheckoutPath(value) : value,
-    );
-    leaves.push([path, text]);
-    for (const [step, part] of parts) {
-      if (queue.length === LEAVES_MAX) break;
-      queue.push([path + step, part]);
-    }
-  }
-  return leaves;
-}
-
-/** A short text for the value, and its items or fields, each with its path suffix such as "[3]" or ".name". */
-function describe(value: unknown): [text: string, parts?: Iterable<readonly [string, unknown]>] {
-  // Round, because the order of floating-point additions changes the last digits.
-  if (typeof value === "number")
-    return [String(Number.isInteger(value) ? value : Number(value.toPrecision(9)))];
-  if (typeof value === "string") return [shortText(JSON.stringify(value))];
-  if (typeof value === "function") return ["a function"];
-  if (typeof value !== "object" || value === null) return [String(value)];
-  if (Array.isArray(value) || types.isTypedArray(value)) {
-    const items = Array.prototype.entries
-      .call(value)
-      .map(([at, item]) => [`[${at}]`, item] as const);
-    return [`a list of ${value.length}`, items];
-  }
-  if (types.isMap(value) || types.isSet(value)) return [`a collection of ${value.size}`];
-  // Getters are not called. A class's fields may change with its implementation, so its text does not list them.
-  const keys = Object.keys(value)
-    .filter((key) => !key.startsWith("_"))
-    .sort();
-  const fields = keys
-    .values()
-    .map((key) => [`.${key}`, Object.getOwnPropertyDescriptor(value, key)?.value] as const);
-  const isPlain = [Object.prototype, null].includes(Object.getPrototypeOf(value) as object | null);
-  return [isPlain ? shortText(`{${keys.join(", ")}}`) : "an object", fields];
-}
-
-function shortText(text: string): string {
-  if (text.length <= TEXT_CHARS_MAX) return text;
-  return `${text.slice(0, TEXT_CHARS_MAX)}… (#${shortDigest(text).slice(0, 6)})`;
-}
-
 /**
- * Runs in the child process. Math.random is seeded during setup, so that inputs match between processes, and unseeded
- * during the calls, so that a random result is recognised as unrepeatable.
- * @returns the result of each call, or null if this side lacks the task
+ * Calls a task `calls` times, in a child process. Math.random is seeded during setup, so that inputs match between
+ * processes. It is unseeded during the calls, so that a random result is recognised as unrepeatable.
+ * @param root the folder of the side's checkout
+ * @param find loads the task
+ * @returns a summary of each call's result, or null if this side lacks the task
  */
 export async function resultsOfCalls(
   root: string,
@@ -82,10 +42,15 @@ export async function resultsOfCalls(
   const task = await find();
   if (task === null) return null;
   const folder = new SideFolder(root);
+  const withoutCheckoutPath = (text: string): string => folder.neutral(text);
   const results: Leaves[] = [];
   const spied = await spiedTask(task, {
-    beforeFirstCall: () => void (isCalling = true),
-    onResult: (result) => void results.push(leavesOf(result, (text) => folder.neutral(text))),
+    beforeFirstCall() {
+      isCalling = true;
+    },
+    onResult(result) {
+      results.push(summarise(result, withoutCheckoutPath));
+    },
   });
   try {
     // `spiedTask` has made the first call.
@@ -97,14 +62,83 @@ export async function resultsOfCalls(
   return results;
 }
 
-/** @returns a description of the first difference, or null if all common parts are equal */
+/**
+ * Compares the results of base and head, call by call. Parts that only one side has are ignored.
+ * @returns a description of the first difference, or null if there is none
+ */
 export function changedResult(base: readonly Leaves[], head: readonly Leaves[]): string | null {
-  for (const [call, leaves] of base.entries()) {
+  for (const [call, baseSummary] of base.entries()) {
     const headTexts = new Map(head[call]);
-    const [path, baseText] =
-      leaves.find(([at, text]) => headTexts.has(at) && headTexts.get(at) !== text) ?? [];
-    if (path !== undefined)
-      return `in call ${call + 1}, ${path} changed from ${baseText} to ${headTexts.get(path)}`;
+    for (const [path, baseText] of baseSummary) {
+      const headText = headTexts.get(path);
+      if (headText !== undefined && headText !== baseText)
+        return `in call ${call + 1}, ${path} changed from ${baseText} to ${headText}`;
+    }
   }
   return null;
+}
+
+/** @param withoutCheckoutPath removes the checkout's path from a string, since it differs between base and head */
+function summarise(result: unknown, withoutCheckoutPath: (text: string) => string): Leaves {
+  const queue = [{ path: "result", value: result }];
+  const summary: [path: string, text: string][] = [];
+  // Breadth first: the loop also visits the entries that it appends.
+  for (const { path, value } of queue) {
+    const { text, children = [] } = describe(
+      typeof value === "string" ? withoutCheckoutPath(value) : value,
+    );
+    summary.push([path, text]);
+    for (const child of children) {
+      if (queue.length === PARTS_MAX) break;
+      queue.push({ path: path + child.pathSuffix, value: child.value });
+    }
+  }
+  return summary;
+}
+
+interface Description {
+  readonly text: string;
+  /** The items or fields, with a suffix such as "[3]" or ".name". They are read lazily, since there may be millions. */
+  readonly children?: Iterable<{ readonly pathSuffix: string; readonly value: unknown }>;
+}
+
+function describe(value: unknown): Description {
+  if (typeof value === "number") {
+    // Round, because the order of floating-point additions changes the last digits.
+    return { text: String(Number.isInteger(value) ? value : Number(value.toPrecision(9))) };
+  }
+  if (typeof value === "string") return { text: shortText(JSON.stringify(value)) };
+  if (typeof value === "function") return { text: "a function" };
+  if (typeof value !== "object" || value === null) return { text: String(value) };
+  if (Array.isArray(value) || types.isTypedArray(value)) {
+    const entries = Array.prototype.entries.call(value);
+    const children = entries.map(([at, item]) => ({
+      pathSuffix: `[${at}]`,
+      value: item as unknown,
+    }));
+    return { text: `a list of ${value.length}`, children };
+  }
+  if (types.isMap(value) || types.isSet(value)) return { text: `a collection of ${value.size}` };
+  return describeObject(value);
+}
+
+function describeObject(object: object): Description {
+  const publicKeys = Object.keys(object)
+    .filter((key) => !key.startsWith("_"))
+    .sort();
+  // Reading a field through its descriptor does not call a getter.
+  const children = publicKeys.values().map((key) => ({
+    pathSuffix: `.${key}`,
+    value: Object.getOwnPropertyDescriptor(object, key)?.value as unknown,
+  }));
+  // The fields of a class may change with its implementation, so only the text of a plain object lists its keys.
+  const prototype: unknown = Object.getPrototypeOf(object);
+  const isPlain = prototype === Object.prototype || prototype === null;
+  return { text: isPlain ? shortText(`{${publicKeys.join(", ")}}`) : "an object", children };
+}
+
+/** Truncates a long text, and appends a hash of it, so that a change in the omitted part still shows. */
+function shortText(text: string): string {
+  if (text.length <= TEXT_CHARS_MAX) return text;
+  return `${text.slice(0, TEXT_CHARS_MAX)}… (#${shortDigest(text).slice(0, 6)})`;
 }

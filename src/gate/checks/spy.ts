@@ -1,4 +1,4 @@
-/** Prepares a user's task so that a check sees its first call and its results. */
+/** Wraps a user's benchmark task, so that a check for flaws can act before its first call and see every result. */
 import { prepareTask, type SuiteTask } from "../suites/task.js";
 
 export interface Spy {
@@ -9,39 +9,42 @@ export interface Spy {
 }
 
 export interface SpiedTask {
-  /** Makes calls in the loop that also times them. A promise is returned only if the loop awaits the calls. */
+  /** Calls the task `count` times, in the same loop that a timing uses. It returns a promise if the task is async. */
   readonly call: (count: number) => unknown;
   readonly dispose: () => Promise<void>;
 }
 
 /**
  * Wraps the task with the spy and prepares it, which makes the first call.
- * @param unnoted compiles the calling loop so that its code is left out of the step counts
+ * @param uncounted runs the compilation of the calling loop. A caller that counts the code which the task executes
+ * passes a wrapper that keeps the loop's own code out of the counts.
  */
 export async function spiedTask(
   task: SuiteTask,
   spy: Spy,
-  unnoted = <T>(compile: () => T): T => compile(),
+  uncounted = <T>(compile: () => T): T => compile(),
 ): Promise<SpiedTask> {
-  let isFirst = true;
+  let isFirstCall = true;
   const onResult = (result: unknown): void => spy.onResult(result);
-  const spied = (run: SuiteTask["run"]) =>
+  const withSpy = (run: SuiteTask["run"]) =>
     function (this: unknown): unknown {
-      if (isFirst) spy.beforeFirstCall();
-      isFirst = false;
+      if (isFirstCall) spy.beforeFirstCall();
+      isFirstCall = false;
       const result = run.call(this);
-      // The loop reports a rejection.
+      // The spy ignores a rejected promise, because the calling loop reports it.
       if (result instanceof Promise) result.then(onResult, () => undefined);
       else onResult(result);
       return result;
     };
+  // A task's `start` hook runs before its calls, and may replace its `run` function. So the spy is added after it.
   const start: SuiteTask["start"] = async () => {
-    const started = (await task.start?.()) ?? {};
-    return { ...started, run: spied(started.run ?? task.run) };
+    const replacements = (await task.start?.()) ?? {};
+    return { ...replacements, run: withSpy(replacements.run ?? task.run) };
   };
-  // A digest is not part of a timed call, and it may read an iterator.
+  // Drop the user's `digest` function, which hashes results. It could consume an iterator that a timed call leaves
+  // unread.
   const { digest: _, ...options } = task.options;
-  const variant = await prepareTask({ ...task, options, start });
-  const loop = unnoted(() => variant.loop());
-  return { call: (count) => loop(variant.run, count), dispose: () => variant.dispose() };
+  const prepared = await prepareTask({ ...task, options, start });
+  const loop = uncounted(() => prepared.loop());
+  return { call: (count) => loop(prepared.run, count), dispose: () => prepared.dispose() };
 }

@@ -12,8 +12,9 @@ const run = promisify(execFile);
 const NO_HOOKS = ["-c", `core.hooksPath=${devNull}`];
 
 /**
- * @param env more variables
- * @returns its output
+ * Runs git in a folder.
+ * @param env additional environment variables
+ * @returns its standard output
  */
 export async function git(
   folder: string,
@@ -39,7 +40,11 @@ export function sourceFiles(folder: string, ...paths: readonly string[]): Promis
   return gitList(folder, [...listing, "--", ...paths]);
 }
 
-/** GIT_DIR and GIT_WORK_TREE are passed on only for a folder without a `.git`. Folders created by hearsay always have one. */
+/**
+ * The environment for git in a folder. `isolatedEnv` drops the variables that point to the user's repository, so git
+ * finds the repository from the folder. If there is no `.git` at or above the folder, git cannot do that, and GIT_DIR
+ * and GIT_WORK_TREE are passed on after all. Folders that hearsay creates always have a `.git`.
+ */
 function envIn(folder: string): NodeJS.ProcessEnv {
   const env: NodeJS.ProcessEnv = {
     ...isolatedEnv(),
@@ -48,7 +53,9 @@ function envIn(folder: string): NodeJS.ProcessEnv {
   };
   for (const name of ["GIT_DIR", "GIT_WORK_TREE"]) {
     const path = process.env[name];
-    if (path && topOf(folder) === null) env[name] = resolve(path);
+    if (!path) continue;
+    const hasGitFolder = topOf(folder) !== null;
+    if (!hasGitFolder) env[name] = resolve(path);
   }
   return env;
 }

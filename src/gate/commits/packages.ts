@@ -1,9 +1,10 @@
 /**
- * Copies the user's installed packages into the folder of a commit. Symbolic links would let a build write into the checkout, and
- * would lead an installed package to the checkout's version of a workspace package.
+ * Copies the user's installed packages (node_modules) into the temporary folder in which a commit is built. Linking to
+ * them instead would let the build write into the user's checkout. It would also make an installed package import the
+ * user's version of a workspace package, and not the commit's.
  */
 import fs, { existsSync, realpathSync } from "node:fs";
-import { dirname, join, resolve, sep } from "node:path";
+import { dirname, join, normalize, resolve, sep } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { isFolder, isThere } from "../../shared/paths.js";
 import { below } from "../count/folder.js";
@@ -18,18 +19,18 @@ import {
 
 /** An old commit may run the head's benchmarks without having their benchmarking tool installed. */
 const BENCH_TOOLS = ["tinybench", "vitest", "mitata", "benchmark", "hearsay"];
-/** Dot folders that are part of an install. Others are caches, which might let a build skip its work. */
-const INSTALLED = [".bin", ".bun", ".pnpm", ".prisma", ".store"];
+/** The dot folders in node_modules that are copied. Others are caches, which might let a build skip its work. */
+const COPIED_DOT_FOLDERS = [".bin", ".bun", ".pnpm", ".prisma", ".store"];
 
 export interface Folders {
   /** The top folder of the user's checkout. */
   readonly repository: string;
-  /** The top folder of the commit. Its parent belongs to the commit too. */
+  /** The top folder of the commit's checkout. Its parent is a temporary folder that is removed with it. */
   readonly root: string;
 }
 
 export interface CopyPlan {
-  /** The projects that have installed their own packages into the commit's folder. */
+  /** The projects that ran their own install. A project is a folder with one install, such as a workspace's root. */
   readonly installed: readonly string[];
   /** Whether a build follows. Without one nothing modifies the files, so much faster hard links replace copies. */
   readonly isBuilt: boolean;
@@ -43,16 +44,17 @@ interface Installation {
   readonly path: string;
 }
 
-/** Copies the user's packages into each project. A project with its own install receives only missing benchmarking tools. */
+/** Copies the user's packages into each project. One that ran its own install gets only missing benchmarking tools. */
 export async function copyPackages(folders: Folders, plan: CopyPlan): Promise<void> {
   const { repository, root } = folders;
   const commitPackages = await packageFolders(root);
   const owners = new Set([...commitPackages, ...(await packageFolders(repository))]);
   const installations = findInstallations(repository, [...owners]);
   const byProject = Map.groupBy(installations, ({ owner }) => projectOf(root, owner));
-  for (const [project, members] of byProject) {
-    if (plan.installed.includes(project)) await addMissingTools(members, folders, plan);
-    else await copyInstallations(members, root, folders, plan);
+  for (const [project, projectInstallations] of byProject) {
+    if (plan.installed.includes(project))
+      await addMissingTools(projectInstallations, folders, plan);
+    else await copyInstallations(projectInstallations, root, folders, plan);
   }
   for (const folder of commitPackages) linkFileDependencies(root, folder);
 }
@@ -63,7 +65,7 @@ function sourceCheckouts(repository: string): string[] {
   return existsSync(packages) ? [repository, dirname(realpathSync(packages))] : [repository];
 }
 
-/** Packages of a workspace may have their own node_modules. With pnpm they all do. */
+/** Finds the user's node_modules folders. Each package of a workspace may have its own, and with pnpm they all do. */
 function findInstallations(repository: string, owners: readonly string[]): Installation[] {
   const checkouts = sourceCheckouts(repository);
   return owners.flatMap((owner) => {
@@ -82,20 +84,25 @@ async function addMissingTools(
   plan: CopyPlan,
 ): Promise<void> {
   const { root } = folders;
-  const missing = installations.flatMap(({ owner, path }) => {
-    const isMissing = (tool: string): boolean =>
-      existsSync(join(path, tool)) && !isFound(root, owner, tool);
-    return BENCH_TOOLS.filter(isMissing).map((tool) => join(owner, PACKAGES, tool));
+  const missingPaths = installations.flatMap(({ owner, path }) => {
+    const userHas = (tool: string): boolean => existsSync(join(path, tool));
+    const commitCanImport = (tool: string): boolean => isFound(root, owner, tool);
+    const tools = BENCH_TOOLS.filter((tool) => userHas(tool) && !commitCanImport(tool));
+    return tools.map((tool) => join(owner, PACKAGES, tool));
   });
-  if (missing.length === 0) return;
+  if (missingPaths.length === 0) return;
   const toolsFolder = join(dirname(root), "tools");
   await copyInstallations(installations, toolsFolder, folders, plan);
-  for (const tool of missing) linkTo(join(toolsFolder, tool), join(root, tool));
+  for (const path of missingPaths) linkTo(join(toolsFolder, path), join(root, path));
 }
 
 /**
- * Copies node_modules folders below `destination`, and redirects the symbolic links in them: those to installed
- * packages into `destination`, and those to workspace packages to the commit's sources.
+ * Copies node_modules folders below `destination`, and redirects the symbolic links in them:
+ *
+ *     a link to                    becomes a link to
+ *     CHECKOUT/node_modules/dep    DESTINATION/node_modules/dep    (an installed package)
+ *     CHECKOUT/packages/lib        ROOT/packages/lib               (a workspace package: the commit's source)
+ *     a path outside the checkout  the same path
  */
 async function copyInstallations(
   installations: readonly Installation[],
@@ -103,24 +110,33 @@ async function copyInstallations(
   { repository, root }: Folders,
   { isBuilt, signal }: CopyPlan,
 ): Promise<void> {
-  const checkouts = sourceCheckouts(repository).map((checkout): Mapping => [checkout, destination]);
+  const checkoutMoves = sourceCheckouts(repository).map((from) => ({ from, to: destination }));
   for (const { owner, path } of installations) {
     const original = realpathSync(path);
     const copy = join(destination, owner, PACKAGES);
-    const targetOf = (linked: string): string => {
-      const moved = mapped(linked, [[original, copy], ...checkouts]);
-      // `below` gives the path relative to the folder, or null if it lies outside.
-      const inside = below(destination, moved);
-      const isSource = inside !== null && !inside.split(sep).includes(PACKAGES);
-      return isSource ? join(root, inside) : moved;
+    const redirect = (target: string): string => {
+      const moved = movePath(target, [{ from: original, to: copy }, ...checkoutMoves]);
+      const relativePath = below(destination, moved);
+      const isSource = relativePath !== null && !relativePath.split(sep).includes(PACKAGES);
+      return isSource ? join(root, relativePath) : moved;
     };
-    await copyFolder(original, copy, { isBuilt, signal, targetOf });
+    await copyFolder(original, copy, { isBuilt, signal, redirect });
   }
+}
+
+/** Moves a path from the first `from` folder that contains it to the matching `to`. Other paths stay where they are. */
+function movePath(path: string, moves: readonly { from: string; to: string }[]): string {
+  for (const { from, to } of moves) {
+    // `below` gives the path relative to the folder, or null if it lies outside.
+    const relativePath = below(from, path);
+    if (relativePath !== null) return join(to, relativePath);
+  }
+  return normalize(path);
 }
 
 /**
  * Lets a commit of hearsay itself use the checkout's compiled modules (tools/build/cache.ts). Their key is a hash of
- * the sources and the compiler, so an entry cannot be stale. Nothing like that is known about a user's build caches.
+ * the sources and the compiler, so an entry cannot be stale. A user's build caches may be, so they are never shared.
  */
 export function shareBuildCache({ repository, root }: Folders): void {
   const cache = join(PACKAGES, ".cache", "hearsay-build");
@@ -129,7 +145,7 @@ export function shareBuildCache({ repository, root }: Folders): void {
 
 /** Redirects symbolic links that point from the commit's files into the user's checkout to the commit's own folder. */
 export function redirectLinks({ repository, root }: Folders, folder = root): void {
-  // The option `recursive` would follow the links.
+  // Recurse by hand, because readdirSync's option `recursive` would follow the links.
   for (const entry of fs.readdirSync(folder, { withFileTypes: true })) {
     const path = join(folder, entry.name);
     if (entry.isDirectory()) redirectLinks({ repository, root }, path);
@@ -143,14 +159,6 @@ export function redirectLinks({ repository, root }: Folders, folder = root): voi
   }
 }
 
-type Mapping = readonly [from: string, to: string];
-
-/** Applies the first mapping that contains the path. Other paths are returned unchanged. */
-function mapped(path: string, mappings: readonly Mapping[]): string {
-  const [from, to] = mappings.find(([folder]) => below(folder, path) !== null) ?? [path, path];
-  return join(to, below(from, path)!);
-}
-
 /** The absolute target of a symbolic link, even of a broken one. */
 export function linkedPath(link: string): string {
   return existsSync(link) ? realpathSync(link) : resolve(dirname(link), fs.readlinkSync(link));
@@ -158,10 +166,10 @@ export function linkedPath(link: string): string {
 
 interface CopyOptions extends Omit<CopyPlan, "installed"> {
   /** Maps a symbolic link's target to the target of its copy. */
-  readonly targetOf: (path: string) => string;
+  readonly redirect: (path: string) => string;
 }
 
-/** Existing files belong to the commit, and are not overwritten. */
+/** Copies a folder recursively, without caches. Entries that already exist belong to the commit, and are kept. */
 async function copyFolder(from: string, to: string, copying: CopyOptions): Promise<void> {
   const isNodeModules = from.endsWith(sep + PACKAGES);
   copying.signal?.throwIfAborted();
@@ -169,13 +177,14 @@ async function copyFolder(from: string, to: string, copying: CopyOptions): Promi
   for (const entry of fs.readdirSync(from, { withFileTypes: true })) {
     const source = join(from, entry.name);
     const copy = join(to, entry.name);
-    const isCache = isNodeModules && entry.name.startsWith(".") && !INSTALLED.includes(entry.name);
     if (!isNew && isThere(copy)) continue;
+    const isDotFolder = entry.name.startsWith(".") && !entry.isFile();
+    const isCache = isNodeModules && isDotFolder && !COPIED_DOT_FOLDERS.includes(entry.name);
+    if (isCache) continue;
     if (entry.isFile()) copyFile(source, copy, copying);
-    else if (isCache) continue;
-    else if (entry.isSymbolicLink()) linkTo(copying.targetOf(linkedPath(source)), copy);
+    else if (entry.isSymbolicLink()) linkTo(copying.redirect(linkedPath(source)), copy);
     else if (entry.isDirectory()) await copyFolder(source, copy, copying);
-    // The calls are synchronous, which is faster. Ctrl-C is noticed between packages.
+    // Copying is synchronous, which is faster. Yield after each package, so that Ctrl-C is noticed.
     if (isNodeModules) await nextTurn();
   }
 }
@@ -184,7 +193,7 @@ function copyFile(source: string, copy: string, { isBuilt }: CopyOptions): void 
   try {
     if (!isBuilt) return fs.linkSync(source, copy);
   } catch {
-    // The temporary folder is on another file system.
+    // A hard link fails if the temporary folder is on another file system, so copy the file instead.
   }
   fs.copyFileSync(source, copy, fs.constants.COPYFILE_FICLONE);
 }
@@ -200,6 +209,7 @@ function linkFileDependencies(root: string, folder: string): void {
     if (relativePath === undefined) continue;
     const source = resolve(root, folder, relativePath);
     if (below(root, source) === null || !isFolder(source)) continue;
+    // The installed copy is in the package's own node_modules, or in that of its workspace's root.
     for (const holder of new Set([folder, projectOf(root, folder)])) {
       const link = join(root, holder, PACKAGES, name);
       if (!existsSync(link)) continue;
@@ -212,6 +222,7 @@ function linkFileDependencies(root: string, folder: string): void {
   }
 }
 
+/** Creates a symbolic link, unless its path is taken. On Windows it is a junction, which needs no privileges. */
 function linkTo(target: string, link: string): void {
   if (isThere(link)) return;
   fs.mkdirSync(dirname(link), { recursive: true });

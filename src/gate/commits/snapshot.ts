@@ -12,19 +12,25 @@ import { PACKAGES } from "./manifests.js";
 
 interface Entry {
   readonly kind: "file" | "executable" | "link" | "other";
+  /** Equal on both sides if the content is. It is a file's hash, or a link's target. */
   readonly digest: string;
 }
 
-/** By the path below the top folder. */
+/** The entry of each file, by its path below the side's top folder. */
 export type Snapshot = ReadonlyMap<string, Entry>;
 
-/** Files up to this size are hashed without the side's own path, which differs between base and head. */
-const SEARCHED_BYTES_MAX = 2 ** 25;
+/**
+ * A built file may contain the path of its side's folder, which differs between base and head. That path is removed
+ * before hashing, from files up to this size. Larger files are hashed as they are.
+ */
+const PATH_REMOVAL_BYTES_MAX = 2 ** 25;
+const OWNER_MAY_EXECUTE = 0o100;
 
 const snapshotsByFolder = new Map<string, Snapshot>();
 
 /**
- * Takes the snapshot right after a build, so that files which benchmarks write later do not count as changes.
+ * Takes a snapshot and keeps it for `snapshotOf`. Call it right after a build, so that files which benchmarks write
+ * later do not count as changes.
  * @returns a function that forgets the snapshot
  */
 export async function keepSnapshot(top: string): Promise<() => void> {
@@ -36,23 +42,26 @@ export async function snapshotOf(top: string): Promise<Snapshot> {
   return snapshotsByFolder.get(top) ?? takeSnapshot(top);
 }
 
-/** Skips build caches, and also node_modules, which lockfiles and patches already describe. */
+/** Lists all files except build caches, `.git`, and node_modules, which lockfiles and patches already describe. */
 async function takeSnapshot(top: string): Promise<Snapshot> {
   const side = new SideFolder(top);
+  const withoutSidePath = (text: string): string => side.neutral(text);
+  // A folder that git ignores counts as build output. Git lists it with a trailing slash.
   const listing = ["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"];
   // Without git, every file counts as source.
   const ignored = new Set(await gitList(top, listing).catch(() => []));
   const entries = new Map<string, Entry>();
-  const visit = async (folder: string, isBuilt: boolean): Promise<void> => {
+  // `folder` is relative to `top`. It is "" or ends with a slash.
+  const visit = async (folder: string, isInBuildOutput: boolean): Promise<void> => {
     for (const found of await readdir(join(top, folder), { withFileTypes: true })) {
       if (found.name === ".git" || found.name === PACKAGES) continue;
       const path = folder + found.name;
       if (!found.isDirectory()) {
-        entries.set(path, await entryOf(join(top, path), side));
+        entries.set(path, await entryOf(join(top, path), withoutSidePath));
         continue;
       }
-      const isBuildOutput = isBuilt || ignored.has(`${path}/`);
-      // Cargo and others mark their caches: https://bford.info/cachedir/
+      const isBuildOutput = isInBuildOutput || ignored.has(`${path}/`);
+      // Build output is a cache if it is hidden, or tagged as Cargo and others do: https://bford.info/cachedir/
       const isCache =
         isBuildOutput &&
         (found.name.startsWith(".") || existsSync(join(top, path, "CACHEDIR.TAG")));
@@ -63,16 +72,21 @@ async function takeSnapshot(top: string): Promise<Snapshot> {
   return entries;
 }
 
-async function entryOf(file: string, side: SideFolder): Promise<Entry> {
+async function entryOf(file: string, withoutSidePath: (text: string) => string): Promise<Entry> {
   try {
     const stats = lstatSync(file);
-    if (stats.isSymbolicLink()) return { kind: "link", digest: side.neutral(readlinkSync(file)) };
+    if (stats.isSymbolicLink())
+      return { kind: "link", digest: withoutSidePath(readlinkSync(file)) };
     if (!stats.isFile()) return { kind: "other", digest: "" };
     const hash = createHash("sha256");
-    if (stats.size <= SEARCHED_BYTES_MAX)
-      hash.update(side.neutral(readFileSync(file, "latin1")), "latin1");
-    else for await (const chunk of createReadStream(file)) hash.update(chunk as Buffer);
-    return { kind: (stats.mode & 0o100) === 0 ? "file" : "executable", digest: hash.digest("hex") };
+    if (stats.size <= PATH_REMOVAL_BYTES_MAX) {
+      // latin1 maps each byte to one character and back, so binary files stay intact.
+      hash.update(withoutSidePath(readFileSync(file, "latin1")), "latin1");
+    } else {
+      for await (const chunk of createReadStream(file)) hash.update(chunk as Buffer);
+    }
+    const isExecutable = (stats.mode & OWNER_MAY_EXECUTE) !== 0;
+    return { kind: isExecutable ? "executable" : "file", digest: hash.digest("hex") };
   } catch {
     // Use the absolute path as the digest, so that an unreadable file always counts as changed.
     return { kind: "other", digest: file };
