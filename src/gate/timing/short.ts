@@ -1,6 +1,7 @@
 /**
- * The timing cross-check of `--count`: each changed benchmark is timed until the result supports or contradicts its step
- * counts.
+ * The timing cross-check of `--count`. That option judges benchmarks by their step counts: how many JavaScript tokens
+ * or WASM instructions a call executes. Each benchmark that may have changed is then timed in short rounds, until the
+ * timing supports or contradicts its counts.
  */
 import type { TimingRow } from "../../records/timing/record.js";
 import { needsClock } from "../verdicts/clock.js";
@@ -16,7 +17,7 @@ import {
 } from "./session.js";
 
 export interface ShortPlan extends Pick<SessionPlan, "targets" | "seed" | "budgetMs" | "signal"> {
-  /** The rows of the targets, with their counts. Rows of other kinds stay as they are. */
+  /** The results so far: one row for each target, with its counts in `work`. Rows of other kinds stay as they are. */
   readonly rows: readonly TimingRow[];
   /** The significance level of the early tests for a large change (verdicts/clear.ts). */
   readonly clearLevel: number;
@@ -28,32 +29,40 @@ export async function timeCounted(
   hooks: SessionHooks,
   world: SessionWorld = MACHINE,
 ): Promise<readonly TimingRow[]> {
-  const timed = new Map<TimingRow, TimingRow>();
+  const timedByCounted = new Map<TimingRow, TimingRow>();
   const targets = new Map(plan.targets.map((target) => [target.id, target]));
   const expiry = plan.budgetMs === null ? [] : [world.timeout(Math.ceil(plan.budgetMs))];
   const signal = AbortSignal.any([plan.signal, ...expiry]);
+  // `needsClock` selects the counted rows whose code or inputs may have changed.
   const waiting = plan.rows.filter(needsClock).toSorted((a, b) => urgency(b) - urgency(a));
   for (const [at, counted] of waiting.entries()) {
     const { id } = counted;
     let row = counted;
-    while (!signal.aborted && row.note === null && checkedCount(row, plan).isOpen) {
+    while (!signal.aborted && needsRound(row, plan)) {
       hooks.onRound(`timing ${id}`, at, waiting.length);
       const before = row.rounds.length;
       row = await withNextRound(row, targets.get(id)!, { seed: plan.seed, signal }, world);
       hooks.onRow?.({ ...row, rounds: row.rounds.slice(before) });
     }
-    timed.set(counted, { ...row, verdict: checkedCount(row, plan).verdict });
+    timedByCounted.set(counted, { ...row, verdict: checkedCount(row, plan).verdict });
   }
-  return plan.rows.map((row) => timed.get(row) ?? row);
+  return plan.rows.map((row) => timedByCounted.get(row) ?? row);
 }
 
-/**
- * Priority under a tight budget, highest first: above 3 for a regressed step count, 2 for another changed count, 1 for
- * edited functions with equal counts, and 0 for the rest.
- */
+/** `checkedCount` weighs a row's counts against its timing so far. It stays open until the timing is conclusive. */
+function needsRound(row: TimingRow, plan: ShortPlan): boolean {
+  const hasProblem = row.note !== null;
+  return !hasProblem && checkedCount(row, plan).isOpen;
+}
+
+const URGENCY = { regressed: 3, otherCounts: 2, editedFunctions: 1, rest: 0 };
+
+/** Rows with a higher urgency are timed first, in case the budget runs out. */
 function urgency({ verdict, work }: TimingRow): number {
-  if (verdict.state === "regressed") return 3 + verdict.delta!;
-  return !work!.isEqual ? 2 : Number(work!.functions.length > 0);
+  // Among regressions, the largest comes first. Its `delta` is the positive log ratio of the counts.
+  if (verdict.state === "regressed") return URGENCY.regressed + verdict.delta!;
+  if (!work!.isEqual) return URGENCY.otherCounts;
+  return work!.functions.length > 0 ? URGENCY.editedFunctions : URGENCY.rest;
 }
 
 /** A row that cannot be timed keeps its counts, and gets a note. */
@@ -64,6 +73,7 @@ async function withNextRound(
   world: SessionWorld,
 ): Promise<TimingRow> {
   try {
+    // A short round: few quads (groups of four timed batches of calls), and no check for dead code.
     const next = { seed, signal, quads: QUADS_MIN, effort: SHORT_EFFORT };
     const added = await addRound(row, next, (plan) => world.measureRound(target, plan));
     // Keep the size at which the steps were counted, which is the benchmark's smallest.

@@ -1,12 +1,15 @@
 /**
- * Tracks which V8 compilation tier a variant runs on, in a separate probe process (--allow-natives-syntax). The
- * optimisation status bits differ between V8 versions, so their meaning is first derived from a small test function.
+ * Tracks which of V8's compiler tiers a benchmark's function (its "variant") reaches. It runs in a "probe": a separate
+ * process with --allow-natives-syntax, which calls the variant in blocks (batches of calls) and reads the tiers after
+ * each. JavaScript goes from the interpreter through Maglev to the top tier, and WASM from Liftoff to the top tier.
  */
 import type { VariantTiers } from "../../records/timing/round-evidence.js";
 import { compileLogBytes } from "./compile-log.js";
 
-type Status = (of: unknown) => number;
-type Test = (of: unknown) => boolean;
+/** V8's %GetOptimizationStatus, which describes a function by a set of bits. */
+type GetStatus = (of: unknown) => number;
+/** An intrinsic that tests whether a WASM function is at a certain tier. */
+type IsAtTier = (of: unknown) => boolean;
 
 /**
  * The probe ends when no tier has changed for this time, this many blocks and this many calls, or after PROBE_MS_MAX.
@@ -16,12 +19,9 @@ const QUIET_MS = 120;
 const QUIET_BLOCKS = 16;
 const QUIET_CALLS = 100;
 const PROBE_MS_MAX = 1500;
-/**
- * Number of steps without a change after which the probe's own code counts as compiled, and the maximum number of
- * steps.
- */
-const OWN_STEPS_QUIET = 4000;
-const OWN_STEPS_MAX = 40_000;
+/** The probe's own code counts as compiled after this many repeats without compilation, or after the maximum. */
+const WARM_REPEATS_QUIET = 4000;
+const WARM_REPEATS_MAX = 40_000;
 
 const instances: WebAssembly.Instance[] = [];
 
@@ -62,47 +62,64 @@ function native<T>(name: string): T | null {
   }
 }
 
-interface TopBits {
-  /** The bit that marks a function whose own code is at the top tier, or 0 if unknown. */
+/** Masks of the status bits that mean "at the top tier". */
+interface TopTierMasks {
+  /** For a function whose own code is at the top tier. */
   readonly code: number;
-  /** Bit for a function that currently runs at the top tier, also when its code was replaced during the call. */
+  /** For a running call that is at the top tier, even if V8 switched to that tier in the middle of the call. */
   readonly frame: number;
 }
 
-/** Finds the status bits that are set only at the top tier. */
-function learnBits(status: Status): TopBits {
+/** A mask without bits: this V8 does not reveal the tier. */
+const UNKNOWN_MASK = 0;
+
+/**
+ * The status bits differ between V8 versions. This finds them by compiling a test function at each tier, and keeping
+ * the bits that are set only at the top.
+ */
+function learnMasks(status: GetStatus): TopTierMasks {
   try {
-    const intrinsic = native<(of: unknown) => void>;
-    const statusAfter = (optimise: string | null): { code: number; frame: number } => {
-      // The test function f calls `ask` if x > 8, to read its status while it is running.
-      // The text is different each time, because closures with the same text share their optimised code.
-      const text = `return function f(x, ask) { if (x > 8) ask(f); return (x + ${testFunctionCount++}) | 0; }`;
-      // oxlint-disable-next-line typescript/no-implied-eval -- as above
-      const f = (new Function(text) as () => (x: number, ask: (of: unknown) => void) => number)();
-      let frame = 0;
-      const ask = (of: unknown): void => {
-        frame = status(of);
-      };
-      intrinsic("PrepareFunctionForOptimization")!(f);
-      for (const x of [1, 9]) f(x, ask);
-      if (optimise !== null) intrinsic(optimise)!(f);
-      f(9, ask);
-      return { code: status(f), frame };
-    };
-    const top = statusAfter("OptimizeFunctionOnNextCall");
-    const middle = statusAfter("OptimizeMaglevOnNextCall");
-    const low = statusAfter(null);
-    const code = top.code & ~middle.code & ~low.code;
-    return { code, frame: top.frame & ~middle.frame & ~low.frame & ~code };
+    const top = sampleStatus(status, "OptimizeFunctionOnNextCall");
+    const middle = sampleStatus(status, "OptimizeMaglevOnNextCall");
+    const low = sampleStatus(status, null);
+    const code = top.afterCall & ~middle.afterCall & ~low.afterCall;
+    return { code, frame: top.duringCall & ~middle.duringCall & ~low.duringCall & ~code };
   } catch {
-    return { code: 0, frame: 0 };
+    return { code: UNKNOWN_MASK, frame: UNKNOWN_MASK };
   }
 }
 
 let testFunctionCount = 1;
 
+/**
+ * Makes a new test function, and reads its status during a call and after it.
+ * @param optimiser the intrinsic that optimises the function first, or null to leave it unoptimised
+ */
+function sampleStatus(
+  status: GetStatus,
+  optimiser: string | null,
+): { duringCall: number; afterCall: number } {
+  const intrinsic = native<(of: unknown) => void>;
+  // The test function f calls `ask` if x > 8, to read its status while it is running.
+  // The text is different each time, because closures with the same text share their optimised code.
+  const text = `return function f(x, ask) { if (x > 8) ask(f); return (x + ${testFunctionCount++}) | 0; }`;
+  // oxlint-disable-next-line typescript/no-implied-eval -- the function needs new source text
+  const f = (new Function(text) as () => (x: number, ask: (of: unknown) => void) => number)();
+  let duringCall = 0;
+  const ask = (of: unknown): void => {
+    duringCall = status(of);
+  };
+  intrinsic("PrepareFunctionForOptimization")!(f);
+  // Run both branches, so that V8 has type feedback for all of f.
+  for (const x of [1, 9]) f(x, ask);
+  if (optimiser !== null) intrinsic(optimiser)!(f);
+  f(9, ask);
+  return { duringCall, afterCall: status(f) };
+}
+
+/** The tiers at one point in time. */
 interface Reading {
-  /** Whether the variant's function, and its loop, are at the top tier. Null if unknown. */
+  /** Whether the variant's function, and the loop that calls it, are at the top tier. Null if unknown. */
   readonly run: boolean | null;
   readonly loop: boolean | null;
   /** The number of WASM exports at the top tier (TurboFan). */
@@ -111,6 +128,26 @@ interface Reading {
   readonly all: number;
 }
 
+/** @returns `read`, which takes a Reading given the status that the loop had while it was running */
+function tierReader(status: GetStatus, variantFunction: unknown) {
+  const masks = learnMasks(status);
+  const isLiftoff = native<IsAtTier>("IsLiftoffFunction");
+  const isTurboFan = native<IsAtTier>("IsTurboFanFunction");
+  const exports = exportedFunctions();
+  const countOf = (test: IsAtTier | null): number => exports.filter((f) => test?.(f)).length;
+  const read = (loopStatus: number): Reading => {
+    const top = countOf(isTurboFan);
+    return {
+      run: masks.code === UNKNOWN_MASK ? null : (status(variantFunction) & masks.code) !== 0,
+      loop: masks.frame === UNKNOWN_MASK ? null : (loopStatus & masks.frame) !== 0,
+      top,
+      all: top + countOf(isLiftoff),
+    };
+  };
+  return { read, hasWasmTiers: exports.length > 0 && isTurboFan !== null };
+}
+
+/** How many of the variant's function and its loop have dropped from the top tier. */
 function deoptsBetween(before: Reading, after: Reading): number {
   const parts = ["run", "loop"] as const;
   return parts.filter((part) => before[part] === true && after[part] === false).length;
@@ -121,14 +158,17 @@ function isQuiet(blocks: number, callsPerBlock: number, ms: number): boolean {
   return blocks >= QUIET_BLOCKS && blocks * callsPerBlock >= QUIET_CALLS && ms >= QUIET_MS;
 }
 
-/** Waits until V8 has compiled the probe's own code. After that V8's compile log grows only for the variant. */
-async function warmProbe(step: () => Promise<unknown>, logBytes: () => number): Promise<void> {
+/**
+ * Repeats the probe's own code until V8 has compiled it. After that, only the variant makes V8's compile log grow.
+ * @param logBytes reads the size of that log, which gets an entry whenever V8 optimises or deoptimises any function
+ */
+async function warmProbe(ownCode: () => Promise<unknown>, logBytes: () => number): Promise<void> {
   let bytes = logBytes();
-  let quietSteps = 0;
-  for (let i = 0; i < OWN_STEPS_MAX && quietSteps < OWN_STEPS_QUIET; i++) {
-    await step();
+  let quietRepeats = 0;
+  for (let i = 0; i < WARM_REPEATS_MAX && quietRepeats < WARM_REPEATS_QUIET; i++) {
+    await ownCode();
     const next = logBytes();
-    quietSteps = next === bytes ? quietSteps + 1 : 0;
+    quietRepeats = next === bytes ? quietRepeats + 1 : 0;
     bytes = next;
   }
 }
@@ -148,65 +188,54 @@ export async function probeTiers(
   emptyBlock: () => Promise<unknown>,
   watch = { now: (): number => performance.now(), logBytes: compileLogBytes },
 ): Promise<VariantTiers | null> {
-  const status = native<Status>("GetOptimizationStatus");
+  const status = native<GetStatus>("GetOptimizationStatus");
   if (status === null) return null;
-  const bits = learnBits(status);
-  const isBaseline = native<Test>("IsLiftoffFunction");
-  const isTop = native<Test>("IsTurboFanFunction");
-  const exports = exportedFunctions();
-  // The intrinsics need the original function, not a bound copy. It is only inspected, never called.
-  const variantFunction: unknown = variant.run;
-  const countOf = (test: Test | null): number => exports.filter((f) => test?.(f)).length;
+  const { read, hasWasmTiers } = tierReader(status, variant.run);
   let callsInBlock = 0;
-  let frame = 0;
-  const runAndReadFrame = (): unknown => {
+  let loopStatus = 0;
+  // V8 can optimise a loop while it runs (on-stack replacement). That shows only in the status of the running call, so
+  // the last call of each block reads it.
+  const runAndReadLoopStatus = (): unknown => {
     const result = variant.run();
-    // After on-stack replacement, only the loop's active frame shows which tier is running.
-    if (++callsInBlock === calls) frame = status(loop);
+    if (++callsInBlock === calls) loopStatus = status(loop);
     return result;
-  };
-  const read = (): Reading => {
-    const top = countOf(isTop);
-    return {
-      run: bits.code === 0 ? null : (status(variantFunction) & bits.code) !== 0,
-      loop: bits.frame === 0 ? null : (frame & bits.frame) !== 0,
-      top,
-      all: top + countOf(isBaseline),
-    };
   };
   await warmProbe(async () => {
     await emptyBlock();
-    read();
+    read(loopStatus);
   }, watch.logBytes);
-  let last = read();
+
+  let last = read(loopStatus);
   let deopts = 0;
   let blocks = 0;
-  let changeBlock = 0;
+  let lastChangeBlock = 0;
   let logBytes = watch.logBytes();
   const start = watch.now();
-  let changeMs = start;
+  let lastChangeMs = start;
   for (;;) {
     callsInBlock = 0;
-    await block(runAndReadFrame);
+    await block(runAndReadLoopStatus);
     blocks++;
-    const next = read();
+    const next = read(loopStatus);
     const now = watch.now();
     deopts += deoptsBetween(last, next);
+    // A Reading misses the functions that the variant calls, but the compile log covers them.
     const nextBytes = watch.logBytes();
-    const isSame = JSON.stringify(next) === JSON.stringify(last) && nextBytes === logBytes;
-    if (!isSame) {
-      changeBlock = blocks;
-      changeMs = now;
+    const hasChanged = JSON.stringify(next) !== JSON.stringify(last) || nextBytes !== logBytes;
+    if (hasChanged) {
+      lastChangeBlock = blocks;
+      lastChangeMs = now;
     }
     last = next;
     logBytes = nextBytes;
-    if (isQuiet(blocks - changeBlock, calls, now - changeMs) || now - start >= PROBE_MS_MAX) break;
+    if (isQuiet(blocks - lastChangeBlock, calls, now - lastChangeMs)) break;
+    if (now - start >= PROBE_MS_MAX) break;
   }
   return {
     run: last.run ?? "unknown",
     loop: last.loop ?? "unknown",
-    exports: exports.length === 0 || isTop === null ? null : { top: last.top, all: last.all },
+    exports: hasWasmTiers ? { top: last.top, all: last.all } : null,
     deopts,
-    blocks: changeBlock,
+    blocks: lastChangeBlock,
   };
 }

@@ -1,7 +1,10 @@
 /**
- * One round of a benchmark whose call is a whole trial on worker threads. A block is one trial, and a quad is two pairs
- * of trials. If they are long and both builds can pause them, the trials of a pair run in lockstep: they take turns of
- * a few simulated rounds (`roundsPerTurn`). Otherwise whole trials run one after the other.
+ * Times a benchmark whose call is a whole simulation trial on worker threads. The trials run in pairs, one of the base
+ * (A) and one of the head (B). A quad is two pairs in opposite order: ABBA or BAAB.
+ *
+ * If the trials are long and both builds can pause them, a pair runs in lockstep: the two trials take short turns, so
+ * that drift in the machine's speed affects both equally. A turn is `roundsPerTurn` rounds of the simulated protocol.
+ * Otherwise whole trials run one after the other.
  */
 import type { Quad } from "../../records/timing/record.js";
 import { runInLockstep, turnLength, type Step } from "../../shared/lockstep.js";
@@ -34,6 +37,7 @@ export async function timeTrials(
   sources: Sides<VariantSource>,
   plan: TrialRoundPlan,
 ) {
+  // Opening a trial warms it up. The reply describes the last trial of that warm-up.
   const open = (side: SideName) =>
     processes[side].ask({ ask: "open-trial", source: sources[side] });
   const [base, head] = await Promise.all([open("base"), open("head")]);
@@ -42,6 +46,7 @@ export async function timeTrials(
   if (digests.base !== digests.head) return { digests, warmUp, quads: [] };
 
   const canPause = base.supportsPacing === true && head.supportsPacing === true;
+  // `turnLength` also gives undefined, and so rules out lockstep, if the trial is short.
   const roundsPerTurn = canPause ? turnLength(base.trial!) : undefined;
   const quads = await timeQuads(processes, digests.base, roundsPerTurn, plan);
   return { digests, warmUp, quads };
@@ -77,19 +82,23 @@ async function timeQuads(
   return quads;
 }
 
-/** @returns the last reply of each side */
+/**
+ * Runs one trial on each side. A step runs a trial up to its next pause, or to its end without `roundsPerTurn`.
+ * @returns the reply to each side's last step, which describes the finished trial
+ */
 async function runPair(
   processes: Processes,
   order: readonly SideName[],
   roundsPerTurn: number | undefined,
 ): Promise<TrialReply[]> {
-  const replies: TrialReply[] = [];
+  const lastReplies: TrialReply[] = [];
   const steps = order.map((side, index): Step => async () => {
     const reply = await processes[side].ask({ ask: "step-trial", roundsPerTurn });
-    replies[index] = reply;
+    lastReplies[index] = reply;
+    // `next` tells `runInLockstep` whether the following step is timed or untimed, or whether the trial is done.
     return reply.next!;
   });
   if (roundsPerTurn === undefined) for (const step of steps) await step();
   else await runInLockstep(steps);
-  return replies;
+  return lastReplies;
 }

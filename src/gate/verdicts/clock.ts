@@ -1,6 +1,10 @@
 /**
- * Checks step counts against a short timing ("the clock"), for `--count` and for unedited benchmarks. Counts alone miss
- * the cost of built-in functions, bulk instructions, garbage collection and deoptimisation. All changes are log ratios.
+ * Checks a verdict from step counts against a few rounds of timing ("the clock"). A step is an executed JavaScript
+ * token or WASM instruction. Counts alone miss the cost of built-in functions, bulk instructions, garbage collection
+ * and deoptimisation.
+ *
+ * A row holds one benchmark's results: its counts in `work`, and its timing in `rounds`. Every change in this file is a
+ * log ratio, ln(head / base), except a verdict's `floor`: the smallest change that counts, where 0.02 is 2 %.
  */
 import type { TimingRow, Verdict } from "../../records/timing/record.js";
 import { CLOCK_TOLERANCE, isSameWork } from "../../records/timing/work.js";
@@ -16,7 +20,7 @@ const DOUBLING = Math.log(1.8);
 const NEAR_DOUBLING = Math.log(1.6);
 /** Steps vary in cost, so the timing only has to show half of the counted change, capped at this value. */
 const REQUIRED_CHANGE_MAX = Math.log(1.2);
-/** Before its last round, the clock contradicts a count only at this one-sided level. */
+/** Before its last round, the clock contradicts the counts only with this one-sided confidence. */
 const EARLY_LEVEL = 0.99;
 
 export interface Checked {
@@ -49,6 +53,7 @@ export function checkedByClock(row: TimingRow, counted: Verdict, level: number):
     return { verdict: untimedVerdict(row.note ?? "not timed"), isOpen: true };
 
   // Step 2: look for a doubled time that the counts missed. While one is possible, the row gets more rounds.
+  // A "clear" change is so large that a few rounds prove it. CLEAR_ROUNDS_MAX is the last round that tests for one.
   const isLast = logRatios.length >= CLEAR_ROUNDS_MAX;
   const medianChange = median(logRatios);
   // The counts explain the slowdown if they already report at least half of it.
@@ -74,13 +79,16 @@ export function checkedByClock(row: TimingRow, counted: Verdict, level: number):
   return { verdict, isOpen: finding === "open" || mayDouble };
 }
 
-/** true when the rounds so far support the equal counts of an unedited row. Noise alone never passes it. */
+/**
+ * Whether a row that ran no edited function ("unedited") can pass early, because its rounds so far support its equal
+ * counts. A timing that is too noisy to tell does not pass. The metric "wall" is wall-clock time.
+ */
 export function passesShortTiming(row: TimingRow): boolean {
   if (row.work?.isUnedited !== true || row.metric !== "wall" || row.rounds.length === 0)
     return false;
   const margin = Math.log1p(row.verdict.floor);
   const logRatios = row.rounds.map(roundLogRatio);
-  // The tolerance is for noise, not for a change that every round shows.
+  // The comparison below tolerates some noise. That must not excuse a change that every round shows.
   const isAlwaysSlower = Math.min(...logRatios) > margin;
   const isAlwaysFaster = Math.max(...logRatios) < -margin;
   if (isAlwaysSlower || isAlwaysFaster) return false;
@@ -90,7 +98,11 @@ export function passesShortTiming(row: TimingRow): boolean {
   return compareWithClock(row, consistentTimeRange(equal)!, equal, Infinity) === "agrees";
 }
 
-/** The range of log time ratios consistent with a count verdict, or null if the counts were inconclusive. */
+/**
+ * The changes of time that agree with a verdict from counts, or null if the counts were inconclusive. Each range is
+ * widened by CLOCK_TOLERANCE, the amount by which two builds of identical code can differ. The verdict's `delta` is
+ * the change of the step count.
+ */
 function consistentTimeRange({ state, delta, floor }: Verdict): Range | null {
   const changeMin = Math.min(Math.abs(delta ?? 0) / 2, REQUIRED_CHANGE_MAX) - CLOCK_TOLERANCE;
   if (state === "regressed") return [changeMin, Infinity];
@@ -99,35 +111,57 @@ function consistentTimeRange({ state, delta, floor }: Verdict): Range | null {
   return state === "equivalent" ? [-changeMax, changeMax] : null;
 }
 
-/** @param roundsMax after this many rounds, the counts stand unless the clock contradicts them */
+/** "open" means that more rounds are needed. */
+type Finding = "agrees" | "disagrees" | "open";
+
+/**
+ * Tests whether the change of time lies in `range`, the range that agrees with the `counted` verdict.
+ * @param roundsMax after this many rounds, the counts stand unless the clock contradicts them
+ */
 function compareWithClock(
   row: TimingRow,
-  [low, high]: Range,
-  { state, floor }: Verdict,
+  range: Range,
+  counted: Verdict,
   roundsMax = CLEAR_ROUNDS_MAX,
-): "agrees" | "disagrees" | "open" {
+): Finding {
   const logRatios = row.rounds.map(roundLogRatio);
-  const isInside = (value: number, halfWidth = 0): boolean =>
-    low <= value - halfWidth && value + halfWidth <= high;
   if (logRatios.length === 1) {
-    // One steady round can confirm equivalence. A change requires a second pair of processes.
+    // A round consists of repeated comparisons ("quads"), whose spread gives its error. One steady round can confirm
+    // equivalence. A change requires a second round, which runs in new processes.
     const halfWidth = 3 * medianError(row.rounds[0]!.quads.map(quadLogRatio));
-    return state === "equivalent" && isInside(logRatios[0]!, halfWidth) ? "agrees" : "open";
+    const isSteadyInside = isInside(range, logRatios[0]!, halfWidth);
+    return counted.state === "equivalent" && isSteadyInside ? "agrees" : "open";
   }
-  // With several rounds, first try the rounds themselves, then the confidence interval of their trimmed mean.
-  if (logRatios.every((value) => isInside(value))) return "agrees";
+  if (logRatios.every((value) => isInside(range, value))) return "agrees";
   if (logRatios.length < 3) return "open";
-  const { mean, standardError, count } = trimmedEstimate(logRatios);
-  const halfWidthAt = (level: number): number => studentTQuantile(level, count - 1) * standardError;
+  const mayContinue = logRatios.length < roundsMax;
+  return compareMean(trimmedEstimate(logRatios), range, counted, mayContinue);
+}
+
+/** Decides by the confidence interval of the rounds' mean, for rounds that do not all lie in `range`. */
+function compareMean(
+  { mean, standardError, count: sampleSize }: MeanEstimate,
+  range: Range,
+  { state, floor }: Verdict,
+  mayContinue: boolean,
+): Finding {
+  const halfWidthAt = (level: number): number =>
+    studentTQuantile(level, sampleSize - 1) * standardError;
+  const halfWidth95 = halfWidthAt(0.95);
   // The timing also agrees if it proves a change in the counted direction, even a smaller one than expected.
   const sign = state === "regressed" ? 1 : state === "improved" ? -1 : 0;
-  const halfWidth95 = halfWidthAt(0.95);
   const provesCountedDirection = sign * mean - halfWidth95 > Math.log1p(floor);
-  if (isInside(mean, halfWidth95) || provesCountedDirection) return "agrees";
+  if (isInside(range, mean, halfWidth95) || provesCountedDirection) return "agrees";
+  const [low, high] = range;
   const distanceOutside = Math.max(low - mean, mean - high);
   if (distanceOutside > halfWidthAt(EARLY_LEVEL)) return "disagrees";
-  if (logRatios.length < roundsMax) return "open";
+  if (mayContinue) return "open";
   return distanceOutside > standardError ? "disagrees" : "agrees";
+}
+
+/** Whether all of `value` ± `halfWidth` lies in the range. */
+function isInside([low, high]: Range, value: number, halfWidth = 0): boolean {
+  return low <= value - halfWidth && value + halfWidth <= high;
 }
 
 /** @param time an estimate, or the change in the only round */

@@ -1,0 +1,60 @@
+/**
+ * The inputs of a session, which is a whole timing run that compares base with head. Each benchmark has a "row" of
+ * results, and is measured in rounds. A round times blocks (batches of calls) of both sides in turn.
+ */
+import type { TimingRow } from "../../records/timing/record.js";
+import type { RowEvidence } from "../../records/timing/round-evidence.js";
+import type { FigureName } from "../figures/figures.js";
+import type { Block } from "../processes/messages.js";
+import type { Pair } from "../processes/pair.js";
+import type { JudgeRule } from "../verdicts/judge.js";
+import type { SideCalls } from "./block-size.js";
+import type { RoundPlan, RoundResult } from "./round.js";
+import type { Target } from "./row.js";
+
+/** What to measure. `JudgeRule` adds the seed, and the numbers of rounds after which a row is tested (`looks`). */
+export interface SessionPlan extends JudgeRule {
+  /** The benchmarks. */
+  readonly targets: readonly Target[];
+  /** The maximum number of quads in a round. A quad is four blocks: two of each side. */
+  readonly quads: number;
+  /** The time limit, or null for none. Rows that are undecided when it is reached are inconclusive. */
+  readonly budgetMs: number | null;
+  readonly signal: AbortSignal;
+  /**
+   * Gives a canary's floor, which is the smallest change that counts. The default is 0.01, or 1 %. A canary times
+   * identical code on both sides, to reveal machine noise.
+   */
+  readonly canaryFloor?: (id: string) => number;
+  /** The quantities to measure besides the time per call. Each has its own rows. */
+  readonly figures?: readonly FigureName[];
+  /** Gives the floor of such a row. The default is `least`. */
+  readonly figureFloor?: (id: string, metric: string, least: number) => number;
+  /** If false, no extra process is started to check V8's compiler tiers. */
+  readonly probes?: boolean;
+  /** Set if any regression fails the run, which may then end soon after the first one. */
+  readonly failsFast?: boolean;
+}
+
+export interface SessionHooks {
+  /** A round begins. Its row is number `index`, from 0, of the `count` rows that now take turns. */
+  onRound(label: string, index: number, count: number): void;
+  /** A block has ended. Side A is the base, and B the head. */
+  onBlock?(id: string, side: "A" | "B", block: Block): void;
+  /** Called when a round has finished or failed, with the row and only this round. An exception ends the run. */
+  onRow?(row: TimingRow): void;
+  /**
+   * Called once for a row that is so much slower that its first rounds prove it. Other rows may still need minutes.
+   * @param delta ln(head's time / base's time)
+   */
+  onClear?(id: string, delta: number): void;
+}
+
+/** The system services that a session uses. Tests replace them. */
+export interface SessionWorld {
+  readonly now: () => number;
+  readonly timeout: (ms: number) => AbortSignal;
+  readonly measureRound: (pair: Pair, plan: RoundPlan) => Promise<RoundResult>;
+  /** Runs each side in an extra process, to learn which of V8's compiler tiers it reaches, and how soon. */
+  readonly probePair: (pair: Pair, calls: SideCalls) => Promise<RowEvidence["tiers"]>;
+}
