@@ -41,8 +41,8 @@ export async function askOnce(
 }
 
 /**
- * Runs work with child processes. A child that has just started still belongs to the terminal's group, so Ctrl-C ends
- * it. This is not a failure.
+ * Runs `work`, and ignores its error if `signal` has aborted. Ctrl-C also ends a child process that has only just
+ * started, because that still belongs to the terminal's process group. The resulting error is not a real failure.
  */
 export async function untilStopped(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
   try {

@@ -1,6 +1,6 @@
 /**
- * Instruments calls from JavaScript into WebAssembly, independently of the glue code. The exports of every new instance
- * are wrapped to count and time their calls, so this process's absolute timings include that overhead.
+ * Counts and times "crossings": calls from JavaScript into WebAssembly. It wraps the exports of every new instance, so
+ * it works with any glue code (the JavaScript that copies arguments for a module). The wrappers slow the process down.
  */
 
 /** An instrumented instance. */
@@ -35,6 +35,7 @@ export function isAllocator(name: string): boolean {
 
 type Export = (...args: unknown[]) => unknown;
 
+/** Wraps an export so that its calls are added to `crossings` and `watched`. It keeps the number of parameters. */
 export function wrapExport(
   call: Export,
   isAllocatorExport: boolean,
@@ -60,14 +61,19 @@ export function wrapExport(
   return Object.defineProperty(wrapped, "length", { value: call.length });
 }
 
-/** Replaces the global WebAssembly functions that compile and instantiate, to instrument every new instance. */
+/** Arguments that are forwarded to the engine, such as compile options. TypeScript's types declare none. */
+type ExtraArguments = [];
+
+/**
+ * Replaces the global WebAssembly functions that compile and instantiate, to instrument every new instance. All the
+ * replacements are built on the two original constructors.
+ */
 export function watchCrossings(): void {
   const { Module, Instance } = WebAssembly;
-  const sources = new WeakMap<object, Uint8Array>();
-  const compile = (source: BufferSource, ...options: []): WebAssembly.Module => {
-    const module = new Module(source, ...options);
-    const view = ArrayBuffer.isView(source) ? source : new Uint8Array(source);
-    sources.set(module, new Uint8Array(view.buffer, view.byteOffset, view.byteLength).slice());
+  const bytesByModule = new WeakMap<object, Uint8Array>();
+  const compile = (source: BufferSource, ...extra: ExtraArguments): WebAssembly.Module => {
+    const module = new Module(source, ...extra);
+    bytesByModule.set(module, copyOfBytes(source));
     return module;
   };
   const instantiate = (
@@ -75,30 +81,23 @@ export function watchCrossings(): void {
     imports: WebAssembly.Imports = {},
   ): WebAssembly.Instance => {
     const { exports } = new Instance(module, imports);
-    const imported = WebAssembly.Module.imports(module).map(
-      (one) => imports[one.module]?.[one.name],
-    );
-    const memory = [...Object.values(exports), ...imported].find(
-      (one) => one instanceof WebAssembly.Memory,
-    );
+    const memory = findMemory(module, imports, exports);
     const startBytes = memory?.buffer.byteLength ?? 0;
-    const watched = { bytes: sources.get(module) ?? null, memory, startBytes, calls: 0 };
+    const watched = { bytes: bytesByModule.get(module) ?? null, memory, startBytes, calls: 0 };
     crossings.instances.push(watched);
-    const wrapped = Object.entries(exports).map(([name, value]) => [
-      name,
-      typeof value === "function" ? wrapExport(value as Export, isAllocator(name), watched) : value,
-    ]);
+    // A real instance's exports are frozen, so return a stand-in that passes `instanceof`.
     return Object.create(Instance.prototype, {
-      exports: { value: Object.fromEntries(wrapped) as object, enumerable: true },
+      exports: { value: wrapExports(exports, watched), enumerable: true },
     }) as WebAssembly.Instance;
   };
-  const instantiateSource = (
+  // Like `WebAssembly.instantiate`, this returns an instance for a module, and `{ module, instance }` for bytes.
+  const instantiateModuleOrBytes = (
     source: BufferSource | WebAssembly.Module,
     imports?: WebAssembly.Imports,
-    ...options: []
+    ...extra: ExtraArguments
   ): object => {
     if (source instanceof Module) return instantiate(source, imports);
-    const module = compile(source, ...options);
+    const module = compile(source, ...extra);
     return { module, instance: instantiate(module, imports) };
   };
   const bytesOf = async (response: Response | Promise<Response>) => (await response).arrayBuffer();
@@ -109,10 +108,33 @@ export function watchCrossings(): void {
     }),
     compile: (...args: Parameters<typeof compile>) =>
       Promise.resolve().then(() => compile(...args)),
-    instantiate: (...args: Parameters<typeof instantiateSource>) =>
-      Promise.resolve().then(() => instantiateSource(...args)),
+    instantiate: (...args: Parameters<typeof instantiateModuleOrBytes>) =>
+      Promise.resolve().then(() => instantiateModuleOrBytes(...args)),
     compileStreaming: async (response: Response) => compile(await bytesOf(response)),
     instantiateStreaming: async (response: Response, imports?: WebAssembly.Imports) =>
-      instantiateSource(await bytesOf(response), imports),
+      instantiateModuleOrBytes(await bytesOf(response), imports),
   });
+}
+
+function copyOfBytes(source: BufferSource): Uint8Array {
+  const view = ArrayBuffer.isView(source) ? source : new Uint8Array(source);
+  return new Uint8Array(view.buffer, view.byteOffset, view.byteLength).slice();
+}
+
+/** The memory that an instance exports, or else the one that it imports. */
+function findMemory(
+  module: WebAssembly.Module,
+  imports: WebAssembly.Imports,
+  exports: WebAssembly.Exports,
+): WebAssembly.Memory | undefined {
+  const imported = WebAssembly.Module.imports(module).map((one) => imports[one.module]?.[one.name]);
+  return [...Object.values(exports), ...imported].find((one) => one instanceof WebAssembly.Memory);
+}
+
+function wrapExports(exports: WebAssembly.Exports, watched: Watched): object {
+  const entries = Object.entries(exports).map(([name, value]) => [
+    name,
+    typeof value === "function" ? wrapExport(value as Export, isAllocator(name), watched) : value,
+  ]);
+  return Object.fromEntries(entries) as object;
 }

@@ -1,38 +1,54 @@
-/** Types for a user's wasm-inputs.ts, and for the glue code that calls its function. */
+/**
+ * Types for a user's wasm-inputs.ts, and for the glue code that calls its function. That file names one function that
+ * exists both in WASM and in TypeScript, and makes the arguments with which `hearsay wasm` compares the two.
+ */
 
 export type TimedBackend = "wasm" | "ts";
 
+/** A function whose calls are measured. */
 export type Work = (...args: unknown[]) => unknown;
 
-/** The exports of the file. docs/wasm.md describes them. */
+/** The exports of a wasm-inputs.ts (docs/wasm.md), and three fields at the end that hearsay adds. */
 export interface WasmInputs {
-  readonly file: string;
-  readonly importFile: (file: string) => Promise<unknown>;
+  /** The name under which the function is exported. */
   readonly name: string | Readonly<Record<TimedBackend, string>>;
+  /** Where each backend's function is: a relative path, a package name, or the function itself. */
   readonly ts: string | Work;
   readonly wasm: string | Work;
+  /** The input sizes to measure, and what they count, such as "items". */
   readonly sizes: readonly number[];
   readonly unit: string;
+  /** Makes the arguments of one call, deterministically. */
   readonly input: (size: number, seed: number) => unknown[];
+  /** Picks the part of a call's outcome that must be equal on both backends, such as a rounded number. */
   readonly digest?: (result: unknown, args: unknown[]) => unknown;
   readonly imports?: WebAssembly.Imports;
+  /** Extra flags for the AssemblyScript compiler. */
   readonly ascFlags?: readonly string[] | undefined;
+  /** The name of a WASM export to run and time after each call, such as "__collect". */
   readonly afterCall?: string | undefined;
+  /** Whether arguments and results stay in the module's memory, instead of being copied for each call. */
   readonly resident?: boolean | undefined;
+  /** How many items and bytes one call processes, for the throughput table. */
   readonly items?: (size: number) => number;
   readonly bytes?: (size: number) => number;
-  /** Not an export: AssemblyScript that a variant of `--why` compiles with the user's file. */
+
+  /** The path of the wasm-inputs.ts. */
+  readonly file: string;
+  /** Imports that file, and the files that it names. */
+  readonly importFile: (file: string) => Promise<unknown>;
+  /** AssemblyScript to compile with the user's file, in an experiment that explains the speed (`--why`). */
   readonly addedSource?: string | undefined;
 }
 
-export function nameOf({ name }: WasmInputs, variant: TimedBackend): string {
-  return typeof name === "string" ? name : name[variant];
+export function nameOf({ name }: WasmInputs, backend: TimedBackend): string {
+  return typeof name === "string" ? name : name[backend];
 }
 
 /** The name suffix of an optional WASM export that is a line-by-line port of the TypeScript function. */
 export const PLAIN_ENDING = "Plain";
 
-/** The code between a caller in JavaScript and a function. */
+/** The code that passes JavaScript values to a function, by copying them into the module's memory if necessary. */
 export interface Glue {
   /** Calls the function, detects which arguments it changed, and copies those back. */
   readonly checked: Work;
@@ -41,9 +57,9 @@ export interface Glue {
    * @param sample the arguments of one call
    */
   timed(sample: readonly unknown[]): Work;
-  /** Absent for third-party glue, which cannot keep arguments in the module's memory between calls. */
+  /** Prepares calls that copy nothing. Absent for third-party glue, which cannot do that. */
   resident?(sample: readonly unknown[]): Resident;
-  /** Whether hearsay has copied an argument back that the compiler's own bindings would not. */
+  /** Whether hearsay has copied a changed argument back, which the glue from the user's compiler does not do. */
   addsCopyBack?(): boolean;
 }
 
@@ -54,6 +70,7 @@ interface Resident {
   /**
    * Copies arguments into the module's memory.
    * @param old the previous result for the same arguments, whose memory is freed or reused
+   * @returns the numbers and addresses to pass to `call`
    */
   place(args: readonly unknown[], old?: readonly unknown[]): unknown[];
 }

@@ -1,6 +1,6 @@
 /**
- * Measures the function declared in a wasm-inputs.ts. It checks that WASM and TypeScript agree, then measures the time at
- * each size, its breakdown into computing, copying and calling, the start-up time and memory use.
+ * Measures the function declared in a wasm-inputs.ts. It checks that the two sides, WASM and TypeScript, agree. Then it
+ * measures the time at each size, its breakdown into computing, copying and calling, the start-up time and memory use.
  */
 import { basename, dirname, join } from "node:path";
 import type { TimingRow } from "../../records/timing/record.js";
@@ -20,8 +20,9 @@ import { PLAIN_TASK } from "./why/changes.js";
 import { attempt, findWhy, whySteps, type WhyPlan } from "./why/experiments.js";
 
 export interface FunctionPlan extends Omit<WhyPlan, "onStep"> {
-  /** Whether to find the cause of the ratio at the largest size. */
+  /** Whether to run experiments that explain the speed ratio of the two sides at the largest size (`--why`). */
   readonly asksWhy: boolean;
+  /** The measurements that the user asked for. `stagesOf` says what each needs. */
   readonly parts: readonly WasmPart[];
   /** The number of processes per side in which the start-up time is measured. */
   readonly samples: number;
@@ -30,6 +31,7 @@ export interface FunctionPlan extends Omit<WhyPlan, "onStep"> {
 
 export interface MeasuredFunction {
   readonly function: WasmFunction;
+  /** The times at each size, with a line fitted to each side. Null if they were not measured. */
   readonly boundary: Boundary | null;
   /** The bytes of the module that it calls, or null if no call was seen. */
   readonly module: Uint8Array | null;
@@ -37,61 +39,51 @@ export interface MeasuredFunction {
   readonly rows: readonly TimingRow[];
 }
 
+/** The plan that the stages get. Its `onStep` takes only the name of the step, and counts the steps itself. */
 type Plan = FunctionPlan & WhyPlan;
 
-/** Loading the declaration counts as one step of the progress display. */
-const LOAD_STEPS = 1;
+/** What the wasm-inputs.ts declares. */
+type Declaration = NonNullable<SurveyReply["declaration"]>;
 
 /**
- * Runs these stages in order, each only if the plan needs it: load the declaration, compare results, survey the time
- * breakdown and memory with instrumented exports, time each size, time the "plain" line-by-line port, measure start-up,
- * and run the experiments of `--why`. After an abort, it returns what was measured so far.
+ * What a process with instrumented WASM exports saw: the `shares` of computing, copying and calling at each size, the
+ * module, and its memory. It is undefined if that stage did not run.
+ */
+type Breakdown = SurveyReply["crossed"];
+
+/**
+ * Runs the stages that the plan needs. After an abort, it returns what was measured so far.
  * @throws InputError for a file that cannot be loaded, TrialFailure for a trap or different results
  */
 export async function measureFunction(
   file: SuiteFile,
   functionPlan: FunctionPlan,
 ): Promise<MeasuredFunction> {
-  const { parts, rounds, samples, signal, asksWhy } = functionPlan;
-  functionPlan.onStep("loading and compiling", 0, 1);
-  const { declaration } = await ask(file, "declaration", functionPlan).catch((error: Error) => {
-    throw new InputError(`${file.suite} cannot be loaded: ${error.message}`);
-  });
-  const { sizes, amounts, hasPlain, ...declared } = declaration!;
-  const isTimed = parts.includes("boundary");
-  const isSurveyed = asksWhy || parts.some((part) => SURVEYED.includes(part));
-  const startSamples = parts.includes("phases") ? samples : 0;
-  // Count the steps for the progress display.
-  const timedPairs = sizes.length + (hasPlain ? 1 : 0);
-  const timingSteps = isTimed ? timedPairs * rounds : 0;
-  const surveySteps = isSurveyed ? 1 : 0;
-  const causeSteps = asksWhy ? whySteps(functionPlan) : 0;
-  const steps = LOAD_STEPS + sizes.length + surveySteps + timingSteps + startSamples + causeSteps;
-  let done = LOAD_STEPS;
-  const onStep = (step: string): void => functionPlan.onStep(step, done++, Math.max(steps, done));
-  const plan = { ...functionPlan, onStep };
-  // Runs a stage and returns its result, or undefined if the signal aborts it. `untilStopped` returns no value itself.
-  const unlessStopped = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
-    let found: T | undefined;
-    if (!signal.aborted) await untilStopped(signal, async () => void (found = await work()));
-    return found;
-  };
+  const { signal, asksWhy } = functionPlan;
+  const declaration = await loadDeclaration(file, functionPlan);
+  const { sizes, amounts, hasPlain, ...declared } = declaration;
+  const stages = stagesOf(functionPlan);
+  const plan = withProgress(functionPlan, countSteps(functionPlan, stages, declaration));
+
   const comparedInputCounts: number[] = [];
   for (const size of sizes) {
-    await unlessStopped(async () => comparedInputCounts.push(await compareSize(file, size, plan)));
+    const inputCount = await unlessStopped(signal, () => compareSize(file, size, plan));
+    if (inputCount !== undefined) comparedInputCounts.push(inputCount);
   }
-  if (isSurveyed) onStep("time breakdown, memory and module size");
-  // Asked for "shares", the child process replies in `crossed` with the time breakdown, the memory and the module.
-  const breakdown = isSurveyed
-    ? await unlessStopped(async () => (await ask(file, "shares", plan)).crossed)
-    : undefined;
-  const { boundary, rows } = isTimed
-    ? await timeSizes(file, declaration!, breakdown, plan)
+  const breakdown = stages.needsBreakdown ? await measureBreakdown(file, plan) : undefined;
+  const { boundary, rows } = stages.timesSizes
+    ? await timeSizes(file, declaration, breakdown, plan)
     : { boundary: null, rows: [] };
+  // The "plain" port is an optional second WASM export, which translates the TypeScript line by line.
   const plain =
-    isTimed && hasPlain ? await unlessStopped(() => timePlain(file, sizes, plan)) : undefined;
-  const started = await measureStarts(file, startSamples, plan);
-  const why = asksWhy && (await unlessStopped(() => explainRatio(file, sizes, breakdown, plan)));
+    stages.timesSizes && hasPlain
+      ? await unlessStopped(signal, () => timePlain(file, sizes, plan))
+      : undefined;
+  const starts = await measureStarts(file, stages.startSamples, plan);
+  const why = asksWhy
+    ? await unlessStopped(signal, () => explainRatio(file, sizes, breakdown, plan))
+    : undefined;
+
   return {
     boundary,
     rows,
@@ -102,14 +94,14 @@ export async function measureFunction(
       loader: viteProjectOf(file.root, file.suite) === null ? "node" : "vite",
       nodeEnv: rows[0]?.tasks?.head.nodeEnv,
       isPinned: isPinned(rows),
-      sizes: comparedInputCounts.map((inputs, at) => {
-        const bytes = rows[at]?.evidence?.allocated;
-        // In a timing row, `base` is the WASM side and `head` the TypeScript side.
-        const allocated = bytes ? { wasm: bytes.base, ts: bytes.head } : null;
-        const shares = breakdown?.shares[at] ?? null;
-        return { size: sizes[at]!, inputs, shares, allocated, ...amounts[at] };
-      }),
-      starts: started,
+      sizes: comparedInputCounts.map((inputs, at) => ({
+        size: sizes[at]!,
+        inputs,
+        shares: breakdown?.shares[at] ?? null,
+        allocated: allocatedPerCall(rows[at]),
+        ...amounts[at],
+      })),
+      starts,
       firstCallSize: sizes.at(-1)!,
       memory: breakdown?.memory ?? null,
       ...(plain?.ratio && { plain: plain.ratio }),
@@ -119,23 +111,90 @@ export async function measureFunction(
   };
 }
 
-/** The parts that are measured in a process with instrumented exports (crossings.ts). */
-const SURVEYED: readonly WasmPart[] = ["scopes", "memory", "size"];
+async function loadDeclaration(file: SuiteFile, plan: FunctionPlan): Promise<Declaration> {
+  plan.onStep("loading and compiling", 0, 1);
+  const { declaration } = await ask(file, "declaration", plan).catch((error: Error) => {
+    throw new InputError(`${file.suite} cannot be loaded: ${error.message}`);
+  });
+  return declaration!;
+}
+
+interface Stages {
+  readonly needsBreakdown: boolean;
+  readonly timesSizes: boolean;
+  readonly startSamples: number;
+}
+
+/** The parts that come from the breakdown: the shares of the time ("scopes"), the memory and the module's size. */
+const BREAKDOWN_PARTS: readonly WasmPart[] = ["scopes", "memory", "size"];
+
+function stagesOf({ parts, asksWhy, samples }: FunctionPlan): Stages {
+  return {
+    needsBreakdown: asksWhy || parts.some((part) => BREAKDOWN_PARTS.includes(part)),
+    timesSizes: parts.includes("boundary"),
+    startSamples: parts.includes("phases") ? samples : 0,
+  };
+}
+
+/** Loading the declaration counts as one step of the progress display. */
+const LOAD_STEPS = 1;
+
+/** The total of the progress display. */
+function countSteps(plan: FunctionPlan, stages: Stages, { sizes, hasPlain }: Declaration): number {
+  const compareSteps = sizes.length;
+  const breakdownSteps = stages.needsBreakdown ? 1 : 0;
+  const timedPairs = sizes.length + (hasPlain ? 1 : 0);
+  const timingSteps = stages.timesSizes ? timedPairs * plan.rounds : 0;
+  const causeSteps = plan.asksWhy ? whySteps(plan) : 0;
+  return (
+    LOAD_STEPS + compareSteps + breakdownSteps + timingSteps + stages.startSamples + causeSteps
+  );
+}
+
+function withProgress(plan: FunctionPlan, steps: number): Plan {
+  let done = LOAD_STEPS;
+  const onStep = (step: string): void => plan.onStep(step, done++, Math.max(steps, done));
+  return { ...plan, onStep };
+}
+
+/** Runs a stage and returns its result. Returns undefined if the signal has aborted, or if an abort makes it fail. */
+async function unlessStopped<T>(
+  signal: AbortSignal,
+  stage: () => Promise<T>,
+): Promise<T | undefined> {
+  if (signal.aborted) return undefined;
+  let result: T | undefined;
+  await untilStopped(signal, async () => {
+    result = await stage();
+  });
+  return result;
+}
+
+function measureBreakdown(file: SuiteFile, plan: Plan): Promise<Breakdown> {
+  plan.onStep("time breakdown, memory and module size");
+  return unlessStopped(plan.signal, async () => (await ask(file, "shares", plan)).crossed);
+}
+
+/** The bytes that one call allocates on the JavaScript heap. A row's `base` is WASM, and its `head` is TypeScript. */
+function allocatedPerCall(row: TimingRow | undefined): { wasm: number; ts: number } | null {
+  const bytes = row?.evidence?.allocated;
+  return bytes ? { wasm: bytes.base, ts: bytes.head } : null;
+}
 
 const NO_CALL =
   "no call into WebAssembly was seen on the wasm side, so its time breakdown, memory and size are unknown. It may be plain JavaScript, or use another thread.";
 const COPIED_BACK =
   "the function changes an argument, and AssemblyScript's bindings do not copy it back. hearsay copies it back and includes that in the time, because your program must do the same.";
 
-/** @param breakdown what the process with instrumented exports saw of the calls into WebAssembly */
-function growthText(breakdown: SurveyReply["crossed"]): string | null {
+/** A warning if the module leaks memory. */
+function growthText(breakdown: Breakdown): string | null {
   const bytes = breakdown?.memory?.growthBytes;
   if (!bytes) return null;
   const growthPerCall = formatBytes(Math.ceil(Number(bytes.toPrecision(1))));
   return `the module's memory grows by up to ${growthPerCall} with each call at the largest size, so a long run will fail. Free what a call allocates, for example by exporting afterCall.`;
 }
 
-function notesOf(breakdown: SurveyReply["crossed"]): string[] {
+function notesOf(breakdown: Breakdown): string[] {
   return [
     breakdown?.shares.every((shares) => shares === null) && NO_CALL,
     breakdown?.addsCopyBack && COPIED_BACK,
@@ -145,10 +204,11 @@ function notesOf(breakdown: SurveyReply["crossed"]): string[] {
 
 function timeSizes(
   file: SuiteFile,
-  { name, sizes }: NonNullable<SurveyReply["declaration"]>,
-  breakdown: SurveyReply["crossed"],
+  { name, sizes }: Declaration,
+  breakdown: Breakdown,
   plan: Plan,
 ): ReturnType<typeof measureSizes> {
+  // An id in a record has at most 40 characters, which are lower-case letters, digits and hyphens.
   const id = name
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, "-")
@@ -171,10 +231,11 @@ async function timePlain(
   return { ratio, notes: failure === null ? [] : [`the plain port was not timed: ${failure}`] };
 }
 
+/** Runs the experiments of `--why`. They time variants: builds of the WASM side with changed settings. */
 async function explainRatio(
   file: SuiteFile,
   sizes: readonly number[],
-  breakdown: SurveyReply["crossed"],
+  breakdown: Breakdown,
   plan: Plan,
 ): Promise<Why> {
   plan.onStep("compiling variants");
@@ -211,29 +272,30 @@ async function compareSize(file: SuiteFile, size: number, plan: Plan): Promise<n
   return calls;
 }
 
+/** Measures the load time and the first call of each side, each sample in a new process. */
 async function measureStarts(
   file: SuiteFile,
   samples: number,
   plan: Plan,
 ): Promise<WasmFunction["starts"]> {
-  const variants = (["wasm", "ts"] as const).map((backend) => ({
+  const sides = (["wasm", "ts"] as const).map((backend) => ({
     backend,
     replies: [] as NonNullable<SurveyReply["start"]>[],
   }));
   const random = uniform(childSeed(plan.seed, "starts"));
   for (let sample = 0; sample < samples && !plan.signal.aborted; sample++) {
     plan.onStep(`start-up sample ${sample + 1} of ${samples}`);
-    for (const { backend, replies } of shuffled(variants, random)) {
-      await untilStopped(
-        plan.signal,
-        async () => void replies.push((await ask(file, backend, plan)).start!),
-      );
+    for (const { backend, replies } of shuffled(sides, random)) {
+      await untilStopped(plan.signal, async () => {
+        replies.push((await ask(file, backend, plan)).start!);
+      });
     }
   }
-  return variants.flatMap(({ backend, replies }) => {
+  return sides.flatMap(({ backend, replies }) => {
     if (replies.length === 0) return [];
     const loads = replies.flatMap(({ loadNs }) => loadNs ?? []);
     const firstCalls = replies.map(({ firstCallNs }) => firstCallNs);
+    // `sampled` adds the median and its bootstrap interval. The record calls a side an `arm`.
     const load = loads.length === 0 ? null : sampled(loads, plan.seed, `load ${backend}`);
     return [
       { arm: backend, load, firstCall: sampled(firstCalls, plan.seed, `first call ${backend}`) },

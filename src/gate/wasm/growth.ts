@@ -1,46 +1,64 @@
-/** Finds linear memory that grows with the number of calls. */
+/** Detects a leak in a WASM module: linear memory that keeps growing with the number of calls. */
 
-/** Fewer calls prove nothing, unless memory has grown by more than `ENOUGH.bytes`. */
+/** The test wants at least this many calls. */
 const CALLS_MIN = 64;
-/** After CALLS_MIN calls, the calls stop doubling at this time or growth. */
+/** With CALLS_MIN calls made, the test ends at this time or growth. */
 const ENOUGH = { ms: 200, bytes: 2 ** 27 };
-/** Before CALLS_MIN calls, they stop only at these limits. */
+/** With fewer calls, it ends only at these limits. */
 const LIMIT = { ms: 3000, bytes: 2 ** 30 };
-/**
- * An allocator may double the memory, so a leak shows about once each time the calls double. A leak is reported if
- * memory grew in `growing` of the last `doublings`, and these account for `share` of all growth.
- */
-const LEAK = { doublings: 3, growing: 2, share: 0.5 };
 
 /**
- * Doubles the total number of calls again and again, and reads the size of the memory after each doubling.
- * @param call makes the given number of calls
- * @returns the bytes leaked per call (overestimated by up to 2x), 0 if growth stops, or null if there were too few calls
- * to tell
+ * The number of final doublings of the calls that are examined for growth. An allocator may double the memory whenever
+ * it runs out, so a leak shows only about once per doubling.
+ */
+const RECENT_DOUBLINGS = 3;
+/** A leak makes the memory grow in at least this many of the recent doublings. */
+const GROWING_DOUBLINGS_MIN = 2;
+/** With a leak, the recent doublings account for at least this share of all growth. */
+const RECENT_SHARE_MIN = 0.5;
+
+/**
+ * Reads the size of the memory after 1, 2, 4, 8, ... calls in total.
+ * @param makeCalls makes the given number of calls
+ * @returns the bytes leaked per call (overestimated by up to 2x), 0 if growth stops, or null if there were too few
+ * calls to tell
  */
 export async function growthOf(
-  call: (calls: number) => unknown,
+  makeCalls: (calls: number) => unknown,
   memoryBytes: () => number,
   now = (): number => performance.now(),
 ): Promise<number | null> {
   const start = now();
   const sizes = [memoryBytes()];
-  let calls = 0;
-  for (let isOver = false; !isOver;) {
-    await call(Math.max(1, calls));
-    calls += Math.max(1, calls);
+  let totalCalls = 0;
+  do {
+    const moreCalls = Math.max(1, totalCalls);
+    await makeCalls(moreCalls);
+    totalCalls += moreCalls;
     sizes.push(memoryBytes());
-    const ms = now() - start;
-    const grown = sizes.at(-1)! - sizes[0]!;
-    const isEnough = ms >= ENOUGH.ms || grown > ENOUGH.bytes;
-    const isAtLimit = ms > LIMIT.ms || grown > LIMIT.bytes;
-    isOver = calls >= CALLS_MIN ? isEnough : isAtLimit;
-  }
-  const recentSizes = sizes.slice(-LEAK.doublings - 1);
-  const growing = recentSizes.filter((bytes, at) => at > 0 && bytes > recentSizes[at - 1]!).length;
-  const totalGrowth = sizes.at(-1)! - sizes[0]!;
-  const recentGrowth = recentSizes.at(-1)! - recentSizes[0]!;
-  if (calls < CALLS_MIN && totalGrowth <= ENOUGH.bytes) return null;
-  const isLeak = growing >= LEAK.growing && recentGrowth >= LEAK.share * totalGrowth;
-  return isLeak ? totalGrowth / calls : 0;
+  } while (!isOver(totalCalls, now() - start, growthOver(sizes)));
+  const totalGrowth = growthOver(sizes);
+  // Few calls prove nothing, unless the memory has grown a lot.
+  if (totalCalls < CALLS_MIN && totalGrowth <= ENOUGH.bytes) return null;
+  return isLeak(sizes) ? totalGrowth / totalCalls : 0;
+}
+
+function isOver(calls: number, ms: number, grownBytes: number): boolean {
+  if (calls >= CALLS_MIN) return ms >= ENOUGH.ms || grownBytes > ENOUGH.bytes;
+  return ms > LIMIT.ms || grownBytes > LIMIT.bytes;
+}
+
+/** @param sizes the size of the memory at the start, and after each doubling of the calls */
+function isLeak(sizes: readonly number[]): boolean {
+  // This includes the size before the first of the recent doublings.
+  const recent = sizes.slice(-(RECENT_DOUBLINGS + 1));
+  const growingDoublings = recent.filter((bytes, at) => at > 0 && bytes > recent[at - 1]!).length;
+  return (
+    growingDoublings >= GROWING_DOUBLINGS_MIN &&
+    growthOver(recent) >= RECENT_SHARE_MIN * growthOver(sizes)
+  );
+}
+
+function growthOver(sizes: readonly number[]): number {
+  return sizes.at(-1)! - sizes[0]!;
 }

@@ -1,6 +1,6 @@
 /**
- * Reads a file wasm-inputs.ts, which names one function in TypeScript and in WebAssembly and makes its inputs. Each size
- * becomes a benchmark with the tasks "ts" and "wasm", so every command that runs suites can time it.
+ * Reads a wasm-inputs.ts. That file names one function that exists in TypeScript and in WebAssembly, and makes its
+ * arguments. Each size becomes a benchmark with the tasks "ts" and "wasm", so any command that runs suites can time it.
  */
 import type { Batch } from "../suites/collector.js";
 import type { SuiteTask } from "../suites/task.js";
@@ -24,9 +24,19 @@ export async function readInputs(
   importFile: WasmInputs["importFile"],
 ): Promise<WasmInputs> {
   const exported = (await importFile(file)) as Partial<WasmInputs>;
-  const demand = (isRight: boolean, what: string): void => {
-    if (!isRight) throw new Error(`it must export ${what}`);
-  };
+  checkRequiredExports(exported);
+  checkOptionalExports(exported);
+  // Rejects exports that are valid on their own, but cannot be used together.
+  checkSettings(exported);
+  const sizes = [...new Set(exported.sizes)].sort((a, b) => a - b);
+  return { unit: "items", ...(exported as Omit<WasmInputs, "unit">), file, importFile, sizes };
+}
+
+function demand(isRight: boolean, what: string): void {
+  if (!isRight) throw new Error(`it must export ${what}`);
+}
+
+function checkRequiredExports(exported: Partial<WasmInputs>): void {
   for (const backend of ["ts", "wasm"] as const) {
     demand(
       ["string", "function"].includes(typeof exported[backend]),
@@ -48,6 +58,9 @@ export async function readInputs(
     isListOfValidLength && sizes.every((size) => Number.isSafeInteger(size) && size >= 0),
     `sizes: 1 to ${SIZES_MAX} whole numbers`,
   );
+}
+
+function checkOptionalExports(exported: Partial<WasmInputs>): void {
   const optional = (key: keyof WasmInputs, type: string, what: string): void =>
     demand([type, "undefined"].includes(typeof exported[key]), `${key} as ${what}, or omit it`);
   optional("afterCall", "string", "the name of a function");
@@ -59,20 +72,12 @@ export async function readInputs(
     Array.isArray(ascFlags) && ascFlags.every((flag) => typeof flag === "string"),
     "ascFlags as a list of strings, or omit it",
   );
-  checkSettings(exported);
-  const sorted = [...new Set(sizes)].sort((a, b) => a - b);
-  return {
-    unit: "items",
-    ...(exported as Omit<WasmInputs, "unit">),
-    file,
-    importFile,
-    sizes: sorted,
-  };
 }
 
 /**
- * Declares one benchmark per size, with the tasks "ts" and "wasm".
- * @param wanted the requested task. If it names a variant of the WASM side, such as "wasm+unchecked", that is added.
+ * Declares one benchmark (a `Batch`) per size, with the tasks "ts" and "wasm".
+ * @param wanted the name of the requested task. It may name a variant of the WASM side, such as "wasm+unchecked", which
+ * is built with changed settings. That variant then becomes a third task.
  */
 export function batchesOf(inputs: WasmInputs, wanted = ""): Batch[] {
   const variant = inputsOfVariant(inputs, wanted);
@@ -86,14 +91,20 @@ export function batchesOf(inputs: WasmInputs, wanted = ""): Batch[] {
   }));
 }
 
+/**
+ * The task that calls one backend's function at one size. The harness first runs its `compare`, which collects results
+ * to check against the other backend. Then it runs `start`, which returns the function to time.
+ */
 export function taskOf(inputs: WasmInputs, backend: TimedBackend, size: number): SuiteTask {
   const load = async (): Promise<Subject> => {
-    return { inputs, backend, size, side: await findSide(inputs, backend).load() };
+    // A side is one backend's function, with the glue code that passes arguments to it.
+    const side = await findSide(inputs, backend).load();
+    return { inputs, backend, size, side };
   };
   const compare: SuiteTask["compare"] = async (results, comparesMany) => {
     const subject = await load();
-    // Calls are counted from 0, and inputs from 1.
-    results.describeCall = (call) => Promise.resolve(callText(subject, call + 1));
+    // `describeCall` names the arguments if a result differs. It counts calls from 0, but inputs are numbered from 1.
+    results.describeCall = (callIndex) => Promise.resolve(callText(subject, callIndex + 1));
     for (const inputNumber of comparedInputs(comparesMany))
       results.add(await resultOf(subject, inputNumber));
   };

@@ -1,6 +1,7 @@
 /**
- * Loads the function of one side, in any engine: from TypeScript, AssemblyScript, a plain module, or the glue that a
- * compiler wrote.
+ * Loads one side of a comparison: the TypeScript or the WASM version of the function that a wasm-inputs.ts names. A
+ * WASM function needs glue, which is JavaScript that copies arguments into the module's memory. The user's compiler may
+ * have written that glue. Otherwise hearsay supplies it. This file runs in any JavaScript engine.
  */
 import type { Compiled } from "./assemblyscript.js";
 import { hookedBindings, withBindings } from "./bindings.js";
@@ -17,12 +18,15 @@ import { withPointers, type LinearMemory } from "./pointers.js";
 
 type Exports = Readonly<Record<string, unknown>>;
 
+/** Where a side's function comes from. */
 export type SideSource =
   /** The inputs file exports the function itself. */
   | { readonly kind: "given" }
-  /** In another engine, the specifier of a package may resolve to another file. */
+  /** A JavaScript or TypeScript module. `file` is what `specifier` resolves to here; another engine may differ. */
   | { readonly kind: "JavaScript"; readonly file: string; readonly specifier: string }
+  /** A module that hearsay has compiled, with the bindings (glue) that AssemblyScript generates. */
   | ({ readonly kind: "AssemblyScript" } & Compiled)
+  /** The path of a bare .wasm file. */
   | { readonly kind: "module"; readonly module: string };
 
 /** Access to the files that a source names. */
@@ -33,9 +37,9 @@ export interface SideFiles {
 
 /** A side's function, with the glue that passes arguments to it. */
 export interface Loaded extends Glue {
-  /** The export that `afterCall` names. */
+  /** The WASM export that the user wants to run after each call (`afterCall`), such as a garbage collection. */
   readonly after: Work | undefined;
-  /** Whether it also exports a line-by-line port of the function. */
+  /** Whether it also exports a line-by-line port of the TypeScript function. */
   readonly hasPlain: boolean;
 }
 
@@ -65,42 +69,41 @@ async function open(
   files: SideFiles,
 ): Promise<Opened> {
   if (source.kind === "given") return { glue: withoutGlue(inputs[backend] as Work), exports: {} };
+  // The path or package name as the user wrote it, for messages.
   const label = inputs[backend] as string;
   const name = nameOf(inputs, backend);
-  const pick = (exports: Exports): Work => functionOf(exports, name, label);
-  const byAddress = (exports: Exports, work = pick(exports)): Opened => {
-    return { exports, glue: withPointers(work, name, () => linearMemoryOf(exports)) };
-  };
-  // A bare .wasm file has no glue, so hearsay copies the arguments in and passes their addresses.
   if (source.kind === "module") {
-    return byAddress(await instantiate(files.read(source.module), label, inputs.imports));
+    const exports = await instantiate(files.read(source.module), label, inputs.imports);
+    return withAddressGlue(exports, functionOf(exports, name, label), name);
   }
   if (source.kind === "AssemblyScript") {
     const bindings = await files.import(source.bindings);
     const built = { bindings, module: files.read(source.module), types: source.types };
+    // The hook lets hearsay copy changed arguments back. There is none if the function takes only numbers.
     const { exports, hook } = await hookedBindings(built, name, inputs.imports);
-    // The bindings copy arrays and strings, unless the function takes addresses.
-    return hook === null
-      ? byAddress(exports)
-      : { exports, glue: withBindings(pick(exports), hook) };
+    const work = functionOf(exports, name, label);
+    if (hook === null) return withAddressGlue(exports, work, name);
+    return { exports, glue: withBindings(work, hook) };
   }
   // What remains is JavaScript: the function itself, or the glue that a compiler wrote.
-  const exports = await initialiseGlue(
-    (await files.import(source.file)) as Exports,
-    name,
-    backend,
-    files,
-  );
+  const namespace = (await files.import(source.file)) as Exports;
+  const exports = await initialiseGlue(namespace, name, backend, files);
   // Emscripten exports a C function with a leading underscore.
   const cFunction = exports[`_${name}`];
-  if (!(name in exports) && typeof cFunction === "function")
-    return byAddress(exports, cFunction as Work);
-  return { exports, glue: withoutGlue(pick(exports)) };
+  if (!(name in exports) && typeof cFunction === "function") {
+    return withAddressGlue(exports, cFunction as Work, name);
+  }
+  return { exports, glue: withoutGlue(functionOf(exports, name, label)) };
+}
+
+/** For a function that takes only numbers: hearsay copies arrays and strings in, and passes their addresses. */
+function withAddressGlue(exports: Exports, work: Work, name: string): Opened {
+  return { exports, glue: withPointers(work, name, () => linearMemoryOf(exports)) };
 }
 
 const LISTED_NAMES_MAX = 8;
 
-function functionOf(exports: Exports, name: string, file: string): Work {
+function functionOf(exports: Exports, name: string, label: string): Work {
   const found = exports[name];
   if (typeof found === "function") return found as Work;
   const names: string[] = [];
@@ -110,34 +113,38 @@ function functionOf(exports: Exports, name: string, file: string): Work {
   }
   const listed = names.length === 0 ? "no function" : names.slice(0, LISTED_NAMES_MAX).join(", ");
   throw new Error(
-    `${file} has no function ${name}; it exports ${listed}${names.length > LISTED_NAMES_MAX ? ", …" : ""}`,
+    `${label} has no function ${name}; it exports ${listed}${names.length > LISTED_NAMES_MAX ? ", …" : ""}`,
   );
 }
 
 /**
- * Starts a module with glue, in the way that its compiler requires.
- * @returns the object that has the function
+ * Starts an imported JavaScript module in the way that its compiler requires, if any.
+ * @param namespace the result of importing it
+ * @returns the object that has the function `name`
  */
 async function initialiseGlue(
-  module: Exports,
+  namespace: Exports,
   name: string,
   backend: TimedBackend,
   files: SideFiles,
 ): Promise<Exports> {
-  const defaultExport = module["default"] as Exports | Work | undefined;
-  // wasm-pack --target web
+  const defaultExport = namespace["default"] as Exports | Work | undefined;
+
+  // With `wasm-pack --target web`, the named exports work only after the default export has been called.
   const isWasmPackForWeb =
-    typeof module["initSync"] === "function" ||
+    typeof namespace["initSync"] === "function" ||
     (typeof defaultExport === "function" && isWasmPackInit(defaultExport));
   if (isWasmPackForWeb) await withFileFetch(defaultExport as Work, files);
-  if (name in module) return module;
+  if (name in namespace) return namespace;
+
+  // The default export may be a factory that returns the functions, as with Emscripten's MODULARIZE.
   if (typeof defaultExport === "function" && !(name in defaultExport) && backend === "wasm") {
-    // Emscripten with MODULARIZE, and packages that export a factory.
-    return { ...module, ...((await withFileFetch(defaultExport, files)) as object) };
+    return { ...namespace, ...((await withFileFetch(defaultExport, files)) as object) };
   }
+
+  // Otherwise the function should be a member of the default export, as in a CommonJS module.
   const defaultMembers = Object(defaultExport) as Record<string, unknown>;
-  // Emscripten without MODULARIZE adds its functions when the module has loaded.
-  // It then sets `calledRun`.
+  // Emscripten without MODULARIZE adds its functions there only when its WASM has loaded. It then sets `calledRun`.
   const mayStillBeLoading =
     backend === "wasm" &&
     !(name in defaultMembers) &&
@@ -149,14 +156,15 @@ async function initialiseGlue(
       setTimeout(ready, RUNTIME_MS_MAX).unref?.();
     });
   }
-  const isInDefaultExport = name in defaultMembers || `_${name}` in defaultMembers;
-  return isInDefaultExport ? defaultMembers : { ...defaultMembers, ...module };
+  if (name in defaultMembers || `_${name}` in defaultMembers) return defaultMembers;
+  // The caller still looks for `_name` among the named exports, or lists all exports in its error.
+  return { ...defaultMembers, ...namespace };
 }
 
 /** The longest wait for Emscripten's `onRuntimeInitialized`. */
 const RUNTIME_MS_MAX = 3000;
 
-/** Older versions of wasm-pack have no initSync. */
+/** Recognises wasm-pack's init function by its source text. This is for older versions, which have no `initSync`. */
 function isWasmPackInit(defaultExport: Work): boolean {
   return /__wbindgen_wasm_module|__wbg_(load|finalize_init)/.test(String(defaultExport));
 }
@@ -181,7 +189,11 @@ async function withFileFetch(start: Work, files: SideFiles): Promise<unknown> {
 /** The default size, in pages, of an imported memory that the user does not provide. */
 const PAGES = { initial: 256, maximum: 32_768 };
 
-/** Missing imports become stubs that throw when called, since many modules never call them. */
+/**
+ * Instantiates a bare .wasm file. Missing imports become stubs that throw when called, since many modules never call
+ * them.
+ * @returns its exports, with an imported memory added as `memory`
+ */
 async function instantiate(
   bytes: Uint8Array<ArrayBuffer>,
   label: string,
@@ -194,6 +206,7 @@ async function instantiate(
   let memory: unknown;
   for (const { module: from, name, kind } of WebAssembly.Module.imports(module)) {
     const missing = (): never => {
+      // A call of `abort` is a failure of the module itself, which glue would not fix.
       const advice =
         name === "abort"
           ? ""
@@ -217,27 +230,32 @@ const PAGE_BYTES = 2 ** 16;
 const ALIGNMENT_BYTES = 8;
 const ARRAY_BUFFER_CLASS_ID = 1;
 
-/** The module's own allocator, where it exports one. Otherwise new pages, which nothing else uses. */
+/** Gives access to the module's memory. It allocates with the module's own allocator, or else by adding pages. */
 function linearMemoryOf(exports: Exports): LinearMemory {
   const memory = [exports["memory"], ...Object.values(exports)].find(
     (value) => value instanceof WebAssembly.Memory,
   );
-  const heap = (): ArrayBufferLike | undefined =>
+  // Emscripten may export only a view of its memory, which it replaces when the memory grows.
+  const emscriptenBuffer = (): ArrayBufferLike | undefined =>
     (exports["HEAPU8"] as Uint8Array | undefined)?.buffer;
-  if (memory === undefined && heap() === undefined) {
+  if (memory === undefined && emscriptenBuffer() === undefined) {
     throw new Error("its memory is not exported (Emscripten: -sEXPORTED_RUNTIME_METHODS=HEAPU8)");
   }
-  const call = (name: string, ...args: number[]): number =>
+  const callForAddress = (name: string, ...args: number[]): number =>
     Number((exports[name] as Work)(...args)) >>> 0;
   const malloc = ["malloc", "_malloc", "alloc", "allocate"].find((name) => name in exports);
   return {
-    buffer: () => memory?.buffer ?? heap()!,
+    buffer: () => memory?.buffer ?? emscriptenBuffer()!,
     allocate(bytes) {
-      if (malloc !== undefined) return call(malloc, bytes);
-      if ("__wbindgen_malloc" in exports) return call("__wbindgen_malloc", bytes, ALIGNMENT_BYTES);
+      if (malloc !== undefined) return callForAddress(malloc, bytes);
+      if ("__wbindgen_malloc" in exports)
+        return callForAddress("__wbindgen_malloc", bytes, ALIGNMENT_BYTES);
       // Allocate an AssemblyScript ArrayBuffer, pinned so that it is not garbage collected.
-      if ("__pin" in exports) return call("__pin", call("__new", bytes, ARRAY_BUFFER_CLASS_ID));
+      if ("__pin" in exports) {
+        return callForAddress("__pin", callForAddress("__new", bytes, ARRAY_BUFFER_CLASS_ID));
+      }
       try {
+        // `grow` returns the previous number of pages, so this is the address of the first new one.
         return memory!.grow(Math.ceil(bytes / PAGE_BYTES)) * PAGE_BYTES;
       } catch {
         throw new Error("it exports no malloc, and its memory cannot grow");

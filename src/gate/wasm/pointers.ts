@@ -1,7 +1,7 @@
 /**
- * Glue for a function that takes only numbers. A typed array or a string is copied into linear
- * memory, and passed as its address and its length, or as only its address if the function has no
- * parameter for the length.
+ * Makes the glue code for calling a WASM function that takes only numbers. A typed array or a string is copied into
+ * linear memory, and passed as its address and its length, or as only its address if the function has no parameter for
+ * the length.
  */
 import { types } from "node:util";
 import { needsCopy, type Glue, type Work } from "./declaration.js";
@@ -21,7 +21,14 @@ interface Generated {
   watch(isOn: boolean): void;
 }
 
-/** The glue is generated for the argument types of the first call, so it is as fast as hand-written glue. */
+/**
+ * Provides the three ways in which a benchmark calls `work`:
+ * - `checked` finds out which arrays a call changes, and copies them back.
+ * - `timed` copies back those same arrays, without the cost of comparing.
+ * - `resident` copies nothing per call. `place` puts the arguments into the module's memory beforehand.
+ *
+ * The glue is generated for the argument types of the first call, so it is as fast as hand-written glue.
+ */
 export function withPointers(work: Work, name: string, memoryOf: () => LinearMemory): Glue {
   let cachedGlue: Generated | undefined;
   const glueFor = (args: readonly unknown[]): Generated =>
@@ -122,14 +129,22 @@ function generateGlue(
 }
 
 /**
- * The source of the glue. For argument N, aN is its value, pN its address, nN its length, vN a view of the memory, and
- * wN whether `work` writes to it. The generated `call` takes these steps:
- * 1. It reserves one block at `start` for all copied arguments, unless the last block is large enough.
- * 2. It gives each of them an address in the block, copies it there, and calls `work`.
- * 3. While `isWatched`, it compares each array with its copy, to set wN.
- * 4. It copies back the arrays whose wN is set.
+ * The source of the glue. For the arguments (Int32Array, number), it is in outline:
  *
- * Growing the memory detaches the views, which then have length 0. `view()` makes new ones.
+ *     const call = (a0, a1) => {
+ *       // Reserve one block at `start` for all copied arguments, unless the last block is large enough.
+ *       let free = start;
+ *       const p0 = free; free += ((a0.byteLength + 15) & ~15);
+ *       const n0 = a0.length; v0.set(a0, p0 / 4);
+ *       const result = work(p0, n0, a1);
+ *       // While `isWatched`, compare a0 with its copy in v0, and set w0 if they differ.
+ *       if (w0) a0.set(v0.subarray(p0 / 4, p0 / 4 + n0));
+ *       return result;
+ *     };
+ *
+ * For argument N, aN is its value, pN its address, nN its length, vN a view of the whole memory with its element type,
+ * and wN whether `work` writes to it. Growing the memory detaches the views, which then have length 0. `view()` makes
+ * new ones.
  * @param kinds the class name of each typed array, and `typeof` of each other argument
  */
 function glueText(
@@ -137,23 +152,20 @@ function glueText(
   copiedIndexes: readonly number[],
   withLengths: boolean,
 ): string {
-  const perCopiedArg = (line: (at: number, isText: boolean) => string, separator = "\n"): string =>
-    copiedIndexes.map((at) => line(at, kinds[at] === "string")).join(separator);
-  // A string has at most three bytes for each UTF-16 unit, and a zero at its end. Addresses are multiples of 16.
-  const paddedBytes = (at: number, isText: boolean): string =>
-    `((${isText ? `a${at}.length * 3 + 1` : `a${at}.byteLength`} + 15) & ~15)`;
-  const index = (at: number): string => `p${at} / ${kinds[at]}.BYTES_PER_ELEMENT`;
+  const copied = copiedIndexes.map((at) => codeForArgument(at, kinds[at]!));
+  const codeOfAll = (step: keyof ArgumentCode, separator = "\n"): string =>
+    copied.map((code) => code[step]).join(separator);
   const passed = kinds.map((_, at) => {
     if (!copiedIndexes.includes(at)) return `a${at}`;
     return withLengths ? `p${at}, n${at}` : `p${at}`;
   });
   return `"use strict";
-let start = 0, reserved = -1, isWatched = false, ${perCopiedArg((at) => `v${at}, w${at} = false`, ", ")};
+let start = 0, reserved = -1, isWatched = false, ${codeOfAll("variables", ", ")};
 function view() {
-  ${perCopiedArg((at, isText) => `v${at} = new ${isText ? "Uint8Array" : kinds[at]}(memory.buffer());`)}
+  ${codeOfAll("makeView")}
 }
 const call = (${kinds.map((_, at) => `a${at}`).join()}) => {
-  const bytes = ${perCopiedArg(paddedBytes, " + ")};
+  const bytes = ${codeOfAll("paddedBytes", " + ")};
   if (bytes > reserved) {
     start = Math.ceil(memory.allocate((reserved = bytes) + 16) / 16) * 16;
     view();
@@ -161,19 +173,48 @@ const call = (${kinds.map((_, at) => `a${at}`).join()}) => {
   // Other calls may have grown the memory.
   if (v${copiedIndexes[0]}.length === 0) view();
   let free = start;
-  ${perCopiedArg((at, isText) => `const p${at} = free; free += ${paddedBytes(at, isText)};`)}
-  ${perCopiedArg((at, isText) =>
-    isText
-      ? `const n${at} = encoder.encodeInto(a${at}, v${at}.subarray(p${at})).written; v${at}[p${at} + n${at}] = 0;`
-      : `const n${at} = a${at}.length; v${at}.set(a${at}, ${index(at)});`,
-  )}
+  ${codeOfAll("takeAddress")}
+  ${codeOfAll("copyIn")}
   const result = work(${passed.join()});
   if (v${copiedIndexes[0]}.length === 0) view();
   if (isWatched) {
-    ${perCopiedArg((at, isText) => (isText ? "" : `for (let i = 0, at = ${index(at)}; i < n${at} && !w${at}; i++) w${at} = !Object.is(a${at}[i], v${at}[at + i]);`))}
+    ${codeOfAll("detectWrite")}
   }
-  ${perCopiedArg((at, isText) => (isText ? "" : `if (w${at}) a${at}.set(v${at}.subarray(${index(at)}, ${index(at)} + n${at}));`))}
+  ${codeOfAll("copyBack")}
   return result;
 };
 return { call, watch(isOn) { isWatched = isOn; } };`;
+}
+
+/** The pieces of the glue's source that handle one copied argument. */
+type ArgumentCode = Record<
+  "variables" | "makeView" | "paddedBytes" | "takeAddress" | "copyIn" | "detectWrite" | "copyBack",
+  string
+>;
+
+/** @param kind "string", or the class name of a typed array */
+function codeForArgument(at: number, kind: string): ArgumentCode {
+  const isText = kind === "string";
+  // In UTF-8, a string has at most three bytes for each UTF-16 unit, and a zero at its end.
+  const bytes = isText ? `a${at}.length * 3 + 1` : `a${at}.byteLength`;
+  // Rounds up to a multiple of ALIGNMENT.
+  const paddedBytes = `((${bytes} + 15) & ~15)`;
+  const shared = {
+    variables: `v${at}, w${at} = false`,
+    makeView: `v${at} = new ${isText ? "Uint8Array" : kind}(memory.buffer());`,
+    paddedBytes,
+    takeAddress: `const p${at} = free; free += ${paddedBytes};`,
+  };
+  if (isText) {
+    // Strings are immutable, so they are never copied back.
+    const copyIn = `const n${at} = encoder.encodeInto(a${at}, v${at}.subarray(p${at})).written; v${at}[p${at} + n${at}] = 0;`;
+    return { ...shared, copyIn, detectWrite: "", copyBack: "" };
+  }
+  const startInView = `p${at} / ${kind}.BYTES_PER_ELEMENT`;
+  return {
+    ...shared,
+    copyIn: `const n${at} = a${at}.length; v${at}.set(a${at}, ${startInView});`,
+    detectWrite: `for (let i = 0, at = ${startInView}; i < n${at} && !w${at}; i++) w${at} = !Object.is(a${at}[i], v${at}[at + i]);`,
+    copyBack: `if (w${at}) a${at}.set(v${at}.subarray(${startInView}, ${startInView} + n${at}));`,
+  };
 }
