@@ -15,8 +15,13 @@ export interface Side {
 
 const sides = new Map<string, Side>();
 
+/** AssemblyScript is a file named *.as.ts, or any .ts file below a folder named "assembly". */
+const ASSEMBLYSCRIPT_PATH = /\.as\.ts$|(^|[\\/])assembly[\\/].*\.ts$/;
+
 /**
- * Compiles any AssemblyScript source at once, so that `load` does only what the user's program would do at start-up.
+ * Returns the side for `backend`, from a cache if it was found before. Any AssemblyScript source is compiled at once,
+ * so that `load` does only what the user's program would do at start-up.
+ * @param inputs the exports of the user's wasm-inputs file
  * @throws Error, one line
  */
 export function findSide(inputs: WasmInputs, backend: TimedBackend): Side {
@@ -25,6 +30,7 @@ export function findSide(inputs: WasmInputs, backend: TimedBackend): Side {
   if (!sides.has(key)) {
     const source = sourceOf(inputs, backend);
     const { kind } = source;
+    // The compiler's bindings are plain JavaScript. The user's own files need the loader of the inputs file.
     const files: SideFiles = {
       read: readFileSync,
       import:
@@ -40,30 +46,36 @@ export function findSide(inputs: WasmInputs, backend: TimedBackend): Side {
  * @returns the path of the AssemblyScript file that hearsay compiles for the WASM side, or null for any other source
  */
 export function assemblyScriptOf({ wasm, file }: WasmInputs): string | null {
-  const isSource = typeof wasm === "string" && /\.as\.ts$|(^|[\\/])assembly[\\/].*\.ts$/.test(wasm);
+  const isSource = typeof wasm === "string" && ASSEMBLYSCRIPT_PATH.test(wasm);
   return isSource ? fileOf(wasm, file) : null;
 }
 
-/** @throws Error for a missing file, or AssemblyScript that does not compile */
+/**
+ * Finds where a side's code comes from. The inputs file declares each side as a path, as a package name, or as the
+ * function itself (the kind "given").
+ * @throws Error for a missing file, or AssemblyScript that does not compile
+ */
 export function sourceOf(inputs: WasmInputs, backend: TimedBackend): SideSource {
-  const given = inputs[backend];
-  if (typeof given === "function") return { kind: "given" };
-  const file = fileOf(given, inputs.file);
+  const declared = inputs[backend];
+  if (typeof declared === "function") return { kind: "given" };
+  const file = fileOf(declared, inputs.file);
   if (file.endsWith(".wasm")) return { kind: "module", module: file };
   if (backend === "wasm" && assemblyScriptOf(inputs) !== null) {
     return { kind: "AssemblyScript", ...compileAssemblyScript(file, inputs) };
   }
-  const isPackage = !given.startsWith(".") && file !== resolve(dirname(inputs.file), given);
-  return { kind: "JavaScript", file, specifier: isPackage ? given : file };
+  const isPath = declared.startsWith(".") || file === resolve(dirname(inputs.file), declared);
+  // A package is imported by its name, because another engine may resolve that name to another file.
+  return { kind: "JavaScript", file, specifier: isPath ? file : declared };
 }
 
 /** Resolves a path relative to the inputs file, or a package name. */
-function fileOf(given: string, from: string): string {
-  const path = resolve(dirname(from), given);
-  if (/\.\w+$/.test(given) && existsSync(path)) return path;
+function fileOf(declared: string, inputsFile: string): string {
+  const path = resolve(dirname(inputsFile), declared);
+  const hasExtension = /\.\w+$/.test(declared);
+  if (hasExtension && existsSync(path)) return path;
   try {
-    return createRequire(from).resolve(given);
+    return createRequire(inputsFile).resolve(declared);
   } catch {
-    throw new Error(`${given} is neither an existing file nor an installed package`);
+    throw new Error(`${declared} is neither an existing file nor an installed package`);
   }
 }

@@ -1,4 +1,7 @@
-/** Bundles a user's function with the script that measures it, for one engine. */
+/**
+ * Bundles a user's function with the script that measures it, for one engine (Node, Bun or a browser). The function has
+ * two sides: a WASM and a TypeScript version. Glue code is the JavaScript that loads and calls a WASM module.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, extname, resolve } from "node:path";
@@ -63,27 +66,38 @@ export function neededOfNode(failure: string): string | undefined {
 
 /**
  * The source of the bundle's entry point. It imports the JavaScript of both sides, embeds their WASM modules as hex,
- * and passes all this to the measuring script's `start`, as a `Bundled` (script.ts).
+ * and passes all this to the measuring script's `start`, as a `Bundled` (script.ts). With shortened paths:
+ *
+ *     import { start } from "/engine-process.js";
+ *     import * as inputs from "/wasm-inputs.ts";
+ *     import * as script0 from "/sum.ts";
+ *     const scripts = { "/sum.ts": script0 };
+ *     start({ inputs, scripts, ...{"sizes":[64],"sides":{…},"modules":{"/sum.wasm":"0061736d…"}} });
  */
 function entryText({ file, sizes, sides }: FunctionSources, kind: EngineKind): string {
-  const sources = Object.values(sides);
-  const scripts = sources.flatMap((source) => {
+  const bothSides = Object.values(sides);
+  const scripts = bothSides.flatMap((source) => {
     if (source.kind === "AssemblyScript")
       return { file: source.bindings, specifier: source.bindings };
     return source.kind === "JavaScript" ? source : [];
   });
-  const modules = sources.flatMap((source) =>
+  const modules = bothSides.flatMap((source) =>
     "module" in source ? [[source.module, readFileSync(source.module, "hex")] as const] : [],
   );
   const measuringScript = artifact(
     "measure",
     isBrowser(kind) ? "engine-browser.js" : "engine-process.js",
   );
+  const importLines = scripts.map(
+    ({ specifier }, at) => `import * as script${at} from ${quoted(specifier)};`,
+  );
+  const scriptEntries = scripts.map((script, at) => `${quoted(script.file)}: script${at}`);
+  const data = { sizes, sides, modules: Object.fromEntries(modules) };
   return `import { start } from ${quoted(measuringScript)};
 import * as inputs from ${quoted(file)};
-${scripts.map(({ specifier }, at) => `import * as script${at} from ${quoted(specifier)};`).join("\n")}
-const scripts = { ${scripts.map((each, at) => `${quoted(each.file)}: script${at}`).join()} };
-start({ inputs, scripts, ...${quoted({ sizes, sides, modules: Object.fromEntries(modules) })} });`;
+${importLines.join("\n")}
+const scripts = { ${scriptEntries.join()} };
+start({ inputs, scripts, ...${quoted(data)} });`;
 }
 
 function resolveAsUsual(
@@ -93,6 +107,7 @@ function resolveAsUsual(
   return bundler.resolve(path, { kind, resolveDir, importer, pluginData: OWN_RESOLVE_CALL });
 }
 
+/** esbuild's loader for a file, such as "ts" for .ts, .mts and .cts. */
 function loaderOf(path: string): Esbuild.Loader {
   return extname(path).replace(/^\.[cm]?/, "") as Esbuild.Loader;
 }
@@ -145,9 +160,10 @@ const withoutNode: Esbuild.Plugin = {
   },
 };
 
+/** Matches `new URL("sum.wasm", import.meta.url)`, and captures the file name. */
 const MODULE_URL = /new URL\(\s*["'`]([^"'`]+\.wasm)["'`]\s*,\s*import\.meta\.url\s*,?\s*\)/g;
 
-/** Only the bundle is served, so it contains each .wasm file that glue code imports or names by a URL. */
+/** Embeds each .wasm file that glue code imports or names by a URL, because a browser is served only the bundle. */
 const embeddedModules: Esbuild.Plugin = {
   name: "embedded-modules",
   setup(bundler) {
@@ -167,7 +183,14 @@ function dataUrlOf(module: string): string {
   return `data:application/wasm;base64,${readFileSync(module, "base64")}`;
 }
 
-/** A .wasm file as an ES module, which wasm-pack's output for bundlers expects. */
+/**
+ * The source of an ES module that stands for a .wasm file, as wasm-pack's output for bundlers expects. For example:
+ *
+ *     import * as import0 from "./sum_bg.js";
+ *     const imports = { "./sum_bg.js": import0 };
+ *     const { instance } = await WebAssembly.instantiateStreaming(fetch("data:application/wasm;base64,…"), imports);
+ *     const export0 = instance.exports["sum"]; export { export0 as "sum" };
+ */
 function asScript(path: string): string {
   const module = new WebAssembly.Module(readFileSync(path));
   const imported = [

@@ -1,6 +1,6 @@
 /**
- * esbuild turns each top-level `const` into a `var`, which engines cannot fold. That slows only the TypeScript side, and
- * can change the winner for a loop over a constant table. The source map shows which declarations to change back.
+ * esbuild turns each top-level `const` into a `var`, which engines cannot fold. That slows only the TypeScript side,
+ * and can change the winner for a loop over a constant table. The source map shows which declarations to change back.
  */
 import { SourceMap, type SourceMapPayload } from "node:module";
 import { pathToFileURL } from "node:url";

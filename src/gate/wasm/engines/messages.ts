@@ -4,31 +4,39 @@ import type { EngineRow } from "../../../records/wasm/record.js";
 /** The work of one process. */
 export interface Job {
   readonly seed: number;
-  /** If false, results are compared for only one input per size. */
+  /** Whether the results of WASM and TypeScript are compared for all inputs, or for only one input per size. */
   readonly comparesAll: boolean;
 }
 
+/** The times of the WASM and the TypeScript version of the user's function, at one input size. */
 export interface SizeTimes {
   readonly size: number;
   /** Nanoseconds per call. */
   readonly wasmNs: number;
   readonly tsNs: number;
-  /** From paired rounds, so it may differ a little from the ratio of the two times. */
+  /** The median of each round's TypeScript time divided by its WASM time. It may differ a little from tsNs / wasmNs. */
   readonly tsOverWasm: number;
 }
 
+/** How a job ended: with its times, or with the reason why there are none. */
 export type Outcome =
-  | { readonly status: "timed"; readonly inputs: number; readonly times: readonly SizeTimes[] }
+  | {
+      readonly status: "timed";
+      /** The number of inputs whose results were compared and found equal, at the size that had the fewest. */
+      readonly inputs: number;
+      readonly times: readonly SizeTimes[];
+    }
   | { readonly status: Exclude<EngineRow["status"], "timed">; readonly reason: string };
 
-/** A script that sends nothing for a long time counts as hung. */
+/** The script sends "alive" as a heartbeat until it has its outcome. If it is silent for long, it counts as hung. */
 export type Message = Outcome | { readonly status: "alive" };
 
 /** Precedes a message on the stdout of Node or Bun, where the user's code may print too. */
 export const MESSAGE_PREFIX = "\u001ehearsay ";
 
 /**
- * V8's middle tier can inline a fully optimised function into the timing loop. The copy is several times as slow, and
- * stays so for thousands of calls, which looks like a steady state. The top tier still inlines as usual.
+ * Turns off inlining in Maglev, V8's middle compiler tier. Maglev could otherwise inline a fully optimised function
+ * into the timing loop. That copy is several times as slow, and stays so for thousands of calls, which looks like a
+ * steady state. The top tier still inlines as usual.
  */
 export const V8_FLAG = "--no-maglev-inlining";

@@ -1,4 +1,7 @@
-/** The work inside an engine: load both sides, compare their results, and time them at each size. */
+/**
+ * The work inside an engine (Node, Bun or a browser). It loads both sides of a user's function, which are its WASM and
+ * its TypeScript version, compares their results, and times them at each input size.
+ */
 import { fromHex } from "../../../shared/bytes.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { firstDifference, shapeOf, type Shape } from "../../suites/shape.js";
@@ -20,6 +23,7 @@ import type { Job, Message, Outcome, SizeTimes } from "./messages.js";
 
 /** The user's part of a bundle. */
 export interface Bundled extends Pick<FunctionSources, "sizes" | "sides"> {
+  /** The exports of the user's wasm-inputs file. */
   readonly inputs: WasmInputs;
   /** The exports of each script, by its path. */
   readonly scripts: Readonly<Record<string, unknown>>;
@@ -35,10 +39,16 @@ export interface EngineHost {
   readonly read: SideFiles["read"];
 }
 
+/** Both sides at one size. A `Subject` is one loaded side together with that size. */
 type Pair = Readonly<Record<TimedBackend, Subject>>;
 
+/**
+ * A block is a timed run of calls. A pass runs two blocks of each side, and a round's passes give one time per side.
+ */
 const ROUNDS = { rounds: 5, passes: 2 };
-/** A timed block lasts at least 2 ms, as in the gate, and at least 100 clock ticks, so that rounding stays within 1 %. */
+/**
+ * A timed block lasts at least 2 ms, as in the gate, and at least 100 clock ticks, so that rounding stays within 1 %.
+ */
 const BLOCK = { msMin: 2, ticksMin: 100 };
 const HEARTBEAT_MS = 2000;
 
@@ -50,39 +60,48 @@ export async function runJob(bundled: Bundled, job: Job, host: EngineHost): Prom
 }
 
 async function measure(bundled: Bundled, job: Job, host: EngineHost): Promise<Outcome> {
-  const { now } = host;
   const sendHeartbeat = heartbeat(host);
   const pairs = await loadPairs(bundled, host);
   let fewestCompared = Infinity;
   for (const pair of pairs) {
-    let compared = 0;
+    let comparedCount = 0;
     for (const inputNumber of comparedInputs(job.comparesAll)) {
       const reason = await differenceAt(pair, inputNumber);
       if (reason !== null) return { status: "differs", reason };
-      compared = inputNumber;
+      comparedCount++;
       await sendHeartbeat();
     }
-    fewestCompared = Math.min(fewestCompared, compared);
+    fewestCompared = Math.min(fewestCompared, comparedCount);
   }
+  const times = await timePairs(pairs, job.seed, host.now, sendHeartbeat);
+  return { status: "timed", inputs: fewestCompared, times };
+}
+
+/** Times both sides at each size. A size is left out if either side was still getting faster at the end. */
+async function timePairs(
+  pairs: readonly Pair[],
+  seed: number,
+  now: () => number,
+  sendHeartbeat: () => Promise<void>,
+): Promise<SizeTimes[]> {
   const blockMs = Math.max(BLOCK.msMin, BLOCK.ticksMin * tickMs(now));
-  // Engines install optimised code and finish collections between tasks.
+  // Yield to the event loop, where engines install optimised code and finish garbage collections.
   const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve));
-  const plan = { ...ROUNDS, seed: job.seed, blockMs, now, pause };
+  const plan = { ...ROUNDS, seed, blockMs, now, pause };
   const times: SizeTimes[] = [];
   // Earlier sizes affect how code is optimised. A random order makes the confidence interval cover that.
-  for (const pair of shuffled(pairs, uniform(job.seed))) {
-    const timers = [
-      await timerOf(pair.wasm, now, sendHeartbeat),
-      await timerOf(pair.ts, now, sendHeartbeat),
-    ];
-    // The TypeScript side (index 1) is still cold at the first size, and needs a longer warm-up.
-    const coldSides = times.length === 0 ? [1] : [];
+  for (const pair of shuffled(pairs, uniform(seed))) {
+    const wasmTimer = await timerOf(pair.wasm, now, sendHeartbeat);
+    const tsTimer = await timerOf(pair.ts, now, sendHeartbeat);
+    const timers = [wasmTimer, tsTimer];
+    // The TypeScript side is still cold at the first size, and needs a longer warm-up.
+    const coldSides = times.length === 0 ? [timers.indexOf(tsTimer)] : [];
     const [wasm, ts] = await timePaired(timers, { ...plan, coldSides });
     if (!wasm?.isSettled || !ts?.isSettled) continue;
     const tsOverWasm = median(ts.ns.map((ns, round) => ns / wasm.ns[round]!));
     times.push({ size: pair.ts.size, wasmNs: median(wasm.ns), tsNs: median(ts.ns), tsOverWasm });
   }
-  return { status: "timed", inputs: fewestCompared, times };
+  return times;
 }
 
 async function loadPairs(bundled: Bundled, host: EngineHost): Promise<Pair[]> {
@@ -108,8 +127,10 @@ async function differenceAt({ ts, wasm }: Pair, inputNumber: number): Promise<st
   // Alternate the order: with a shared output buffer, the first side would mask missing writes by the second.
   for (const subject of inputNumber % 2 === 1 ? [ts, wasm] : [wasm, ts]) {
     const result = await resultOf(subject, inputNumber);
+    // Only the user's optional `digest`, which picks the part of a result to compare, can give undefined.
     if (result === undefined && subject === ts)
       throw new Error("digest must return data, got undefined");
+    // A shape is a snapshot of a value, in a form that can be compared.
     shapes[subject.backend] = shapeOf(result);
   }
   const found = firstDifference(shapes.ts, shapes.wasm);
@@ -119,8 +140,10 @@ async function differenceAt({ ts, wasm }: Pair, inputNumber: number): Promise<st
 }
 
 /**
- * Makes a function that times a block of calls, and returns nanoseconds per call. A browser's clock is too coarse to
- * time single calls, so modified arguments are restored in bulk after each cycle through the inputs.
+ * Makes a function that times a block of calls, and returns nanoseconds per call. The calls cycle through a list of
+ * inputs. If the user's function writes to its arguments, it gets copies, which must be restored outside the timing. A
+ * browser's clock is too coarse to time single calls. So the block is then split into batches of at most one cycle, and
+ * all copies are restored between cycles.
  */
 async function timerOf(
   subject: Subject,
@@ -128,33 +151,32 @@ async function timerOf(
   sendHeartbeat: () => Promise<void>,
 ): Promise<TimeBlock> {
   const prepared = await prepareCalls(subject);
-  const { changes, calls: originals, restore } = prepared;
+  const { changes: writesArguments, calls: originalInputs, restore } = prepared;
   // `restore` always returns the same copy for an original, so calling it again refreshes `copies` in place.
-  const copies = changes ? originals.map(restore) : originals;
+  const copies = writesArguments ? originalInputs.map(restore) : originalInputs;
   // `changes: false` turns off restoring before each call, because the timer below restores in bulk.
   const cycling = cycleThroughInputs(subject, { ...prepared, calls: copies, changes: false });
   const task = await prepareTask({ name: subject.backend, ...cycling });
   const loop = task.loop();
-  // The calls that remain until the copies must be restored.
-  let freshInputs = changes ? 0 : Infinity;
+  let callsUntilRestore = writesArguments ? 0 : Infinity;
   return async (calls) => {
     let ms = 0;
     for (let left = calls; left > 0;) {
-      if (freshInputs === 0) {
-        originals.forEach(restore);
-        freshInputs = originals.length;
+      if (callsUntilRestore === 0) {
+        originalInputs.forEach(restore);
+        callsUntilRestore = originalInputs.length;
       }
-      const batch = Math.min(left, freshInputs);
+      const batch = Math.min(left, callsUntilRestore);
       const isPartOfBlock = batch < calls;
       // Such short batches use the plain clock, because in Node `now` makes a system call.
       const clock = isPartOfBlock ? plainClock : now;
       const start = clock();
-      const sum = loop(task.run, batch);
+      const loopResult = loop(task.run, batch);
       // The loop of an async function returns a promise.
-      if (typeof sum !== "number") await sum;
+      if (typeof loopResult !== "number") await loopResult;
       ms += clock() - start;
       left -= batch;
-      freshInputs -= batch;
+      callsUntilRestore -= batch;
     }
     await sendHeartbeat();
     return Math.max(1, ms * 1e6) / calls;

@@ -1,12 +1,19 @@
 /**
- * The changes that `hearsay wasm --why` tries. Each one only sets exports of wasm-inputs.ts, and may add a line of
- * AssemblyScript. So the printed advice builds exactly what was measured.
+ * The changes that `hearsay wasm --why` tries, to make a user's WASM function faster. Each one only sets exports of the
+ * user's wasm-inputs.ts, and may add a line of AssemblyScript. So the printed advice builds exactly what was measured.
  */
 import { readFileSync } from "node:fs";
 import type { TriedChange } from "../../../records/wasm/record.js";
 import { nameOf, PLAIN_ENDING, type WasmInputs } from "../declaration.js";
 import { assemblyScriptOf } from "../side.js";
 
+/**
+ * How the WASM version of the function is built and called. A change may set these:
+ * - `ascFlags`: flags for asc, the AssemblyScript compiler.
+ * - `afterCall`: the name of a WASM export to run after each call.
+ * - `resident`: whether the arguments stay in the module's memory, instead of being copied for each call.
+ * - `addedSource`: AssemblyScript that is compiled with the user's file.
+ */
 export interface Settings extends Pick<
   WasmInputs,
   "ascFlags" | "afterCall" | "resident" | "addedSource"
@@ -29,91 +36,15 @@ export type BuiltChange = Pick<TriedChange, "id" | "status" | "failure">;
 
 const RESET = "resetHeap";
 const RESET_SOURCE = `export function ${RESET}(): void { heap.reset(); }`;
-/** What a caller must run after each call, so that a runtime frees memory. */
+/**
+ * AssemblyScript's runtimes, each with the export that must run after each call to free memory. The default,
+ * "incremental", collects garbage by itself. "minimal" collects only when told to. "stub" has no collector, so its
+ * whole heap is reset.
+ */
 const AFTER_CALL = { incremental: undefined, minimal: "__collect", stub: RESET } as const;
 const EXPORT_RUNTIME = "--exportRuntime";
+/** An optimisation level, such as -O, -O3, -Oz or --optimize. */
 const LEVEL_FLAG = /^-O[0-3]?[sz]?$|^--optimize$/;
-
-/** Splits `--flag=value` into `--flag` and `value`, so that both spellings can be handled alike. */
-function splitFlags(flags: readonly string[] = []): string[] {
-  return flags.flatMap((flag) => /^(--\w+)=(.*)$/s.exec(flag)?.slice(1) ?? flag);
-}
-
-function flagValue({ ascFlags }: Pick<Settings, "ascFlags">, name: string): string | undefined {
-  const flags = splitFlags(ascFlags);
-  return flags.includes(name) ? flags[flags.lastIndexOf(name) + 1] : undefined;
-}
-
-/** @returns the flags without these and their values */
-function flagsWithout({ ascFlags }: Settings, ...names: readonly string[]): string[] {
-  const flags = splitFlags(ascFlags);
-  return flags.filter((flag, at) => {
-    const isValueOfRemovedFlag = names.includes(flags[at - 1] ?? "");
-    return !names.includes(flag) && !isValueOfRemovedFlag;
-  });
-}
-
-function withRuntime(settings: Settings, runtime: keyof typeof AFTER_CALL): Settings {
-  const others = flagsWithout(settings, "--runtime");
-  // hearsay always gives this flag. The user's own build needs it too, or it has no __collect.
-  const lacksExports = runtime === "minimal" && !others.includes(EXPORT_RUNTIME);
-  return {
-    ...settings,
-    ascFlags: [
-      ...others,
-      ...(runtime === "incremental" ? [] : ["--runtime", runtime]),
-      ...(lacksExports ? [EXPORT_RUNTIME] : []),
-    ],
-    afterCall: AFTER_CALL[runtime],
-    addedSource: runtime === "stub" && !settings.hasReset ? RESET_SOURCE : undefined,
-  };
-}
-
-function runtimeChange(id: keyof typeof AFTER_CALL, price: string | null): Change {
-  const apply: Change["apply"] = (settings) => {
-    const { afterCall, resident } = settings;
-    const isAlreadyInUse =
-      (flagValue(settings, "--runtime") ?? "incremental") === id && afterCall === AFTER_CALL[id];
-    // Never replace a user-defined `afterCall` function.
-    const isBuiltInAfterCall = Object.values<string | undefined>(AFTER_CALL).includes(afterCall);
-    const wouldFreeResidentData = id === "stub" && resident;
-    return isAlreadyInUse || !isBuiltInAfterCall || wouldFreeResidentData
-      ? null
-      : withRuntime(settings, id);
-  };
-  return { id, title: `${id} runtime`, group: "runtime", price, apply };
-}
-
-function levelChange(flag: string): Change {
-  const apply: Change["apply"] = (settings) => {
-    const flags = flagsWithout(settings, "--optimizeLevel", "--shrinkLevel");
-    const hasNumericLevels = flags.length < splitFlags(settings.ascFlags).length;
-    const level = flags.findLast((each) => LEVEL_FLAG.test(each)) ?? "-O3";
-    if (level === flag && !hasNumericLevels) return null;
-    return { ...settings, ascFlags: [...flags.filter((each) => !LEVEL_FLAG.test(each)), flag] };
-  };
-  const id = flag.slice(1).toLowerCase();
-  return { id, title: `optimised with ${flag}`, group: "level", price: null, apply };
-}
-
-function simdChange(isAllowed: boolean): Change {
-  return {
-    id: isAllowed ? "simd" : "no-simd",
-    title: isAllowed ? "SIMD allowed" : "SIMD not allowed",
-    group: "simd",
-    price: isAllowed ? "The engine must support SIMD." : null,
-    apply(settings) {
-      const disabled = flagValue(settings, "--disable")?.split(",") ?? [];
-      const wasAllowed = !disabled.includes("simd");
-      if (wasAllowed === isAllowed) return null;
-      const nowDisabled = isAllowed
-        ? disabled.filter((one) => one !== "simd")
-        : [...disabled, "simd"];
-      const flags = nowDisabled.length === 0 ? [] : ["--disable", nowDisabled.join()];
-      return { ...settings, ascFlags: [...flagsWithout(settings, "--disable"), ...flags] };
-    },
-  };
-}
 
 export const UNCHECKED: Change = {
   id: "unchecked",
@@ -160,6 +91,68 @@ export const CHANGES: readonly Change[] = [
   RESIDENT,
 ];
 
+function withRuntime(settings: Settings, runtime: keyof typeof AFTER_CALL): Settings {
+  const others = flagsWithout(settings, "--runtime");
+  // __collect is exported only with --exportRuntime. hearsay always passes that flag, but the user's build may not.
+  const lacksExports = runtime === "minimal" && !others.includes(EXPORT_RUNTIME);
+  return {
+    ...settings,
+    ascFlags: [
+      ...others,
+      ...(runtime === "incremental" ? [] : ["--runtime", runtime]),
+      ...(lacksExports ? [EXPORT_RUNTIME] : []),
+    ],
+    afterCall: AFTER_CALL[runtime],
+    addedSource: runtime === "stub" && !settings.hasReset ? RESET_SOURCE : undefined,
+  };
+}
+
+function runtimeChange(id: keyof typeof AFTER_CALL, price: string | null): Change {
+  const apply: Change["apply"] = (settings) => {
+    const { afterCall, resident } = settings;
+    const isAlreadyInUse =
+      (flagValue(settings, "--runtime") ?? "incremental") === id && afterCall === AFTER_CALL[id];
+    // Never replace a user-defined `afterCall` function.
+    const isBuiltInAfterCall = Object.values<string | undefined>(AFTER_CALL).includes(afterCall);
+    const wouldFreeResidentData = id === "stub" && resident;
+    if (isAlreadyInUse || !isBuiltInAfterCall || wouldFreeResidentData) return null;
+    return withRuntime(settings, id);
+  };
+  return { id, title: `${id} runtime`, group: "runtime", price, apply };
+}
+
+function levelChange(flag: string): Change {
+  const apply: Change["apply"] = (settings) => {
+    const flags = flagsWithout(settings, "--optimizeLevel", "--shrinkLevel");
+    const hasNumericLevels = flags.length < splitFlags(settings.ascFlags).length;
+    // hearsay compiles with -O3 unless the user gives a level.
+    const level = flags.findLast((each) => LEVEL_FLAG.test(each)) ?? "-O3";
+    if (level === flag && !hasNumericLevels) return null;
+    return { ...settings, ascFlags: [...flags.filter((each) => !LEVEL_FLAG.test(each)), flag] };
+  };
+  const id = flag.slice(1).toLowerCase();
+  return { id, title: `optimised with ${flag}`, group: "level", price: null, apply };
+}
+
+function simdChange(isAllowed: boolean): Change {
+  return {
+    id: isAllowed ? "simd" : "no-simd",
+    title: isAllowed ? "SIMD allowed" : "SIMD not allowed",
+    group: "simd",
+    price: isAllowed ? "The engine must support SIMD." : null,
+    apply(settings) {
+      const disabled = flagValue(settings, "--disable")?.split(",") ?? [];
+      const wasAllowed = !disabled.includes("simd");
+      if (wasAllowed === isAllowed) return null;
+      const nowDisabled = isAllowed
+        ? disabled.filter((one) => one !== "simd")
+        : [...disabled, "simd"];
+      const flags = nowDisabled.length === 0 ? [] : ["--disable", nowDisabled.join()];
+      return { ...settings, ascFlags: [...flagsWithout(settings, "--disable"), ...flags] };
+    },
+  };
+}
+
 function resetsHeap(settings: Pick<Settings, "ascFlags" | "afterCall">): boolean {
   return flagValue(settings, "--runtime") === "stub" && settings.afterCall !== undefined;
 }
@@ -185,21 +178,24 @@ export function withChanges(written: Settings, changes: readonly Change[]): Sett
   return changes.reduce((settings, change) => change.apply(settings) ?? settings, written);
 }
 
-/** The name of the task that has the line-by-line port. */
+/**
+ * Each variant of the WASM function is timed as a benchmark task, whose name identifies the variant. This task times an
+ * optional export of the user's module: a line-by-line port of the TypeScript function, such as `sumPlain` for `sum`.
+ */
 export const PLAIN_TASK = "plain";
 
-/** The name of the task that has these changes, such as "wasm+unchecked". */
+/** The name of the task that times the variant with these changes, such as "wasm+unchecked". */
 export function taskOfChanges(changes: readonly Change[]): string {
   return ["wasm", ...changes.map(({ id }) => id)].join("+");
 }
 
-/** @returns the inputs whose WASM side is this task, or null if the task is not a variant */
+/** @returns `inputs`, altered to run the variant that the task's name identifies, or null if it identifies none */
 export function inputsOfVariant(inputs: WasmInputs, task: string): WasmInputs | null {
   if (task === PLAIN_TASK) {
     const name = { ts: nameOf(inputs, "ts"), wasm: nameOf(inputs, "wasm") + PLAIN_ENDING };
     return { ...inputs, name };
   }
-  const ids = task.split("+").slice(1);
+  const [, ...ids] = task.split("+");
   const changes = ids.flatMap((id) => CHANGES.filter((change) => change.id === id));
   return changes.length === 0 ? null : { ...inputs, ...withChanges(settingsOf(inputs), changes) };
 }
@@ -216,5 +212,24 @@ export function exportLines(written: Settings, changed: Settings): string[] {
     const before = textOf(valueIn(written));
     const after = textOf(valueIn(changed));
     return before === after ? [] : [`export const ${key} = ${after};`];
+  });
+}
+
+/** Splits `--flag=value` into `--flag` and `value`, so that both spellings can be handled alike. */
+function splitFlags(flags: readonly string[] = []): string[] {
+  return flags.flatMap((flag) => /^(--\w+)=(.*)$/s.exec(flag)?.slice(1) ?? flag);
+}
+
+function flagValue({ ascFlags }: Pick<Settings, "ascFlags">, name: string): string | undefined {
+  const flags = splitFlags(ascFlags);
+  return flags.includes(name) ? flags[flags.lastIndexOf(name) + 1] : undefined;
+}
+
+/** @returns the flags without these and their values */
+function flagsWithout({ ascFlags }: Settings, ...names: readonly string[]): string[] {
+  const flags = splitFlags(ascFlags);
+  return flags.filter((flag, at) => {
+    const isValueOfRemovedFlag = names.includes(flags[at - 1] ?? "");
+    return !names.includes(flag) && !isValueOfRemovedFlag;
   });
 }
