@@ -1,4 +1,9 @@
-/** Adapter for the user's benchmark.js, and for benny, which builds on it. It replaces `run` to collect the tasks. */
+/**
+ * Adapter for the user's benchmark.js, and for benny, which builds on it. It replaces the library's `run`, so that the
+ * library measures nothing. Each benchmark becomes a task that hearsay can time, and the tasks of one `run` are
+ * reported to the collector as a batch. The collector either times that batch, or lets the user's file go on to the
+ * next.
+ */
 import { createRequire, registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
 import { inspection } from "../../processes/inspection.js";
@@ -7,15 +12,18 @@ import { Stop } from "../script.js";
 import type { SuiteTask } from "../task.js";
 import { afterUntimedCall, beforeUntimedCalls } from "../untimed-calls.js";
 
+type BenchFunction = (this: unknown, deferred?: object) => unknown;
 /** A function, or the text of its body. */
-type Code = string | ((this: unknown, deferred?: object) => unknown);
+type Code = string | BenchFunction;
 
+// The parts of benchmark.js that are used here.
 interface Emitter {
   emit(event: string | { type: string; target: object }): unknown;
 }
 interface Benchmark extends Emitter, Readonly<Record<"fn" | "setup" | "teardown", Code>> {
   readonly id: number | string;
   readonly name?: string;
+  /** Whether `fn` is deferred: it gets an object, and calls that object's `resolve` when it is done. */
   readonly defer: boolean;
   readonly async: boolean;
   readonly stats: object;
@@ -36,7 +44,7 @@ const MAIN_FILE = /^file:.*\/node_modules\/benchmark\/benchmark\.js$/;
 
 /** @returns a function that returns the tasks that the file has added and not run */
 export function collectBenchmarkJs(collector: Collector): () => Batch[] {
-  const runs = new Runs(collector);
+  const adapter = new Adapter(collector);
   const patchedUrls = new Set<string>();
   // The package is CommonJS, so `import` and `require` share the object that is changed here.
   registerHooks({
@@ -44,16 +52,16 @@ export function collectBenchmarkJs(collector: Collector): () => Batch[] {
       const found = next(specifier, context);
       if (MAIN_FILE.test(found.url) && !patchedUrls.has(found.url)) {
         patchedUrls.add(found.url);
-        runs.replaceIn(createRequire(found.url)(fileURLToPath(found.url)) as Library);
+        adapter.patch(createRequire(found.url)(fileURLToPath(found.url)) as Library);
       }
       return found;
     },
   });
-  return () => runs.rest();
+  return () => adapter.unrunBatches();
 }
 
 /** Patches benchmark.js, and reports each run of a suite or a single benchmark to the collector. */
-class Runs {
+class Adapter {
   readonly #collector: Collector;
   readonly #unrunSuites = new Set<Suite>();
   /** The library's no-op `setup`. A benchmark with any other has a setup of its own. */
@@ -65,9 +73,9 @@ class Runs {
     this.#collector = collector;
   }
 
-  replaceIn({ prototype, Suite }: Library): void {
+  patch({ prototype, Suite }: Library): void {
     const add = Reflect.get(Suite.prototype, "add");
-    const run = this.#run.bind(this);
+    const handleRun = this.#handleRun.bind(this);
     const noteAdded = (suite: Suite): void => {
       this.#unrunSuites.add(suite);
       this.#collector.touch();
@@ -79,20 +87,20 @@ class Runs {
         return add.apply(this, args);
       },
       run(this: Suite, options?: RunOptions): Suite {
-        run(this, Array.from(this), options);
+        handleRun(this, Array.from(this), options);
         return this;
       },
     });
     Object.assign(prototype, {
       run(this: Benchmark, options?: RunOptions): Benchmark {
-        run(null, [this], options);
+        handleRun(null, [this], options);
         return this;
       },
     });
   }
 
   /** The suites that have tasks but were never run. */
-  rest(): Batch[] {
+  unrunBatches(): Batch[] {
     return [...this.#unrunSuites].map((suite) => this.#batchOf(suite, Array.from(suite)));
   }
 
@@ -105,45 +113,59 @@ class Runs {
     return { path: suite?.name ? [String(suite.name)] : [], tasks };
   }
 
-  /** Reports the batch, then calls each task once and emits the usual events, because a listener may start the next suite. */
-  #run(suite: Suite | null, benchmarks: readonly Benchmark[], options: RunOptions = {}): void {
+  /**
+   * Stands in for the library's `run`. It reports the batch, then calls each task once and emits the usual events,
+   * because a listener may start the next suite.
+   * @param suite null for a benchmark that is run by itself
+   */
+  #handleRun(
+    suite: Suite | null,
+    benchmarks: readonly Benchmark[],
+    options: RunOptions = {},
+  ): void {
     if (suite !== null) this.#unrunSuites.delete(suite);
     const batch = this.#batchOf(suite, benchmarks);
-    const begin = (): Promise<void> | undefined => {
+    /** Returns a promise for the end of the timing if the collector times this batch, and otherwise undefined. */
+    const reportBatch = (): Promise<void> | undefined => {
       suite?.emit({ type: "start", target: benchmarks[0] ?? suite });
       return this.#collector.visit(batch);
     };
-    const end = (): unknown =>
+    const emitComplete = (): unknown =>
       suite?.emit({ type: "complete", target: benchmarks.at(-1) ?? suite });
     const once = (one: Benchmark): unknown => callOnce(one, this.#hasSetup(one));
     const isAsync = benchmarks.some((one) => one.defer || (options.async ?? one.async));
     if (!isAsync) {
-      const isBeingTimed = begin() !== undefined;
-      // The file cannot wait here, and its next lines may change what the tasks use.
+      const isBeingTimed = reportBatch() !== undefined;
+      // A synchronous `run` cannot wait for the timing. Stop the file, as its next lines may change what the tasks use.
       if (isBeingTimed) throw new Stop("its tasks are timed");
       for (const one of benchmarks) {
         once(one);
         suite?.emit({ type: "cycle", target: one });
       }
-      return void end();
+      emitComplete();
+      return;
     }
     this.#lastAsyncRun = this.#lastAsyncRun.then(async () => {
-      await begin();
+      await reportBatch();
       for (const one of benchmarks) {
         await once(one);
         suite?.emit({ type: "cycle", target: one });
       }
-      end();
+      emitComplete();
     });
   }
 }
 
+/** A benchmark whose `setup` has run. `run` makes one call. */
 interface Prepared {
   readonly run: () => unknown;
   readonly teardown: () => unknown;
 }
 
-/** A benchmark with a setup, a teardown or a "start" listener is prepared only when its turn begins. */
+/**
+ * Converts a benchmark to a task. With a setup, a teardown or a "start" listener, the task gets a `start` function,
+ * which hearsay calls just before it times the task.
+ */
 function taskOf(benchmark: Benchmark, hasSetup: boolean): SuiteTask {
   const { name = `<Test #${benchmark.id}>`, setup, teardown } = benchmark;
   const task = {
@@ -156,8 +178,8 @@ function taskOf(benchmark: Benchmark, hasSetup: boolean): SuiteTask {
   const hasTeardown =
     teardown !== Reflect.get(Object.getPrototypeOf(benchmark) as object, "teardown");
   if (!hasSetup && !hasTeardown && !("start" in events)) return task;
-  // A setup that reads `this.count` prepares that many calls, so it must run again before each block.
-  if (hasSetup && /\bthis\.count\b/.test(textOf(setup))) {
+  const setupReadsCount = hasSetup && /\bthis\.count\b/.test(textOf(setup));
+  if (setupReadsCount) {
     return { ...task, ownLoop: (calls) => sampleMs(benchmark, calls) };
   }
   const start: SuiteTask["start"] = () => {
@@ -169,8 +191,8 @@ function taskOf(benchmark: Benchmark, hasSetup: boolean): SuiteTask {
 }
 
 /**
- * Times one block of a benchmark whose `setup` prepares `this.count` calls. That `setup` must run before each block, as
- * it does before each sample in benchmark.js.
+ * Times one sample of `calls` calls, in place of hearsay's own loop. A `setup` that reads `this.count` prepares that
+ * many calls, so it must run again before each sample, as it does in benchmark.js.
  */
 async function sampleMs(benchmark: Benchmark, calls: number): Promise<number> {
   // Ask `setup` for one extra call, because `prepare` may use one up to test the code that it generates.
@@ -186,8 +208,8 @@ async function sampleMs(benchmark: Benchmark, calls: number): Promise<number> {
   return ms;
 }
 
-/** A deferred function gets an object, and calls its `resolve` when it is done. */
-function runOf(benchmark: Benchmark, work: Exclude<Code, string>): () => unknown {
+/** Makes a deferred function return a promise. Any other function is returned as it is. */
+function runOf(benchmark: Benchmark, work: BenchFunction): () => unknown {
   if (!benchmark.defer) return work;
   return () =>
     new Promise<void>((resolve) => {
@@ -199,7 +221,11 @@ function runOf(benchmark: Benchmark, work: Exclude<Code, string>): () => unknown
 /**
  * Runs `setup` as benchmark.js does: the sources of `setup`, `fn` and `teardown` are concatenated, so that they share
  * local variables. If the combined code fails because it needs a closure variable, the original functions are called
- * instead.
+ * instead. The combined code is the body of a function, such as:
+ *
+ *     var list = [3, 1, 2];                           // the body of `setup`
+ *     return [function (deferred) { list.sort(); },   // the body of `fn`
+ *             function () { list.length = 0; }];      // the body of `teardown`
  */
 function prepare(benchmark: Benchmark, hasSetup: boolean): Prepared {
   const { fn, setup, teardown } = benchmark;
@@ -214,7 +240,7 @@ function prepare(benchmark: Benchmark, hasSetup: boolean): Prepared {
     const joined = `${setupBody}\n;return [function (${parameter}) {${taskBody}\n}, function () {${teardownBody ?? ""}\n}];`;
     try {
       const [joinedTask, joinedTeardown] = functionOf(joined).call(benchmark) as [
-        Exclude<Code, string>,
+        BenchFunction,
         Code,
       ];
       // A trial call, to find out whether the combined code works.
@@ -233,6 +259,7 @@ function callOnce(benchmark: Benchmark, hasSetup: boolean): unknown {
   beforeUntimedCalls();
   const start = performance.now();
   const finish = (): void => {
+    // benchmark.js's `period` is the seconds per call.
     const period = Math.max(performance.now() - start, 1e-6) / 1000;
     afterUntimedCall(String(benchmark.name ?? benchmark.id), period * 1000);
     Object.assign(benchmark, { count: 1, cycles: 1, hz: 1 / period });
@@ -252,12 +279,12 @@ function callOnce(benchmark: Benchmark, hasSetup: boolean): unknown {
   return finish();
 }
 
-function functionOf(code: Code | undefined = ""): Exclude<Code, string> {
+function functionOf(code: Code | undefined = ""): BenchFunction {
   // oxlint-disable-next-line typescript/no-implied-eval -- benchmark.js takes code as text.
   return typeof code === "string" ? (new Function("deferred", code) as () => unknown) : code;
 }
 
-/** The source text. `unnoted` keeps this read from being recorded as the user's code inspecting a function. */
+/** The source text. Some processes record when the user's code reads a function's text; `unnoted` hides this read. */
 function textOf(code: Code): string {
   return inspection.unnoted(() => String(code));
 }

@@ -1,4 +1,8 @@
-/** Adapter for the user's mitata. It replaces `bench`, the group functions and `run` to collect the tasks. */
+/**
+ * Adapter for the user's mitata. It replaces `bench`, the group functions and `run`, so that mitata measures nothing.
+ * Each benchmark becomes a task that hearsay can time. Tasks are reported to the collector in batches: the tasks that
+ * are to be compared with each other, and the `path` of group names that leads to them.
+ */
 import { inspection } from "../../processes/inspection.js";
 import type { Batch, Collector } from "../collector.js";
 import { standIn } from "../modules.js";
@@ -8,11 +12,15 @@ import { mitataResult, type ReportedTrial } from "./mitata-result.js";
 type Arguments = Readonly<Record<string, unknown>>;
 type Work = (...parameters: unknown[]) => unknown;
 
-/** One declared benchmark: mitata's class B. `f` is its function, and `_args` lists the values of each argument. */
+/** One declared benchmark: the object that mitata's `bench()` returns. */
 interface Trial {
+  /** The benchmark's function. */
   readonly f: Work;
+  /** May refer to arguments, as in "sort $size". */
   readonly _name: string;
+  /** The values of each argument, such as `{ size: [10, 100] }`. */
   readonly _args: Readonly<Record<string, readonly unknown[]>>;
+  /** "inner" asks for a garbage collection before each sample. */
   readonly _gc: unknown;
   readonly flags?: number;
 }
@@ -26,8 +34,9 @@ interface Declared {
 }
 
 /**
- * What a generator yields, if it is not a function. Numbered properties make the arguments of each
- * call.
+ * What a generator benchmark yields, if it does not yield a function. Numbered properties compute fresh parameters for
+ * each call: `yield { [0]: () => shuffled(), bench: (list) => list.sort() }`. A `manual` function takes the place of
+ * `bench`, and returns its own nanoseconds.
  */
 interface Yielded extends Readonly<Record<number, () => unknown>> {
   readonly bench?: Work;
@@ -35,23 +44,23 @@ interface Yielded extends Readonly<Record<number, () => unknown>> {
   readonly concurrency?: number;
 }
 
+/** mitata's functions that group the benchmarks declared in their callback. */
 const GROUPS = ["group", "summary", "boxplot", "barplot", "lineplot"];
 
 /** @returns a function that returns the tasks that the file has declared and not run */
 export function collectMitata(collector: Collector): () => Batch[] {
   const declared: Declared[] = [];
+  /** The names of the groups whose callbacks are running, outermost first. */
   let path: readonly string[] = [];
   let unnamedGroupCount = 0;
   const group = (...args: unknown[]): unknown => {
     const outer = path;
-    // Versions before 1 also take an object with the name.
-    const name = args
-      .map((part) => (typeof part === "object" ? (part as { name?: unknown }).name : part))
-      .find((part) => typeof part === "string");
+    const name = groupNameOf(args);
     if (name !== undefined) path = [...outer, name];
     else if (outer.length === 0) path = [`group ${++unnamedGroupCount}`];
     const leave = (): void => void (path = outer);
-    const result = (args.at(-1) as Work)();
+    const declareMembers = args.at(-1) as Work;
+    const result = declareMembers();
     return result instanceof Promise ? result.then(leave) : leave();
   };
   const run = async ({ filter = /(?:)/ }: { readonly filter?: RegExp } = {}): Promise<object> => {
@@ -62,13 +71,13 @@ export function collectMitata(collector: Collector): () => Batch[] {
   standIn("mitata", ["bench", "baseline", "run", ...GROUPS], (real: Mitata) => {
     const bench = (...args: unknown[]): Trial => {
       const f = args.at(-1) as Work;
-      const plain = {
+      const trialForOldVersions = {
         f,
         _name: typeof args[0] === "string" ? args[0] : f.name,
         _args: {},
         _gc: false,
       };
-      const trial = real.bench(...args) ?? plain;
+      const trial = real.bench(...args) ?? trialForOldVersions;
       declared.push({ path, trial });
       collector.touch();
       return trial;
@@ -83,12 +92,20 @@ export function collectMitata(collector: Collector): () => Batch[] {
   return () => batchesOf(declared.splice(0), collector);
 }
 
+/** The name among the arguments of a group function, if any. Versions before 1 also take an object with the name. */
+function groupNameOf(args: readonly unknown[]): string | undefined {
+  return args
+    .map((part) => (typeof part === "object" ? (part as { name?: unknown }).name : part))
+    .find((part) => typeof part === "string");
+}
+
 function reportedTrial({ path, trial }: Declared): ReportedTrial {
   const runs = combinations(trial._args).map((args) => ({ name: runName(trial, args), args }));
   const groupName = path.at(-1) ?? null;
   return { alias: trial._name, groupName, args: trial._args, flags: trial.flags, runs };
 }
 
+/** Fills the arguments into the name: "sort $size" becomes "sort 10". */
 function runName(trial: Trial, args: Arguments): string {
   return Object.entries(args).reduce(
     (name, [key, value]) => name.replaceAll(`$${key}`, String(value)),
@@ -96,7 +113,10 @@ function runName(trial: Trial, args: Arguments): string {
   );
 }
 
-/** Each combination of arguments is a group of its own, so that only tasks of the same size are compared. */
+/**
+ * Makes one batch per group and combination of arguments, so that only tasks with the same input are compared. The
+ * combination ends the batch's path, as in ["sorting", "size=10"].
+ */
 function batchesOf(declared: readonly Declared[], collector: Collector): Batch[] {
   const all = declared.flatMap(({ path, trial }) => {
     if (trial._gc === "inner") collector.note("ignored: gc (V8 decides when garbage is collected)");
@@ -110,10 +130,10 @@ function batchesOf(declared: readonly Declared[], collector: Collector): Batch[]
       };
     });
   });
-  const groups = Map.groupBy(all, ({ path }) => JSON.stringify(path));
-  return [...groups.values()].map((group) => ({
-    path: group[0]!.path,
-    tasks: group.map(({ task }) => task),
+  const byPath = Map.groupBy(all, ({ path }) => JSON.stringify(path));
+  return [...byPath.values()].map((members) => ({
+    path: members[0]!.path,
+    tasks: members.map(({ task }) => task),
   }));
 }
 
@@ -132,9 +152,11 @@ function combinations(args: Trial["_args"]): Arguments[] {
  */
 function taskOf(name: string, work: Work, args: Arguments, collector: Collector): SuiteTask {
   const get = (key: string): unknown => args[key];
+  // mitata's `do_not_optimize(value)` keeps V8 from removing the work, so the function need not return a result.
   const keepsResult = inspection.unnoted(() => String(work)).includes("do_not_optimize");
   const task = { name, run: work, options: {}, keepsResult };
   if (work.constructor.name.includes("Generator")) {
+    // hearsay calls `start` just before it times the task. The code after the `yield` is the cleanup.
     const start = async (): ReturnType<NonNullable<SuiteTask["start"]>> => {
       const steps = work({ get }) as AsyncGenerator<Work | Yielded, void>;
       const { value } = await steps.next();
@@ -155,6 +177,7 @@ function yieldedTask(yielded: Work | Yielded): Pick<SuiteTask, "run" | "options"
   if (typeof yielded === "function") return { run: yielded, options: {} };
   const work = (yielded.bench ?? yielded.manual)!;
   const parameters: unknown[] = [];
+  // Computes the parameters of the next call, outside the timed part. They may be promises.
   const beforeEach = (): unknown => {
     for (let at = 0; at < work.length; at++) parameters[at] = yielded[at]!();
     if (!parameters.some((value) => value instanceof Promise)) return undefined;
@@ -162,7 +185,7 @@ function yieldedTask(yielded: Work | Yielded): Pick<SuiteTask, "run" | "options"
   };
   const hasParameters = work.length > 0;
   const call = hasParameters ? () => work(...parameters) : work;
-  // A manual benchmark returns its own nanoseconds.
+  // A task reports its own time by returning it as `overriddenDuration`, in milliseconds.
   const manual = async (): Promise<object> => ({ overriddenDuration: Number(await call()) / 1e6 });
   return {
     run: yielded.bench === undefined ? manual : call,
@@ -170,7 +193,10 @@ function yieldedTask(yielded: Work | Yielded): Pick<SuiteTask, "run" | "options"
   };
 }
 
-/** Adapts mitata's form `(state) => { for (const _ of state) work(); }`. Only the loop is timed. */
+/**
+ * Adapts mitata's form `(state) => { for (const _ of state) work(); }`. The result runs it with a `state` that iterates
+ * `calls` times, and returns the milliseconds of the loop alone.
+ */
 function adaptStateLoop(
   work: Work,
   get: (key: string) => unknown,
@@ -186,8 +212,8 @@ function adaptStateLoop(
       end = performance.now();
       return { done: true };
     };
-    const steps = (): object => ({ next });
-    await work({ get, next, [Symbol.iterator]: steps, [Symbol.asyncIterator]: steps });
+    const iterator = (): object => ({ next });
+    await work({ get, next, [Symbol.iterator]: iterator, [Symbol.asyncIterator]: iterator });
     // The `next` that ends the loop takes `callsLeft` below zero.
     const hasLoopEnded = callsLeft < 0;
     if (!hasLoopEnded) throw new Error("its function has a parameter, but does not loop over it");

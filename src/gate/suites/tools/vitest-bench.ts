@@ -1,4 +1,7 @@
-/** Adapter for Vitest's `bench`, which is a function up to version 4 and a test fixture since version 5. */
+/**
+ * Adapter for Vitest's `bench`, which is a function up to version 4 and a test fixture since version 5. It converts
+ * each call to a task that hearsay can time, and tells the user through `collector.note` which options have no effect.
+ */
 import { readFileSync } from "node:fs";
 import { inspection } from "../../processes/inspection.js";
 import { noteIgnored, type Collector } from "../collector.js";
@@ -30,18 +33,24 @@ export function taskOfVitest([name, ...rest]: BenchArguments, collector: Collect
   const options: Options = rest.find((part) => typeof part === "object") ?? {};
   noteIgnored(options, collector);
   if ("writeResult" in options) collector.note("ignored: writeResult (see the record instead)");
-  const text = inspection.unnoted(() => String(run));
-  if (/\bexpect\(/.test(text)) collector.note("ignored: expect (assertions are not run)");
+  // Some processes record when the user's code reads a function's text; `unnoted` hides this read.
+  const source = inspection.unnoted(() => String(run));
+  if (/\bexpect\(/.test(source)) collector.note("ignored: expect (assertions are not run)");
   const title = typeof name === "function" ? name.name || "<anonymous>" : String(name);
+  // One object holds both the task's own options and its `setup` and `teardown`.
   return withSetup({ name: title, run, options }, options);
 }
 
-/** A chainable no-op that replaces `expect`, because timing assertions would fail on the results of a single call. */
+/**
+ * A chainable no-op that replaces `expect`. The user's file sees only the time of a single call per task, on which its
+ * timing assertions would fail. The proxy has no `then`, so that awaiting it does not hang.
+ */
 export const passingExpect: unknown = new Proxy(() => undefined, {
   get: (_, key) => (key === "then" ? undefined : passingExpect),
   apply: () => passingExpect,
 });
 
+/** What the fixture's `bench(...)` and `bench.from(...)` return. */
 interface Registration {
   /** Null for `bench.from`, which reads the stored result of an earlier run. */
   readonly task: SuiteTask | null;
@@ -49,8 +58,13 @@ interface Registration {
 }
 
 /**
- * Makes the `bench` fixture of Vitest 5.
- * @param visit is called with the tasks of each `run` and `compare`
+ * Makes the `bench` fixture of Vitest 5, which a test uses like this:
+ *
+ *     await bench("a", a).run();
+ *     const results = await bench.compare(bench("a", a), bench("b", b), bench.from("old", "old.json"), options);
+ *     results.get("a");
+ *
+ * @param visit receives the tasks of each `run` and `compare`. It returns a promise if hearsay times them now.
  */
 export function benchFixture(
   visit: (tasks: readonly SuiteTask[]) => Promise<void> | undefined,
@@ -80,7 +94,7 @@ export function benchFixture(
     const tasks = registrations.flatMap(({ task }) => task ?? []);
     const options = all.find((one): one is SetupOptions => !("task" in one));
     const results = await runAll(tasks, options);
-    // Stored results are only used by expectations, which always succeed here.
+    // `results` lacks those of `bench.from`. Any result can stand in for one, since only `passingExpect` receives it.
     return { get: (name: string) => results.find((one) => one.name === name) ?? results[0] };
   };
   return Object.assign(bench, { from, compare });
@@ -93,7 +107,7 @@ async function msOfOneCall(task: SuiteTask): Promise<number> {
   try {
     await (await prepareTask(task)).dispose();
   } catch {
-    // The task fails again when it is timed, and gets a row with the reason.
+    // The task fails again when it is timed, and the error is reported then.
   }
   return performance.now() - start;
 }

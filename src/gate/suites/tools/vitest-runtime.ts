@@ -12,15 +12,30 @@ interface Environment {
   setup(global: object, options: object): unknown;
 }
 
-const importFrom = async <T>(folder: string, file: string): Promise<T> =>
+const importFromDist = async <T>(folder: string, file: string): Promise<T> =>
   (await import(pathToFileURL(join(folder, "dist", file)).href)) as T;
 
-/** @param config the resolved configuration, as a Vitest runner expects it */
+/**
+ * Loads the Vitest that `file` would import, or a minimal substitute if none is installed.
+ * @param config the resolved configuration, as a Vitest runner expects it
+ */
 export async function loadVitest(file: string, config: object): Promise<VitestRuntime> {
   const folder = folderOf("vitest", file);
   if (folder === null) return withoutVitest();
   const major = majorOf(folder);
-  // The worker state that vitest's functions expect to find.
+  imitateWorker(file, config);
+  if (major < 1)
+    throw new OtherTool(
+      "is written for vitest 0, which hearsay does not run: use vitest 1 or newer",
+    );
+  const { startTests } = await importRunner(folder, major);
+  if (startTests === undefined) throw new Error(`hearsay cannot use the runner of vitest ${major}`);
+  const url = pathToFileURL(join(folder, "dist", "index.js")).href;
+  return { major, url, startTests, exports: await importFromDist(folder, "index.js") };
+}
+
+/** Sets the globals that Vitest's functions expect to find in one of its workers. */
+function imitateWorker(file: string, config: object): void {
   const state = {
     config,
     ctx: {},
@@ -37,22 +52,23 @@ export async function loadVitest(file: string, config: object): Promise<VitestRu
     },
   );
   Object.assign(globalThis, { __vitest_worker__: state, __vitest_mocker__: mocker });
-  if (major < 1)
-    throw new OtherTool(
-      "is written for vitest 0, which hearsay does not run: use vitest 1 or newer",
-    );
-  // Before version 5, `startTests` is in a separate package.
-  const runnerFolder = major < 5 ? folderOf("@vitest/runner", join(folder, "index.js")) : null;
-  const { startTests } = await importFrom<Partial<VitestRuntime>>(
-    runnerFolder ?? folder,
-    runnerFolder === null ? "browser.js" : "index.js",
-  );
-  if (startTests === undefined) throw new Error(`hearsay cannot use the runner of vitest ${major}`);
-  const url = pathToFileURL(join(folder, "dist", "index.js")).href;
-  return { major, url, startTests, exports: await importFrom(folder, "index.js") };
 }
 
-/** Sets up the globals of jsdom, happy-dom or another environment that the file or the configuration names. */
+/**
+ * Imports the module with `startTests`. Before version 5 it is in a separate package, and since then in Vitest itself.
+ */
+function importRunner(vitestFolder: string, major: number): Promise<Partial<VitestRuntime>> {
+  if (major < 5) {
+    const runnerFolder = folderOf("@vitest/runner", join(vitestFolder, "index.js"));
+    if (runnerFolder !== null) return importFromDist(runnerFolder, "index.js");
+  }
+  return importFromDist(vitestFolder, "browser.js");
+}
+
+/**
+ * Sets up the globals of jsdom, happy-dom or another environment. The configuration names it, unless the file does so
+ * in comments such as `// @vitest-environment jsdom` and `// @vitest-environment-options { "url": "https://a.test" }`.
+ */
 export async function setUpEnvironment(
   file: string,
   settings: TestSettings,
@@ -74,15 +90,17 @@ export async function setUpEnvironment(
   }
 }
 
+/** `name` is a built-in environment, a path, or the end of a package name "vitest-environment-NAME". */
 async function findEnvironment(
   name: string,
   file: string,
   importFile: (file: string) => Promise<unknown>,
 ): Promise<Environment> {
-  // `needsVitest` throws. In its message, "it" refers to the environment.
+  // Without Vitest, the user reads "its environment jsdom cannot be set up: it needs vitest ...".
   const folder = folderOf("vitest", file) ?? needsVitest("it");
+  // The file with the built-in environments differs between versions of Vitest.
   const module = existsSync(join(folder, "dist", "runtime.js")) ? "runtime.js" : "environments.js";
-  const { builtinEnvironments } = await importFrom<{
+  const { builtinEnvironments } = await importFromDist<{
     builtinEnvironments: Partial<Record<string, Environment>>;
   }>(folder, module);
   if (builtinEnvironments[name] !== undefined) return builtinEnvironments[name];

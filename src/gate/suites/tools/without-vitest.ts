@@ -4,6 +4,10 @@ import type { VitestRuntime, VitestTask } from "./vitest-types.js";
 type Body = (context?: object) => unknown;
 const HOOKS = ["beforeAll", "afterAll", "beforeEach", "afterEach"] as const;
 
+/**
+ * A test or a group (`describe`); Vitest calls both a task. It inherits a `name`, and a `mode`: "run", "skip" or
+ * "only".
+ */
 interface Task extends VitestTask {
   readonly body: Body | undefined;
   readonly context: object;
@@ -13,11 +17,13 @@ interface Task extends VitestTask {
   result?: { errors: Error[] };
 }
 
-/** The methods of a custom runner that are called here. */
+/** The caller of `startTests` passes a custom runner, as it would to Vitest. These parts of it are used here. */
 interface Runner {
   readonly config: { readonly setupFiles: readonly string[] };
   importFile(file: string): Promise<unknown>;
+  /** Adds fixtures to the context that a test's body receives. */
   extendTaskContext(context: { task: VitestTask }): object;
+  /** Called when all tests are declared, and before any runs. It may skip some. */
   onCollected(files: readonly VitestTask[]): void;
 }
 
@@ -32,32 +38,17 @@ function taskOf(name: string, mode: string, body: Body | undefined, isGroup: boo
 
 export function withoutVitest(): VitestRuntime {
   const top = taskOf("", "run", undefined, true);
+  /** The group whose body is running, to which new tasks and hooks are added. */
   let currentGroup = top;
   let runner = undefined as Runner | undefined;
-  const makeDeclareFunction = (isGroup: boolean): object => {
-    const inMode =
-      (mode: string) =>
-      (name: string, ...rest: unknown[]): void => {
-        const body = rest.find((part) => typeof part === "function") as Body | undefined;
-        const task = taskOf(name, mode, body, isGroup);
-        currentGroup.tasks!.push(task);
-        if (!isGroup) runner!.extendTaskContext(Object.assign(task.context, { task }));
-      };
-    const run = inMode("run");
-    const skip = inMode("skip");
-    const unsupported = ["each", "for", "extend"].map(
-      (name) => [name, () => needsVitest(`.${name}`)] as const,
-    );
-    const skipIf = (condition: unknown): object => (condition ? skip : run);
-    const modes = {
-      skip,
-      todo: skip,
-      only: inMode("only"),
-      skipIf,
-      runIf: (condition: unknown) => skipIf(!condition),
-    };
-    return Object.assign(run, modes, Object.fromEntries(unsupported));
-  };
+  const describe = withModifiers((mode, name, body) => {
+    currentGroup.tasks!.push(taskOf(name, mode, body, true));
+  });
+  const test = withModifiers((mode, name, body) => {
+    const task = taskOf(name, mode, body, false);
+    currentGroup.tasks!.push(task);
+    runner!.extendTaskContext(Object.assign(task.context, { task }));
+  });
   /**
    * Runs the bodies of groups, which declares their tests, and skips the siblings of anything marked `only`.
    * @returns whether the task or a descendant is marked `only`
@@ -73,17 +64,17 @@ export function withoutVitest(): VitestRuntime {
     }
     return task.mode === "only" || (task.mode === "run" && markedOnly.length > 0);
   };
-  const describe = makeDeclareFunction(true);
-  const test = makeDeclareFunction(false);
   const hooks = HOOKS.map(
     (name) => [name, (hook: Body) => currentGroup.hooks[name].push(hook)] as const,
   );
+  // The runner always asks `vi.isFakeTimers()`. Any other use of `vi` is an error.
   const vi = new Proxy(
     {},
     { get: (_, name) => (name === "isFakeTimers" ? () => false : needsVitest("vi")) },
   );
   const exports = { describe, suite: describe, test, it: test, vi, ...Object.fromEntries(hooks) };
   return {
+    // The substitute behaves like Vitest 5, and has no package to import.
     major: 5,
     url: null,
     exports: exports as unknown as VitestRuntime["exports"],
@@ -98,7 +89,36 @@ export function withoutVitest(): VitestRuntime {
   };
 }
 
-/** Runs a test or a group with its hooks. As in Vitest, a `before` hook may return a cleanup function. */
+/** Makes a function like `test` or `describe`, with modifiers such as `.skip` and `.only`. Each calls `declare`. */
+function withModifiers(
+  declare: (mode: string, name: string, body: Body | undefined) => void,
+): object {
+  const inMode =
+    (mode: string) =>
+    (name: string, ...rest: unknown[]): void => {
+      const body = rest.find((part) => typeof part === "function") as Body | undefined;
+      declare(mode, name, body);
+    };
+  const run = inMode("run");
+  const skip = inMode("skip");
+  const unsupported = ["each", "for", "extend"].map(
+    (name) => [name, () => needsVitest(`.${name}`)] as const,
+  );
+  const skipIf = (condition: unknown): object => (condition ? skip : run);
+  const modifiers = {
+    skip,
+    todo: skip,
+    only: inMode("only"),
+    skipIf,
+    runIf: (condition: unknown) => skipIf(!condition),
+  };
+  return Object.assign(run, modifiers, Object.fromEntries(unsupported));
+}
+
+/**
+ * Runs a test or a group with its hooks. As in Vitest, a `before` hook may return a cleanup function.
+ * @param groups the groups around the task, outermost first
+ */
 async function runTask(task: Task, groups: readonly Task[]): Promise<void> {
   if (task.mode !== "run") return;
   const { tasks, hooks, context } = task;
@@ -107,14 +127,15 @@ async function runTask(task: Task, groups: readonly Task[]): Promise<void> {
   const isTest = tasks === undefined;
   const before = isTest ? groupHooks("beforeEach") : hooks.beforeAll;
   const after = isTest ? groupHooks("afterEach") : [...hooks.afterAll];
+  const cleanups: Body[] = [];
   try {
     for (const hook of before) {
       const cleanup = await hook(context);
-      if (typeof cleanup === "function") after.unshift(cleanup as Body);
+      if (typeof cleanup === "function") cleanups.push(cleanup as Body);
     }
     if (isTest) await task.body?.(context);
     for (const inner of tasks ?? []) await runTask(inner, [...groups, task]);
-    for (const hook of after.reverse()) await hook(context);
+    for (const hook of [...after.toReversed(), ...cleanups]) await hook(context);
   } catch (error) {
     task.result = { errors: [error as Error] };
   }

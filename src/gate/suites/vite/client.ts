@@ -1,6 +1,10 @@
 /**
- * Lets Node load a suite as native ES modules, while Vite resolves and transforms them in another process. Vite's module
- * runner is avoided because it turns every use of an import into a getter call, which would slow JavaScript but not WASM.
+ * Lets Node load a suite (a user's benchmark file) as native ES modules, while Vite resolves and transforms them in
+ * another process. Vite's module runner is avoided because it turns every use of an import into a getter call, which
+ * would slow JavaScript but not WASM.
+ *
+ * Each request to that process is about a `Link`: one import, as [specifier, id of the importing module]. The answer,
+ * `Linked`, has the import's URL, and also the module's source if Vite has transformed it.
  */
 import { createRequire, isBuiltin, registerHooks } from "node:module";
 import { connect } from "node:net";
@@ -20,15 +24,20 @@ import {
 } from "./messages.js";
 
 export interface ViteClient {
+  /** The project's Vitest options. */
   readonly settings: TestSettings;
   /** The URL under which a file is imported. */
   urlOf(file: string): string;
 }
 
-/** The URL prefix of a generated ES module that wraps a CommonJS package; see `interop`. */
+/** The URL prefix of a generated ES module that wraps a CommonJS package; see `commonJsWrapperSource`. */
 const INTEROP = "hearsay:commonjs#";
 
-/** @param hasInterop whether all properties of a CommonJS package can be imported by name, as in vitest */
+/**
+ * Registers module hooks that get the suite's modules from the Vite process.
+ * @param socket the path on which that process listens
+ * @param hasInterop whether all properties of a CommonJS package can be imported by name, as in vitest
+ */
 export async function connectVite(
   socket: string,
   suite: string,
@@ -37,8 +46,9 @@ export async function connectVite(
   const connection = connect(socket);
   connection.write(lineOf({ suite }));
   const settings = resultOf((await json(connection)) as ViteReply) as LoadedSettings;
-  const links = new Map(settings.links);
-  const modules = new Map(settings.modules);
+  // The first reply also has all imports that the suite's earlier processes have resolved. They fill the two caches.
+  const linkedByKey = new Map(settings.links);
+  const transformedByUrl = new Map(settings.modules);
   let ask: ((request: ViteRequest) => unknown) | undefined;
   /** Starts the worker thread on the first request. */
   const askVite = (link: Link): unknown => {
@@ -46,37 +56,39 @@ export async function connectVite(
     return ask({ suite, link });
   };
   /** Resolves an import to its URL, from the cache or by asking Vite, and keeps the transformed module for `load`. */
-  const follow = (link: Link): string => {
+  const resolveImport = (link: Link): string => {
     const key = JSON.stringify(link);
-    const linked = (links.get(key) ?? askVite(link)) as Linked;
-    links.set(key, linked);
-    if (linked.module !== undefined) modules.set(linked.url, linked.module);
+    const linked = (linkedByKey.get(key) ?? askVite(link)) as Linked;
+    linkedByKey.set(key, linked);
+    if (linked.module !== undefined) transformedByUrl.set(linked.url, linked.module);
     return linked.isCommonJs === true && hasInterop ? INTEROP + linked.url : linked.url;
   };
   registerHooks({
     resolve(specifier, context, next) {
       if (isRequired(context)) return next(specifier, context);
       // COMMON_NAMES is the URL prefix of a generated module that exports `require`, `__filename` and `__dirname`.
-      if (specifier.startsWith(COMMON_NAMES) || modules.has(specifier)) {
+      if (specifier.startsWith(COMMON_NAMES) || transformedByUrl.has(specifier)) {
         return { url: specifier, shortCircuit: true };
       }
-      const importer = modules.get(context.parentURL ?? "");
+      const importer = transformedByUrl.get(context.parentURL ?? "");
+      // Node resolves the imports of any module that Vite has not transformed.
       if (importer === undefined || isBuiltin(specifier)) return next(specifier, context);
-      const url = follow([specifier, importer.id]);
-      const isLoadedByHook = modules.has(url) || url.startsWith(INTEROP);
+      const url = resolveImport([specifier, importer.id]);
+      const isLoadedByHook = transformedByUrl.has(url) || url.startsWith(INTEROP);
       return isLoadedByHook ? { url, shortCircuit: true } : next(url, context);
     },
     load(url, context, next) {
       if (url.startsWith(COMMON_NAMES)) return generated(commonJsGlobalsSource(url));
-      if (url.startsWith(INTEROP)) return generated(interop(url));
-      const found = modules.get(url);
-      if (found === undefined || (isRequired(context) && found.format === "module")) {
-        return next(url, context);
-      }
+      if (url.startsWith(INTEROP)) return generated(commonJsWrapperSource(url));
+      const found = transformedByUrl.get(url);
+      if (found === undefined) return next(url, context);
+      const isRequireOfEsModule = isRequired(context) && found.format === "module";
+      if (isRequireOfEsModule) return next(url, context);
       return { format: found.format, source: found.source, shortCircuit: true };
     },
   });
-  return { settings, urlOf: (file) => follow([file, null]) };
+  const noImporter = null;
+  return { settings, urlOf: (file) => resolveImport([file, noImporter]) };
 }
 
 function commonJsGlobalsSource(url: string): string {
@@ -88,8 +100,11 @@ function commonJsGlobalsSource(url: string): string {
   );
 }
 
-/** Wraps a CommonJS package as an ES module. Node detects exports statically, and misses lodash's, for example. */
-function interop(url: string): string {
+/**
+ * Wraps a CommonJS package as an ES module that exports all its properties. Node alone detects exports statically, and
+ * misses lodash's, for example. Each property gets a line such as `const _0 = all["map"]; export { _0 as "map" };`.
+ */
+function commonJsWrapperSource(url: string): string {
   const file = fileURLToPath(url.slice(INTEROP.length));
   const names = Object.keys(Object(createRequire(file)(file)) as object)
     .filter((name) => name !== "default")
@@ -111,7 +126,10 @@ function resultOf({ result, error }: ViteReply): unknown {
   return result;
 }
 
-/** The source of the worker thread of `blockingAsk`. It forwards one request at a time, and then sets `flag` to 1. */
+/**
+ * The source of the worker thread of `blockingAsk`. It forwards one request at a time. `flag[0]` is shared with the
+ * main thread: 0 while a request is under way, and 1 once its reply has been posted.
+ */
 const RELAY = `
 const { socket, port, flag } = require("node:worker_threads").workerData;
 port.on("message", async (line) => {
@@ -124,8 +142,8 @@ port.on("message", async (line) => {
 });`;
 
 /**
- * Module hooks are synchronous, so they block while a worker thread uses the socket. Only a suite's first process needs
- * this, because later ones get the resolved imports with the settings.
+ * Makes a function that sends a request and blocks until the reply. Module hooks are synchronous and cannot await a
+ * socket, so a worker thread uses the socket while the main thread waits.
  */
 function blockingAsk(socket: string): (request: ViteRequest) => unknown {
   const { port1, port2: port } = new MessageChannel();

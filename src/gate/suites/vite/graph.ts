@@ -1,4 +1,7 @@
-/** The modules of one project: vite resolves and transforms them, and leaves their imports and exports as they are. */
+/**
+ * Runs the user's Vite to resolve and transform the modules of a project. The modules keep their `import` and `export`
+ * statements, so that Node can load them natively in another process.
+ */
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -60,7 +63,7 @@ async function importVite(folder: string): Promise<Vite> {
   return (await import(pathToFileURL(join(folder, "dist/node/index.js")).href)) as Vite;
 }
 
-/** Reads only the configuration files, and starts none of their plugins. */
+/** Finds which of `scripts` `vitest bench` would run. It reads the configuration files, but starts no plugins. */
 export async function searchBenches({ project, scripts }: BenchSearch): Promise<FoundBenches> {
   const vite = await importVite(project.vite);
   const env = { command: "serve", mode: project.mode };
@@ -68,15 +71,19 @@ export async function searchBenches({ project, scripts }: BenchSearch): Promise<
   return benchFilesOf(scripts, project, load);
 }
 
+/** The modules under one Vite configuration, served by a Vite dev server of its own. */
 export class ModuleGraph {
+  /** The configuration's Vitest options. */
   readonly settings: TestSettings;
-  /** The graphs of `test.projects`, by index. */
-  readonly #projects = new Map<number, Promise<ModuleGraph>>();
+  /**
+   * Vitest's option `test.projects` lists subprojects with their own configurations. These are their graphs, by index.
+   */
+  readonly #subprojectGraphs = new Map<number, Promise<ModuleGraph>>();
   readonly #vite: Vite;
   readonly #server: Server;
-  /** The parsed top-level statements, by module id. */
-  readonly #bodies = new Map<string, readonly SyntaxNode[]>();
-  readonly #modules = new Map<string, Promise<ViteModule>>();
+  /** The parsed top-level statements of each module. */
+  readonly #statementsById = new Map<string, readonly SyntaxNode[]>();
+  readonly #modulesByUrl = new Map<string, Promise<ViteModule>>();
 
   private constructor(vite: Vite, server: Server, root: string) {
     this.#vite = vite;
@@ -96,7 +103,10 @@ export class ModuleGraph {
     };
   }
 
-  /** @param testProject the options of an entry of `test.projects`; without them, the root configuration is used */
+  /**
+   * @param parent where the user's Vite and root configuration are
+   * @param testProject a subproject's options, to use in place of the root configuration
+   */
   static async start(parent: ViteProject, testProject?: TestProject): Promise<ModuleGraph> {
     const { vite: folder, mode } = parent;
     const options = testProject ?? { root: parent.root, configFile: parent.config ?? false };
@@ -117,6 +127,7 @@ export class ModuleGraph {
         logLevel: "silent",
         server: { middlewareMode: true, hmr: false, ws: false, watch: null },
         optimizeDeps: { noDiscovery: true, include: [] },
+        // Keeps Vite from rewriting imports and exports for its own module runner.
         environments: { ssr: { dev: { moduleRunnerTransform: false } } },
         plugins: [asVitest],
       }),
@@ -125,8 +136,8 @@ export class ModuleGraph {
   }
 
   /**
-   * The graph and settings of the first `test.projects` entry that runs the file, or this graph if none does. Further
-   * matching projects may load different code, so they are reported as ignored.
+   * The graph and settings of the first subproject that runs the file, or this graph if none does. Further matching
+   * subprojects may load different code, so they are reported as ignored.
    */
   async forFile(
     file: string,
@@ -140,66 +151,79 @@ export class ModuleGraph {
         ? this.#server.config
         : (await this.#vite.loadConfigFromFile(env, config))?.config;
     const [firstMatch, ...others] = await projectsOf(file, entries, parent, load);
-    if (firstMatch !== undefined && !this.#projects.has(firstMatch.index)) {
-      this.#projects.set(firstMatch.index, ModuleGraph.start(parent, firstMatch.project));
+    if (firstMatch === undefined) {
+      const ignored = [...this.settings.ignored, "projects"];
+      return { graph: this, settings: { ...this.settings, ignored } };
     }
-    const graph = firstMatch === undefined ? this : await this.#projects.get(firstMatch.index)!;
+    const { index, project } = firstMatch;
+    if (!this.#subprojectGraphs.has(index)) {
+      this.#subprojectGraphs.set(index, ModuleGraph.start(parent, project));
+    }
+    const graph = await this.#subprojectGraphs.get(index)!;
     const ignored = [...graph.settings.ignored];
-    if (firstMatch === undefined) ignored.push("projects");
     if (others.length > 0) ignored.push("projects (except the first that runs this file)");
     return { graph, settings: { ...graph.settings, ignored } };
   }
 
-  /** Resolves an import, and transforms its module unless Node loads it. */
+  /**
+   * Resolves an import to a URL, and transforms its module unless Node loads it.
+   * @param link the import's specifier, and the id of the importing module (null for an entry file)
+   */
   async follow(link: Link): Promise<Linked> {
     const found = await this.#fetch(link);
     if ("externalize" in found) {
       return { url: found.externalize, isCommonJs: found.type === "commonjs" };
     }
     const url = urlOf(found);
-    const module = this.#modules.get(url) ?? this.#moduleOf(found, url);
-    this.#modules.set(url, module);
+    const module = this.#modulesByUrl.get(url) ?? this.#moduleOf(found, url);
+    this.#modulesByUrl.set(url, module);
     return { url, module: await module };
   }
 
   #fetch([specifier, importer]: Link): Promise<Fetched> {
-    // vite has rewritten all specifiers but those that are computed at run time.
+    // Vite's transform has already resolved most specifiers. One is still relative if it was computed at run time.
     const isRelative = importer !== null && /^\.\.?\//.test(specifier);
     const id = isRelative ? join(dirname(importer), specifier) : specifier;
     const { ssr } = this.#server.environments;
     return ssr.fetchModule(id, importer ?? undefined, { inlineSourceMap: false });
   }
 
-  #bodyOf({ id, code }: Transformed): readonly SyntaxNode[] {
-    const body = this.#bodies.get(id) ?? this.#vite.parseAst(code).body;
-    this.#bodies.set(id, body);
+  #statementsOf({ id, code }: Transformed): readonly SyntaxNode[] {
+    const body = this.#statementsById.get(id) ?? this.#vite.parseAst(code).body;
+    this.#statementsById.set(id, body);
     return body;
   }
 
+  /** Prepares Vite's output for Node, which is stricter than Vite's own module runner. */
   async #moduleOf(found: Transformed, url: string): Promise<ViteModule> {
     const { id, code } = found;
     const { map = null } = (await this.#server.environments.ssr.transformRequest(found.url)) ?? {};
-    const body = this.#bodyOf(found);
+    const body = this.#statementsOf(found);
     if (isCommonJs(code, body)) return { id, format: "commonjs", source: code + mapComment(map) };
+    // Node rejects an import of a name that its module does not export, such as a type. Make such names undefined.
     const patchedCode = await withoutMissingImports(code, body, (specifier) =>
-      this.#namesOf([specifier, id], new Set()),
+      this.#exportNamesOf([specifier, id], new Set()),
     );
+    // An ES module lacks `require`, `__filename` and `__dirname`, so import those that the code uses.
     const globalsImport = url.startsWith("file:") ? commonNamesImport(code, body, url) : "";
     return { id, format: "module", source: patchedCode + globalsImport + mapComment(map) };
   }
 
-  /** @returns the export names, or null if unknown because Node loads the module or one of its `export *` sources */
-  async #namesOf(link: Link, seen: Set<string>): Promise<ReadonlySet<string> | null> {
+  /**
+   * @param seen the ids of modules already visited, which ends cycles of `export *`
+   * @returns the export names, or null if unknown because Node loads the module or one of its `export *` sources
+   */
+  async #exportNamesOf(link: Link, seen: Set<string>): Promise<ReadonlySet<string> | null> {
     const [specifier] = link;
     // Vitest may not be installed.
     if (specifier === "vitest") return null;
     const found = await this.#fetch(link);
-    if ("externalize" in found || isCommonJs(found.code, this.#bodyOf(found))) return null;
+    if ("externalize" in found || isCommonJs(found.code, this.#statementsOf(found))) return null;
     if (seen.has(found.id)) return new Set();
     seen.add(found.id);
-    const { names, stars } = exportsOf(this.#bodyOf(found));
-    for (const starSpecifier of stars) {
-      const more = await this.#namesOf([starSpecifier, found.id], seen);
+    const { names, stars: exportAllSources } = exportsOf(this.#statementsOf(found));
+    for (const source of exportAllSources) {
+      const more = await this.#exportNamesOf([source, found.id], seen);
       if (more === null) return null;
       names.push(...more);
     }
@@ -220,5 +244,7 @@ function urlOf({ id, file }: Transformed): string {
   if (file === null || !isAbsolute(file) || !existsSync(file)) {
     return `hearsay:virtual#${encodeURIComponent(id)}`;
   }
-  return new URL(id.slice(file.length), pathToFileURL(file)).href;
+  // An id is the file's path plus an optional query, such as "?raw".
+  const query = id.slice(file.length);
+  return new URL(query, pathToFileURL(file)).href;
 }

@@ -1,18 +1,23 @@
-/** Requests to the process that runs vite. */
+/**
+ * Messages to and from the server: the child process that runs the user's Vite. hearsay's main process asks it to find
+ * benchmark files. A process that runs a suite (one such file) asks it for settings and for transformed modules.
+ */
 import type { ViteProject } from "./project.js";
 
-/** The parent asks which of these files `vitest bench` would run. All paths are absolute. */
+/** Asks which of the files in `scripts` `vitest bench` would run. All paths are absolute. */
 export interface BenchSearch {
   readonly project: ViteProject;
   readonly scripts: readonly string[];
 }
 
+/** The reply to a `BenchSearch`. */
 export interface FoundBenches {
   readonly files: readonly string[];
-  /** Settings that may name further benchmarks. */
+  /** Names of options that the search did not apply, so that `files` may be incomplete. */
   readonly ignored: readonly string[];
 }
 
+/** A request from a process that runs a suite. It is answered by a `ViteReply`. */
 export interface ViteRequest {
   /** The suite's path relative to the server's folder. It determines which configuration applies. */
   readonly suite: string;
@@ -20,22 +25,24 @@ export interface ViteRequest {
   readonly link?: Link;
 }
 
-/** An import. The importer is the id of a module, or null for a file that hearsay itself imports. */
+/** A link is one import. The importer is the id of a module, or null for a file that hearsay itself imports. */
 export type Link = readonly [specifier: string, importer: string | null];
 
-/** The result of resolving an import. */
+/** The result of resolving a link. */
 export interface Linked {
   readonly url: string;
-  /** A package in CommonJS, which Node loads. */
+  /** Whether it is a CommonJS package. Set only if Node loads the file itself. */
   readonly isCommonJs?: boolean;
   /** Absent if Node loads the file itself. */
   readonly module?: ViteModule;
 }
 
+/** A module that Vite has transformed. */
 export interface ViteModule {
+  /** Vite's name for the module, usually its file's path. */
   readonly id: string;
   readonly format: "module" | "commonjs";
-  /** Ends with a source map where vite has moved code. */
+  /** The transformed code, followed by an inline source map if Vite made one. */
   readonly source: string;
 }
 
@@ -45,18 +52,26 @@ export interface TestSettings {
   readonly setupFiles: readonly string[];
   readonly environment: string;
   readonly environmentOptions: object;
+  /** The option `sequence.hooks`. */
   readonly hookOrder: string;
   /** Names of options that are set and would change a run, but have no effect here. */
   readonly ignored: readonly string[];
 }
 
+/**
+ * The settings, plus all that the suite's earlier processes have had resolved. A later process therefore needs only
+ * this one request.
+ */
 export interface LoadedSettings extends TestSettings {
-  /** Imports resolved by the suite's earlier processes, so that later ones need a single request. Links are JSON-encoded. */
+  /**
+   * Entries of a map from `JSON.stringify(link)` to its result. Many links share a module, so modules are sent apart.
+   */
   readonly links: readonly (readonly [link: string, linked: Omit<Linked, "module">])[];
   readonly modules: readonly (readonly [url: string, module: ViteModule])[];
 }
 
 export interface ViteReply {
+  /** A `Linked` if the request has a link, and otherwise `LoadedSettings`. Absent after an error. */
   readonly result?: unknown;
   readonly error?: string;
 }

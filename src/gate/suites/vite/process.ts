@@ -1,4 +1,7 @@
-/** Starts and stops the Vite processes, one per folder whose benchmarks need Vite. */
+/**
+ * Starts and stops the servers: child processes that run the user's Vite, one per project folder. A process that times
+ * a suite (a user's benchmark file) gets its transformed modules from the server, through a local socket.
+ */
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AskedProcess, forkChild } from "../../processes/asked-process.js";
@@ -9,28 +12,33 @@ import { viteProjectOf } from "./project.js";
 interface Listen {
   readonly listen: string;
 }
+/** A server's IPC channel: `ask` sends a request and awaits the reply. */
 class ViteProcess extends AskedProcess<Listen, { readonly failure?: string }> {}
 
+/** The server's script, as path segments within hearsay's build output, and its Node flags. */
 const SERVER = { file: ["measure", "vite-server.js"], flags: [] };
 
+/** The running servers, by project folder. `socket` resolves to the socket's path once the server listens. */
 const servers = new Map<string, { readonly socket: Promise<string>; stop(): void }>();
 let startedServers = 0;
 
-/** The socket that serves the suite's modules, or null if Node loads them. */
+/** The path of the socket that serves the suite's modules, or null if Node loads them. Starts the server if needed. */
 export async function viteSocket(root: string, suite: string): Promise<string | null> {
   if (viteProjectOf(root, suite) === null) return null;
   if (!servers.has(root)) start(root, startedServers++);
   return servers.get(root)!.socket;
 }
 
-/** A configuration is the user's code, so it is loaded in a separate process. */
+/**
+ * Finds the files that `vitest bench` would run. The configuration is the user's code, so a temporary server loads it.
+ */
 export async function askForBenchFiles(search: BenchSearch): Promise<FoundBenches> {
   const child = forkChild({ ...SERVER, cwd: search.project.root });
   const server = new AskedProcess<BenchSearch, FoundBenches & { failure?: string }>(child);
   return server.ask(search).finally(() => server.stop());
 }
 
-/** Ends the vite of a folder, so that files are read again. */
+/** Stops a folder's server. Vite caches modules, so only a new server sees changed files. */
 export function stopVite(root: string): void {
   servers.get(root)?.stop();
   servers.delete(root);
@@ -38,12 +46,16 @@ export function stopVite(root: string): void {
 
 function start(root: string, index: number): void {
   const name = `hearsay-vite-${process.pid}-${index}`;
-  const listen =
+  const socketPath =
     process.platform === "win32" ? `\\\\.\\pipe\\${name}` : join(tmpdir(), `${name}.sock`);
   const child = forkChild({ ...SERVER, cwd: root });
   // The child ends with this process, and must not keep it alive.
   child.unref();
   child.channel?.unref();
-  const socket = new ViteProcess(child).ask({ listen }).then(() => listen);
-  servers.set(root, { socket, stop: () => void (child.connected && child.disconnect()) });
+  const socket = new ViteProcess(child).ask({ listen: socketPath }).then(() => socketPath);
+  // The server exits when its IPC channel closes.
+  const stop = (): void => {
+    if (child.connected) child.disconnect();
+  };
+  servers.set(root, { socket, stop });
 }

@@ -1,25 +1,36 @@
 /**
- * Entry point of the process that runs Vite for one folder's suites, keeping Vite out of the timed processes. Those
- * request their modules through a local socket. The parent sends one IPC message: either the socket to listen on, or a
- * search for benchmark files.
+ * Entry point of the process that runs Vite for one folder's suites (a user's benchmark files), keeping Vite out of the
+ * timed processes. The parent sends one IPC message: either a search for benchmark files, or a socket to listen on.
+ *
+ * Through that socket, a timed process first asks for its suite's settings. It then asks about each `link`: one import,
+ * as [specifier, importer]. The answer, `Linked`, has the import's URL, and its module if Vite has transformed it.
  */
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { ModuleGraph, searchBenches } from "./graph.js";
-import type { BenchSearch, Linked, LoadedSettings, ViteReply, ViteRequest } from "./messages.js";
+import type {
+  BenchSearch,
+  Linked,
+  LoadedSettings,
+  TestSettings,
+  ViteReply,
+  ViteRequest,
+} from "./messages.js";
 import { viteProjectOf } from "./project.js";
 
 // vitest sets these variables before it reads a configuration.
 process.env["VITEST"] = "true";
 process.env["NODE_ENV"] ??= "test";
 
-/** The module graphs, by the folder of their configuration. */
+/** A `ModuleGraph` resolves and transforms the modules under one Vite configuration. The key is that file's folder. */
 const graphsByRoot = new Map<string, Promise<ModuleGraph>>();
-/** By suite: the imports that its processes asked for, keyed by the JSON of their link ([specifier, importer]). */
-const followed = new Map<string, Map<string, Linked>>();
-
+/** The graph and the settings that apply to each suite. */
 const graphsBySuite = new Map<string, ReturnType<typeof graphOf>>();
+
+/** The imports that one suite's processes have asked about so far, by the JSON of their link. */
+type ResolvedImports = Map<string, Linked>;
+const importsBySuite = new Map<string, ResolvedImports>();
 
 async function graphOf(suite: string): ReturnType<ModuleGraph["forFile"]> {
   const project = viteProjectOf(process.cwd(), suite)!;
@@ -30,20 +41,25 @@ async function graphOf(suite: string): ReturnType<ModuleGraph["forFile"]> {
 async function answer({ suite, link }: ViteRequest): Promise<Linked | LoadedSettings> {
   if (!graphsBySuite.has(suite)) graphsBySuite.set(suite, graphOf(suite));
   const { graph, settings } = await graphsBySuite.get(suite)!;
-  const links = followed.get(suite) ?? new Map<string, Linked>();
-  followed.set(suite, links);
-  if (link !== undefined) {
-    const linked = await graph.follow(link);
-    links.set(JSON.stringify(link), linked);
-    return linked;
-  }
-  // A request for the settings also gets every import that this suite has resolved so far.
-  const modules = [...links.values()].flatMap(({ url, module }) =>
+  const imports = importsBySuite.get(suite) ?? new Map<string, Linked>();
+  importsBySuite.set(suite, imports);
+  if (link === undefined) return withResolvedImports(settings, imports);
+  const linked = await graph.follow(link);
+  imports.set(JSON.stringify(link), linked);
+  return linked;
+}
+
+/**
+ * Adds the imports resolved so far to the settings, so that a suite's later processes need not ask about each. Many
+ * imports lead to the same module, so each module is sent once, apart from the links.
+ */
+function withResolvedImports(settings: TestSettings, imports: ResolvedImports): LoadedSettings {
+  const modules = [...imports.values()].flatMap(({ url, module }) =>
     module === undefined ? [] : [[url, module] as const],
   );
   return {
     ...settings,
-    links: [...links].map(([key, { module: _, ...linked }]) => [key, linked]),
+    links: [...imports].map(([key, { module: _, ...withoutModule }]) => [key, withoutModule]),
     modules: [...new Map(modules)],
   };
 }
@@ -52,12 +68,19 @@ async function replyTo(line: string): Promise<ViteReply> {
   try {
     return { result: await answer(JSON.parse(line) as ViteRequest) };
   } catch (error) {
-    // The first line of a syntax error only counts the errors. The next two have the cause and the place.
-    const lines = stripVTControlCharacters((error as Error).message).split(/\n+/);
-    const startsWithHeading = lines[0]!.endsWith(":");
-    const causes = startsWithHeading ? lines.slice(1, 3) : lines.slice(0, 1);
-    return { error: causes.map((text) => text.replace(/[╭─]+/, "").trim()).join(" ") };
+    return { error: oneLineReason(error as Error) };
   }
+}
+
+/**
+ * The first line of an error's message. A syntax error instead begins with a heading that counts the errors, so its
+ * next two lines are used: the cause, and the place without the frame drawn around it.
+ */
+function oneLineReason(error: Error): string {
+  const lines = stripVTControlCharacters(error.message).split(/\n+/);
+  const startsWithHeading = lines[0]!.endsWith(":");
+  const causes = startsWithHeading ? lines.slice(1, 3) : lines.slice(0, 1);
+  return causes.map((text) => text.replace(/[╭─]+/, "").trim()).join(" ");
 }
 
 /** A request is one line. The reply is everything until the socket closes. */
