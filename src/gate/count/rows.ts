@@ -5,8 +5,12 @@
 import type { TimingRow, Verdict } from "../../records/timing/record.js";
 import { isSameWork, workDelta } from "../../records/timing/work.js";
 
-/** Whether timing can be skipped, because the work is identical or a flaw in the base rules out a verdict. */
+/**
+ * Whether timing can be skipped, because the work is identical or a flaw in the base rules out a verdict. A flaw is a
+ * sign that a benchmark does not measure what it claims, such as an input that the first call uses up.
+ */
 export function isSettled({ kind, status, work, flaws = [] }: TimingRow): boolean {
+  // The flaw "slowing" (each call is slower than the last) is found by timing, so it is no reason to skip timing.
   const hasFlawedBase = flaws.some((flaw) => flaw.side === "base" && flaw.kind !== "slowing");
   return kind === "wall" && status === "measured" && (isSameWork(work) || hasFlawedBase);
 }
@@ -24,11 +28,13 @@ export function countVerdict(
   if (kind !== "count") return null;
   const inconclusive = (note: string) => ({ state: "inconclusive", note, delta }) as const;
   if (!work.isRepeatable) return inconclusive("its counts are not repeatable");
+  // `uncounted` names work that the counts miss, in a phrase such as "starts another process".
   if (work.uncounted !== null) return inconclusive(`it ${work.uncounted}`);
   if (delta === null) return inconclusive("one side runs only built-in functions");
   // `delta` is a log ratio, so convert the floor (the smallest relative change that matters) to that scale.
   const margin = Math.log1p(verdict.floor);
   const state = delta > margin ? "regressed" : delta < -margin ? "improved" : "equivalent";
+  // A changed constant or data file can slow a built-in function without changing any count.
   const mayMissChange = state === "equivalent" && work.isEqual && work.changedFileCount > 0;
   return {
     state,

@@ -15,16 +15,20 @@ import type { SourceLocation } from "./messages.js";
 /** Shown as the file name of code from `eval` and `new Function`. */
 const GENERATED = "(generated code)";
 
-/** Generated bindings get a fixed name, because their path in the cache depends on their source and the machine. */
+/**
+ * The JavaScript bindings that hearsay generates for AssemblyScript code. They are shown under a fixed name, because
+ * their path in the cache depends on their source and the machine.
+ */
 const BINDINGS = { folder: cacheFolder("wasm", "") + sep, name: "(AssemblyScript bindings)" };
 
-const HARNESS = ["measure", "chunks"].map((name) => join(packageRoot, "dist", name) + sep);
+/** The folders of hearsay's own built code, which must not be counted. */
+const HARNESS_FOLDERS = ["measure", "chunks"].map((name) => join(packageRoot, "dist", name) + sep);
 
 /** true for the code of Node, and for the code that measures. */
 export function isHarness(url: string): boolean {
   const file = fileOf(url);
   if (file === null) return url.startsWith("node:") || url.startsWith("hearsay:");
-  return HARNESS.some((folder) => file.startsWith(folder));
+  return HARNESS_FOLDERS.some((folder) => file.startsWith(folder));
 }
 
 /** Calls an inspector method synchronously. This works because a session in the same thread answers at once. */
@@ -38,14 +42,16 @@ export function post<Result>(session: Session, method: string, params: object = 
   return outcome.result as Result;
 }
 
+/** One compiled script. `folder` is that of the side (base or head) whose benchmark runs in this thread. */
 export class Script {
   readonly url: string;
   readonly source: string;
   readonly #folder: SideFolder;
+  /** The URL in the script's sourceMappingURL comment, or "" if it has none. */
   readonly #mapUrl: string;
   #lineStarts: readonly number[] | undefined;
   /** Undefined until it is first needed; null if there is no readable source map. */
-  #map: SourceFinder | null | undefined;
+  #findOriginal: SourceFinder | null | undefined;
 
   constructor(folder: SideFolder, url: string, source: string) {
     this.#folder = folder;
@@ -55,13 +61,14 @@ export class Script {
     this.#mapUrl = at < 0 ? "" : /=(\S*)/.exec(source.slice(at))![1]!;
   }
 
+  /** The script's name in reports, which is the same on both sides. For a project's file it is the relative path. */
   get file(): string {
     const file = fileOf(this.url);
     if (file?.startsWith(BINDINGS.folder) === true) return BINDINGS.name;
     if (file !== null) return this.#folder.nameOf(file) ?? file;
-    return this.url === "" || this.url.startsWith("data:")
-      ? GENERATED
-      : this.#folder.neutral(this.url);
+    if (this.url === "" || this.url.startsWith("data:")) return GENERATED;
+    // `neutral` removes the path of the side's folder from a text.
+    return this.#folder.neutral(this.url);
   }
 
   /** The source without its source map URL and checkout path, which differ between base and head. */
@@ -74,34 +81,56 @@ export class Script {
    * @param inferred V8's name for the function
    */
   placeAt(offset: number, inferred: string): SourceLocation {
-    // For a function without a name, V8 may join the words before it: "bench.add.digest".
-    const name = /\..*\./.test(inferred) && !inferred.includes(".prototype.") ? "" : inferred;
-    // A bundler may have changed the name. The source map has the original at the name's position.
-    const keyword = /^(async\s+)?function[\s*]*/.exec(this.source.slice(offset, offset + 40));
-    const nameOffset = offset + (keyword?.[0].length ?? 0);
-    const isNameInSource = name !== "" && this.source.startsWith(name, nameOffset);
-    const at = isNameInSource ? nameOffset : offset;
-    const starts = this.#starts();
-    const line = starts.findLastIndex((start) => start <= at);
-    if (this.#map === undefined) this.#map = sourceFinder(this.#folder, this.#mapUrl, this.url);
-    const found = this.#map?.(line, at - starts[line]!) ?? null;
-    if (found === null) return { name, file: this.file, line: line + 1 };
-    const hasOriginalName = isNameInSource && found.name !== "";
-    return { ...found, name: hasOriginalName ? found.name : name };
+    // For an anonymous function, V8 may make up a name from the words before it: "bench.add.digest".
+    const isMadeUp = /\..*\./.test(inferred) && !inferred.includes(".prototype.");
+    const name = isMadeUp ? "" : inferred;
+    // A bundler may have renamed the function. The source map has the original name at the position of the new one.
+    const nameOffset = this.#offsetOfName(name, offset);
+    const { line, column } = this.#positionOf(nameOffset ?? offset);
+    const original = this.#originalAt(line, column);
+    if (original === null) return { name, file: this.file, line: line + 1 };
+    const hasOriginalName = nameOffset !== null && original.name !== "";
+    return { ...original, name: hasOriginalName ? original.name : name };
+  }
+
+  /** Where a function's name is written: at its start, or after `function`. Null if it is not written there. */
+  #offsetOfName(name: string, functionOffset: number): number | null {
+    const opening = this.source.slice(functionOffset, functionOffset + 40);
+    const keywords = /^(async\s+)?function[\s*]*/.exec(opening)?.[0] ?? "";
+    const nameOffset = functionOffset + keywords.length;
+    return name !== "" && this.source.startsWith(name, nameOffset) ? nameOffset : null;
+  }
+
+  /** Looks a position up in the source map. Null if there is no map, or no entry for the position. */
+  #originalAt(line: number, column: number): SourceLocation | null {
+    if (this.#findOriginal === undefined) {
+      this.#findOriginal = sourceFinder(this.#folder, this.#mapUrl, this.url);
+    }
+    return this.#findOriginal?.(line, column) ?? null;
+  }
+
+  /** Line and column count from 0. */
+  #positionOf(offset: number): { line: number; column: number } {
+    const lineStarts = this.#getLineStarts();
+    const line = lineStarts.findLastIndex((start) => start <= offset);
+    return { line, column: offset - lineStarts[line]! };
   }
 
   /** Line and column count from 0. */
   offsetOf(line: number, column: number): number {
-    return (this.#starts()[line] ?? 0) + column;
+    return (this.#getLineStarts()[line] ?? 0) + column;
   }
 
-  #starts(): readonly number[] {
+  #getLineStarts(): readonly number[] {
     const breaks = (): number[] => [...this.source.matchAll(/\n/g)].map(({ index }) => index + 1);
     return (this.#lineStarts ??= [0].concat(breaks()));
   }
 }
 
-/** Line and column are from 0. The name is "" where the map has none. */
+/**
+ * Looks up a position of built code, with line and column from 0, in its source map. The result is null if the map has
+ * no entry on that line. Its name is "" if the entry has none.
+ */
 export type SourceFinder = (line: number, column: number) => SourceLocation | null;
 
 /** @returns null if the code at `url` has no source map that can be read */
@@ -109,6 +138,7 @@ export function sourceFinder(folder: SideFolder, mapUrl: string, url: string): S
   if (mapUrl === "") return null;
   try {
     const dataUrlPrefix = /^data:[^,]*;base64,/.exec(mapUrl)?.[0];
+    // Code without a file is treated like a file, with any name, in the top folder of the repository.
     const codeUrl = pathToFileURL(fileOf(url) ?? join(folder.top, "code"));
     // An inline map is a data URL, and its paths are relative to the code. Otherwise they are relative to the map file.
     const pathBase = dataUrlPrefix === undefined ? new URL(mapUrl, codeUrl) : codeUrl;
@@ -131,45 +161,49 @@ export function sourceFinder(folder: SideFolder, mapUrl: string, url: string): S
       };
     };
   } catch {
-    // Packages often name a map that they do not contain. Then places are those of the built file.
+    // Packages often name a map that they do not contain. Locations then refer to the built file.
     return null;
   }
 }
 
-/** Tracks compiled scripts through the debugger, which must stay enabled: disabling it would discard the block counters. */
+/**
+ * Tracks compiled scripts through the debugger. It must stay enabled, because disabling it would discard the counters
+ * of V8's block coverage.
+ */
 export class Scripts {
   readonly #session: Session;
   readonly #folder: SideFolder;
   readonly #parsed = new Map<string, Debugger.ScriptParsedEventDataType>();
   readonly #scripts = new Map<string, Script>();
   #freshIds: string[] = [];
-  #isPaused: boolean;
+  #ignoresScripts: boolean;
 
   /**
    * @param includesEarlier whether to include scripts that were compiled before
    * @param skips selects scripts to ignore, by their URL
    */
   constructor(session: Session, folder: SideFolder, includesEarlier = false, skips = isHarness) {
-    this.#isPaused = !includesEarlier;
+    // "Debugger.enable" below reports all earlier scripts at once, before it returns.
+    this.#ignoresScripts = !includesEarlier;
     this.#session = session;
     this.#folder = folder;
     session.on("Debugger.scriptParsed", ({ params }) => {
-      if (this.#isPaused || skips(params.url) || params.url.startsWith("wasm:")) return;
+      if (this.#ignoresScripts || skips(params.url) || params.url.startsWith("wasm:")) return;
       this.#parsed.set(params.scriptId, params);
       this.#freshIds.push(params.scriptId);
     });
     post(session, "Debugger.enable");
     post(session, "Debugger.setSkipAllPauses", { skip: true });
-    this.#isPaused = false;
+    this.#ignoresScripts = false;
   }
 
   /** Runs `work` and ignores the scripts that it compiles, which belong to the harness. */
   unnoted<T>(work: () => T): T {
-    this.#isPaused = true;
+    this.#ignoresScripts = true;
     try {
       return work();
     } finally {
-      this.#isPaused = false;
+      this.#ignoresScripts = false;
     }
   }
 

@@ -2,7 +2,9 @@
  * Counts the work of benchmarks inside a child process, which handles all those of one file in turn. Work is counted in
  * steps: executed JavaScript tokens and WebAssembly instructions. A variant is one side's version of a benchmark.
  *
- * The phases are: loading, the first call, the middle calls, the last half of the calls, and work left to timers.
+ * Five phases are counted separately. For a benchmark that is called 16 times:
+ *
+ *     loading | first: call 1 | middle: calls 2 to 8 | last: calls 9 to 16 | deferred: work left to timers
  */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { artifact } from "../../shared/artifacts.js";
@@ -15,13 +17,14 @@ import {
   stepsOf,
   type CountRequest,
   type Counts,
+  type Outside,
   type RowCounts,
 } from "./messages.js";
 import { outsideOf } from "./outside.js";
 import { ThreadCounter } from "./thread.js";
 import { WorkerCounts } from "./workers.js";
 
-/** Calls `run` this many times, with the hooks of its task. */
+/** Calls `run` this many times. It also runs the benchmark's hooks, such as a setup before each call. */
 type Loop = (run: () => unknown, calls: number) => unknown;
 
 /** A variant that has run once. */
@@ -35,60 +38,88 @@ export interface ReadyVariant {
   dispose(): unknown;
 }
 
-/** Benchmarks often cycle through 64 inputs, so aim for this many calls, within STRETCH times the step budget. */
+/** Benchmarks often cycle through 64 inputs, so aim for at least this many calls. */
 const CALLS_WANTED = 64;
-const STRETCH = 4;
+/** To reach CALLS_WANTED, a count may take this many times its budget of steps. */
+const OVER_BUDGET_FACTOR = 4;
 /** A call counts as at least this many steps, because it may spend its time in built-in functions. */
 const CALL_STEPS_MIN = 1000;
 /** Limits calls that mostly wait: wall time may be this many times the CPU time limit. */
 const WAITING_FACTOR = 10;
-/** The longest wait for timers set by the calls, and the polling interval. */
-const TIMERS_MS = { most: 250, step: 2 };
+/** The longest wait for timers that the calls have set. */
+const TIMER_WAIT_MS_MAX = 250;
+const TIMER_POLL_MS = 2;
 
 let counters: { readonly thread: ThreadCounter; readonly workers: WorkerCounts } | undefined;
 
-/** @param prepare loads the benchmark at its smallest size, and gives null if this side does not have it */
+/**
+ * Counts one benchmark on this side.
+ * @param prepare loads the benchmark at its smallest size, and gives null if this side does not have it
+ */
 export async function countRow(
   { source, extent }: CountRequest,
   prepare: () => Promise<ReadyVariant | null>,
 ): Promise<RowCounts | null> {
   const thread = threadCounter(source.root!);
+  // Reset Math.random, so that both sides get the same numbers.
   thread.reseed();
   const variant = await prepare();
   if (variant === null) return null;
   try {
+    // The loop is generated code of hearsay. `unnoted` keeps it from being counted.
     const loop = thread.scripts.unnoted(() => variant.newLoop());
     const call = (count: number): unknown => loop(variant.run, count);
-    // Count each phase on its own. `middle` and `last` are the further calls, split at half of all calls.
+
     const loading = await takeCounts("own");
     const timersBefore = timerCount();
     thread.reseed();
     const first = await countCalls(() => call(1));
     const { calls, middle, last } = await countFurtherCalls(call, extent, stepsOf(first.all));
     const deferred = await countDeferredWork(timersBefore);
-    // Add up all calls. Deferred work depends on timers, so its steps are not repeatable. Keep only its files.
-    const parts = [
-      first.all,
-      ...middle,
-      ...(last ? [last.all] : []),
-      { ...deferred, functions: [] },
-    ];
-    // Subtract the steps of the hooks that run around each call.
+    const phases = { loading, first, middle, last, deferred };
+
     const { empty } = variant;
     const hooks = empty === null ? null : await countHooksAlone(() => loop(empty, calls));
-    const counts = hooks === null ? sumCounts(parts) : subtractCounts(sumCounts(parts), hooks);
-    // Find the functions that a timing would miss, because they run only `early` or mostly `after` the calls return.
-    // The steady state (`late`) is the last half of the calls, or the first call if there was no other.
-    const { late, after } = last ?? first;
-    const phases = { early: [loading, first.all, ...middle], late, after: [...after, deferred] };
-    const outside = outsideOf(phases, calls);
+    const total = totalOfCalls(phases);
+    const counts = hooks === null ? total : subtractCounts(total, hooks);
+    const outside = functionsThatTimingMisses(phases, calls);
     return { ...counts, outside, calls, size: variant.size, digest: variant.digest };
   } finally {
     await variant.dispose();
   }
 }
 
-/** The counts of all threads since the last call. "own" limits this thread's to named functions outside packages. */
+interface PhaseCounts {
+  readonly loading: Counts;
+  readonly first: CallCounts;
+  /** Empty if there were at most two calls. */
+  readonly middle: readonly Counts[];
+  /** Null if there was only one call. */
+  readonly last: CallCounts | null;
+  readonly deferred: Counts;
+}
+
+function totalOfCalls({ first, middle, last, deferred }: PhaseCounts): Counts {
+  const parts = [first.all, ...middle];
+  if (last !== null) parts.push(last.all);
+  // Deferred work depends on timers, so its steps are not repeatable. The files that it read still count.
+  parts.push({ ...deferred, functions: [] });
+  return sumCounts(parts);
+}
+
+/** A timing sees only warmed-up calls, until they return. This finds the functions that run earlier or later. */
+function functionsThatTimingMisses(phases: PhaseCounts, calls: number): Outside {
+  const { loading, first, middle, last, deferred } = phases;
+  const warmedUp = last ?? first;
+  const early = [loading, first.all, ...middle];
+  const after = [...warmedUp.afterReturn, deferred];
+  return outsideOf({ early, late: warmedUp.untilReturn, after }, calls);
+}
+
+/**
+ * The counts of all threads since they were last taken.
+ * @param wanted "own" limits this thread's counts to named functions outside packages
+ */
 async function takeCounts(wanted?: "own"): Promise<Counts> {
   const workerCounts = await counters!.workers.take();
   return sumCounts([counters!.thread.take(wanted), workerCounts]);
@@ -97,25 +128,27 @@ async function takeCounts(wanted?: "own"): Promise<Counts> {
 /** The work of one batch of calls, split at the moment when the calls returned. */
 interface CallCounts {
   readonly all: Counts;
-  /** The work until that moment. It is called late because that of the last batch serves as the steady state. */
-  readonly late: Counts;
-  /** The rest: the work of promises that synchronous calls left pending. */
-  readonly after: readonly Counts[];
+  readonly untilReturn: Counts;
+  /** The work of promises that synchronous calls left pending. Empty for asynchronous calls. */
+  readonly afterReturn: readonly Counts[];
 }
 
 async function countCalls(call: () => unknown): Promise<CallCounts> {
   const { thread, workers } = counters!;
   const returned = call();
-  // Synchronous calls are counted at once, so `rest` is only the work of the promises that they leave pending.
-  // For asynchronous calls `beforeAwait` is null, and `rest` is all their work in this thread.
-  const beforeAwait = isPromise(returned) ? null : thread.take();
+  if (isPromise(returned)) {
+    await returned;
+    const workerCounts = await workers.take();
+    const all = sumCounts([thread.take(), workerCounts]);
+    return { all, untilReturn: all, afterReturn: [] };
+  }
+  // Take the counts before any `await`, because that lets the promises run that the calls left pending.
+  const synchronous = thread.take();
   await returned;
   const workerCounts = await workers.take();
-  const rest = thread.take();
-  const late = sumCounts([beforeAwait ?? rest, workerCounts]);
-  return beforeAwait === null
-    ? { all: late, late, after: [] }
-    : { all: sumCounts([late, rest]), late, after: [rest] };
+  const leftPending = thread.take();
+  const untilReturn = sumCounts([synchronous, workerCounts]);
+  return { all: sumCounts([untilReturn, leftPending]), untilReturn, afterReturn: [leftPending] };
 }
 
 function timerCount(): number {
@@ -127,9 +160,9 @@ function timerCount(): number {
  * @param timersBefore the number of active timers before the calls
  */
 async function countDeferredWork(timersBefore: number): Promise<Counts> {
-  const end = performance.now() + TIMERS_MS.most;
+  const end = performance.now() + TIMER_WAIT_MS_MAX;
   await nextTurn();
-  while (timerCount() > timersBefore && performance.now() < end) await sleep(TIMERS_MS.step);
+  while (timerCount() > timersBefore && performance.now() < end) await sleep(TIMER_POLL_MS);
   return counters!.thread.take();
 }
 
@@ -142,19 +175,19 @@ function startCounters(root: string): NonNullable<typeof counters> {
   // Processes and threads that a benchmark starts must not inherit these flags.
   process.execArgv = process.execArgv.filter((flag) => !COUNT_FLAGS.includes(flag));
   const thread = new ThreadCounter(root);
+  // The code that loads benchmark files uses these two to exclude its own reads from this thread's log of files, and to
+  // report that the log may be incomplete.
   inspection.unnoted = (work) => thread.files.unnoted(work);
   inspection.hide = (reason) => thread.files.hide(reason);
   const entry = artifact("measure", "counter.js");
   return { thread, workers: new WorkerCounts(thread, root, entry) };
 }
 
-/**
- * The number of calls that take about `steps`: a power of two, so that cycled inputs count equally.
- */
+/** The number of calls that take about `steps`. It is a power of two, so that cycled inputs count equally. */
 function callsFor(steps: number, stepsOfCall: number): number {
   const callsInBudget = steps / Math.max(stepsOfCall, CALL_STEPS_MIN);
-  const stretched = Math.min(CALLS_WANTED, STRETCH * callsInBudget);
-  const calls = Math.max(1, callsInBudget, stretched);
+  const affordableWantedCalls = Math.min(CALLS_WANTED, OVER_BUDGET_FACTOR * callsInBudget);
+  const calls = Math.max(1, callsInBudget, affordableWantedCalls);
   return 2 ** Math.floor(Math.log2(calls));
 }
 
@@ -176,9 +209,11 @@ async function countFurtherCalls(
   let calls = 1;
   for (; 2 * calls < goal; calls *= 2) {
     const { user, system } = process.cpuUsage(cpuAtStart);
-    const ms = Math.max((user + system) / 1e3, (performance.now() - start) / WAITING_FACTOR);
-    // This batch and the last half would each double the time so far.
-    if (4 * ms > msMax) break;
+    const cpuMs = (user + system) / 1e3;
+    const wallMs = performance.now() - start;
+    const usedMs = Math.max(cpuMs, wallMs / WAITING_FACTOR);
+    // This batch would double the time used so far, and the final batch would double it again.
+    if (4 * usedMs > msMax) break;
     await call(calls);
   }
   const middle = calls === 1 ? [] : [await takeCounts()];

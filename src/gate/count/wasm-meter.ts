@@ -1,6 +1,10 @@
 /**
- * Rewrites a WebAssembly module so that it counts its instructions. Each function gets an exported global, and each
- * straight run of instructions adds its length to it. New globals and exports come last, so no index changes.
+ * Rewrites a WebAssembly module so that it counts its executed instructions (steps). Each function gets a counter,
+ * which is an exported global. Each run (a basic block: instructions that always execute together) adds its steps to
+ * the counter. New globals and exports come last, so no index changes.
+ *
+ * A section of a module is its id byte, its length and its content. The content is usually a vector: the number of
+ * entries, then the entries.
  */
 import { runsOf, type Run } from "../binary/instructions.js";
 import { KINDS, PREAMBLE, SECTIONS, type SectionKind, type WasmModule } from "../binary/module.js";
@@ -13,13 +17,12 @@ const ORDER = [1, 2, 3, 4, 5, 13, 6, 7, 8, 9, 12, 10, 11, 0];
 const OP = { end: 0x0b, globalGet: 0x23, globalSet: 0x24, i64Const: 0x42, i64Add: 0x7c };
 const I64 = 0x7e;
 const MUTABLE = 0x01;
-/** The `limit` of `leb128` for a number that is read as signed: the sign bit of its last byte stays clear. */
-const SIGNED_LIMIT = 64;
-/** The declaration of a global that begins as 0. */
-const COUNTER = [I64, MUTABLE, OP.i64Const, 0, OP.end];
+/** A mutable 64-bit global that begins as 0. */
+const COUNTER_DECLARATION = [I64, MUTABLE, OP.i64Const, 0, OP.end];
 
 /**
- * @param makeCustomSection makes a custom section from the hash of each function's code
+ * @param makeCustomSection gets the hash of each function's code, and returns a custom section to add to the module
+ * @returns the bytes of the rewritten module
  * @throws Error for an instruction that is not known
  */
 export function addStepCounters(
@@ -27,44 +30,61 @@ export function addStepCounters(
   makeCustomSection: (hashes: readonly number[]) => readonly [name: string, text: string],
 ): Uint8Array {
   const importedGlobals = module.imported[KINDS.global]!;
-  // A section is a vector: the number of its entries, then the entries. So the first number read is the entry count.
+  // `vector` gives a cursor, and the first number that it reads is the number of entries.
   const declaredGlobals = module.vector("global").number();
   const firstCounterIndex = importedGlobals + declaredGlobals;
   const parsed = module.functions.map(({ body }) => runsOf(body));
   const bodies = module.functions.map(({ body }, functionIndex) =>
     withLength(withCounter(body, parsed[functionIndex]!.runs, firstCounterIndex + functionIndex)),
   );
-  const globals = bodies.map(() => Uint8Array.from(COUNTER));
+  const globals = bodies.map(() => Uint8Array.from(COUNTER_DECLARATION));
   const exports = bodies.map((_, functionIndex) =>
-    concatBytes(
-      withLength(Buffer.from(COUNTER_PREFIX + functionIndex)),
-      [KINDS.global],
-      leb128(firstCounterIndex + functionIndex),
-    ),
+    globalExport(COUNTER_PREFIX + functionIndex, firstCounterIndex + functionIndex),
   );
-  const section = (kind: SectionKind, content: Uint8Array): Uint8Array =>
-    concatBytes([SECTIONS.indexOf(kind)], withLength(content));
-  const extendSection = (kind: SectionKind, more: readonly Uint8Array[]): Uint8Array => {
-    const cursor = module.vector(kind);
-    const count = leb128(cursor.number() + more.length);
-    return section(kind, concatBytes(count, cursor.rest(), Buffer.concat(more)));
-  };
-  const [name, text] = makeCustomSection(parsed.map(({ code: hash }) => hash));
-  const sections = [
-    ...module.sections
-      .filter(({ kind }) => kind !== "global" && kind !== "export" && kind !== "code")
-      .map(({ start, end }) => module.bytes.subarray(start, end)),
-    extendSection("global", globals),
-    extendSection("export", exports),
+  const codeHashes = parsed.map(({ code }) => code);
+  const [name, text] = makeCustomSection(codeHashes);
+  const unchangedSections = module.sections
+    .filter(({ kind }) => kind !== "global" && kind !== "export" && kind !== "code")
+    .map(({ start, end }) => module.bytes.subarray(start, end));
+  return moduleOf([
+    ...unchangedSections,
+    extendedSection(module, "global", globals),
+    extendedSection(module, "export", exports),
     section("code", concatBytes(leb128(bodies.length), Buffer.concat(bodies))),
     section("custom", concatBytes(withLength(Buffer.from(name)), Buffer.from(text))),
-  ];
-  // A section's first byte is its id.
-  const rank = (bytes: Uint8Array): number => ORDER.indexOf(bytes[0]!);
-  return concatBytes(PREAMBLE, ...sections.sort((a, b) => rank(a) - rank(b)));
+  ]);
 }
 
-/** Inserts `global += steps` before each straight run of instructions. `at` is the run's byte offset in `body`. */
+/** Joins sections into a module, in the order that the specification requires. */
+function moduleOf(sections: readonly Uint8Array[]): Uint8Array {
+  // A section's first byte is its id.
+  const rank = (bytes: Uint8Array): number => ORDER.indexOf(bytes[0]!);
+  return concatBytes(PREAMBLE, ...sections.toSorted((a, b) => rank(a) - rank(b)));
+}
+
+function section(kind: SectionKind, content: Uint8Array): Uint8Array {
+  const id = SECTIONS.indexOf(kind);
+  return concatBytes([id], withLength(content));
+}
+
+/** The module's section of this kind, with `newEntries` appended to its vector. */
+function extendedSection(
+  module: WasmModule,
+  kind: SectionKind,
+  newEntries: readonly Uint8Array[],
+): Uint8Array {
+  const cursor = module.vector(kind);
+  const count = cursor.number() + newEntries.length;
+  const oldEntries = cursor.rest();
+  return section(kind, concatBytes(leb128(count), oldEntries, Buffer.concat(newEntries)));
+}
+
+/** An entry of the export section. */
+function globalExport(name: string, globalIndex: number): Uint8Array {
+  return concatBytes(withLength(Buffer.from(name)), [KINDS.global], leb128(globalIndex));
+}
+
+/** Inserts `global += steps` before each run of a function. `at` is the run's byte offset in `body`. */
 function withCounter(body: Uint8Array, runs: readonly Run[], global: number): Uint8Array {
   const index = leb128(global);
   const out: number[] = [];
@@ -74,19 +94,21 @@ function withCounter(body: Uint8Array, runs: readonly Run[], global: number): Ui
   };
   for (const { at, steps } of runs) {
     copyUpTo(at);
-    out.push(OP.globalGet, ...index, OP.i64Const, ...leb128(steps, SIGNED_LIMIT));
+    out.push(OP.globalGet, ...index, OP.i64Const, ...signedLeb128(steps));
     out.push(OP.i64Add, OP.globalSet, ...index);
   }
   copyUpTo(body.length);
   return Uint8Array.from(out);
 }
 
-/**
- * Encodes LEB128.
- * @param limit the last byte stays below this value
- */
-function leb128(value: number, limit = 128): number[] {
-  return value < limit ? [value] : [(value & 127) | 128, ...leb128(value >>> 7, limit)];
+/** Encodes unsigned LEB128: seven bits per byte, the lowest first. The top bit says that another byte follows. */
+function leb128(value: number): number[] {
+  return value < 128 ? [value] : [(value & 127) | 128, ...leb128(value >>> 7)];
+}
+
+/** Encodes a non-negative number as signed LEB128. In the last byte, the bit of value 64 is the sign and must be 0. */
+function signedLeb128(value: number): number[] {
+  return value < 64 ? [value] : [(value & 127) | 128, ...signedLeb128(value >>> 7)];
 }
 
 function withLength(content: Uint8Array): Uint8Array {

@@ -15,8 +15,12 @@ interface Source {
   readonly text: string;
 }
 
+/** Finds a source file by the path that the compiler used for it. */
+type FindSource = (path: string) => Source | undefined;
+
 /**
- * Names missing from the module are taken from NAME.named.wasm, if that file exists.
+ * The location of each function, in the order of `module.functions`.
+ * @param folder the folder of the side (base or head). Its `nameOf` makes a path relative to the repository.
  * @param path the module's file, or undefined if it was not loaded from a file
  */
 export function wasmPlaces(
@@ -26,50 +30,59 @@ export function wasmPlaces(
   path: string | undefined,
 ): readonly SourceLocation[] {
   const moduleFile = (path === undefined ? null : folder.nameOf(path)) ?? "(WebAssembly)";
-  const namedFile = path?.replace(/\.wasm$|$/, ".named.wasm") ?? "";
-  const names = module.names(
-    existsSync(namedFile) ? new WasmModule(readFileSync(namedFile)) : undefined,
-  );
-  const findInSourceMap = sourceFinder(
-    folder,
-    module.custom("sourceMappingURL")?.text() ?? "",
-    path ?? "",
-  );
-  const sources = new Map<string, string | null>();
-  const readCached = (name: string): string | null => {
-    const source = join(folder.top, name);
-    if (!sources.has(name)) {
-      sources.set(name, existsSync(source) ? readFileSync(source, "utf8") : null);
-    }
-    return sources.get(name)!;
-  };
-  const compiledIn = inspection.sourceFolder;
-  const searchFolders = compiledIn === null ? [folder.top] : [compiledIn, folder.top];
-  const findSource = (sourcePath: string): Source | undefined =>
-    searchFolders
-      .flatMap((start) => folder.nameOf(join(start, sourcePath)) ?? [])
-      .map((file) => ({ file, text: readCached(file) }))
-      .find((source): source is Source => source.text !== null);
-  return module.functions.map(({ body }, place) => {
-    const name = names[place]!;
+  const names = module.names(namedBuildOf(path));
+  const mapUrl = module.custom("sourceMappingURL")?.text() ?? "";
+  const findInSourceMap = sourceFinder(folder, mapUrl, path ?? "");
+  const findSource = cachingSourceSearch(folder);
+  return module.functions.map(({ body }, index) => {
+    const name = names[index]!;
+    // AssemblyScript names its wrapper around an exported function "export:" plus the name of that function.
     const declared = findDeclaration(name.replace(/^export:/, ""), findSource);
     if (declared !== null) return declared;
-    // A WASM source map has only line 0, whose columns are byte offsets. The body's last byte is never inlined code.
-    const found =
-      findInSourceMap?.(0, body.byteOffset - bytes.byteOffset + body.length - 1) ?? null;
+    // Look up the body's last byte, because earlier ones may be code that was inlined from another function.
+    const lastByteOffset = body.byteOffset - bytes.byteOffset + body.length - 1;
+    // A WASM source map has only line 0, whose columns are byte offsets in the module.
+    const found = findInSourceMap?.(0, lastByteOffset) ?? null;
     return found === null ? { name, file: moduleFile, line: null } : { ...found, name };
   });
 }
 
+/** A build may strip the function names from NAME.wasm, and keep them in NAME.named.wasm. This loads that file. */
+function namedBuildOf(path: string | undefined): WasmModule | undefined {
+  if (path === undefined) return undefined;
+  const namedFile = path.replace(/\.wasm$|$/, ".named.wasm");
+  return existsSync(namedFile) ? new WasmModule(readFileSync(namedFile)) : undefined;
+}
+
+/** Searches the folder to which the compiler's paths are relative, if that is known, then the top of the repository. */
+function cachingSourceSearch(folder: SideFolder): FindSource {
+  const { sourceFolder } = inspection;
+  const searchFolders = sourceFolder === null ? [folder.top] : [sourceFolder, folder.top];
+  // The text is null for a file that does not exist.
+  const textByFile = new Map<string, string | null>();
+  const readCached = (file: string): string | null => {
+    if (!textByFile.has(file)) {
+      const path = join(folder.top, file);
+      textByFile.set(file, existsSync(path) ? readFileSync(path, "utf8") : null);
+    }
+    return textByFile.get(file)!;
+  };
+  return (sourcePath) =>
+    searchFolders
+      .flatMap((start) => folder.nameOf(join(start, sourcePath)) ?? [])
+      .map((file) => ({ file, text: readCached(file) }))
+      .find((source): source is Source => source.text !== null);
+}
+
 /**
- * AssemblyScript names a function by its file and its name: "assembly/hash/mix",
- * "assembly/list/List#add".
+ * AssemblyScript names a function by its file and its name. "assembly/list/List#add" gives three groups: the path
+ * "assembly/list", the qualified name "List#add" and the bare name "add".
  */
-function findDeclaration(
-  name: string,
-  findSource: (path: string) => Source | undefined,
-): SourceLocation | null {
-  const [, path, qualifiedName, bareName] = /^([^<]+)\/((?:[^/<]*[#.:])?([\w$]+))/.exec(name) ?? [];
+const ASSEMBLYSCRIPT_NAME = /^([^<]+)\/((?:[^/<]*[#.:])?([\w$]+))/;
+
+/** @returns null if the name is not of that form, or its source file is not found */
+function findDeclaration(name: string, findSource: FindSource): SourceLocation | null {
+  const [, path, qualifiedName, bareName] = ASSEMBLYSCRIPT_NAME.exec(name) ?? [];
   const source = path === undefined ? undefined : findSource(`${path}.ts`);
   if (source === undefined) return null;
   const escaped = bareName!.replaceAll("$", "\\$");

@@ -1,6 +1,7 @@
 /**
- * Counts steps in worker threads. Each worker loads a counter before its own code, and reports to the main thread when it
- * exits or is polled. Polling uses the inspector, which can reach a worker even in Atomics.wait.
+ * Counts steps (executed tokens and instructions) in worker threads. Each worker starts a counter before its own code
+ * runs. It sends its counts to the main thread, over a broadcast channel, when it exits or is polled. The main thread
+ * polls through the inspector, which can reach a worker even in Atomics.wait.
  */
 import { syncBuiltinESMExports } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -12,16 +13,24 @@ import { ThreadCounter } from "./thread.js";
 
 /** Names the broadcast channel, the environment data for workers, and the global function that a poll calls. */
 const NAME = "hearsay.count";
+/** What a poll runs in a worker. The "hearsay:" URL keeps this script itself from being counted. */
 const POLL_SCRIPT = `globalThis[Symbol.for("${NAME}")]?.()\n//# sourceURL=hearsay:question`;
 /** A worker may still be running after it has replied, so it is polled until it is idle, at most this many times. */
 const POLLS_MAX = 20;
 const ANSWER_MS_MAX = 20_000;
 
+/**
+ * A message to the main thread about one worker. There are four kinds:
+ *
+ *     counts   isLast   sender       meaning
+ *     null     false    its parent   the worker has been started
+ *     set      false    the worker   the answer to a poll
+ *     set      true     the worker   the worker is exiting
+ *     null     true     its parent   the worker is being terminated
+ */
 interface Report {
   readonly threadId: number;
-  /** Null in the messages with which the parent thread announces a worker or its end. */
   readonly counts: Counts | null;
-  /** Whether the worker is ending, so that no more reports will follow. */
   readonly isLast: boolean;
 }
 
@@ -31,18 +40,19 @@ function openChannel(): threads.BroadcastChannel {
 
 /**
  * Patches `Worker`, so that every worker that this thread starts counts its steps.
- * @param entry path of a module that calls `countWorker`
+ * @param entry the path of the module that each worker loads first, and that starts the counter there
  * @param beforeEnd awaited before `terminate()` stops a worker, while its counts can still be collected
  */
-function countInWorkers(entry: string, beforeEnd: () => Promise<void>): void {
+function patchWorkerClass(entry: string, beforeEnd: () => Promise<void>): void {
   const channel = openChannel();
   const announce = (threadId: number, { isLast }: { isLast: boolean }): void =>
     channel.postMessage({ threadId, counts: null, isLast } satisfies Report);
   threads.Worker = class Worker extends threads.Worker {
     constructor(file: string | URL, options: WorkerOptions = {}) {
       const callerScript = getCallSites(2)[1]?.scriptName ?? "";
+      // The workers of Node and of hearsay itself are not counted.
       const isCounted = !isHarness(callerScript);
-      // A worker with `eval` ignores --import.
+      // This uses --require, because a worker with `eval` ignores --import.
       const execArgv = [...(options.execArgv ?? []), "--require", entry];
       super(file, isCounted ? { ...options, execArgv } : options);
       if (isCounted) announce(this.threadId, { isLast: false });
@@ -58,27 +68,29 @@ function countInWorkers(entry: string, beforeEnd: () => Promise<void>): void {
   syncBuiltinESMExports();
 }
 
-/** The first thing that a worker runs. */
+/** Starts counting in this worker, and in the workers that it starts. The module `entry` calls this. */
 export function countWorker(entry: string): void {
-  const counter = new ThreadCounter(threads.getEnvironmentData(NAME) as string);
+  const root = threads.getEnvironmentData(NAME) as string;
+  const counter = new ThreadCounter(root);
   const channel = openChannel();
-  const send = (isLast: boolean): void =>
+  const send = ({ isLast }: { isLast: boolean }): void =>
     channel.postMessage({
       threadId: threads.threadId,
       counts: counter.take(),
       isLast,
     } satisfies Report);
-  Object.assign(globalThis, { [Symbol.for(NAME)]: () => send(false) });
-  process.on("exit", () => send(true));
-  countInWorkers(entry, () => Promise.resolve());
+  Object.assign(globalThis, { [Symbol.for(NAME)]: () => send({ isLast: false }) });
+  process.on("exit", () => send({ isLast: true }));
+  patchWorkerClass(entry, () => Promise.resolve());
 }
 
 /** The main thread's view of all workers, also of those that workers started. */
 export class WorkerCounts {
   readonly #counter: ThreadCounter;
   readonly #channel = openChannel();
-  /** Sessions of the inspector, by thread. */
+  /** Thread id -> id of the inspector's session with that worker. */
   readonly #sessions = new Map<number, string>();
+  /** Workers from which the inspector has detached. They can no longer be polled. */
   readonly #exited = new Set<number>();
   /** Workers whose last counts have not arrived. */
   readonly #running = new Set<number>();
@@ -91,6 +103,11 @@ export class WorkerCounts {
   /** The end of the queue of `#collect` calls, which run one at a time. */
   #lastCollection: Promise<void> = Promise.resolve();
 
+  /**
+   * @param counter the main thread's counter
+   * @param root the folder of the side (base or head), which each worker's counter needs
+   * @param entry the path of the module that each worker loads first
+   */
   constructor(counter: ThreadCounter, root: string, entry: string) {
     this.#counter = counter;
     this.#channel.onmessage = ({ data }) => this.#handleReport(data as Report);
@@ -103,7 +120,7 @@ export class WorkerCounts {
     });
     post(session, "NodeWorker.enable", { waitForDebuggerOnStart: false });
     threads.setEnvironmentData(NAME, root);
-    countInWorkers(entry, () => this.#collect());
+    patchWorkerClass(entry, () => this.#collect());
   }
 
   /** The counts of all workers since the last call, and all their files. */
@@ -118,23 +135,28 @@ export class WorkerCounts {
     return counts;
   }
 
-  /** Polls the running workers until they report no new steps. */
+  /** Gathers the counts of the running workers, once all earlier collections have finished. */
   #collect(): Promise<void> {
-    return (this.#lastCollection = this.#lastCollection.then(async () => {
-      this.#receive();
-      for (let polls = 0; polls < POLLS_MAX && this.#running.size > 0; polls++) {
-        const countsBeforePoll = this.#counts.length;
-        await this.#pollAll();
-        // Idle means no steps between two polls, so the first poll never ends the loop.
-        if (polls === 0) continue;
-        const answers = this.#counts.slice(countsBeforePoll);
-        const areAllIdle = answers.every((counts) => stepsOf(counts) === 0);
-        if (areAllIdle) return;
-      }
-    }));
+    this.#lastCollection = this.#lastCollection.then(() => this.#pollUntilIdle());
+    return this.#lastCollection;
   }
 
+  async #pollUntilIdle(): Promise<void> {
+    this.#receive();
+    for (let polls = 0; polls < POLLS_MAX && this.#running.size > 0; polls++) {
+      const reportsBeforePoll = this.#counts.length;
+      await this.#pollAll();
+      // Idle means no steps between two polls, so the first poll never ends the loop.
+      if (polls === 0) continue;
+      const answers = this.#counts.slice(reportsBeforePoll);
+      const areAllIdle = answers.every((counts) => stepsOf(counts) === 0);
+      if (areAllIdle) return;
+    }
+  }
+
+  /** Gets one answer from each running worker, or gives that worker up. */
   async #pollAll(): Promise<void> {
+    // `#handleReport` removes each worker from this set when it answers.
     const waiting = (this.#waiting = new Set(this.#running));
     const start = performance.now();
     // A worker that is still starting cannot answer yet, so the poll is repeated.
@@ -173,8 +195,8 @@ export class WorkerCounts {
   }
 
   #handleReport({ threadId, counts, isLast }: Report): void {
-    const announcesWorker = counts === null && !isLast;
-    if (announcesWorker) this.#running.add(threadId);
+    const hasStarted = counts === null && !isLast;
+    if (hasStarted) this.#running.add(threadId);
     else this.#waiting.delete(threadId);
     if (counts !== null) this.#counts.push(counts);
     if (isLast) this.#running.delete(threadId);

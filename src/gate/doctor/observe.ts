@@ -8,31 +8,29 @@ import type { Observed } from "./doctor.js";
 const WATCH_MS = 500;
 const CLOCK_READINGS = 1024;
 
-/** @param root the package's folder. The call takes half a second. */
+/**
+ * Takes half a second.
+ * @param root the folder of the hearsay package
+ * @param system counts the cores that this process may use. Its `read` gives a file's text, or null if it is missing.
+ */
 export async function observe(
   root: string,
   system: Cores = CORES,
   now = (): number => performance.now(),
 ): Promise<Observed> {
   const { read } = system;
-  const before = jiffiesOf(read);
-  await new Promise((settle) => setTimeout(settle, WATCH_MS));
-  const spent = jiffiesOf(read)?.map((count, index) => count - (before?.[index] ?? 0));
-  const totalJiffies = spent?.reduce((sum, count) => sum + count, 0) ?? 0;
-  const hasCpuSample = spent !== undefined && totalJiffies > 0;
-  // `cores` are those that this process may use. The jiffies cover all cores of the machine.
+  const cpuTime = await watchCpuTime(read);
+  // `cores` are those that this process may use, but `cpuTime` covers all cores of the machine.
   const cores = system.count();
   const machineCores = read("/proc/cpuinfo")?.match(/^processor\s*:/gm)?.length ?? cores;
-  const idleMachineCores = hasCpuSample
-    ? (machineCores * (spent[JIFFIES_INDEX.idle]! + spent[JIFFIES_INDEX.iowait]!)) / totalJiffies
-    : null;
+  const idleMachineCores = cpuTime === null ? null : (machineCores * cpuTime.idle) / cpuTime.total;
   return {
     machine: readMachine(root, read),
     cores,
     freeCores: idleMachineCores === null ? null : Math.min(cores, idleMachineCores),
     quotaCores: quotaOf(read),
     throttledMs: readDisturbance(read).throttledMs,
-    steal: hasCpuSample ? spent[JIFFIES_INDEX.steal]! / totalJiffies : null,
+    steal: cpuTime === null ? null : cpuTime.stolen / cpuTime.total,
     clock: clockOf(now),
     flags: [...process.execArgv, ...(process.env["NODE_OPTIONS"] ?? "").split(/\s+/)].filter(
       (flag) => flag !== "",
@@ -44,7 +42,32 @@ export async function observe(
   };
 }
 
-/** Reads the CPU quota from control groups: version 2, then version 1. */
+/** The time of all cores together, in jiffies (ticks of the kernel's clock). */
+interface CpuTime {
+  readonly total: number;
+  /** This includes waiting for I/O. */
+  readonly idle: number;
+  /** The time that went to other virtual machines. */
+  readonly stolen: number;
+}
+
+/** How the machine spends the next WATCH_MS, or null if the system does not tell. */
+async function watchCpuTime(read: Read): Promise<CpuTime | null> {
+  // `jiffiesOf` gives the running totals of /proc/stat, one for each kind of CPU time.
+  const before = jiffiesOf(read);
+  await new Promise((settle) => setTimeout(settle, WATCH_MS));
+  const spent = jiffiesOf(read)?.map((count, index) => count - (before?.[index] ?? 0));
+  const total = spent?.reduce((sum, count) => sum + count, 0) ?? 0;
+  const hasSample = spent !== undefined && total > 0;
+  if (!hasSample) return null;
+  return {
+    total,
+    idle: spent[JIFFIES_INDEX.idle]! + spent[JIFFIES_INDEX.iowait]!,
+    stolen: spent[JIFFIES_INDEX.steal]!,
+  };
+}
+
+/** How many cores the CPU quota allows, or null without one. It is read from control groups version 2, or else 1. */
 function quotaOf(read: Read): number | null {
   const [quota, period] = read("/sys/fs/cgroup/cpu.max")?.trim().split(" ") ?? [
     read("/sys/fs/cgroup/cpu/cpu.cfs_quota_us")?.trim(),
