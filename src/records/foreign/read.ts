@@ -12,19 +12,23 @@ import { readPytest } from "./pytest.js";
 import { isTinybenchTable, printedRows, readTinybenchTable } from "./tinybench-table.js";
 import { readTinybench, readVitestOutput, readVitestReport } from "./tinybench.js";
 
-/**
- * A tool's file is recognised by its top-level `fields`. The last of them is a list, whose first entry has `inner`.
- */
-const READERS: readonly {
-  readonly fields: readonly string[];
-  readonly inner: string;
+/** A format whose file is one JSON object. For example, hyperfine writes `{ "results": [{ "command": … }] }`. */
+interface ObjectFormat {
+  /** The top-level field that lists the results. */
+  readonly listField: string;
+  /** A field that the first entry of that list must have. */
+  readonly entryField: string;
+  /** Another top-level field that the file must have. */
+  readonly extraField?: string;
   read(name: string, value: unknown): ToolResults;
-}[] = [
-  { fields: ["machine_info", "benchmarks"], inner: "stats", read: readPytest },
-  { fields: ["context", "benchmarks"], inner: "name", read: readGoogle },
-  { fields: ["results"], inner: "command", read: readHyperfine },
-  { fields: ["files"], inner: "groups", read: readVitestOutput },
-  { fields: ["testResults"], inner: "assertionResults", read: readVitestReport },
+}
+
+const OBJECT_FORMATS: readonly ObjectFormat[] = [
+  { listField: "benchmarks", entryField: "stats", extraField: "machine_info", read: readPytest },
+  { listField: "benchmarks", entryField: "name", extraField: "context", read: readGoogle },
+  { listField: "results", entryField: "command", read: readHyperfine },
+  { listField: "files", entryField: "groups", read: readVitestOutput },
+  { listField: "testResults", entryField: "assertionResults", read: readVitestReport },
 ];
 
 export const FOREIGN_TOOLS =
@@ -40,34 +44,40 @@ export function readForeign(
   text: string,
   report: (line: string) => void = () => undefined,
 ): ForeignRun {
-  // First the formats that are not a single JSON value: JSON Lines, and a printed table.
   const firstLine = text.trim().split("\n", 2)[0]!;
+  // cargo-criterion prints one JSON message per line, and each starts with the field "reason".
   if (firstLine.startsWith('{"reason"') || /^\{\s*"reason"/.test(text)) {
-    return checkedRun(name, readCriterionMessages(name, messagesOf(name, text)), report);
+    return checkedRun(name, readCriterionMessages(name, parseJsonLines(name, text)), report);
   }
   if (firstLine.includes('"kind":"measure"')) {
     throw new InputError(
       `${name} is a hearsay timing record, which contains both sides: read it with hearsay explain`,
     );
   }
+  // tinybench's results can be a table printed by console.table, which always has this column.
   const printed = text.includes("│ (index) │") ? printedRows(text) : null;
   if (printed !== null) return checkedRun(name, readTinybenchTable(name, printed), report);
+
+  // Every other format is a single JSON value.
   const value = parseToolJson(name, text);
-  const isObject = typeof value === "object" && value !== null;
-  // A result that hearsay has imported before.
-  if (isObject && (value as { kind?: unknown }).kind === "import") {
-    return checked(name, foreignRunSchema, value);
-  }
+  const isAlreadyImported = isObject(value) && value["kind"] === "import";
+  if (isAlreadyImported) return checked(name, foreignRunSchema, value);
   if (Array.isArray(value)) return checkedRun(name, readList(name, value), report);
-  const reader = READERS.find(({ fields, inner }) => {
-    if (!isObject || !fields.every((field) => Object.hasOwn(value, field))) return false;
-    const entries = (value as Record<string, unknown>)[fields.at(-1)!];
-    const first: unknown = Array.isArray(entries) ? entries[0] : null;
-    return typeof first === "object" && first !== null && Object.hasOwn(first, inner);
-  });
-  if (reader === undefined)
+  const format = OBJECT_FORMATS.find((each) => hasFormat(value, each));
+  if (format === undefined)
     throw new InputError(`${name} is not a result file from ${FOREIGN_TOOLS}`);
-  return checkedRun(name, reader.read(name, value), report);
+  return checkedRun(name, format.read(name, value), report);
+}
+
+function hasFormat(value: unknown, { listField, entryField, extraField }: ObjectFormat): boolean {
+  if (!isObject(value) || !Object.hasOwn(value, listField)) return false;
+  if (extraField !== undefined && !Object.hasOwn(value, extraField)) return false;
+  const entries = value[listField];
+  return Array.isArray(entries) && isObject(entries[0]) && Object.hasOwn(entries[0], entryField);
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null;
 }
 
 function readList(name: string, value: readonly unknown[]): ToolResults {
@@ -79,7 +89,7 @@ export function readForeignFolder(name: string, files: readonly CriterionFiles[]
   return checkedRun(name, readCriterionFolder(files));
 }
 
-function messagesOf(name: string, text: string): unknown[] {
+function parseJsonLines(name: string, text: string): unknown[] {
   if (text.length > JSON_CHARS_MAX) throw new InputError(`${name} is too large to read`);
   const lines = text.split("\n").filter((line) => line.trim() !== "");
   return lines.map((line, index) => parseJson(`${name} line ${index + 1}`, line));
@@ -98,14 +108,14 @@ function checkedRun(
   const untimed = found.benches
     .filter(({ meanNs }) => meanNs === 0)
     .map(({ id }) => `${id} (all times are 0)`);
-  const empty = [...(found.empty ?? []), ...untimed];
-  const names =
-    empty.slice(0, 3).join(", ") + (empty.length > 3 ? `, ${empty.length} in total` : "");
+  const dropped = [...(found.empty ?? []), ...untimed];
+  const droppedText =
+    dropped.slice(0, 3).join(", ") + (dropped.length > 3 ? `, ${dropped.length} in total` : "");
   if (benches.length === 0) {
-    const why = empty.length === 0 ? "no benchmark in it" : `no result: ${names}`;
+    const why = dropped.length === 0 ? "no benchmark in it" : `no result: ${droppedText}`;
     throw new InputError(`${name} (${tool}) has ${why}`);
   }
-  if (empty.length > 0) report(`${name} (${tool}) has no result for ${names}`);
+  if (dropped.length > 0) report(`${name} (${tool}) has no result for ${droppedText}`);
   const seen = new Set<string>();
   for (const { id } of benches) {
     if (seen.has(id)) throw new InputError(`${name} (${tool}) names ${JSON.stringify(id)} twice`);
@@ -118,6 +128,7 @@ function checkedRun(
     tool,
     createdAt: createdAt ?? null,
     machine: machine ?? null,
+    // Other tools do not measure two versions in alternating order, so machine drift can look like a change.
     quality: "low: order lost",
     benches,
   });

@@ -36,6 +36,7 @@ export const foreignRunSchema = z.strictObject({
   createdAt: z.string().nullable(),
   /** The machine, as far as the tool reports it. */
   machine: z.string().nullable(),
+  /** Marks the result as less reliable, because it was not measured in alternating order. */
   quality: z.literal("low: order lost"),
   benches: z.array(foreignBenchSchema).min(1),
 });
@@ -70,16 +71,16 @@ export function fromStatistics(
 export function fromSamples(id: string, samplesNs: readonly number[]): ForeignBench {
   const count = samplesNs.length;
   const meanNs = sum(samplesNs) / count;
-  const squares = sum(samplesNs, (ns) => (ns - meanNs) ** 2);
+  const sumOfSquares = sum(samplesNs, (ns) => (ns - meanNs) ** 2);
   const sorted = samplesNs.toSorted((a, b) => a - b);
-  const half = (count - 1) / 2;
+  const middleIndex = (count - 1) / 2;
   return {
     id,
     samplesNs: [...samplesNs],
     count,
     meanNs,
-    stddevNs: count > 1 ? Math.sqrt(squares / (count - 1)) : null,
-    medianNs: (sorted[Math.floor(half)]! + sorted[Math.ceil(half)]!) / 2,
+    stddevNs: count > 1 ? Math.sqrt(sumOfSquares / (count - 1)) : null,
+    medianNs: (sorted[Math.floor(middleIndex)]! + sorted[Math.ceil(middleIndex)]!) / 2,
     minNs: sorted[0]!,
     maxNs: sorted.at(-1)!,
   };
@@ -87,6 +88,7 @@ export function fromSamples(id: string, samplesNs: readonly number[]): ForeignBe
 
 /**
  * The number of nanoseconds in one `unit`.
+ * @param place where the unit was read, for the error message
  * @throws InputError for a unit that is not a time
  */
 export function nsOf(place: string, unit: string): number {

@@ -12,6 +12,12 @@ const TASK = /^task name$/i;
 const MEAN = /^(latency av|average time \(ns\))/i;
 const MEDIAN = /^latency med/i;
 const MARGIN = /^margin$/i;
+const SAMPLES = /^samples$/i;
+
+/** tinybench's margin of error is this many standard errors, which gives a 95 % confidence interval. */
+const CRITICAL_VALUE = 1.96;
+/** Up to this number of samples, tinybench uses a larger critical value, from Student's t distribution. */
+const SMALL_COUNT_MAX = 31;
 
 export function isTinybenchTable(rows: readonly unknown[]): rows is readonly Row[] {
   const hasTask = (row: unknown): boolean =>
@@ -31,7 +37,12 @@ export function readTinybenchTable(name: string, rows: readonly Row[]): ToolResu
   return { tool: "tinybench", benches, empty };
 }
 
-/** Parses the tables in a program's output; null unless they are tinybench's. */
+/**
+ * Parses the tables in a program's output. Returns null unless they are tinybench's. A title line and a row:
+ *
+ *     │ (index) │ Task name │ Latency avg (ns) │ Samples │
+ *     │ 0       │ 'sort'    │ '1327.5 ± 0.92%' │ 75330   │
+ */
 export function printedRows(text: string): readonly Row[] | null {
   const rows: Row[] = [];
   let titles: readonly string[] = [];
@@ -47,18 +58,19 @@ export function printedRows(text: string): readonly Row[] | null {
 /** console.table quotes strings, and escapes quotes inside them. */
 function unquoted(cell: string): string {
   const text = cell.trim();
-  const [, , inner] = /^(['"`])(.*)\1$/.exec(text) ?? [];
+  const inner = /^(['"`])(?<inner>.*)\1$/.exec(text)?.groups?.["inner"];
   return inner === undefined ? text : inner.replace(/\\(.)/g, "$1");
 }
 
 function benchOf(name: string, id: string, row: Row): ForeignBench {
   const meanText = cellOf(row, MEAN);
   const meanNs = numberIn(meanText);
-  const count = numberIn(cellOf(row, /^samples$/i));
+  const count = numberIn(cellOf(row, SAMPLES));
   if (Number.isNaN(count) || count < 1) throw new InputError(`${name}: ${id} has no sample count`);
   const medianNs = numberIn(cellOf(row, MEDIAN));
-  // The margin has its own column in some versions, and follows the mean in others.
-  const marginPercent = numberIn(/±(.*)%/.exec(cellOf(row, MARGIN) || meanText)?.[1] ?? "");
+  // The margin of error, such as "± 0.92%", has its own column in some versions, and follows the mean in others.
+  const textWithMargin = cellOf(row, MARGIN) || meanText;
+  const marginPercent = numberIn(/±(.*)%/.exec(textWithMargin)?.[1] ?? "");
   return fromStatistics(id, count, {
     meanNs,
     stddevNs: deviationOf((meanNs * marginPercent) / 100, count),
@@ -67,11 +79,13 @@ function benchOf(name: string, id: string, row: Row): ForeignBench {
 }
 
 /**
- * Recovers the standard deviation. Returns null for small samples, where tinybench's critical value is not 1.96.
+ * Recovers the standard deviation by solving: margin = CRITICAL_VALUE * deviation / sqrt(count).
+ * Returns null if there are too few samples for that formula, or if the margin is unknown.
  * @param marginNs half the width of the mean's 95 % confidence interval
  */
 function deviationOf(marginNs: number, count: number): number | null {
-  return count > 31 && Number.isFinite(marginNs) ? (marginNs * Math.sqrt(count)) / 1.96 : null;
+  if (count <= SMALL_COUNT_MAX || !Number.isFinite(marginNs)) return null;
+  return (marginNs * Math.sqrt(count)) / CRITICAL_VALUE;
 }
 
 function cellOf(row: Row, title: RegExp): string {

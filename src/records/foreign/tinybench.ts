@@ -7,9 +7,14 @@ import { InputError } from "../../shared/errors.js";
 import { checked } from "../json-text.js";
 import { fromSamples, fromStatistics, type ForeignBench, type ToolResults } from "./record.js";
 
+const NS_PER_MS = 1e6;
+
 const milliseconds = z.number().min(0);
 
-/** A task's statistics. Versions differ: `p50` or `median`, `samplesCount` or `sampleCount`, `samples` or none. */
+/**
+ * The statistics of one benchmark, or in tinybench's terms the latency of a task. Versions differ: `p50` or `median`,
+ * `samplesCount` or `sampleCount`, `samples` or none.
+ */
 const latency = z.object({
   mean: z.number().positive(),
   sd: z.number().min(0),
@@ -25,16 +30,18 @@ const latency = z.object({
 type Latency = z.infer<typeof latency>;
 
 const named = z.object({ name: z.string().min(1) });
-/** tinybench 2 has the figures in the result itself. */
+/** A task's `result` has the statistics under `latency`. In tinybench 2 they are fields of the result itself. */
 const result = z.union([z.object({ latency }), latency.transform((own) => ({ latency: own }))]);
-/** A task that threw, or never ran, has a name and no figures. */
+/** A task that threw, or never ran, has a name and no statistics. */
 const vitestTask = z.union([named.extend({ latency }), named]);
 const tinybenchTask = z.union([named.extend({ latency }), named.extend({ result }), named]);
 
 export function readTinybench(name: string, value: unknown): ToolResults {
-  const tasks = checked(name, z.array(tinybenchTask).min(1), value).map((each) => {
-    const stats = "result" in each ? each.result.latency : "latency" in each ? each.latency : null;
-    return { id: each.name, stats };
+  const tasks = checked(name, z.array(tinybenchTask).min(1), value).map((task) => {
+    const id = task.name;
+    if ("result" in task) return { id, stats: task.result.latency };
+    if ("latency" in task) return { id, stats: task.latency };
+    return { id, stats: null };
   });
   return { tool: "tinybench", ...splitByResult(name, tasks) };
 }
@@ -56,7 +63,7 @@ const outputJson = z.object({
       groups: z.array(
         z.object({
           fullName: z.string(),
-          // A task that threw has a name, and no figures.
+          // A task that threw has a name and no statistics.
           benchmarks: z.array(z.union([latency.extend(named.shape), named])),
         }),
       ),
@@ -94,14 +101,12 @@ export function readVitestReport(name: string, value: unknown): ToolResults {
   const { startTime, testResults } = checked(name, vitestReport, value);
   const tests = testResults.flatMap((each) => each.assertionResults);
   const tasks = tests.flatMap(({ fullName, benchmarks }) =>
-    benchmarks.flatMap((one) =>
-      one.tasks.map((each) => {
-        return {
-          id: `${fullName} > ${each.name}`,
-          stats: "latency" in each ? each.latency : null,
-        };
-      }),
-    ),
+    benchmarks
+      .flatMap((benchmark) => benchmark.tasks)
+      .map((task) => ({
+        id: `${fullName} > ${task.name}`,
+        stats: "latency" in task ? task.latency : null,
+      })),
   );
   const createdAt = startTime === undefined ? null : isoDate(name, startTime);
   return { tool: "vitest", createdAt, ...splitByResult(name, tasks) };
@@ -119,17 +124,18 @@ function benchOf(name: string, id: string, stats: Latency): ForeignBench {
   if (samples.length > 0 && samples.every((ms) => ms > 0)) {
     return fromSamples(
       id,
-      samples.map((ms) => ms * 1e6),
+      samples.map((ms) => ms * NS_PER_MS),
     );
   }
   const count = stats.samplesCount ?? stats.sampleCount ?? samples.length;
   if (count === 0) throw new InputError(`${name}: ${id} has no sample count`);
-  const median = stats.p50 ?? stats.median ?? 0;
+  const median = stats.p50 ?? stats.median;
+  // A median or maximum of 0 was too short for the clock, so it counts as unknown.
   return fromStatistics(id, count, {
-    meanNs: stats.mean * 1e6,
-    stddevNs: stats.sd * 1e6,
-    medianNs: median > 0 ? median * 1e6 : null,
-    minNs: stats.min * 1e6,
-    maxNs: stats.max > 0 ? stats.max * 1e6 : null,
+    meanNs: stats.mean * NS_PER_MS,
+    stddevNs: stats.sd * NS_PER_MS,
+    medianNs: median !== undefined && median > 0 ? median * NS_PER_MS : null,
+    minNs: stats.min * NS_PER_MS,
+    maxNs: stats.max > 0 ? stats.max * NS_PER_MS : null,
   });
 }

@@ -30,7 +30,7 @@ export function folderArchive(folder: string): Archive {
   const fileOf = (key: string): string => join(folder, `${key}.jsonl`);
   return {
     keys: () => {
-      const names = existsSync(folder) ? attempt(folder, () => readdirSync(folder)) : [];
+      const names = existsSync(folder) ? withInputErrors(folder, () => readdirSync(folder)) : [];
       return Promise.resolve(names.flatMap((name) => FILE.exec(name)?.[1] ?? []));
     },
     put: (key, text) => {
@@ -39,8 +39,8 @@ export function folderArchive(folder: string): Archive {
     },
     get: (key) => {
       const file = fileOf(key);
-      // Git for Windows checks the records of a branch out with CRLF.
-      const text = textOf(attempt(file, () => readFileSync(file)));
+      // `textOf` turns CRLF back into LF, so the hash still matches after Git for Windows has checked the file out.
+      const text = textOf(withInputErrors(file, () => readFileSync(file)));
       return Promise.resolve(checkedText(pathLabel(file), key, text));
     },
   };
@@ -52,7 +52,7 @@ export function checkedText(name: string, key: string, text: string): string {
   throw new InputError(`${name} is damaged: its content does not match its name`);
 }
 
-function attempt<T>(path: string, read: () => T): T {
+function withInputErrors<T>(path: string, read: () => T): T {
   try {
     return read();
   } catch (error) {

@@ -1,6 +1,6 @@
 /**
- * Extracts what the history's index stores about a timing record, its "findings": a summary (the "entry"), a "point"
- * per timed row, and a "figure" per exact row. A record compares two commits, `base` and `head`, one row per benchmark.
+ * Extracts a timing record's "findings": the summary and the results that the history's index stores about it.
+ * A record compares two commits, `base` and `head`, in one row per benchmark.
  */
 import { rowName, type TimingRecord } from "../timing/record.js";
 
@@ -10,17 +10,19 @@ export interface HistoryEntry {
   readonly key: string;
   readonly id: string;
   readonly createdAt: string;
+  /** Why it was measured, such as "gate" or "bisect". */
   readonly purpose: string;
   readonly base: string | null;
   readonly head: string | null;
-  /** Class of its environment. */
+  /** A hash of the CPU model, the Node and V8 versions and the flags. Times are comparable only within one class. */
   readonly class: string;
   /** The number of rows, not counting canaries, which only test the measurement itself. */
   readonly rows: number;
 }
 
-/** The result of one timed row of one record. */
+/** The result of a timed row: an estimate of how the time changed from base to head. */
 export interface HistoryPoint {
+  /** The key of the record. */
   readonly key: string;
   /** The id of the row: "random/raw-words/wasm". */
   readonly row: string;
@@ -32,8 +34,9 @@ export interface HistoryPoint {
   readonly floor: number;
 }
 
-/** One exact row of one record: a count of a protocol, or the size of a built file. */
+/** The result of an exact row, which has one value per commit, such as the size of a built file. */
 export interface HistoryFigure {
+  /** The key of the record. */
   readonly key: string;
   /** The id of the row: "size/dist/hearsay.wasm". */
   readonly id: string;
@@ -61,7 +64,9 @@ export function findingsOf(key: string, { header, rows }: TimingRecord): Finding
     entry: { key, id, createdAt, purpose, ...commits, class: environment.class, rows: count },
     points: rows.flatMap((row, position) => {
       const { delta, ci95, floor } = row.verdict;
-      if (row.exact !== null || row.kind === "count" || delta === null || ci95 === null) return [];
+      // A "count" row counts the steps per call. It is timed only to check that count.
+      const isTimedRow = row.exact === null && row.kind !== "count";
+      if (!isTimedRow || delta === null || ci95 === null) return [];
       return [{ key, position, row: rowName(row), delta, low: ci95[0], high: ci95[1], floor }];
     }),
     figures: rows.flatMap(({ id, metric, unit, exact }, position) =>

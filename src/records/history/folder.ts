@@ -1,4 +1,7 @@
-/** A history in a folder: the records in records/, and the index in index.sqlite. */
+/**
+ * A benchmark history in a folder. The records are files in records/. The index, index.sqlite, is a cache of each
+ * record's results (its `Findings`), and can be rebuilt from the records.
+ */
 import { existsSync, renameSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -55,6 +58,7 @@ export async function setDamagedIndexAside(folder: string): Promise<void> {
   if ((await folderArchive(join(folder, "records")).keys()).length === 0)
     throw foreignFileError(file);
   const aside = ownName(`${file}.damaged`);
+  // SQLite keeps its write-ahead log in two more files, which must move with the database.
   for (const suffix of ["-wal", "-shm", ""])
     if (existsSync(file + suffix)) writing(file, () => renameSync(file + suffix, aside + suffix));
 }
@@ -77,29 +81,37 @@ async function isDamaged(file: string): Promise<boolean> {
  * @throws InputError if a newer hearsay wrote it
  */
 async function readIndex(name: string, file: string): Promise<readonly Findings[]> {
+  const content = await tryReadIndex(file);
+  if (content === undefined) return [];
+  checkVersion(name, content.version);
+  return content.findings;
+}
+
+/** Returns undefined if there is no readable index. `findings` is empty unless the rows can be trusted. */
+async function tryReadIndex(
+  file: string,
+): Promise<{ version: number; findings: readonly Findings[] } | undefined> {
   const changedAt = (): number | undefined => statSync(file, { throwIfNoEntry: false })?.mtimeMs;
   let database: Database | undefined;
-  let version = 0;
   try {
     const before = changedAt();
-    if (before === undefined) return [];
+    if (before === undefined) return undefined;
     database = openSqlite(file, "read");
-    if (!(await ownTables(database)).includes("versions")) return [];
+    if (!(await ownTables(database)).includes("versions")) return undefined;
     const index = new IndexTables(database);
-    version = await index.version();
+    const version = await index.version();
+    if (version > INDEX_VERSION) return { version, findings: [] };
     const isCurrentIndex = version === INDEX_VERSION && (await isUsableAsIndex(database));
-    const all = isCurrentIndex ? await index.all() : [];
-    // Discard the rows if a writer has changed the file meanwhile. A newer version goes on to `checkVersion` below.
-    if (version <= INDEX_VERSION) return changedAt() === before ? all : [];
+    const findings = isCurrentIndex ? await index.all() : [];
+    // A reader may hold no lock, so a writer can have changed the file meanwhile.
+    const isUnchanged = changedAt() === before;
+    return { version, findings: isUnchanged ? findings : [] };
   } catch (error) {
-    // An unreadable index is treated as empty, because all its data can be read from the records.
-    if (!(error instanceof InputError)) throw error;
+    if (error instanceof InputError) return undefined;
+    throw error;
   } finally {
     await database?.close();
   }
-  // Throws for a newer version. It is outside the `try`, whose `catch` would swallow that InputError.
-  checkVersion(name, version);
-  return [];
 }
 
 async function createIndex(name: string, file: string, database: Database): Promise<IndexTables> {
@@ -150,10 +162,11 @@ async function ownTables(database: Database): Promise<string[]> {
 async function isUsableAsIndex(database: Database): Promise<boolean> {
   const tables = await listTables(database);
   const others = tables.filter(({ isOwn }) => !isOwn);
-  const hasCoreTables = FIRST_TABLES.every((name) => tables.some(({ table }) => table === name));
-  return (
-    others.length === 0 || (hasCoreTables && !others.some(({ table }) => STATEMENTS.has(table)))
-  );
+  if (others.length === 0) return true;
+  // FIRST_TABLES are the tables that every version of the index has.
+  const isComplete = FIRST_TABLES.every((name) => tables.some(({ table }) => table === name));
+  const hasNameClash = others.some(({ table }) => STATEMENTS.has(table));
+  return isComplete && !hasNameClash;
 }
 
 function foreignFileError(file: string): InputError {

@@ -6,7 +6,17 @@ import type { Findings, HistoryEntry, HistoryFigure, HistoryPoint, Placed } from
 /** Increment this when the tables change, so that older indexes are rebuilt. Version 1 lacks the `figures` table. */
 export const INDEX_VERSION = 2;
 
-/** A table is recognised by this text, so a change needs a migration. PostgreSQL has DOUBLE PRECISION for REAL. */
+/**
+ * The columns of each table. The index caches the results (`Findings`) of timing records, which compare two commits,
+ * `base` and `head`, in one row per benchmark. `key` is a record's hash, and `position` is a row's place in the record.
+ * - versions: each INDEX_VERSION that has written to this index.
+ * - records: a summary of each record (its `entry`).
+ * - points: for each timed benchmark, the change `delta`, its confidence interval, and the smallest change that counts.
+ * - figures: for each exact benchmark, such as a file size, the value at both commits.
+ *
+ * hearsay recognises its tables by this text, so a change needs a migration. In PostgreSQL, REAL becomes DOUBLE
+ * PRECISION.
+ */
 export const INDEX_TABLES = {
   versions: "version INTEGER PRIMARY KEY NOT NULL",
   records:
@@ -48,6 +58,7 @@ export class IndexTables {
     const [row] = await this.#database.all(
       `SELECT max(version) AS top FROM ${this.#tablePrefix}versions`,
     );
+    // The maximum of an empty table is NULL, and Number(null) is 0.
     return Number(row?.["top"]);
   }
 
@@ -69,16 +80,11 @@ export class IndexTables {
       'key, id, created_at AS "createdAt", purpose, base, head, class, row_count AS "rows"',
       "records",
     );
-    const byKey = async <Row extends { key: string }>(columns: string, table: string) =>
-      Map.groupBy(
-        await this.#select<Placed<Row>>(`position, ${columns}`, `${table} ORDER BY position`),
-        ({ key }) => key,
-      );
-    const points = await byKey<HistoryPoint>(
+    const points = await this.#selectByRecord<HistoryPoint>(
       'key, row_id AS "row", delta, low, high, floor',
       "points",
     );
-    const figures = await byKey<HistoryFigure>(
+    const figures = await this.#selectByRecord<HistoryFigure>(
       "key, row_id AS id, metric, unit, base, head",
       "figures",
     );
@@ -130,6 +136,18 @@ export class IndexTables {
     for (const table of ["points", "figures", "records"]) {
       await this.#database.run(`DELETE FROM ${this.#tablePrefix}${table}`);
     }
+  }
+
+  /** Groups the rows of a table by their record's key. Each group is ordered by position. */
+  async #selectByRecord<Row extends { key: string }>(
+    columns: string,
+    table: string,
+  ): Promise<Map<string, Placed<Row>[]>> {
+    const rows = await this.#select<Placed<Row>>(
+      `position, ${columns}`,
+      `${table} ORDER BY position`,
+    );
+    return Map.groupBy(rows, ({ key }) => key);
   }
 
   /** The caller must select columns whose names and types match the fields of `Row`; this is not checked. */

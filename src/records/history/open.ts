@@ -6,15 +6,18 @@ import { isAddress, isServer } from "../../shared/postgres/address.js";
 import { pathLabel } from "../../shared/text/file.js";
 import { HistoryStore, type HistoryStorage } from "./store.js";
 
+/**
+ * - read: nothing is written until a record is added.
+ * - write: the store is created or migrated at once. In the other modes, a folder must already exist.
+ * - rebuild: the store is migrated, and its index is rebuilt from the records.
+ */
 type Mode = "read" | "write" | "rebuild";
 
 const ALLOWED = "--store must be a folder or postgres://USER@HOST/DATABASE";
 
 /**
  * @param where a folder, or an address of PostgreSQL
- * @param mode "read": nothing is written before the first `add`, and a folder must exist; "write": the store is created
- *   or migrated at once; "rebuild": also, the index is filled again
- * @throws InputError, one line; nothing stays open
+ * @throws InputError with a one-line message, after closing whatever was opened
  */
 export async function openStore(where: string, mode: Mode): Promise<HistoryStore> {
   const history = new HistoryStore(await openStorage(where, mode));
@@ -30,6 +33,7 @@ export async function openStore(where: string, mode: Mode): Promise<HistoryStore
 
 async function openStorage(where: string, mode: Mode): Promise<HistoryStorage> {
   if (isAddress(where)) return (await import("./postgres.js")).postgresStorage(where);
+  // Any other text that looks like a server's address is not a folder. It may hold a password, so it is not printed.
   if (isServer(where)) throw new InputError(`${ALLOWED}, got an unsupported address`);
   if (where === "") throw new InputError(`${ALLOWED}, got ""`);
   const exists = existsSync(where);

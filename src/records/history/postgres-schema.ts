@@ -1,7 +1,9 @@
 /**
- * Finds, creates and migrates the history's tables in PostgreSQL, which have their own schema. Earlier versions put
- * them beside the user's tables in the current schema, where they are recognised by their columns and record hashes.
- * No table is ever dropped. The table `archive` holds the records, and the others an index of their results.
+ * Finds, creates and migrates the history's tables in PostgreSQL. The table `archive` holds the records, and the others
+ * an index of their results. Together they are a "store". No table is ever dropped.
+ *
+ * A store belongs in a schema that is reserved for it. An "old" store is one that an earlier version of hearsay put
+ * beside the user's tables in the current schema. It is recognised by its columns and record hashes.
  */
 import { InputError } from "../../shared/errors.js";
 import { keyOf } from "./archive.js";
@@ -51,8 +53,8 @@ interface Schema {
 }
 
 interface ExistingSchemas {
-  /** The schema reserved for the history, which may not exist yet. Unrelated to a table's `isOwn`. */
-  readonly own: Schema;
+  /** The schema reserved for the history, which may not exist yet. */
+  readonly reserved: Schema;
   /** The store of an earlier version. */
   readonly old: Schema | undefined;
   /** The first schema of the search path. */
@@ -66,7 +68,7 @@ interface ExistingSchemas {
 export async function findLayout(database: Database): Promise<Layout> {
   let layout!: Layout;
   await database.transaction(async () => {
-    // Otherwise a first writer could move the tables between two queries.
+    // The lock keeps `prepareLayout` in another process from moving the tables between two queries.
     await database.all("SELECT pg_advisory_xact_lock_shared(hashtext(?))", [SCHEMA]);
     layout = await readLayout(database);
   });
@@ -74,21 +76,19 @@ export async function findLayout(database: Database): Promise<Layout> {
 }
 
 async function readLayout(database: Database): Promise<Layout> {
-  const { own: reserved, old } = await findSchemas(database);
+  const { reserved, old } = await findSchemas(database);
   const stores = [reserved, old].filter((schema): schema is Schema =>
     hasHearsayTable(schema, "archive"),
   );
+  // The index comes from one store only: the one in the reserved schema, or else the old one.
   const [indexStore] = stores;
-  // The index comes from one store only: the one in the reserved schema, or else the old one. Without any store no
-  // table is readable, so `indexStore!` is not reached.
-  const isReadable = (table: string): boolean =>
-    hasHearsayTable(indexStore, table) && indexStore!.tables.get(table)!.mayRead;
-  const isCurrent =
-    Object.keys(INDEX_TABLES).every(isReadable) &&
-    (await new IndexTables(database, indexStore!.prefix).version()) === INDEX_VERSION;
+  if (indexStore === undefined) return { archives: [], index: undefined };
+  const hasUsableIndex =
+    Object.keys(INDEX_TABLES).every((table) => hasReadableHearsayTable(indexStore, table)) &&
+    (await new IndexTables(database, indexStore.prefix).version()) === INDEX_VERSION;
   return {
     archives: stores.map(({ prefix }) => prefix),
-    index: isCurrent ? indexStore!.prefix : undefined,
+    index: hasUsableIndex ? indexStore.prefix : undefined,
   };
 }
 
@@ -99,15 +99,15 @@ async function readLayout(database: Database): Promise<Layout> {
 export async function prepareLayout(database: Database): Promise<string> {
   let prefix = "";
   await database.transaction(async () => {
-    // Two first writers would both create the tables.
+    // The lock keeps two processes from creating the tables at the same time.
     await database.all("SELECT pg_advisory_xact_lock(hashtext(?))", [SCHEMA]);
     const found = await findSchemas(database);
-    const schema = hasHearsayTable(found.own, "archive")
-      ? found.own
+    const schema = hasHearsayTable(found.reserved, "archive")
+      ? found.reserved
       : await chooseSchema(database, found);
     prefix = schema.prefix;
     await createMissingTables(database, schema.name);
-    // Records that an earlier version has added since the move, or those of a store that could not be moved.
+    // An old store remains if it could not be moved, or if an earlier version has recreated it. Copy its records.
     const { old } = await findSchemas(database);
     if (old !== undefined && old.prefix !== prefix) {
       await database.run(
@@ -126,7 +126,7 @@ export async function prepareLayout(database: Database): Promise<string> {
  */
 async function chooseSchema(
   database: Database,
-  { own: reserved, old, current }: ExistingSchemas,
+  { reserved, old, current }: ExistingSchemas,
 ): Promise<Schema> {
   const rights = await rightsIn(database, reserved.name);
   const tables = [...(old?.tables.values() ?? [])];
@@ -143,7 +143,7 @@ async function findSchemas(database: Database): Promise<ExistingSchemas> {
   const [row] = await database.all("SELECT coalesce(current_schema(), 'public') AS name");
   const current = String(row!["name"]);
   const reserved = await inspectSchema(database, historySchemaName(current));
-  if (hasHearsayTable(reserved, "versions") && reserved.tables.get("versions")!.mayRead) {
+  if (hasReadableHearsayTable(reserved, "versions")) {
     checkVersion(STORE_NAME, await new IndexTables(database, reserved.prefix).version());
   }
   const foreignTable = [...reserved.tables].find(([, { isOwn }]) => !isOwn);
@@ -156,10 +156,13 @@ async function findSchemas(database: Database): Promise<ExistingSchemas> {
     reserved.name === current
       ? undefined
       : await findOldStore(database, await inspectSchema(database, current));
-  return { own: reserved, old, current };
+  return { reserved, old, current };
 }
 
-/** Each search path has its own history, as it had when the tables were in the current schema. */
+/**
+ * The name of the reserved schema. Each current schema has a separate history: "public" has "hearsay_history", and
+ * "team" has "hearsay_history_team". If the name would be too long, a hash replaces "team".
+ */
 function historySchemaName(current: string): string {
   if (current === "public") return SCHEMA;
   if (current.startsWith(SCHEMA)) return current;
@@ -172,14 +175,20 @@ async function findOldStore(database: Database, schema: Schema): Promise<Schema 
   if (!hasHearsayTable(schema, "archive")) return undefined;
   const hasIndex = FIRST_TABLES.every((table) => hasHearsayTable(schema, table));
   if (!hasIndex && !schema.tables.get("archive")!.mayRead) return undefined;
-  // Checks a few records, because one may be damaged.
+  // In hearsay's archive, each key is the hash of its text. Check a few records, because one may be damaged.
   const rows = await database.all(`SELECT key, text FROM ${schema.prefix}archive LIMIT 3`);
   const isOurs =
     rows.length === 0 ? hasIndex : rows.some(({ key, text }) => keyOf(String(text)) === key);
-  if (!isOurs) return undefined;
+  return isOurs ? recheckVersionsTable(database, schema) : undefined;
+}
+
+/**
+ * Returns the schema with `isOwn` of its `versions` table decided by the table's content. A user's table could have the
+ * same single column of numbers, but an old store has only the values 1 and 2 in it.
+ */
+async function recheckVersionsTable(database: Database, schema: Schema): Promise<Schema> {
   const versions = schema.tables.get("versions");
   if (versions?.isOwn !== true || !versions.mayRead) return schema;
-  // A table with one column of numbers proves little. Earlier versions wrote only 1 and 2 into it.
   const unknownVersions = await database.all(
     `SELECT 1 FROM ${schema.prefix}versions WHERE version NOT IN (1, 2)`,
   );
@@ -190,7 +199,13 @@ async function findOldStore(database: Database, schema: Schema): Promise<Schema 
   return { ...schema, tables };
 }
 
-/** The columns of each relation in the form of CREATE TABLE, and whether it has hearsay's primary key. */
+/**
+ * Describes tables, views and other relations, one per row. Its parameters are a schema and comma-separated names.
+ * - hasKey: it is an ordinary table with hearsay's primary key, which is the first two columns of `points` and
+ *   `figures`, and the first column of the others.
+ * - mayMove: the user has the rights of its owner.
+ * - columns: as in CREATE TABLE, but without the primary key, such as "key TEXT NOT NULL, text TEXT NOT NULL".
+ */
 const RELATIONS = `
   SELECT c.relname AS name, c.relkind = 'r' AND k.conkey = CASE WHEN c.relname IN ('points', 'figures')
       THEN '{1,2}'::int2[] ELSE '{1}'::int2[] END AS "hasKey",
@@ -206,8 +221,8 @@ async function inspectSchema(database: Database, name: string): Promise<Schema> 
   const rows = await database.all(RELATIONS, [name, [...TABLES.keys()].join()]);
   const tables = rows.map((row): [string, Table] => {
     const table = String(row["name"]);
-    const columns = TABLES.get(table)!.replace(/, PRIMARY KEY \(.*\)| PRIMARY KEY/, "");
-    const isOwn = Boolean(row["hasKey"]) && row["columns"] === columns;
+    const expectedColumns = TABLES.get(table)!.replace(/, PRIMARY KEY \(.*\)| PRIMARY KEY/, "");
+    const isOwn = Boolean(row["hasKey"]) && row["columns"] === expectedColumns;
     return [table, { isOwn, mayRead: Boolean(row["mayRead"]), mayMove: Boolean(row["mayMove"]) }];
   });
   return { name, prefix: `${quoted(name)}.`, tables: new Map(tables) };
@@ -225,8 +240,10 @@ async function rightsIn(database: Database, schema: string): Promise<Rights> {
       "has_database_privilege(current_database(), 'CREATE') AS beside",
     [schema],
   );
-  // `inside` is the right to create tables in the schema, or null if it does not exist. `beside` is that to create it.
-  return { exists: row!["inside"] !== null, mayCreate: Boolean(row!["inside"] ?? row!["beside"]) };
+  const { inside: mayCreateTables, beside: mayCreateSchema } = row!;
+  // The subquery gives null if the schema does not exist.
+  const exists = mayCreateTables !== null;
+  return { exists, mayCreate: Boolean(mayCreateTables ?? mayCreateSchema) };
 }
 
 /** Every user who may use the current schema may use the new one. The rights on the tables decide what they can read. */
@@ -295,6 +312,10 @@ async function listGrants(
 
 function hasHearsayTable(schema: Schema | undefined, table: string): boolean {
   return schema?.tables.get(table)?.isOwn === true;
+}
+
+function hasReadableHearsayTable(schema: Schema, table: string): boolean {
+  return hasHearsayTable(schema, table) && schema.tables.get(table)!.mayRead;
 }
 
 function quoted(name: string): string {

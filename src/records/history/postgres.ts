@@ -12,6 +12,8 @@ import type { HistoryStorage } from "./store.js";
 /** @throws InputError with a message that omits the address, which may contain a password */
 export async function postgresStorage(address: string): Promise<HistoryStorage> {
   const database = databaseOf((await connect("--store", address)).client);
+  // Which schemas hold the records, and which holds the index. Each is given as a prefix for table names, such as
+  // `"hearsay_history".`. Earlier versions of hearsay use another schema, so records can be in two until `prepare`.
   let layout: Layout;
   try {
     layout = await findLayout(database);
@@ -69,24 +71,28 @@ function databaseOf(client: Client): Database {
  * @param schemaPrefixes the schemas to read from; after `prepare` there is only one, which is also written to
  */
 function tableArchive(database: Database, schemaPrefixes: () => readonly string[]): Archive {
-  const select = async (column: string, where = "", ...values: string[]): Promise<string[]> => {
-    const found: SqlRow[][] = [];
+  const selectFromAllSchemas = async (
+    column: string,
+    where = "",
+    ...values: string[]
+  ): Promise<string[]> => {
+    const cells: string[] = [];
     for (const prefix of schemaPrefixes()) {
-      found.push([
-        ...(await database.all(`SELECT ${column} FROM ${prefix}archive ${where}`, values)),
-      ]);
+      const rows = await database.all(`SELECT ${column} FROM ${prefix}archive ${where}`, values);
+      for (const row of rows) cells.push(String(row[column]));
     }
-    return found.flat().map((row) => String(row[column]));
+    return cells;
   };
   return {
-    keys: async () => [...new Set(await select("key"))],
+    keys: async () => [...new Set(await selectFromAllSchemas("key"))],
     put: (key, text) =>
       database.run(
         `INSERT INTO ${schemaPrefixes()[0]!}archive VALUES (?, ?) ON CONFLICT DO NOTHING`,
         [key, text],
       ),
     get: async (key) => {
-      const [text = ""] = await select("text", "WHERE key = ?", key);
+      // A key is the hash of its text, which `checkedText` verifies. A missing record fails that check too.
+      const [text = ""] = await selectFromAllSchemas("text", "WHERE key = ?", key);
       return checkedText(`record ${key} of ${STORE_NAME}`, key, text);
     },
   };

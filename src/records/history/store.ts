@@ -1,7 +1,9 @@
 /**
- * The benchmark history: an archive of timing records, plus an index of their results (findings.ts). The index is only
- * a cache: whatever it lacks is read from the records. So readers never write, and a writer that is killed midway
- * leaves nothing to repair.
+ * The benchmark history: an archive of timing records, plus an index of each record's "findings", which are its
+ * summary (`entry`) and its results. A record's key is the hash of its text.
+ *
+ * The index is only a cache: whatever it lacks is read from the records. So readers never write, and a writer that is
+ * killed midway leaves nothing to repair.
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -55,7 +57,8 @@ export class HistoryStore {
     for (const key of await this.#storage.archive.keys()) {
       if (!known.has(key)) await index.add(findingsOf(key, await this.read(key)));
     }
-    return (this.#index = index);
+    this.#index = index;
+    return index;
   }
 
   /** @throws InputError for a partial record or a shard */
@@ -97,10 +100,12 @@ export class HistoryStore {
     return parseTimingRecord(`${this.name}, record ${key}`, await this.#storage.archive.get(key));
   }
 
+  /** The results of the timed benchmarks of all records. */
   async points(): Promise<readonly HistoryPoint[]> {
     return (await this.#all()).flatMap(({ points }) => points.map(withoutPosition));
   }
 
+  /** The exact results of all records, such as counts and file sizes. */
   async figures(): Promise<readonly HistoryFigure[]> {
     return (await this.#all()).flatMap(({ figures }) => figures.map(withoutPosition));
   }
@@ -110,10 +115,12 @@ export class HistoryStore {
    * @returns how many there are
    */
   async rebuild(): Promise<number> {
-    const index = (this.#index ??= await this.#storage.prepare());
-    const all = await this.#collect([]);
+    this.#index ??= await this.#storage.prepare();
+    const index = this.#index;
+    const all = await this.#collect();
     await index.replace([...all.values()]);
-    return (this.#findings = all).size;
+    this.#findings = all;
+    return all.size;
   }
 
   close(): Promise<void> {
@@ -125,8 +132,8 @@ export class HistoryStore {
     return [...this.#findings.values()];
   }
 
-  /** The findings of every record in the archive, in the order of the keys. */
-  async #collect(indexed: readonly Findings[]): Promise<Map<string, Findings>> {
+  /** The findings of every record in the archive, sorted by key. Only records that are not in `indexed` are read. */
+  async #collect(indexed: readonly Findings[] = []): Promise<Map<string, Findings>> {
     const known = new Map(indexed.map((findings) => [findings.entry.key, findings]));
     const all = new Map<string, Findings>();
     for (const key of (await this.#storage.archive.keys()).toSorted()) {
@@ -136,6 +143,7 @@ export class HistoryStore {
   }
 }
 
+/** Drops a result's position in its record, which the index needs only to keep the results in order. */
 function withoutPosition<Result>({ position: _, ...result }: Placed<Result>): Result {
   return result as Result;
 }

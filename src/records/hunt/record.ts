@@ -65,7 +65,7 @@ export type FindingKind =
   | "counts"
   | "error";
 
-/** What went wrong in one case. */
+/** What went wrong in one case. `Breach` supplies the violated `law` and the evidence, such as the node at fault. */
 export interface Finding extends Omit<Breach, "at"> {
   readonly kind: FindingKind;
   /** A one-line description with all known details. */
@@ -95,7 +95,7 @@ export interface Failure extends Finding {
     /** Real time since the start of the hunt. */
     readonly elapsedMs: number;
   };
-  /** The kinds of faults in `case` that the subject does not claim to survive. Only a flag brings them into a hunt. */
+  /** The kinds of faults in `case` that the subject does not claim to survive. A hunt uses them only on request. */
   readonly excluded?: readonly FaultKind[];
   /** The number of cases that showed this failure. */
   readonly count: number;
@@ -117,12 +117,12 @@ export interface HuntResult {
   /** The outcome of each kept case, in order. */
   readonly kept: readonly KeptOutcome[];
   /**
-   * The file of kept failures (which may not exist yet), and how many this hunt added. A replay has this field only
-   * with --keep.
+   * The file of kept failures (which may not exist yet), and how many this hunt added. A replay, which only repeats
+   * a given case, has this field only with --keep.
    */
   readonly keptIn?: {
     readonly file: string;
-    /** The file beside the project's folder, whose cases ran after those of `file`. */
+    /** If `file` is inside the subject's folder: an earlier file beside that folder. Its cases ran after `file`'s. */
     readonly olderFile?: string;
     readonly added: number;
     readonly isReplay?: true;
@@ -136,6 +136,7 @@ export interface HuntResult {
     readonly sometimes: readonly { readonly law: string; readonly cases: number }[];
   };
   readonly tried: Tried;
+  /** Why the hunt stopped: it ran all its cases, used up its time budget, found a failure, or was interrupted. */
   readonly ended: "cases" | "budget" | "failure" | "interrupt";
   readonly elapsedMs: number;
 }
@@ -146,13 +147,24 @@ export type KeptOutcome =
   | { readonly outcome: "fails"; readonly failure: number }
   | { readonly outcome: "refused"; readonly reason: string };
 
-/** A reason why a hunt without failures is inconclusive. */
+/**
+ * A reason why a hunt without failures is inconclusive.
+ * - no law: the subject declares no properties.
+ * - no case: no case ran to completion.
+ * - no fault: no case had a fault.
+ * - no effect: no fault had an effect on the nodes.
+ * - no message: no node sent a message.
+ * - unjudged: in some cases, the workload (the simulated clients' requests) could not be judged right or wrong.
+ * - never happened: a `sometimes` property was not true in any case.
+ * - lost again: a liveness property keeps flapping in a case, but not when the case's faults are removed.
+ * - kept case: the subject refused to run the kept case with this number, starting at 1.
+ * - refused: the subject refused to run too many of the random cases.
+ */
 export type Doubt =
   | { readonly kind: "no law" | "no case" | "no fault" | "no effect" | "no message" }
   | { readonly kind: "unjudged"; readonly cases: number; readonly reason: string }
   | { readonly kind: "never happened"; readonly law: string }
   | {
-      /** A liveness property keeps flapping in this case, but not when its faults are removed. */
       readonly kind: "lost again";
       readonly law: string;
       readonly case: Case;
@@ -169,7 +181,10 @@ export type Doubt =
     }
   | { readonly kind: "refused"; readonly cases: number; readonly reason: string };
 
-/** Statistics of the search, not counting the trials that shrinking ran. */
+/**
+ * Statistics of the search, not counting the trials that shrinking ran. `NodeNotes` adds the unsupported APIs that
+ * nodes called, and the errors after which nodes were restarted.
+ */
 export interface Tried extends NodeNotes {
   /** Random cases that ran. */
   readonly cases: number;
