@@ -8,6 +8,10 @@ import type { TimeCurve } from "./sweep/record.js";
 import { quantile } from "../shared/statistics/quantile.js";
 import { sum } from "../shared/statistics/sum.js";
 
+/**
+ * `series` holds parallel arrays: the ascending times in `time`, and the values at those times in `coverage` and in
+ * each of the named `measures`. `stopped` is the reason why the trial ended.
+ */
 type Trial = Pick<TrialRecord, "series" | "stopped">;
 
 /**
@@ -32,30 +36,30 @@ export function timeCurve(
   pointsMax = Infinity,
 ): TimeCurve | undefined {
   const trialSeries = trials.map((trial) => ({
-    ...trial.series,
+    times: trial.series.time,
     values: seriesIn(trial, name) ?? [],
   }));
   if (trialSeries.length === 0 || trialSeries.some(({ values }) => values.length === 0))
     return undefined;
-  const ends = trialSeries.map(({ time }) => time.at(-1)!);
-  // A trial that reached its coverage or went quiet ended by itself. Any other was cut off, and nothing is known after
-  // its end, so the curve ends with the earliest of them.
-  const cutOffEnds = ends.filter(
-    (_, index) => !["coverage", "quiescent"].includes(trials[index]!.stopped),
+  const ends = trials.map(endOf).sort((a, b) => a - b);
+  // Nothing is known about a trial after it was cut off. So the curve ends at the first cut-off, if there is one.
+  const cutOffEnds = trials.filter(wasCutOff).map(endOf);
+  const curveEnd = cutOffEnds.reduce((least, end) => Math.min(least, end), ends.at(-1)!);
+  const majorityEndedAt = ends[Math.floor(ends.length / 2)]!;
+  const medianEnd = name === COVERAGE ? curveEnd : Math.min(curveEnd, majorityEndedAt);
+  const allTimes = new Set(
+    trialSeries.flatMap(({ times }) => times.filter((time) => time <= curveEnd)),
   );
-  const sortedEnds = ends.toSorted((a, b) => a - b);
-  const curveEnd = cutOffEnds.reduce((least, end) => Math.min(least, end), sortedEnds.at(-1)!);
-  const halfEndedAt = sortedEnds[Math.floor(sortedEnds.length / 2)]!;
-  const medianEnd = name === COVERAGE ? curveEnd : Math.min(curveEnd, halfEndedAt);
-  const times = new Set(trialSeries.flatMap(({ time }) => time.filter((each) => each <= curveEnd)));
   // For each trial, the index of its latest point at or before the current time.
   const cursors = trialSeries.map(() => 0);
   const curve: TimeCurve = { time: [], median: [], mean: [], low: [], high: [], running: [] };
-  for (const time of thinTimes(times, medianEnd, pointsMax)) {
-    const values = trialSeries.flatMap((trial, index) => {
-      while ((trial.time[cursors[index]! + 1] ?? Infinity) <= time) cursors[index]!++;
-      return trial.values[cursors[index]!] ?? [];
-    });
+  for (const time of thinTimes(allTimes, medianEnd, pointsMax)) {
+    const values: number[] = [];
+    for (const [index, trial] of trialSeries.entries()) {
+      cursors[index] = advanceTo(time, trial.times, cursors[index]!);
+      const value = trial.values[cursors[index]] ?? null;
+      if (value !== null) values.push(value);
+    }
     // A value such as Infinity is stored as null. The other trials alone would give a wrong median.
     if (values.length < trialSeries.length) {
       curve.hasGaps = true;
@@ -70,6 +74,22 @@ export function timeCurve(
     curve.running.push(ends.filter((end) => end >= time).length);
   }
   return curve;
+}
+
+function endOf({ series }: Trial): number {
+  return series.time.at(-1)!;
+}
+
+/** A trial ends by itself when it reaches its target coverage or goes quiet. Any other trial was cut off. */
+function wasCutOff({ stopped }: Trial): boolean {
+  return stopped !== "coverage" && stopped !== "quiescent";
+}
+
+/** Moves an index into `times` forward, to the last entry at or before `time`. */
+function advanceTo(time: number, times: readonly number[], startIndex: number): number {
+  let index = startIndex;
+  while (index + 1 < times.length && times[index + 1]! <= time) index++;
+  return index;
 }
 
 /** Removes floating-point noise: 5.200000000000001 becomes 5.2. */

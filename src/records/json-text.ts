@@ -43,14 +43,20 @@ function errorLine(text: string, { message }: Error): string {
   return ` in line ${text.slice(0, at).split("\n").length}`;
 }
 
-/** V8 gives either a position, or only the characters around it. */
+/**
+ * Finds the offset of a syntax error from V8's message, which has either a position or an excerpt of the text:
+ *
+ *     Expected double-quoted property name in JSON at position 8
+ *     Unexpected token 'o', ...""second": oops, "thi"... is not valid JSON
+ */
 function errorOffset(text: string, message: string): number | null {
   const [, position] = /at position (\d+)/.exec(message) ?? [];
   if (position !== undefined) return Number(position);
-  const [, ellipsis, around] =
+  const [, leadingDots, excerpt] =
     /', (\.\.\.)?"(.*)"(?:\.\.\.)? is not valid JSON$/s.exec(message) ?? [];
   // Only an excerpt that starts with "..." has the error at a known distance from its start.
-  return ellipsis === undefined ? null : text.indexOf(around!) + V8_CONTEXT_CHARS;
+  if (leadingDots === undefined) return null;
+  return text.indexOf(excerpt!) + V8_CONTEXT_CHARS;
 }
 
 /** A string, or a number that JSON does not have: NaN and Infinity of Python and C++, -nan(ind) of MSVC. */
@@ -63,10 +69,9 @@ export function parseToolJson(place: string, text: string): unknown {
     return parseJson(place, text);
   } catch (error) {
     if (!/nan|inf/i.test(text)) throw error;
-    return parseJson(
-      place,
-      text.replace(STRING_OR_NOT_FINITE, (_, string?: string) => string ?? "null"),
-    );
+    // Strings are matched too, and put back unchanged, so that a "nan" inside one is not replaced.
+    const withNulls = text.replace(STRING_OR_NOT_FINITE, (_, string?: string) => string ?? "null");
+    return parseJson(place, withNulls);
   }
 }
 

@@ -12,11 +12,9 @@ export const HEAD_BYTES = 65_536;
  */
 export function ownName(file: string, mayReplace: (file: string) => boolean = () => false): string {
   const extension = extname(file);
+  const stem = file.slice(0, file.length - extension.length);
   for (let number = 1; ; number++) {
-    const name =
-      number === 1
-        ? file
-        : `${file.slice(0, file.length - extension.length)}-${number}${extension}`;
+    const name = number === 1 ? file : `${stem}-${number}${extension}`;
     const found = lstatSync(name, { throwIfNoEntry: false });
     if (found === undefined || (found.isFile() && mayReplace(name))) return name;
   }
@@ -38,11 +36,15 @@ export function readHead(file: string): string {
   }
 }
 
+/** Most records begin like `{ "schema": "hearsay.record/2"`. */
+const RECORD_START = /^\{\s*"schema":\s*"hearsay\./;
+/** A timing record has a number as its schema, and begins like `{ "schema": 1, "kind": "measure"`. */
+const TIMING_RECORD_START = /^\{\s*"schema":\s*\d+,\s*"kind":\s*"measure"/;
+
 /**
  * True for a file that begins with one record of hearsay. A list of records, as `report --json` writes it, is not one.
  */
 export function isRecordFile(file: string): boolean {
-  return /^\{\s*("schema":\s*"hearsay\.|"schema":\s*\d+,\s*"kind":\s*"measure")/.test(
-    readHead(file),
-  );
+  const head = readHead(file);
+  return RECORD_START.test(head) || TIMING_RECORD_START.test(head);
 }

@@ -30,29 +30,37 @@ export function* recordText(value: unknown): Generator<string> {
  * @param newline a line break, followed by the indentation of the line on which the value starts
  */
 function* pieces(value: unknown, newline: string): Generator<string> {
-  const entries = entriesOf(value);
-  if (entries === undefined) {
+  const children = childrenOnOwnLines(value);
+  if (children.length === 0) {
     yield JSON.stringify(value) ?? "null";
     return;
   }
   const [open, close] = Array.isArray(value) ? "[]" : "{}";
-  let separator = `${open}${newline} `;
-  for (const [name, each] of entries) {
-    yield `${separator}${name}`;
-    yield* pieces(each, `${newline} `);
-    separator = `,${newline} `;
+  const indentedNewline = `${newline} `;
+  let separator = `${open}${indentedNewline}`;
+  for (const child of children) {
+    yield `${separator}${child.prefix}`;
+    yield* pieces(child.value, indentedNewline);
+    separator = `,${indentedNewline}`;
   }
   yield `${newline}${close}`;
 }
 
-/** The entries of a value that takes several lines, each with its key as written. Undefined for a value on one line. */
-function entriesOf(value: unknown): (readonly [string, unknown])[] | undefined {
-  if (typeof value !== "object" || value === null) return undefined;
+/** A property of an object, or an element of an array. */
+interface Child {
+  /** The text before the value: `"key": ` for a property, and nothing for an element. */
+  readonly prefix: string;
+  readonly value: unknown;
+}
+
+/** The children that each start a new line. A primitive, an array of primitives and an empty object have none. */
+function childrenOnOwnLines(value: unknown): Child[] {
+  if (typeof value !== "object" || value === null) return [];
   if (Array.isArray(value)) {
-    const isPlain = value.every((each) => typeof each !== "object" || each === null);
-    return isPlain ? undefined : value.map((each: unknown) => ["", each]);
+    const hasOnlyPrimitives = value.every((each) => typeof each !== "object" || each === null);
+    return hasOnlyPrimitives ? [] : value.map((each: unknown) => ({ prefix: "", value: each }));
   }
-  const entries = Object.entries(value).filter(([, each]) => each !== undefined);
-  if (entries.length === 0) return undefined;
-  return entries.map(([name, each]) => [`${JSON.stringify(name)}: `, each]);
+  return Object.entries(value)
+    .filter(([, each]) => each !== undefined)
+    .map(([key, each]: [string, unknown]) => ({ prefix: `${JSON.stringify(key)}: `, value: each }));
 }

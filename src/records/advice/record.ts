@@ -1,7 +1,9 @@
 /**
- * The record of `hearsay advise`. To keep secrets out, it stores only numbers, known key names and
- * line numbers: no paths, other text or hashes from the user's files. Files are numbered in reading
- * order.
+ * The record of `hearsay advise`, which reads the configuration of a real cluster, simulates failures in it, and
+ * proposes new values for its settings ("keys"). The whole record is `adviceRecordSchema`, at the end of this file.
+ *
+ * To keep secrets out, the record stores only numbers, known key names and line numbers: no paths, other text or hashes
+ * from the user's files. Files are numbered in reading order.
  *
  * An "alarm" is the system's reaction to a node that it believes has failed. A "pause" is a simulated freeze of a node,
  * and a "stall" is a real one, read from --stalls.
@@ -12,8 +14,10 @@ import { goalSchema, summarySchema } from "../run/record.js";
 
 /** A location in the user's files: the file's number, and a line. */
 const place = { file: z.int().nullable(), line: z.int().nullable() };
+/** Parameters of the simulated protocol, by name. */
 const parametersSchema = z.record(z.string(), z.union([z.number(), z.string()]));
 
+/** One edit in the diff that turns the user's configuration into the proposed one. */
 const hunkSchema = z.strictObject({
   /**
    * What the hunk changes:
@@ -55,10 +59,11 @@ const curveSchema = z.strictObject({
   asked: pointSchema.nullable(),
 });
 
-/** The estimated needless failovers per week that the stalls from --stalls cause, with lower and upper bounds. */
+/** An alarm is "needless" if the node only stalled. This is their estimated number per week, with its bounds. */
 const perWeek = { perWeek: z.number(), low: z.number(), high: z.number() };
 /**
- * Stalls up to `harmlessMs` count as harmless. Where that exceeds `safeMs`, it is an assumption rather than a proof.
+ * The needless alarms of one configuration. The estimate counts stalls up to `harmlessMs` as harmless. Where that
+ * exceeds the curve's `safeMs`, it is an assumption rather than a proof.
  */
 const needlessSchema = z.strictObject({ ...perWeek, harmlessMs: z.number() });
 
@@ -67,21 +72,23 @@ const causesSchema = z.array(
   z.strictObject({ text: z.string(), trials: z.int(), lateMs: z.number().nullable() }),
 );
 
-/**
- * Trials in which one zone or host fails. `of` is the number of zones or hosts, `nodes` the number of nodes that fail
- * with it, and `ms.count` the number of trials in which the cluster recovered.
- */
+/** The trials in which the cluster loses a whole zone or host. */
 const lossSchema = z.strictObject({
   unit: z.enum(["zone", "host"]),
+  /** The number of zones or hosts in the cluster. */
   of: z.int(),
+  /** The number of nodes in the one that is lost. */
   nodes: z.int(),
   /**
-   * Set if the layout was read from CLUSTER NODES, and its most critical host fails. Otherwise the layout is assumed.
+   * Set if the placement of nodes on hosts was read from Redis's CLUSTER NODES. The most critical host is then the one
+   * that is lost. Otherwise the placement is assumed.
    */
   isRead: z.literal(true).optional(),
+  /** The name of the timed quantity in the simulator, and its label in the report. */
   measure: z.string(),
   label: z.string(),
   trials: z.int(),
+  /** Statistics of that time. Their `count` is the number of trials in which the cluster recovered. */
   ms: summarySchema,
   causes: causesSchema,
   command: z.string(),
@@ -90,10 +97,11 @@ const lossSchema = z.strictObject({
 /** What remains after a host is lost. `file` and `line` point to one of its nodes in the output of CLUSTER NODES. */
 const hostRiskSchema = z.strictObject({ ...place, mastersUp: z.int(), shardsLost: z.int() });
 
+/** The real hosts of a Redis Cluster. */
 const hostsSchema = z.strictObject({
   count: z.int(),
   masters: z.int(),
-  /** The hosts whose loss would take down a shard, or the majority of the masters. */
+  /** The critical hosts: those whose loss would take down a shard, or the majority of the masters. */
   risks: z.array(hostRiskSchema),
   /**
    * The proposed fix: after CLUSTER FAILOVER on `replicas`, `risksLeft` critical hosts remain. `loss` simulates losing
@@ -108,9 +116,10 @@ const hostsSchema = z.strictObject({
     .optional(),
 });
 
+/** How the value of one key trades a fast reaction to a crash against needless alarms. */
 const tradeOffSchema = z.strictObject({
   key: z.string(),
-  /** One per value of `key`. `ms` is the mean of the main measure, `answers.times[0]`. */
+  /** One per value of `key`. `ms` is the mean of the main time after a crash, `answers.times[0]`. */
   points: z.array(
     z.strictObject({
       value: z.string(),
@@ -127,8 +136,8 @@ const answersSchema = z.strictObject({
   /** The seed of the first trial. A proposed change is verified with seeds that the search did not use. */
   seed: z.int().optional(),
   /**
-   * For each measure, the time in ms from a crash to its event. The first measure is the main one. `count` is the
-   * number of trials in which the event happened.
+   * The times from a crash to later events, such as its detection. The first is the main one. `ms.count` is the number
+   * of trials in which the event happened.
    */
   times: z.array(z.strictObject({ measure: z.string(), label: z.string(), ms: summarySchema })),
   causes: causesSchema.optional(),
@@ -144,13 +153,15 @@ const answersSchema = z.strictObject({
   /** Alarms in runs without a crash: false alarms per node per hour, or for etcd, elections per hour. */
   alarms: z.array(
     z.strictObject({
+      /** The share of packets that the network dropped in this run. */
       loss: z.number(),
       perHour: z.number(),
+      /** The simulated time. `nodeHours` multiplies it by the number of nodes, and is set if the rate is per node. */
       hours: z.number(),
       nodeHours: z.number().optional(),
     }),
   ),
-  /** The goals. If --longest-pause is given, it is the last one. */
+  /** The user's goals for this configuration. If --longest-pause is given, it is the last one. */
   goals: z.array(goalSchema),
   /** The command that repeats the trials with a crash. */
   command: z.string(),
@@ -162,7 +173,7 @@ const answersSchema = z.strictObject({
 const growthSchema = z.strictObject({
   nodes: z.int(),
   by: z.enum(["trials", "formula"]),
-  /** The mean of the main measure, `answers.times[0]`. */
+  /** The mean of the main time after a crash, `answers.times[0]`. */
   ms: z.number().nullable(),
   longestPauseMs: z.number().nullable(),
   /** The number of trials behind `longestPauseMs`. */
@@ -214,6 +225,7 @@ export const adviceRecordSchema = z.strictObject({
     .strictObject({
       form: z.enum(["column", "histogram"]),
       count: z.number(),
+      /** The length of time that the file covers. */
       overMs: z.number(),
       /** `nodes` counts the nodes in the file. `exposed` counts the cluster's nodes whose stall can cause an alarm. */
       nodes: z.int(),
@@ -228,7 +240,6 @@ export const adviceRecordSchema = z.strictObject({
   tradeOff: tradeOffSchema.optional(),
   notes: z.array(z.strictObject({ text: z.string(), ...place })),
   answers: answersSchema,
-  /** The real hosts of a Redis Cluster. */
   hosts: hostsSchema.optional(),
   growth: z.array(growthSchema),
   /**

@@ -1,7 +1,8 @@
 /**
- * The record of `hearsay bench`, which times each kernel in several implementations ("variants"). It holds the raw
- * times in round order, in nanoseconds per operation, and the digests of the results. A ratio is a variant's time
- * divided by WASM's.
+ * The record of `hearsay bench`, which times each kernel in several implementations ("variants").
+ *
+ * The timing is repeated in rounds, which are not gossip rounds. In each round, the variants take turns to run timed
+ * blocks of calls. Times are in nanoseconds per operation, such as per key inserted.
  */
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMAS } from "../head.js";
@@ -17,7 +18,7 @@ const benchVariantSchema = z.strictObject({
   status: z.enum(["timed", "wrong", "missing"]),
   /** Why the variant is wrong, or how to install a missing one. For a timed variant, why it has no ratio. */
   note: z.string().nullable(),
-  /** The digest of the result. Null for another library whose results cannot equal ours and were checked in another way. */
+  /** A hash of the result. Null for another library whose results cannot equal ours and were checked in another way. */
   digest: z
     .string()
     .regex(/^[0-9a-f]{16}$/)
@@ -29,7 +30,10 @@ const benchVariantSchema = z.strictObject({
   overWasm: z
     .strictObject({ ratio: time, ci95: z.tuple([time.nullable(), time.nullable()]) })
     .nullable(),
-  /** A sample is the mean of `operations` consecutive operations. p99 is null for too few samples. */
+  /**
+   * Percentiles of many short timings ("samples"). Each sample is the mean time of `operations` consecutive operations.
+   * p99 is null if there are too few samples.
+   */
   samples: z
     .strictObject({
       count: z.int().min(1),
@@ -46,15 +50,24 @@ const benchVariantSchema = z.strictObject({
 export const benchRowSchema = z.strictObject({
   id: z.string(),
   title: z.string(),
+  /**
+   * What the time includes:
+   * - "compute": only the kernel, on data that is already in its memory.
+   * - "call": also one call per operation, with its arguments.
+   * - "end-to-end": everything that a user of the kernel's class pays for.
+   */
   scope: z.enum(["compute", "call", "end-to-end"]),
+  /** The name of one operation, such as "key" or "node". */
   operation: z.string(),
   size: z.int().min(1),
-  /** Whether this is the size at which the bench is judged. */
+  /** Whether this is the bench's main size. */
   headline: z.boolean(),
+  /** The operations that one run of the bench does, and the bytes that it reads or writes. */
   operations: z.int().min(1),
   workingSetBytes: z.number().min(0),
   /**
-   * Present only for a whole gossip round. Its size is the number of nodes, and each of its times comes from one trial.
+   * The number of worker threads. Present only if the row times a whole simulated gossip round instead of a kernel.
+   * `size` is then the number of nodes, and each time comes from one trial.
    */
   workers: z.int().min(1).optional(),
   /** The share of processor time that other programs took. */
@@ -76,8 +89,9 @@ export const benchRecordSchema = z.strictObject({
   schema: z.enum(RECORD_SCHEMAS),
   kind: z.literal("bench"),
   ...measuredFields,
-  /** Rounds per bench, and the time of each variant in a round. */
+  /** The number of rounds per bench. */
   rounds: z.int().min(1),
+  /** About how long each variant runs in one round. */
   blockMs: z.number().positive(),
   seed: z.int(),
   rows: z.array(benchRowSchema),

@@ -1,4 +1,4 @@
-/** Converts the times of a variant to the form in which they are stored. */
+/** Converts the times of a variant (one implementation of a benchmark) to the form in which they are stored. */
 import { pairedRatio } from "../../shared/statistics/interval.js";
 import { median, quantile } from "../../shared/statistics/quantile.js";
 import type { BenchVariant } from "./record.js";
@@ -9,19 +9,19 @@ export const P99_SAMPLES_MIN = 300;
 export interface VariantTimes {
   readonly name: string;
   readonly digest: string | null;
-  /** Nanoseconds per operation in each round. */
+  /** Nanoseconds per operation in each round of timing. */
   readonly ns: readonly number[];
   /** Whether the variant reached a steady speed. */
   readonly isSettled: boolean;
-  /** Nanoseconds per operation in each sample, and the operations per sample. */
+  /** Many short timings, for percentiles: the nanoseconds per operation in each, and the operations that each covers. */
   readonly samples?: { readonly ns: readonly number[]; readonly operations: number };
 }
 
-/** Pairs each variant with WASM, round by round. There is no ratio unless both have settled. */
+/** Summarises the times of each variant, and compares them with those of WASM. */
 export function timedVariants(variants: readonly VariantTimes[]): BenchVariant[] {
-  const wasm = variants.find(({ name, isSettled }) => name === "wasm" && isSettled)?.ns ?? [];
+  const settledWasm = variants.find(({ name, isSettled }) => name === "wasm" && isSettled);
   return variants.map(({ name, digest, ns, isSettled, samples }) => {
-    const paired = pairedRatio(ns.slice(0, wasm.length), wasm.slice(0, ns.length));
+    const isComparable = isSettled && settledWasm !== undefined;
     return {
       name,
       status: "timed",
@@ -30,10 +30,17 @@ export function timedVariants(variants: readonly VariantTimes[]): BenchVariant[]
       nsPerOperation: [...ns],
       summary:
         ns.length === 0 ? null : { p50: median(ns), min: Math.min(...ns), max: Math.max(...ns) },
-      overWasm: paired === null || !isSettled ? null : { ratio: paired.ratio, ci95: paired.ci95 },
+      overWasm: isComparable ? ratioOverWasm(ns, settledWasm.ns) : null,
       ...(samples !== undefined && samples.ns.length > 0 && { samples: percentiles(samples) }),
     };
   });
+}
+
+/** Divides a variant's times by WASM's, round by round, over the rounds that both have. */
+function ratioOverWasm(ns: readonly number[], wasmNs: readonly number[]): BenchVariant["overWasm"] {
+  const sharedRounds = Math.min(ns.length, wasmNs.length);
+  const paired = pairedRatio(ns.slice(0, sharedRounds), wasmNs.slice(0, sharedRounds));
+  return paired === null ? null : { ratio: paired.ratio, ci95: paired.ci95 };
 }
 
 function percentiles({ ns, operations }: NonNullable<VariantTimes["samples"]>) {

@@ -13,7 +13,9 @@ import {
   type ToolResults,
 } from "./record.js";
 
+/** Either one repetition of a benchmark (`run_type` "iteration"), or one aggregate of its repetitions. */
 const entry = z.object({
+  /** The benchmark's name, plus a suffix for an aggregate: "BM_sort_mean". `run_name` is the name without it. */
   name: z.string(),
   run_name: z.string().optional(),
   run_type: z.enum(["iteration", "aggregate"]).default("iteration"),
@@ -46,10 +48,12 @@ const COMPLEXITY = ["BigO", "RMS"];
 function markAggregates(benchmarks: readonly Entry[]): Entry[] {
   const names = new Set(benchmarks.map((each) => each.name));
   return benchmarks.map((each) => {
-    // Split "NAME_mean" into base and kind. Both stay "" without such a suffix, or in a newer file, which has run_name.
-    const [, base = "", kind = ""] =
-      (each.run_name === undefined && AGGREGATE.exec(each.name)) || [];
-    // A suffix alone may be part of a benchmark's own name, so also require its runs, or its mean and stddev.
+    const isOldFormat = each.run_name === undefined;
+    const suffixMatch = isOldFormat ? AGGREGATE.exec(each.name) : null;
+    // "BM_sort_mean" has the base "BM_sort" and the kind "mean".
+    const [, base = "", kind = ""] = suffixMatch ?? [];
+    // The suffix may be part of a benchmark's own name. So the file must also have the base's repetitions, or both its
+    // mean and its stddev.
     const isAggregate =
       names.has(base) || (names.has(`${base}_mean`) && names.has(`${base}_stddev`));
     if (!isAggregate && !COMPLEXITY.includes(kind)) return each;
@@ -57,49 +61,49 @@ function markAggregates(benchmarks: readonly Entry[]): Entry[] {
   });
 }
 
-export function readGoogle(name: string, value: unknown): ToolResults {
-  const { context, benchmarks } = checked(name, file, value);
-  const times = markAggregates(benchmarks).filter(
+export function readGoogle(fileName: string, value: unknown): ToolResults {
+  const { context, benchmarks } = checked(fileName, file, value);
+  const timeEntries = markAggregates(benchmarks).filter(
     ({ aggregate_name: kind = "" }) => !COMPLEXITY.includes(kind),
   );
   const lacksResult = (each: Entry): boolean =>
     each.skipped === true || each.error_occurred === true || each.real_time === null;
-  const groups = Map.groupBy(
-    times.filter((each) => !lacksResult(each)),
-    (each) => each.run_name ?? each.name,
-  );
-  const empty = new Set(times.filter(lacksResult).map((each) => each.run_name ?? each.name));
+  const idOf = (each: Entry): string => each.run_name ?? each.name;
+  const results = timeEntries.filter((each) => !lacksResult(each));
+  const resultsById = Map.groupBy(results, idOf);
+  const allIds = new Set(timeEntries.map(idOf));
+  const idsWithoutResults = [...allIds].filter((id) => !resultsById.has(id));
   const { num_cpus: cores, mhz_per_cpu: mhz } = context;
   return {
     tool: "Google Benchmark",
     createdAt: context.date,
     machine: cores === undefined || mhz === undefined ? null : `${cores} CPUs of ${mhz} MHz`,
-    benches: [...groups].map(([id, entries]) => benchOf(name, id, entries)),
-    empty: [...empty].filter((id) => !groups.has(id)),
+    benches: [...resultsById].map(([id, entries]) => benchOf(fileName, id, entries)),
+    empty: idsWithoutResults,
   };
 }
 
-function benchOf(name: string, id: string, entries: readonly Entry[]): ForeignBench {
-  const place = `${name}: ${id}`;
-  const runs = entries.filter((each) => each.run_type === "iteration");
-  if (runs.length > 0)
-    return fromSamples(
-      id,
-      runs.map((each) => timeOf(place, each)),
-    );
+function benchOf(fileName: string, id: string, entries: readonly Entry[]): ForeignBench {
+  const place = `${fileName}: ${id}`;
+  const samplesNs = entries
+    .filter((each) => each.run_type === "iteration")
+    .map((each) => timeOf(place, each));
+  if (samplesNs.length > 0) return fromSamples(id, samplesNs);
   const aggregate = (kind: string): number | null => {
     const found = entries.find((each) => each.aggregate_name === kind);
     return found === undefined ? null : timeOf(place, found);
   };
   const meanNs = aggregate("mean");
   if (meanNs === null) throw new InputError(`${place} has neither runs nor a mean`);
-  return fromStatistics(id, Math.max(1, entries[0]!.repetitions ?? 1), {
+  const sampleCount = Math.max(1, entries[0]!.repetitions ?? 1);
+  return fromStatistics(id, sampleCount, {
     meanNs,
     stddevNs: aggregate("stddev"),
     medianNs: aggregate("median"),
   });
 }
 
+/** The entry's wall-clock time in nanoseconds. */
 function timeOf(place: string, { real_time: time, time_unit: unit }: Entry): number {
   if (time === undefined || time === null) throw new InputError(`${place} has no real_time`);
   return time * nsOf(place, unit);

@@ -22,66 +22,71 @@ const resultV2 = z.object({
   measurements: z.array(measurement).min(1),
 });
 
-export function readHyperfine(name: string, value: unknown): ToolResults {
+/** The result for one command, in the same form for both versions: the time and the exit code of each execution. */
+interface CommandResult {
+  readonly command: string;
+  readonly parameters: Readonly<Record<string, unknown>> | undefined;
+  readonly ns: readonly number[];
+  readonly exitCodes: readonly (number | null)[];
+}
+
+export function readHyperfine(fileName: string, value: unknown): ToolResults {
   const isV2 = (value as { schema_version?: unknown }).schema_version === 2;
-  const runs = isV2 ? runsOfV2(name, value) : runsOfV1(name, value);
-  const ids = idsOf(runs);
+  const results = isV2 ? resultsOfV2(fileName, value) : resultsOfV1(fileName, value);
+  const ids = idsOf(results);
   return {
     tool: "hyperfine",
-    benches: runs.map(({ command, ns, codes }, index) => {
+    benches: results.map(({ command, ns, exitCodes }, index) => {
       // The time of a failed command shows nothing about its speed.
-      const bad = codes.find((code) => code !== 0);
-      if (bad !== undefined) throw new InputError(`${name}: ${command} exited with code ${bad}`);
+      const failureCode = exitCodes.find((code) => code !== 0);
+      if (failureCode !== undefined)
+        throw new InputError(`${fileName}: ${command} exited with code ${failureCode}`);
       return fromSamples(ids[index]!, ns);
     }),
   };
 }
 
 /**
- * Gives each run a unique id. Runs of the same command are told apart by a parameter that only `--prepare` or `--setup`
- * uses, or else by their order.
+ * Gives each result a unique id, which is normally its command. A command can occur twice, as when only `--prepare` or
+ * `--setup` uses a parameter. Its ids then show the parameters, "make (jobs=4)", or else a counter, "make (2)".
  */
-function idsOf(runs: readonly Run[]): string[] {
-  const byCommand = Map.groupBy(runs, ({ command }) => command);
-  const seen = new Map<string, number>();
-  return runs.map(({ command, parameters = {} }) => {
-    const values = Object.entries(parameters).map(
+function idsOf(results: readonly CommandResult[]): string[] {
+  const byCommand = Map.groupBy(results, ({ command }) => command);
+  const timesSeen = new Map<string, number>();
+  return results.map(({ command, parameters = {} }) => {
+    const assignments = Object.entries(parameters).map(
       ([name, value]) => `${name}=${parameterText(value)}`,
     );
-    const needsParameters = byCommand.get(command)!.length > 1 && values.length > 0;
-    const id = needsParameters ? `${command} (${values.join(", ")})` : command;
-    seen.set(id, (seen.get(id) ?? 0) + 1);
-    return seen.get(id) === 1 ? id : `${id} (${seen.get(id)!})`;
+    const needsParameters = byCommand.get(command)!.length > 1 && assignments.length > 0;
+    const id = needsParameters ? `${command} (${assignments.join(", ")})` : command;
+    const occurrence = (timesSeen.get(id) ?? 0) + 1;
+    timesSeen.set(id, occurrence);
+    return occurrence === 1 ? id : `${id} (${occurrence})`;
   });
 }
 
+/** A parameter's value as text. The file may wrap the value in an object, as in `{ "value": 4 }`. */
 function parameterText(value: unknown): string {
   if (typeof value === "object" && value !== null && "value" in value)
     return parameterText(value.value);
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
-/** All executions of one command: the time and the exit code of each. */
-interface Run {
-  readonly command: string;
-  readonly parameters: Readonly<Record<string, unknown>> | undefined;
-  readonly ns: readonly number[];
-  readonly codes: readonly (number | null)[];
-}
-
-function runsOfV1(name: string, value: unknown): Run[] {
-  const { results } = checked(name, z.object({ results: z.array(resultV1).min(1) }), value);
-  return results.map(({ command, parameters, times, exit_codes: codes = [] }) => {
-    return { command, parameters, ns: times.map((seconds) => seconds * 1e9), codes };
+function resultsOfV1(fileName: string, value: unknown): CommandResult[] {
+  const { results } = checked(fileName, z.object({ results: z.array(resultV1).min(1) }), value);
+  return results.map(({ command, parameters, times, exit_codes: exitCodes = [] }) => {
+    return { command, parameters, ns: times.map((seconds) => seconds * 1e9), exitCodes };
   });
 }
 
-function runsOfV2(name: string, value: unknown): Run[] {
-  const { results } = checked(name, z.object({ results: z.array(resultV2).min(1) }), value);
+function resultsOfV2(fileName: string, value: unknown): CommandResult[] {
+  const { results } = checked(fileName, z.object({ results: z.array(resultV2).min(1) }), value);
   return results.map(({ command, parameters, measurements }) => ({
     command,
     parameters,
-    ns: measurements.map(({ time_wall_clock: { value: time, unit } }) => time * nsOf(name, unit)),
-    codes: measurements.flatMap(({ exit_code: code }) => (code === undefined ? [] : [code])),
+    ns: measurements.map(
+      ({ time_wall_clock: { value: time, unit } }) => time * nsOf(fileName, unit),
+    ),
+    exitCodes: measurements.flatMap(({ exit_code: code }) => (code === undefined ? [] : [code])),
   }));
 }

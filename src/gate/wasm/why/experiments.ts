@@ -1,6 +1,12 @@
 /**
- * Runs the experiments of `hearsay wasm --why`. The best of many noisy variants looks better than it is, so selecting
- * changes, confirming them and comparing with TypeScript each use separate rounds.
+ * Runs the experiments of `hearsay wasm --why`, which look for changes that make a WASM function faster. A change is a
+ * compiler flag or a way of calling the module. Three of them get special treatment here:
+ * - UNCHECKED turns off bounds checks.
+ * - RESETTING uses the AssemblyScript runtime that has no garbage collector, and resets the heap after each call.
+ * - RESIDENT leaves the arguments and the result in the module's memory, instead of copying them on each call.
+ *
+ * The best of many noisy timings looks better than it is. So screening the changes, confirming them and comparing with
+ * TypeScript each use their own rounds of timing.
  */
 import { relative } from "node:path";
 import type { Ratio, TriedChange, Why, WhyStep } from "../../../records/wasm/record.js";
@@ -40,6 +46,7 @@ export interface WhyPlan extends RowsPlan {
   readonly profile: typeof profileTask;
 }
 
+/** The expected length of the progress bar, in calls of `plan.onStep`. */
 export function whySteps({ rounds }: Pick<RowsPlan, "rounds">): number {
   const { screened, confirmed, recommended } = USUAL;
   // The 3 fixed progress steps: compiling the variants, and profiling each side.
@@ -56,6 +63,7 @@ export async function profileTask(
   return outcome.status === "done" ? outcome.value : null;
 }
 
+/** The function under study, and how to time it. */
 interface Subject {
   readonly file: SuiteFile;
   /** Results are compared at all sizes. The last one is timed. */
@@ -68,15 +76,17 @@ interface Subject {
 /**
  * Profiles both sides, screens each change alone, combines the promising ones step by step, and times the best
  * combinations against TypeScript. Returns partial results if the signal aborts.
- * @param calling the measured share of time spent entering the module, at the largest size
+ * @param variants the user's own settings (`written`), and the outcome of compiling each change (`built`)
+ * @param callingShare the measured share of time spent entering the module, at the largest size
  */
 export async function findWhy(
   file: SuiteFile,
   sizes: readonly number[],
-  { written, built }: NonNullable<SurveyReply["variants"]>,
-  calling: number | undefined,
+  variants: NonNullable<SurveyReply["variants"]>,
+  callingShare: number | undefined,
   given: WhyPlan,
 ): Promise<Why> {
+  const { written, built } = variants;
   const plan = { ...given, rounds: Math.max(ROUNDS_MIN, given.rounds) };
   const subject = { file, sizes, written, plan };
   const size = sizes.at(-1)!;
@@ -84,14 +94,15 @@ export async function findWhy(
   for (const side of ["wasm", "ts"] as const) {
     plan.onStep(`profiling ${side}`);
     const found = await plan.profile(pairOfSize(file, size, side, side).base, plan.signal);
-    profiles[side] = found && timeParts(found, side, calling);
+    profiles[side] = found && timeParts(found, side, callingShare);
   }
   const tried: TriedChange[] = [];
   for (const candidate of built) {
     const change = changeOf(candidate);
     const { title, price } = change;
-    const screening =
-      candidate.status === "timed" ? await screenChange(subject, change) : { firstGain: null };
+    // A change already has the status "timed" if it compiled, and gave different code.
+    const canBeTimed = candidate.status === "timed";
+    const screening = canBeTimed ? await screenChange(subject, change) : { firstGain: null };
     if (plan.signal.aborted) break;
     tried.push({ ...candidate, title, price, ...screening });
   }
@@ -108,6 +119,11 @@ function changeOf({ id }: Pick<Change, "id">): Change {
   return CHANGES.find((change) => change.id === id)!;
 }
 
+/**
+ * Times two tasks at the largest size. A task names a version of the function: "ts", "wasm", or WASM with changes, such
+ * as "wasm+unchecked".
+ * @returns how many times faster `base` is than `head`, or null if the signal aborted
+ */
 function timeTasks(
   { file, sizes, plan }: Subject,
   name: string,
@@ -115,7 +131,8 @@ function timeTasks(
   rounds = plan.rounds,
 ): Promise<Ratio | null> {
   const pair = pairOfSize(file, sizes.at(-1)!, base, head);
-  // WebAssembly reaches its top tier sooner than JavaScript.
+  // `plan.cold` sets the warm-up of a new process: its length, and how long the speed must then stay steady (`holdMs`).
+  // WebAssembly is fully optimised sooner than JavaScript, so it needs less of both.
   const areBothWasm = head !== "ts";
   const fullWarmUpMs = plan.cold?.warmUpMs ?? WARM_UP_MS_MIN;
   const warmUpMs = areBothWasm ? fullWarmUpMs / 2 : fullWarmUpMs;
@@ -151,7 +168,10 @@ async function screenChange(
   };
 }
 
-/** Adds the promising changes one by one, best first. Keeping data in the module is the most invasive, so it comes last. */
+/**
+ * Adds the promising changes one by one, best first. RESIDENT is the most invasive, so it comes last.
+ * @returns a step for each combination that was tried, whether or not it was kept
+ */
 async function combineChanges(subject: Subject, tried: readonly TriedChange[]): Promise<WhyStep[]> {
   const screenedChanges = tried.filter(({ firstGain }) => firstGain !== null);
   const rankOf = ({ id, firstGain }: TriedChange): number =>
@@ -164,17 +184,12 @@ async function combineChanges(subject: Subject, tried: readonly TriedChange[]): 
   let kept: readonly Change[] = [];
   // Times the kept changes plus this one against the kept changes alone, and keeps it if it gains enough.
   const tryAdding = async (change: Change): Promise<void> => {
+    // The changes of one group, such as the runtimes, exclude each other.
     const isGroupFree = kept.every(({ group }) => group !== change.group);
     const wasScreened = screenedChanges.some(({ id }) => id === change.id);
     if (!isGroupFree || !wasScreened) return;
-    // A heap reset would free resident data. So adding RESIDENT replaces RESETTING with the next best runtime, if any.
-    const nextBestRuntime = promising.find(
-      (candidate) => candidate.group === RESETTING.group && candidate !== RESETTING,
-    );
-    const compatibleChanges = kept.flatMap((keptChange) => {
-      const mustBeReplaced = change === RESIDENT && keptChange === RESETTING;
-      return mustBeReplaced ? (nextBestRuntime ?? []) : keptChange;
-    });
+    // A heap reset would free resident data.
+    const compatibleChanges = change === RESIDENT ? withoutHeapReset(kept, promising) : kept;
     const changes = [...compatibleChanges, change];
     const step = await confirmChanges(subject, changes, kept);
     if (subject.plan.signal.aborted) return;
@@ -189,6 +204,15 @@ async function combineChanges(subject: Subject, tried: readonly TriedChange[]): 
   // Without the cost of copying, bounds checks may matter after all. So retry UNCHECKED, unless it is already kept.
   if (kept.includes(RESIDENT)) await tryAdding(UNCHECKED);
   return steps;
+}
+
+/** Replaces RESETTING with the best other runtime in `bestFirst`, or drops it if there is none. */
+function withoutHeapReset(changes: readonly Change[], bestFirst: readonly Change[]): Change[] {
+  const otherRuntime = bestFirst.find(
+    (change) => change.group === RESETTING.group && change !== RESETTING,
+  );
+  if (otherRuntime === undefined) return changes.filter((change) => change !== RESETTING);
+  return changes.map((change) => (change === RESETTING ? otherRuntime : change));
 }
 
 /** Times `changes` against `before`. They are kept if the gain reaches GAIN_MIN and its interval lies above 1. */
@@ -214,6 +238,7 @@ async function confirmChanges(
     isKept: gain !== null && gain.ratio >= GAIN_MIN && (gain.ci95[0] ?? 0) > 1,
     isResident: changes.includes(RESIDENT),
     tsOverWasm: null,
+    // The lines that the user must add to get these changes: exports in the inputs file, and any AssemblyScript.
     edits: [
       ...exportLines(written, settings).map((line) => ({ file: file.suite, line })),
       ...(addedSource ? [{ file: relativeToRoot(source!), line: addedSource }] : []),
@@ -236,8 +261,8 @@ async function compareSmallerSizes({ file, sizes, plan }: Subject, task: string)
 
 /** The best step that still copies the arguments on each call, and the best one that leaves them in the module. */
 function recommendedSteps(steps: readonly WhyStep[]): WhyStep[] {
-  return [false, true].flatMap(
-    (wantsResident) =>
-      steps.findLast(({ isKept, isResident }) => isKept && isResident === wantsResident) ?? [],
-  );
+  // Each kept step is faster than the one before it, so the last is the best.
+  const bestCopying = steps.findLast(({ isKept, isResident }) => isKept && !isResident);
+  const bestResident = steps.findLast(({ isKept, isResident }) => isKept && isResident);
+  return [bestCopying, bestResident].filter((step) => step !== undefined);
 }

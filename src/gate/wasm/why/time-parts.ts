@@ -1,6 +1,6 @@
 /**
- * Classifies profile samples by kind of work (a "part" of the time), such as computing or copying. A function that
- * matches no rule inherits its caller's kind. Samples of hearsay's own timing code ("the harness") are left out.
+ * Divides the time in a CPU profile into parts, such as computing or copying. The profile is of one side of a
+ * comparison: WASM or TypeScript. Samples of hearsay's own timing code ("the harness") are left out.
  */
 import { TIME_PARTS, type SideProfile, type TimePart } from "../../../records/wasm/record.js";
 import { sum } from "../../../shared/statistics/sum.js";
@@ -23,98 +23,111 @@ const UNTIMED = "beforeEach";
 const CALLING_MARGIN = 3;
 const UNNAMED = "(unnamed WASM code)";
 
-type Sample = Omit<SideProfile["functions"][number], "share"> & { readonly hits: number };
+/** A node of the call tree: its function's `name` and `place` ("file:line"), its `part`, and its number of samples. */
+type NodeHits = Omit<SideProfile["functions"][number], "share"> & { readonly hits: number };
+
+/** V8's call tree in `profile.nodes`, and the source location of each node at the same index of `frames`. */
+type CallTree = Pick<VariantProfile, "profile" | "frames">;
 
 interface Frame {
-  /** V8's name for the function. The source location's name may be just "(harness)". */
+  /** V8's name for the function. */
   readonly name: string;
   readonly isWasm: boolean;
 }
 
 /**
- * @param outer the kind of work that the caller does, or null if the caller is the harness
- * @returns null for the harness
- */
-function partOf(
-  { name, isWasm }: Frame,
-  outer: TimePart | null,
-  side: TimedBackend,
-): TimePart | null {
-  if (name === "(garbage collector)") return "memory";
-  if (name === "(program)") return "other";
-  if (TIMED.test(name)) return side === "ts" ? "computing" : "copying";
-  const isHarnessCode = outer === null && !isWasm;
-  if (side === "ts" || isHarnessCode) return outer;
-  // The remaining rules divide the time of the WASM side.
-  if (MEMORY.test(name) || isAllocator(name) || outer === "memory") return "memory";
-  if (/^(js|wasm)-to-/.test(name)) return "calling";
-  if (isWasm) return "computing";
-  if (STRINGS.test(name) || outer === "strings") return "strings";
-  // A module's imports do part of its work, such as Math.sin.
-  return outer === "calling" ? "computing" : outer;
-}
-
-/**
- * When V8 cannot read a module's frames, it charges the sample to the call wrapper. So the wrapper's share is capped
- * by its measured time, and the excess goes to the module.
- */
-function withCallingLimited(samples: readonly Sample[], callingShare: number): Sample[] {
-  const isCalling = ({ part }: Sample): boolean => part === "calling";
-  const hitsOf = (some: readonly Sample[]): number => sum(some, ({ hits }) => hits);
-  const callingHits = hitsOf(samples.filter(isCalling));
-  const hitsMax = CALLING_MARGIN * callingShare * hitsOf(samples);
-  if (callingHits <= hitsMax) return [...samples];
-  return [
-    ...samples.map((one) =>
-      isCalling(one) ? { ...one, hits: (one.hits * hitsMax) / callingHits } : one,
-    ),
-    { name: UNNAMED, place: "", part: "computing", hits: callingHits - hitsMax },
-  ];
-}
-
-/**
+ * The share of the time that each part takes, and the functions that take the most.
  * @param callingShare the measured share of time spent entering the module
- * @returns null if the profile has no samples of the function
+ * @returns null if the profile has no samples of the benchmarked function
  */
 export function timeParts(
-  { profile: { nodes }, frames }: Pick<VariantProfile, "profile" | "frames">,
+  tree: CallTree,
   side: TimedBackend,
   callingShare = 1,
 ): SideProfile | null {
-  const indexes = new Map(nodes.map(({ id }, at) => [id, at]));
-  const rawSamples: Sample[] = [];
-  // Walk the call tree breadth-first from its root, node 0. The loop appends to the list as it goes.
-  const waiting: [at: number, outer: TimePart | null][] = [[0, null]];
-  for (const [at, outer] of waiting) {
-    const { callFrame, hitCount = 0, children = [] } = nodes[at]!;
-    const { file, line, isWasm } = frames[at]!;
-    // V8 begins the name of a WebAssembly function with "$", and Rust ends it with a hash.
-    const name = callFrame.functionName.replace(/^\$|::h[0-9a-f]{16}$/g, "");
-    if (name === UNTIMED && outer === null) continue;
-    const part = partOf({ name, isWasm }, outer, side);
-    const place = line === null || file.startsWith("(") ? "" : `${file}:${line}`;
-    const shown = TIMED.test(name) ? "(the call)" : name || "(anonymous)";
-    if (part !== null && hitCount > 0)
-      rawSamples.push({ name: shown, place, part, hits: hitCount });
-    for (const child of children) waiting.push([indexes.get(child)!, part]);
-  }
-  const samples = withCallingLimited(rawSamples, callingShare);
-  const shareOf = (some: readonly Sample[]): number =>
-    sum(some, ({ hits }) => hits) / sum(samples, ({ hits }) => hits);
-  if (samples.every(({ part }) => part === "other")) return null;
-  const parts = TIME_PARTS.map((part) => [
-    part,
-    shareOf(samples.filter((one) => one.part === part)),
-  ]);
-  const functions = [...Map.groupBy(samples, ({ name, place }) => `${name} ${place}`).values()]
-    .map((samplesOfFunction) => {
-      // A function that is called from several places gets the kind of work in which it has the most samples.
-      const { name, place, part } = samplesOfFunction.toSorted((a, b) => b.hits - a.hits)[0]!;
-      return { name, place, part, share: shareOf(samplesOfFunction) };
+  const nodes = withCallingLimited(classifyNodes(tree, side), callingShare);
+  if (nodes.every(({ part }) => part === "other")) return null;
+  const shareOf = (some: readonly NodeHits[]): number => hitsOf(some) / hitsOf(nodes);
+  const parts = TIME_PARTS.map((part) => [part, shareOf(nodes.filter((one) => one.part === part))]);
+  const functions = [...Map.groupBy(nodes, ({ name, place }) => `${name} ${place}`).values()]
+    .map((nodesOfFunction) => {
+      // A function with several callers has several nodes. It gets the part of the node with the most samples.
+      const { name, place, part } = nodesOfFunction.toSorted((a, b) => b.hits - a.hits)[0]!;
+      return { name, place, part, share: shareOf(nodesOfFunction) };
     })
     .sort((a, b) => b.share - a.share);
   return {
     parts: Object.fromEntries(parts) as SideProfile["parts"],
     functions: functions.slice(0, FUNCTIONS_MAX),
   };
+}
+
+function hitsOf(nodes: readonly NodeHits[]): number {
+  return sum(nodes, ({ hits }) => hits);
+}
+
+/** Assigns a part to each node that has samples, except for those of the harness. */
+function classifyNodes({ profile: { nodes }, frames }: CallTree, side: TimedBackend): NodeHits[] {
+  const indexById = new Map(nodes.map(({ id }, index) => [id, index]));
+  const classified: NodeHits[] = [];
+  // Walk the call tree breadth-first from its root, node 0. The loop appends to the queue as it goes.
+  const queue: { index: number; callerPart: TimePart | null }[] = [{ index: 0, callerPart: null }];
+  for (const { index, callerPart } of queue) {
+    const { callFrame, hitCount = 0, children = [] } = nodes[index]!;
+    const { file, line, isWasm } = frames[index]!;
+    // V8 begins the name of a WebAssembly function with "$", and Rust ends it with a hash.
+    const name = callFrame.functionName.replace(/^\$|::h[0-9a-f]{16}$/g, "");
+    const isCalledByHarness = callerPart === null;
+    if (name === UNTIMED && isCalledByHarness) continue;
+    const part = partOf({ name, isWasm }, callerPart, side);
+    // A name in parentheses, such as "(generated code)", is not a real file.
+    const place = line === null || file.startsWith("(") ? "" : `${file}:${line}`;
+    const shownName = TIMED.test(name) ? "(the call)" : name || "(anonymous)";
+    if (part !== null && hitCount > 0)
+      classified.push({ name: shownName, place, part, hits: hitCount });
+    for (const id of children) queue.push({ index: indexById.get(id)!, callerPart: part });
+  }
+  return classified;
+}
+
+/**
+ * The part to which a function's time belongs. A function that matches no rule inherits its caller's part.
+ * @param callerPart null if the caller is the harness
+ * @returns null for the harness
+ */
+function partOf(
+  { name, isWasm }: Frame,
+  callerPart: TimePart | null,
+  side: TimedBackend,
+): TimePart | null {
+  if (name === "(garbage collector)") return "memory";
+  if (name === "(program)") return "other";
+  // Below the timed call, JavaScript is the function itself on the "ts" side, but glue code on the WASM side.
+  if (TIMED.test(name)) return side === "ts" ? "computing" : "copying";
+  const isHarnessCode = callerPart === null && !isWasm;
+  if (side === "ts" || isHarnessCode) return callerPart;
+  // The remaining rules divide the time of the WASM side.
+  if (MEMORY.test(name) || isAllocator(name) || callerPart === "memory") return "memory";
+  if (/^(js|wasm)-to-/.test(name)) return "calling";
+  if (isWasm) return "computing";
+  if (STRINGS.test(name) || callerPart === "strings") return "strings";
+  // A module's imports do part of its work, such as Math.sin.
+  return callerPart === "calling" ? "computing" : callerPart;
+}
+
+/**
+ * When V8 cannot read a module's frames, it charges the sample to its js-to-wasm wrapper, which counts as "calling".
+ * So this caps "calling" by its measured share, and gives the excess to the module.
+ */
+function withCallingLimited(nodes: readonly NodeHits[], callingShare: number): NodeHits[] {
+  const isCalling = ({ part }: NodeHits): boolean => part === "calling";
+  const callingHits = hitsOf(nodes.filter(isCalling));
+  const hitsMax = CALLING_MARGIN * callingShare * hitsOf(nodes);
+  if (callingHits <= hitsMax) return [...nodes];
+  return [
+    ...nodes.map((one) =>
+      isCalling(one) ? { ...one, hits: (one.hits * hitsMax) / callingHits } : one,
+    ),
+    { name: UNNAMED, place: "", part: "computing", hits: callingHits - hitsMax },
+  ];
 }
