@@ -32,8 +32,8 @@ export type PeerWeights =
       readonly exponent?: number;
     }
   /**
-   * If `weights` is a number, it is the probability of choosing within the node's own group; otherwise the choice is
-   * uniform over the nodes outside it. If it is an array, each node is weighted by its group's entry.
+   * If `weights` is a number, it is the probability of choosing within the node's own group. The nodes outside that
+   * group share the rest equally. If `weights` is an array, each node is weighted by its group's entry.
    */
   | { readonly by: "group"; readonly groups: Groups; readonly weights: number | Float64Array }
   /**
@@ -153,23 +153,36 @@ export function latencyWeights(
   });
 }
 
-/** Weights by relative position on a ring or torus. Entry s is distance^-exponent for the node at offset s + 1. */
+/**
+ * Returns distance^-exponent from node 0 to each of the nodes 1 .. nodes - 1. The nodes lie row by row on a torus, and
+ * a ring is a torus with one row. Every node sees the same distances around it, so these weights serve all nodes.
+ * With 12 nodes and a width of 4:
+ *
+ *     nodes          distances
+ *     0  1  2  3     .  1  2  1
+ *     4  5  6  7     1  2  3  2
+ *     8  9 10 11     1  2  3  2
+ */
 export function stepWeights(nodes: number, width: number, exponent: number): Float64Array {
   const height = nodes / width;
   const byDistance = new Map<number, number>();
   return Float64Array.from({ length: nodes - 1 }, (_, index) => {
-    const right = (index + 1) % width;
-    const down = Math.floor((index + 1) / width);
-    const distance = Math.min(right, width - right) + Math.min(down, height - down);
+    const node = index + 1;
+    const column = node % width;
+    const row = Math.floor(node / width);
+    const distance = Math.min(column, width - column) + Math.min(row, height - row);
     let weight = byDistance.get(distance);
-    if (weight === undefined) byDistance.set(distance, (weight = power(distance, -exponent)));
+    if (weight === undefined) {
+      weight = power(distance, -exponent);
+      byDistance.set(distance, weight);
+    }
     return weight;
   });
 }
 
 /**
- * The group-to-group weights, f64[groups * groups]: `perNode` times the size of the target group, not counting the
- * sampling node.
+ * Returns a square matrix, row by row. The entry in row `own` and column `other` is the weight with which a node in
+ * group `own` chooses group `other`: the total weight of its possible peers there.
  * @param counts the number of nodes in each group
  * @param perNode the weight of one peer in group `other`, as seen from a node in group `own`
  */
@@ -177,30 +190,42 @@ export function groupRows(
   counts: Uint32Array,
   perNode: (own: number, other: number) => number,
 ): Float64Array {
-  const groups = counts.length;
-  return Float64Array.from({ length: groups * groups }, (_, index) => {
-    const own = Math.floor(index / groups);
-    const other = index % groups;
-    const members = counts[other]! - (own === other ? 1 : 0);
-    return members > 0 ? members * perNode(own, other) : 0;
+  const groupCount = counts.length;
+  return Float64Array.from({ length: groupCount * groupCount }, (_, index) => {
+    const own = Math.floor(index / groupCount);
+    const other = index % groupCount;
+    // A node never chooses itself.
+    const peerCount = counts[other]! - (own === other ? 1 : 0);
+    return peerCount > 0 ? peerCount * perNode(own, other) : 0;
   });
 }
 
-/** base^exponent for base > 0; relative error below 1e-13 where |exponent ln base| < 100. */
+/**
+ * base^exponent for base > 0. Unlike `Math.pow`, it gives the same bits in every engine. The relative error is below
+ * 1e-13 where |exponent ln base| < 100.
+ */
 function power(base: number, exponent: number): number {
-  // Split the base into mantissa * 2^binaryExponent, with the mantissa near 1.
-  let mantissa = base;
+  return exp2(exponent * log2(base));
+}
+
+function log2(x: number): number {
+  // Split x into mantissa * 2^binaryExponent, with the mantissa near 1.
+  let mantissa = x;
   let binaryExponent = 0;
   for (; mantissa > Math.SQRT2; mantissa /= 2) binaryExponent++;
   for (; mantissa < Math.SQRT1_2; mantissa *= 2) binaryExponent--;
-  // ln(mantissa) = 2 artanh(t), with |t| <= 0.172. The artanh series is evaluated by Horner's rule.
+  // ln(mantissa) = 2t * (1 + t^2/3 + t^4/5 + ...), with |t| <= 0.172. The series is evaluated by Horner's rule.
   const t = (mantissa - 1) / (mantissa + 1);
   let series = 0;
   for (let k = 25; k > 0; k -= 2) series = series * t * t + 1 / k;
-  const exponentOf2 = exponent * (binaryExponent + (2 * t * series) / Math.LN2);
+  return binaryExponent + (2 * t * series) / Math.LN2;
+}
+
+/** 2^x. */
+function exp2(x: number): number {
   // The result is 2^whole * e^rest, with |rest| <= 0.35, so the Taylor series of e^rest converges quickly.
-  const whole = Math.round(exponentOf2);
-  const rest = (exponentOf2 - whole) * Math.LN2;
+  const whole = Math.round(x);
+  const rest = (x - whole) * Math.LN2;
   let value = 1;
   for (let k = 20; k > 0; k--) value = 1 + (rest / k) * value;
   for (let k = 0; k < Math.abs(whole); k++) value *= whole > 0 ? 2 : 0.5;

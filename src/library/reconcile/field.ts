@@ -1,12 +1,15 @@
 /**
- * GF(2^bits) arithmetic on workspace memory, for PinSketch. An element is a u64, and a polynomial is an array of
- * coefficients, lowest first. This class owns the lookup tables for kernels/galois.ts.
+ * Arithmetic in the finite field GF(2^bits), for the set reconciliation method PinSketch. An element is a u64, and a
+ * polynomial is an array of elements, lowest coefficient first. Names that end in `At` are workspace byte addresses.
+ *
+ * Squaring and multiplying by a fixed factor both use a lookup table. The kernel `gfMap` applies such a table to each
+ * element of an array: it looks up every four bits of the element, and XORs the results.
  */
 import { InputError } from "../../shared/errors.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 
-/** minisketch supports 2 .. 64 bits. These are multiples of four, because the tables work on four bits at a time. */
+/** The supported element sizes. They are multiples of four, because the tables work on four bits at a time. */
 export const FIELD_BITS = [12, 32, 64] as const;
 export type FieldBits = (typeof FIELD_BITS)[number];
 
@@ -19,7 +22,8 @@ export function checkBits(bits: number): FieldBits {
 }
 
 export const ELEMENT_BYTES = 8;
-const TABLE_BYTES = 256 * ELEMENT_BYTES;
+/** A table has 16 entries for each of the 16 four-bit groups of a u64. */
+const TABLE_BYTES = 16 * 16 * ELEMENT_BYTES;
 
 export class Field {
   readonly bits: FieldBits;
@@ -50,11 +54,22 @@ export class Field {
     return field;
   }
 
-  /** Adds the odd powers of `count` non-zero elements to the `capacity` syndromes (the sums of those powers). */
+  /**
+   * Adds `count` non-zero elements to a sketch. A sketch consists of `capacity` sums, called syndromes. An element e
+   * adds e to the first, e^3 to the second, e^5 to the third, and so on.
+   */
   addSyndromes(syndromesAt: number, capacity: number, elementsAt: number, count: number): void {
-    const scratch = [this.#timesTableAt, this.#squareTableAt, this.#elementAt] as const;
     const { gfSyndromes } = this.space.kernels;
-    gfSyndromes(syndromesAt, capacity, elementsAt, count, this.bits, ...scratch);
+    gfSyndromes(
+      syndromesAt,
+      capacity,
+      elementsAt,
+      count,
+      this.bits,
+      this.#timesTableAt,
+      this.#squareTableAt,
+      this.#elementAt,
+    );
   }
 
   /** to[i] = from[i]^2. */
@@ -81,14 +96,14 @@ export class Field {
     this.space.kernels.gfDot(outAt, aAt, bLastAt, count, this.bits);
   }
 
-  /** 1 / a; a is not 0. */
+  /** Writes 1 / a to `outAt`. The element `a` must not be 0. */
   invert(outAt: number, aAt: number): void {
     this.space.kernels.gfInvert(outAt, aAt, this.bits, this.#squareTableAt);
   }
 
   /**
-   * Divides a polynomial in place by a monic divisor, stored without its leading 1. The lowest `degree` coefficients
-   * become the remainder, and the rest the quotient.
+   * Divides a polynomial of `length` coefficients in place. Its lowest `degree` coefficients become the remainder, and
+   * the rest the quotient. The divisor has this `degree`, and its leading coefficient is 1, which is not stored.
    */
   divide(polyAt: number, length: number, divisorAt: number, degree: number): void {
     const { gfDivide } = this.space.kernels;

@@ -1,6 +1,7 @@
 /**
- * The simplest reconciliation method: side b sends all its ids, 8 bytes each. With `checksumFirst`, it replies with a
- * single byte if the sets are equal.
+ * The simplest reconciliation method: side `a` asks, and side `b` sends all its ids, 8 bytes each. With
+ * `checksumFirst`, the request carries a summary of `a`'s set (its size and checksum). If that matches `b`'s set, the
+ * answer is a single byte.
  */
 import { differenceOf, type Difference } from "./id-set.js";
 import { MessageWriter } from "./message.js";
@@ -33,5 +34,6 @@ export function fullExchange(
 
   const receivedAnswer = exchange.send("b", answer);
   if (receivedAnswer.byte() === EQUAL) return NO_DIFFERENCE;
-  return differenceOf(a.ids, receivedAnswer.words64(receivedAnswer.varint()));
+  const idCount = receivedAnswer.varint();
+  return differenceOf(a.ids, receivedAnswer.words64(idCount));
 }

@@ -1,7 +1,12 @@
 /**
- * Set reconciliation with an invertible Bloom lookup table (Eppstein et al. 2011). Side `a` sends an estimate of the
- * difference size, or a strata estimator. Side `b` replies with a table of its set, which `a` subtracts from its own
- * and decodes. If decoding fails, `a` requests a table with twice the cells and a new seed.
+ * Set reconciliation with an invertible Bloom lookup table (Eppstein et al. 2011). Subtracting the tables of two sets
+ * leaves their difference, which can be decoded if the tables have enough cells.
+ *
+ * 1. Side `a` sends a summary of its set (size and checksum), and the number of cells that it wants. If it has no
+ *    estimate of the difference size, it sends a strata estimator: a sketch from which `b` can estimate that size.
+ * 2. Side `b` replies EQUAL if the summary matches its set. Otherwise it sends its own summary and its table.
+ * 3. Side `a` decodes the difference, and verifies it with the two checksums. If either step fails, it asks for a table
+ *    with twice the cells, and tries again.
  */
 import { cellsFor, Iblt, PART_CELLS_MAX } from "./iblt.js";
 import { explainsChecksums, type Difference, type IdSet } from "./id-set.js";
@@ -20,6 +25,7 @@ import { StrataEstimator } from "./strata.js";
 export interface IbltSettings {
   /** The difference size that the first table is sized for. If undefined, it is estimated; see strata.ts. */
   readonly estimate: number | undefined;
+  /** The number of cells that each id is added to, one in each partition of the table. */
   readonly hashes: number;
   readonly seed: number;
 }
@@ -33,19 +39,18 @@ export function ibltExchange(sides: Sides, settings: IbltSettings): Difference |
   const receivedRequest = exchange.send("a", buildRequest(sides, settings));
   const answer = exchange.send("b", buildFirstAnswer(sides, receivedRequest, settings));
   if (answer.byte() === EQUAL) return NO_DIFFERENCE;
-  const { checksum } = readSummary(answer);
-  // The latest message from `b`, positioned at its table.
-  let table = answer;
+  const checksumOfB = readSummary(answer).checksum;
+  let latestAnswer = answer;
   for (let attempt = 0; ; attempt++) {
-    const cells = table.varint();
-    const found = decodeTable(sides, table, cells, attempt, settings);
-    if (found !== undefined && explainsChecksums(sides.space, a.checksum, checksum, found))
+    const cells = latestAnswer.varint();
+    const found = decodeTable(sides, latestAnswer, cells, attempt, settings);
+    if (found !== undefined && explainsChecksums(sides.space, a.checksum, checksumOfB, found))
       return found;
     if (cells * 2 > PART_CELLS_MAX * settings.hashes) return undefined;
     const retryRequest = exchange.send("a", new MessageWriter().varint(cells * 2));
     const retryAnswer = new MessageWriter();
     writeTable(retryAnswer, sides, retryRequest.varint(), attempt + 1, settings);
-    table = exchange.send("b", retryAnswer);
+    latestAnswer = exchange.send("b", retryAnswer);
   }
 }
 
@@ -54,7 +59,8 @@ function buildRequest({ a, space }: Sides, { estimate, seed }: IbltSettings): Me
   const writer = writeSummary(new MessageWriter(), a);
   if (estimate !== undefined) return writer.varint(cellsFor(estimate));
   const strata = strataOf(a, { seed, backend: space.backend });
-  strata.write(writer.varint(STRATA_FOLLOW));
+  writer.varint(STRATA_FOLLOW);
+  strata.write(writer);
   strata.dispose();
   return writer;
 }
@@ -72,12 +78,13 @@ function buildFirstAnswer(
     const options = { seed: settings.seed, backend: space.backend };
     const theirs = StrataEstimator.read(receivedRequest, options);
     const own = strataOf(b, options);
-    cells = cellsFor(own.difference(theirs));
+    const estimate = own.difference(theirs);
+    cells = cellsFor(estimate);
     theirs.dispose();
     own.dispose();
   }
   const answer = writeSummary(new MessageWriter().byte(DIFFERENT), b);
-  writeTable(answer, sides, cells, 0, settings);
+  writeTable(answer, sides, cells, /* attempt */ 0, settings);
   return answer;
 }
 
@@ -117,7 +124,8 @@ function writeTable(
 ): void {
   const table = createTable(sides, cells, attempt, settings);
   table.insertAt(sides.b.idsAt, sides.b.ids.length);
-  table.writeCells(writer.varint(table.cells));
+  writer.varint(table.cells);
+  table.writeCells(writer);
   table.dispose();
 }
 

@@ -3,6 +3,9 @@
  * another's leaves only their difference, which can be decoded if it is small enough for the number of cells.
  * The table has `hashes` equal partitions, and an id has one cell in each. Decoding ("peeling") repeatedly removes the
  * id of a cell that holds only one.
+ *
+ * The cells are in kernel memory, and names that end in `At` are byte addresses there. A cell holds a signed 32-bit
+ * count of its ids, then the XOR of their hashes, and the XOR of the ids themselves.
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -22,8 +25,8 @@ const VERSION = 1;
 
 export interface IbltOptions {
   /**
-   * The number of cells, rounded up to a multiple of `hashes`. A difference of d ids needs 1.3 d to 2 d, and more if d
-   * is small.
+   * The number of cells, rounded up to a multiple of `hashes`. A difference of d ids needs 1.3 to 2 cells per id, and
+   * more if d is small.
    */
   readonly cells: number;
   /** The number of cells for each id; default 4. With 3, two ids share all cells too often (1 in 200 tables). */
@@ -45,10 +48,8 @@ export class Iblt {
   readonly cells: number;
   readonly hashes: number;
   readonly seed: number;
-  /** undefined after `dispose`. */
-  #open: Workspace | undefined;
-  /** Cells of one of the `hashes` partitions. */
-  readonly #partCells: number;
+  #spaceUntilDisposed: Workspace | undefined;
+  readonly #cellsPerPartition: number;
   readonly #tableAt: number;
 
   /**
@@ -58,14 +59,14 @@ export class Iblt {
   constructor(options: IbltOptions) {
     warnOfUnknown("Iblt", options, ["cells", "hashes", "seed", "backend"]);
     const { cells, hashes = 4, seed = 0, backend = "wasm" } = options;
-    this.#open = workspace(backend);
+    this.#spaceUntilDisposed = workspace(backend);
     this.backend = backend;
     this.hashes = checkNumber("hashes", hashes, { min: 2, max: 8, integer: true });
     const max = PART_CELLS_MAX * hashes;
     checkNumber("cells", cells, { min: 1, max, integer: true });
     this.seed = checkNumber("seed", seed, { min: 0, max: 2 ** 32 - 1, integer: true });
-    this.#partCells = Math.ceil(cells / hashes);
-    this.cells = this.#partCells * hashes;
+    this.#cellsPerPartition = Math.ceil(cells / hashes);
+    this.cells = this.#cellsPerPartition * hashes;
     this.#tableAt = this.#space.allocate(this, this.cells * CELL_BYTES);
   }
 
@@ -140,31 +141,33 @@ export class Iblt {
 
   /** Appends only the cells to a message, for a receiver that knows the options. */
   writeCells(writer: MessageWriter): void {
-    const net = this.#netCount();
-    // Cell counts are encoded relative to their mean, which keeps them short.
-    const expected = Math.round(net / this.#partCells);
-    writer.varint(zigzag(net));
-    writeCells(this.#space, writer, this.#tableAt, this.cells, () => expected);
+    // Each cell's count is encoded as its distance from the mean, which keeps it short. The number of ids goes first,
+    // so that the reader can compute the same mean.
+    const netIds = this.#netCount();
+    const meanIdsPerCell = Math.round(netIds / this.#cellsPerPartition);
+    writer.varint(zigzag(netIds));
+    writeCells(this.#space, writer, this.#tableAt, this.cells, () => meanIdsPerCell);
   }
 
   /** Reads what `writeCells` appended into this empty table. */
   readCells(reader: MessageReader): void {
-    const expected = Math.round(unzigzag(reader.varint()) / this.#partCells);
-    readCells(this.#space, reader, this.#tableAt, this.cells, () => expected);
+    const netIds = unzigzag(reader.varint());
+    const meanIdsPerCell = Math.round(netIds / this.#cellsPerPartition);
+    readCells(this.#space, reader, this.#tableAt, this.cells, () => meanIdsPerCell);
   }
 
   /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    this.#open?.release(this);
-    this.#open = undefined;
+    this.#spaceUntilDisposed?.release(this);
+    this.#spaceUntilDisposed = undefined;
   }
 
   get #space(): Workspace {
-    return this.#open ?? throwDisposed("table");
+    return this.#spaceUntilDisposed ?? throwDisposed("table");
   }
 
   #checkCompatible(other: Iblt): void {
-    if (other.#open === undefined) throwDisposed("table");
+    if (other.#spaceUntilDisposed === undefined) throwDisposed("table");
     for (const field of ["backend", "cells", "hashes", "seed"] as const) {
       if (this[field] !== other[field]) {
         throw new InputError(
@@ -179,17 +182,19 @@ export class Iblt {
     const space = this.#space;
     const { ibltSubtract, ibltPeel, ibltOccupied } = space.kernels;
     const owner = {};
-    const bytes = this.cells * CELL_BYTES;
-    // One allocation holds a copy of the table, the decoded cells and the peeling stack.
-    const copyAt = space.allocate(owner, bytes * 2 + this.cells * this.hashes * 4);
-    space.u8.copyWithin(copyAt, this.#tableAt, this.#tableAt + bytes);
-    if (other !== undefined) ibltSubtract(copyAt, other.#tableAt, this.cells);
-    const outAt = copyAt + bytes;
     const { hashes, seed } = this;
-    const stackAt = outAt + bytes;
-    const found = ibltPeel(copyAt, this.#partCells, hashes, seed, outAt, stackAt);
+    // One allocation holds a copy of the table, the output (one cell per id found), and a stack of cells to visit.
+    const tableBytes = this.cells * CELL_BYTES;
+    const stackBytes = this.cells * hashes * 4;
+    const copyAt = space.allocate(owner, tableBytes * 2 + stackBytes);
+    const outAt = copyAt + tableBytes;
+    const stackAt = outAt + tableBytes;
+
+    space.u8.copyWithin(copyAt, this.#tableAt, this.#tableAt + tableBytes);
+    if (other !== undefined) ibltSubtract(copyAt, other.#tableAt, this.cells);
+    const idsFound = ibltPeel(copyAt, this.#cellsPerPartition, hashes, seed, outAt, stackAt);
     const isComplete = ibltOccupied(copyAt, this.cells) === 0;
-    const decoded = { ...cellsOf(space, outAt, found), isComplete };
+    const decoded = { ...cellsOf(space, outAt, idsFound), isComplete };
     space.release(owner);
     return decoded;
   }
@@ -205,15 +210,16 @@ export class Iblt {
   }
 
   #tableArguments(): [tableAt: number, partCells: number, hashes: number, seed: number] {
-    return [this.#tableAt, this.#partCells, this.hashes, this.seed];
+    return [this.#tableAt, this.#cellsPerPartition, this.hashes, this.seed];
   }
 
   /** Insertions minus deletions. Each id occurs once per partition, so summing the first partition is enough. */
   #netCount(): number {
     const words = this.#space.u32;
     let net = 0;
-    for (let cell = 0; cell < this.#partCells; cell++) {
-      net += words[(this.#tableAt >>> 2) + cell * 4]! | 0;
+    for (let cell = 0; cell < this.#cellsPerPartition; cell++) {
+      const countAt = this.#tableAt + cell * CELL_BYTES;
+      net += words[countAt >>> 2]! | 0;
     }
     return net;
   }

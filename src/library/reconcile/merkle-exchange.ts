@@ -16,44 +16,48 @@ export interface MerkleSettings {
 }
 
 const IDS_PER_LEAF = 8;
-/** Bytes for the tree's depth and fanout in the first message. */
-const FORM_BYTES = 2;
+/** The first message also carries the tree's shape: its depth and fanout. */
+const SHAPE_BYTES = 2;
 
 export function merkleExchange(sides: Sides, settings: MerkleSettings): Difference {
   const { a, b, exchange } = sides;
-  const leaves = settings.leaves ?? leavesFor(a.ids.length);
-  const treeA = treeOf(sides, a, leaves, settings);
-  const treeB = treeOf(sides, b, leaves, settings);
+  const leafCount = settings.leaves ?? leafCountFor(a.ids.length);
+  const treeA = treeOf(sides, a, leafCount, settings);
+  const treeB = treeOf(sides, b, leafCount, settings);
   const diff = treeA.diff(treeB, { levelsPerMessage: settings.levelsPerMessage });
-  // The descent's messages are not built: `diff` computes their cost, which is added to the totals.
-  exchange.add({ ...diff, bytes: diff.bytes + FORM_BYTES });
-  const differing = new Set(diff.leaves);
+  // `diff` compares the trees directly, and computes what sending the hashes would cost. Count that as traffic.
+  exchange.add({ ...diff, bytes: diff.bytes + SHAPE_BYTES });
+  const differingLeaves = new Set(diff.leaves);
   let found = NO_DIFFERENCE;
-  if (differing.size > 0) {
-    const sentIds = idsIn(treeB, b.ids, differing);
+  if (differingLeaves.size > 0) {
+    const sentIds = idsIn(treeB, b.ids, differingLeaves);
     const received = exchange.send(
       "b",
       new MessageWriter().varint(sentIds.length).words64(sentIds),
     );
-    found = differenceOf(idsIn(treeA, a.ids, differing), received.words64(received.varint()));
+    const ownIds = idsIn(treeA, a.ids, differingLeaves);
+    const receivedCount = received.varint();
+    found = differenceOf(ownIds, received.words64(receivedCount));
   }
   treeA.dispose();
   treeB.dispose();
   return found;
 }
 
-function leavesFor(ids: number): number {
-  return 2 ** Math.max(1, Math.ceil(Math.log2(Math.max(1, ids / IDS_PER_LEAF))));
+/** The smallest power of two, at least 2, for which the average leaf holds at most IDS_PER_LEAF ids. */
+function leafCountFor(idCount: number): number {
+  const leavesNeeded = Math.max(1, idCount / IDS_PER_LEAF);
+  return 2 ** Math.max(1, Math.ceil(Math.log2(leavesNeeded)));
 }
 
-/** A tree whose keys are the ids, all of one version. */
+/** Builds the tree of a set. A MerkleTree stores a version for each key, so every id becomes a key with version 0. */
 function treeOf(
   { space }: Sides,
   { ids }: IdSet,
-  leaves: number,
+  leafCount: number,
   { fanout }: MerkleSettings,
 ): MerkleTree {
-  const tree = new MerkleTree({ leaves, fanout, backend: space.backend });
+  const tree = new MerkleTree({ leaves: leafCount, fanout, backend: space.backend });
   tree.build(ids, new BigUint64Array(ids.length));
   return tree;
 }
