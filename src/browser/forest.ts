@@ -1,6 +1,6 @@
 /**
- * Chart.js configuration for a forest plot: one confidence interval per row. A shaded band marks the "floor", the range
- * within which a change is too small to count.
+ * Chart.js configuration for a forest plot. Each row shows one benchmark's change and its confidence interval, over a
+ * shaded band that marks the changes too small to count.
  */
 import type { Chart, ChartConfiguration, Plugin, Scale, ScaleOptions } from "chart.js";
 import { roundLog } from "../report/chart-axes.js";
@@ -24,28 +24,29 @@ const WHISKER_SIZE = 6;
 export function forestConfig(model: ForestModel, theme: Theme): ChartConfiguration {
   const { rows, x } = model;
   const clamp = (value: number): number => Math.min(x.max, Math.max(x.min, value));
-  const look = ({ state }: ForestRow) => FOREST_LOOKS[state] ?? FOREST_LOOKS["inconclusive"]!;
-  const colours = rows.map((row) => colourOf(look(row), theme));
+  const looks = rows.map(lookOf);
+  const colours = looks.map((look) => colourOf(look, theme));
   return {
     type: "scatterWithErrorBars",
     data: {
       datasets: [
         {
           label: "",
-          data: rows.map(({ value, low, high, words }, row) => ({
+          // `words` holds the lines of the point's tooltip.
+          data: rows.map(({ value, low, high, words }, rowIndex) => ({
             x: clamp(value),
-            y: row,
+            y: rowIndex,
             xMin: clamp(low),
             xMax: clamp(high),
             words,
           })),
-          pointStyle: rows.map((row) => look(row).marker),
+          pointStyle: looks.map(({ marker }) => marker),
           radius: 4,
           hoverRadius: 6,
           borderWidth: 1.5,
           borderColor: colours,
-          backgroundColor: rows.map((row, index) =>
-            look(row).isFull ? colours[index]! : theme.paper,
+          backgroundColor: looks.map(({ isFull: isFilled }, rowIndex) =>
+            isFilled ? colours[rowIndex]! : theme.paper,
           ),
           ...errorBars(colours, ERROR_BAR_WIDTH, WHISKER_SIZE),
           clip: 8,
@@ -58,8 +59,13 @@ export function forestConfig(model: ForestModel, theme: Theme): ChartConfigurati
       scales: { x: xAxisOptions(x, theme), y: rowAxis(rows.length) },
       plugins: { tooltip: textTooltip(theme, () => true) },
     },
-    plugins: [floorBandsPlugin(model, theme), rowTextPlugin(model, theme)],
+    plugins: [bandsPlugin(model, theme), rowTextPlugin(model, theme)],
   };
+}
+
+/** The colour and marker for a row's verdict (`state`), such as "regressed". */
+function lookOf({ state }: ForestRow) {
+  return FOREST_LOOKS[state] ?? FOREST_LOOKS["inconclusive"]!;
 }
 
 /** Below this width in pixels, the axis shows only three ticks and wraps its title onto two lines. */
@@ -68,33 +74,37 @@ const NARROW = 480;
 /** Options of the x axis, which shows the size of each row's change. */
 function xAxisOptions(axis: ForestModel["x"], theme: Theme): ScaleOptions<"linear"> {
   const plain = valueAxis(axis, "x", theme);
-  const spaceAfterMiddle = axis.label.indexOf(" ", Math.floor(axis.label.length / 2));
-  const lines =
-    spaceAfterMiddle < 0
-      ? [axis.label]
-      : [axis.label.slice(0, spaceAfterMiddle), axis.label.slice(spaceAfterMiddle + 1)];
+  const titleLines = splitNearMiddle(axis.label);
   return {
     ...plain,
     title: {
       ...plain.title,
       text: (({ chart }: { chart: Chart }) =>
-        chart.width < NARROW ? lines : axis.label) as unknown as string,
+        chart.width < NARROW ? titleLines : axis.label) as unknown as string,
     },
     afterBuildTicks(scale: Scale) {
       if (scale.chart.width < NARROW) {
-        const end = roundLog(axis.max, "down");
-        scale.ticks = [-roundLog(-axis.min, "down"), 0, end].map((value) => ({ value }));
+        // The axis includes zero. Each end is rounded towards zero, to 1, 2 or 5 times a power of ten.
+        const highTick = roundLog(axis.max, "down");
+        const lowTick = -roundLog(-axis.min, "down");
+        scale.ticks = [lowTick, 0, highTick].map((value) => ({ value }));
       }
     },
   } as ScaleOptions<"linear">;
+}
+
+/** Splits text into two lines at the first space in its second half, if there is one. */
+function splitNearMiddle(text: string): string[] {
+  const space = text.indexOf(" ", Math.floor(text.length / 2));
+  return space < 0 ? [text] : [text.slice(0, space), text.slice(space + 1)];
 }
 
 function nameWidth({ width }: Chart): number {
   return Math.min(NAME_MAX, width * NAME_SHARE);
 }
 
-/** Draws the floor as a band behind each row. Each row may have its own floor. Also draws the zero line. */
-function floorBandsPlugin({ rows, x: { min, max } }: ForestModel, theme: Theme): Plugin {
+/** Draws each row's band behind it, and the zero line. */
+function bandsPlugin({ rows, x: { min, max } }: ForestModel, theme: Theme): Plugin {
   return {
     id: "bands",
     beforeDatasetsDraw({ ctx, scales }) {
@@ -102,12 +112,12 @@ function floorBandsPlugin({ rows, x: { min, max } }: ForestModel, theme: Theme):
       if (x === undefined || y === undefined) return;
       ctx.save();
       ctx.fillStyle = withOpacity(theme.accent, 0.13);
-      rows.forEach(({ band }, row) => {
+      rows.forEach(({ band }, rowIndex) => {
         const [left, right] = band.map((end) =>
           x.getPixelForValue(Math.min(max, Math.max(min, end))),
         ) as [number, number];
         // Round to whole pixels, because overlapping bands would leave visible seams.
-        const [top, bottom] = [row - 0.5, row + 0.5].map((at) =>
+        const [top, bottom] = [rowIndex - 0.5, rowIndex + 0.5].map((at) =>
           Math.round(y.getPixelForValue(at)),
         );
         ctx.fillRect(left, top!, right - left, bottom! - top!);
@@ -132,13 +142,13 @@ function rowTextPlugin({ rows, x: axis }: ForestModel, theme: Theme): Plugin {
       ctx.save();
       ctx.font = `11px ${theme.font}`;
       ctx.textBaseline = "middle";
-      rows.forEach(({ value }, row) => {
-        const at = y.getPixelForValue(row);
+      rows.forEach(({ value }, rowIndex) => {
+        const at = y.getPixelForValue(rowIndex);
         ctx.fillStyle = theme.ink;
         ctx.textAlign = "left";
         // Truncate at the start, because related names differ at the end.
         ctx.fillText(
-          truncateToWidth(ctx, shown[row]!, nameWidth(chart) - NAME_GAP, "start"),
+          truncateToWidth(ctx, shown[rowIndex]!, nameWidth(chart) - NAME_GAP, "start"),
           0,
           at,
         );
@@ -154,8 +164,8 @@ function rowTextPlugin({ rows, x: axis }: ForestModel, theme: Theme): Plugin {
 
 /** Removes a suffix that all names share, such as "/wasm-over-ts". */
 function withoutSharedSuffix(names: readonly string[]): readonly string[] {
-  // The first name's last segment with its slash. The pattern also matches the character before, which is dropped.
-  const suffix = /[^/]\/[^/]+$/.exec(names[0] ?? "")?.[0].slice(1);
+  // The group captures the first name's last segment with its slash.
+  const suffix = /[^/](\/[^/]+)$/.exec(names[0] ?? "")?.[1];
   if (names.length < 2 || suffix === undefined) return names;
   return names.every((name) => name.endsWith(suffix) && name.length > suffix.length)
     ? names.map((name) => name.slice(0, -suffix.length))

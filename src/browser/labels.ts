@@ -1,4 +1,7 @@
-/** Chart.js plugins that draw labels inside the plot: next to lines, above rows and at the ends of bars. */
+/**
+ * Chart.js plugins that draw labels inside the plot: next to lines, above rows and at the ends of bars. In a chart with
+ * rows (bars or dots), the y axis counts the rows: row 0 is on top, and row n is at y = n.
+ */
 import type { Chart, Plugin } from "chart.js";
 import type { BarsModel } from "../report/chart.js";
 import { formatValue } from "../report/format.js";
@@ -53,12 +56,13 @@ export function axisTitle(text: string, theme: Theme): Plugin {
 interface LabelledLine {
   /** An empty label is not drawn. */
   readonly label: string;
+  /** Selects the line's colour. */
   readonly style: number;
 }
 
 /**
  * Labels each line without overlap. `done` reports whether every label fitted; if not, the caller shows a legend.
- * @param firstOrder the Chart.js `order` of the data set that holds the first line
+ * @param firstOrder identifies the lines' data sets: line i is the one whose Chart.js `order` is `firstOrder + i`
  * @param taken returns the boxes that already contain text
  */
 export function lineLabels(
@@ -89,21 +93,21 @@ export function lineLabels(
   };
 }
 
-/** A box that overlaps nothing. */
+/** The box of an empty label. It is far off the canvas, so it overlaps nothing. */
 const NOWHERE: Box = { left: -1e6, top: -1e6, right: -1e6, bottom: -1e6 };
 
 /** Returns one label box per line, or undefined if the labels cannot be placed without overlap. */
 function placeLabels(
   chart: Chart,
-  named: readonly LabelledLine[],
+  lines: readonly LabelledLine[],
   firstOrder: number,
   taken: readonly Box[],
 ): Box[] | undefined {
   const { ctx, chartArea } = chart;
   ctx.font = `600 12px ${String(chart.options.font?.family ?? "sans-serif")}`;
-  const lines = named.map((_, index) => linePixels(chart, firstOrder + index));
+  const pixelsByLine = lines.map((_, index) => linePixels(chart, firstOrder + index));
   const placed: Box[] = [];
-  for (const [index, { label }] of named.entries()) {
+  for (const [index, { label }] of lines.entries()) {
     if (label === "") {
       placed.push(NOWHERE);
       continue;
@@ -111,19 +115,18 @@ function placeLabels(
     const width = ctx.measureText(label).width;
     let best: Box | undefined;
     let bestCost = Infinity;
-    const line = lines[index]!;
-    for (const [at, point] of line.entries()) {
+    const pixels = pixelsByLine[index]!;
+    for (const [at, point] of pixels.entries()) {
       // Prefer the end of the line, where a reader looks for its name.
-      const earlinessCost = 2 * (1 - at / line.length);
+      const earlinessCost = 2 * (1 - at / pixels.length);
       for (const box of boxesBeside(point, width)) {
-        const inside =
-          box.left >= chartArea.left &&
-          box.right <= chartArea.right &&
-          box.top >= chartArea.top - 2 &&
-          box.bottom <= chartArea.bottom;
-        if (!inside || [...placed, ...taken].some((other) => overlaps(box, other))) continue;
-        const cost = costOf(box, index, lines) + earlinessCost;
-        if (cost < bestCost) [best, bestCost] = [box, cost];
+        if (!isInside(box, chartArea)) continue;
+        if ([...placed, ...taken].some((other) => overlaps(box, other))) continue;
+        const cost = costOf(box, index, pixelsByLine) + earlinessCost;
+        if (cost < bestCost) {
+          best = box;
+          bestCost = cost;
+        }
       }
     }
     if (best === undefined) return undefined;
@@ -132,7 +135,18 @@ function placeLabels(
   return placed;
 }
 
-/** Samples a plotted line every few pixels, so that collisions between data points are detected too. */
+/** Whether a box is inside the plot. It may reach 2 pixels above it. */
+function isInside({ left, right, top, bottom }: Box, plot: Box): boolean {
+  return left >= plot.left && right <= plot.right && top >= plot.top - 2 && bottom <= plot.bottom;
+}
+
+const SAMPLE_SPACING_PIXELS = 8;
+const SAMPLES_PER_SEGMENT_MAX = 60;
+
+/**
+ * Samples the line whose data set has the given `order`. The samples include points between the data points, so that
+ * a label that covers the line there is detected too.
+ */
 export function linePixels(chart: Chart, order: number): Point[] {
   const index = chart.data.datasets.findIndex((dataset) => dataset.order === order);
   const elements = chart.getDatasetMeta(index).data as unknown as Point[];
@@ -140,7 +154,8 @@ export function linePixels(chart: Chart, order: number): Point[] {
   elements.forEach(({ x, y }, at) => {
     const before = elements[at - 1];
     if (before !== undefined) {
-      const count = Math.min(60, Math.floor(Math.hypot(x - before.x, y - before.y) / 8));
+      const length = Math.hypot(x - before.x, y - before.y);
+      const count = Math.min(SAMPLES_PER_SEGMENT_MAX, Math.floor(length / SAMPLE_SPACING_PIXELS));
       for (let step = 1; step < count; step++) {
         const share = step / count;
         pixels.push({ x: before.x + share * (x - before.x), y: before.y + share * (y - before.y) });
@@ -195,7 +210,10 @@ export function overlaps(a: Box, b: Box): boolean {
 }
 
 /** Below this row spacing in pixels, names are drawn smaller and higher to keep clear of the values. */
-const DENSE_PITCH = 36;
+const DENSE_ROW_SPACING = 36;
+/** How far above its row the text is drawn, as a fraction of the row spacing. */
+const TEXT_LIFT = 0.34;
+const DENSE_TEXT_LIFT = 0.4;
 
 /** Charts at least this many pixels wide show row names beside the rows instead of above them. */
 const BESIDE_WIDTH = 640;
@@ -226,11 +244,14 @@ export function rowLabels(
       const { ctx, chartArea, scales, width } = chart;
       const axis = scales["y"];
       if (axis === undefined) return;
-      const pitch = Math.abs(axis.getPixelForValue(1) - axis.getPixelForValue(0));
+      const rowSpacing = Math.abs(axis.getPixelForValue(1) - axis.getPixelForValue(0));
       const isBeside = place === "beside" && width >= BESIDE_WIDTH;
-      const isDense = pitch < DENSE_PITCH;
-      const liftPixels = isBeside ? 0 : pitch * (isDense ? 0.4 : 0.34);
-      const [left, right] = isBeside ? [0, width - 4] : [chartArea.left, chartArea.right];
+      const isDense = rowSpacing < DENSE_ROW_SPACING;
+      const liftRows = isDense ? DENSE_TEXT_LIFT : TEXT_LIFT;
+      const liftPixels = isBeside ? 0 : rowSpacing * liftRows;
+      const left = isBeside ? 0 : chartArea.left;
+      const right = isBeside ? width - 4 : chartArea.right;
+      const linesMax = isBeside && !isDense ? 2 : 1;
       ctx.save();
       ctx.font = `${isDense ? 11 : 12}px ${theme.font}`;
       ctx.textBaseline = "middle";
@@ -248,9 +269,10 @@ export function rowLabels(
         const y = axis.getPixelForValue(index) - liftPixels;
         const figure = figures[index] ?? "";
         ctx.textAlign = "left";
-        const lines = wrapToLines(ctx, name, roomForName(figure), isBeside && !isDense ? 2 : 1);
+        const lines = wrapToLines(ctx, name, roomForName(figure), linesMax);
+        const middleLine = (lines.length - 1) / 2;
         lines.forEach((line, at) => {
-          write(line, left, y + (at - (lines.length - 1) / 2) * LABEL_HEIGHT, theme.ink);
+          write(line, left, y + (at - middleLine) * LABEL_HEIGHT, theme.ink);
         });
         ctx.textAlign = "right";
         write(figure, right, y, theme.muted);
@@ -260,11 +282,11 @@ export function rowLabels(
   };
 }
 
-/** The distance from a row's marks to its lower end, in rows. The next name is just below. */
-const ROW_END = 0.42;
+/** How far below a row its dividing line is, as a fraction of the row spacing. The next row's name is just below. */
+const RULE_OFFSET = 0.42;
 
 /**
- * Draws thin lines between rows whose names are above them. Otherwise a low mark seems to belong to
+ * Draws thin lines between rows whose names are above them. Otherwise a low dot seems to belong to
  * the next name.
  */
 export function rowRules(rows: number, theme: Theme): Plugin {
@@ -276,7 +298,7 @@ export function rowRules(rows: number, theme: Theme): Plugin {
       ctx.save();
       ctx.fillStyle = theme.rule;
       for (let row = 0; row < rows - 1; row++) {
-        const y = Math.round(axis.getPixelForValue(row + ROW_END));
+        const y = Math.round(axis.getPixelForValue(row + RULE_OFFSET));
         ctx.fillRect(chartArea.left, y, chartArea.width, 1);
       }
       ctx.restore();

@@ -1,5 +1,8 @@
-/** Chart.js configuration for line charts with shaded bands. */
-import type { ChartConfiguration, ChartDataset } from "chart.js";
+/**
+ * Chart.js configuration for line charts. A line may have a band around it, which shows its interval. The chart may
+ * also mark faults, such as an outage, as ranges of the x axis. The model calls those ranges `shades`.
+ */
+import type { Chart, ChartConfiguration, ChartDataset } from "chart.js";
 import { axisTitleOf } from "../report/chart-axes.js";
 import { dashOf, MARKERS, type LineSeries, type LinesModel } from "../report/chart.js";
 import { valueAxis } from "./axes.js";
@@ -8,7 +11,7 @@ import { faultMarks, faultNames, type Edge } from "./shades.js";
 import { colourOf, withOpacity, type Theme } from "./theme.js";
 import { tooltip } from "./tooltip.js";
 
-/** Markers along a line: enough to distinguish lines without colour. */
+/** The most markers on a long line: enough to distinguish lines without colour. */
 const MARKERS_ALONG = 7;
 /** Lines with up to this many points show a marker on every point. */
 const MARKED_MAX = 12;
@@ -27,17 +30,21 @@ export function linesConfig(
   const prominent = model.series.filter(({ isFaint }) => isFaint !== true);
   const isCrowded = prominent.length > BANDS_MAX;
   const lines = model.series.map((series, index) => lineOf(series, index, theme));
-  const bands = model.series.flatMap((series, index) => bandOf(series, index, theme, isCrowded));
-  const edge = freeEdge(model);
-  const { shades = [] } = model;
-  // Use the legend instead of labels for lines on an ordered colour scale (too close together) and for panels.
+  const bands = isCrowded
+    ? []
+    : model.series.flatMap((series, index) => bandOf(series, index, theme));
+  const edge = faultLabelEdge(model);
+  const { shades: faults = [] } = model;
+  // The legend replaces the labels in two cases. Lines with a `level` on an ordered colour scale are too close together
+  // for labels. Lines with a `panel` are spread over several plots, which share one legend.
   const hasLabels = prominent.every(
     ({ level, panel }) => level === undefined && panel === undefined,
   );
+  // `lineLabels` finds each line by its dataset's `order`, and keeps clear of the fault labels.
   const firstLineOrder = 0;
-  const labels = lineLabels(prominent, theme, onLabels, firstLineOrder, (chart) =>
-    faultNames(chart, shades, edge, theme),
-  );
+  const faultLabelBoxes = (chart: Chart) => faultNames(chart, faults, edge, theme);
+  const labels = lineLabels(prominent, theme, onLabels, firstLineOrder, faultLabelBoxes);
+  const isLineDataset = (datasetIndex: number): boolean => datasetIndex < lines.length;
   return {
     type: "line",
     data: { datasets: [...lines, ...bands] as never },
@@ -57,12 +64,12 @@ export function linesConfig(
         y: valueAxis(model.y, "y", theme),
       },
       plugins: {
-        tooltip: tooltip(theme, model.x, model.y, (index) => index < lines.length),
+        tooltip: tooltip(theme, model.x, model.y, isLineDataset),
       },
     },
     plugins: [
       axisTitle(axisTitleOf(model.y), theme),
-      faultMarks(shades, edge, theme),
+      faultMarks(faults, edge, theme),
       ...(hasLabels ? [labels] : []),
     ],
   };
@@ -70,12 +77,14 @@ export function linesConfig(
 
 /**
  * Chooses the edge for fault labels, top ("start") or bottom ("end"): the one farther from the first line when the
- * first fault starts. The faults are the model's `shades`.
+ * first fault starts.
  */
-function freeEdge({ series, y, shades = [] }: LinesModel): Edge {
+function faultLabelEdge({ series, y, shades: faults = [] }: LinesModel): Edge {
   const points = series[0]?.points ?? [];
   const heights = points.map(([, value]) => (y.scale === "log" ? Math.log(value) : value));
-  const heightAtFault = heights[points.findIndex(([x]) => x >= (shades[0]?.from ?? 0))] ?? 0;
+  const faultStart = faults[0]?.from ?? 0;
+  const indexAtFault = points.findIndex(([x]) => x >= faultStart);
+  const heightAtFault = heights[indexAtFault] ?? 0;
   const middle = (Math.min(...heights) + Math.max(...heights)) / 2;
   return heightAtFault > middle ? "end" : "start";
 }
@@ -85,7 +94,8 @@ function lineOf(series: LineSeries, order: number, theme: Theme): ChartDataset<"
   const { label, style, points } = series;
   const colour = colourOf(series, theme);
   const stride = points.length <= MARKED_MAX ? 1 : Math.ceil(points.length / MARKERS_ALONG);
-  // Stagger the markers, so that different lines do not place them at the same x.
+  // `style` is a number from 0 that selects the line's colour, dash and marker. It also staggers the markers, so that
+  // different lines do not place them at the same x.
   const shift = (style * 2) % stride;
   return {
     label,
@@ -125,14 +135,9 @@ function faintLine(
 }
 
 /** A band: two invisible lines with the space between them filled. */
-function bandOf(
-  series: LineSeries,
-  index: number,
-  theme: Theme,
-  isCrowded: boolean,
-): ChartDataset<"line">[] {
+function bandOf(series: LineSeries, index: number, theme: Theme): ChartDataset<"line">[] {
   const { band } = series;
-  if (band === undefined || isCrowded) return [];
+  if (band === undefined) return [];
   const colour = colourOf(series, theme);
   // Chart.js draws a higher `order` underneath, so bands stay behind all lines.
   const boundary = { order: 1000 + index, borderWidth: 0, pointRadius: 0, pointHoverRadius: 0 };

@@ -1,6 +1,6 @@
 /**
  * Lays out nodes on a world map in the equal-area Equal Earth projection (Šavrič, Patterson, Jenny 2018). Nodes fill
- * the free cells nearest to their location. In large networks, several nodes share a cell.
+ * the free cells (pixels) nearest to their place. In large networks, several nodes share a cell.
  */
 import { COAST } from "./coast.js";
 import { inflate } from "./inflate.js";
@@ -26,7 +26,10 @@ const COAST_LINE: Rgb = [72, 84, 104];
  */
 const WAITING: Rgb = [72, 80, 98];
 
-/** Builds the map layout for a raster, given the locations of its nodes. */
+/**
+ * Builds the map layout for a raster, the unpacked picture of a trial. Its `steps` has one entry per node, and its
+ * `order` lists the nodes in drawing order: place by place.
+ */
 export async function loadMap(places: Places, { steps, order }: Raster): Promise<CellLayout> {
   const nodes = steps.length;
   const nodesPerCell = Math.max(1, Math.ceil(nodes / CELLS_FILLED_MAX));
@@ -65,20 +68,21 @@ function fillCells(places: Places, nodes: number, nodesPerCell: number, size: Si
     const column = Math.round(((x + 1) / 2) * (width - 1));
     const row = Math.round(((1 - y) / 2) * (height - 1));
     const end = Math.min(nodes, node + places.nodes[place]!);
-    // Walk outwards through the offsets, skipping cells that are off the map or taken. If the offsets run out, all
-    // remaining nodes of the place share its own cell (offset 0, 0), even if that is taken.
-    for (let index = 0; node < end; index += 2) {
-      const hasOffset = index < offsets.length;
-      const cellX = column + (offsets[index] ?? 0);
-      const cellY = row + (offsets[index + 1] ?? 0);
+    // Walk outwards from the place, skipping cells that are off the map or taken.
+    for (let index = 0; node < end && index < offsets.length; index += 2) {
+      const cellX = column + offsets[index]!;
+      const cellY = row + offsets[index + 1]!;
       if (cellX < 0 || cellY < 0 || cellX >= width || cellY >= height) continue;
       const cell = cellY * width + cellX;
-      if (taken[cell] === 1 && hasOffset) continue;
+      if (taken[cell] === 1) continue;
       taken[cell] = 1;
-      const nextNode = hasOffset ? Math.min(end, node + nodesPerCell) : end;
+      const nextNode = Math.min(end, node + nodesPerCell);
       cells.fill(cell, node, nextNode);
       node = nextNode;
     }
+    // Nodes that found no free cell share the place's own cell, which is taken by now.
+    cells.fill(row * width + column, node, end);
+    node = end;
   }
   return cells;
 }
@@ -86,18 +90,21 @@ function fillCells(places: Places, nodes: number, nodesPerCell: number, size: Si
 /** Offsets of all cells within a radius, nearest first, as interleaved dx and dy values. */
 function nearestFirst(radius: number): Int16Array {
   const side = 2 * radius + 1;
-  // Pack distance and cell into one sort key. Sorting pairs with a comparator takes seven times as long.
-  const keys = new Float64Array(side * side);
+  const area = side * side;
+  // The cells of a square around the centre are numbered row by row. Each gets the sort key
+  // `distanceSquared * area + cell`, which sorts by distance and gives the cell back as `key % area`.
+  // Sorting pairs with a comparator takes seven times as long.
+  const keys = new Float64Array(area);
   let count = 0;
-  for (let cell = 0; cell < side * side; cell++) {
+  for (let cell = 0; cell < area; cell++) {
     const dx = (cell % side) - radius;
     const dy = Math.floor(cell / side) - radius;
-    const square = dx * dx + dy * dy;
-    if (square <= radius * radius) keys[count++] = square * side * side + cell;
+    const distanceSquared = dx * dx + dy * dy;
+    if (distanceSquared <= radius * radius) keys[count++] = distanceSquared * area + cell;
   }
   const offsets = new Int16Array(2 * count);
   for (const [index, key] of keys.subarray(0, count).sort().entries()) {
-    const cell = key % (side * side);
+    const cell = key % area;
     offsets[2 * index] = (cell % side) - radius;
     offsets[2 * index + 1] = Math.floor(cell / side) - radius;
   }
@@ -113,6 +120,7 @@ const HALF_ROOT_3 = Math.sqrt(3) / 2;
 const X_MAX = Math.PI / (HALF_ROOT_3 * A1);
 const Y_MAX = unscaledY(Math.PI / 3);
 
+/** The projection's y for the parametric latitude `theta`, in radians. */
 function unscaledY(theta: number): number {
   const square = theta * theta;
   return theta * (A1 + A2 * square + square ** 3 * (A3 + A4 * square));
@@ -122,6 +130,7 @@ function unscaledY(theta: number): number {
 export function project(lat: number, lon: number): readonly [x: number, y: number] {
   const theta = Math.asin(HALF_ROOT_3 * Math.sin((lat * Math.PI) / 180));
   const square = theta * theta;
+  // The derivative of `unscaledY`.
   const slope = A1 + 3 * A2 * square + square ** 3 * (7 * A3 + 9 * A4 * square);
   const x = ((lon * Math.PI) / 180) * (Math.cos(theta) / (HALF_ROOT_3 * slope));
   return [x / X_MAX, unscaledY(theta) / Y_MAX];
@@ -149,7 +158,7 @@ export async function coastLines(): Promise<Line[]> {
   return rings;
 }
 
-/** The globe, its meridians and parallels, and the land. */
+/** Returns the RGBA pixels of the empty map. */
 function drawBackground({ width, height }: Size, coast: readonly Line[]): Uint32Array {
   const canvas = new OffscreenCanvas(width, height);
   const ctx = canvas.getContext("2d")!;
@@ -165,11 +174,15 @@ function drawBackground({ width, height }: Size, coast: readonly Line[]): Uint32
   const latitudes = Array.from({ length: 91 }, (_, index) => -90 + 2 * index);
   const meridian = (lon: number): Line => latitudes.map((lat) => [lat, lon]);
   ctx.lineWidth = width / 1300;
+
+  // The ocean fills the outline of the globe, and everything else is clipped to it.
   ctx.beginPath();
   trace([...meridian(-180), ...meridian(180).toReversed()]);
   ctx.fillStyle = cssColour(OCEAN);
   ctx.fill();
   ctx.clip();
+
+  // The graticule: meridians, then parallels.
   ctx.beginPath();
   for (let lon = -180; lon <= 180; lon += GRATICULE_DEGREES) trace(meridian(lon));
   for (let lat = -60; lat <= 60; lat += GRATICULE_DEGREES) {
@@ -180,6 +193,8 @@ function drawBackground({ width, height }: Size, coast: readonly Line[]): Uint32
   }
   ctx.strokeStyle = cssColour(GRATICULE);
   ctx.stroke();
+
+  // The land and its coast.
   ctx.beginPath();
   for (const ring of coast) trace(ring);
   ctx.fillStyle = cssColour(LAND);

@@ -5,7 +5,10 @@ import type { Theme } from "./theme.js";
 
 export const CIRCLE_RADIUS = 11;
 
-/** Adds the model's goal lines, and circles around its `answers` points. Modifies and returns `config`. */
+/**
+ * Adds a dashed line at the limit of each of the model's `goals`. Also circles its `answers`, the points that the
+ * report's headline refers to. Modifies and returns `config`.
+ */
 export function withMarks(
   config: ChartConfiguration,
   model: ChartModel,
@@ -13,11 +16,13 @@ export function withMarks(
 ): ChartConfiguration {
   const { goals = [], answers = [] } = model;
   if (goals.length + answers.length === 0) return config;
-  // A vertical line's label goes above the plot, clear of point labels. In a model with a y axis, its title is there.
-  const hasLabelAbove = (axis: string): boolean => axis === "x" && !("y" in model);
+  // A chart with a y axis shows that axis's title above the plot. In other charts, that space is free.
+  const hasRoomAbove = !("y" in model);
   const lines = goals.map(({ axis, at, label }) => {
     const line = { ...labelledLine(label, theme.ink, theme), scaleID: axis, value: at };
-    const place = hasLabelAbove(axis) ? { position: "start", yAdjust: -18 } : {};
+    // If there is room, a vertical line's label goes above the plot, clear of other labels.
+    const isVertical = axis === "x";
+    const place = isVertical && hasRoomAbove ? { position: "start", yAdjust: -18 } : {};
     return { ...line, borderDash: [6, 3], label: { ...line.label, ...place } };
   });
   const circles = answers.map(([xValue, yValue]) => ({

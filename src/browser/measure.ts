@@ -18,7 +18,11 @@ import { byId, make } from "./dom.js";
 import { offerDownload } from "./download.js";
 import { inflate } from "./inflate.js";
 
+/** The timing records embedded in the page: one header per record, and the compressed rows of all records. */
 const packed = JSON.parse(byId("measured").textContent) as PackedRecords;
+
+/** Tells `wholeRow` that the stored times are already per call. */
+const NO_ROUNDING = 0;
 
 document.documentElement.classList.add("live");
 offerDownload("download-record", "hearsay-measured.jsonl", "application/jsonl", jsonLines);
@@ -65,12 +69,12 @@ async function mountRows(): Promise<void> {
 /** Decompresses one benchmark's timings. Returns null if its raw samples (`quads`) are not embedded in the page. */
 async function unpack({ quads, warmUps }: PackedRow): Promise<TimingRow | null> {
   if (quads === null) return null;
+  // A SlimRow is the row without its warm-up times, which are packed separately. `wholeRow` joins the two.
   const slim = (await inflateJson(quads)) as SlimRow;
-  const times = warmUps === null ? null : ((await inflateJson(warmUps)) as WarmUpTimes);
-  // Rounded times are stored per block, so `wholeRow` divides them by the number of calls in a block. Exact times are
-  // already per call, and passing 0 leaves them unchanged.
-  const callsPerBlock = packed.isExact ? 0 : slim.row.blockCalls;
-  return wholeRow(slim, times, callsPerBlock);
+  const warmUpTimes = warmUps === null ? null : ((await inflateJson(warmUps)) as WarmUpTimes);
+  // Unless the page has exact times, it stores whole nanoseconds per block, which `wholeRow` converts to per call.
+  const callsPerBlock = packed.isExact ? NO_ROUNDING : slim.row.blockCalls;
+  return wholeRow(slim, warmUpTimes, callsPerBlock);
 }
 
 async function inflateJson(text: string): Promise<unknown> {
@@ -81,20 +85,32 @@ async function inflateJson(text: string): Promise<unknown> {
 async function jsonLines(): Promise<string> {
   const lines: string[] = [];
   for (const [index, header] of packed.headers.entries()) {
-    const recordRows = packed.rows.filter(({ record }) => record === index);
-    const rows = [];
-    for (const row of recordRows.sort((a, b) => a.place - b.place)) rows.push(await unpack(row));
-    const embeddedRows = rows.filter((row) => row !== null);
-    lines.push(
-      ...[{ ...header, rows: embeddedRows.length }, ...embeddedRows].map((line) =>
-        JSON.stringify(line),
-      ),
-    );
+    const rows = await embeddedRows(index);
+    // A record is a header line with the number of rows, followed by one line per row.
+    lines.push(JSON.stringify({ ...header, rows: rows.length }));
+    for (const row of rows) lines.push(JSON.stringify(row));
   }
   return lines.map((line) => `${line}\n`).join("");
 }
 
-/** Exports one line per timed block. Rounds, quads and blocks count from 1. */
+/** Unpacks the rows of one record whose samples are in the page, in their original order. */
+async function embeddedRows(recordIndex: number): Promise<TimingRow[]> {
+  // The page lists rows by importance. `place` is a row's index within its record.
+  const packedRows = packed.rows
+    .filter(({ record }) => record === recordIndex)
+    .sort((a, b) => a.place - b.place);
+  const rows: TimingRow[] = [];
+  for (const packedRow of packedRows) {
+    const row = await unpack(packedRow);
+    if (row !== null) rows.push(row);
+  }
+  return rows;
+}
+
+/**
+ * Exports one line per timed block. A benchmark is timed in rounds of several quads, and `confirms` says whether a
+ * round is a confirmation round. Rounds, quads and blocks count from 1.
+ */
 async function csv(): Promise<string> {
   const columns = "record,row,metric,round,confirms,quad,order,block,side,ns_per_call".split(",");
   const csvRows: (string | number)[][] = [];

@@ -24,7 +24,16 @@ interface Mark extends Point {
   readonly radius: number;
 }
 
-/** Possible distances from a mark's edge to its name. All but the first get a thin leader line. */
+/** What the placement of labels needs to know about the plot. */
+interface Plot {
+  readonly marks: readonly Mark[];
+  /** Each mark's label: its name or its number. */
+  readonly texts: readonly string[];
+  /** Pixels sampled along all lines of the plot. */
+  readonly linePoints: readonly Point[];
+}
+
+/** Possible distances from a mark's edge to its label. All but the first get a thin leader line. */
 const GAPS = [5, 16, 30, 48, 70] as const;
 const ATTEMPTS = 6;
 /** Directions in the order in which readers expect a name: beside, above, below, then diagonal. */
@@ -50,7 +59,8 @@ export function pointNames(
     afterDatasetsDraw(chart) {
       const { ctx } = chart;
       const marks = marksOf(chart, model);
-      const path = model.lines.flatMap((_, index) =>
+      // `linePixels` finds a line by its dataset's `order`. The lines are numbered after the series of points.
+      const linePoints = model.lines.flatMap((_, index) =>
         linePixels(chart, model.series.length + index),
       );
       ctx.save();
@@ -59,13 +69,15 @@ export function pointNames(
       ctx.font = `600 12px ${theme.font}`;
       const names = marks.map(({ name }) => name);
       // Try names first, then numbers, and finally numbers that may overlap.
-      const nameBoxes = placeNames(chart, marks, names, path);
+      const nameBoxes = placeLabels(chart, { marks, texts: names, linePoints });
       done(nameBoxes !== undefined);
       const texts = nameBoxes === undefined ? marks.map((_, index) => String(index + 1)) : names;
       const boxes =
-        nameBoxes ?? placeNames(chart, marks, texts, path) ?? besideMarks(chart, marks, texts);
+        nameBoxes ??
+        placeLabels(chart, { marks, texts, linePoints }) ??
+        besideMarks(chart, marks, texts);
       boxes.forEach((box, index) =>
-        drawName(chart, { box, mark: marks[index]!, text: texts[index]! }, theme),
+        drawLabel(chart, { box, mark: marks[index]!, text: texts[index]! }, theme),
       );
       ctx.restore();
     },
@@ -84,8 +96,9 @@ function marksOf(chart: Chart, model: ScatterModel): Mark[] {
     const elements = chart.getDatasetMeta(series).data as unknown as PlottedPoint[];
     return points.flatMap((point, index) => {
       const { x, y, options } = elements[index]!;
-      const isAnswer = model.answers?.some((at) => at[0] === point.x && at[1] === point.y);
-      const radius = Math.max(options.radius, isAnswer === true ? CIRCLE_RADIUS : 0);
+      // The chart circles the `answers`, the points that the report's headline refers to.
+      const isCircled = model.answers?.some((at) => at[0] === point.x && at[1] === point.y);
+      const radius = Math.max(options.radius, isCircled === true ? CIRCLE_RADIUS : 0);
       return point.name === undefined ? [] : [{ x, y, name: point.name, radius }];
     });
   });
@@ -95,38 +108,29 @@ function marksOf(chart: Chart, model: ScatterModel): Mark[] {
  * Returns one label box per mark, or undefined if they do not all fit. A box covers no mark, no other label and, if
  * possible, no line. Crowded marks are placed first.
  */
-function placeNames(
-  chart: Chart,
-  marks: readonly Mark[],
-  texts: readonly string[],
-  path: readonly Point[],
-): Box[] | undefined {
+function placeLabels(chart: Chart, plot: Plot): Box[] | undefined {
+  const { marks } = plot;
   const order = marks
     .map((mark, index) => ({ index, crowd: crowdOf(mark, marks) }))
     .sort((a, b) => b.crowd - a.crowd)
     .map(({ index }) => index);
-  // A name that does not fit is placed first in the next attempt.
+
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const boxesOrFailedIndex = placeInOrder(chart, { marks, texts, path }, order);
-    if (typeof boxesOrFailedIndex !== "number") return boxesOrFailedIndex;
-    order.unshift(...order.splice(order.indexOf(boxesOrFailedIndex), 1));
+    const placement = placeInOrder(chart, plot, order);
+    if ("boxes" in placement) return placement.boxes;
+    // The label that did not fit is placed first in the next attempt.
+    order.splice(order.indexOf(placement.failedIndex), 1);
+    order.unshift(placement.failedIndex);
   }
   return undefined;
 }
 
-interface Plot {
-  readonly marks: readonly Mark[];
-  readonly texts: readonly string[];
-  /** Pixels sampled along all lines of the plot. */
-  readonly path: readonly Point[];
-}
-
-/** @returns the boxes, or the index of the first mark whose name has no room */
+/** @returns the boxes, or the index of the first mark whose label has no room */
 function placeInOrder(
   chart: Chart,
-  { marks, texts, path }: Plot,
+  { marks, texts, linePoints }: Plot,
   order: readonly number[],
-): Box[] | number {
+): { boxes: Box[] } | { failedIndex: number } {
   const placed = new Array<Box | undefined>(marks.length);
   for (const index of order) {
     const width = chart.ctx.measureText(texts[index]!).width;
@@ -136,12 +140,14 @@ function placeInOrder(
         !marks.some((mark) => distance(candidate, mark) < mark.radius + 2) &&
         !placed.some((other) => other !== undefined && overlaps(candidate, other)),
     );
-    const box =
-      free.find((candidate) => !path.some((point) => distance(candidate, point) < 2)) ?? free[0];
-    if (box === undefined) return index;
+    const clearOfLines = free.find(
+      (candidate) => !linePoints.some((point) => distance(candidate, point) < 2),
+    );
+    const box = clearOfLines ?? free[0];
+    if (box === undefined) return { failedIndex: index };
     placed[index] = box;
   }
-  return placed.flatMap((box) => box ?? []);
+  return { boxes: placed.filter((box) => box !== undefined) };
 }
 
 /** How crowded a mark's surroundings are: each mark adds more the nearer it is. */
@@ -154,12 +160,20 @@ function boxesAround({ x, y, radius }: Mark, width: number): Box[] {
   return GAPS.flatMap((gap) =>
     DIRECTIONS.map(([dx, dy]) => {
       const reach = radius + gap;
-      // The box starts at that point if it is right of the mark, ends there if left, and is centred otherwise.
-      const left = x + dx * reach - (width * (1 - Math.sign(dx))) / 2;
-      const top = y + dy * (reach + (dx === 0 ? LABEL_HEIGHT / 2 : 0)) - LABEL_HEIGHT / 2;
+      const left = leftEdge(x + dx * reach, dx, width);
+      // Directly above or below the mark, the box's centre is half its height farther away, to keep the gap.
+      const centreReach = dx === 0 ? reach + LABEL_HEIGHT / 2 : reach;
+      const top = y + dy * centreReach - LABEL_HEIGHT / 2;
       return { left, top, right: left + width, bottom: top + LABEL_HEIGHT };
     }),
   );
+}
+
+/** The left edge of a box that extends from `anchorX` in the direction `dx`, or is centred on it if `dx` is 0. */
+function leftEdge(anchorX: number, dx: number, width: number): number {
+  if (dx > 0) return anchorX;
+  if (dx < 0) return anchorX - width;
+  return anchorX - width / 2;
 }
 
 function isInside({ left, right, top, bottom }: Box, { chartArea, width }: Chart): boolean {
@@ -178,7 +192,7 @@ function nearestPoint(box: Box, { x, y }: Point): Point {
   };
 }
 
-function drawName(
+function drawLabel(
   { ctx }: Chart,
   { box, mark, text }: { readonly box: Box; readonly mark: Mark; readonly text: string },
   theme: Theme,

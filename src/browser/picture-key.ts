@@ -1,4 +1,7 @@
-/** The legend of the network picture: a histogram of newly informed nodes, time labels and colour swatches. */
+/**
+ * Explains the colours of the network picture, which colours each node by the step that informed it. A step is a time
+ * slot of the trial, numbered from 1. The "key" is a histogram of the steps, and the "legend" is a list of swatches.
+ */
 import { formatValue } from "../report/format.js";
 import { stepText } from "../report/documents/run/picture/picture-steps.js";
 import { make, svg } from "./dom.js";
@@ -14,7 +17,7 @@ import {
 /** Height of the histogram in SVG units. */
 const KEY_HEIGHT = 40;
 const TIME_LABELS_MAX = 5;
-/** Steps are stored as bytes. The palette's last entry has the colour of the latest arrivals. */
+/** The highest possible step, because steps are stored as bytes. Its colour is at the late end of the scale. */
 const STEP_MAX = 255;
 /** Arrival time quantiles that the legend shows, in addition to the first and last arrival. */
 const LEGEND_SHARES = [0.1, 0.5, 0.9] as const;
@@ -35,21 +38,12 @@ export function arrivalLegend(raster: Raster, waiting: Rgb = BACKGROUND): HTMLEl
   const { counts, picture } = raster;
   // `counts` has the newly informed nodes per step. Index 0 counts the nodes that were never informed.
   const informedTotal = counts.subarray(1).reduce((sum, count) => sum + count, 0);
+  // If one step reaches several shares, the text of the highest overwrites the others.
   const textByStep = new Map<number, string>();
-  let informedSoFar = 0;
-  for (let step = 1, nextShare = 0; step <= picture.steps; step++) {
-    informedSoFar += counts[step]!;
-    // `nextShare` indexes the first of LEGEND_SHARES that no earlier step has reached. Advance it past each share that
-    // this step reaches. If there are several, the text of the highest overwrites the others.
-    for (
-      ;
-      nextShare < LEGEND_SHARES.length &&
-      informedSoFar >= LEGEND_SHARES[nextShare]! * informedTotal;
-      nextShare++
-    ) {
-      const share = formatValue(LEGEND_SHARES[nextShare], "percent");
-      textByStep.set(step, `${share} by ${stepText(step, picture.stepUnit)}`);
-    }
+  for (const share of LEGEND_SHARES) {
+    const step = firstStepReaching(raster, share * informedTotal);
+    if (step === undefined) continue;
+    textByStep.set(step, `${formatValue(share, "percent")} by ${stepText(step, picture.stepUnit)}`);
   }
   return [
     legendEntry(stepColour(raster, 1), "first informed"),
@@ -60,6 +54,16 @@ export function arrivalLegend(raster: Raster, waiting: Rgb = BACKGROUND): HTMLEl
       counts[0]! > 0 ? "never or not yet informed" : "not yet informed",
     ),
   ];
+}
+
+/** The first step by which at least `nodes` nodes are informed, if there is one. */
+function firstStepReaching({ counts, picture }: Raster, nodes: number): number | undefined {
+  let informed = 0;
+  for (let step = 1; step <= picture.steps; step++) {
+    informed += counts[step]!;
+    if (informed >= nodes) return step;
+  }
+  return undefined;
 }
 
 export function legendEntry(

@@ -1,4 +1,7 @@
-/** The animated network picture and its controls: run selector, time slider, playback and export. */
+/**
+ * The animated network picture and its controls: run selector, time slider, playback and export. The picture colours
+ * each node by the step that informed it. A step is a time slot of the trial, numbered from 1.
+ */
 import type { RunRecord } from "../records/run/record.js";
 import { formatCount } from "../shared/units.js";
 import { formatValue } from "../report/format.js";
@@ -22,7 +25,9 @@ const STEP_MS_MAX = 450;
 /** The picture that is visible. */
 interface Shown {
   readonly record: RunRecord;
+  /** The unpacked picture. Its `counts` has the newly informed nodes per step, and at index 0 those never informed. */
   readonly raster: Raster;
+  /** Where the nodes are drawn: in a plain grid, or on a world map. */
   layout: CellLayout;
 }
 
@@ -33,16 +38,19 @@ export async function mountPicture(records: readonly RunRecord[]): Promise<void>
   const runSelect = byId<HTMLSelectElement>("picture-run");
   const layoutSelect = byId<HTMLSelectElement>("picture-layout");
   const slider = byId<HTMLInputElement>("picture-step");
-  const failureView = mountSecondPicture(() => nameOf(records[Number(runSelect.value)]));
+  // A second picture beside the main one shows the run's `losses`: downtimes, partitions and lost messages.
+  const secondPicture = mountSecondPicture(() => nameOf(records[Number(runSelect.value)]));
   let shown: Shown | undefined;
+
   const show = (step: number): void => {
     if (shown === undefined) return;
     showStep(shown, step);
-    failureView.show(shown.layout, step);
+    secondPicture.show(shown.layout, step);
   };
   const range = () => (shown === undefined ? { from: 1, to: 1 } : playbackRange(shown.raster));
-  const stop = mountPlayer(slider, range, show);
-  /** Changes the layout, and keeps the current moment. */
+  const stopPlayback = mountPlayer(slider, range, show);
+
+  /** Switches to the selected layout, and keeps the current step. */
   const applyLayout = async (): Promise<void> => {
     const index = Number(runSelect.value);
     const wanted = layoutSelect.value;
@@ -58,25 +66,28 @@ export async function mountPicture(records: readonly RunRecord[]): Promise<void>
     byId("picture-legend").replaceChildren(...arrivalLegend(shown.raster, layout.waiting));
     show(Number(slider.value));
   };
+
   /** Shows the final state of the selected run. */
   const showSelectedRun = async (): Promise<void> => {
     const index = Number(runSelect.value);
     const record = records[index];
     if (record?.observed?.picture === undefined) return;
     const { picture, losses } = record.observed;
-    stop();
+    stopPlayback();
     const raster = await loadRaster(picture);
-    await failureView.load(raster, losses);
+    await secondPicture.load(raster, losses);
     if (Number(runSelect.value) !== index) return; // another run was chosen meanwhile
-    stop();
+    stopPlayback(); // playback may have been started during loading
     shown = { record, raster, layout: plainLayout(raster) };
     const neverInformed = raster.counts[0];
+    // This class hides the second picture.
     panel.classList.toggle("nothing-lost", losses === undefined && neverInformed === 0);
     layoutSelect.parentElement!.hidden = picture.places === undefined;
     showFixedParts(shown, index);
     show(picture.steps);
     await applyLayout();
   };
+
   runSelect.addEventListener("change", () => void showSelectedRun());
   layoutSelect.addEventListener("change", () => void applyLayout());
   byId("picture-save").addEventListener("click", () =>
@@ -103,6 +114,7 @@ function mountPlayer(
 ): () => void {
   const play = byId("picture-play");
   const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
+  /** The pending animation frame. It is undefined while playback is stopped. */
   let frame: number | undefined;
   const stop = (): void => {
     if (frame !== undefined) cancelAnimationFrame(frame);
@@ -160,7 +172,7 @@ function playbackRange({ picture, counts }: Raster): {
   return { from: Math.max(1, step), to: picture.steps };
 }
 
-/** Shows the parts that are fixed for a run: the key, the slider's range and the names. */
+/** Shows the parts that do not change with the step: the run's table, the slider's scale, the histogram and legend. */
 function showFixedParts({ record, raster }: Shown, index: number): void {
   const { picture } = raster;
   const canvas = byId("picture-canvas");
@@ -177,7 +189,8 @@ function showFixedParts({ record, raster }: Shown, index: number): void {
   drawKey(byId<SVGElement>("picture-key"), raster);
   // The simulated time from the slider's first step to its last.
   const duration = stepLength(picture.stepUnit).length * Math.max(1, picture.steps - 1);
-  const bands = faultBands(faultsOf(record.scenario), (time) => time / duration);
+  const shareOfSlider = (time: number): number => time / duration;
+  const bands = faultBands(faultsOf(record.scenario), shareOfSlider);
   byId("picture-faults").replaceChildren(...bands);
   byId("picture-legend").replaceChildren(...arrivalLegend(raster));
 }
@@ -195,6 +208,7 @@ function showStep({ raster, layout }: Shown, step: number): void {
     make("strong", {}, capitalised(moment)),
     ` ${share} informed: ${formatCount(informed)} nodes, ${formatCount(counts[step]!)} of them new`,
   );
+  // The histogram has one bar per step. Dim the bars of later steps.
   document.querySelectorAll("#picture-key rect").forEach((bar, index) => {
     bar.setAttribute("opacity", index < step ? "1" : "0.25");
   });

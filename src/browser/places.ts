@@ -1,7 +1,9 @@
 /**
- * Loads node locations for the map. Within a location, nodes are drawn in the order they were informed, so a city
- * appears as a patch that spreads from its centre. In id order it would be noise, which small screens blur into one
- * colour. Nearby towns are merged for the same reason.
+ * Loads the places of the world map. A place is a town, or a group of nearby towns, and holds a range of node ids.
+ *
+ * The map draws a place's nodes outwards from its centre, in the order they were informed, so the place appears as a
+ * spreading patch. In id order it would be noise, which small screens blur into one colour. Nearby towns are merged for
+ * the same reason.
  */
 import { inflate } from "./inflate.js";
 
@@ -9,16 +11,18 @@ import { inflate } from "./inflate.js";
 const PLACE_BYTES = 8;
 /** Towns within this distance are merged. In hundredths of a degree; about 80 km. */
 const TOWN_DISTANCE = 75;
+/** One sort key for each value of a byte. */
+const SORT_KEYS = 256;
 
 export interface Places {
-  /** Node count per place, in node id order. */
+  /** Node count per place. With [3, 2], the first place holds nodes 0 to 2, and the second holds nodes 3 and 4. */
   readonly nodes: Uint32Array;
   /** Hundredths of degrees. */
   readonly lat: Int16Array;
   readonly lon: Int16Array;
 }
 
-/** @param packed Picture.places */
+/** @param packed the three arrays of `Places`, one after the other, deflated and base64-encoded */
 export async function loadPlaces(packed: string): Promise<Places> {
   const { buffer, length } = await inflate(packed);
   const count = Math.floor(length / PLACE_BYTES);
@@ -59,23 +63,29 @@ export function mergeNearbyTowns({ nodes, lat, lon }: Places): Places {
 
 /**
  * Counting-sorts each place's nodes by the step at which they were informed. Uninformed nodes come last.
- * @param steps u8[nodes]; 0 = never
- * @returns u32[nodes]: a node's number for each position
+ * @param steps for each node, the step (time slot, 1 to 255) in which it was informed, or 0 if it never was
+ * @returns all node ids in drawing order, place by place
  */
-export function byArrival({ nodes }: Places, steps: Uint8Array): Uint32Array {
+export function byArrival({ nodes: nodeCounts }: Places, steps: Uint8Array): Uint32Array {
   const order = new Uint32Array(steps.length);
   // Subtract 1 modulo 256, so that step 0 (never) sorts last.
   const sortKey = (node: number): number => (steps[node]! + 255) & 255;
-  // For each sort key, the next free position within the place. It is built as a prefix sum of the keys' counts.
-  const next = new Uint32Array(257);
+  const countByKey = new Uint32Array(SORT_KEYS);
+  // For each sort key, the index in `order` at which the next node with that key goes.
+  const nextIndexByKey = new Uint32Array(SORT_KEYS);
   let first = 0;
-  for (const count of nodes) {
+  for (const count of nodeCounts) {
     const end = Math.min(steps.length, first + count);
-    next.fill(0);
-    for (let node = first; node < end; node++) next[sortKey(node) + 1]!++;
-    for (let key = 1; key < next.length; key++) next[key]! += next[key - 1]!;
+    countByKey.fill(0);
+    for (let node = first; node < end; node++) countByKey[sortKey(node)]!++;
+    // The nodes of each key start where those of the previous key end.
+    nextIndexByKey[0] = first;
+    for (let key = 1; key < SORT_KEYS; key++) {
+      nextIndexByKey[key] = nextIndexByKey[key - 1]! + countByKey[key - 1]!;
+    }
     for (let node = first; node < end; node++) {
-      order[first + next[sortKey(node)]!++] = node;
+      const index = nextIndexByKey[sortKey(node)]!++;
+      order[index] = node;
     }
     first = end;
   }

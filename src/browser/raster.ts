@@ -30,10 +30,11 @@ export interface Raster {
   readonly picture: PictureShape;
   /** u8[nodes]: the step that informed the node; 0 = never. */
   readonly steps: Uint8Array;
-  /** See CellLayout. */
+  /** As in CellLayout: the cells along a Hilbert curve, or undefined to fill the picture row by row. */
   readonly cells: Uint32Array | undefined;
+  /** As in CellLayout: the nodes of each place sorted by step, or undefined for id order if there are no places. */
   readonly order: Uint32Array | undefined;
-  /** undefined if the nodes have no locations. */
+  /** The places on the world map that hold the nodes. Undefined if the nodes have no locations. */
   readonly places: Places | undefined;
   /** u32[256]: the number of nodes newly informed at each step. Index 0 counts those never informed. */
   readonly counts: Uint32Array;
@@ -74,7 +75,7 @@ export function rasterOf(picture: PictureShape, steps: Uint8Array, places?: Plac
     places,
     palette: paletteOf(counts),
     cells: picture.order === "hilbert" ? gilbertCells(picture.width, picture.height) : undefined,
-    order: places && byArrival(places, steps),
+    order: places === undefined ? undefined : byArrival(places, steps),
   };
 }
 
@@ -97,11 +98,12 @@ function paletteOf(counts: Uint32Array): Uint32Array {
 
 /** The colour at a fraction from 0 to 1 along RAMP, interpolated between its entries. */
 export function rampColour(share: number): Rgb {
-  const place = share * (RAMP.length - 1);
-  const low = RAMP[Math.floor(place)]!;
-  const high = RAMP[Math.ceil(place)]!;
+  const index = share * (RAMP.length - 1);
+  const low = RAMP[Math.floor(index)]!;
+  const high = RAMP[Math.ceil(index)]!;
+  const fraction = index - Math.floor(index);
   const mix = (channel: 0 | 1 | 2): number =>
-    Math.round(low[channel] + (place - Math.floor(place)) * (high[channel] - low[channel]));
+    Math.round(low[channel] + fraction * (high[channel] - low[channel]));
   return [mix(0), mix(1), mix(2)];
 }
 
@@ -119,7 +121,7 @@ export function stepColour({ palette }: Raster, step: number): string {
   return `#${channels.map((channel) => channel.toString(16).padStart(2, "0")).join("")}`;
 }
 
-/** The default, near-square layout: nodes in id order, row by row or along a Hilbert curve. */
+/** The default, near-square layout, which fills the cells row by row or along a Hilbert curve. */
 export function plainLayout({ picture: { width, height }, cells, order }: Raster): CellLayout {
   return { width, height, cells, order };
 }

@@ -1,4 +1,7 @@
-/** The Chart.js configurations of bars and dots, with one row per run. */
+/**
+ * Chart.js configurations for charts with one row per run: stacked bars, and dots with intervals. The y axis counts the
+ * rows: row 0 is on top, and row n is at y = n.
+ */
 import type { ChartConfiguration, ChartDataset } from "chart.js";
 import { MARKERS, ROW_SHIFT, type BarsModel, type DotsModel } from "../report/chart.js";
 import { formatValue } from "../report/format.js";
@@ -10,7 +13,7 @@ import { tooltip } from "./tooltip.js";
 
 /** Pixels reserved for the total after the longest bar. */
 const TOTAL_WIDTH = 64;
-/** Free space below the last row for the name of the reference line, in rows. */
+/** Free space below the last row for the name of the vertical reference line, in row heights. */
 const REFERENCE_ROOM = 0.6;
 /** Vertical offset between the markers in a row, in row heights, so that equal values stay visible. */
 const MARKER_STEP = 0.2;
@@ -56,14 +59,19 @@ export function barsConfig(model: BarsModel, theme: Theme): ChartConfiguration {
 
 export function dotsConfig(model: DotsModel, theme: Theme): ChartConfiguration {
   const middleSeries = (model.series.length - 1) / 2;
+  // A series has at most one dot in each row. Its `style` is a number that selects the colour and marker.
   const datasets = model.series.map(({ label, style, values }, index) => {
     const colour = colourOf({ style }, theme);
     const points = values.flatMap((value, row) => {
       if (value === null) return [];
       const [x, xMin, xMax] = value;
-      // Without an interval a mark has no whiskers.
+      // A dot without an interval has no whiskers.
       const whiskers = xMin < xMax ? { xMin, xMax } : {};
-      return [{ x, ...whiskers, y: row + ROW_SHIFT + (index - middleSeries) * MARKER_STEP, row }];
+      // The dots of a row are spread vertically around a line slightly below the row's middle.
+      const centreY = row + ROW_SHIFT;
+      const y = centreY + (index - middleSeries) * MARKER_STEP;
+      // The tooltip uses `row` to find the row's name.
+      return [{ x, ...whiskers, y, row }];
     });
     // The first series has small solid markers, and the others larger hollow ones.
     return {
@@ -99,7 +107,7 @@ export function dotsConfig(model: DotsModel, theme: Theme): ChartConfiguration {
       rowLabels(
         model.rows,
         theme,
-        model.rows.map((_, row) => figuresOf(model, row)),
+        model.rows.map((_, row) => valuesText(model, row)),
         "beside",
       ),
     ],
@@ -107,12 +115,13 @@ export function dotsConfig(model: DotsModel, theme: Theme): ChartConfiguration {
 }
 
 /** Formats a row's values in legend order: "3.3 ns · 10.7 ns". Only trailing missing values are dropped. */
-function figuresOf({ series, x }: DotsModel, row: number): string {
+function valuesText({ series, x }: DotsModel, row: number): string {
   const values = series.map((each) => each.values[row]?.[0]);
   const shown = values.slice(0, values.findLastIndex((value) => value !== undefined) + 1);
   return shown.map((value) => formatValue(value, x.format)).join(" · ");
 }
 
+/** Options for the annotation plugin, which draw a dashed, labelled vertical line at x = `at`. */
 function referenceLine({ at, label }: { at: number; label: string }, theme: Theme): object {
   const line = { ...labelledLine(label, theme.muted, theme), xMin: at, xMax: at };
   return { annotation: { annotations: { reference: { ...line, borderDash: [3, 3] } } } };
