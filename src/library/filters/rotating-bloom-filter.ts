@@ -18,8 +18,11 @@ export interface RotatingBloomFilterOptions {
   readonly backend?: BackendName;
 }
 
-/** Each generation is a split-block Bloom filter with blocks of this size. */
+/** Each generation is a split-block Bloom filter: a key selects one block, and sets one bit in each of its 8 words. */
 const BLOCK_BITS = 256;
+const PROBES = 8;
+/** The base class, Filter, turns each key into a hash of this size. */
+const HASH_BYTES = 8;
 const BLOCK_BYTES = BLOCK_BITS / 8;
 const ITEMS = { min: 1, max: 2 ** 30, integer: true };
 
@@ -29,12 +32,15 @@ export class RotatingBloomFilter extends Filter {
   readonly #blocks: number;
   /** The requested false-positive rate of one generation. */
   readonly #rate: number;
-  /** The addresses of the generations: the two halves of one allocation, which swap roles at each rotation. */
+  /**
+   * The addresses of the generations in `space`, the memory on which the kernels operate. They are the two halves of
+   * one allocation, and swap roles at each rotation.
+   */
   #activeAt: number;
   #olderAt: number;
   /** The number of keys in the active generation. */
   #activeKeys = 0;
-  #turns = 0;
+  #rotations = 0;
 
   constructor(options: RotatingBloomFilterOptions) {
     super(options.backend ?? "wasm");
@@ -53,12 +59,12 @@ export class RotatingBloomFilter extends Filter {
 
   /** The number of rotations so far. */
   get turns(): number {
-    return this.#turns;
+    return this.#rotations;
   }
 
   /** The false-positive rate with both generations full: 1 - (1 - f)^2, where f is the rate of one generation. */
   expectedFalsePositiveRate(): number {
-    const shape = { kind: "split-block", probes: 8, blockBits: BLOCK_BITS } as const;
+    const shape = { kind: "split-block", probes: PROBES, blockBits: BLOCK_BITS } as const;
     const generationRate = falsePositiveRate(
       { ...shape, bits: this.#blocks * BLOCK_BITS },
       this.items,
@@ -78,7 +84,7 @@ export class RotatingBloomFilter extends Filter {
     const body = new Uint8Array(this.bytes);
     body.set(this.space.u8.subarray(this.#activeAt, this.#activeAt + half));
     body.set(this.space.u8.subarray(this.#olderAt, this.#olderAt + half), half);
-    const numbers = [this.items, this.#rate, this.#activeKeys, this.#turns] as const;
+    const numbers = [this.items, this.#rate, this.#activeKeys, this.#rotations] as const;
     return pack({ kind: "rotating", numbers, body });
   }
 
@@ -87,46 +93,51 @@ export class RotatingBloomFilter extends Filter {
     options: { readonly backend?: BackendName } = {},
   ): RotatingBloomFilter {
     const { numbers, body } = unpack(bytes, ["rotating"]);
-    const [items, rate, held, turns] = numbers;
+    const [items, rate, activeKeys, rotations] = numbers;
     const filter = new RotatingBloomFilter({ ...options, items, falsePositiveRate: rate });
     checkBody(body, filter.bytes);
     filter.space.u8.set(body, filter.#activeAt);
-    filter.#activeKeys = checkNumber("filter: keys held", held, {
+    filter.#activeKeys = checkNumber("filter: keys held", activeKeys, {
       min: 0,
       max: items,
       integer: true,
     });
-    filter.#turns = turns;
+    filter.#rotations = rotations;
     return filter;
   }
 
   protected override insertHashes(hashesAt: number, count: number): void {
-    this.addUnseenHashes(hashesAt, count, this.unreadAt);
+    const discardedResultsAt = this.unreadAt;
+    this.addUnseenHashes(hashesAt, count, discardedResultsAt);
   }
 
+  /** Writes one byte per hash to `resultsAt`: 1 if either generation contains the hash, otherwise 0. */
   protected override queryHashes(hashesAt: number, count: number, resultsAt: number): void {
     const { kernels, u8 } = this.space;
     kernels.splitQuery(this.#activeAt, this.#blocks, hashesAt, count, resultsAt);
     for (let i = 0; i < count; i++) {
       if (u8[resultsAt + i] === 1) continue;
-      kernels.splitQuery(this.#olderAt, this.#blocks, hashesAt + 8 * i, 1, resultsAt + i);
+      kernels.splitQuery(this.#olderAt, this.#blocks, hashesAt + HASH_BYTES * i, 1, resultsAt + i);
     }
   }
 
+  /** Adds the hashes, and writes one byte per hash to `resultsAt`: 1 if neither generation contained it. */
   protected override addUnseenHashes(hashesAt: number, count: number, resultsAt: number): void {
     const { kernels } = this.space;
     let done = 0;
     while (done < count) {
+      const roomInActive = this.items - this.#activeKeys;
       // The kernel stops early when the active generation is full, and returns the number of hashes that it handled.
       done += kernels.rotatingAdd(
         this.#activeAt,
         this.#olderAt,
         this.#blocks,
-        hashesAt + 8 * done,
+        hashesAt + HASH_BYTES * done,
         count - done,
-        this.items - this.#activeKeys,
+        roomInActive,
         resultsAt + done,
       );
+      // The call above has a second result: the number of hashes that were new to the active generation.
       this.#activeKeys += kernels.rotatingGained();
       if (this.#activeKeys >= this.items) this.#rotate();
     }
@@ -136,6 +147,6 @@ export class RotatingBloomFilter extends Filter {
     [this.#activeAt, this.#olderAt] = [this.#olderAt, this.#activeAt];
     this.space.kernels.filterClear(this.#activeAt, this.bytes / 2);
     this.#activeKeys = 0;
-    this.#turns++;
+    this.#rotations++;
   }
 }

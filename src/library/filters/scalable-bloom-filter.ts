@@ -29,8 +29,8 @@ export class ScalableBloomFilter {
   readonly #firstSliceItems: number;
   readonly #rate: number;
   readonly #backend: BackendName;
-  /** The slices, oldest first, while the filter is open. After `dispose` it is undefined, and `#slices` throws. */
-  #open: BloomFilter[] | undefined = [];
+  /** The slices, oldest first. After `dispose` this is undefined, and the getter `#liveSlices` throws. */
+  #slicesUntilDisposed: BloomFilter[] | undefined = [];
   #keysInLastSlice = 0;
 
   constructor(options: ScalableBloomFilterOptions = {}) {
@@ -41,15 +41,16 @@ export class ScalableBloomFilter {
     this.#grow();
   }
 
+  /** The number of slices. */
   get slices(): number {
-    return this.#slices.length;
+    return this.#liveSlices.length;
   }
 
   get bytes(): number {
-    return this.#slices.reduce((sum, slice) => sum + slice.bytes, 0);
+    return this.#liveSlices.reduce((sum, slice) => sum + slice.bytes, 0);
   }
 
-  /** Upper bound on the false-positive rate: P0 / (1 - r) in the paper. */
+  /** The requested false-positive rate, which is an upper bound for any number of keys. */
   get falsePositiveRateMax(): number {
     return this.#rate;
   }
@@ -59,12 +60,13 @@ export class ScalableBloomFilter {
   }
 
   has(key: FilterKey): boolean {
-    return this.#slices.some((slice) => slice.has(key));
+    return this.#liveSlices.some((slice) => slice.has(key));
   }
 
+  /** Adds the key unless `has` reports it already, and returns whether it was added. */
   addUnseen(key: FilterKey): boolean {
     if (this.has(key)) return false;
-    const last = this.#slices.at(-1)!;
+    const last = this.#liveSlices.at(-1)!;
     last.add(key);
     this.#keysInLastSlice++;
     if (this.#keysInLastSlice >= last.items) this.#grow();
@@ -72,34 +74,34 @@ export class ScalableBloomFilter {
   }
 
   addMany(keys: FilterKeys): void {
-    if (this.#open === undefined) throwDisposed("filter");
+    if (this.#slicesUntilDisposed === undefined) throwDisposed("filter");
     for (const key of keys) this.add(key);
   }
 
   /** Returns 1 for each key that may be in the filter, in the order of the keys. */
   hasMany(keys: FilterKeys): Uint8Array {
-    if (this.#open === undefined) throwDisposed("filter");
+    if (this.#slicesUntilDisposed === undefined) throwDisposed("filter");
     return Uint8Array.from(Array.from(keys, (key) => Number(this.has(key))));
   }
 
   clear(): void {
-    for (const slice of this.#slices.splice(0)) slice.dispose();
+    for (const slice of this.#liveSlices.splice(0)) slice.dispose();
     this.#grow();
   }
 
   /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    for (const slice of this.#open ?? []) slice.dispose();
-    this.#open = undefined;
+    for (const slice of this.#slicesUntilDisposed ?? []) slice.dispose();
+    this.#slicesUntilDisposed = undefined;
   }
 
-  get #slices(): BloomFilter[] {
-    return this.#open ?? throwDisposed("filter");
+  get #liveSlices(): BloomFilter[] {
+    return this.#slicesUntilDisposed ?? throwDisposed("filter");
   }
 
-  /** Appends a slice. The rates form a geometric series that sums to the requested rate. */
+  /** Appends a slice. The slices get 1/2, 1/4, 1/8, ... of the requested rate, so their sum stays below it. */
   #grow(): void {
-    const index = this.#slices.length;
+    const index = this.#liveSlices.length;
     const items = this.#firstSliceItems * GROWTH ** index;
     const falsePositiveRate = this.#rate * (1 - TIGHTENING) * TIGHTENING ** index;
     if (falsePositiveRate < SLICE_RATE_MIN) {
@@ -107,7 +109,7 @@ export class ScalableBloomFilter {
         `scalable filter is full after ${index} slices: set items higher than ${this.#firstSliceItems}`,
       );
     }
-    this.#slices.push(new BloomFilter({ items, falsePositiveRate, backend: this.#backend }));
+    this.#liveSlices.push(new BloomFilter({ items, falsePositiveRate, backend: this.#backend }));
     this.#keysInLastSlice = 0;
   }
 }

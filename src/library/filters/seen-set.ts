@@ -9,18 +9,28 @@ import { throwDisposed, warnOfUnknown } from "../misuse.js";
 
 /** Pairs per kernel call. */
 const CHUNK = 8192;
-/**
- * The initial number of slots ("places") in the hash table. A slot holds one pair, in 8 bytes. The number is always a
- * power of two, so the kernels take `places - 1` as an index mask.
- */
-const PLACES_MIN = 16_384;
+const PAIR_BYTES = 8;
+const INITIAL_SLOTS = 16_384;
+
+/** A hash table at the address `at` of the workspace, the memory on which the kernels operate. */
+interface Table {
+  /** The workspace frees memory by owner. Each table has its own, so that it can be freed when it is outgrown. */
+  readonly owner: object;
+  readonly at: number;
+  /** A slot holds one pair. The number is a power of two, so the kernels take `slots - 1` as an index mask. */
+  readonly slots: number;
+}
+
+/** The result of "add" is 1 for a pair that is new. The result of "query" is 1 for a pair that is in the set. */
+type Operation = "add" | "query";
 
 export class SeenSet {
   /** undefined after `dispose`. */
   #open: Workspace | undefined;
-  /** The buffer for one chunk: CHUNK pairs of 8 bytes, followed by CHUNK results of one byte. */
+  /** The addresses of a kernel's input, CHUNK pairs, and of its output, one byte per pair. */
   readonly #pairsAt: number;
-  #table: { readonly owner: object; readonly at: number; readonly places: number };
+  readonly #resultsAt: number;
+  #table: Table;
   #size = 0;
   /** The pair (0, 0) marks an empty slot, so its membership is stored separately. */
   #hasZero = false;
@@ -28,8 +38,9 @@ export class SeenSet {
   constructor(options: { readonly backend?: BackendName } = {}) {
     warnOfUnknown("SeenSet", options, ["backend"]);
     this.#open = workspace(options.backend ?? "wasm");
-    this.#pairsAt = this.#space.allocate(this, CHUNK * 9);
-    this.#table = this.#newTable(PLACES_MIN);
+    this.#pairsAt = this.#space.allocate(this, CHUNK * PAIR_BYTES + CHUNK);
+    this.#resultsAt = this.#pairsAt + CHUNK * PAIR_BYTES;
+    this.#table = this.#newTable(INITIAL_SLOTS);
   }
 
   get size(): number {
@@ -37,35 +48,17 @@ export class SeenSet {
   }
 
   get bytes(): number {
-    return this.#table.places * 8;
+    return this.#table.slots * PAIR_BYTES;
   }
 
   /** Adds all pairs; returns 1 for each that was not in the set before. */
   addUnseenMany(nodes: Uint32Array, messages: Uint32Array): Uint8Array {
-    return this.#forEachChunk(
-      nodes,
-      messages,
-      (count, resultsAt) => {
-        if ((this.#size + count) * 2 > this.#table.places) this.#grow(this.#size + count);
-        const { at, places } = this.#table;
-        const { kernels } = this.#space;
-        this.#size += kernels.seenAdd(at, places - 1, this.#pairsAt, count, resultsAt) >>> 0;
-      },
-      /* isAdding */ true,
-    );
+    return this.#applyToPairs("add", nodes, messages);
   }
 
   /** Returns 1 for each pair that is in the set. */
   hasMany(nodes: Uint32Array, messages: Uint32Array): Uint8Array {
-    return this.#forEachChunk(
-      nodes,
-      messages,
-      (count, resultsAt) => {
-        const { at, places } = this.#table;
-        this.#space.kernels.seenQuery(at, places - 1, this.#pairsAt, count, resultsAt);
-      },
-      /* isAdding */ false,
-    );
+    return this.#applyToPairs("query", nodes, messages);
   }
 
   /** Frees the memory. Later calls throw an InputError. */
@@ -79,38 +72,8 @@ export class SeenSet {
     return this.#open ?? throwDisposed("set");
   }
 
-  #newTable(places: number): { owner: object; at: number; places: number } {
-    const owner = {};
-    return { owner, at: this.#space.allocate(owner, places * 8), places };
-  }
-
-  /** Doubles the table until `size` pairs fill at most half of it, and rehashes. */
-  #grow(size: number): void {
-    const old = this.#table;
-    let { places } = old;
-    while (places < size * 2) places *= 2;
-    this.#table = this.#newTable(places);
-    const { kernels, u32 } = this.#space;
-    const resultsAt = this.#pairsAt + CHUNK * 8;
-    for (let place = 0; place < old.places; place++) {
-      const cell = old.at / 4 + 2 * place;
-      if (u32[cell] === 0 && u32[cell + 1] === 0) continue;
-      kernels.seenAdd(this.#table.at, places - 1, cell * 4, 1, resultsAt);
-    }
-    this.#space.release(old.owner);
-  }
-
-  /**
-   * Passes the pairs to a kernel in chunks, and returns one result per pair.
-   * @param visit runs the kernel on the `count` pairs in the buffer
-   * @param isAdding whether `visit` adds pairs or only looks them up; the pair (0, 0) gets the same treatment
-   */
-  #forEachChunk(
-    nodes: Uint32Array,
-    messages: Uint32Array,
-    visit: (count: number, resultsAt: number) => void,
-    isAdding: boolean,
-  ): Uint8Array {
+  /** Returns one result for each pair (nodes[i], messages[i]). */
+  #applyToPairs(operation: Operation, nodes: Uint32Array, messages: Uint32Array): Uint8Array {
     if (this.#open === undefined) throwDisposed("set");
     if (nodes.length !== messages.length) {
       throw new InputError(
@@ -118,47 +81,72 @@ export class SeenSet {
       );
     }
     const results = new Uint8Array(nodes.length);
-    const resultsAt = this.#pairsAt + CHUNK * 8;
     for (let from = 0; from < nodes.length; from += CHUNK) {
-      const count = Math.min(CHUNK, nodes.length - from);
-      const inputIndexes = this.#copyPairs(nodes, messages, from, count, isAdding, results);
-      visit(inputIndexes.length, resultsAt);
+      const end = Math.min(from + CHUNK, nodes.length);
+      const { u32 } = this.#space;
+      // For each pair in the kernel's input, its index in `nodes`. The two differ because (0, 0) is left out.
+      const indexes: number[] = [];
+      for (let index = from; index < end; index++) {
+        const node = nodes[index]!;
+        const message = messages[index]!;
+        if (node === 0 && message === 0) {
+          results[index] = this.#applyToZeroPair(operation);
+          continue;
+        }
+        const word = (this.#pairsAt + indexes.length * PAIR_BYTES) / 4;
+        u32[word] = node;
+        u32[word + 1] = message;
+        indexes.push(index);
+      }
+      this.#runKernel(operation, indexes.length);
       const { u8 } = this.#space;
-      inputIndexes.forEach((index, position) => {
-        results[index] = u8[resultsAt + position]!;
+      indexes.forEach((index, position) => {
+        results[index] = u8[this.#resultsAt + position]!;
       });
     }
     return results;
   }
 
-  /**
-   * Copies pairs into the buffer and returns their input indexes. The pair (0, 0) is not copied: it is added or looked
-   * up here, and its result is written directly to `results`.
-   */
-  #copyPairs(
-    nodes: Uint32Array,
-    messages: Uint32Array,
-    from: number,
-    count: number,
-    isAdding: boolean,
-    results: Uint8Array,
-  ): number[] {
-    const { u32 } = this.#space;
-    const inputIndexes: number[] = [];
-    for (let index = from; index < from + count; index++) {
-      const node = nodes[index]!;
-      const message = messages[index]!;
-      if (node === 0 && message === 0) {
-        // As for any pair, adding reports whether it is new, and a lookup whether it is present. Only adding stores it.
-        results[index] = Number(isAdding ? !this.#hasZero : this.#hasZero);
-        if (isAdding && !this.#hasZero) this.#size++;
-        this.#hasZero ||= isAdding;
-        continue;
-      }
-      u32[this.#pairsAt / 4 + 2 * inputIndexes.length] = node;
-      u32[this.#pairsAt / 4 + 2 * inputIndexes.length + 1] = message;
-      inputIndexes.push(index);
+  #applyToZeroPair(operation: Operation): number {
+    if (operation === "query") return Number(this.#hasZero);
+    if (this.#hasZero) return 0;
+    this.#hasZero = true;
+    this.#size++;
+    return 1;
+  }
+
+  /** Applies the operation to the first `count` pairs at `#pairsAt`, and leaves the results at `#resultsAt`. */
+  #runKernel(operation: Operation, count: number): void {
+    if (operation === "add") this.#growToHold(this.#size + count);
+    const { at, slots } = this.#table;
+    const { kernels } = this.#space;
+    if (operation === "add") {
+      const newPairs = kernels.seenAdd(at, slots - 1, this.#pairsAt, count, this.#resultsAt) >>> 0;
+      this.#size += newPairs;
+    } else {
+      kernels.seenQuery(at, slots - 1, this.#pairsAt, count, this.#resultsAt);
     }
-    return inputIndexes;
+  }
+
+  /** Doubles the table until `size` pairs fill at most half of it, and rehashes. */
+  #growToHold(size: number): void {
+    const old = this.#table;
+    if (old.slots >= size * 2) return;
+    let { slots } = old;
+    while (slots < size * 2) slots *= 2;
+    this.#table = this.#newTable(slots);
+    const { kernels, u32 } = this.#space;
+    for (let slot = 0; slot < old.slots; slot++) {
+      const pairAt = old.at + slot * PAIR_BYTES;
+      const word = pairAt / 4;
+      const isEmpty = u32[word] === 0 && u32[word + 1] === 0;
+      if (!isEmpty) kernels.seenAdd(this.#table.at, slots - 1, pairAt, 1, this.#resultsAt);
+    }
+    this.#space.release(old.owner);
+  }
+
+  #newTable(slots: number): Table {
+    const owner = {};
+    return { owner, at: this.#space.allocate(owner, slots * PAIR_BYTES), slots };
   }
 }

@@ -23,7 +23,7 @@ export interface StableBloomFilterOptions {
   readonly backend?: BackendName;
 }
 
-const WORD_MAX = 2 ** 32 - 1;
+const U32_MAX = 2 ** 32 - 1;
 
 export class StableBloomFilter extends Filter {
   readonly cells: number;
@@ -31,6 +31,7 @@ export class StableBloomFilter extends Filter {
   readonly most: number;
   readonly fade: number;
   readonly #seed: number;
+  /** The address of the cells in `space`, the memory on which the kernels operate. */
   readonly #cellsAt: number;
   /** Insertions so far, modulo 2^32. With the seed, this determines which cells the next insertion decrements. */
   #added = 0;
@@ -50,7 +51,7 @@ export class StableBloomFilter extends Filter {
     this.probes = checkNumber("probes", probes, { min: 1, max: 32, integer: true });
     this.most = checkNumber("most", most, { min: 1, max: 255, integer: true });
     this.fade = checkNumber("fade", fade, { min: 1, max: this.cells, integer: true });
-    this.#seed = checkNumber("seed", seed, { min: 0, max: WORD_MAX, integer: true });
+    this.#seed = checkNumber("seed", seed, { min: 0, max: U32_MAX, integer: true });
     this.#cellsAt = this.space.allocate(this, this.cells);
   }
 
@@ -79,8 +80,9 @@ export class StableBloomFilter extends Filter {
   serialise(): Uint8Array {
     const { probes, most, fade } = this;
     const body = this.space.u8.slice(this.#cellsAt, this.#cellsAt + this.cells);
-    // `probes` and `most` are below 2^8, so one number holds both.
-    const numbers = [probes * 256 + most, fade, this.#seed, this.#added] as const;
+    // The format has room for only four numbers. `probes` and `most` are below 256, so one number holds both.
+    const probesAndMost = probes * 256 + most;
+    const numbers = [probesAndMost, fade, this.#seed, this.#added] as const;
     return pack({ kind: "stable", numbers, body });
   }
 
@@ -98,20 +100,22 @@ export class StableBloomFilter extends Filter {
     };
     const filter = new StableBloomFilter({ ...options, ...settings, cells: body.length });
     filter.space.u8.set(body, filter.#cellsAt);
-    filter.#added = checkNumber("filter: keys added", added, { min: 0, max: WORD_MAX });
+    filter.#added = checkNumber("filter: keys added", added, { min: 0, max: U32_MAX });
     return filter;
   }
 
   protected override insertHashes(hashesAt: number, count: number): void {
-    this.addUnseenHashes(hashesAt, count, this.unreadAt);
+    const discardedResultsAt = this.unreadAt;
+    this.addUnseenHashes(hashesAt, count, discardedResultsAt);
   }
 
-  /** Unlike an insertion, a query does not decrement any cells. */
+  /** Writes one byte per key hash to `resultsAt`: 1 if the filter contains it. A query decrements no cells. */
   protected override queryHashes(hashesAt: number, count: number, resultsAt: number): void {
     const { kernels } = this.space;
     kernels.stableQuery(this.#cellsAt, this.cells, this.probes, hashesAt, count, resultsAt);
   }
 
+  /** Inserts the key hashes, and writes one byte for each to `resultsAt`: 1 if the filter did not contain it. */
   protected override addUnseenHashes(hashesAt: number, count: number, resultsAt: number): void {
     this.space.kernels.stableAddUnseen(
       this.#cellsAt,

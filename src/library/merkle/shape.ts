@@ -19,6 +19,11 @@ export const LEVELS_MAX = 25;
 /** Up to this limit, keys and their quotients are exact as doubles. */
 export const KEY_RANGE_MAX = 2 ** 53;
 
+/** The `range` and `width` of a KeyPlacement that has no key range. */
+const PLACED_BY_HASH = 0;
+/** The size of a node in the trees that the kernels hash. */
+const XXH64_BYTES = 8;
+
 export type MerkleFanout = 2 | 16;
 
 /** A level's node count, and the number of children per node (0 for leaves). */
@@ -54,8 +59,8 @@ export function merkleShape(leaves: number, fanout: number, leavesMax = LEAVES_M
     nodes /= children;
     levels.unshift({ nodes, fanout: children });
   }
-  const nodes = levels.reduce((sum, level) => sum + level.nodes, 0);
-  return { leaves: count, fanout, nodes, levels };
+  const totalNodes = levels.reduce((sum, level) => sum + level.nodes, 0);
+  return { leaves: count, fanout, nodes: totalNodes, levels };
 }
 
 /**
@@ -71,7 +76,7 @@ export interface KeyPlacement {
 
 /** @throws InputError unless `range` is undefined or a whole number from `leaves` to 2^53 */
 export function keyPlacement(range: number | undefined, leaves: number): KeyPlacement {
-  if (range === undefined) return { range: 0, width: 0 };
+  if (range === undefined) return { range: PLACED_BY_HASH, width: PLACED_BY_HASH };
   checkNumber("keyRange", range, { min: leaves, max: KEY_RANGE_MAX, integer: true });
   return { range, width: Math.ceil(range / leaves) };
 }
@@ -82,14 +87,16 @@ export function leafPositions(
   { leaves }: MerkleShape,
   { range, width }: KeyPlacement,
 ): { from: bigint; to: bigint } {
-  const span = range === 0 ? 2n ** 64n / BigInt(leaves) : BigInt(width);
-  const end = range === 0 ? 2n ** 64n : BigInt(range);
-  const from = span * BigInt(leaf);
-  const to = from + span;
+  const isPlacedByHash = range === PLACED_BY_HASH;
+  const positionsPerLeaf = isPlacedByHash ? 2n ** 64n / BigInt(leaves) : BigInt(width);
+  const end = isPlacedByHash ? 2n ** 64n : BigInt(range);
+  const from = positionsPerLeaf * BigInt(leaf);
+  const to = from + positionsPerLeaf;
+  // `width` is rounded up, so the last leaves can reach past the end.
   return { from: from < end ? from : end, to: to < end ? to : end };
 }
 
-/** Writes the tree descriptor, u32[FORM_WORDS], to `formAt`. */
+/** Writes the form to the byte address `formAt` of the memory `words`. The FORM_ constants are its word offsets. */
 export function writeForm(
   words: Uint32Array,
   formAt: number,
@@ -101,5 +108,5 @@ export function writeForm(
   words[form + FORM_FANOUT_BITS] = Math.log2(shape.fanout);
   words[form + FORM_WIDTH_LOW] = width % 2 ** 32;
   words[form + FORM_WIDTH_HIGH] = Math.floor(width / 2 ** 32);
-  words[form + FORM_TREE_BYTES] = shape.nodes * 8;
+  words[form + FORM_TREE_BYTES] = shape.nodes * XXH64_BYTES;
 }
