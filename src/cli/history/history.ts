@@ -46,7 +46,7 @@ export interface HistoryTimingFlags extends TimingFlags {
   readonly last?: number;
 }
 
-/** Rounds per commit. They give an estimate and no verdict, so no row stops early. */
+/** The default number of timing rounds per commit. All are run, because a trend needs a precise estimate. */
 const ROUNDS = 8;
 
 export async function runHistoryAdd(
@@ -127,15 +127,17 @@ async function trendResult(
   context: Context,
 ): Promise<Result> {
   const entries = await history.entries();
-  const points = (await history.points()).filter(({ row }) => row.includes(part));
-  const figures = (await history.figures()).filter((row) => rowName(row).includes(part));
-  if (part !== "" && points.length + figures.length === 0) {
+  // A point is one benchmark's time in one record. A figure is an exact result, such as a work count or a file size.
+  const points = (await history.points()).filter(({ row: name }) => name.includes(part));
+  const figures = (await history.figures()).filter((figure) => rowName(figure).includes(part));
+  const isFiltered = part !== "";
+  if (isFiltered && points.length + figures.length === 0) {
     throw new InputError(`${shown(part)} matches no benchmark in ${shown(history.name)}`);
   }
   const trend = trendOf({ entries, points, figures }, await readCommitOrder(context));
   const suiteFlagsByKey = output === undefined ? undefined : await readSuiteFlags(history, trend);
   const content = trendContent(trend, entries, {
-    isChosen: part !== "",
+    isChosen: isFiltered,
     timingOf: await readShortTimings(history, entries, figures),
     suiteFlags: (key) => suiteFlagsByKey?.get(key) ?? [],
   });
@@ -151,7 +153,7 @@ async function trendResult(
   };
 }
 
-/** The --suite and --build flags of each record at which a benchmark's time shifts, by the record's key. */
+/** The --suite and --build flags of each record at which a benchmark's time shifts (a "break"), by the record's key. */
 async function readSuiteFlags(
   history: HistoryStore,
   { series }: Trend,
@@ -169,7 +171,7 @@ async function readSuiteFlags(
 
 /**
  * Measures HEAD, or each commit of a range, against the pinned reference. Each adds a point to
- * every row's trend.
+ * every benchmark's trend.
  */
 export async function runHistoryMeasure(
   range: string | undefined,
@@ -180,10 +182,11 @@ export async function runHistoryMeasure(
   const requested = flags.reference && (await resolveCommit(process.cwd(), flags.reference));
   const isRange = range !== undefined || flags.last !== undefined;
   const rangeCommits = isRange ? await commitsIn(range, flags.last, context) : undefined;
-  // Only --reference or a range can start a new history. Otherwise the store must exist already.
+  // Only --reference or a range can start a new history. The mode "write" creates a missing store, and "read" does not.
+  // Records can be added in both modes.
   const mode = requested === undefined && !isRange ? "read" : "write";
   return withStore(flags.store, mode, async (history) => {
-    const pinned = referencesOf(await history.entries()).at(-1)?.commit;
+    const pinned = await pinnedReference(history);
     const reference = pinned ?? requested;
     if (requested !== undefined && pinned !== undefined && requested !== pinned) {
       throw new InputError(
@@ -191,6 +194,7 @@ export async function runHistoryMeasure(
       );
     }
     if (rangeCommits !== undefined) {
+      // If there is no reference yet, the range A..B makes A the reference.
       const plan = { commits: rangeCommits.commits, reference: reference ?? rangeCommits.from };
       return measurePastWithTrend(plan, history, flags, context);
     }
@@ -209,7 +213,7 @@ export async function runHistoryAnchor(
   context: Context,
 ): Promise<Result> {
   return withStore(flags.store, "read", async (history) => {
-    const old = referencesOf(await history.entries()).at(-1)?.commit;
+    const old = await pinnedReference(history);
     if (old === undefined) {
       throw new InputError("the history has no reference yet: hearsay history measure pins one");
     }
@@ -220,6 +224,12 @@ export async function runHistoryAnchor(
   });
 }
 
+/** The commit that is pinned now, or undefined if none has been pinned yet. */
+async function pinnedReference(history: HistoryStore): Promise<string | undefined> {
+  return referencesOf(await history.entries()).at(-1)?.commit;
+}
+
+/** @param commits the base and the head */
 async function measureAndStore(
   purpose: "history" | "anchor",
   commits: readonly [string, string],
@@ -239,7 +249,7 @@ async function measureAndStore(
   };
 }
 
-/** Adds the benches of a commit, and the default rounds of a history, to the flags. */
+/** Fills in the defaults of --suite (the commit's benchmark files) and of --rounds. */
 function withHistoryDefaults(
   flags: TimingFlags,
   commit: string,
@@ -249,6 +259,7 @@ function withHistoryDefaults(
   return withBenches({ ...flags, ...rounds }, commit, context);
 }
 
+/** Measures the commits of a range that have no record yet, then shows the trend. */
 async function measurePastWithTrend(
   plan: PastPlan,
   history: HistoryStore,
@@ -261,25 +272,26 @@ async function measurePastWithTrend(
     await resolveCommit(process.cwd(), "HEAD"),
     context,
   );
-  const { added, known, skipped, isInterrupted } = await measurePast(
-    plan,
-    history,
-    timingFlagsOfHead,
-    context,
-  );
-  if (added.length + known === 0 && !isInterrupted) {
+  const {
+    added,
+    known: alreadyRecorded,
+    skipped,
+    isInterrupted,
+  } = await measurePast(plan, history, timingFlagsOfHead, context);
+  if (added.length + alreadyRecorded === 0 && !isInterrupted) {
     throw new InputError(`none of ${plural(skipped, "commit")} could be measured`);
   }
   const page = flags.report ? trendPage(flags.out) : undefined;
   const trend = await trendResult(history, "", page, context);
-  const isWrong = added.some(({ record }) =>
+  const hasWrongOutput = added.some(({ record }) =>
     record.rows.some(({ status }) => status === "incorrect"),
   );
-  const done = `${plural(added.length, "commit")} measured, ${known} already recorded, ${skipped} skipped`;
+  const done = `${plural(added.length, "commit")} measured, ${alreadyRecorded} already recorded, ${skipped} skipped`;
+  const exitIfComplete = hasWrongOutput ? EXIT.wrong : EXIT.fine;
   return {
     ...trend,
     summary: async () => `${await trend.summary!()}\n${done}.`,
-    exit: isInterrupted ? EXIT.interrupted : isWrong ? EXIT.wrong : EXIT.fine,
+    exit: isInterrupted ? EXIT.interrupted : exitIfComplete,
   };
 }
 

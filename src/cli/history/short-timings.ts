@@ -1,6 +1,6 @@
 /**
- * Benchmarks that are judged by step counts are also timed briefly, as a cross-check. The history's index stores only
- * the counts, so this module reads those timings from the full records.
+ * Some benchmarks are judged by their work: a count of the steps that they execute. They also get a short timing, as a
+ * cross-check. The history's index stores only the counts, so this module reads those timings from the full records.
  */
 import type { HistoryEntry, HistoryFigure } from "../../records/history/findings.js";
 import type { HistoryStore } from "../../records/history/store.js";
@@ -13,6 +13,9 @@ import { clockChange } from "../../report/documents/timing/rows.js";
 const RECORDS_MAX = 200;
 
 /**
+ * Each record compares a commit (its head) with a pinned reference commit (its base). `history anchor` pins a new
+ * reference, and compares it with the old one. Changes are log ratios of times, so they add up along this chain: if
+ * reference B is +0.1 against reference A, and commit C is +0.2 against B, then C is +0.3 against A.
  * @param entries the index of records, oldest first
  * @param figures the index of their values other than times, such as counts
  * @returns a lookup, by benchmark and commit, of the change in time since the first reference
@@ -32,18 +35,24 @@ export async function readShortTimings(
   const timings = new Map<string, ShortTiming>();
   for (const { key, base, head } of wanted.slice(-RECORDS_MAX)) {
     const { header, rows } = await history.read(key);
-    // The brief timing tests at this significance level, so a record without one has no such timing.
-    if (header.clearLevel === undefined) continue;
+    // A short timing needs this significance level, so only records that store one have short timings.
+    const hasShortTimings = header.clearLevel !== undefined;
+    if (!hasShortTimings) continue;
     for (const row of rows.filter(({ kind }) => kind === "count")) {
-      const change = isSameWork(row.work) ? 0 : clockChange(row);
-      if (change === null) continue;
-      // Changes accumulate: add the base commit's own change, so that the series continues when the reference moves.
-      const reference = timings.get(`${base} ${rowName(row)}`) ?? { change: 0, disagrees: false };
-      timings.set(`${base} ${rowName(row)}`, reference);
+      const changeFromBase = isSameWork(row.work) ? 0 : clockChange(row);
+      if (changeFromBase === null) continue;
+      const baseSlot = slotOf(base, rowName(row));
+      // A base that no earlier record has measured starts the chain.
+      if (!timings.has(baseSlot)) timings.set(baseSlot, { change: 0, disagrees: false });
+      const change = timings.get(baseSlot)!.change + changeFromBase;
       // The reason "clock" means that the timing contradicted the counts.
       const disagrees = row.verdict.reason === "clock";
-      timings.set(`${head} ${rowName(row)}`, { change: reference.change + change, disagrees });
+      timings.set(slotOf(head, rowName(row)), { change, disagrees });
     }
   }
-  return (row, commit) => timings.get(`${commit} ${row}`);
+  return (benchmark, commit) => timings.get(slotOf(commit, benchmark));
+}
+
+function slotOf(commit: string | null, benchmark: string): string {
+  return `${commit} ${benchmark}`;
 }

@@ -10,6 +10,10 @@ import { runSuite } from "../run/suite.js";
 import { EXIT } from "../terminal/exit.js";
 import { separateTests, translate, type MaelstromFlags } from "./translate.js";
 
+/**
+ * A test passes, fails, or is undecided: it ends without a verdict.
+ * @returns the result of the failed test, else of the first undecided one, else of the last one
+ */
 export async function runTests(
   flags: MaelstromFlags,
   programArgs: readonly string[],
@@ -22,13 +26,15 @@ export async function runTests(
   for (const [index, test] of tests.entries()) {
     const { args, notes } = translate(test, programArgs);
     if (tests.length > 1) context.note(`test ${index + 1} of ${tests.length}`);
-    for (const line of [commandText(args), ...(index === 0 ? notes : [])]) context.note(line);
+    context.note(commandText(args));
+    if (index === 0) for (const line of notes) context.note(line);
     const result = await runOne(flags, { ...context, args });
     written.push(...(result.written ?? []));
+    const hasFailed = result.exit !== EXIT.fine && result.exit !== EXIT.undecided;
+    if (hasFailed) return { ...result, written };
     if (result.exit === EXIT.fine) passed++;
-    else if (result.exit !== EXIT.undecided) return { ...result, written };
-    // A later pass must not hide a test without a verdict.
-    if (resultToShow.exit !== EXIT.undecided) resultToShow = result;
+    const sawUndecided = resultToShow.exit === EXIT.undecided;
+    if (!sawUndecided) resultToShow = result;
   }
   const which = passed === tests.length ? "last" : "first undecided";
   if (tests.length > 1)
@@ -40,27 +46,28 @@ export async function runTests(
 
 /** Parses `context.args`, a `hearsay run` command line, with the flags of `run`, and runs it. */
 function runOne({ workload, out, report, json, quiet }: MaelstromFlags, context: Context) {
-  const run = runCommand.flags!(new Command().exitOverride());
-  run.parse(context.args.slice(1), { from: "user" });
+  const parser = runCommand.flags!(new Command().exitOverride());
+  parser.parse(context.args.slice(1), { from: "user" });
   const flags = {
-    ...run.opts(),
+    ...parser.opts(),
     out,
     report,
     json,
     quiet,
-    answer: figuresOf(workload),
+    // `answer` lists the measures that the summary shows.
+    answer: measuresToShow(workload),
   } as RunFlags;
-  return withRepeatLine(runSuite(run.args[0]!, flags, context), flags.log === true, context);
+  const program = parser.args[0]!;
+  // If a trial fails, `withRepeatLine` adds the command that reproduces it to the error.
+  return withRepeatLine(runSuite(program, flags, context), flags.log === true, context);
 }
 
 /** The measures to show: those that Maelstrom prints and, for broadcast and g-set, the true propagation time. */
-function figuresOf(workload: string): string[] {
-  // Prefixes of measure names. "stable" and "answer" are Maelstrom's latencies, and "spread" is the propagation time.
-  const times = ["broadcast", "g-set"].includes(workload) ? ["stable", "spread"] : ["answer"];
-  return [
-    "messagesPerOperation",
-    ...times.flatMap((time) => [`${time}MsP50`, `${time}MsMax`]),
-    "availability",
-    "allMessagesPerOperation",
-  ];
+function measuresToShow(workload: string): string[] {
+  // Maelstrom's latencies are the time until a value is stable (every later read has it), or until a client has its
+  // reply. "spread" is the propagation time.
+  const latencies = ["broadcast", "g-set"].includes(workload)
+    ? ["stableMsP50", "stableMsMax", "spreadMsP50", "spreadMsMax"]
+    : ["answerMsP50", "answerMsMax"];
+  return ["messagesPerOperation", ...latencies, "availability", "allMessagesPerOperation"];
 }
