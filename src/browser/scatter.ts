@@ -1,5 +1,8 @@
-/** Chart.js configuration for scatter plots, with optional error bars, point labels and lines. */
-import type { ChartConfiguration, ChartDataset } from "chart.js";
+/**
+ * Chart.js configuration for scatter plots, with optional error bars, point labels and lines.
+ * The `style` of a series or line is a number that selects its colour, and its marker or dash pattern.
+ */
+import type { ChartConfiguration, ChartDataset, Plugin } from "chart.js";
 import { axisTitleOf } from "../report/chart-axes.js";
 import {
   DASHES,
@@ -17,14 +20,16 @@ import { colourOf, withOpacity, type Theme } from "./theme.js";
 import { textTooltip } from "./tooltip.js";
 
 const RADIUS = 5;
-/** The radius of a point when there are hundreds. */
+/** The radius of a point in a plot with hundreds of them (`isFine`). */
 const FINE_RADIUS = 1.75;
 /** A point with a `ring` value is drawn as a ring. Its radius grows by this many pixels per unit of that value. */
 const RING_GROWTH = 8;
 
+/** A plot labels either its lines or its points, and then calls the matching function. */
 export interface LabelCallbacks {
-  /** These report whether all lines, or all points, got a label in the plot. */
+  /** `complete` is false if a legend is needed, because the labels do not identify every line and series. */
   lines(complete: boolean): void;
+  /** `complete` is false if not all point names fit in the plot. */
   points(complete: boolean): void;
 }
 
@@ -41,17 +46,6 @@ export function scatterConfig(
     ),
     ...model.lines.map((line, index) => lineDataset(line, firstLineIndex + index, theme)),
   ];
-  const hasPointNames = model.series.some(({ points }) =>
-    points.some(({ name }) => name !== undefined),
-  );
-  // A plot labels either its points or its lines. Reference lines get no label.
-  const labelled = model.lines.map(({ label, style, isReference }) => {
-    return { label: isReference === true || hasPointNames ? "" : label, style };
-  });
-  // A legend is needed for reference lines, and for multiple series that have no line labels.
-  const needsLegend =
-    model.lines.some(({ isReference }) => isReference === true) ||
-    (model.series.length > 1 && labelled.every(({ label }) => label === ""));
   return {
     type: "scatterWithErrorBars",
     data: { datasets: datasets as never },
@@ -66,18 +60,26 @@ export function scatterConfig(
         ...(model.shades === undefined ? {} : shadedBoxes(model.shades, theme)),
       },
     },
-    plugins: [
-      axisTitle(axisTitleOf(model.y), theme),
-      hasPointNames
-        ? pointNames(model, theme, (complete) => onLabelled.points(complete))
-        : lineLabels(
-            labelled,
-            theme,
-            (complete) => onLabelled.lines(complete && !needsLegend),
-            firstLineIndex,
-          ),
-    ],
+    plugins: [axisTitle(axisTitleOf(model.y), theme), labelPlugin(model, theme, onLabelled)],
   };
+}
+
+/** The plugin that labels the points if any of them has a name, and otherwise the lines. */
+function labelPlugin(model: ScatterModel, theme: Theme, onLabelled: LabelCallbacks): Plugin {
+  const { series, lines } = model;
+  const hasPointNames = series.some(({ points }) => points.some(({ name }) => name !== undefined));
+  if (hasPointNames) return pointNames(model, theme, (allFit) => onLabelled.points(allFit));
+
+  // A reference line is a guide rather than a measurement. It gets an empty label, which is not drawn.
+  const labels = lines.map(({ label, style, isReference }) => {
+    return { label: isReference === true ? "" : label, style };
+  });
+  const hasReferenceLine = lines.some(({ isReference }) => isReference === true);
+  const hasUnlabelledSeries = series.length > 1 && labels.every(({ label }) => label === "");
+  const needsLegend = hasReferenceLine || hasUnlabelledSeries;
+  const onPlaced = (allFit: boolean): void => onLabelled.lines(allFit && !needsLegend);
+  const firstLineIndex = series.length;
+  return lineLabels(labels, theme, onPlaced, firstLineIndex);
 }
 
 function pointDataset(
@@ -93,6 +95,7 @@ function pointDataset(
     label,
     // `isLarge` marks a summary series, which is drawn above the others.
     order: isLarge === true ? -1 : index,
+    // `words` is the text of the tooltip. `low` and `high` are the ends of the error bar.
     data: points.map(({ x, y, low, high, words }) => ({
       x,
       y,
@@ -136,7 +139,10 @@ function lineDataset(line: ScatterLine, order: number, theme: Theme): ChartDatas
   };
 }
 
-/** A faint line that sets off the gutter, where off-scale values such as "never" are plotted. */
+/**
+ * The gutter is a column to the right of the x scale, for values such as "never". This faint line separates the two,
+ * halfway between the last point on the scale and the gutter.
+ */
 function gutterLine({ x, series }: ScatterModel, theme: Theme): object {
   const gutterX = x.gutter!.at;
   const largestOnScale = Math.max(

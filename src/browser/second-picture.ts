@@ -1,4 +1,7 @@
-/** The failure view next to the main network picture: either node states ("fates") or lost messages per node. */
+/**
+ * The failure view next to the main network picture. It has two modes: "fates" colours each node by its state at one
+ * time step (informed, cut off, down and so on), and "lost" by the number of messages lost there in the whole trial.
+ */
 import type { Losses } from "../records/run/record.js";
 import { formatCount } from "../shared/units.js";
 import { byId } from "./dom.js";
@@ -7,9 +10,13 @@ import { FATES, loadFates, lostColour, paintFates, paintLost, type Fates } from 
 import { legendEntry } from "./picture-key.js";
 import { cssColour, type CellLayout, type Raster, type Rgb } from "./raster.js";
 
+/** Each node's count of lost messages is stored in a byte, so the colour scale ends here. */
+const STORED_COUNT_MAX = 255;
+
 export interface SecondPicture {
+  /** Loads a run. `raster` has the step at which each node was informed, `losses` its faults and lost messages. */
   load(raster: Raster, losses: Losses | undefined): Promise<void>;
-  /** Paints a step. The arguments are saved for repainting when the mode changes. */
+  /** Paints a time step. `layout` maps nodes to pixels. */
   show(layout: CellLayout, step: number): void;
 }
 
@@ -19,17 +26,18 @@ export function mountSecondPicture(name: () => string): SecondPicture {
   const legend = byId("losses-legend");
   const mode = byId<HTMLSelectElement>("losses-mode");
   /** The recorded node states and losses of the selected run. */
-  let fates: Fates | undefined;
-  let shown: readonly [layout: CellLayout, step: number] | undefined;
+  let run: Fates | undefined;
+  /** The arguments of the last `show`, for repainting when the mode changes. */
+  let shown: { readonly layout: CellLayout; readonly step: number } | undefined;
   const paint = (): void => {
-    if (fates === undefined || shown === undefined) return;
-    const [layout, step] = shown;
+    if (run === undefined || shown === undefined) return;
+    const { layout, step } = shown;
     canvas.classList.toggle("smooth", layout.background !== undefined);
-    if (mode.value === "lost" && fates.lost.length > 0) {
-      paintLost(canvas, fates, layout);
-      legend.replaceChildren(...lostLegend(fates));
+    if (mode.value === "lost" && run.lost.length > 0) {
+      paintLost(canvas, run, layout);
+      legend.replaceChildren(...lostLegend(run));
     } else {
-      const counts = paintFates(canvas, fates, layout, step);
+      const counts = paintFates(canvas, run, layout, step);
       legend.replaceChildren(...fateLegend(counts));
     }
   };
@@ -37,36 +45,40 @@ export function mountSecondPicture(name: () => string): SecondPicture {
   byId("losses-save").addEventListener("click", () => saveCanvas(canvas, `${name()}-lost`));
   return {
     async load(raster, losses) {
-      fates = await loadFates(raster, losses);
+      run = await loadFates(raster, losses);
       shown = undefined;
       const option = mode.querySelector<HTMLOptionElement>('option[value="lost"]')!;
-      option.disabled = fates.lost.length === 0;
+      option.disabled = run.lost.length === 0;
       if (option.disabled) mode.value = "fates";
     },
     show(layout, step) {
-      shown = [layout, step];
+      shown = { layout, step };
       paint();
     },
   };
 }
 
-/** The legend: each state with its count, highest priority first. */
+/** Lists each state with its number of nodes. FATES ends with the worst state, and the legend begins with it. */
 function fateLegend(counts: readonly number[]): Node[] {
   return FATES.map(({ text, colour }, index) =>
     entry(colour, `${text}: ${formatCount(counts[index]!)}`),
   ).toReversed();
 }
 
-function lostLegend(fates: Fates): Node[] {
-  const most = fates.losses?.lostMax ?? 0;
-  if (most === 0) return [entry(lostColour(fates, 0), "no message was lost at any node")];
-  // The colour scale is logarithmic, so the square root is its middle. Counts are stored as bytes, up to 255.
+/** Shows the colours for no loss, and for the start, middle and end of the scale. */
+function lostLegend(run: Fates): Node[] {
+  const most = run.losses?.lostMax ?? 0;
+  if (most === 0) return [entry(lostColour(run, 0), "no message was lost at any node")];
+  // The colour scale is logarithmic, so the square root is its middle.
   const legendCounts = [1, Math.round(Math.sqrt(most)), most];
   const marks = [...new Set(legendCounts)].map((count) => {
     const unit = count === 1 ? "message" : "messages";
-    return entry(lostColour(fates, Math.min(255, count)), `${formatCount(count)} ${unit} lost`);
+    return entry(
+      lostColour(run, Math.min(STORED_COUNT_MAX, count)),
+      `${formatCount(count)} ${unit} lost`,
+    );
   });
-  return [entry(lostColour(fates, 0), "none lost"), ...marks];
+  return [entry(lostColour(run, 0), "none lost"), ...marks];
 }
 
 function entry(colour: Rgb, text: string): HTMLElement {

@@ -32,12 +32,14 @@ export function chartSvg(
   theme: Theme,
   hasKey: () => boolean,
 ): string {
-  const family = escape(theme.font);
-  const panelNameHeight = plots.length > 1 ? KEY_LINE_HEIGHT : 0;
+  const hasPanels = plots.length > 1;
+  const panelNameHeight = hasPanels ? KEY_LINE_HEIGHT : 0;
   const plotGroups = plots.map((plot, index) => {
-    const name = `<text y="-6" font-family="${family}" font-size="13" font-weight="600" fill="${theme.ink}">${escape(plot.name)}</text>`;
-    return `<g transform="translate(${plot.left} ${TITLE_HEIGHT + panelNameHeight + plot.top})">${panelNameHeight > 0 ? name : ""}
-${drawPlot(plot, theme, index === 0 ? "" : `${index}-`)}
+    const top = TITLE_HEIGHT + panelNameHeight + plot.top;
+    const name = hasPanels ? panelNameSvg(plot.name, theme) : "";
+    const idPrefix = index === 0 ? "" : `${index}-`;
+    return `<g transform="translate(${plot.left} ${top})">${name}
+${drawPlot(plot, theme, idPrefix)}
 </g>`;
   });
   const width = Math.max(...plots.map((plot) => plot.left + plot.width));
@@ -45,29 +47,33 @@ ${drawPlot(plot, theme, index === 0 ? "" : `${index}-`)}
   const key = hasKey() ? keyOf(model) : [];
   const totalWidth = width + 2 * MARGIN;
   const totalHeight = TITLE_HEIGHT + height + 2 * MARGIN + key.length * KEY_LINE_HEIGHT;
-  const title = `<text x="0" y="16" font-family="${family}" font-size="15" font-weight="600" fill="${theme.ink}">${escape(model.title)}</text>`;
-  const keyEntries = key.map((line, index) => {
-    const { label, style, isPart } = line;
-    const y = TITLE_HEIGHT + height + (index + 1) * KEY_LINE_HEIGHT;
-    // Bar segments cycle through three fills. The third is hatched in the accent colour, and shown solid here.
-    const colour = isPart
-      ? ([theme.accent, theme.tint, theme.accent][style % 3] ?? theme.accent)
-      : colourOf(line, theme);
-    const dash = isPart ? "" : dashOf(line).join(" ");
-    return `<path d="M0 ${y - 4}H26" stroke="${colour}" stroke-width="${isPart ? 9 : 2}" stroke-dasharray="${dash || "none"}"/><text x="34" y="${y}" font-family="${family}" font-size="12" fill="${theme.ink}">${escape(label)}</text>`;
-  });
+  const keyTop = TITLE_HEIGHT + height;
+  const keyEntries = key.map((entry, index) =>
+    keyEntrySvg(entry, keyTop + (index + 1) * KEY_LINE_HEIGHT, theme),
+  );
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${totalWidth}" height="${totalHeight}" viewBox="${-MARGIN} ${-MARGIN} ${totalWidth} ${totalHeight}" role="img">
 <title>${escape(model.title)}</title>
 <desc>${escape(model.summary)}</desc>
 <rect x="${-MARGIN}" y="${-MARGIN}" width="${totalWidth}" height="${totalHeight}" fill="${theme.paper}"/>
-${title}
+${titleSvg(model.title, theme)}
 ${plotGroups.join("\n")}
 ${keyEntries.join("\n")}
 </svg>
 `;
 }
 
-/** @param prefix makes the ids of the plot unique in its file */
+function titleSvg(title: string, theme: Theme): string {
+  return `<text x="0" y="16" font-family="${escape(theme.font)}" font-size="15" font-weight="600" fill="${theme.ink}">${escape(title)}</text>`;
+}
+
+function panelNameSvg(name: string, theme: Theme): string {
+  return `<text y="-6" font-family="${escape(theme.font)}" font-size="13" font-weight="600" fill="${theme.ink}">${escape(name)}</text>`;
+}
+
+/**
+ * Has Chart.js draw the plot on a fake canvas, and returns the SVG elements that this produces.
+ * @param prefix makes the ids of the plot unique in its file
+ */
 function drawPlot({ config, width, height }: Plot, theme: Theme, prefix: string): string {
   const textMeasurer = document.createElement("canvas").getContext("2d")!;
   const canvas = { width, height, getContext: () => context };
@@ -84,20 +90,38 @@ function drawPlot({ config, width, height }: Plot, theme: Theme, prefix: string)
   return svgText;
 }
 
-interface KeyLine extends Look {
+/** An entry of the key. The fields of `Look`, such as the number `style`, select its colour and dash pattern. */
+interface KeyEntry extends Look {
   readonly label: string;
-  /** Whether this is a segment of a stacked bar, rather than a line. */
-  readonly isPart: boolean;
+  /** Whether the entry stands for one part of a stacked bar, rather than for a line. */
+  readonly isBarPart: boolean;
 }
 
-function keyOf(model: ChartModel): KeyLine[] {
+function keyOf(model: ChartModel): KeyEntry[] {
   // A forest plot labels its rows directly.
   if (model.kind === "forest") return [];
   if (model.kind === "bars") {
     if (model.parts.length === 1) return [];
-    return model.parts.map(({ label }, style) => ({ label, style, isPart: true }));
+    return model.parts.map(({ label }, style) => ({ label, style, isBarPart: true }));
   }
   return keySeries(model)
     .filter(({ label }) => label !== "")
-    .map((each) => ({ ...each, isPart: false }));
+    .map((each) => ({ ...each, isBarPart: false }));
+}
+
+/** A short sample stroke, followed by the label. `y` is the baseline of the text. */
+function keyEntrySvg(entry: KeyEntry, y: number, theme: Theme): string {
+  const { colour, width, dash } = strokeOf(entry, theme);
+  const sample = `<path d="M0 ${y - 4}H26" stroke="${colour}" stroke-width="${width}" stroke-dasharray="${dash}"/>`;
+  const label = `<text x="34" y="${y}" font-family="${escape(theme.font)}" font-size="12" fill="${theme.ink}">${escape(entry.label)}</text>`;
+  return sample + label;
+}
+
+function strokeOf(entry: KeyEntry, theme: Theme): { colour: string; width: number; dash: string } {
+  if (entry.isBarPart) {
+    // The parts of a bar cycle through three fills. The third is hatched in the plot, but solid in the key.
+    const fills = [theme.accent, theme.tint, theme.accent];
+    return { colour: fills[entry.style % fills.length] ?? theme.accent, width: 9, dash: "none" };
+  }
+  return { colour: colourOf(entry, theme), width: 2, dash: dashOf(entry).join(" ") || "none" };
 }

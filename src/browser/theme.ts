@@ -2,16 +2,22 @@
 import { COLOURS, LEVELS, type Look } from "../report/chart.js";
 
 export interface Theme {
+  /** Text. */
   readonly ink: string;
+  /** Secondary text and marks. */
   readonly muted: string;
+  /** Grid lines and borders. */
   readonly rule: string;
+  /** The background. */
   readonly paper: string;
   readonly accent: string;
+  /** A faint version of `accent`. */
   readonly tint: string;
-  /** One per series style, see COLOURS in chart.ts. */
+  /** Distinct colours, for series that have no order. */
   readonly series: readonly string[];
   /** The sequential colour scale, for ordered series. */
   readonly levels: readonly string[];
+  /** The red that marks faults and errors. */
   readonly wrong: string;
   readonly font: string;
 }
@@ -33,6 +39,10 @@ export function readTheme(): Theme {
   };
 }
 
+/**
+ * The colour of a series. An ordered series has a `level`, its position on the sequential scale. For any other, the
+ * number `style` selects one of the distinct colours, which repeat when they run out.
+ */
 export function colourOf({ style, level }: Look, { series, levels }: Theme): string {
   return level === undefined ? series[style % series.length]! : levels[level]!;
 }

@@ -4,36 +4,42 @@ import type { Axis } from "../report/chart.js";
 import { formatValue } from "../report/format.js";
 import type { Theme } from "./theme.js";
 
+/**
+ * A data point as Chart.js holds it. There are two kinds of chart:
+ *
+ * - In a line chart, `x` locates the point and `y` is its value.
+ * - A row chart has named rows of horizontal bars or of dots. There `y` locates the point and `x` is its value.
+ */
 interface Point {
   /** Custom tooltip lines, which replace the default text. */
   readonly words?: readonly string[];
   readonly x: number;
   readonly y: number;
-  /** Interval of a dot. */
+  /** The ends of the confidence interval, for a dot in a row chart. */
   readonly xMin?: number;
   readonly xMax?: number;
-  /** The row index of a dot, whose `y` is offset from it. For a bar, `y` is the row index. */
+  /** The index of the row. Only dots have it, because their `y` may lie off the row's centre. A bar uses `y`. */
   readonly row?: number;
 }
 
 /**
  * A tooltip with the point's position as its title, and a line "series: value".
- * @param where what locates a point: the x axis in a line chart, or the row names in a chart of bars or dots
- * @param value the axis that holds the value: y in a line chart, x in a chart with rows
+ * @param where what locates a point: the x axis in a line chart, or the row names in a row chart
+ * @param valueAxis the axis that holds the value: y in a line chart, x in a row chart
  */
 export function tooltip(
   theme: Theme,
   where: Axis | readonly string[],
-  value: Axis,
+  valueAxis: Axis,
   isShown: (datasetIndex: number) => boolean,
 ): TooltipOptions {
-  const format = pointFormatter(where, value);
+  const format = pointFormatter(where, valueAxis);
   return {
     ...tooltipStyle(theme),
     filter: ({ datasetIndex }: TooltipItem<"line">) => isShown(datasetIndex),
     callbacks: {
       title: (items: TooltipItem<"line">[]) =>
-        items[0] === undefined ? "" : format.place(items[0].raw as Point),
+        items[0] === undefined ? "" : format.position(items[0].raw as Point),
       label: ({ dataset, raw }: TooltipItem<"line">) =>
         `${dataset.label ?? ""}: ${format.value(raw as Point)}`,
     },
@@ -77,29 +83,29 @@ function tooltipStyle(theme: Theme): object {
 }
 
 interface PointFormatter {
-  place(point: Point): string;
+  position(point: Point): string;
   value(point: Point): string;
 }
 
-function pointFormatter(where: Axis | readonly string[], value: Axis): PointFormatter {
-  if (isRows(where)) {
+function pointFormatter(where: Axis | readonly string[], valueAxis: Axis): PointFormatter {
+  if (isRowNames(where)) {
     return {
-      place: ({ row, y }) => where[row ?? Math.round(y)] ?? "",
+      position: ({ row, y }) => where[row ?? Math.round(y)] ?? "",
       value: ({ x, xMin, xMax }) => {
-        const text = formatValue(x, value.format);
+        const text = formatValue(x, valueAxis.format);
         if (xMin === undefined || xMax === undefined || xMin === xMax) return text;
-        const [low, high] = [xMin, xMax].map((end) => formatValue(end, value.format));
+        const [low, high] = [xMin, xMax].map((end) => formatValue(end, valueAxis.format));
         return `${text}, 95 % interval ${low} to ${high}`;
       },
     };
   }
   return {
-    place: ({ x }) => `${where.label}: ${formatValue(x, where.format)}`,
-    value: ({ y }) => formatValue(y, value.format),
+    position: ({ x }) => `${where.label}: ${formatValue(x, where.format)}`,
+    value: ({ y }) => formatValue(y, valueAxis.format),
   };
 }
 
-function isRows(where: Axis | readonly string[]): where is readonly string[] {
+function isRowNames(where: Axis | readonly string[]): where is readonly string[] {
   return Array.isArray(where);
 }
 
@@ -107,13 +113,13 @@ function isRows(where: Axis | readonly string[]): where is readonly string[] {
 export function readPoint(
   chart: Chart,
   where: Axis | readonly string[],
-  value: Axis,
+  valueAxis: Axis,
   selected: { datasetIndex: number; index: number },
 ): string {
   const dataset = chart.data.datasets[selected.datasetIndex];
   const point = dataset?.data[selected.index] as unknown as Point | undefined;
   if (dataset === undefined || point === undefined) return "";
   if (point.words !== undefined) return `${point.words[0]!}: ${point.words.slice(1).join(", ")}.`;
-  const format = pointFormatter(where, value);
-  return `${dataset.label ?? ""}, ${format.place(point)}: ${format.value(point)}.`;
+  const format = pointFormatter(where, valueAxis);
+  return `${dataset.label ?? ""}, ${format.position(point)}: ${format.value(point)}.`;
 }

@@ -1,5 +1,15 @@
-/** Browser entry point for the microscope, a viewer that steps through a recorded trial event by event. */
-import type { Recording } from "../../records/microscope/record.js";
+/**
+ * Browser entry point for the microscope, a viewer that steps through a recorded trial event by event.
+ *
+ * A "step" is one event, and `at` is its time. Steps have no type tag, so they are told apart by their fields:
+ *
+ *     message   a message is sent; its `kind` is a name such as "ping"
+ *     log       a node prints a log line
+ *     knows     what a node knows changes
+ *     is        a node goes down, pauses or comes back up; it also has a `cause` if it died of an error
+ *     broken    an invariant is violated
+ */
+import type { Recording, SeenEvent } from "../../records/microscope/record.js";
 import {
   causesOf,
   traceOf,
@@ -20,13 +30,15 @@ import { Timeline } from "./timeline.js";
 const STEP_MS = 350;
 /** The factor by which one button or key press zooms the timeline. */
 const ZOOM_FACTOR = 1.6;
+/** The fields that mark an interesting step, the most interesting first. */
+const INTERESTING_FIELDS = ["broken", "cause", "is", "knows"];
 
 class Microscope {
   readonly #trace: Trace;
   readonly #timeline: Timeline;
   readonly #nodeStates: StateCursor;
   readonly #table: KnownTable;
-  /** For each message kind, whether it is shown. */
+  /** For each message kind in `trace.kinds`, whether it is shown. */
   readonly #isKindShown: boolean[];
   /** The node by which messages and log lines are filtered, if any. */
   #filterNode: number | undefined;
@@ -46,26 +58,23 @@ class Microscope {
     this.#show();
   }
 
-  /**
-   * The step in the URL, or else the most interesting one. In order of preference, with the field that identifies it:
-   * a violated invariant (`broken`), a node that died of an error (`cause`), a crash or pause (`is`), or a change in
-   * what a node knows (`knows`).
-   */
+  /** The step in the URL, or else the most interesting one. */
   #firstStep(): number {
     const { steps } = this.#trace;
     const stepInUrl = Number(/^#step-(\d+)$/.exec(location.hash)?.[1]) - 1;
     if (stepInUrl in steps) return stepInUrl;
-    const firstOfEachKind = ["broken", "cause", "is", "knows"].map((key) =>
-      steps.findIndex((step) => key in step),
-    );
-    return firstOfEachKind.find((index) => index >= 0) ?? 0;
+    for (const field of INTERESTING_FIELDS) {
+      const index = steps.findIndex((step) => field in step);
+      if (index >= 0) return index;
+    }
+    return 0;
   }
 
   #mount(): void {
-    byId("play").onclick = () => this.#play(this.#playbackTimer === undefined);
+    byId("play").onclick = () => this.#setPlaying(this.#playbackTimer === undefined);
     byId("back").onclick = () => this.#move(-1);
     byId("forward").onclick = () => this.#move(1);
-    byId("change").onclick = () => this.#move(1, true);
+    byId("change").onclick = () => this.#move(1, { changesOnly: true });
     byId("more").onclick = () => this.#timeline.zoom(ZOOM_FACTOR, this.#currentTime);
     byId("less").onclick = () => this.#timeline.zoom(1 / ZOOM_FACTOR, this.#currentTime);
     for (const button of document.querySelectorAll<HTMLElement>("[data-kind]")) {
@@ -86,16 +95,17 @@ class Microscope {
     };
     addEventListener("keydown", (event) => this.#handleKey(event));
     this.#timeline.onPick = (time) => {
-      this.#go(this.#nearest(time));
+      this.#go(this.#stepNearestTo(time));
     };
     onThemeChange(() => this.#timeline.resize());
   }
 
   /** Starts or stops playback. Playback also stops at the last step, or when the user navigates. */
-  #play(isOn: boolean): void {
+  #setPlaying(isOn: boolean): void {
     clearInterval(this.#playbackTimer);
     this.#playbackTimer = undefined;
-    if (isOn && this.#next(1) === undefined) this.#go(0);
+    const shouldRewind = isOn && this.#next(1) === undefined;
+    if (shouldRewind) this.#go(0);
     byId("play").textContent = isOn ? "Pause" : "Play";
     byId("play").classList.toggle("playing", isOn);
     // Mute the live region during playback, or screen readers would announce every step.
@@ -103,7 +113,7 @@ class Microscope {
     if (!isOn) return;
     this.#playbackTimer = setInterval(() => {
       const next = this.#next(1);
-      if (next === undefined) return this.#play(false);
+      if (next === undefined) return this.#setPlaying(false);
       this.#step = next;
       this.#show();
     }, STEP_MS);
@@ -119,8 +129,8 @@ class Microscope {
     )
       return;
     const keys: Readonly<Record<string, () => void>> = {
-      ArrowRight: () => this.#move(1, event.shiftKey),
-      ArrowLeft: () => this.#move(-1, event.shiftKey),
+      ArrowRight: () => this.#move(1, { changesOnly: event.shiftKey }),
+      ArrowLeft: () => this.#move(-1, { changesOnly: event.shiftKey }),
       Home: () => this.#go(0),
       End: () => this.#go(this.#trace.steps.length - 1),
       "+": () => this.#timeline.zoom(ZOOM_FACTOR, this.#currentTime),
@@ -139,46 +149,45 @@ class Microscope {
     return {
       kinds: this.#isKindShown,
       step: this.#step,
+      // The chain of messages that led to the current step.
       causes: causesOf(this.#trace, this.#step),
       ...(this.#filterNode === undefined ? {} : { node: this.#filterNode }),
     };
   }
 
-  #move(by: 1 | -1, changesOnly = false): void {
+  #move(by: 1 | -1, { changesOnly = false } = {}): void {
     this.#go(this.#next(by, changesOnly) ?? this.#step);
   }
 
   /**
-   * The next visible step, if there is one.
+   * The index of the next visible step in the direction `by`, if there is one.
    * @param changesOnly whether to skip messages and log lines
    */
   #next(by: 1 | -1, changesOnly = false): number | undefined {
-    const { steps, kinds } = this.#trace;
-    let next = this.#step + by;
-    // Stop at the first visible step. The node filter can hide log lines and messages, the kind filter only messages.
-    for (; next in steps; next += by) {
-      const step = steps[next]!;
-      if ("log" in step) {
-        const isOfOtherNode = this.#filterNode !== undefined && step.node !== this.#filterNode;
-        if (changesOnly || isOfOtherNode) continue;
-      }
-      // A log line that was not skipped is visible, and so is every other step that is not a message.
-      if (!("message" in step)) break;
-      const isFilteredOut =
-        this.#filterNode !== undefined &&
-        step.from !== this.#filterNode &&
-        step.to !== this.#filterNode;
-      if (!changesOnly && this.#isKindShown[kinds.indexOf(step.kind)] === true && !isFilteredOut)
-        break;
+    const { steps } = this.#trace;
+    for (let index = this.#step + by; index in steps; index += by) {
+      const step = steps[index]!;
+      if (changesOnly && ("log" in step || "message" in step)) continue;
+      if (this.#isVisible(step)) return index;
     }
-    return next in steps ? next : undefined;
+    return undefined;
   }
+
+  /** Whether a step passes the filters by node and by message kind. Only log lines and messages can be hidden. */
+  #isVisible(step: SeenEvent): boolean {
+    const node = this.#filterNode;
+    if ("log" in step) return node === undefined || step.node === node;
+    if (!("message" in step)) return true;
+    const passesNodeFilter = node === undefined || step.from === node || step.to === node;
+    return passesNodeFilter && this.#isKindShown[this.#trace.kinds.indexOf(step.kind)] === true;
+  }
+
   #go(step: number): void {
-    this.#play(false);
+    this.#setPlaying(false);
     this.#step = step;
     this.#show();
   }
-  #nearest(time: number): number {
+  #stepNearestTo(time: number): number {
     const { steps } = this.#trace;
     const distance = (index: number): number => Math.abs(steps[index]!.at - time);
     return steps.reduce((best, _, index) => (distance(index) < distance(best) ? index : best), 0);

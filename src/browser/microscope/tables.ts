@@ -1,5 +1,5 @@
 /** The tables of the microscope: each node's state at a step, and the list of all messages. */
-import type { SeenEvent } from "../../records/microscope/record.js";
+import type { Known, SeenEvent } from "../../records/microscope/record.js";
 import {
   isNode,
   toneOf,
@@ -40,24 +40,22 @@ export class KnownTable {
     table.replaceChildren(head, make("tbody", {}, ...this.#rows));
   }
 
-  /** Shows each node's values (`now`) and whether it is up, down or paused. Highlights what `step` changed. */
+  /**
+   * Shows the state of every node after the event `step`, and highlights the values that it changed.
+   * For each node, `now` has the values that it knows, by name, and `fates` says whether it is up, down or paused.
+   */
   show({ now, fates }: StateCursor, step: SeenEvent): void {
+    // An event with a `knows` field lists the values that changed at one node.
     const update = "knows" in step ? step : undefined;
     for (const [node, row] of this.#rows.entries()) {
-      const fate = fates[node]!;
-      row.title = fate === "up" ? "" : `node ${node} ${fate === "down" ? "is down" : "is paused"}`;
-      row.cells[0]!.textContent =
-        fate === "up" ? String(node) : `${node} ${fate === "down" ? "✕" : "┈"}`;
+      showRowHeading(row, node, fates[node]!);
       for (const [index, name] of this.#names.entries()) {
         // Cell 0 is the row's heading.
         const cell = row.cells[index + 1]!;
+        // A node has no view of itself.
         if (cell.className === "self") continue;
-        const value = now[node]![name];
-        const text = isNode(name) ? (SIGNS[String(value)] ?? valueText(value)) : valueText(value);
-        const isFresh = update?.node === node && name in update.knows;
-        const classes = `tone-${toneOf(value)}${isFresh ? " fresh" : ""}${text.length > SHORT_CHARS ? " long" : ""}`;
-        if (cell.textContent !== text) cell.textContent = text;
-        if (cell.className !== classes) cell.className = classes;
+        const hasChanged = update?.node === node && name in update.knows;
+        showValue(cell, name, now[node]![name], hasChanged);
       }
     }
     if (update !== undefined) this.#scrollTo(this.#rows[update.node]!);
@@ -71,6 +69,40 @@ export class KnownTable {
       offsetTop >= scrollTop && offsetTop + offsetHeight <= scrollTop + clientHeight;
     if (!isInSight) frame.scrollTop = offsetTop - clientHeight / 2;
   }
+}
+
+function showRowHeading(
+  row: HTMLTableRowElement,
+  node: number,
+  status: "up" | "down" | "paused",
+): void {
+  const heading = row.cells[0]!;
+  if (status === "up") {
+    row.title = "";
+    heading.textContent = String(node);
+  } else if (status === "down") {
+    row.title = `node ${node} is down`;
+    heading.textContent = `${node} ✕`;
+  } else {
+    row.title = `node ${node} is paused`;
+    heading.textContent = `${node} ┈`;
+  }
+}
+
+function showValue(
+  cell: HTMLElement,
+  column: string,
+  value: Known[string] | undefined,
+  hasChanged: boolean,
+): void {
+  const sign = isNode(column) ? SIGNS[String(value)] : undefined;
+  const text = sign ?? valueText(value);
+  // The tone rates the value as "plain", "good", "doubt" or "bad", which sets the cell's colour.
+  let classes = `tone-${toneOf(value)}`;
+  if (hasChanged) classes += " fresh";
+  if (text.length > SHORT_CHARS) classes += " long";
+  if (cell.textContent !== text) cell.textContent = text;
+  if (cell.className !== classes) cell.className = classes;
 }
 
 /** Builds the message table lazily, because most readers never open it. */
@@ -89,7 +121,7 @@ export function mountMessages(table: HTMLElement, { lines: messages, heading }: 
     ];
     const body = make("tbody");
     for (const { seen } of messages) {
-      // `seen` is the recorded event. If the message was lost, `lost` says where.
+      // `seen` is the recorded event. If the message was lost, `lost` says where, such as "on its way".
       const { at, arrives, lost, from, to, kind } = seen;
       const latency = lost === undefined ? timeText(arrives! - at, heading.unit) : `lost ${lost}`;
       const texts = [timeText(at, heading.unit), latency, String(from), String(to), kind];

@@ -1,14 +1,16 @@
 /**
  * The message timeline, drawn on a virtually scrolled canvas. The canvas fills the viewport, and an empty element
  * behind it sets the scroll length. Only the visible part is rendered, so long recordings draw as fast as short ones.
- * Time runs downwards on phones ("tall") and to the right elsewhere ("wide"). START and END are the pixel margins of
- * the time axis. In a Trace, `lines` are the messages, and `heading.until` is the end time of the recording.
+ * Each message is an arrow. Time runs downwards on phones ("tall") and to the right elsewhere ("wide").
+ *
+ * The Trace is the recorded trial. Its `steps` are all events, and its `lines` are the arrows: each runs from the send
+ * time `seen.at` to the time `end`. The recording ends at the time `heading.until`.
  */
-import type { Trace } from "../../report/documents/microscope/trace.js";
+import type { Line, Trace } from "../../report/documents/microscope/trace.js";
 import {
   Drawing,
-  END,
-  START,
+  END as END_MARGIN,
+  START as START_MARGIN,
   type Colours,
   type Shown,
   type Viewport,
@@ -30,6 +32,10 @@ const SLANT_PIXELS = 6;
 const ZOOM_MAX = 400;
 /** Fraction of the viewport shown before the current step. */
 const SHARE_BEFORE_STEP = 0.35;
+/** `follow` scrolls when the current step is within this many pixels of an edge of the viewport. */
+const NEAR_EDGE_PIXELS = { tallStart: 50, wideStart: 60, end: 60 } as const;
+/** `open` shows this multiple of the time span that it needs, so that no message sits at the very edge. */
+const SPAN_HEADROOM = 1.2;
 /** With more nodes than this, the scroll frame is taller. */
 const CROWDED_NODES = 40;
 
@@ -42,11 +48,12 @@ export class Timeline {
   readonly #trace: Trace;
   readonly #phone = matchMedia("(max-width: 40rem)");
   #colours!: Colours;
+  /** The filters and the current step of the last `draw`, kept for redrawing. */
   #shown: Shown = { kinds: [] };
   /** At a zoom of 1, the whole trial is visible. */
   #zoom = 1;
   /** The id of the requested redraw, or 0 if there is none. */
-  #pendingFrame = 0;
+  #pendingRedraw = 0;
 
   constructor(frame: HTMLElement, space: HTMLElement, canvas: HTMLElement, trace: Trace) {
     this.#scrollFrame = frame;
@@ -59,20 +66,22 @@ export class Timeline {
     this.#sizeScrollArea();
     new ResizeObserver(() => this.resize()).observe(frame);
     frame.onscroll = () => {
-      this.#pendingFrame ||= requestAnimationFrame(() => {
-        this.#pendingFrame = 0;
+      this.#pendingRedraw ||= requestAnimationFrame(() => {
+        this.#pendingRedraw = 0;
         this.draw(this.#shown);
       });
     };
     canvas.onclick = ({ offsetX, offsetY }) => {
       const { isTall, offset, scale } = this.#viewport;
-      const place = (isTall ? offsetY - START.tall : offsetX - START.wide) + offset;
-      this.onPick(place / scale);
+      const pixelsFromTimeZero =
+        (isTall ? offsetY - START_MARGIN.tall : offsetX - START_MARGIN.wide) + offset;
+      this.onPick(pixelsFromTimeZero / scale);
     };
     byId("save-png").onclick = () => this.#savePng();
     byId("save-svg").onclick = () => this.#saveSvg();
   }
 
+  /** `offset` is the scroll position along the time axis, in pixels. `scale` is in pixels per unit of time. */
   get #viewport(): Viewport {
     const { clientWidth: width, clientHeight: height, scrollTop, scrollLeft } = this.#scrollFrame;
     const isTall = this.#phone.matches;
@@ -88,8 +97,8 @@ export class Timeline {
   get #scaleToFit(): number {
     const { clientWidth, clientHeight } = this.#scrollFrame;
     const isTall = this.#phone.matches;
-    const room = isTall ? clientHeight - START.tall : clientWidth - START.wide;
-    return Math.max(1, room - END) / (this.#trace.heading.until || 1);
+    const room = isTall ? clientHeight - START_MARGIN.tall : clientWidth - START_MARGIN.wide;
+    return Math.max(1, room - END_MARGIN) / (this.#trace.heading.until || 1);
   }
   /** The zoom at which, on average, IN_SIGHT_DEFAULT messages are visible. */
   #defaultZoom(): number {
@@ -100,39 +109,36 @@ export class Timeline {
     );
   }
 
-  /** Sets the initial zoom around `time`. `zoom()` takes a factor, so each target is divided by the current zoom. */
+  /** Sets the initial zoom, and scrolls to `time`. */
   open(time: number): void {
+    const targetZoom = this.#zoomForFailureAt(time) ?? this.#zoomForMessagesAround(time);
+    this.zoom(targetZoom / this.#zoom, time);
+  }
+
+  /** If the trial failed at `time`, returns the zoom at which its last messages fill the viewport. */
+  #zoomForFailureAt(time: number): number | undefined {
     const { lines, steps, heading } = this.#trace;
-    // If the trial failed at `time`, fit its last messages into the viewport.
-    const leadUpStart = lines.at(-IN_SIGHT_BEFORE_FAILURE)?.seen.at;
+    // A step with `broken` is a violated invariant. A step with `cause` is a node that died of an error.
     const hasFailed = steps.some(
       (step) => step.at === time && ("broken" in step || "cause" in step),
     );
-    if (hasFailed && leadUpStart !== undefined && leadUpStart < time) {
-      const zoomToLeadUp = heading.until / (heading.until - leadUpStart);
-      this.zoom(zoomToLeadUp / this.#zoom, time);
-      return;
-    }
-    // Otherwise zoom in until a typical arrow slants visibly.
+    const leadUpStart = lines.at(-IN_SIGHT_BEFORE_FAILURE)?.seen.at;
+    if (!hasFailed || leadUpStart === undefined || leadUpStart >= time) return undefined;
+    return heading.until / (heading.until - leadUpStart);
+  }
+
+  /** Returns a zoom at which a typical arrow slants visibly, unless too few messages would then be in sight. */
+  #zoomForMessagesAround(time: number): number {
+    const { lines, heading } = this.#trace;
     const delays = lines.map(({ seen, end }) => end - seen.at).sort((a, b) => a - b);
     const medianDelay = delays[delays.length >> 1] ?? 0;
     const zoomToSlant = medianDelay > 0 ? SLANT_PIXELS / (medianDelay * this.#scaleToFit) : 1;
-    // But the viewport must cover two time spans. The first shows the IN_SIGHT_MIN messages nearest to `time`:
-    // `spansToShow` has the span that each message needs in order to be visible, shortest first.
-    const spansToShow = lines
-      .map(({ seen }) =>
-        seen.at < time
-          ? (time - seen.at) / SHARE_BEFORE_STEP
-          : (seen.at - time) / (1 - SHARE_BEFORE_STEP),
-      )
-      .sort((a, b) => a - b);
-    // The second, `spanAhead`, shows the next few messages after `time` up to their arrival.
-    const following = lines.filter(({ seen }) => seen.at > time).slice(0, IN_SIGHT_MIN / 2);
-    const spanAhead = ((following.at(-1)?.end ?? time) - time) / (1 - SHARE_BEFORE_STEP);
-    const spanWithMargin = 1.2 * Math.max(spanAhead, spansToShow[IN_SIGHT_MIN] ?? Infinity);
-    const zoomToFitSpans = (this.#trace.heading.until || 1) / spanWithMargin;
-    const targetZoom = Math.min(Math.max(this.#zoom, zoomToSlant), zoomToFitSpans);
-    this.zoom(targetZoom / this.#zoom, time);
+    const spanNeeded = Math.max(
+      spanForNextArrivals(lines, time),
+      spanForNearestMessages(lines, time),
+    );
+    const zoomToFitSpan = (heading.until || 1) / (SPAN_HEADROOM * spanNeeded);
+    return Math.min(Math.max(this.#zoom, zoomToSlant), zoomToFitSpan);
   }
 
   resize(): void {
@@ -162,7 +168,9 @@ export class Timeline {
   #sizeScrollArea(): void {
     const { isTall, scale, width, height } = this.#viewport;
     const length =
-      (this.#trace.heading.until || 1) * scale + END + (isTall ? START.tall : START.wide);
+      (this.#trace.heading.until || 1) * scale +
+      END_MARGIN +
+      (isTall ? START_MARGIN.tall : START_MARGIN.wide);
     this.#spacer.style.width = isTall ? "" : `${Math.max(width, length)}px`;
     this.#spacer.style.height = isTall ? `${Math.max(height, length)}px` : "";
   }
@@ -170,16 +178,18 @@ export class Timeline {
   /** Scrolls to `time` if it is out of view or near an edge, and draws. */
   follow(time: number, shown: Shown): void {
     const { isTall, width, height, scale, offset } = this.#viewport;
-    const place = (isTall ? START.tall : START.wide) + time * scale - offset;
-    const end = isTall ? height : width;
-    if (place < (isTall ? 50 : 60) || place > end - 60) this.#scrollTo(time);
+    const pixelInViewport =
+      (isTall ? START_MARGIN.tall : START_MARGIN.wide) + time * scale - offset;
+    const firstPixel = isTall ? NEAR_EDGE_PIXELS.tallStart : NEAR_EDGE_PIXELS.wideStart;
+    const lastPixel = (isTall ? height : width) - NEAR_EDGE_PIXELS.end;
+    if (pixelInViewport < firstPixel || pixelInViewport > lastPixel) this.#scrollTo(time);
     this.draw(shown);
   }
   #scrollTo(time: number): void {
     const { isTall, width, height, scale } = this.#viewport;
-    const place = time * scale - (isTall ? height : width) * SHARE_BEFORE_STEP;
-    if (isTall) this.#scrollFrame.scrollTop = place;
-    else this.#scrollFrame.scrollLeft = place;
+    const offset = time * scale - (isTall ? height : width) * SHARE_BEFORE_STEP;
+    if (isTall) this.#scrollFrame.scrollTop = offset;
+    else this.#scrollFrame.scrollLeft = offset;
   }
 
   draw(shown: Shown): void {
@@ -213,6 +223,25 @@ export class Timeline {
     const svg = `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}">${background}${pen.markup()}</svg>\n`;
     saveBlob(new Blob([svg], { type: "image/svg+xml" }), `${this.#trace.heading.protocol}.svg`);
   }
+}
+
+/** The time span that the viewport must cover to show the IN_SIGHT_MIN messages nearest to `time`. */
+function spanForNearestMessages(lines: readonly Line[], time: number): number {
+  const spans = lines.map(({ seen }) => spanToReach(seen.at, time)).sort((a, b) => a - b);
+  return spans[IN_SIGHT_MIN] ?? Infinity;
+}
+
+/** The time span that the viewport must cover to show the next few messages after `time`, up to their arrival. */
+function spanForNextArrivals(lines: readonly Line[], time: number): number {
+  const following = lines.filter(({ seen }) => seen.at > time).slice(0, IN_SIGHT_MIN / 2);
+  const lastArrival = following.at(-1)?.end ?? time;
+  return (lastArrival - time) / (1 - SHARE_BEFORE_STEP);
+}
+
+/** The time span that the viewport must cover to include `target`, when it is scrolled to `time`. */
+function spanToReach(target: number, time: number): number {
+  if (target < time) return (time - target) / SHARE_BEFORE_STEP;
+  return (target - time) / (1 - SHARE_BEFORE_STEP);
 }
 
 function coloursOf(style: CSSStyleDeclaration): Colours {

@@ -18,24 +18,21 @@ import type { Fact } from "../../report/facts.js";
 
 export interface Answer {
   readonly sentence: string;
+  /** Key numbers, which are shown as tiles. */
   readonly facts: readonly Fact[];
   readonly notes: readonly string[];
-  /** Only for a run on both backends that times its kernels. */
+  /** WASM's speed-up over TypeScript per kernel, shown as bars. Only for a run that timed both backends. */
   readonly ratios?: readonly NamedRatio[];
 }
 
 export function answerFor(record: RunRecord, pinned: RunRecord | undefined): Answer {
   const [run] = prepareRuns([record]);
-  if (timesKernels(run!) && speedupOf(run!) !== null) {
+  const hasKernelSpeedups = timesKernels(run!) && speedupOf(run!) !== null;
+  if (hasKernelSpeedups) {
     // Omit the fact tiles, because the bars show the same numbers.
     return { ...speedupAnswer(run!), facts: [], ratios: kernelRatios(run!) };
   }
   if (pinned === undefined) return answerOf([run!]);
-  // Drop the baseline that a built-in scenario may name: here the pinned run is the baseline.
-  const withoutBaseline = (each: RunRecord): RunRecord => {
-    const { against: _, ...scenario } = each.scenario;
-    return { ...each, scenario };
-  };
   const both = prepareRuns([withoutBaseline(pinned), withoutBaseline(record)]);
   const canCompare = pairsAnswer(both) !== undefined;
   if (canCompare) return answerOf(both);
@@ -44,6 +41,12 @@ export function answerFor(record: RunRecord, pinned: RunRecord | undefined): Ans
     ...current,
     notes: ["The pinned run has no measure to compare with.", ...current.notes],
   };
+}
+
+/** Drops the baseline (`against`) that a built-in scenario may name, because here the pinned run is the baseline. */
+function withoutBaseline(record: RunRecord): RunRecord {
+  const { against: _, ...scenario } = record.scenario;
+  return { ...record, scenario };
 }
 
 /** Maximum trials per curve. More would slow the page without visibly changing the curve. */
@@ -56,45 +59,90 @@ export interface Curves {
   /** The curve of the current run. */
   readonly own: Curve;
   readonly pinned: Curve | undefined;
+  /** The time ranges of injected faults, which the chart shades. */
   readonly faults: readonly Shade[];
 }
 
+/** Something to plot over time. `curveOf` is applied to both the current and the pinned run. */
+interface Quantity {
+  readonly title: string;
+  readonly isShare: boolean;
+  readonly curveOf: (record: RunRecord) => Curve;
+}
+
+const CRASH_AWARENESS: Quantity = {
+  title: "Nodes that know of the crash",
+  isShare: true,
+  curveOf: (record) => seriesCurve(plottedTrials(record), "awareShare"),
+};
+
+const INFORMED_NODES: Quantity = {
+  title: "Nodes informed",
+  isShare: true,
+  // The default series is the share of informed nodes.
+  curveOf: (record) => seriesCurve(plottedTrials(record)),
+};
+
 /** Picks the first curve that applies: crash awareness, informed nodes, traffic, then any measure that varies. */
 export function curvesFor(record: RunRecord, pinned: RunRecord | undefined): Curves {
-  const { clock } = record.scenario;
-  const hasSameClock = pinned?.scenario.clock.kind === clock.kind;
+  const hasSameClock = pinned?.scenario.clock.kind === record.scenario.clock.kind;
   const [run] = prepareRuns([record]);
-  const makeCurves = (
-    title: string,
-    isShare: boolean,
-    curve: (each: RunRecord) => Curve,
-  ): Curves => ({
+  const plot = ({ title, isShare, curveOf }: Quantity): Curves => ({
     title,
     isShare,
-    own: curve(record),
-    pinned: hasSameClock ? curve(pinned) : undefined,
+    own: curveOf(record),
+    pinned: hasSameClock ? curveOf(pinned) : undefined,
     faults: faultsOf(record.scenario),
   });
-  const trials = ({ arms: variants }: RunRecord) => variants[0]!.trials.slice(0, CURVE_TRIALS_MAX);
-  const aware = makeCurves("Nodes that know of the crash", true, (each) =>
-    seriesCurve(trials(each), "awareShare"),
-  );
-  const isCrashNoticed = aware.own.points.some(([, share]) => share > 0);
-  // "allKnow" is the time until all nodes know of a crash.
-  if (isCrashNoticed && answerNames(run!).includes("allKnow")) return aware;
-  if (!spreadsNothing(run!))
-    return makeCurves("Nodes informed", true, (each) => seriesCurve(trials(each)));
-  const perSecond = clock.kind === "event";
-  const traffic = makeCurves(
-    `Messages per node per ${perSecond ? "second" : "round"}`,
-    false,
-    (each) => trafficCurve(trials(each), { nodes: each.scenario.nodes, perSecond }),
-  );
-  if (traffic.own.points.some(([, sent]) => sent > 0)) return traffic;
-  const measureCurves = Object.keys(trials(record)[0]?.series.measures ?? {}).map((name) => {
-    const title = Object.hasOwn(record.measures ?? {}, name) ? headOf(textOf(record, name)) : name;
-    return makeCurves(title, false, (each) => seriesCurve(trials(each), name));
-  });
-  const varies = ({ own }: Curves): boolean => new Set(own.points.map(([, y]) => y)).size > 1;
-  return measureCurves.find(varies) ?? traffic;
+
+  const awareness = plot(CRASH_AWARENESS);
+  // `answerNames` lists the measures by which the run is judged. "allKnow" is the time until all nodes know of a crash.
+  if (risesAboveZero(awareness) && answerNames(run!).includes("allKnow")) return awareness;
+
+  const spreadsRumor = !spreadsNothing(run!);
+  if (spreadsRumor) return plot(INFORMED_NODES);
+
+  const traffic = plot(trafficQuantity(record));
+  if (risesAboveZero(traffic)) return traffic;
+
+  return measureQuantities(record).map(plot).find(varies) ?? traffic;
+}
+
+function trafficQuantity(record: RunRecord): Quantity {
+  const perSecond = record.scenario.clock.kind === "event";
+  return {
+    title: `Messages per node per ${perSecond ? "second" : "round"}`,
+    isShare: false,
+    curveOf: (each) => trafficCurve(plottedTrials(each), { nodes: each.scenario.nodes, perSecond }),
+  };
+}
+
+/** One quantity for each measure that the run recorded over time. */
+function measureQuantities(record: RunRecord): Quantity[] {
+  const names = Object.keys(plottedTrials(record)[0]?.series.measures ?? {});
+  return names.map((name) => ({
+    title: measureTitle(record, name),
+    isShare: false,
+    curveOf: (each) => seriesCurve(plottedTrials(each), name),
+  }));
+}
+
+/** The label from the record's definition of the measure, or the bare name if it has no definition. */
+function measureTitle(record: RunRecord, name: string): string {
+  if (!Object.hasOwn(record.measures ?? {}, name)) return name;
+  const definition = textOf(record, name);
+  return headOf(definition);
+}
+
+/** A record has one set of trials per variant of the run, such as a backend. Only the first variant is plotted. */
+function plottedTrials({ arms: variants }: RunRecord) {
+  return variants[0]!.trials.slice(0, CURVE_TRIALS_MAX);
+}
+
+function risesAboveZero({ own }: Curves): boolean {
+  return own.points.some(([, y]) => y > 0);
+}
+
+function varies({ own }: Curves): boolean {
+  return new Set(own.points.map(([, y]) => y)).size > 1;
 }

@@ -15,8 +15,8 @@ interface Card {
   /** The URL fragment that starts the run. */
   readonly address: string;
   /**
-   * Flags that scale the trial down for the thumbnail. A card without them has no simulated thumbnail: that is the
-   * WASM comparison, for which a short trial would give misleading timings.
+   * Flags that are appended to the address to scale the trial down for the thumbnail; "" if it is small already.
+   * The WASM comparison omits this field and is not simulated, because a short trial would give misleading timings.
    */
   readonly small?: string;
 }
@@ -64,19 +64,22 @@ const REPLAY_MS = 4000;
 
 export class Cards {
   readonly element = make("ul.pg-cards");
+  /** Runs a simulation in a worker. */
   readonly #runner = new Runner();
   /** Cards whose thumbnail has not been simulated yet. */
-  readonly #pending: { readonly card: Card; readonly link: HTMLElement }[];
+  readonly #pending: { readonly card: Card; readonly link: HTMLElement }[] = [];
 
   constructor() {
-    this.#pending = CARDS.flatMap((card) => {
-      const content = card.small === undefined ? openRace() : make("canvas");
+    for (const card of CARDS) {
+      const isSimulated = card.small !== undefined;
+      // `openRace` makes placeholder bars for the timings of WASM and TypeScript.
+      const content = isSimulated ? make("canvas") : openRace();
       const picture = make("div.stage.pg-thumb", { "aria-hidden": "true" }, content);
       const parts = [picture, make("h2", {}, card.title), make("p", {}, card.text)];
       const link = make("a", { href: `#${card.address}` }, ...parts);
       this.element.append(make("li", {}, link));
-      return card.small === undefined ? [] : [{ card, link }];
-    });
+      if (isSimulated) this.#pending.push({ card, link });
+    }
   }
 
   /** Simulates the remaining thumbnails, one at a time. */
@@ -87,6 +90,8 @@ export class Cards {
     const { card, link } = next;
     const command = parseAddress(`${card.address}&${card.small}`);
     let painter: Painter | undefined;
+    // `isAllowed` starts the run without asking the user. The worker replies with the "film" (the node states over
+    // time), then with any messages to draw on it, and finally with an end reply.
     this.#runner.start({ command, wants: "picture", isAllowed: true }, (reply: Reply) => {
       if (reply.kind === "film") painter = new Painter(link.querySelector("canvas")!, reply.film);
       if (reply.kind === "messages") painter!.messages = reply.messages;
@@ -104,6 +109,7 @@ export class Cards {
 
 /** Plays the thumbnail up to its busiest moment, immediately and again on hover or focus. */
 function animate(link: HTMLElement, painter: Painter): void {
+  // `from`, `end` and `time` are simulated times. `start` and `now` are wall-clock times.
   const { from } = painter.film;
   const end = painter.liveliest;
   /** The id of the pending animation frame, or 0 while nothing plays. */

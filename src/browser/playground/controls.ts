@@ -1,6 +1,6 @@
 /**
- * The sliders of a run, and its other settings in a collapsed panel. They report changes; the URL
- * holds the state.
+ * The sliders of a run, and its other settings in a collapsed panel. They report changes; the URL holds the state.
+ * The values to show come from a `Description`: the settings of a run, with all defaults filled in.
  */
 import { make } from "../dom.js";
 import type { Description, Parameter } from "./jobs.js";
@@ -19,7 +19,7 @@ export class Controls {
   readonly #sliders = make("div.pg-sliders");
   readonly #fields = make("div.pg-fields");
   readonly element = this.#sliders;
-  /** The collapsed panel. */
+  /** The collapsed panel. The caller places it and `element` on the page separately. */
   readonly fold = make(
     "details.pg-more",
     { hidden: "" },
@@ -28,7 +28,7 @@ export class Controls {
   );
   readonly #onChange: OnChange;
   #controls: Control[] = [];
-  /** Identifies the protocol and scenario runs for which the controls were built. */
+  /** The protocol and run names for which the controls were built, joined by commas; "" if there are no controls. */
   #builtFor = "";
 
   constructor(onChange: OnChange) {
@@ -37,16 +37,25 @@ export class Controls {
 
   /** Reuses existing controls, so that an update does not interrupt a drag or move the focus. */
   show(description: Description): void {
-    // `parts` names the runs of a multi-run scenario, and `part` is the selected one.
-    const { protocol, parts, parameters } = description;
-    const identity = [protocol, ...parts].join();
-    const isUpdatedInPlace =
-      identity === this.#builtFor && this.#controls.every(({ update }) => update(description));
-    if (isUpdatedInPlace) return;
+    // `parts` names the runs of a multi-run scenario.
+    const identity = [description.protocol, ...description.parts].join();
+    if (identity === this.#builtFor && this.#tryUpdate(description)) return;
     this.#builtFor = identity;
+    this.#rebuild(description);
+  }
+
+  /** Updates the existing controls. Stops and returns false at the first that cannot represent its value. */
+  #tryUpdate(description: Description): boolean {
+    return this.#controls.every(({ update }) => update(description));
+  }
+
+  #rebuild(description: Description): void {
+    const { parts, parameters } = description;
     const sliders = slidersOf(description).map((slider) => this.#slider(slider));
-    if (parts.length > 0)
+    if (parts.length > 0) {
+      // A dropdown before the sliders selects one run (`part`) of the scenario.
       sliders.unshift(this.#field("scenario", "Run", ({ part }) => part, parts));
+    }
     const fields = [
       this.#field("seed", "seed", ({ seed }) => seed),
       this.#field("trials", "trials", ({ trials }) => trials),
@@ -66,7 +75,7 @@ export class Controls {
   }
 
   /** Creates a slider whose position is an index into `values`. */
-  #slider({ key, label, help, values, text }: Slider): Control {
+  #slider({ key, label, help, values, text: format }: Slider): Control {
     const input = make("input", {
       type: "range",
       max: values.length - 1,
@@ -74,21 +83,23 @@ export class Controls {
       "aria-label": label,
     });
     const output = make("b");
-    const showValue = (): number => {
-      const value = values[Number(input.value)]!;
-      output.textContent = text(value);
-      input.setAttribute("aria-valuetext", text(value));
+    const selectedValue = (): number => values[Number(input.value)]!;
+    const showValue = (): void => {
+      const value = selectedValue();
+      output.textContent = format(value);
+      input.setAttribute("aria-valuetext", format(value));
       input.style.setProperty("--filled", `${(100 * Number(input.value)) / (values.length - 1)}%`);
-      return value;
     };
-    input.addEventListener("input", () => this.#onChange(key, String(showValue())));
+    input.addEventListener("input", () => {
+      showValue();
+      this.#onChange(key, String(selectedValue()));
+    });
     const hint = help === "" ? undefined : make("small", {}, help);
     return {
       element: make("label.pg-slider", {}, make("span", {}, label), output, input, hint),
       update(description) {
-        const index = values.indexOf(
-          slidersOf(description).find((each) => each.key === key)!.value,
-        );
+        const { value } = slidersOf(description).find((each) => each.key === key)!;
+        const index = values.indexOf(value);
         input.value = String(index);
         showValue();
         return index >= 0;
@@ -96,18 +107,21 @@ export class Controls {
     };
   }
 
-  #parameter({ name, unit, choices, description }: Parameter, index: number): Control {
+  #parameter({ name, unit, choices, description: help }: Parameter, index: number): Control {
     // The value of a parameter with choices is the index of its choice.
     const read = ({ parameters }: Description) => {
       const { value } = parameters[index]!;
       return choices?.[value] ?? value;
     };
     const control = this.#field(`set=${name}`, unit ? `${name}, ${unit}` : name, read, choices);
-    control.element.title = description;
+    control.element.title = help;
     return control;
   }
 
-  /** Creates a text field or dropdown. Its value is validated later, by the command-line parsers. */
+  /**
+   * Creates a text field, or a dropdown if there are `choices`. The command-line parsers validate its value later.
+   * @param read picks the field's value from the settings of a run
+   */
   #field(
     key: string,
     label: string,

@@ -10,6 +10,7 @@ export interface Modules {
 }
 
 export interface Job {
+  /** What to run, as arguments of `hearsay run`. */
   readonly command: Command;
   /**
    * What the worker sends back: the animation and the results ("all"), only the first trial's animation ("picture"),
@@ -36,11 +37,12 @@ export type End =
   | { readonly kind: "done" }
   | { readonly kind: "waiting" | "failed"; readonly text: string };
 
+/** Something that the playground can run, as listed in its search box. */
 export interface Model {
   readonly group: "Your protocols" | "Systems" | "Protocols" | "Scenarios";
   readonly name: string;
   readonly title: string;
-  /** A size that runs quickly; undefined if the scenario sets its own size. */
+  /** A node count that runs quickly; undefined if the scenario sets its own size. */
   readonly nodes: number | undefined;
 }
 
@@ -68,19 +70,23 @@ export interface Parameter extends ParameterSpec {
   readonly ofPreset: number | undefined;
 }
 
-/**
- * Display states of a dot (a drawn node). Values from `other` to `paused - 1` are spare colours for a protocol's own
- * states. Values from RAMP_FIRST up are positions on a colour ramp.
- */
+/** The codes that select the colour of a dot, which is the drawing of one node. */
 export const STATE = {
+  /** The node has nothing to show yet: for example, it has not heard the rumor. */
   waiting: 0,
+  /** The node has crashed. */
   down: 1,
+  /** A protocol state such as "alive" or "leader". */
   good: 2,
+  /** A protocol state such as "suspected" or "candidate". */
   doubt: 3,
+  /** A protocol state such as "dead". */
   bad: 4,
+  /** The first of the codes 5 to 8, which are spare colours for other protocol states. */
   other: 5,
   paused: 9,
 } as const;
+/** The RAMP_STEPS codes from RAMP_FIRST up select a position on a colour ramp, which shows a numeric value. */
 export const RAMP_FIRST = 16;
 export const RAMP_STEPS = 64;
 
@@ -93,9 +99,9 @@ export interface Film {
   readonly from: number;
   readonly until: number;
   readonly nodes: number;
-  /** u32[dots], ascending: the node of each dot. A large network shows a sample. */
+  /** The node id of each dot, in ascending order. In a large network, only a sample of the nodes get a dot. */
   readonly ids: Uint32Array;
-  /** Dot states, one u8[dots] per frame. */
+  /** `states[frame][dot]` is a code from STATE or from the colour ramp. */
   readonly states: readonly Uint8Array[];
   /** A caption per frame and dot, such as "term 2". Small networks only. */
   readonly notes?: readonly (readonly string[])[];
@@ -108,25 +114,30 @@ export interface Film {
   readonly ramp?: readonly [string, string];
 }
 
+/** How the dots are arranged. */
 export type Layout =
+  /** The network has no geometry to show. */
   | { readonly kind: "plain" }
+  /** A grid network. */
   | { readonly kind: "square"; readonly columns: number }
   /** Data centres of this many nodes. */
   | { readonly kind: "zones"; readonly nodes: number }
-  /** f32[2 * dots]: latitude and longitude of each dot's city. */
+  /** A world map. `places` has two numbers per dot: the latitude and longitude of its city. */
   | { readonly kind: "map"; readonly places: Float32Array };
 
 export interface Messages {
   readonly kinds: readonly string[];
   /** The messages, in the order in which they were sent. */
   readonly sent: readonly Message[];
-  /** The time of the last stored message, if there were too many to store. */
+  /** The time at which recording stopped, if there were too many messages to store. */
   readonly cutAt: number | undefined;
 }
 
 interface Message {
+  /** The times of sending and of arrival. */
   readonly at: number;
   readonly arrives: number;
+  /** The node ids of the sender and the receiver. */
   readonly from: number;
   readonly to: number;
   /** Index in `kinds`. */

@@ -1,4 +1,7 @@
-/** Browser entry point for `hearsay playground`. Shows the run given in the URL, or else the example cards. */
+/**
+ * Browser entry point for `hearsay playground`. The URL fragment, called the "address", describes a run, as in
+ * `#push-pull&nodes=500`. The page shows that run, or the start page with its example cards if the address is empty.
+ */
 import {
   addressText,
   lengthError,
@@ -10,26 +13,32 @@ import { CARDS, Cards } from "./cards.js";
 import { Picker } from "./picker.js";
 import { Playground } from "./playground.js";
 
+/** How long the copy button shows its outcome. */
 const COPIED_MS = 2000;
 
 const main = document.querySelector("main")!;
-const welcome = byId("welcome");
+const startPage = byId("welcome");
 const cards = new Cards();
-const playground = new Playground({ heading: "h1", version: main.dataset["version"], onAddress });
+const playground = new Playground({
+  heading: "h1",
+  version: main.dataset["version"],
+  onAddress: writeAddress,
+});
+/** The menu of runs. It reports the chosen run as a command: the name of a model, and flags. */
 const picker = new Picker((command) => {
   // On the start page, setting the hash opens the run through `route`.
-  if (welcome.hidden) playground.change(command);
+  if (startPage.hidden) playground.change(command);
   else location.hash = addressText(command);
 });
 const copyButton = button("pg-copy", "Copy link", () => void copyLink());
 
-welcome.querySelector("p")!.after(cards.element);
+startPage.querySelector("p")!.after(cards.element);
 main.append(playground.element);
 document.querySelector("header")!.append(picker.element, copyButton);
 addEventListener("hashchange", () => {
-  const wasHidden = welcome.hidden;
+  const wasHidden = startPage.hidden;
   route();
-  if (welcome.hidden === wasHidden) return;
+  if (startPage.hidden === wasHidden) return;
   scrollTo(0, 0);
   // The view has switched, so the element that had the focus is now hidden.
   main.focus({ preventScroll: true });
@@ -37,13 +46,14 @@ addEventListener("hashchange", () => {
 route();
 document.documentElement.classList.add("live", "ready");
 
-/** Shows the view for the "address", the URL fragment that describes a run. An empty one shows the start page. */
+/** Shows the view for the address in the URL. */
 function route(): void {
   const text = location.hash.slice(1);
-  const error = lengthError(text);
-  const address = parseAddress(error === undefined ? text : "");
+  const tooLongError = lengthError(text);
+  // An address that is too long would be slow to parse, so an empty one takes its place.
+  const address = parseAddress(tooLongError === undefined ? text : "");
   const isEmpty = text === "";
-  welcome.hidden = !isEmpty;
+  startPage.hidden = !isEmpty;
   playground.element.hidden = copyButton.hidden = isEmpty;
   setTitle(address);
   if (isEmpty) {
@@ -51,7 +61,7 @@ function route(): void {
     cards.start();
   } else {
     cards.stop();
-    if (error !== undefined) return playground.refuse(error);
+    if (tooLongError !== undefined) return playground.refuse(tooLongError);
     // The example runs are known to be small enough to start without confirmation.
     const isExample = CARDS.some((card) => card.address === text);
     playground.open(address, isExample);
@@ -63,14 +73,16 @@ function setTitle(address: Address): void {
 }
 
 /** Writes the address to the URL. With `addsHistory`, a changed address gets its own browser history entry. */
-function onAddress(address: Address, addsHistory = false): void {
+function writeAddress(address: Address, addsHistory = false): void {
   const hash = `#${addressText(address)}`;
-  history[addsHistory && hash !== location.hash ? "pushState" : "replaceState"](null, "", hash);
+  if (addsHistory && hash !== location.hash) history.pushState(null, "", hash);
+  else history.replaceState(null, "", hash);
   setTitle(address);
 }
 
 async function copyLink(): Promise<void> {
-  onAddress(playground.link);
+  // `link` is the current address plus the version and digest with which the recipient can verify the result.
+  writeAddress(playground.link);
   try {
     await navigator.clipboard.writeText(location.href);
     copyButton.textContent = "✓ Copied";
