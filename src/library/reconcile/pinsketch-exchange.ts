@@ -1,12 +1,18 @@
 /**
- * Set reconciliation with PinSketch, as in Erlay (Naumenko et al. 2019). Side `b` sends a sketch, which side `a` merges
- * with its own and decodes. If the capacity was too small, `b` extends the sketch with more syndromes. In fields under
- * 64 bits, the elements are salted hashes of the ids, so `a` must then request the full ids that it lacks.
- * A sketch of capacity c consists of c syndromes; see pinsketch.ts. Below, `own` is side `a` and `theirs` is `b`.
+ * Set reconciliation with PinSketch, as in Erlay (Naumenko et al. 2019). A sketch summarises a set of "elements", which
+ * are non-zero numbers of `bits` bits. A sketch of capacity c consists of c such numbers, its "syndromes". Merging the
+ * sketches of two sets reveals the elements in which the sets differ, if there are at most c.
+ *
+ * Side `b` sends a sketch, which side `a` merges with its own and decodes. If the capacity was too small, `b` extends
+ * the sketch with more syndromes. Under 64 bits, the elements are salted hashes of the ids, so `a` must then request
+ * the full ids that it lacks.
+ *
+ * The code plays both sides: `own` is side `a` and `theirs` is `b`. `exchange.send(sender, message)` counts a message
+ * and returns the receiver's reader for it.
  */
 import type { FieldBits } from "./field.js";
 import { explainsChecksums, wordsOf, type Difference, type IdSet } from "./id-set.js";
-import { MessageWriter } from "./message.js";
+import { MessageWriter, type MessageReader } from "./message.js";
 import { CAPACITY_MAX, PinSketch, sketchBytes } from "./pinsketch.js";
 import {
   handshakeFindsEqual,
@@ -26,7 +32,7 @@ export interface PinSketchSettings {
 
 /** Number of salts to try before sending the full sets. In large sets, shortened ids collide under every salt. */
 const SALTS = 4;
-/** High seed word of the hashes that shorten ids. */
+/** The high half of the 64-bit seed of the hash that shortens ids. The salt is the low half. */
 const SHORT_SEED_HIGH = 5;
 
 /** The elements of a set under one salt. */
@@ -34,7 +40,7 @@ interface Elements {
   readonly list: BigUint64Array;
   /** The id of each element. If several ids share an element, the last one. */
   readonly ids: ReadonlyMap<bigint, bigint>;
-  /** Whether the id 0 is in the set: it cannot be an element of the field. */
+  /** Whether the set has an id 0 that `list` leaves out. This happens only at 64 bits, where ids are not hashed. */
   readonly hasZero: boolean;
 }
 
@@ -45,9 +51,10 @@ export function pinsketchExchange(
 ): Difference | undefined {
   if (handshakeFindsEqual(sides)) return NO_DIFFERENCE;
   const salts = settings.bits === 64 ? 1 : SALTS;
-  for (let salt = 0; salt < salts; salt++) {
-    if (salt > 0) sides.exchange.send("a", new MessageWriter().byte(salt));
-    const found = exchangeWithSalt(sides, settings, (settings.seed + salt) >>> 0);
+  for (let attempt = 0; attempt < salts; attempt++) {
+    if (attempt > 0) sides.exchange.send("a", new MessageWriter().byte(attempt));
+    const salt = (settings.seed + attempt) >>> 0;
+    const found = exchangeWithSalt(sides, settings, salt);
     if (found !== undefined) return found;
   }
   return undefined;
@@ -63,6 +70,7 @@ function exchangeWithSalt(
   const own = elementsOf(sides, sides.a, bits, salt);
   const theirs = elementsOf(sides, sides.b, bits, salt);
   const received: Part[] = [];
+  // The first message from `b`: DIFFERENT, the summary (size and checksum) of its set, `hasZero`, and syndromes.
   const opening = writeSummary(new MessageWriter().byte(DIFFERENT), sides.b);
   opening.byte(Number(theirs.hasZero));
   // Each message from `b` carries the syndromes from .. end - 1, so `end` is the current capacity.
@@ -136,7 +144,7 @@ function decodeElements(
 
 /** Maps decoded elements back to ids. Side a asks b for the full ids of short elements that it does not know. */
 function resolveIds(
-  { exchange }: Sides,
+  sides: Sides,
   own: Elements,
   theirs: Elements,
   theyHaveZero: boolean,
@@ -147,26 +155,8 @@ function resolveIds(
   const extra = [...elements].flatMap((element) => own.ids.get(element) ?? []);
   const unknown = elements.filter((element) => !own.ids.has(element));
   // At 64 bits, the elements are the ids. Shorter elements take one more round trip.
-  let missing = [...unknown];
-  if (bits !== 64 && unknown.length > 0) {
-    // Side `a` sends the number of unknown elements, and then each one, little-endian.
-    const request = new MessageWriter().varint(unknown.length);
-    for (const element of unknown) {
-      for (let shift = 0; shift < bits; shift += 8)
-        request.byte(Number((element >> BigInt(shift)) & 0xffn));
-    }
-    const answer = new MessageWriter();
-    const receivedRequest = exchange.send("a", request);
-    // Side `b` reads each element, and answers with its full id.
-    for (let left = receivedRequest.varint(); left > 0; left--) {
-      let element = 0n;
-      for (let shift = 0; shift < bits; shift += 8)
-        element |= BigInt(receivedRequest.byte()) << BigInt(shift);
-      // An element that b does not know was decoded wrongly. The checksums will then differ.
-      answer.word64(theirs.ids.get(element) ?? 0n);
-    }
-    missing = [...exchange.send("b", answer).words64(unknown.length)];
-  }
+  const needsRequest = bits !== 64 && unknown.length > 0;
+  const missing = needsRequest ? requestFullIds(sides, theirs, bits, unknown) : [...unknown];
   // A sketch cannot hold the id 0, so the sides compare their flags for it instead.
   if (theyHaveZero && !own.hasZero) missing.push(0n);
   if (own.hasZero && !theyHaveZero) extra.push(0n);
@@ -176,28 +166,64 @@ function resolveIds(
   };
 }
 
-/**
- * Turns a set's ids into the elements of a sketch, which must not be 0.
- * - At 64 bits, each id is its own element. The id 0 is left out, and reported as `hasZero`.
- * - At 12 or 32 bits, each id is shortened to a salted hash.
- */
-function elementsOf({ space }: Sides, set: IdSet, bits: FieldBits, salt: number): Elements {
+/** One round trip: side `a` sends shortened elements, and side `b` answers with the full id of each. */
+function requestFullIds(
+  { exchange }: Sides,
+  theirs: Elements,
+  bits: FieldBits,
+  elements: BigUint64Array,
+): bigint[] {
+  const request = new MessageWriter().varint(elements.length);
+  for (const element of elements) writeElement(request, element, bits);
+  const answer = new MessageWriter();
+  const receivedRequest = exchange.send("a", request);
+  for (let left = receivedRequest.varint(); left > 0; left--) {
+    const element = readElement(receivedRequest, bits);
+    // An element that b does not know was decoded wrongly. The checksums will then differ.
+    answer.word64(theirs.ids.get(element) ?? 0n);
+  }
+  return [...exchange.send("b", answer).words64(elements.length)];
+}
+
+/** Writes an element in as many bytes as `bits` needs, little-endian. */
+function writeElement(writer: MessageWriter, element: bigint, bits: FieldBits): void {
+  for (let shift = 0; shift < bits; shift += 8)
+    writer.byte(Number((element >> BigInt(shift)) & 0xffn));
+}
+
+function readElement(reader: MessageReader, bits: FieldBits): bigint {
+  let element = 0n;
+  for (let shift = 0; shift < bits; shift += 8) element |= BigInt(reader.byte()) << BigInt(shift);
+  return element;
+}
+
+/** Turns a set's ids into the elements of a sketch, which must not be 0. */
+function elementsOf(sides: Sides, set: IdSet, bits: FieldBits, salt: number): Elements {
+  return bits === 64 ? idsAsElements(set) : hashesAsElements(sides, set, bits, salt);
+}
+
+/** Each id is its own element. The id 0, which would come first in the sorted set, is left out. */
+function idsAsElements(set: IdSet): Elements {
+  const list = set.ids.filter((id) => id !== 0n);
+  const ids = new Map<bigint, bigint>();
+  for (const id of list) ids.set(id, id);
+  return { list, ids, hasZero: set.ids[0] === 0n };
+}
+
+/** Each id, including 0, is shortened to a salted hash. */
+function hashesAsElements({ space }: Sides, set: IdSet, bits: 12 | 32, salt: number): Elements {
   const { kernels } = space;
   const words = wordsOf(set.ids);
   const ids = new Map<bigint, bigint>();
   const mask = bits === 12 ? 0xfff : 0xffffffff;
-  // At 64 bits, `list` is complete here and the loop fills only the map. Otherwise the loop fills both.
-  const list = bits === 64 ? set.ids.filter((id) => id !== 0n) : new BigUint64Array(set.ids.length);
+  const list = new BigUint64Array(set.ids.length);
   for (const [i, id] of set.ids.entries()) {
-    if (bits === 64) {
-      if (id !== 0n) ids.set(id, id);
-      continue;
-    }
+    // The hash takes the id as two 32-bit words.
     const hash = kernels.xxh64Of8(words[2 * i]!, words[2 * i + 1]!, salt, SHORT_SEED_HIGH);
     // Keep the low `bits` bits as an unsigned number, and replace a result of 0 with 1.
     const element = BigInt((hash & mask) >>> 0 || 1);
     list[i] = element;
     ids.set(element, id);
   }
-  return { list, ids, hasZero: bits === 64 && set.ids[0] === 0n };
+  return { list, ids, hasZero: false };
 }

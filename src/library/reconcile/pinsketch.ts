@@ -1,7 +1,11 @@
 /**
  * PinSketch (Dodis et al. 2004), as in minisketch. A sketch of capacity c is the size of c elements, and can recover
  * any set of up to c elements. XORing two sketches gives the sketch of their symmetric difference.
- * The sketch consists of c "syndromes": the sums of the elements' 1st, 3rd, 5th ... powers in GF(2^bits).
+ * The sketch consists of c "syndromes": the sums of the elements' 1st, 3rd, 5th ... powers in GF(2^bits), the finite
+ * field in which addition is XOR.
+ *
+ * The syndromes live in `space`, the memory that the field arithmetic works on. Names that end in `At` are byte
+ * addresses in it. Memory is allocated for an owner, which can be any object, and is freed by releasing that owner.
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -13,6 +17,7 @@ import { decodeSyndromes } from "./sketch-decoder.js";
 
 /** Decoding takes about 100 c^2 field multiplications: 1 s at capacity 1024 (measured), so 4 s at this limit. */
 export const CAPACITY_MAX = 2048;
+const NIBBLES_PER_BYTE = 2;
 
 export interface PinSketchOptions {
   /** Maximum number of elements that can be decoded, 1 .. 2048. */
@@ -27,9 +32,8 @@ export class PinSketch {
   readonly backend: BackendName;
   readonly capacity: number;
   readonly bits: FieldBits;
-  /** The field arithmetic and its workspace; undefined after `dispose`. */
-  #open: Field | undefined;
-  /** u64[capacity]: sums of the powers 1, 3, 5 .. of all elements. */
+  #fieldUntilDisposed: Field | undefined;
+  /** The `capacity` syndromes. Each takes ELEMENT_BYTES (8) in memory, little-endian, whatever `bits` is. */
   readonly #syndromesAt: number;
 
   /**
@@ -42,7 +46,7 @@ export class PinSketch {
     this.capacity = checkNumber("capacity", capacity, { min: 1, max: CAPACITY_MAX, integer: true });
     this.bits = checkBits(bits);
     this.backend = backend;
-    this.#open = Field.of(bits, backend);
+    this.#fieldUntilDisposed = Field.of(bits, backend);
     this.#syndromesAt = this.#field.space.allocate(this, capacity * ELEMENT_BYTES);
   }
 
@@ -72,7 +76,7 @@ export class PinSketch {
    * @throws InputError unless both sketches have the same options
    */
   merge(other: PinSketch): void {
-    if (other.#open === undefined) throwDisposed("sketch");
+    if (other.#fieldUntilDisposed === undefined) throwDisposed("sketch");
     for (const option of ["backend", "bits", "capacity"] as const) {
       if (this[option] !== other[option]) {
         throw new InputError(
@@ -81,6 +85,7 @@ export class PinSketch {
       }
     }
     const { u32 } = this.#field.space;
+    // XOR the syndromes as 32-bit words, two for each. `>>> 2` turns a byte address into an index of `u32`.
     const own = this.#syndromesAt >>> 2;
     const theirs = other.#syndromesAt >>> 2;
     for (let i = 0; i < this.capacity * 2; i++) u32[own + i]! ^= u32[theirs + i]!;
@@ -92,9 +97,10 @@ export class PinSketch {
     const owner = {};
     const at = space.allocate(owner, this.capacity * ELEMENT_BYTES);
     const count = decodeSyndromes(this.#field, this.#syndromesAt, this.capacity, at);
-    const bytes = space.u8.slice(at, at + Math.max(0, count) * ELEMENT_BYTES);
+    const failed = count < 0;
+    const bytes = failed ? undefined : space.u8.slice(at, at + count * ELEMENT_BYTES);
     space.release(owner);
-    return count < 0 ? undefined : new BigUint64Array(bytes.buffer).sort();
+    return bytes === undefined ? undefined : new BigUint64Array(bytes.buffer).sort();
   }
 
   /** The syndromes without a header, `bits` bits each, lowest first: sketchBytes(bits, capacity) bytes. */
@@ -116,8 +122,8 @@ export class PinSketch {
   syndromes(from: number, end: number): Uint8Array {
     const bytes = new Uint8Array(sketchBytes(this.bits, end - from));
     const { u8 } = this.#field.space;
-    this.#eachNibble(from, end, (i, at, shift) => {
-      bytes[i >>> 1]! |= ((u8[at]! >>> shift) & 15) << (4 * (i & 1));
+    this.#eachNibble(from, end, (inMessage, inMemory) => {
+      orNibble(bytes, 0, inMessage, readNibble(u8, this.#syndromesAt, inMemory));
     });
     return bytes;
   }
@@ -132,41 +138,51 @@ export class PinSketch {
       throw new InputError(`sketch must have ${wanted} bytes, got ${bytes.length}`);
     }
     const { u8 } = this.#field.space;
-    this.#eachNibble(from, end, (i, at, shift) => {
-      u8[at]! |= ((bytes[i >>> 1]! >>> (4 * (i & 1))) & 15) << shift;
+    this.#eachNibble(from, end, (inMessage, inMemory) => {
+      orNibble(u8, this.#syndromesAt, inMemory, readNibble(bytes, 0, inMessage));
     });
   }
 
   /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    this.#open?.space.release(this);
-    this.#open = undefined;
+    this.#fieldUntilDisposed?.space.release(this);
+    this.#fieldUntilDisposed = undefined;
   }
 
   get #field(): Field {
-    return this.#open ?? throwDisposed("sketch");
+    return this.#fieldUntilDisposed ?? throwDisposed("sketch");
   }
 
   /**
-   * Calls `visit` with the index, byte address and bit shift of each nibble in the given syndromes. Serialising works
-   * in nibbles because a 12-bit syndrome does not fill whole bytes.
+   * Calls `visit` for each nibble (4 bits) of the syndromes from .. end - 1, with its index in a message and its index
+   * among the syndromes in memory. A message packs the syndromes without gaps: at 12 bits, each takes 3 nibbles there,
+   * but 16 in memory.
    */
   #eachNibble(
     from: number,
     end: number,
-    visit: (i: number, at: number, shift: number) => void,
+    visit: (inMessage: number, inMemory: number) => void,
   ): void {
     checkNumber("end", end, { min: 0, max: this.capacity, integer: true });
     checkNumber("from", from, { min: 0, max: end, integer: true });
-    const nibblesPerElement = this.bits / 4;
-    let i = 0;
-    for (let element = from; element < end; element++) {
-      const at = this.#syndromesAt + element * ELEMENT_BYTES;
-      for (let nibble = 0; nibble < nibblesPerElement; nibble++) {
-        visit(i++, at + (nibble >>> 1), 4 * (nibble & 1));
+    const nibblesPerSyndrome = this.bits / 4;
+    let inMessage = 0;
+    for (let syndrome = from; syndrome < end; syndrome++) {
+      const firstInMemory = syndrome * ELEMENT_BYTES * NIBBLES_PER_BYTE;
+      for (let nibble = 0; nibble < nibblesPerSyndrome; nibble++) {
+        visit(inMessage++, firstInMemory + nibble);
       }
     }
   }
+}
+
+/** Nibble 0 is the low half of bytes[start], nibble 1 its high half, and so on. */
+function readNibble(bytes: Uint8Array, start: number, index: number): number {
+  return (bytes[start + (index >>> 1)]! >>> (4 * (index & 1))) & 0xf;
+}
+
+function orNibble(bytes: Uint8Array, start: number, index: number, value: number): void {
+  bytes[start + (index >>> 1)]! |= value << (4 * (index & 1));
 }
 
 /** Bytes of a sketch of `capacity` elements: bits * capacity bits. */

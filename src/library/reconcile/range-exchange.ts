@@ -1,7 +1,11 @@
 /**
- * Range-based reconciliation (Meyer, SRDS 2023), as in negentropy. A range whose fingerprints differ is split into
- * buckets of equal size. A small range is sent as a list of ids. A message is a list of ranges, each with its upper
- * bound. Trailing ranges that are already reconciled are omitted.
+ * Range-based reconciliation (Meyer, SRDS 2023), as in negentropy. The sides take turns to compare ranges of their
+ * sorted ids by fingerprint, a short hash of the ids in a range. A range whose fingerprints differ is split into
+ * buckets of equal size, which are the ranges of the answer. A small range is sent as a list of ids.
+ *
+ * A message is a list of ascending ranges. Each has an exclusive upper bound, and begins where the previous one ends.
+ * Trailing ranges that are already reconciled are omitted. In the code, `bound` is such a limit on the ids, while
+ * `from` and `end` are indexes into a side's own sorted ids.
  */
 import { differenceOf, type Difference } from "./id-set.js";
 import { MessageWriter, type MessageReader } from "./message.js";
@@ -50,13 +54,16 @@ export function rangeExchange(
   let firstListIds = 0;
   let sender: "a" | "b" = "a";
   let message: MessageWriter | undefined = peers.a.open();
-  for (; message !== undefined; sender = sender === "a" ? "b" : "a") {
+  while (message !== undefined) {
+    const receiver: "a" | "b" = sender === "a" ? "b" : "a";
+    // `send` counts the message, and returns the receiver's reader for it.
     const incoming = exchange.send(sender, message);
     if (messagesToList === 0 && peers[sender].lists > 0) {
       messagesToList = exchange.messages;
       firstListIds = peers[sender].listedIds / peers[sender].lists;
     }
-    message = peers[sender === "a" ? "b" : "a"].answer(incoming);
+    message = peers[receiver].answer(incoming);
+    sender = receiver;
   }
   sets.a.dispose();
   sets.b.dispose();
@@ -108,17 +115,22 @@ class RangePeer {
         else this.#appendSplit(outgoing, from, end, bound);
       } else if (mode === ID_LIST) {
         const theirs = incoming.words64(incoming.varint());
+        // The initiator learns the range's difference from the list. The other side answers with its own list.
         if (this.#isInitiator) {
           this.#found.push(differenceOf(set.ids.subarray(from, end), theirs));
           outgoing.skip(bound);
-        } else this.#appendIdList(outgoing, from, end, bound);
-      } else outgoing.skip(bound);
+        } else {
+          this.#appendIdList(outgoing, from, end, bound);
+        }
+      } else {
+        outgoing.skip(bound);
+      }
       from = end;
     }
     return this.#isInitiator && outgoing.isEmpty ? undefined : outgoing.writer;
   }
 
-  /** The difference found. It must be sorted, because ranges ascend only within one message. */
+  /** Joins the differences of all ranges. It sorts the ids, because a later message can settle a lower range. */
   difference(): Difference {
     const collectSorted = (side: keyof Difference): BigUint64Array => {
       const parts = this.#found.map((each) => each[side]);
@@ -144,7 +156,8 @@ class RangePeer {
     const { ids } = this.#set;
     let start = from;
     for (let bucket = 0; bucket < buckets; bucket++) {
-      const next = start + Math.floor(count / buckets) + (bucket < count % buckets ? 1 : 0);
+      const size = Math.floor(count / buckets) + (bucket < count % buckets ? 1 : 0);
+      const next = start + size;
       const bucketBound = bucket === buckets - 1 ? bound : boundBetween(ids[next - 1]!, ids[next]!);
       outgoing.range(bucketBound, FINGERPRINT).raw(this.#set.fingerprint(start, next));
       this.fingerprints++;

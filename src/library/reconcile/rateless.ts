@@ -1,14 +1,26 @@
 /**
- * Rateless IBLT (Yang, Gilad, Alizadeh 2024). An encoder makes any number of coded symbols of a set. A decoder reads
- * the symbols of another set until it knows the difference. A symbol is stored as one IBLT cell; see cells.ts.
+ * Rateless invertible Bloom lookup table (Yang, Gilad, Alizadeh 2024), for finding the difference of two sets.
+ *
+ * An encoder turns a set into an endless sequence of "symbols". A symbol sums up some of the ids: it holds their count,
+ * their XOR and a checksum, in a cell of CELL_BYTES. Symbol i contains an id with probability 1 / (1 + i / 2).
+ *
+ * A decoder subtracts the local set's symbols from those of another set, so that shared ids cancel. A symbol with one
+ * id left reveals that id. Removing the id from the other symbols reveals more, until the whole difference is known.
+ *
+ * Kernels do the arithmetic in the workspace's memory. Names that end in `At` are byte addresses in it. Memory is
+ * allocated for an owner, which can be any object, and is freed by releasing that owner.
  */
 import type { Workspace } from "../../shared/kernels/workspace.js";
 import { CELL_BYTES, readCells, writeCells } from "./cells.js";
 import type { Difference } from "./id-set.js";
 import type { MessageReader, MessageWriter } from "./message.js";
 
-/** Size of a source, the per-id encoder state: id, generator state, next symbol index and checksum. */
+/**
+ * A "source" is the record that the kernels keep for each id to be encoded. It begins with the id. The rest is the id's
+ * checksum, the next symbol to contain the id, and the state of the random generator that picks those symbols.
+ */
 const SOURCE_BYTES = 24;
+const U32_BYTES = 4;
 /** Initial number of symbols. The buffer doubles as needed. */
 const SYMBOLS_START = 64;
 /** The sign with which `ratelessEncode` sums ids into cells. */
@@ -20,7 +32,7 @@ function expectedCount(count: number, symbol: number): number {
   return Math.round(count / (1 + symbol / 2));
 }
 
-/** u64[count] ids that are in the workspace, held by the caller. */
+/** An array of `count` 64-bit ids at address `at` of the workspace. The caller owns that memory. */
 export interface PlacedIds {
   readonly at: number;
   readonly count: number;
@@ -32,24 +44,24 @@ export class CodedSymbols {
   readonly count: number;
   readonly #space: Workspace;
   readonly #sourcesAt: number;
-  /** The symbols encoded so far: `end` cells at address `at`. */
-  #cells: { readonly owner: object; readonly at: number; readonly end: number };
+  /** The symbols encoded so far: `count` cells at address `at`. */
+  #cells: { readonly owner: object; readonly at: number; readonly count: number };
 
   constructor(space: Workspace, { at, count }: PlacedIds, seed: number) {
     this.#space = space;
     this.count = count;
     this.#sourcesAt = space.allocate(this, count * SOURCE_BYTES);
     space.kernels.ratelessPrepare(this.#sourcesAt, at, count, seed);
-    this.#cells = { owner: {}, at: 0, end: 0 };
+    this.#cells = { owner: {}, at: 0, count: 0 };
   }
 
   /** Encodes at least `end` symbols and returns their address, which is valid until the buffer next grows. */
   encodeUpTo(end: number): number {
-    const { owner, at, end: encodedCount } = this.#cells;
+    const { owner, at, count: encodedCount } = this.#cells;
     if (end <= encodedCount) return at;
     const space = this.#space;
     const wanted = Math.max(end, encodedCount * 2, SYMBOLS_START);
-    const grown = { owner: {}, at: 0, end: wanted };
+    const grown = { owner: {}, at: 0, count: wanted };
     grown.at = space.allocate(grown.owner, wanted * CELL_BYTES);
     space.u8.copyWithin(grown.at, at, at + encodedCount * CELL_BYTES);
     space.release(owner);
@@ -83,10 +95,12 @@ export class CodedSymbols {
 interface DecoderMemory {
   readonly owner: object;
   readonly symbols: number;
+  /** The other set's symbols, minus the local ones and the ids decoded so far. */
   readonly cellsAt: number;
-  /** Decoded ids, stored as sources: `missing` from the local set, or `extra` in it. */
+  /** The decoded ids: `missing` from the local set, or `extra` in it. They are sources, to cancel in later symbols. */
   readonly missingAt: number;
   readonly extraAt: number;
+  /** Scratch for the decoding kernel: a stack of symbol indexes, each a u32. */
   readonly stackAt: number;
 }
 
@@ -94,8 +108,8 @@ export class RatelessDecoder {
   readonly #space: Workspace;
   readonly #own: CodedSymbols;
   readonly #seed: number;
-  /** u32[2]: how many missing and extra ids were found. */
-  readonly #foundAt: number;
+  /** Two u32 counters, which the decoding kernel updates: how many missing and extra ids it has found. */
+  readonly #foundCountsAt: number;
   #taken = 0;
   #memory: DecoderMemory;
 
@@ -104,7 +118,7 @@ export class RatelessDecoder {
     this.#space = space;
     this.#own = own;
     this.#seed = seed;
-    this.#foundAt = space.allocate(this, 8);
+    this.#foundCountsAt = space.allocate(this, 2 * U32_BYTES);
     this.#memory = decoderMemory(space, SYMBOLS_START);
   }
 
@@ -124,7 +138,7 @@ export class RatelessDecoder {
     return this.#decode(from, from + count);
   }
 
-  /** As `read`, from symbols that are in the same workspace. */
+  /** Like `read`, but copies the next `count` symbols from an encoder in the same workspace instead of a message. */
   take(theirs: CodedSymbols, count: number): number {
     const from = this.#taken;
     const end = from + count;
@@ -177,18 +191,20 @@ export class RatelessDecoder {
     const at = cellsAt + from * CELL_BYTES;
     const [missing, extra] = this.#foundCounts();
     ibltSubtract(at, ownAt, end - from);
+    // After the subtraction, a missing id counts +1 in its symbols and an extra id -1. The opposite signs cancel them.
     ratelessEncode(at, from, end, missingAt, missing, SUBTRACT);
     ratelessEncode(at, from, end, extraAt, extra, ADD);
     this.#taken = end;
-    const lists = [missingAt, extraAt, this.#foundAt, stackAt] as const;
-    return ratelessDecode(cellsAt, from, end, ...lists, this.#seed);
+    const countsAt = this.#foundCountsAt;
+    return ratelessDecode(cellsAt, from, end, missingAt, extraAt, countsAt, stackAt, this.#seed);
   }
 
   #foundCounts(): [missing: number, extra: number] {
     const { u32 } = this.#space;
-    return [u32[this.#foundAt >>> 2]!, u32[(this.#foundAt >>> 2) + 1]!];
+    return [u32[this.#foundCountsAt >>> 2]!, u32[(this.#foundCountsAt >>> 2) + 1]!];
   }
 
+  /** The ids of `count` sources, ascending. Each id is copied as two 32-bit words. */
   #idsOf(sourcesAt: number, count: number): BigUint64Array {
     const { u32 } = this.#space;
     const words = new Uint32Array(2 * count);
@@ -201,9 +217,10 @@ export class RatelessDecoder {
   }
 }
 
+/** Allocates the four arrays in one block. Each has `symbols` entries, as a symbol reveals at most one id. */
 function decoderMemory(space: Workspace, symbols: number): DecoderMemory {
   const owner = {};
-  const cellsAt = space.allocate(owner, symbols * (CELL_BYTES + 2 * SOURCE_BYTES + 4));
+  const cellsAt = space.allocate(owner, symbols * (CELL_BYTES + 2 * SOURCE_BYTES + U32_BYTES));
   const missingAt = cellsAt + symbols * CELL_BYTES;
   const extraAt = missingAt + symbols * SOURCE_BYTES;
   return { owner, symbols, cellsAt, missingAt, extraAt, stackAt: extraAt + symbols * SOURCE_BYTES };

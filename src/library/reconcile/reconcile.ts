@@ -39,7 +39,7 @@ export interface ReconcileSettings {
   readonly fanout?: MerkleFanout;
   /** merkle: levels compared in one round trip; default 1. */
   readonly levelsPerMessage?: number;
-  /** iblt: expected differences, 0 .. 2^20; without it, a strata estimator is sent first. */
+  /** iblt: expected differences, 0 .. 2^20; without it, the sides first estimate them (strata.ts). */
   readonly estimate?: number;
   /** iblt: cells for each id, 2 .. 8; default 4. */
   readonly hashes?: number;
@@ -98,9 +98,10 @@ export function reconcile(a: Ids, b: Ids, options: ReconcileOptions): Reconcilia
   ]);
   const method = checkChoice("method", options.method, RECONCILE_METHODS);
   const settings = checkedSettings(options);
+  // The sets are copied into the memory of the backend. `owner` is only a key under which to free the copies.
   const space = workspace(options.backend ?? "wasm");
   const owner = {};
-  const exchange = new Exchange();
+  const exchange = new Exchange(); // Carries the messages between the sides, and counts them.
   try {
     const sides = {
       space,
@@ -139,24 +140,29 @@ function checkedSettings(settings: ReconcileSettings): CheckedSettings {
   const { checksumFirst = true, leaves, fanout = 16, estimate, bits = 64 } = settings;
   const checkWhole = (
     name: keyof ReconcileSettings,
-    byDefault: number,
-    min: number,
-    max: number,
+    { byDefault, min, max }: { byDefault: number; min: number; max: number },
   ): number => checkNumber(name, settings[name] ?? byDefault, { min, max, integer: true });
   checkBits(bits);
-  const buckets = checkWhole("buckets", 16, 2, 256);
+  const buckets = checkWhole("buckets", { byDefault: 16, min: 2, max: 256 });
   return {
     checksumFirst,
     leaves,
     fanout,
-    levelsPerMessage: checkWhole("levelsPerMessage", 1, 1, 25),
-    estimate: estimate === undefined ? undefined : checkWhole("estimate", 0, 0, 2 ** 20),
-    hashes: checkWhole("hashes", 4, 2, 8),
-    symbolsPerMessage: checkWhole("symbolsPerMessage", 16, 1, 4096),
+    levelsPerMessage: checkWhole("levelsPerMessage", { byDefault: 1, min: 1, max: 25 }),
+    estimate:
+      estimate === undefined
+        ? undefined
+        : checkWhole("estimate", { byDefault: 0, min: 0, max: 2 ** 20 }),
+    hashes: checkWhole("hashes", { byDefault: 4, min: 2, max: 8 }),
+    symbolsPerMessage: checkWhole("symbolsPerMessage", { byDefault: 16, min: 1, max: 4096 }),
     buckets,
-    idListBelow: checkWhole("idListBelow", 2 * buckets, 2 * buckets, 2 ** 20),
+    idListBelow: checkWhole("idListBelow", {
+      byDefault: 2 * buckets,
+      min: 2 * buckets,
+      max: 2 ** 20,
+    }),
     bits,
-    capacity: checkWhole("capacity", 32, 1, CAPACITY_MAX),
-    seed: checkWhole("seed", 0, 0, 2 ** 32 - 1),
+    capacity: checkWhole("capacity", { byDefault: 32, min: 1, max: CAPACITY_MAX }),
+    seed: checkWhole("seed", { byDefault: 0, min: 0, max: 2 ** 32 - 1 }),
   };
 }

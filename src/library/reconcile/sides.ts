@@ -6,13 +6,15 @@ import { MessageWriter, type MessageReader } from "./message.js";
 
 /** Side `a` asks and learns the difference; `b` replies. Each side may see the other's set only through messages. */
 export interface Sides {
+  /** The memory and the compute kernels that the methods work with. */
   readonly space: Workspace;
   readonly a: IdSet;
   readonly b: IdSet;
+  /** Carries the messages. `send(sender, message)` counts one, and returns the receiver's reader for it. */
   readonly exchange: Exchange;
 }
 
-/** First byte of an answer. */
+/** The first byte of `b`'s reply to the handshake: whether the two sets are equal. */
 export const EQUAL = 0;
 export const DIFFERENT = 1;
 

@@ -1,20 +1,32 @@
 /**
- * Decodes the syndromes of a PinSketch, as minisketch does. Berlekamp-Massey finds the polynomial whose roots are the
- * elements. Berlekamp's trace algorithm finds the roots. Polynomials are monic and stored without their leading 1, so
- * the factors fit into the memory of their product.
+ * Recovers a set from its PinSketch, as minisketch does. The set's elements are in the finite field GF(2^bits), where
+ * addition and subtraction are both XOR. The sketch consists of "syndromes": the sums of the elements' 1st, 3rd, 5th
+ * ... powers. Decoding has two steps:
+ * 1. Berlekamp-Massey finds the "locator", the polynomial whose roots are the elements.
+ * 2. Berlekamp's trace algorithm factors the locator, which gives the roots.
+ *
+ * Names that end in `At` are byte addresses in `field.space`. Memory there is allocated for an owner, which can be any
+ * object, and is freed by releasing that owner. A "cell" is the 8 bytes that hold one field element. Operations on
+ * cells take their destination first: `field.square(toAt, fromAt, count)`.
+ *
+ * A polynomial is an array of cells, lowest coefficient first. The locator and its factors are monic and stored without
+ * their leading 1, so the factors fit into the memory of their product: x^2 + 5x + 6 is [6, 5].
  */
 import { ELEMENT_BYTES, type Field } from "./field.js";
 
-/** The address of word `index` in the u64 array at `at`. */
+/** Returned in place of a count or a degree when no set of up to `capacity` elements has the syndromes. */
+const UNDECODABLE = -1;
+
+/** The address of cell `index` in the array at `at`. */
 function cell(at: number, index: number): number {
   return at + index * ELEMENT_BYTES;
 }
 
 /**
  * Writes the distinct elements to `outAt`, in no particular order.
- * @param syndromesAt u64[capacity]: the sums of the odd powers
- * @param outAt u64[capacity]
- * @returns their number, or -1 when no set of up to `capacity` elements has these syndromes
+ * @param syndromesAt `capacity` cells
+ * @param outAt room for `capacity` cells
+ * @returns their number, or UNDECODABLE (-1)
  */
 export function decodeSyndromes(
   field: Field,
@@ -25,18 +37,18 @@ export function decodeSyndromes(
   const owner = {};
   try {
     const degree = findLocator(field, owner, syndromesAt, capacity, outAt);
-    // Nothing is left to factor: decoding failed, the set is empty, or the only coefficient is the root.
+    if (degree === UNDECODABLE) return UNDECODABLE;
+    // Degree 0 is the empty set. At degree 1, the locator x + r is stored as [r], which is already its root.
     if (degree <= 1) return degree;
-    return new RootFinder(field, owner, outAt, degree).split() ? degree : -1;
+    return new RootFinder(field, owner, outAt, degree).split() ? degree : UNDECODABLE;
   } finally {
     field.space.release(owner);
   }
 }
 
 /**
- * Finds the locator polynomial with Berlekamp-Massey (Massey 1969). In a binary field, the even power sums are squares
- * of earlier ones and their discrepancies are 0, so every second step is skipped.
- * @returns the degree of the polynomial written to `outAt`, or -1 if it would exceed the capacity
+ * Writes the locator to `outAt`.
+ * @returns its degree, or UNDECODABLE
  */
 function findLocator(
   field: Field,
@@ -45,54 +57,108 @@ function findLocator(
   capacity: number,
   outAt: number,
 ): number {
-  const { space } = field;
+  const memory = allocateLocatorMemory(field, owner, capacity);
+  const { powerSumsAt, connectionAt } = memory;
+  writePowerSums(field, powerSumsAt, syndromesAt, capacity);
+  const degree = berlekampMassey(field, memory, capacity);
+  if (degree === UNDECODABLE) return UNDECODABLE;
+  // The locator is the connection polynomial with its coefficients reversed. A constant term of 0 would give it the
+  // root 0, which is not a valid element.
+  if (field.isZero(cell(connectionAt, degree))) return UNDECODABLE;
+  for (let i = 0; i < degree; i++) copy(field, cell(outAt, i), cell(connectionAt, degree - i), 1);
+  return degree;
+}
+
+/** The variables of Berlekamp-Massey. Its polynomials are stored with all their coefficients. */
+interface LocatorMemory {
+  /** 2 * capacity cells. Cell i is the sum of the elements to the power i + 1. */
+  readonly powerSumsAt: number;
+  /** The "connection polynomial": the coefficients of a recurrence that predicts each power sum from earlier ones. */
+  readonly connectionAt: number;
+  /** The connection polynomial as it was before the recurrence last grew longer. */
+  readonly formerAt: number;
+  /** Keeps the connection polynomial during an update, after which it becomes the former one. */
+  readonly backupAt: number;
+  /** One cell: the error of the current prediction. */
+  readonly discrepancyAt: number;
+  /** One cell: the discrepancy when the recurrence last grew longer. */
+  readonly formerDiscrepancyAt: number;
+  /** One cell: discrepancy / formerDiscrepancy. */
+  readonly ratioAt: number;
+}
+
+function allocateLocatorMemory({ space }: Field, owner: object, capacity: number): LocatorMemory {
   const polynomialCells = capacity + 1;
-  // One allocation holds the power sums, three polynomials and four single elements, of which the last is spare.
-  const powerSumsAt = space.allocate(
-    owner,
-    (2 * capacity + 3 * polynomialCells + 4) * ELEMENT_BYTES,
-  );
-  for (let i = 0; i < 2 * capacity; i++) {
-    // Entry i is the sum of the elements to the power i + 1.
-    if (i % 2 === 0) copy(field, cell(powerSumsAt, i), cell(syndromesAt, i / 2), 1);
-    else field.square(cell(powerSumsAt, i), cell(powerSumsAt, (i - 1) / 2), 1);
-  }
-  // `connection` is the current polynomial, of degree `length`. `former` is its value before the length last grew,
-  // `shift` steps ago. The discrepancy is the error with which the polynomial predicts the next power sum.
+  // The power sums, three polynomials and four single cells, of which the last is spare.
+  const cells = 2 * capacity + 3 * polynomialCells + 4;
+  const powerSumsAt = space.allocate(owner, cells * ELEMENT_BYTES);
   const connectionAt = cell(powerSumsAt, 2 * capacity);
   const formerAt = cell(connectionAt, polynomialCells);
-  const copyAt = cell(formerAt, polynomialCells);
-  const discrepancyAt = cell(copyAt, polynomialCells);
-  const formerDiscrepancyAt = cell(copyAt, polynomialCells + 1);
-  const factorAt = cell(copyAt, polynomialCells + 2);
+  const backupAt = cell(formerAt, polynomialCells);
+  const discrepancyAt = cell(backupAt, polynomialCells);
+  const formerDiscrepancyAt = cell(discrepancyAt, 1);
+  const ratioAt = cell(discrepancyAt, 2);
+  return {
+    powerSumsAt,
+    connectionAt,
+    formerAt,
+    backupAt,
+    discrepancyAt,
+    formerDiscrepancyAt,
+    ratioAt,
+  };
+}
+
+/** The odd power sums are the syndromes. In a binary field, the sum for power 2k is the square of that for power k. */
+function writePowerSums(
+  field: Field,
+  powerSumsAt: number,
+  syndromesAt: number,
+  capacity: number,
+): void {
+  for (let power = 1; power <= 2 * capacity; power++) {
+    const sumAt = cell(powerSumsAt, power - 1);
+    if (power % 2 === 1) copy(field, sumAt, cell(syndromesAt, (power - 1) / 2), 1);
+    else field.square(sumAt, cell(powerSumsAt, power / 2 - 1), 1);
+  }
+}
+
+/**
+ * Finds the shortest recurrence that generates the power sums (Massey 1969), and leaves it at `connectionAt`. Each step
+ * predicts one power sum, and corrects the recurrence if the prediction is wrong. In a binary field, the predictions of
+ * the even powers are always right, so every second step is skipped.
+ * @returns the length of the recurrence, or UNDECODABLE if it would exceed the capacity
+ */
+function berlekampMassey(field: Field, memory: LocatorMemory, capacity: number): number {
+  const { powerSumsAt, connectionAt, formerAt, backupAt } = memory;
+  const { discrepancyAt, formerDiscrepancyAt, ratioAt } = memory;
   for (const at of [connectionAt, formerAt, formerDiscrepancyAt]) setToOne(field, at);
   let length = 0;
   let formerLength = 0;
-  let shift = 1;
+  let stepsSinceGrowth = 1;
   for (let n = 0; n < 2 * capacity; n += 2) {
+    // discrepancy = the sum of connection[i] * powerSums[n - i], for i = 0 .. length
     field.dot(discrepancyAt, connectionAt, cell(powerSumsAt, n), length + 1);
     if (!field.isZero(discrepancyAt)) {
-      const grows = 2 * length <= n;
-      if (grows && n + 1 - length > capacity) return -1;
-      if (grows) copy(field, copyAt, connectionAt, length + 1);
-      // connection += (discrepancy / formerDiscrepancy) * x^shift * former
-      field.invert(factorAt, formerDiscrepancyAt);
-      field.scale(factorAt, factorAt, 1, discrepancyAt);
-      field.addScaled(cell(connectionAt, shift), formerAt, formerLength + 1, factorAt);
+      // Massey's theorem: a recurrence that also predicts sum n needs a length of at least n + 1 - length.
+      const neededLength = n + 1 - length;
+      const grows = neededLength > length;
+      if (grows && neededLength > capacity) return UNDECODABLE;
+      if (grows) copy(field, backupAt, connectionAt, length + 1);
+      // connection += (discrepancy / formerDiscrepancy) * x^stepsSinceGrowth * former
+      field.invert(ratioAt, formerDiscrepancyAt);
+      field.scale(ratioAt, ratioAt, 1, discrepancyAt);
+      field.addScaled(cell(connectionAt, stepsSinceGrowth), formerAt, formerLength + 1, ratioAt);
       if (grows) {
-        copy(field, formerAt, copyAt, length + 1);
+        copy(field, formerAt, backupAt, length + 1);
         copy(field, formerDiscrepancyAt, discrepancyAt, 1);
         formerLength = length;
-        length = n + 1 - length;
-        shift = 0;
+        length = neededLength;
+        stepsSinceGrowth = 0;
       }
     }
-    shift += 2;
+    stepsSinceGrowth += 2;
   }
-  // A leading 0 would be a root 0, which is not a valid element.
-  if (field.isZero(cell(connectionAt, length))) return -1;
-  // The locator is the connection polynomial with its coefficients reversed.
-  for (let i = 0; i < length; i++) copy(field, cell(outAt, i), cell(connectionAt, length - i), 1);
   return length;
 }
 
@@ -109,14 +175,23 @@ interface Factor {
   readonly degree: number;
 }
 
-/** Splits a polynomial into linear factors in place: afterwards `at` holds its roots. */
+/**
+ * Splits a polynomial into linear factors in place. A factor x + r is stored as [r], so `at` then holds the roots.
+ *
+ * It uses the trace, Tr(y) = y + y^2 + y^4 + ... + y^(2^(bits - 1)), which is 0 for half of the field and 1 for the
+ * rest. For any b, gcd(factor, Tr(b * x)) has just those roots r of the factor for which Tr(b * r) = 0. Trying
+ * b = 1, 2, 4 ... in turn separates any two roots.
+ *
+ * `field.divide(dividendAt, cells, divisorAt, divisorDegree)` divides in place by a monic divisor. The lowest
+ * `divisorDegree` cells of the dividend become the remainder, and the others the quotient.
+ */
 class RootFinder {
   readonly #field: Field;
   readonly #at: number;
   readonly #degree: number;
-  /** x^(2^i) modulo the polynomial, i < bits: u64[degree] each. */
+  /** x^(2^i) modulo the polynomial, for each i < bits: `degree` cells each. */
   readonly #powersAt: number;
-  /** The trace polynomial and two scratch polynomials: u64[2 * degree + 2] each. */
+  /** Tr(b * x), and two scratch polynomials, "left" and "right": 2 * degree + 2 cells each. */
   readonly #traceAt: number;
   readonly #leftAt: number;
   readonly #rightAt: number;
@@ -128,8 +203,8 @@ class RootFinder {
     this.#at = at;
     this.#degree = degree;
     const polynomialCells = 2 * degree + 2;
-    const elements = field.bits * degree + 3 * polynomialCells + 1;
-    this.#powersAt = field.space.allocate(owner, elements * ELEMENT_BYTES);
+    const cells = field.bits * degree + 3 * polynomialCells + 1;
+    this.#powersAt = field.space.allocate(owner, cells * ELEMENT_BYTES);
     this.#traceAt = cell(this.#powersAt, field.bits * degree);
     this.#leftAt = cell(this.#traceAt, polynomialCells);
     this.#rightAt = cell(this.#leftAt, polynomialCells);
@@ -138,7 +213,8 @@ class RootFinder {
 
   /** False when the polynomial has fewer distinct roots than its degree. */
   split(): boolean {
-    if (!this.#splitsInField()) return false;
+    this.#writePowers();
+    if (!this.#hasDistinctRoots()) return false;
     let factors: Factor[] = [{ at: this.#at, degree: this.#degree }];
     for (let bit = 0; factors.some(({ degree }) => degree > 1); bit++) {
       this.#writeTrace(bit);
@@ -149,8 +225,7 @@ class RootFinder {
     return true;
   }
 
-  /** Fills in the powers; all roots are distinct and in the field when x^(2^bits) = x. */
-  #splitsInField(): boolean {
+  #writePowers(): void {
     const field = this.#field;
     const degree = this.#degree;
     // The first power is x itself. Each further one is the square of the previous one, which lies `degree` cells back.
@@ -160,11 +235,18 @@ class RootFinder {
       this.#squareIntoLeft(cell(powerAt, -degree));
       copy(field, powerAt, this.#leftAt, degree);
     }
-    this.#squareIntoLeft(cell(this.#powersAt, (field.bits - 1) * degree));
+  }
+
+  /** All roots are distinct and in the field exactly when x^(2^bits) = x, modulo the polynomial. */
+  #hasDistinctRoots(): boolean {
+    const field = this.#field;
+    const degree = this.#degree;
+    const lastPowerAt = cell(this.#powersAt, (field.bits - 1) * degree);
+    this.#squareIntoLeft(lastPowerAt);
     const bytes = degree * ELEMENT_BYTES;
     const { u8 } = field.space;
-    const first = u8.subarray(this.#powersAt, this.#powersAt + bytes);
-    return u8.subarray(this.#leftAt, this.#leftAt + bytes).every((byte, i) => byte === first[i]);
+    const x = u8.subarray(this.#powersAt, this.#powersAt + bytes);
+    return u8.subarray(this.#leftAt, this.#leftAt + bytes).every((byte, i) => byte === x[i]);
   }
 
   /** Squares the polynomial at `fromAt` modulo the one being factored, and writes the result to `#leftAt`. */
@@ -172,27 +254,28 @@ class RootFinder {
     const field = this.#field;
     const degree = this.#degree;
     field.square(this.#rightAt, fromAt, degree);
+    // In a binary field, the square of coefficient i becomes coefficient 2 i, and the odd coefficients are 0.
+    // The cells are moved as two 32-bit words each. `>>> 2` turns a byte address into an index of `u32`.
     const { u32 } = field.space;
-    const left = this.#leftAt >>> 2;
-    const right = this.#rightAt >>> 2;
-    // In characteristic 2, the square of coefficient i becomes coefficient 2 i, and the odd coefficients are 0.
-    u32.fill(0, left, left + 4 * degree);
+    u32.fill(0, this.#leftAt >>> 2, cell(this.#leftAt, 2 * degree) >>> 2);
     for (let i = 0; i < degree; i++) {
-      u32[left + 4 * i] = u32[right + 2 * i]!;
-      u32[left + 4 * i + 1] = u32[right + 2 * i + 1]!;
+      const from = cell(this.#rightAt, i) >>> 2;
+      const to = cell(this.#leftAt, 2 * i) >>> 2;
+      u32[to] = u32[from]!;
+      u32[to + 1] = u32[from + 1]!;
     }
     field.divide(this.#leftAt, 2 * degree - 1, this.#at, degree);
   }
 
-  /**
-   * Computes the trace Tr(b * x) modulo the polynomial, where b is basis element number `bit`. The trace is 0 for half
-   * of the field and 1 for the rest, and any two roots are separated by some choice of `bit`.
-   */
+  /** Writes Tr(b * x) modulo the polynomial to `#traceAt`, where b is the field element with only `bit` set. */
   #writeTrace(bit: number): void {
     const field = this.#field;
     const degree = this.#degree;
     field.space.u8.fill(0, this.#traceAt, cell(this.#traceAt, degree));
-    field.set(this.#elementAt, bit < 32 ? 1 << bit : 0, bit < 32 ? 0 : 1 << (bit - 32));
+    const lowWord = bit < 32 ? 1 << bit : 0;
+    const highWord = bit < 32 ? 0 : 1 << (bit - 32);
+    field.set(this.#elementAt, lowWord, highWord);
+    // Term i is b^(2^i) * x^(2^i). The scratch element begins as b, and is squared after each term.
     for (let i = 0; i < field.bits; i++) {
       field.addScaled(this.#traceAt, cell(this.#powersAt, i * degree), degree, this.#elementAt);
       field.square(this.#elementAt, this.#elementAt, 1);
@@ -203,6 +286,7 @@ class RootFinder {
   #splitFactor(factor: Factor): readonly Factor[] {
     const field = this.#field;
     const { at, degree } = factor;
+    // right = trace modulo factor
     copy(field, this.#rightAt, this.#traceAt, this.#degree);
     field.divide(this.#rightAt, this.#degree, at, degree);
     const common = this.#commonDivisor(factor);
@@ -212,13 +296,14 @@ class RootFinder {
     copy(field, restAt, at, degree);
     setToOne(field, cell(restAt, degree));
     field.divide(restAt, degree + 1, common.at, common.degree);
+    // Overwrite the factor with the gcd, followed by the quotient.
     copy(field, at, common.at, common.degree);
     const second = { at: cell(at, common.degree), degree: degree - common.degree };
     copy(field, second.at, cell(restAt, common.degree), second.degree);
     return [{ at, degree: common.degree }, second];
   }
 
-  /** Euclid's algorithm on a factor and the polynomial of lower degree at `#rightAt`. */
+  /** The gcd of a factor and the polynomial of lower degree at `#rightAt` (Euclid). It ends up in left or right. */
   #commonDivisor({ at, degree }: Factor): Factor {
     const field = this.#field;
     let dividend = this.#leftAt;
@@ -228,9 +313,10 @@ class RootFinder {
     for (;;) {
       let divisorDegree = dividendDegree - 1;
       while (divisorDegree >= 0 && field.isZero(cell(divisor, divisorDegree))) divisorDegree--;
+      // A divisor of 0 makes the dividend the gcd. Any other constant makes the gcd 1.
       if (divisorDegree < 0) return { at: dividend, degree: dividendDegree };
       if (divisorDegree === 0) return { at: divisor, degree: 0 };
-      // Make the divisor monic, as `divide` requires.
+      // Make the divisor monic, as `divide` requires, and write out the dividend's leading 1.
       field.invert(this.#elementAt, cell(divisor, divisorDegree));
       field.scale(divisor, divisor, divisorDegree, this.#elementAt);
       setToOne(field, cell(dividend, dividendDegree));

@@ -1,7 +1,10 @@
 /**
  * Strata estimator (Eppstein et al. 2011, section 3.1): estimates the size of a set difference with no prior knowledge.
- * The trailing zeros of an id's hash assign it to stratum i with probability 2^-(i+1). Each stratum is a small IBLT.
- * Strata are decoded from the sparsest down; when one fails to decode, the count so far is scaled up.
+ *
+ * The ids are divided into "strata": stratum i holds those whose hash has i trailing zeros, a share of 2^-(i+1). Each
+ * stratum is a small invertible Bloom lookup table (IBLT). Two such tables can be "decoded" into the ids that only one
+ * of them has, but only if those ids are few. The strata of two sets are decoded from the sparsest down. When one fails
+ * to decode, the count so far is scaled up.
  */
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
@@ -13,7 +16,7 @@ import type { MessageReader, MessageWriter } from "./message.js";
 /** 32 strata of 80 cells each, as in section 5 of the paper. */
 const STRATA = 32;
 const STRATUM_CELLS = 80;
-/** High seed word for the hash that assigns ids to strata. */
+/** The high half of the 64-bit seed of the hash that assigns ids to strata. */
 const STRATUM_SEED_HIGH = 2;
 
 export interface StrataOptions {
@@ -25,8 +28,7 @@ export interface StrataOptions {
 
 export class StrataEstimator {
   readonly backend: BackendName;
-  /** undefined after `dispose`. */
-  #open: readonly Iblt[] | undefined;
+  #strataUntilDisposed: readonly Iblt[] | undefined;
   /** 1 for each stratum that is not empty. */
   readonly #holdsIds = new Uint8Array(STRATA);
 
@@ -35,7 +37,7 @@ export class StrataEstimator {
     const { seed = 0, backend = "wasm" } = options;
     this.backend = backend;
     const table = { cells: STRATUM_CELLS, seed, backend };
-    this.#open = Array.from({ length: STRATA }, () => new Iblt(table));
+    this.#strataUntilDisposed = Array.from({ length: STRATA }, () => new Iblt(table));
   }
 
   /** Adds ids that are not yet in the estimator. */
@@ -64,7 +66,7 @@ export class StrataEstimator {
     return found;
   }
 
-  /** Appends the strata to a message; an empty stratum takes a byte. */
+  /** Appends the strata to a message; each is a byte from `#holdsIds`, and then its cells unless it is empty. */
   write(writer: MessageWriter): void {
     for (const [i, stratum] of this.#strata.entries()) {
       writer.byte(this.#holdsIds[i]!);
@@ -84,12 +86,12 @@ export class StrataEstimator {
 
   /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    for (const stratum of this.#open ?? []) stratum.dispose();
-    this.#open = undefined;
+    for (const stratum of this.#strataUntilDisposed ?? []) stratum.dispose();
+    this.#strataUntilDisposed = undefined;
   }
 
   get #strata(): readonly Iblt[] {
-    return this.#open ?? throwDisposed("estimator");
+    return this.#strataUntilDisposed ?? throwDisposed("estimator");
   }
 }
 
@@ -99,10 +101,9 @@ function groupByStratum({ kernels }: Workspace, ids: BigUint64Array): BigUint64A
   const stratumOfId = new Uint8Array(ids.length);
   const sizes = new Uint32Array(STRATA);
   for (let i = 0; i < ids.length; i++) {
+    // The kernel takes the id as two 32-bit words, and returns the low 32 bits of its hash.
     const hash = kernels.xxh64Of8(words[i * 2]!, words[i * 2 + 1]!, 0, STRATUM_SEED_HIGH);
-    // Counts the trailing zeros of the hash's low word, up to 31.
-    const marked = hash | 0x80000000;
-    stratumOfId[i] = 31 - Math.clz32(marked & -marked);
+    stratumOfId[i] = trailingZeros(hash);
     sizes[stratumOfId[i]!]!++;
   }
   const strata = Array.from(sizes, (size) => new BigUint64Array(size));
@@ -112,4 +113,11 @@ function groupByStratum({ kernels }: Workspace, ids: BigUint64Array): BigUint64A
     strata[stratum]![filled[stratum]!++] = ids[i]!;
   }
   return strata;
+}
+
+/** The number of trailing zero bits of a 32-bit word, but at most 31, which is the last stratum. */
+function trailingZeros(word: number): number {
+  const withTopBit = word | 0x80000000;
+  const lowestSetBit = withTopBit & -withTopBit;
+  return 31 - Math.clz32(lowestSetBit);
 }

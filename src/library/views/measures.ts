@@ -1,12 +1,16 @@
 /**
  * Graph metrics over an overlay's live nodes. In-degree uses directed links. Clustering, path length and components
  * treat links as undirected, following Jelasity et al. 2007 (section 5).
+ *
+ * The graph stores its links in flat arrays. Node v links to outTargets[outOffsets[v] .. outOffsets[v + 1]), the live
+ * peers in its view. `inSources` and `inOffsets` list the nodes that link to v in the same way.
  */
 import { componentsOf, type Components } from "./components.js";
 import type { OutGraph, ViewGraph } from "./graph.js";
 
 /** The distance of a node that the search has not reached. */
 const UNVISITED = -1;
+const NO_NODE = -1;
 
 export interface InDegree {
   readonly mean: number;
@@ -51,19 +55,22 @@ export function inDegree({ live, inOffsets }: ViewGraph): InDegree {
   return { mean, sd, min, max, histogram, shareWithin5Percent: nearMeanCount / live.length };
 }
 
-/** The mean local clustering coefficient of the nodes in `sample` that have at least two neighbours. */
+/**
+ * The mean clustering coefficient of the nodes in `sample` that have at least two neighbours. A node's coefficient is
+ * the share of the pairs of its neighbours that are linked to each other.
+ */
 export function clustering(graph: ViewGraph, sample: Uint32Array): number {
   const { outOffsets, outTargets } = graph;
-  // mark[u] = v + 1 when u is a neighbour of the sampled node v.
-  const mark = new Uint32Array(graph.nodes);
+  // For each node, the latest sampled node that has it as a neighbour. This needs no clearing between sampled nodes.
+  const neighbourOf = new Int32Array(graph.nodes).fill(NO_NODE);
   const neighbours: number[] = [];
   let sum = 0;
   let counted = 0;
   for (const node of sample) {
     neighbours.length = 0;
     eachNeighbour(graph, node, (peer) => {
-      if (mark[peer] === node + 1) return;
-      mark[peer] = node + 1;
+      if (neighbourOf[peer] === node) return;
+      neighbourOf[peer] = node;
       neighbours.push(peer);
     });
     if (neighbours.length < 2) continue;
@@ -71,12 +78,13 @@ export function clustering(graph: ViewGraph, sample: Uint32Array): number {
     for (const peer of neighbours) {
       for (let entry = outOffsets[peer]!; entry < outOffsets[peer + 1]!; entry++) {
         const other = outTargets[entry]!;
-        if (mark[other] !== node + 1) continue;
+        if (neighbourOf[other] !== node) continue;
         // Count a mutual link only once, from the node with the lower id.
         if (other > peer || !hasLink(graph, other, peer)) linksAmongNeighbours++;
       }
     }
-    sum += linksAmongNeighbours / ((neighbours.length * (neighbours.length - 1)) / 2);
+    const pairs = (neighbours.length * (neighbours.length - 1)) / 2;
+    sum += linksAmongNeighbours / pairs;
     counted++;
   }
   return counted === 0 ? 0 : sum / counted;
@@ -93,34 +101,34 @@ export function pathLength(graph: ViewGraph, sources: Uint32Array): PathLength {
     distances.fill(UNVISITED);
     distances[source] = 0;
     queue[0] = source;
-    let end = 1;
-    for (let at = 0; at < end; at++) {
+    let queueLength = 1;
+    for (let at = 0; at < queueLength; at++) {
       const node = queue[at]!;
       // The distance of the node's unvisited neighbours.
       const distance = distances[node]! + 1;
-      end = enqueueUnvisited(
+      queueLength = enqueueUnvisited(
         graph.outTargets,
         graph.outOffsets,
         node,
         distance,
         distances,
         queue,
-        end,
+        queueLength,
       );
-      end = enqueueUnvisited(
+      queueLength = enqueueUnvisited(
         graph.inSources,
         graph.inOffsets,
         node,
         distance,
         distances,
         queue,
-        end,
+        queueLength,
       );
       sum += distances[node]!;
     }
     // The queue now holds the source and then every node that it reaches, with the farthest one last.
-    reached += end - 1;
-    eccentricitySum += distances[queue[end - 1]!]!;
+    reached += queueLength - 1;
+    eccentricitySum += distances[queue[queueLength - 1]!]!;
   }
   return {
     mean: reached === 0 ? 0 : sum / reached,
@@ -139,14 +147,14 @@ function enqueueUnvisited(
   queue: Uint32Array,
   queued: number,
 ): number {
-  let end = queued;
+  let queueLength = queued;
   for (let entry = offsets[node]!; entry < offsets[node + 1]!; entry++) {
     const peer = targets[entry]!;
     if (distances[peer] !== UNVISITED) continue;
     distances[peer] = distance;
-    queue[end++] = peer;
+    queue[queueLength++] = peer;
   }
-  return end;
+  return queueLength;
 }
 
 /** Connected components of live nodes. */
