@@ -7,17 +7,23 @@ type Stop = NonNullable<ScenarioRecord["stop"]>;
 /** The largest value of --max-rounds. */
 const ROUNDS_MAX = 1e6;
 
-/** The --max-rounds to suggest when trials stopped too early: enough for all timers, or else twice the limit. */
+/** An outage that repeats gives several events. Only the first has a name, and the others have this one. */
+const REPETITION_NAME = "";
+
+/**
+ * The --max-rounds to suggest when trials stopped too early. `neededRounds` is the round by which all planned events
+ * and the model's timers are over. If the limit `maxRounds` already allows for that, the limit is doubled.
+ */
 export function roundsToTry({ maxRounds, neededRounds }: Stop): number {
   const rounds = neededRounds > maxRounds ? neededRounds : 2 * maxRounds;
   // Round up to two significant digits, which is easier to type.
-  const unit = 10 ** Math.max(0, Math.floor(Math.log10(rounds)) - 1);
-  return Math.min(ROUNDS_MAX, Math.ceil(rounds / unit) * unit);
+  const roundingStep = 10 ** Math.max(0, Math.floor(Math.log10(rounds)) - 1);
+  return Math.min(ROUNDS_MAX, Math.ceil(rounds / roundingStep) * roundingStep);
 }
 
 /**
  * The time at which the round limit stopped trials, and a higher limit to try. It explains a missing measure.
- * @returns `end` in the unit of the series' time; undefined when no trial stopped at the limit
+ * @returns `end` in rounds, or in ms on an event clock; undefined when no trial stopped at the limit
  */
 export function cutShort(record: FinishedRun): { end: number; tryMaxRounds: number } | undefined {
   // Trials of the default length may end at different times. The earliest end is reported for all.
@@ -25,24 +31,26 @@ export function cutShort(record: FinishedRun): { end: number; tryMaxRounds: numb
     .filter(({ stopped }) => stopped === "round-limit")
     .sort((a, b) => a.rounds - b.rounds);
   if (earliest === undefined) return undefined;
+  // Old records lack `stop`, so the length of the trial stands in for the limit.
   const stop = record.scenario.stop ?? { maxRounds: earliest.rounds, neededRounds: 0 };
   return { end: endOf(earliest), tryMaxRounds: roundsToTry(stop) };
 }
 
-/** The events that would have begun after the end of all trials. Repetitions of an outage (unnamed) do not count. */
+/** The outages and partitions that would have begun after the end of all trials. Repetitions do not count. */
 export function lateEvents(record: FinishedRun): NonNullable<ScenarioRecord["events"]> {
   const trials = trialsOf(record);
   if (trials.length === 0) return [];
   const end = trials.reduce((latest, trial) => Math.max(latest, endOf(trial)), 0);
   // An outage of all nodes ends the trial at once. It begins exactly at `end`, but is not late.
   const areAllNodesDown = trials.some(({ series }) => series.measures?.["live"]?.at(-1) === 0);
-  return (record.scenario.events ?? []).filter(
-    ({ name, from }) => name !== "" && (areAllNodesDown ? from > end : from >= end),
-  );
+  return (record.scenario.events ?? [])
+    .filter(({ name }) => name !== REPETITION_NAME)
+    .filter(({ from }) => (areAllNodesDown ? from > end : from >= end));
 }
 
-function trialsOf({ arms: variants }: FinishedRun): TrialRecord[] {
-  return variants.flatMap(({ trials }) => trials);
+/** The trials of all backends. A record has one entry in `arms` for each backend. */
+function trialsOf({ arms }: FinishedRun): TrialRecord[] {
+  return arms.flatMap(({ trials }) => trials);
 }
 
 function endOf({ series }: TrialRecord): number {

@@ -1,6 +1,7 @@
 /**
  * Reduces a comparison of base and head to a one-word outcome, from which exit codes, pull request comments and CI
- * outputs are all derived. A "canary" is a row that compares identical code, to detect a noisy machine.
+ * outputs are all derived. A row is one metric of one benchmark. A "canary" is a row that compares identical code, to
+ * detect a noisy machine.
  */
 import type { Accepted } from "./accept.js";
 import type { TimingRecord, TimingRow } from "./record.js";
@@ -18,7 +19,7 @@ export interface EndingFlags {
 /** Options that reports need and that the record does not contain. */
 export interface TimingOptions extends EndingFlags {
   readonly title?: string;
-  /** The entries of the accept file, with their outcomes. */
+  /** The entries of the accept file, which lists slowdowns that are allowed. Each says whether it excuses its row. */
   readonly accepted?: readonly Accepted[];
 }
 
@@ -27,27 +28,36 @@ export function endingOf(
   { header, rows }: TimingRecord,
   { accepted = [], strict, requireAll }: TimingOptions = {},
 ): Ending {
-  const judged = rows.filter(({ scope }) => scope !== "canary");
-  const someRow = (test: (row: TimingRow) => boolean): boolean => rows.some(test);
-  if (someRow(({ status }) => status === "incorrect" || status === "failed")) return "wrong";
+  const nonCanaries = rows.filter(({ scope }) => scope !== "canary");
+  if (rows.some(({ status }) => status === "incorrect" || status === "failed")) return "wrong";
   if (header.status === "partial") return "interrupted";
   // Fewer rows than were planned, or none: the harness failed, whatever the other verdicts are.
-  if (rows.length !== header.rows || judged.length === 0) return "wrong";
-  const excused = new Set(
-    accepted.filter(({ outcome }) => outcome === "accepted").map(({ row }) => row),
-  );
-  if (someRow((row) => row.verdict.state === "regressed" && !excused.has(row))) return "regressed";
-  if (requireAll === true && someRow(({ status }) => status === "missing-head")) {
-    return "missing";
-  }
-  // Timing nothing is an error, unless every benchmark is new in the head.
-  const benchmarks = judged.filter(({ kind }) => kind === "wall" || kind === "count");
-  const timed = benchmarks.filter(({ status }) => status === "measured");
-  const areAllNew = benchmarks.every(({ status }) => status === "missing-base");
-  if (timed.length === 0 && !areAllNew) return "wrong";
-  const hasInconclusive = judged.some(
-    ({ status, verdict }) => verdict.state === "inconclusive" && status !== "missing-base",
+  if (rows.length !== header.rows || nonCanaries.length === 0) return "wrong";
+  if (hasUnexcusedRegression(rows, accepted)) return "regressed";
+  if (requireAll === true && rows.some(({ status }) => status === "missing-head")) return "missing";
+  if (failedToMeasureSpeed(nonCanaries)) return "wrong";
+  const hasInconclusive = nonCanaries.some(
+    (row) => row.verdict.state === "inconclusive" && !isNewInHead(row),
   );
   const isStable = header.canaries.every(({ stable }) => stable);
   return strict === true && (hasInconclusive || !isStable) ? "undecided" : "passed";
+}
+
+function hasUnexcusedRegression(rows: readonly TimingRow[], entries: readonly Accepted[]): boolean {
+  const excused = new Set(
+    entries.filter(({ outcome }) => outcome === "accepted").map(({ row }) => row),
+  );
+  return rows.some((row) => row.verdict.state === "regressed" && !excused.has(row));
+}
+
+/** Whether no benchmark's speed was measured, although at least one is not new. */
+function failedToMeasureSpeed(rows: readonly TimingRow[]): boolean {
+  // Speed is measured as wall-clock time or as a count of the work done. Other rows hold values such as file sizes.
+  const speedRows = rows.filter(({ kind }) => kind === "wall" || kind === "count");
+  const isAnyMeasured = speedRows.some(({ status }) => status === "measured");
+  return !isAnyMeasured && !speedRows.every(isNewInHead);
+}
+
+function isNewInHead({ status }: TimingRow): boolean {
+  return status === "missing-base";
 }

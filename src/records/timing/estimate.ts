@@ -1,6 +1,9 @@
 /**
  * Estimates a benchmark's time, and the ratio of head to base, each with its confidence interval but without a verdict.
- * record.ts explains rounds, quads and blocks.
+ * The measurements have three levels:
+ * - A block is a timed batch of calls on one side: the base (A) or the head (B).
+ * - A quad is four blocks, in the order ABBA or BAAB.
+ * - A round is a series of quads in new processes.
  */
 import type { TimingRow } from "./record.js";
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
@@ -8,7 +11,7 @@ import { meanInterval } from "../../shared/statistics/interval.js";
 import { quadLogRatio, roundLogRatio } from "../../shared/statistics/quads.js";
 import { median, medianError } from "../../shared/statistics/quantile.js";
 
-/** Name of the base in a record of `hearsay bench FILE`. */
+/** The name of the base in a record of `hearsay bench FILE`, which compares the functions (tasks) of one file. */
 export const FIRST_TASK = "the first task of each bench";
 
 export interface PairEstimate {
@@ -21,22 +24,25 @@ export interface PairEstimate {
   readonly ci95: readonly [number, number] | null;
 }
 
-/** Estimates the ratio of head to base, without the confirmation rounds. Returns null when nothing was timed. */
+/**
+ * Estimates the ratio of head to base. It leaves out the extra rounds that were run to confirm a verdict.
+ * @returns null when nothing was timed
+ */
 export function pairEstimate(row: TimingRow): PairEstimate | null {
-  const rounds = row.rounds.filter(({ confirms }) => !confirms).map(roundLogRatio);
-  if (rounds.length === 0) return null;
-  if (rounds.length > 1) {
-    const { mean, ci95 } = meanInterval(rounds);
+  const roundLogRatios = row.rounds.filter(({ confirms }) => !confirms).map(roundLogRatio);
+  if (roundLogRatios.length === 0) return null;
+  if (roundLogRatios.length > 1) {
+    const { mean, ci95 } = meanInterval(roundLogRatios);
     return { ratio: Math.exp(mean), ci95: [Math.exp(ci95[0]!), Math.exp(ci95[1]!)] };
   }
-  const quads = row.rounds[0]!.quads.map(quadLogRatio);
-  const centre = median(quads);
-  if (quads.length < 2) return { ratio: Math.exp(centre), ci95: null };
-  const reach = studentTQuantile(0.975, quads.length - 1) * medianError(quads);
+  const quadLogRatios = row.rounds[0]!.quads.map(quadLogRatio);
+  const centre = median(quadLogRatios);
+  if (quadLogRatios.length < 2) return { ratio: Math.exp(centre), ci95: null };
+  const reach = reachOfMedian(quadLogRatios);
   return { ratio: Math.exp(centre), ci95: [Math.exp(centre - reach), Math.exp(centre + reach)] };
 }
 
-/** Nanoseconds of one call in each block of a side, round by round. Side A is the base, and B the head. */
+/** For each round, the nanoseconds of one call in each block of a side. */
 export function blocksOfSide({ rounds }: TimingRow, side: "A" | "B"): number[][] {
   return rounds.map(({ quads }) =>
     quads.flatMap(({ order, ns }) => ns.filter((_, at) => order[at] === side)),
@@ -52,12 +58,17 @@ export function timeEstimate(rounds: readonly (readonly number[])[]): {
   ns: number;
   reach: number;
 } {
-  const logs = rounds.map((blocks) => blocks.map(Math.log));
-  if (logs.length > 1) {
-    const { mean, ci95 } = meanInterval(logs.map(median));
+  const logTimesByRound = rounds.map((blocks) => blocks.map(Math.log));
+  if (logTimesByRound.length > 1) {
+    const { mean, ci95 } = meanInterval(logTimesByRound.map(median));
     return { ns: Math.exp(mean), reach: ci95[1]! - mean };
   }
-  const blocks = logs[0]!;
-  const reach = studentTQuantile(0.975, blocks.length - 1) * medianError(blocks);
-  return { ns: Math.exp(median(blocks)), reach };
+  const logTimes = logTimesByRound[0]!;
+  const reach = reachOfMedian(logTimes);
+  return { ns: Math.exp(median(logTimes)), reach };
+}
+
+/** Half the width of the median's two-sided 95 % interval: Student's t times the median's standard error. */
+function reachOfMedian(values: readonly number[]): number {
+  return studentTQuantile(0.975, values.length - 1) * medianError(values);
 }

@@ -1,15 +1,22 @@
-/** Interprets a benchmark row's flaws: signs that it does not measure what it claims. See flaw-schema.ts. */
+/**
+ * Interprets the flaws of a row, which compares one benchmark on the base and the head. A flaw is a sign that one of
+ * the two sides does not measure what it claims.
+ */
 import type { Flaw } from "./flaw-schema.js";
 
-interface Checked {
+interface JudgedRow {
   readonly flaws?: readonly Flaw[] | undefined;
   readonly verdict: { readonly state: string };
 }
 
 const CAUSES: Readonly<Record<Flaw["kind"], string>> = {
+  // The first calls use up the input.
   "used-up": "its calls do unequal work",
+  // Each call is slower than the last.
   slowing: "its calls do unequal work",
+  // The benchmark returns an iterator that is never consumed.
   iterator: "its work is unfinished",
+  // The benchmark leaves promises, callbacks or requests pending.
   open: "its work is unfinished",
   foreign: "it loads no code from the repository",
   result: "its return value differs from the base",
@@ -17,16 +24,16 @@ const CAUSES: Readonly<Record<Flaw["kind"], string>> = {
 
 export const causeOfFlaw = ({ kind }: Flaw): string => CAUSES[kind];
 
-/** Finds the flaw that the head returns a different value. That may be intended, so it causes only a warning. */
-export function resultFlaw({ flaws }: Checked): Flaw | undefined {
+/** Finds a "result" flaw: the head returns a different value. That may be intended, so it causes only a warning. */
+export function resultFlaw({ flaws }: JudgedRow): Flaw | undefined {
   return flaws?.find(({ kind }) => kind === "result");
 }
 
 /**
- * Finds the flaw that invalidates the row's ratio. For a regression, only the base's flaws count, so that a head cannot
- * escape the verdict by adding one.
+ * Finds a flaw that voids the comparison of the two times. For a regression, only the base's flaws count, so that a
+ * head cannot escape the verdict by adding one.
  */
-export function voidingFlaw({ flaws = [], verdict }: Checked): Flaw | undefined {
-  const spoiling = flaws.filter(({ kind }) => kind !== "result");
-  return verdict.state === "regressed" ? spoiling.find(({ side }) => side === "base") : spoiling[0];
+export function voidingFlaw({ flaws = [], verdict }: JudgedRow): Flaw | undefined {
+  const voiding = flaws.filter(({ kind }) => kind !== "result");
+  return verdict.state === "regressed" ? voiding.find(({ side }) => side === "base") : voiding[0];
 }

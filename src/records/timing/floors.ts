@@ -13,7 +13,7 @@ const FLOOR_VALUES_MAX = 1000;
 const MAD_TO_SD = 1.4826;
 
 const schema = z.strictObject({
-  /** Environment class: other machines have other floors. */
+  /** The class of machine on which the runs were made. Other classes have other floors. */
   class: z.string(),
   /** By benchmark id: ln(head / base) of each A/A run, oldest first. */
   rows: z.record(z.string(), z.array(z.number()).max(FLOOR_VALUES_MAX)),
@@ -29,29 +29,33 @@ export function parseFloors(name: string, text: string): Floors {
   }
 }
 
-/** The floor of a row as a ratio. It is `least` when past runs give a lower floor or too few values. */
-export function floorOf(floors: Floors | null, id: string, least: number): number {
+/**
+ * The floor of a benchmark as a relative change: 0.02 is 2 %. It is `minimum` when past runs give a lower floor or too
+ * few values.
+ */
+export function floorOf(floors: Floors | null, id: string, minimum: number): number {
   const past = pastOf(floors, id);
-  if (past.length < FLOOR_VALUES_MIN) return least;
+  if (past.length < FLOOR_VALUES_MIN) return minimum;
   const centre = median(past);
-  const deviation = median(past.map((value) => Math.abs(value - centre)));
-  return Math.max(least, Math.expm1(3 * MAD_TO_SD * deviation));
+  const medianAbsoluteDeviation = median(past.map((value) => Math.abs(value - centre)));
+  const logFloor = 3 * MAD_TO_SD * medianAbsoluteDeviation;
+  return Math.max(minimum, Math.expm1(logFloor));
 }
 
 /** Returns the floors with one more A/A run. Beyond FLOOR_VALUES_MAX, the oldest values are dropped. */
 export function withRun(
   floors: Floors | null,
   environmentClass: string,
-  deltas: readonly (readonly [id: string, delta: number])[],
+  logRatios: readonly (readonly [id: string, logRatio: number])[],
 ): Floors {
   const rows = new Map(Object.entries(floors?.rows ?? {}));
-  for (const [id, delta] of deltas) {
-    rows.set(id, [...pastOf(floors, id), delta].slice(-FLOOR_VALUES_MAX));
+  for (const [id, logRatio] of logRatios) {
+    rows.set(id, [...pastOf(floors, id), logRatio].slice(-FLOOR_VALUES_MAX));
   }
   return { class: environmentClass, rows: Object.fromEntries(rows) };
 }
 
-/** A row's past log ratios. It uses hasOwn, because a row may have a name such as "constructor". */
+/** A benchmark's past log ratios. It uses hasOwn, because a benchmark may have an id such as "constructor". */
 function pastOf(floors: Floors | null, id: string): readonly number[] {
   return floors !== null && Object.hasOwn(floors.rows, id) ? floors.rows[id]! : [];
 }

@@ -1,7 +1,9 @@
 /**
- * Merges the shards of a run, when all are present and belong to the same run. Also splits one record into parts. This
- * file changes no verdict: rows are judged together after the merge. A "canary" is a row that compares identical code,
- * and the "plan" lists the ids of all rows of the whole run. A "part" is the record of one shard.
+ * Merges and splits timing records. A run can be divided into shards, each of which measures some of the benchmarks and
+ * writes its own record, called a part. The header of each part has the `plan`: the ids of all rows of the whole run.
+ *
+ * Each part also has canaries: rows that compare identical code, to detect a noisy machine. This file changes no
+ * verdict, because rows are judged together after the merge.
  */
 import { InputError } from "../../shared/errors.js";
 import { sha256 } from "../../shared/sha256.js";
@@ -25,16 +27,17 @@ export function mergeParts(parts: readonly Part[]): TimingRecord {
   const shards = ordered.map((part) => withOwnCanaries(part, ordered[0]!));
   const rows = joinInPlanOrder(plan, shards);
   const { plan: _, ...rest } = first;
+  const commonId = commonValue(ordered, ({ id }) => id);
   const header: TimingHeader = {
     ...rest,
-    id: commonValue(ordered, ({ id }) => id) ?? joinedId(ordered),
+    id: commonId ?? joinedId(ordered),
     createdAt: ordered.map(({ record }) => record.header.createdAt).toSorted()[0]!,
     command: commonValue(ordered, ({ command }) => command) ?? withoutShard(first.command),
     shard: { index: 1, count: 1 },
     rows: rows.length,
   };
   // Parts that were split from one record share its id, and need no list of where each was measured.
-  if (commonValue(ordered, ({ id }) => id) !== null) return { header, rows };
+  if (commonId !== null) return { header, rows };
   const shardHeaders = shards.map(({ part, rows: shardRows }) => {
     const { id, createdAt, environment } = part.record.header;
     return { id, createdAt, environment, rows: shardRows.map((row) => row.id) };
@@ -48,6 +51,7 @@ export function splitRecord({ header, rows }: TimingRecord, count: number): Timi
   if (count > ids.length) {
     throw new InputError(`--split must be at most ${ids.length}, the number of rows, got ${count}`);
   }
+  // The ids are dealt to the shards in turn. Canaries are not in this map, so every shard keeps them.
   const shardOf = new Map(ids.map((id, index) => [id, index % count]));
   return Array.from({ length: count }, (_, index) => {
     const shardRows = rows.filter(({ id }) => !shardOf.has(id) || shardOf.get(id) === index);
@@ -76,18 +80,31 @@ const MATCHING_FIELDS: readonly (readonly [
 function checkedParts(parts: readonly Part[]): Part[] {
   const [first] = parts;
   if (first === undefined) throw new InputError("merge needs at least one part");
-  for (const { name, record } of parts) {
-    if (record.header.status === "partial")
-      throw new InputError(`${name} is partial: run it again`);
-    for (const [what, read] of MATCHING_FIELDS) {
-      if (JSON.stringify(read(record.header)) !== JSON.stringify(read(first.record.header))) {
-        throw new InputError(
-          `${name} and ${first.name} differ in their ${what}: they are not parts of one run`,
-        );
-      }
-    }
+  for (const part of parts) {
+    if (part.record.header.status === "partial")
+      throw new InputError(`${part.name} is partial: run it again`);
+    checkSameRun(part, first);
   }
   const { count } = first.record.header.shard;
+  const ordered = inShardOrder(parts, count);
+  if (count > 1 && first.record.header.plan === undefined) {
+    throw new InputError(`${first.name} does not list the rows of the whole run`);
+  }
+  return ordered;
+}
+
+function checkSameRun({ name, record }: Part, first: Part): void {
+  for (const [what, read] of MATCHING_FIELDS) {
+    if (JSON.stringify(read(record.header)) !== JSON.stringify(read(first.record.header))) {
+      throw new InputError(
+        `${name} and ${first.name} differ in their ${what}: they are not parts of one run`,
+      );
+    }
+  }
+}
+
+/** @throws InputError unless the parts are the shards 1 to `count`, each exactly once */
+function inShardOrder(parts: readonly Part[], count: number): Part[] {
   const byIndex = new Map<number, Part>();
   for (const part of parts) {
     const { index } = part.record.header.shard;
@@ -103,9 +120,6 @@ function checkedParts(parts: readonly Part[]): Part[] {
   if (missing.length > 0) throw new InputError(`shard ${missing[0]} of ${count} is missing`);
   if (byIndex.size > count)
     throw new InputError(`a shard number exceeds the shard count of ${count}`);
-  if (count > 1 && first.record.header.plan === undefined) {
-    throw new InputError(`${first.name} does not list the rows of the whole run`);
-  }
   return [...byIndex.entries()].toSorted(([a], [b]) => a - b).map(([, part]) => part);
 }
 
@@ -120,10 +134,11 @@ interface ShardRows {
  * parts of a split record have equal canaries, which keep their ids.
  */
 function withOwnCanaries(part: Part, first: Part): ShardRows {
-  const known = new Map(first.record.rows.map((row) => [rowKey(row), JSON.stringify(row)]));
+  const firstPartJson = new Map(first.record.rows.map((row) => [rowKey(row), JSON.stringify(row)]));
   const { index } = part.record.header.shard;
   const rows = part.record.rows.map((row) => {
-    const differsFromFirst = part !== first && known.get(rowKey(row)) !== JSON.stringify(row);
+    const differsFromFirst =
+      part !== first && firstPartJson.get(rowKey(row)) !== JSON.stringify(row);
     return row.scope === "canary" && differsFromFirst ? { ...row, id: `${row.id}@${index}` } : row;
   });
   return { part, rows };
@@ -134,17 +149,36 @@ function withOwnCanaries(part: Part, first: Part): ShardRows {
  * @throws InputError unless each planned row is there, and each row except a canary is planned and in only one shard
  */
 function joinInPlanOrder(plan: readonly string[], shards: readonly ShardRows[]): TimingRow[] {
+  // Only a run with a single shard may lack a plan.
   if (plan.length === 0) return [...shards[0]!.rows];
-  // Group the rows by id, and note which shard has each id. An id has one row per metric.
+  const { rowsById, unplannedCanaries } = groupRows(plan, shards);
+  // An id has one row per metric, and the plan may list it once or several times. Each mention takes the id's next row,
+  // and the last mention takes all that remain. So the plan [a, b, a] may give the order a1, b1, a2, a3.
+  const lastPlace = new Map(plan.map((id, place) => [id, place]));
+  const rows: TimingRow[] = [];
+  for (const [place, id] of plan.entries()) {
+    const remaining = rowsById.get(id) ?? [];
+    if (remaining.length === 0) throw new InputError(`the row ${id} is missing from all parts`);
+    const isLastMention = lastPlace.get(id) === place;
+    for (const row of remaining.splice(0, isLastMention ? remaining.length : 1)) rows.push(row);
+  }
+  return [...rows, ...unplannedCanaries];
+}
+
+/** Groups the planned rows of all shards by id, and sets aside the canaries that the plan does not list. */
+function groupRows(
+  plan: readonly string[],
+  shards: readonly ShardRows[],
+): { rowsById: Map<string, TimingRow[]>; unplannedCanaries: TimingRow[] } {
   const rowsById = new Map<string, TimingRow[]>();
-  const owner = new Map<string, ShardRows>();
+  const shardById = new Map<string, ShardRows>();
   const unplannedCanaries: TimingRow[] = [];
   const planned = new Set(plan);
   for (const shard of shards) {
     for (const row of shard.rows) {
-      const earlier = owner.get(row.id);
+      const earlier = shardById.get(row.id);
       const isInEarlierShard = earlier !== undefined && earlier !== shard;
-      // Equal canaries are merged. The others were renamed, so no plan lists them.
+      // A canary that equals an earlier one is kept only once. One that differs was renamed, so the plan lacks its id.
       const isCanary = row.scope === "canary";
       if (isCanary && isInEarlierShard) continue;
       if (isCanary && !planned.has(row.id)) {
@@ -156,18 +190,11 @@ function joinInPlanOrder(plan: readonly string[], shards: readonly ShardRows[]):
       }
       if (!planned.has(row.id))
         throw new InputError(`${shard.part.name}: the plan lacks ${row.id}`);
-      owner.set(row.id, shard);
+      shardById.set(row.id, shard);
       rowsById.set(row.id, [...(rowsById.get(row.id) ?? []), row]);
     }
   }
-  // Each mention of an id in the plan takes one of its rows. The last mention takes all that remain.
-  const lastPlace = new Map(plan.map((id, place) => [id, place]));
-  const rows = plan.flatMap((id, place) => {
-    const queue = rowsById.get(id) ?? [];
-    if (queue.length === 0) throw new InputError(`the row ${id} is missing from all parts`);
-    return queue.splice(0, lastPlace.get(id) === place ? queue.length : 1);
-  });
-  return [...rows, ...unplannedCanaries];
+  return { rowsById, unplannedCanaries };
 }
 
 /** The value if it is the same in all parts, else null. */

@@ -1,4 +1,8 @@
-/** Evidence of how reliable a round is: the order of its blocks, garbage collections, machine load and V8's tiers. */
+/**
+ * Evidence of how reliable the timing of a benchmark is: garbage collections, machine load and V8's optimisation.
+ * A block is a timed batch of calls on one side, the base or the head. A round is a series of blocks in new processes,
+ * and a row holds all rounds of one benchmark.
+ */
 import * as z from "zod";
 
 const count = z.int().min(0);
@@ -25,16 +29,19 @@ export const roundEvidenceSchema = z.strictObject({
   throttled: z.number().min(0).nullable(),
 });
 
-const reached = z.union([z.boolean(), z.literal("unknown")]);
+const isAtTopTier = z.union([z.boolean(), z.literal("unknown")]);
 
-/** How far V8 optimised one side. A probe measures it in a separate process, with V8's native syntax enabled. */
+/**
+ * How far V8 optimised one side. V8 compiles code in tiers, of which TurboFan is the top one. A probe reads the tiers
+ * in a separate process, with V8's native syntax enabled.
+ */
 const variantTiersSchema = z.strictObject({
   /**
    * Whether the timed function has its own code at the top tier. One that is inlined into its loop may never get any.
    */
-  run: reached,
+  run: isAtTopTier,
   /** Whether the loop that calls it runs at the top tier. */
-  loop: reached,
+  loop: isAtTopTier,
   /** How many of the called WASM exports TurboFan has compiled. Null if there is no WASM. */
   exports: z.strictObject({ top: count, all: count }).nullable(),
   /** How often the function or its loop left the top tier. */
@@ -63,6 +70,9 @@ export function isPinned(
     readonly rounds: readonly { evidence?: z.infer<typeof roundEvidenceSchema> | undefined }[];
   }[],
 ): boolean | undefined {
-  const known = rows.flatMap(({ rounds }) => rounds.flatMap((one) => one.evidence?.isPinned ?? []));
+  const known = rows
+    .flatMap(({ rounds }) => rounds)
+    .map(({ evidence }) => evidence?.isPinned)
+    .filter((pinned) => pinned !== undefined);
   return known.length === 0 ? undefined : known.includes(true);
 }

@@ -1,4 +1,7 @@
-/** The facts that a row stores about a task of a user's suite, besides its times. */
+/**
+ * The facts that a row of a timing record stores about a task, besides its times. A task is one function to time in a
+ * user's benchmark file.
+ */
 import * as z from "zod";
 
 /**
@@ -10,7 +13,7 @@ const rareCallsSchema = z.strictObject({
   everyCalls: z.number().positive().nullable(),
   meanNs: z.number().positive(),
   medianNs: z.number().positive(),
-  /** Whether blocks are long enough to include the slow calls. If not, the row's times leave them out. */
+  /** Whether the timed batches of calls are long enough to include the slow ones. If not, the times leave them out. */
   isIncluded: z.boolean(),
 });
 
@@ -38,7 +41,8 @@ const taskFactsSchema = z.strictObject({
   rare: rareCallsSchema.nullable(),
   ...amountsSchema.shape,
   /**
-   * The work of one call without the optimiser: its steps, and its calls to built-in functions that are always slow.
+   * The work of one call without the optimiser. `steps` counts the executed JavaScript tokens and WASM instructions,
+   * and `builtIns` the calls to built-in functions that are always slow.
    * Null if counting failed. Absent if the task is too slow to count, or counting was not attempted.
    */
   counted: z
