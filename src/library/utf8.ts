@@ -2,34 +2,46 @@
 
 /** A UTF-16 code unit takes at most this many bytes. */
 export const UTF8_BYTES_MAX = 3;
+const REPLACEMENT_CHARACTER = 0xfffd;
 
 /**
- * Writes the bytes that TextEncoder gives (RFC 3629): a surrogate without its partner becomes U+FFFD.
+ * Writes the bytes that TextEncoder gives (RFC 3629): a surrogate without its partner becomes U+FFFD. The bits of a
+ * code point (x) are spread over one to four bytes:
+ *
+ *     up to U+007F   0xxxxxxx
+ *     up to U+07FF   110xxxxx 10xxxxxx
+ *     up to U+FFFF   1110xxxx 10xxxxxx 10xxxxxx
+ *     above          11110xxx 10xxxxxx 10xxxxxx 10xxxxxx
+ *
  * @param bytes must have room for UTF8_BYTES_MAX * text.length bytes at `at`
  * @returns the number of bytes written
  */
 export function writeUtf8(text: string, bytes: Uint8Array, at: number): number {
   let next = at;
   for (let i = 0; i < text.length; i++) {
-    let code = text.charCodeAt(i);
-    if (code < 0x80) {
-      bytes[next++] = code;
+    const unit = text.charCodeAt(i);
+    if (unit < 0x80) {
+      bytes[next++] = unit;
       continue;
     }
-    if (code < 0x800) bytes[next++] = 0xc0 | (code >> 6);
-    else {
-      code = text.codePointAt(i)!;
-      if (code > 0xffff) {
-        i++;
-        bytes[next++] = 0xf0 | (code >> 18);
-        bytes[next++] = 0x80 | ((code >> 12) & 0x3f);
-      } else {
-        if (code >= 0xd800 && code <= 0xdfff) code = 0xfffd;
-        bytes[next++] = 0xe0 | (code >> 12);
-      }
-      bytes[next++] = 0x80 | ((code >> 6) & 0x3f);
+    if (unit < 0x800) {
+      bytes[next++] = 0xc0 | (unit >> 6);
+      bytes[next++] = 0x80 | (unit & 0x3f);
+      continue;
     }
-    bytes[next++] = 0x80 | (code & 0x3f);
+    let point = text.codePointAt(i)!;
+    if (point > 0xffff) {
+      i++; // The code point is a surrogate pair, so it takes two code units.
+      bytes[next++] = 0xf0 | (point >> 18);
+      bytes[next++] = 0x80 | ((point >> 12) & 0x3f);
+    } else {
+      const isLoneSurrogate = point >= 0xd800 && point <= 0xdfff;
+      if (isLoneSurrogate) point = REPLACEMENT_CHARACTER;
+      bytes[next++] = 0xe0 | (point >> 12);
+    }
+    // The last two bytes have the same form in both cases.
+    bytes[next++] = 0x80 | ((point >> 6) & 0x3f);
+    bytes[next++] = 0x80 | (point & 0x3f);
   }
   return next - at;
 }

@@ -1,8 +1,12 @@
 /**
- * A Bloom filter over 64-bit hashes, in three layouts:
- * - split-block (the default) touches one cache line per key, uses SIMD, and has Apache Parquet's bit layout;
+ * A Bloom filter over 64-bit hashes. Each key sets a few bits, its "probes". There are three layouts:
+ * - classic spreads the probes over the whole filter, which needs the least memory;
  * - blocked puts all of a key's probes in one block;
- * - classic spreads the probes over the whole filter, which needs the least memory.
+ * - split-block (the default) splits a 256-bit block into eight words, with one probe in each. It touches one cache
+ *   line per key, uses SIMD, and has Apache Parquet's bit layout.
+ *
+ * The base class hashes the keys. It also provides `space`: the kernels (the inner loops, in WASM or TypeScript) and
+ * their memory. Names that end in `At` are byte addresses in that memory.
  */
 import { checkChoice, checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -37,6 +41,10 @@ export interface BloomFilterOptions {
 }
 
 const KINDS = ["split-block", "blocked", "classic"] as const;
+const SPLIT_BLOCK_BITS = 256;
+/** A classic filter has no real blocks, but its size is rounded up to a multiple of this. */
+const CLASSIC_BLOCK_BITS = 64;
+// The valid ranges of the options. The imported RATE is that of `falsePositiveRate`.
 const ITEMS = { min: 1, max: 2 ** 32, integer: true };
 /** The maximum is 512 MiB, because the classic layout uses 32-bit bit indexes. */
 const BITS = { min: 64, max: 2 ** 32 - 512, integer: true };
@@ -99,6 +107,7 @@ export class BloomFilter extends Filter {
       this.space.kernels.filterUnion(this.#at, other.#at, this.#bytes);
       return;
     }
+    // The filters use different backends, so no kernel can reach both.
     const bytes = this.space.u8.subarray(this.#at, this.#at + this.#bytes);
     other.body().forEach((byte, index) => {
       bytes[index]! |= byte;
@@ -140,31 +149,34 @@ export class BloomFilter extends Filter {
   protected override insertHashes(hashesAt: number, count: number): void {
     const { kernels } = this.space;
     const { kind, bits, probes, blockBits } = this.shape;
-    if (kind === "split-block") kernels.splitInsert(this.#at, bits / 256, hashesAt, count);
-    else if (kind === "classic") kernels.classicInsert(this.#at, bits, probes, hashesAt, count);
-    else {
-      const shift = Math.log2(blockBits);
-      kernels.blockedInsert(this.#at, bits / blockBits, shift, probes, hashesAt, count);
+    if (kind === "split-block") {
+      kernels.splitInsert(this.#at, bits / SPLIT_BLOCK_BITS, hashesAt, count);
+    } else if (kind === "classic") {
+      kernels.classicInsert(this.#at, bits, probes, hashesAt, count);
+    } else {
+      const log2BlockBits = Math.log2(blockBits);
+      kernels.blockedInsert(this.#at, bits / blockBits, log2BlockBits, probes, hashesAt, count);
     }
   }
 
   protected override queryHashes(hashesAt: number, count: number, resultsAt: number): void {
     const { kernels } = this.space;
     const { kind, bits, probes, blockBits } = this.shape;
-    if (kind === "split-block")
-      kernels.splitQuery(this.#at, bits / 256, hashesAt, count, resultsAt);
-    else if (kind === "classic") {
+    if (kind === "split-block") {
+      kernels.splitQuery(this.#at, bits / SPLIT_BLOCK_BITS, hashesAt, count, resultsAt);
+    } else if (kind === "classic") {
       kernels.classicQuery(this.#at, bits, probes, hashesAt, count, resultsAt);
     } else {
       const blocks = bits / blockBits;
-      const shift = Math.log2(blockBits);
-      kernels.blockedQuery(this.#at, blocks, shift, probes, hashesAt, count, resultsAt);
+      const log2BlockBits = Math.log2(blockBits);
+      kernels.blockedQuery(this.#at, blocks, log2BlockBits, probes, hashesAt, count, resultsAt);
     }
   }
 
+  /** Inserts the hashes, and writes 1 for each that was new. Only split-block has a kernel that does both at once. */
   protected override addUnseenHashes(hashesAt: number, count: number, resultsAt: number): void {
     if (this.shape.kind === "split-block") {
-      const blocks = this.shape.bits / 256;
+      const blocks = this.shape.bits / SPLIT_BLOCK_BITS;
       this.space.kernels.splitAddUnseen(this.#at, blocks, hashesAt, count, resultsAt);
     } else super.addUnseenHashes(hashesAt, count, resultsAt);
   }
@@ -178,6 +190,7 @@ function checkedShape(options: BloomFilterOptions): BloomShape {
     bits === undefined
       ? shapeFor(kind, blockBits, items, checkNumber("falsePositiveRate", rate, RATE))
       : shapeOf(kind, blockBits, checkNumber("bits", bits, BITS), items);
+  // A size that was derived from the rate may be too large.
   checkNumber("bits", shape.bits, BITS);
   if (probes === undefined) return shape;
   const wanted = checkNumber("probes", probes, PROBES);
@@ -188,8 +201,8 @@ function checkedShape(options: BloomFilterOptions): BloomShape {
 }
 
 function checkedBlockBits(kind: BloomKind, blockBits: number | undefined): number {
-  if (kind === "split-block") return 256;
-  if (kind === "classic") return 64;
+  if (kind === "split-block") return SPLIT_BLOCK_BITS;
+  if (kind === "classic") return CLASSIC_BLOCK_BITS;
   const wanted = blockBits ?? 512;
   if (![64, 256, 512].includes(wanted)) {
     throw new InputError(`blockBits must be one of 64, 256, 512, got ${wanted}`);

@@ -1,4 +1,10 @@
-/** A Bloom filter of 4-bit counters, from which keys can be removed (Fan et al. 2000). */
+/**
+ * A Bloom filter of 4-bit counters, from which keys can be removed (Fan et al. 2000). Adding a key increments a few
+ * counters anywhere in the filter, and removing it decrements them.
+ *
+ * The base class hashes the keys. It also provides `space`: the kernels (the inner loops, in WASM or TypeScript) and
+ * their memory. Names that end in `At` are byte addresses in that memory.
+ */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { warnOfUnknown } from "../misuse.js";
@@ -14,15 +20,16 @@ export interface CountingBloomFilterOptions {
   readonly backend?: BackendName;
 }
 
-/** The size of a classic filter is a whole number of 64-bit blocks. */
-const BLOCK_BITS = 64;
+/** The number of counters is rounded up to a multiple of this. */
+const COUNTERS_MULTIPLE = 64;
+const COUNTERS_PER_BYTE = 2;
 const ITEMS = { min: 1, max: 2 ** 30, integer: true };
 
 export class CountingBloomFilter extends Filter {
   readonly items: number;
-  /** The shape of a classic filter, with one counter in place of each bit. */
+  /** Sized like a classic Bloom filter: `bits` is the number of counters, and each key uses `probes` of them. */
   readonly shape: BloomShape;
-  /** The address of the counters in kernel memory, two per byte. */
+  /** The address of the counters. */
   readonly #at: number;
 
   constructor(options: CountingBloomFilterOptions) {
@@ -30,12 +37,12 @@ export class CountingBloomFilter extends Filter {
     warnOfUnknown("CountingBloomFilter", options, ["items", "falsePositiveRate", "backend"]);
     this.items = checkNumber("items", options.items, ITEMS);
     const rate = checkNumber("falsePositiveRate", options.falsePositiveRate ?? 0.01, RATE);
-    this.shape = shapeFor("classic", BLOCK_BITS, this.items, rate);
+    this.shape = shapeFor("classic", COUNTERS_MULTIPLE, this.items, rate);
     this.#at = this.space.allocate(this, this.bytes);
   }
 
   get bytes(): number {
-    return this.shape.bits / 2;
+    return this.shape.bits / COUNTERS_PER_BYTE;
   }
 
   expectedFalsePositiveRate(items: number = this.items): number {
@@ -75,12 +82,13 @@ export class CountingBloomFilter extends Filter {
     options: { readonly backend?: BackendName } = {},
   ): CountingBloomFilter {
     const { numbers, body } = unpack(bytes, ["counting"]);
+    // The stored `probes` is skipped, because the constructor derives it.
     const [bits, , items, rate] = numbers;
     // The stored rate is the one achieved at this size, which may be below the constructor's minimum.
     const falsePositiveRate = Math.max(rate, RATE.min);
     const filter = new CountingBloomFilter({ ...options, items, falsePositiveRate });
     // The body must match both the stored size and the size that the constructor derived from the options.
-    checkBody(body, bits / 2);
+    checkBody(body, bits / COUNTERS_PER_BYTE);
     checkBody(body, filter.bytes);
     filter.space.u8.set(body, filter.#at);
     return filter;

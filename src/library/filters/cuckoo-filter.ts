@@ -1,6 +1,10 @@
 /**
- * Cuckoo filter (Fan et al. 2014): fingerprints in buckets of four. Each key has two candidate buckets, and either can
- * be computed from the other and the fingerprint. This allows keys to be moved and removed.
+ * Cuckoo filter (Fan et al. 2014). It stores a short hash of each key, its fingerprint, in buckets of four slots. Each
+ * key has two candidate buckets, and either can be computed from the other and the fingerprint. An insertion can
+ * therefore make room by moving fingerprints to their other buckets. Keys can also be removed.
+ *
+ * The base class hashes the keys. It also provides `space`: the kernels (the inner loops, in WASM or TypeScript) and
+ * their memory. Names that end in `At` are byte addresses in that memory.
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -22,15 +26,15 @@ const ITEMS = { min: 1, max: 2 ** 28, integer: true };
 const BUCKET_SLOTS = 4;
 /** The load factor that insertions reach without failing (Fan et al., section 4). */
 const LOAD = 0.95;
-/** Scratch memory in which the kernel lists the slots that an insertion visits. */
-const PATH_BYTES = 2000;
+/** An insertion lists the up to 500 slots that it overwrites (its path) as u32s, to restore them if it fails. */
+const PATH_BYTES = 500 * 4;
+const HASH_BYTES = 8;
 
 export class CuckooFilter extends Filter {
   /** The capacity in keys, set by the option `items`. The property `items` counts the keys that are stored. */
   readonly room: number;
   readonly fingerprintBits: 8 | 16;
   readonly #buckets: number;
-  /** The addresses of the buckets and of the scratch memory, in kernel memory. */
   readonly #bucketsAt: number;
   readonly #pathAt: number;
   #storedKeys = 0;
@@ -63,9 +67,14 @@ export class CuckooFilter extends Filter {
     return this.#storedKeys / (this.#buckets * BUCKET_SLOTS);
   }
 
-  /** The rate is 1 - (1 - 1 / (2^f - 1))^(8 * load) for non-zero f-bit fingerprints. Default: the current load. */
+  /**
+   * The chance that a key which was not added matches a fingerprint in one of its two buckets. No fingerprint is 0.
+   * @param load default: the current load factor
+   */
   expectedFalsePositiveRate(load: number = this.load): number {
-    return 1 - (1 - 1 / (2 ** this.fingerprintBits - 1)) ** (2 * BUCKET_SLOTS * load);
+    const matchChance = 1 / (2 ** this.fingerprintBits - 1);
+    const fingerprintsCompared = 2 * BUCKET_SLOTS * load;
+    return 1 - (1 - matchChance) ** fingerprintsCompared;
   }
 
   /** Returns false, and changes nothing, when the filter is full. A key that is added twice takes two slots. */
@@ -109,6 +118,7 @@ export class CuckooFilter extends Filter {
   /** Bytes for `CuckooFilter.load`. */
   serialise(): Uint8Array {
     const body = this.space.u8.slice(this.#bucketsAt, this.#bucketsAt + this.bytes);
+    // The format has room for four numbers. The last is unused.
     return pack({
       kind: "cuckoo",
       numbers: [this.room, this.fingerprintBits, this.#storedKeys, 0],
@@ -163,12 +173,13 @@ export class CuckooFilter extends Filter {
     );
   }
 
+  /** Inserts only the hashes that are not in the filter yet. Writes 1 for each of those, and 0 for the others. */
   protected override addUnseenHashes(hashesAt: number, count: number, resultsAt: number): void {
     // One by one, because a batch may contain the same key twice.
     for (let i = 0; i < count; i++) {
-      this.queryHashes(hashesAt + 8 * i, 1, resultsAt + i);
+      this.queryHashes(hashesAt + HASH_BYTES * i, 1, resultsAt + i);
       const unseen = 1 - this.space.u8[resultsAt + i]!;
-      if (unseen === 1) this.insertHashes(hashesAt + 8 * i, 1);
+      if (unseen === 1) this.insertHashes(hashesAt + HASH_BYTES * i, 1);
       this.space.u8[resultsAt + i] = unseen;
     }
   }

@@ -7,27 +7,31 @@ import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import { throwDisposed } from "../misuse.js";
 import { keyBuffer, type FilterKey, type FilterKeys, type KeyBuffer } from "./keys.js";
 
+const HASH_BYTES = 8;
+
 export abstract class Filter {
   readonly #backend: BackendName;
-  /** The same buffer as `keyBuffer(this.space)`, except that the latter throws after `dispose`. */
-  readonly #keys: KeyBuffer;
-  /** The workspace; undefined after `dispose`. */
-  #open: Workspace | undefined;
+  /**
+   * Hashes keys to its `hashesAt`, and has room for one result byte per hash at its `resultsAt`. The batch methods get
+   * this same buffer from `keyBuffer(this.space)`, so that they throw after `dispose` even for an empty batch.
+   */
+  readonly #buffer: KeyBuffer;
+  #spaceUntilDisposed: Workspace | undefined;
 
   /** @throws InputError unless the backend is wasm or ts */
   protected constructor(backend: BackendName) {
-    this.#open = workspace(backend);
+    this.#spaceUntilDisposed = workspace(backend);
     this.#backend = backend;
-    this.#keys = keyBuffer(this.#open);
+    this.#buffer = keyBuffer(this.#spaceUntilDisposed);
   }
 
   protected get space(): Workspace {
-    return this.#open ?? throwDisposed("filter");
+    return this.#spaceUntilDisposed ?? throwDisposed("filter");
   }
 
   /** Address of a u8[1024] scratch buffer for results that are discarded. */
   protected get unreadAt(): number {
-    return this.#keys.resultsAt;
+    return this.#buffer.resultsAt;
   }
 
   get backend(): BackendName {
@@ -43,55 +47,56 @@ export abstract class Filter {
   protected addUnseenHashes(hashesAt: number, count: number, resultsAt: number): void {
     // One by one, because a batch may contain the same key twice.
     for (let i = 0; i < count; i++) {
-      this.queryHashes(hashesAt + 8 * i, 1, resultsAt + i);
+      this.queryHashes(hashesAt + HASH_BYTES * i, 1, resultsAt + i);
+      // The query wrote 1 for "seen", and the result is 1 for "unseen".
       this.space.u8[resultsAt + i]! ^= 1;
-      this.insertHashes(hashesAt + 8 * i, 1);
+      this.insertHashes(hashesAt + HASH_BYTES * i, 1);
     }
   }
 
   /** @throws InputError for a key of another type or range */
   add(key: FilterKey): void {
-    this.#keys.hashOne(key);
-    this.insertHashes(this.#keys.hashesAt, 1);
+    this.#buffer.hashOne(key);
+    this.insertHashes(this.#buffer.hashesAt, 1);
   }
 
   /** Returns false if the key was never added. True means that it was added, or is a false positive. */
   has(key: FilterKey): boolean {
-    this.#keys.hashOne(key);
-    this.queryHashes(this.#keys.hashesAt, 1, this.#keys.resultsAt);
-    return this.space.u8[this.#keys.resultsAt] === 1;
+    this.#buffer.hashOne(key);
+    this.queryHashes(this.#buffer.hashesAt, 1, this.#buffer.resultsAt);
+    return this.space.u8[this.#buffer.resultsAt] === 1;
   }
 
   /** Adds the key and returns whether it was unseen: deduplication in one step. */
   addUnseen(key: FilterKey): boolean {
-    this.#keys.hashOne(key);
-    this.addUnseenHashes(this.#keys.hashesAt, 1, this.#keys.resultsAt);
-    return this.space.u8[this.#keys.resultsAt] === 1;
+    this.#buffer.hashOne(key);
+    this.addUnseenHashes(this.#buffer.hashesAt, 1, this.#buffer.resultsAt);
+    return this.space.u8[this.#buffer.resultsAt] === 1;
   }
 
   addMany(keys: FilterKeys): void {
     keyBuffer(this.space).hashInChunks(keys, (count) =>
-      this.insertHashes(this.#keys.hashesAt, count),
+      this.insertHashes(this.#buffer.hashesAt, count),
     );
   }
 
   /** Returns 1 for each key that may be in the filter, in the order of the keys. */
   hasMany(keys: FilterKeys): Uint8Array {
     return keyBuffer(this.space).collectAnswers(keys, (count) => {
-      this.queryHashes(this.#keys.hashesAt, count, this.#keys.resultsAt);
+      this.queryHashes(this.#buffer.hashesAt, count, this.#buffer.resultsAt);
     });
   }
 
   /** Adds all keys; returns 1 for each that was not in the filter before. */
   addUnseenMany(keys: FilterKeys): Uint8Array {
     return keyBuffer(this.space).collectAnswers(keys, (count) => {
-      this.addUnseenHashes(this.#keys.hashesAt, count, this.#keys.resultsAt);
+      this.addUnseenHashes(this.#buffer.hashesAt, count, this.#buffer.resultsAt);
     });
   }
 
   /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    this.#open?.release(this);
-    this.#open = undefined;
+    this.#spaceUntilDisposed?.release(this);
+    this.#spaceUntilDisposed = undefined;
   }
 }

@@ -1,8 +1,11 @@
 /**
- * Filters for a set that is known in advance. Each key maps to three slots of an 8-bit table, whose XOR is the key's
- * fingerprint.
+ * Filters for a set that is known in advance. A filter is a table of one-byte slots. Each key hashes to three slots and
+ * to a one-byte fingerprint. The table is filled so that, for each key of the set, the XOR of its slots is its
+ * fingerprint. There are two kinds:
  * - Xor filter (Graf, Lemire 2020): one slot in each third of the table; 1.23 slots per key.
  * - Binary fuse filter (Graf, Lemire 2022): slots in three adjacent segments; 1.125 slots per key for large sets.
+ *
+ * Names that end in `At` are byte addresses in the memory of the kernels, which are the inner loops.
  */
 import { checkChoice, checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -27,14 +30,14 @@ const KEYS_MAX = 2 ** 26;
 const KINDS = ["binary-fuse", "xor"] as const;
 /** Maximum segment length of a binary fuse filter. Longer segments have poor cache locality. */
 const SEGMENT_MAX = 2 ** 18;
+const HASH_BYTES = 8;
+const U32_BYTES = 4;
 
-/**
- * Table geometry in slots. `width` is a third of the table (xor) or one segment (binary-fuse). A key's first slot is
- * below `starts`, and `slots` is the total.
- */
+/** The geometry of a table, which consists of equal segments. An xor filter has exactly three. */
 interface Shape {
-  readonly width: number;
-  readonly starts: number;
+  readonly segmentSlots: number;
+  /** A key's first slot lies below this index, which leaves two more segments for its other slots. */
+  readonly firstSlotEnd: number;
   readonly slots: number;
 }
 
@@ -42,8 +45,8 @@ export class FixedFilter {
   readonly kind: FixedFilterKind;
   /** The number of distinct keys. */
   readonly items: number;
-  /** undefined after `dispose`. */
-  #open: Workspace | undefined;
+  /** The kernels and their memory. */
+  #spaceUntilDisposed: Workspace | undefined;
   readonly #backend: BackendName;
   readonly #shape: Shape;
   readonly #tableAt: number;
@@ -55,8 +58,8 @@ export class FixedFilter {
    */
   constructor(keys: FilterKeys | StoredTable, options: FixedFilterOptions = {}) {
     warnOfUnknown("FixedFilter", options, ["kind", "backend"]);
-    this.#open = workspace(options.backend ?? "wasm");
-    this.#backend = this.#open.backend;
+    this.#spaceUntilDisposed = workspace(options.backend ?? "wasm");
+    this.#backend = this.#spaceUntilDisposed.backend;
     this.kind = checkChoice("kind", options.kind ?? "binary-fuse", KINDS);
     // Owns the temporary allocations, which are freed once the table is built.
     const scratch = {};
@@ -64,12 +67,13 @@ export class FixedFilter {
     const source = keys instanceof StoredTable ? keys : distinctHashes(this.#space, keys, scratch);
     this.items = source.count;
     this.#shape = this.kind === "xor" ? xorShape(this.items) : fuseShape(this.items);
-    if ("body" in source) checkBody(source.body, this.bytes);
-    this.#tableAt = this.#space.allocate(this, this.bytes);
-    if ("body" in source) {
+    if (source instanceof StoredTable) {
+      checkBody(source.body, this.bytes);
+      this.#tableAt = this.#space.allocate(this, this.bytes);
       this.#space.u8.set(source.body, this.#tableAt);
       this.#seed = source.seed;
     } else {
+      this.#tableAt = this.#space.allocate(this, this.bytes);
       this.#seed = this.#build(source.at, scratch);
     }
     this.#space.release(scratch);
@@ -120,43 +124,70 @@ export class FixedFilter {
 
   /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    this.#open?.release(this);
-    this.#open = undefined;
+    this.#spaceUntilDisposed?.release(this);
+    this.#spaceUntilDisposed = undefined;
   }
 
   get #space(): Workspace {
-    return this.#open ?? throwDisposed("filter");
+    return this.#spaceUntilDisposed ?? throwDisposed("filter");
   }
 
   #query(hashesAt: number, count: number, resultsAt: number): void {
     const { kernels } = this.#space;
-    const { width, starts } = this.#shape;
+    const { segmentSlots, firstSlotEnd } = this.#shape;
     if (this.kind === "xor") {
-      kernels.xorQuery(this.#tableAt, width, this.#seed, hashesAt, count, resultsAt);
+      kernels.xorQuery(this.#tableAt, segmentSlots, this.#seed, hashesAt, count, resultsAt);
     } else {
-      kernels.fuseQuery(this.#tableAt, width, starts, this.#seed, hashesAt, count, resultsAt);
+      kernels.fuseQuery(
+        this.#tableAt,
+        segmentSlots,
+        firstSlotEnd,
+        this.#seed,
+        hashesAt,
+        count,
+        resultsAt,
+      );
     }
   }
 
   /**
-   * Fills the table by peeling (see `peelTriples`), which can get stuck and is then retried with the next seed.
+   * Fills the table by "peeling": a key that is alone in one of its slots is set aside, because that slot can later be
+   * given whatever value the key needs. This repeats until no key is left. If it gets stuck, the next seed is tried.
    * @returns the seed with which this succeeded
    */
   #build(hashesAt: number, scratch: object): number {
     const { kernels } = this.#space;
-    const { width, starts, slots } = this.#shape;
+    const { segmentSlots, firstSlotEnd, slots } = this.#shape;
     const count = this.items;
-    // Each key has three u32 slot numbers (its "places") and a one-byte fingerprint.
-    const placesAt = this.#space.allocate(scratch, count * 12);
-    const printsAt = this.#space.allocate(scratch, count);
-    // Working memory of peelTriples, which must be zeroed before each attempt.
-    const linksBytes = slots * 12 + count * 4;
-    const linksAt = this.#space.allocate(scratch, linksBytes);
+    // For each key, `xorPlaces` or `fusePlaces` writes the indexes of its three slots, and its fingerprint.
+    const keySlotsAt = this.#space.allocate(scratch, count * 3 * U32_BYTES);
+    const fingerprintsAt = this.#space.allocate(scratch, count);
+    // Peeling needs zeroed working memory: three u32s per slot and one per key.
+    const workBytes = (3 * slots + count) * U32_BYTES;
+    const workAt = this.#space.allocate(scratch, workBytes);
     for (let seed = 0; seed < ATTEMPTS; seed++) {
-      if (this.kind === "xor") kernels.xorPlaces(hashesAt, count, seed, width, placesAt, printsAt);
-      else kernels.fusePlaces(hashesAt, count, seed, width, starts, placesAt, printsAt);
-      this.#space.u8.fill(0, linksAt, linksAt + linksBytes);
-      const filled = kernels.peelTriples(this.#tableAt, slots, placesAt, printsAt, count, linksAt);
+      if (this.kind === "xor") {
+        kernels.xorPlaces(hashesAt, count, seed, segmentSlots, keySlotsAt, fingerprintsAt);
+      } else {
+        kernels.fusePlaces(
+          hashesAt,
+          count,
+          seed,
+          segmentSlots,
+          firstSlotEnd,
+          keySlotsAt,
+          fingerprintsAt,
+        );
+      }
+      this.#space.u8.fill(0, workAt, workAt + workBytes);
+      const filled = kernels.peelTriples(
+        this.#tableAt,
+        slots,
+        keySlotsAt,
+        fingerprintsAt,
+        count,
+        workAt,
+      );
       if (filled === 1) return seed;
     }
     throw new Error(`hearsay bug: no table for ${count} keys in ${ATTEMPTS} attempts`);
@@ -176,19 +207,24 @@ class StoredTable {
   }
 }
 
+/** The paper's size, 1.23 slots per key plus 32, in three segments. */
 function xorShape(items: number): Shape {
-  const width = Math.ceil((32 + 1.23 * items) / 3);
-  return { width, starts: width, slots: 3 * width };
+  const segmentSlots = Math.ceil((32 + 1.23 * items) / 3);
+  return { segmentSlots, firstSlotEnd: segmentSlots, slots: 3 * segmentSlots };
 }
 
 /** Sizing formulas from Graf and Lemire 2022, section 4, for three slots per key. */
 function fuseShape(items: number): Shape {
-  const bits = Math.floor(Math.log(items) / Math.log(3.33) + 2.25);
-  const width = Math.min(SEGMENT_MAX, 2 ** bits);
+  const log2SegmentSlots = Math.floor(Math.log(items) / Math.log(3.33) + 2.25);
+  const segmentSlots = Math.min(SEGMENT_MAX, 2 ** log2SegmentSlots);
   const slotsPerKey =
     items === 1 ? 2 : Math.max(1.125, 0.875 + (0.25 * Math.log(1e6)) / Math.log(items));
-  const segments = Math.max(3, Math.ceil((items * slotsPerKey) / width));
-  return { width, starts: (segments - 2) * width, slots: segments * width };
+  const segments = Math.max(3, Math.ceil((items * slotsPerKey) / segmentSlots));
+  return {
+    segmentSlots,
+    firstSlotEnd: (segments - 2) * segmentSlots,
+    slots: segments * segmentSlots,
+  };
 }
 
 /** Returns the sorted, deduplicated hashes of the keys. Duplicates would make peeling fail for every seed. */
@@ -197,37 +233,54 @@ function distinctHashes(
   keys: FilterKeys,
   owner: object,
 ): { readonly at: number; readonly count: number } {
+  const hashes = hashesOf(space, keys);
+  const keyCount = hashes.length / 2;
+  const at = space.allocate(owner, keyCount * HASH_BYTES);
+  space.u32.set(hashes, at / U32_BYTES);
+  new BigUint64Array(space.u8.buffer, at, keyCount).sort();
+  const count = dropDuplicates(space.u32.subarray(at / U32_BYTES, at / U32_BYTES + hashes.length));
+  if (count < 1 || count > KEYS_MAX) {
+    throw new InputError(`the number of distinct keys must be from 1 to ${KEYS_MAX}, got ${count}`);
+  }
+  return { at, count };
+}
+
+/** The 64-bit hashes of all keys, as two 32-bit words each. */
+function hashesOf(space: Workspace, keys: FilterKeys): Uint32Array {
   const buffer = keyBuffer(space);
-  // Collect the hashes, two words each, in a growing array.
   let hashes = new Uint32Array(0);
   let keyCount = 0;
   buffer.hashInChunks(keys, (count, from) => {
     keyCount = from + count;
     if (2 * keyCount > hashes.length) {
+      // Grow to twice the size that is needed.
       const shorter = hashes;
       hashes = new Uint32Array(4 * keyCount);
       hashes.set(shorter);
     }
     const { u32 } = space;
-    for (let i = 0; i < 2 * count; i++) hashes[2 * from + i] = u32[buffer.hashesAt / 4 + i]!;
+    for (let i = 0; i < 2 * count; i++)
+      hashes[2 * from + i] = u32[buffer.hashesAt / U32_BYTES + i]!;
   });
-  // Sort them in kernel memory, then drop adjacent duplicates in place.
-  const at = space.allocate(owner, keyCount * 8);
-  space.u32.set(hashes.subarray(0, 2 * keyCount), at / 4);
-  new BigUint64Array(space.u8.buffer, at, keyCount).sort();
-  const { u32 } = space;
-  const words = u32.subarray(at / 4, at / 4 + 2 * keyCount);
+  return hashes.subarray(0, 2 * keyCount);
+}
+
+/**
+ * Moves the distinct hashes to the front, and returns their number.
+ * @param words sorted hashes, as two words each
+ */
+function dropDuplicates(words: Uint32Array): number {
+  const hashCount = words.length / 2;
   let count = 0;
-  for (let i = 0; i < keyCount; i++) {
+  for (let i = 0; i < hashCount; i++) {
     const low = words[2 * i]!;
     const high = words[2 * i + 1]!;
-    if (count > 0 && words[2 * count - 2] === low && words[2 * count - 1] === high) continue;
+    const equalsLastKept =
+      count > 0 && words[2 * count - 2] === low && words[2 * count - 1] === high;
+    if (equalsLastKept) continue;
     words[2 * count] = low;
     words[2 * count + 1] = high;
     count++;
   }
-  if (count < 1 || count > KEYS_MAX) {
-    throw new InputError(`the number of distinct keys must be from 1 to ${KEYS_MAX}, got ${count}`);
-  }
-  return { at, count };
+  return count;
 }

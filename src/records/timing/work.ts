@@ -31,8 +31,8 @@ export const rowWorkSchema = z.strictObject({
   /** Whether every function has the same count on both sides. */
   isEqual: z.boolean(),
   /**
-   * Set if the row ran no edited function, and all of its repeatable counts are equal. A short timing is then enough to
-   * pass the row.
+   * Set if the row ran no edited function, and each function has the same count on both sides. Functions whose counts
+   * vary between processes are left out of that comparison. A short timing is then enough to pass the row.
    */
   isUnedited: z.literal(true).optional(),
   /** Whether two processes of the same side gave the same counts. */
@@ -40,9 +40,9 @@ export const rowWorkSchema = z.strictObject({
   /** The number of changed files that may affect the row. `changedFiles` lists the first few. */
   changedFileCount: z.int().min(0),
   changedFiles: z.array(z.string()),
-  /** Why the row may read files that were not compared, or null if it reads none. */
+  /** Why the list of files that the row reads may have gaps, such as "starts another process". Otherwise null. */
   unseen: z.string().nullable(),
-  /** The work that the counts miss, apart from built-in functions. Null when there is none. */
+  /** Why the counts miss work beyond that of built-in functions, such as "starts another process". Otherwise null. */
   uncounted: z.string().nullable(),
   /** The functions whose counts changed most, with their steps per call of the benchmark. Increases come first. */
   functions: z.array(
@@ -91,7 +91,8 @@ export const WORK_METRIC = "work";
 export const WORK_UNIT = "steps/call";
 
 /**
- * How far a short timing may differ from the counts, as a log ratio. Two builds of identical code can differ this much.
+ * How far the change that a short timing finds may differ from the change in steps, as a log ratio (about 3 %). The
+ * times of two builds of identical code can differ this much.
  */
 export const CLOCK_TOLERANCE = 0.03;
 

@@ -1,34 +1,38 @@
 /**
- * The record of a validation, which compares published figures with measured ones, case by case. A measure passes when
- * |measured - expected| <= reach (its tolerance), and reach is less than half of the expected value.
+ * The record of a validation, which compares expected figures with those that hearsay measures.
+ *
+ * A source, usually a paper, has a file that lists its cases. A case is one set of parameters, with one or more
+ * measures. A measure is one figure, such as the mean number of rounds.
  */
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMAS } from "../head.js";
 
-/**
- * The verdicts of a case, the best first. A single measure can have any of them except "skipped". Besides "pass" and
- * "fail", there are "open" (too few trials to decide), "off" (a near miss) and "shown" (reported but not judged).
- */
-export const CASE_VERDICTS = ["pass", "open", "off", "fail", "shown", "skipped"] as const;
+/** The verdicts of a case, the best first. A single measure can have any of them except "skipped". */
+export const CASE_VERDICTS = [
+  // The measured value is within the tolerance of the expected value.
+  "pass",
+  // It is within the tolerance, but half of the expected value would be too. More trials are needed to decide.
+  "open",
+  // A near miss in an approximate ("soft") case: beyond the tolerance, but within three times the tolerance.
+  "off",
+  "fail",
+  // Reported, but not judged.
+  "shown",
+  "skipped",
+] as const;
 const [pass, open, off, fail, shown] = CASE_VERDICTS;
 
 const validatedMeasureSchema = z.strictObject({
   /** Name in the source's file: "mean_rounds", or for a series "ratio_series.3". */
   name: z.string(),
   expected: z.number(),
-  /** Standard error of the expected value, if that value was measured too: on a real system, or by an exact run. */
+  /** Standard error of the expected value, if that value was measured too: on a real system, or by a simulation. */
   expectedError: z.number().min(0).optional(),
   measured: z.number().nullable(),
   standardError: z.number().min(0),
   runs: z.int().min(1),
-  /**
-   * The largest difference that passes. Null if the source gives no tolerance, in which case the measure is only shown.
-   */
+  /** The tolerance for |measured - expected|. Null if the source gives none, in which case the verdict is "shown". */
   reach: z.number().min(0).nullable(),
-  /**
-   * A measure is "open" if it fits, but half of the expected value would fit too. The trials are then too few to
-   * decide.
-   */
   verdict: z.enum([pass, open, off, fail, shown]),
 });
 
@@ -41,14 +45,13 @@ const validatedCaseSchema = z.strictObject({
   /** How the case is judged: strictly ("hard"), approximately ("soft") or not at all. */
   acceptance: z.enum(["hard", "soft", "reference-only"]),
   measures: z.array(validatedMeasureSchema),
-  /** A "soft" case is "off" if it is beyond its tolerance, but within three times the tolerance. */
   verdict: z.enum(CASE_VERDICTS),
   /**
    * Why the case was skipped or could not be measured. For a measured case, how its settings differ from the published
    * ones.
    */
   note: z.string().nullable(),
-  /** Sentences on what was fitted to its figures, and on why it is off. */
+  /** Sentences for the report: what was tuned to match the expected values, and why the case misses them. */
   remarks: z.array(z.string()).optional(),
   elapsedMs: z.number().min(0),
 });
@@ -64,7 +67,10 @@ export const validateRecordSchema = z.strictObject({
   cases: z.array(validatedCaseSchema),
 });
 
-/** Whether the cases of a validation are compared with exact runs of the same model, not with publications. */
+/**
+ * Whether the expected values come from exact runs instead of publications. An exact run simulates a protocol without
+ * the model's simplifications, such as tracking only some of the nodes.
+ */
 export function areExactRuns(
   kind: ValidateRecord["kind"],
   cases: readonly ValidatedCase[],

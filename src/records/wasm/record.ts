@@ -1,8 +1,10 @@
 /**
  * The record of `hearsay wasm`, which compares WASM with TypeScript: start-up phases, V8 tiers, speed at three scopes
  * (WASM_SCOPES), the cost of crossing the JS-WASM boundary, memory and module size. Times are in ns, sizes in bytes.
- * Each figure is stored with its raw samples. An "arm", "side" or "backend" is WASM or TypeScript.
  * A record describes hearsay's own kernels, a user's function (`function`), or functions in several `engines`.
+ *
+ * An "arm", "side" or "backend" is WASM or TypeScript. Timing proceeds in rounds. Each round times several blocks of
+ * calls of both sides, and yields one sample per side. Each figure is stored with its raw samples.
  */
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMA } from "../head.js";
@@ -11,13 +13,19 @@ import { amountsSchema } from "../timing/task-facts.js";
 const time = z.number().min(0);
 /** The name of a kernel or of a V8 configuration. It becomes part of ids in the page. */
 const name = z.string().regex(/^[a-z0-9-]{1,40}$/);
+/** The lower and upper bound of a confidence interval. */
 const interval = z.tuple([z.number().nullable(), z.number().nullable()]);
+/** A hash of a kernel's results, which shows whether both sides computed the same. */
 const digest = z.string().regex(/^[0-9a-f]{16}$/);
 
+/** The groups of measurements that a user can ask for. */
 export const WASM_PARTS = ["phases", "scopes", "boundary", "memory", "size"] as const;
 /** What a time includes: the kernel alone, the kernel with copying, or everything as a user calls it. */
 export const WASM_SCOPES = ["compute", "call", "end-to-end"] as const;
-/** The phases in order. For TypeScript, `compile` is loading and running its bundle. */
+/**
+ * The phases of using a kernel. "steady" is a call after the warm-up, and the "marshal" phases copy data in and out.
+ * For TypeScript, "compile" is loading and running its bundle.
+ */
 export const WASM_PHASES = [
   "read",
   "compile",
@@ -28,9 +36,9 @@ export const WASM_PHASES = [
   "marshal-out",
 ] as const;
 
-/** Samples in time order, one from each process, and their median with its interval (BCa, 95 %). */
+/** Samples in time order, one from each process, and their median with its 95 % BCa bootstrap interval. */
 const sampledSchema = z.strictObject({ ns: z.array(time).min(1), median: time, ci95: interval });
-/** A ratio of two times, paired by round: geometric mean and Student's interval of the logarithm. */
+/** A ratio of two times: the geometric mean of each round's ratio, with a t-interval computed on the logarithms. */
 const ratioSchema = z.strictObject({ ratio: z.number().positive(), ci95: interval });
 
 /** One configuration of V8. */
@@ -58,19 +66,20 @@ const startSchema = z.strictObject({
     }),
   /** This configuration's steady-state time divided by that of `default`. */
   overDefault: ratioSchema.nullable(),
-  /** The steady time of TypeScript divided by that of this variant. Null when its flags differ from production. */
+  /** TypeScript's steady-state time divided by this configuration's. Null except for WASM without V8 flags. */
   tsOver: ratioSchema.nullable(),
 });
 
-const timedBackendSchema = <N extends string>(variant: N) =>
-  sampledSchema.extend({ name: z.literal(variant), digest });
+const timedBackendSchema = <N extends string>(backend: N) =>
+  sampledSchema.extend({ name: z.literal(backend), digest });
 
+/** The speed of one kernel at one scope, on both backends. */
 const scopeRowSchema = z.strictObject({
   kernel: name,
   scope: z.enum(WASM_SCOPES),
   /** Bytes that cross the boundary in one operation, both ways. */
   bytes: z.int().min(0),
-  /** Time of one operation: the median block of each round. */
+  /** The time of one operation. A round's sample comes from its median block. */
   arms: z.tuple([timedBackendSchema("wasm"), timedBackendSchema("ts")]),
   /** Time of TypeScript divided by time of WASM: above 1, WASM is faster. */
   tsOverWasm: ratioSchema,
@@ -119,6 +128,7 @@ const memoryRowSchema = z.strictObject({
   backend: z.enum(["wasm", "ts"]),
   /** Bytes that the work needs: its state and its results. */
   workBytes: z.int().min(0),
+  /** The 64 KiB pages of linear memory before and after the work. `grows` counts how often the memory grew. */
   pagesBefore: z.int().min(0),
   pagesAfter: z.int().min(0),
   grows: z.int().min(0),
@@ -144,7 +154,7 @@ const moduleSizeSchema = z.strictObject({
 });
 
 const share = z.number().min(0).max(1);
-/** Shares of the WASM side's time: within the module, in the glue, and for entering the module. They add up to 1. */
+/** Shares of the WASM side's time, which add up to 1: in the module, in its JavaScript wrapper, and entering it. */
 const sharesSchema = z.strictObject({ computing: share, copying: share, calling: share });
 
 /** The kinds of work that the samples of a profile are sorted into. */
@@ -160,13 +170,16 @@ export const TIME_PARTS = [
 const sideProfileSchema = z.strictObject({
   /** The share of each kind of work. The shares add up to 1. */
   parts: z.record(z.enum(TIME_PARTS), share),
-  /** The functions with the most self time, the hottest first. */
+  /** The functions with the most self time, the hottest first. `place` is a file and line, such as "f.ts:3". */
   functions: z.array(
     z.strictObject({ name: z.string(), place: z.string(), part: z.enum(TIME_PARTS), share }),
   ),
 });
 
-/** One change of the WASM side, timed alone. A gain is the time without the change divided by the time with it. */
+/**
+ * One change that --why tries on the WASM side, such as a compiler flag, timed alone. A gain is the time without the
+ * change divided by the time with it.
+ */
 const triedSchema = z.strictObject({
   id: name,
   title: z.string(),
@@ -179,7 +192,10 @@ const triedSchema = z.strictObject({
   firstGain: z.number().positive().nullable(),
 });
 
-/** One change, added to those of the last kept step, and timed against that step in new rounds. */
+/**
+ * --why combines the promising changes step by step. A step adds one change to those of the last step that was kept,
+ * and is timed against that step in new rounds.
+ */
 const stepSchema = z.strictObject({
   id: name,
   /** All changes of this step. */
@@ -223,8 +239,9 @@ const functionSchema = z.strictObject({
   nodeEnv: z.string().nullable().optional(),
   /** Whether both sides were pinned to one core. */
   isPinned: z.boolean().optional(),
+  /** What the size of an input counts. */
   unit: z.string(),
-  /** Where the WASM side comes from. It is "given" if the inputs file exports the function itself. */
+  /** Where the WASM side comes from. It is "given" if the user's file of inputs also exports the WASM function. */
   kind: z.enum(["given", "JavaScript", "AssemblyScript", "module"]),
   loader: z.enum(["node", "vite"]),
   sizes: z.array(
@@ -235,6 +252,7 @@ const functionSchema = z.strictObject({
       shares: sharesSchema.nullable(),
       /** Bytes that a call allocates in JavaScript. */
       allocated: z.strictObject({ wasm: z.number(), ts: z.number() }).nullable(),
+      // The optional fields `items` and `bytes`: how much data one call processes.
       ...amountsSchema.shape,
     }),
   ),
@@ -261,8 +279,8 @@ const functionSchema = z.strictObject({
     })
     .nullable(),
   /**
-   * The module may also export NAMEPlain, a line-by-line port of the TypeScript function. This is the time of
-   * TypeScript divided by that of the port, at the largest size.
+   * Beside a function `f`, the module may export `fPlain`, a line-by-line port of the TypeScript function. This is the
+   * time of TypeScript divided by that of the port, at the largest size.
    */
   plain: ratioSchema.optional(),
   why: whySchema.optional(),
@@ -300,6 +318,7 @@ const engineRowSchema = z.strictObject({
   ),
 });
 
+/** One function in all engines. */
 const enginesSchema = z.strictObject({
   name: z.string(),
   unit: z.string(),
