@@ -8,7 +8,7 @@ import { isNodeFile } from "../../shared/node-files.js";
 import { shellWord } from "../../shared/shell.js";
 import { writeMaelstromProgram } from "./maelstrom-program.js";
 
-const FOLDER = join(packageRoot, "docs", "nodes");
+const EXAMPLES_FOLDER = join(packageRoot, "docs", "nodes");
 
 /** The examples, each with the flags of a first run. */
 const EXAMPLES = {
@@ -21,6 +21,7 @@ const EXAMPLES = {
 } as const;
 
 /**
+ * @param from one of EXAMPLES, or "broadcast", which is a standalone program for the Maelstrom test bench
  * @returns what to type next.
  * @throws InputError for a file that exists
  */
@@ -33,9 +34,10 @@ export function writeNode(name: string, from = "starter"): string {
   if (example === "broadcast") return writeMaelstromProgram(name);
   // "members", "members.ts" and "members.node" all become "members.node.ts".
   const file = isNodeFile(name) ? name : `${name.replace(/(\.node)?(\.ts)?$/, "")}.node.ts`;
+  // `isNodeFile` also accepts JavaScript names such as "members.node.js", but the examples are TypeScript.
   if (!file.endsWith("ts")) throw new InputError(`NAME must end in .node.ts, got ${shown(name)}`);
   if (existsSync(file)) throw new InputError(`${file} already exists: choose another NAME`);
-  const text = readFileSync(join(FOLDER, `${example}.node.ts`), "utf8");
+  const text = readFileSync(join(EXAMPLES_FOLDER, `${example}.node.ts`), "utf8");
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text, { flag: "wx" });
   const test = `${file.replace(/\.[cm]?ts$/, "")}.test.ts`;
@@ -85,9 +87,11 @@ function isInstalled(name: string): boolean {
   }
 }
 
-/** The packages that an example imports, at the versions that its test runs. */
+/** The packages that an example imports, at the versions that docs/nodes/package.json lists. */
 function packagesOf(text: string): string[] {
-  const { dependencies } = JSON.parse(readFileSync(join(FOLDER, "package.json"), "utf8")) as {
+  const { dependencies } = JSON.parse(
+    readFileSync(join(EXAMPLES_FOLDER, "package.json"), "utf8"),
+  ) as {
     dependencies: Record<string, string>;
   };
   return Object.entries(dependencies)

@@ -1,6 +1,6 @@
 /**
  * Writes the folder for `hearsay new program`: an example node or an adapter for a gossip library, plus the bindings
- * for calling the simulator ("host calls"). The build command fetches the library itself.
+ * for calling the simulator. The build command fetches the library itself.
  */
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
@@ -11,9 +11,10 @@ import { shellWord } from "../../shared/shell.js";
 
 interface ProgramTemplate {
   /**
-   * For a library's adapter: the folder in assembly/programs with the host calls, which is copied to `hearsay`.
+   * The folder in assembly/programs that has the bindings. It is copied to the subfolder hearsay/ of the new program.
+   * Only a library's adapter needs this, because the example nodes include their bindings.
    */
-  readonly calls?: string;
+  readonly bindings?: string;
   /** The command that builds the module, run within the folder. */
   readonly build: string;
   /** The .wasm file that the build creates. */
@@ -23,6 +24,7 @@ interface ProgramTemplate {
 const CARGO = "cargo build --release --target wasm32-unknown-unknown";
 const RELEASE = "target/wasm32-unknown-unknown/release";
 
+/** Each key is a value of --from, and names the folder in assembly/programs that has the template's files. */
 const TEMPLATES: Readonly<Record<string, ProgramTemplate>> = {
   c: {
     build:
@@ -39,14 +41,14 @@ const TEMPLATES: Readonly<Record<string, ProgramTemplate>> = {
     build: "npx --package assemblyscript asc node.ts -O --runtime incremental -o node.wasm",
     module: "node.wasm",
   },
-  foca: { calls: "rust", build: CARGO, module: `${RELEASE}/foca_node.wasm` },
+  foca: { bindings: "rust", build: CARGO, module: `${RELEASE}/foca_node.wasm` },
   memberlist: {
-    calls: "go/hearsay",
+    bindings: "go/hearsay",
     build: "go mod tidy && GOOS=js GOARCH=wasm go build -tags hashicorpmetrics -o node.wasm .",
     module: "node.wasm",
   },
   pittacus: {
-    calls: "c",
+    bindings: "c",
     build:
       "git clone --depth 1 https://github.com/izeigerman/pittacus && cd pittacus/src && " +
       "clang --target=wasm32-wasi -mexec-model=reactor -O2 -I . -I ../../hearsay -o ../../node.wasm " +
@@ -65,13 +67,13 @@ export function writeProgram(folder: string, from: string | undefined): string {
     throw new InputError(`--from must be a language or a library: ${names.join(", ")}`);
   }
   const name = checkChoice("--from", from, names);
-  const { calls, build, module } = TEMPLATES[name]!;
+  const { bindings, build, module } = TEMPLATES[name]!;
   if (existsSync(folder)) throw new InputError(`${folder} already exists: choose another NAME`);
-  const copy = (from: string, to: string): void => {
-    cpSync(join(packageRoot, "assembly", "programs", from), to, { recursive: true });
+  const copy = (source: string, target: string): void => {
+    cpSync(join(packageRoot, "assembly", "programs", source), target, { recursive: true });
   };
   copy(name, folder);
-  if (calls !== undefined) copy(calls, join(folder, "hearsay"));
+  if (bindings !== undefined) copy(bindings, join(folder, "hearsay"));
   return `wrote ${folder}
 
 Build it${process.platform === "win32" ? ", in Git Bash" : ""}: cd ${shellWord(folder, "linux")} && ${build}

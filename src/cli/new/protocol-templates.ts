@@ -1,4 +1,17 @@
-/** The protocols that `hearsay new protocol --from` writes. Each shows a message field, a timer and a measure. */
+/**
+ * The source text of the protocols that `hearsay new protocol --from` writes. Each shows a message field, a timer and
+ * a measure. docs/your-protocols.md describes the API that they use.
+ *
+ * A protocol has a declaration and steps. The declaration's `model` lists a node's state, the messages and the timers,
+ * and hearsay generates "./model.js" from it. The steps are handlers: `onTurn` runs once per period, and `onX` runs
+ * when a message or timer of the kind x arrives. A handler can call:
+ *
+ *   node.gossip.x(fields)       sends the message x to `fanout` random peers
+ *   node.send.x(peer, fields)   sends it to one peer
+ *   m.reply.x(fields)           sends it to the sender of the message m
+ *   node.later.x(ms, fields)    sets the timer x, which cannot be cancelled
+ *   node.inTicks.x(n, fields)   sets it in ticks, the unit of the clock `now`; `ticks(ms)` converts to that unit
+ */
 
 export interface Template {
   /** The protocol's rule, for the README. */
@@ -9,7 +22,7 @@ export interface Template {
   readonly steps: string;
   /** The scenario file. `own` is the path of the protocol's folder, from that file. */
   readonly comparison: (own: string) => string;
-  /** The protocol's test: its name, the settings, the measure and its bounds. */
+  /** The protocol's test. It runs with `settings`, and expects the mean of `measure` to be from `min` to `max`. */
   readonly test: readonly [
     title: string,
     settings: string,
@@ -19,6 +32,7 @@ export interface Template {
   ];
 }
 
+/** `copies` lists the messages that carry the rumor. `node.inform` records that a node has received it. */
 const rumor: Template = {
   rule: `In each period an informed node offers the rumor to \`fanout\` random peers. A peer that lacks it requests it. While it
 waits for the answer it ignores other offers, for at most \`timeout\` ms.`,
@@ -92,6 +106,10 @@ scenarios:
   ],
 };
 
+/**
+ * A failure detector. A heartbeat (`beat`) is the time at which its owner sent it. In the model, "bool:1" is a field
+ * of one bit, `scratch` is temporary space for building a message, and `ack: "ping"` gives an ack the fields of a ping.
+ */
 const detector: Template = {
   rule: `In each period a node sends the latest heartbeats that it knows to \`fanout\` random peers (van Renesse, Minsky, Hayden 1998).
 When a heartbeat has not risen for \`silence\` ms, the node pings its owner. Without an answer it believes that the node is down.
@@ -192,6 +210,11 @@ scenarios:
   ],
 };
 
+/**
+ * `node.draw(i)` is a random number between 0 and 1. `version` counts the changes of a node's minima, so `onQuiet` can
+ * ignore a timer from before the last change. hearsay compares each node's `estimateOf` with `truth`. It also reads
+ * `changes` from each node, because `gauges` declares it as a measure.
+ */
 const counter: Template = {
   rule: `Nodes count themselves by extrema propagation (Baquero, Almeida, Menezes, Jesus 2012). Each node draws \`samples\` exponential
 random values, and gossips the element-wise minimum. The minimum of n such values is 1 / n on average. A node stops sending
@@ -275,6 +298,7 @@ scenarios:
   test: ["counts 1,000 nodes within the tolerance", "{ nodes: 1000 }", "errorRelativeRms", 0, 0.3],
 };
 
+/** `beat` is the time of the leader's latest heartbeat. The timer `silence` fires when that heartbeat expires. */
 const election: Template = {
   rule: `The node with the lowest id leads. In each period a node sends its leader, and the time of that leader's latest heartbeat, to
 \`fanout\` random peers. A node that has no heartbeat younger than \`timeout\` ms takes the lead itself, until it hears of a lower id.

@@ -1,6 +1,7 @@
 /**
  * The work of `hearsay queue`, and the connection for `--queue` of run, tune and check. A queue is a PostgreSQL
- * database in which a "sender" stores trials for "runners" to run. An "engine" names the version of hearsay.
+ * database in which a "sender" stores trials for "runners" to run. The queue's code calls a version of hearsay an
+ * "engine", and the output of this command calls it a "version".
  */
 import { plural } from "../../report/format.js";
 import { QueueDatabase } from "../../simulator/queue/database.js";
@@ -14,6 +15,7 @@ import { type Result, jsonText } from "../frame/result.js";
 import { printableLines } from "../../report/escape.js";
 
 export interface QueueFlags {
+  /** The URL of the database. */
   readonly queue: string;
   readonly cancel?: true;
   readonly retry?: true;
@@ -39,18 +41,21 @@ export async function asSender<T>(
   }
 }
 
+/** Applies --cancel and --retry, then lists the trials of each version, the failed trials and the connected runners. */
 export async function runQueue(flags: QueueFlags, context: Context): Promise<Result> {
   if (flags.cancel === true || flags.retry === true) await changeQueue(flags, context);
+  // `context.queue()` imports the queue's module on demand.
   const { readQueue, versionStates, connectedRunners, failedTrials } = await context.queue();
-  const content = await readQueue(flags.queue, async (queue) => ({
-    versions: await versionStates(queue),
-    runners: (await connectedRunners(queue)).map(({ host, engine, memoryMib }) => ({
+  const content = await readQueue(flags.queue, async (database) => ({
+    versions: await versionStates(database),
+    runners: (await connectedRunners(database)).map(({ host, engine, memoryMib }) => ({
       host,
       version: engine,
       memoryMib,
     })),
-    failed: await failedTrials(queue),
+    failed: await failedTrials(database),
   }));
+  // `content` is undefined if the database has no queue yet.
   const { versions, runners, failed } = content ?? { versions: [], runners: [], failed: [] };
   const lines = [
     renderVersions(versions),
@@ -69,12 +74,13 @@ export async function runQueue(flags: QueueFlags, context: Context): Promise<Res
 
 async function changeQueue(
   flags: QueueFlags,
-  { note, environment, queue }: Context,
+  { note, environment, queue: importQueueModule }: Context,
 ): Promise<void> {
-  const { open, engineName, cancelAll, retryAll } = await queue();
+  const { open, engineName, cancelAll, retryAll } = await importQueueModule();
   // `open` requires a signal. This one is never aborted.
   const { signal } = new AbortController();
   const engine = engineName((await environment()).wasmHash);
+  // The name only labels the connection: a "viewer" is neither a sender nor a runner.
   const database = await open(flags.queue, { name: "viewer", engine, note, signal });
   try {
     if (flags.cancel === true) note(`cancelled ${plural(await cancelAll(database), "trial")}`);

@@ -13,23 +13,22 @@ import { shellWord } from "../../../shared/shell.js";
 export function buildLine(manager: string, top: string, folder: string): string | undefined {
   const hasBuild = (packageFolder: string): boolean =>
     manifestIn(join(top, packageFolder)).scripts?.["build"] !== undefined;
+  // The root folder of the package's workspace. For a package outside any workspace, this is its own folder.
   const workspace = projectOf(top, folder);
   const needed = neededPackages(top, workspace, folder);
-  const names = [...needed].flatMap(([name, packageFolder]) =>
-    hasBuild(packageFolder) ? [name] : [],
-  );
-  const lines = [
-    ...dependencyLines(manager, names),
-    ...(hasBuild(folder) ? [`${manager} run build`] : []),
-  ];
-  if (lines.length > 0) return lines.join(" && ");
+  const namesToBuild = [...needed]
+    .filter(([, packageFolder]) => hasBuild(packageFolder))
+    .map(([name]) => name);
+  const commands = dependencyBuildCommands(manager, namesToBuild);
+  if (hasBuild(folder)) commands.push(`${manager} run build`);
+  if (commands.length > 0) return commands.join(" && ");
   // Some workspaces have one script for all packages.
   const hasWorkspaceBuild = needed.size > 0 && hasBuild(workspace);
   const pathToWorkspace = posix.relative(`/${folder}`, `/${workspace}`);
   return hasWorkspaceBuild ? `(cd ${pathToWorkspace} && ${manager} run build)` : undefined;
 }
 
-function dependencyLines(manager: string, names: readonly string[]): string[] {
+function dependencyBuildCommands(manager: string, names: readonly string[]): string[] {
   // pnpm needs no names: the filter "{.}^..." selects the dependencies of the package in the current folder.
   if (manager === "pnpm") return names.length === 0 ? [] : ['pnpm --filter "{.}^..." run build'];
   return names.map((name) => {
@@ -41,27 +40,33 @@ function dependencyLines(manager: string, names: readonly string[]): string[] {
   });
 }
 
-/** @returns the folder of each package by its name. A package comes after those that it depends on. */
+/**
+ * The workspace's packages that the package in `folder` depends on, directly or indirectly.
+ * @returns the folder of each package by its name. A package comes after those that it depends on.
+ */
 function neededPackages(top: string, workspace: string, folder: string): Map<string, string> {
   const cwd = join(top, workspace);
-  const members = globSync("**/package.json", { cwd, exclude: ["**/node_modules/**"] })
+  const memberFolders = globSync("**/package.json", { cwd, exclude: ["**/node_modules/**"] })
     .map((file) => posix.join(workspace, posix.dirname(file.replaceAll("\\", "/"))))
     .filter((packageFolder) => projectOf(top, packageFolder) === workspace);
   const folderByName = new Map(
-    members.map((packageFolder) => [manifestIn(join(top, packageFolder)).name, packageFolder]),
+    memberFolders.map((packageFolder) => [
+      manifestIn(join(top, packageFolder)).name,
+      packageFolder,
+    ]),
   );
   const needed = new Map<string, string>();
   const seen = new Set([folder]);
-  const visit = (from: string): void => {
+  const addDependenciesOf = (from: string): void => {
     const manifest = manifestIn(join(top, from));
     for (const name of Object.keys({ ...manifest.peerDependencies, ...dependenciesOf(manifest) })) {
       const packageFolder = folderByName.get(name);
       if (packageFolder === undefined || seen.has(packageFolder)) continue;
       seen.add(packageFolder);
-      visit(packageFolder);
+      addDependenciesOf(packageFolder);
       needed.set(name, packageFolder);
     }
   };
-  visit(folder);
+  addDependenciesOf(folder);
   return needed;
 }

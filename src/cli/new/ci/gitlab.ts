@@ -48,7 +48,7 @@ ${name}-hunt:
   variables:
     GIT_DEPTH: "1"${submodules(top)}
   before_script:
-${installLines(project)}
+${beforeScript(project)}
   script:
     - |
       ${indented(6, huntScript(project, "$CI_PIPELINE_SOURCE"))}
@@ -60,7 +60,7 @@ ${installLines(project)}
   return includedFile(project, `.gitlab/${name}-hunt.yml`, text);
 }
 
-/** A file with instructions for including it in .gitlab-ci.yml. */
+/** Pairs a file's text with the advice to print: how to include the file in .gitlab-ci.yml. */
 function includedFile(project: Project, path: string, text: string): CiFile {
   const include = `Add to .gitlab-ci.yml:\ninclude:\n  - local: ${path}`;
   const addJobAdvice = `
@@ -76,8 +76,8 @@ function submodules(top: string): string {
   return existsSync(join(top, ".gitmodules")) ? "\n    GIT_SUBMODULE_STRATEGY: recursive" : "";
 }
 
-/** The install commands. They leave the shell in the package's folder. */
-function installLines({ folder, installFolder, install }: Project): string {
+/** The YAML items of `before_script`. They run REFUSE_TOKEN, install dependencies, and enter the package's folder. */
+function beforeScript({ folder, installFolder, install }: Project): string {
   const cd = (to: string): string[] => (to === "" ? [] : [`cd ${word(`./${to}`)}`]);
   const commands = [
     ...cd(installFolder),
@@ -91,7 +91,7 @@ function installLines({ folder, installFolder, install }: Project): string {
 
 function gateJob(project: Project): string {
   const { name, folder } = project;
-  const results = (file: string): string => JSON.stringify(posix.join(folder, "hearsay", file));
+  const resultPath = (file: string): string => JSON.stringify(posix.join(folder, "hearsay", file));
   return `# Written by \`hearsay new ci gitlab\`. Benchmarks each change against its target branch.
 ${name}:
   # Every project has this stage, and GitLab creates no pipeline for it alone. In another stage the job could become
@@ -108,18 +108,18 @@ ${CHANGE_RULES}
     GIT_DEPTH: "0"${submodules(project.top)}
     HEARSAY_BUDGET: 10m
   before_script:
-${installLines(project)}
+${beforeScript(project)}
   script:
     - |
       ${indented(6, gateScript(project))}
   artifacts:
     when: always
     expire_in: 30 days
-    paths: [${results("/")}]
+    paths: [${resultPath("/")}]
     reports:
-      junit: ${results("junit.xml")}
+      junit: ${resultPath("junit.xml")}
       # Shown in merge requests by GitLab Premium.
-      metrics: ${results("metrics.txt")}
+      metrics: ${resultPath("metrics.txt")}
 `;
 }
 
@@ -177,7 +177,11 @@ ${CHANGE_RULES}
 `;
 }
 
-/** Creates or updates the note. Anybody can write the marker, so the author must match too. */
+/**
+ * A Node.js program that creates or updates the comment on the merge request. GitLab calls a comment a "note".
+ * `commentScript` has written the text to post.md. Its first line is a marker, by which a later run finds the comment.
+ * Anybody can write the marker, so the author must match too.
+ */
 const POST_NOTE = String.raw`import { readFileSync } from "node:fs";
 const { env } = process;
 // A branch pipeline lists its merge requests as "group/project!7,group/project!9".

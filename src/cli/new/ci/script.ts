@@ -13,23 +13,32 @@ export function indented(spaces: number, text: string): string {
 }
 
 /**
- * The project's `hearsay gate` for a change.
- * @param lines of flags, as shell text
+ * The `hearsay gate` command that measures a change, which is a pull request or a merge request.
+ * @param flagLines the flags as shell text, with one item for each line of the command
  */
-export function gateCommand(project: Project, [first, ...others]: readonly string[]): string {
+export function gateCommand(project: Project, flagLines: readonly string[]): string {
+  const [first, ...others] = flagLines;
   const mode = project.counts ? "--count" : "--profile";
+  // "--also usage" makes an increase in resource usage fail the gate. It is left out for hearsay's own kernels.
   const usage = project.measuresKernels ? "" : " --also usage";
   return measureCommand(project, [`gate ${first} ${mode}${usage}`, ...others]);
 }
 
 /**
- * A command that builds the project's commits.
- * @param lines the command and its flags, as shell text
+ * A hearsay command that builds and measures commits, with the project's --build and --suite flags added. hearsay
+ * builds its own kernels without --build. For the lines ["gate --count", "--out=hearsay"] the result may be:
+ *
+ *   npx --no-install hearsay gate --count \
+ *     --build='npm run build' \
+ *     --out=hearsay
+ *
+ * @param lines the subcommand and its flags as shell text, with one item for each line
  */
 export function measureCommand(
   { build, suites, hearsay, measuresKernels }: Project,
-  [first, ...others]: readonly string[],
+  lines: readonly string[],
 ): string {
+  const [first, ...others] = lines;
   const projectFlags = [
     ...(build === undefined || measuresKernels ? [] : [`--build=${word(build)}`]),
     ...suites.map((suite) => `--suite=${word(suite)}`),
@@ -37,7 +46,7 @@ export function measureCommand(
   return [`${hearsay} ${first}`, ...projectFlags, ...others].join(" \\\n  ");
 }
 
-/** The limits of a hunt for each subject, in minutes: for a change, and on a schedule. */
+/** The minutes of hunting in each subject (a node, program or protocol): for a change, and on a schedule. */
 const HUNT_MINUTES = { change: 3, schedule: 15 } as const;
 
 /** The limit of the whole job. It leaves time to install, and to shrink failures. */
@@ -69,8 +78,11 @@ exit "$worst"`;
 }
 
 /**
- * Writes the text of the comment to `post.md`. Its first line identifies the comment, so each package of a workspace
- * has its own. A missing verdict is reported too: the verdict of an earlier run must not stay.
+ * Shell code that turns the gate's report, comment.md, into the text to post on the change, post.md.
+ *
+ * The report's first line is a hidden marker, by which a later run finds the comment and updates it. The script
+ * replaces it with a marker for this package, so that each package of a workspace has its own comment. If there is no
+ * report, the text says so, because the verdict of an earlier run must not stay.
  */
 export function commentScript({ folder, name }: Project): string {
   const marker = folder === "" ? "hearsay: paired measuring" : `${name}: paired measuring`;
