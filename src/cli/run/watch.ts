@@ -7,10 +7,14 @@ import type { RunFlags } from "./options.js";
 function codeMeasurementOf({ profile, count }: RunFlags): "profile" | "count" | undefined {
   if (profile && count)
     throw new InputError("--profile cannot be used with --count, which slows the code down");
-  return profile ? "profile" : count && "count";
+  if (profile) return "profile";
+  return count ? "count" : undefined;
 }
 
-/** @param other what the flags cannot be used with */
+/**
+ * Throws an InputError if --profile or --count is given.
+ * @param other what the flags cannot be used with
+ */
 export function refuseCodeMeasurement(flags: RunFlags, other: string): void {
   const measurement = codeMeasurementOf(flags);
   if (measurement !== undefined)
@@ -18,7 +22,7 @@ export function refuseCodeMeasurement(flags: RunFlags, other: string): void {
 }
 
 /**
- * Applies --profile or --count to each scenario that runs TypeScript nodes.
+ * Applies --profile or --count to each scenario that runs TypeScript nodes, by setting its program's `watch` field.
  * @throws InputError if a flag is given and no scenario runs such nodes
  */
 export function withCodeMeasurement(
@@ -27,7 +31,6 @@ export function withCodeMeasurement(
 ): readonly Scenario[] {
   const measurement = codeMeasurementOf(flags);
   if (measurement === undefined) return scenarios;
-  // `declared` is set only for a program that is a TypeScript node.
   if (scenarios.every(({ protocol }) => !isTypeScriptNode(protocol.program)))
     throw new InputError(
       `--${measurement} needs a TypeScript node (NAME.node.ts; docs/typescript-nodes.md)`,
@@ -35,7 +38,7 @@ export function withCodeMeasurement(
   return scenarios.map((scenario) => {
     const { protocol } = scenario;
     const { program } = protocol;
-    if (program?.declared === undefined) return scenario;
+    if (program === undefined || !isTypeScriptNode(program)) return scenario;
     // --mix runs several node files. Their bundles all have one name in V8, so a sample cannot be traced to its file.
     if (measurement === "profile" && program.mixed !== undefined)
       refuseCodeMeasurement(flags, "--mix");

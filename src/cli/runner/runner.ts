@@ -3,7 +3,7 @@ import { availableParallelism } from "node:os";
 import { freeBytes } from "../../shared/free-memory.js";
 import { InputError } from "../../shared/errors.js";
 import { plural } from "../../report/format.js";
-import { runnerName, SIZES_MIB } from "../../simulator/queue/jobs.js";
+import { runnerName, SIZES_MIB, type TrialOutcome } from "../../simulator/queue/jobs.js";
 import type { VersionState } from "../../simulator/queue/state.js";
 import { formatBytes } from "../../shared/units.js";
 import { EXIT } from "../terminal/exit.js";
@@ -50,8 +50,7 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
         signal,
         onEnd(title, outcome) {
           finishedTrials++;
-          if ("failure" in outcome) note(`${title}: ${outcome.failure}`);
-          else note(`${title}, seed ${("trial" in outcome ? outcome.trial : outcome).seed}`);
+          note(outcomeLine(title, outcome));
         },
       });
       note(`ran ${plural(finishedTrials, "trial")}`);
@@ -62,7 +61,17 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
   }, "returning unfinished trials to the queue");
 }
 
-/** The largest memory class that this runner can serve. Each class in SIZES_MIB has its own queue. */
+function outcomeLine(title: string, outcome: TrialOutcome): string {
+  if ("failure" in outcome) return `${title}: ${outcome.failure}`;
+  // A job of `run` or `tune` returns a trial's record. A job of `hunt` returns its seed directly.
+  const seed = "trial" in outcome ? outcome.trial.seed : outcome.seed;
+  return `${title}, seed ${seed}`;
+}
+
+/**
+ * Trials are queued by the memory that they need: each size in SIZES_MIB, an ascending list, has its own queue. Returns
+ * the largest size that this runner can serve.
+ */
 function largestSizeWithin(memoryMib: number): number {
   return SIZES_MIB.findLast((size) => size <= memoryMib)!;
 }

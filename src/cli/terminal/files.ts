@@ -1,4 +1,4 @@
-/** Output files are checked before a run starts, and are never half-written. */
+/** Checks before a run that its output files can be written, and names them in messages. */
 import { rmSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { shown } from "../../shared/check.js";
@@ -18,10 +18,10 @@ export function checkFolderWritable(flag: string, folder: string): void {
   if (folder === "") throw new InputError(`${flag} must be a folder, got ""`);
   let existing = resolve(folder);
   while (!isThere(existing)) existing = dirname(existing);
-  const probe = unfinishedName(existing);
+  const temporaryFile = unfinishedName(existing);
   try {
-    writeFileSync(probe, "", { flag: "wx" });
-    rmSync(probe);
+    writeFileSync(temporaryFile, "", { flag: "wx" });
+    rmSync(temporaryFile);
   } catch (error) {
     const { code = "an error" } = error as NodeJS.ErrnoException;
     throw new InputError(`${flag} must be a writable folder, got ${shown(folder)} (${code})`);
@@ -39,7 +39,7 @@ export function checkFileWritable(flag: string, file: string): void {
   }
 }
 
-/** Checks that the folder of `file` is writable, and that `file` is not a folder. */
+/** Checks that the folder of `file` is writable, and that `file` is not a folder. A device or a pipe always passes. */
 export function checkRecordWritable(flag: string, file: string): void {
   if (isStream(file)) return;
   checkFolderWritable(`${flag}: its folder`, dirname(file));
@@ -63,8 +63,10 @@ export function wroteText(files: readonly string[], isTerminal = process.stdout.
   if (!isTerminal || files.length < 2) return lines.join("\n");
   const together = `wrote ${files.map(shownPath).join(" and ")}`;
   if (files.length === 2 && together.length <= TERMINAL_COLUMNS) return together;
-  // Other files, such as exports, keep their names.
-  if (!files.every((file) => /\.(json|html)$/.test(file))) return lines.join("\n");
+  // Shorten the line by counting the records: "wrote 3 records and push.html". Other files, such as exports, must be
+  // named, so then each file gets its own line after all.
+  const areRecordsAndPages = files.every((file) => /\.(json|html)$/.test(file));
+  if (!areRecordsAndPages) return lines.join("\n");
   const pages = files.filter((file) => file.endsWith(".html"));
   const recordCount = files.length - pages.length;
   const records = recordCount === 1 ? "the record" : `${recordCount} records`;

@@ -1,4 +1,9 @@
-/** The pages in a folder of reports, and its index.html. Several commands may write to one folder at the same time. */
+/**
+ * The pages in a folder of reports, and its index.html. Several commands may write to one folder at the same time.
+ *
+ * Each page stores a summary of itself near its start, called its heading: the question that the report asks, its
+ * answer, its key figures and its time. The index lists these headings.
+ */
 import { lstatSync, readdirSync, renameSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { withFolderLock } from "../../records/folder-lock.js";
@@ -24,8 +29,7 @@ export function writePage(wanted: string, html: string): string {
       oldHeading !== undefined &&
       !mayOverwrite(oldHeading, readHeading(html.slice(0, HEAD_BYTES)))
     ) {
-      const time = oldHeading.createdAt.replaceAll(/\.\d+|\W/g, "");
-      renameSync(file, ownName(file.replace(/\.html$/, `-${time}.html`)));
+      renameSync(file, datedName(file, oldHeading.createdAt));
     }
     replaceWhole(file, html);
     rewriteIndex(folder);
@@ -33,11 +37,19 @@ export function writePage(wanted: string, html: string): string {
   });
 }
 
+/** A free name for an earlier page: "push.html" of 2025-01-31T12:00:00.123Z becomes "push-20250131T120000Z.html". */
+function datedName(file: string, createdAt: string): string {
+  const time = createdAt.replaceAll(/\.\d+|\W/g, "");
+  return ownName(file.replace(/\.html$/, `-${time}.html`));
+}
+
 /** Returns `wanted`, or a variant of it if the page would overwrite index.html or a file that hearsay did not write. */
 export function pageName(wanted: string): string {
   const name =
     basename(wanted).toLowerCase() === INDEX ? wanted.replace(/\.html$/, "-page.html") : wanted;
-  return ownName(name, (file) => headingOf(file) !== undefined);
+  const mayReplace = (file: string): boolean => headingOf(file) !== undefined;
+  // `ownName` picks the first of NAME.html, NAME-2.html … that is free or may be replaced.
+  return ownName(name, mayReplace);
 }
 
 /**
@@ -77,7 +89,7 @@ function rewriteIndex(folder: string): void {
   replaceWhole(index, renderIndex(entries));
 }
 
-/** The question, answer and time that a report page stores about itself; undefined if hearsay did not write it. */
+/** The heading of a report page; undefined if hearsay did not write it. */
 function headingOf(file: string): PageAbout | undefined {
   const heading = readHeading(readHead(file));
   const texts: unknown[] = [heading?.question, heading?.answer, heading?.createdAt];

@@ -3,7 +3,7 @@
  * trial does not help: it may end at any coverage, and its rounds differ in cost.
  */
 
-/** A forecast needs a steady pace: the earlier and the later half of the trials may differ by this factor in time. */
+/** A forecast needs a steady pace. Times that should be equal may differ by at most this factor. */
 const AGREEMENT_RATIO = 1.5;
 
 export interface Begun {
@@ -22,14 +22,19 @@ export function timeLeft({ at: begunAt, total, backends }: Begun, now: number): 
   // Split the finished trials into an earlier and a later period of `periodTrials` each, a multiple of the number of
   // backends. Leave out the first trial of each backend, which includes its warm-up.
   const periodTrials = Math.floor((finished - backends) / (2 * backends)) * backends;
-  if (periodTrials < 1 || begunAt.length > total) return undefined;
-  const earlierMs = begunAt[finished - periodTrials]! - begunAt[finished - 2 * periodTrials]!;
-  const laterMs = begunAt[finished]! - begunAt[finished - periodTrials]!;
+  const isPastTimedTrials = begunAt.length > total;
+  if (periodTrials < 1 || isPastTimedTrials) return undefined;
+  const earlierStart = begunAt[finished - 2 * periodTrials]!;
+  const laterStart = begunAt[finished - periodTrials]!;
+  const runningStart = begunAt[finished]!;
+  const earlierMs = laterStart - earlierStart;
+  const laterMs = runningStart - laterStart;
   if (Math.max(earlierMs, laterMs) > AGREEMENT_RATIO * Math.min(earlierMs, laterMs))
     return undefined;
   const trialMs = (earlierMs + laterMs) / (2 * periodTrials);
-  const runningMs = now - begunAt[finished]!;
+  const runningMs = now - runningStart;
   const leftMs = trialMs * (total - finished) - runningMs;
+  // `trialMs` is a mean over the backends, so a trial of the slowest one may take up to `backends` times as long.
   const isOverdue = runningMs > AGREEMENT_RATIO * backends * trialMs;
   return isOverdue || leftMs <= 0 ? undefined : leftMs;
 }

@@ -49,6 +49,8 @@ export const tuneCommand: CommandDefinition = {
   run: async (context, scenario: string, flags: TuneFlags) => {
     const { withRepeatLine } = await import("../run/failed-trial.js");
     const { runTune } = await import("./tune.js");
-    return withRepeatLine(runTune(scenario, flags, context), false, context);
+    // If a trial fails, the error gets a line with the command that repeats that trial.
+    const printsNodeLogs = false;
+    return withRepeatLine(runTune(scenario, flags, context), printsNodeLogs, context);
   },
 };

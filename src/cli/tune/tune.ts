@@ -1,7 +1,9 @@
 /**
- * Implements `hearsay tune`: races all combinations of the swept values against each other, and records the choice:
- * the combination that meets all goals and is best in the measure of --least. The race calls a combination a
- * "setting", and identifies it by its index in `tasks`.
+ * Implements `hearsay tune`. It tries the combinations of the swept values, and records the choice: the combination
+ * that meets all goals and is best in the objective, the measure that --least names.
+ *
+ * The search is a race: only combinations that may still win get more trials. The race and the messages call a
+ * combination a "setting". The race identifies it by its index, which is the same in `sweep.variants` and in `tasks`.
  */
 import { join } from "node:path";
 import { firstNames, meantName, shown } from "../../shared/check.js";
@@ -36,6 +38,8 @@ import {
   tunableSweep,
   type Sweep,
 } from "../run/sweep/tasks.js";
+import type { SettingsLayer } from "../../simulator/scenario/layer.js";
+import type { LoadedSuite } from "../../simulator/scenario/load.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 import { fewestTrials } from "../../simulator/metrics/goal-statistics.js";
 import type { Context, Watched } from "../frame/context.js";
@@ -51,36 +55,32 @@ const TRIALS_MIN = 30;
 export async function runTune(name: string, flags: TuneFlags, context: Context): Promise<Result> {
   const suite = await openSuite(name, [], undefined, workloadChoice(flags));
   const layer = flagLayer(flags);
-  const fullSweep = sweepOf(suite, layer) ?? tunableSweep(suite, layer);
-  if (fullSweep === undefined) {
-    throw new InputError("tune needs settings with a range, such as --set fanout=1..8");
-  }
-  if (sweepsWorkers(fullSweep)) {
-    throw new InputError("tune takes a single --workers value: use hearsay run to compare several");
-  }
-  const sweep = withoutRefusedValues(fullSweep, context);
+  const sweep = sweepToSearch(suite, layer, context);
   const trialsMin =
     layer.settings.trials ?? Math.max(TRIALS_MIN, sweep.variants[0]!.scenario.trials);
   context.note(rangesText(sweep, `; the winner gets at least ${plural(trialsMin, "trial")}`));
   checkFolderWritable("--out", flags.out);
   const environment = await context.environment();
   const tasks = await buildTasks(sweep.variants, environment.wasmHash);
-  const least = comparable(objectiveOf(flags.least, tasks), tasks[0]!.scenario);
-  if (least.name !== flags.least) {
+  const objective = comparable(objectiveOf(flags.least, tasks), tasks[0]!.scenario);
+  if (objective.name !== flags.least) {
     context.note(
-      `--least ${flags.least} uses ${least.name} instead, because a total would favour the settings with the shortest trials`,
+      `--least ${flags.least} uses ${objective.name} instead, because a total would favour the settings with the shortest trials`,
     );
   }
   noteAll(suite, sweep.variants, tasks, context);
+
   const trialsMax = Math.max(trialsMin, trialLimit(tasks[0]!.scenario));
   const { race, runs, interrupted } = await context.watch((watched) =>
-    search({ tasks, least, trialsMin, trialsMax }, flags, {
+    search({ tasks, least: objective, trialsMin, trialsMax }, flags, {
       ...watched,
       wasmHash: environment.wasmHash,
       titleOf: ({ values }) => combinationText(sweep, values),
     }),
   );
+  // If the protocol is a user's own, run it again with runtime checks in its steps.
   if (!interrupted) await checkSwept(tasks, runs);
+
   const command = commandText(context.args);
   const sweepFields = sweepRecord({
     title: titleOf(suite, layer),
@@ -90,41 +90,67 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
     runs,
     ranges: sweep.ranges,
   });
-  const choice = race.choice();
-  // For a goal that limits events per hour: how many trials must pass with no event seen, to prove that it is met.
-  const unseen = race.unseenTrials();
-  const undecided = race.rivals().map(({ setting }) => tasks[setting]!.key);
+  const tune = tuneFields(race, { sweep, tasks, objective }, flags.budget, context.args);
   const record: SweepRecord = {
     ...sweepFields,
     status: interrupted ? "partial" : "complete",
-    measures: withRateText(sweepFields.measures, least),
-    tune: {
-      least: least.name,
-      choice: choice === undefined ? null : tasks[choice.setting]!.key,
-      undecided,
-      ...(unseen === undefined
-        ? {}
-        : { unseen: { goal: unseen.goal.text, trials: unseen.trials } }),
-      budgetMs: flags.budget,
-      repeat: choice === undefined ? null : (repeatOf(context.args, sweep, choice) ?? null),
-    },
+    measures: withRateText(sweepFields.measures, objective),
+    tune,
   };
   const file = join(flags.out, `tune-${suite.name}-${sweepId(tasks)}.json`);
   const result = sweepResult(record, file, context);
+  const exit = interrupted
+    ? EXIT.interrupted
+    : exitOf(tune.choice !== null, tune.undecided.length, flags);
+  return { ...result, exit: result.exit ?? exit };
+}
+
+/** The combinations to search: those of the user's ranges, or else of the values that the protocol suggests. */
+function sweepToSearch(suite: LoadedSuite, layer: SettingsLayer, context: Context): Sweep {
+  const sweep = sweepOf(suite, layer) ?? tunableSweep(suite, layer);
+  if (sweep === undefined) {
+    throw new InputError("tune needs settings with a range, such as --set fanout=1..8");
+  }
+  if (sweepsWorkers(sweep)) {
+    throw new InputError("tune takes a single --workers value: use hearsay run to compare several");
+  }
+  return withoutRefusedValues(sweep, context);
+}
+
+/** The outcome of the race, as the record stores it. The record names a combination by the key of its task. */
+function tuneFields(
+  race: Race,
+  { sweep, tasks, objective }: { sweep: Sweep; tasks: readonly SweepTask[]; objective: Measure },
+  budgetMs: number,
+  args: readonly string[],
+): NonNullable<SweepRecord["tune"]> {
+  const choice = race.choice();
+  // For a goal such as "under 1 false alarm per hour": how many trials without an alarm it takes to prove it.
+  const unseen = race.unseenTrials();
+  // The rivals are the undecided combinations that may still be better than the choice.
+  const undecided = race.rivals().map(({ setting }) => tasks[setting]!.key);
   return {
-    ...result,
-    exit:
-      result.exit ??
-      (interrupted ? EXIT.interrupted : exitOf(choice !== undefined, undecided.length, flags)),
+    least: objective.name,
+    choice: choice === undefined ? null : tasks[choice.setting]!.key,
+    undecided,
+    ...(unseen === undefined ? {} : { unseen: { goal: unseen.goal.text, trials: unseen.trials } }),
+    budgetMs,
+    repeat: choice === undefined ? null : (repeatOf(args, sweep, choice) ?? null),
   };
 }
 
-/** A goal on a high quantile needs more trials than the usual limit. */
+/**
+ * The most trials that a setting gets. A goal on a high quantile may need more than TRIALS_MAX to be decided at the
+ * race's confidence level, LOOK_LEVEL.
+ */
 function trialLimit({ goals = [] }: Scenario): number {
   return Math.max(TRIALS_MAX, ...goals.map((goal) => fewestTrials(goal, LOOK_LEVEL)));
 }
 
-/** Adds a description to the record for a rate that the search derived from a total. */
+/**
+ * A record describes the measures of each model, by model id and then by measure name. If the objective is a rate that
+ * was derived from a total (`rateOf` names the total), no model describes it, so this adds its description to each.
+ */
 function withRateText(
   texts: SweepRecord["measures"] = {},
   { name, rateOf, ...text }: Measure,
@@ -193,11 +219,13 @@ async function search(
   return { ...tuned, interrupted: interrupt.aborted };
 }
 
+/** The words after the count in a progress line: "3/9 settings decided, 120 trials, candidate found". */
 function stateText(race: Race): string {
   const found = race.choice() === undefined ? "no candidate yet" : "candidate found";
   return `settings decided, ${plural(race.trials, "trial")}, ${found}`;
 }
 
+/** The `hearsay run` command that repeats the chosen setting; undefined if flags cannot express it. */
 function repeatOf(
   args: readonly string[],
   { ranges, variants }: Sweep,

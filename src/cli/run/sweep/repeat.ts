@@ -1,4 +1,9 @@
-/** Builds the `hearsay run` command that repeats the combination that `tune` chose. */
+/**
+ * Builds the `hearsay run` command that repeats the combination that `tune` chose. For example:
+ *
+ *     hearsay tune push --set fanout=1..9 --least messagesPerNode
+ *     hearsay run push --set fanout=4 --trials 30
+ */
 import { commandText } from "../../../report/command-text.js";
 import type { Range, Value } from "../../../simulator/scenario/ranges.js";
 import type { PlainSettings } from "../../../simulator/scenario/schema.js";
@@ -13,22 +18,23 @@ import { flagOf } from "../options.js";
  */
 const DROPPED_FLAGS = ["--least", "--budget", "--trials", "--queue"];
 
+interface Choice {
+  /** The chosen value of each range, in the order of the ranges. */
+  readonly values: readonly Value[];
+  /** All given settings, with these values in place of the ranges. */
+  readonly settings: PlainSettings;
+  readonly trials: number;
+}
+
 /**
- * @param args the command line of `tune`
+ * @param args the command line, starting with "tune"
+ * @param ranges the swept settings, each with the values that were tried
  * @returns undefined if a range comes from a scenario file and no flag can replace it
  */
 export function repeatCommand(
   args: readonly string[],
   ranges: readonly Range[],
-  {
-    values,
-    settings,
-    trials,
-  }: {
-    readonly values: readonly Value[];
-    readonly settings: PlainSettings;
-    readonly trials: number;
-  },
+  { values, settings, trials }: Choice,
 ): string | undefined {
   const chosenFlags = ranges.map(({ field }, index) => flagWith(field, values[index]!, settings));
   if (chosenFlags.some((flag) => flag === undefined)) return undefined;
@@ -36,15 +42,7 @@ export function repeatCommand(
   // file. Then no command can repeat the choice, because a fault flag adds to the file's faults and replaces none.
   const hasFaultList = args.some((arg) => /@.*,.*@/.test(arg));
   if (!hasFaultList && ranges.some(({ field }) => field in FAULTS)) return undefined;
-  // Remove the swept flags and DROPPED_FLAGS. Unless written as --flag=value, the value is the next argument.
-  const keptArgs: string[] = [];
-  for (let at = 0; at < args.length; at++) {
-    const [name = "", inline] = args[at]!.split(/=(.*)/s);
-    const value = inline ?? args[at + 1] ?? "";
-    const isSwept = ranges.some((range) => setsRange(name, value, range));
-    if (!isSwept && !DROPPED_FLAGS.includes(name)) keptArgs.push(args[at]!);
-    else if (inline === undefined) at++;
-  }
+  const keptArgs = withoutSearchFlags(args, ranges);
   // Several ranges may share one flag, such as the parts of --latency.
   const uniqueFlags = new Map(chosenFlags.map((flag) => [flag!.join(" "), flag!]));
   return commandText([
@@ -56,8 +54,26 @@ export function repeatCommand(
   ]);
 }
 
+/** Removes the swept flags and DROPPED_FLAGS, each with its value. */
+function withoutSearchFlags(args: readonly string[], ranges: readonly Range[]): string[] {
+  const keptArgs: string[] = [];
+  for (let at = 0; at < args.length; at++) {
+    // A flag is either one argument, "--flag=value", or two, "--flag" and "value".
+    const [name = "", inlineValue] = args[at]!.split(/=(.*)/s);
+    const value = inlineValue ?? args[at + 1] ?? "";
+    const isSwept = ranges.some((range) => setsRange(name, value, range));
+    if (isSwept || DROPPED_FLAGS.includes(name)) {
+      if (inlineValue === undefined) at++; // Skip the value too.
+    } else {
+      keptArgs.push(args[at]!);
+    }
+  }
+  return keptArgs;
+}
+
 /** Whether the flag `name` with this value gave the range its values. */
 function setsRange(name: string, value: string, { field }: Range): boolean {
+  // `flagOf` gives "--nodes" for the field "nodes", and "--set fanout" for the protocol parameter "fanout".
   const [flag, parameter] = flagOf(field).split(" ");
   if (flag !== name) return false;
   if (flag === "--set") return value.startsWith(`${parameter}=`);
@@ -76,6 +92,7 @@ function flagWith(
   if (flag.startsWith("--set ")) return ["--set", `${flag.slice("--set ".length)}=${value}`];
   if (flag.startsWith("--latency")) {
     // One flag sets the latency model and all its parameters, so rebuild it from the chosen settings.
+    // For example, "uniform" has the fields latencyMsMin and latencyMsMax, and gives "--latency uniform:10:50".
     const latency = network.latency ?? "round";
     const fields = readersOf(NETWORK, "latency", latency);
     const latencyValues = fields.map((name) => network[name]).filter((each) => each !== undefined);

@@ -8,7 +8,7 @@ import type { ReportContent } from "../../../report/content.js";
 
 /**
  * Stores the record. If that fails, the result is still printed, and the command then exits with the error.
- * @param preferredFile the file of the record; see storeSweep()
+ * @param preferredFile the file for the record. If it holds other or more results, a numbered name is used instead.
  */
 export function sweepResult(record: SweepRecord, preferredFile: string, context: Context): Result {
   const content = async (): Promise<ReportContent> =>

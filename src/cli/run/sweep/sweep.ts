@@ -1,6 +1,9 @@
 /**
  * `hearsay run` with ranges: every combination of the values runs, in parallel, and one record
  * keeps the summaries of all. An interrupted sweep continues when the same command is given again.
+ *
+ * A combination takes three forms: a `variant` holds its settings, a `task` is ready to run, and a `run` is its result.
+ * A task and its run have the same `key`.
  */
 import { join } from "node:path";
 import { InputError, Interrupted } from "../../../shared/errors.js";
@@ -42,17 +45,15 @@ export async function runSweep(
 ): Promise<Result> {
   const { ranges, variants } = sweep;
   const { trials } = variants[0]!.scenario;
+  // Unless the user chose the number of trials, a combination may get more.
   const atLeast = variants[0]!.settings.trials === undefined ? "at least " : "";
   context.note(rangesText(sweep, ` of ${atLeast}${plural(trials, "trial")}`));
   checkFolderWritable("--out", flags.out);
   const environment = await context.environment();
   const tasks = withTiming(await buildTasks(variants, environment.wasmHash), sweep, flags);
-  if (flags.dryRun === true) {
-    const nodesMax = Math.max(...tasks.map(({ scenario }) => scenario.nodes));
-    const slots = isTimed(tasks) ? 1 : slotsFor(tasks[0]!.scenario.workers, nodesMax);
-    return { output: `${await forecast(tasks, slots)}\n` };
-  }
+  if (flags.dryRun === true) return dryRun(tasks);
   noteAll(suite, variants, tasks, context);
+
   const stem = join(flags.out, `${suite.name}-${sweepId(tasks)}`);
   // The journal stores each finished combination, so that an interrupted sweep can resume.
   const journal = openSweepJournal(`${stem}.part.jsonl`);
@@ -76,15 +77,31 @@ export async function runSweep(
       }),
     "stopping; run the same command again to resume",
   );
+  // If the protocol is a user's own, run it again with runtime checks in its steps.
   if (earlyExit !== EXIT.interrupted) await checkSwept(tasks, runs);
+
   const command = commandText(context.args);
   const { title } = suite;
   const record = sweepRecord({ title, command, environment, ranges, tasks, runs });
   const result = sweepResult(record, `${stem}.json`, context);
   if (record.status === "complete" && result.written !== undefined) journal.remove();
-  const goals = record.runs.flatMap(({ goals = [] }) => goals);
-  // The combinations in which the workload's checker gave no verdict for at least one trial.
-  const unjudged = record.runs.filter(({ summary }) => summary["withoutVerdict"]?.max === 1);
+  const verdictExit = reportVerdicts(record.runs, flags, context);
+  // A failure to save the result comes first, then an interrupt or error during the sweep, then the verdicts.
+  return { ...result, exit: result.exit ?? earlyExit ?? verdictExit };
+}
+
+/** Forecasts the cost of the tasks instead of running them. */
+async function dryRun(tasks: readonly SweepTask[]): Promise<Result> {
+  const nodesMax = Math.max(...tasks.map(({ scenario }) => scenario.nodes));
+  const parallelTrials = isTimed(tasks) ? 1 : slotsFor(tasks[0]!.scenario.workers, nodesMax);
+  return { output: `${await forecast(tasks, parallelTrials)}\n` };
+}
+
+/** Warns if the workload's checker could not judge some trials. Returns the exit code for the goals and the checker. */
+function reportVerdicts(runs: readonly SweptRun[], flags: RunFlags, context: Context): number {
+  const goals = runs.flatMap(({ goals = [] }) => goals);
+  // The measure `withoutVerdict` is 1 for a trial that the checker could not judge, and otherwise 0.
+  const unjudged = runs.filter(({ summary }) => summary["withoutVerdict"]?.max === 1);
   const hasUnjudged = unjudged.length > 0;
   if (hasUnjudged) {
     const first = unjudged[0]!.values.join(", ");
@@ -92,14 +109,14 @@ export async function runSweep(
       `the workload has no verdict for ${unjudged.length} of the settings; run ${first} alone to see why\n`,
     );
   }
-  const exit = goalExit(goals, flags.strict === true) || (hasUnjudged ? EXIT.undecided : EXIT.fine);
-  // A failure to save the result comes first, then an interrupt or error during the sweep, then the verdicts.
-  return { ...result, exit: result.exit ?? earlyExit ?? exit };
+  const exit = goalExit(goals, flags.strict === true);
+  return exit === EXIT.fine && hasUnjudged ? EXIT.undecided : exit;
 }
 
 /**
- * Marks the tasks as timed if the sweep varies --workers or asks for run times. With --queue they are never timed,
- * because the queue's runners are other machines and run several trials at once.
+ * Marks the tasks as timed if the sweep varies --workers or asks for run times. Timed tasks run one trial at a time, so
+ * that trials do not slow each other down. With --queue, tasks are never timed, because the queue's runners are other
+ * machines and run several trials at once.
  */
 function withTiming(tasks: SweepTask[], sweep: Sweep, { queue }: RunFlags): SweepTask[] {
   if (queue !== undefined && sweepsWorkers(sweep))
@@ -153,13 +170,13 @@ async function runRemaining(
     );
     return undefined;
   } catch (error) {
-    // An `Interrupted` error, or any error after the user's interrupt, ends the sweep as interrupted.
-    if (error instanceof Interrupted) progress.note(error.message);
-    else if (!signal.aborted) {
-      // A real failure. If there are results, return it instead of throwing, so that they are still recorded.
-      if (runs.size === 0) throw error;
-      return error as Error;
+    if (error instanceof Interrupted) {
+      progress.note(error.message);
+      return EXIT.interrupted;
     }
-    return EXIT.interrupted;
+    if (signal.aborted) return EXIT.interrupted;
+    // A real failure. If there are results, return it instead of throwing, so that they are still recorded.
+    if (runs.size === 0) throw error;
+    return error as Error;
   }
 }
