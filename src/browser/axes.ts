@@ -1,5 +1,8 @@
-/** Chart.js axis options for all charts. A "gutter" is an extra position for off-scale values such as "never". */
-import type { Scale, ScaleOptions } from "chart.js";
+/**
+ * Chart.js axis options for all charts. An axis may have a "gutter": an extra, labelled position for points that its
+ * scale cannot show. Missing values get a gutter above the largest value, and zeros one at the low end of a log axis.
+ */
+import type { Scale, ScaleOptions, Tick } from "chart.js";
 import { axisTitleOf } from "../report/chart-axes.js";
 import type { Axis } from "../report/chart.js";
 import { formatValue } from "../report/format.js";
@@ -52,37 +55,38 @@ export function valueAxis(
   };
 }
 
-/**
- * Custom ticks, where Chart.js's decimal steps would be hard to read. `min` and `max` are the bounds that the model
- * asks for, if any. `built` is the axis that Chart.js has built, with its actual bounds.
- */
-function customTicks({ scale, format, gutter, min, max }: Axis): object {
-  if (gutter !== undefined) {
-    // A gutter in the lower half of a log axis stands for "none". Any other gutter stands for "never".
-    // On a log axis, the middle is the geometric mean of min and max.
-    const isLow =
-      scale === "log" && min !== undefined && max !== undefined && gutter.at ** 2 < min * max;
-    // Drop the ticks whose labels would touch the gutter's.
-    return {
-      afterBuildTicks: (built: Scale) =>
-        void (built.ticks = [
-          ...(scale === "log" ? logTicks(built.min, built.max) : built.ticks).filter(({ value }) =>
-            isLow ? value > gutter.at * 2 : value < gutter.at * 0.94,
-          ),
-          { value: gutter.at, major: true },
-        ]),
-    };
-  }
+/** Options that replace the ticks that Chart.js builds, on axes where its decimal steps would be hard to read. */
+function customTicks(axis: Axis): object {
+  const { scale, format, gutter } = axis;
+  if (gutter !== undefined) return replaceTicks((built) => ticksWithGutter(built, axis, gutter.at));
   if (scale === "log") {
-    const ticksOf: typeof logTicks = format === "bytes" ? byteLogTicks : logTicks;
-    const lastCount = format === "count" ? max : undefined;
-    return {
-      afterBuildTicks: (built: Scale) =>
-        void (built.ticks = ticksOf(built.min, built.max, lastCount)),
-    };
+    if (format === "bytes") return replaceTicks((built) => byteLogTicks(built.min, built.max));
+    const preferredEnd = format === "count" ? axis.max : undefined;
+    return replaceTicks((built) => logTicks(built.min, built.max, preferredEnd));
   }
-  if (format !== "bytes") return {};
-  return { afterBuildTicks: (built: Scale) => void (built.ticks = byteTicks(built.max)) };
+  if (format === "bytes") return replaceTicks((built) => byteTicks(built.max));
+  return {};
+}
+
+/** @param ticksOf receives the axis as Chart.js has built it, with its actual bounds and default ticks */
+function replaceTicks(ticksOf: (built: Scale) => Tick[]): object {
+  return {
+    afterBuildTicks(built: Scale): void {
+      built.ticks = ticksOf(built);
+    },
+  };
+}
+
+/** The gutter's tick, and the ordinary ticks that are far enough from it for their labels not to touch. */
+function ticksWithGutter(built: Scale, { scale, min, max }: Axis, gutterAt: number): Tick[] {
+  const ordinaryTicks = scale === "log" ? logTicks(built.min, built.max) : built.ticks;
+  // The middle of a log axis is the geometric mean of its bounds.
+  const isGutterAtLowEnd =
+    scale === "log" && min !== undefined && max !== undefined && gutterAt ** 2 < min * max;
+  const distantTicks = isGutterAtLowEnd
+    ? ordinaryTicks.filter(({ value }) => value > gutterAt * 2)
+    : ordinaryTicks.filter(({ value }) => value < gutterAt * 0.94);
+  return [...distantTicks, { value: gutterAt, major: true }];
 }
 
 /** Ticks from zero in power-of-two steps, so that labels read "2 KiB" rather than "1.95 KiB". */
@@ -95,32 +99,34 @@ function byteTicks(max: number): { value: number }[] {
 
 /** A few ticks at powers of two: 1 KiB, 8 KiB, 64 KiB. */
 function byteLogTicks(min: number, max: number): { value: number }[] {
-  const first = Math.ceil(Math.log2(min));
-  const last = Math.floor(Math.log2(max));
-  const stride = Math.ceil((last - first + 1) / BYTE_TICKS_MAX);
-  const start = Math.ceil(first / stride) * stride;
+  const lowestPower = Math.ceil(Math.log2(min));
+  const highestPower = Math.floor(Math.log2(max));
+  const stride = Math.ceil((highestPower - lowestPower + 1) / BYTE_TICKS_MAX);
+  const start = Math.ceil(lowestPower / stride) * stride;
   const ticks: { value: number }[] = [];
-  for (let power = start; power <= last; power += stride) ticks.push({ value: 2 ** power });
+  for (let power = start; power <= highestPower; power += stride) ticks.push({ value: 2 ** power });
   return ticks;
 }
 
 /**
  * Ticks at powers of ten, with intermediate ticks if the axis spans three decades or fewer.
- * @param lastCount the last value of a sweep, such as 4 or 16. It gets a tick if the axis ends there and has room
+ * @param preferredEnd a value such as 16 that gets a tick although it is not round, if the axis ends there and has room
  */
-function logTicks(min: number, max: number, lastCount?: number): { value: number }[] {
+function logTicks(min: number, max: number, preferredEnd?: number): { value: number }[] {
   const ticks: { value: number }[] = [];
   const decades = Math.log10(max / min);
   const mantissas = decades > 3 ? [1] : decades > 2.2 ? [1, 3] : [1, 2, 5];
   for (let power = Math.floor(Math.log10(min)); 10 ** power <= max; power++) {
     for (const mantissa of mantissas) {
       const value = Number((mantissa * 10 ** power).toPrecision(3));
+      // The margins keep a tick that misses a bound only by a rounding error.
       if (value >= min * 0.999 && value <= max * 1.001) ticks.push({ value });
     }
   }
   const lastTick = ticks.at(-1)?.value ?? Infinity;
+  // A label needs about a seventh of the length of the axis.
   const hasRoomAtEnd = Math.log10(max / lastTick) > decades / 7;
-  if (max === lastCount && hasRoomAtEnd) ticks.push({ value: max });
+  if (max === preferredEnd && hasRoomAtEnd) ticks.push({ value: max });
   // Close sizes, such as 3,000 and 4,096, have no round number between them.
   return ticks.length > 0 ? ticks : [{ value: min }, { value: max }];
 }

@@ -1,6 +1,6 @@
 /**
- * Draws every chart of the page from its embedded model, and lets the keyboard move through its
- * points.
+ * Draws every chart of the page, and lets the keyboard move through its points. A chart is a <figure> that holds its
+ * data (the "model") as JSON in a [data-model] element. It has one plot, or one per panel, each on its own canvas.
  */
 import {
   BarController,
@@ -118,7 +118,10 @@ function mountChart(figure: HTMLElement): Mounted {
   return self;
 }
 
-/** Splits a chart into one model per panel, each with its own lines and circled points (`answers`). */
+/**
+ * The model of each plot of a chart. Only line charts have panels. A panel gets its own series, and those of the
+ * chart's `answers` (points that are circled because the report's headline refers to them) that lie on these series.
+ */
 function plotsOf(model: ChartModel): ChartModel[] {
   const panels = panelsOf(model);
   if (model.kind !== "lines" || panels.length === 0) return [model];
@@ -164,7 +167,7 @@ function configOf(model: ChartModel, theme: Theme, legend: HTMLElement): ChartCo
 function configOfKind(model: ChartModel, theme: Theme, legend: HTMLElement): ChartConfiguration {
   switch (model.kind) {
     case "lines":
-      return linesConfig(model, theme, (complete) => (legend.hidden = complete));
+      return linesConfig(model, theme, (allLabelsFit) => (legend.hidden = allLabelsFit));
     case "bars":
       return barsConfig(model, theme);
     case "dots":
@@ -173,8 +176,9 @@ function configOfKind(model: ChartModel, theme: Theme, legend: HTMLElement): Cha
       return forestConfig(model, theme);
     case "scatter":
       return scatterConfig(model, theme, {
-        lines: (complete) => (legend.hidden = complete),
-        points: (complete) => (byId(`${model.id}-names`).hidden = complete),
+        lines: (allLabelsFit) => (legend.hidden = allLabelsFit),
+        // The names of points have a legend of their own, a numbered list.
+        points: (allLabelsFit) => (byId(`${model.id}-names`).hidden = allLabelsFit),
       });
   }
 }
@@ -190,6 +194,15 @@ function seriesCountOf(model: ChartModel): number {
   return model.kind === "bars" ? model.parts.length : model.series.length;
 }
 
+/** A point as Chart.js identifies it: the index of its series, and its index in that series. */
+interface Cursor {
+  readonly datasetIndex: number;
+  readonly index: number;
+}
+
+/** The `index` of a cursor that selects no point. */
+const NO_POINT = -1;
+
 /** Keyboard navigation: left and right move along a series, up and down switch series, Escape deselects. */
 function walkByKeyboard(
   canvas: HTMLCanvasElement,
@@ -197,45 +210,77 @@ function walkByKeyboard(
   currentChart: () => Chart,
 ): void {
   const readout = byId(`${model.id}-reading`);
-  const isForest = model.kind === "forest";
   const seriesCount = seriesCountOf(model);
-  // An index of -1 means that no point is selected.
-  const cursor = { datasetIndex: 0, index: -1 };
-  /** Highlights the point in `active`, if there is one, and describes it for screen readers. */
-  const show = (active: { datasetIndex: number; index: number }[]): void => {
+  let cursor: Cursor = { datasetIndex: 0, index: NO_POINT };
+  /** Highlights a point and describes it for screen readers. Undefined clears the selection. */
+  const select = (point: Cursor | undefined): void => {
     const chart = currentChart();
-    chart.setActiveElements(active);
-    const element = active[0] && chart.getDatasetMeta(active[0].datasetIndex).data[active[0].index];
-    chart.tooltip?.setActiveElements(active, { x: element?.x ?? 0, y: element?.y ?? 0 });
-    chart.update("none");
-    const [xAxisOrRows, valueAxis] =
-      model.kind === "lines" || model.kind === "scatter"
-        ? [model.x, model.y]
-        : [isForest ? [] : model.rows, model.x];
-    readout.textContent =
-      active[0] === undefined ? "" : readPoint(chart, xAxisOrRows, valueAxis, active[0]);
+    highlight(chart, point);
+    readout.textContent = point === undefined ? "" : describePoint(chart, model, point);
   };
   canvas.addEventListener("keydown", (event) => {
-    const length = currentChart().data.datasets[cursor.datasetIndex]?.data.length ?? 0;
-    const moves: Record<string, () => void> = {
-      ArrowRight: () => (cursor.index = Math.min(length - 1, cursor.index + 1)),
-      ArrowLeft: () => (cursor.index = Math.max(0, cursor.index - 1)),
-      Home: () => (cursor.index = 0),
-      End: () => (cursor.index = length - 1),
-      ArrowDown: () => (cursor.datasetIndex = (cursor.datasetIndex + 1) % seriesCount),
-      ArrowUp: () => (cursor.datasetIndex = (cursor.datasetIndex + seriesCount - 1) % seriesCount),
-      Escape: () => (cursor.index = -1),
-    };
-    const key = isForest ? (FOREST_KEYS[event.key] ?? event.key) : event.key;
-    const move = moves[key];
-    if (move === undefined) return;
+    const chart = currentChart();
+    const key = model.kind === "forest" ? (FOREST_KEYS[event.key] ?? event.key) : event.key;
+    const moved = cursorAfterKey(key, cursor, chart, seriesCount);
+    if (moved === undefined) return;
     event.preventDefault();
-    move();
-    const newLength = currentChart().data.datasets[cursor.datasetIndex]?.data.length ?? 0;
-    if (key === "ArrowUp" || key === "ArrowDown") {
-      cursor.index = Math.max(0, Math.min(cursor.index, newLength - 1));
-    }
-    show(cursor.index < 0 || newLength === 0 ? [] : [{ ...cursor }]);
+    cursor = moved;
+    const isOnPoint = cursor.index !== NO_POINT && pointCountOf(chart, cursor.datasetIndex) > 0;
+    select(isOnPoint ? cursor : undefined);
   });
-  canvas.addEventListener("blur", () => show([]));
+  canvas.addEventListener("blur", () => select(undefined));
+}
+
+/** Where a key moves the cursor. Undefined if the key is not used for navigation. */
+function cursorAfterKey(
+  key: string,
+  { datasetIndex, index }: Cursor,
+  chart: Chart,
+  seriesCount: number,
+): Cursor | undefined {
+  const lastIndex = pointCountOf(chart, datasetIndex) - 1;
+  const nearestPointIn = (series: number): Cursor => ({
+    datasetIndex: series,
+    index: Math.max(0, Math.min(index, pointCountOf(chart, series) - 1)),
+  });
+  switch (key) {
+    case "ArrowRight":
+      return { datasetIndex, index: Math.min(lastIndex, index + 1) };
+    case "ArrowLeft":
+      return { datasetIndex, index: Math.max(0, index - 1) };
+    case "Home":
+      return { datasetIndex, index: 0 };
+    case "End":
+      return { datasetIndex, index: lastIndex };
+    case "ArrowDown":
+      return nearestPointIn((datasetIndex + 1) % seriesCount);
+    case "ArrowUp":
+      return nearestPointIn((datasetIndex + seriesCount - 1) % seriesCount);
+    case "Escape":
+      return { datasetIndex, index: NO_POINT };
+    default:
+      return undefined;
+  }
+}
+
+function pointCountOf(chart: Chart, datasetIndex: number): number {
+  return chart.data.datasets[datasetIndex]?.data.length ?? 0;
+}
+
+/** Shows a point and its tooltip as if the mouse were over it. Undefined removes the highlight. */
+function highlight(chart: Chart, point: Cursor | undefined): void {
+  const active = point === undefined ? [] : [{ ...point }];
+  chart.setActiveElements(active);
+  const element = point && chart.getDatasetMeta(point.datasetIndex).data[point.index];
+  chart.tooltip?.setActiveElements(active, { x: element?.x ?? 0, y: element?.y ?? 0 });
+  chart.update("none");
+}
+
+function describePoint(chart: Chart, model: ChartModel, point: Cursor): string {
+  if (model.kind === "lines" || model.kind === "scatter") {
+    return readPoint(chart, model.x, model.y, point);
+  }
+  // The other kinds draw their points in rows, with the values along the x axis.
+  const rowNames = model.kind === "forest" ? [] : model.rows;
+  return readPoint(chart, rowNames, model.x, point);
 }

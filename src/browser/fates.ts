@@ -1,4 +1,7 @@
-/** Paints the failure view: each node's state ("fate") at a given step, or its number of lost messages. */
+/**
+ * Paints the failure view of a trial, in which nodes are cells of a canvas. The colour shows either each node's state
+ * (one of FATES) at a given step, or its number of lost messages. A "step" is a time slot of the trial, from 1 to 255.
+ */
 import type { Losses } from "../records/run/record.js";
 import { inflate } from "./inflate.js";
 import { paintCells, pixel, RAMP, type CellLayout, type Raster, type Rgb } from "./raster.js";
@@ -19,13 +22,18 @@ const NEVER = 2;
 const CUT = 3;
 const DOWN = 4;
 
+/** Steps count from 1, so 0 is free to mark a node that was never informed, and the end of a list of steps. */
+const NO_STEP = 0;
+
 /** The unpacked data from which the view is painted. `raster` has the step at which each node was informed. */
 export interface Fates {
   readonly raster: Raster;
+  /** The trial's recorded failures: partitions, and the compressed form of `changes` and `lost`. */
   readonly losses: Losses | undefined;
   /**
    * One zero-terminated list per node, concatenated in node order: the steps at which the node went down and came up,
-   * alternately. Empty if no node could fail.
+   * alternately. Empty if no node could fail. For example, [3, 7, 0, 0, 5, 0] says that node 0 was down from step 3
+   * until step 7, that node 1 stayed up, and that node 2 went down for good at step 5.
    */
   readonly changes: Uint8Array;
   /** u8[nodes]: messages lost at the node; empty if they were not recorded. */
@@ -41,25 +49,31 @@ export async function loadFates(raster: Raster, losses: Losses | undefined): Pro
 /** Each node's state at a step, as an index into FATES. */
 export function fatesAt({ raster, losses, changes }: Fates, step: number): Uint8Array {
   const { steps } = raster;
-  const fates = new Uint8Array(steps.length);
-  for (let node = 0; node < fates.length; node++) {
-    // Step 0 means that the node was never informed.
+  const states = new Uint8Array(steps.length);
+  for (let node = 0; node < states.length; node++) {
     const informedAt = steps[node]!;
-    fates[node] = informedAt === 0 ? NEVER : informedAt > step ? WAITING : INFORMED;
+    if (informedAt === NO_STEP) states[node] = NEVER;
+    else states[node] = informedAt > step ? WAITING : INFORMED;
   }
   // Each partition cuts off the nodes `first` to `end - 1` during a range of steps.
   for (const { first, end, from, until } of losses?.cuts ?? []) {
-    if (step >= from && step < until) fates.fill(CUT, first, end);
+    if (step >= from && step < until) states.fill(CUT, first, end);
   }
+  markDownNodes(states, changes, step);
+  return states;
+}
+
+/** Sets the state of every node that is down at `step`. See `Fates.changes` for the format. */
+function markDownNodes(states: Uint8Array, changes: Uint8Array, step: number): void {
   let offset = 0;
   for (let node = 0; offset < changes.length; node++) {
     let isDown = false;
-    for (let change = changes[offset++]!; change !== 0; change = changes[offset++]!) {
-      if (change <= step) isDown = !isDown;
+    for (; changes[offset] !== NO_STEP; offset++) {
+      if (changes[offset]! <= step) isDown = !isDown;
     }
-    if (isDown) fates[node] = DOWN;
+    offset++; // Skip the end marker of this node's list.
+    if (isDown) states[node] = DOWN;
   }
-  return fates;
 }
 
 /** Paints the node states at a step, and returns the number of nodes in each state. */

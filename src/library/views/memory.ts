@@ -1,7 +1,10 @@
 /**
- * The memory of a peer sampling service. One block holds the context, scratch space, liveness bits and view rows. SCAMP
- * also allocates list chunks on demand. The layouts are defined in assembly/views.
- * The context holds the kernels' settings, and a row holds one node's view. SCAMP's views are linked lists of chunks.
+ * The WebAssembly memory of a peer sampling service, shared with the kernels in assembly/views. It is one block:
+ *
+ *     context | scratch space | one liveness bit per node | one row per node
+ *
+ * The context is an array of u32 words with the kernels' settings. A row holds one node's view, its list of peers.
+ * SCAMP's views have no size limit, so they are linked lists of fixed-size chunks, which are allocated separately.
  */
 import {
   AGES_OFFSET,
@@ -24,9 +27,16 @@ import {
 import type { Workspace } from "../../shared/kernels/workspace.js";
 import type { ViewSettings } from "./options.js";
 
-/** Size of a node's list headers, and the number of values per chunk. See assembly/views/lists.ts. */
-const LISTS_BYTES = 16;
-const CHUNK_VALUES = 15;
+/** A SCAMP row holds only the headers of the node's two linked lists. See assembly/views/lists.ts. */
+const SCAMP_ROW_BYTES = 16;
+const IDS_PER_CHUNK = 15;
+/** A HyParView row starts with two u32 words: the sizes of its active and its passive view. */
+const HYPARVIEW_HEADER_BYTES = 8;
+const ID_BYTES = 4;
+const AGE_BYTES = 2;
+const VECTOR_BYTES = 16;
+/** The liveness bits are padded to a multiple of this size, so that the rows after them stay aligned. */
+const ALIGNMENT_BYTES = 128;
 
 export interface RowLayout {
   readonly rowBytes: number;
@@ -43,19 +53,21 @@ export interface Region {
 
 /** The layout of one node's row: ids, then ages, each padded to whole SIMD vectors. */
 export function rowLayout({ protocol, view, parameters }: ViewSettings): RowLayout {
-  if (protocol === "scamp") return { rowBytes: LISTS_BYTES, slots: 0, agesOffset: 0 };
+  if (protocol === "scamp") return { rowBytes: SCAMP_ROW_BYTES, slots: 0, agesOffset: 0 };
+  const idsPerVector = VECTOR_BYTES / ID_BYTES;
   if (protocol === "hyparview") {
-    const [active = 0, passive = 0] = parameters;
-    // Two words with the sizes of both views precede the ids, which are looked up four at a time.
-    const slots = roundUp(active + passive, 4);
-    return { rowBytes: roundUp(4 * (2 + slots), 16), slots, agesOffset: 0 };
+    const [activeSize = 0, passiveSize = 0] = parameters;
+    const slots = roundUp(activeSize + passiveSize, idsPerVector);
+    const rowBytes = roundUp(HYPARVIEW_HEADER_BYTES + ID_BYTES * slots, VECTOR_BYTES);
+    return { rowBytes, slots, agesOffset: 0 };
   }
-  // An id takes 4 bytes and an age 2, so a vector holds four ids or eight ages.
-  const slots = roundUp(view, 4);
-  return { rowBytes: 4 * slots + 2 * roundUp(view, 8), slots, agesOffset: 4 * slots };
+  const slots = roundUp(view, idsPerVector);
+  const idsBytes = ID_BYTES * slots;
+  const agesBytes = roundUp(AGE_BYTES * view, VECTOR_BYTES);
+  return { rowBytes: idsBytes + agesBytes, slots, agesOffset: idsBytes };
 }
 
-/** Values for the context, the array of u32 words from which the kernels read their settings and addresses. */
+/** Values to write into the context, each with the index of its word. The imported constants name those indexes. */
 export type ContextWords = readonly (readonly [word: number, value: number])[];
 
 /** The words of the context that describe the rows, and the parameters of the protocol. */
@@ -66,6 +78,7 @@ export function rowWords(settings: ViewSettings): ContextWords {
     [AGES_OFFSET, agesOffset],
     [VIEW, settings.view],
     [SLOTS, slots],
+    // The protocol's parameters go into consecutive words, of which P0 is the first.
     ...settings.parameters.map((value, index) => [P0 + index, value] as const),
   ];
 }
@@ -75,6 +88,7 @@ export class ViewMemory {
   /** The address of the context, which `word` and `setWord` access. */
   readonly context: number;
   readonly layout: RowLayout;
+  /** The object to which the workspace assigns all allocations, so that they can be released together. */
   readonly #owner: object;
   readonly #aliveAt: number;
   readonly rows: Region;
@@ -85,7 +99,7 @@ export class ViewMemory {
     this.space = space;
     this.#owner = owner;
     this.layout = rowLayout(settings);
-    const aliveBytes = roundUp(nodesMax / 8, 128);
+    const aliveBytes = roundUp(nodesMax / 8, ALIGNMENT_BYTES);
     const contextBytes = 4 * CONTEXT_WORDS;
     const rowsBytes = nodesMax * this.layout.rowBytes;
     this.context = space.allocate(owner, contextBytes + SCRATCH_BYTES + aliveBytes + rowsBytes);
@@ -100,7 +114,7 @@ export class ViewMemory {
       [ROWS_AT, this.rows.at],
       ...rowWords(settings),
     ];
-    for (const [word, value] of words) this.setWord(word, value);
+    for (const [index, value] of words) this.setWord(index, value);
   }
 
   word(index: number): number {
@@ -128,22 +142,28 @@ export class ViewMemory {
     else u32[word]! &= ~bit;
   }
 
-  /** Adds capacity for `values` values in lists. The remaining old capacity stays usable. */
+  /**
+   * Allocates a region of chunks with room for at least `values` more ids in SCAMP's lists. The kernels find available
+   * chunks through three words of the context:
+   * - CHUNK_NEXT: the address of the first chunk of the newest region that has never been used;
+   * - CHUNK_FREE: the head of the free list, in which each chunk starts with the address of the next;
+   * - CHUNKS_LEFT: the number of available chunks of both kinds.
+   */
   addChunks(values: number): void {
-    const chunks = Math.max(1024, Math.ceil(values / CHUNK_VALUES));
-    const region = { bytes: chunks * CHUNK_BYTES, at: 0 };
-    region.at = this.space.allocate(this.#owner, region.bytes);
-    const last = this.#chunkRegions.at(-1);
-    if (last !== undefined) {
-      // Move the unused chunks of the previous region to the free list. A chunk's first word links to the next.
-      const end = last.at + last.bytes;
+    const chunks = Math.max(1024, Math.ceil(values / IDS_PER_CHUNK));
+    const bytes = chunks * CHUNK_BYTES;
+    const at = this.space.allocate(this.#owner, bytes);
+    const previous = this.#chunkRegions.at(-1);
+    if (previous !== undefined) {
+      // CHUNK_NEXT is about to leave the previous region, so move that region's unused chunks to the free list.
+      const end = previous.at + previous.bytes;
       for (let chunk = this.word(CHUNK_NEXT); chunk < end; chunk += CHUNK_BYTES) {
         this.space.u32[chunk >>> 2] = this.word(CHUNK_FREE);
         this.setWord(CHUNK_FREE, chunk);
       }
     }
-    this.#chunkRegions.push(region);
-    this.setWord(CHUNK_NEXT, region.at);
+    this.#chunkRegions.push({ bytes, at });
+    this.setWord(CHUNK_NEXT, at);
     this.setWord(CHUNKS_LEFT, this.word(CHUNKS_LEFT) + chunks);
   }
 

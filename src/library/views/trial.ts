@@ -40,6 +40,14 @@ export interface OverlayTrial {
   readonly bytesPerNode: number;
 }
 
+/** What one variant found. `measurements` and `healing` are empty if it did not measure the graph. */
+interface VariantResult extends OverlayVariant {
+  readonly measurements: OverlayTrial["looks"];
+  readonly healing: readonly HealingStep[];
+  readonly survivors: number;
+  readonly bytesPerNode: number;
+}
+
 /** Maximum number of measured rounds. It is lower above MANY_NODES, where each measurement takes seconds. */
 const MEASUREMENTS_MAX = 30;
 const LARGE_MEASUREMENTS_MAX = 12;
@@ -62,52 +70,69 @@ export function pathSourcesOf(nodes: number): number {
 
 /** @throws InputError for settings that the service refuses */
 export function runOverlay(plan: OverlayPlan): OverlayTrial {
-  const { settings, nodes, seed } = plan;
-  // The first variant fills in these four results. The others add only their digests and times.
-  const measurements: [number, ViewMeasures][] = [];
-  const healing: HealingStep[] = [];
-  let bytesPerNode = 0;
-  let survivors = 0;
-  const variants = plan.backends.map((backend, index) => {
-    const report = (step: string): void => plan.onStep?.(backend, step);
-    const isMeasured = index === 0;
-    report("start");
-    const service = new PeerSamplingService({ ...settings, nodes, seed, backend });
-    try {
-      const variant = runVariant(plan, service, report, isMeasured ? measurements : undefined);
-      if (isMeasured) {
-        healing.push(...variant.healing);
-        // The nodes that are still live after the crash are the survivors.
-        ({ bytesPerNode, liveNodes: survivors } = service);
-      }
-      return { backend, digests: variant.digests, elapsedMs: variant.elapsedMs };
-    } finally {
-      service.dispose();
-    }
-  });
-  return { arms: variants, looks: measurements, healing, survivors, bytesPerNode };
+  const results = plan.backends.map((backend, index) =>
+    runVariant(plan, backend, { measuresGraph: index === 0 }),
+  );
+  const [first] = results;
+  return {
+    arms: results.map(({ backend, digests, elapsedMs }) => ({ backend, digests, elapsedMs })),
+    looks: first?.measurements ?? [],
+    healing: first?.healing ?? [],
+    survivors: first?.survivors ?? 0,
+    bytesPerNode: first?.bytesPerNode ?? 0,
+  };
 }
 
-/**
- * Runs the rounds, the crash and the healing rounds on one backend.
- * @param measurements the list to which the graph measurements before the crash are appended. Pass undefined for a
- * variant that does not measure the graph; the returned `healing` is then empty too.
- */
+/** A variant in progress. */
+interface RunningVariant {
+  readonly service: PeerSamplingService;
+  readonly measuresGraph: boolean;
+  /** Announces the next step to the plan's `onStep`. */
+  readonly report: (step: string) => void;
+}
+
 function runVariant(
-  { nodes, rounds, crash, healRounds, now }: OverlayPlan,
-  service: PeerSamplingService,
-  report: (step: string) => void,
-  measurements: [number, ViewMeasures][] | undefined,
-): Omit<OverlayVariant, "backend"> & { readonly healing: readonly HealingStep[] } {
+  plan: OverlayPlan,
+  backend: BackendName,
+  { measuresGraph }: { readonly measuresGraph: boolean },
+): VariantResult {
+  const { settings, nodes, seed } = plan;
+  const report = (step: string): void => plan.onStep?.(backend, step);
+  report("start");
+  const service = new PeerSamplingService({ ...settings, nodes, seed, backend });
+  try {
+    const variant = { service, measuresGraph, report };
+    const { elapsedMs, measurements } = runUntilCrash(plan, variant);
+    const digestBeforeCrash = service.digest();
+    const healing = plan.crash > 0 ? crashAndHeal(plan, variant) : [];
+    return {
+      backend,
+      digests: [digestBeforeCrash, service.digest()],
+      elapsedMs,
+      measurements,
+      healing,
+      survivors: service.liveNodes,
+      bytesPerNode: service.bytesPerNode,
+    };
+  } finally {
+    service.dispose();
+  }
+}
+
+/** Times the rounds before the crash, and measures the graph between them. */
+function runUntilCrash(
+  { nodes, rounds, now }: OverlayPlan,
+  { service, measuresGraph, report }: RunningVariant,
+): Pick<VariantResult, "elapsedMs" | "measurements"> {
   const measuredRounds = new Set(
     roundsToMeasure(rounds, nodes > MANY_NODES ? LARGE_MEASUREMENTS_MAX : MEASUREMENTS_MAX),
   );
+  const measurements: [number, ViewMeasures][] = [];
   const measureAfter = (round: number): void => {
-    if (measurements === undefined || !measuredRounds.has(round)) return;
+    if (!measuresGraph || !measuredRounds.has(round)) return;
     report(`measures after round ${round}`);
     measurements.push([round, service.measures({ pathSources: pathSourcesOf(nodes) })]);
   };
-  // Before the crash: time the rounds, and measure the graph between them.
   let elapsedMs = 0;
   measureAfter(0);
   for (let round = 1; round <= rounds; round++) {
@@ -117,18 +142,21 @@ function runVariant(
     elapsedMs += now() - start;
     measureAfter(round);
   }
-  const digestBeforeCrash = service.digest();
+  return { elapsedMs, measurements };
+}
+
+/** Crashes a share of the nodes and runs the healing rounds. Returns the state of the links after each, if measured. */
+function crashAndHeal(
+  { crash, healRounds }: OverlayPlan,
+  { service, measuresGraph, report }: RunningVariant,
+): HealingStep[] {
   const reportHealing = (round: number): void => report(`crash, round ${round} of ${healRounds}`);
-  let healing: readonly HealingStep[] = [];
-  // Both branches crash the same nodes and run the same rounds. Only the first measures how the links heal.
-  if (crash > 0 && measurements !== undefined) {
-    healing = service.healing(crash, healRounds, reportHealing);
-  } else if (crash > 0) {
-    service.kill(crash);
-    for (let round = 1; round <= healRounds; round++) {
-      reportHealing(round);
-      service.run(1);
-    }
+  if (measuresGraph) return service.healing(crash, healRounds, reportHealing);
+  // This kills the same nodes and runs the same rounds as `service.healing`, without its measurements.
+  service.kill(crash);
+  for (let round = 1; round <= healRounds; round++) {
+    reportHealing(round);
+    service.run(1);
   }
-  return { digests: [digestBeforeCrash, service.digest()], elapsedMs, healing };
+  return [];
 }
