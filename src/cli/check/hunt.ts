@@ -1,6 +1,6 @@
 /**
- * Implements `hearsay hunt`: turns flags into hunt options, and the result into text and an exit
- * code.
+ * Implements `hearsay hunt`, which runs random cases (settings, faults and a seed) and shrinks each failing case to a
+ * small one. This file turns flags into hunt options, and the result into text and an exit code.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { HuntResult } from "../../records/hunt/record.js";
@@ -30,6 +30,7 @@ const EXITS = { passed: EXIT.fine, undecided: EXIT.undecided, failed: EXIT.wrong
 /** The minimum wall-clock time between progress updates. */
 const PROGRESS_INTERVAL_MS = 200;
 
+/** @param name the code under test: a built-in protocol, or the path of a protocol folder or a program */
 export async function runHunt(name: string, flags: CheckFlags, context: Context): Promise<Result> {
   const options: HuntOptions = {
     seed: seedOf(flags, context),
@@ -46,14 +47,16 @@ export async function runHunt(name: string, flags: CheckFlags, context: Context)
   checkWritable(name, flags);
   const result = await context.watch(async (watched) => {
     const { signal } = watched;
-    // `withKeptFirst` passes in the options (`kept`) that make the search run the saved failing cases first.
-    const search: Parameters<typeof withKeptFirst>[2] = (kept) => {
-      const searchOptions = { ...options, ...kept, signal };
+    const search = (keptOptions: Partial<HuntOptions>): Promise<HuntResult> => {
+      const searchOptions = { ...options, ...keptOptions, signal };
       return flags.queue === undefined
         ? huntIn(name, protocol, searchOptions)
         : huntOnRunners(flags.queue, name, protocol, searchOptions, context);
     };
-    return withKeptFirst(name, flags.keep === true, search, progressOf(watched, context));
+    // "Kept" cases are failures that --keep has saved in a file. `withKeptFirst` reads them, and calls `search` with
+    // extra options that make it run them before any random case.
+    const keepsNewFailures = flags.keep === true;
+    return withKeptFirst(name, keepsNewFailures, search, progressPrinter(watched, context));
   });
   return { ...(await huntPages(result, protocol.id, flags, context)), ...verdictOf(result) };
 }
@@ -87,6 +90,7 @@ async function huntOnRunners(
   const { engineName } = await import("../../simulator/queue/jobs.js");
   const { Sender } = await import("../../simulator/queue/sender.js");
   const { wasmHash } = await environment();
+  // `asSender` stays connected to the queue's database while the callback runs. The `Sender` submits jobs to it.
   return asSender(url, { wasmHash, note, signal: options.signal }, async (database) => {
     const sender = new Sender(database, engineName(wasmHash), note);
     const runners = new QueuedCases(sender, `a case of ${protocol.id}`);
@@ -98,13 +102,15 @@ async function huntOnRunners(
   });
 }
 
-function progressOf({ progress }: Watched, { clock }: Context): HuntOptions["onEvent"] {
+/** Creates a listener that prints the events of a hunt, and keeps a status line with the counts so far. */
+function progressPrinter({ progress }: Watched, { clock }: Context): HuntOptions["onEvent"] {
   let shownAt = clock();
   let failures = 0;
   return (event) => {
     if (event.kind === "found") {
       failures++;
-      // `law` is the name of the failed property.
+      // A liveness property (`law`) that misses its deadline is first reported as "stuck": it never becomes true.
+      // A longer trial may yet show that it is only slow, so for now the title just says "late".
       const { kind, law } = event.finding;
       const title =
         kind === "stuck" ? `${JSON.stringify(law)} is late` : failureTitle(event.finding);

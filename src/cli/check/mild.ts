@@ -6,61 +6,88 @@ import { plural } from "../../report/format.js";
 import { wrapped } from "../../report/formats/text-table.js";
 import { TrialFailure, inLines } from "../../shared/errors.js";
 import { mergeNotes, nodeNoteLines, type NodeNotes } from "../../shared/node-notes.js";
-import { FailedCase } from "../../simulator/hunt/mild.js";
+import { FailedCase, type ChecksDone } from "../../simulator/hunt/mild.js";
 import type { MetamorphicWarning } from "../../simulator/run/metamorphic/warnings.js";
 import { openProtocol } from "../../simulator/run/suite.js";
 import type { Context } from "../frame/context.js";
 import { jsonText, type Result } from "../frame/result.js";
 import { casesOf, MILD_CASES, seedOf, type CheckFlags } from "./flags.js";
 
+/** The inputs of a check, and the caveats that it collected. Both verdicts report them. */
+interface CheckRun {
+  /** The protocol as the user named it. */
+  readonly name: string;
+  readonly protocolId: string;
+  readonly seed: number;
+  readonly cases: number;
+  /** Caveats about the simulated nodes: they called an unsupported API, or a supervisor restarted them. */
+  readonly notes: NodeNotes;
+}
+
 export async function runMild(name: string, flags: CheckFlags, context: Context): Promise<Result> {
   const cases = casesOf(flags) ?? MILD_CASES;
   const seed = seedOf(flags, context);
   const { checkProtocol } = await context.checker();
   const protocol = await openProtocol(name);
+  const inputs = { name, protocolId: protocol.id, seed, cases };
   let notes: NodeNotes = {};
-  const onNotes = (more: NodeNotes): void => void (notes = mergeNotes([notes, more]));
+  const onNotes = (more: NodeNotes): void => {
+    notes = mergeNotes([notes, more]);
+  };
   try {
-    // `faulty` counts the cases with faults. `faster` is a built-in model whose fast path this protocol could use.
-    const {
-      faulty,
-      faster,
-      warnings = [],
-    } = await checkProtocol(protocol, { seed, cases, onNotes });
-    const caseCounts = `${cases} ${cases === 1 ? "case" : "cases"}, ${faulty} with faults`;
-    const warningCount =
-      warnings.length === 0 ? "" : `, with ${plural(warnings.length, "warning")}`;
-    const headline = `${protocol.id} passed ${caseCounts} (--seed ${seed})${warningCount}`;
-    const lines = [
-      headline,
-      ...nodeNoteLines(notes).map((line) => wrapped(printable(line))),
-      ...warnings.flatMap(warningLines),
-      ...(faster ? fastPathHintLines(faster) : []),
-    ];
-    const facts = { subject: name, seed, verdict: "passed", cases, faulty, warnings, ...notes };
-    return { summary: () => lines.join("\n"), json: () => jsonText(facts) };
+    const done = await checkProtocol(protocol, { seed, cases, onNotes });
+    return passedResult({ ...inputs, notes }, done);
   } catch (error) {
     if (!(error instanceof FailedCase)) throw error;
-    const checkArgs = ["check", name, "--seed", String(error.seed), "--cases", "1"];
-    // Repeat the failure with a replay command if the error has one, or else by checking only that case.
-    const repeatArgs = error.replay ?? checkArgs;
-    const suggestsMicroscope = flags.microscope !== true && repeatArgs === checkArgs;
-    const exit = inLines(TrialFailure, [
-      `${protocol.id} ${error.isError ? "fails" : "violates an invariant"}: ${error.law}`,
-      ...nodeNoteLines(notes),
-      `with: ${error.given}`,
-      `repeat: ${commandText(repeatArgs)}`,
-      ...(suggestsMicroscope ? ["add --microscope to see every message"] : []),
-    ]);
-    const failure = { message: error.law, settings: error.settings, repeat: repeatArgs };
-    const json = (): string =>
-      jsonText({ subject: name, seed, verdict: "failed", failure, ...notes });
-    if (flags.microscope !== true) return { json, exit };
-    // Add the microscope page, which shows every message of the failed case.
-    const { caseResult } = await import("../run/microscope.js");
-    const command = commandText([...checkArgs, "--microscope"]);
-    return { ...(await caseResult(error.settings, flags.out, command, context)), json, exit };
+    return failedResult({ ...inputs, notes }, error, flags, context);
   }
+}
+
+function passedResult(
+  { name, protocolId, seed, cases, notes }: CheckRun,
+  { faulty, faster: fasterModel, warnings = [] }: ChecksDone,
+): Result {
+  const caseCounts = `${cases} ${cases === 1 ? "case" : "cases"}, ${faulty} with faults`;
+  const warningCount = warnings.length === 0 ? "" : `, with ${plural(warnings.length, "warning")}`;
+  const lines = [
+    `${protocolId} passed ${caseCounts} (--seed ${seed})${warningCount}`,
+    ...nodeNoteLines(notes).map((line) => wrapped(printable(line))),
+    ...warnings.flatMap(warningLines),
+  ];
+  if (fasterModel) lines.push(...fastPathHintLines(fasterModel));
+  const facts = { subject: name, seed, verdict: "passed", cases, faulty, warnings, ...notes };
+  return { summary: () => lines.join("\n"), json: () => jsonText(facts) };
+}
+
+async function failedResult(
+  { name, protocolId, seed, notes }: CheckRun,
+  failedCase: FailedCase,
+  flags: CheckFlags,
+  context: Context,
+): Promise<Result> {
+  const { law: message, settings, given: relevantSettingsJson, replay: replayArgs } = failedCase;
+  const singleCheckArgs = ["check", name, "--seed", String(failedCase.seed), "--cases", "1"];
+  // A failure that was found by comparing several trials has no replay. Checking its case again repeats it.
+  const repeatArgs = replayArgs ?? singleCheckArgs;
+  const lines = [
+    `${protocolId} ${failedCase.isError ? "fails" : "violates an invariant"}: ${message}`,
+    ...nodeNoteLines(notes),
+    `with: ${relevantSettingsJson}`,
+    `repeat: ${commandText(repeatArgs)}`,
+  ];
+  if (flags.microscope !== true && replayArgs === undefined)
+    lines.push("add --microscope to see every message");
+  // An error in a result's `exit` is thrown after everything else is written and printed.
+  const exit = inLines(TrialFailure, lines);
+  const failure = { message, settings, repeat: repeatArgs };
+  const json = (): string =>
+    jsonText({ subject: name, seed, verdict: "failed", failure, ...notes });
+  if (flags.microscope !== true) return { json, exit };
+
+  // Add the microscope page, which shows every message of the failed case.
+  const { caseResult } = await import("../run/microscope.js");
+  const command = commandText([...singleCheckArgs, "--microscope"]);
+  return { ...(await caseResult(settings, flags.out, command, context)), json, exit };
 }
 
 /** A warning that a harmless change of the settings affected the measures. */
@@ -72,6 +99,10 @@ function warningLines({ claim, difference, settings }: MetamorphicWarning): stri
   ];
 }
 
+/**
+ * Suggests the fast path of a built-in model that behaved like the checked protocol. A protocol that declares
+ * `bitRounds` has its rounds computed on bit sets.
+ */
 function fastPathHintLines({ id, bitRounds }: Protocol): string[] {
   const { push, pull } = bitRounds!;
   return [

@@ -26,6 +26,7 @@ export interface StoredTimes extends ForeignRun {
  * @throws InputError, one line
  */
 export function loadTimes(path: string): StoredTimes {
+  // A folder can only hold the results of another tool (Criterion.rs). `loadForeign` also reports a missing path.
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return loadForeign(path);
   const text = readRecordText(path);
   const kind = kindOf(text);
@@ -44,8 +45,9 @@ export function loadTimes(path: string): StoredTimes {
 function kindOf(text: string): unknown {
   // A timing record (kind "measure") is JSON Lines: it starts with `{"`, and its first line has the kind. Other records
   // are one indented JSON value, with a line break after the `{`, and are parsed whole.
-  const end = text.startsWith('{"') ? text.indexOf("\n") : -1;
-  return mappingIn(end < 0 ? text : text.slice(0, end))?.["kind"];
+  const isJsonLines = text.startsWith('{"');
+  const firstValue = isJsonLines ? text.split("\n", 1)[0]! : text;
+  return mappingIn(firstValue)?.["kind"];
 }
 
 /** Takes one sample per round. A benchmark that ran at several sizes gets the size appended to its name. */
@@ -64,14 +66,18 @@ function timesOfBenchRecord(
   return timesOf(path, "hearsay bench", { createdAt, environment, benches });
 }
 
-/** Takes the head's ("B") times. Includes the canaries (control benchmarks), which show how the machines differ. */
+/**
+ * Takes one sample per round: the median time of the head, which the record calls side "B". Includes the canaries
+ * (control benchmarks), which show how the machines differ.
+ */
 function timesOfTimingRecord(path: string, { header, rows }: TimingRecord): StoredTimes {
   const benches = rows
     .filter(({ unit, rounds }) => unit.startsWith("ns") && rounds.length > 0)
     .map((row) => {
-      // Omit the extra rounds that confirm a slowdown. Each timed block gives one sample: its median.
+      // Omit the extra rounds that were run to confirm a slowdown.
       const rounds = row.rounds.filter(({ confirms }) => !confirms);
-      return fromSamples(rowName(row), blocksOfSide({ ...row, rounds }, "B").map(median));
+      const headTimesByRound = blocksOfSide({ ...row, rounds }, "B");
+      return fromSamples(rowName(row), headTimesByRound.map(median));
     });
   return timesOf(path, "paired measuring", { ...header, benches });
 }

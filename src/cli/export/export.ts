@@ -1,4 +1,7 @@
-/** The work of `hearsay export`: the times of a record in the format of another service. */
+/**
+ * The work of `hearsay export`. It reads a timing record, which compares a base version with a head version, and
+ * writes the head's times in the format of a service that tracks benchmarks.
+ */
 import { plural } from "../../report/format.js";
 import { InputError } from "../../shared/errors.js";
 import { renderBencher, renderGithubAction } from "../../report/documents/foreign/exchange.js";
@@ -31,6 +34,7 @@ export function runExport(file: string, flags: ExportFlags, context: Context): R
   const { text, omitted, untimed } = FORMATS[formatKeys[0]!](record);
   if (omitted > 0)
     context.note(`omitted ${plural(omitted, "result")} without a timing for the head`);
+  // `hearsay gate` first counts the work that a benchmark does, and skips timing it if base and head do the same.
   if (untimed > 0) {
     context.stderr.write(
       `  ${plural(untimed, "benchmark")} had equal work counts and no timing: use gate --no-count to time everything\n`,
