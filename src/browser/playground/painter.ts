@@ -2,17 +2,21 @@
  * Paints one frame of a recorded trial (a Film) on a canvas: the map, the messages in flight and the nodes. A "dot" is
  * a drawn node, of which large networks have only a sample. Its position is `xy[2 * dot]`, `xy[2 * dot + 1]`.
  */
-import { coastLines, type Line } from "../map.js";
+import { coastLines, type Line, type Size } from "../map.js";
 import { BACKGROUND, cssColour, pixel, rampColour, type Rgb } from "../raster.js";
 import { RAMP_FIRST, RAMP_STEPS, STATE, type Film, type Messages } from "./jobs.js";
 import { mapPoint, positionsOf, type Positions } from "./positions.js";
 
-/** Colours indexed by STATE. As in a report, the picture is dark in both themes. */
+/**
+ * Colours indexed by STATE, the code for what a dot shows: `waiting` (nothing yet), `down` (crashed), `paused`, or a
+ * protocol state such as alive (`good`), suspected (`doubt`) or dead (`bad`). The picture is dark in both themes.
+ */
 // prettier-ignore
 const STATE_COLOURS: readonly Rgb[] = [
   [62, 71, 90], [255, 107, 92], [63, 195, 155], [255, 204, 77], [255, 128, 112],
   [108, 160, 230], [220, 143, 207], [111, 211, 223], [200, 205, 215], [160, 168, 177],
 ];
+/** The colour of every code. Codes from RAMP_FIRST up show a numeric value, as a position on a colour gradient. */
 const COLOURS = Array.from({ length: RAMP_FIRST + RAMP_STEPS }, (_, state) =>
   state < RAMP_FIRST
     ? (STATE_COLOURS[state] ?? BACKGROUND)
@@ -21,6 +25,7 @@ const COLOURS = Array.from({ length: RAMP_FIRST + RAMP_STEPS }, (_, state) =>
 /** Colour for crashed nodes when there are many. It is dim, so that live nodes stand out. */
 const MANY_DOWN_COLOUR: Rgb = [112, 48, 48];
 export const TIMER_COLOUR = "#d5dbe3";
+/** One colour per kind of message. All further kinds share the last colour. */
 const KIND_COLOURS = ["#8ec5ff", "#ffd98a", "#e3a6e0", "#7fe3c4", "#ffab7a", "#c3b5ff", "#d5dbe3"];
 
 /** Up to this many crashed nodes are drawn as large white crosses. */
@@ -29,12 +34,17 @@ const FEW_DOWN_MAX = 8;
 const CIRCLES_MAX = 6000;
 const MESSAGES_IN_SIGHT_MAX = 1500;
 /** How long a node glows after a state change, as a fraction of the film's duration. */
-const GLOW = 0.035;
+const GLOW_SHARE = 0.035;
 /** Minimum displayed flight time of a message, as a fraction of the film's duration. */
 const FLIGHT_MIN_SHARE = 0.02;
 /** Fade-out time of a message's trail, as a multiple of the minimum flight time. */
-const FADE = 1.5;
-/** Up to this many nodes, every pair is joined by a faint line. */
+const FADE_OUT_FACTOR = 1.5;
+/** The fraction of the way to its receiver at which a lost message stops. */
+const LOST_AT_SHARE = 0.7;
+/** Up to this many messages on screen are fully opaque. More are drawn fainter, so that they do not hide the nodes. */
+const OPAQUE_MESSAGES_MAX = 64;
+const NOTE_LINE_HEIGHT = 15;
+/** Up to this many nodes, every pair is joined by a faint line (a chord of the ring that they form). */
 const CHORDS_DOTS_MAX = 12;
 /** `addShape` chooses the shape by state. Glows and message tips borrow the shapes of these states. */
 const CIRCLE = STATE.good;
@@ -48,6 +58,7 @@ export function kindColour(kind: number): string {
   return KIND_COLOURS[Math.min(kind, KIND_COLOURS.length - 1)]!;
 }
 
+/** The world's coastlines, decoded once for all painters. */
 let coast: Promise<Line[]> | undefined;
 
 export class Painter {
@@ -84,8 +95,10 @@ export class Painter {
     const { states, times, layout, until } = this.film;
     const { sent = [], kinds = [] } = this.messages ?? {};
     const firstOfLastKind = sent.find(({ kind }) => kind === kinds.length - 1);
-    if (firstOfLastKind !== undefined)
-      return firstOfLastKind.at + 0.6 * FLIGHT_MIN_SHARE * this.#duration;
+    if (firstOfLastKind !== undefined) {
+      const timeToMidFlight = 0.6 * FLIGHT_MIN_SHARE * this.#duration;
+      return firstOfLastKind.at + timeToMidFlight;
+    }
     if (layout.kind === "map") return until;
     const finalStates = states.at(-1)!;
     const shareNeeded = layout.kind === "zones" ? 0.8 : 0.2;
@@ -130,7 +143,7 @@ export class Painter {
     const isOver = time >= this.film.until;
     if (!isOver) this.#paintMessages(time, positions);
     // A dot glows if its state differs from this slightly earlier one.
-    const before = isOver ? states : this.statesAt(time - GLOW * this.#duration);
+    const before = isOver ? states : this.statesAt(time - GLOW_SHARE * this.#duration);
     if (!isMany) this.#paintCircles(positions, states, before);
     ctx.font = "12px system-ui, sans-serif";
     ctx.fillStyle = "#a0a8b1";
@@ -149,8 +162,9 @@ export class Painter {
   #paintTimers(time: number, { xy, radius }: Positions, states: Uint8Array): void {
     const { timers = [], times } = this.film;
     const ctx = this.#ctx;
-    const spans = timers.flatMap((ends, at) => ends.map((end) => end - times[at]!));
-    const longest = Math.max(0, ...spans.filter(Number.isFinite));
+    // `timers[frame][dot]` is the time at which the dot's timer ends, or Infinity if none is set.
+    const timesLeft = timers.flatMap((ends, frame) => ends.map((end) => end - times[frame]!));
+    const longest = Math.max(0, ...timesLeft.filter(Number.isFinite));
     ctx.strokeStyle = TIMER_COLOUR;
     ctx.lineWidth = 3;
     ctx.lineCap = "butt";
@@ -164,7 +178,7 @@ export class Painter {
     }
   }
 
-  /** Draws each node's caption. In the plain layout a few nodes form a ring, and captions go on its outside. */
+  /** Draws each node's note, such as "term 2". Only the plain layout shows notes: outside its ring of nodes. */
   #paintNotes(time: number, { xy, radius }: Positions): void {
     const ctx = this.#ctx;
     if (this.film.layout.kind !== "plain") return;
@@ -175,16 +189,16 @@ export class Painter {
       const lines = note.split("\n");
       const widthNeeded =
         radius + 14 + Math.max(...lines.map((line) => ctx.measureText(line).width));
-      // A node in the right half has its caption on the right, if it fits there. A node in the left half has it on the
-      // right only if it does not fit on the left, as on a narrow screen.
-      const isRight = x >= width / 2 - 1 ? x + widthNeeded < width : x - widthNeeded < 0;
-      ctx.textAlign = isRight ? "left" : "right";
+      const isInRightHalf = x >= width / 2 - 1;
+      const fitsOnRight = x + widthNeeded < width;
+      const overflowsOnLeft = x - widthNeeded < 0;
+      // A note moves to the inside of the ring if it does not fit outside, as on a narrow screen.
+      const goesOnRight = isInRightHalf ? fitsOnRight : overflowsOnLeft;
+      ctx.textAlign = goesOnRight ? "left" : "right";
+      const textX = x + (goesOnRight ? 1 : -1) * (radius + 12);
+      const middleRow = (lines.length - 1) / 2;
       for (const [row, line] of lines.entries()) {
-        ctx.fillText(
-          line,
-          x + (isRight ? 1 : -1) * (radius + 12),
-          y + 15 * (row - (lines.length - 1) / 2),
-        );
+        ctx.fillText(line, textX, y + NOTE_LINE_HEIGHT * (row - middleRow));
       }
     }
   }
@@ -198,22 +212,27 @@ export class Painter {
     this.#canvas.width = Math.round(width * scale);
     this.#canvas.height = Math.round(height * scale);
     this.#ctx.scale(scale, scale);
+    const positions = positionsOf(this.film, { width, height });
+    const background = this.#drawBackground(positions, { width, height }, scale);
+    this.#layoutCache = { key, background, positions };
+    return this.#layoutCache;
+  }
+
+  /** Draws what is the same in every frame: the land of a map, or the chords of a small ring. */
+  #drawBackground(positions: Positions, size: Size, scale: number): ImageData {
     const land = new OffscreenCanvas(this.#canvas.width, this.#canvas.height).getContext("2d")!;
     land.scale(scale, scale);
     for (const ring of this.#coast) {
       for (const [index, [lat, lon]] of ring.entries()) {
-        land[index === 0 ? "moveTo" : "lineTo"](...mapPoint(lat, lon, { width, height }));
+        land[index === 0 ? "moveTo" : "lineTo"](...mapPoint(lat, lon, size));
       }
     }
     land.fillStyle = "#202736";
     // Lakes are rings inside land rings, and the even-odd rule leaves them unfilled.
     land.fill("evenodd");
-    const positions = positionsOf(this.film, { width, height });
     land.strokeStyle = "#252d3d";
     land.stroke(chordsOf(this.film, positions));
-    const background = land.getImageData(0, 0, this.#canvas.width, this.#canvas.height);
-    this.#layoutCache = { key, background, positions };
-    return this.#layoutCache;
+    return land.getImageData(0, 0, this.#canvas.width, this.#canvas.height);
   }
 
   /** A copy of the background with one square of pixels per dot. */
@@ -224,7 +243,7 @@ export class Painter {
     const palette = Uint32Array.from(COLOURS.with(STATE.down, MANY_DOWN_COLOUR), pixel);
     const scale = width / this.#canvas.clientWidth;
     const side = Math.max(1, Math.round(1.8 * radius * scale));
-    // Where dots overlap, uninformed nodes are painted first.
+    // Waiting dots are painted in a first pass, so that the others cover them where they overlap.
     for (const isWaiting of [true, false]) {
       for (let dot = 0; dot < states.length; dot++) {
         if ((states[dot] === STATE.waiting) !== isWaiting) continue;
@@ -274,38 +293,48 @@ export class Painter {
     }
   }
 
-  /** Draws each message as a streak from sender to receiver. A lost message stops partway, at a cross. */
+  /**
+   * Draws each message as a streak that leaves its sender at time `at`, grows until it `arrives`, and then fades.
+   * A lost message stops partway, at a cross.
+   */
   #paintMessages(time: number, { xy, radius }: Positions): void {
     const ctx = this.#ctx;
     const flightMin = FLIGHT_MIN_SHARE * this.#duration;
     const visible = (this.messages?.sent ?? [])
       .filter(
         ({ at, arrives }) =>
-          at <= time && time <= Math.max(arrives, at + flightMin) + FADE * flightMin,
+          at <= time && time <= Math.max(arrives, at + flightMin) + FADE_OUT_FACTOR * flightMin,
       )
       .slice(-MESSAGES_IN_SIGHT_MAX);
     const tipRadius = Math.min(3.5, Math.max(1.4, radius / 4));
-    const opacity = Math.min(1, Math.max(0.3, 8 / Math.sqrt(visible.length)));
+    const crowdOpacity = Math.sqrt(OPAQUE_MESSAGES_MAX) / Math.sqrt(visible.length);
+    const opacity = Math.min(1, Math.max(0.3, crowdOpacity));
     for (const { at, arrives, from, to, kind, isLost } of visible) {
       const flight = Math.max(arrives - at, flightMin);
-      const share = Math.min(1, (time - at) / flight) * (isLost ? 0.7 : 1);
-      const fading = 1 - Math.max(0, time - at - flight) / (FADE * flightMin);
-      const point = (part: number): [number, number] => [
-        xy[2 * from]! + part * (xy[2 * to]! - xy[2 * from]!),
-        xy[2 * from + 1]! + part * (xy[2 * to + 1]! - xy[2 * from + 1]!),
+      const shareFlown = Math.min(1, (time - at) / flight) * (isLost ? LOST_AT_SHARE : 1);
+      const timeSinceLanding = Math.max(0, time - at - flight);
+      const fading = 1 - timeSinceLanding / (FADE_OUT_FACTOR * flightMin);
+      const pointAt = (share: number): [number, number] => [
+        xy[2 * from]! + share * (xy[2 * to]! - xy[2 * from]!),
+        xy[2 * from + 1]! + share * (xy[2 * to + 1]! - xy[2 * from + 1]!),
       ];
       const line = new Path2D();
       const tip = new Path2D();
-      line.moveTo(...point(0));
-      line.lineTo(...point(share));
-      addShape(tip, isLost ? CROSS : CIRCLE, ...point(share), tipRadius * (isLost ? 1.5 : 1));
+      line.moveTo(...pointAt(0));
+      line.lineTo(...pointAt(shareFlown));
+      addShape(
+        tip,
+        isLost ? CROSS : CIRCLE,
+        ...pointAt(shareFlown),
+        tipRadius * (isLost ? 1.5 : 1),
+      );
       ctx.fillStyle = ctx.strokeStyle = isLost ? colourOf(STATE.down) : kindColour(kind);
       ctx.lineWidth = tipRadius / 2;
       ctx.globalAlpha = 0.55 * opacity * fading;
       ctx.stroke(line);
       ctx.globalAlpha = opacity * fading;
       if (isLost) ctx.stroke(tip);
-      else if (share < 1) ctx.fill(tip);
+      else if (shareFlown < 1) ctx.fill(tip);
     }
     ctx.globalAlpha = 1;
   }

@@ -19,6 +19,7 @@ const FEATURED: readonly Entry[] = Object.entries(MENU).flatMap(([group, entries
 );
 
 function listModels(): Promise<readonly Model[]> {
+  // This job simulates nothing, so its command is empty and it needs no confirmation from the user (`isAllowed`).
   const job = { command: { name: "", flags: [] }, wants: "models", isAllowed: true } as const;
   return new Promise((resolve) => {
     new Runner().start(job, (reply) => resolve(reply.kind === "models" ? reply.models : []));
@@ -28,6 +29,19 @@ function listModels(): Promise<readonly Model[]> {
 function entryOf({ group, title, name, nodes }: Model): Entry {
   const flags = nodes === undefined ? [] : ([["nodes", String(nodes)]] as const);
   return { group, title, command: { name, flags } };
+}
+
+/** The featured entries and models whose title or model name contains every word. */
+function entriesMatching(words: readonly string[], models: readonly Model[]): Entry[] {
+  return [...FEATURED, ...models.map(entryOf)].filter(({ title, command }) =>
+    words.every((word) => `${title} ${command.name}`.toLowerCase().includes(word)),
+  );
+}
+
+/** What the dialog lists while the search box is empty. */
+function defaultEntries(models: readonly Model[]): Entry[] {
+  const userProtocols = models.filter(({ group }) => group === "Your protocols");
+  return [...userProtocols.map(entryOf), ...FEATURED];
 }
 
 export class Picker {
@@ -89,24 +103,19 @@ export class Picker {
   #render(): void {
     const words = this.#search.value.toLowerCase().match(/\S+/g) ?? [];
     const models = this.#models ?? [];
-    const entries =
-      words.length === 0
-        ? [...models.filter(({ group }) => group === "Your protocols").map(entryOf), ...FEATURED]
-        : [...FEATURED, ...models.map(entryOf)].filter(({ title, command }) =>
-            words.every((word) => `${title} ${command.name}`.toLowerCase().includes(word)),
-          );
+    const isSearching = words.length > 0;
+    const entries = isSearching ? entriesMatching(words, models) : defaultEntries(models);
     const groups = [...Map.groupBy(entries, ({ group }) => group)].map(([group, groupEntries]) =>
       make(
         "div",
         {},
         make("h2", {}, group),
-        ...groupEntries.map((each) => this.#item(each, words.length > 0)),
+        ...groupEntries.map((each) => this.#item(each, isSearching)),
       ),
     );
     this.#groups.replaceChildren(...groups);
-    const isListed = this.#models !== undefined;
-    this.#emptyNotice.textContent =
-      entries.length > 0 ? "" : isListed ? "No matching models." : "Searching …";
+    const notice = this.#models === undefined ? "Searching …" : "No matching models.";
+    this.#emptyNotice.textContent = entries.length > 0 ? "" : notice;
   }
 
   #item({ title, command }: Entry, showsModelName: boolean): HTMLElement {

@@ -35,10 +35,10 @@ export interface Host {
   readonly onAddress: (address: Address, isStep: boolean) => void;
 }
 
-/** The current or the pinned run, with the results received from its worker. */
+/** One side of the comparison: the current or the pinned run, with the results received from its worker. */
 interface Side {
   readonly runner: Runner;
-  /** The run's command as text, or "" if no run has started. */
+  /** The run's command as text, or NO_RUN if no run has started. */
   key: string;
   record?: RunRecord | undefined;
   /** How the run ended, or undefined while it runs. "waiting" means that the reader must start or resume it. */
@@ -54,10 +54,23 @@ const LONG_SENTENCE = 62;
 
 const BUSY = "Simulating on this device …";
 
-const keyOf = (command: Command | undefined): string =>
-  command === undefined ? "" : addressText({ name: command.name, flags: command.flags });
+/** The key of a side that has no run. */
+const NO_RUN = "";
 
-/** Retargets crashes of out-of-range nodes to the last node, for when the network shrinks. */
+const keyOf = (command: Command | undefined): string =>
+  command === undefined ? NO_RUN : addressText({ name: command.name, flags: command.flags });
+
+/** Discards a side's results, and gives it a new key. */
+function resetSide(side: Side, key: string): void {
+  side.key = key;
+  side.record = undefined;
+  side.end = undefined;
+}
+
+/**
+ * Retargets crashes of out-of-range nodes to the last node, for when the network shrinks. A crash is written as
+ * node@time, so with 10 nodes "17@2s" becomes "9@2s".
+ */
 function withCrashesBelow(command: Command, nodes: number): Command {
   const crashes = valuesOf(command, "crash").map((crash) =>
     crash.replace(/^\d+(?=@)/, (node) => String(Math.min(Number(node), nodes - 1))),
@@ -73,6 +86,7 @@ export class Playground {
   readonly #facts = make("div.pg-facts");
   readonly #status = make("p.pg-status", { role: "status" });
   readonly #notes = make("ul.pg-notes");
+  /** One small button per crash, which undoes it. */
   readonly #chips = make("div.pg-chips");
   readonly #pin = button("pg-pin", "", () => this.#togglePin());
   readonly #network = new NetworkView((node) => this.#toggleCrash(node));
@@ -81,10 +95,12 @@ export class Playground {
     () => this.#saveMoment(),
   );
   readonly #controls = new Controls((flag, text) => this.#set(flag, text === "" ? [] : [text]));
+  /** Shows the run's command line and its digest, which is a hash of the result. */
   readonly #receipt = new Receipt((command) => this.change(command));
-  readonly #current: Side = { runner: new Runner(), key: "" };
-  readonly #pinned: Side = { runner: new Runner(), key: "" };
+  readonly #current: Side = { runner: new Runner(), key: NO_RUN };
+  readonly #pinned: Side = { runner: new Runner(), key: NO_RUN };
   #address: Address = { name: "", flags: [] };
+  /** The current run's title and settings, with all defaults filled in by its worker. */
   #description: Description | undefined;
   #debounceTimer: ReturnType<typeof setTimeout> | undefined;
   /** The simulated time from which the next animation resumes. */
@@ -104,8 +120,8 @@ export class Playground {
     this.#sentence = make<"h1">(`${host.heading as "h1"}.pg-sentence`, { "aria-live": "polite" });
     const top = make("div.pg-top", {}, this.#runTitle, this.#sentence, this.#status);
     const view = make("div.pg-view", {}, this.#network.element, this.#timeline.element);
-    const { element: sliders, fold } = this.#controls;
-    const sidebar = [sliders, this.#chips, this.#pin, fold, this.#receipt.element];
+    const { element: sliders, fold: allSettings } = this.#controls;
+    const sidebar = [sliders, this.#chips, this.#pin, allSettings, this.#receipt.element];
     this.element.append(top, this.#facts, view, make("div.pg-side", {}, ...sidebar), this.#notes);
   }
 
@@ -160,11 +176,14 @@ export class Playground {
     this.#timeline.pause();
     for (const side of [this.#current, this.#pinned]) {
       side.runner.stop();
-      side.key = "";
+      side.key = NO_RUN;
     }
   }
 
-  /** Runs another command, and keeps the pinned run. */
+  /**
+   * Runs another command, and keeps the pinned run.
+   * @param isStep whether the change gets its own browser history entry
+   */
   change(command: Command, isStep = true): void {
     const address = { name: command.name, flags: command.flags, pinned: this.#address.pinned };
     this.#host.onAddress(address, isStep);
@@ -192,7 +211,8 @@ export class Playground {
   #toggleCrash(node: number): void {
     const crashes = valuesOf(this.#address, "crash");
     const others = crashes.filter((crash) => !crash.startsWith(`${node}@`));
-    const added = others.length < crashes.length ? [] : [`${node}@${this.#timeline.momentText()}`];
+    const hasCrash = others.length < crashes.length;
+    const added = hasCrash ? [] : [`${node}@${this.#timeline.momentText()}`];
     this.#set("crash", [...others, ...added]);
   }
 
@@ -200,17 +220,15 @@ export class Playground {
   #togglePin(): void {
     const { name, flags, pinned } = this.#address;
     const current = this.#current;
-    const baseline = this.#pinned;
-    baseline.runner.stop();
-    // Pinning a finished run copies its result. Otherwise clear the baseline; if it is now pinned, `#start` runs it.
-    const reusesResult = pinned === undefined && current.end?.kind === "done";
-    [baseline.key, baseline.record, baseline.end] = reusesResult
-      ? [current.key, current.record, current.end]
-      : ["", undefined, undefined];
-    this.#address = {
-      ...this.#address,
-      pinned: pinned === undefined ? { name, flags } : undefined,
-    };
+    const isPinning = pinned === undefined;
+    this.#pinned.runner.stop();
+    // A finished run is pinned with its result. For an unfinished one, `#start` below begins a run of its own.
+    if (isPinning && current.end?.kind === "done") {
+      Object.assign(this.#pinned, { key: current.key, record: current.record, end: current.end });
+    } else {
+      resetSide(this.#pinned, NO_RUN);
+    }
+    this.#address = { ...this.#address, pinned: isPinning ? { name, flags } : undefined };
     this.#recentFlag = "";
     this.#host.onAddress(this.#address, true);
     this.#start(false);
@@ -219,7 +237,8 @@ export class Playground {
   /** Stores the playback position in the URL. */
   #saveMoment(): void {
     const at = this.#timeline.isAtEnd ? undefined : this.#timeline.momentText();
-    this.#host.onAddress((this.#address = { ...this.#address, at }), false);
+    this.#address = { ...this.#address, at };
+    this.#host.onAddress(this.#address, false);
   }
 
   /** Adopts the address, discards the current run if its command differs, and renders. It starts no run. */
@@ -227,7 +246,7 @@ export class Playground {
     this.#address = address;
     if (keyOf(address) !== this.#current.key) {
       this.#current.runner.stop();
-      Object.assign(this.#current, { key: "", record: undefined, end: undefined });
+      resetSide(this.#current, NO_RUN);
       this.#progress = 0;
       this.#receipt.show(address);
     }
@@ -244,8 +263,9 @@ export class Playground {
     this.#render();
   }
 
-  /** Starts the runs that have no result yet. */
+  /** Starts each run that has not started. With `isAllowed`, also restarts a run that waits for confirmation. */
   #start(isAllowed: boolean): void {
+    // The current run wants "all" replies, including the animation. The pinned run needs only its "record" of results.
     const sides = [
       [this.#current, this.#address, "all"],
       [this.#pinned, this.#address.pinned, "record"],
@@ -255,7 +275,7 @@ export class Playground {
       const isNowConfirmed = isAllowed && side.end?.kind === "waiting";
       if (isStarted && !isNowConfirmed) continue;
       side.runner.stop();
-      Object.assign(side, { key: keyOf(command), record: undefined, end: undefined });
+      resetSide(side, keyOf(command));
       if (side === this.#current) this.#progress = 0;
       if (command === undefined) continue;
       side.runner.start({ command, wants, isAllowed }, (reply) => this.#receive(side, reply));
@@ -269,49 +289,67 @@ export class Playground {
     this.#current.key = keyOf(this.#address);
     for (const side of [this.#current, this.#pinned]) {
       side.runner.stop();
-      if (side.key !== "") side.end ??= { kind: "waiting", text: "The run was stopped." };
+      if (side.key !== NO_RUN) side.end ??= { kind: "waiting", text: "The run was stopped." };
     }
     this.#render();
   }
 
-  /**
-   * Handles a worker's reply. Records and ends are stored for both runs; the other replies count only for the current
-   * run. Progress, film and messages update just their own part of the view and return. The rest render all of it.
-   */
+  /** Handles a worker's reply. Records and ends are stored for both runs; the rest matter only for the current run. */
   #receive(side: Side, reply: Reply): void {
-    if (reply.kind === "record") side.record = reply.record;
-    else if (isEnd(reply)) side.end = reply;
-    else if (side !== this.#current) return;
-    else if (reply.kind === "progress") {
-      this.#progress = reply.trials;
-      return this.#showProgress();
-    } else if (reply.kind === "film") return this.#showFilm(reply.film);
-    else if (reply.kind === "messages") {
-      return this.#network.addMessages(reply.messages, (time) => this.#timeline.timeText(time));
-    } else if (reply.kind === "described") {
-      // Keep the description, and use it for the title and the controls.
-      const { title, nodes } = (this.#description = reply.description);
-      const count = formatCount(nodes);
-      this.#runTitle.textContent = title.includes(`${count} nodes`)
-        ? title
-        : `${title} · ${count} nodes`;
-      this.#controls.show(reply.description);
+    if (reply.kind === "record") {
+      side.record = reply.record;
+      this.#render();
+    } else if (isEnd(reply)) {
+      side.end = reply;
+      this.#render();
+    } else if (side === this.#current) {
+      this.#showUpdate(reply);
     }
-    this.#render();
   }
 
+  #showUpdate(reply: Reply): void {
+    if (reply.kind === "progress") {
+      this.#progress = reply.trials;
+      this.#showProgress();
+    } else if (reply.kind === "film") {
+      this.#showFilm(reply.film);
+    } else if (reply.kind === "messages") {
+      this.#network.addMessages(reply.messages, (time) => this.#timeline.timeText(time));
+    } else {
+      if (reply.kind === "described") this.#setDescription(reply.description);
+      this.#render();
+    }
+  }
+
+  #setDescription(description: Description): void {
+    this.#description = description;
+    const { title, nodes } = description;
+    const count = formatCount(nodes);
+    this.#runTitle.textContent = title.includes(`${count} nodes`)
+      ? title
+      : `${title} · ${count} nodes`;
+    this.#controls.show(description);
+  }
+
+  /** Shows a film, which is the recorded animation of the first trial. */
   #showFilm(film: Film): void {
     // The address may name a moment to show: a duration, or a plain number of rounds.
     const { at } = this.#address;
     const moment = at === undefined ? undefined : (quantityIn("ms", at) ?? Number(at));
-    const isStill = Number.isFinite(moment) || prefersReducedMotion();
+
     this.#network.show(film);
     this.#timeline.pause();
     this.#timeline.show(film);
-    // Start a little early, so that the reader sees a new crash happen.
-    const start = Math.min(this.#resumeAt, film.until) - film.until / 20;
-    this.#timeline.seek(Number.isFinite(moment) ? moment! : isStill ? film.until : start);
-    if (!isStill) this.#timeline.play();
+    if (moment !== undefined && Number.isFinite(moment)) {
+      this.#timeline.seek(moment);
+    } else if (prefersReducedMotion()) {
+      this.#timeline.seek(film.until);
+    } else {
+      // Start a little early, so that the reader sees a new crash happen.
+      const leadTime = film.until / 20;
+      this.#timeline.seek(Math.min(this.#resumeAt, film.until) - leadTime);
+      this.#timeline.play();
+    }
   }
 
   #render(): void {
@@ -329,8 +367,12 @@ export class Playground {
       this.#network.progress(undefined);
       this.#status.replaceChildren(...this.#statusOf(trialsDone));
     }
+    this.#showOutcome(record, end, isRunning);
+  }
+
+  /** Shows the current run's error, its result, a "Run it" button, or a hint that it is still busy. */
+  #showOutcome(record: RunRecord | undefined, end: End | undefined, isRunning: boolean): void {
     this.#sentence.classList.toggle("pg-wrong", end?.kind === "failed");
-    // Show an error, a result, a "Run it" button or, while a run has no result yet, a hint if the picture is empty.
     // `overlay` replaces what lies on top of the picture, so a call without arguments removes that.
     if (end?.kind === "failed") {
       this.#sentence.textContent = `hearsay: ${end.text}`;
@@ -343,8 +385,11 @@ export class Playground {
       this.#sentence.textContent = end.text;
       this.#clearResult();
       this.#network.overlay(button("primary", "Run it", () => this.#start(true)));
-    } else
-      this.#network.overlay(...(this.#network.isEmpty ? [make("span.pg-hint", {}, BUSY)] : []));
+    } else if (this.#network.isEmpty) {
+      this.#network.overlay(make("span.pg-hint", {}, BUSY));
+    } else {
+      this.#network.overlay();
+    }
   }
 
   #clearResult(): void {
@@ -364,6 +409,7 @@ export class Playground {
     this.#status.replaceChildren(this.#progressText, this.#stopButton);
   }
 
+  /** The status line once nothing runs: the number of trials, and why a run is unfinished if one is. */
   #statusOf(trialsDone: number): (string | Node)[] {
     if (trialsDone === 0) return [];
     const counted = `${plural(trialsDone, "trial")} in this browser. `;
@@ -372,8 +418,8 @@ export class Playground {
       (end) => end !== undefined && end.kind !== "done",
     );
     if (unfinished === undefined) {
-      const isAlike = this.#current.key === this.#pinned.key;
-      return [counted, isAlike ? "Pinned: now change a setting." : ""];
+      const isSameAsPinned = this.#current.key === this.#pinned.key;
+      return [counted, isSameAsPinned ? "Pinned: now change a setting." : ""];
     }
     const text = `${counted}${unfinished === pinnedEnd ? "The pinned run: " : ""}${unfinished.text} `;
     return unfinished.kind === "failed"
@@ -385,6 +431,7 @@ export class Playground {
     const pinned = this.#current.key === this.#pinned.key ? undefined : this.#pinned.record;
     const { sentence, facts, notes, ratios } = answerFor(record, pinned);
     const digest = digestOf(record);
+    // The verdict says whether the digest matches the one that the address expects.
     const verdict = verdictOf(digest, this.#address, this.#host.version);
     const backendsDisagree = record.agreement.digestsEqual === false;
     const text = backendsDisagree ? "hearsay: the backends disagree: digests differ" : sentence;

@@ -3,7 +3,7 @@ import { ASPECT, project, type Size } from "../map.js";
 import type { Film } from "./jobs.js";
 
 export interface Positions {
-  /** f32[2 * dots]: x and y. */
+  /** A dot is at (`xy[2 * dot]`, `xy[2 * dot + 1]`). */
   readonly xy: Float32Array;
   readonly radius: number;
   readonly labels: readonly { readonly text: string; readonly x: number; readonly y: number }[];
@@ -13,9 +13,16 @@ export interface Positions {
 const RING_DOTS_MAX = 100;
 const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5));
 const MARGIN = 12;
-/** The visible fraction of the world map, and its offset. The Pacific edges and Antarctica are cropped. */
-const MAP = { width: 0.8, height: 0.88, east: 0.1, north: 0.09 } as const;
+/** The fractions of the world map's width and height that must be visible. The Pacific and Antarctica are cropped. */
+const MAP_VISIBLE = { width: 0.8, height: 0.88 } as const;
+/** The point of the map at the centre of the canvas. On the map, x (east) and y (north) each run from -1 to 1. */
+const MAP_CENTRE = { x: 0.1, y: 0.09 } as const;
+/** A zone's label is left out unless its cell is larger than this. */
+const LABELLED_CELL_MIN = 110;
 
+type Point = readonly [x: number, y: number];
+
+/** @param film the recorded trial. `film.ids[dot]` is the node that a dot shows; a large network is only sampled */
 export function positionsOf(film: Film, size: Size): Positions {
   const { layout, ids } = film;
   if (layout.kind === "map") return onMap(film, layout.places, size);
@@ -24,12 +31,15 @@ export function positionsOf(film: Film, size: Size): Positions {
   return ids.length <= RING_DOTS_MAX ? onRing(ids.length, size) : inRows(ids.length, size);
 }
 
+/** Places the dots on an ellipse, clockwise from the top. */
 function onRing(dots: number, { width, height }: Size): Positions {
   const xy = new Float32Array(2 * dots);
   const half = Math.min(width, height) / 2;
-  const radius = Math.min(half / 8, (2.1 * half) / dots);
-  const radiusY = height / 2 - radius - MARGIN;
-  const radiusX = Math.min(width / 2 - radius - MARGIN, radiusY * (dots > 12 ? 1.5 : 1.25));
+  // A circle of radius `half` gives each dot an arc of 2π × half / dots. A dot's radius is up to about a third of it.
+  const dotRadius = Math.min(half / 8, (2.1 * half) / dots);
+  const radiusY = height / 2 - dotRadius - MARGIN;
+  const stretchMax = dots > 12 ? 1.5 : 1.25;
+  const radiusX = Math.min(width / 2 - dotRadius - MARGIN, radiusY * stretchMax);
   for (let dot = 0; dot < dots; dot++) {
     const angle = (2 * Math.PI * dot) / dots;
     xy.set(
@@ -37,14 +47,18 @@ function onRing(dots: number, { width, height }: Size): Positions {
       2 * dot,
     );
   }
-  return { xy, radius, labels: [] };
+  return { xy, radius: dotRadius, labels: [] };
 }
 
 /** A grid with `fixedColumns` columns, or by default a honeycomb that fills the canvas. `step` is the dot spacing. */
 function inRows(dots: number, size: Size, fixedColumns?: number): Positions {
   const width = size.width - 2 * MARGIN;
   const height = size.height - MARGIN;
-  const [oddRowShift, rowSpacing] = fixedColumns === undefined ? [0.5, Math.sqrt(3) / 2] : [0, 1];
+  // In a honeycomb, neighbours form equilateral triangles. The shift and the spacing are measured in steps.
+  const isHoneycomb = fixedColumns === undefined;
+  const oddRowShift = isHoneycomb ? 0.5 : 0;
+  const rowSpacing = isHoneycomb ? Math.sqrt(3) / 2 : 1;
+  // The default gives the honeycomb the shape of the canvas: columns / (rows × rowSpacing) = width / height.
   const columns = fixedColumns ?? Math.ceil(Math.sqrt((dots * rowSpacing * width) / height));
   const rows = Math.ceil(dots / columns);
   const step = Math.min(width / (columns + oddRowShift), height / (rows * rowSpacing));
@@ -59,35 +73,49 @@ function inRows(dots: number, size: Size, fixedColumns?: number): Positions {
   return { xy, radius: step * (step < 4 ? 0.45 : 0.3), labels: [] };
 }
 
-/** One disc per data centre. The number of rows is chosen to maximise the disc size. */
-function inZones({ ids, nodes }: Film, nodesPerZone: number, { width, height }: Size): Positions {
+/** Each zone (data centre) is a disc of dots. A zone holds `nodesPerZone` consecutive node ids. */
+function inZones({ ids, nodes }: Film, nodesPerZone: number, size: Size): Positions {
   const zones = Math.ceil(nodes / nodesPerZone);
-  const cellSizeFor = (rows: number): number =>
-    Math.min(width / Math.ceil(zones / rows), height / rows);
-  let rows = 1;
-  for (let more = 2; more <= zones; more++) if (cellSizeFor(more) > cellSizeFor(rows)) rows = more;
-  const cell = cellSizeFor(rows);
-  const columns = Math.ceil(zones / rows);
-  const columnSpacing = Math.min(width / columns, cell * 1.2);
-  const centres = Array.from({ length: zones }, (_, zone) => {
-    const row = Math.floor(zone / columns);
-    const inRow = Math.min(columns, zones - row * columns);
-    const x = width / 2 + columnSpacing * ((zone % columns) - (inRow - 1) / 2);
-    return [x, height / 2 + cell * (row - (rows - 1) / 2)] as const;
-  });
+  const { cell, centres } = zoneGrid(zones, size);
   const discRadius = cell * 0.43;
-  const step = discRadius / Math.sqrt(Math.ceil(ids.length / zones) + 0.5);
+  const dotsPerZone = Math.ceil(ids.length / zones);
+  // With this step, the spiral of a zone's dots just fills its disc.
+  const step = discRadius / Math.sqrt(dotsPerZone + 0.5);
   const xy = new Float32Array(2 * ids.length);
-  const counts = new Uint32Array(zones);
+  const dotsPlaced = new Uint32Array(zones);
   for (const [dot, id] of ids.entries()) {
     const zone = Math.floor(id / nodesPerZone);
-    const indexInZone = counts[zone]!++;
+    const indexInZone = dotsPlaced[zone]!++;
     xy.set(onSpiral(centres[zone]!, indexInZone + 0.5, step), 2 * dot);
   }
   const labels = centres.map(([x, y], zone) => {
     return { text: `dc ${zone}`, x: x - discRadius * 0.9, y: y - discRadius * 0.9 };
   });
-  return { xy, radius: Math.min(12, step * 0.62), labels: cell > 110 ? labels : [] };
+  return { xy, radius: Math.min(12, step * 0.62), labels: cell > LABELLED_CELL_MIN ? labels : [] };
+}
+
+/** Gives each zone a square cell, in as many centred rows as make the cells largest. `cell` is the side length. */
+function zoneGrid(zones: number, { width, height }: Size): { cell: number; centres: Point[] } {
+  const cellSizeFor = (rows: number): number =>
+    Math.min(width / Math.ceil(zones / rows), height / rows);
+  let rows = 1;
+  for (let candidate = 2; candidate <= zones; candidate++) {
+    if (cellSizeFor(candidate) > cellSizeFor(rows)) rows = candidate;
+  }
+  const cell = cellSizeFor(rows);
+  const columns = Math.ceil(zones / rows);
+  const columnSpacing = Math.min(width / columns, cell * 1.2);
+  const centres = Array.from({ length: zones }, (_, zone) => {
+    const row = Math.floor(zone / columns);
+    const zonesInRow = Math.min(columns, zones - row * columns);
+    const columnsFromMiddle = (zone % columns) - (zonesInRow - 1) / 2;
+    const rowsFromMiddle = row - (rows - 1) / 2;
+    return [
+      width / 2 + columnSpacing * columnsFromMiddle,
+      height / 2 + cell * rowsFromMiddle,
+    ] as const;
+  });
+  return { cell, centres };
 }
 
 /**
@@ -95,6 +123,7 @@ function inZones({ ids, nodes }: Film, nodesPerZone: number, { width, height }: 
  * @param places the latitude and longitude of each dot, interleaved. A city's dots are consecutive
  */
 function onMap({ ids, states }: Film, places: Float32Array, size: Size): Positions {
+  // Sizes scale with the spacing that the dots would have if spread evenly over a square as wide as the map.
   const evenSpacing = mapWidth(size) / Math.sqrt(ids.length);
   const radius = Math.min(6, Math.max(0.6, evenSpacing / 11));
   const step = Math.min(radius * 1.2, evenSpacing / 8);
@@ -102,32 +131,35 @@ function onMap({ ids, states }: Film, places: Float32Array, size: Size): Positio
   const xy = new Float32Array(2 * ids.length);
   const isSameCity = (one: number, other: number): boolean =>
     places[2 * one] === places[2 * other] && places[2 * one + 1] === places[2 * other + 1];
+  // Each iteration places one city: the dots from `first` up to, but not including, `end`.
   for (let first = 0, end = 0; first < ids.length; first = end) {
     while (end < ids.length && isSameCity(first, end)) end++;
     const centre = mapPoint(places[2 * first]!, places[2 * first + 1]!, size);
     const dots = Array.from({ length: end - first }, (_, index) => first + index);
-    for (const [index, dot] of dots.sort((a, b) => finalStates[a]! - finalStates[b]!).entries()) {
+    dots.sort((a, b) => finalStates[a]! - finalStates[b]!);
+    for (const [index, dot] of dots.entries()) {
       xy.set(onSpiral(centre, index, step), 2 * dot);
     }
   }
   return { xy, radius, labels: [] };
 }
 
+/** The width of the whole map when its visible part just fits the canvas. ASPECT is the map's width over its height. */
 function mapWidth({ width, height }: Size): number {
-  return Math.min(width / MAP.width, (height * ASPECT) / MAP.height);
+  return Math.min(width / MAP_VISIBLE.width, (height * ASPECT) / MAP_VISIBLE.height);
 }
 
 export function mapPoint(lat: number, lon: number, size: Size): readonly [number, number] {
   const [x, y] = project(lat, lon);
   const half = mapWidth(size) / 2;
   return [
-    size.width / 2 + (x - MAP.east) * half,
-    size.height / 2 - ((y - MAP.north) * half) / ASPECT,
+    size.width / 2 + (x - MAP_CENTRE.x) * half,
+    size.height / 2 - ((y - MAP_CENTRE.y) * half) / ASPECT,
   ];
 }
 
 /** The point at `index` on Vogel's spiral, which fills a disc evenly. n points reach a radius of `step` × √n. */
-function onSpiral([x, y]: readonly [number, number], index: number, step: number): number[] {
+function onSpiral([x, y]: Point, index: number, step: number): number[] {
   const distance = step * Math.sqrt(index);
   const angle = index * GOLDEN_ANGLE;
   return [x + distance * Math.cos(angle), y + distance * Math.sin(angle)];

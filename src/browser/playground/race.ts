@@ -1,4 +1,7 @@
-/** Shows WASM speed-ups over TypeScript, using the same large bars as a report. */
+/**
+ * Shows WASM speed-ups over TypeScript as a "race": for each kernel (a timed part of a gossip round), one bar for WASM
+ * and one for TypeScript. Reports draw the same bars.
+ */
 import { raceMarkup } from "../../report/race.js";
 import type { NamedRatio } from "../../report/ratio-words.js";
 import { KERNEL_NAMES, speedupsChart } from "../../report/speedups.js";
@@ -6,9 +9,12 @@ import { capitalised } from "../../shared/capital.js";
 import { listInWords } from "../../shared/words.js";
 import { make } from "../dom.js";
 
+/** @param ratios the speed-up of each kernel, by name. A kernel that was too quick to time has no entry */
 export function raceOf(ratios: readonly NamedRatio[]): HTMLElement {
   const element = make("div.pg-race");
-  element.innerHTML = raceMarkup(speedupsChart(ratios, "").model);
+  const noMethodText = "";
+  const chartData = speedupsChart(ratios, noMethodText).model;
+  element.innerHTML = raceMarkup(chartData);
   const untimed = Object.values(KERNEL_NAMES).filter((name) =>
     ratios.every((ratio) => ratio.name !== name),
   );

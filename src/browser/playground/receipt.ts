@@ -1,6 +1,6 @@
 /**
- * Shows a run's editable command line, and whether its digest (a hash of the result) matches the one in the shared link
- * or report.
+ * The "receipt" of a run, with which a reader can reproduce it: the editable command line, and whether the run's digest
+ * (a hash of the result) matches the one in the shared link or report.
  */
 import type { RunRecord } from "../../records/run/record.js";
 import {
@@ -16,11 +16,16 @@ import { shellWords } from "../../shared/shell.js";
 import { make } from "../dom.js";
 
 export interface Verdict {
+  /** The digests match ("fine"), they differ ("wrong"), or there is none to compare with ("plain"). */
   readonly state: "fine" | "wrong" | "plain";
   readonly text: string;
 }
 
-/** @param version the hearsay version of this page; undefined when embedded in a report */
+/**
+ * Compares a run's digest with the expected one.
+ * @param address the parsed link, which may carry the expected digest and the version that produced it
+ * @param version the hearsay version of this page; undefined when embedded in a report
+ */
 export function verdictOf(digest: string, address: Address, version: string | undefined): Verdict {
   const source = version === undefined ? "the run in this report" : "the link";
   if (address.digest === undefined) {
@@ -65,7 +70,7 @@ export class Receipt {
       const command = commandOf(
         shellWords(this.#line.textContent.replace(/^\s*(npx )?(hearsay )?run /, "")),
       );
-      // The command line does not show which of a scenario's runs is selected, so carry that over.
+      // Some scenarios have several runs, and the flag PART selects one. The line omits that flag, so carry it over.
       const part = command.name === this.#command.name ? valuesOf(this.#command, PART) : [];
       onEdit(withValues(command, PART, part));
     });
@@ -74,8 +79,10 @@ export class Receipt {
   show(command: Command): void {
     this.#command = command;
     // One span per flag, so that the line wraps before a flag and never between its dashes.
-    const parts = commandLine(command).split(/ (?=--)/);
-    this.#line.replaceChildren(...parts.flatMap((part) => [" ", make("span", {}, part)]).slice(1));
+    const chunks = commandLine(command).split(/ (?=--)/);
+    const spans = chunks.map((chunk) => make("span", {}, chunk));
+    const spacedSpans = spans.flatMap((span, index) => (index === 0 ? [span] : [" ", span]));
+    this.#line.replaceChildren(...spacedSpans);
     this.#digest.replaceChildren();
   }
 

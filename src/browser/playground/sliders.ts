@@ -3,7 +3,7 @@ import { formatBytes, formatCount, formatDuration, formatShare } from "../../sha
 import type { Description, Parameter } from "./jobs.js";
 
 export interface Slider {
-  /** The name that address.ts uses: "nodes", "set=fanout". */
+  /** The setting's name in the page's URL: "nodes" for --nodes, "set=fanout" for --set fanout. */
   readonly key: string;
   readonly label: string;
   readonly help: string;
@@ -21,24 +21,8 @@ const LOSSES = [0, 0.001, 0.01, 0.02, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5];
 /** A slider offers its parameter's `tunable` list of values, or else these multiples of the preset or default value. */
 const FACTORS = [0.1, 0.25, 0.5, 0.75, 1, 1.5, 2, 4, 10];
 
-/** Sliders for node count, loss and parameters. Parameters set by the preset take priority, then tunable ones. */
+/** Sliders for the node count, the loss and the most important parameters. */
 export function slidersOf({ nodes, loss, parameters }: Description): Slider[] {
-  const numeric = parameters.filter(({ choices, min, max }) => choices === undefined && min < max);
-  // Skip parameters that refine another one, such as dLow and dHigh for d.
-  const isDetail = ({ name }: Parameter): boolean =>
-    numeric.some(
-      (other) => name.startsWith(other.name) && /^[A-Z]/.test(name.slice(other.name.length)),
-    );
-  const mainParameters = numeric.filter((each) => !each.isWorkload && !isDetail(each));
-  const tunable = numeric.filter((each) => each.tunable !== undefined);
-  const isPositiveInPreset = ({ ofPreset = 0 }: Parameter): boolean => ofPreset > 0;
-  // In order of priority. The set keeps the first occurrence of each parameter.
-  const candidates = new Set([
-    ...tunable.filter(isPositiveInPreset),
-    ...mainParameters.filter(isPositiveInPreset),
-    ...tunable,
-    ...mainParameters.filter((each) => each.default > 0),
-  ]);
   const all: Slider[] = [
     { key: "nodes", label: "Nodes", help: "", value: nodes, values: NODES, text: formatCount },
     {
@@ -49,7 +33,7 @@ export function slidersOf({ nodes, loss, parameters }: Description): Slider[] {
       values: LOSSES,
       text: formatShare,
     },
-    ...Array.from(candidates, parameterSlider),
+    ...Array.from(rankedParameters(parameters), parameterSlider),
   ];
   return all.slice(0, SLIDERS_MAX).map((slider) => ({
     ...slider,
@@ -57,18 +41,44 @@ export function slidersOf({ nodes, loss, parameters }: Description): Slider[] {
   }));
 }
 
+/**
+ * The parameters that deserve a slider, most important first. Those that the run's preset (a real system's settings)
+ * sets come first. After that, `tunable` ones are preferred: their protocol lists values that are worth trying.
+ */
+function rankedParameters(parameters: readonly Parameter[]): Set<Parameter> {
+  const numeric = parameters.filter(({ choices, min, max }) => choices === undefined && min < max);
+  const tunable = numeric.filter((each) => each.tunable !== undefined);
+  // The main parameters configure the protocol, not the workload, and refine no other parameter.
+  const main = numeric.filter(
+    (each) => !each.isWorkload && !numeric.some((other) => refines(each, other)),
+  );
+  const isPositiveInPreset = ({ ofPreset: presetValue = 0 }: Parameter): boolean => presetValue > 0;
+  // The set keeps the first occurrence of each parameter.
+  return new Set([
+    ...tunable.filter(isPositiveInPreset),
+    ...main.filter(isPositiveInPreset),
+    ...tunable,
+    ...main.filter((each) => each.default > 0),
+  ]);
+}
+
+/** Whether a parameter's name is another's plus a capitalised word: dLow and dHigh refine d. */
+function refines({ name }: Parameter, other: Parameter): boolean {
+  return name.startsWith(other.name) && /^[A-Z]/.test(name.slice(other.name.length));
+}
+
 function parameterSlider(parameter: Parameter): Slider {
   const { name, description, value, tunable, min, max, integer, unit } = parameter;
   const usual = parameter.ofPreset ?? parameter.default;
   const multiples = FACTORS.map((factor) => {
-    const near = factor === 1 ? usual : Number((usual * factor).toPrecision(2));
-    return Math.min(max, Math.max(min, integer ? Math.round(near) : near));
+    const scaled = factor === 1 ? usual : Number((usual * factor).toPrecision(2));
+    return Math.min(max, Math.max(min, integer ? Math.round(scaled) : scaled));
   });
   const text = (each: number): string => {
     if (unit === "ms") return formatDuration(each);
-    return unit === "bytes"
-      ? formatBytes(each)
-      : `${each} ${each === 1 ? unit.replace(/s$/, "") : unit}`;
+    if (unit === "bytes") return formatBytes(each);
+    const singularUnit = unit.replace(/s$/, "");
+    return `${each} ${each === 1 ? singularUnit : unit}`;
   };
   return {
     key: `set=${name}`,

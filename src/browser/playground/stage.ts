@@ -16,6 +16,11 @@ const STATE_SYMBOLS: Readonly<Record<number, string>> = {
   [STATE.bad]: "◆",
   [STATE.paused]: "○",
 };
+/** Legend entries that are added to a film's own, if the state occurs in the film. */
+const FAULT_LEGEND = [
+  [STATE.down, "down"],
+  [STATE.paused, "paused"],
+] as const;
 /** The number of dots by which each key moves the highlight. */
 const MOVES: Readonly<Record<string, number>> = {
   ArrowRight: 1,
@@ -32,7 +37,9 @@ export class NetworkView {
   readonly #hint = make("span.pg-hint", { "aria-live": "polite" });
   readonly #legend = make("ul.pg-key");
   readonly #progressBar = make("div.pg-progress");
+  /** Content shown instead of the picture. */
   readonly #cover = make("div.pg-cover");
+  /** Content shown on top of the picture. */
   readonly #overlay = make("div.pg-cover.pg-overlay");
   readonly element = make(
     "div.stage.pg-stage",
@@ -66,13 +73,15 @@ export class NetworkView {
       event.preventDefault();
       const { marked, film } = this.#painter;
       const dots = film.ids.length;
-      // Enter picks. An arrow key wraps around, and adding 10 * dots keeps the remainder from being negative.
-      if (move === undefined) pick();
-      else this.#mark(marked === undefined ? 0 : (marked + move + 10 * dots) % dots);
+      if (move === undefined) return pick(); // Enter
+      if (marked === undefined) return this.#mark(0);
+      // The mark wraps around. No move is below -10, so adding 10 * dots prevents a negative remainder.
+      this.#mark((marked + move + 10 * dots) % dots);
     });
     new ResizeObserver(() => this.paint(this.#time)).observe(canvas);
   }
 
+  /** Shows a film: the recorded node states of a trial. `film.ids[dot]` is the node that a dot stands for. */
   show(film: Film): void {
     const marked = this.#painter?.marked;
     this.#painter = new Painter(this.#canvas, film);
@@ -83,41 +92,24 @@ export class NetworkView {
     this.#hint.textContent = HINT;
     this.#cover.replaceChildren();
     this.overlay();
-    const occursInFilm = (state: number): boolean =>
-      film.states.some((each) => each.includes(state));
-    const faultStates = [
-      [STATE.down, "down"],
-      [STATE.paused, "paused"],
-    ] as const;
-    const [rampStartLabel, rampEndLabel] = film.ramp ?? [];
-    this.#legend.replaceChildren(
-      ...(film.ramp === undefined ? [] : [make("li", {}, rampStartLabel, ramp(), rampEndLabel)]),
-      ...[...film.legend, ...faultStates.filter(([state]) => occursInFilm(state))].map(
-        ([state, name]) =>
-          legendEntry(
-            STATE_SYMBOLS[state] ?? "●",
-            state === STATE.down ? "#fff" : colourOf(state),
-            name,
-          ),
-      ),
-      ...(film.timers === undefined ? [] : [legendEntry("◠", TIMER_COLOUR, "timer")]),
-    );
+    this.#legend.replaceChildren(...legendOf(film));
   }
 
+  /** Adds the trial's messages to the picture, the legend and the caption. */
   addMessages(messages: Messages, timeText: (time: number) => string): void {
     if (this.#painter === undefined) return;
     this.#painter.messages = messages;
-    const { kinds, sent, cutAt } = messages;
-    const names =
-      kinds.length > KINDS_NAMED + 1 ? [...kinds.slice(0, KINDS_NAMED), "others"] : kinds;
+    const { kinds, sent, cutAt: recordingStoppedAt } = messages;
+    const kindsSharingColour = kinds.length - KINDS_NAMED;
+    const names = kindsSharingColour > 1 ? [...kinds.slice(0, KINDS_NAMED), "others"] : kinds;
     const entries = names.map((name, kind) => legendEntry("—", kindColour(kind), name));
     if (sent.some(({ isLost }) => isLost))
       entries.push(legendEntry("—", colourOf(STATE.down), "lost"));
     this.#legend.append(...entries);
     this.#caption.append(
-      cutAt === undefined
+      recordingStoppedAt === undefined
         ? ", and every message"
-        : `, and the ${formatCount(sent.length)} messages until ${timeText(cutAt)}`,
+        : `, and the ${formatCount(sent.length)} messages until ${timeText(recordingStoppedAt)}`,
     );
     this.paint(this.#time);
   }
@@ -166,14 +158,32 @@ export class NetworkView {
   }
 }
 
-function ramp(): HTMLElement {
+function legendOf(film: Film): HTMLElement[] {
+  const entries: HTMLElement[] = [];
+  if (film.ramp !== undefined) {
+    const [startLabel, endLabel] = film.ramp;
+    entries.push(make("li", {}, startLabel, colourRamp(), endLabel));
+  }
+  const faultsInFilm = FAULT_LEGEND.filter(([state]) =>
+    film.states.some((frame) => frame.includes(state)),
+  );
+  for (const [state, name] of [...film.legend, ...faultsInFilm]) {
+    const colour = state === STATE.down ? "#fff" : colourOf(state);
+    entries.push(legendEntry(STATE_SYMBOLS[state] ?? "●", colour, name));
+  }
+  if (film.timers !== undefined) entries.push(legendEntry("◠", TIMER_COLOUR, "timer"));
+  return entries;
+}
+
+/** The gradient for films in which a dot's colour shows a numeric value. */
+function colourRamp(): HTMLElement {
   const element = make("i.pg-ramp");
   element.style.background = `linear-gradient(90deg, ${RAMP.map(cssColour).join()})`;
   return element;
 }
 
 function legendEntry(sign: string, colour: string, name: string): HTMLElement {
-  const mark = make("b", { "aria-hidden": "true" }, sign);
-  mark.style.color = colour;
-  return make("li", {}, mark, name);
+  const swatch = make("b", { "aria-hidden": "true" }, sign);
+  swatch.style.color = colour;
+  return make("li", {}, swatch, name);
 }

@@ -15,12 +15,17 @@ const SLIDER_STEPS = 500;
 const SIZE = 1000;
 /** Playback counts at most this much time per frame, so that it does not jump after a stall. */
 const FRAME_MS_MAX = 100;
+/** The value of `#frame` while paused. `requestAnimationFrame` never returns it. */
+const PAUSED = 0;
+/** The ticks divide the axis into at most this many intervals. */
+const TICK_INTERVALS_MAX = 5;
+const MINUTE_MS = 60_000;
 
 export class Timeline {
   /** The simulated time shown, in the unit of the film (the recorded animation): milliseconds or rounds. */
   time = 0;
   readonly #toggle = button("play", "", () =>
-    this.#frame === 0 ? this.play() : this.#pauseByUser(),
+    this.#frame === PAUSED ? this.play() : this.#pauseByUser(),
   );
   readonly #slider = make("input", {
     type: "range",
@@ -43,6 +48,7 @@ export class Timeline {
   );
   readonly #onTime: (time: number) => void;
   readonly #onRest: () => void;
+  /** The film plays from simulated time `from` to `until`. This placeholder stands in until `show` is called. */
   #film: Pick<Film, "unit" | "from" | "until" | "nodes"> = {
     unit: "rounds",
     from: 0,
@@ -51,8 +57,8 @@ export class Timeline {
   };
   /** End time of the axis: the end of the recording, extended if the pinned run's curve settles later. */
   #end = 1;
-  /** The id of the pending animation frame, or 0 while paused. */
-  #frame = 0;
+  /** The id of the pending animation frame, or PAUSED. */
+  #frame: number = PAUSED;
 
   /** @param onRest called when the reader pauses, or releases the slider */
   constructor(onTime: (time: number) => void, onRest: () => void) {
@@ -96,34 +102,14 @@ export class Timeline {
 
   /** Draws the current run's curve (`own`) and, for comparison, that of the run which the reader has pinned. */
   draw({ title, isShare, own, pinned, faults }: Curves): void {
-    // For a curve of shares, extend the axis to the first [time, value] point where the pinned run has its final value.
-    const settledPoint = (isShare ? pinned?.points : undefined)?.find(
-      ([, y], _, all) => y === all.at(-1)![1],
-    );
-    const end = Math.max(this.#film.until, settledPoint?.[0] ?? 0) || 1;
+    // A share, such as that of informed nodes, levels off. The axis is long enough to show the pinned run do so.
+    const pinnedSettlesAt = isShare && pinned !== undefined ? settlingTime(pinned) : 0;
+    const end = Math.max(this.#film.until, pinnedSettlesAt) || 1;
     this.#end = end;
     const shown = [...own.points, ...(pinned?.points ?? [])].filter(([x]) => x <= end);
     const highestValue = Math.max(0, ...shown.map(([, y]) => y));
     const yAxisMax = isShare || highestValue === 0 ? 1 : highestValue;
-    const path = (points: Curve["points"]): string =>
-      points
-        .map(
-          ([x, y], at) =>
-            `${at ? "L" : "M"}${this.#placeOf(x) * SIZE} ${(1 - y / yAxisMax) * SIZE}`,
-        )
-        .join("");
-    const band = own.band ?? [];
-    const bandOutline = [
-      band.map(([x, low]) => [x, low]),
-      band.map(([x, , high]) => [x, high]).reverse(),
-    ];
-    const areaPath = own.points.length === 0 ? "" : `${path(own.points)}V${SIZE}H0Z`;
-    this.#plot.replaceChildren(
-      svg("path", { class: "pg-area", d: areaPath }),
-      svg("path", { class: "pg-band", d: path(bandOutline.flat() as Curve["points"]) }),
-      svg("path", { class: "pg-pinned", d: path(pinned?.points ?? []) }),
-      svg("path", { class: "pg-line", d: path(own.points) }),
-    );
+    this.#plotCurves(own, pinned, yAxisMax);
     const range = isShare ? "0\u00a0to\u00a0100\u00a0%" : `0 to ${trimmed(yAxisMax)}`;
     const dashes = pinned === undefined ? "" : "; dashed: pinned";
     // Hide a curve that is zero throughout.
@@ -134,12 +120,35 @@ export class Timeline {
     this.seek(this.time);
   }
 
+  #plotCurves(own: Curve, pinned: Curve | undefined, yAxisMax: number): void {
+    const line = this.#pathThrough(own.points, yAxisMax);
+    // The area under the line continues down to the bottom edge (V), left to x = 0 (H), and back to the start (Z).
+    const area = own.points.length === 0 ? "" : `${line}V${SIZE}H0Z`;
+    this.#plot.replaceChildren(
+      svg("path", { class: "pg-area", d: area }),
+      svg("path", { class: "pg-band", d: this.#pathThrough(bandOutline(own), yAxisMax) }),
+      svg("path", { class: "pg-pinned", d: this.#pathThrough(pinned?.points ?? [], yAxisMax) }),
+      svg("path", { class: "pg-line", d: line }),
+    );
+  }
+
+  /** SVG path data that joins [time, value] points, such as "M0 1000L500 250". In SVG, y points down. */
+  #pathThrough(points: Curve["points"], yAxisMax: number): string {
+    const segments = points.map(([time, value], index) => {
+      const x = this.#placeOf(time) * SIZE;
+      const y = (1 - value / yAxisMax) * SIZE;
+      return `${index === 0 ? "M" : "L"}${x} ${y}`;
+    });
+    return segments.join("");
+  }
+
   seek(time: number): void {
     this.time = Math.min(this.#end, Math.max(this.#film.from, time));
     this.#slider.value = String(Math.round(this.#placeOf(this.time) * SLIDER_STEPS));
     this.#clock.textContent = this.timeText(this.time);
     // Update only while paused, or screen readers would announce every frame.
-    if (this.#frame === 0) this.#slider.setAttribute("aria-valuetext", this.#clock.textContent);
+    if (this.#frame === PAUSED)
+      this.#slider.setAttribute("aria-valuetext", this.#clock.textContent);
     this.#onTime(this.time);
   }
 
@@ -163,7 +172,7 @@ export class Timeline {
 
   pause(): void {
     cancelAnimationFrame(this.#frame);
-    this.#frame = 0;
+    this.#frame = PAUSED;
     this.#setToggle("Play");
   }
 
@@ -182,16 +191,18 @@ export class Timeline {
     this.#toggle.classList.toggle("playing", label === "Pause");
   }
 
-  /** Ticks at 1, 2 or 5 times a power of ten. A long film uses minutes. */
   #tickLabels(end: number): HTMLElement[] {
     const isMs = this.#film.unit === "ms";
     const span = end - this.#film.from;
-    const unit = isMs && span > 120_000 ? 60_000 : 1;
-    const power = unit * 10 ** Math.floor(Math.log10(span / unit / 5));
-    const roundStep = [1, 2, 5, 10].map((each) => each * power).find((each) => span / each <= 5)!;
-    const step = isMs ? roundStep : Math.max(1, roundStep);
+    const countsMinutes = isMs && span > 2 * MINUTE_MS;
+    const niceStep = tickStep(span, countsMinutes ? MINUTE_MS : 1);
+    // Rounds are whole numbers.
+    const step = isMs ? niceStep : Math.max(1, niceStep);
     const first = Math.ceil(this.#film.from / step);
-    const times = Array.from({ length: 6 }, (_, index) => (first + index) * step);
+    const times = Array.from(
+      { length: TICK_INTERVALS_MAX + 1 },
+      (_, index) => (first + index) * step,
+    );
     return times
       .filter((time) => this.#placeOf(time) < 0.96) // leave room for the last label
       .map((time) => {
@@ -200,4 +211,25 @@ export class Timeline {
         return label;
       });
   }
+}
+
+/** The time at which a curve first has its final value, or 0 if it has no points. */
+function settlingTime({ points }: Curve): number {
+  const finalValue = points.at(-1)?.[1];
+  const settledPoint = points.find(([, value]) => value === finalValue);
+  return settledPoint?.[0] ?? 0;
+}
+
+/** The outline of a curve's band (the spread between trials): along its low edge, and back along its high edge. */
+function bandOutline({ band = [] }: Curve): Curve["points"] {
+  const lowEdge: Curve["points"] = band.map(([time, low]) => [time, low]);
+  const highEdge: Curve["points"] = band.map(([time, , high]) => [time, high]);
+  return [...lowEdge, ...highEdge.reverse()];
+}
+
+/** The smallest step of 1, 2 or 5 times a power of ten `unit`s that cuts `span` into at most TICK_INTERVALS_MAX. */
+function tickStep(span: number, unit: number): number {
+  const powerOfTen = unit * 10 ** Math.floor(Math.log10(span / unit / TICK_INTERVALS_MAX));
+  const candidates = [1, 2, 5, 10].map((factor) => factor * powerOfTen);
+  return candidates.find((step) => span / step <= TICK_INTERVALS_MAX)!;
 }
