@@ -20,7 +20,7 @@ export const FORMATS = ["html", "md", "csv", "json", "junit", "openmetrics"] as 
 
 export type Format = (typeof FORMATS)[number];
 
-/** The title, and options that timing records do not store: accepted slowdowns and strictness. */
+/** The inherited options are the report's title, and how to judge timings: accepted slowdowns and strictness. */
 export interface RenderOptions extends TimingOptions {
   /** The page's date, in ISO 8601. */
   readonly generatedAt: string;
@@ -39,10 +39,13 @@ interface Records {
   readonly advise: AdviceRecord;
   readonly bench: BenchRecord;
   readonly validate: ValidateRecord;
+  /** Timings that compare two commits, or the functions ("tasks") of one benchmark file. */
   readonly measure: TimingRecord;
   readonly views: ViewsRecord;
   readonly wasm: WasmRecord;
+  /** The results of another tool. */
   readonly import: ForeignRun;
+  /** Every message of one trial, from `hearsay run --microscope`. It has no document. */
   readonly messages: Recording;
 }
 
@@ -56,7 +59,7 @@ const recordsIn = <K extends Kind>(tagged: readonly TaggedRecord[]): Records[K][
   tagged.map(({ record }) => record as Records[K]);
 
 /** The default renderers, which derive each format from the record's document. */
-const BY_CONTENT: Readonly<Record<Format, Renderer>> = {
+const DEFAULT_RENDERERS: Readonly<Record<Format, Renderer>> = {
   html: async (tagged, options) =>
     (await import("../../report/formats/render-page.js")).renderPage(
       await contentOf(tagged, options),
@@ -92,6 +95,7 @@ type Documents = {
 const DOCUMENTS: Documents = {
   run: async (records, options) => {
     const { runContent } = await import("../../report/documents/run/document.js");
+    // `own` holds the user's compiled protocols, so that the page can run them.
     return runContent(records, { own: ownModules(records), ...options });
   },
   sweep: async (records, options) =>
@@ -121,11 +125,12 @@ export function contentOf(
   options: RenderOptions,
 ): Promise<ReportContent> {
   const make = DOCUMENTS[tagged[0]!.kind as keyof Documents];
+  // TypeScript cannot tell that `make` and the records are of the same kind. Every builder accepts `never[]`.
   return make(recordsIn<never>(tagged), options);
 }
 
-/** The record kinds that use their own renderers instead of BY_CONTENT. */
-const RENDERERS: Readonly<Partial<Record<Kind, Partial<Record<Format, Renderer>>>>> = {
+/** The kinds of record whose renderers differ from the default. Such a kind has only the formats listed here. */
+const SPECIAL_RENDERERS: Readonly<Partial<Record<Kind, Partial<Record<Format, Renderer>>>>> = {
   messages: {
     // A page shows only one recording.
     html: async (tagged, { generatedAt }) =>
@@ -139,13 +144,13 @@ const RENDERERS: Readonly<Partial<Record<Kind, Partial<Record<Format, Renderer>>
     },
   },
   measure: {
-    ...BY_CONTENT,
+    ...DEFAULT_RENDERERS,
     // A comment for a pull request, whose length is limited.
     md: async (tagged, options) => {
       const records = recordsIn<"measure">(tagged);
       const { isOfTasks } = await import("../../report/documents/tasks/document.js");
       // Records that compare tasks, not commits, get the ordinary Markdown.
-      if (isOfTasks(records)) return BY_CONTENT.md(tagged, options);
+      if (isOfTasks(records)) return DEFAULT_RENDERERS.md(tagged, options);
       const { renderTimingComment } = await import("../../report/documents/timing/comment.js");
       return renderTimingComment(records, options);
     },
@@ -163,7 +168,7 @@ export function formatsOf(kind: Kind): Format[] {
 
 /** @returns undefined for a format that this kind does not have */
 export function rendererOf(kind: Kind, format: Format): Renderer | undefined {
-  return (RENDERERS[kind] ?? BY_CONTENT)[format];
+  return (SPECIAL_RENDERERS[kind] ?? DEFAULT_RENDERERS)[format];
 }
 
 /** The only page that combines two kinds of record: runs, and the peer-sampling overlays from `hearsay views`. */

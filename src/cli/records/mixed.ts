@@ -3,15 +3,25 @@ import { FIRST_TASK } from "../../records/timing/estimate.js";
 import { contentOf, type TaggedRecord, type RenderOptions } from "./kinds.js";
 
 /**
- * Splits records into parts, each of which becomes a document: one per kind of record, but one for each sweep.
- * @param isPage if true, there is also one document for each record of `bench FILE`, whose rows compare tasks, not
- *   commits
+ * Splits records into parts, each of which becomes one document. Records of the same kind share a part, except that
+ * each sweep is alone in its part.
+ * @param isPage whether the parts are for an overview page. There, each record of `hearsay bench FILE` is alone too.
  */
 export function partsOf(records: readonly TaggedRecord[], isPage: boolean): TaggedRecord[][] {
-  const isAlone = ({ kind, record }: TaggedRecord): boolean =>
-    kind === "sweep" || (isPage && kind === "measure" && record.header.commits.base === FIRST_TASK);
-  // Its index is a unique key, which gives a record a group of its own.
-  return [...Map.groupBy(records, (each, index) => (isAlone(each) ? index : each.kind)).values()];
+  const parts = Map.groupBy(records, (tagged, index) => {
+    const isAlone = tagged.kind === "sweep" || (isPage && isOfBenchFile(tagged));
+    // No other record has the same index, so this key makes a part of one record.
+    return isAlone ? index : tagged.kind;
+  });
+  return [...parts.values()];
+}
+
+/**
+ * Whether the record is from `hearsay bench FILE`, which compares the functions of one file instead of two commits.
+ * Such a record has the marker FIRST_TASK in place of a base commit.
+ */
+function isOfBenchFile({ kind, record }: TaggedRecord): boolean {
+  return kind === "measure" && record.header.commits.base === FIRST_TASK;
 }
 
 /** Renders all parts on one page. */
@@ -30,7 +40,7 @@ export async function renderOverview(
     : (await import("../../report/formats/render-page.js")).renderPage(content, generatedAt);
 }
 
-/** Joins the JUnit cases or OpenMetrics gauges of all parts into one file. */
+/** Joins the JUnit test cases or the OpenMetrics metric families of all parts into one file. */
 export async function renderJoined(
   parts: readonly TaggedRecord[][],
   format: "junit" | "openmetrics",
@@ -45,14 +55,15 @@ export async function renderJoined(
     );
   }
   const { renderOpenMetrics } = await import("../../report/formats/openmetrics.js");
+  // OpenMetrics allows each family name only once, so families of the same name are merged.
   const byName = Map.groupBy(
     contents.flatMap((content) => content.families()),
     ({ name }) => name,
   );
   return renderOpenMetrics(
-    [...byName.values()].map((same) => ({
-      ...same[0]!,
-      samples: same.flatMap(({ samples }) => samples),
+    [...byName.values()].map((sameNameFamilies) => ({
+      ...sameNameFamilies[0]!,
+      samples: sameNameFamilies.flatMap(({ samples }) => samples),
     })),
   );
 }

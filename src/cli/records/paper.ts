@@ -15,7 +15,10 @@ import { listInWords } from "../../shared/words.js";
 import { rangeTitle } from "../../simulator/scenario/ranges.js";
 import { contentOf, type TaggedRecord } from "./kinds.js";
 
-/** "csv" here means curves over time (`--x time`). Plain CSV output, without `--x`, is rendered in kinds.ts. */
+/**
+ * "tidy" is a CSV of each trial's values, in long format. "csv" is a CSV of summary statistics over time (`--x time`).
+ * A request for "csv" without `--x` does not come here, but goes to kinds.ts.
+ */
 export type PaperFormat = "svg" | "tex" | "tidy" | "csv";
 
 /**
@@ -23,33 +26,39 @@ export type PaperFormat = "svg" | "tex" | "tidy" | "csv";
  * @param note receives a line for each thing that the output cannot show
  */
 export async function renderForPaper(
-  found: readonly TaggedRecord[],
+  tagged: readonly TaggedRecord[],
   format: PaperFormat,
   choice: Choice,
   note: (line: string) => void,
 ): Promise<string> {
-  const runs = found.flatMap((each) => (each.kind === "run" ? [each.record] : []));
-  const sweeps = found.flatMap((each) => (each.kind === "sweep" ? [each.record] : []));
-  if (runs.length + sweeps.length === 0) return renderFirstOfPage(found, format, choice, note);
+  const runs = tagged.flatMap((each) => (each.kind === "run" ? [each.record] : []));
+  const sweeps = tagged.flatMap((each) => (each.kind === "sweep" ? [each.record] : []));
+  if (runs.length + sweeps.length === 0)
+    return renderFirstChartOrTable(tagged, format, choice, note);
+
   const skippedKinds = new Set(
-    found.map(({ kind }) => kind).filter((kind) => !/^(run|sweep)$/.test(kind)),
+    tagged.map(({ kind }) => kind).filter((kind) => kind !== "run" && kind !== "sweep"),
   );
   if (skippedKinds.size > 0)
     note(`skipping ${listInWords([...skippedKinds])} records, which have no trials`);
   for (const { id, status } of [...runs, ...sweeps])
     if (status === "partial") note(`record ${id} was interrupted, so trials are missing`);
-  const results = resultsOf(runs, sweeps, (field, protocol) =>
-    rangeTitle(field, findProtocol(protocol)?.parameters ?? {}),
-  );
-  const isTime = isOverTime(results, choice);
+
+  const nameAndUnitOf = (field: string, protocol: string) =>
+    rangeTitle(field, findProtocol(protocol)?.parameters ?? {});
+  const results = resultsOf(runs, sweeps, nameAndUnitOf);
+  const hasTimeAxis = isOverTime(results, choice);
   if (format === "svg") {
-    const { figure, notes } = (isTime ? timeFigure : figureOf)(results, choice);
+    const { figure, notes } = hasTimeAxis ? timeFigure(results, choice) : figureOf(results, choice);
     return drawFigure(figure, choice, note, notes);
   }
-  if (format === "tex" && isTime) throw new InputError("--x time needs --svg or --csv, got --tex");
-  if (format === "tex") return renderLatex(paperTable(results, choice), choice.title);
+  if (format === "tex") {
+    if (hasTimeAxis) throw new InputError("--x time needs --svg or --csv, got --tex");
+    return renderLatex(paperTable(results, choice), choice.title);
+  }
+  // The two CSV formats remain, and only "tidy" can come without --x.
   if (choice.x === undefined) return csvText(tidyCsv(results, choice.measure));
-  if (!isTime) throw new InputError(`for CSV output, --x must be time, got ${choice.x}`);
+  if (!hasTimeAxis) throw new InputError(`for CSV output, --x must be time, got ${choice.x}`);
   const { csv, notes } = timeCsv(results, choice, format === "tidy");
   notes.forEach(note);
   return csvText(csv);
@@ -66,14 +75,17 @@ function drawFigure(
   return renderFigure(figure);
 }
 
-/** Only runs and sweeps have settings to plot by. For other records, renders their page's first chart or table. */
-async function renderFirstOfPage(
-  found: readonly TaggedRecord[],
+/**
+ * Renders the first chart or table of the records' report page. This is for records other than runs and sweeps, which
+ * have no settings or measures to choose from.
+ */
+async function renderFirstChartOrTable(
+  tagged: readonly TaggedRecord[],
   format: PaperFormat,
   { title, measure, x, by, ...look }: Choice,
   note: (line: string) => void,
 ): Promise<string> {
-  const kinds = [...new Set(found.map(({ kind }) => kind))];
+  const kinds = [...new Set(tagged.map(({ kind }) => kind))];
   const got = `got ${listInWords(kinds)}`;
   const [choiceFlag] = Object.entries({ measure, x, by }).find(([, value]) => value) ?? [];
   const unsupportedFlag = format === "tidy" ? "tidy" : choiceFlag;
@@ -83,14 +95,20 @@ async function renderFirstOfPage(
     throw new InputError(
       `--${format} requires runs and sweeps, or records of a single kind, ${got}`,
     );
-  const { chart, sections, tables } = await contentOf(found, { generatedAt: "" });
-  const charts = sections.flatMap(({ blocks }) =>
+
+  // A figure or table shows no date.
+  const { chart: mainChart, sections, tables } = await contentOf(tagged, { generatedAt: "" });
+  const sectionCharts = sections.flatMap(({ blocks }) =>
     blocks.flatMap((block) => (block.kind === "charts" ? block.charts : [])),
   );
-  const first = chart ?? charts[0];
-  const figure = first && chartFigure(first.model, title);
+  const firstChart = mainChart ?? sectionCharts[0];
+  const figure = firstChart && chartFigure(firstChart.model, title);
   if (format === "svg" && figure !== undefined && figure.series.length > 0)
     return drawFigure(figure, look, note);
-  if (format === "tex" && tables[0] !== undefined) return renderLatex(tables[0][1], title);
+  if (format === "tex" && tables[0] !== undefined) {
+    // Each entry is [heading, table].
+    const [, firstTable] = tables[0];
+    return renderLatex(firstTable, title);
+  }
   throw new InputError(`RECORD has no ${format === "svg" ? "chart" : "table"} for --${format}`);
 }

@@ -8,7 +8,11 @@ import { parseToolJson } from "../../records/json-text.js";
 import { readRecordText } from "../gate/files.js";
 import type { TaggedRecord } from "./kinds.js";
 
-/** @throws InputError, one line, for input that is not a record */
+/**
+ * The results of another benchmarking tool are called "foreign". They become a record of the kind "import".
+ * @param file a file, a folder of foreign results, or "-" for stdin
+ * @throws InputError, one line, for input that is not a record
+ */
 export async function readRecords(file: string): Promise<TaggedRecord[]> {
   const name = file === "-" ? "stdin" : file;
   const { loadForeign } = await import("../import/files.js");
@@ -17,13 +21,19 @@ export async function readRecords(file: string): Promise<TaggedRecord[]> {
   }
   const text = file === "-" ? await readTextStream(process.stdin) : readRecordText(file);
   // Records in JSON Lines declare their kind in the first line.
-  const firstLineKind = mappingIn(text.slice(0, Math.max(0, text.indexOf("\n"))))?.["kind"];
+  const firstLineEnd = text.indexOf("\n");
+  const header = firstLineEnd < 0 ? undefined : mappingIn(text.slice(0, firstLineEnd));
+  const firstLineKind = header?.["kind"];
   if (firstLineKind === "measure") return readTimingRecords(name, text);
   if (firstLineKind === "messages") {
     const { parseRecording } = await import("../../records/microscope/record.js");
     return [{ kind: "messages", record: parseRecording(name, text) }];
   }
-  // Anything else is one JSON value: a record, a list of records, or the results of another tool.
+  return readJsonValue(name, text);
+}
+
+/** Reads a text that is one JSON value: a record, a list of records, or foreign results. */
+async function readJsonValue(name: string, text: string): Promise<TaggedRecord[]> {
   const { readForeign } = await import("../../records/foreign/read.js");
   const content = parseToolJson(name, text);
   const schemas = await schemasByKind();
@@ -34,23 +44,27 @@ export async function readRecords(file: string): Promise<TaggedRecord[]> {
   if (values.length > 0 && !values.some(isOurs)) {
     return [{ kind: "import", record: readForeign(name, text) }];
   }
-  return values.map((value) => {
-    const kind = (value as { kind?: unknown } | null)?.kind;
-    const isKnown = typeof kind === "string" && Object.hasOwn(schemas, kind);
-    // A record without a known kind is validated as a run.
-    const { parse: schema, as } = schemas[isKnown ? (kind as keyof typeof schemas) : "run"];
-    const result = schema.safeParse(value);
-    if (result.success) {
-      // Drop the `facts` that --json adds. They are derived from the record again, so they cannot be stale.
-      const { facts: _, ...record } = result.data as { facts?: unknown };
-      return { kind: as, record } as TaggedRecord;
-    }
-    const { path, message } = result.error.issues[0]!;
-    const field = path.length === 0 ? "the file" : path.map(String).join(".");
-    throw new InputError(
-      `${name}: ${field} does not match the format of a hearsay record: ${message}`,
-    );
-  });
+  return values.map((value) => validateRecord(name, value, schemas));
+}
+
+type Schemas = Awaited<ReturnType<typeof schemasByKind>>;
+
+/** Validates a value against the schema of the kind that it declares. Without a known kind, it must be a run. */
+function validateRecord(name: string, value: unknown, schemas: Schemas): TaggedRecord {
+  const declaredKind = (value as { kind?: unknown } | null)?.kind;
+  const isKnown = typeof declaredKind === "string" && Object.hasOwn(schemas, declaredKind);
+  const { parse: schema, as: kind } = schemas[isKnown ? (declaredKind as keyof Schemas) : "run"];
+  const result = schema.safeParse(value);
+  if (result.success) {
+    // --json adds a report's key figures as `facts`. Drop them, because each report computes them anew.
+    const { facts: _, ...record } = result.data as { facts?: unknown };
+    return { kind, record } as TaggedRecord;
+  }
+  const { path, message } = result.error.issues[0]!;
+  const field = path.length === 0 ? "the file" : path.map(String).join(".");
+  throw new InputError(
+    `${name}: ${field} does not match the format of a hearsay record: ${message}`,
+  );
 }
 
 /**
@@ -79,7 +93,7 @@ export async function schemasByKind() {
   } as const;
 }
 
-/** Parses one timing record, or several concatenated ones. */
+/** Parses one timing record, or several concatenated ones. Each begins with a header line of the kind "measure". */
 async function readTimingRecords(name: string, text: string): Promise<TaggedRecord[]> {
   const { parseTimingRecord } = await import("../../records/timing/record.js");
   const linesByRecord: string[][] = [];

@@ -10,7 +10,8 @@ import type { Result } from "../frame/result.js";
 import { logLines } from "./program-notes.js";
 
 /**
- * @param run a command that may throw the failure, or have it as its `exit`
+ * Awaits a command. If one of its trials failed, the error gets a last line such as "repeat: hearsay run ...".
+ * @param run the running command. It either throws its error, or returns it as `exit` if it still has output to write.
  * @param isLogged whether to print the nodes' log (--log)
  */
 export async function withRepeatLine(
@@ -21,15 +22,15 @@ export async function withRepeatLine(
   const explainFailure = (error: Error): Error => {
     const trial = failedTrialOf(error);
     if (trial === undefined) return error;
-    const { scenario, seed, log, at } = trial;
+    const { scenario, seed, log, at: violationTime } = trial;
     if (isLogged) for (const line of logLines(seed, log, scenario.nodes)) note(printable(line));
+    // These lines say whether nodes were restarted, or hit a limit of the simulation.
     for (const line of nodeNoteLines(trial)) note(printable(line));
-    const args = trialArguments(scenario, seed, at);
+    const repeatArgs = trialArguments(scenario, seed, violationTime);
+    if (repeatArgs === undefined) return error;
     // An error that `inLines` made keeps its message as separate lines.
     const { lines = [error.message] } = error as { readonly lines?: readonly string[] };
-    return args === undefined
-      ? error
-      : inLines(TrialFailure, [...lines, `repeat: ${commandText(args)}`]);
+    return inLines(TrialFailure, [...lines, `repeat: ${commandText(repeatArgs)}`]);
   };
   const result = await run.catch((error: unknown) => {
     throw error instanceof Error ? explainFailure(error) : error;

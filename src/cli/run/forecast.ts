@@ -20,10 +20,14 @@ const GROWTH = 3;
 
 interface SizedScenario {
   readonly scenario: Scenario;
+  /** The memory of one trial, which serves as the scenario's size. */
   readonly bytes: number;
 }
 
-/** @param slots trials that are run at the same time */
+/**
+ * @param tasks the planned runs, each with its scenario
+ * @param slots the number of trials that run at the same time
+ */
 export async function forecast(
   tasks: readonly { readonly scenario: Scenario }[],
   slots: number,
@@ -36,22 +40,25 @@ export async function forecast(
   const lines = [
     `${plural(sized.length, "run")}, ${plural(trials, "trial")} in total`,
     `memory: up to ${formatBytes(largest.bytes)} per trial; this machine can run ${formatCount(slots)} at a time`,
+    await timeLine(sized, slots),
   ];
+  const mayAddTrials = tasks.some(({ scenario }) => scenario.spareMs !== undefined);
+  if (mayAddTrials) lines.push("without --trials, a run may spend up to a second on extra trials");
+  return lines.join("\n");
+}
+
+/** Times a few samples, and words the estimate for all trials. */
+async function timeLine(sized: readonly SizedScenario[], slots: number): Promise<string> {
   const wanted = pickSamples(sized);
   const samples = await timeSamples(wanted);
+  if (samples.length === 0) return `time: a trial takes more than ${formatDuration(BUDGET_MS)}`;
   const sampledMs = sum(samples, ({ partMs }) => partMs);
   const totalMs = sum(sized, (each) => each.scenario.trials * estimateTrialMs(each, samples));
   const hasAllSamples = samples.length === wanted.length;
-  lines.push(
-    samples.length === 0
-      ? `time: a trial takes more than ${formatDuration(BUDGET_MS)}`
-      : `time: ${hasAllSamples ? "about" : "more than"} ${formatDuration(totalMs / slots)} on this machine, ` +
-          `from ${samples.some(({ ms, partMs }) => partMs < ms) ? "the first rounds of " : ""}` +
-          `${plural(samples.length, "trial")} that took ${formatDuration(sampledMs)}`,
-  );
-  if (tasks.some(({ scenario }) => scenario.spareMs !== undefined))
-    lines.push("without --trials, a run may spend up to a second on extra trials");
-  return lines.join("\n");
+  const isAnyCutShort = samples.some(({ trialMs, partMs }) => partMs < trialMs);
+  const estimate = `${hasAllSamples ? "about" : "more than"} ${formatDuration(totalMs / slots)}`;
+  const basis = `${isAnyCutShort ? "the first rounds of " : ""}${plural(samples.length, "trial")}`;
+  return `time: ${estimate} on this machine, from ${basis} that took ${formatDuration(sampledMs)}`;
 }
 
 /** The smallest, the largest, and some between. */
@@ -66,7 +73,7 @@ function pickSamples(sized: readonly SizedScenario[]): readonly SizedScenario[] 
 interface Sample {
   readonly bytes: number;
   /** The time of a whole trial, extrapolated from the part that was run. */
-  readonly ms: number;
+  readonly trialMs: number;
   /** The real time of the part that was run. */
   readonly partMs: number;
 }
@@ -80,7 +87,7 @@ async function timeSamples(sized: readonly SizedScenario[]): Promise<readonly Sa
     if (last !== undefined) {
       samples.push({
         bytes,
-        ms: (last.ms * scenario.stop.maxRounds) / last.rounds,
+        trialMs: (last.ms * scenario.stop.maxRounds) / last.rounds,
         partMs: last.ms,
       });
     }
@@ -95,8 +102,10 @@ interface Part {
 }
 
 /**
- * Times at least two parts of one scenario, because the first also starts the threads. Only the trials of an endless
- * protocol can be cut short and extrapolated, since they always run for `maxRounds`. Otherwise a part is a whole trial.
+ * Times ever longer parts of one scenario. It runs at least two, because the first also starts the threads.
+ *
+ * An `endless` protocol never finishes by itself, so its trials always last `maxRounds`. Only such trials can be cut
+ * short and extrapolated. For any other protocol, each part is a whole trial.
  */
 async function timeGrowingParts(scenario: Scenario, signal: AbortSignal): Promise<Part[]> {
   const { stop, protocol, workers } = scenario;
@@ -115,7 +124,7 @@ async function timeGrowingParts(scenario: Scenario, signal: AbortSignal): Promis
   };
   try {
     await runSideBySide(workers, {
-      // Runs the trials one after the other.
+      // Claiming that the trials are too large to share the machine makes them run one after the other.
       nodesMax: Infinity,
       next,
       keep: (finished) => {
@@ -131,19 +140,20 @@ async function timeGrowingParts(scenario: Scenario, signal: AbortSignal): Promis
 }
 
 /**
- * Interpolates between two samples by memory, which grows with the nodes. Beyond the last sample it
- * scales linearly.
+ * Estimates the time of one trial from its memory, by interpolating between the two nearest samples. Beyond the
+ * largest sample, the time is taken to be proportional to the memory.
  */
 function estimateTrialMs({ bytes }: SizedScenario, samples: readonly Sample[]): number {
-  // Settings such as the fan-out change the time, but not the memory.
+  // Several samples can have the same size but different times, for example if only their fan-out differs.
   const sameSize = samples.filter((sample) => sample.bytes === bytes);
-  if (sameSize.length > 0) return mean(sameSize, ({ ms }) => ms);
+  if (sameSize.length > 0) return mean(sameSize, ({ trialMs }) => trialMs);
   const firstLargerIndex = samples.findIndex((sample) => sample.bytes >= bytes);
   const last = samples.at(-1);
   if (last === undefined) return 0;
-  if (firstLargerIndex < 0) return (last.ms * bytes) / last.bytes;
+  if (firstLargerIndex < 0) return (last.trialMs * bytes) / last.bytes;
   const high = samples[firstLargerIndex]!;
   const low = samples[firstLargerIndex - 1];
-  if (low === undefined) return high.ms;
-  return low.ms + ((high.ms - low.ms) * (bytes - low.bytes)) / (high.bytes - low.bytes);
+  if (low === undefined) return high.trialMs;
+  const riseMs = high.trialMs - low.trialMs;
+  return low.trialMs + (riseMs * (bytes - low.bytes)) / (high.bytes - low.bytes);
 }

@@ -1,10 +1,14 @@
-/** `hearsay run --link BASE`: the address of each run in a playground that is published at BASE. */
+/**
+ * `hearsay run --link BASE`: the URL of each run in a playground that is published at BASE. The part after "#" is the
+ * "address". It holds the command, hearsay's version, and a digest of the first trial's final state, with which the
+ * playground checks that it repeats the run exactly.
+ */
 import type { RunRecord } from "../../records/run/record.js";
 import {
   addressText,
   commandOf,
   lengthError,
-  PART,
+  PART as SCENARIO_FLAG,
   withValues,
   type Command,
 } from "../../report/playground/address.js";
@@ -31,23 +35,12 @@ export function checkLinkable(
   isSweep: boolean,
   args: readonly string[],
 ): void {
-  const { link, dryRun } = flags;
+  const { link } = flags;
   if (link === undefined) return;
   if (link === "" || /^-|\s/.test(link)) {
     throw new InputError(`--link must be the address of a playground, got ${shown(link)}`);
   }
-  const file = flagLayer(flags).settings.network?.file;
-  const reasons = [
-    [!isShipped(name), `needs one built-in scenario, protocol or preset, got ${shown(name)}`],
-    [
-      name === "demo",
-      "cannot be used with demo, whose sizes depend on the machine: name a protocol",
-    ],
-    [file !== undefined, `cannot include the file ${shown(file)}: name a topology`],
-    [isSweep, "needs one value for each setting, got a list"],
-    [dryRun === true, "cannot be used with --dry-run"],
-  ] as const;
-  const [, reason] = reasons.find(([applies]) => applies) ?? [];
+  const reason = whyNotLinkable(name, flags, isSweep);
   if (reason !== undefined) throw new InputError(`--link ${reason}`);
   // Check the URL's length for the worst case, with padding in place of what the run will add.
   const longest = {
@@ -59,10 +52,22 @@ export function checkLinkable(
   if (error !== undefined) throw new InputError(`--link: ${error}`);
 }
 
+function whyNotLinkable(name: string, flags: RunFlags, isSweep: boolean): string | undefined {
+  const file = flagLayer(flags).settings.network?.file;
+  if (!isShipped(name))
+    return `needs one built-in scenario, protocol or preset, got ${shown(name)}`;
+  if (name === "demo")
+    return "cannot be used with demo, whose sizes depend on the machine: name a protocol";
+  if (file !== undefined) return `cannot include the file ${shown(file)}: name a topology`;
+  if (isSweep) return "needs one value for each setting, got a list";
+  if (flags.dryRun === true) return "cannot be used with --dry-run";
+  return undefined;
+}
+
 /**
  * Prints one playground URL for each record, on stdout. With --json, which allows nothing else there, the lines go
  * to stderr.
- * @param isSuite whether the name stands for several runs, so each URL also names its run
+ * @param isSuite whether the command ran several scenarios. Each URL then selects its own with SCENARIO_FLAG.
  */
 export function linkOutput(
   { link, json }: RunFlags,
@@ -72,11 +77,12 @@ export function linkOutput(
 ): Pick<Result, "output"> {
   if (link === undefined) return {};
   const command = typedCommand(args);
-  const lines = records.map(({ scenario, arms: variants }) => {
-    // The digest of the first trial's final state lets the playground check that it repeats the run exactly.
-    const digest = variants[0]?.trials.find(({ seed }) => seed === scenario.seed)?.digest;
-    const runCommand = withValues(command, PART, isSuite ? [scenario.name] : []);
-    return `${link.replace(/#.*/, "")}#${addressText({ ...runCommand, version: packageVersion(), digest })}\n`;
+  const baseUrl = link.replace(/#.*/, "");
+  const lines = records.map(({ scenario, arms: backends }) => {
+    const digest = backends[0]?.trials.find(({ seed }) => seed === scenario.seed)?.digest;
+    const runCommand = withValues(command, SCENARIO_FLAG, isSuite ? [scenario.name] : []);
+    const address = addressText({ ...runCommand, version: packageVersion(), digest });
+    return `${baseUrl}#${address}\n`;
   });
   if (json !== true) return { output: lines.join("") };
   stderr.write(lines.join(""));

@@ -46,6 +46,27 @@ export async function runMicroscope(
 ): Promise<Result> {
   refuseIncompatibleFlags(flags);
   refuseCodeMeasurement(flags, "--microscope");
+  const scenarios = await openScenarios(name, flags);
+  for (const { nodes } of scenarios) checkRecordable(nodes);
+  checkFolderWritable("--out", flags.out);
+  const violationLines: string[] = [];
+  const stored: StoredRecording[] = [];
+  for (const scenario of scenarios) {
+    const recording = await recordAndVerify(scenario, commandText(context.args));
+    stored.push(storeRecording(recording, join(flags.out, scenario.name), context));
+    violationLines.push(...describeViolation(scenario, recording));
+  }
+  return {
+    written: stored.map(({ file }) => file),
+    pages: stored.map(({ page }) => page),
+    json: () => stored.flatMap(({ recording }) => [...recordingLines(recording)]),
+    summary: () => stored.map(({ recording }) => summaryOf(recording)).join("\n\n"),
+    exit: violationLines.length === 0 ? EXIT.fine : inLines(TrialFailure, violationLines),
+  };
+}
+
+/** Builds the scenarios that `name` stands for, with the flags applied. */
+async function openScenarios(name: string, flags: RunFlags): Promise<Scenario[]> {
   const suite = await openSuite(name, flags.mix, undefined, workloadChoice(flags));
   const flagSettings = flagLayer(flags);
   if (sweepOf(suite, flagSettings) !== undefined) {
@@ -53,34 +74,25 @@ export async function runMicroscope(
   }
   const scenarios: Scenario[] = [];
   for (const layer of suite.scenarios) scenarios.push(await shortScenario([layer, flagSettings]));
-  for (const { nodes } of scenarios) checkRecordable(nodes);
-  checkFolderWritable("--out", flags.out);
-  const violationLines: string[] = [];
-  const stored: StoredRecording[] = [];
-  for (const scenario of scenarios) {
-    const recording = await recordOnce(scenario, commandText(context.args));
-    stored.push(storeRecording(recording, join(flags.out, scenario.name), context));
-    // A trial that violates an invariant ends with an event whose `broken` describes the violation.
-    const last = recording.events.at(-1);
-    if (last === undefined || !("broken" in last)) continue;
-    const repeatCommand = commandText(trialArguments(scenario, scenario.seed, last.at)!);
-    violationLines.push(
-      `an invariant was violated in ${scenario.name}: ${last.broken}`,
-      `repeat: ${repeatCommand}`,
-    );
-  }
-  const summaries = (): string[] =>
-    stored.map(({ recording }) => {
-      const { answer, facts, notes } = storyOf(traceOf(recording));
-      return [wrapped(answer), ...factLines(facts), ...notes.map(wrapped)].join("\n");
-    });
-  return {
-    written: stored.map(({ file }) => file),
-    pages: stored.map(({ page }) => page),
-    json: () => stored.flatMap(({ recording }) => [...recordingLines(recording)]),
-    summary: () => summaries().join("\n\n"),
-    exit: violationLines.length === 0 ? EXIT.fine : inLines(TrialFailure, violationLines),
-  };
+  return scenarios;
+}
+
+/** The error lines for a trial that violated an invariant. Any other trial has none. */
+function describeViolation(scenario: Scenario, recording: Recording): string[] {
+  // Such a trial ends with an event whose `broken` describes the violation.
+  const last = recording.events.at(-1);
+  if (last === undefined || !("broken" in last)) return [];
+  const repeatCommand = commandText(trialArguments(scenario, scenario.seed, last.at)!);
+  return [
+    `an invariant was violated in ${scenario.name}: ${last.broken}`,
+    `repeat: ${repeatCommand}`,
+  ];
+}
+
+/** What happened in the trial, for the terminal: a headline, key figures and notes. */
+function summaryOf(recording: Recording): string {
+  const { answer: headline, facts, notes } = storyOf(traceOf(recording));
+  return [wrapped(headline), ...factLines(facts), ...notes.map(wrapped)].join("\n");
 }
 
 /** Refuses flags that do not work here: one trial runs in this process, and gives no verdict. */
@@ -96,7 +108,7 @@ function refuseIncompatibleFlags({ queue, dryRun, goal, strict, link }: RunFlags
   if (flag !== undefined) throw new InputError(`--microscope cannot be used with ${flag}`);
 }
 
-/** Records the failing case that `hearsay check` found, and returns its message file and page. */
+/** Records the last events of the failing trial that `hearsay check` found, and returns its message file and page. */
 export async function caseResult(
   settings: Partial<ScenarioSettings>,
   out: string,
@@ -113,7 +125,7 @@ export async function caseResult(
 }
 
 /** Records a trial, and checks that an ordinary run ends in the same state. */
-async function recordOnce(scenario: Scenario, command: string): Promise<Recording> {
+async function recordAndVerify(scenario: Scenario, command: string): Promise<Recording> {
   const digest = await runForDigest(scenario);
   const { recording, digest: recordedDigest } = await recordTrial(scenario, scenario.seed);
   if (digest !== undefined && recordedDigest !== undefined && digest !== recordedDigest) {
@@ -154,8 +166,8 @@ function storeRecording(recording: Recording, stem: string, { now }: Context): S
 }
 
 /**
- * Builds the scenario without extending its length. A failure detector without faults normally runs for up to an hour
- * of simulated time to find false alarms, which is far too long to show message by message.
+ * Builds the scenario with only the rounds that it needs. By default, a failure detector without faults is extended to
+ * up to an hour of simulated time to find false alarms, which is far too long to show message by message.
  */
 async function shortScenario(layers: readonly SettingsLayer[]): Promise<Scenario> {
   const scenario = await resolveScenario(layers).build();

@@ -5,37 +5,43 @@ import { trialArguments } from "../../simulator/hunt/repeat.js";
 import type { ProgramOutput } from "../../simulator/programs/output.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 
-/** Further deaths in one trial usually have the same causes. */
+/** The most deaths that are listed for one trial. Further deaths usually have the same causes. */
 const DEATHS_MAX = 3;
-const REPEAT = "  repeat: ";
+
+/** The text for one finished trial. */
+interface TrialText {
+  readonly lines: readonly string[];
+  /** The command that reproduces the trial's first death, if there is one. */
+  readonly repeatLine: string | undefined;
+}
 
 /**
  * Returns a callback that prints each trial's output. Trials may finish in any order, so it buffers them and prints in
- * seed order; nothing is then printed after a trial that fails. Only the first death gets a command that reproduces it.
+ * seed order. A trial that fails never calls it, so the trials with later seeds are not printed. Only the first death
+ * of the run gets a command that reproduces it.
  */
 export function programPrinter(
   scenario: Scenario,
   isLogged: boolean,
   print: (line: string) => void,
 ): (seed: number, output: ProgramOutput) => void {
-  const linesBySeed = new Map<number, readonly string[]>();
+  const waitingBySeed = new Map<number, TrialText>();
   let nextSeed = scenario.seed;
   let hasPrintedRepeat = false;
-  const repeatLines = (seed: number, { crashes: [first] }: ProgramOutput): string[] => {
-    const args = first && trialArguments(scenario, seed, first.ms);
-    return args === undefined ? [] : [`${REPEAT}${commandText(args)}`];
-  };
   return (seed, output) => {
     const log = isLogged ? logLines(seed, output.log, scenario.nodes) : [];
-    linesBySeed.set(seed, [...log, ...deathLines(seed, output), ...repeatLines(seed, output)]);
-    while (linesBySeed.has(nextSeed)) {
-      for (const line of linesBySeed.get(nextSeed)!) {
-        const isRepeatLine = line.startsWith(REPEAT);
-        if (isRepeatLine && hasPrintedRepeat) continue;
-        print(line);
-        if (isRepeatLine) hasPrintedRepeat = true;
+    waitingBySeed.set(seed, {
+      lines: [...log, ...deathLines(seed, output)],
+      repeatLine: repeatLineOf(scenario, seed, output),
+    });
+    while (waitingBySeed.has(nextSeed)) {
+      const { lines, repeatLine } = waitingBySeed.get(nextSeed)!;
+      for (const line of lines) print(line);
+      if (repeatLine !== undefined && !hasPrintedRepeat) {
+        print(repeatLine);
+        hasPrintedRepeat = true;
       }
-      linesBySeed.delete(nextSeed);
+      waitingBySeed.delete(nextSeed);
       nextSeed++;
     }
   };
@@ -45,10 +51,22 @@ export function logLines(seed: number, log: readonly string[], nodes: number): s
   return log.map((line) => `seed ${seed}: ${withNodeNames(line, nodes)}`);
 }
 
-function deathLines(seed: number, { crashes }: ProgramOutput): string[] {
-  const deaths = crashes.slice(0, DEATHS_MAX).map(({ node, ms, cause }) => {
+function repeatLineOf(
+  scenario: Scenario,
+  seed: number,
+  { crashes: deaths }: ProgramOutput,
+): string | undefined {
+  const [firstDeath] = deaths;
+  if (firstDeath === undefined) return undefined;
+  const args = trialArguments(scenario, seed, firstDeath.ms);
+  return args === undefined ? undefined : `  repeat: ${commandText(args)}`;
+}
+
+function deathLines(seed: number, { crashes: deaths }: ProgramOutput): string[] {
+  const lines = deaths.slice(0, DEATHS_MAX).map(({ node, ms, cause }) => {
     return `seed ${seed}: node ${node} died after ${(ms / 1000).toFixed(3)} s: ${cause}`;
   });
-  const more = crashes.length - deaths.length;
-  return [...deaths, ...(more > 0 ? [`seed ${seed}: ${more} more nodes died`] : [])];
+  const more = deaths.length - lines.length;
+  if (more > 0) lines.push(`seed ${seed}: ${more} more nodes died`);
+  return lines;
 }

@@ -7,6 +7,8 @@ import { FAULT_NAMES } from "../../simulator/settings/faults.js";
 import { commandText, flagsOf } from "../../report/command-text.js";
 
 const CLUSTER_FLAGS = ["--nodes", ...FAULT_NAMES.map((name) => `--${name}`)];
+/** The value of one of these flags may look like a system's name, as in `--out redis`, but is not the suite. */
+const FLAGS_WITH_NAME_VALUE = ["--preset", "--out", "-o"];
 /** Suite name -> the protocol that models its system, for suites that have no preset of the same name. */
 const MODELS = new Map([
   ["redis", "redis-cluster"],
@@ -21,13 +23,18 @@ function clusterArgs(name: string): string[] {
   return protocol === undefined ? [] : [protocol, "--preset", name];
 }
 
-/** @param args the command line after "hearsay" */
+/**
+ * @param args the command line after "hearsay"
+ * @param runs the number of runs in the suite
+ */
 export function suiteNote(args: readonly string[], runs: number): string | undefined {
-  if (runs < 2 || args[0] !== "run" || flagsOf(args, CLUSTER_FLAGS).length === 0) return undefined;
-  const nameIndex = args.findIndex(
-    (arg, index) =>
-      clusterArgs(arg).length > 0 && !["--preset", "--out", "-o"].includes(args[index - 1]!),
-  );
+  if (runs < 2 || args[0] !== "run") return undefined;
+  const hasSizeOrFault = flagsOf(args, CLUSTER_FLAGS).length > 0;
+  if (!hasSizeOrFault) return undefined;
+  const nameIndex = args.findIndex((arg, index) => {
+    const isSystem = clusterArgs(arg).length > 0;
+    return isSystem && !FLAGS_WITH_NAME_VALUE.includes(args[index - 1]!);
+  });
   if (nameIndex < 0) return undefined;
   const command = commandText(args.toSpliced(nameIndex, 1, ...clusterArgs(args[nameIndex]!)));
   return `${args[nameIndex]} is a suite of ${runs} runs with their own faults, and your flags apply to each. To run a single cluster: ${command}`;
