@@ -40,11 +40,42 @@ type Message =
 
 /** More threads gain little: the slowest source takes a seventh of all time. */
 const THREADS_MAX = 4;
+/** The default of the SOURCE argument. Every id contains it, so it chooses all sources. */
+const NO_FILTER = "";
+
+/** @param filter the SOURCE argument: part of a source's id, or NO_FILTER */
+export async function runValidation(
+  filter: string,
+  flags: ValidateFlags,
+  context: Context,
+): Promise<Result> {
+  const effort = effortOf(flags);
+  const suite = (await import(pathToFileURL(artifact("bench", "published.js")).href)) as Suite;
+  const ids = chosenSources(
+    filter,
+    suite.publishedSources.map(({ id }) => id),
+  );
+  const targets = recordTargets("validate", filter === NO_FILTER ? "all" : filter, flags);
+  const { cases, isComplete } = await context.watch(async (watched) => ({
+    cases: await runCases(ids, suite.caseCount(ids), effort, watched),
+    isComplete: !watched.signal.aborted,
+  }));
+  const record: ValidateRecord = {
+    ...(await recordHead("validate", isComplete, context)),
+    effort,
+    sources: suite.citations(ids),
+    cases,
+  };
+  const result = recordResult(record, targets, () => validateContent([record]), context.stdout);
+  return cases.some(({ verdict }) => verdict === "fail")
+    ? { ...result, exit: EXIT.failed }
+    : result;
+}
 
 /**
- * Each thread takes whole sources, because the cases of one source share trials.
- * @returns results in the order of `ids`; those so far, when the signal ends the threads in the
- * middle of a case
+ * Runs the cases of the sources `ids` in threads. A thread takes one whole source at a time, because the cases of a
+ * source share trials.
+ * @returns the results in the order of `ids`; only the finished ones if the signal ends the threads early
  */
 async function runCases(
   ids: readonly string[],
@@ -69,43 +100,16 @@ async function runCases(
   try {
     await Promise.all(Array.from({ length: threads }, () => runThread(file, work)));
   } finally {
+    // If one thread has failed, this ends the others.
     stop.abort();
   }
   return cases.sort((a, b) => ids.indexOf(a.source) - ids.indexOf(b.source) || a.index - b.index);
 }
 
-export async function runValidation(
-  source: string,
-  flags: ValidateFlags,
-  context: Context,
-): Promise<Result> {
-  const effort = effortOf(flags);
-  const suite = (await import(pathToFileURL(artifact("bench", "published.js")).href)) as Suite;
-  const ids = chosenSources(
-    source,
-    suite.publishedSources.map(({ id }) => id),
-  );
-  const targets = recordTargets("validate", source === "" ? "all" : source, flags);
-  const { cases, isComplete } = await context.watch(async (watched) => ({
-    cases: await runCases(ids, suite.caseCount(ids), effort, watched),
-    isComplete: !watched.signal.aborted,
-  }));
-  const record: ValidateRecord = {
-    ...(await recordHead("validate", isComplete, context)),
-    effort,
-    sources: suite.citations(ids),
-    cases,
-  };
-  const result = recordResult(record, targets, () => validateContent([record]), context.stdout);
-  return cases.some(({ verdict }) => verdict === "fail")
-    ? { ...result, exit: EXIT.failed }
-    : result;
-}
-
-function chosenSources(source: string, ids: readonly string[]): readonly string[] {
-  const found = ids.filter((id) => id.includes(source));
+function chosenSources(filter: string, ids: readonly string[]): readonly string[] {
+  const found = ids.filter((id) => id.includes(filter));
   if (found.length > 0) return found;
   throw new InputError(
-    `SOURCE must be one of ${firstNames(ids)}, or part of one, got ${shown(source)}${meantName(source, ids)}`,
+    `SOURCE must be one of ${firstNames(ids)}, or part of one, got ${shown(filter)}${meantName(filter, ids)}`,
   );
 }

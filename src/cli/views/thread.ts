@@ -8,7 +8,7 @@ import { OVERLAYS, type OverlayName } from "../../library/views/presets.js";
 import { runOverlay, type OverlayPlan, type OverlayTrial } from "../../library/views/trial.js";
 import type { ViewTrial } from "../../records/views/record.js";
 
-/** All trials of a command. */
+/** The thread's input: the overlays to simulate (`names`), and the settings of their trials. */
 export interface ViewsWork extends Pick<
   OverlayPlan,
   "nodes" | "seed" | "rounds" | "crash" | "backends"
@@ -16,13 +16,17 @@ export interface ViewsWork extends Pick<
   readonly names: readonly OverlayName[];
   /** The number of rounds after the crash. */
   readonly heal: number;
+  /** The number of trials per overlay. */
   readonly trials: number;
 }
 
-/** A step begins, a trial has finished, or the settings are refused. `overlay` is an index into `names`. */
+/** A message to the main thread. `overlay` is an index into `ViewsWork.names`. */
 export type ViewsMessage =
+  // A step of a trial begins. `step` is the text for the progress display.
   | { readonly step: string; readonly overlay: number }
+  // A trial has finished.
   | { readonly overlay: number; readonly trial: ViewTrial; readonly bytesPerNode: number }
+  // The settings are invalid. `refused` is the error message.
   | { readonly refused: string };
 
 const NS_PER_MS = 1e6;
@@ -30,41 +34,45 @@ const NS_PER_MS = 1e6;
 function runAllTrials({ names, trials, seed, backends, heal, ...plan }: ViewsWork): void {
   const send = (message: ViewsMessage): void => parentPort!.postMessage(message);
   for (const [overlay, name] of names.entries()) {
-    for (let trial = 0; trial < trials; trial++) {
-      const trialSeed = (seed + trial) >>> 0;
+    for (let trialIndex = 0; trialIndex < trials; trialIndex++) {
+      const trialSeed = (seed + trialIndex) >>> 0;
       const result = runOverlay({
         ...plan,
         settings: OVERLAYS[name],
         seed: trialSeed,
         healRounds: heal,
         // Alternate the order of the backends, so that a drift in the machine's speed affects both equally.
-        backends: trial % 2 === 0 ? backends : backends.toReversed(),
+        backends: trialIndex % 2 === 0 ? backends : backends.toReversed(),
         now: () => performance.now(),
         onStep: (backend, step) =>
-          send({ overlay, step: `${name}: trial ${trial + 1}, ${backend}, ${step}` }),
+          send({ overlay, step: `${name}: trial ${trialIndex + 1}, ${backend}, ${step}` }),
       });
-      const { bytesPerNode } = result;
-      send({ overlay, trial: trialOf(result, trialSeed, plan.nodes * plan.rounds), bytesPerNode });
+      const trial = recordedTrial(result, trialSeed, plan.nodes * plan.rounds);
+      send({ overlay, trial, bytesPerNode: result.bytesPerNode });
     }
   }
 }
 
-/** Converts a finished trial to its form in the record. */
-function trialOf(finished: OverlayTrial, seed: number, nodeRounds: number): ViewTrial {
-  // `arms` has one result per backend. `looks` has the graph's measures at selected rounds before the crash.
-  const { arms, looks, healing, survivors } = finished;
-  const [, measuresBeforeCrash] = looks.at(-1)!;
+/**
+ * Converts a finished trial to its form in the record.
+ * @param nodeRounds the number of nodes times the number of timed rounds, which are those before the crash
+ */
+function recordedTrial(finished: OverlayTrial, seed: number, nodeRounds: number): ViewTrial {
+  const { arms: backendRuns, looks: measuresByRound, healing, survivors } = finished;
+  const [, measuresBeforeCrash] = measuresByRound.at(-1)!;
+  const recordedRuns = backendRuns.map(({ backend, digests, elapsedMs }) => ({
+    backend,
+    digests: [...digests] as [string, string],
+    elapsedMs,
+    nsPerNodeRound: (elapsedMs * NS_PER_MS) / Math.max(1, nodeRounds),
+  }));
+  // The record lists "wasm" before "ts", whichever ran first.
+  recordedRuns.sort((a, b) => b.backend.localeCompare(a.backend));
   return {
     seed,
-    arms: arms
-      .map(({ backend, digests, elapsedMs }) => ({
-        backend,
-        digests: [...digests] as [string, string],
-        elapsedMs,
-        nsPerNodeRound: (elapsedMs * NS_PER_MS) / Math.max(1, nodeRounds),
-      }))
-      .sort((a, b) => b.backend.localeCompare(a.backend)),
-    points: looks.map(([round, measures]) => ({
+    arms: recordedRuns,
+    // The shape of the overlay's graph at selected rounds before the crash.
+    points: measuresByRound.map(([round, measures]) => ({
       round,
       inDegreeSd: measures.inDegree.sd,
       clustering: measures.clustering.mean,

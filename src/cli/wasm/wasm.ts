@@ -1,4 +1,13 @@
-/** The work of `hearsay wasm`: measure the parts that were asked for, write the record and its page. */
+/**
+ * `hearsay wasm` without FOLDER: compares the two sides of hearsay's own kernels, WASM and TypeScript, and writes the
+ * record and its page. The measurements come in parts, and --only chooses one:
+ *
+ *     phases    start-up times, with each variant (setting) of V8's compiler tiers; `starts` in the record
+ *     scopes    the time of a kernel alone, with copying, and as a user calls it
+ *     boundary  the time per call and per byte, from a range of input sizes
+ *     memory    the memory in use
+ *     size      the size of the WASM module
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { artifact, packageRoot } from "../../shared/artifacts.js";
@@ -60,16 +69,31 @@ export const SAMPLER = {
 };
 export type Sampler = typeof SAMPLER;
 
+/** How much is measured. The sides are timed in blocks of calls. A round has `quads` groups of four, two per side. */
+interface Effort extends Pick<RowsPlan, "rounds" | "quads" | "seed"> {
+  /** The number of start-up measurements. */
+  readonly samples: number;
+  /** Minimum duration of a block. */
+  readonly blockMs: number;
+  /** Minimum warm-up in a start-up measurement. */
+  readonly startMs: number;
+  /** Minimum warm-up of the first benchmark in a process. */
+  readonly coldMs: number;
+  /** Minimum warm-up of each later benchmark in that process. */
+  readonly warmMs: number;
+}
+
 /**
- * How much is measured with and without --quick. Do not shorten the warm-ups: on a busy machine, the TypeScript
+ * The effort with and without --quick. Do not shorten the warm-ups: on a busy machine, the TypeScript
  * version of Merkle diff would stay unoptimised and seem ten times as slow.
  */
 const EFFORTS = {
   quick: { samples: 3, rounds: 2, startMs: 200, coldMs: 250, warmMs: 5, quads: 2, blockMs: 0.3 },
   normal: { samples: 20, rounds: 8, startMs: 300, coldMs: 400, warmMs: 15, quads: 5, blockMs: 0.7 },
 } as const;
-/** Each round needs a new process, and the counts do not vary, so few rounds are enough. */
+/** Each round of the memory part needs a new process, and its results do not vary, so few rounds are enough. */
 const MEMORY_ROUNDS_MAX = 5;
+const NS_PER_MS = 1e6;
 
 /** @throws InputError for flags that do not fit together */
 export function chosenParts(flags: WasmFlags): readonly WasmPart[] {
@@ -103,7 +127,7 @@ export async function runWasm(
       measure(parts, { ...effort, samples, rounds, seed }, watched, { ...sampler, machine }),
     "stopping after this process",
   );
-  // Parsed like a stored record. With its keys in the schema's order, `report` gives the same page.
+  // Parsing puts the keys in the schema's order, so `hearsay report` renders the same page from the stored record.
   const record: WasmRecord = wasmRecordSchema.parse({
     ...(await recordHead("wasm", measured.status === "complete", context)),
     seed,
@@ -116,62 +140,55 @@ export async function runWasm(
   return recordResult(record, targets, () => wasmContent([record]), context.stdout);
 }
 
-interface Effort extends Pick<RowsPlan, "rounds" | "quads" | "seed"> {
-  /** The number of start-up measurements. */
-  readonly samples: number;
-  /** Minimum duration of a timed block of calls. A quad is four blocks, two per side. */
-  readonly blockMs: number;
-  /** Minimum warm-up in a start-up measurement. */
-  readonly startMs: number;
-  /** Minimum warm-up of the first benchmark in a process. */
-  readonly coldMs: number;
-  /** Minimum warm-up of each later benchmark in that process. */
-  readonly warmMs: number;
-}
-
 type Measured = Pick<
   WasmRecord,
   "status" | "variants" | "starts" | "scopes" | "boundary" | "memory"
 >;
 
+/** Measures the chosen parts, except for "size". A part stays empty if it is not chosen, or is skipped after Ctrl-C. */
 async function measure(
   parts: readonly WasmPart[],
   effort: Effort,
   { progress, signal }: Watched,
   { machine, ask, readVariants }: Sampler,
 ): Promise<Measured> {
-  const { samples, rounds, seed, startMs, coldMs, warmMs, quads, blockMs } = effort;
+  const { samples, rounds, seed, startMs, quads } = effort;
   const memoryRounds = Math.min(rounds, MEMORY_ROUNDS_MAX);
-  const steps =
+  const totalSteps =
     (parts.includes("phases") ? startsSteps({ samples }) : 0) +
     (parts.includes("scopes") ? scopesSteps({ rounds }) : 0) +
     (parts.includes("boundary") ? boundarySteps({ rounds }) : 0) +
     (parts.includes("memory") ? memoryRounds : 0);
   let done = 0;
-  const onStep = (name: string): void => progress.step(name, done++, steps);
+  const onStep = (name: string): void => progress.step(name, done++, totalSteps);
   const plan = { seed, signal, onStep, ask };
-  const warmUpPlan = (warmUpMs: number) => {
-    return {
-      warmUpMs,
-      length: { blockNs: blockMs * 1e6, settledNs: warmUpMs * 1e6 },
-      inspects: false,
-    };
-  };
-  const cold = { ...warmUpPlan(coldMs), holdMs: HOLD_MS };
-  const rowsPlan = { ...plan, rounds, quads, machine, cold, warm: warmUpPlan(warmMs) };
+  const timingPlan = { ...plan, rounds, quads, machine, ...warmUpPlans(effort) };
   const measurePart = async <T>(part: WasmPart, work: () => Promise<T[]>): Promise<T[]> =>
     parts.includes(part) && !signal.aborted ? work() : [];
   const variants = parts.includes("phases") ? readVariants() : [];
   const starts = await measurePart("phases", () =>
     measureStarts({ ...plan, variants, samples, warmUpMs: startMs }),
   );
-  const scopes = await measurePart("scopes", () => measureScopes(rowsPlan));
-  const boundary = await measurePart("boundary", () => measureBoundary(rowsPlan));
+  const scopes = await measurePart("scopes", () => measureScopes(timingPlan));
+  const boundary = await measurePart("boundary", () => measureBoundary(timingPlan));
   const memory = await measurePart("memory", () =>
     measureMemory({ ...plan, rounds: memoryRounds }),
   );
   const status = signal.aborted ? "partial" : "complete";
   return { status, variants, starts, scopes, boundary, memory };
+}
+
+/** How to prepare for timing in a new process (`cold`), and in one that has already run a benchmark (`warm`). */
+function warmUpPlans({ coldMs, warmMs, blockMs }: Effort): Pick<RowsPlan, "cold" | "warm"> {
+  const planOf = (warmUpMs: number) => ({
+    warmUpMs,
+    // Finding the number of calls per block takes at least `settledNs`, which lets V8 optimise them.
+    length: { blockNs: blockMs * NS_PER_MS, settledNs: warmUpMs * NS_PER_MS },
+    // Do not check for dead-code elimination or count allocations.
+    inspects: false,
+  });
+  // A new process also warms up until its speed has been steady for `holdMs`.
+  return { cold: { ...planOf(coldMs), holdMs: HOLD_MS }, warm: planOf(warmMs) };
 }
 
 async function measureSizes(
