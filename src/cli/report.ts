@@ -22,9 +22,11 @@ import type { Context } from "./frame/context.js";
 import type { Result } from "./frame/result.js";
 import type { CommandDefinition } from "./frame/command.js";
 
-const OUTPUTS = [...FORMATS, "svg", "tex"] as const;
+/** The formats that a flag or a file extension can name. "tidy" is not listed, because --tidy is a variant of --csv. */
+const NAMED_FORMATS = [...FORMATS, "svg", "tex"] as const;
 
-type Output = Format | PaperFormat;
+/** A format for whole records, or for the selected measures that a paper needs: a figure, a table or their data. */
+type AnyFormat = Format | PaperFormat;
 
 /** Extensions of formats that hearsay cannot write, each with advice. */
 const UNWRITABLE: readonly (readonly [RegExp, string])[] = [
@@ -51,7 +53,7 @@ const FLAGS_OF_FORMATS = {
 /** The flags that also work for CSV if it holds curves over time (`--x time`). */
 const FLAGS_OF_CURVES = ["measure", "x", "by"];
 
-interface ReportFlags extends Partial<Record<Output, true>>, Choice {
+interface ReportFlags extends Partial<Record<AnyFormat, true>>, Choice {
   readonly output?: string;
   readonly open?: true;
 }
@@ -84,7 +86,7 @@ Examples:
   hearsay run push --nodes 1e4 --json --quiet | hearsay report - --junit
 `;
 
-/** A flag may be repeated, and may have several names with commas. */
+/** Parses a repeatable flag whose value is a comma-separated list. `before` holds the names from its earlier uses. */
 const namesFlag = (text: string, before: string[] = []): string[] => [
   ...new Set([...before, ...text.split(",").map((name) => name.trim())]),
 ];
@@ -141,12 +143,10 @@ async function report(
     flags.output ?? (format === "html" ? pageName(join("reports", "report.html")) : undefined);
   if (target !== undefined) checkFileWritable("--output", target);
   const isCurves = format === "csv" && flags.x !== undefined;
-  const text =
-    format === "svg" || format === "tex" || format === "tidy" || isCurves
-      ? await (
-          await import("./records/paper.js")
-        ).renderForPaper(found, format, flags, context.note)
-      : await render(found, format, flags.title, context.now());
+  const isForPaper = format === "svg" || format === "tex" || format === "tidy" || isCurves;
+  const text = isForPaper
+    ? await (await import("./records/paper.js")).renderForPaper(found, format, flags, context.note)
+    : await render(found, format, flags.title, context.now());
   if (target === undefined) {
     return { output: typeof text === "string" ? text.replace(/\n?$/, "\n") : text };
   }
@@ -164,7 +164,7 @@ async function report(
  * The output format that the flags select.
  * @throws InputError for a flag that would have no effect on that format
  */
-function formatOf(flags: ReportFlags): Output {
+function formatOf(flags: ReportFlags): AnyFormat {
   const named = namedFormat(flags);
   if (flags.tidy === true && named !== undefined && named !== "csv")
     throw new InputError(`--tidy writes CSV, so it cannot be used with the format ${named}`);
@@ -180,11 +180,12 @@ function formatOf(flags: ReportFlags): Output {
   return format;
 }
 
-function namedFormat(flags: ReportFlags): Output | undefined {
-  const chosen = OUTPUTS.filter((format) => flags[format] === true);
+/** The format that a flag names, or else the one that the extension of the output file names. */
+function namedFormat(flags: ReportFlags): AnyFormat | undefined {
+  const chosen = NAMED_FORMATS.filter((format) => flags[format] === true);
   if (chosen.length > 1) {
     const got = chosen.map((format) => `--${format}`).join(" and ");
-    const all = OUTPUTS.map((format) => `--${format}`).join(", ");
+    const all = NAMED_FORMATS.map((format) => `--${format}`).join(", ");
     throw new InputError(`the format must be one of ${all}, got ${got}`);
   }
   const extension = extname(flags.output ?? "")
@@ -193,7 +194,7 @@ function namedFormat(flags: ReportFlags): Output | undefined {
   const [, advice] = UNWRITABLE.find(([endings]) => endings.test(extension)) ?? [];
   if (advice !== undefined)
     throw new InputError(`--output: hearsay cannot write .${extension} files; ${advice}`);
-  return chosen[0] ?? OUTPUTS.find((format) => format === extension);
+  return chosen[0] ?? NAMED_FORMATS.find((format) => format === extension);
 }
 
 /** Renders the formats that are not for papers. Records of several kinds are combined if the format allows it. */
@@ -209,29 +210,22 @@ async function render(
     generatedAt: now.toISOString(),
     ...(title === undefined ? {} : { title }),
   };
+  // Runs share one page with the records of `hearsay views`, which describe peer-sampling overlays.
   if (format === "html" && kinds.length === 2 && kinds.includes("run") && kinds.includes("views")) {
     return renderRunsWithViews(found, options);
   }
   const isPage = format === "html" || format === "md";
+  // A part is a group of records that make one document. Each kind of record is one part, but each sweep is a part of
+  // its own. On a page, so is each record of `hearsay bench FILE`.
   const parts = partsOf(found, isPage);
-  // A message recording has no document, so it cannot be combined with other records.
+  // A recording of a run's messages (the kind "messages") cannot be combined with other records.
   const combinesParts = parts.length > 1 && !kinds.includes("messages");
   if (combinesParts && isPage) return renderOverview(parts, format, options);
   if (combinesParts && (format === "junit" || format === "openmetrics")) {
     return renderJoined(parts, format, options);
   }
-  const tidyWouldWork =
-    format === "csv" && kinds.every((each) => each === "run" || each === "sweep");
-  const advice = tidyWouldWork ? "add --tidy, or report them separately" : "report them separately";
-  if (kinds.length > 1 && format !== "json") {
-    const where = kinds.includes("messages") ? "" : ` for --${format}`;
-    throw new InputError(
-      `all records must be of the same kind${where}, got ${kinds.join(" and ")}: ${advice}`,
-    );
-  }
-  if (parts.length > 1 && format !== "json") {
-    throw new InputError(`--${format} takes only one sweep, got ${parts.length}: ${advice}`);
-  }
+  // Of the remaining cases, only JSON can hold more than one part.
+  if (format !== "json") checkSinglePart(kinds, parts.length, format);
   if (kind === "messages" && format === "html" && found.length > 1) {
     throw new InputError(`RECORD must be a single message recording, got ${found.length}`);
   }
@@ -243,4 +237,24 @@ async function render(
     );
   }
   return renderer(found, options);
+}
+
+/** @throws InputError if the records are of several kinds, or are several sweeps */
+function checkSinglePart(
+  kinds: readonly TaggedRecord["kind"][],
+  partCount: number,
+  format: Format,
+): void {
+  const tidyWouldWork =
+    format === "csv" && kinds.every((each) => each === "run" || each === "sweep");
+  const advice = tidyWouldWork ? "add --tidy, or report them separately" : "report them separately";
+  if (kinds.length > 1) {
+    const where = kinds.includes("messages") ? "" : ` for --${format}`;
+    throw new InputError(
+      `all records must be of the same kind${where}, got ${kinds.join(" and ")}: ${advice}`,
+    );
+  }
+  if (partCount > 1) {
+    throw new InputError(`--${format} takes only one sweep, got ${partCount}: ${advice}`);
+  }
 }

@@ -1,4 +1,7 @@
-/** Implements `hearsay advise`. File names and host addresses are printed, but never stored. */
+/**
+ * Implements `hearsay advise`: reads the configuration of a real cluster, simulates it, and proposes a change that
+ * meets the user's goals. File names and host addresses are printed, but never stored.
+ */
 import { advise } from "../../advice/advise.js";
 import { layoutOf, lossesOf, nodesOf } from "../../advice/layout.js";
 import { patchPathsOf } from "../../advice/patch.js";
@@ -42,7 +45,7 @@ export async function runAdvise(
   const asksForRaft = hasRaftGoal(goals);
   const configuration = readConfiguration(inputs, { ...flags, env, asksForRaft });
   const machines = machinesOf(flags, configuration);
-  const hasGoal = goals.length > 0 || (pauseMs ?? stalls) !== undefined;
+  const hasGoal = goals.length > 0 || pauseMs !== undefined || stalls !== undefined;
   if (flags.check === true && !hasGoal && machines.layout === undefined) {
     throw new InputError(
       "--check requires --goal, --longest-pause or --stalls, or the whole output of CLUSTER NODES with the real address of each node",
@@ -64,9 +67,10 @@ export async function runAdvise(
       },
     ),
   );
-  // `findings` has the actual status, which replaces the one in the head.
+  // `true` sets the status to "complete". After an interrupt, `findings.status` overwrites it with "partial".
   const head = await recordHead("advise", true, context);
   const record: AdviceRecord = { ...head, command: commandOf(flags), ...findings };
+  // Only the terminal shows these: the files read, the paths for applying the proposed diff, and the nodes' addresses.
   const files = configuration.files.map(({ path }) => pathLabel(path));
   const patch = patchPathsOf(configuration.files, record.change?.diff ?? []);
   const addresses = nodesOf(configuration);
@@ -95,6 +99,8 @@ function machinesOf(
   { zones, hosts, placement }: AdviseFlags,
   configuration: Configuration,
 ): Machines {
+  // The layout lists each Redis shard's master and replicas, with their hosts. It is undefined unless the input has
+  // the whole output of the Redis command CLUSTER NODES.
   const layout = layoutOf(configuration);
   // Each entry of `lossesOf` describes the loss of one host, with the number of nodes on it.
   const sharesHosts = hosts !== undefined || lossesOf(layout ?? []).some(({ nodes }) => nodes > 1);
@@ -133,6 +139,7 @@ async function inputOf(path: string): Promise<Input> {
 function variablesOf(given: readonly string[]): Map<string, string> {
   return new Map(
     given.map((text) => {
+      // A leading dot is dropped, so that a name can be copied from a Helm template: ".Values.port=2379".
       const [, name, value] = /^\.?([\w.]+)=([^]*)$/.exec(text) ?? [];
       if (name === undefined) throw new InputError("--env must be NAME=VALUE");
       return [name, value!];
@@ -152,11 +159,7 @@ function commandOf(flags: AdviseFlags): string {
     seed: seed === 1 ? undefined : seed,
     "longest-pause": longestPause && `${longestPause / 1000}s`,
     stalls: flags.stalls && "FILE",
-    "stalls-over":
-      flags.stallsOver &&
-      (flags.stallsOver % DAY_MS === 0
-        ? `${flags.stallsOver / DAY_MS}d`
-        : `${flags.stallsOver / 1000}s`),
+    "stalls-over": flags.stallsOver && periodText(flags.stallsOver),
     zones: flags.zones,
     hosts: flags.hosts,
     placement: flags.placement,
@@ -173,4 +176,9 @@ function commandOf(flags: AdviseFlags): string {
     ...goal.flatMap((text) => ["--goal", text]),
     ...(check === true ? ["--check"] : []),
   ]);
+}
+
+/** A period in whole days if possible ("7d"), or else in seconds ("90s"). */
+function periodText(ms: number): string {
+  return ms % DAY_MS === 0 ? `${ms / DAY_MS}d` : `${ms / 1000}s`;
 }

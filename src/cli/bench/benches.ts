@@ -23,7 +23,7 @@ export interface BenchFlags extends RecordFlags {
   readonly quick?: true;
   readonly full?: true;
   readonly profile?: true;
-  /** False with --no-pin. Kernels are never pinned. */
+  /** False with --no-pin. By default a user's tasks are pinned to one core. Kernels are never pinned. */
   readonly pin?: boolean;
   readonly only?: string;
   readonly nodeFlag?: readonly string[];
@@ -31,21 +31,26 @@ export interface BenchFlags extends RecordFlags {
   readonly seed: number;
 }
 
-/** `rounds` are repetitions of the timing, not gossip rounds. `blockMs` is the duration of one timed block of calls. */
+/**
+ * How thoroughly to measure with --quick, by default, and with --full.
+ * - `rounds`: how often the timing is repeated. A round of a protocol is always called a "gossip round" here.
+ * - `blockMs`: the duration of one timed block of calls.
+ * - `sizes`: which of a benchmark's input sizes are timed. "headline" is its main size.
+ */
 const EFFORTS = {
   quick: { rounds: 3, blockMs: 4, sizes: "smallest" },
   normal: { rounds: 5, blockMs: 30, sizes: "headline" },
   full: { rounds: 9, blockMs: 40, sizes: "all" },
 } as const;
 
-/** The filter for the three kernels of a gossip round, and the whole gossip round itself. */
+/** This filter selects the three main kernels of a gossip round (ROUND_KERNELS), and also times whole gossip rounds. */
 const OVERVIEW = "overview";
 /** The overview runs long enough to estimate each kernel's p99. */
 const OVERVIEW_EFFORT = { rounds: 9, blockMs: 80, sizes: "headline" } as const;
 
 /** Maps a kernel's name to the id prefixes of its benchmarks, where the ids do not contain the name. */
 const KERNEL_BENCHES = new Map([
-  // Only the engine can call these two kernels, so they are timed as part of whole rounds.
+  // Only the engine can call these two kernels, so they are timed as part of gossip rounds.
   ["batch", ["rounds/"]],
   ["clock", ["rounds/replica-sync"]],
   ["iblt-rateless", ["reconcile/rateless/"]],
@@ -94,6 +99,7 @@ export async function runKernelBenches(
     if (isOverview) rows.push(...(await measureGossipRounds(flags, { progress, signal })));
     return !signal.aborted;
   });
+  // The set reconciliation benchmarks get an extra table: each method's cost of finding the difference of two sets.
   const hasReconciliation = isComplete && ids.some((id) => id.startsWith("reconcile/"));
   const measured: BenchRecord = {
     ...(await recordHead("bench", isComplete, context)),
@@ -103,6 +109,7 @@ export async function runKernelBenches(
     rows,
     reconciliation: hasReconciliation ? [...suite.reconciliation(seed)] : [],
   };
+  // Add the times of the last comparable run in the output folder.
   const record = withPrevious(measured, flags.out);
   const result = recordResult(record, targets, () => benchContent([record]), context.stdout);
   const failure = wrongResults(record);
@@ -123,10 +130,11 @@ async function measureGossipRounds(
   const rows: BenchRow[] = [];
   for (const [index, cell] of cells.entries()) {
     if (signal.aborted) break;
-    const trials = flags.rounds ?? cell.trials;
+    // One repetition of this timing is a pair of trials, one on each backend. --rounds sets the number of pairs.
+    const pairs = flags.rounds ?? cell.trials;
     const name = `whole round, ${formatCount(cell.nodes)} nodes, ${plural(cell.workers, "worker")}`;
-    const row = await measureRound({ ...cell, trials }, signal, (trial) => {
-      const phase = trial === "warm-up" ? trial : `pair ${trial + 1} of ${trials}`;
+    const row = await measureRound({ ...cell, trials: pairs }, signal, (trial) => {
+      const phase = trial === "warm-up" ? trial : `pair ${trial + 1} of ${pairs}`;
       progress.step(`${name}: ${phase}`, index, cells.length);
     });
     if (row !== undefined) rows.push(row);
@@ -152,7 +160,7 @@ export function chosenIds(filter: string, ids: readonly string[]): readonly stri
   );
 }
 
-/** An error when a built-in or C variant gave a different result. */
+/** An error that lists the variants (implementations of a benchmark) whose result was wrong, if there are any. */
 function wrongResults(record: BenchRecord): TrialFailure | undefined {
   const wrong = record.rows.flatMap(({ id, size, arms: variants }) =>
     variants

@@ -1,12 +1,13 @@
 /**
- * `hearsay bench --profile`: profiles each task or variant after timing it, and writes a separate
- * page.
+ * `hearsay bench --profile`: profiles each variant after it has been timed, and writes a separate page. A variant is
+ * one implementation of a benchmark: the WASM or TypeScript version of a kernel, or a task in the user's files.
  */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { artifact, packageRoot } from "../../shared/artifacts.js";
 import type { VariantSource } from "../../gate/processes/messages.js";
-import { profileContent } from "../../report/documents/timing/profiles.js";
+import type { Profiled } from "../../gate/profile/files.js";
+import { profileContent, type ShownProfile } from "../../report/documents/timing/profiles.js";
 import { printable } from "../../report/escape.js";
 import { renderBlocks } from "../../report/formats/terminal.js";
 import type { Context } from "../frame/context.js";
@@ -30,25 +31,21 @@ export async function withProfiles(
   const variants = sources.map((source) => ({ name: `${source.bench}/${source.variant}`, source }));
   const { profileVariants } = await context.sampler();
   const folder = join(flags.out, `profile-${context.newId()}`);
-  const { found, isInterrupted } = await context.watch(async ({ progress, signal }) => {
+  // For each variant, `outcomes` has its profile, or a string that says why it has none.
+  const { outcomes, isInterrupted } = await context.watch(async ({ progress, signal }) => {
     const onVariant = (name: string, done: number): void =>
       progress.step(`profiling ${name}`, done, variants.length);
     return {
-      found: await profileVariants(variants, { folder, signal, onVariant }),
+      outcomes: await profileVariants(variants, { folder, signal, onVariant }),
       isInterrupted: signal.aborted,
     };
   });
-  const profiles = found.flatMap((profile, at) => {
+  const profiles: ShownProfile[] = [];
+  for (const [at, outcome] of outcomes.entries()) {
     const { name } = variants[at]!;
-    // A string is the reason why there is no profile.
-    if (typeof profile !== "string") {
-      // The page can compare several "sides" in columns, with one time and file each. Here there is only one.
-      const functions = profile.functions.map((each) => ({ ...each, ns: [each.ns] }));
-      return [{ name, sides: ["Time"], functions, files: [profile.file] }];
-    }
-    if (!isInterrupted) context.note(printable(`  ${name} has no profile: ${profile}`));
-    return [];
-  });
+    if (typeof outcome !== "string") profiles.push(asSingleColumn(name, outcome));
+    else if (!isInterrupted) context.note(printable(`  ${name} has no profile: ${outcome}`));
+  }
   const exit = isInterrupted ? { exit: EXIT.interrupted } : {};
   if (profiles.length === 0) return { ...timed, ...exit };
   const content = profileContent(profiles);
@@ -66,9 +63,19 @@ export async function withProfiles(
   };
 }
 
+/** The page can compare versions of the code in columns ("sides"), so it takes lists with one entry per column. */
+function asSingleColumn(name: string, profile: Profiled): ShownProfile {
+  const functions = profile.functions.map((each) => ({ ...each, ns: [each.ns] }));
+  return { name, sides: ["Time"], functions, files: [profile.file] };
+}
+
 async function userTaskVariants(wanted: CopiedFiles, flags: BenchFlags): Promise<VariantSource[]> {
   const common = { root: wanted.root, smallest: false, nodeFlags: flags.nodeFlag };
-  return (await wantedBenches(wanted, flags, () => undefined)).flatMap(({ id, suite, batches }) =>
+  // The notes about the files were already printed when the tasks were timed.
+  const ignoreNote = (): void => undefined;
+  const benches = await wantedBenches(wanted, flags, ignoreNote);
+  // `suite` is the file that declares the benchmark, and `batches` holds lists of its task names.
+  return benches.flatMap(({ id, suite, batches }) =>
     batches.flat().map((variant) => ({ ...common, suite, bench: id, variant })),
   );
 }

@@ -8,11 +8,11 @@ import { scenarioOf } from "../../simulator/scenario/resolve.js";
 export interface RoundCell {
   readonly nodes: number;
   readonly workers: number;
-  /** The number of pairs of trials. A pair has one trial per backend. */
+  /** The number of trials on each of the two backends. */
   readonly trials: number;
 }
 
-/** Short trials are cheap and noisy, so they get more pairs. */
+/** Short trials are cheap and noisy, so small sizes get more of them. */
 const SIZES = [
   { nodes: 1e3, trials: 40 },
   { nodes: 1e4, trials: 30 },
@@ -25,11 +25,11 @@ const QUICK_NODES_MAX = 1e4;
 const SHARD_NODES = 62_500;
 /** A million nodes have 16 shards, so any further workers would be idle. */
 const WORKERS = [1, 2, 4, 8, 16];
-/** Worker counts are compared at the smallest size with at least this many full shards, and at least one per worker. */
+/** The fewest full shards at which worker counts are worth comparing. */
 const SHARDS_MIN = 4;
-/** Pairs of trials for each of the lower worker counts in that comparison. */
+/** Trials per backend for each of the lower worker counts in that comparison. */
 const WORKER_TRIALS = 4;
-/** The memory for one backend, plus that of the previous size's run, which may not have been freed yet. */
+/** The memory needed per node. It includes room for the previous size's run, which may not have been freed yet. */
 const BYTES_PER_NODE = 1600;
 const NS_PER_MS = 1e6;
 
@@ -41,24 +41,26 @@ export function planRounds(
   const workersMax = Math.min(machine.cores, WORKERS.at(-1)!);
   const wanted = SIZES.filter(({ nodes }) => !isQuick || nodes <= QUICK_NODES_MAX);
   const sizesThatFit = wanted.filter(({ nodes }) => nodes * BYTES_PER_NODE <= machine.freeBytes);
+  // Worker counts are compared at the smallest size that has a full shard for every worker.
+  const shardsNeeded = Math.max(SHARDS_MIN, workersMax);
   const workerComparisonSize = sizesThatFit.find(
-    ({ nodes }) => nodes >= SHARD_NODES * Math.max(SHARDS_MIN, workersMax),
+    ({ nodes }) => nodes >= SHARD_NODES * shardsNeeded,
   );
-  const cells = sizesThatFit.flatMap((size): RoundCell[] => [
-    ...WORKERS.filter((workers) => size === workerComparisonSize && workers < workersMax).map(
-      (workers) => ({
-        nodes: size.nodes,
-        workers,
-        trials: WORKER_TRIALS,
-      }),
-    ),
-    { ...size, workers: workersMax },
-  ]);
+  const lowerWorkerCounts = WORKERS.filter((workers) => workers < workersMax);
+  const cells: RoundCell[] = [];
+  for (const size of sizesThatFit) {
+    if (size === workerComparisonSize) {
+      for (const workers of lowerWorkerCounts) {
+        cells.push({ nodes: size.nodes, workers, trials: WORKER_TRIALS });
+      }
+    }
+    cells.push({ ...size, workers: workersMax });
+  }
   return { cells, tooLarge: wanted.slice(sizesThatFit.length).map(({ nodes }) => nodes) };
 }
 
 /**
- * Times one cell with the demo's settings. Each trial gives one measurement: its mean time per gossip round.
+ * Times one cell with the settings of `hearsay run demo`. Each trial gives one measurement: its mean time per round.
  * @returns undefined after an interrupt
  */
 export async function measureRound(
@@ -85,11 +87,14 @@ export async function measureRound(
     },
   });
   if (status === "partial") return undefined;
+  // An arm holds the trials of one backend.
   const times = arms.map(({ backend, trials }) => ({
     name: backend,
     digest: trials[0]!.digest,
     ns: trials.map(({ elapsedMs, rounds }) => (elapsedMs * NS_PER_MS) / rounds),
+    // The backend counts as having reached a steady speed, because the run starts with a warm-up.
     isSettled: true,
+    // The times of the individual gossip rounds, for percentiles.
     samples: { ns: roundNs[backend], operations: 1 },
   }));
   const { workers, memoryBytes } = arms[0]!;
@@ -99,10 +104,12 @@ export async function measureRound(
     scope: "end-to-end",
     operation: "round",
     size: cell.nodes,
+    // The largest size is the benchmark's main one.
     headline: cell.nodes === SIZES.at(-1)!.nodes,
     operations: 1,
     workingSetBytes: memoryBytes,
     workers,
+    // The share of the time spent waiting for a core, which shows how busy the machine was.
     busyShare: comparison.waitedShare ?? 0,
     arms:
       agreement.digestsEqual === false

@@ -3,7 +3,7 @@
  * noise floor, the smallest change that later comparisons count on this class of machine.
  */
 import { withRun } from "../../records/timing/floors.js";
-import { rowName } from "../../records/timing/record.js";
+import { rowName, type TimingRecord } from "../../records/timing/record.js";
 import { withFolderLock } from "../../records/folder-lock.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import { isJudged } from "../../gate/verdicts/verdicts.js";
@@ -15,30 +15,39 @@ import { runCommits } from "../gate/commits.js";
 import { withBenches } from "../gate/find-benches.js";
 import { type TimingFlags, reportOutcome } from "../gate/timing.js";
 
+/** A report can excuse slowdowns that the user has accepted. A commit compared with itself has none. */
 const NO_ACCEPTED_CHANGES = [] as const;
 
 export async function runCalibrate(flags: TimingFlags, context: Context): Promise<Result> {
+  // Fail before measuring if an output file cannot be written.
   checkExports(flags);
   const { resolveCommit } = await context.git();
   const head = await resolveCommit(process.cwd(), "HEAD");
   const benchFlags = await withBenches(flags, head, context);
   const stored = await runCommits("calibrate", [head, head], benchFlags, context);
-  const { header, rows } = stored.record;
-  const deltas = [
-    ...rows.filter(isJudged).flatMap((row) => {
-      const { delta } = row.verdict;
-      return delta === null ? [] : [[rowName(row), delta] as const];
-    }),
-    // Canaries (control benchmarks that detect a disturbed machine) get floors too.
-    ...header.canaries.map(({ id, delta }) => [id, delta] as const),
-  ];
+  const { header } = stored.record;
+  const noise = noiseOf(stored.record);
   // Only complete runs count for floors.
   if (header.status === "partial") return reportOutcome(stored, NO_ACCEPTED_CHANGES, flags);
   const machineClass = header.environment.class;
-  // Reread the floors under the lock, because another run may have updated them meanwhile.
+  // The floors file keeps each benchmark's noise from recent runs, and `withRun` appends this run's. The file is read
+  // under the lock, because another run may be updating it.
   withFolderLock(flags.out, () => {
-    const floors = withRun(readFloors(flags.out, machineClass), machineClass, deltas);
+    const floors = withRun(readFloors(flags.out, machineClass), machineClass, noise);
     replaceWhole(floorsFile(flags.out, machineClass), `${JSON.stringify(floors, null, 1)}\n`);
   });
   return reportOutcome(stored, NO_ACCEPTED_CHANGES, flags);
+}
+
+/** Each benchmark's noise: its `delta`, the logarithm of the ratio between the two timings of the same commit. */
+function noiseOf({ header, rows }: TimingRecord): [name: string, delta: number][] {
+  const noise: [name: string, delta: number][] = [];
+  // A row is one benchmark's result. It is "judged" if its times went through the statistical test.
+  for (const row of rows.filter(isJudged)) {
+    const { delta } = row.verdict;
+    if (delta !== null) noise.push([rowName(row), delta]);
+  }
+  // Canaries (control benchmarks that detect a disturbed machine) get floors too.
+  for (const { id, delta } of header.canaries) noise.push([id, delta]);
+  return noise;
 }
