@@ -47,7 +47,7 @@ interface CommandCompletions {
 }
 
 async function completionsOf(program: Command): Promise<readonly CommandCompletions[]> {
-  const { names, values } = await namesOf();
+  const { byCommand, byFlag } = await candidates();
   return program.commands.map((command) => {
     // A command with subcommands offers their names, and all their flags.
     const commands = [command, ...command.commands];
@@ -55,7 +55,7 @@ async function completionsOf(program: Command): Promise<readonly CommandCompleti
       options.map(({ long, short, description, required }): Flag => {
         const name = long ?? short ?? "";
         // In commander, `required` means that the flag takes a value.
-        return { name, description, values: required ? (values[name] ?? []) : null };
+        return { name, description, values: required ? (byFlag[name] ?? []) : null };
       }),
     );
     const help = { name: "--help", description: "display help for command", values: null };
@@ -63,28 +63,31 @@ async function completionsOf(program: Command): Promise<readonly CommandCompleti
     return {
       command: command.name(),
       summary: command.summary() || command.description(),
-      names: [...(names[command.name()] ?? []), ...command.commands.map((each) => each.name())],
+      names: [...(byCommand[command.name()] ?? []), ...command.commands.map((each) => each.name())],
       flags: [...byName.values()],
     };
   });
 }
 
-type Names = Readonly<Record<string, readonly string[]>>;
+type WordLists = Readonly<Record<string, readonly string[]>>;
 
-/** The arguments to offer after each command (`names`) and after each flag (`values`). */
-async function namesOf(): Promise<{ readonly names: Names; readonly values: Names }> {
+/** The words to offer after each command and after each flag. */
+async function candidates(): Promise<{
+  readonly byCommand: WordLists;
+  readonly byFlag: WordLists;
+}> {
   const { builtinNames } = await import("../simulator/scenario/find.js");
   const { protocols } = await import("../protocols/registry.js");
   const { OVERLAY_NAMES } = await import("../library/views/presets.js");
   return {
-    names: {
+    byCommand: {
       run: [...builtinNames(), ...protocols.map(({ id }) => id)],
       compare: ["wasm", "ts"],
       list: TOPICS,
       completion: SHELLS,
       views: OVERLAY_NAMES,
     },
-    values: {
+    byFlag: {
       "--backend": choicesOf(RUN.backend),
       "--clock": choicesOf(CLOCK.kind),
       "--latency": LATENCY_NAMES,
@@ -95,7 +98,15 @@ async function namesOf(): Promise<{ readonly names: Names; readonly values: Name
   };
 }
 
-/** bash and zsh share the code that chooses words. If no word matches, the shell offers files. */
+/**
+ * The script for bash or zsh. Both get the function `_hearsay_list`, which sets `$list` to the words to offer. It looks
+ * first at the flag before the cursor, and then at the command. Its cases look like these:
+ *
+ *     "run --clock") list="round event"; return ;;
+ *     completion) list="bash zsh fish --help" ;;
+ *
+ * BASH or ZSH then hands `$list` to the shell. If no word matches, the shell offers files.
+ */
 function shellScript(all: readonly CommandCompletions[], shell: "bash" | "zsh"): string {
   const commands = all.map(({ command }) => command).join(" ");
   const afterFlag = all.flatMap(({ command, flags }) =>
@@ -156,21 +167,34 @@ const COMMANDS_WITH_FILES = [
   "report",
 ];
 
-/** Options of fish's `complete`: -n condition, -a candidates, -l long flag, -f no files, -r needs a value, -x both. */
+/**
+ * The script is a list of calls to fish's `complete`. Its options are: -c program, -n condition, -a candidates,
+ * -d description, -l long flag, -f offer no files, -r the flag needs a value, -x both -f and -r.
+ */
 function fishScript(all: readonly CommandCompletions[]): string {
-  const quoted = (text: string): string => `'${text.replace(/[\\']/g, "\\$&")}'`;
-  const lines = all.flatMap(({ command, summary, names, flags }) => {
-    const completeAfterCommand = `complete -c hearsay -n "__fish_seen_subcommand_from ${command}"`;
-    return [
-      `complete -c hearsay -n __fish_use_subcommand -f -a ${command} -d ${quoted(summary)}`,
-      ...(COMMANDS_WITH_FILES.includes(command) ? [] : [`${completeAfterCommand} -f`]),
-      ...(names.length === 0 ? [] : [`${completeAfterCommand} -a "${names.join(" ")}"`]),
-      ...flags.map(({ name, description, values }) => {
-        const value =
-          values === null ? "" : values.length === 0 ? " -r" : ` -x -a "${values.join(" ")}"`;
-        return `${completeAfterCommand} -l ${name.slice(2)}${value} -d ${quoted(description)}`;
-      }),
-    ];
-  });
-  return `${lines.join("\n")}\n`;
+  return `${all.flatMap(fishLines).join("\n")}\n`;
+}
+
+function fishLines({ command, summary, names, flags }: CommandCompletions): string[] {
+  const completeAfterCommand = `complete -c hearsay -n "__fish_seen_subcommand_from ${command}"`;
+  const lines = [
+    `complete -c hearsay -n __fish_use_subcommand -f -a ${command} -d ${fishQuoted(summary)}`,
+  ];
+  if (!COMMANDS_WITH_FILES.includes(command)) lines.push(`${completeAfterCommand} -f`);
+  if (names.length > 0) lines.push(`${completeAfterCommand} -a "${names.join(" ")}"`);
+  for (const { name, description, values } of flags) {
+    const flagOptions = `-l ${name.slice("--".length)}${fishValueOptions(values)}`;
+    lines.push(`${completeAfterCommand} ${flagOptions} -d ${fishQuoted(description)}`);
+  }
+  return lines;
+}
+
+function fishValueOptions(values: Flag["values"]): string {
+  if (values === null) return "";
+  if (values.length === 0) return " -r";
+  return ` -x -a "${values.join(" ")}"`;
+}
+
+function fishQuoted(text: string): string {
+  return `'${text.replace(/[\\']/g, "\\$&")}'`;
 }

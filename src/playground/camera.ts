@@ -12,15 +12,15 @@ import { coloursByRank } from "./rumor-film.js";
 
 /** Maximum number of "dots", the nodes that are drawn. Larger networks are sampled. */
 const DOTS_MAX = 2000;
-/** Reading a node takes up to 10 µs, so this many reads take about half a second. */
+/** Reading a node takes up to 10 µs, so this many reads, over all frames, take about half a second. */
 const READS = 60_000;
 /** Bounds on the frame limit, which is otherwise READS divided by the number of dots. */
 const FRAMES = { min: 48, max: 300 } as const;
 /** The animation continues past the last change by this fraction of its length. */
 const TAIL_SHARE = 0.15;
 /**
- * A failure detector's beliefs stay stable for long periods and then change quickly. To catch those changes, `dots`
- * sample nodes are polled `perStride` times between regular frames.
+ * A failure detector's beliefs stay stable for long periods and then change quickly. To catch those changes, the
+ * camera polls `dots` of the dots, `perStride` times between two regular frames, and adds a frame if one has changed.
  */
 const PROBES = { dots: 16, perStride: 8 } as const;
 
@@ -28,9 +28,11 @@ const PROBES = { dots: 16, perStride: 8 } as const;
 const NOTES = { dots: 9, values: 2 } as const;
 
 /** The deadline of a timer that is not running. */
-const NO_ALARM = 0xffffffff;
+const NO_DEADLINE = 0xffffffff;
+/** In `Frame.faults`, a node that is neither down nor paused. */
+const NO_FAULT = 0;
 
-/** One named value of a node's state (`Known`). */
+/** One value of a node's state. `Known` is the whole state, by name: `{ role: "leader", term: 2 }`. */
 type Value = Known[string] | undefined;
 
 /** The part of a node's state that determines its colour. */
@@ -39,7 +41,7 @@ interface Focus {
   readonly read: (known: Known) => Value;
   /** Set if the value is a failure detector's opinion of a peer. */
   readonly isBelief?: true;
-  /** Further values, which are written beside a node. */
+  /** The names of further values, which are written beside a node. */
   readonly noted?: readonly string[];
 }
 
@@ -48,10 +50,10 @@ interface Frame {
   readonly tick: number;
   readonly values: readonly Value[];
   readonly notes: readonly string[];
-  /** The tick at which the timer of each dot ends. */
-  readonly alarms: readonly number[];
-  /** u8[dots]: STATE.down, STATE.paused or 0. */
-  readonly fates: Uint8Array;
+  /** The tick at which the timer of each dot ends, or Infinity if it is not running. */
+  readonly deadlines: readonly number[];
+  /** STATE.down, STATE.paused or NO_FAULT. */
+  readonly faults: Uint8Array;
 }
 
 export class Camera {
@@ -67,7 +69,7 @@ export class Camera {
   /** Ticks between regular frames. */
   #stride: number;
   #nextFrameTick: number;
-  #nextProbe = 0;
+  #nextProbeTick = 0;
   /** When the next outage begins or ends. */
   #nextOutageChange: number;
   /** The time at which the animation starts. */
@@ -83,16 +85,12 @@ export class Camera {
     const frames = Math.floor(READS / this.#dots.ids.length);
     this.#framesMax = Math.min(FRAMES.max, Math.max(FRAMES.min, frames));
     this.#lastTick = mostShownRounds(stop) * clock.periodTicks;
-    const leadMs = protocol.leadMs?.(parameters, clock.tickMs * clock.periodTicks) ?? 0;
-    // Without outages, skip the protocol's idle lead-in, except for its last quarter period.
-    const hasNoOutages = (scenario.network.environment?.outages ?? []).length === 0;
-    const skippedTicks =
-      clock.kind === "event" && hasNoOutages ? leadMs / clock.tickMs - clock.periodTicks / 4 : 0;
+    const skippedTicks = skippableTicks(scenario);
     this.#nextFrameTick = skippedTicks < this.#lastTick ? Math.max(0, skippedTicks) : 0;
     this.#nextOutageChange = nextChange(trial.plan.environment, 0);
     this.#startMs = this.#nextFrameTick * clock.tickMs;
-    // The first stride spreads the frame limit over `coveredTicks`. An endless protocol runs for a known time; covering
-    // twice that leaves half of the frames for periods of change. Others start with one period, and `capture` adapts.
+    // The length of an endless protocol's trial is known, so regular frames get half of the limit, and the other half
+    // is left for sudden changes. Other protocols start with enough frames for one period, and `capture` adapts.
     const coveredTicks =
       protocol.endless === true ? 2 * shownRounds(stop) * clock.periodTicks : clock.periodTicks;
     this.#stride = Math.ceil(coveredTicks / (this.#framesMax - 1));
@@ -100,38 +98,23 @@ export class Camera {
 
   /**
    * Called after each tick, and records a frame if one is due. The trial's length is unknown, so whenever the frame
-   * limit is reached, every other frame is dropped and the interval doubles.
+   * limit is reached, every other frame is dropped and the stride doubles.
+   * @param context the address of the engine's context block in WASM memory, which kernels need
    */
   capture(context: number, tick: number, isLast = false): void {
     if (tick > this.#lastTick && this.#frames.length > 0) return;
     const { environment } = this.#trial.plan;
     const isOutageChange = tick >= this.#nextOutageChange;
-    if (!isLast && !isOutageChange && tick < this.#nextFrameTick && !this.#hasProbeChanged(tick))
-      return;
+    const isDue =
+      isLast || isOutageChange || tick >= this.#nextFrameTick || this.#hasProbeChanged(tick);
+    if (!isDue) return;
     if (isOutageChange) this.#nextOutageChange = nextChange(environment, tick);
     if (this.#frames.length >= this.#framesMax && !isLast) {
       this.#frames = this.#frames.filter((_, index) => index % 2 === 0);
       this.#stride *= 2;
     }
     this.#nextFrameTick = tick + this.#stride;
-    const { ids } = this.#dots;
-    const { read, noted = [] } = (this.#focus ??= this.#chooseFocus());
-    const paused = outagesAt(environment, "pause", tick);
-    const hits = this.#outageHits();
-    // If no node's state has changed, share the previous frame's array instead of reading every node again.
-    const previousValues = this.#frames.at(-1)?.values;
-    const isUnchanged = !this.#knowledge.hasChanged() && previousValues !== undefined;
-    this.#frames.push({
-      tick,
-      values: isUnchanged ? previousValues : Array.from(ids, (id) => read(this.#knowledge.of(id))),
-      notes:
-        noted.length === 0 ? [] : Array.from(ids, (id) => noteOf(this.#knowledge.of(id), noted)),
-      alarms: this.#alarms(),
-      fates: Uint8Array.from(ids, (id) => {
-        if (this.#kernels.isUpAnywhere(context, id) === 0) return STATE.down;
-        return (hits[id] ?? 0) & paused ? STATE.paused : 0;
-      }),
-    });
+    this.#frames.push(this.#readFrame(context, tick));
   }
 
   film(): Film {
@@ -143,19 +126,14 @@ export class Camera {
     const times = frames.map(({ tick }) => timeOf(tick));
     const { states, ...colourKey } = assignColours(frames.map(({ values }) => values));
     // A node that is down or paused is drawn as such, whatever its value.
-    for (const [at, { fates }] of frames.entries()) {
-      states[at] = states[at]!.map((state, dot) => fates[dot]! || state);
+    for (const [at, { faults }] of frames.entries()) {
+      states[at] = states[at]!.map((state, dot) =>
+        faults[dot] === NO_FAULT ? state : faults[dot]!,
+      );
     }
-    const lastChangedFrame = states.findLastIndex(
-      (now, at) => at > 0 && now.some((state, dot) => state !== states[at - 1]![dot]),
-    );
-    const end = times.at(-1)!;
-    const from = this.#startMs < end ? this.#startMs : 0;
-    // Play until shortly after the last change, and for at least 1 % of the trial. If nothing changes, play it all.
-    const span =
-      lastChangedFrame < 0
-        ? Infinity
-        : Math.max((times[lastChangedFrame]! - from) * (1 + TAIL_SHARE), end / 100);
+    const { from, until } = playbackRange(states, times, this.#startMs);
+    const hasNotes = frames[0]!.notes.length > 0;
+    const hasTimers = frames.some(({ deadlines }) => deadlines.some(Number.isFinite));
     return {
       caption: this.#focus!.caption,
       ...this.#dots,
@@ -163,20 +141,40 @@ export class Camera {
       unit: isEventClock ? "ms" : "rounds",
       times,
       from,
-      until: Math.min(end, from + span),
+      until,
       states,
-      ...(frames[0]!.notes.length === 0 ? {} : { notes: frames.map(({ notes }) => notes) }),
-      ...(frames.some(({ alarms }) => alarms.some(Number.isFinite))
-        ? { timers: frames.map(({ alarms }) => alarms.map(timeOf)) }
-        : {}),
+      ...(hasNotes ? { notes: frames.map(({ notes }) => notes) } : {}),
+      ...(hasTimers ? { timers: frames.map(({ deadlines }) => deadlines.map(timeOf)) } : {}),
     };
   }
 
-  /** Polls the sample of nodes (see PROBES) if that is due, and returns whether any differs from the last frame. */
+  #readFrame(context: number, tick: number): Frame {
+    const { ids } = this.#dots;
+    this.#focus ??= this.#chooseFocus();
+    const { read, noted = [] } = this.#focus;
+    const activePauses = outagesAt(this.#trial.plan.environment, "pause", tick);
+    const outagesOfNode = this.#outageMasks();
+    // If no node's state has changed, share the previous frame's array instead of reading every node again.
+    const previousValues = this.#frames.at(-1)?.values;
+    const isUnchanged = !this.#knowledge.hasChanged() && previousValues !== undefined;
+    return {
+      tick,
+      values: isUnchanged ? previousValues : Array.from(ids, (id) => read(this.#knowledge.of(id))),
+      notes:
+        noted.length === 0 ? [] : Array.from(ids, (id) => noteOf(this.#knowledge.of(id), noted)),
+      deadlines: this.#deadlines(),
+      faults: Uint8Array.from(ids, (id) => {
+        if (this.#kernels.isUpAnywhere(context, id) === 0) return STATE.down;
+        return (outagesOfNode[id] ?? 0) & activePauses ? STATE.paused : NO_FAULT;
+      }),
+    };
+  }
+
+  /** Polls a few dots (see PROBES) if that is due, and returns whether any differs from the last frame. */
   #hasProbeChanged(tick: number): boolean {
     const { read, isBelief } = this.#focus ?? {};
-    if (isBelief !== true || tick < this.#nextProbe) return false;
-    this.#nextProbe = tick + this.#stride / PROBES.perStride;
+    if (isBelief !== true || tick < this.#nextProbeTick) return false;
+    this.#nextProbeTick = tick + this.#stride / PROBES.perStride;
     const { ids } = this.#dots;
     const { values } = this.#frames.at(-1)!;
     for (let dot = 0; dot < ids.length; dot += Math.ceil(ids.length / PROBES.dots)) {
@@ -186,19 +184,19 @@ export class Camera {
   }
 
   /** Each node's timer deadline, such as Raft's election timeout. See src/protocols/shared/steps/alarms.ts. */
-  #alarms(): number[] {
+  #deadlines(): number[] {
     const { plan, memory } = this.#trial;
     const field = plan.fields["alarms"];
     if (field === undefined || this.#dots.ids.length > NOTES.dots) return [];
     // Skip the first word, which holds the earliest deadline of any node.
     const ticks = new Uint32Array(memory.buffer, field.at, field.count).subarray(1);
     return Array.from(this.#dots.ids, (id) =>
-      (ticks[id] ?? NO_ALARM) === NO_ALARM ? Infinity : ticks[id]!,
+      (ticks[id] ?? NO_DEADLINE) === NO_DEADLINE ? Infinity : ticks[id]!,
     );
   }
 
-  /** u32[nodes]: a bitmask of the outages that affect each node. */
-  #outageHits(): Uint32Array {
+  /** For each node, a bitmask of the outages that affect it. Bit i stands for the scenario's outage i. */
+  #outageMasks(): Uint32Array {
     const { plan, memory } = this.#trial;
     const { at = 0, count = 0 } = plan.fields["outageHits"] ?? {};
     return new Uint32Array(memory.buffer, at, count);
@@ -214,9 +212,11 @@ export class Camera {
       const noted = this.#dots.ids.length <= NOTES.dots ? more.slice(0, NOTES.values) : [];
       return { caption: `“${name}” of each node`, read: (known) => known[name], noted };
     }
-    const hits = this.#outageHits();
+    const masks = this.#outageMasks();
     // Focus on the node affected by the last-listed outage: that outage has the highest bit in the masks.
-    const [affectedNode] = peerIds.filter((node) => hits[node]).sort((a, b) => hits[b]! - hits[a]!);
+    const [affectedNode] = peerIds
+      .filter((node) => masks[node])
+      .sort((a, b) => masks[b]! - masks[a]!);
     if (affectedNode !== undefined) {
       return {
         caption: `What each node believes about node ${affectedNode}`,
@@ -224,6 +224,7 @@ export class Camera {
         isBelief: true,
       };
     }
+    // The display states are ordered: good < doubt < bad.
     const worst = (known: Known): Value =>
       Object.values(known).reduce(
         (a, b) => (displayStateOf(b) > displayStateOf(a) ? b : a),
@@ -233,7 +234,34 @@ export class Camera {
   }
 }
 
-/** A node's caption, with one line per numeric value. Lists and strings would not fit. */
+/**
+ * The ticks to leave out at the start. A protocol may warm up for `leadMs` before it publishes anything. Unless there
+ * are outages to show, the animation begins a quarter of a period before the warm-up ends.
+ */
+function skippableTicks({ protocol, parameters, clock, network }: Scenario): number {
+  const leadMs = protocol.leadMs?.(parameters, clock.tickMs * clock.periodTicks) ?? 0;
+  const hasOutages = (network.environment?.outages ?? []).length > 0;
+  if (clock.kind !== "event" || hasOutages) return 0;
+  return leadMs / clock.tickMs - clock.periodTicks / 4;
+}
+
+/** Plays until shortly after the last change, and for at least 1 % of the trial. If nothing changes, plays it all. */
+function playbackRange(
+  states: readonly Uint8Array[],
+  times: readonly number[],
+  startMs: number,
+): Pick<Film, "from" | "until"> {
+  const lastChangedFrame = states.findLastIndex(
+    (now, at) => at > 0 && now.some((state, dot) => state !== states[at - 1]![dot]),
+  );
+  const end = times.at(-1)!;
+  const from = startMs < end ? startMs : 0;
+  if (lastChangedFrame < 0) return { from, until: end };
+  const span = Math.max((times[lastChangedFrame]! - from) * (1 + TAIL_SHARE), end / 100);
+  return { from, until: Math.min(end, from + span) };
+}
+
+/** The text beside a node, with one line per numeric value. Lists and strings would not fit. */
 function noteOf(known: Known, names: readonly string[]): string {
   return names
     .flatMap((name) => (typeof known[name] === "number" ? `${name} ${trimmed(known[name])}` : []))
@@ -256,6 +284,7 @@ function shownRounds({ isExtended, neededRounds, maxRounds }: Scenario["stop"]):
   return isExtended === true ? (neededRounds ?? maxRounds) : maxRounds;
 }
 
+/** A display state is the code that selects a dot's colour: one of STATE, or a step of the ramp from RAMP_FIRST up. */
 const STATE_OF_WORD: Readonly<Record<string, number>> = {
   alive: STATE.good,
   up: STATE.good,
@@ -272,55 +301,32 @@ function displayStateOf(value: Value): number {
 
 type Coloured = Pick<Film, "legend" | "ramp"> & {
   readonly states: Uint8Array[];
+  /** Replaces the caption of the Focus. */
   readonly caption?: string;
 };
 
+/** The value of each dot in each frame: `frames[frame][dot]`. */
+type FrameValues = readonly (readonly Value[])[];
+
 /** Maps values to display states: one colour per word, or a colour ramp for numbers and lists of numbers. */
-function assignColours(frames: readonly (readonly Value[])[]): Coloured {
-  const distinct = new Set<Value>();
-  // Unchanged frames share one array, which the Set visits only once.
-  for (const values of new Set(frames)) for (const value of values) distinct.add(value);
-  distinct.delete(undefined);
-  const distinctValues = [...distinct];
-  const paint = (state: (value: Value, dot: number) => number): Uint8Array[] =>
-    frames.map((values) => Uint8Array.from(values, state));
-  // Words, such as "leader" or "suspected": one colour each.
+function assignColours(frames: FrameValues): Coloured {
+  const distinctValues = distinctValuesOf(frames);
   if (distinctValues.some((value) => typeof value === "string" && /[a-z]/i.test(value))) {
-    // Words that are not in STATE_OF_WORD cycle through the spare states, STATE.other .. STATE.paused - 1.
-    let spareCount = 0;
-    const nextSpareState = (): number =>
-      STATE.other + (spareCount++ % (STATE.paused - STATE.other));
-    const stateOfValue = new Map(
-      distinctValues.map((value) => [value, STATE_OF_WORD[String(value)] ?? nextSpareState()]),
-    );
-    const legend = [...stateOfValue].map(([value, look]) => {
-      return [look, value === "down" ? "believed down" : String(value)] as const;
-    });
-    legend.sort(([one], [two]) => one - two);
-    return { states: paint((value) => stateOfValue.get(value) ?? STATE.waiting), legend };
+    return colourByWord(frames, distinctValues);
   }
   const magnitudes = new Map(distinctValues.map((value) => [value, magnitudeOf(value)]));
   const sortedMagnitudes = [...new Set(magnitudes.values())].sort((a, b) => a - b);
   if (sortedMagnitudes.length < 2) {
-    return { states: paint(() => STATE.waiting), legend: [[STATE.waiting, "no change"]] };
+    return { states: paint(frames, () => STATE.waiting), legend: [[STATE.waiting, "no change"]] };
   }
-  // A flag that goes from 0 to one other value: colour each node by when it did.
-  if (sortedMagnitudes.length === 2 && sortedMagnitudes[0] === 0) {
-    const isPositive = (value: Value): boolean => (magnitudes.get(value) ?? 0) > 0;
-    // For each dot, the first frame in which its flag is set, counted from 1. `coloursByRank` takes 0 as never.
-    const firstSetFrames = Uint32Array.from(frames[0]!, (_, dot) => {
-      return frames.findIndex((values) => isPositive(values[dot])) + 1;
-    });
-    const colours = coloursByRank(firstSetFrames);
-    const states = paint((value, dot) => (isPositive(value) ? colours[dot]! : STATE.waiting));
-    const caption = "When the news reaches each node";
-    return { states, caption, legend: [[STATE.waiting, "not yet"]], ramp: ["early", "late"] };
-  }
-  // Any other numbers: colour by rank.
+  const isFlag = sortedMagnitudes.length === 2 && sortedMagnitudes[0] === 0;
+  if (isFlag) return colourByTimeSet(frames, (value) => (magnitudes.get(value) ?? 0) > 0);
+
+  // Any other numbers are coloured by rank, from 0 for the least to 1 for the greatest.
   const ranks = new Map(
     sortedMagnitudes.map((size, rank) => [size, rank / (sortedMagnitudes.length - 1)]),
   );
-  const states = paint((value) => {
+  const states = paint(frames, (value) => {
     const rank = ranks.get(magnitudes.get(value)!);
     return rank === undefined ? STATE.waiting : RAMP_FIRST + Math.round(rank * (RAMP_STEPS - 1));
   });
@@ -328,6 +334,45 @@ function assignColours(frames: readonly (readonly Value[])[]): Coloured {
   const least = sortedMagnitudes[0] ?? 0;
   const most = sortedMagnitudes.at(-1) ?? least;
   return { states, legend: [], ramp: isList ? ["less", "more"] : [trimmed(least), trimmed(most)] };
+}
+
+function distinctValuesOf(frames: FrameValues): Value[] {
+  const distinct = new Set<Value>();
+  // Unchanged frames share one array, which the Set visits only once.
+  for (const values of new Set(frames)) for (const value of values) distinct.add(value);
+  distinct.delete(undefined);
+  return [...distinct];
+}
+
+/** Gives each word, such as "leader" or "suspected", one colour. */
+function colourByWord(frames: FrameValues, words: readonly Value[]): Coloured {
+  // Words that are not in STATE_OF_WORD cycle through the spare states, STATE.other .. STATE.paused - 1.
+  let spareCount = 0;
+  const nextSpareState = (): number => STATE.other + (spareCount++ % (STATE.paused - STATE.other));
+  const stateOfValue = new Map(
+    words.map((word) => [word, STATE_OF_WORD[String(word)] ?? nextSpareState()]),
+  );
+  const legend = [...stateOfValue].map(([word, state]) => {
+    return [state, word === "down" ? "believed down" : String(word)] as const;
+  });
+  legend.sort(([one], [two]) => one - two);
+  return { states: paint(frames, (value) => stateOfValue.get(value) ?? STATE.waiting), legend };
+}
+
+/** For a flag, which goes from 0 to one other value: colours each dot by how early its flag was set. */
+function colourByTimeSet(frames: FrameValues, isSet: (value: Value) => boolean): Coloured {
+  // For each dot, the first frame in which its flag is set, counted from 1. `coloursByRank` takes 0 as never.
+  const firstSetFrames = Uint32Array.from(frames[0]!, (_, dot) => {
+    return frames.findIndex((values) => isSet(values[dot])) + 1;
+  });
+  const colours = coloursByRank(firstSetFrames);
+  const states = paint(frames, (value, dot) => (isSet(value) ? colours[dot]! : STATE.waiting));
+  const caption = "When the news reaches each node";
+  return { states, caption, legend: [[STATE.waiting, "not yet"]], ramp: ["early", "late"] };
+}
+
+function paint(frames: FrameValues, stateOf: (value: Value, dot: number) => number): Uint8Array[] {
+  return frames.map((values) => Uint8Array.from(values, stateOf));
 }
 
 /** A value's magnitude for the colour ramp. For a list such as "0 3 4", this is its sum plus its length. */

@@ -17,32 +17,35 @@ const MODEL_NODES = 64;
 /** Lists all models. As on the command line, a built-in scenario shadows a protocol or preset of the same name. */
 export async function modelsOf(userProtocols: readonly Protocol[]): Promise<Model[]> {
   const scenarioNames = builtinNames();
-  const modelMapper = (group: Model["group"], prefix = "") => {
-    return ({ id, title, measures, usualNodes = Infinity }: Protocol): Model => {
-      const isRumor = measures === undefined;
-      const nodes = Math.min(usualNodes, isRumor ? RUMOR_NODES : MODEL_NODES);
-      return { group, name: `${prefix}${id}`, title, nodes };
-    };
-  };
-  const systems = SYSTEM_PRESETS.filter((name) => protocols.every(({ id }) => id !== name)).map(
-    (name): Model => {
-      const { usualNodes = Infinity, summary } = PRESETS[name]!;
-      const title = capitalised(summary.replace(/: .*/, ""));
-      return { group: "Systems", name, title, nodes: Math.min(usualNodes, MODEL_NODES) };
-    },
-  );
-  const scenarios = scenarioNames.map(async (name): Promise<Model> => {
-    const { title, scenarios: parts } = await findSuite(name);
-    const sizes = parts.flatMap(({ settings }) => settings.nodes ?? []).map(Number);
-    return { group: "Scenarios", name, title: sizedTitle(title, sizes), nodes: undefined };
-  });
-  return [
-    ...userProtocols.map(modelMapper("Your protocols", "./")),
-    ...[...systems, ...protocols.map(modelMapper("Protocols"))].filter(
-      ({ name }) => !scenarioNames.includes(name),
-    ),
-    ...(await Promise.all(scenarios)),
-  ];
+  const userModels = userProtocols.map((each) => protocolModel(each, "Your protocols", "./"));
+  const systemNames = SYSTEM_PRESETS.filter((name) => protocols.every(({ id }) => id !== name));
+  const unshadowedModels = [
+    ...systemNames.map(systemModel),
+    ...protocols.map((each) => protocolModel(each, "Protocols")),
+  ].filter(({ name }) => !scenarioNames.includes(name));
+  const scenarioModels = await Promise.all(scenarioNames.map(scenarioModel));
+  return [...userModels, ...unshadowedModels, ...scenarioModels];
+}
+
+function protocolModel(protocol: Protocol, group: Model["group"], namePrefix = ""): Model {
+  const { id, title, measures, usualNodes = Infinity } = protocol;
+  // A protocol without measures of its own only counts the nodes that a rumor has reached.
+  const isRumor = measures === undefined;
+  const nodes = Math.min(usualNodes, isRumor ? RUMOR_NODES : MODEL_NODES);
+  return { group, name: `${namePrefix}${id}`, title, nodes };
+}
+
+/** The preset of a real system, such as etcd. Its summary has the form "system: its main values". */
+function systemModel(name: string): Model {
+  const { usualNodes = Infinity, summary } = PRESETS[name]!;
+  const title = capitalised(summary.replace(/: .*/, ""));
+  return { group: "Systems", name, title, nodes: Math.min(usualNodes, MODEL_NODES) };
+}
+
+async function scenarioModel(name: string): Promise<Model> {
+  const { title, scenarios } = await findSuite(name);
+  const sizes = scenarios.flatMap(({ settings }) => settings.nodes ?? []).map(Number);
+  return { group: "Scenarios", name, title: sizedTitle(title, sizes), nodes: undefined };
 }
 
 /** Describes one run for the page's controls. The `parts` are the scenarios of a suite, of which `part` is running. */
@@ -68,9 +71,16 @@ export function describe({ suite, resolved }: ReadCommand, scenario: Scenario): 
       name,
       value: parameters[name]!,
       ofPreset: typeof presetValues[name] === "number" ? presetValues[name] : undefined,
-      isWorkload:
-        name === (protocol.tracks ?? "subjects") || (protocol.workload ?? []).includes(name),
+      isWorkload: isWorkloadParameter(protocol, name),
     })),
     notes: [...settingNotes(suite, [resolved]), ...scenarioNotes(scenario)],
   };
+}
+
+/**
+ * Whether a parameter describes the work (sizes, counts, rates) rather than the protocol. A protocol lists these in
+ * `workload`. The parameter that `tracks` names, which sets how many items a node tracks, always counts as one.
+ */
+function isWorkloadParameter({ tracks, workload }: Protocol, name: string): boolean {
+  return name === (tracks ?? "subjects") || (workload ?? []).includes(name);
 }

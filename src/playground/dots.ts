@@ -6,27 +6,29 @@ import type { Scenario } from "../simulator/scenario/scenario.js";
 
 export type Dots = Pick<Film, "ids" | "layout" | "nodes">;
 
-/**
- * Picks up to about `most` nodes, evenly spread over the ids. Except on a large grid, a node that is the only target of
- * an outage replaces the nearest pick below it, so that the outage is visible.
- */
+/** A grid of up to this many nodes is drawn like a network without geometry. */
+const SMALL_GRID_NODES_MAX = 100;
+
+/** Picks up to about `most` nodes, evenly spread over the ids. */
 export function dotsOf({ nodes, network }: Scenario, most: number): Dots {
   const { description, cityPlaces, zones, environment } = network;
-  if (description["topology"] === "grid" && cityPlaces === undefined && nodes > 100) {
-    return gridDots(nodes, most);
-  }
+  const isGrid = description["topology"] === "grid" && cityPlaces === undefined;
+  if (isGrid && nodes > SMALL_GRID_NODES_MAX) return gridDots(nodes, most);
   const count = Math.min(nodes, most);
   const ids = Uint32Array.from({ length: count }, (_, dot) => Math.floor((dot * nodes) / count));
+  // An outage of a single node must be visible, so that node replaces the nearest pick at or below its id.
   for (const { nodes: targets } of environment?.outages ?? []) {
-    if (targets.kind !== "range" || targets.end - targets.first !== 1) continue;
-    ids[ids.findLastIndex((id) => id <= targets.first)] = targets.first;
+    const isSingleNode = targets.kind === "range" && targets.end - targets.first === 1;
+    if (!isSingleNode) continue;
+    const nearestDot = ids.findLastIndex((id) => id <= targets.first);
+    ids[nearestDot] = targets.first;
   }
   let layout: Layout = { kind: "plain" };
   if (cityPlaces !== undefined) {
     layout = { kind: "map", places: placesOf(ids, cityPlaces) };
   } else if (zones !== undefined && zones.dcs > 1) {
-    const [, nodesInFirstDc] = dcRange(nodes, zones, 0);
-    layout = { kind: "zones", nodes: nodesInFirstDc };
+    const [, nodesInFirstDataCentre] = dcRange(nodes, zones, 0);
+    layout = { kind: "zones", nodes: nodesInFirstDataCentre };
   }
   return { nodes, ids, layout };
 }
@@ -36,10 +38,13 @@ function gridDots(nodes: number, most: number): Dots {
   const side = Math.round(Math.sqrt(nodes));
   const stride = Math.ceil(Math.sqrt(nodes / most));
   const columns = Math.ceil(side / stride);
-  const ids = Uint32Array.from(
-    { length: columns * (columns + 1) },
-    (_, dot) => stride * (Math.floor(dot / columns) * side + (dot % columns)),
-  ).filter((id) => id < nodes);
+  // Nodes that do not fit in the square form one more row. Ids past the last node are dropped.
+  const rows = columns + 1;
+  const ids = Uint32Array.from({ length: columns * rows }, (_, dot) => {
+    const row = Math.floor(dot / columns);
+    const column = dot % columns;
+    return stride * (row * side + column);
+  }).filter((id) => id < nodes);
   return { nodes, ids, layout: { kind: "square", columns } };
 }
 
@@ -47,9 +52,12 @@ function gridDots(nodes: number, most: number): Dots {
 function placesOf(ids: Uint32Array, cities: readonly CityPlace[]): Float32Array {
   const places = new Float32Array(2 * ids.length);
   let city = -1;
-  let end = 0;
+  let firstIdOfNextCity = 0;
   for (const [dot, id] of ids.entries()) {
-    while (id >= end) end += cities[++city]!.nodes;
+    while (id >= firstIdOfNextCity) {
+      city++;
+      firstIdOfNextCity += cities[city]!.nodes;
+    }
     places[2 * dot] = cities[city]!.lat;
     places[2 * dot + 1] = cities[city]!.lon;
   }

@@ -16,6 +16,7 @@ import { CAN_WATCH } from "./stand-ins/ts.js";
 const BYTES_MAX = 512 * 2 ** 20;
 /** Up to this many nodes, the network is built without estimating its memory first. */
 const NODES_WITHOUT_ESTIMATE_MAX = 20_000;
+/** The least time between two progress reports. */
 const PROGRESS_MS = 100;
 
 /** Thrown when a large run needs the user's confirmation. The message states its size. */
@@ -23,53 +24,83 @@ export class Waiting extends Error {}
 
 type Send = (reply: Reply) => void;
 
+interface Run {
+  readonly scenario: Scenario;
+  /** Runs the scenario's trials. */
+  readonly trials: Trials;
+  /** Collects the trials' results into a record. */
+  readonly session: Session;
+}
+
 /**
  * First traces one trial for the animation, unless the job `wants` only the "record" (the trials' results). Then runs
  * the remaining trials, unless it wants only the "picture".
  * @throws InputError for a wrong command, Waiting for a large run that the user has not confirmed
  */
-export async function runJob({ command, wants, isAllowed }: Job, send: Send): Promise<void> {
-  const parsed = await readCommand(command);
-  const { nodes } = parsed.resolved;
-  if (!isAllowed && nodes > NODES_WITHOUT_ESTIMATE_MAX)
-    requireConfirmationIfLarge(await guessBytes(command, nodes), nodes);
-  const built = await parsed.resolved.build();
-  // TypeScript runs only if the URL asks for it, because it gives the same results.
-  const backends = valuesOf(command, "backend").length > 0 ? built.backends : (["wasm"] as const);
-  const scenario: Scenario = { ...built, backends, workers: 1, observe: wants !== "record" };
-  send({ kind: "described", description: describe(parsed, scenario) });
-  const bytes = bytesOf(scenario);
-  checkRecordSize(scenario);
-  if (!isAllowed) requireConfirmationIfLarge(bytes, nodes);
-
+export async function runJob(job: Job, send: Send): Promise<void> {
+  const scenario = await prepareScenario(job, send);
   const trials = new Trials(scenario);
   const session = new Session(scenario, {});
+  const { backends } = scenario;
+  // The TypeScript backend gives the same results as WASM, so a command asks for it only to measure its speed.
   const isTimed = backends.includes("ts");
   let trialsDone = 0;
-  if (wants !== "record") {
+  if (job.wants !== "record") {
     const { result, film } = await trials.trace(watchProgress(send));
-    // Skip the animation when comparing kernel times, because playing it would disturb the timings.
-    if (backends.length < 2 || result.kernelMs === undefined) send({ kind: "film", film });
+    // Playing the animation would disturb the timings.
+    const comparesKernelTimes = backends.length >= 2 && result.kernelMs !== undefined;
+    if (!comparesKernelTimes) send({ kind: "film", film });
     // The traced trial counts as the first one, unless the backends are being timed.
     if (!isTimed) {
       session.add("wasm", result);
       send({ kind: "record", record: session.record(trials) });
       trialsDone = 1;
     }
-    if (CAN_WATCH && nodes <= RECORDED_NODES_MAX && scenario.protocol.built === undefined) {
+    if (canRecordMessages(scenario)) {
       send({ kind: "messages", messages: await messagesOf(scenario, film.until) });
     }
-    if (wants === "picture") return;
+    if (job.wants === "picture") return;
   }
   // Warm up each backend, so that JIT compilation is not timed.
   if (isTimed) for (const backend of backends) await trials.run(backend, scenario.seed);
-  // Run the remaining trials. `spentMs` is their total time so far. With the times at which a record and a progress
-  // report were last sent, it limits how often the page is updated.
-  for (
-    let spentMs = 0, recordSentAt = 0, progressSentAt = 0;
-    trialsDone < scenario.trials;
-    trialsDone++
-  ) {
+  await runRemainingTrials({ scenario, trials, session }, trialsDone, send);
+}
+
+/** Builds the job's scenario, sends its description to the page, and checks that it is small enough to run. */
+async function prepareScenario(job: Job, send: Send): Promise<Scenario> {
+  const { command, wants, isAllowed: isConfirmed } = job;
+  const parsed = await readCommand(command);
+  const { nodes } = parsed.resolved;
+  if (!isConfirmed && nodes > NODES_WITHOUT_ESTIMATE_MAX)
+    requireConfirmationIfLarge(await guessBytes(command, nodes), nodes);
+  const requested = await parsed.resolved.build();
+  const hasBackendFlag = valuesOf(command, "backend").length > 0;
+  const backends = hasBackendFlag ? requested.backends : (["wasm"] as const);
+  const scenario: Scenario = { ...requested, backends, workers: 1, observe: wants !== "record" };
+  send({ kind: "described", description: describe(parsed, scenario) });
+  const bytes = bytesOf(scenario);
+  checkRecordSize(scenario);
+  if (!isConfirmed) requireConfirmationIfLarge(bytes, nodes);
+  return scenario;
+}
+
+/** Recording needs a small network, a built-in protocol, and a page that includes the recording bundle (CAN_WATCH). */
+function canRecordMessages({ nodes, protocol }: Scenario): boolean {
+  const isUserProtocol = protocol.built !== undefined;
+  return CAN_WATCH && nodes <= RECORDED_NODES_MAX && !isUserProtocol;
+}
+
+/** Runs the trials from index `firstTrial` on. Now and then, sends the record so far or a progress report. */
+async function runRemainingTrials(
+  { scenario, trials, session }: Run,
+  firstTrial: number,
+  send: Send,
+): Promise<void> {
+  const { backends } = scenario;
+  let spentMs = 0;
+  let recordSentAt = 0;
+  let progressSentAt = 0;
+  for (let trialsDone = firstTrial; trialsDone < scenario.trials; trialsDone++) {
     const start = performance.now();
     // The order alternates, as on the command line.
     for (const backend of trialsDone % 2 === 0 ? backends : backends.toReversed()) {

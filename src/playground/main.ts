@@ -12,15 +12,18 @@ import { useModules } from "./stand-ins/wasm.js";
 /** User-defined protocols, whose declarations the page prepends to this script. */
 const userProtocols =
   (globalThis as { hearsayProtocols?: readonly Protocol[] }).hearsayProtocols ?? [];
+// `built` tells the simulator where a user protocol's compiled code is. Here, that is its key in `Modules.own`.
 for (const protocol of userProtocols) addProtocol({ ...protocol, built: protocol.id });
 
 const send = (reply: Reply): void => postMessage(reply);
 
+// With each job, the page sends the WASM modules that it has compiled.
 addEventListener("message", ({ data }: MessageEvent<{ job: Job; modules: Modules }>) => {
   useModules(data.modules);
   void answer(data.job).then(send);
 });
 
+/** Runs a job and returns its last reply. "waiting" asks the user to confirm a large run. */
 async function answer(job: Job): Promise<Reply> {
   try {
     if (job.wants === "models") send({ kind: "models", models: await modelsOf(userProtocols) });

@@ -17,6 +17,7 @@ export function scenarioFlags(): ReadonlyMap<string, Parser | undefined> {
   // Stands in for a commander command, and records each option that is declared on it.
   const collector = {
     option(usage: string, _: string, parse?: Parser) {
+      // `usage` is "--nodes <count>" for a flag with a value, or just "--name" for one without.
       const name = /--([\w-]+)/.exec(usage)![1]!;
       flags.set(name, usage.includes("<") ? (parse ?? String) : undefined);
       return collector;
@@ -34,10 +35,7 @@ export interface ReadCommand {
 /** @throws InputError with the same message that the CLI would print */
 export async function readCommand(command: Command): Promise<ReadCommand> {
   const flagSettings = flagLayer(parsedFlags(command));
-  const namedProtocol = findProtocol(command.name.replace(/^\.\//, ""));
-  // Only a user-defined protocol has `built`. Any other name is looked up as on the command line.
-  const suite =
-    namedProtocol?.built === undefined ? await findSuite(command.name) : suiteOf(namedProtocol);
+  const suite = await suiteNamed(command.name);
   const names = suite.scenarios.map(({ settings }) => settings.name ?? "");
   // The pseudo-flag PART selects one of the suite's scenarios; the default is the first.
   const part = checkChoice(PART, valuesOf(command, PART).at(-1) ?? names[0]!, names);
@@ -47,17 +45,20 @@ export async function readCommand(command: Command): Promise<ReadCommand> {
   };
 }
 
+/** The scenarios that a name stands for. "./id" is a user's protocol; others are looked up as on the command line. */
+async function suiteNamed(name: string): Promise<LoadedSuite> {
+  const protocol = findProtocol(name.replace(/^\.\//, ""));
+  const isUserProtocol = protocol?.built !== undefined;
+  return isUserProtocol ? suiteOf(protocol) : await findSuite(name);
+}
+
 /** Parses the flags into the options object that commander would produce. */
 function parsedFlags({ flags }: Command): ScenarioFlags {
   const known = scenarioFlags();
   const values: Record<string, unknown> = { observe: true };
   for (const [name, text] of flags) {
     if (name === PART) continue;
-    if (!known.has(name)) {
-      const nearest = nearestName(name, [...known.keys()]);
-      const hint = nearest === undefined ? "" : ` (Did you mean --${nearest}?)`;
-      throw new InputError(`unknown option '--${shown(name).slice(1, -1)}'${hint}`);
-    }
+    if (!known.has(name)) throw unknownFlagError(name, [...known.keys()]);
     const parse = known.get(name);
     if (parse === undefined && text !== "") {
       throw new InputError(`--${name} takes no value, got ${shown(text)}`);
@@ -69,4 +70,12 @@ function parsedFlags({ flags }: Command): ScenarioFlags {
     values[key] = parse === undefined ? !name.startsWith("no-") : parse(text, values[key]);
   }
   return values as unknown as ScenarioFlags;
+}
+
+function unknownFlagError(name: string, knownNames: readonly string[]): InputError {
+  const nearest = nearestName(name, knownNames);
+  const hint = nearest === undefined ? "" : ` (Did you mean --${nearest}?)`;
+  // `shown` makes a user's text safe to print, and puts it in double quotes.
+  const unquotedName = shown(name).slice(1, -1);
+  return new InputError(`unknown option '--${unquotedName}'${hint}`);
 }

@@ -8,34 +8,43 @@ import { dotsOf } from "./dots.js";
 /** With more dots, each would be smaller than a pixel. */
 const DOTS_MAX = 62_500;
 const FRAMES_MAX = 160;
+/** The arrival time of a node that the rumor never reached. */
+const NEVER = 0;
 
-/** @param end last round, or last tick of an event clock */
+/**
+ * Draws each node, or a sample of them, as a "dot". A "moment" is a round, or a tick if the trial has an event clock.
+ * @param end the last moment of the trial
+ */
 export function rumorFilm(scenario: Scenario, { plan, memory }: Prepared, end: number): Film {
   const dots = dotsOf(scenario, DOTS_MAX);
   // A per-node field's value for each dot, or zeros if the trial has no such field.
-  const read = (name: string): Uint32Array => {
+  const readField = (name: string): Uint32Array => {
     const field = plan.fields[name];
     if (field === undefined || field.count < plan.nodes) return new Uint32Array(dots.ids.length);
     const all = new Uint32Array(memory.buffer, field.at, field.count);
     return dots.ids.map((id) => all[id]!);
   };
-  // The round or tick at which a node was informed, plus one; 0 = never.
-  const since = read("since");
-  // A bitmask of the outages that affect a node. `outagesAt` gives the mask of those in progress.
-  const hits = read("outageHits");
-  const colours = coloursByRank(since);
+  // The engine stores the moment at which a node was informed plus 1, so that 0 can mean NEVER.
+  const informedAtPlusOne = readField("since");
+  const isInformed = (dot: number, moment: number): boolean =>
+    informedAtPlusOne[dot] !== NEVER && informedAtPlusOne[dot]! - 1 <= moment;
+  // For each dot, a bitmask of the outages that affect it. `outagesAt` gives the mask of those in progress.
+  const outageMasks = readField("outageHits");
+  const colours = coloursByRank(informedAtPlusOne);
   const isEventClock = plan.clock.kind === "event";
-  const count = Math.min(FRAMES_MAX, Math.max(1, end));
-  // The round or tick of each frame, evenly spaced from 0 to `end`.
-  const moments = Array.from({ length: count + 1 }, (_, at) => Math.round((at * end) / count));
+  const intervals = Math.min(FRAMES_MAX, Math.max(1, end));
+  // The moment of each frame, evenly spaced from 0 to `end`.
+  const moments = Array.from({ length: intervals + 1 }, (_, at) =>
+    Math.round((at * end) / intervals),
+  );
   const states = moments.map((moment) => {
     const tick = isEventClock ? moment : moment * plan.roundTicks;
-    const down = outagesAt(plan.environment, "crash", tick);
-    const paused = outagesAt(plan.environment, "pause", tick);
+    const activeCrashes = outagesAt(plan.environment, "crash", tick);
+    const activePauses = outagesAt(plan.environment, "pause", tick);
     return colours.map((colour, dot) => {
-      if (hits[dot]! & down) return STATE.down;
-      if (hits[dot]! & paused) return STATE.paused;
-      return since[dot] !== 0 && since[dot]! <= moment + 1 ? colour : STATE.waiting;
+      if (outageMasks[dot]! & activeCrashes) return STATE.down;
+      if (outageMasks[dot]! & activePauses) return STATE.paused;
+      return isInformed(dot, moment) ? colour : STATE.waiting;
     });
   });
   const times = moments.map((moment) => (isEventClock ? moment * plan.clock.tickMs : moment));
@@ -54,11 +63,11 @@ export function rumorFilm(scenario: Scenario, { plan, memory }: Prepared, end: n
 }
 
 /**
- * Assigns ramp colours by rank rather than value, because most nodes are informed within a few rounds and would
- * otherwise look alike.
+ * Gives each arrival time a colour code from a ramp of RAMP_STEPS codes, or STATE.waiting for NEVER. The colour goes by
+ * rank rather than value, because most nodes are informed within a few rounds and would otherwise look alike.
  */
 export function coloursByRank(values: Uint32Array): Uint8Array {
-  const sorted = values.filter((value) => value !== 0).sort();
+  const sorted = values.filter((value) => value !== NEVER).sort();
   const colours = new Map<number, number>();
   for (let first = 0, end = 0; first < sorted.length; first = end) {
     while (sorted[end] === sorted[first]) end++;

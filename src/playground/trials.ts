@@ -23,6 +23,8 @@ import { compileWasm, wasmBackend } from "./stand-ins/wasm.js";
 const now = (): number => performance.now();
 /** The work (nodes times ticks) between progress reports. A report in every tick would slow small trials. */
 const NODE_TICKS_PER_REPORT = 20_000;
+/** The fixed cost of a tick, as a number of nodes. */
+const TICK_OVERHEAD_NODES = 100;
 
 /** @param share the finished share of the trial, roughly */
 export type OnProgress = (share: number) => void;
@@ -30,8 +32,12 @@ export type OnProgress = (share: number) => void;
 export class Trials {
   readonly #scenario: Scenario;
   #prepared: Prepared | undefined;
-  /** The message capacity (see `withCapacity`) and tracing mode that `#prepared` was made for. */
+  /**
+   * The room for messages in `#prepared`, as a multiple of what the protocol declares. When a trial runs out of room,
+   * `withCapacity` reruns it with twice as much.
+   */
   #capacity = 1;
+  /** Whether `#prepared` was made for `trace`. */
   #isTraced = false;
 
   constructor(scenario: Scenario) {
@@ -46,7 +52,7 @@ export class Trials {
   /** Runs a trial on the fastest path, as the command line does. */
   run(name: BackendName, seed: number): Promise<TrialResult> {
     return withCapacity(async (capacity) => {
-      const prepared = this.#prepare(seed, capacity, false);
+      const prepared = this.#prepare(seed, { capacity, isTraced: false });
       const backend = await this.#backend(name, prepared);
       return runInline({ ...prepared, backend }, seed, { now });
     }, this.#capacity);
@@ -55,54 +61,84 @@ export class Trials {
   /** Runs the first seed with per-message simulation instead of the fast path, and records its animation. */
   trace(onProgress: OnProgress): Promise<{ result: TrialResult; film: Film }> {
     const scenario = this.#scenario;
-    const { protocol, nodes, stop, clock, seed } = scenario;
+    const { protocol, seed } = scenario;
     return withCapacity(async (capacity) => {
-      const prepared = this.#prepare(seed, capacity, true);
-      const { plan, memory } = prepared;
+      const prepared = this.#prepare(seed, { capacity, isTraced: true });
       const unhookedBackend = await this.#backend("wasm", prepared);
-      const isRumor = plan.protocolFields.includes("since") && protocol.knows === undefined;
+      const storesArrivalTimes = prepared.plan.protocolFields.includes("since");
+      const hasOwnStateToShow = protocol.knows !== undefined;
+      const isRumor = storesArrivalTimes && !hasOwnStateToShow;
       // A rumor's animation is built afterwards from its arrival times. Other protocols are sampled while they run.
       const camera = isRumor ? undefined : new Camera(scenario, prepared, unhookedBackend.kernels);
-      const progress = new Float64Array(memory.buffer, plan.fields.control!.at, 4);
-      let context = 0;
+      const reportProgress = progressReporter(scenario, prepared, onProgress);
+      let lastContextAt = 0;
       let lastTick = 0;
-      let nodeTicks = 0;
       const backend = withTickHook(unhookedBackend, prepared, (contextAt, tick) => {
-        [context, lastTick] = [contextAt, tick];
+        lastContextAt = contextAt;
+        lastTick = tick;
         camera?.capture(contextAt, tick);
-        // The 100 stands for the fixed cost of a tick.
-        if ((nodeTicks += nodes + 100) < NODE_TICKS_PER_REPORT) return;
-        nodeTicks = 0;
-        // The informed count grows exponentially, so its logarithm gives roughly linear progress.
-        if (plan.endless) onProgress(tick / (stop.maxRounds * clock.periodTicks));
-        else onProgress(Math.log1p(progress[PROGRESS_INFORMED]!) / Math.log(2 * nodes));
+        reportProgress(tick);
       });
       const result = runInline({ ...prepared, backend }, seed, { now });
-      camera?.capture(context, lastTick, true);
+      const isLast = true;
+      camera?.capture(lastContextAt, lastTick, isLast);
       const film = camera?.film() ?? rumorFilm(scenario, prepared, result.series.time.at(-1) ?? 0);
       return { result, film };
     }, this.#capacity);
   }
 
-  #prepare(seed: number, capacity: number, observe: boolean): Prepared {
-    if (capacity !== this.#capacity || observe !== this.#isTraced) this.#prepared = undefined;
+  /** Reuses the previous trial's plan and memory if they were made for the same options. */
+  #prepare(
+    seed: number,
+    { capacity, isTraced }: { capacity: number; isTraced: boolean },
+  ): Prepared {
+    if (capacity !== this.#capacity || isTraced !== this.#isTraced) this.#prepared = undefined;
     this.#capacity = capacity;
-    this.#isTraced = observe;
-    this.#prepared ??= prepareTrial({ ...this.#scenario, observe, capacity });
-    return (this.#prepared = prepareGraph(this.#prepared, seed));
+    this.#isTraced = isTraced;
+    this.#prepared ??= prepareTrial({ ...this.#scenario, observe: isTraced, capacity });
+    this.#prepared = prepareGraph(this.#prepared, seed);
+    return this.#prepared;
   }
 
   async #backend(name: BackendName, { memory }: Prepared): Promise<Backend> {
-    const { built } = this.#scenario.protocol;
-    return name === "ts" ? tsBackend(memory, built) : wasmBackend(compileWasm(), memory, built);
+    const { built: userProtocolId } = this.#scenario.protocol;
+    return name === "ts"
+      ? tsBackend(memory, userProtocolId)
+      : wasmBackend(compileWasm(), memory, userProtocolId);
   }
 }
 
-/** Wraps a backend to call `onTick` at the end of each tick, after the last shard has acted. */
+/** Returns a function to call after each tick, which now and then passes an estimate to `onProgress`. */
+function progressReporter(
+  { nodes, stop, clock }: Scenario,
+  { plan, memory }: Prepared,
+  onProgress: OnProgress,
+): (tick: number) => void {
+  // The engine keeps its progress counters in the trial's `control` field.
+  const counters = new Float64Array(memory.buffer, plan.fields.control!.at, 4);
+  let nodeTicks = 0;
+  return (tick) => {
+    nodeTicks += nodes + TICK_OVERHEAD_NODES;
+    if (nodeTicks < NODE_TICKS_PER_REPORT) return;
+    nodeTicks = 0;
+    if (plan.endless) {
+      // An endless trial always runs to its round limit.
+      onProgress(tick / (stop.maxRounds * clock.periodTicks));
+    } else {
+      // The informed count grows exponentially, so its logarithm gives roughly linear progress.
+      onProgress(Math.log1p(counters[PROGRESS_INFORMED]!) / Math.log(2 * nodes));
+    }
+  };
+}
+
+/**
+ * Wraps a backend to call `onTick` at the end of each tick. In a tick, the engine calls `act` once for each shard of
+ * the nodes. It passes `contextAt`, the byte address of a block of 32-bit words that hold the current shard and tick.
+ */
 function withTickHook(
   backend: Backend,
   { plan, memory }: Prepared,
-  onTick: (context: number, tick: number) => void,
+  onTick: (contextAt: number, tick: number) => void,
 ): Backend {
   const words = new Uint32Array(memory.buffer);
   return {
@@ -111,9 +147,9 @@ function withTickHook(
       const steps = backend.steps(symbol);
       const act = (contextAt: number): void => {
         steps.act(contextAt);
-        const at = contextAt >>> 2;
-        if (words[at + CONTEXT.SHARD] === plan.shards - 1)
-          onTick(contextAt, words[at + CONTEXT.TICK]!);
+        const firstWord = contextAt >>> 2;
+        const isLastShard = words[firstWord + CONTEXT.SHARD] === plan.shards - 1;
+        if (isLastShard) onTick(contextAt, words[firstWord + CONTEXT.TICK]!);
       };
       return { ...steps, act };
     },
@@ -122,16 +158,17 @@ function withTickHook(
 
 /**
  * Reruns the first seed and records its messages.
- * @param until the end time of the animation
+ * @param until the end time of the animation: in ms with an event clock, otherwise in rounds
  */
 export async function messagesOf(scenario: Scenario, until: number): Promise<Messages> {
   const { stop, clock, seed } = scenario;
   const rounds = clock.kind === "event" ? until / (clock.tickMs * clock.periodTicks) : until;
   const maxRounds = Math.min(mostShownRounds(stop), Math.ceil(rounds) + 1);
+  const onlyMessages = true;
   const { recording } = await recordTrial(
     { ...scenario, stop: withLength(stop, maxRounds) },
     seed,
-    true,
+    onlyMessages,
   );
   const messageEvents = recording.events.filter((event) => "message" in event);
   const kinds = [...new Set(messageEvents.map(({ kind }) => kind))];

@@ -1,29 +1,32 @@
 /**
- * Browser stubs for the modules that access the file system or the host: node:fs, node:path, src/shared/artifacts.ts
- * and the file readers. Only files embedded by the build are available.
+ * Browser stubs for the modules that access the file system or the host. The build redirects all their imports to this
+ * one file, so each export has the name of the one that it replaces. Only files embedded by the build are available.
  */
 import type { Environment } from "../../records/head.js";
 import { InputError } from "../../shared/errors.js";
 import type { LoadedSuite } from "../../simulator/scenario/load.js";
 
-/** Defined by tools/build/playground.ts: the table of cities, and the built-in scenarios without their labels. */
+/** Defined by tools/build/playground.ts: the table of cities, and the built-in scenarios by name. Both are JSON. */
 declare const PACKAGED: { readonly cities: string; readonly suites: Record<string, LoadedSuite> };
 
+/** Stub for src/shared/artifacts.ts. */
 export const packageRoot = "";
-export const SCENARIO_EXTENSIONS = [];
 
+// Stubs for node:path.
 export const join = (...parts: readonly string[]): string => parts.join("/");
 export const extname = (path: string): string => /\.\w+$/.exec(path)?.[0] ?? "";
 export function basename(path: string, ending = ""): string {
   return path.slice(path.lastIndexOf("/") + 1, path.length - ending.length);
 }
 
-/** Arguments from a URL never refer to files. */
+// Stubs that tell whether an argument names a file. An argument from a URL never does.
 export const existsSync = (): boolean => false;
 export const isPath = existsSync;
 export const isScript = existsSync;
+export const SCENARIO_EXTENSIONS = [];
 export const sameNameNote = (): undefined => undefined;
 
+/** Stub for node:fs. A run lists only one folder, that of the built-in scenarios. */
 export function readdirSync(): string[] {
   return Object.keys(PACKAGED.suites).map((name) => `${name}.yaml`);
 }
@@ -32,6 +35,7 @@ export function readFileSync(path: string): string {
   return path.endsWith("/cities.csv") ? PACKAGED.cities : refuseToRead();
 }
 
+/** Loads a built-in scenario file. JSON cannot hold `label`, which names a field in messages, so it is added here. */
 export function loadSuite(path: string): Promise<LoadedSuite> {
   const suite = PACKAGED.suites[basename(path, ".yaml")]!;
   const label = (field: string): string => `${basename(path)}: ${field}`;

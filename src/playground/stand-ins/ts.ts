@@ -7,13 +7,16 @@ import { findSteps, type Backend } from "../../shared/kernels/backend.js";
 import type { Bundle, WatchedBundle } from "../../shared/kernels/ts.js";
 
 const { hearsayTs, hearsayWatched } = globalThis as {
+  /** The kernels and the built-in protocols, compiled to JavaScript. */
   hearsayTs?: Bundle;
+  /** A "watched" build of the same code, which also records the messages that nodes send. */
   hearsayWatched?: WatchedBundle;
 };
 
-/** Whether the page includes the bundle that records the messages of built-in models. */
+/** Whether the page includes the watched bundle. */
 export const CAN_WATCH = hearsayWatched !== undefined;
 
+/** @param built set only for a user's protocol, which the bundles do not contain */
 export function tsBackend(memory: WebAssembly.Memory, built?: string): Promise<Backend> {
   if (hearsayTs === undefined || built !== undefined) {
     throw new InputError("--backend must be wasm in a report; use hearsay playground for ts");
@@ -21,6 +24,7 @@ export function tsBackend(memory: WebAssembly.Memory, built?: string): Promise<B
   return Promise.resolve(bindBackend(hearsayTs, memory));
 }
 
+/** Call this only if CAN_WATCH is true. */
 export function watchedBackend(
   memory: WebAssembly.Memory,
 ): Promise<{ readonly backend: Backend; readonly bundle: WatchedBundle }> {
