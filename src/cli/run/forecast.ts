@@ -87,7 +87,7 @@ async function timeSamples(sized: readonly SizedScenario[]): Promise<readonly Sa
     if (last !== undefined) {
       samples.push({
         bytes,
-        trialMs: (last.ms * scenario.stop.maxRounds) / last.rounds,
+        trialMs: last.ms * (scenario.stop.maxRounds / last.rounds),
         partMs: last.ms,
       });
     }
