@@ -16,6 +16,7 @@ import { isBlank, lossMask } from "./rumor-words";
 import { addF64 } from "../memory";
 import { LOSS_OF_PUSH, LOSS_OF_REPLY } from "../runtime/peers/peer-words";
 import { LOST, PUSHED, REPLIED } from "../runtime/layout/round-counts";
+import { BLOCK_BYTES_SHIFT, NODE_TO_BLOCK_SHIFT } from "../runtime/layout/values";
 
 /** Values of `pull`. With 1, pulling is on, but a request is lost only together with a push. */
 const NO_PULL: u32 = 0;
@@ -25,10 +26,6 @@ const LOSSY_PULL: u32 = 2;
 /** Passed as the address of an optional structure that is not in use. */
 const ABSENT: u32 = 0;
 
-/** log2 of the nodes of a block. */
-const BLOCK_SHIFT: u32 = 10;
-/** log2 of the bytes of a block with one u32 for each node. */
-const BLOCK_BYTES_SHIFT: u32 = 12;
 const BLOCK_BYTES: u32 = 4096;
 
 /**
@@ -55,7 +52,7 @@ export function rumorRound(
   const lossPushAt = scratchAt + (fanout << BLOCK_BYTES_SHIFT);
   const lossReplyAt = lossPushAt + BLOCK_BYTES;
   for (let first = from; first < to; first += BLOCK_WORDS) {
-    const block = first >>> BLOCK_SHIFT;
+    const block = first >>> NODE_TO_BLOCK_SHIFT;
     const blockAt = informedAt + (first >>> 3);
     // Without pull, a block with no informed node sends nothing.
     if (pull == NO_PULL && isBlank(blockAt)) continue;
@@ -206,11 +203,11 @@ export function rumorRoundBucketed(
     let end = first;
     // Sort only as many blocks as would fit even if all their contacts fell into the fullest bucket. After
     // those, measure the room again. When no block fits, process the buckets and start with empty ones.
-    for (let blocksThatFit = capacity / (fanout << BLOCK_SHIFT); blocksThatFit > 0 && end < to;) {
+    for (let blocksThatFit = capacity / (fanout << NODE_TO_BLOCK_SHIFT); blocksThatFit > 0 && end < to;) {
       const size = min<u32>(BLOCK_WORDS, to - end);
       sortBlock(informedAt, end, size, nodes, push, pull, fanout, seed, tick, lossBelow, scratchAt, bucketsAt);
       end += size;
-      if (--blocksThatFit == 0) blocksThatFit = roomOfBuckets(bucketsAt) / (fanout << BLOCK_SHIFT);
+      if (--blocksThatFit == 0) blocksThatFit = roomOfBuckets(bucketsAt) / (fanout << NODE_TO_BLOCK_SHIFT);
     }
     runBuckets(bucketsAt, informedAt, nextAt);
     rumorRound(informedAt, nextAt, first, end, nodes, push, pull, fanout, seed, tick, lossBelow, scratchAt, resultAt, ABSENT, bucketsAt);
@@ -228,9 +225,9 @@ function sortBlock(
   const lossAt = scratchAt + (fanout << BLOCK_BYTES_SHIFT);
   for (let slot: u32 = 0; slot < fanout; slot++) {
     const blockPeersAt = scratchAt + (slot << BLOCK_BYTES_SHIFT);
-    peerBlock(blockPeersAt, nodes, seed, slot, tick, first >>> BLOCK_SHIFT);
+    peerBlock(blockPeersAt, nodes, seed, slot, tick, first >>> NODE_TO_BLOCK_SHIFT);
     // Only lost pushes matter here, so no words are drawn for replies.
-    if (lossBelow != 0) sampleLosses(lossAt, ABSENT, push, NO_PULL, seed, slot, tick, first >>> BLOCK_SHIFT);
+    if (lossBelow != 0) sampleLosses(lossAt, ABSENT, push, NO_PULL, seed, slot, tick, first >>> NODE_TO_BLOCK_SHIFT);
     for (let node: u32 = 0; node < size; node += 32) {
       let pushes = push != 0 ? load<u32>(blockAt + (node >>> 3)) : 0;
       if (lossBelow != 0 && pushes != 0) pushes &= ~lossMask(lossAt + (node << 2), lossBelow);

@@ -14,6 +14,7 @@ import {
   DRAWN_PUSH_LOSS, DRAWN_REPLY_LOSS, EVENT_CLOCK, LOSS_BELOW, LOSS_BY_SLOT, SCRATCH_AT, SEED, SLOTS,
 } from "../layout/context";
 import { ANSWER_SHIFT, DOOMED, KIND_NUMBER, SPARED } from "../layout/message";
+import { BLOCK_BYTES_SHIFT, NODE_TO_BLOCK_SHIFT } from "../layout/values";
 import { drawTick } from "../access";
 import { LOSS_OF_PUSH, LOSS_OF_REPLY } from "../peers/peer-words";
 import { openBlock } from "../peers/peers";
@@ -21,9 +22,6 @@ import { sawLost, sawPushLost } from "../witness";
 
 /** The random stream of isMessageLost. */
 const LOSS_OF_MESSAGE: u32 = 0x32000000;
-/** Words are generated in blocks. A block has one word for each of 2^10 consecutive nodes, and takes 2^12 bytes. */
-const BLOCK_NODES_SHIFT: u32 = 10;
-const BLOCK_BYTES_SHIFT: u32 = 12;
 
 /** 1 when the push in `slot` of `node` is lost in this round or tick. It reports a loss to the microscope's trace. */
 export function isPushLost(c: u32, node: u32, slot: u32): u32 {
@@ -69,7 +67,7 @@ function isSlotLost(c: u32, node: u32, slot: u32, purpose: u32, cachedCountField
   if (getU32(c, EVENT_CLOCK) == 1) {
     return threefry(getU32(c, SEED), purpose | slot, drawTick(c), node) < lossThreshold ? 1 : 0;
   }
-  const nodeGroup: u32 = node >>> BLOCK_NODES_SHIFT;
+  const nodeGroup: u32 = node >>> NODE_TO_BLOCK_SHIFT;
   // Empty the cache if it holds the words of another group of nodes. Then fill the missing blocks up to `slot`.
   openBlock(c, nodeGroup);
   const words = getU32(c, SCRATCH_AT) + (firstBlock << BLOCK_BYTES_SHIFT);

@@ -16,12 +16,10 @@
 import { getU32 } from "../../memory";
 import { EVENT_CLOCK, MORTAL, PAUSES_NOW, PERIOD, PHASE_NODES_AT, ROWS, TIMER_KIND } from "../layout/context";
 import { PHASE_END, PHASE_FIRST } from "../layout/nodes";
+import { PERIODIC } from "../layout/values";
 import { NODES_AHEAD, readAhead } from "./ahead";
 import { isAwake } from "./lives";
 import { lateRow } from "./timers";
-
-/** The value of TIMER_KIND for timers that keep their phase. The other kinds are random. */
-const PERIODIC: u32 = 0;
 
 /**
  * The index after the last node whose period began `lag` ticks ago. It is 0 when there is no such phase: on a round

@@ -7,6 +7,7 @@ import { div32, getU32, mul32, mulHigh, setU32, toF64, toU32 } from "../../memor
 import { drawBelow } from "../../kernels/random";
 import { FIRST_KEY, NODES, PERIOD, SECOND_KEY, SEED, TICK, TURNS } from "../layout/context";
 import { TURN_DUE, TURN_PERIODS, TURN_TICK, TURN_WORDS } from "../layout/nodes";
+import { RETRY_SHIFT } from "../layout/values";
 import { mixed } from "../numbers/short-random";
 
 /** The `purpose` for drawnMember when a node chooses partners for gossip. */
@@ -15,8 +16,6 @@ export const PARTNERS: u32 = 0xea000000;
 export const EXCHANGE: u32 = 200;
 /** How often a protocol calls drawnMember before it gives up finding a suitable partner. */
 export const ATTEMPTS: u32 = 24;
-/** The position of the attempt in the key of a draw, above the bits that drawBelow uses itself. */
-const ATTEMPT_SHIFT: u32 = 18;
 /** Keeps the random words of phaseWord apart from others. */
 const PHASES: u32 = 0xec000000;
 /** The `eventKind` that hasTurn passes to isDue. */
@@ -24,7 +23,7 @@ const HAS_TURN_EVENT: u32 = 255;
 
 /** Returns a random other node. In one tick, each pair of `purpose` and `attempt` gives an independent choice. */
 export function drawnMember(c: u32, purpose: u32, node: u32, attempt: u32): u32 {
-  const key = purpose | (attempt << ATTEMPT_SHIFT);
+  const key = purpose | (attempt << RETRY_SHIFT);
   const peer = drawBelow(getU32(c, SEED), key, getU32(c, TICK), node, getU32(c, NODES) - 1);
   // The draw is among NODES - 1 values, so skip the node's own id.
   return peer >= node ? peer + 1 : peer;

@@ -18,18 +18,14 @@ import { isBlank, lossMask, peersInBoth, pickNeighbours } from "../../kernels/ru
 import { listViews } from "../../views/neighbours";
 import { AWAKE_AT, DC_SIZE, LIVES_AT, TICK } from "../layout/context";
 import { LIVE, LIVE_INFORMED, LOST, PUSHED, REPLIED, REQUESTS } from "../layout/round-counts";
+import { BLOCK_BYTES_SHIFT, NODE_TO_BLOCK_SHIFT, RETRY_SHIFT } from "../layout/values";
 import { blockedCalls, countCrossings, hasCuts } from "../network/bit-borders";
 import { churnUp } from "../nodes/lives";
 import { LOSS_OF_PUSH, LOSS_OF_REPLY, NEIGHBOUR, REPEAT } from "../peers/peer-words";
 
-/** `node >>> NODE_TO_BLOCK_SHIFT` is the number of a node's block. */
-const NODE_TO_BLOCK_SHIFT: u32 = 10;
-/** The size of one u32 array in the scratch, and its base-2 logarithm. */
+/** The size of one u32 array in the scratch. */
 const ARRAY_BYTES: u32 = 4096;
-const ARRAY_BYTES_SHIFT: u32 = 12;
 const LOSS_ARRAYS_BYTES: u32 = 8192;
-/** The position of the retry count in the id of a random stream. */
-const RETRY_SHIFT: u32 = 18;
 /** Values of `pull`. Under LOSSY_PULL, any call can be lost. Under the value 1, only one that carries the rumor can. */
 const NO_PULL: u32 = 0;
 const LOSSY_PULL: u32 = 2;
@@ -61,7 +57,7 @@ export function callRound(
   const upWhenAnswered = getU32(ending, AWAKE_AT);
   const hasPartition = hasCuts(leaving) || hasCuts(arriving);
   const hasZones = getU32(leaving, DC_SIZE) != 0;
-  const lossAt = scratchAt + (fanout << ARRAY_BYTES_SHIFT);
+  const lossAt = scratchAt + (fanout << BLOCK_BYTES_SHIFT);
   const callersAt = lossAt + LOSS_ARRAYS_BYTES;
   for (let first = from; first < to; first += BLOCK_WORDS) {
     // Without pull, a block in which no node is informed makes no calls.
@@ -73,7 +69,7 @@ export function callRound(
       setU32(callersAt, word, getU32(upWhenCalling, (first >>> 5) + word) & senders);
     }
     for (let slot: u32 = 0; slot < fanout; slot++) {
-      const peersAt = scratchAt + (slot << ARRAY_BYTES_SHIFT);
+      const peersAt = scratchAt + (slot << BLOCK_BYTES_SHIFT);
       // Draw this slot's peer for each node of the block, and the random words that decide its losses.
       if (graphAt == 0) peerBlock(peersAt, nodes, seed, slot, round, first >>> NODE_TO_BLOCK_SHIFT);
       else neighbourBlock(peersAt, lossAt, first, end, slot, fanout, seed, round, graphAt, targetsAt);
@@ -148,7 +144,7 @@ function neighbourBlock(
 function isRepeated(cell: u32, slot: u32): bool {
   let repeats: u32 = 0;
   for (let slotsBack: u32 = 1; slotsBack <= slot; slotsBack++) {
-    repeats |= loadU32(cell - (slotsBack << ARRAY_BYTES_SHIFT)) == loadU32(cell) ? 1 : 0;
+    repeats |= loadU32(cell - (slotsBack << BLOCK_BYTES_SHIFT)) == loadU32(cell) ? 1 : 0;
   }
   return repeats != 0;
 }

@@ -26,7 +26,8 @@ import {
 import { REDUNDANT } from "../layout/counters";
 import { SCALE_SHIFT, SHARD_BLOCK_SHIFT } from "../layout/values";
 import {
-  CHUNKS_OWED, CHUNK_HEADER_BYTES, CHUNK_NEXT, CURSOR_BYTES, LIST_END, LIST_FIRST, LIST_FREE, LIST_NOTE,
+  CHUNKS_OWED, CHUNK_HEADER_BYTES, CHUNK_NEXT, CURSOR_BYTES, LIST_BYTES_SHIFT, LIST_END, LIST_FIRST, LIST_FREE,
+  LIST_NOTE,
 } from "../layout/wheel";
 import { addArrived } from "../access";
 import { append, clearList, giveBack, listOffset, place } from "../messages/wheel";
@@ -34,8 +35,6 @@ import { quantileDelay } from "../network/delay";
 import { readLinesAhead } from "../nodes/ahead";
 import { firstKey, secondKey } from "../numbers/short-random";
 
-/** `index << LIST_BYTES_SHIFT` is the byte offset of a list in an array of 16-byte list headers. */
-const LIST_BYTES_SHIFT: u32 = 4;
 /** The position of the tick in CONTACT_INFO, above the two flags. */
 const TICK_SHIFT: u32 = 2;
 

@@ -24,8 +24,8 @@ import { isWatched } from "../witness";
 const HEADER_BYTES: u32 = HEADER_WORDS << 2;
 /** The column with the entry that an item must precede. Items have no other use for POST_EDGE. */
 const ENTRY_AFTER_COLUMN: u32 = POST_EDGE;
-/** The column with an item's address in the wheel, once stages.ts has reserved room for it. */
-const WHEEL_ADDRESS_COLUMN: u32 = POST_RANDOM;
+/** The column with the address of an entry or item in the wheel, once stages.ts has reserved room for it. */
+export const WHEEL_ADDRESS_COLUMN: u32 = POST_RANDOM;
 
 /** true if the outbox has entries, batching (STAGING) is on, an item fits, and no recorder watches each message. */
 export function mayDefer(c: u32): bool {

@@ -16,7 +16,7 @@ import { mixWords } from "../../kernels/random";
 import { EVENT_CLOCK, GRAPH, LOSS_BY_SLOT, NODES, OFFSETS_AT, SCRATCH_AT, SLOTS, TARGETS_AT } from "../layout/context";
 import { ANY_PEER, KIND_SLOT, SLOT_SHIFT } from "../layout/message";
 import { POST_DELAY, POST_EDGE, POST_FROM, POST_KIND, POST_RANDOM, POST_ROW, POST_TO } from "../layout/outbox";
-import { EVENT_PEER } from "../layout/values";
+import { EVENT_PEER, NODE_TO_BLOCK_SHIFT, RETRY_SHIFT } from "../layout/values";
 import { slotFates } from "../network/loss";
 import { otherThan } from "../numbers/ranges";
 import { firstKey, mixedBelow, secondKey } from "../numbers/short-random";
@@ -32,10 +32,6 @@ const DEGREE_COLUMN: u32 = POST_DELAY;
 const COLUMN_BYTES: u32 = POST_FROM;
 /** The kind that marks an entry for removal, because its sender has no neighbour left for its slot. */
 const SURPLUS: u32 = 0;
-/** On a round clock, random words are drawn for a "block" of 1024 consecutive nodes at once. */
-const NODE_TO_BLOCK_SHIFT: u32 = 10;
-/** The position of the retry count in the id of a random stream. */
-const RETRY_SHIFT: u32 = 18;
 
 /**
  * Chooses the receivers of the entries [first, end). Before the call, POST_TO holds the id of the random stream for

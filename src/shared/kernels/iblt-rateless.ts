@@ -10,6 +10,7 @@
  * Names that end in `At` are byte addresses, and `>>> 2` turns one into an index of `u32`.
  * TypeScript version of assembly/kernels/iblt-rateless.ts. The 64-bit state rounds to the same double in both.
  */
+import { CELL_CHECKSUM, CELL_ID_HIGH, CELL_ID_LOW, CELL_WORDS } from "./iblt-cells.js";
 import { u32 } from "./memory.js";
 import { xxh64High, xxh64Of8 } from "./xxhash.js";
 
@@ -24,12 +25,6 @@ const NEXT_SYMBOL = 4;
 /** An id's checksum is the low word of its hash. */
 const CHECKSUM = 5;
 const SOURCE_WORDS = 6;
-
-/** A "cell" stores one symbol. Its first word counts the ids. The others are XORs of their checksums and of the ids. */
-const CELL_CHECKSUM = 1;
-const CELL_ID_LOW = 2;
-const CELL_ID_HIGH = 3;
-const CELL_WORDS = 4;
 
 /** Index of a symbol that no sequence reaches. */
 const NEVER = 0xffffffff;

@@ -10,14 +10,10 @@
  * Names that end in `At` are byte addresses, and `>>> 2` turns one into an index of `u32`.
  * TypeScript version of assembly/kernels/iblt.ts.
  */
+import { CELL_CHECKSUM, CELL_ID_HIGH, CELL_ID_LOW, CELL_WORDS } from "./iblt-cells.js";
 import { u32 } from "./memory.js";
 import { xxh64High, xxh64Of8 } from "./xxhash.js";
 
-/** The first word of a cell counts its ids. These words hold the XORs of their checksums and of the ids themselves. */
-const CELL_CHECKSUM = 1;
-const CELL_ID_LOW = 2;
-const CELL_ID_HIGH = 3;
-const CELL_WORDS = 4;
 const TWO_TO_MINUS_32 = 2 ** -32;
 
 /**

@@ -6,7 +6,7 @@
  * estimates how many of all endpoints it believes `live` and `unreachable`. An endpoint is "gone" if it really has
  * failed or is behind a partition, whatever the node believes.
  */
-import { GRAPH, getU32 } from "../../../../assembly/internal";
+import { GRAPH, RETRY_SHIFT, getU32 } from "../../../../assembly/internal";
 import { asTracked, nodeOf } from "../../shared/steps/arrivals";
 import { coin, pick, pickOther } from "../../shared/steps/coin";
 import { isGone, pickUnreachableUntracked } from "../../shared/steps/reach";
@@ -22,8 +22,6 @@ const UNREACHABLE_STREAM = 0xfb000002;
 const SEED_STREAM = 0xfb000004;
 /** With this bit, a stream's id names a second stream, which chooses the node to call. */
 const CHOICE_BIT = 1;
-/** Each attempt has its own streams, because its number is placed in the id from this bit on. */
-const ATTEMPT_SHIFT = 18;
 
 /** A uniform choice among the nodes that the node believes to be up. */
 export function liveTarget(node: Node, view: View): Node | null {
@@ -34,7 +32,7 @@ export function liveTarget(node: Node, view: View): Node | null {
     return peers.length > 0 && isBelievedUp(node, peers[0], view, LIVE_STREAM) ? peers[0] : null;
   }
   for (let attempt = 0; attempt < TRIES; attempt++) {
-    const stream = LIVE_STREAM | (attempt << ATTEMPT_SHIFT);
+    const stream = LIVE_STREAM | (attempt << RETRY_SHIFT);
     const peer = pickOther(c, stream | CHOICE_BIT, node) as Node;
     if (isBelievedUp(node, peer, view, stream)) return peer;
   }

@@ -18,8 +18,11 @@ import {
 const FAILURES_TO_REPLACE: u32 = 2;
 /** A contact's failure count has 5 bits. */
 const FAILURES_MAX: u32 = 31;
-/** `contactAge` is the time since a contact was heard from, divided by `settings.refreshMs`. This age is stale. */
-const STALE_AGE: f64 = 1.0;
+/**
+ * An age is the time since a contact was heard from, or since a bucket changed, divided by `settings.refreshMs`.
+ * From this age on, the contact or bucket is stale.
+ */
+export const STALE_AGE: f64 = 1.0;
 
 /**
  * Updates the table after a message from a peer. An unknown peer may become a contact. A contact counts as alive again,

@@ -7,7 +7,7 @@
 import { seededNode } from "../../shared/steps/keyed-random";
 import { hasChurn, nextReturn, timerDelayUntil } from "../../shared/steps/presence";
 import { Comes, Contact, Node, Purpose, Upkeep, nodes, now, period, seeded, settings, shard, sizes } from "../model";
-import { ping } from "./contacts";
+import { STALE_AGE, ping } from "./contacts";
 import { firstId, idMask, idOf } from "./ids";
 import { lookUp } from "./lookup";
 import { isGrowing, isUpAt, joinTick } from "./presence";
@@ -18,11 +18,6 @@ import { bucketAge, contactAge, fillTable, isFree, peerIn, stampBucket } from ".
 const BOOTSTRAP_STREAM: u32 = 0x80000002;
 const REFRESH_STREAM: u32 = 0x80000003;
 const BOOTSTRAP_ATTEMPTS: u32 = 64;
-/**
- * An age is the time since a contact was heard from, or since a bucket changed, divided by `settings.refreshMs`.
- * From this age on, the contact or bucket is stale.
- */
-const STALE_AGE: f64 = 1.0;
 const ANY_AGE: f64 = 0.0;
 
 // --- Joins

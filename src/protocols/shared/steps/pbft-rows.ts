@@ -12,10 +12,10 @@ import { Phase, Slot, Validator, Votes, now, settings, validators } from "./pbft
 
 /** The view-change timeout doubles at most this many times. */
 const DOUBLINGS_MAX = 6;
-/** The value of `slot.proposed` until the validator has a proposal. */
-const NO_CONTENT = 0;
+/** A "content" is a number that identifies a proposal for an entry. This one means that there is no proposal. */
+export const NO_CONTENT = 0;
 /** `replica.mergeAt` is the tick at which a validator sends its batched votes. It has this value if there are none. */
-const NO_MERGE_DUE = 0;
+export const NO_MERGE_DUE = 0;
 
 /** The paper's f: the largest number of liars that the validators tolerate, which is fewer than a third. */
 export function faultsTolerated(): u32 {

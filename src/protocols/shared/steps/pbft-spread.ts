@@ -7,13 +7,11 @@
  */
 import { inOrder } from "./committee-order";
 import { ticksOf } from "./decisions";
-import { scheduleReplica, voteSetIndex, slotOf } from "./pbft-rows";
+import { NO_MERGE_DUE, scheduleReplica, voteSetIndex, slotOf } from "./pbft-rows";
 import { Merged, Phase, Slot, Validator, c, count, now, settings, sizes, validators } from "./pbft.model";
 
 /** Bytes that an aggregate of signatures has beyond a single one. */
 const AGGREGATE_EXTRA_BYTES = 32;
-/** `replica.mergeAt` is the tick at which a validator sends its merged votes. It has this value if there are none. */
-const NO_MERGE_DUE = 0;
 
 export function isGossip(): bool {
   return sizes.relayFanout > 0;

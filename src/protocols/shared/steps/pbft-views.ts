@@ -8,13 +8,12 @@
  */
 import { carry, openCarried } from "./carried";
 import { askFor } from "./decisions";
-import { faultsTolerated, isUnderWay, noteFailure, openVotes, primaryOf, quorum, restartTimeout, slotOf } from "./pbft-rows";
+import {
+  NO_CONTENT, faultsTolerated, isUnderWay, noteFailure, openVotes, primaryOf, quorum, restartTimeout, slotOf,
+} from "./pbft-rows";
 import { isGossip, spreadNewView, spreadViewChange } from "./pbft-spread";
 import { prepare, propose, requiredContent } from "./pbft-votes";
 import { NewView, Node, Validator, ViewChange, count, settings, validators } from "./pbft.model";
-
-/** A "content" is a number that identifies a proposal for an entry. This one means that there is no proposal. */
-const NO_CONTENT = 0;
 
 /**
  * Requests the next view, with two exceptions. A primary never gives up its own view. And a validator gives up a

@@ -8,14 +8,13 @@
  */
 import { contentCarried } from "./carried";
 import { checkDecision, learn, requestsBorn, sendNews, spreadNews } from "./decisions";
-import { isLiar, isUnderWay, noteProgress, openVotes, primaryOf, quorum, slotOf, votesOf } from "./pbft-rows";
+import {
+  NO_CONTENT, isLiar, isUnderWay, noteProgress, openVotes, primaryOf, quorum, slotOf, votesOf,
+} from "./pbft-rows";
 import { isGossip, isMerging, sendProposal, spreadProposal, spreadVote } from "./pbft-spread";
 import {
   Phase, PrePrepare, Prepare, Slot, Validator, Votes, count, countRedundant, nodes, validators, world,
 } from "./pbft.model";
-
-/** A "content" is a number that identifies a proposal. This one means that there is no proposal. */
-const NO_CONTENT = 0;
 
 // --- Proposals
 

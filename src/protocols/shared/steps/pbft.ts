@@ -13,7 +13,7 @@ import { nextAlarm } from "./alarms";
 import {
   askAround, askFor, bytesMark, openByteCount, countLeaderBytes, hasNewRequests, measureDecisions, spreadNews, takeNews,
 } from "./decisions";
-import { scheduleReplica, noteProgress, primaryOf, startIfNew } from "./pbft-rows";
+import { NO_MERGE_DUE, scheduleReplica, noteProgress, primaryOf, startIfNew } from "./pbft-rows";
 import { isGossip, sendMerged } from "./pbft-spread";
 import { askForView, onViewTimeout } from "./pbft-views";
 import { advance, propose, takeProposal, takeVotes } from "./pbft-votes";
@@ -26,8 +26,6 @@ export { onNewView, onViewChange, onWhichView } from "./pbft-views";
 
 /** Random stream that chooses the validator that a node asks for missed decisions. */
 const PULL_STREAM = 1;
-/** `replica.mergeAt` is the tick at which a validator sends its batched votes. It has this value if there are none. */
-const NO_MERGE_DUE = 0;
 
 // A message may be of a view that the replica has not entered. askForView then asks the sender for proof of that view.
 

@@ -9,7 +9,7 @@
  */
 import { ATTEMPTS, EXCHANGE, PARTNERS, drawnMember, isListed, phaseWord } from "../../../../assembly/internal";
 import { coin } from "./coin";
-import { applyUpdate, beliefOf, hasLeft } from "./swim-news";
+import { NO_TIMER, applyUpdate, beliefOf, hasLeft } from "./swim-news";
 import { attach, hearPacket, packQueue } from "./swim-packets";
 import { memberWeight, nodeOfTracked, trackedOfNode } from "./swim-tracked";
 import {
@@ -23,8 +23,6 @@ const RECONNECT_PEER = 0xe9000002;
 const GOSSIP_PHASE = 0;
 /** Each packet that a node sends in one tick has an id for its random draws. Probes use the ids below this one. */
 const FIRST_GOSSIP_PACKET = 16;
-/** `node.gossipDue` is the tick at which the node's gossip timer fires. It has this value while no timer is set. */
-const NO_TIMER = 0;
 const MIB = 1048576.0;
 
 /**

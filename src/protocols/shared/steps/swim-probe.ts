@@ -41,7 +41,7 @@ const RELAYED_PING_PACKET = 11;
  */
 const ASKER_MASK = 0xffffff;
 /** Both the asker and the sequence number of a free relay. */
-const FREE = 0;
+export const FREE = 0;
 /** The engine's TIMER_KIND if each node's period always begins at the same offset. */
 const PERIODIC_TIMERS = 0;
 

@@ -13,9 +13,9 @@ import { SwimField } from "../../../../assembly/runtime/names";
 import {
   exchangeWithLiveMember, onExchange, onExchangeAnswer, onGossip, onGossipBeat, reconnect, setGossipTimer,
 } from "./swim-gossip";
-import { announceLeaving, onSuspicionEnds, watchSuspects } from "./swim-news";
+import { NO_TIMER, announceLeaving, onSuspicionEnds, watchSuspects } from "./swim-news";
 import {
-  firstTargets, onAck, onNack, onNoAck, onPing, onPingRequest, onRelayEnds, onTcpAck, onTcpPing, probeIndirectly,
+  FREE, firstTargets, onAck, onNack, onNoAck, onPing, onPingRequest, onRelayEnds, onTcpAck, onTcpPing, probeIndirectly,
   probeNext, timesOutByPhase,
 } from "./swim-probe";
 import { hasOutages, notePartition } from "./swim-tracked";
@@ -26,10 +26,6 @@ import {
 /** Random streams that stagger state exchanges and reconnects. */
 const EXCHANGE_PHASE = 1;
 const RECONNECT_PHASE = 3;
-/** `gossipDue` and `suspicionDue` are the ticks at which a node's timers fire. This value means that one is not set. */
-const NO_TIMER = 0;
-/** A "relay" is a slot in which a node remembers a ping that it makes for another. A free one has this sequence. */
-const FREE = 0;
 
 /** @param target the member whose turn it is to be probed */
 function onPeriod(node: Node, target: Node): void {
