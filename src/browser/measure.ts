@@ -6,6 +6,7 @@ import type { TimingRow } from "../records/timing/record.js";
 import { distributionChart, differencesChart } from "../report/documents/timing/row-charts.js";
 import { timeLineChart } from "../report/documents/timing/time-line.js";
 import {
+  NO_ROUNDING,
   wholeRow,
   type PackedRecords,
   type PackedRow,
@@ -20,9 +21,6 @@ import { inflate } from "./inflate.js";
 
 /** The timing records embedded in the page: one header per record, and the compressed rows of all records. */
 const packed = JSON.parse(byId("measured").textContent) as PackedRecords;
-
-/** Tells `wholeRow` that the stored times are already per call. */
-const NO_ROUNDING = 0;
 
 document.documentElement.classList.add("live");
 offerDownload("download-record", "hearsay-measured.jsonl", "application/jsonl", jsonLines);

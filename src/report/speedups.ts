@@ -4,6 +4,8 @@ import { withTable } from "./chart-table.js";
 import type { DotsModel } from "./chart.js";
 import { dotOf, ratioDots, type NamedRatio } from "./ratio-words.js";
 
+export const BACKENDS = ["wasm", "ts"] as const;
+
 /** Each backend's label and chart style, so that it looks the same on every page. */
 export const BACKEND_LOOKS = {
   wasm: { label: "WASM", style: 0 },

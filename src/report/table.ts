@@ -104,7 +104,7 @@ export function withShort(
 }
 
 /** The text of a cell that has no value. */
-const NO_VALUE = "–";
+export const NO_VALUE = "–";
 
 /** Removes numeric columns that have no value in any row. Text columns stay. */
 export function withoutEmpty({ caption, columns, rows }: Table): Table {

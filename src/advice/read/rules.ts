@@ -14,7 +14,7 @@ import { LEFTOVER, MASTER, nodeLines } from "./redis.js";
 import { rankOf, resolve, type Context } from "./resolver.js";
 import type { Servers } from "./servers.js";
 import { lastIfEqual, countOf, serversOf, sizeOf, type Counted, type Sized } from "./size.js";
-import type { Entry, Text } from "./text.js";
+import { NO_CONTAINER, type Entry, type Text } from "./text.js";
 import type { Variables } from "./values.js";
 
 export type Values = Readonly<Record<string, number>>;
@@ -66,8 +66,6 @@ const SEEDS_MAX = 64;
 const REPLICAS_MAX = 15;
 /** Stands for a number of replicas that the input does not give. */
 const NO_COUNT = -1;
-/** The `member` of an entry is the id of its container, or this value. */
-const NO_CONTAINER = 0;
 
 /** The number of replicas per master, as spelled by `redis-cli --cluster create`, images, charts and operators. */
 export const REPLICAS: Watched = {

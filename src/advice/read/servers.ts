@@ -6,10 +6,8 @@
  */
 import { FILE, START } from "./command.js";
 import { isMark, isProgram, type Family } from "./recognize.js";
-import type { Branch, Entry, Scope, SourceFile } from "./text.js";
+import { NO_CONTAINER, type Branch, type Entry, type Scope, type SourceFile } from "./text.js";
 
-/** The `member` of an entry that is not in a container. */
-const NO_CONTAINER = 0;
 /** The result of `Servers.#hostOf` for an entry that is neither in a container nor in a server's command. */
 const NO_HOST = 0;
 

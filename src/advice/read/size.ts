@@ -7,7 +7,7 @@
  */
 import { sum } from "../../shared/statistics/sum.js";
 import { rankOf, type Context } from "./resolver.js";
-import type { Entry, Note, Text } from "./text.js";
+import { NO_CONTAINER, type Entry, type Note, type Text } from "./text.js";
 import { FORMS, type Variables } from "./values.js";
 
 /** A number of nodes, and the text that gives it. */
@@ -40,8 +40,6 @@ interface Part {
   readonly replicas: Entry | undefined;
 }
 
-/** The `member` of an entry that is not in a container. */
-const NO_CONTAINER = 0;
 /** The `document` of an entry that is not in a workload or any other YAML document. */
 const NO_DOCUMENT = 0;
 

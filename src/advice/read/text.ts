@@ -253,9 +253,12 @@ export interface Branch {
   end: number;
 }
 
+/** The `member` of an entry that is not in a container. */
+export const NO_CONTAINER = 0;
+
 /** Where an entry is in effect. */
 export interface Scope {
-  /** The id of the entry's container, or 0 if the entry applies to all containers. */
+  /** The id of the entry's container, or NO_CONTAINER if the entry applies to all containers. */
   readonly member: number;
   /** The id of the entry's YAML document or Nomad task group, or 0 outside them. */
   readonly document: number;

@@ -5,7 +5,7 @@
 import { quantityIn } from "../../shared/units.js";
 import type { SystemKey } from "../../protocols/system.js";
 import { PLACEHOLDER } from "./templates.js";
-import type { Entry, Scope, Text } from "./text.js";
+import { NO_CONTAINER, type Entry, type Scope, type Text } from "./text.js";
 import { countBefore } from "../../shared/bisect.js";
 
 /** A value whose placeholders have been filled in. */
@@ -25,8 +25,6 @@ type Lookup = Entry | "uncertain" | undefined;
 /** A value that may contain placeholders, with the id of its container (`member`) and its conditional branch. */
 type Use = Pick<Entry, "value" | "holds" | "member" | "branch">;
 
-/** The `member` of an entry that is not in a container. */
-const NO_CONTAINER = 0;
 /** Two namespaces of `Variables`: the variables of all containers together, and the keys of files. */
 const ANY_CONTAINER = "*";
 const FILE_KEYS = "file";

@@ -1,6 +1,6 @@
 /** The playback controls below the picture: a time slider drawn over the run's curve. */
 import type { Curve } from "../../report/documents/run/lines/curves.js";
-import { formatDuration, trimmed } from "../../shared/units.js";
+import { formatDuration, MS_PER_MINUTE, trimmed } from "../../shared/units.js";
 import { button, make, svg } from "../dom.js";
 import { faultBands } from "../fault-bands.js";
 import type { Curves } from "./answer.js";
@@ -19,7 +19,6 @@ const FRAME_MS_MAX = 100;
 const PAUSED = 0;
 /** The ticks divide the axis into at most this many intervals. */
 const TICK_INTERVALS_MAX = 5;
-const MINUTE_MS = 60_000;
 
 export class Timeline {
   /** The simulated time shown, in the unit of the film (the recorded animation): milliseconds or rounds. */
@@ -194,8 +193,8 @@ export class Timeline {
   #tickLabels(end: number): HTMLElement[] {
     const isMs = this.#film.unit === "ms";
     const span = end - this.#film.from;
-    const countsMinutes = isMs && span > 2 * MINUTE_MS;
-    const niceStep = tickStep(span, countsMinutes ? MINUTE_MS : 1);
+    const countsMinutes = isMs && span > 2 * MS_PER_MINUTE;
+    const niceStep = tickStep(span, countsMinutes ? MS_PER_MINUTE : 1);
     // Rounds are whole numbers.
     const step = isMs ? niceStep : Math.max(1, niceStep);
     const first = Math.ceil(this.#film.from / step);

@@ -7,6 +7,7 @@ import { InputError } from "../../shared/errors.js";
 import { OVERLAYS, type OverlayName } from "../../library/views/presets.js";
 import { runOverlay, type OverlayPlan, type OverlayTrial } from "../../library/views/trial.js";
 import type { ViewTrial } from "../../records/views/record.js";
+import { NS_PER_MS } from "../../shared/units.js";
 
 /** The thread's input: the overlays to simulate (`names`), and the settings of their trials. */
 export interface ViewsWork extends Pick<
@@ -28,8 +29,6 @@ export type ViewsMessage =
   | { readonly overlay: number; readonly trial: ViewTrial; readonly bytesPerNode: number }
   // The settings are invalid. `refused` is the error message.
   | { readonly refused: string };
-
-const NS_PER_MS = 1e6;
 
 function runAllTrials({ names, trials, seed, backends, heal, ...plan }: ViewsWork): void {
   const send = (message: ViewsMessage): void => parentPort!.postMessage(message);

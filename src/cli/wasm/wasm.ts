@@ -37,6 +37,7 @@ import { measureStarts, startsSteps } from "../../gate/wasm/starts.js";
 import { readVariants } from "../../gate/wasm/variants.js";
 import { profileTask } from "../../gate/wasm/why/experiments.js";
 import { HOLD_MS } from "../../shared/statistics/steady.js";
+import { NS_PER_MS } from "../../shared/units.js";
 import { readRecords } from "../records/read.js";
 import { recordHead, recordTargets, recordResult } from "../frame/record.js";
 import type { RecordFlags } from "../frame/command.js";
@@ -93,7 +94,6 @@ const EFFORTS = {
 } as const;
 /** Each round of the memory part needs a new process, and its results do not vary, so few rounds are enough. */
 const MEMORY_ROUNDS_MAX = 5;
-const NS_PER_MS = 1e6;
 
 /** @throws InputError for flags that do not fit together */
 export function chosenParts(flags: WasmFlags): readonly WasmPart[] {

@@ -8,6 +8,7 @@
  */
 import type { Quad } from "../../records/timing/record.js";
 import { runInLockstep, turnLength, type Step } from "../../shared/lockstep.js";
+import { NS_PER_MS } from "../../shared/units.js";
 import type { Sides, TrialReply, VariantSource } from "../processes/messages.js";
 import type { VariantProcess } from "../processes/variant-process.js";
 
@@ -29,7 +30,6 @@ const WHOLE_QUADS_MIN = 2;
  * this share of a core, whole trials alternate instead.
  */
 const PAUSED_CPU_SHARE_MAX = 0.25;
-const NS_PER_MS = 1e6;
 
 /** @returns no quads when the digests of the sides differ */
 export async function timeTrials(

@@ -10,7 +10,7 @@ import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { warnOfUnknown } from "../misuse.js";
-import { Filter } from "./filter.js";
+import { Filter, HASH_BYTES } from "./filter.js";
 import { keyBuffer, type FilterKey, type FilterKeys } from "./keys.js";
 import { checkBody, pack, unpack } from "./packed.js";
 
@@ -28,7 +28,6 @@ const BUCKET_SLOTS = 4;
 const LOAD = 0.95;
 /** An insertion lists the up to 500 slots that it overwrites (its path) as u32s, to restore them if it fails. */
 const PATH_BYTES = 500 * 4;
-const HASH_BYTES = 8;
 
 export class CuckooFilter extends Filter {
   /** The capacity in keys, set by the option `items`. The property `items` counts the keys that are stored. */

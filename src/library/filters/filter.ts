@@ -7,7 +7,8 @@ import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import { throwDisposed } from "../misuse.js";
 import { keyBuffer, type FilterKey, type FilterKeys, type KeyBuffer } from "./keys.js";
 
-const HASH_BYTES = 8;
+/** A filter turns each key into a hash of this size. */
+export const HASH_BYTES = 8;
 
 export abstract class Filter {
   readonly #backend: BackendName;

@@ -12,6 +12,7 @@ import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
+import { HASH_BYTES } from "./filter.js";
 import { keyBuffer, type FilterKey, type FilterKeys } from "./keys.js";
 import { checkBody, pack, unpack } from "./packed.js";
 
@@ -30,7 +31,6 @@ const KEYS_MAX = 2 ** 26;
 const KINDS = ["binary-fuse", "xor"] as const;
 /** Maximum segment length of a binary fuse filter. Longer segments have poor cache locality. */
 const SEGMENT_MAX = 2 ** 18;
-const HASH_BYTES = 8;
 const U32_BYTES = 4;
 
 /** The geometry of a table, which consists of equal segments. An xor filter has exactly three. */

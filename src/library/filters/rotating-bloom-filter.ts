@@ -6,9 +6,9 @@
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { warnOfUnknown } from "../misuse.js";
-import { Filter } from "./filter.js";
+import { Filter, HASH_BYTES } from "./filter.js";
 import { checkBody, pack, unpack } from "./packed.js";
-import { falsePositiveRate, RATE, shapeFor } from "./sizing.js";
+import { BLOCK_BITS, falsePositiveRate, RATE, shapeFor } from "./sizing.js";
 
 export interface RotatingBloomFilterOptions {
   /** Keys per generation. */
@@ -19,10 +19,7 @@ export interface RotatingBloomFilterOptions {
 }
 
 /** Each generation is a split-block Bloom filter: a key selects one block, and sets one bit in each of its 8 words. */
-const BLOCK_BITS = 256;
 const PROBES = 8;
-/** The base class, Filter, turns each key into a hash of this size. */
-const HASH_BYTES = 8;
 const BLOCK_BYTES = BLOCK_BITS / 8;
 const ITEMS = { min: 1, max: 2 ** 30, integer: true };
 

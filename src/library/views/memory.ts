@@ -29,7 +29,8 @@ import type { ViewSettings } from "./options.js";
 
 /** A SCAMP row holds only the headers of the node's two linked lists. See assembly/views/lists.ts. */
 const SCAMP_ROW_BYTES = 16;
-const IDS_PER_CHUNK = 15;
+/** The capacity of one chunk of a SCAMP list. */
+export const IDS_PER_CHUNK = 15;
 /** A HyParView row starts with two u32 words: the sizes of its active and its passive view. */
 const HYPARVIEW_HEADER_BYTES = 8;
 const ID_BYTES = 4;

@@ -4,10 +4,9 @@
  */
 import * as z from "zod";
 import { InputError } from "../../shared/errors.js";
+import { NS_PER_MS } from "../../shared/units.js";
 import { checked } from "../json-text.js";
 import { fromSamples, fromStatistics, type ForeignBench, type ToolResults } from "./record.js";
-
-const NS_PER_MS = 1e6;
 
 const milliseconds = z.number().min(0);
 

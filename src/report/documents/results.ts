@@ -1,10 +1,8 @@
 /** Groups, labels and orders results by their settings. A result is a run, or one combination of a sweep. */
 import type { SweptSetting } from "../../records/sweep/record.js";
-import { formatCount, formatDuration } from "../../shared/units.js";
+import { formatCount, formatDuration, MS_PER_MINUTE } from "../../shared/units.js";
 import { formatValue } from "../format.js";
 import type { Measured } from "./run/values.js";
-
-const MINUTE_MS = 60_000;
 
 /** One value of a setting. */
 export type Value = SweptSetting["values"][number];
@@ -62,8 +60,8 @@ function exactDuration(ms: number): string {
 
 /** The step that formatDuration shows without rounding at this size: "1.3 s", "2 min 5 s", "18 h 27 min". */
 function resolutionMs(ms: number): number {
-  if (ms < MINUTE_MS) return 100;
-  return ms < 120 * MINUTE_MS ? 1000 : MINUTE_MS;
+  if (ms < MS_PER_MINUTE) return 100;
+  return ms < 120 * MS_PER_MINUTE ? 1000 : MS_PER_MINUTE;
 }
 
 /** "fanout 3", "5 % loss", "9,600 nodes"; with a second value "fanout 3 to 5". */

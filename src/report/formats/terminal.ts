@@ -9,7 +9,14 @@ import { printable } from "../escape.js";
 import { factParts, ownersText, sharedOwners, withOwnNames, type Fact } from "../facts.js";
 import { unbroken } from "../format.js";
 import { factOfGoal, goalText } from "../goals.js";
-import { asMarkedText, withoutEmpty, type Column, type MarkedText, type Table } from "../table.js";
+import {
+  asMarkedText,
+  NO_VALUE,
+  withoutEmpty,
+  type Column,
+  type MarkedText,
+  type Table,
+} from "../table.js";
 import { alignedLines, GAP, TERMINAL_COLUMNS, widest, wrapLines, wrapped } from "./text-table.js";
 import { sum } from "../../shared/statistics/sum.js";
 
@@ -165,9 +172,6 @@ interface TerminalRow {
   /** The first cell with a verdict ("better" or "worse"). It is printed in colour. */
   readonly verdictCell: MarkedText | undefined;
 }
-
-/** The text of a cell that has no value. */
-const NO_VALUE = "–";
 
 /**
  * Fits a table into 80 columns or the terminal's width, moving excess columns to further tables below it. Long names

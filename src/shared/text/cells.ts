@@ -1,10 +1,10 @@
 /** Splits the lines of a user's table into cells, and detects which separator the table uses. Cells may be quoted. */
 
-/** The character between cells. The empty string is LOOSE, below. */
+/** The character between cells. The empty string is ANY_SEPARATOR, below. */
 export type Separator = "\t" | ";" | "," | "|" | "";
 
 /** Stands for a table with no fixed separator. Its cells are split wherever LOOSE_GAP matches. */
-const LOOSE = "";
+export const ANY_SEPARATOR = "";
 /** Matches the gap in each of these: `a , b` (or a tab, semicolon or bar), `a -> b`, `a -- b` and `a b`. */
 const LOOSE_GAP = /\s*[\t;|,]\s*|\s*<?[-=]{1,2}>\s*|\s+--\s+|\s+/;
 
@@ -20,7 +20,10 @@ const CELL_PATTERNS: Readonly<Record<Separator, RegExp>> = {
   ";": /\s*(?:"((?:[^"]|"")*)"|([^;]*))\s*(?:;|$)/y,
   "|": /\s*(?:"((?:[^"]|"")*)"|([^|]*))\s*(?:\||$)/y,
   ",": /\s*(?:"((?:[^"]|"")*)"|([^,]*))\s*(?:,|$)/y,
-  [LOOSE]: new RegExp(`\\s*(?:"((?:[^"]|"")*)"|([^\\s;|,]*))(?:${LOOSE_GAP.source}|$)`, "y"),
+  [ANY_SEPARATOR]: new RegExp(
+    `\\s*(?:"((?:[^"]|"")*)"|([^\\s;|,]*))(?:${LOOSE_GAP.source}|$)`,
+    "y",
+  ),
 };
 
 /** Matches a number that can be read in two ways, such as 1,250 (1.25 or 1250). Group 1 is its comma or point. */
@@ -41,7 +44,7 @@ export function cellsOf(line: string, separator: Separator, keepsOuterCells = fa
   const [, inParentheses, inBrackets] = BRACKETS.exec(trimmed) ?? [];
   const text = inParentheses ?? inBrackets ?? trimmed;
   if (text.includes('"')) return cellsWithQuotes(text, separator, keepsOuterCells);
-  if (separator === LOOSE) return text.split(LOOSE_GAP);
+  if (separator === ANY_SEPARATOR) return text.split(LOOSE_GAP);
   return text.split(separator).map((cell) => cell.trim());
 }
 
@@ -52,29 +55,29 @@ function cellsWithQuotes(text: string, separator: Separator, keepsOuterCells: bo
   while (pattern.lastIndex < text.length) {
     const match = pattern.exec(text);
     // No match: the quotes do not enclose cells, as in 5" or {"weight": 1}. Treat them as ordinary characters.
-    if (match === null) return text.split(separator === LOOSE ? LOOSE_GAP : separator);
+    if (match === null) return text.split(separator === ANY_SEPARATOR ? LOOSE_GAP : separator);
     const quoted = match[1];
     const cell = quoted === undefined ? match[2]! : quoted.replaceAll('""', '"');
     cells.push(cell.trim());
   }
-  const endsWithEmptyCell = separator !== LOOSE && text.endsWith(separator);
+  const endsWithEmptyCell = separator !== ANY_SEPARATOR && text.endsWith(separator);
   if (keepsOuterCells && endsWithEmptyCell) cells.push("");
   return cells;
 }
 
-/** Detects the separator: the first of SEPARATORS that occurs in every line with several cells, or else LOOSE. */
+/** Detects the separator: the first of SEPARATORS that occurs in every line with several cells, or ANY_SEPARATOR. */
 export function separatorOf(lines: readonly string[]): Separator {
   // An empty row of a spreadsheet (";;") and a row with one cell ("a;;") do not reveal the separator.
   const multiCellLines = lines.filter((line) => /[\s;|,]/.test(withoutQuotesAndEnd(line)));
-  if (multiCellLines.length === 0) return LOOSE;
+  if (multiCellLines.length === 0) return ANY_SEPARATOR;
   const found = SEPARATORS.find((separator) =>
     multiCellLines.every((line) => withoutQuotesAndEnd(line).includes(separator)),
   );
-  if (found === undefined) return LOOSE;
+  if (found === undefined) return ANY_SEPARATOR;
   // In "1 2 0,5", spaces separate the cells, and the comma is a decimal mark.
   const isDecimalComma =
     found === "," && multiCellLines.every((line) => STARTS_WITH_TWO_SPACED_INTEGERS.test(line));
-  return isDecimalComma ? LOOSE : found;
+  return isDecimalComma ? ANY_SEPARATOR : found;
 }
 
 /** Removes quoted text and trailing separators, which leaves only the separators that stand between two cells. */

@@ -9,6 +9,7 @@ import type { Protocol } from "../../protocols/protocol.js";
 import type { MeasureText, MeasureUnit } from "../../protocols/measure-text.js";
 import type { Program } from "../../protocols/program.js";
 import { DETECTOR_MEASURES } from "../../protocols/shared/detector.js";
+import { MS_PER_HOUR } from "../../shared/units.js";
 import type { Metrics } from "./counts.js";
 import {
   COMMON,
@@ -225,8 +226,6 @@ export interface TrialSetting {
   readonly clock: { readonly kind: "round" | "event"; readonly tickMs: number };
   readonly parameters: Readonly<Record<string, unknown>>;
 }
-
-const MS_PER_HOUR = 3_600_000;
 
 /** Computes the values of the measures that the trial does not already store under their own names. */
 export function namedMetrics(

@@ -2,13 +2,13 @@
  * The simulated `Date`, `process.hrtime` and `performance` of the node whose code is running. Except for `hrtime`, the
  * clocks do not advance while code runs. Only the wall clock can be skewed.
  */
+import { NS_PER_MS } from "../../shared/units.js";
 import { refusal, refused } from "./errors.js";
 import { parseDate } from "./locale.js";
 import { perNode, running } from "./loop.js";
 
 /** The wall clock at the start of each trial: 2027-01-15 08:00 UTC. */
 const EPOCH_MS = 1.8e12;
-const NS_PER_MS = 1e6;
 const NS_PER_S = 1e9;
 /** Monotonic clocks do not begin at 0, which code often takes for "never". */
 const BOOT_MS = 1000;

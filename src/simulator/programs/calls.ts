@@ -6,7 +6,7 @@
 import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import { BrokenLaw } from "../../shared/errors.js";
 import { threefry } from "../../shared/kernels/random.js";
-import { MS_PER_S } from "../../shared/units.js";
+import { MS_PER_S, US_PER_MS } from "../../shared/units.js";
 import type { Beliefs } from "./beliefs.js";
 import { NodeFault } from "./fault.js";
 import { HeldBytes } from "./held-bytes.js";
@@ -30,7 +30,6 @@ export const OWN_STREAM = 0x80000000;
 const TIMER_TICKS_MAX = 2 ** 30;
 const LOG_LINES_MAX = 1000;
 const LOG_BYTES_MAX = 4096;
-const US_PER_MS = 1000;
 
 /** The trial state that the host functions use. */
 export interface Parts {

@@ -3,12 +3,11 @@
  * current tick and node. The plan divides the memory into named arrays, called fields.
  */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
+import { US_PER_MS } from "../../shared/units.js";
 import type { TrialPlan } from "../engine/plan/plan.js";
 import type { Kernels } from "../../shared/kernels/functions.js";
 import type { Program } from "../../protocols/program.js";
-
-const US_PER_MS = 1000;
-const WORD_BYTES = 4;
+import { WORD_BYTES } from "./bytes.js";
 
 // The words of the field `calls`, which describes the latest call into a node. The watchdog in deadline.ts reads them
 // from another thread, to detect a call that never returns.

@@ -4,6 +4,7 @@
  * Go. Each node gets a small global object of its own, and can reach no other JavaScript objects.
  */
 import { threefry } from "../../shared/kernels/random.js";
+import { US_PER_MS } from "../../shared/units.js";
 import { NodeFault } from "./fault.js";
 import { GoMemory } from "./go-memory.js";
 import { GO_MODULES, HOST_MODULE, type NodeExports } from "./interface.js";
@@ -14,7 +15,6 @@ const GO_STREAM = 0x80000002;
 const ARGUMENTS_AT = 4096;
 const US_PER_S = 1e6;
 const NS_PER_US = 1000;
-const US_PER_MS = 1000;
 /** Clock offsets, because Go's clocks must not start at 0. */
 const UPTIME_US = US_PER_S;
 const EPOCH_S = 1_700_000_000;

@@ -14,6 +14,7 @@ import {
   CHANGE,
   MESSAGE_PAYLOAD,
 } from "../../../assembly/runtime/layout/message.js";
+import { US_PER_MS } from "../../shared/units.js";
 import type { Beliefs } from "./beliefs.js";
 import type { Calls } from "./calls.js";
 import { CALL, CALL_NAMES } from "./deadline.js";
@@ -24,7 +25,6 @@ import type { Crash } from "./output.js";
 import type { Ending, Runner, RunnerParts } from "./runner.js";
 import type { EngineState } from "./engine-state.js";
 
-const US_PER_MS = 1000;
 /** A change under churn that is this many ticks away counts as "never", and gets no alarm. */
 const TICKS_MAX = 2 ** 30;
 

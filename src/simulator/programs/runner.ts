@@ -3,6 +3,7 @@
  * implementation for WebAssembly nodes. The one for TypeScript nodes is in scripts.ts.
  */
 import type { Program } from "../../protocols/program.js";
+import { US_PER_MS } from "../../shared/units.js";
 import type { Calls } from "./calls.js";
 import { faultOf, NodeFault } from "./fault.js";
 import { SeparateInstances, SharedInstance, type Instances } from "./instances.js";
@@ -12,8 +13,6 @@ import { moduleOf } from "./mix.js";
 import type { Payloads } from "./payloads.js";
 import type { EngineState } from "./engine-state.js";
 import type { Tape } from "./tape.js";
-
-const US_PER_MS = 1000;
 
 /** Why a node stopped by itself. */
 export interface Death {

@@ -5,6 +5,7 @@
  */
 import type { NodeBundle } from "../../protocols/program.js";
 import { TrialFailure } from "../../shared/errors.js";
+import { US_PER_MS } from "../../shared/units.js";
 import { idleWorld, loadAlone } from "../nodes/alone.js";
 import type { NodeDefinition } from "../nodes/definition.js";
 import { running } from "../nodes/loop.js";
@@ -14,8 +15,6 @@ import type { World } from "../nodes/world.js";
 import { CALL } from "./deadline.js";
 import type { RunnerParts } from "./runner.js";
 import { stateText } from "./state-text.js";
-
-const US_PER_MS = 1000;
 
 export class ScriptInspector {
   readonly #parts: RunnerParts;

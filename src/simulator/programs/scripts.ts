@@ -10,6 +10,7 @@ import process from "node:process";
 import type { NodeBundle } from "../../protocols/program.js";
 import { LimitReached } from "../../shared/errors.js";
 import { NOTES_MAX, type NodeNotes } from "../../shared/node-notes.js";
+import { US_PER_MS } from "../../shared/units.js";
 import { Disk, diskUse, missingFiles } from "../nodes/disk.js";
 import { inSimulation } from "../nodes/globals.js";
 import { checkNotExited } from "../nodes/loop.js";
@@ -26,7 +27,6 @@ import type { Death, Ending, Runner, RunnerOutput, RunnerParts, SentPacket } fro
 import { ScriptInspector } from "./script-inspector.js";
 import { Streams, type StreamOutput } from "./streams.js";
 
-const US_PER_MS = 1000;
 /** Real time between two checks of the memory. */
 const MEMORY_CHECK_MS = 10;
 /** Estimates a node's memory from its code size, to decide how many trials can run at once (see bench/nodes). */

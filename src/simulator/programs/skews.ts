@@ -1,8 +1,7 @@
 /** Applies clock skew faults to each node's wall clock. Timers and monotonic clocks are unaffected. */
+import { US_PER_MS } from "../../shared/units.js";
 import { ticksLeft } from "../engine/environment/environment.js";
 import type { EngineState } from "./engine-state.js";
-
-const US_PER_MS = 1000;
 
 export class Skews {
   /** True once a node has read a clock that was off. */

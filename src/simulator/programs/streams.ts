@@ -3,6 +3,7 @@
  * The methods act for the node that is running, `engine.self`. `engine.kernels` are the engine's WebAssembly functions.
  */
 import { threefry } from "../../shared/kernels/random.js";
+import { US_PER_MS } from "../../shared/units.js";
 import { DATAGRAM_FLAG, PACKET, type Packet, type StreamRules } from "../nodes/world.js";
 import { OWN_STREAM } from "./calls.js";
 import type { HeldBytes } from "./held-bytes.js";
@@ -23,7 +24,6 @@ const SEGMENTS_PER_ACK = 2;
 const EDGE_BYTES = 8;
 /** The id of a separate sequence of random numbers, so that splitting reads does not consume a node's own. */
 const SPLIT_STREAM = OWN_STREAM + 1;
-const US_PER_MS = 1000;
 
 export interface StreamOutput {
   /** Totals for all nodes, excluding loopback traffic: payload bytes, and write system calls. */

@@ -1,5 +1,6 @@
 /** Collects from a run's trials the evidence on each goal (a limit on a measure), which metrics/goals.ts judges. */
 import type { GoalRecord, TrialRecord } from "../../records/run/record.js";
+import { MS_PER_HOUR } from "../../shared/units.js";
 import { isUpper, type Goal } from "../metrics/goal-statistics.js";
 import { judgeGoals, type GoalResult, type TrialEvidence } from "../metrics/goals.js";
 import { fatesOf } from "../metrics/intervals.js";
@@ -7,8 +8,6 @@ import { measuresOf } from "../metrics/measures.js";
 import { fullRounds } from "../scenario/length.js";
 import type { Scenario } from "../scenario/scenario.js";
 import { eventsOf } from "./events.js";
-
-const MS_PER_HOUR = 3_600_000;
 
 /** A measure of a trial by its name; null when the trial has no value. */
 export function measured(trial: TrialRecord, name: string): number | null {

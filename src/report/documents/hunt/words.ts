@@ -15,10 +15,8 @@ import type {
 import { faultName, FAULTS, type FaultKind } from "../../../shared/fault-kinds.js";
 import { withNodeNames } from "../../../shared/node-names.js";
 import { nodeNoteLines } from "../../../shared/node-notes.js";
-import { formatCount, formatDuration, trimmed } from "../../../shared/units.js";
+import { formatCount, formatDuration, MS_PER_HOUR, trimmed } from "../../../shared/units.js";
 import { plural } from "../../format.js";
-
-const HOUR_MS = 3_600_000;
 
 export const faultWords = (kind: FaultKind): readonly [one: string, many: string] =>
   FAULTS[faultName(kind)].words;
@@ -30,7 +28,7 @@ export const timeText = (time: number, unit: TimeUnit): string =>
 /** A rounded length of simulated time. */
 export const spanText = (span: number, unit: TimeUnit): string => {
   if (unit === "rounds") return plural(span, "round");
-  return span >= HOUR_MS ? `${trimmed(span / HOUR_MS)} h` : formatDuration(span);
+  return span >= MS_PER_HOUR ? `${trimmed(span / MS_PER_HOUR)} h` : formatDuration(span);
 };
 
 export function headline(result: HuntResult): string {

@@ -7,13 +7,12 @@ import type { ChartWithTable, DotsModel } from "../../chart.js";
 import type { Fact } from "../../facts.js";
 import { formatMean } from "../../format.js";
 import { isSure } from "../../ratio-words.js";
-import { BACKEND_LOOKS, intervalText, speedupDots, speedupText } from "../../speedups.js";
+import { BACKEND_LOOKS, BACKENDS, intervalText, speedupDots, speedupText } from "../../speedups.js";
 import { tableOf, withoutEmpty, type Cell, type Table } from "../../table.js";
 import { bareValue } from "../results.js";
 import type { Answer } from "../run/answer/certainty.js";
 import type { Combination } from "./combinations.js";
 
-const BACKENDS = ["wasm", "ts"] as const;
 type Backend = (typeof BACKENDS)[number];
 
 /** A combination with its timing. `elapsedMs` has the statistics of the time per trial for each backend that ran. */

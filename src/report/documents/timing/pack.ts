@@ -10,6 +10,7 @@ import type { TimingRecord, TimingRow } from "../../../records/timing/record.js"
 import { byWeight, measuredRows } from "./rows.js";
 import {
   encodeTimes,
+  NO_ROUNDING,
   slimRow,
   type PackedRecords,
   type PackedRow,
@@ -20,9 +21,6 @@ import {
 const RAW_MAX = 1_200_000;
 /** The most important rows get both their quads and their warm-ups before any other row gets space. */
 const WHOLE_ROWS = 12;
-
-/** The scale that tells `encodeTimes` and `slimRow` to keep the times as they are. */
-const NO_ROUNDING = 0;
 
 type Precision = "exact" | "rounded";
 

@@ -56,7 +56,7 @@ export interface SlimRow {
 }
 
 /** In every function below, `calls` is the number of calls per block, or this value to keep the times as they are. */
-const NO_ROUNDING = 0;
+export const NO_ROUNDING = 0;
 const BLOCKS_PER_QUAD = 4;
 
 export function encodeTimes(ns: readonly number[], calls: number): EncodedTimes {

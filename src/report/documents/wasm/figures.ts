@@ -9,6 +9,7 @@ import type {
   WasmRecord,
   WasmStart,
 } from "../../../records/wasm/record.js";
+import { BACKENDS } from "../../speedups.js";
 
 /** One measured quantity with all its samples. The fields are named after the CSV columns that they fill. */
 interface Quantity {
@@ -37,8 +38,6 @@ interface TimedBatch {
   readonly wasm: Sampled;
   readonly ts: Sampled;
 }
-
-const BACKENDS = ["wasm", "ts"] as const;
 
 /**
  * The batches of three parts of a record. `scopes` varies what a time includes (compute, call or end to end),

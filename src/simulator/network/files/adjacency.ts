@@ -12,7 +12,7 @@
  * one edge per line, so every line of them is checked. Throughout, `label` is the file's name in messages.
  */
 import { InputError } from "../../../shared/errors.js";
-import { cellsOf, separatorOf } from "../../../shared/text/cells.js";
+import { ANY_SEPARATOR, cellsOf, separatorOf } from "../../../shared/text/cells.js";
 import { endsByWord, noLatency } from "./columns.js";
 import { EdgeStore, type FoundEdges } from "./edge-store.js";
 import { LineSplitter, LONG_LINE_BYTES } from "./lines.js";
@@ -26,8 +26,6 @@ const SAMPLE_LINES = 100;
 const EDGE_COLUMNS_MAX = 4;
 /** The maximum size of a Set in V8. */
 const SET_SIZE_MAX = 2 ** 24 - 1;
-/** Makes `cellsOf` split at any usual separator, such as spaces, a comma or a tab. */
-const ANY_SEPARATOR = "";
 /** Matches a line that starts like "a: ". */
 const OWNER_AND_COLON = /^\s*[^\s:]+\s*:(\s|$)/;
 const METIS_COMMENT = /^\s*%/;

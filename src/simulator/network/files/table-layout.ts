@@ -13,7 +13,7 @@
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
-import { cellsOf, type Separator } from "../../../shared/text/cells.js";
+import { ANY_SEPARATOR, cellsOf, type Separator } from "../../../shared/text/cells.js";
 import { endColumns, endsByWord, findLatency, noLatency, type LatencyColumn } from "./columns.js";
 import { repeats, ROWS_ABOVE_HEADER_MAX, sampleOf, type Row, type Sample } from "./table.js";
 
@@ -71,8 +71,6 @@ const FRACTION = /^-?\d*[.,]\d*[1-9]\d*$/;
 const DIMACS_START = /^(c\b.*\n)*p\s+[a-z]+\s+\d+\s+\d+/;
 /** Matches "*Vertices" or "*Network", below any "%" comments. */
 const PAJEK_START = /^(\s*%.*\n)*\s*\*(vertices|network)\b/i;
-/** Makes `cellsOf` split at any usual separator, such as spaces, a comma or a tab. */
-const ANY_SEPARATOR = "";
 /** Names of columns that are not an end of an edge. */
 const NON_ENDPOINT_NAME = /^(|id|index|no|nr|time.*|date|weight|label|type|kind|key|unnamed.*)$/i;
 

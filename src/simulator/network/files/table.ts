@@ -4,7 +4,7 @@
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
-import { cellsOf, separatorOf, type Separator } from "../../../shared/text/cells.js";
+import { ANY_SEPARATOR, cellsOf, separatorOf, type Separator } from "../../../shared/text/cells.js";
 import { LineSplitter } from "./lines.js";
 import { decimalsOf, type Decimals } from "./values.js";
 import { sum } from "../../../shared/statistics/sum.js";
@@ -45,9 +45,6 @@ export interface SampleOptions {
 
 /** The maximum number of rows, such as export metadata, that may precede the header. */
 export const ROWS_ABOVE_HEADER_MAX = 8;
-
-/** The separator of a table that has no fixed one. `cellsOf` then splits at spaces, commas, arrows and the like. */
-const ANY_SEPARATOR = "";
 
 /** What may follow the indentation of a line without data. */
 const NON_DATA_STARTS = [

@@ -1,6 +1,7 @@
 /** Runs a Go Maelstrom program (built with GOOS=js) inside a node, connected to its simulated stdio and files. */
 import { posix } from "node:path";
 import type { NodeBundle } from "../../../protocols/program.js";
+import { US_PER_MS } from "../../../shared/units.js";
 import { readTime } from "../../nodes/clock.js";
 import { STDERR, STDIN, STDOUT } from "../../nodes/descriptors.js";
 import { running, type Callback } from "../../nodes/loop.js";
@@ -14,7 +15,6 @@ import { HOST_MODULE } from "../interface.js";
 /** Writes one line, including its line break, to a program's stdin. */
 export type Stdin = (line: Buffer) => void;
 
-const US_PER_MS = 1000;
 /** The fs functions that Go's syscall/fs_js.go calls, besides `read` and `write`. */
 const FILE_CALLS =
   "open close fstat stat lstat mkdir readdir unlink rmdir rename truncate ftruncate fsync chmod fchmod";

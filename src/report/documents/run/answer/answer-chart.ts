@@ -7,7 +7,7 @@ import { possibleInterval } from "../../../../simulator/metrics/summary.js";
 import { fittingAxis, shareAxis } from "../../../chart-axes.js";
 import { goalLines, withAnswerMarks } from "./chart-marks.js";
 import { coverageChart } from "../charts/coverage.js";
-import { timeChart, untilSettled, type Clock } from "../charts/over-time.js";
+import { CLOCKS, timeChart, untilSettled, type Clock } from "../charts/over-time.js";
 import { trialsChart } from "../charts/trials.js";
 import { growthChart } from "../charts/growth.js";
 import { reliabilityChart } from "../charts/reliability.js";
@@ -25,7 +25,6 @@ import { tableOf, type Cell } from "../../../table.js";
 import type { Pair } from "../tables/comparison.js";
 import { costChart, POINTS_MIN } from "../charts/plane.js";
 
-const CLOCKS = ["round", "event"] as const;
 /** With more runs than this, the chart does not show a curve per run. */
 const CURVES_MAX = 7;
 

@@ -4,6 +4,7 @@
  */
 import type { GoalRecord } from "../../../../records/run/record.js";
 import { sum } from "../../../../shared/statistics/sum.js";
+import { MS_PER_HOUR } from "../../../../shared/units.js";
 import { simulatedHours } from "../../../../simulator/metrics/measures.js";
 import { possibleInterval } from "../../../../simulator/metrics/summary.js";
 import { FACTS_MAX, type Fact, type Reading, type Verdict } from "../../../facts.js";
@@ -26,8 +27,6 @@ import {
 } from "../values.js";
 import { areApart } from "./certainty.js";
 import { isSameMeasure } from "./conditions.js";
-
-const MS_PER_HOUR = 3_600_000;
 
 /** The simulated hours of all trials; 0 on a round clock. */
 export function hoursOf(run: Measured): number {

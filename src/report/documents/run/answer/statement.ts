@@ -3,7 +3,7 @@
  * cut short by the round limit take priority. A run "lacks" a measure if some trial never reached a value that it
  * should have. Functions take a measure's `name`, and `textOf` looks up its definition.
  */
-import { formatDuration } from "../../../../shared/units.js";
+import { formatDuration, MS_PER_HOUR } from "../../../../shared/units.js";
 import { labelOf } from "../../../measure-words.js";
 import {
   absenceOf,
@@ -27,8 +27,6 @@ export const LATE = "the trials end before a fault begins";
 
 /** The argument of `phraseOf` that selects a measure's wording for the start of a sentence. */
 const STARTS_SENTENCE = true;
-
-const MS_PER_HOUR = 3_600_000;
 
 /** Whether a missing value might appear with a higher round limit. */
 export function isTooShort(run: Measured, name: string): boolean {

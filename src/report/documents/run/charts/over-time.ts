@@ -10,7 +10,8 @@ import { highlightFewLines } from "../lines/focus.js";
 import type { Run } from "../runs.js";
 import type { Measured } from "../values.js";
 
-export type Clock = "round" | "event";
+export const CLOCKS = ["round", "event"] as const;
+export type Clock = (typeof CLOCKS)[number];
 
 interface TimeChart {
   readonly id: string;

@@ -8,10 +8,8 @@ import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
 import { variantOf, type Run } from "../runs.js";
 import type { Sweep } from "../lines/sweeps.js";
-import { BACKEND_LOOKS } from "../../../speedups.js";
+import { BACKEND_LOOKS, BACKENDS } from "../../../speedups.js";
 import { timeOf } from "./backend-time.js";
-
-const BACKENDS = ["wasm", "ts"] as const;
 
 /** The summary reports a rise between two sizes only if the time grows by at least this factor. */
 const RISE_FACTOR_MIN = 1.1;

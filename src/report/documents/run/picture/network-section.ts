@@ -2,6 +2,7 @@
 import { section, type Section } from "../../../content.js";
 import { escape } from "../../../escape.js";
 import type { Run } from "../runs.js";
+import { NEVER_INFORMED } from "./picture-steps.js";
 
 /** The limit on drawings per page. Further runs need their own reports. */
 const DRAWINGS_MAX = 4;
@@ -14,9 +15,6 @@ const DOT_RADIUS = { total: 500, min: 3, max: 9 };
 const FADE = 0.8;
 /** A drawing with more links than this draws them fainter. */
 const BOLD_LINKS_MAX = 300;
-
-/** A graph's `informed` list has this for a node that was never informed. Any other entry is the node's step plus 1. */
-const NEVER_INFORMED = 0;
 
 export function networkSection(runs: readonly Run[]): Section[] {
   const plotted = runs.flatMap((run) => {
@@ -37,7 +35,7 @@ export function networkSection(runs: readonly Run[]): Section[] {
 
 /**
  * @param links a flat list with two node IDs per link
- * @param informed per node, when it was informed: see NEVER_INFORMED
+ * @param informed per node, the step in which it was informed plus 1, or NEVER_INFORMED
  */
 function drawing(links: readonly number[], informed: readonly number[], caption: string): string {
   const places = informed.map((_, node) => placeOnCircle(node, informed.length));

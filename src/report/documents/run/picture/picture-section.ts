@@ -7,14 +7,11 @@ import { section, type Section } from "../../../content.js";
 import { escape } from "../../../escape.js";
 import { formatValue } from "../../../format.js";
 import type { Pictures, RunPicture } from "./picture-data.js";
-import { stepLength, stepText } from "./picture-steps.js";
+import { NEVER_INFORMED, stepLength, stepText } from "./picture-steps.js";
 import { figureColumns, htmlTable, type Table } from "../../../table.js";
 
 /** The limit on rows of the table. With more steps, neighbours are merged evenly. */
 const TABLE_ROWS = 60;
-
-/** `stepCounts[step]` is the number of nodes informed in that step. This entry counts the nodes never informed. */
-const NEVER_INFORMED = 0;
 
 export function pictureSection(pictures: Pictures): Section[] {
   const html = pictureMarkup(pictures);

@@ -1,5 +1,11 @@
 /** Formats a step of a picture, for the page's tables and its slider. */
 
+/**
+ * Stands for the step of a node that was never informed, because steps are stored counting from 1. It is a value in a
+ * graph's `informed` list, and the index in `stepCounts` of the number of such nodes.
+ */
+export const NEVER_INFORMED = 0;
+
 /** Length of one step and its unit: "40 ms" -> 40, "ms"; "round" -> 1, "round". */
 export function stepLength(stepUnit: string): { length: number; unit: string } {
   const found = /^(\d+(?:\.\d+)?) (.+)$/.exec(stepUnit);
