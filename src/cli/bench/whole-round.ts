@@ -1,6 +1,7 @@
 /** Times whole gossip rounds for `hearsay bench overview`: replica-sync on both backends, by node and worker count. */
 import type { BenchRow } from "../../records/bench/record.js";
 import { timedVariants, untimedVariant } from "../../records/bench/variant.js";
+import { NS_PER_MS } from "../../shared/units.js";
 import { runScenario } from "../../simulator/run/run-scenario.js";
 import { scenarioOf } from "../../simulator/scenario/resolve.js";
 
@@ -31,7 +32,6 @@ const SHARDS_MIN = 4;
 const WORKER_TRIALS = 4;
 /** The memory needed per node. It includes room for the previous size's run, which may not have been freed yet. */
 const BYTES_PER_NODE = 1600;
-const NS_PER_MS = 1e6;
 
 /** Plans each size on all cores, and one size with fewer workers too. `tooLarge` lists sizes that exceed the memory. */
 export function planRounds(

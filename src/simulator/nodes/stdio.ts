@@ -1,6 +1,7 @@
 /** A node's stdin, stdout and stderr. Output goes to the trial's log, unless a listener captures stdout. */
 import { Readable, Writable } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
+import { STDERR, STDOUT } from "./descriptors.js";
 import { guarded, perNode, running, type Callback } from "./loop.js";
 
 /** Adds text to the log of the running node, unless its process has already exited or crashed. */
@@ -9,8 +10,6 @@ export function print(text: string): void {
   if (failure === undefined) world.print(text);
 }
 
-const STDOUT = 1;
-const STDERR = 2;
 type OutputFd = typeof STDOUT | typeof STDERR;
 
 /** Each stream is made when it is first used. */

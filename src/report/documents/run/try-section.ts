@@ -112,6 +112,6 @@ function protocolName(scenario: ScenarioRecord): string {
 }
 
 /** Only a protocol that the user wrote has `steps` in its scenario. */
-function hasUserProtocol({ steps }: ScenarioRecord): boolean {
+export function hasUserProtocol({ steps }: ScenarioRecord): boolean {
   return steps !== undefined;
 }

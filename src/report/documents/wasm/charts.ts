@@ -182,7 +182,7 @@ function ratioTable(series: readonly Series[], sizes: readonly number[], unit: s
   };
 }
 
-const BACKENDS = [
+const BACKEND_VARIANTS = [
   { backend: "wasm", label: "WASM" },
   { backend: "ts", label: "TypeScript" },
 ] as const;
@@ -218,12 +218,12 @@ function boundaryChart(boundary: Boundary): ChartWithTable | undefined {
     x,
     y,
     goals: breakEvenGoals(boundary, x),
-    series: BACKENDS.map((each, style) => ({
+    series: BACKEND_VARIANTS.map((each, style) => ({
       label: each.label,
       style,
       points: plotted.map((point) => medianPoint(point, each)),
     })),
-    lines: BACKENDS.flatMap(({ backend, label }, style) => {
+    lines: BACKEND_VARIANTS.flatMap(({ backend, label }, style) => {
       const fit = boundary[backend];
       if (fit === null) return [];
       const curve = curveOf(fit, fromBytes, toBytes);
@@ -244,7 +244,7 @@ function breakEvenGoals({ breakEven }: Boundary, x: { min: number; max: number }
 /** One backend's median time at one size, with an error bar if a log axis can show it. */
 function medianPoint(
   { bytes, arms }: Boundary["points"][number],
-  { backend, label }: (typeof BACKENDS)[number],
+  { backend, label }: (typeof BACKEND_VARIANTS)[number],
 ): ScatterPoint {
   const { median, ci95 } = arms.find(({ name }) => name === backend)!;
   const [low, high] = ci95;

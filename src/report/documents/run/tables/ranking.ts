@@ -92,17 +92,17 @@ function goalsText({ goals }: Run): string {
 
 /** Whether the table is one ranking from best to worst. */
 export function isOrdered(runs: readonly Run[]): boolean {
-  return runs.length > 1 && !hasBaselines(runs) && alternativesOf(runs).length === 1;
+  return runs.length > 1 && !hasPairs(runs) && alternativesOf(runs).length === 1;
 }
 
 /** Whether runs are compared with a baseline run, as "before" and "after", instead of being ranked. */
-function hasBaselines(runs: readonly Run[]): boolean {
+function hasPairs(runs: readonly Run[]): boolean {
   return pairsOf(runs).length > 0;
 }
 
 /** Ranks each group of alternatives: runs with the same size, workload and network faults, which can be compared. */
 function rankRuns(runs: readonly Run[]): readonly Run[] {
-  if (hasBaselines(runs)) return runs;
+  if (hasPairs(runs)) return runs;
   // The run that the report's headline recommends, if any, comes first. The others follow by how their goals fared.
   const [recommended] = answerOf(runs).chosen ?? [];
   const standing = (run: Run): number =>
