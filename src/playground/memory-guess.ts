@@ -4,7 +4,7 @@ import { InputError } from "../shared/errors.js";
 import { planTrial } from "../simulator/engine/plan/plan.js";
 import { csrBytes } from "../simulator/network/csr.js";
 import type { Scenario } from "../simulator/scenario/scenario.js";
-import { FAULT_NAMES } from "../simulator/settings/faults.js";
+import { FAULT_FLAGS } from "../simulator/settings/faults.js";
 import { readCommand } from "./read.js";
 
 /** Node counts to sample. Using two separates the per-node cost from the fixed overhead. */
@@ -24,7 +24,7 @@ export function bytesOf(scenario: Scenario): number {
  */
 export async function guessBytes(command: Command, nodes: number): Promise<number | undefined> {
   // A fault may name a node that a small network does not have.
-  const withoutFaults = FAULT_NAMES.reduce((each, name) => withValues(each, name, []), command);
+  const withoutFaults = FAULT_FLAGS.reduce((each, name) => withValues(each, name, []), command);
   const bytesAt = async (size: number): Promise<number> => {
     const { resolved } = await readCommand(withValues(withoutFaults, "nodes", [String(size)]));
     return bytesOf({ ...(await resolved.build()), workers: 1, observe: true });

@@ -201,9 +201,9 @@ export function isBoundedList(list: ListType): boolean {
 }
 
 /** Whether a type is or contains a bounded list. */
-export function hasLength(type: Type): boolean {
-  if (type.sort === "record") return type.slots.some((slot) => hasLength(slot.type));
-  return type.sort === "list" && (isBoundedList(type) || hasLength(type.entry));
+export function containsBoundedList(type: Type): boolean {
+  if (type.sort === "record") return type.slots.some((slot) => containsBoundedList(slot.type));
+  return type.sort === "list" && (isBoundedList(type) || containsBoundedList(type.entry));
 }
 
 /** An offset in a record, in the two parts that `Slot` describes. */

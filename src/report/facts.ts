@@ -219,13 +219,13 @@ export function withOwnNames(facts: readonly Fact[]): readonly Fact[] {
 }
 
 /** The labels of the runs that a fact's values belong to: "fanout 1 → fanout 3". */
-export function ownersText({ before, of }: Fact): string {
+export function runLabelsText({ before, of }: Fact): string {
   return joinNonEmpty([before?.of, of], " → ");
 }
 
 /** The run labels that all facts share, so that they can be printed once. Empty if they differ. */
-export function sharedOwners(facts: readonly Fact[]): string {
-  const [first = "", ...others] = new Set(facts.map(ownersText));
+export function sharedRunLabels(facts: readonly Fact[]): string {
+  const [first = "", ...others] = new Set(facts.map(runLabelsText));
   return others.length === 0 ? first : "";
 }
 
@@ -233,8 +233,8 @@ export function sharedOwners(facts: readonly Fact[]): string {
 export function factTiles(given: readonly Fact[]): string {
   if (given.length === 0) return "";
   const facts = withOwnNames(given);
-  const shared = sharedOwners(facts);
-  const tiles = facts.map((fact) => tile(fact, shared === "" ? ownersText(fact) : ""));
+  const shared = sharedRunLabels(facts);
+  const tiles = facts.map((fact) => tile(fact, shared === "" ? runLabelsText(fact) : ""));
   const heading = shared === "" ? "" : `<p class="facts-of">${escape(shared)}</p>`;
   return `${heading}<ul class="facts">${tiles.join("")}</ul>`;
 }

@@ -4,7 +4,7 @@ import { logAxis } from "./chart-axes.js";
 import type { DotsModel } from "./chart.js";
 import type { Fact } from "./facts.js";
 import { formatRange, formatValue } from "./format.js";
-import type { Cell } from "./table.js";
+import type { ColumnDefinition } from "./table.js";
 
 /** The sentence with which a report explains when it counts a run as faster or slower. */
 export const DECIDED_BY = "A ratio is significant if its 95 % confidence interval excludes 1.";
@@ -45,7 +45,7 @@ export function ratioCells<Row>(
   title: string,
   ratioOf: (row: Row) => Ratio | null | undefined,
   ...terminalTitles: readonly string[]
-): Cell<Row>[] {
+): ColumnDefinition<Row>[] {
   return [
     [title, (row) => formatValue(ratioOf(row)?.ratio, "ratio"), "figure", terminalTitles[0]],
     [

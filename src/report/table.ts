@@ -62,7 +62,7 @@ export function figureColumns(first: string, ...others: readonly string[]): Colu
  * The definition of a column: its title, and a function that formats its cell in a row. Figures are right-aligned; text
  * and the first column are left-aligned. `short`, the title in the terminal, selects the column for terminal output.
  */
-export type Cell<Row> = readonly [
+export type ColumnDefinition<Row> = readonly [
   title: string,
   text: (row: Row, index: number) => CellText,
   kind?: "text" | "figure",
@@ -73,7 +73,7 @@ export type Cell<Row> = readonly [
 export function tableOf<Row>(
   caption: string,
   rows: readonly Row[],
-  given: readonly (Cell<Row> | false)[],
+  given: readonly (ColumnDefinition<Row> | false)[],
 ): Table {
   const definitions = given.filter((definition) => definition !== false);
   return {

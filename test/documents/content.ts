@@ -1,7 +1,7 @@
 /** All parts of a report, and all its formats. */
 import type { ChartWithTable } from "../../src/report/chart.js";
 import type { Block, PageContent, ReportContent } from "../../src/report/content.js";
-import { factText, ownersText, type Fact } from "../../src/report/facts.js";
+import { factText, runLabelsText, type Fact } from "../../src/report/facts.js";
 import { csvText } from "../../src/report/formats/csv.js";
 import { renderJunit } from "../../src/report/formats/junit.js";
 import { renderMarkdown } from "../../src/report/formats/markdown.js";
@@ -28,7 +28,7 @@ export function addChart(outputs: Outputs, chart: ChartWithTable | undefined): v
 
 export function addFacts(outputs: Outputs, facts: readonly Fact[] = []): void {
   for (const fact of facts)
-    outputs.add("facts", [fact.name, ownersText(fact), factText(fact)].join(CELLS));
+    outputs.add("facts", [fact.name, runLabelsText(fact), factText(fact)].join(CELLS));
 }
 
 function addBlock(outputs: Outputs, name: string, block: Block): void {

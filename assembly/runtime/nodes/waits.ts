@@ -53,7 +53,7 @@ export function firstStage(ticks: u32): u32 {
  * the first column, and each POST_ constant is a column's byte offset: `item + POST_TO` holds the timer's node.
  * [first, end) are the items.
  */
-export function stageWaits(c: u32, first: u32, end: u32): void {
+export function sampleBatchWaits(c: u32, first: u32, end: u32): void {
   // The number of items, rounded up to whole SIMD vectors of four.
   const count = (((end - first) >>> 2) + 3) & ~3;
   // The column POST_ROW serves as scratch space for the waits that SIMD code can compute.

@@ -39,7 +39,7 @@ export function mayDeferCopy(c: u32): bool {
 
 /**
  * Appends an item.
- * @param ticks 0 for a random timer, whose delay and payload stageWaits fills in later
+ * @param ticks 0 for a random timer, whose delay and payload sampleBatchWaits fills in later
  * @returns the item
  * @inline */
 export function defer(c: u32, from: u32, to: u32, kind: u32, ticks: u32): u32 {

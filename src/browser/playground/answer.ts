@@ -9,9 +9,9 @@ import { seriesCurve, trafficCurve, type Curve } from "../../report/documents/ru
 import { faultsOf } from "../../report/documents/run/lines/events.js";
 import { speedupAnswer } from "../../report/documents/run/answer/kernel-answer.js";
 import { pairsAnswer } from "../../report/documents/run/answer/pairs.js";
-import { kernelRatios, timesKernels } from "../../report/documents/run/kernels.js";
+import { kernelRatios, hasKernelTimes } from "../../report/documents/run/kernels.js";
 import { prepareRuns, speedupOf, spreadsNothing } from "../../report/documents/run/runs.js";
-import { answerNames, textOf } from "../../report/documents/run/values.js";
+import { answerNames, definitionOf } from "../../report/documents/run/values.js";
 import { headOf } from "../../report/measure-words.js";
 import type { NamedRatio } from "../../report/ratio-words.js";
 import type { Fact } from "../../report/facts.js";
@@ -27,7 +27,7 @@ export interface Answer {
 
 export function answerFor(record: RunRecord, pinned: RunRecord | undefined): Answer {
   const [run] = prepareRuns([record]);
-  const hasKernelSpeedups = timesKernels(run!) && speedupOf(run!) !== null;
+  const hasKernelSpeedups = hasKernelTimes(run!) && speedupOf(run!) !== null;
   if (hasKernelSpeedups) {
     // Omit the fact tiles, because the bars show the same numbers.
     return { ...speedupAnswer(run!), facts: [], ratios: kernelRatios(run!) };
@@ -130,7 +130,7 @@ function measureQuantities(record: RunRecord): Quantity[] {
 /** The label from the record's definition of the measure, or the bare name if it has no definition. */
 function measureTitle(record: RunRecord, name: string): string {
   if (!Object.hasOwn(record.measures ?? {}, name)) return name;
-  const definition = textOf(record, name);
+  const definition = definitionOf(record, name);
   return headOf(definition);
 }
 

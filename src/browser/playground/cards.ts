@@ -6,7 +6,7 @@ import { parseAddress } from "../../report/playground/address.js";
 import { make, prefersReducedMotion } from "../dom.js";
 import type { Reply } from "./jobs.js";
 import { Painter } from "./painter.js";
-import { openRace } from "./race.js";
+import { placeholderRace } from "./race.js";
 import { isEnd, Runner } from "./runner.js";
 
 interface Card {
@@ -72,8 +72,8 @@ export class Cards {
   constructor() {
     for (const card of CARDS) {
       const isSimulated = card.small !== undefined;
-      // `openRace` makes placeholder bars for the timings of WASM and TypeScript.
-      const content = isSimulated ? make("canvas") : openRace();
+      // `placeholderRace` makes placeholder bars for the timings of WASM and TypeScript.
+      const content = isSimulated ? make("canvas") : placeholderRace();
       const picture = make("div.stage.pg-thumb", { "aria-hidden": "true" }, content);
       const parts = [picture, make("h2", {}, card.title), make("p", {}, card.text)];
       const link = make("a", { href: `#${card.address}` }, ...parts);

@@ -26,7 +26,7 @@ export function raceOf(ratios: readonly NamedRatio[]): HTMLElement {
 }
 
 /** Placeholder bars for kernels that have not been timed yet. */
-export function openRace(): HTMLElement {
+export function placeholderRace(): HTMLElement {
   const rows = Object.values(KERNEL_NAMES).map((name) => {
     const bars = make(
       "div",

@@ -8,7 +8,7 @@ import { RECORDED_NODES_MAX, type Recording } from "../../records/microscope/rec
 import { commandText } from "../../report/command-text.js";
 import { huntContent } from "../../report/documents/hunt/document.js";
 import type { Closeup } from "../../report/documents/hunt/failure.js";
-import { doneLines } from "../../report/documents/hunt/words.js";
+import { caseLines } from "../../report/documents/hunt/words.js";
 import { recordingLines } from "../../report/documents/microscope/lines.js";
 import { renderMicroscope } from "../../report/documents/microscope/page.js";
 import { isRecordFile, ownName } from "../../records/own-name.js";
@@ -96,7 +96,7 @@ async function recordingOf(
     const recording = withFailure(await recordUpTo(failure, replayRecording), failure);
     if (recording === undefined) return "the failure did not recur while recording";
     const { heading, events } = recording;
-    const caseDescription = doneLines(failure).join(" ");
+    const caseDescription = caseLines(failure).join(" ");
     const command = commandText(repeatArgs);
     return { heading: { ...heading, notes: [caseDescription], command }, events };
   } catch (error) {

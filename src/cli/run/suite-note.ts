@@ -3,10 +3,10 @@
  * runs, but a user who adds a size or a fault probably wants one cluster. The hint gives the command for that.
  */
 import { PRESETS } from "../../simulator/scenario/presets.js";
-import { FAULT_NAMES } from "../../simulator/settings/faults.js";
+import { FAULT_FLAGS } from "../../simulator/settings/faults.js";
 import { commandText, flagsOf } from "../../report/command-text.js";
 
-const CLUSTER_FLAGS = ["--nodes", ...FAULT_NAMES.map((name) => `--${name}`)];
+const CLUSTER_FLAGS = ["--nodes", ...FAULT_FLAGS.map((name) => `--${name}`)];
 /** The value of one of these flags may look like a system's name, as in `--out redis`, but is not the suite. */
 const FLAGS_WITH_NAME_VALUE = ["--preset", "--out", "-o"];
 /** Suite name -> the protocol that models its system, for suites that have no preset of the same name. */

@@ -18,7 +18,7 @@ import { spiedTask } from "./spy.js";
  *     result.ids      a list of 1
  *     result.ids[0]   7
  */
-export type Leaves = readonly (readonly [path: string, text: string])[];
+export type ResultSummary = readonly (readonly [path: string, text: string])[];
 
 const PARTS_MAX = 200;
 const TEXT_CHARS_MAX = 30;
@@ -34,7 +34,7 @@ export async function resultsOfCalls(
   root: string,
   calls: number,
   find: () => Promise<SuiteTask | null>,
-): Promise<Leaves[] | null> {
+): Promise<ResultSummary[] | null> {
   const seeded = uniform(1);
   let isCalling = false;
   const unseeded = uniform(randomInt(2 ** 32));
@@ -43,7 +43,7 @@ export async function resultsOfCalls(
   if (task === null) return null;
   const folder = new SideFolder(root);
   const withoutCheckoutPath = (text: string): string => folder.neutral(text);
-  const results: Leaves[] = [];
+  const results: ResultSummary[] = [];
   const spied = await spiedTask(task, {
     beforeFirstCall() {
       isCalling = true;
@@ -66,7 +66,10 @@ export async function resultsOfCalls(
  * Compares the results of base and head, call by call. Parts that only one side has are ignored.
  * @returns a description of the first difference, or null if there is none
  */
-export function changedResult(base: readonly Leaves[], head: readonly Leaves[]): string | null {
+export function changedResult(
+  base: readonly ResultSummary[],
+  head: readonly ResultSummary[],
+): string | null {
   for (const [call, baseSummary] of base.entries()) {
     const headTexts = new Map(head[call]);
     for (const [path, baseText] of baseSummary) {
@@ -79,7 +82,7 @@ export function changedResult(base: readonly Leaves[], head: readonly Leaves[]):
 }
 
 /** @param withoutCheckoutPath removes the checkout's path from a string, since it differs between base and head */
-function summarise(result: unknown, withoutCheckoutPath: (text: string) => string): Leaves {
+function summarise(result: unknown, withoutCheckoutPath: (text: string) => string): ResultSummary {
   const queue = [{ path: "result", value: result }];
   const summary: [path: string, text: string][] = [];
   // Breadth first: the loop also visits the entries that it appends.

@@ -80,7 +80,7 @@ export class FileLog {
       for (const name of names) interceptFs(name, (path) => this.note(path, readKind as ReadKind));
     }
     interceptCalls(process, "loadEnvFile", (path = ".env") => this.note(path));
-    for (const name of BULK_READERS) interceptFs(name, () => this.hide(`calls fs.${name}`));
+    for (const name of BULK_READERS) interceptFs(name, () => this.markUnseen(`calls fs.${name}`));
   }
 
   #watchFunctionTexts(): void {
@@ -95,7 +95,7 @@ export class FileLog {
 
   #watchProcessStarts(): void {
     const noteProcessStart = (): void => {
-      if (!this.#isPaused) this.miss("starts another process");
+      if (!this.#isPaused) this.markUncounted("starts another process");
     };
     interceptCalls(childProcess.ChildProcess.prototype, "spawn", noteProcessStart);
     for (const name of ["spawnSync", "execSync", "execFileSync"]) {
@@ -106,7 +106,7 @@ export class FileLog {
   #watchModuleLoads(): void {
     interceptCalls(process, "dlopen", (_, file) => {
       this.note(file);
-      this.hide("loads a native add-on");
+      this.markUnseen("loads a native add-on");
     });
     interceptCalls(process, "getBuiltinModule", (name) => this.#noteModule(String(name)));
     // Named imports from Node's modules must also get all the functions that have been replaced so far.
@@ -141,7 +141,7 @@ export class FileLog {
     // A file outside the repository and its packages has no name. Base and head share it, so it cannot differ.
     if (name === null) return;
     const digest = this.unnoted(() => digestOf(file, readKind));
-    if (digest === null) return this.hide(`reads ${name}, which cannot be compared`);
+    if (digest === null) return this.markUnseen(`reads ${name}, which cannot be compared`);
     this.add(name, digest);
     this.#pathByDigest.set(digest, file);
   }
@@ -174,13 +174,13 @@ export class FileLog {
   }
 
   /** Records why the list of files may be incomplete. Only the first reason is kept. */
-  hide(reason: string): void {
+  markUnseen(reason: string): void {
     this.#unseen ??= reason;
   }
 
   /** Records why some work cannot be counted. Such work may also read files that this log does not see. */
-  miss(reason: string): void {
-    this.hide(reason);
+  markUncounted(reason: string): void {
+    this.markUnseen(reason);
     this.#uncounted ??= reason;
   }
 
@@ -221,7 +221,7 @@ export class FileLog {
 
   #noteModule(url: string): void {
     const file = fileOf(url);
-    if (NATIVE_READERS.includes(url)) this.hide(`uses ${url}`);
+    if (NATIVE_READERS.includes(url)) this.markUnseen(`uses ${url}`);
     else this.note(file, MODULE.test(file ?? "") ? "presence" : "content");
   }
 }

@@ -178,7 +178,7 @@ function startCounters(root: string): NonNullable<typeof counters> {
   // The code that loads benchmark files uses these two to exclude its own reads from this thread's log of files, and to
   // report that the log may be incomplete.
   inspection.unnoted = (work) => thread.files.unnoted(work);
-  inspection.hide = (reason) => thread.files.hide(reason);
+  inspection.hide = (reason) => thread.files.markUnseen(reason);
   const entry = artifact("measure", "counter.js");
   return { thread, workers: new WorkerCounts(thread, root, entry) };
 }

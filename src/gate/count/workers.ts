@@ -128,7 +128,7 @@ export class WorkerCounts {
     await this.#collect();
     // A worker that does not answer may run at any time, so every count is marked as missing some work.
     if (this.#hasLostWorker)
-      this.#counter.files.miss("has a worker thread that reported no counts");
+      this.#counter.files.markUncounted("has a worker thread that reported no counts");
     const counts = sumCounts(this.#counts);
     // Reset the steps, but carry the files over to the next call.
     this.#counts = [{ ...counts, functions: [], uncounted: null }];

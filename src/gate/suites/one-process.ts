@@ -13,7 +13,7 @@ import { medianError } from "../../shared/statistics/quantile.js";
 import { BlockTimer, PROCESS_CLOCK, type Clock } from "../timing/block-timer.js";
 import { mirrored } from "../timing/paired.js";
 import { shuffled, uniform } from "../timing/random.js";
-import { inspectSurely } from "../timing/dead-code.js";
+import { inspectWithRetries } from "../timing/dead-code.js";
 import { ERROR_MAX, QUADS_MIN } from "../timing/quads.js";
 import { USUAL_WARM_UP } from "../../shared/statistics/steady.js";
 import type { SideResults } from "./difference.js";
@@ -105,7 +105,7 @@ async function warmTimer(variant: TaskVariant, clock: Clock): Promise<Timer> {
   const blockTimer = new BlockTimer(variant, clock);
   const { calls, rare = null } = await blockTimer.calibrate();
   const warmUp = await blockTimer.warmUp(calls, USUAL_WARM_UP);
-  const inspected = await inspectSurely(() => blockTimer.inspect(calls));
+  const inspected = await inspectWithRetries(() => blockTimer.inspect(calls));
   const { name, returnsNothing, results } = variant;
   const { digests } = results;
   const blocks: Timer["blocks"] = [];

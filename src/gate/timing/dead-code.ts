@@ -32,7 +32,9 @@ export function deadReason({
 /** Asks the child processes of both sides to inspect their benchmark. The result is [base, head]. */
 export function inspectBoth(sides: Children, calls: SideCalls): Promise<Inspected[]> {
   return onBoth(sides, (child, side) =>
-    inspectSurely(() => child.ask({ ask: "inspect", calls: calls[side] }) as Promise<Inspected>),
+    inspectWithRetries(
+      () => child.ask({ ask: "inspect", calls: calls[side] }) as Promise<Inspected>,
+    ),
   );
 }
 
@@ -54,7 +56,7 @@ export function inspectionOf(...[base, head]: readonly Inspected[]): Inspection 
 /**
  * Inspects again while `halving` suggests dead code. Machine load can distort one attempt, but dead code shows in all.
  */
-export async function inspectSurely(inspect: () => Promise<Inspected>): Promise<Inspected> {
+export async function inspectWithRetries(inspect: () => Promise<Inspected>): Promise<Inspected> {
   let found = await inspect();
   for (let attempt = 1; attempt < ATTEMPTS && found.halving > HALVING_MAX; attempt++) {
     found = await inspect();

@@ -15,7 +15,7 @@ import { CLEAR_FACTORS } from "./clear.js";
 import {
   confirmLow,
   detectable,
-  judgingLooks,
+  fullLookRoundCounts,
   rateOfLooks,
   SETTLED_P,
   type JudgeRule,
@@ -125,7 +125,7 @@ function lookLines(
   const { rounds, confirmRounds } = ratiosOf(row);
   const { floor } = row.verdict;
   // The round counts of the looks that may declare a change. Earlier looks may only declare equivalence.
-  const fullLooks = judgingLooks(rule);
+  const fullLooks = fullLookRoundCounts(rule);
   if (judgement.estimate === null) return [`${rounds.length} rounds, ${fullLooks[0]} needed`];
   // Looks are numbered from 1, and `rule.looks` holds the number of rounds at each.
   const judgedRounds = rounds.slice(0, rule.looks[judgement.look - 1]);

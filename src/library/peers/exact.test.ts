@@ -8,7 +8,7 @@ import {
   degreeWeights,
   groupRows,
   latencyWeights,
-  stepWeights,
+  distanceWeights,
   type PeerGraph,
   type PeerWeights,
 } from "./weights.js";
@@ -113,8 +113,8 @@ describe("weights", () => {
   it("follow degrees, distances and members", () => {
     const rounded = (weights: Float64Array): number[] => [...weights].map((w) => +w.toFixed(9));
     expect(rounded(degreeWeights(graphOf([[1, 2], [], [0]]), 3))).toEqual([8, 0, 1]);
-    expect(rounded(stepWeights(6, 6, -1))).toEqual([1, 2, 3, 2, 1]);
-    expect(rounded(stepWeights(12, 4, -1))).toEqual([1, 2, 1, 1, 2, 3, 2, 1, 2, 3, 2]);
+    expect(rounded(distanceWeights(6, 6, -1))).toEqual([1, 2, 3, 2, 1]);
+    expect(rounded(distanceWeights(12, 4, -1))).toEqual([1, 2, 1, 1, 2, 3, 2, 1, 2, 3, 2]);
     const perNode = (own: number, other: number): number =>
       [
         [NaN, 2],

@@ -163,7 +163,7 @@ export function latencyWeights(
  *     4  5  6  7     1  2  3  2
  *     8  9 10 11     1  2  3  2
  */
-export function stepWeights(nodes: number, width: number, exponent: number): Float64Array {
+export function distanceWeights(nodes: number, width: number, exponent: number): Float64Array {
   const height = nodes / width;
   const byDistance = new Map<number, number>();
   return Float64Array.from({ length: nodes - 1 }, (_, index) => {

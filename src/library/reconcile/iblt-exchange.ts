@@ -8,7 +8,7 @@
  * 3. Side `a` decodes the difference, and verifies it with the two checksums. If either step fails, it asks for a table
  *    with twice the cells, and tries again.
  */
-import { cellsFor, Iblt, PART_CELLS_MAX } from "./iblt.js";
+import { cellsFor, Iblt, PARTITION_CELLS_MAX } from "./iblt.js";
 import { explainsChecksums, type Difference, type IdSet } from "./id-set.js";
 import { MessageWriter, type MessageReader } from "./message.js";
 import {
@@ -46,7 +46,7 @@ export function ibltExchange(sides: Sides, settings: IbltSettings): Difference |
     const found = decodeTable(sides, latestAnswer, cells, attempt, settings);
     if (found !== undefined && explainsChecksums(sides.space, a.checksum, checksumOfB, found))
       return found;
-    if (cells * 2 > PART_CELLS_MAX * settings.hashes) return undefined;
+    if (cells * 2 > PARTITION_CELLS_MAX * settings.hashes) return undefined;
     const retryRequest = exchange.send("a", new MessageWriter().varint(cells * 2));
     const retryAnswer = new MessageWriter();
     writeTable(retryAnswer, sides, retryRequest.varint(), attempt + 1, settings);
@@ -104,7 +104,7 @@ function createTable(
   attempt: number,
   { hashes, seed }: IbltSettings,
 ): Iblt {
-  const cellsMax = PART_CELLS_MAX * hashes;
+  const cellsMax = PARTITION_CELLS_MAX * hashes;
   const attemptSeed = (seed + attempt) >>> 0;
   return new Iblt({
     cells: Math.min(cells, cellsMax),

@@ -18,7 +18,7 @@ import { idArray, type Difference, type Ids } from "./id-set.js";
 import { MessageReader, MessageWriter, unzigzag, zigzag } from "./message.js";
 
 /** Maximum cells per partition. Up to this size, cell indexes are sampled without bias. */
-export const PART_CELLS_MAX = 2 ** 21;
+export const PARTITION_CELLS_MAX = 2 ** 21;
 /** First bytes of a serialised table. */
 const MAGIC = 0x54_4c_42_49; // "IBLT"
 const VERSION = 1;
@@ -62,7 +62,7 @@ export class Iblt {
     this.#spaceUntilDisposed = workspace(backend);
     this.backend = backend;
     this.hashes = checkNumber("hashes", hashes, { min: 2, max: 8, integer: true });
-    const max = PART_CELLS_MAX * hashes;
+    const max = PARTITION_CELLS_MAX * hashes;
     checkNumber("cells", cells, { min: 1, max, integer: true });
     this.seed = checkNumber("seed", seed, { min: 0, max: 2 ** 32 - 1, integer: true });
     this.#cellsPerPartition = Math.ceil(cells / hashes);

@@ -21,7 +21,7 @@ import { coin, pick } from "../shared/steps/coin";
 import { isSeed, seedNode } from "../shared/steps/seeds";
 import { Ack, Kind, Node, Syn, SynAck, c, count, countRedundant, nodes, now, scratch, settings, sizes } from "./model";
 import { chooseEntries, deltaBytes } from "./steps/delta";
-import { countBeat, detectFailures, hearBeats } from "./steps/heartbeats";
+import { raiseOwnHeartbeat, detectFailures, hearBeats } from "./steps/heartbeats";
 import { hasTombstones, missDeletions, writtenBy } from "./steps/tombstones";
 
 export { measure } from "./steps/measure";
@@ -39,7 +39,7 @@ const CHOICE_BIT = 1;
 export function onTurn(node: Node): void {
   const own = asTracked(node);
   if (own != null) node.versions[own] = Math.max(node.versions[own], writtenBy(now));
-  countBeat(node, own);
+  raiseOwnHeartbeat(node, own);
   detectFailures(node, own);
   let hasMetSeed = false;
   for (const peer of node.choosePeers()) {
@@ -78,7 +78,7 @@ function sendSyn(node: Node, peer: Node): void {
 
 export function onSyn(node: Node, m: Syn): void {
   const own = asTracked(node);
-  countBeat(node, own);
+  raiseOwnHeartbeat(node, own);
   hearBeats(node, own, m);
   // `chooseEntries` leaves the delta in `scratch.delta`. `isCopy` makes the measures count a message as carrying data.
   const entries = chooseEntries(node, m, sizes.entriesBesideDigest);
@@ -91,7 +91,7 @@ export function onSyn(node: Node, m: Syn): void {
 
 export function onSynAck(node: Node, m: SynAck): void {
   const own = asTracked(node);
-  countBeat(node, own);
+  raiseOwnHeartbeat(node, own);
   hearBeats(node, own, m);
   applyDelta(node, m);
   const entries = chooseEntries(node, m, sizes.entriesAlone);
@@ -100,7 +100,7 @@ export function onSynAck(node: Node, m: SynAck): void {
 }
 
 export function onAck(node: Node, m: Ack): void {
-  countBeat(node, asTracked(node));
+  raiseOwnHeartbeat(node, asTracked(node));
   applyDelta(node, m);
 }
 

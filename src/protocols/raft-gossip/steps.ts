@@ -20,7 +20,7 @@ import {
 } from "./model";
 import { onElectionTimeout } from "./steps/elections";
 import { lead, onLeaderAlarm, serveClients, startBeats } from "./steps/leader";
-import { hasWorkingLeader, isWatchDue, watchLeader } from "./steps/truth";
+import { hasWorkingLeader, mustUpdateVacancy, updateVacancy } from "./steps/truth";
 import { follow, isPolled, startIfNew, startPolling } from "./steps/voters";
 
 export { afterMessages, afterTurns, beforeMessages, onPull } from "../shared/steps/decisions";
@@ -75,7 +75,7 @@ function actAsVoters(): void {
   // Initialise the voters that have just restarted. A voter is awake if it is neither down nor paused.
   const canNodesGoDown = getU32(c, MORTAL) == 1;
   if (canNodesGoDown) for (const voter of voters) if (voter.isAwake) startIfNew(voter);
-  watchLeader();
+  updateVacancy();
   // Each voter has one timer, its "alarm". Visit the voters whose alarm is due, in order of id.
   for (let dueVoter = nextAlarm(0); dueVoter != null; dueVoter = nextAlarm(dueVoter + 1)) onAlarm(dueVoter as Voter);
   const bytesBefore = bytesMark();
@@ -111,7 +111,7 @@ function startVoters(): void {
 /** The next tick with an alarm, a client request or a call of `onTurn`. The engine skips the idle ticks before it. */
 export function nextWork(): u32 {
   // Skip nothing if churn can take nodes down in any tick, or if a loss or return of the leader is yet to be recorded.
-  if (getU32(c, CHURN) != 0 || isWatchDue()) return now + 1;
+  if (getU32(c, CHURN) != 0 || mustUpdateVacancy()) return now + 1;
   return Math.min(Math.min(nextAlarmTick(), nextRequestTick()), nextTurn(c, 0));
 }
 

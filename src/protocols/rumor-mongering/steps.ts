@@ -22,7 +22,7 @@ import { SENT, countSent, knewAt } from "../../../assembly/internal";
 import {
   Call, Interest, Judgement, Mode, Node, Verdict, arrivalRound, c, hasRounds, round, settings, stayActive,
 } from "./model";
-import { admitCallers, countArrivingCopies, isFirstCopy, isLimited, isRefused } from "./steps/admission";
+import { admitCallers, countArrivingCopies, isNeededCopy, isLimited, isRefused } from "./steps/admission";
 import { otherPeer } from "./steps/hunt";
 import { REMOVED, comparesCounters, updateInterest, noteContact } from "./steps/interest";
 
@@ -63,7 +63,7 @@ export function onCall(node: Node, m: Call): void {
   let verdict = Verdict.none;
   if (m.hasRumor) {
     if (isLimited()) countSent(c, SENT);
-    const isNeeded = isFirstCopy(node, m);
+    const isNeeded = isNeededCopy(node, m);
     verdict = takeRumor(node, m, isInfective, isNeeded);
   }
   const repliesWithRumor = isInfective && settings.mode != Mode.push;

@@ -17,7 +17,7 @@ import {
   Exchange, Gossip, Node, TurnBatch, c, count, countRedundant, lowestBit, nodes, now, period, scratch, settings, shard, sizes,
   stayActive,
 } from "./model";
-import { bufferedEvents, giveBirth, retire, takeCopies, witness } from "./steps/events";
+import { bufferedEvents, giveBirth, retire, receiveEvents, witness } from "./steps/events";
 import { followLeaves } from "./steps/leaves";
 import { depthOf, takePacket } from "./steps/queue";
 import { readBusy } from "./steps/read-ahead";
@@ -68,16 +68,16 @@ function gossip(node: Node): void {
 }
 
 export function onGossip(node: Node, m: Gossip): void {
-  const hadNewEvent = takeCopies(node, m.over, m.events, /* isExchange */ false);
+  const hadNewEvent = receiveEvents(node, m.over, m.events, /* isExchange */ false);
   if (!hadNewEvent) countRedundant();
 }
 export function onPing(node: Node, m: Gossip): void {
-  takeCopies(node, m.over, m.events, /* isExchange */ false);
+  receiveEvents(node, m.over, m.events, /* isExchange */ false);
   const bytes = sizes.ackBytes + pack(node, sizes.ackCapacity);
   node.send.ack(m.from, { over: shard.over, events: scratch.packet }, { bytes });
 }
 export function onAck(node: Node, m: Gossip): void {
-  takeCopies(node, m.over, m.events, /* isExchange */ false);
+  receiveEvents(node, m.over, m.events, /* isExchange */ false);
 }
 
 /**
@@ -117,7 +117,7 @@ export function onExchangeAnswer(node: Node, m: Exchange): void {
   }
   // Advance the Lamport clock to the sender's.
   witness(node, m.latestTime);
-  takeCopies(node, m.over, m.events, /* isExchange */ true);
+  receiveEvents(node, m.over, m.events, /* isExchange */ true);
 }
 /**
  * Puts the member's event buffer (the recent events that it has) into `scratch.packet`.

@@ -1,7 +1,7 @@
 /** A report as GitHub-flavoured Markdown: for an issue, a pull request, a CI log. */
 import type { PageContent, ReportContent } from "../content.js";
 import { escapeMarkdown, printable } from "../escape.js";
-import { factText, ownersText, type Fact } from "../facts.js";
+import { factText, runLabelsText, type Fact } from "../facts.js";
 import { machineLines } from "../heading.js";
 import { wholeText, type Table } from "../table.js";
 
@@ -28,7 +28,7 @@ export function renderMarkdown(content: PageContent & Pick<ReportContent, "table
 
 /** A list item for a fact, which is a key figure of the report: "- Time (fanout 1 → fanout 3): 12.4 s → 7.9 s". */
 function factItem(fact: Fact): string {
-  const runLabels = ownersText(fact);
+  const runLabels = runLabelsText(fact);
   const title = runLabels === "" ? fact.name : `${fact.name} (${runLabels})`;
   return `- ${escapeMarkdown(`${title}: ${factText(fact)}`)}`;
 }

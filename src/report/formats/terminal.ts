@@ -6,7 +6,7 @@ import { styleText } from "node:util";
 import { tablesOf, type Block, type PageContent } from "../content.js";
 import type { DiffLine } from "../diff.js";
 import { printable } from "../escape.js";
-import { factParts, ownersText, sharedOwners, withOwnNames, type Fact } from "../facts.js";
+import { factParts, runLabelsText, sharedRunLabels, withOwnNames, type Fact } from "../facts.js";
 import { unbroken } from "../format.js";
 import { factOfGoal, goalText } from "../goals.js";
 import {
@@ -87,9 +87,9 @@ interface FactRow {
 export function factLines(given: readonly Fact[]): string[] {
   // Facts that all have the same name are named after their runs instead.
   const facts = withOwnNames(given);
-  const sharedRuns = sharedOwners(facts);
+  const sharedRuns = sharedRunLabels(facts);
   const rows = facts.map((fact): FactRow => {
-    const runs = ownersText(fact);
+    const runs = runLabelsText(fact);
     const pieces = runs === sharedRuns ? factParts(fact) : [...factParts(fact), `(${runs})`];
     return { name: printable(fact.name), pieces: pieces.map(printable) };
   });

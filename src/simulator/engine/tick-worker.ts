@@ -125,7 +125,7 @@ export function startShards(state: WorkerState): void {
     code.start?.(context);
     flushOutbox(state);
     kernels.endDepartures(context);
-    cells.open(context, shard, START_PARITY);
+    cells.beginShard(context, shard, START_PARITY);
     code.measure?.(context);
   });
 }
@@ -317,7 +317,7 @@ function measureShard(
   }
   if (cells === undefined) return;
   const closedStep = clock.kind === "round" ? currentStep - 1 : currentStep;
-  cells.open(context, shard, closedStep & 1);
+  cells.beginShard(context, shard, closedStep & 1);
   code.measure?.(context);
 }
 

@@ -1,14 +1,15 @@
 /** Invariants on the message and node counts of every trial. */
 import type { TrialResult } from "../engine/trial-run.js";
-import { amount } from "../network/duration.js";
+import { numberInOwnUnit } from "../network/duration.js";
 import type { Network } from "../network/network.js";
 import type { Scenario } from "../scenario/scenario.js";
 
 /** Whether a partition is active in this round. It may then hold back messages that were sent over a connection. */
 export function isHolding(network: Network, round: number): boolean {
-  // Round n lasts from time n to n + 1. `amount` is a duration's number of rounds, and a null `until` means forever.
+  // Round n lasts from time n to n + 1. `numberInOwnUnit` is a duration's number of rounds, and a null `until` means forever.
   return (network.environment?.partitions ?? []).some(
-    ({ from, until }) => round + 1 > amount(from) && (until === null || round < amount(until)),
+    ({ from, until }) =>
+      round + 1 > numberInOwnUnit(from) && (until === null || round < numberInOwnUnit(until)),
   );
 }
 

@@ -7,7 +7,7 @@ import type { Finding } from "../../records/hunt/record.js";
 import { BrokenLaw, Hangs, InputError, LimitReached, TrialFailure } from "../../shared/errors.js";
 import { mergeNotes } from "../../shared/node-notes.js";
 import { lastSpan } from "../network/batches.js";
-import { onAxis } from "../network/duration.js";
+import { inClockUnit } from "../network/duration.js";
 import { lawsOf } from "../scenario/laws.js";
 import { scenarioOf } from "../scenario/resolve.js";
 import type { Scenario } from "../scenario/scenario.js";
@@ -116,5 +116,5 @@ export function checkWithinLimits({ limit }: Outcome): void {
 export function lastFault(scenario: Scenario): number {
   const { outages = [], partitions = [] } = scenario.network.environment ?? {};
   const times = [...outages, ...partitions].map(lastSpan).map(({ from, until }) => until ?? from);
-  return Math.max(0, ...times.map((time) => onAxis(time, scenario.clock)));
+  return Math.max(0, ...times.map((time) => inClockUnit(time, scenario.clock)));
 }

@@ -19,7 +19,7 @@ import { quantityIn } from "../../shared/units.js";
 import type { DurationText } from "../network/duration.js";
 import type { PlainSettings } from "../scenario/schema.js";
 import { parseFault } from "../scenario/short-faults.js";
-import { FAULT_NAMES, type FaultFlag } from "../settings/faults.js";
+import { FAULT_FLAGS, type FaultFlag } from "../settings/faults.js";
 
 /** What the table of all faults says about this kind: its flag, its effect and what its `amount` means. */
 export const rowOf = ({ kind }: Pick<Fault, "kind">): FaultRow => FAULTS[faultName(kind)];
@@ -81,7 +81,7 @@ export function caseOf(
 ): Case {
   const settings: Record<string, unknown> = { ...given };
   const faults: Fault[] = [];
-  for (const flag of FAULT_NAMES) {
+  for (const flag of FAULT_FLAGS) {
     const parsed = (given[flag] ?? []).map((text) => faultOf(flag, text, nodes, unit));
     const areAllHuntFaults = parsed.every((each) => each !== undefined);
     if (!areAllHuntFaults) continue;

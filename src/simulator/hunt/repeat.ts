@@ -8,8 +8,8 @@ import { flagsOf } from "../run/own-workload.js";
 import { lawsOf } from "../scenario/laws.js";
 import type { Scenario } from "../scenario/scenario.js";
 import type { PlainSettings } from "../scenario/schema.js";
-import { FAULT_NAMES } from "../settings/faults.js";
-import { readersOf, type Settings } from "../settings/setting.js";
+import { FAULT_FLAGS } from "../settings/faults.js";
+import { settingsOfChoice, type Settings } from "../settings/setting.js";
 import { CLOCK, NETWORK, type NetworkValues } from "../settings/table.js";
 import { lastFault } from "./examine.js";
 
@@ -109,7 +109,7 @@ const isEmpty = (value: unknown): boolean =>
   value === undefined || (typeof value === "object" && Object.keys(value ?? {}).length === 0);
 
 const faultFlags = (settings: PlainSettings): string[] =>
-  FAULT_NAMES.flatMap((name) => (settings[name] ?? []).flatMap((text) => [`--${name}`, text]));
+  FAULT_FLAGS.flatMap((name) => (settings[name] ?? []).flatMap((text) => [`--${name}`, text]));
 
 /** @param table the definitions of the settings, by name */
 function splitSettings(table: Settings, values: Values): SplitSettings {
@@ -139,7 +139,7 @@ function splitNetworkSettings({ latency, topology, ...details }: NetworkValues):
   }
   if (latency !== undefined) {
     // The settings of this kind of latency follow it in order, up to the first that is unset.
-    const settingNames = readersOf(NETWORK, "latency", latency);
+    const settingNames = settingsOfChoice(NETWORK, "latency", latency);
     const parts: string[] = [latency];
     for (const name of settingNames) {
       const value = remaining[name] as string | number | undefined;

@@ -56,7 +56,7 @@ export interface MeasuredRun {
 /** Checks one requirement of a measure. Returns why the run does not meet it, or undefined if it does. */
 type Absence = (run: MeasuredRun) => string | undefined;
 
-export const onEventClock: Absence = ({ clock }) =>
+export const needsEventClock: Absence = ({ clock }) =>
   clock.kind === "event" ? undefined : "requires an event clock (--clock event, or a latency)";
 const needsZones: Absence = ({ network }) =>
   network.zones === undefined ? "requires a network with data centres (dcs)" : undefined;
@@ -209,7 +209,7 @@ export const COMMON: readonly CommonMeasure[] = [
     label: "send rate per node",
     says: "# per node",
     leads: "a node sends #",
-    absence: onEventClock,
+    absence: needsEventClock,
   },
   {
     name: "crossDcBytes",

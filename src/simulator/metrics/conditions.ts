@@ -14,7 +14,7 @@ import type { Protocol } from "../../protocols/protocol.js";
 import type { MeasureText } from "../../protocols/measure-text.js";
 import { conditionNames } from "../../shared/condition-names.js";
 import { formatDuration } from "../../shared/units.js";
-import { amount, inUnitOf, onAxis } from "../network/duration.js";
+import { numberInOwnUnit, inUnitOf, inClockUnit } from "../network/duration.js";
 import type { Fault, FaultTime as Time, MeasuredRun } from "./common.js";
 import type { Metrics } from "./counts.js";
 
@@ -33,19 +33,22 @@ function spansOf({ network, clock }: MeasuredRun): Span[] {
   const { outages = [], partitions = [] } = network.environment ?? {};
   // A rolling restart is listed as one outage per batch of nodes. `partOf` is the whole restart, which counts once.
   const faults = new Set([...partitions, ...outages].map((fault) => fault.partOf ?? fault));
-  const lastsWholeTrial = ({ from, until }: Span): boolean => until === null && amount(from) === 0;
+  const lastsWholeTrial = ({ from, until }: Span): boolean =>
+    until === null && numberInOwnUnit(from) === 0;
   const spans = [...faults].map(spanOf).filter((span) => !lastsWholeTrial(span));
   // Faults with the same times are one event.
   const distinct = new Map(spans.map((span) => [JSON.stringify(span), span]));
-  return [...distinct.values()].sort((a, b) => onAxis(a.from, clock) - onAxis(b.from, clock));
+  return [...distinct.values()].sort(
+    (a, b) => inClockUnit(a.from, clock) - inClockUnit(b.from, clock),
+  );
 }
 
 function spanOf({ from = { ms: 0 }, until, every = null, batches = 1 }: Fault): Span {
   const firstEnd = (until ?? null) as Time | null;
   if (firstEnd === null) return { from, until: null, every };
   // The batches of a rolling restart follow each other, and each lasts as long as the first.
-  const batchLength = amount(firstEnd) - amount(from);
-  const lastEnd = amount(firstEnd) + (batches - 1) * batchLength;
+  const batchLength = numberInOwnUnit(firstEnd) - numberInOwnUnit(from);
+  const lastEnd = numberInOwnUnit(firstEnd) + (batches - 1) * batchLength;
   return { from, until: inUnitOf(firstEnd, lastEnd), every };
 }
 
@@ -170,10 +173,10 @@ function occurrencesOf(
   { clock }: MeasuredRun,
   time: readonly number[],
 ): Occurrence[] {
-  const firstStart = onAxis(from, clock);
-  const firstEnd = onAxis(until ?? from, clock);
+  const firstStart = inClockUnit(from, clock);
+  const firstEnd = inClockUnit(until ?? from, clock);
   const stepLength = time[1] ?? 1;
-  const period = every === null ? Infinity : Math.max(onAxis(every, clock), stepLength);
+  const period = every === null ? Infinity : Math.max(inClockUnit(every, clock), stepLength);
   const repetitions = Math.max(0, Math.floor((time.at(-1)! - firstEnd) / period));
   return Array.from({ length: 1 + repetitions }, (_, index) => {
     // 0 × Infinity would be NaN.

@@ -13,7 +13,7 @@ import { MS_PER_HOUR } from "../../shared/units.js";
 import type { Metrics } from "./counts.js";
 import {
   COMMON,
-  onEventClock,
+  needsEventClock,
   spreadMeasures,
   STORED_TIMES,
   type Measure,
@@ -193,7 +193,7 @@ export function whyAbsent(name: string, run: MeasuredRun): string | undefined {
     const common = COMMON.find((measure) => measure.name === name);
     return common === undefined ? `is not a measure of ${protocol.id}` : common.absence?.(run);
   }
-  if (own.unit === "per hour" && clock.kind !== "event") return onEventClock(run);
+  if (own.unit === "per hour" && clock.kind !== "event") return needsEventClock(run);
   const isRecoveryTime = own.condition?.part === "afterFault";
   if (isRecoveryTime && !hasFaults(run))
     return "requires a fault that begins or ends during the trial (--crash 10%@5s, --partition)";

@@ -162,7 +162,7 @@ export async function recordOn<T>(
       // Read the final states now, because the nodes exist only within `backend.run`.
       allStates?.readAllAgain();
       if (allStates && (error instanceof BrokenLaw || error instanceof RecordingOver))
-        recorder.askAll(nodes);
+        recorder.recordAllStates(nodes);
       return { error };
     }
   });
@@ -184,7 +184,7 @@ function listenToHost(recorder: Recorder, host: ProgramHost, nodes: number): voi
   const webSockets = new WebSockets();
   host.watchPackets((packet) => {
     const isTcp = packet.signal !== undefined;
-    recorder.posted(contentOf(packet, webSockets.read(packet)), isTcp);
+    recorder.describeNextPacket(contentOf(packet, webSockets.read(packet)), isTcp);
   });
   recorder.hasEnded = (node) => host.scripts?.hasEnded(node) === true;
   host.watchArrivals((isRead) => recorder.delivered(isRead));

@@ -207,7 +207,7 @@ export class Recorder implements Witness {
     const at = this.#clock.timeOf(tick);
     this.#recordStatusChanges(c, at);
     this.#recordPartitionChange(c, at);
-    this.askAll(this.#word(c, CONTEXT.NODES));
+    this.recordAllStates(this.#word(c, CONTEXT.NODES));
     this.#lastStreamMessage.clear();
     if (this.#dropsOldest) this.#dropOldEvents();
     else if (this.events.length > EVENTS_MAX) throw new RecordingFull();
@@ -220,7 +220,7 @@ export class Recorder implements Witness {
   }
 
   /** Records the state changes of all nodes. */
-  askAll(nodes: number): void {
+  recordAllStates(nodes: number): void {
     if (!this.#states.hasChanged()) return;
     for (let node = 0; node < nodes; node++)
       this.#recordState(this.lastTick, node, this.#lastStreamMessage.get(node));
@@ -230,7 +230,7 @@ export class Recorder implements Witness {
    * Stores the content of the packet that the engine reports next.
    * @param isStream whether this is stream data, which is read only after all of the tick's packets arrive
    */
-  posted(content: Content, isStream: boolean): void {
+  describeNextPacket(content: Content, isStream: boolean): void {
     const nextMessage = this.#messageCount + 1;
     if (isStream) this.#streamMessages.add(nextMessage);
     if (this.#messageNames.size < NAMES_MAX) this.#messageNames.add(content.kind);

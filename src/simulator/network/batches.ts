@@ -5,8 +5,8 @@
  *     nodes 0, 1: from 10 s until 15 s     nodes 2, 3: from 15 s until 20 s     nodes 4, 5: from 20 s until 25 s
  */
 import { InputError } from "../../shared/errors.js";
-import type { Field } from "../settings/read.js";
-import { amount, inUnitOf } from "./duration.js";
+import type { FieldNamer } from "../settings/read.js";
+import { numberInOwnUnit, inUnitOf } from "./duration.js";
 import type { Duration, Ids, Outage } from "./network.js";
 
 /** When something begins and ends. `until` is null if it never ends. */
@@ -27,7 +27,7 @@ const ROLLING_BITS = 3;
 export function withBatches(
   described: readonly Outage[],
   sleep: readonly Outage[],
-  field: Field,
+  field: FieldNamer,
 ): Outage[] {
   const bits = described.reduce((sum, outage) => sum + bitsIfSplit(outage), sleep.length);
   const userOutages = bits > OUTAGES_MAX ? described : described.flatMap(splitIntoBatches);
@@ -76,7 +76,7 @@ export function lastSpan(fault: Span & { readonly batches?: number }): Span {
 function spanOfBatch({ from, until }: Span, batch: number): Span {
   if (until === null) return { from, until };
   // A Duration is an amount of ms or of rounds. Both ends of a span have the same unit.
-  const shift = batch * (amount(until) - amount(from));
-  const later = (time: Duration): Duration => inUnitOf(time, amount(time) + shift);
+  const shift = batch * (numberInOwnUnit(until) - numberInOwnUnit(from));
+  const later = (time: Duration): Duration => inUnitOf(time, numberInOwnUnit(time) + shift);
   return { from: later(from), until: later(until) };
 }

@@ -55,7 +55,7 @@ export function durationText(duration: Duration): string {
 }
 
 /** The number of a duration, in its own unit. */
-export function amount(duration: Duration): number {
+export function numberInOwnUnit(duration: Duration): number {
   return "ms" in duration ? duration.ms : duration.rounds;
 }
 
@@ -85,7 +85,7 @@ export function roundLength({ kind, tickMs = 1, periodTicks = 1 }: AxisClock): n
 }
 
 /** Converts a duration to the clock's unit: milliseconds or rounds. */
-export function onAxis(duration: Duration, clock: AxisClock): number {
+export function inClockUnit(duration: Duration, clock: AxisClock): number {
   return "ms" in duration ? duration.ms : duration.rounds * roundLength(clock);
 }
 

@@ -10,7 +10,7 @@
  *     group 9   #........#
  */
 import { batchOf } from "./batches.js";
-import { amount, inUnitOf } from "./duration.js";
+import { numberInOwnUnit, inUnitOf } from "./duration.js";
 import type { Duration, Outage } from "./network.js";
 
 /** The number of groups is small, because each needs up to two outages, and a trial can have only 31. */
@@ -24,7 +24,8 @@ const ROUNDING = 1e-9;
  * @param every the time from one wake-up of a node to the next
  */
 export function dutyCycle(nodes: number, awakeShare: number, every: Duration): Outage[] {
-  const afterPeriods = (periods: number): Duration => inUnitOf(every, periods * amount(every));
+  const afterPeriods = (periods: number): Duration =>
+    inUnitOf(every, periods * numberInOwnUnit(every));
   const outages: Outage[] = [];
   for (let group = 0; group < GROUPS; group++) {
     // This group's tenth of the ids. It may be empty in a small network.

@@ -12,7 +12,7 @@ import { InputError } from "../../shared/errors.js";
 import { FAULTS } from "../../shared/fault-kinds.js";
 import { normalName } from "../../shared/text/decode.js";
 import { formatShare, quantityIn } from "../../shared/units.js";
-import { SettingsReader, type Field, type FieldNames } from "../settings/read.js";
+import { SettingsReader, type FieldNamer, type FieldNames } from "../settings/read.js";
 import type { ValuesOf } from "../settings/setting.js";
 import { OUTAGE, PARTITION } from "../settings/environment.js";
 import {
@@ -24,7 +24,13 @@ import {
 } from "../settings/faults.js";
 import { LATENCY_MS_MAX } from "../settings/table.js";
 import type { Span } from "./batches.js";
-import { amount, durationText, isLater, parseDuration, type DurationText } from "./duration.js";
+import {
+  numberInOwnUnit,
+  durationText,
+  isLater,
+  parseDuration,
+  type DurationText,
+} from "./duration.js";
 import type { Duration, Ids, Outage, Partition, Zones } from "./network.js";
 import { batchesOf } from "./rolling.js";
 import { dcRange } from "./zones.js";
@@ -54,7 +60,7 @@ export interface Surroundings extends FieldNames {
 
 export function partitionOf(
   spec: PartitionSpec,
-  field: Field,
+  field: FieldNamer,
   surroundings: Surroundings,
 ): Partition {
   const reader = new SettingsReader(PARTITION, spec, field);
@@ -73,7 +79,7 @@ export function partitionOf(
 /** The ids on one side of a partition. */
 function partitionSide(
   spec: PartitionSpec,
-  field: Field,
+  field: FieldNamer,
   surroundings: Surroundings,
 ): Pick<Partition, "first" | "end" | "holders"> {
   if (spec.role !== undefined) {
@@ -100,7 +106,7 @@ function partitionSide(
 function othersOf(
   { otherFirst, otherCount }: Pick<PartitionSpec, "otherFirst" | "otherCount">,
   firstGroup: Partial<Ids>,
-  field: Field,
+  field: FieldNamer,
   surroundings: Surroundings,
 ): { others?: Ids } {
   if (otherFirst === undefined) {
@@ -118,14 +124,21 @@ function othersOf(
   );
 }
 
-function checkOneOf(ways: Readonly<Record<"share" | "dc" | "first", unknown>>, field: Field): void {
+function checkOneOf(
+  ways: Readonly<Record<"share" | "dc" | "first", unknown>>,
+  field: FieldNamer,
+): void {
   const given = Object.entries(ways).filter(([, value]) => value !== undefined);
   if (given.length === 1) return;
   const got = given.length === 0 ? "none" : given.map(([name]) => name).join(" and ");
   throw new InputError(`${field()} must have exactly one of "share", "dc" and "first", got ${got}`);
 }
 
-function spanOf(spec: PartitionSpec | OutageSpec, field: Field, { clock }: Surroundings): Span {
+function spanOf(
+  spec: PartitionSpec | OutageSpec,
+  field: FieldNamer,
+  { clock }: Surroundings,
+): Span {
   const from = parseDuration(field("from"), spec.from, clock);
   const until = spec.until === undefined ? null : parseDuration(field("until"), spec.until, clock);
   if (until !== null && !isLater(until, from)) {
@@ -136,14 +149,14 @@ function spanOf(spec: PartitionSpec | OutageSpec, field: Field, { clock }: Surro
 }
 
 /** The lowest ids that make up a share of all nodes. */
-function lowestIds(share: number, field: Field, { nodes }: Surroundings): Ids {
+function lowestIds(share: number, field: FieldNamer, { nodes }: Surroundings): Ids {
   const end = Math.round(checkNumber(field("share"), share, PARTITION.share.range) * nodes);
   // Keep at least one node on each side, even in a tiny network.
   return { first: 0, end: share > 0 && share < 1 ? Math.min(nodes - 1, Math.max(1, end)) : end };
 }
 
 /** The ids of the nodes in data centre number `dc`. */
-function dcIds(dc: number | undefined, field: Field, { nodes, zones }: Surroundings): Ids {
+function dcIds(dc: number | undefined, field: FieldNamer, { nodes, zones }: Surroundings): Ids {
   const dcs = zones?.dcs ?? 1;
   const range = {
     min: 0,
@@ -156,7 +169,7 @@ function dcIds(dc: number | undefined, field: Field, { nodes, zones }: Surroundi
   return { first, end };
 }
 
-export function outageOf(spec: OutageSpec, field: Field, surroundings: Surroundings): Outage {
+export function outageOf(spec: OutageSpec, field: FieldNamer, surroundings: Surroundings): Outage {
   const reader = new SettingsReader(OUTAGE, { ...spec, effect: effectOf(spec) }, field);
   // A node that restarts has either "kept" its state, "lost" its memory, or had its disk "wiped" too.
   const state = reader.choice("state");
@@ -195,7 +208,7 @@ export function outageOf(spec: OutageSpec, field: Field, surroundings: Surroundi
   };
 }
 
-function checkState({ until }: OutageSpec, state: string, effect: Effect, field: Field): void {
+function checkState({ until }: OutageSpec, state: string, effect: Effect, field: FieldNamer): void {
   if (state !== "kept" && !EFFECTS[effect].endsProcess) {
     throw new InputError(`${field("effect")} ${effect} requires state kept, got ${state}`);
   }
@@ -206,7 +219,7 @@ function checkState({ until }: OutageSpec, state: string, effect: Effect, field:
   }
 }
 
-function checkClock(effect: Effect, field: Field, { clock }: Surroundings): void {
+function checkClock(effect: Effect, field: FieldNamer, { clock }: Surroundings): void {
   // `needs` is what a fault requires of the system under test. Every such requirement implies an event clock.
   if (clock !== "round" || FAULTS[effect].needs === undefined) return;
   throw new InputError(
@@ -217,7 +230,7 @@ function checkClock(effect: Effect, field: Field, { clock }: Surroundings): void
 /** How strong an effect is, such as a slow node's `delay`, a skewed clock's `offset`, or the `ratio` of losses. */
 interface Strength {
   /** Checks the settings of the effect. */
-  readonly read: (spec: OutageSpec, field: Field) => Partial<Outage>;
+  readonly read: (spec: OutageSpec, field: FieldNamer) => Partial<Outage>;
   /** Words that follow the name of the effect. */
   readonly text: (outage: Outage) => string;
 }
@@ -237,7 +250,7 @@ const STRENGTHS: Readonly<Record<keyof typeof EFFECT_SETTINGS, Strength>> = {
   },
 };
 
-/** Undefined for an effect without a strength. A fault's `amount` is the name of the setting that holds it. */
+/** Undefined for an effect without a strength. A fault's `numberInOwnUnit` is the name of the setting that holds it. */
 function strengthOf(effect: Effect): Strength | undefined {
   const { amount: setting } = FAULTS[effect];
   return setting && STRENGTHS[setting];
@@ -247,7 +260,7 @@ function strengthOf(effect: Effect): Strength | undefined {
 const OFFSET_MS_MAX = 365 * 86_400_000;
 
 /** Parses the offset of a skewed clock, such as "+5s" or "-500ms", to milliseconds. */
-function offsetOf({ offset }: OutageSpec, field: Field): number {
+function offsetOf({ offset }: OutageSpec, field: FieldNamer): number {
   const [, sign, time = ""] = /^([+-]?)(\d.*)$/.exec(String(offset)) ?? [];
   const ms = quantityIn("ms", time) ?? NaN;
   const hasUnit = /[a-z]$/.test(time);
@@ -261,7 +274,7 @@ function offsetOf({ offset }: OutageSpec, field: Field): number {
 const pluralOf = (effect: Effect): string => FAULTS[effect].words[1];
 
 /** The empty node range of an effect on all links. Rejects any setting that selects nodes. */
-function noNodes(spec: OutageSpec, effect: Effect, field: Field): Outage["nodes"] {
+function noNodes(spec: OutageSpec, effect: Effect, field: FieldNamer): Outage["nodes"] {
   const ways = ["share", "of", "dc", "first", "role", "count", "batches", "batchSize"] as const;
   const given = ways.find((name) => spec[name] !== undefined);
   if (given === undefined) return { kind: "range", first: 0, end: 0 };
@@ -270,7 +283,7 @@ function noNodes(spec: OutageSpec, effect: Effect, field: Field): Outage["nodes"
   );
 }
 
-function delayOf({ delay, effect }: OutageSpec, field: Field): Duration {
+function delayOf({ delay, effect }: OutageSpec, field: FieldNamer): Duration {
   if (delay === undefined)
     throw new InputError(`${field("delay")} must be set for effect ${effect}`);
   const time = parseDuration(field("delay"), delay, "event");
@@ -284,7 +297,7 @@ function delayOf({ delay, effect }: OutageSpec, field: Field): Duration {
 function noticeOf(
   { notice, role }: OutageSpec,
   effect: Effect,
-  field: Field,
+  field: FieldNamer,
   { clock }: Surroundings,
 ): Duration | null {
   if (notice === undefined) return null;
@@ -303,15 +316,15 @@ function noticeOf(
 function everyOf(
   spec: OutageSpec,
   { from, until }: Span,
-  field: Field,
+  field: FieldNamer,
   { clock }: Surroundings,
 ): Duration | null {
   if (spec.every === undefined) return null;
   const every = parseDuration(field("every"), spec.every, clock);
-  const length = until === null ? Infinity : amount(until) - amount(from);
+  const length = until === null ? Infinity : numberInOwnUnit(until) - numberInOwnUnit(from);
   // A duration is either { ms } or { rounds }. Both must have the key "ms", or neither.
   const hasSameUnit = "ms" in every === "ms" in from;
-  if (hasSameUnit && amount(every) > length) return every;
+  if (hasSameUnit && numberInOwnUnit(every) > length) return every;
   throw new InputError(
     `${field("every")} must be longer than the time between "from" and "until", in the same unit, ` +
       `got ${shown(spec.every)}`,
@@ -321,7 +334,7 @@ function everyOf(
 /** The nodes of an outage: a role, a data centre, consecutive ids, or a share of all nodes, racks or data centres. */
 function affectedNodes(
   spec: OutageSpec,
-  field: Field,
+  field: FieldNamer,
   surroundings: Surroundings,
 ): Outage["nodes"] {
   const { dc, first, share, role } = spec;
@@ -347,7 +360,7 @@ function affectedNodes(
 function withRole(
   spec: Pick<OutageSpec, "dc" | "first" | "of" | "share" | "count">,
   name: string,
-  field: Field,
+  field: FieldNamer,
   surroundings: Surroundings,
 ): Outage["nodes"] & { kind: "role" } {
   const { roles = [], nodes } = surroundings;
@@ -368,7 +381,7 @@ function refuseTogether<Spec>(
   spec: Spec,
   refused: readonly (keyof Spec & string)[],
   given: string,
-  field: Field,
+  field: FieldNamer,
 ): void {
   const setting = refused.find((name) => spec[name] !== undefined);
   if (setting === undefined) return;
@@ -378,7 +391,7 @@ function refuseTogether<Spec>(
 /** A range of consecutive ids, at least one, whose length is a share of the nodes. */
 function consecutiveShare(
   spec: OutageSpec,
-  field: Field,
+  field: FieldNamer,
   surroundings: Surroundings,
 ): Outage["nodes"] {
   refuseTogether(spec, ["count", "of"], '"first" and "share"', field);
@@ -391,7 +404,7 @@ function consecutiveShare(
 /** Resolves `first`, which is a node id, a node's name from a network file, or a fraction of the id range. */
 function firstId(
   { first }: Pick<OutageSpec, "first">,
-  field: Field,
+  field: FieldNamer,
   { nodes, names }: Surroundings,
   setting = "first",
 ): number {
@@ -412,7 +425,7 @@ function firstId(
 /** The `count` ids from `first` on. The last two parameters name those settings in error messages. */
 function consecutiveIds(
   spec: Pick<OutageSpec, "first" | "count">,
-  field: Field,
+  field: FieldNamer,
   surroundings: Surroundings,
   firstSetting = "first",
   countSetting = "count",

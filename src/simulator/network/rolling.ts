@@ -5,7 +5,7 @@
 import { checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { OUTAGE } from "../settings/environment.js";
-import type { Field } from "../settings/read.js";
+import type { FieldNamer } from "../settings/read.js";
 import type { Outage } from "./network.js";
 
 type Rolling = Pick<Outage, "batches" | "batchSize">;
@@ -27,7 +27,7 @@ interface ClusterSizes {
 export function batchesOf(
   given: RollingSpec,
   outage: Pick<Outage, "until" | "every" | "nodes">,
-  field: Field,
+  field: FieldNamer,
   cluster: ClusterSizes,
 ): Rolling {
   if (given.batches !== undefined && given.batchSize !== undefined) {

@@ -1,7 +1,7 @@
 /** Checks the settings of link rates and connections, and adds their defaults. */
 import { InputError } from "../../shared/errors.js";
 import { ENVIRONMENT, NODE_RATES } from "../settings/environment.js";
-import { fieldIn, SettingsReader, type Field, type FieldNames } from "../settings/read.js";
+import { fieldIn, SettingsReader, type FieldNamer, type FieldNames } from "../settings/read.js";
 import type { ValuesOf } from "../settings/setting.js";
 import { durationText, parseDuration } from "./duration.js";
 import type { Surroundings } from "./faults.js";
@@ -67,7 +67,7 @@ export function transportOf(spec: TransportSpec, surroundings: Surroundings): Tr
 function refuseIneffectiveSettings(
   spec: TransportSpec,
   surroundings: Surroundings,
-  field: Field,
+  field: FieldNamer,
 ): void {
   const { clock, hasCallers: nodesDialOthers } = surroundings;
   const isSet = (name: keyof TransportSpec): boolean => spec[name] !== undefined;
@@ -109,7 +109,7 @@ function bandwidthOf(spec: TransportSpec, names: FieldNames): Bandwidth {
 }
 
 /** @param defaults the defaults for rates that `spec` omits */
-function ratesOf(spec: RatesSpec, field: Field, defaults: Rates): Rates {
+function ratesOf(spec: RatesSpec, field: FieldNamer, defaults: Rates): Rates {
   const reader = new SettingsReader(NODE_RATES, spec, field);
   const rate = (name: keyof Rates): number =>
     spec[name] === undefined ? defaults[name] : reader.number(name);
@@ -120,7 +120,7 @@ function ratesOf(spec: RatesSpec, field: Field, defaults: Rates): Rates {
  * How connections behave. They start "warm" (open and at full speed), "idle" (in slow start) or "new" (not yet open).
  * Returns undefined for the default: warm, with no limit on a connection's window or on how many a node keeps open.
  */
-function connectionsOf(spec: TransportSpec, field: Field): Connections | undefined {
+function connectionsOf(spec: TransportSpec, field: FieldNamer): Connections | undefined {
   const reader = new SettingsReader(ENVIRONMENT, spec, field);
   const state = reader.choice("connections");
   reader.refuseUnused();

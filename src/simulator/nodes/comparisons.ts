@@ -15,15 +15,15 @@ const STRICT_COMPARISONS = new Set<unknown>([
 ]);
 
 /** The `require` for the code that evaluates properties. It is a node's `require`, with the adapted comparisons. */
-export function requireInConditions(name: string): unknown {
+export function requireInProperties(name: string): unknown {
   const module = requireModule(name);
   return /^(node:)?(assert|assert\/strict|util)$/.test(name)
     ? acrossNodes(module as object)
     : module;
 }
 // Bundled code expects these two members on its `require`.
-requireInConditions.noteRefusal = requireModule.noteRefusal;
-requireInConditions.resolve = requireModule.resolve;
+requireInProperties.noteRefusal = requireModule.noteRefusal;
+requireInProperties.resolve = requireModule.resolve;
 
 /** Wraps a module so that its strict deep comparisons accept equal instances of a class from different nodes. */
 function acrossNodes(module: object): object {

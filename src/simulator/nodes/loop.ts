@@ -200,7 +200,7 @@ export class Loop {
   }
 
   /** Queues a callback for the end of the turn, even after a failure. The callback must not run the node's code. */
-  atLast(callback: () => void): void {
+  atEndOfTurn(callback: () => void): void {
     this.#endOfTurn.push(callback);
   }
 

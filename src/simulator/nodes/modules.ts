@@ -7,7 +7,7 @@ import { builtinModules, isBuiltin } from "node:module";
 import process from "node:process";
 import { notFound, resolveHost } from "./addresses.js";
 import { performance } from "./clock.js";
-import { crypto, privateKeys } from "./crypto/module.js";
+import { crypto, privateKeyExportPatch } from "./crypto/module.js";
 import { dgram } from "./dgram.js";
 import { coded, INSTEAD, refusal, refused } from "./errors.js";
 import { fs, fsPromises } from "./files/module.js";
@@ -228,7 +228,7 @@ function loadPure(name: string, patches: PatchSet): Members {
 /** Combines the module's simulated members, if it has any, with stubs for all the others. */
 function loadSimulated(name: string, patches: PatchSet): object {
   // On a trial's first load, before `crypto` is recorded, make private keys refuse an export with a random salt.
-  if (name === "crypto" && !patches.has(crypto)) patches.replace(...privateKeys());
+  if (name === "crypto" && !patches.has(crypto)) patches.replace(...privateKeyExportPatch());
   if (name === "http" || name === "https") replaceHttp(patches, name);
   if (!refusedModules.has(name)) refusedModules.set(name, refusedModule(name));
   const stubs = refusedModules.get(name)!;

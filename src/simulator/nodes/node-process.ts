@@ -8,7 +8,7 @@ import { checkTime } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { addressOf, nodeOf } from "./addresses.js";
 import { checkDefinition, checkedArgv, checkedEnv } from "./check-definition.js";
-import { requireInConditions } from "./comparisons.js";
+import { requireInProperties } from "./comparisons.js";
 import type { NodeContext, NodeDefinition } from "./definition.js";
 import { isRefusal } from "./errors.js";
 import { attachDisk } from "./files/module.js";
@@ -87,7 +87,7 @@ export class NodeProcess {
 
   /** Evaluates the modules without calling `start`, for checking properties. */
   load(): void {
-    this.#runFirstTurn(() => this.#evaluateBundle(requireInConditions));
+    this.#runFirstTurn(() => this.#evaluateBundle(requireInProperties));
   }
 
   start(): void {

@@ -215,7 +215,7 @@ export class Calls {
       return this.#reportMember(about, event === REPORT.down);
     if (event === REPORT.broken) return this.#reportViolation(about);
     // `laws` records the remaining events, such as "law 3 holds", and returns false for one that it does not know.
-    const isKnownEvent = this.laws.take(this.#engine.self, event, about);
+    const isKnownEvent = this.laws.record(this.#engine.self, event, about);
     if (!isKnownEvent) throw new NodeFault(`report() received unknown event ${event}`);
   }
 

@@ -93,7 +93,7 @@ export class NodeLifecycle {
   }
 
   /** Runs before the first tick of a shard. Node 0 starts before all others, which may want to join it. */
-  open(): void {
+  prepareShard(): void {
     const engine = this.#engine;
     const first = engine.at(CONTEXT.FIRST);
     const end = engine.at(CONTEXT.END);

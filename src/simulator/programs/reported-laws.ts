@@ -20,7 +20,7 @@ export class ReportedLaws {
   readonly #reached = new Map<number, boolean>();
 
   /** Records a node's report. Returns false if the event is none of the four above. */
-  take(node: number, event: number, law: number): boolean {
+  record(node: number, event: number, law: number): boolean {
     switch (event) {
       case REPORT.pending:
         this.#pendingNodes(law).add(node);

@@ -91,7 +91,7 @@ export interface Runner {
   /** Decodes a stored packet, for a listener that watches the traffic. */
   sentPacket(place: number, length: number): SentPacket;
   /** Whether this packet should be delivered, provided that the node is running. */
-  hears(node: number, ...packet: Packet): boolean;
+  shouldDeliver(node: number, ...packet: Packet): boolean;
   /**
    * Describes a node's crash, or returns undefined if the error did not come from the node.
    * @param call the name of the call that threw
@@ -161,7 +161,7 @@ export class ModuleRunner implements Runner {
   }
 
   /** Drops stream data if the receiver has stopped or restarted since it was sent, because that ends the stream. */
-  hears(node: number, place: number, length: number, how: number): boolean {
+  shouldDeliver(node: number, place: number, length: number, how: number): boolean {
     const { payloads, lives } = this.#parts;
     // A stream packet is marked with the receiver's `lives` at the time of sending.
     return how !== STREAM || payloads.markOf(place, length) === lives[node];

@@ -297,7 +297,7 @@ export class ScriptHost implements Runner {
   }
 
   /** Whether to deliver a packet. Even a restarted node gets those for its old connections, and answers with resets. */
-  hears(): boolean {
+  shouldDeliver(): boolean {
     return true;
   }
 

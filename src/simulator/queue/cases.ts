@@ -10,13 +10,13 @@ import type { Examiner } from "../hunt/lanes.js";
 import type { PlainSettings } from "../scenario/schema.js";
 import { FILES_MISSING } from "./jobs.js";
 import type { Finished, Queued, Sender } from "./sender.js";
-import { checkFinished, placeOf, POLL_MS, SILENT_POLLS } from "./submit.js";
+import { checkFinished, queueAndParcelsOf, POLL_MS, SILENT_POLLS } from "./submit.js";
 
 /** How many cases the hunt should assume to run at once. It keeps three times this many in the queue. */
 const WIDTH = 64;
 
 /** The name of the queue that suits a case's memory, and the ids of its input files ("parcels") for runners. */
-type Placement = ReturnType<typeof placeOf>;
+type Placement = ReturnType<typeof queueAndParcelsOf>;
 
 /** A job whose outcome a caller of `examine` is waiting for. */
 interface Pending {
@@ -78,7 +78,7 @@ export class QueuedCases implements Examiner {
     const cached = this.#placements.get(nodes);
     if (cached !== undefined) return cached;
     const created = scenarioOf(settings).then((scenario) =>
-      placeOf(scenario, settings, this.#sender),
+      queueAndParcelsOf(scenario, settings, this.#sender),
     );
     this.#placements.set(nodes, created);
     return created;

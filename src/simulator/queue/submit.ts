@@ -108,7 +108,7 @@ function jobMakersOf(
   const jobMakers = new Map<SweepTask["scenario"], (trial: number) => Queued>();
   for (const task of tasks) {
     const { key, scenario, settings } = task;
-    const { queue, parcels } = placeOf(scenario, settings, sender);
+    const { queue, parcels } = queueAndParcelsOf(scenario, settings, sender);
     const title = titleOf(task);
     jobMakers.set(scenario, (trial) => ({
       id: jobId(key, trial),
@@ -123,7 +123,7 @@ function jobMakersOf(
  * Chooses the queue for a scenario's trials, and packs their input files into "parcels" that runners can download.
  * There is one queue for each of a few memory sizes, and the smallest size that fits is chosen.
  */
-export function placeOf(
+export function queueAndParcelsOf(
   scenario: SweepTask["scenario"],
   settings: SweepTask["settings"],
   sender: Sender,

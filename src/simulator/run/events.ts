@@ -2,7 +2,7 @@
  * Converts a scenario's outages and partitions to "events": labelled spans on the time axis of its charts. The axis is
  * in rounds or milliseconds, depending on the scenario's clock.
  */
-import { onAxis } from "../network/duration.js";
+import { inClockUnit } from "../network/duration.js";
 import type { ScenarioRecord } from "../../records/run/record.js";
 import { formatCount, formatShare } from "../../shared/units.js";
 import { lastSpan } from "../network/batches.js";
@@ -23,7 +23,7 @@ export function eventsOf({ nodes, network, clock }: Scenario): Event[] {
   const { partitions = [], outages: splitOutages = [] } = network.environment ?? {};
   // A rolling restart is split into one outage per batch. List the whole restart once.
   const outages = [...new Set(splitOutages.map((outage) => outage.partOf ?? outage))];
-  const toAxis = (time: Duration): number => onAxis(time, clock);
+  const toAxis = (time: Duration): number => inClockUnit(time, clock);
   const partitionEvents = partitions.map((partition) =>
     eventOf(partitionName(partition, nodes), partition, toAxis),
   );

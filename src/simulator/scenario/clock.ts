@@ -4,7 +4,7 @@
  * A model may have its own period, which the user can override. By default that scales all of the model's times: half
  * the period also halves its timeouts. A model with `timesInMs` keeps its other times, so only its period is replaced.
  */
-import { FAULT_NAMES, type ShortFaults } from "../settings/faults.js";
+import { FAULT_FLAGS, type ShortFaults } from "../settings/faults.js";
 import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { NetworkSpec } from "../network/build.js";
@@ -145,7 +145,7 @@ export function ranParameters({
 
 /** A note for each fault whose time has no unit, such as "@10" or "@10..20". */
 function faultNotes(faults: ShortFaults, periodMs: number, label: Label): string[] {
-  return FAULT_NAMES.flatMap((name) =>
+  return FAULT_FLAGS.flatMap((name) =>
     (faults[name] ?? [])
       .filter((text) => /@\s*\d+(\.\.\d+)?$/.test(text))
       .map(

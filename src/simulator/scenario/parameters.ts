@@ -106,7 +106,7 @@ export function plainValue(
  * @param crashes the values of --crash, in the form WHO@WHEN
  * @returns a note if some nodes are still not tracked
  */
-export function trackingNotes(
+export function fitTrackedNodes(
   protocol: Protocol,
   { parameters, asked }: ParameterDraft,
   crashes: readonly string[],
@@ -188,7 +188,7 @@ export function fitToNodes(
  * @param setByUser the names of the parameters that the user has set, without those that only a preset has set
  * @returns notes for the user
  */
-export function fitRanges(
+export function fitMinMaxPairs(
   protocol: Protocol,
   parameters: Record<string, number>,
   setByUser: readonly string[],

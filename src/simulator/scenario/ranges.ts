@@ -5,7 +5,7 @@
 import { InputError } from "../../shared/errors.js";
 import type { ParameterSpec } from "../../protocols/protocol.js";
 import { shown } from "../../shared/check.js";
-import { FAULT_NAMES, type FaultFlag } from "../settings/faults.js";
+import { FAULT_FLAGS, type FaultFlag } from "../settings/faults.js";
 import type { Settings } from "../settings/setting.js";
 import { GROUPS as SETTINGS_BY_GROUP, RUN as TOP_LEVEL_SETTINGS } from "../settings/table.js";
 import { formatCount } from "../../shared/units.js";
@@ -48,7 +48,7 @@ export function rangesOf(settings: Partial<ScenarioSettings>): Range[] {
 
 /** Whether the field lists faults of one kind, each as WHO@WHEN. An example is crash: ["leader@5s", "17@60s"]. */
 function isFault(name: string): name is FaultFlag {
-  return FAULT_NAMES.some((each) => each === name);
+  return FAULT_FLAGS.some((each) => each === name);
 }
 
 /** Whether one entry of a fault field has several faults, separated by commas: "leader@5s,followers:1@5s". */

@@ -19,7 +19,7 @@ import type { OutageSpec, PartitionSpec, Surroundings } from "../network/faults.
 import { dcRange, hostRange } from "../network/zones.js";
 import {
   EFFECTS,
-  FAULT_NAMES,
+  FAULT_FLAGS,
   isOfLinks,
   type Effect,
   type FaultFlag,
@@ -67,7 +67,7 @@ export function withShortFaults(
     spec,
   }));
   const sources = new Map<string, string>();
-  for (const name of FAULT_NAMES) {
+  for (const name of FAULT_FLAGS) {
     for (const text of settings[name] ?? []) {
       const source = `${label(name)} ${text}`;
       const spec = parseFault(name, text, cluster);

@@ -6,7 +6,7 @@
  *     latency: uniform:10:100   ->  latency: uniform, latencyMsMin: 10, latencyMsMax: 100
  */
 import { isMapping, type Mapping } from "../../shared/json.js";
-import { readersOf } from "../settings/setting.js";
+import { settingsOfChoice } from "../settings/setting.js";
 import { NETWORK } from "../settings/table.js";
 
 /** Expands each shorthand in the content of a scenario or suite file. Invalid forms are left to the schema. */
@@ -38,7 +38,7 @@ function expandShorthand(latency: unknown): Mapping | undefined {
  */
 export function latencyParts(text: string) {
   const [kind = "", ...values] = (isTime(text) ? `constant:${text}` : text).split(":");
-  return { kind, values, fields: readersOf(NETWORK, "latency", kind) };
+  return { kind, values, fields: settingsOfChoice(NETWORK, "latency", kind) };
 }
 
 /** Whether the value is a number, or text that begins like one, such as "1ms". */

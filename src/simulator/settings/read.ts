@@ -33,10 +33,10 @@ export interface FieldNames {
  * - field("degree", "later") is for the middle of a message, such as "network.degree".
  * - field() names the group itself.
  */
-export type Field = (name?: string, place?: "later") => string;
+export type FieldNamer = (name?: string, place?: "later") => string;
 
 /** @param group the path of the group, such as "network" or "environment.churn" */
-export function fieldIn(group: string, { label, later, sources }: FieldNames = {}): Field {
+export function fieldIn(group: string, { label, later, sources }: FieldNames = {}): FieldNamer {
   return (name, place) => {
     const path = name === undefined ? group : `${group}.${name}`;
     if (place === "later") return later?.(path) ?? path;
@@ -48,9 +48,9 @@ export function fieldIn(group: string, { label, later, sources }: FieldNames = {
 export class SettingsReader<const T extends Settings> {
   readonly #table: T;
   readonly #given: Given<T>;
-  readonly field: Field;
+  readonly field: FieldNamer;
 
-  constructor(table: T, given: Given<T>, field: Field) {
+  constructor(table: T, given: Given<T>, field: FieldNamer) {
     this.#table = table;
     this.#given = given;
     this.field = field;

@@ -1,7 +1,7 @@
 /** The table of settings: its flags, its choices, and what is refused. */
 import { describe, expect, it } from "vitest";
 import { fieldIn, SettingsReader } from "./read.js";
-import { choicesOf, readersOf, type Settings } from "./setting.js";
+import { choicesOf, settingsOfChoice, type Settings } from "./setting.js";
 import { CHURN, ENVIRONMENT, OUTAGE, PARTITION } from "./environment.js";
 import * as tables from "./table.js";
 
@@ -32,7 +32,7 @@ describe("the table of settings", () => {
   });
 
   it("lists the settings that follow a kind of latency, in the order of its flag", () => {
-    expect(readersOf(NETWORK, "latency", "zones")).toEqual([
+    expect(settingsOfChoice(NETWORK, "latency", "zones")).toEqual([
       "latencyMs",
       "latencyMsAcross",
       "latencySigma",

@@ -7,7 +7,7 @@
 import { commandText } from "../../../report/command-text.js";
 import type { Range, Value } from "../../../simulator/scenario/ranges.js";
 import type { PlainSettings } from "../../../simulator/scenario/schema.js";
-import { readersOf } from "../../../simulator/settings/setting.js";
+import { settingsOfChoice } from "../../../simulator/settings/setting.js";
 import { NETWORK } from "../../../simulator/settings/table.js";
 import { FAULTS } from "../../../shared/fault-kinds.js";
 import { flagOf } from "../options.js";
@@ -94,7 +94,7 @@ function flagWith(
     // One flag sets the latency model and all its parameters, so rebuild it from the chosen settings.
     // For example, "uniform" has the fields latencyMsMin and latencyMsMax, and gives "--latency uniform:10:50".
     const latency = network.latency ?? "round";
-    const fields = readersOf(NETWORK, "latency", latency);
+    const fields = settingsOfChoice(NETWORK, "latency", latency);
     const latencyValues = fields.map((name) => network[name]).filter((each) => each !== undefined);
     return ["--latency", [latency, ...latencyValues].join(":")];
   }

@@ -27,7 +27,7 @@ const NEVER_HEARD = 0;
 const JUST_BELOW_ONE = 0.999999;
 
 /** A writer's heartbeat grows with every message that it receives, and once a round (lib.rs, update_self_heartbeat). */
-export function countBeat(node: Node, own: u32 | null): void {
+export function raiseOwnHeartbeat(node: Node, own: u32 | null): void {
   if (own != null) beat(node, own, clock());
 }
 

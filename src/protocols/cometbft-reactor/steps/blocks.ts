@@ -12,7 +12,7 @@ import { drawWhole } from "../../../../assembly/internal";
 import {
   DataTurn, Link, Node, Part, Proposal, Stored, c, countRedundant, now, scratch, settings, sizes, ticks, world,
 } from "../model";
-import { announce, flushTicks, isConnected, movePeer, sleepTicks } from "./peers";
+import { announce, flushTicks, checkConnection, setPeerRound, sleepTicks } from "./peers";
 import { NO_BLOCK, decide, hasBlock, progress } from "./rounds";
 import { VOTE_BYTES } from "./votes";
 
@@ -26,7 +26,7 @@ const PART_STREAM = 1;
 
 /** One pass of the loop for the link `m.over`. The next follows after the transfer, or after a sleep if idle. */
 export function onDataTurn(node: Node, m: DataTurn): void {
-  const busyTicks = isConnected(node, m.over) ? sendData(node, m.over) : 0;
+  const busyTicks = checkConnection(node, m.over) ? sendData(node, m.over) : 0;
   node.inTicks.dataTurn(busyTicks == 0 ? sleepTicks() : busyTicks, { over: m.over });
 }
 /**
@@ -74,7 +74,7 @@ function sendPart(node: Node, link: Link, part: u32): u32 {
 
 export function onProposal(node: Node, m: Proposal): void {
   if (m.height != node.height || m.round != node.round) return;
-  movePeer(m.link, m.height, m.round);
+  setPeerRound(m.link, m.height, m.round);
   m.link.hasProposal = true;
   if (node.proposal != NO_BLOCK) return;
   node.proposal = m.content;

@@ -77,14 +77,14 @@ function sendState(node: Node, link: Link, bytes: u32, isFirst: bool): void {
 export function onState(node: Node, m: State): void {
   const link = m.link;
   if (m.isFirst) reconnect(node, link, /* isFirst */ false);
-  movePeer(link, m.height, m.round);
+  setPeerRound(link, m.height, m.round);
   if (settings.partNotices) link.parts.addAll(m.parts);
   link.prevotes.addAll(m.prevotes);
   link.precommits.addAll(m.precommits);
 }
 
 /** Records the peer's height and round. If either has changed, the peer is assumed to have no parts or votes yet. */
-export function movePeer(link: Link, height: u32, round: u32): void {
+export function setPeerRound(link: Link, height: u32, round: u32): void {
   if (link.height != height || link.round != round) resetPeer(link, height, round);
 }
 function resetPeer(link: Link, height: u32, round: u32): void {
@@ -104,7 +104,7 @@ function resetPeer(link: Link, height: u32, round: u32): void {
  * - While either end is down or cut off by a partition, the link is marked as broken.
  * - The first call after that reconnects, but still returns false.
  */
-export function isConnected(node: Node, link: Link): bool {
+export function checkConnection(node: Node, link: Link): bool {
   if (!node.isUp || isGone(c, node, link.peer)) link.isBroken = true;
   else if (link.isBroken) reconnect(node, link, /* isFirst */ true);
   else return true;

@@ -7,7 +7,7 @@
  * `other` block. A link's height, round and votes are what the node believes of the peer.
  */
 import { DataTurn, Link, Node, Step, VoteSet, Votes, count, popcount, scratch } from "../model";
-import { addVoters, announce, flushTicks, isConnected, movePeer, sleepTicks, votersIn } from "./peers";
+import { addVoters, announce, flushTicks, checkConnection, setPeerRound, sleepTicks, votersIn } from "./peers";
 import { beginRound, countAll, isQuorum, progress } from "./rounds";
 
 export const VOTE_BYTES = 190;
@@ -19,10 +19,10 @@ export const VOTE_BYTES = 190;
 export function onVoteTurn(node: Node, m: DataTurn): void {
   const link = m.over;
   node.inTicks.voteTurn(sleepTicks(), { over: link });
-  if (!isConnected(node, link)) return;
+  if (!checkConnection(node, link)) return;
   // A peer that is one height behind gets the precommits that decided its height.
   if (link.height + 1 == node.height && link.round <= node.lastRound) {
-    movePeer(link, link.height, node.lastRound);
+    setPeerRound(link, link.height, node.lastRound);
     scratch.lastVotes.clear();
     scratch.lastVotes.block.copy(node.lastCommit);
     sendVotes(node, link, Step.precommit, scratch.lastVotes);
@@ -32,11 +32,11 @@ export function onVoteTurn(node: Node, m: DataTurn): void {
     // A peer jumps to a later round when it receives a quorum of that round's votes. If the node has no such quorum
     // for its current round yet, it sends the precommits that ended the round before.
     if (!isQuorum(countAll(node.prevotes)) && !isQuorum(countAll(node.precommits))) {
-      movePeer(link, node.height, node.round - 1);
+      setPeerRound(link, node.height, node.round - 1);
       sendVotes(node, link, Step.precommit, node.earlierPrecommits);
       return;
     }
-    movePeer(link, node.height, node.round);
+    setPeerRound(link, node.height, node.round);
   }
   sendVotes(node, link, Step.prevote, node.prevotes);
   sendVotes(node, link, Step.precommit, node.precommits);

@@ -66,7 +66,7 @@ function addOrPingOldest(node: Node, bucket: u32, peer: Node, isAnswer: bool): v
   if (oldest != null && settings.upkeep != Upkeep.cycle) ping(node, oldest, peer);
 }
 /** Adds a peer that another node has named in an answer, if its bucket has a free place. */
-export function hearOf(node: Node, peer: Node): void {
+export function addUnverifiedContact(node: Node, peer: Node): void {
   const bucket = bucketFor(node, peer);
   if (node == peer || placeOf(node, bucket, peer) != null) return;
   let free: u32 | null = null;

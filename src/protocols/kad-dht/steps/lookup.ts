@@ -18,7 +18,7 @@ import { msOf } from "../../shared/steps/milliseconds";
 import {
   Entry, Fate, FindNode, Kind, Lookup, LookupDue, Node, Nodes, Purpose, c, count, now, scratch, settings, shard, sizes,
 } from "../model";
-import { hear, hearOf, noteSilence } from "./contacts";
+import { hear, addUnverifiedContact, noteSilence } from "./contacts";
 import { idOf, nearestDistance } from "./ids";
 import { countUpkeep, isLibp2p, sizeOf } from "./messages";
 import { hasRecord } from "./records";
@@ -235,7 +235,7 @@ export function onAnswer(node: Node, m: Nodes): void {
   }
   const hops = entry.hops + 1;
   for (let i = 0; i < m.size; i++) {
-    if (lookup.purpose == Purpose.probe) hearOf(node, m.nearest[i]);
+    if (lookup.purpose == Purpose.probe) addUnverifiedContact(node, m.nearest[i]);
     else if (!lookup.isFollowingUp) addEntry(lookup, m.nearest[i], hops);
   }
   advanceLookup(lookup);

@@ -5,7 +5,7 @@
  */
 import { TICKS_PER_MS, bornBy, bornTick, getF64, noteValue } from "../../../../assembly/internal";
 import { Done, Node, Refused, Retry, c, count, now, settings, shard, sizes, world } from "../model";
-import { storeInfo } from "./infos";
+import { setInfo } from "./infos";
 import { clientOf, storeOf } from "./stores";
 
 /** The index of the write latency histogram; see protocol.ts. */
@@ -55,7 +55,7 @@ export function onRetry(client: Node, m: Retry): void {
  */
 export function onRefused(client: Node, m: Refused): void {
   if (m.leader == null || world.tries[m.write] >= TRIES_MAX) return;
-  storeInfo(client, m.write % settings.ranges, m.leader);
+  setInfo(client, m.write % settings.ranges, m.leader);
   tryAt(client, m.write, m.leader);
 }
 export function onDone(_client: Node, m: Done): void {

@@ -14,7 +14,7 @@ const DELAY_HISTOGRAM = 0;
 const PHASE_STRIDE = 7919;
 
 /** Sets a node's own copy of an info, without gossiping it. The stamp is the tick plus 1, because 0 means "no info". */
-export function storeInfo(node: Node, key: u32, content: u32): void {
+export function setInfo(node: Node, key: u32, content: u32): void {
   node.infos[key].stamp = now + 1;
   node.infos[key].content = content;
 }
@@ -22,7 +22,7 @@ export function storeInfo(node: Node, key: u32, content: u32): void {
 export function publish(node: Node, key: u32, content: u32): void {
   const isFromThisTick = node.infos[key].stamp > now;
   if (isFromThisTick) return;
-  storeInfo(node, key, content);
+  setInfo(node, key, content);
   passOn(node, key);
 }
 

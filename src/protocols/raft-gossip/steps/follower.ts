@@ -98,7 +98,7 @@ function rejectEntries(voter: Voter, m: Append, leader: Voter): void {
  * Sends `other` a repair with the entries after `shared`, if the voter has any and its log ends in the current term.
  * The leader never gets a repair, because it would step down on receiving one.
  */
-export function help(voter: Voter, other: Voter, shared: u32): void {
+export function sendRepair(voter: Voter, other: Voter, shared: u32): void {
   if (voter.lastTerm != voter.term || voter.last <= shared || other == world.terms[voter.term].leader) return;
   sendEntries(voter, other, shared, voter.last, REPAIR_ROUND);
 }

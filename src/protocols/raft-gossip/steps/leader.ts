@@ -10,7 +10,7 @@ import { setAlarm } from "../../shared/steps/alarms";
 import { requestsBorn, ticksOf } from "../../shared/steps/decisions";
 import { Appended, Progress, Role, TellCommits, Voter, now, settings, voters, world } from "../model";
 import { REPAIR_ROUND, decide, passOn, sendEntries } from "./appends";
-import { help } from "./follower";
+import { sendRepair } from "./follower";
 import { openTerm, requestsIn, termAt } from "./log";
 import { noteLeader } from "./truth";
 import { follow, majority, tickAfter } from "./voters";
@@ -162,7 +162,7 @@ export function onAppended(voter: Voter, m: Appended): void {
     voter.progress[other].answeredAt = now;
     if (m.isTaken) onAccepted(voter, other, m.shared);
     else onRejected(voter, other, m.shared);
-  } else if (!m.isTaken && settings.relay) help(voter, other, m.shared);
+  } else if (!m.isTaken && settings.relay) sendRepair(voter, other, m.shared);
 }
 /** A voter accepted entries: its log matches the leader's up to the index `shared`. */
 function onAccepted(leader: Voter, other: Voter, shared: u32): void {

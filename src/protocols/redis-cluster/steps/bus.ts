@@ -13,7 +13,7 @@
  */
 import { firstKey, mixed, mulHigh, rejectBelow, secondKey } from "../../../../assembly/internal";
 import { Beat, Node, Ping, Pong, Update, c, count, nodes, scratch, settings, sizes } from "../model";
-import { addReport, reportsOf, withdrawReport } from "./reports";
+import { addReport, validReportCount, withdrawReport } from "./reports";
 import { memberOf } from "./seats";
 import {
   adopt, ageOf, areStampsOrdered, clearFail, columnOf, isMaster, isReduced, markFail,
@@ -123,7 +123,7 @@ function hearReport(node: Node, column: u32, master: Node, time: u32): void {
 /** Turns PFAIL into FAIL if a majority of masters reports it, and queues a broadcast of that in `unannounced`. */
 export function failIfMajority(node: Node, column: u32, time: u32): void {
   if (!node.pfails.has(column)) return;
-  const othersReports = reportsOf(node, column, time);
+  const othersReports = validReportCount(node, column, time);
   // `isMaster(a, b)` says whether a believes that b is a master.
   const ownReport = isMaster(node, node) ? 1 : 0;
   if (othersReports + ownReport < sizes.quorum) return;
@@ -146,7 +146,7 @@ function readEntries(node: Node, sender: Node, beat: Beat, time: u32): void {
     }
     if (node.reported.has(column)) {
       if (beat.isMaster) withdrawReport(node, column, sender);
-      if (reportsOf(node, column, time) > 0) continue;
+      if (validReportCount(node, column, time) > 0) continue;
       node.reported.delete(column);
     }
     if (!settings.trustPongs || node.awaited.has(column) || entry.pong == 0) continue;

@@ -46,7 +46,7 @@ export function withdrawReport(node: Node, column: u32, master: Node): void {
 }
 
 /** The number of masters whose report about the column's node has not expired. */
-export function reportsOf(node: Node, column: u32, time: u32): u32 {
+export function validReportCount(node: Node, column: u32, time: u32): u32 {
   if (sizes.reportForm == ReportForm.counts) return reportCount(countsOf(node, column));
   if (sizes.reportForm == ReportForm.marks) {
     const marks = marksOf(node, column);

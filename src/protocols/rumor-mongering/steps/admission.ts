@@ -66,7 +66,7 @@ export function countArrivingCopies(): void {
  *
  * On an event clock, a copy is needed if its receiver lacks the rumor now, which is what `knewAt` tests there.
  */
-export function isFirstCopy(node: Node, m: Call): bool {
+export function isNeededCopy(node: Node, m: Call): bool {
   if (settings.judgement != Judgement.sequential || !hasRounds) {
     return !knewAt(c, node, arrivalRound);
   }

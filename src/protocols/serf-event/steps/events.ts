@@ -51,7 +51,7 @@ function isTooOld(node: Node, event: u32): bool {
  * @param isExchange whether the message is a push/pull exchange of full state, whose events are not gossiped further
  * @returns whether an event was new to the member
  */
-export function takeCopies(node: Node, oldestAtSend: u32, events: Events, isExchange: bool): bool {
+export function receiveEvents(node: Node, oldestAtSend: u32, events: Events, isExchange: bool): bool {
   let hasNewEvent = false;
   // The slots are a ring. Walk its words backwards, starting and ending at the word of the oldest event:
   // - The first step takes that word's bits below the oldest slot (`newestMask`). They are the newest events.

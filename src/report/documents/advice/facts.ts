@@ -8,7 +8,7 @@ import { capitalised } from "../../../shared/capital.js";
 import { FACTS_MAX, type Fact, type Reading } from "../../facts.js";
 import { plural } from "../../format.js";
 import type { Goal } from "../../goals.js";
-import { clearPoint, riskText, twoDigits } from "./risk.js";
+import { longestPauseTrials, riskText, twoDigits } from "./risk.js";
 import { lostText, meanOf } from "./words.js";
 
 /** How to build one fact. */
@@ -91,7 +91,7 @@ function harmlessPause(record: AdviceRecord): FactDefinition {
       read: ({ pause }) => ({ value: pause!.safeMs }),
     };
   }
-  const trialsOfLongestPause = clearPoint(advisedAnswers(record));
+  const trialsOfLongestPause = longestPauseTrials(advisedAnswers(record));
   const note = trialsOfLongestPause ? `risk ${riskText(trialsOfLongestPause)}` : "in the trials";
   return {
     head: { name: "Longest pause without an alarm", unit: "ms", measure: "longestPause", note },

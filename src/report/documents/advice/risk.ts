@@ -63,7 +63,7 @@ export function needlessText({ perWeek, low, high }: Omit<Needless, "harmlessMs"
 /**
  * The trial results for the longest alarm-free pause. Undefined if that length was proved safe rather than simulated.
  */
-export function clearPoint({ pause, longestPauseMs }: Answers): PausePoint | undefined {
+export function longestPauseTrials({ pause, longestPauseMs }: Answers): PausePoint | undefined {
   return pause?.points.find(({ ms }) => ms === longestPauseMs);
 }
 

@@ -10,8 +10,8 @@ import { capitalised } from "../../../shared/capital.js";
 import { zeroAxis } from "../../chart-axes.js";
 import type { ChartWithTable } from "../../chart.js";
 import { formatValue } from "../../format.js";
-import { tableOf, type Cell, type Table } from "../../table.js";
-import { clearPoint, needlessText, riskText, twoDigits } from "./risk.js";
+import { tableOf, type ColumnDefinition, type Table } from "../../table.js";
+import { longestPauseTrials, needlessText, riskText, twoDigits } from "./risk.js";
 import {
   lostText,
   meanOf,
@@ -104,7 +104,10 @@ export function furtherRisksTable(record: AdviceRecord): Table | undefined {
 function sidesTable(title: string, rows: readonly Row[], record: AdviceRecord): Table {
   return tableOf(title, rows, [
     ["Answer", ([label]) => label],
-    ...sidesOf(record).map(([name, side]): Cell<Row> => [name, ([, text]) => text(side)]),
+    ...sidesOf(record).map(([name, side]): ColumnDefinition<Row> => [
+      name,
+      ([, text]) => text(side),
+    ]),
   ]);
 }
 
@@ -163,7 +166,7 @@ function pauseRows({ answers, words }: AdviceRecord): Row[] {
 
 /** The risk of an alarm that remains at the longest pause that raised none in the trials. */
 function longestPauseRisk(side: Answers): string {
-  const trials = clearPoint(side);
+  const trials = longestPauseTrials(side);
   if (trials !== undefined) return riskText(trials);
   // A pause length without trials was proved safe.
   return side.longestPauseMs ? "none" : "";
@@ -244,7 +247,7 @@ export function timesChart(record: AdviceRecord): ChartWithTable | undefined {
     },
     table: tableOf("Mean, fastest and slowest trial", rows, [
       ["Event", (row) => row],
-      ...series.map(({ label, style, values }): Cell<string> => [
+      ...series.map(({ label, style, values }): ColumnDefinition<string> => [
         label,
         (_, index) => dotCell(values[index], style === GOAL_STYLE),
       ]),

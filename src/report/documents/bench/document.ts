@@ -43,7 +43,7 @@ import {
   isUnsettled,
   overviewTable,
   overviewVariants,
-  CHANCE,
+  CHANCE_MARK,
   CHANCE_MEANING,
 } from "./tables.js";
 import { changeBlocks, throughputBlocks, timingNotes } from "./throughput.js";
@@ -195,7 +195,7 @@ function terminalOverview(rows: readonly BenchRow[]): Block[] {
   );
   const lines = [
     "Ratios compare times: above 1×, WASM is faster.",
-    ...(mayBeChance ? [`${CHANCE} means ${CHANCE_MEANING}.`] : []),
+    ...(mayBeChance ? [`${CHANCE_MARK} means ${CHANCE_MEANING}.`] : []),
     ...new Set(missing),
   ];
   return [...table(overview), ...table(baselineTable(rows)), ...lines.map((line) => text(line))];

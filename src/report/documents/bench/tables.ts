@@ -26,7 +26,7 @@ export function isUnsettled({ status, note }: BenchVariant): boolean {
 }
 
 /** The mark after a ratio whose interval includes 1, or is wide. */
-export const CHANCE = "?";
+export const CHANCE_MARK = "?";
 /** An interval is wide when its upper end is more than this factor from the ratio. */
 const WIDE_INTERVAL_FACTOR = 1.25;
 export const CHANCE_MEANING = "cannot tell: the 95 % interval includes 1 or is wider than ±25 %";
@@ -51,7 +51,7 @@ export function overviewVariants(row: BenchRow): BenchVariant[] {
   );
 }
 
-/** Whether a variant's ratio may be due to chance, and so gets the CHANCE mark. */
+/** Whether a variant's ratio may be due to chance, and so gets the CHANCE_MARK mark. */
 export function isChance({ status, overWasm }: BenchVariant): boolean {
   if (status === "wrong" || overWasm === null) return false;
   const excludesOne = isSure(overWasm);
@@ -61,7 +61,7 @@ export function isChance({ status, overWasm }: BenchVariant): boolean {
 
 /** One row per benchmark and size: the WASM time, and the other variants' times relative to it. */
 export function overviewTable(rows: readonly BenchRow[]): Table {
-  const caption = `Time per operation in WASM, and the other variants' times relative to it. ${CHANCE} means ${CHANCE_MEANING}`;
+  const caption = `Time per operation in WASM, and the other variants' times relative to it. ${CHANCE_MARK} means ${CHANCE_MEANING}`;
   return tableOf(caption, rows, [
     ["Benchmark", ({ id }) => id, "text", "benchmark"],
     ["Size", ({ size }) => formatNodes(size), "figure", "size"],
@@ -91,7 +91,7 @@ export function baselineTable(rows: readonly BenchRow[]): Table {
 function ratioText(variant: BenchVariant | undefined): string {
   if (variant?.status === "wrong") return "WRONG";
   if (variant === undefined || variant.overWasm === null) return "–";
-  return `${formatValue(variant.overWasm.ratio, "ratio")}${isChance(variant) ? CHANCE : ""}`;
+  return `${formatValue(variant.overWasm.ratio, "ratio")}${isChance(variant) ? CHANCE_MARK : ""}`;
 }
 
 /** The 95 % interval of a variant's ratio. WASM itself has none. */

@@ -1,7 +1,7 @@
 /** The tables of the benchmark history, for its page and for the terminal. */
 import type { HistoryEntry } from "../../../records/history/findings.js";
 import { formatValue, minuteText, shortCommit } from "../../format.js";
-import { tableOf, type Cell, type Table } from "../../table.js";
+import { tableOf, type ColumnDefinition, type Table } from "../../table.js";
 import { changeText } from "../timing/rows.js";
 import { presentLevel } from "./chart.js";
 import { figureText } from "./figure-chart.js";
@@ -12,7 +12,7 @@ const commitText = (commit: string | null): string =>
   commit === null ? "–" : shortCommit(commit).slice(0, 12);
 
 /** The columns that describe a stored record. It compares the commits `base` and `head`, with a row per benchmark. */
-export const RECORD_CELLS: readonly Cell<HistoryEntry>[] = [
+export const RECORD_CELLS: readonly ColumnDefinition<HistoryEntry>[] = [
   ["Record", ({ key }) => key],
   ["When", ({ createdAt }) => minuteText(createdAt)],
   ["Purpose", ({ purpose }) => purpose, "text"],

@@ -11,7 +11,7 @@ import { sequenceMarkup } from "../microscope/sequence.js";
 import { traceOf } from "../microscope/trace.js";
 import { logLine } from "../microscope/words.js";
 import { faultMarks } from "./fault-marks.js";
-import { violationLines, doneLines, foundLines, timeText, stateTexts } from "./words.js";
+import { violationLines, caseLines, foundLines, timeText, stateTexts } from "./words.js";
 
 /** A failure's microscope page (the interactive message viewer), or the reason why there is none. */
 export type Closeup =
@@ -47,7 +47,7 @@ export function failureMarkup(failure: Failure, closeup: Closeup): string {
 
 /** Lists the cluster's size, each fault, and what failed. Details, such as a stack trace, follow the list. */
 function storyMarkup(failure: Failure): string {
-  const clusterAndFaults = doneLines(failure);
+  const clusterAndFaults = caseLines(failure);
   const [whatFailed = failure.message, ...details] = violationLines(failure);
   const items = [...clusterAndFaults, whatFailed].map((line) => `<li>${escape(line)}</li>`);
   return `<ul>${items.join("")}</ul>${listing("", details)}`;

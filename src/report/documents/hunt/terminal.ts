@@ -9,7 +9,7 @@ import { TERMINAL_COLUMNS, wrapLines } from "../../formats/text-table.js";
 import {
   violationLines,
   caveatLines,
-  doneLines,
+  caseLines,
   doubtLines,
   failureTitle,
   foundLines,
@@ -62,7 +62,7 @@ function nextStepLines({ failures, keptIn }: HuntResult): string[] {
 function failureLines(failure: Failure, index: number): string[] {
   const indented = (lines: readonly string[]): string[] =>
     lines.flatMap((line) => wrap(line, INDENT));
-  const clusterAndFaults = doneLines(failure);
+  const clusterAndFaults = caseLines(failure);
   const [whatFailed, ...details] = violationLines(failure);
   const howFound = foundLines(failure);
   return [

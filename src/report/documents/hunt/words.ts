@@ -61,7 +61,7 @@ export function failureTitle({ kind, law }: Finding): string {
 }
 
 /** Describes the case: the cluster size, then one line per fault. */
-export function doneLines({ case: { nodes, faults, unit } }: Pick<Failure, "case">): string[] {
+export function caseLines({ case: { nodes, faults, unit } }: Pick<Failure, "case">): string[] {
   return [
     `${plural(nodes, "node")} start${faults.length === 0 ? ", and no fault is needed" : ""}.`,
     ...faults.map((fault) => `At ${timeText(fault.from, unit)}, ${faultText(fault, unit)}.`),

@@ -3,7 +3,7 @@
  * other settings. Each point is a `Result`: a run, or one combination of a sweep.
  *
  * `valueOf(result, measure)` is the measure's summary over the trials. It is undefined if the result lacks the measure,
- * and its `mean` is null if no trial has a value. `textOf` gives the measure's definition, such as its unit.
+ * and its `mean` is null if no trial has a value. `definitionOf` gives the measure's definition, such as its unit.
  */
 import { InputError } from "../../../shared/errors.js";
 import { listInWords } from "../../../shared/words.js";
@@ -12,7 +12,7 @@ import type { Figure, FigurePoint } from "../../formats/figure.js";
 import { groupedBy, numberAt, type Setting } from "../results.js";
 import { isCutShort } from "../run/answer/run-facts.js";
 import { wordingNotes } from "../run/questions/wording.js";
-import { isLeast, missingText, textOf, valueOf } from "../run/values.js";
+import { isLeast, missingText, definitionOf, valueOf } from "../run/values.js";
 import {
   chosenMeasures,
   findSetting,
@@ -52,7 +52,7 @@ export function figureOf(results: Results, choice: Choice): { figure: Figure; no
   checkCount(lines.length, LINES_MAX, "lines", lineSettings);
   const { along, placeOf } = isNumeric ? numericAxis(x, plotted) : rowAxis(rowSettings, plotted);
   const means = plotted.map((each) => valueOf(each, measure)!.mean!);
-  const { title, size: divisor } = measureShown(textOf(plotted[0]!.record, measure), means);
+  const { title, size: divisor } = measureShown(definitionOf(plotted[0]!.record, measure), means);
   const figure: Figure = {
     title: choice.title,
     along,
@@ -157,7 +157,7 @@ function defaultX(results: Results, by: readonly Setting[]): Setting {
 }
 
 function checkUnits(plotted: readonly Result[], measure: string): void {
-  const byUnit = Map.groupBy(plotted, ({ record }) => textOf(record, measure).unit);
+  const byUnit = Map.groupBy(plotted, ({ record }) => definitionOf(record, measure).unit);
   if (byUnit.size === 1) return;
   const found = [...byUnit].map(([unit, [first]]) => `${unit} (${first!.record.scenario.name})`);
   throw new InputError(
@@ -181,7 +181,7 @@ export function checkCount(
 /** A result's mean, with its confidence interval as the error bar. `divisor` converts them to the axis's unit. */
 function pointOf(result: Result, measure: string, at: number, divisor: number): FigurePoint {
   const summary = valueOf(result, measure)!;
-  const isShare = textOf(result.record, measure).unit === "share";
+  const isShare = definitionOf(result.record, measure).unit === "share";
   // A mean that is only a lower bound gets no error bar: its interval says nothing about the true value.
   const isLowerBound = isLeast(result, measure);
   const [low, high] = isLowerBound ? [] : possibleInterval(summary, isShare);

@@ -24,7 +24,7 @@ import {
   lineOf,
   type Course,
 } from "../run/questions/over-time.js";
-import { answerNames, textOf } from "../run/values.js";
+import { answerNames, definitionOf } from "../run/values.js";
 import { checkCount, LINES_MAX, type Choice } from "./figure.js";
 import {
   findSetting,
@@ -209,7 +209,7 @@ function checkAlike(courses: readonly Course<Result>[], name: string, { yTitle }
   const isOneUnit = examples.every(({ measure }) => measure.unit === examples[0]!.measure.unit);
   if (examples.length === 1 || (isOneUnit && yTitle !== undefined)) return;
   const found = examples.map(
-    ({ run }) => `“${textOf(run.record, name).meaning}” (${run.record.scenario.name})`,
+    ({ run }) => `“${definitionOf(run.record, name).meaning}” (${run.record.scenario.name})`,
   );
   const advice = isOneUnit ? ": name the axis with --y-title" : "";
   throw new InputError(`one axis cannot show ${name} as ${listInWords(found)}${advice}`);

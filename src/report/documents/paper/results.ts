@@ -19,7 +19,7 @@ import {
 } from "../results.js";
 import { comparedNames } from "../run/answer/conditions.js";
 import { prepareRuns, settingsOf } from "../run/runs.js";
-import { answerNames, shownNames, textOf, valueOf } from "../run/values.js";
+import { answerNames, shownNames, definitionOf, valueOf } from "../run/values.js";
 import { combinationsOf } from "../sweep/combinations.js";
 
 export interface Result extends BaseResult {
@@ -83,13 +83,13 @@ function withUniqueNames(settings: readonly Setting[]): Setting[] {
 }
 
 function runResults(records: readonly RunRecord[]): Result[] {
-  // `withDeclarations` adds the definitions of measures that old records lack, and `textOf` looks one up.
+  // `withDeclarations` adds the definitions of measures that old records lack, and `definitionOf` looks one up.
   return prepareRuns(records.map(withDeclarations))
     .filter(({ trials }) => trials.length > 0)
     .map((run) => ({
       ...run,
       settings: new Map(scenarioSettings(run.record.scenario, run.record.id)),
-      valuesOf: (name) => measureValues(run.record, textOf(run.record, name)),
+      valuesOf: (name) => measureValues(run.record, definitionOf(run.record, name)),
     }));
 }
 

@@ -1,7 +1,7 @@
 /**
  * A results table for publication: the settings that vary, then the measures. Units appear in the column headers.
  * A `Result` is a run, or one combination of a sweep. `valueOf` gives its summary of a measure over the trials, and
- * `textOf` gives the measure's definition.
+ * `definitionOf` gives the measure's definition.
  */
 import { InputError } from "../../../shared/errors.js";
 import { isCentred, possibleInterval } from "../../../simulator/metrics/summary.js";
@@ -11,7 +11,7 @@ import { groupedBy, type Setting } from "../results.js";
 import { meansCaption } from "../run/tables/ranking.js";
 import { isCutShort } from "../run/answer/run-facts.js";
 import { measureKey } from "../run/questions/wording.js";
-import { atOnceText, isLeast, missingText, textOf, valueOf } from "../run/values.js";
+import { atOnceText, isLeast, missingText, definitionOf, valueOf } from "../run/values.js";
 import type { Choice } from "./figure.js";
 import {
   chosenMeasures,
@@ -106,7 +106,7 @@ function columnsOf(all: readonly Result[], name: string): MeasureColumn[] {
   return [...Map.groupBy(withMeasure, (each) => measureKey(each, name)).values()].map((group) => {
     const means = group.flatMap((each) => valueOf(each, name)!.mean ?? []);
     // The divisor converts from the stored unit to the unit in the title.
-    const { title, size: divisor } = measureShown(textOf(group[0]!.record, name), means);
+    const { title, size: divisor } = measureShown(definitionOf(group[0]!.record, name), means);
     const members = new Set(group);
     const largest = means.reduce((most, mean) => Math.max(most, Math.abs(mean)), 0) / divisor;
     return {
@@ -135,7 +135,7 @@ function cellOf(result: Result, name: string, divisor: number, columnDecimals: n
   const zeroTimeWords = atOnceText(result, name);
   if (summary.count === trialCount && zeroTimeWords !== "") return zeroTimeWords;
 
-  const isShare = textOf(result.record, name).unit === "share";
+  const isShare = definitionOf(result.record, name).unit === "share";
   const shownMean = summary.mean / divisor;
   // For a share close to 100 %, the distance from 100 % decides the digits.
   const significantPart = isShare && shownMean > 99 ? 100 - shownMean : shownMean;

@@ -56,7 +56,7 @@ function geometricMean(times: readonly number[]): number {
 }
 
 /** Whether every trial of the run recorded its time per kernel. */
-export function timesKernels({ trials }: Run): boolean {
+export function hasKernelTimes({ trials }: Run): boolean {
   return trials.length > 0 && trials.every(({ kernelMs }) => kernelMs !== undefined);
 }
 
@@ -65,7 +65,7 @@ export function kernelRun(runs: readonly Run[]): Run | undefined {
   return runs.find((run) => {
     const mainMeasure = run.record.scenario.answer?.[0];
     // A run has a speed-up only if both backends ran and agree.
-    return mainMeasure === "elapsedMs" && timesKernels(run) && speedupOf(run) !== null;
+    return mainMeasure === "elapsedMs" && hasKernelTimes(run) && speedupOf(run) !== null;
   });
 }
 
@@ -168,7 +168,8 @@ export function oneWorkerRun(run: Run, runs: readonly Run[]): Run | undefined {
   const digest = firstDigest(run);
   if (digest === undefined) return undefined;
   return runs.find(
-    (other) => other.variant?.workers === 1 && timesKernels(other) && firstDigest(other) === digest,
+    (other) =>
+      other.variant?.workers === 1 && hasKernelTimes(other) && firstDigest(other) === digest,
   );
 }
 

@@ -114,7 +114,7 @@ export function comparableCosts<T extends { readonly run: Run }>(
 // Each of the next three tests recognises a kind of model by a measure that is typical of it.
 
 /** Whether the model is a failure detector. */
-export function detects(run: Run): boolean {
+export function isFailureDetectorRun(run: Run): boolean {
   return valueOf(run, "falseAlarms") !== undefined;
 }
 
@@ -124,7 +124,7 @@ export function isProgram(run: Run): boolean {
 }
 
 /** Whether the run uses TypeScript nodes. These run the same code on both backends, so reports omit the backend. */
-export function isOfNodes({ record: { measures = {} } }: Run): boolean {
+export function hasTypeScriptNodes({ record: { measures = {} } }: Run): boolean {
   return ["cpuMsPerNode", "workPerNode"].some((name) => name in measures);
 }
 

@@ -34,7 +34,7 @@ ${packedEngine(userModules)}`;
 }
 
 /** Replaces the playground with a note when the compiled protocols are missing. */
-export function goneSection(missingProtocols: readonly string[]): Section[] {
+export function missingProtocolsSection(missingProtocols: readonly string[]): Section[] {
   if (missingProtocols.length === 0) return [];
   return section("try-missing", "Try it here", [
     { kind: "html", html: missingProtocolsNote(missingProtocols) },

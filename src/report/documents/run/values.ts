@@ -90,7 +90,7 @@ function defaultAnswerNames(run: Measured): readonly string[] {
   const { scenario, measures = {} } = run.record;
   const isDetector = valueOf(run, "falseAlarmsPerNodeHour") !== undefined;
   const names = isDetector ? ["allKnow", "falseAlarmsPerNodeHour"] : Object.keys(measures);
-  const definitions = names.map((name) => textOf(run.record, name));
+  const definitions = names.map((name) => definitionOf(run.record, name));
   // The measures for a run without a crash, and for a run with one.
   const { calm, crash = calm } = undeclaredAnswers(definitions, scenario.endless === true);
   const hasCrash = isDetector ? run.outage !== "none" : "outages" in scenario.network;
@@ -119,7 +119,10 @@ export function shownNames(run: Measured): string[] {
  * A measure's definition (label, meaning, unit), with times in the unit of the run's clock. If the record does not
  * define the measure, its name serves as the label.
  */
-export function textOf(record: Pick<RunRecord, "scenario" | "measures">, name: string): Measure {
+export function definitionOf(
+  record: Pick<RunRecord, "scenario" | "measures">,
+  name: string,
+): Measure {
   return measureIn(record, name) ?? { name, unit: "number", meaning: name };
 }
 
@@ -144,7 +147,7 @@ export function meanOf(run: Measured, name: string): number | null {
 
 /** Whether a missing value is expected. For example, Raft elects no new leader while the old one has a majority. */
 function mayBeMissing(run: Measured, name: string): boolean {
-  const { otherwise, unless = "residue" } = textOf(run.record, name);
+  const { otherwise, unless = "residue" } = definitionOf(run.record, name);
   // Only a measure whose event may be needless defines `otherwise`, a phrase like "no new leader is needed".
   // The event was needed after all if the measure named by `unless` reached 1 in any trial. By default, that measure is
   // the residue: the share of the nodes that were never reached.
@@ -173,7 +176,7 @@ const ABSENCES = {
 /** Why a measure has no value in this run. */
 export function absenceOf(run: Measured, name: string): keyof typeof ABSENCES {
   // `needs` says whether a node must crash or return. `never` is the phrase for an event that did not happen.
-  const { needs, unit, never } = textOf(run.record, name);
+  const { needs, unit, never } = definitionOf(run.record, name);
   if (run.record.status === "partial") return "interrupted";
   if (mayBeMissing(run, name)) return "needless";
   if (needs !== undefined && run.outage === "none") return "calm";
@@ -201,7 +204,7 @@ function isLastingTimeOfMetCondition(run: Measured, { condition }: Measure): boo
 /** The text of a table cell without a value: "never", "not within 260 s", "no crash". */
 export function missingText(run: Measured, name: string): string {
   const why = absenceOf(run, name);
-  const measure = textOf(run.record, name);
+  const measure = definitionOf(run.record, name);
   // The population is what the measure is taken over, so this gives "no deliveries", for example.
   const { condition, population } = measure;
   if (why === "unmeasured" && population !== undefined) return `no ${population}`;
@@ -227,7 +230,7 @@ export function lacks(run: Measured, name: string): boolean {
 export function valueText(run: Measured, name: string): string {
   const value = valueOf(run, name);
   if (value === undefined || value.mean === null) return missingText(run, name);
-  const measure = textOf(run.record, name);
+  const measure = definitionOf(run.record, name);
   if (isLeast(run, name)) return `at least ${unitText(measure, value.mean)}`;
   const [meanText] = meanWords(measure, value);
   return meanText;
@@ -245,11 +248,11 @@ export function isUnprobed(run: Measured, name: string): boolean {
 export function isLeast(run: Measured, name: string): boolean {
   if (isUnprobed(run, name)) return meanOf(run, name) !== null;
   if (run.limit === undefined || meanOf(run, name) === null) return false;
-  const { unit, total } = textOf(run.record, name);
+  const { unit, total } = definitionOf(run.record, name);
   if (lacks(run, name)) return unit === "ms" || unit === "rounds";
   // A total, such as the bytes sent, would have kept growing if the trial had run to its own end.
   const couldHaveFinished = run.record.scenario.endless !== true;
-  return couldHaveFinished && total === true && !isFault(run, name);
+  return couldHaveFinished && total === true && !isFaultMeasure(run, name);
 }
 
 /** The words for a time of 0 until a condition first holds, holds for good, or holds after a fault. */
@@ -261,7 +264,7 @@ const AT_ONCE = {
 
 /** "from the start", for a time of a condition that is 0 in all trials; else "". */
 export function atOnceText(run: Measured, name: string): string {
-  const part = textOf(run.record, name).condition?.part;
+  const part = definitionOf(run.record, name).condition?.part;
   // Only a condition's times have such words, and its part "lost" is not a time.
   if (part === undefined || part === "lost") return "";
   return valueOf(run, name)?.max === 0 ? AT_ONCE[part] : "";
@@ -280,7 +283,7 @@ export function cellText(run: Measured, name: string): string {
   const value = valueOf(run, name);
   if (value === undefined) return "–";
   if (value.mean === null) return missingText(run, name);
-  const measure = textOf(run.record, name);
+  const measure = definitionOf(run.record, name);
   const trialsNote =
     value.count < run.trials.length ? ` (${value.count} of ${run.trials.length})` : "";
   if (atOnceText(run, name) !== "") return `${atOnceText(run, name)}${trialsNote}`;
@@ -314,7 +317,7 @@ function meanWithInterval(measure: Measure, value: Summary): string {
  * @param isFirst whether the phrase starts a sentence, for which some measures have a separate wording
  */
 export function phraseOf(run: Measured, name: string, isFirst = false): string {
-  const measure = textOf(run.record, name);
+  const measure = definitionOf(run.record, name);
   if (meanOf(run, name) === null) return missingPhrase(run, measure);
   const { condition } = measure;
   if (condition !== undefined && atOnceText(run, name) !== "") {
@@ -359,7 +362,7 @@ function residueAsCoverage(run: Measured): PhraseParts | undefined {
   // A model may redefine either measure. They remain opposites only if it redefines both or neither.
   const { measures = {} } = run.record;
   if (Object.hasOwn(measures, "residue") !== Object.hasOwn(measures, "coverage")) return undefined;
-  const template = textOf(run.record, "coverage").says;
+  const template = definitionOf(run.record, "coverage").says;
   if (template === undefined) return undefined;
   return { template, filler: residue === 0 ? "all" : "none" };
 }
@@ -387,13 +390,13 @@ export function missingPhrase(run: Measured, measure: Measure): string {
 export function unfinishedText(run: Measured, name: string): string | undefined {
   if (meanOf(run, name) === null) return undefined;
   // The time's definition names the measures that give the share of unfinished work.
-  const shareNames = textOf(run.record, name).unfinished;
+  const shareNames = definitionOf(run.record, name).unfinished;
   const cause = shareNames?.find(
-    (each) => unfinishedShare(meanOf(run, each), textOf(run.record, each)) > TOLERATED_SHARE,
+    (each) => unfinishedShare(meanOf(run, each), definitionOf(run.record, each)) > TOLERATED_SHARE,
   );
   if (cause === undefined) return undefined;
   // Such a measure may give the finished share instead: "only 75 % of the writes succeed".
-  const isFinishedShare = textOf(run.record, cause).better === "higher";
+  const isFinishedShare = definitionOf(run.record, cause).better === "higher";
   return `${isFinishedShare ? "only " : ""}${phraseOf(run, cause)}`;
 }
 
@@ -403,13 +406,13 @@ export function isCost({ name, unit }: Pick<Measure, "name" | "unit">): boolean 
 }
 
 /** Whether the measure counts a protocol's mistakes. Only these define `none`: "without a false alarm". */
-export function isFault(run: Measured, name: string): boolean {
-  return textOf(run.record, name).none !== undefined;
+export function isFaultMeasure(run: Measured, name: string): boolean {
+  return definitionOf(run.record, name).none !== undefined;
 }
 
 /** Whether a measure of mistakes has its best possible value: 0, or 1 where higher is better. */
 export function isFlawless(run: Measured, name: string): boolean {
-  if (!isFault(run, name)) return false;
-  const bestValue = textOf(run.record, name).better === "higher" ? 1 : 0;
+  if (!isFaultMeasure(run, name)) return false;
+  const bestValue = definitionOf(run.record, name).better === "higher" ? 1 : 0;
   return meanOf(run, name) === bestValue;
 }

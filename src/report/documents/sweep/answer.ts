@@ -15,7 +15,7 @@ import { oneGraphNotes } from "../run/answer/one-graph.js";
 import { limitNotes } from "../run/answer/round-limit.js";
 import { isTooShort, lackText, LATE } from "../run/answer/statement.js";
 import { questionNotes } from "../run/questions/holding.js";
-import { isCost, meanOf, textOf, valueOf } from "../run/values.js";
+import { isCost, meanOf, definitionOf, valueOf } from "../run/values.js";
 import {
   contestsOf,
   mainSetting,
@@ -58,7 +58,8 @@ export function answerOf(
     const tuned = tuneAnswer(record.tune, all, names);
     return { ...tuned, notes: [...tuned.notes, ...oneGraph] };
   }
-  const cost = names.findLast((name) => isCost(textOf(all[0]!.record, name))) ?? names.at(-1)!;
+  const cost =
+    names.findLast((name) => isCost(definitionOf(all[0]!.record, name))) ?? names.at(-1)!;
   const hasGoals = all.some(({ goals }) => goals.length > 0);
   const timed = timedCombinations(all);
   // Without goals, a sweep over the number of worker threads has its own answer, which is about speed.
@@ -249,7 +250,8 @@ function fallingCostNote(all: readonly Combination[], names: readonly string[]):
   const first = all[0]!;
   const last = all.at(-1)!;
   const cost = names.find(
-    (name) => isCost(textOf(first.record, name)) && textOf(first.record, name).total === true,
+    (name) =>
+      isCost(definitionOf(first.record, name)) && definitionOf(first.record, name).total === true,
   );
   const falls = (name: string): boolean =>
     (meanOf(last, name) ?? 0) < (meanOf(first, name) ?? 0) && areApart(first, last, name);

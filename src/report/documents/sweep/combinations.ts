@@ -16,9 +16,9 @@ import { alternativesOf, comparedNames } from "../run/answer/conditions.js";
 import {
   answerNames,
   isCost,
-  isFault,
+  isFaultMeasure,
   limitOf,
-  textOf,
+  definitionOf,
   valueOf,
   type Measured,
 } from "../run/values.js";
@@ -238,7 +238,7 @@ export function namesOf({ tune }: SweepRecord, all: readonly Combination[]): str
   const hasGoals = first.goals.length > 0;
   const headlineNames = comparedNames(all, [...new Set(all.flatMap(answerNames))]);
   const names = hasGoals ? goalAndMistakeNames(first, headlineNames) : [...headlineNames];
-  const showsCost = !hasGoals && names.some((name) => isCost(textOf(first.record, name)));
+  const showsCost = !hasGoals && names.some((name) => isCost(definitionOf(first.record, name)));
   // `tune.least` is the measure that `hearsay tune` optimises.
   if (tune !== undefined) names.push(tune.least);
   else if (!showsCost) names.push(trafficName(first));
@@ -254,7 +254,7 @@ function goalAndMistakeNames(combination: Combination, headlineNames: readonly s
   const isImpliedByGoal = (name: string): boolean =>
     name === "residue" && goalNames.includes("coverage");
   const mistakeNames = headlineNames.filter(
-    (name) => isFault(combination, name) && !isImpliedByGoal(name),
+    (name) => isFaultMeasure(combination, name) && !isImpliedByGoal(name),
   );
   return [...goalNames, ...mistakeNames];
 }

@@ -5,7 +5,7 @@
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import { measurePhrase } from "../../../simulator/metrics/measures.js";
-import { textOf, valueOf } from "../run/values.js";
+import { definitionOf, valueOf } from "../run/values.js";
 import type { Combination } from "./combinations.js";
 import titles from "./first-titles.json" with { type: "json" };
 
@@ -15,7 +15,7 @@ const PHRASES = new Map(Object.entries(titles));
  * The columns that version 0.1.0 would have written for this sweep: each measure's name and its title at the time.
  * @param shown the measures that the report shows today. They get their old titles too.
  */
-export function firstColumns(
+export function firstVersionColumns(
   sweep: SweepRecord,
   all: readonly Combination[],
   shown: readonly string[],
@@ -52,5 +52,5 @@ function oldTitle({ record }: Combination, name: string): string {
   const oldPhrase = isUserDefined
     ? undefined
     : (PHRASES.get(`${protocol} ${name}`) ?? PHRASES.get(name));
-  return capitalised(oldPhrase ?? measurePhrase(textOf(record, name)));
+  return capitalised(oldPhrase ?? measurePhrase(definitionOf(record, name)));
 }

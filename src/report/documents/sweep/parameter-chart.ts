@@ -20,7 +20,7 @@ import { isDoubling, LINEAR_FACTOR_MAX, logBounds } from "../../chart-axes.js";
 import { figureColumns, type Table } from "../../table.js";
 import { groupedBy, pointsAlong, wordsOf } from "../results.js";
 import { measureKey } from "../run/questions/wording.js";
-import { meanOf, textOf, valueOf } from "../run/values.js";
+import { meanOf, definitionOf, valueOf } from "../run/values.js";
 import { mainSetting, rangedOf, type Combination, type Ranged } from "./combinations.js";
 
 /** The most lines that a reader can distinguish in a chart. */
@@ -43,7 +43,7 @@ export function parameterCharts(
   if (xSetting === undefined) return [];
   const withMeasure = all.filter((each) => valueOf(each, name) !== undefined);
   const groups = [...Map.groupBy(withMeasure, (each) => measureKey(each, name)).values()];
-  const units = groups.map(([first]) => textOf(first!.record, name).unit);
+  const units = groups.map(([first]) => definitionOf(first!.record, name).unit);
   return groups.flatMap((group, at) => {
     const chart = parameterChart(ranged, xSetting, group, name);
     if (chart === undefined) return [];
@@ -80,7 +80,7 @@ function parameterChart(
   name: string,
 ): (ChartWithTable & { readonly model: LinesModel }) | undefined {
   const plottedName = plottedNameOf(name);
-  const measure = textOf(all[0]!.record, plottedName);
+  const measure = definitionOf(all[0]!.record, plottedName);
   const lines = linesOf(ranged, all, xSetting, plottedName);
   const panels = [...new Set(lines.map(({ panel }) => panel))];
   const drawn = lines.filter(({ panel }) => panels.indexOf(panel) < PANELS_MAX);
@@ -215,7 +215,7 @@ function goalLines({ goals, record }: Combination, name: string): GoalLine[] {
       return {
         axis: "y",
         at,
-        label: `goal${statistic}: ${unitText(textOf(record, plottedName), at)}`,
+        label: `goal${statistic}: ${unitText(definitionOf(record, plottedName), at)}`,
       };
     });
 }

@@ -8,7 +8,7 @@ import type { Fact } from "../../facts.js";
 import { formatMean } from "../../format.js";
 import { isSure } from "../../ratio-words.js";
 import { BACKEND_LOOKS, BACKENDS, intervalText, speedupDots, speedupText } from "../../speedups.js";
-import { tableOf, withoutEmpty, type Cell, type Table } from "../../table.js";
+import { tableOf, withoutEmpty, type ColumnDefinition, type Table } from "../../table.js";
 import { bareValue } from "../results.js";
 import type { Answer } from "../run/answer/certainty.js";
 import type { Combination } from "./combinations.js";
@@ -26,12 +26,12 @@ export function speedTable({ settings }: SweepRecord, timed: readonly Timed[]): 
   // `workers` is the number actually used, which can be below the setting of the same name.
   const usesFewer = timed.some((each) => each.workers < Number(each.settings.get("workers")));
   const table = tableOf("Mean time per trial, ± 95 % confidence interval, and memory use", timed, [
-    ...settings.map((setting, at): Cell<Timed> => [
+    ...settings.map((setting, at): ColumnDefinition<Timed> => [
       setting.name,
       ({ run }) => bareValue(setting, run.values[at]!),
     ]),
     usesFewer && ["Used", ({ workers }) => String(workers)],
-    ...BACKENDS.map((backend): Cell<Timed> => [
+    ...BACKENDS.map((backend): ColumnDefinition<Timed> => [
       BACKEND_LOOKS[backend].label,
       (each) => timeText(each, backend),
     ]),

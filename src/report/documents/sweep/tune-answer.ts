@@ -10,7 +10,7 @@ import { scoreOf, leastFaultyPool, superlative } from "../run/answer/choice.js";
 import { freeNames, goalWord, noneAnswer } from "../run/answer/goal-answer.js";
 import { factsOf } from "../run/answer/run-facts.js";
 import { exceptionOf } from "../run/answer/statement.js";
-import { isFault, isFlawless, meanOf, textOf } from "../run/values.js";
+import { isFaultMeasure, isFlawless, meanOf, definitionOf } from "../run/values.js";
 import type { Combination } from "./combinations.js";
 
 /**
@@ -107,10 +107,10 @@ function faultNote(
   const { pool: leastFaulty } = leastFaultyPool(meetingGoals, namesWithoutGoal);
   // The first measure that shows faults of the chosen combination.
   const fault = namesWithoutGoal.find(
-    (name) => isFault(best, name) && meanOf(best, name) !== null && !isFlawless(best, name),
+    (name) => isFaultMeasure(best, name) && meanOf(best, name) !== null && !isFlawless(best, name),
   );
   if (fault === undefined || leastFaulty.includes(best)) return [];
   return [
-    `Other settings meet the goals with fewer faults (${labelOf(textOf(best.record, fault))}): add a goal for ${fault} if that matters`,
+    `Other settings meet the goals with fewer faults (${labelOf(definitionOf(best.record, fault))}): add a goal for ${fault} if that matters`,
   ];
 }

@@ -1,7 +1,7 @@
 /** Throughput columns (items/s and bytes/s) for tasks that declare how much each call processes. */
 import type { Amounts } from "../../../records/timing/task-facts.js";
 import { formatBytes, trimmed } from "../../../shared/units.js";
-import type { Cell } from "../../table.js";
+import type { ColumnDefinition } from "../../table.js";
 
 /** The prefix for each power of 1,000, after a no-break space. */
 const PREFIXES = ["", "\u00a0k", "\u00a0M", "\u00a0G", "\u00a0T"];
@@ -31,11 +31,11 @@ export function rateCells<Row extends Amounts>(
   rows: readonly Row[],
   nsOf: (row: Row) => number | undefined,
   side?: SideNames,
-): Cell<Row>[] {
+): ColumnDefinition<Row>[] {
   const declared = (["items", "bytes"] as const).filter((kind) =>
     rows.some((row) => row[kind] !== undefined),
   );
-  return declared.map((kind): Cell<Row> => {
+  return declared.map((kind): ColumnDefinition<Row> => {
     const { pageTitle, terminalTitle } = titlesOf(kind, side);
     return [pageTitle, (row) => rateText(kind, row[kind], nsOf(row)), "figure", terminalTitle];
   });

@@ -11,7 +11,7 @@ import {
   type Section,
 } from "../../content.js";
 import { formatValue, plural } from "../../format.js";
-import { tableOf, type Cell, type Table } from "../../table.js";
+import { tableOf, type ColumnDefinition, type Table } from "../../table.js";
 import { sideTime, type Measured } from "./rows.js";
 import { placeText } from "./work.js";
 import { sum } from "../../../shared/statistics/sum.js";
@@ -69,7 +69,7 @@ function scaleToMeasured(sampledNs: number, measuredNs: number | null): number {
 /** A line for each of the slowest `count` functions, with two columns per side: its time and its share of the total. */
 function profileTable({ name, sides, functions }: ShownProfile, count = Infinity): Table {
   type ProfiledFunction = ShownProfile["functions"][number];
-  const cells = sides.flatMap((side, sideIndex): Cell<ProfiledFunction>[] => {
+  const cells = sides.flatMap((side, sideIndex): ColumnDefinition<ProfiledFunction>[] => {
     const totalNs = sum(functions, ({ ns }) => ns[sideIndex]!);
     return [
       [side, ({ ns }) => formatValue(ns[sideIndex], "nanoseconds")],

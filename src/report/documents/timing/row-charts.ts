@@ -11,7 +11,7 @@ import { quadLogRatio, roundLogRatio } from "../../../shared/statistics/quads.js
 import type { Axis, ChartWithTable, ScatterPoint } from "../../chart.js";
 import { formatValue, plural } from "../../format.js";
 import { changeOf, changeText } from "./rows.js";
-import { tableOf, type Cell, type Table } from "../../table.js";
+import { tableOf, type ColumnDefinition, type Table } from "../../table.js";
 import { roundEnds, shareAxis } from "../../chart-axes.js";
 
 /** Share of a round's width over which its quads are spread. */
@@ -57,10 +57,12 @@ export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWith
       ],
       [
         ["Sample", ({ name }) => name],
-        ...SHOWN_QUANTILES.map((share): Cell<{ readonly values: readonly number[] }> => [
-          formatValue(share, "percent"),
-          ({ values }) => formatValue(quantile(values, share), "change"),
-        ]),
+        ...SHOWN_QUANTILES.map(
+          (share): ColumnDefinition<{ readonly values: readonly number[] }> => [
+            formatValue(share, "percent"),
+            ({ values }) => formatValue(quantile(values, share), "change"),
+          ],
+        ),
       ],
     ),
   };

@@ -1,7 +1,7 @@
 /**
  * The tables of a timing report, which compares benchmarks between a base and a head commit.
  *
- * A `Cell` defines a whole column: [title, function that formats a row's cell, alignment?, title in the terminal?].
+ * A `ColumnDefinition` defines a whole column: [title, function that formats a row's cell, alignment?, title in the terminal?].
  * The alignment is "text" (left) or "figure" (right). The terminal shows only columns that have a title for it.
  */
 import type { TimingRecord, Verdict } from "../../../records/timing/record.js";
@@ -13,7 +13,7 @@ import {
   asMarkedText,
   tableOf,
   wholeText,
-  type Cell,
+  type ColumnDefinition,
   type CellText,
   type MarkedText,
   type Table,
@@ -44,7 +44,7 @@ const timeText = ({ row }: Measured, side: "base" | "head"): string =>
  * - Detectable: the smallest change that this run could have detected.
  * - Floor: the smallest change that counts.
  */
-const COLUMNS: readonly Cell<Measured>[] = [
+const COLUMNS: readonly ColumnDefinition<Measured>[] = [
   ["Benchmark", ({ name }) => name],
   ["Base", (measured) => timeText(measured, "base")],
   ["Head", (measured) => timeText(measured, "head")],
@@ -62,7 +62,7 @@ const COLUMNS: readonly Cell<Measured>[] = [
 ];
 
 /** Columns by their titles, in this order. */
-export function cellsOf(...titles: readonly string[]): readonly Cell<Measured>[] {
+export function cellsOf(...titles: readonly string[]): readonly ColumnDefinition<Measured>[] {
   return titles.map((title) => COLUMNS.find(([name]) => name === title)!);
 }
 
@@ -117,7 +117,10 @@ function terminalFigures(rows: readonly Measured[]): string[] {
   return titles.filter((title) => title !== "95 % interval");
 }
 
-function columnWidth([title, formatCell]: Cell<Measured>, rows: readonly Measured[]): number {
+function columnWidth(
+  [title, formatCell]: ColumnDefinition<Measured>,
+  rows: readonly Measured[],
+): number {
   return rows.reduce(
     (widest, row, index) => Math.max(widest, asMarkedText(formatCell(row, index)).text.length),
     title.length,
@@ -210,7 +213,7 @@ export function factsTable(records: readonly TimingRecord[]): Table {
     [...(facts[0]?.keys() ?? [])],
     [
       ["Setting", (key) => key],
-      ...records.map(({ header }, index): Cell<string> => [
+      ...records.map(({ header }, index): ColumnDefinition<string> => [
         `${header.purpose} ${header.id}`,
         (key) => facts[index]!.get(key) ?? "–",
         "text",

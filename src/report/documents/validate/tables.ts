@@ -11,7 +11,7 @@ import {
   type ValidatedMeasure,
 } from "../../../records/validate/record.js";
 import { capitalised } from "../../../shared/capital.js";
-import { tableOf, type Cell, type Table } from "../../table.js";
+import { tableOf, type ColumnDefinition, type Table } from "../../table.js";
 import { CASE_KINDS, type Words } from "./words.js";
 
 const VERDICT_CELLS = {
@@ -24,7 +24,7 @@ const VERDICT_CELLS = {
 
 /** How many cases of each source have each verdict. */
 export function sourceTable(sourceIds: readonly string[], cases: readonly ValidatedCase[]): Table {
-  const countColumn = (verdict: ValidatedCase["verdict"]): Cell<string> => [
+  const countColumn = (verdict: ValidatedCase["verdict"]): ColumnDefinition<string> => [
     verdict === "shown" ? "Shown only" : capitalised(verdict),
     (id) =>
       String(cases.filter((each) => each.source === id && each.verdict === verdict).length || "–"),

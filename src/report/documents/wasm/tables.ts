@@ -21,7 +21,7 @@ import {
 } from "../../../records/wasm/record.js";
 import { formatBytes, formatCount, trimmed } from "../../../shared/units.js";
 import { formatRange, formatValue } from "../../format.js";
-import { tableOf, type Cell, type MarkedText, type Table } from "../../table.js";
+import { tableOf, type ColumnDefinition, type MarkedText, type Table } from "../../table.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { table, type Block } from "../../content.js";
 import { ratioCells } from "../../ratio-words.js";
@@ -52,7 +52,7 @@ export const timeText = (ns: number): string => formatValue(ns, "nanoseconds");
 
 const timeRange = (ends: Sampled["ci95"] | undefined): string => formatRange(ends, "nanoseconds");
 
-const KERNEL_COLUMN: Cell<{ readonly kernel: string }> = [
+const KERNEL_COLUMN: ColumnDefinition<{ readonly kernel: string }> = [
   "Kernel",
   (row) => row.kernel,
   "text",
@@ -68,7 +68,7 @@ export function startLabel({ arm: backend, variant }: Pick<WasmStart, "arm" | "v
 export function phasesTable(starts: readonly WasmStart[]): Table {
   const caption =
     "Start-up phases: median over processes, 95 % interval (BCa). The same 16 KiB batch is timed cold (First call) and warm (Steady)";
-  const phaseColumn = (name: WasmPhase): Cell<WasmStart> => {
+  const phaseColumn = (name: WasmPhase): ColumnDefinition<WasmStart> => {
     const text = ({ phases }: WasmStart): MarkedText => {
       const { median, ci95 } = phases.find(({ phase }) => phase === name)!;
       return { text: timeText(median), detail: ci95.includes(null) ? "" : ` (${timeRange(ci95)})` };

@@ -17,7 +17,7 @@ import {
 import type { Guess, Local } from "./values.js";
 import { heldVariables, zeroOf } from "./order.js";
 import { StepError, type Declaration } from "./source.js";
-import { block, mayEnd } from "./statements.js";
+import { block, canReachEnd } from "./statements.js";
 import { contains, makeNode, type Ast } from "./syntax.js";
 import {
   failedLocal,
@@ -140,7 +140,7 @@ function bodyText(frame: Frame, node: Ast, parameters: Map<string, Local>, prolo
   const inner = { ...frame, held };
   const withoutBraces = block(inner, node.body, parameters, prologue).slice(1, -1);
   const hasResult = frame.result !== "void" && frame.result !== UNKNOWN.type;
-  if (hasResult && mayEnd(node.body)) {
+  if (hasResult && canReachEnd(node.body)) {
     const text = `the function may end without a result; return ${shownType(frame.result!)} at its end`;
     const closingBrace = { range: { start: node.range.end - 1, end: 0 } };
     attempt(frame, () => frame.file.fail(closingBrace, text));

@@ -9,7 +9,7 @@
  * "Checked steps" are steps that are lowered with runtime checks (`frame.checksIndexes`).
  */
 import { meantName } from "../../../shared/check.js";
-import { INDEX, PLACE, type Argument, type Member } from "../vocabulary/shapes.js";
+import { INDEX, INDEX_PARAMETER, type Argument, type Member } from "../vocabulary/shapes.js";
 import { FOR_MEMBERS, adviceFor } from "./advice.js";
 import { checkedIndex, placeCode } from "./checks.js";
 import { convert, lowerEach, indexCode, isChanged, shapeOf, shownType, valueOf } from "./frame.js";
@@ -124,8 +124,8 @@ export function argumentsOf(
     const node = nodes[index];
     if (node === undefined) return { code: defaultCode ?? failUsage(), type };
     const value = valueOf(frame, node);
-    // PLACE is the name of a parameter that is an index into a list.
-    const isIndex = name === PLACE && type === "u32";
+    // INDEX_PARAMETER is the name of a parameter that is an index into a list.
+    const isIndex = name === INDEX_PARAMETER && type === "u32";
     const code = isIndex ? indexCode(frame, node, value) : convert(frame, node, value, type);
     return { code, type, acts: value.acts === true };
   });

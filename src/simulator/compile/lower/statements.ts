@@ -165,19 +165,22 @@ function returnStatement(frame: Frame, node: Ast): string {
   return `return ${frame.returned?.(frame, value) ?? codeAs(frame, value, frame.result!)};`;
 }
 
-/** The switches that have a case for each value of an enumeration. `switchStatement` adds them, for `mayEnd`. */
+/** The switches that have a case for each value of an enumeration. `switchStatement` adds them, for `canReachEnd`. */
 const exhaustiveSwitches = new WeakSet<Ast>();
 
 /** Whether control can reach the end of the statement. It must have been lowered already. */
-export function mayEnd(node: Ast): boolean {
+export function canReachEnd(node: Ast): boolean {
   // A missing condition, as in `for (;;)`, counts as true.
   const isAlwaysTrue = (node.condition as Ast | null) === null || node.condition?.kind === "True";
   switch (node.kind) {
     case "Block":
     case "SwitchCase":
-      return node.statements.every(mayEnd);
+      return node.statements.every(canReachEnd);
     case "If":
-      return mayEnd(node.ifTrue) || (node.ifFalse === null ? !isAlwaysTrue : mayEnd(node.ifFalse));
+      return (
+        canReachEnd(node.ifTrue) ||
+        (node.ifFalse === null ? !isAlwaysTrue : canReachEnd(node.ifFalse))
+      );
     case "While":
     case "For":
       return !isAlwaysTrue || breaks(node.body);
@@ -185,11 +188,11 @@ export function mayEnd(node: Ast): boolean {
       if (breaks(node.body)) return true;
       if (isAlwaysTrue) return false;
       // The loop can end if control reaches its condition.
-      return mayEnd(node.body) || contains(node, ({ kind }) => kind === "Continue");
+      return canReachEnd(node.body) || contains(node, ({ kind }) => kind === "Continue");
     case "Switch": {
       const coversAllValues =
         exhaustiveSwitches.has(node) || node.cases.some(({ label }) => label === null);
-      return !coversAllValues || mayEnd(node.cases.at(-1)!) || node.cases.some(breaks);
+      return !coversAllValues || canReachEnd(node.cases.at(-1)!) || node.cases.some(breaks);
     }
     default:
       return !["Return", "Break", "Continue", "ThrowStatement", "LabeledStatement"].includes(

@@ -7,7 +7,7 @@
  */
 import { HEADER_WORDS, STARTED_AT, type Layout } from "../../../protocols/model-layout.js";
 import {
-  hasLength,
+  containsBoundedList,
   type NumberType,
   type RecordType,
   type Slot,
@@ -117,7 +117,7 @@ function addSending(draft: Draft, letter: Letter, shape: string, transport: Tran
   const slots = namedSlots(letter.type);
   const members = slots.map(({ name, type, isView }) => {
     // A "view" overlays an earlier member, as in a union.
-    const isOptional = isView || (type.sort !== "number" && !hasLength(type));
+    const isOptional = isView || (type.sort !== "number" && !containsBoundedList(type));
     return { name, type: nameOf(draft, type), isOptional };
   });
   const bytes = wireBytesCode(draft, slots);

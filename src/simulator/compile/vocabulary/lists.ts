@@ -11,7 +11,7 @@
  * A fixed-length list can only be searched and reordered. A bounded list can also grow up to its capacity, and shrink.
  * It is stored as a length word followed by its entries. Unused entries are zero, so equal lists have equal bytes.
  */
-import { NONE, PLACE, method, portableType, withoutNull } from "./shapes.js";
+import { NONE, INDEX_PARAMETER, method, portableType, withoutNull } from "./shapes.js";
 import type { Member, Shape, Vocabulary } from "./shapes.js";
 
 /** Code fragments that describe a list. In them, the variable `list` is the list's address. */
@@ -229,14 +229,14 @@ function addMethods(
   // full.
   const pushThenSwapDown = joinCode(
     `const end = ${functionName("push")}(c$, list, value);`,
-    `for (let j = end; j > 1 && j - 1 > ${PLACE}; j--)`,
+    `for (let j = end; j > 1 && j - 1 > ${INDEX_PARAMETER}; j--)`,
     `${functionName("swap")}(c$, list, j - 1, j - 2);`,
     "return end;",
   );
   const push = define("push", "u32", `${lengthen} ${put("n", "value")} return n + 1;`, value);
   return {
     push: { ...push, ...(isComposite(entry) && { grows }) },
-    insert: define("insert", "u32", pushThenSwapDown, `${PLACE} u32`, value),
+    insert: define("insert", "u32", pushThenSwapDown, `${INDEX_PARAMETER} u32`, value),
     unshift: method("u32", `${functionName("insert")}(c$, %0, 0, %1)`, value),
     isFull: method("bool", `(${length.replace("list", "%0")} >= ${capacity})`),
   };
@@ -257,16 +257,16 @@ function removeMethods(
     "n u32",
   );
   // `removeAt` moves the later entries one place towards the front, and shortens the list by one.
-  const bytesAfterRemoved = `$mul32(${length} - ${PLACE} - 1, ${entryBytes})`;
+  const bytesAfterRemoved = `$mul32(${length} - ${INDEX_PARAMETER} - 1, ${entryBytes})`;
   const closeGap = joinCode(
-    `if (${PLACE} >= ${length}) return false;`,
-    `$copy(${address(PLACE)}, ${address(`${PLACE} + 1`)}, ${bytesAfterRemoved});`,
+    `if (${INDEX_PARAMETER} >= ${length}) return false;`,
+    `$copy(${address(INDEX_PARAMETER)}, ${address(`${INDEX_PARAMETER} + 1`)}, ${bytesAfterRemoved});`,
     `${functionName("shorten")}(c$, list, ${length} - 1);`,
     "return true;",
   );
-  const removeAt = define("removeAt", "bool", closeGap, `${PLACE} u32`);
+  const removeAt = define("removeAt", "bool", closeGap, `${INDEX_PARAMETER} u32`);
   reportMoves("shorten", [`$min_u32(n, ${length})`, length]);
-  reportMoves("removeAt", [`$min_u32(${PLACE}, ${length})`, length]);
+  reportMoves("removeAt", [`$min_u32(${INDEX_PARAMETER}, ${length})`, length]);
   /**
    * A method that removes the entry at `index` and returns it, or null if the list is empty. It returns nothing if the
    * entry type cannot be null, or is composite: the removal overwrites the memory of such an entry.

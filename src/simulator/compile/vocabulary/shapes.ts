@@ -140,7 +140,7 @@ export interface Vocabulary {
 /** The member that stands for `list[i]`. */
 export const INDEX = "[index: number]";
 /** A u32 parameter with this name is an index into a list. It also accepts an i32, such as the result of `indexOf`. */
-export const PLACE = "index";
+export const INDEX_PARAMETER = "index";
 /** Code for null, in every type that is not an address. */
 export const NONE = "(0xffffffff as u32)";
 /** The types that portable code has too. All others become u32. */

@@ -3,7 +3,7 @@
  * host: the TypeScript code that drives the runtime. The effects are in src/shared/fault-kinds.ts.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
-import { amount as numberInOwnUnit } from "../../network/duration.js";
+import { numberInOwnUnit } from "../../network/duration.js";
 import type { Duration, Outage } from "../../network/network.js";
 import { EFFECTS, type Effect } from "../../settings/faults.js";
 

@@ -16,7 +16,7 @@ import {
   outagesAt,
   pausedUntil,
   pauseTicksMax,
-  pausingOutages,
+  impairingOutages,
   planEnvironment,
   ticksOf,
   waitTicksMax,
@@ -217,7 +217,7 @@ describe("ticks 0 to 19", () => {
   it("have pauses, of which the first to end counts", () => {
     const pauses = [pause({ from: 1, until: 7 }), pause({ from: 3, until: 5, every: 10 })];
     const plan = planOf({ outages: [outage({ from: 0, until: 2 }), ...pauses] });
-    expect(pausingOutages(plan)).toBe(0b110);
+    expect(impairingOutages(plan)).toBe(0b110);
     expect(byTick((tick) => outagesAt(plan, "pause", tick))).toBe("02266220000004400000");
     expect(byTick((tick) => pausedUntil(plan, tick))).toBe("0775577000000ff00000");
   });

@@ -3,7 +3,7 @@ import { InputError } from "../../../shared/errors.js";
 import { mulHigh } from "../../../shared/kernels/memory.js";
 import { threefry } from "../../../shared/kernels/random.js";
 import { batchOf } from "../../network/batches.js";
-import { amount } from "../../network/duration.js";
+import { numberInOwnUnit } from "../../network/duration.js";
 import type { Network, Outage, Topology } from "../../network/network.js";
 import { zoneSizes } from "../../network/zones.js";
 import { has } from "./effects.js";
@@ -74,7 +74,7 @@ function ineligibleAtStart(
   const hitNodes = new Set<number>();
   environment?.outages.forEach((outage, index) => {
     const { from, nodes: selector, batches } = outage;
-    const beginsLater = amount(from) > 0;
+    const beginsLater = numberInOwnUnit(from) > 0;
     if (beginsLater || !isAvoided(outage)) return;
     // A rolling restart, which has `batches`, hits only its first batch at the start.
     const hitAtStart =

@@ -15,7 +15,7 @@ import { InputError } from "../../../shared/errors.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { layOut, type FieldSpec, type PlacedField } from "../../../shared/memory/layout.js";
 import type { ProtocolSettings } from "../../../protocols/protocol.js";
-import { bitFields, bitMachine } from "../bits/bit-plan.js";
+import { bitFields, bitWorkingFields } from "../bits/bit-plan.js";
 import { delayTables, type DelayTables } from "../environment/delays.js";
 import {
   pauseTicksMax,
@@ -80,7 +80,7 @@ export function placeTrial(settings: TrialSettings, environment: EnvironmentPlan
 
   const [controlBlock, ...machine] =
     path === "bits"
-      ? bitMachine(nodes, workers, fanout)
+      ? bitWorkingFields(nodes, workers, fanout)
       : tickMachine(settings, { ...sharding, fanout, windowTicks, messageFields: messages.fields });
   const layout = layOut([controlBlock!, ...modelFields, ...surroundings, ...machine]);
   const fields = fieldsByName(layout.fields, protocol.id);

@@ -125,7 +125,7 @@ export class Cells implements Question {
    * Begins a shard's part of a sample: resets the shard's row, and tells the worker to accumulate there.
    * @param context the byte address of the worker's settings, where the protocol's code looks up its row
    */
-  open(context: number, shard: number, parity: number): void {
+  beginShard(context: number, shard: number, parity: number): void {
     const rowStart = this.#shardRowStart(parity, shard);
     this.#run.doubles.set(this.#neutralRow, rowStart);
     this.#run.words[(context >>> 2) + CONTEXT.CELLS_AT] = DOUBLE_BYTES * rowStart;
@@ -141,7 +141,7 @@ export class Cells implements Question {
    * @param isInitial true for the sample before the first tick
    * @returns the number of "covered" nodes: those that have what the protocol spreads
    */
-  close(parity: number, isInitial: boolean): number {
+  finishSample(parity: number, isInitial: boolean): number {
     const run = this.#run;
     this.#computeGatheredCells(parity);
     const rows = this.#shardRows[parity]!;
@@ -240,7 +240,7 @@ export class Cells implements Question {
     const values = this.#measures.derive(cells, this.#initialCells, this.#settings);
     this.#addToSeries(values);
     this.values = values;
-    // The protocol's `open` says how much is unanswered. NaN, as when no node is up, counts as answered.
+    // The protocol's `beginShard` says how much is unanswered. NaN, as when no node is up, counts as answered.
     this.unanswered = this.#measures.open?.(values, this.#faults) || 0;
   }
 

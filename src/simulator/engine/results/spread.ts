@@ -35,7 +35,7 @@ export class OutageTicks {
   }
 
   /** Advances to the step that ends before the tick `end`, and sets `first` and `last` for it. */
-  pass(end: number): void {
+  advanceTo(end: number): void {
     this.first = this.last = undefined;
     for (; this.#next < end; this.#next = nextChange(this.#environment, this.#next)) {
       this.first ??= this.#next;

@@ -273,7 +273,7 @@ it("combines the cells of all shards, and keeps those of the start", () => {
   const context = run.at("contexts");
   const fill = (parity: number, rows: readonly number[][]): void => {
     rows.forEach((row, shard) => {
-      all.open(context, shard, parity);
+      all.beginShard(context, shard, parity);
       const at = run.words[context / 4 + CONTEXT.CELLS_AT]! / 8;
       expect([...run.doubles.subarray(at, at + 3)]).toEqual([0, Infinity, -Infinity]);
       run.doubles.set(row, at);
@@ -293,7 +293,7 @@ it("combines the cells of all shards, and keeps those of the start", () => {
     [20, 3, 2],
     [40, 4, 3],
   ]);
-  expect([all.close(1, true), all.close(0, false)]).toEqual([9, 3]);
+  expect([all.finishSample(1, true), all.finishSample(0, false)]).toEqual([9, 3]);
   expect(kept()).toEqual([0, 7, 3, 9, 70, 2, 3, 0]);
   expect(run.series.measures).toEqual({ grown: [0, 63] });
   fill(0, [[0, 0, 0]]);

@@ -101,7 +101,7 @@ export class Totals {
     };
     run.note(time, informedNodes, gained, counts);
     if (isEventClock) {
-      this.outages.pass(time);
+      this.outages.advanceTo(time);
       this.spread.note(step, before, gained, this.#reportedTick);
     }
     this.rounds = isEventClock ? time / plan.clock.periodTicks : time;

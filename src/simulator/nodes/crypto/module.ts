@@ -79,7 +79,7 @@ let privateKeyPrototype: KeyObject | undefined;
  * reproducible. The caller applies the patch for the length of a trial.
  * @returns the prototype of private keys, and the methods to replace on it
  */
-export function privateKeys(): readonly [object, object] {
+export function privateKeyExportPatch(): readonly [object, object] {
   // Get the prototype from a dummy key: an all-zero Ed25519 key in PKCS #8.
   const dummyKey = Buffer.from(`302e020100300506032b657004220420${"00".repeat(32)}`, "hex");
   const prototype = (privateKeyPrototype ??= Object.getPrototypeOf(

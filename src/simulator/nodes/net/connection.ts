@@ -226,7 +226,7 @@ export class Connection {
   }
 
   /** Handles a packet from the peer. */
-  take(packet: Packet): void {
+  receive(packet: Packet): void {
     const { kind } = packet;
     if (kind === PACKET.reset) return this.#receiveReset();
     const isRepeatedHandshake =
@@ -398,7 +398,7 @@ export class Connection {
   #flushLater(): void {
     if (this.#isFlushQueued) return;
     this.#isFlushQueued = true;
-    running().atLast(() => {
+    running().atEndOfTurn(() => {
       this.#isFlushQueued = false;
       this.#flush();
       this.#pollLater();
@@ -462,7 +462,7 @@ export function receiveSegment(packet: Packet): void {
   const { kind, peer, fromPort, toPort } = packet;
   const endpointId = otherEndpointId(packet.end);
   const connection = tables().connections.get(endpointId);
-  if (connection !== undefined) return connection.take(packet);
+  if (connection !== undefined) return connection.receive(packet);
   const listener = kind === PACKET.open ? listeners().get(toPort) : undefined;
   if (listener !== undefined && isReachable(listener.address, peer))
     return void new Connection(peer, endpointId, toPort, fromPort);

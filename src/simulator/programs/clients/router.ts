@@ -41,11 +41,11 @@ export class Router {
     const { src, dest, body } = parseExact(line.toString()) as Message;
     const service = this.#services.get(dest)!;
     const reply = { ...service(src, body), in_reply_to: body["msg_id"] };
-    this.take(JSON.stringify({ src: dest, dest: src, body: reply }));
+    this.route(JSON.stringify({ src: dest, dest: src, body: reply }));
   };
 
   /** Routes a line that the running node has printed. */
-  readonly take = (line: string): void => {
+  readonly route = (line: string): void => {
     const loop = running();
     const hasDied = loop.failure !== undefined;
     if (hasDied) return;

@@ -18,10 +18,10 @@ import { leadingCurve, withNotes, type CourseChart } from "../questions/over-tim
 import { spreadsNothing, type Run } from "../runs.js";
 import { sweepsOf } from "../lines/sweeps.js";
 import { pairsOf } from "./pairs.js";
-import { answerNames, cellText, meanOf, textOf, valueOf } from "../values.js";
+import { answerNames, cellText, meanOf, definitionOf, valueOf } from "../values.js";
 import { alternativesOf, comparedNames, isSameMeasure, isSameWork } from "./conditions.js";
 import { axisOf, headOf } from "../../../measure-words.js";
-import { tableOf, type Cell } from "../../../table.js";
+import { tableOf, type ColumnDefinition } from "../../../table.js";
 import type { Pair } from "../tables/comparison.js";
 import { costChart, POINTS_MIN } from "../charts/plane.js";
 
@@ -141,7 +141,7 @@ function pairRowsChart(pairs: readonly Pair[], name: string): ChartWithTable {
     changed.every((run) => protocolOf(run) === protocolOf(firstChanged));
   const baselineLabel = comparesTwoProtocols ? protocolOf(firstBaseline) : "compared with";
   const changedLabel = comparesTwoProtocols ? protocolOf(firstChanged) : "this run";
-  const betterSide = textOf(firstChanged.record, name).better === "higher" ? "right" : "left";
+  const betterSide = definitionOf(firstChanged.record, name).better === "higher" ? "right" : "left";
   return dotsChart(
     name,
     `Further ${betterSide} is better. The table below explains missing marks.`,
@@ -192,7 +192,7 @@ function dotsChart(
   reference?: DotsModel["reference"],
 ): ChartWithTable {
   const { runs } = series[0]!;
-  const measure = textOf(runs[0]!.record, name);
+  const measure = definitionOf(runs[0]!.record, name);
   const title = headOf(measure);
   const dotOf = (run: Run): readonly [mean: number, low: number, high: number] | null => {
     const value = valueOf(run, name);
@@ -210,7 +210,7 @@ function dotsChart(
   const x = fittingAxis(label, format, reference ? [...xValues, reference.at] : xValues);
   const rows = runs.map((run) => run.label);
   const model: DotsModel = { id: "answer", title, summary, kind: "dots", rows, x, series: plotted };
-  const seriesColumns = series.map((each): Cell<string> => [
+  const seriesColumns = series.map((each): ColumnDefinition<string> => [
     each.label ?? title,
     (_, rowIndex) => cellText(each.runs[rowIndex]!, name),
   ]);
@@ -232,7 +232,7 @@ function curvesChart(runs: readonly Run[]): ChartWithTable | undefined {
   const areJudgedBySpreadTime = sameClock.every((run) => {
     const name = mainMeasureOf(run);
     // The times to coverage have names like timeTo99. A model's own condition may have such a name too.
-    return name.startsWith("timeTo") && textOf(run.record, name).condition === undefined;
+    return name.startsWith("timeTo") && definitionOf(run.record, name).condition === undefined;
   });
   if (areJudgedBySpreadTime) return coverageChart(sameClock, clock);
   // "allKnow" is the time until all nodes know of a crash.

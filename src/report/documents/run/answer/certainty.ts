@@ -10,7 +10,7 @@ import { listInWords } from "../../../../shared/words.js";
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import type { Fact } from "../../../facts.js";
 import { isSure } from "../../../ratio-words.js";
-import { meanOf, textOf, valueOf, type Measured } from "../values.js";
+import { meanOf, definitionOf, valueOf, type Measured } from "../values.js";
 
 export interface Answer<T = Measured> {
   /** The headline: one fact. */
@@ -48,7 +48,7 @@ export function areApart(a: Measured, b: Measured, name: string): boolean {
   const both = [knownSummary(a, name), knownSummary(b, name)] as const;
   // A share of 0 or 1 is an integer too, but it does not vary in steps of 1.
   const areConstantCounts =
-    both.every(isConstantInteger) && textOf(a.record, name).unit !== "share";
+    both.every(isConstantInteger) && definitionOf(a.record, name).unit !== "share";
   if (!areConstantCounts) return meansDiffer(...both);
   return Math.abs(one - other) > integerChanceMargin(both[0].count, both[1].count);
 }

@@ -4,7 +4,15 @@ import { trimmed } from "../../../../shared/units.js";
 import { listInWords } from "../../../../shared/words.js";
 import type { Fact } from "../../../facts.js";
 import { labelOf } from "../../../measure-words.js";
-import { isCost, isFault, lacks, meanOf, textOf, valueText, type Measured } from "../values.js";
+import {
+  isCost,
+  isFaultMeasure,
+  lacks,
+  meanOf,
+  definitionOf,
+  valueText,
+  type Measured,
+} from "../values.js";
 import { knownSummary, moreTrials, type Answer, type Effect } from "./certainty.js";
 import { comparedFacts, isCutShort, tileNames, unseenRate, verdictOf } from "./run-facts.js";
 import { exceptionOf, hidesResidue, isTooShort, lackText, LATE, statementOf } from "./statement.js";
@@ -131,7 +139,7 @@ function headlineMeasure(
   if (isResidueHidden && provenNames.includes("residue")) return "residue";
   // Next, a rise in the protocol's mistakes, such as false alarms.
   const worsenedMistake = provenNames.find(
-    (name) => isFault(last, name) && verdictOf(first, last, name) === "worse",
+    (name) => isFaultMeasure(last, name) && verdictOf(first, last, name) === "worse",
   );
   if (worsenedMistake !== undefined) return worsenedMistake;
   // The main measure keeps the headline if it changes direction, or may have changed a lot without proof.
@@ -165,7 +173,7 @@ function describeChange<T extends Measured>(
   const { runs, cause, setting = cause, nameOf } = change;
   const first = runs[0]!;
   const last = runs.at(-1)!;
-  const label = `the ${labelOf(textOf(last.record, name))}`;
+  const label = `the ${labelOf(definitionOf(last.record, name))}`;
   const before = knownSummary(first, name);
   const after = knownSummary(last, name);
   const isSingleTrial = runs.some((run) => knownSummary(run, name).count < 2);
@@ -219,7 +227,7 @@ function effectOf<T extends Measured>(
   { runs, cause }: Change<T>,
   name: string,
 ): Effect | undefined {
-  const measure = textOf(runs.at(-1)!.record, name);
+  const measure = definitionOf(runs.at(-1)!.record, name);
   const a = meanOf(runs[0]!, name)!;
   const b = meanOf(runs.at(-1)!, name)!;
   return measure.unit !== "share" && a > 0 && b > 0 ? { cause, measure, ratio: b / a } : undefined;

@@ -8,7 +8,7 @@ import {
 } from "../../../chart.js";
 import { axisOf, unitText } from "../../../measure-words.js";
 import type { Run } from "../runs.js";
-import { textOf } from "../values.js";
+import { definitionOf } from "../values.js";
 
 /** A coverage curve is circled where it reaches this share of the nodes. */
 const NEARLY_ALL = 0.99;
@@ -30,7 +30,7 @@ export function withAnswerMarks(
 export function goalLines(model: ChartModel, runs: readonly Run[]): GoalLine[] {
   const lines = runs.flatMap(({ record, goals }) =>
     goals.flatMap(({ measure: name, of: statistic, limit }): GoalLine[] => {
-      const measure = textOf(record, name);
+      const measure = definitionOf(record, name);
       const axis = axisLabelled(model, axisOf(measure).label);
       if (axis === undefined) return [];
       // A goal may limit another statistic of the trials than their mean: "goal (p99): 5 s".

@@ -9,12 +9,12 @@ import { labelOf } from "../../../measure-words.js";
 import {
   absenceOf,
   isCost,
-  isFault,
+  isFaultMeasure,
   isFlawless,
   lacks,
   meanOf,
   phraseOf,
-  textOf,
+  definitionOf,
   valueOf,
   valueText,
   type Measured,
@@ -38,7 +38,7 @@ import { exceptionOf, isTooShort, lackText, statementOf } from "./statement.js";
  */
 export function scoreOf(run: Measured, name: string): number {
   const value = valueOf(run, name);
-  const { better } = textOf(run.record, name);
+  const { better } = definitionOf(run.record, name);
   if (value === undefined || lacks(run, name)) return Infinity;
   // A value may be missing because its event was needless, such as an election while the leader lives. That scores 0.
   if (value.mean === null && absenceOf(run, name) !== "needless") return Infinity;
@@ -82,7 +82,7 @@ export function leastFaultyPool<T extends Measured>(
   names: readonly string[],
 ): Pool<T> {
   const first = runs[0]!;
-  const faults = names.filter((name) => isFault(first, name));
+  const faults = names.filter((name) => isFaultMeasure(first, name));
   const leastFaultyRuns = faults.map((fault) => rankedBy(runs, fault)[0]);
   const pool = runs.filter((run) =>
     faults.every((fault, at) => !hasMoreFaults(run, leastFaultyRuns[at] ?? run, fault)),
@@ -96,7 +96,7 @@ export function leastFaultyPool<T extends Measured>(
   const deciding = faults.find((fault) => runs.some((run) => !isFlawless(run, fault)))!;
   const isClean = absentFaults.includes(deciding);
   // `none` is a fault measure's wording for having no faults, such as "without a false alarm".
-  const words = isClean ? textOf(first.record, deciding).none! : "with the fewest faults";
+  const words = isClean ? definitionOf(first.record, deciding).none! : "with the fewest faults";
   return { pool, words: ` ${words}`, isClean, rest };
 }
 
@@ -172,7 +172,7 @@ function winnerClaim(
 
   const [bestWord, betterWord] = superlative(best, main);
   // Unlike "fastest" and "cheapest", "best" does not say what is measured.
-  const onMeasure = bestWord === "best" ? ` on ${labelOf(textOf(best.record, main))}` : "";
+  const onMeasure = bestWord === "best" ? ` on ${labelOf(definitionOf(best.record, main))}` : "";
   const count = plural(pool.length, noun);
   // "the fastest of 4 runs", or "the fastest of the 3 runs without a false alarm"
   const rankText =
@@ -230,7 +230,7 @@ export function listAnswer<T extends Measured>(
 
 /** "fastest" and "faster", for the run that is best in a measure. */
 export function superlative(run: Measured, name: string): readonly [most: string, more: string] {
-  const measure = textOf(run.record, name);
+  const measure = definitionOf(run.record, name);
   if (isCost(measure)) return ["cheapest", "cheaper"];
   const isTime =
     (measure.unit === "ms" || measure.unit === "rounds") && measure.better !== "higher";
@@ -245,7 +245,7 @@ function tieNote(best: Measured, tied: readonly Measured[], name: string): strin
   const labels = firstInWords([best, ...tied].map(({ label }) => label));
   const differing = tied.find((run) => meanOf(run, name) !== meanOf(best, name));
   if (differing === undefined)
-    return [`${labels} have the same ${labelOf(textOf(best.record, name))}`];
+    return [`${labels} have the same ${labelOf(definitionOf(best.record, name))}`];
   const advice = moreTrials(knownSummary(best, name), knownSummary(differing, name));
   return [`${labels} may differ by chance: ${advice}`];
 }
@@ -276,13 +276,13 @@ function faultyNote(
     (run) => scoreOf(run, main) < scoreOf(best, main) && areApart(run, best, main),
   );
   const fault = names.find(
-    (name) => isFault(best, name) && ahead.some((run) => hasMoreFaults(run, best, name)),
+    (name) => isFaultMeasure(best, name) && ahead.some((run) => hasMoreFaults(run, best, name)),
   );
   if (fault === undefined) return [];
   const faultier = ahead.filter((run) => hasMoreFaults(run, best, fault));
   const [named] = rankedBy(faultier, fault);
   if (named === undefined) return [];
-  const label = labelOf(textOf(best.record, fault));
+  const label = labelOf(definitionOf(best.record, fault));
   const [, betterWord] = superlative(named, main);
   return [
     `${named.label} is ${betterWord} (${valueText(named, main)}), but worse on ${label} (${valueText(named, fault)})`,
@@ -291,5 +291,5 @@ function faultyNote(
 
 /** The name of a run's first measure of cost, or else of its first measure. */
 export function costName(run: Measured, names: readonly string[]): string {
-  return names.find((name) => isCost(textOf(run.record, name))) ?? names[0]!;
+  return names.find((name) => isCost(definitionOf(run.record, name))) ?? names[0]!;
 }

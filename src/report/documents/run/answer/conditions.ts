@@ -4,7 +4,7 @@
  */
 import { listInWords } from "../../../../shared/words.js";
 import { measureKey } from "../questions/wording.js";
-import { answerNames, meanOf, textOf, valueOf, type Measured } from "../values.js";
+import { answerNames, meanOf, definitionOf, valueOf, type Measured } from "../values.js";
 
 /** Network settings that describe the conditions a protocol faces, as opposed to choices that its operator makes. */
 const CONDITION_SETTINGS = [
@@ -104,7 +104,7 @@ export function comparedNames(runs: readonly Measured[], names: readonly string[
   const compared = names.flatMap((name) => {
     const hasRate = runs.every((run) => valueOf(run, "bytesPerNodeSecond") !== undefined);
     if (name === "bytesPerNode" && hasRate) return ["bytesPerNodeSecond"];
-    const isTotal = textOf(runs[0]!.record, name).total === true;
+    const isTotal = definitionOf(runs[0]!.record, name).total === true;
     return isTotal ? [] : [name];
   });
   return [...new Set(compared)];

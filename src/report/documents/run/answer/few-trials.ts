@@ -3,7 +3,7 @@ import { UNANIMOUS_TRIALS_MIN } from "../../../../simulator/metrics/goal-statist
 import { unseenChance } from "../../../../simulator/metrics/intervals.js";
 import { formatValue } from "../../../format.js";
 import { headOf } from "../../../measure-words.js";
-import { answerNames, cellText, textOf, valueOf, type Measured } from "../values.js";
+import { answerNames, cellText, definitionOf, valueOf, type Measured } from "../values.js";
 
 export function fewTrialsNotes(run: Measured): string[] {
   const trials = run.trials.length;
@@ -37,9 +37,9 @@ function equalNote(run: Measured, trials: number): string {
     const [low, high] = ci95;
     const isSameInAllTrials = count === trials && low === high;
     // Hourly rates of zero are already reported with an upper bound.
-    return isSameInAllTrials && textOf(run.record, each).unit !== "per hour";
+    return isSameInAllTrials && definitionOf(run.record, each).unit !== "per hour";
   });
   if (name === undefined) return "";
-  const title = headOf(textOf(run.record, name));
+  const title = headOf(definitionOf(run.record, name));
   return `${title}: all ${trials} trials have the same value, but up to ${percent(unseenChance(trials))} of further trials may differ`;
 }

@@ -2,7 +2,7 @@
 import { lateEvents } from "../../../../records/run/trial-end.js";
 import { headOf } from "../../../measure-words.js";
 import type { Run } from "../runs.js";
-import { lacks, textOf, timeText, type Limit, type Measured } from "../values.js";
+import { lacks, definitionOf, timeText, type Limit, type Measured } from "../values.js";
 import { isCut } from "./statement.js";
 
 /** "the trials end after 60 s, before the event “node 5 down” at 100 s"; "" without such an event. */
@@ -44,7 +44,7 @@ export function limitNotes<T extends Measured>(
   }
   if (lacking.length > 0 && lacking.length < runs.length) {
     const example = lacking[0]!;
-    const mainMeasure = textOf(example.record, measuresOf(example)[0]!);
+    const mainMeasure = definitionOf(example.record, measuresOf(example)[0]!);
     notes.push(`${headOf(mainMeasure)}: not reached in trials with ${nameOf(lacking)}`);
   }
   return notes;

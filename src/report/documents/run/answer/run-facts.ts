@@ -1,6 +1,6 @@
 /**
  * Turns a run's measures into facts, optionally compared with another run. A fact is a key figure below the report's
- * headline, which a page shows as a tile. Functions take a measure's `name`, and `textOf` looks up its definition.
+ * headline, which a page shows as a tile. Functions take a measure's `name`, and `definitionOf` looks up its definition.
  */
 import type { GoalRecord } from "../../../../records/run/record.js";
 import { sum } from "../../../../shared/statistics/sum.js";
@@ -13,14 +13,14 @@ import { headOf } from "../../../measure-words.js";
 import {
   absenceOf,
   atOnceText,
-  isFault,
+  isFaultMeasure,
   isFlawless,
   isLeast,
   isUnprobed,
   lacks,
   meanOf,
   missingText,
-  textOf,
+  definitionOf,
   unfinishedText,
   valueOf,
   type Measured,
@@ -40,7 +40,7 @@ export function hoursOf(run: Measured): number {
 
 /** The 95 % upper bound on the hourly rate of an event that never occurred (the rule of three). */
 export function unseenRate(run: Measured, name: string): number | undefined {
-  const isUnseen = textOf(run.record, name).unit === "per hour" && meanOf(run, name) === 0;
+  const isUnseen = definitionOf(run.record, name).unit === "per hour" && meanOf(run, name) === 0;
   // When three events are expected, the chance to see none is 5 %.
   return isUnseen && hoursOf(run) > 0 ? 3 / hoursOf(run) : undefined;
 }
@@ -51,17 +51,17 @@ export function isCutShort(run: Measured, name: string): boolean {
   if (run.limit === undefined) return false;
   // `lacks` means that some trial never reached a value that it should have.
   if (lacks(run, name)) return true;
-  // A fault measure (`isFault`) counts mishaps, such as false alarms. It is flawless if there were none, and then
+  // A fault measure (`isFaultMeasure`) counts mishaps, such as false alarms. It is flawless if there were none, and then
   // counts as final.
   if (isFlawless(run, name)) return false;
   // The time at which a user's condition first held cannot change later.
-  if (textOf(run.record, name).condition?.part === "first") return false;
+  if (definitionOf(run.record, name).condition?.part === "first") return false;
   // In a run that should have ended by itself, the only other final values are the times to a coverage level.
   if (run.record.scenario.endless !== true) return !name.startsWith("timeTo");
   // In a run of fixed duration, work that is still unfinished when a short trial ends looks like a fault.
-  const isRate = textOf(run.record, name).unit === "per hour";
+  const isRate = definitionOf(run.record, name).unit === "per hour";
   const isLimitTooLow = run.limit.tryMaxRounds !== undefined;
-  return isFault(run, name) && !isRate && isLimitTooLow;
+  return isFaultMeasure(run, name) && !isRate && isLimitTooLow;
 }
 
 /** A measure's mean and interval as a tile shows them, or the reason why there is no value. */
@@ -77,7 +77,7 @@ function readingOf(run: Measured, name: string): Reading {
       : { value: null, missing: missingText(run, name) };
   }
   const rateCeiling = unseenRate(run, name);
-  const isShare = textOf(run.record, name).unit === "share";
+  const isShare = definitionOf(run.record, name).unit === "share";
   // `isLeast` marks a mean that is shown as "at least": it is only a lower bound, and so has no interval.
   return {
     value: value.mean,
@@ -90,7 +90,7 @@ function readingOf(run: Measured, name: string): Reading {
 }
 
 export function factOf(run: Measured, name: string): Fact {
-  const measure = textOf(run.record, name);
+  const measure = definitionOf(run.record, name);
   return {
     name: headOf(measure),
     measure: name,
@@ -104,7 +104,7 @@ export function factOf(run: Measured, name: string): Fact {
 function noteOf(run: Measured, name: string): Fact["note"] {
   // Some events need not happen, such as an election while the leader is alive. `otherwise` is the phrase for that.
   const isNeedless = meanOf(run, name) === null && absenceOf(run, name) === "needless";
-  if (isNeedless) return textOf(run.record, name).otherwise;
+  if (isNeedless) return definitionOf(run.record, name).otherwise;
   // For a condition that took no time to hold: "holds from the start".
   const atOnce = atOnceText(run, name);
   if (atOnce !== "") return `holds ${atOnce}`;
@@ -114,7 +114,7 @@ function noteOf(run: Measured, name: string): Fact["note"] {
 
 /** How a measure of `run` compares with that of `base`. Undefined if there is nothing to compare. */
 export function verdictOf(base: Measured, run: Measured, name: string): Verdict | undefined {
-  const { better } = textOf(run.record, name);
+  const { better } = definitionOf(run.record, name);
   const baseMean = meanOf(base, name);
   const runMean = meanOf(run, name);
   if (baseMean === null && runMean === null) return undefined;
@@ -131,7 +131,8 @@ export function verdictOf(base: Measured, run: Measured, name: string): Verdict 
     (runMean <= baseMean && isUnprobed(run, name));
   if (isFasterOneLowerBound) return "undecided";
   // The cost of an unfinished trial does not tell which run is cheaper.
-  if (!isFault(run, name) && [base, run].some((each) => isCutShort(each, name))) return undefined;
+  if (!isFaultMeasure(run, name) && [base, run].some((each) => isCutShort(each, name)))
+    return undefined;
   if (baseMean === runMean) {
     const trialsVary = Boolean(valueOf(run, name)!.stddev || valueOf(base, name)!.stddev);
     return trialsVary ? "undecided" : "same";
@@ -213,7 +214,7 @@ function mostImportant(runs: readonly Measured[], names: readonly string[]): str
   // Lower ranks are kept first: the headline, faults that occurred, other measures, faults that did not occur.
   const rank = (name: string): number => {
     if (name === names[0]) return 0;
-    if (!isFault(runs[0]!, name)) return 2;
+    if (!isFaultMeasure(runs[0]!, name)) return 2;
     return runs.every((run) => isFlawless(run, name)) ? 3 : 1;
   };
   const kept = names.toSorted((a, b) => rank(a) - rank(b)).slice(0, FACTS_MAX);
@@ -285,7 +286,7 @@ function tileVerdict(base: Measured, run: Measured, name: string): Verdict | und
     isLeast(unfinished, name) &&
     lacks(unfinished, name) &&
     !lacks(other, name) &&
-    textOf(run.record, name).better === "lower" &&
+    definitionOf(run.record, name).better === "lower" &&
     meanOf(unfinished, name)! > (meanOf(other, name) ?? Infinity) &&
     areApart(unfinished, other, name);
   if (isProvenLonger(base, run)) return "better";

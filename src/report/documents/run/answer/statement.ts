@@ -1,7 +1,7 @@
 /**
  * Chooses what the headline says about one run: normally the value of its main measure, but unreached nodes and trials
  * cut short by the round limit take priority. A run "lacks" a measure if some trial never reached a value that it
- * should have. Functions take a measure's `name`, and `textOf` looks up its definition.
+ * should have. Functions take a measure's `name`, and `definitionOf` looks up its definition.
  */
 import { formatDuration, MS_PER_HOUR } from "../../../../shared/units.js";
 import { labelOf } from "../../../measure-words.js";
@@ -12,7 +12,7 @@ import {
   missingPhrase,
   phraseOf,
   someTrials,
-  textOf,
+  definitionOf,
   unfinishedText,
   valueOf,
   type Measured,
@@ -54,7 +54,7 @@ export function lackText(run: Measured, name: string): string {
   // "in 3 of 5 trials" if only those have a value; "" if all or none have one.
   const inSomeTrials = someTrials(run, name);
   if (isTooShort(run, name)) {
-    const label = labelOf(textOf(run.record, name));
+    const label = labelOf(definitionOf(run.record, name));
     return `${inSomeTrials ? "some trials are" : "the round limit is"} too short to measure the ${label}`;
   }
   if (inSomeTrials === "") return phraseOf(run, name, STARTS_SENTENCE);
@@ -63,7 +63,7 @@ export function lackText(run: Measured, name: string): string {
     return `${inSomeTrials}, ${phraseOf(run, name, STARTS_SENTENCE)}`;
   const trialsWithValue = valueOf(run, name)!.count;
   const all = run.trials.length;
-  return `in ${all - trialsWithValue} of ${all} trials, ${missingPhrase(run, textOf(run.record, name))}`;
+  return `in ${all - trialsWithValue} of ${all} trials, ${missingPhrase(run, definitionOf(run.record, name))}`;
 }
 
 /**
@@ -75,7 +75,8 @@ export function statementOf(run: Measured, names: readonly string[]): string {
   if (main === undefined) return "the table shows the measures";
   if (isTooShort(run, main)) return lackText(run, main);
   // The main measure may be the time until a user's condition holds. `stopsHoldingText` is "" if it kept holding.
-  const isReachedCondition = textOf(run.record, main).condition !== undefined && !lacks(run, main);
+  const isReachedCondition =
+    definitionOf(run.record, main).condition !== undefined && !lacks(run, main);
   if (isReachedCondition && stopsHoldingText(run, main) === "" && meanOf(run, main) !== null)
     return phraseOf(run, main, STARTS_SENTENCE) + exceptionOf([run], names);
 
@@ -110,13 +111,13 @@ function isAbsenceTheNews(run: Measured, name: string): boolean {
 /** Whether a run needed an optional event, such as an election, which did not happen although there was time. */
 function isFailure(run: Measured, name: string): boolean {
   // Only the measure of an optional event has `otherwise`, its phrase for a trial that did not need the event.
-  const isOptionalEvent = textOf(run.record, name).otherwise !== undefined;
+  const isOptionalEvent = definitionOf(run.record, name).otherwise !== undefined;
   return isOptionalEvent && lacks(run, name) && !isTooShort(run, name);
 }
 
 /** Phrases a value for the headline. If no events occurred, gives the time observed rather than claiming a rate of 0. */
 export function valuePhrase(run: Measured, name: string): string {
-  const { none: withoutEvents } = textOf(run.record, name);
+  const { none: withoutEvents } = definitionOf(run.record, name);
   const sawNoEvents = unseenRate(run, name) !== undefined;
   return withoutEvents !== undefined && sawNoEvents
     ? `the trials cover ${formatDuration(hoursOf(run) * MS_PER_HOUR)} ${withoutEvents}`

@@ -1,7 +1,7 @@
 /** The status line of a run report: how many runs are complete, and whether the two backends agree. */
 import type { RunRecord } from "../../../../records/run/record.js";
 import { plural } from "../../../format.js";
-import { isOfNodes, type Run } from "../runs.js";
+import { hasTypeScriptNodes, type Run } from "../runs.js";
 import { firstInWords } from "./certainty.js";
 import { stateOf } from "./goal-answer.js";
 
@@ -30,7 +30,7 @@ function agreementText(runs: readonly Run[]): string {
   if (compared.length > 0)
     return `. Both backends gave equal digests${compared.length < runs.length ? ` in ${compared.length} of them` : ""}`;
   // TypeScript nodes run the same code on both backends, so a single backend needs no mention for them.
-  return runs.every(({ record }) => !hasBothBackends(record)) && !runs.every(isOfNodes)
+  return runs.every(({ record }) => !hasBothBackends(record)) && !runs.every(hasTypeScriptNodes)
     ? ". Only one backend ran, so there was nothing to compare"
     : "";
 }

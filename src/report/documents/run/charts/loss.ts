@@ -7,7 +7,7 @@ import { axisOf } from "../../../measure-words.js";
 import { pointsAlong } from "../../results.js";
 import type { Sweep } from "../lines/sweeps.js";
 import type { Run } from "../runs.js";
-import { lacks, meanOf, textOf } from "../values.js";
+import { lacks, meanOf, definitionOf } from "../values.js";
 import type { Clock } from "./over-time.js";
 
 const CHARTS = [
@@ -33,7 +33,7 @@ export function lossCharts(sweeps: readonly Sweep[], clock: Clock): ChartWithTab
       return points.every(([, value]) => value === 0) ? [] : [{ label, style, points }];
     });
     if (series.length === 0) return [];
-    const { label, format } = axisOf(textOf(lossSweeps[0]!.runs[0]!.record, measure));
+    const { label, format } = axisOf(definitionOf(lossSweeps[0]!.runs[0]!.record, measure));
     const axes = { x: zeroAxis("share of messages lost", "percent"), y: zeroAxis(label, format) };
     const summary =
       measure === "residue" ? residueSummary(lossSweeps) : ratioSummary(lossSweeps, measure);

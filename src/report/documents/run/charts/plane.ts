@@ -7,17 +7,17 @@ import type { Measure } from "../../../../simulator/metrics/common.js";
 import { fittingAxis, logAxis } from "../../../chart-axes.js";
 import type { Axis, ChartWithTable, ScatterPoint } from "../../../chart.js";
 import { axisOf, headOf, labelOf } from "../../../measure-words.js";
-import { tableOf, type Cell } from "../../../table.js";
+import { tableOf, type ColumnDefinition } from "../../../table.js";
 import { scoreOf } from "../answer/choice.js";
 import { isSameMeasure } from "../answer/conditions.js";
 import {
   cellText,
   isCost,
-  isFault,
+  isFaultMeasure,
   isFlawless,
   meanOf,
   phraseOf,
-  textOf,
+  definitionOf,
   valueOf,
   type Measured,
 } from "../values.js";
@@ -51,7 +51,7 @@ export interface Plane {
 /** Plots the first measure against the first cost (traffic or energy) among the others; undefined without one. */
 export function costChart(runs: readonly Measured[], plane: Plane): ChartWithTable | undefined {
   const [main, ...others] = plane.names;
-  const cost = others.find((name) => runs[0] && isCost(textOf(runs[0].record, name)));
+  const cost = others.find((name) => runs[0] && isCost(definitionOf(runs[0].record, name)));
   if (main === undefined || cost === undefined) return undefined;
   return planeChart(runs, { ...plane, names: [...new Set([main, cost, ...others])] });
 }
@@ -66,7 +66,7 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
   );
   const [sample] = runs;
   if (sample === undefined || runs.every((run) => meanOf(run, xName) === null)) return undefined;
-  const measure = (name: string): Measure => textOf(sample.record, name);
+  const measure = (name: string): Measure => definitionOf(sample.record, name);
   const xMeasure = measure(xName);
   const yMeasure = measure(yName);
   const x = xAxis(runs, xMeasure);
@@ -74,7 +74,7 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
   // A missing x, or a y of 0, goes into the gutter of its axis.
   const positionOf = (run: Measured) =>
     [meanOf(run, xName) ?? x.gutter?.at ?? 0, meanOf(run, yName) || (y.gutter?.at ?? 0)] as const;
-  const faultName = names.slice(2).find((name) => isFault(sample, name));
+  const faultName = names.slice(2).find((name) => isFaultMeasure(sample, name));
   const rings = ringsOf(runs, faultName);
   const hasSmallMarks = runs.length > NAMED_MAX;
   const points = runs.map((run, index): ScatterPoint => ({
@@ -109,7 +109,10 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
     },
     table: tableOf(title, runs, [
       ["Run", ({ label }) => label],
-      ...names.map((name): Cell<Measured> => [headOf(measure(name)), (run) => cellText(run, name)]),
+      ...names.map((name): ColumnDefinition<Measured> => [
+        headOf(measure(name)),
+        (run) => cellText(run, name),
+      ]),
       ["Pareto-optimal", (run) => (front.includes(run) ? "yes" : ""), "text"],
     ]),
   };
@@ -165,7 +168,7 @@ function yAxis(runs: readonly Measured[], measure: Measure): Axis {
 function ringsOf(runs: readonly Measured[], fault: string | undefined): number[] {
   const amounts = runs.map((run) => {
     if (fault === undefined || isFlawless(run, fault)) return 0;
-    const faultFree = textOf(run.record, fault).better === "higher" ? 1 : 0;
+    const faultFree = definitionOf(run.record, fault).better === "higher" ? 1 : 0;
     const distance = Math.abs(faultFree - (meanOf(run, fault) ?? faultFree));
     // The logarithm keeps one very bad run from shrinking all the other rings.
     return Math.log1p(distance);

@@ -3,7 +3,7 @@ import { formatCount } from "../../../../shared/units.js";
 import type { ChartWithTable } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
 import { alternativesOf, comparedNames } from "../answer/conditions.js";
-import { detects, type Run } from "../runs.js";
+import { isFailureDetectorRun, type Run } from "../runs.js";
 import { answerNames } from "../values.js";
 import { costChart, planeChart, POINTS_MIN } from "./plane.js";
 
@@ -37,7 +37,7 @@ export function detectorsChart(runs: readonly Run[]): ChartWithTable | undefined
   const furtherMeasures = ["firstKnows", "slowAlarmsPerNodeHour", "flapsPerNodeHour"];
   const names = [xMeasure, yMeasure, ...furtherMeasures];
   const detectors = runs.filter(
-    (run) => detects(run) && run.record.scenario.clock.kind === "event",
+    (run) => isFailureDetectorRun(run) && run.record.scenario.clock.kind === "event",
   );
   return planeChart(detectors, { id: "detectors", names });
 }

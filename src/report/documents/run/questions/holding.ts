@@ -9,12 +9,12 @@
  *     doneLost         "lost"           how often it stopped holding
  *     doneAfterFault   "afterFault"     the time that it takes to hold after a fault
  *
- * `textOf` looks up a measure's definition, and `valueOf` its statistics over the trials.
+ * `definitionOf` looks up a measure's definition, and `valueOf` its statistics over the trials.
  */
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import { conditionNames } from "../../../../shared/condition-names.js";
 import { plural } from "../../../format.js";
-import { answerNames, textOf, valueOf, valueText, type Measured } from "../values.js";
+import { answerNames, definitionOf, valueOf, valueText, type Measured } from "../values.js";
 import { wordingNotes } from "./wording.js";
 
 type Condition = NonNullable<Measure["condition"]>;
@@ -40,7 +40,7 @@ function historyOf(run: Measured, { name }: Condition): History {
  * @param isNamed whether the sentence already names the condition, so that "this" can refer to it
  */
 export function stopsHoldingText(run: Measured, name: string, isNamed = true): string {
-  const { condition } = textOf(run.record, name);
+  const { condition } = definitionOf(run.record, name);
   if (condition?.part !== "first") return "";
   const { falseAtEnd, stopsHolding } = historyOf(run, condition);
   const subject = isNamed ? "this" : `“${condition.meaning}”`;
@@ -50,13 +50,13 @@ export function stopsHoldingText(run: Measured, name: string, isNamed = true): s
 
 /** Whether a condition's measure is redundant. For example, if it never stopped holding, the first time says it all. */
 export function isRepetition(run: Measured, name: string): boolean {
-  const { condition } = textOf(run.record, name);
+  const { condition } = definitionOf(run.record, name);
   if (condition === undefined || condition.part === "afterFault") return false;
   if (condition.part !== "first") return !historyOf(run, condition).stopsHolding;
   // The time at which a condition first holds may also be reported under a built-in name, such as "timeTo99". It is
   // then redundant if the headline measures (`answer`) have it under its other name.
   return (run.record.scenario.answer ?? []).some((other) => {
-    const otherCondition = textOf(run.record, other).condition;
+    const otherCondition = definitionOf(run.record, other).condition;
     return (
       other !== name && otherCondition?.part === "first" && otherCondition.name === condition.name
     );
@@ -95,7 +95,7 @@ function conditionNotes(runs: readonly Measured[]): string[] {
 /** Each condition of a run, once. It is taken from the measure that bears its name. */
 function conditionsOf({ record }: Measured): Condition[] {
   return Object.keys(record.measures ?? {}).flatMap((name) => {
-    const { condition } = textOf(record, name);
+    const { condition } = definitionOf(record, name);
     return condition?.part === "first" && condition.name === name ? [condition] : [];
   });
 }

@@ -5,7 +5,7 @@
  * - A condition is a state that the model waits for. If it has a `share` ("90 % of the nodes are red"), the chart
  *   shows the fraction of nodes where it holds. Otherwise the chart shows the fraction of trials in which it holds.
  *
- * `textOf` looks up a measure's definition, and `valueOf` its statistics over the trials, if the run reports it.
+ * `definitionOf` looks up a measure's definition, and `valueOf` its statistics over the trials, if the run reports it.
  */
 import type { TimeCurve } from "../../../../records/sweep/record.js";
 import type { Measure } from "../../../../simulator/metrics/common.js";
@@ -16,7 +16,7 @@ import { logBounds } from "../../../chart-axes.js";
 import { axisOf, headOf, labelOf } from "../../../measure-words.js";
 import { curveLine, POINTS_MAX, type Curve } from "../lines/curves.js";
 import { timeChart } from "../charts/over-time.js";
-import { textOf, valueOf, type Measured } from "../values.js";
+import { definitionOf, valueOf, type Measured } from "../values.js";
 import { isBorrowed, measureKey } from "./wording.js";
 
 const LINES_MAX = 40;
@@ -37,7 +37,9 @@ export interface Course<T extends Measured> {
 /** The measures of these runs that have a curve on their page: conditions, gauges and counts. */
 export function curveNames(runs: readonly Measured[]): string[] {
   const names = runs.flatMap(({ record }) =>
-    Object.keys(record.measures ?? {}).filter((name) => textOf(record, name).hasCurve === true),
+    Object.keys(record.measures ?? {}).filter(
+      (name) => definitionOf(record, name).hasCurve === true,
+    ),
   );
   return [...new Set(names)];
 }
@@ -70,7 +72,7 @@ function ownCourseOf<T extends Measured>(
     return undefined;
   const curve = curveIn(run, name, pointsMax);
   if (curve === undefined) return undefined;
-  const measure = textOf(run.record, name);
+  const measure = definitionOf(run.record, name);
   const isOfTrials = measure.condition !== undefined && measure.condition.share === undefined;
   return { run, curve, measure: plottedMeasure(measure), isOfTrials };
 }
@@ -111,7 +113,7 @@ function canCoverageStandIn(
   if (omitsCoverage(run)) return false;
   return runs.some(({ record }) =>
     Object.keys(record.measures ?? {}).some((measureName) => {
-      const measure = textOf(record, measureName);
+      const measure = definitionOf(record, measureName);
       const isTimeToShare =
         measureName.startsWith("timeTo") && measure.condition?.share !== undefined;
       const isNamedBySameAs = isBorrowed(measure) && measure.condition?.name === conditionName;
@@ -248,7 +250,7 @@ function linearRange({ unit }: Measure, values: readonly number[]): { min?: numb
 
 /** The text of a chart. It spells out a condition on nodes, and explains lines that a log axis cuts short. */
 function summaryOf({ run, measure, isOfTrials }: Course<Measured>, hidesZero: boolean): string {
-  const conditionText = textOf(run.record, measure.name).condition?.meaning;
+  const conditionText = definitionOf(run.record, measure.name).condition?.meaning;
   const sentences: string[] = [];
   if (conditionText !== undefined && !isOfTrials)
     sentences.push(`The condition is that ${conditionText}.`);
@@ -274,11 +276,11 @@ export function courseCharts(runs: readonly Measured[]): Map<string, CourseChart
  * a trial, so the run's first gauge is preferred to it.
  */
 export function leadingCurve(run: Measured, headline: string): string | undefined {
-  const { condition, hasCurve } = textOf(run.record, headline);
+  const { condition, hasCurve } = definitionOf(run.record, headline);
   if (condition === undefined) return hasCurve === true ? headline : undefined;
   if (condition.share !== undefined) return condition.name;
   // A gauge is declared `signed` (it may be negative), unlike a count or a condition.
-  const isGauge = (name: string): boolean => textOf(run.record, name).signed === true;
+  const isGauge = (name: string): boolean => definitionOf(run.record, name).signed === true;
   const gauges = curveNames([run]).filter(isGauge);
   return gauges[0] ?? condition.name;
 }

@@ -1,7 +1,7 @@
 /** The wording for coverage. Rumor models say "informed"; models that define their own coverage supply the labels. */
 import { capitalised } from "../../../../shared/capital.js";
 import { labelOf } from "../../../measure-words.js";
-import { textOf, type Measured } from "../values.js";
+import { definitionOf, type Measured } from "../values.js";
 
 export interface ReachWords {
   /** The labels of the two shares: "share of nodes informed". */
@@ -41,7 +41,9 @@ export function reachWords(runs: readonly Measured[]): ReachWords {
     Object.hasOwn(record.measures ?? {}, "coverage");
   if (!runs.some(definesCoverage)) return OF_RUMOR;
   const sharedLabel = (name: string): string | undefined => {
-    const [label, ...others] = new Set(runs.map(({ record }) => labelOf(textOf(record, name))));
+    const [label, ...others] = new Set(
+      runs.map(({ record }) => labelOf(definitionOf(record, name))),
+    );
     return others.length === 0 ? label : undefined;
   };
   const covered = sharedLabel("coverage") ?? "share of nodes that are done";

@@ -1,10 +1,10 @@
 /**
  * Decides whether measures with the same name are comparable. Two protocols may use one name for different things,
- * so their descriptions must match too. `textOf` looks up a measure's definition, and `valueOf` its statistics over
+ * so their descriptions must match too. `definitionOf` looks up a measure's definition, and `valueOf` its statistics over
  * the trials, if the run has the measure.
  */
 import type { Measure } from "../../../../simulator/metrics/common.js";
-import { meanOf, textOf, valueOf, type Measured } from "../values.js";
+import { meanOf, definitionOf, valueOf, type Measured } from "../values.js";
 
 /**
  * Whether a user's measure has borrowed the name of a built-in one. A user's model can wait for a condition, such as
@@ -20,7 +20,7 @@ const BUILT_IN = "";
 
 /** A measure's description, normalised for comparison. For a condition it includes the required share of nodes. */
 function descriptionOf({ record }: Measured, name: string): string {
-  const measure = textOf(record, name);
+  const measure = definitionOf(record, name);
   if (!isUserDefined(measure)) return BUILT_IN;
   return `${measure.meaning.trim().toLowerCase()} ${measure.condition?.share ?? ""}`;
 }
@@ -33,7 +33,7 @@ function isUserDefined(measure: Measure): boolean {
 
 /** Equal for runs whose values of a measure can be compared, or share an axis. */
 export function measureKey(run: Measured, name: string): string {
-  return `${textOf(run.record, name).unit} ${descriptionOf(run, name)}`;
+  return `${definitionOf(run.record, name).unit} ${descriptionOf(run, name)}`;
 }
 
 /** Whether a recorded value does not apply to its run, such as rumor messages in a leader election. */
@@ -61,7 +61,7 @@ export function measureColumns<T extends Measured>(
     const allAgree = groups.size === 1;
     return [...groups].map(([description, [first]]) => ({
       name,
-      measure: textOf(first!.record, name),
+      measure: definitionOf(first!.record, name),
       has: (run: T) =>
         !isMeaningless(run, name) && (allAgree || descriptionOf(run, name) === description),
     }));

@@ -1,7 +1,7 @@
 /** Extra table columns for consensus runs: committee size, loss rate and latency. */
 import type { Run } from "../runs.js";
 import { formatShare, trimmed } from "../../../../shared/units.js";
-import type { Cell } from "../../../table.js";
+import type { ColumnDefinition } from "../../../table.js";
 
 /** The parameters that can set the committee size. */
 const SIZES = ["voters", "validators", "acceptors", "producers"] as const;
@@ -12,7 +12,7 @@ function sizeOf({ record: { scenario } }: Run): number | undefined {
 }
 
 /** No columns where no run has a committee. */
-export function committeeCells(runs: readonly Run[]): Cell<Run>[] {
+export function committeeCells(runs: readonly Run[]): ColumnDefinition<Run>[] {
   if (runs.every((run) => sizeOf(run) === undefined)) return [];
   const loss = ({ record }: Run): number => Number(record.scenario.network["lossRatio"] ?? 0);
   return [

@@ -7,7 +7,7 @@ import { headOf } from "../../../measure-words.js";
 import { BACKEND_LOOKS } from "../../../speedups.js";
 import { comparedNames, isSameMeasure } from "../answer/conditions.js";
 import { asksForSpeed } from "../speed.js";
-import { cellText, shownNames, textOf, valueOf, type Measured } from "../values.js";
+import { cellText, shownNames, definitionOf, valueOf, type Measured } from "../values.js";
 import type { Run } from "../runs.js";
 
 export type Pair = readonly [base: Run, other: Run];
@@ -71,7 +71,7 @@ function changeOf(
   { suffix, isComparable }: { readonly suffix: string; readonly isComparable: boolean },
 ): Change {
   const [base, other] = sides.map((side) => valueOf(side, name)!) as [Summary, Summary];
-  const measure = textOf(sides[1].record, name);
+  const measure = definitionOf(sides[1].record, name);
   const { better } = measure;
   const shared = {
     label: `${headOf(measure)}${suffix}`,

@@ -8,7 +8,7 @@ import type { Run } from "../runs.js";
 import { headOf } from "../../../measure-words.js";
 import { answerOf } from "../answer/answer.js";
 import { scoreOf } from "../answer/choice.js";
-import { figureColumns, tableOf, type Cell, type Table } from "../../../table.js";
+import { figureColumns, tableOf, type ColumnDefinition, type Table } from "../../../table.js";
 import { committeeCells } from "./committee.js";
 import { alternativesOf, comparedNames } from "../answer/conditions.js";
 import { pairsOf } from "../answer/pairs.js";
@@ -16,15 +16,15 @@ import { measureColumns, type MeasureColumn } from "../questions/wording.js";
 import {
   answerNames,
   cellText,
-  isFault,
+  isFaultMeasure,
   isFlawless,
-  textOf,
+  definitionOf,
   valueOf,
   type Measured,
 } from "../values.js";
 
 /** The measures of the results table: the headline measures, and those that the goals set limits on. */
-export function firstNames(runs: readonly Run[]): string[] {
+export function resultsTableNames(runs: readonly Run[]): string[] {
   const headlineNames = runs.flatMap(answerNames);
   // For runs of different lengths, this gives a rate in place of the total bytes.
   const comparableNames = comparedNames(runs, headlineNames);
@@ -49,7 +49,7 @@ export function rankingTable(
   without: readonly string[] = [],
 ): Table | undefined {
   const runs = all.filter(({ trials }) => trials.length > 0);
-  const names = firstNames(runs).filter((name) => !without.includes(name));
+  const names = resultsTableNames(runs).filter((name) => !without.includes(name));
   if (names.length === 0) return undefined;
   if (runs.length === 1)
     return meansTable(meansCaption(runs[0]!.trials.length), "Measure", runs[0]!, names);
@@ -74,12 +74,16 @@ export function rankingTable(
  * @param firstTitle the title of the first column
  */
 export function meansTable(caption: string, firstTitle: string, run: Run, names: string[]): Table {
-  const rows = names.map((name) => [headOf(textOf(run.record, name)), cellText(run, name)]);
+  const rows = names.map((name) => [headOf(definitionOf(run.record, name)), cellText(run, name)]);
   return { caption, columns: figureColumns(firstTitle, "Mean"), rows };
 }
 
 /** A measure's column: its heading, and the function that formats a run's cell. */
-export function measureCell<T extends Measured>({ name, measure, has }: MeasureColumn<T>): Cell<T> {
+export function measureCell<T extends Measured>({
+  name,
+  measure,
+  has,
+}: MeasureColumn<T>): ColumnDefinition<T> {
   return [headOf(measure), (run) => (has(run) ? cellText(run, name) : "–")];
 }
 
@@ -126,5 +130,5 @@ function compareScores(a: Run, b: Run, name: string): number {
 
 /** Whether a headline measure shows mistakes of the protocol, such as false alarms. */
 function makesMistakes(run: Run): boolean {
-  return answerNames(run).some((name) => isFault(run, name) && !isFlawless(run, name));
+  return answerNames(run).some((name) => isFaultMeasure(run, name) && !isFlawless(run, name));
 }

@@ -1,6 +1,6 @@
 /**
  * The tables of a run report that follow its results table (ranking.ts), as data: the page and the Markdown summary
- * show the same ones. `textOf` looks up a measure's definition, and `valueOf` its statistics over the trials.
+ * show the same ones. `definitionOf` looks up a measure's definition, and `valueOf` its statistics over the trials.
  */
 import { MACHINE_TIMES } from "../../../../simulator/metrics/common.js";
 import type { Summary } from "../../../../records/run/record.js";
@@ -16,9 +16,9 @@ import { BACKEND_LOOKS, intervalText, speedupText } from "../../../speedups.js";
 import { isRepetition } from "../questions/holding.js";
 import { reachWords } from "../questions/reach-words.js";
 import { isProgram, speedupOf, variantOf, type Run } from "../runs.js";
-import { meanOf, missingText, shownNames, textOf, valueOf } from "../values.js";
-import { figureColumns, tableOf, type Cell, type Table } from "../../../table.js";
-import { firstNames, meansTable } from "./ranking.js";
+import { meanOf, missingText, shownNames, definitionOf, valueOf } from "../values.js";
+import { figureColumns, tableOf, type ColumnDefinition, type Table } from "../../../table.js";
+import { resultsTableNames, meansTable } from "./ranking.js";
 import { hasBothBackends } from "../answer/status.js";
 
 /**
@@ -41,7 +41,7 @@ export function spreadTable(
   const { until, atEnd } = reachWords(clockRuns);
   return tableOf(`${unit} until ${until}: mean over trials, with its 95 % interval`, clockRuns, [
     ["Run", ({ label }) => label],
-    ...percents.map((percent): Cell<Run> => [
+    ...percents.map((percent): ColumnDefinition<Run> => [
       `${percent} %`,
       (run) => spreadText(run, valueOf(run, timeToName(clock, percent)), format),
     ]),
@@ -83,7 +83,7 @@ interface Cost {
 
 const measureCost = (title: string, name: string, format?: Format): Cost => ({
   title,
-  text: (run) => formatValue(meanOf(run, name), format ?? formatOf(textOf(run.record, name))),
+  text: (run) => formatValue(meanOf(run, name), format ?? formatOf(definitionOf(run.record, name))),
   name,
 });
 
@@ -156,7 +156,7 @@ export function costTable(runs: readonly Run[], shownElsewhere: readonly string[
   if (hasDataCentres) costs.push(...DATA_CENTRE_COSTS);
   return tableOf("Cost per node: means over trials and, where a trial was traced, its load", runs, [
     ["Run", ({ label }) => label],
-    ...costs.map(({ title, text }): Cell<Run> => [title, text]),
+    ...costs.map(({ title, text }): ColumnDefinition<Run> => [title, text]),
   ]);
 }
 
@@ -214,7 +214,7 @@ const isCommon = (name: string): boolean =>
 /** The measures for the table "Other measures": the model's own and STANDARD_DETAILS, if not yet shown. */
 export function detailNames(run: Run): string[] {
   const { measures = {} } = run.record;
-  const inResultsTable = firstNames([run]);
+  const inResultsTable = resultsTableNames([run]);
   const isModelsOwn = (name: string): boolean =>
     Object.hasOwn(measures, name) && (!isCommon(name) || isUserDeclared(run, name));
   const candidates = shownNames(run)
@@ -230,7 +230,7 @@ export function detailNames(run: Run): string[] {
 
 /** Whether the user declared this measure, either directly or through a condition that the model waits for. */
 function isUserDeclared({ record }: Run, name: string): boolean {
-  const { isDeclared, condition } = textOf(record, name);
+  const { isDeclared, condition } = definitionOf(record, name);
   return isDeclared === true || condition !== undefined;
 }
 
@@ -246,7 +246,7 @@ export function detailTable(run: Run): Table {
  */
 export function metricsTable(run: Run, hasTimes = true): Table {
   const rowOf = (onBackend: Run, name: string, suffix = ""): string[] => {
-    const measure = textOf(run.record, name);
+    const measure = definitionOf(run.record, name);
     const summary = valueOf(onBackend, name)!;
     const { count, mean, stddev, min, p50, p90, p99, max } = summary;
     const [low, high] = possibleInterval(summary, measure.unit === "share");
