@@ -21,8 +21,6 @@ import { isNeedlessGoal, judgeNeedless, needlessOf } from "./stalls/needless.js"
 import type { Stalls } from "./stalls/stalls.js";
 import { Once, summaryOf, timeText, type Setup, type Trials } from "./trials.js";
 
-export type { Machines };
-
 /** What the user asks of `advise`: the configuration, the goals and the options. */
 export interface Question {
   readonly configuration: Configuration;

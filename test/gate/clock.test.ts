@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { countRow } from "../../src/cli/gate/counting.js";
 import { childSeed } from "../../src/gate/timing/random.js";
 import type { Target } from "../../src/gate/timing/row.js";
-import type { SessionWorld } from "../../src/gate/timing/session.js";
+import type { SessionWorld } from "../../src/gate/timing/session-plan.js";
 import { timeCounted } from "../../src/gate/timing/short.js";
 import { clearLevelOf } from "../../src/gate/verdicts/clear.js";
 import { explainLines } from "../../src/gate/verdicts/explain.js";

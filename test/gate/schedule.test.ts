@@ -2,11 +2,8 @@
 import { expect, it } from "vitest";
 import type { RoundPlan, RoundResult } from "../../src/gate/timing/round.js";
 import { withRound, type Target } from "../../src/gate/timing/row.js";
-import {
-  measureSession,
-  type SessionPlan,
-  type SessionWorld,
-} from "../../src/gate/timing/session.js";
+import { measureSession } from "../../src/gate/timing/session.js";
+import type { SessionPlan, SessionWorld } from "../../src/gate/timing/session-plan.js";
 import { clearLevelOf } from "../../src/gate/verdicts/clear.js";
 import type { RowWork } from "../../src/records/timing/work.js";
 import { hashOf, lineOf } from "../outcomes.js";

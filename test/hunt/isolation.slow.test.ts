@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { randomCase } from "../../src/simulator/hunt/cases.js";
-import type { Examination } from "../../src/simulator/hunt/examine.js";
+import type { Examination } from "../../src/simulator/hunt/examination.js";
 import { Lanes } from "../../src/simulator/hunt/lanes.js";
 import { spaceOf } from "../../src/simulator/hunt/space.js";
 import { openProtocol } from "../../src/simulator/run/suite.js";

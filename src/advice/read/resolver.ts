@@ -7,13 +7,11 @@
 import type { System } from "../../protocols/system.js";
 import { InputError } from "../../shared/errors.js";
 import { ignoreText, type Ledger } from "./guard.js";
-import { rankOf, winnersOf, whyOverriddenBy } from "./precedence.js";
+import { winnersOf, whyOverriddenBy } from "./precedence.js";
 import type { Family } from "./recognize.js";
 import type { Servers } from "./servers.js";
 import type { Entry } from "./text.js";
 import { FORMS, type Filled, type Form, type Variables } from "./values.js";
-
-export { rankOf };
 
 /** An entry that sets a key, with its value. `Filled` adds the value's text after placeholders have been filled in. */
 export interface Source extends Filled {

@@ -6,7 +6,8 @@
  * Its `member` is the id of its container, and its `document` is the id of its Kubernetes object or Nomad task group.
  */
 import { sum } from "../../shared/statistics/sum.js";
-import { rankOf, type Context } from "./resolver.js";
+import { rankOf } from "./precedence.js";
+import type { Context } from "./resolver.js";
 import { NO_CONTAINER, type Entry, type Note, type Text } from "./text.js";
 import { FORMS, type Variables } from "./values.js";
 

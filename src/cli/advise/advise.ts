@@ -9,7 +9,7 @@ import type { Configuration } from "../../advice/read/configuration.js";
 import { CONFIG_BYTES_MAX } from "../../advice/read/files.js";
 import { readConfiguration, type Input } from "../../advice/read/index.js";
 import { readStalls, STALLS_BYTES_MAX, type Stalls } from "../../advice/stalls/stalls.js";
-import type { Machines } from "../../advice/study.js";
+import type { Machines } from "../../advice/outages.js";
 import { findProtocol } from "../../protocols/registry.js";
 import type { AdviceRecord } from "../../records/advice/record.js";
 import { commandText } from "../../report/command-text.js";

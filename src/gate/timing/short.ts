@@ -8,13 +8,8 @@ import { needsClock } from "../verdicts/clock.js";
 import { checkedCount } from "../verdicts/verdicts.js";
 import { QUADS_MIN } from "./quads.js";
 import { addRound, type Target } from "./row.js";
-import {
-  MACHINE,
-  SHORT_EFFORT,
-  type SessionHooks,
-  type SessionPlan,
-  type SessionWorld,
-} from "./session.js";
+import { MACHINE, SHORT_EFFORT } from "./session.js";
+import type { SessionHooks, SessionPlan, SessionWorld } from "./session-plan.js";
 
 export interface ShortPlan extends Pick<SessionPlan, "targets" | "seed" | "budgetMs" | "signal"> {
   /** The results so far: one row for each target, with its counts in `work`. Rows of other kinds stay as they are. */

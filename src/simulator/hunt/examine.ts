@@ -16,9 +16,6 @@ import { CaseTrials, type Station } from "./case-trials.js";
 import type { Examination, Outcome } from "./examination.js";
 import { checkLiveness } from "./liveness.js";
 
-export type { Station } from "./case-trials.js";
-export { unitOf, type Depth, type Examination, type Outcome } from "./examination.js";
-
 /** How long a brief trial runs after its last fault, as a fraction of the deadline. */
 export const BRIEF = 1 / 4;
 

@@ -11,7 +11,8 @@
 import { findProtocol } from "../../protocols/registry.js";
 import type { Case, Failure, Finding } from "../../records/hunt/record.js";
 import { unlessAborted } from "../../shared/aborted.js";
-import { BRIEF, type Depth, type Outcome } from "./examine.js";
+import { BRIEF } from "./examine.js";
+import type { Depth, Outcome } from "./examination.js";
 import { settingsOf } from "./faults.js";
 import type { Examiner } from "./lanes.js";
 import type { HuntOptions } from "./options.js";

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import type { Case, Fault, Finding } from "../../records/hunt/record.js";
 import { checkFaultKinds, FAULT_KINDS } from "../../shared/fault-kinds.js";
 import { isWeighted, randomCase, styleOf, withWeightedKinds } from "./cases.js";
-import type { Outcome } from "./examine.js";
+import type { Outcome } from "./examination.js";
 import { caseOf, settingsOf } from "./faults.js";
 import { gapAt, relapseOf } from "./lateness.js";
 import { search } from "./search.js";

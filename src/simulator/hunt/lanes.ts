@@ -4,7 +4,9 @@
  */
 import { Slots } from "../run/slots.js";
 import { WorkerPool } from "../workers/pool.js";
-import { examine, type Examination, type Outcome, type Station } from "./examine.js";
+import { examine } from "./examine.js";
+import type { Examination, Outcome } from "./examination.js";
+import type { Station } from "./case-trials.js";
 
 /** Where cases run: here, or on the runners of a queue. */
 export interface Examiner {

@@ -5,7 +5,8 @@
  */
 import type { Case, Doubt } from "../../records/hunt/record.js";
 import { unlessAborted } from "../../shared/aborted.js";
-import { BRIEF, type Outcome } from "./examine.js";
+import { BRIEF } from "./examine.js";
+import type { Outcome } from "./examination.js";
 import type { HuntSetup } from "./failures.js";
 import { settingsOf } from "./faults.js";
 import { RELAPSES } from "./lateness.js";

@@ -6,7 +6,7 @@
 import type { Case } from "../../records/hunt/record.js";
 import { unlessAborted } from "../../shared/aborted.js";
 import type { Earlier } from "./cases.js";
-import type { Outcome } from "./examine.js";
+import type { Outcome } from "./examination.js";
 
 export interface Examined {
   /** From 0. */

@@ -16,7 +16,7 @@ import { lackedBy, lawsOf, type DeclaredLaws } from "../scenario/laws.js";
 import type { Scenario } from "../scenario/scenario.js";
 import type { PlainSettings } from "../scenario/schema.js";
 import { scenarioOf } from "../scenario/resolve.js";
-import { unitOf } from "./examine.js";
+import { unitOf } from "./examination.js";
 import { endOf, hitsAllLinks, rowOf } from "./faults.js";
 import type { HuntOptions } from "./options.js";
 

@@ -6,7 +6,7 @@
 import type { Case, Doubt, HuntResult, Tried, Untested } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
 import { mergeNotes, type NodeNotes } from "../../shared/node-notes.js";
-import type { Outcome } from "./examine.js";
+import type { Outcome } from "./examination.js";
 import type { Space } from "./space.js";
 
 /** A model refuses a case that exceeds its limits, and a few are normal. A larger share makes the hunt inconclusive. */

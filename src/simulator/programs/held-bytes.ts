@@ -6,7 +6,7 @@
  *
  * Link queues and later partitions make arrival times unpredictable, so each packet is tracked until it arrives.
  */
-import { NEVER } from "../engine/environment/environment.js";
+import { NEVER } from "../engine/environment/planned-faults.js";
 import type { EngineState } from "./engine-state.js";
 
 interface HeldPacket {

@@ -209,12 +209,12 @@ export class NodeLifecycle {
 
   /**
    * Returns an undeliverable stream packet to its sender, `node`.
-   * @param isReset true if it bounced because the peer is down, and false if its connection timed out
+   * @param isBeforeTimeout true if it bounced because the peer is down, and false if its connection timed out
    */
-  returnPacket(node: number, place: number, length: number, isReset: boolean): void {
+  returnPacket(node: number, place: number, length: number, isBeforeTimeout: boolean): void {
     const runner = this.#runner;
     if (runner.returned === undefined || !this.isRunning(node)) return;
-    this.call(node, CALL.returned, () => runner.returned!(node, place, length, isReset));
+    this.call(node, CALL.returned, () => runner.returned!(node, place, length, isBeforeTimeout));
   }
 
   /**

@@ -1,5 +1,5 @@
 /** The results that `ProgramHost` reports after a trial. */
-import type { ClientsOutput } from "./clients/clients.js";
+import type { ClientsOutput } from "./clients/clients-output.js";
 import type { WatchedWork } from "./declared/work.js";
 import type { FaultsOutput } from "./faults.js";
 import type { Death, RunnerOutput } from "./runner.js";

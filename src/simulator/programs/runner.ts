@@ -65,9 +65,9 @@ export interface Runner {
   message(node: number, from: number, ...packet: Packet): void;
   /**
    * Handles a stream packet that bounced back to its sender.
-   * @param isReset true if it bounced because the peer is down, and false if its connection timed out
+   * @param isBeforeTimeout true if it bounced because the peer is down, and false if its connection timed out
    */
-  returned?(node: number, place: number, length: number, isReset: boolean): void;
+  returned?(node: number, place: number, length: number, isBeforeTimeout: boolean): void;
   /** Handles a stream packet for a node whose machine is up, but whose process has not started yet. */
   early?(node: number, from: number, place: number, length: number): void;
   /** Handles a stream packet for a node whose machine is up, but whose process has exited. */

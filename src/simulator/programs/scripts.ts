@@ -14,7 +14,7 @@ import { US_PER_MS } from "../../shared/units.js";
 import { Disk, diskUse, missingFiles } from "../nodes/disk.js";
 import { inSimulation } from "../nodes/globals.js";
 import { checkNotExited } from "../nodes/loop.js";
-import { resetFor } from "../nodes/net/connection.js";
+import { resetFor } from "../nodes/net/segments.js";
 import { NodeProcess } from "../nodes/node-process.js";
 import { describeThrown } from "../nodes/stack.js";
 import { PACKET, type Packet } from "../nodes/world.js";

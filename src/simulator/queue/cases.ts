@@ -4,7 +4,7 @@
  */
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import type { Examination, Outcome } from "../hunt/examine.js";
+import type { Examination, Outcome } from "../hunt/examination.js";
 import { scenarioOf } from "../scenario/resolve.js";
 import type { Examiner } from "../hunt/lanes.js";
 import type { PlainSettings } from "../scenario/schema.js";

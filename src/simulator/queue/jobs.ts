@@ -6,7 +6,7 @@
 import { packageVersion } from "../../shared/artifacts.js";
 import type { TrialRecord } from "../../records/run/record.js";
 import { sha256 } from "../../shared/sha256.js";
-import type { Examination } from "../hunt/examine.js";
+import type { Examination } from "../hunt/examination.js";
 import type { PlainSettings } from "../scenario/schema.js";
 
 /** The ids of a run's input files ("parcels"). Each is stored once in the queue, under a hash of its content. */

@@ -9,7 +9,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Program } from "../../protocols/program.js";
 import { Hangs, LimitReached, TrialFailure } from "../../shared/errors.js";
-import type { ClientsOutput } from "../programs/clients/clients.js";
+import type { ClientsOutput } from "../programs/clients/clients-output.js";
 import { NOT_LOCAL } from "../programs/clients/probe-client.js";
 import { canAffordProbes, TOO_COSTLY } from "../programs/clients/probes.js";
 import { loadOf } from "../programs/clients/protocol.js";

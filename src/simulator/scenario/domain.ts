@@ -1,7 +1,7 @@
 /** Detects scenarios that depend on behaviour which their model does not cover. */
 import { sum } from "../../shared/statistics/sum.js";
 import type { Duration, Outage } from "../network/network.js";
-import { CLOCK } from "../settings/table.js";
+import { roundMsOf } from "./length.js";
 import type { Scenario } from "./scenario.js";
 
 /** What the real system would do differently in this scenario, if the model knows of a difference. */
@@ -44,12 +44,6 @@ function faultsOf(scenario: Scenario) {
     hasChurn: churn !== undefined,
     losesDisk: crashes.some(({ diskLost }) => diskLost === true),
   };
-}
-
-/** On a round clock a round has no length in ms, so it counts as the period that the model has on an event clock. */
-function roundMsOf({ clock, protocol, parameters }: Scenario): number {
-  if (clock.kind === "round") return protocol.periodMs?.(parameters) ?? CLOCK.periodMs.default;
-  return clock.tickMs * clock.periodTicks;
 }
 
 function spansInMs(faults: readonly Pick<Outage, "from" | "until">[], roundMs: number): SpanMs[] {

@@ -249,7 +249,7 @@ function deadlineRounds(planned: Planned, run: TimedRun): number {
 }
 
 /** On a round clock a round has no length in ms, so it counts as the period that the model has on an event clock. */
-function roundMsOf({ clock, protocol, parameters }: Planned): number {
+export function roundMsOf({ clock, protocol, parameters }: Planned): number {
   if (clock.kind === "event") return roundLength(clock);
   return protocol.periodMs?.(parameters) ?? CLOCK.periodMs.default;
 }

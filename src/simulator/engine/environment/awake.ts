@@ -5,7 +5,8 @@
  */
 import { END, FIRST } from "../../../../assembly/runtime/layout/context.js";
 import { batchOf } from "../../network/batches.js";
-import { NEVER, nextBeginning, ticksLeft } from "./environment.js";
+import { NEVER } from "./planned-faults.js";
+import { nextBeginning, ticksLeft } from "./environment.js";
 import type { PlannedOutage } from "./planned-faults.js";
 import type { TrialRun } from "../trial-run.js";
 import { has } from "./effects.js";

@@ -11,17 +11,16 @@ import {
   forgettingAt,
   isCalm,
   lossFields,
-  NEVER,
   noticedAt,
   outagesAt,
   pausedUntil,
   pauseTicksMax,
   impairingOutages,
   planEnvironment,
-  ticksOf,
   waitTicksMax,
   type EnvironmentPlan,
 } from "./environment.js";
+import { NEVER, ticksOf } from "./planned-faults.js";
 import { prepareTrial } from "../plan/prepare.js";
 
 const NODES = 10;

@@ -15,7 +15,7 @@ type Clock = TrialSettings["clock"];
 /** A tick that no trial reaches. */
 export const NEVER = 2 ** 31 - 1;
 
-export interface Span {
+interface Span {
   /** Ticks [from, until). */
   readonly from: number;
   readonly until: number;

@@ -6,7 +6,8 @@ import { popcount } from "../../../shared/kernels/memory.js";
 import { paddedBytes } from "../bits/bit-plan.js";
 import type { TrialPlan } from "../plan/plan.js";
 import { has, maskOf } from "./effects.js";
-import { NEVER, nextChange, ticksLeft } from "./environment.js";
+import { NEVER } from "./planned-faults.js";
+import { nextChange, ticksLeft } from "./environment.js";
 import type { PlannedOutage } from "./planned-faults.js";
 
 export interface Returning {

@@ -8,7 +8,8 @@
 import { paddedBytes } from "../bits/bit-plan.js";
 import type { TrialRun } from "../trial-run.js";
 import { has } from "./effects.js";
-import { CHURN_CODES, NEVER, ticksLeft } from "./environment.js";
+import { CHURN_CODES, ticksLeft } from "./environment.js";
+import { NEVER } from "./planned-faults.js";
 import type { PlannedOutage } from "./planned-faults.js";
 
 /** After a partition, a connection retries within the length of the partition plus this margin. */

@@ -16,7 +16,7 @@ import { HISTOGRAM_DOUBLES } from "../../../../assembly/runtime/layout/measures.
 import type { Measures, MeasureSettings } from "../../../protocols/protocol.js";
 import type { Question } from "../ending.js";
 import { has } from "../environment/effects.js";
-import { NEVER } from "../environment/environment.js";
+import { NEVER } from "../environment/planned-faults.js";
 import { perPlan } from "../plan/per-plan.js";
 import { ShardedHistogram } from "./histograms.js";
 import type { Column } from "./series.js";

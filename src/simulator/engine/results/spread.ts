@@ -3,9 +3,10 @@
  * step, so the values at earlier ticks are derived from the number of nodes that each tick
  * informed.
  */
-import { NEVER, nextChange, type EnvironmentPlan } from "../environment/environment.js";
+import { NEVER } from "../environment/planned-faults.js";
+import { nextChange, type EnvironmentPlan } from "../environment/environment.js";
 import { has } from "../environment/effects.js";
-import { COUNT_RING } from "../plan/plan.js";
+import { COUNT_RING } from "../plan/engine-fields.js";
 import type { TrialRun } from "../trial-run.js";
 
 /** The number of nodes that are up or will return, and how many of them are informed. */

@@ -25,7 +25,8 @@ import {
 import { settingsOf } from "../../../../bench/inline-trial.js";
 import type { Backend } from "../../../shared/kernels/backend.js";
 import { Cells } from "./cells.js";
-import { COUNT_RING, type TrialPlan } from "../plan/plan.js";
+import { COUNT_RING } from "../plan/engine-fields.js";
+import type { TrialPlan } from "../plan/plan.js";
 import { prepareTrial } from "../plan/prepare.js";
 import { Ending, type Question } from "../ending.js";
 import { Totals } from "./totals.js";

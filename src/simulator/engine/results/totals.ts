@@ -25,7 +25,7 @@ import {
 } from "../../../../assembly/runtime/layout/counters.js";
 import { kindMeasures } from "../../metrics/kinds.js";
 import type { Activity } from "../ending.js";
-import { COUNT_RING } from "../plan/plan.js";
+import { COUNT_RING } from "../plan/engine-fields.js";
 import type { Column } from "./series.js";
 import { OutageTicks, Spread } from "./spread.js";
 import type { StepCounts, TrialRun } from "../trial-run.js";

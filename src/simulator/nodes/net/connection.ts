@@ -17,8 +17,6 @@ import { ByteQueue } from "./byte-queue.js";
 import { NO_BYTES, otherEndpointId, resetFor } from "./segments.js";
 import { SendBuffer, UPDATES_PER_WINDOW } from "./send-buffer.js";
 
-export { resetFor };
-
 /** The most that Node reads at a time, and also the largest packet body. */
 const READ_BYTES_MAX = 2 ** 16;
 /** libuv reads a socket again while the reads are full, up to this many times in one poll. */

@@ -1,5 +1,6 @@
 /** Finds out when a trial's planned faults are over, so that the clients know when the nodes can recover. */
-import { NEVER, type EnvironmentPlan } from "../../engine/environment/environment.js";
+import { NEVER } from "../../engine/environment/planned-faults.js";
+import type { EnvironmentPlan } from "../../engine/environment/environment.js";
 
 /** A fault other than a partition, such as a crash or a pause. */
 type PlannedOutage = EnvironmentPlan["outages"][number];
