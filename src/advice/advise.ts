@@ -441,13 +441,13 @@ function caveatsOf(
     );
   if (machines?.layout === undefined && listedNodes(configuration).length > 0)
     caveats.push(
-      "Ignoring the hosts in CLUSTER NODES: the output must show all slots and each node's real address.",
+      "The hosts in CLUSTER NODES are ignored. To use them, pass output that shows all slots and each node's real address.",
     );
   if (machines !== undefined && effort.losses === 0)
     caveats.push("The loss of a zone is not simulated, because it would take too long.");
   if (stalls !== undefined && configuration.family === "etcd")
     caveats.push(
-      "etcd keeps its random timeouts until the next election, but the estimate picks new ones for each stall. A real cluster may therefore have fewer elections than even the lower bound.",
+      "etcd keeps its random timeouts until the next election, but the estimate picks new ones for each stall. A real cluster may therefore have even fewer elections than the estimate's lower bound.",
     );
   const systemCaveats = profileOf(configuration).notes(cluster, configuration.system.name);
   return [...caveats, ...systemCaveats.filter((text) => text !== false)];

@@ -200,7 +200,7 @@ const consul: Profile = {
       "The model has not been validated against agents that probe more often than every 500 ms.",
     probeTimeout! >= probeInterval! &&
       "probe_timeout is not shorter than probe_interval, so a probe fails before an indirect probe can be answered.",
-    "The results are valid for a quiet pool. The model has no bursts of joins and leaves.",
+    "The results assume stable membership. The model does not simulate bursts of joins and leaves.",
     "These results cover gossip between agents. For server elections, add --pool raft.",
   ],
 };
@@ -272,9 +272,9 @@ const redis: Profile = {
       "Valkey is simulated with the election rules of 9.1. Older releases wait 0.5 to 1 s longer.",
     cluster.nodes > SPLIT_VOTES_NODES &&
       cluster.parameters.replicas! > 0 &&
-      "In the model a message takes at least 10 ms. On a faster network, fewer elections fail after the loss of a zone.",
+      "The model assumes a latency of at least 10 ms. On a faster network, fewer elections fail after the loss of a zone.",
     cluster.nodes > 1024 &&
-      "Above 1,024 nodes the model uses reduced tables, so failover times may be a second too long.",
+      "Above 1,024 nodes, the model tracks only a sample of the nodes, so it may overestimate failover times by a second.",
   ],
 };
 
@@ -397,7 +397,7 @@ const cassandra: Profile = {
   limits: () => [],
   dials: [{ key: "phi_convict_threshold", values: steps(5, 16, 1) }],
   notes: () => [
-    "The Cassandra model has two data centres and has not been validated against a real cluster. Its traffic excludes tokens.",
+    "The Cassandra model has two data centres and has not been validated against a real cluster. The traffic estimate excludes token data.",
   ],
 };
 

@@ -34,8 +34,11 @@ const UNWRITABLE: readonly (readonly [RegExp, string])[] = [
     /^(pdf|png|jpe?g|gif|webp|bmp|tiff?|e?ps|svgz)$/,
     "write an .svg and convert it, e.g. with rsvg-convert",
   ],
-  [/^(xlsx?|ods|tsv|parquet|feather)$/, "write a .csv, with --tidy for one row per trial"],
-  [/^(docx?|odt|rtf|pptx?)$/, "write an .html, .md or .tex"],
+  [
+    /^(xlsx?|ods|tsv|parquet|feather)$/,
+    "write a .csv file instead (add --tidy for one row per trial)",
+  ],
+  [/^(docx?|odt|rtf|pptx?)$/, "write an .html, .md or .tex file instead"],
 ];
 
 /** For each flag, the output formats on which it has an effect. */

@@ -57,7 +57,7 @@ it.each<[string, string, Given, Given, string]>([
     { nodes: 1001 },
     "1001 nodes exceed the roughly 1000",
   ],
-  ["weave-mesh-topology", "nodes", { nodes: 4096 }, { nodes: 4097 }, "collide with more than 4096"],
+  ["weave-mesh-topology", "nodes", { nodes: 4096 }, { nodes: 4097 }, "there are more than 4096"],
   // 5039 x 13 = 65,507.
   [
     "chitchat-scuttlebutt",

@@ -102,7 +102,7 @@ function checkDurable({ node = {}, types = {}, link = {} }: Model): void {
   for (const [name, members] of Object.entries(node)) {
     const durableCount = durableNames(members).length;
     if (durableCount !== 0 && durableCount !== Object.keys(members).length) {
-      throw new Error(`${name}: either all members of a row are durable, or none`);
+      throw new Error(`${name}: either all members of a row must be durable, or none`);
     }
   }
   for (const [name, members] of Object.entries({ ...types, link })) {

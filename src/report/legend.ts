@@ -18,7 +18,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
   p90: "90th percentile",
   p99: "99th percentile",
   // Views
-  "In-degree sd": "standard deviation of the number of nodes that know a node",
+  "In-degree sd": "standard deviation of the number of incoming links per node",
   Clustering: "share of a node's neighbour pairs that know each other",
   "Path length": "mean number of hops between two nodes",
   "Rounds to heal": "rounds until no link leads to a crashed node",
@@ -49,7 +49,7 @@ const SIGNS: readonly (readonly [RegExp, sign: string, meaning: string])[] = [
   [/^undecided$/, "undecided", "more trials are needed"],
   [/^\? open/, "? open", "more trials are needed"],
   [/^△ off/, "△ off", "beyond the tolerance, but within three times the tolerance"],
-  [/^\? inconclusive/, "? inconclusive", "more or quieter rounds are needed"],
+  [/^\? inconclusive/, "? inconclusive", "more rounds or a quieter machine are needed"],
   [/^◇/, "◇ advisory", "for information; never a failure"],
 ];
 

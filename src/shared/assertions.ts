@@ -18,7 +18,8 @@ const LINE_CHARS_MAX = 200;
 const ASSERTS = /[aA]ssert(?![a-z])|[eE]xpect(?![a-z])\w*(?:\.soft)?\)?\(|import_strict/;
 /** How Node says that two values differ only in their prototypes. */
 const SAME_STRUCTURE = "same structure but";
-const CLASS_COPY_HINT = "Each node has its own copy of a class, so compare plain data.";
+const CLASS_COPY_HINT =
+  "Each node has its own copy of a class, so the prototypes differ. Compare plain data instead.";
 
 /**
  * Evaluates a property. A property that uses assertions holds if it returns without throwing. Otherwise it must return

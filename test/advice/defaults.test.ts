@@ -82,7 +82,10 @@ it("notes that a bare command of etcd does not show its variables", () => {
 
 it("notes a key in a subfolder, when the server's own file lacks it", () => {
   const { notes } = read({ "./": "", "a.conf": ENABLED, "old/a.conf": "cluster-node-timeout 9" });
-  const note = notes.find(({ text }) => text === "This file mentions a key, but was not read.");
+  const note = notes.find(
+    ({ text }) =>
+      text === "This file mentions a relevant setting, but hearsay did not read the file.",
+  );
   expect(note?.at?.place).toMatch(/old.a\.conf:1:9$/);
 });
 

@@ -60,7 +60,7 @@ it.each([
 ])("says what equal values leave open: %s", async (flags) => {
   const { text } = await run(`${flags} --trials 5 --backend wasm --no-report`, "coverage >= 99%");
   expect(text).toContain(
-    "Share of nodes that know: all 5 trials have the same value, but up to 45 % of further trials may differ",
+    "Share of nodes that know: all 5 trials have the same value, but the chance that another trial differs may be as high as 45 %",
   );
 });
 

@@ -78,7 +78,9 @@ it("is a command that writes a page and JSON lines, for up to 100 nodes", async 
   const run = ["run", "push", "--microscope"];
   const many = await hearsayHere([...run, "--nodes", "101"], cwd);
   expect(many).toMatchObject({ code: 2, stdout: "" });
-  expect(many.stderr).toBe("hearsay: --microscope shows up to 100 nodes, got 101; try --nodes 7\n");
+  expect(many.stderr).toBe(
+    "hearsay: --microscope can show at most 100 nodes, got 101; try --nodes 7\n",
+  );
   expect(await hearsayHere([...run, "--nodes", "7,9"], cwd)).toMatchObject({ code: 2 });
   const { code, stdout } = await hearsayHere([...run, "--nodes", "7", "-o", "made"], cwd);
   expect(code).toBe(0);

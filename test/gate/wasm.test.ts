@@ -276,7 +276,7 @@ describe("a function of a user", () => {
       "TypeScript is 2.0 times as fast as WASM at 10 keys; larger sizes are undecided.",
       "",
     ],
-    [[1, 1, 1.05], "Neither side is clearly faster; more rounds may decide.", ""],
+    [[1, 1, 1.05], "Neither side is clearly faster; more rounds may settle it.", ""],
   ])("with the ratios %j", (ratios, answer, range) => {
     const points = ratios.map((ratio, at) => ({
       bytes: 10 ** (at + 1),

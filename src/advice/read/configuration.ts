@@ -401,7 +401,10 @@ function settingNotes({ key, spec, value, sources, isStated }: Setting): Note[] 
   // Valkey's key is a percentage of the nodes, but the model takes a whole divisor: 30 % becomes 1 in 3.
   const divisor = spec.sets === "gossipDivisor" ? spec.convert?.(value) : undefined;
   if (divisor !== undefined && divisor * value !== 100) {
-    notes.push({ text: `${key} is rounded: the model gossips about 1 in ${divisor} nodes.`, at });
+    notes.push({
+      text: `${key} is rounded: in the model, each gossip message covers 1 in ${divisor} nodes.`,
+      at,
+    });
   }
   return notes;
 }

@@ -41,10 +41,13 @@ export function checkDefaults(
   const unreadMention = reading.findUnread(unsetKeyPattern);
 
   if (unreadMention && hasServerFileOrCommand)
-    ledger.note("This file mentions a key, but was not read.", unreadMention);
+    ledger.note(
+      "This file mentions a relevant setting, but hearsay did not read the file.",
+      unreadMention,
+    );
   if (family === "etcd" && hidesEtcdVariables(unpastedMarks, context.entries))
     ledger.note(
-      "A command does not show ETCD_* variables, which override the defaults. If you set any, pass the env file too.",
+      "ETCD_* variables override the defaults, but do not appear in a command line. If you set any, pass the env file too.",
     );
   if (hasServerFileOrCommand) return;
 

@@ -52,7 +52,7 @@ const NODE_FILE_LINE =
   /^(?:(?:cluster-[\w-]+|include)[ \t]+[^\s:=]|(?:election-timeout|heartbeat-interval|initial-cluster|phi_convict_threshold|seed_provider):)/im;
 const COMPOSE_OVERRIDE = /compose\.override\.ya?ml$/;
 const STAND_IN_NOTE =
-  "A file of the same name next to the configuration was read instead of this path.";
+  "Instead of this path, hearsay read the file of the same name in the configuration's folder.";
 const RELATIVE_PATH_NOTE =
   "Redis resolves this path from its working directory. hearsay assumes that it refers to the file that was read.";
 

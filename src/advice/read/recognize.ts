@@ -190,7 +190,7 @@ export function otherSystem(files: readonly SourceFile[]): UnsupportedSystem | u
 function refusal(name: string, at: Text, scenario: string | undefined): UnsupportedSystem {
   const instead =
     scenario === undefined
-      ? "it pings each node directly, and hearsay has no model of that"
+      ? "its nodes ping each other directly, which hearsay does not model"
       : `run its model with: hearsay run ${scenario}`;
   return { name, at, failure: at.failure(`advise does not support ${name}; ${instead}`) };
 }
@@ -257,7 +257,7 @@ function noSystemError(files: readonly SourceFile[]): InputError {
   }
   return new InputError(
     `${pathLabel(files[0]!.path)}:1:1: found no Consul, Redis, Valkey, etcd or Cassandra keys; ` +
-      "for a file with only defaults, name the system with --system",
+      "if you use the default settings, name the system with --system",
   );
 }
 

@@ -258,7 +258,7 @@ function sourceOf(wanted: Wanted, entry: Entry, context: Context): Source {
   const isAnsibleOrHelmVariable =
     entry.origin === "file" && wanted.names === undefined && !keyPathPattern(key).test(entry.name);
   if (isAnsibleOrHelmVariable) {
-    const text = `${key} is taken from a variable named after it. The template that uses it may differ.`;
+    const text = `${key} is taken from a variable with a matching name. Your template may set a different value.`;
     context.ledger.note(text, entry.key);
   }
   return { text: found.text, at: found.at, by: found.by, via: found.via, entry, value };

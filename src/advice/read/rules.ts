@@ -202,7 +202,8 @@ export function clusterOf(context: ClusterContext): Size {
   const facts = family === "consul" ? encryptionFacts(context) : seedFacts(context);
   const { size, notes } = given ?? gossipPoolSize(context);
   if (family !== "consul" || size?.at === undefined) return { size, facts, notes };
-  const text = "The pool includes servers and clients. If this number is too low, use --nodes.";
+  const text =
+    "The gossip pool includes both servers and clients. If yours has more nodes than this, use --nodes.";
   return { size, facts, notes: [{ text, at: size.at }] };
 }
 

@@ -116,7 +116,7 @@ function checkRows(rows: readonly Row[], { width, countColumn }: Layout): void {
     rows.every((_, row) => countAt(row) === countAt(0) + row)
   ) {
     throw new InputError(
-      `${rows[0]!.line.place}: the counts increase by one per line; if they are row numbers, name the column id`,
+      `${rows[0]!.line.place}: the counts increase by one per line; if they are row numbers, name the column "id"`,
     );
   }
 }
@@ -239,7 +239,7 @@ function withDecimalPoint(cell: string, decimals: readonly string[], line: Line)
   const mark = TWO_WAYS.exec(cell)?.[1];
   if (mark !== undefined && !decimals.includes(mark)) {
     throw new InputError(
-      `${line.place}: the ${mark === "," ? "comma" : "point"} in this number could be a thousands or a decimal separator; remove it, or use a different number of decimals`,
+      `${line.place}: the ${mark === "," ? "comma" : "point"} in this number is ambiguous; remove it if it separates thousands, or else use more or fewer than three decimal places`,
     );
   }
   return cell.replace(/^(\d+),(?=\d)/, "$1.");

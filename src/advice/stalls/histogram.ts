@@ -54,7 +54,7 @@ export function readHistogram(fileLabel: string, lines: readonly Line[]): Counte
     throw new InputError(
       name === UNNAMED
         ? `${bucketLines[0]!.place}: these buckets have no name, so their unit is unknown; add a first line "seconds" or "ms"`
-        : `${bucketLines[0]!.place}: the name must end with the unit, as in NAME_seconds_bucket`,
+        : `${bucketLines[0]!.place}: the metric name must end with the unit, as in NAME_seconds_bucket`,
     );
   }
   const buckets = bucketLines.map(bucketOf);
@@ -85,7 +85,7 @@ function histogramIn(fileLabel: string, lines: readonly Line[]): [name: string, 
   if (byName.size === 1) return [...byName][0]!;
   throw new InputError(
     byName.size === 0
-      ? `${fileLabel}: the file has no NAME_bucket{le="…"} lines; the quantiles of a summary do not count the long stalls`
+      ? `${fileLabel}: the file has no NAME_bucket{le="…"} lines; pass a histogram, because the quantiles of a summary do not show how many long stalls occurred`
       : `${fileLabel}: the file has ${byName.size} histograms; keep only one, for example with grep`,
   );
 }
@@ -143,7 +143,7 @@ function binsOf(buckets: readonly Bucket[], msPerUnit: number): Bin[] {
     const isRounding = Math.abs(inBin) < count * ROUNDING;
     if (inBin < 0 && !isRounding) {
       throw new InputError(
-        `${place}: bucket counts must be cumulative, but this one is below the previous one`,
+        `${place}: bucket counts must be cumulative, but this count is lower than the previous one`,
       );
     }
     return {

@@ -119,7 +119,7 @@ it.each([
   ["time,pause_ms\n1,2,3\n", "f:2: this line has 3 columns"],
   ["s\n90000\n", "more than --stalls-over"],
   ['madeup_seconds{quantile="0.99"} 1\n', "the quantiles of a summary"],
-  [histogram("madeup", "", [1, 1, 1, 1]), "f:1: the name must end with the unit"],
+  [histogram("madeup", "", [1, 1, 1, 1]), "f:1: the metric name must end with the unit"],
   [
     histogram("a_seconds", "", [1, 1, 1, 1]) + histogram("b_seconds", "", [1, 1, 1, 1]),
     "2 histograms",

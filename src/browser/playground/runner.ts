@@ -46,7 +46,7 @@ export class Runner {
     const fail = (cause: string): void => {
       if (id !== this.#currentJobId) return;
       this.stop();
-      onReply({ kind: "failed", text: `this browser could not run it: ${cause}` });
+      onReply({ kind: "failed", text: `this browser could not run the simulation: ${cause}` });
     };
     (parts ??= loadParts())
       .then(({ script, modules }) => {

@@ -117,13 +117,13 @@ async function stallsOf(
   if (path === undefined) throw new InputError("--stalls-over requires --stalls FILE");
   if (stallsOver === undefined) {
     throw new InputError(
-      "--stalls requires the period that the file covers, such as --stalls-over 7d; for /metrics it is the uptime",
+      "--stalls requires the period that the file covers, such as --stalls-over 7d; for /metrics output, use the process's uptime",
     );
   }
   const limits = { bytesMax: STALLS_BYTES_MAX };
   if (path !== "-") return readStalls(pathLabel(path), readTextFile(path, limits), stallsOver);
   if (paths.includes("-"))
-    throw new InputError("stdin can be the configuration or --stalls, not both");
+    throw new InputError("the configuration and --stalls cannot both be read from stdin");
   return readStalls("stdin", await readTextStream(process.stdin, limits), stallsOver);
 }
 

@@ -106,8 +106,8 @@ function warningLines({ claim, difference, settings }: MetamorphicWarning): stri
 function fastPathHintLines({ id, bitRounds }: Protocol): string[] {
   const { push, pull } = bitRounds!;
   return [
-    `In one trial it sent the same messages as ${id}. If it always does,`,
-    "this line in protocol.ts makes it up to 15 times as fast:",
+    `In one trial, your protocol sent the same messages as ${id}. If it always does,`,
+    "add this line to protocol.ts to simulate it up to 15 times as fast:",
     `  bitRounds: { push: ${push}, pull: ${pull} },`,
   ];
 }

@@ -89,9 +89,9 @@ async function recordingOf(
   if (kind === "hangs") return "the trial does not end";
   if (!isReproducible) return "the case is not reproducible";
   if (failure.case.nodes > RECORDED_NODES_MAX)
-    return `it is limited to ${RECORDED_NODES_MAX} nodes`;
+    return `recording is limited to ${RECORDED_NODES_MAX} nodes`;
   if (kind === "error" && replayRecording === undefined)
-    return "an error ends the trial; hearsay replay shows the events before it";
+    return "the trial ends with an error; use hearsay replay to see the events that led to it";
   try {
     const recording = withFailure(await recordUpTo(failure, replayRecording), failure);
     if (recording === undefined) return "the failure did not recur while recording";

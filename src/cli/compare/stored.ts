@@ -36,7 +36,7 @@ export function runForeignCompare(
   const head = loadTimes(b);
   if (base.tool !== head.tool) {
     throw new InputError(
-      `${shown(a)} is from ${base.tool}, ${shown(b)} from ${head.tool}: both results must come from the same tool`,
+      `${shown(a)} is from ${base.tool}, but ${shown(b)} is from ${head.tool}: both results must come from the same tool`,
     );
   }
   checkClasses(base, head, flags.crossClass === true);

@@ -37,7 +37,7 @@ export function runExport(file: string, flags: ExportFlags, context: Context): R
   // `hearsay gate` first counts the work that a benchmark does, and skips timing it if base and head do the same.
   if (untimed > 0) {
     context.stderr.write(
-      `  ${plural(untimed, "benchmark")} had equal work counts and no timing: use gate --no-count to time everything\n`,
+      `  ${plural(untimed, "benchmark")} had no timing because the work counts of base and head were equal: use gate --no-count to time everything\n`,
     );
   }
   return flags.output === undefined ? { output: text } : { files: [{ file: flags.output, text }] };

@@ -215,7 +215,9 @@ export async function runHistoryAnchor(
   return withStore(flags.store, "read", async (history) => {
     const old = await pinnedReference(history);
     if (old === undefined) {
-      throw new InputError("the history has no reference yet: hearsay history measure pins one");
+      throw new InputError(
+        "the history has no reference yet: pin one with hearsay history measure --reference REF",
+      );
     }
     const { resolveCommit } = await context.git();
     const next = await resolveCommit(process.cwd(), reference);

@@ -44,7 +44,7 @@ function criterionFolders(path: string): string[] {
   for (let seen = 0; pending.length > 0; seen++) {
     if (seen > FOLDERS_MAX) {
       throw new InputError(
-        `${shown(path)} has more than ${FOLDERS_MAX} folders: expected results from ${FOREIGN_TOOLS}`,
+        `${shown(path)} has more than ${FOLDERS_MAX} subfolders: pass only the folder with the results from ${FOREIGN_TOOLS}`,
       );
     }
     const folder = pending.shift()!;

@@ -39,7 +39,7 @@ export async function runTests(
   const which = passed === tests.length ? "last" : "first undecided";
   if (tests.length > 1)
     context.note(
-      `${passed} of ${tests.length} tests passed. The figures are from the ${which} one.`,
+      `${passed} of ${tests.length} tests passed. The figures shown are from the ${which} test.`,
     );
   return { ...resultToShow, written };
 }

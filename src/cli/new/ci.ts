@@ -66,7 +66,7 @@ export async function benchWarnings(flags: CiFlags, cwd = process.cwd()): Promis
   const found = await selectBenchFiles(cwd, scriptsIn(cwd), (line) => warnings.push(line));
   if (found.length === 0 && ownProtocols(cwd).length === 0) {
     warnings.push(
-      "The job will find no benchmarks. Name them like parse.bench.ts, or delete the job and generate it again with --suite FILE.",
+      "The job will find no benchmarks. Give your benchmark files names like parse.bench.ts, or delete the job and generate it again with --suite FILE.",
     );
   }
   return warnings.map((line) => `\nwarning: ${printable(line)}\n`).join("");

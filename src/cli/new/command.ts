@@ -72,7 +72,7 @@ async function writeTemplate(
   const chosen = checkChoice("new", kind, KINDS);
   if (from !== undefined && !["protocol", "node", "program"].includes(chosen)) {
     throw new InputError(
-      `--from can only be used for a protocol, a node or a program, got ${chosen}`,
+      `--from can only be used for a protocol, a node or a program, not for ${chosen}`,
     );
   }
   const ciFlag = (["action", "suite", "history", "forks", "count", "hunt"] as const).find(

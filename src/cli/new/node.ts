@@ -30,7 +30,7 @@ export function writeNode(name: string, from = "starter"): string {
   const example = checkChoice("--from", from, [...examples, "broadcast"]);
   // The last part of the path is empty, or only dots.
   if (/(^|[/\\])\.*$/.test(name))
-    throw new InputError(`NAME must be a name such as members, got ${shown(name)}`);
+    throw new InputError(`NAME must be a file name, such as "members", got ${shown(name)}`);
   if (example === "broadcast") return writeMaelstromProgram(name);
   // "members", "members.ts" and "members.node" all become "members.node.ts".
   const file = isNodeFile(name) ? name : `${name.replace(/(\.node)?(\.ts)?$/, "")}.node.ts`;

@@ -112,7 +112,7 @@ scenarios:
  */
 const detector: Template = {
   rule: `In each period a node sends the latest heartbeats that it knows to \`fanout\` random peers (van Renesse, Minsky, Hayden 1998).
-When a heartbeat has not risen for \`silence\` ms, the node pings its owner. Without an answer it believes that the node is down.
+When a peer's heartbeat has not risen for \`silence\` ms, the node pings that peer. If no answer comes, it considers the peer down.
 Nodes keep state only for some \`subjects\`, which represent all nodes.`,
   declaration: `import { defineProtocol, fanout } from "hearsay/protocol";
 
@@ -301,7 +301,7 @@ scenarios:
 /** `beat` is the time of the leader's latest heartbeat. The timer `silence` fires when that heartbeat expires. */
 const election: Template = {
   rule: `The node with the lowest id leads. In each period a node sends its leader, and the time of that leader's latest heartbeat, to
-\`fanout\` random peers. A node that has no heartbeat younger than \`timeout\` ms takes the lead itself, until it hears of a lower id.
+\`fanout\` random peers. A node whose leader's heartbeat is \`timeout\` ms old becomes the leader itself, until it hears of a lower id.
 Clocks are assumed to be synchronised.`,
   declaration: `import { defineProtocol, fanout } from "hearsay/protocol";
 

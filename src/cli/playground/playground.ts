@@ -27,7 +27,7 @@ export function writePlayground(file: string, docs = installedDocs(file)): Resul
   if (existing?.isFile() === true && existing.size > 0) {
     if (!readFileSync(file).includes("<title>hearsay playground</title>")) {
       throw new InputError(
-        `--output would replace ${shown(file)}, which is not a playground: name another file`,
+        `--output would replace ${shown(file)}, which is not a playground page: name another file`,
       );
     }
   }

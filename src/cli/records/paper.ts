@@ -93,7 +93,7 @@ async function renderFirstChartOrTable(
     throw new InputError(`--${unsupportedFlag} requires run or sweep records, ${got}`);
   if (kinds.length > 1 || kinds[0] === "messages")
     throw new InputError(
-      `--${format} requires runs and sweeps, or records of a single kind, ${got}`,
+      `--${format} requires records of a single kind (only runs and sweeps can be mixed), ${got}`,
     );
 
   // A figure or table shows no date.

@@ -58,7 +58,7 @@ async function timeLine(sized: readonly SizedScenario[], slots: number): Promise
   const isAnyCutShort = samples.some(({ trialMs, partMs }) => partMs < trialMs);
   const estimate = `${hasAllSamples ? "about" : "more than"} ${formatDuration(totalMs / slots)}`;
   const basis = `${isAnyCutShort ? "the first rounds of " : ""}${plural(samples.length, "trial")}`;
-  return `time: ${estimate} on this machine, from ${basis} that took ${formatDuration(sampledMs)}`;
+  return `time: ${estimate} on this machine, estimated from ${basis} that took ${formatDuration(sampledMs)}`;
 }
 
 /** The smallest, the largest, and some between. */

@@ -57,8 +57,9 @@ function whyNotLinkable(name: string, flags: RunFlags, isSweep: boolean): string
   if (!isShipped(name))
     return `needs one built-in scenario, protocol or preset, got ${shown(name)}`;
   if (name === "demo")
-    return "cannot be used with demo, whose sizes depend on the machine: name a protocol";
-  if (file !== undefined) return `cannot include the file ${shown(file)}: name a topology`;
+    return "cannot be used with demo, whose sizes depend on the machine: run a protocol instead";
+  if (file !== undefined)
+    return `cannot include the file ${shown(file)}: use a built-in topology instead`;
   if (isSweep) return "needs one value for each setting, got a list";
   if (flags.dryRun === true) return "cannot be used with --dry-run";
   return undefined;

@@ -37,5 +37,5 @@ export function suiteNote(args: readonly string[], runs: number): string | undef
   });
   if (nameIndex < 0) return undefined;
   const command = commandText(args.toSpliced(nameIndex, 1, ...clusterArgs(args[nameIndex]!)));
-  return `${args[nameIndex]} is a suite of ${runs} runs with their own faults, and your flags apply to each. To run a single cluster: ${command}`;
+  return `${args[nameIndex]} is a suite of ${runs} runs that inject their own faults, and your flags apply to every run. To run a single cluster: ${command}`;
 }

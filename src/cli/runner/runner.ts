@@ -31,7 +31,9 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
   const bytes = flags.memory ?? freeBytes() * MEMORY_SHARE;
   const memoryMib = Math.floor(bytes / MIB);
   if (memoryMib < SIZES_MIB[0]) {
-    throw new InputError(`a runner needs ${SIZES_MIB[0]} MiB of memory, got ${formatBytes(bytes)}`);
+    throw new InputError(
+      `a runner needs at least ${SIZES_MIB[0]} MiB of memory, got ${formatBytes(bytes)}`,
+    );
   }
   const name = runnerName({ engine, memoryMib: largestSizeWithin(memoryMib) });
   return context.watch(async ({ signal }) => {
@@ -39,7 +41,7 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
     try {
       checkVersion(engine, await versionStates(database));
       note(
-        `running trials for version ${engine}: ${plural(slots, "trial")} at a time, ${formatBytes(bytes)}`,
+        `running trials for version ${engine}: ${plural(slots, "trial")} at a time, using up to ${formatBytes(bytes)} of memory`,
       );
       let finishedTrials = 0;
       await serveQueue(database, {

@@ -65,7 +65,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
   const objective = comparable(objectiveOf(flags.least, tasks), tasks[0]!.scenario);
   if (objective.name !== flags.least) {
     context.note(
-      `--least ${flags.least} uses ${objective.name} instead, because a total would favour the settings with the shortest trials`,
+      `--least: comparing ${objective.name} instead of ${flags.least}, because a total would favour the settings with the shortest trials`,
     );
   }
   noteAll(suite, sweep.variants, tasks, context);

@@ -24,7 +24,7 @@ const INTERPRETED_MS_MAX = 2000;
 const WATCHDOG = `setTimeout(() => require("node:v8").setFlagsFromString("${COMPILERS.on}"), ${INTERPRETED_MS_MAX})`;
 
 const ALREADY_OPTIMISED_NOTE =
-  "earlier benchmarks in the file ran long enough to be optimised, which may slow functions that they share with later ones. Move each benchmark to its own file to rule this out.";
+  "earlier benchmarks in the file ran long enough to be optimised, which may slow down functions that later benchmarks also call. Move each benchmark to its own file to rule this out.";
 
 /** Whether the file has yet to reach the task that this process will time. */
 let isTaskAhead = false;

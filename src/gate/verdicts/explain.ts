@@ -250,7 +250,7 @@ function tierText({ run, loop, exports, deopts, blocks }: VariantTiers): string 
     `function ${tierName(run)}, loop ${tierName(loop)}`,
     ...(exports === null || exports.all === 0
       ? []
-      : [`WASM exports ${exports.top} of ${exports.all} at the top tier`]),
+      : [`${exports.top} of ${exports.all} WASM exports at the top tier`]),
     `${deopts} deopts, nothing compiled after ${blocks} blocks`,
   ].join(", ");
 }

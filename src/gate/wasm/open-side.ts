@@ -210,7 +210,7 @@ async function instantiate(
       const advice =
         name === "abort"
           ? ""
-          : ": point the wasm export at its glue code, or add an imports export";
+          : ": in wasm-inputs.ts, point the wasm export at the glue code, or export an imports object";
       throw new Error(`it called the import ${from}.${name}${advice}`);
     };
     const provided =
@@ -219,7 +219,9 @@ async function instantiate(
     if (kind === "memory") memory = provided;
   }
   const { exports } = await WebAssembly.instantiate(module, imports).catch((error: Error) => {
-    throw new Error(`${label} needs its glue code, or an imports export: ${error.message}`);
+    throw new Error(
+      `${label} needs its glue code, or an imports object exported from wasm-inputs.ts: ${error.message}`,
+    );
   });
   // Run the module's static constructors, as its glue would.
   ((exports["_initialize"] ?? exports["__wasm_call_ctors"]) as Work | undefined)?.();

@@ -78,7 +78,7 @@ export function checkWeights(
   }
   if (total < TOTAL_MIN || total > TOTAL_MAX) {
     throw new InputError(
-      `${field} must have a sum from ${TOTAL_MIN} to ${TOTAL_MAX}, got ${total}`,
+      `the sum of ${field} must be from ${TOTAL_MIN} to ${TOTAL_MAX}, got ${total}`,
     );
   }
 }
@@ -102,7 +102,7 @@ export function checkGraph(field: string, { offsets, targets }: PeerGraph, nodes
   for (let node = 0; node < nodes; node++) {
     const end = offsets[node + 1]!;
     if (end < offsets[node]!) {
-      throw new InputError(`${field}.offsets must be ascending, got ${end} at ${node + 1}`);
+      throw new InputError(`${field}.offsets must be ascending, got ${end} at index ${node + 1}`);
     }
     let last = -1;
     for (let edge = offsets[node]!; edge < end; edge++) {

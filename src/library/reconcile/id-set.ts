@@ -39,7 +39,7 @@ export interface IdSet {
 export function sortedIds(field: string, ids: Ids): BigUint64Array {
   const sorted = idArray(field, ids).slice();
   if (sorted.length > IDS_MAX) {
-    throw new InputError(`${field} must have at most ${IDS_MAX} ids, got ${sorted.length}`);
+    throw new InputError(`${field} can have at most ${IDS_MAX} ids, got ${sorted.length}`);
   }
   sorted.sort();
   let distinctCount = 0;

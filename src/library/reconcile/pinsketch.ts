@@ -135,7 +135,7 @@ export class PinSketch {
   setSyndromes(from: number, end: number, bytes: Uint8Array): void {
     const wanted = sketchBytes(this.bits, end - from);
     if (bytes.length !== wanted) {
-      throw new InputError(`sketch must have ${wanted} bytes, got ${bytes.length}`);
+      throw new InputError(`sketch must be ${wanted} bytes long, got ${bytes.length}`);
     }
     const { u8 } = this.#field.space;
     this.#eachNibble(from, end, (inMessage, inMemory) => {

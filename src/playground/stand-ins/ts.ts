@@ -19,7 +19,9 @@ export const CAN_WATCH = hearsayWatched !== undefined;
 /** @param built set only for a user's protocol, which the bundles do not contain */
 export function tsBackend(memory: WebAssembly.Memory, built?: string): Promise<Backend> {
   if (hearsayTs === undefined || built !== undefined) {
-    throw new InputError("--backend must be wasm in a report; use hearsay playground for ts");
+    throw new InputError(
+      "--backend must be wasm in a report; to use the ts backend, run hearsay playground",
+    );
   }
   return Promise.resolve(bindBackend(hearsayTs, memory));
 }

@@ -203,7 +203,7 @@ export default defineProtocol({
     if (given.receiverFailsFor > GROUP_INTERVAL_MS)
       return "real peers stop retrying after group_interval (5 min) and wait for their turn again; the model keeps retrying";
     if (nodes > WATCHED_MAX + 1 && (cutMs > 0 || nodesHit > WATCHED_MAX))
-      return `the model detects failures of only the first ${WATCHED_MAX} peers, so in a real cluster later peers can notify sooner`;
+      return `the model detects failures of only the first ${WATCHED_MAX} peers, so the remaining peers may notify sooner in a real cluster`;
     if (pauseMs > 0 || hasChurn)
       return "real peers move up in the notification order a few seconds after a peer ahead of them pauses or leaves; in the model this happens only after a crash or a partition";
     return undefined;

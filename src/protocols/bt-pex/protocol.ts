@@ -307,6 +307,6 @@ export default defineProtocol({
   knows: ({ member }) => ({ connections: member("connected") }),
   outsideDomain: ({ restartMs = 0 }) =>
     restartMs > 0
-      ? "in the model a restarted peer forgets all other peers, even if it keeps its state"
+      ? "in the model, a restarted peer forgets all other peers, even if it keeps its state"
       : undefined,
 });

@@ -265,7 +265,7 @@ export default defineProtocol({
   outsideDomain({ nodes, parameters: given }) {
     if (wholeDigestBytes({ nodes, parameters: given }) <= UDP_BYTES_MAX) return undefined;
     const capacity = Math.floor(UDP_BYTES_MAX / given.digestBytes);
-    return `a digest of ${nodes + given.deadNodes} nodes, including dead ones, overflows a datagram, which holds ${capacity} entries: real nodes cannot send it, but the model does`;
+    return `a digest of ${nodes + given.deadNodes} nodes, including dead ones, overflows a datagram, which holds ${capacity} entries; real nodes cannot send such a digest, but simulated nodes do`;
   },
   model,
   fields: ({ shards, parameters: { writers } }) => [

@@ -134,7 +134,7 @@ const declared = counters.measures({
     population: "lookups",
     label: "share of successful lookups",
     none: "without a failed lookup",
-    says: "# of the lookups find their node",
+    says: "# of the lookups find their target",
   }),
   hops: counters.mean("hopSum", "found", {
     better: "lower",

@@ -65,7 +65,7 @@ export function scoreCaution(given: Parameters<Name>): string | undefined {
   if (!isScored(given)) {
     const couldDefend = hostile > 0 && version > 0;
     return couldDefend
-      ? "without scores hostile nodes stay in the mesh; --set scores=on adds v1.1's defence"
+      ? "without peer scoring, hostile nodes stay in the mesh; use --set scores=on to enable v1.1's defence"
       : undefined;
   }
   const publishingMs = (items - 1) * interval;
@@ -76,7 +76,7 @@ export function scoreCaution(given: Parameters<Name>): string | undefined {
   }
   const expected = honestDeliveries(given);
   return meshWeight > 0 && expected < meshThreshold
-    ? `an honest peer delivers about ${expected.toPrecision(2)} messages in time, so meshThreshold ${meshThreshold} penalises it too; lower it, or raise meshActivationMs and meshDecayMs`
+    ? `an honest peer delivers about ${expected.toPrecision(2)} messages in time, fewer than meshThreshold (${meshThreshold}), so honest peers are penalised too; lower meshThreshold, or raise meshActivationMs and meshDecayMs`
     : undefined;
 }
 

@@ -230,6 +230,6 @@ export default defineProtocol({
   }),
   outsideDomain: ({ crashMs = 0, cutMs = 0, hasChurn }) =>
     crashMs + cutMs > 0 || hasChurn
-      ? "the model detects a broken connection without a timeout, so a real overlay is repaired later"
+      ? "the model detects a broken connection without a timeout, so a real overlay takes longer to repair itself"
       : undefined,
 });

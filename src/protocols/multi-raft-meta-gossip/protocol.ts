@@ -66,7 +66,7 @@ const declared = counters.measures({
     population: "deliveries",
     unfinished: ["residue", "unfinishedShare"],
     label: "time until a node knows a change",
-    says: "a node knows a new leader or capacity after #",
+    says: "a node learns of a new leader or capacity after #",
     from: "knownTicks",
   }),
   knownMsP99: counters.percentile(99, {
@@ -218,7 +218,7 @@ const model: Model<Name> = {
 
 export default defineProtocol({
   title: "Multi-Raft with gossiped addresses",
-  summary: "groups of stores decide writes; gossip spreads their leaders and capacities",
+  summary: "groups of stores commit writes; gossip spreads their leaders and capacities",
   answer: {
     calm: ["writtenMs", "knownMs"],
     crash: ["writtenMsP99", "written", "knownMs"],
@@ -273,6 +273,6 @@ export default defineProtocol({
   },
   outsideDomain: ({ cutMs = 0 }) =>
     cutMs > 0
-      ? "the model has no pre-votes, so a store that was cut off deposes its leader when it returns; a real store does not"
+      ? "the model has no pre-votes, so a store that was cut off deposes its leader on reconnecting; a real store does not"
       : undefined,
 });

@@ -162,7 +162,7 @@ export default defineProtocol({
   systems,
   outsideDomain: ({ nodes, parameters }) =>
     parameters.law === AKKA && nodes > AKKA_MONITORS + 1
-      ? `in Akka ${AKKA_MONITORS} nodes watch each node, and the others learn of a verdict later, by gossip; here all ${nodes - 1} watch it`
+      ? `in Akka, only ${AKKA_MONITORS} nodes watch each node, and the rest learn of a verdict later by gossip; here all ${nodes - 1} other nodes watch it`
       : undefined,
   model,
   fields: detectorFields,

@@ -50,7 +50,7 @@ export const cause: NonNullable<Measures["cause"]> = (
   }
   if ((measured.staleReplicas ?? 0) > 0) {
     return {
-      text: "a replica's data is too old, because it restarted without its master or lost it too long ago (validityFactor). If the master only fell silent, a real replica may still replace it after repl-timeout (60 s)",
+      text: "a replica's data is too old, because the replica restarted without its master or has been disconnected for too long (validityFactor). If the master only fell silent, a real replica may still take over after repl-timeout (60 s)",
     };
   }
   const waiting = hasLostElection

@@ -343,25 +343,25 @@ const redisCluster = defineProtocol({
       return "a real node that has lost its nodes.conf stays outside the cluster until CLUSTER MEET; here it rejoins in its initial role";
     if (parameters.replicas === 0) return undefined;
     if (hasChurn)
-      return "under churn the model does not age the data of replicas, so it elects some that a real cluster would not";
+      return "under churn the model never treats a replica's data as too old, so it elects some replicas that a real cluster would not";
     const { replicas, validityFactor, nodeTimeout } = parameters;
     const isStale =
       validityFactor > 0 && pauseMs > REPLICA_PING_MS + (validityFactor + 1) * nodeTimeout;
     const warnings: string[] = [];
     if (restartMs > 0) {
       warnings.push(
-        "a real replica must copy its master's data after a restart before it can replace it; here that takes no time",
+        "a real replica must copy its master's data after a restart before it can take over; here the copy takes no time",
       );
     }
     // A single paused master is replaced long before its replica's data goes stale.
     if (isStale && (nodesHit > 1 || cutMs > 0)) {
       warnings.push(
-        "the data of a real replica gets too old for an election while its master is paused this long; here it does not",
+        "when a master is paused this long, a real replica's data gets too old for an election; here the replica stays eligible",
       );
     }
     if (replicas > 1 && crashMs > 0 && nodesHit >= replicas) {
       warnings.push(
-        "a real master that has lost all its replicas gets one from another shard; here it stays alone",
+        "a real master that has lost all its replicas gets one from another shard; here the master is left without a replica",
       );
     }
     return warnings.length > 0 ? warnings.join(". Also, ") : undefined;

@@ -61,8 +61,8 @@ export function unsureUnderOverload(
   if (tracked === nodes || !(isDropping || mayBeFull)) return undefined;
   const remedy =
     nodes <= subjectsParameter.max
-      ? `--set subjects=${nodes} tracks all`
-      : `only up to ${subjectsParameter.max} can be tracked`;
+      ? `--set subjects=${nodes} tracks all instances`
+      : `the model can track at most ${subjectsParameter.max} instances`;
   return {
     measures: names.filter((name) => name !== "droppedShare"),
     why:

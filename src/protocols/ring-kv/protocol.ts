@@ -314,7 +314,7 @@ export default defineProtocol({
   },
   outsideDomain: ({ cutMs = 0, parameters: given }) =>
     cutMs > FORGETTING_PARTITION_MS && given.rejoinInterval === 0
-      ? "the sides of a long partition forget each other, and stay apart without rejoin_interval (--set rejoinInterval=60s); the time until they forget is an estimate"
+      ? "the sides of a long partition forget each other, and stay apart without rejoin_interval (--set rejoinInterval=60s); the model only estimates when they forget each other"
       : undefined,
   wireBytes: () => ({ rumor: DATAGRAM_BYTES, control: DATAGRAM_BYTES }),
   messages: { 1: "heartbeats", 2: "exchange", 3: "answer to an exchange" },

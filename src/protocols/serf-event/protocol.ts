@@ -384,7 +384,7 @@ function tooManyLeaves({
   const areSlotsReused = events > slots;
   const slotLifetimeMs = slots * eventInterval;
   if (leaves === 0 || !areSlotsReused || slotLifetimeMs > longestLeaveMs) return undefined;
-  return `the model tracks ${slots} leaves at a time (activeEvents, at most ${SLOTS_MAX}): use no more events than that, or an eventInterval above ${Math.ceil(longestLeaveMs / slots)} ms`;
+  return `the model tracks only ${slots} leave intents at a time (activeEvents, which can be at most ${SLOTS_MAX}): set events to ${slots} or less, or eventInterval above ${Math.ceil(longestLeaveMs / slots)} ms`;
 }
 
 export default defineProtocol({

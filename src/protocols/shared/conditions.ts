@@ -209,7 +209,7 @@ function checkCondition(name: string, condition: Condition): void {
     throw new Error(`until.${name}${text}`);
   };
   if (!/^[a-z][A-Za-z0-9]*$/.test(name))
-    fail(" must have an alphanumeric name that starts in lower case");
+    fail(" must have an alphanumeric name that starts with a lowercase letter");
   const { meaning, share, when, ends, sameAs, promised } = condition;
   const wrong = Object.keys(condition).find((key) => !CONDITION_KEYS.some((each) => each === key));
   if (wrong !== undefined) fail(` has no entry ${wrong}${meantName(wrong, CONDITION_KEYS)}`);
@@ -221,7 +221,7 @@ function checkCondition(name: string, condition: Condition): void {
     fail(".when must be a function of the gauges, such as ({ colours }) => colours === 1");
   if (when !== undefined && share !== undefined)
     fail(
-      ' cannot have both share and when: use "share" with a function of the steps, or "when" with gauges',
+      ' cannot have both share and when: use "share" with a per-node function in the steps, or "when" with gauges',
     );
   if (ends !== undefined && typeof ends !== "boolean")
     fail(`.ends must be true or false, got ${shown(ends)}`);

@@ -39,7 +39,9 @@ export function checkLivenessNames(
 ): void {
   const twice = Object.keys(eventuallyAlways).find((name) => Object.hasOwn(eventually, name));
   if (twice !== undefined)
-    throw new InputError(`${field} already has ${shown(twice)}; remove it from eventually`);
+    throw new InputError(
+      `${field} and eventually both have a property named ${shown(twice)}; remove it from eventually`,
+    );
 }
 
 function nodeLaws({ always, eventually, sometimes }: DeclaredNode): Law[] {

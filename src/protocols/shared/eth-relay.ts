@@ -27,7 +27,7 @@ export const ethParameters = {
   payloadBytes: whole("size of an item", [300, 100, 10_000_000], "bytes"),
   checkMs: whole("time to validate an item before forwarding it", [0, 0, 60_000], "ms"),
   waitMs: whole(
-    "how long a node waits for an announced item before it requests it",
+    "how long a node waits for an announced item before requesting it",
     [500, 0, 60_000],
     "ms",
   ),

@@ -180,7 +180,7 @@ function transmitLimitWarning({
 }: Pick<TimedRun<Name>, "nodes" | "parameters">): string | undefined {
   const transmits = retransmitLimit({ nodes, parameters });
   if (transmits <= TRANSMITS_MAX) return undefined;
-  return `memberlist sends each update ${transmits} times (retransmitMult), the model only ${TRANSMITS_MAX} times`;
+  return `memberlist sends each update ${transmits} times (retransmitMult), but the model sends it only ${TRANSMITS_MAX} times`;
 }
 
 /** A warning when the sides of a long partition stay apart, because they have declared each other dead. */
@@ -201,7 +201,7 @@ function lastingSplitWarning({
 
 function pauseWarning({ pauseMs = 0 }: { pauseMs?: number }): string | undefined {
   return pauseMs > 0
-    ? "a real process handles a missed timer after a pause, so it accuses other members more often than here"
+    ? "a real process handles a missed timer after a pause, so it accuses other members more often than in this model"
     : undefined;
 }
 

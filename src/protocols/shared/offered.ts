@@ -76,8 +76,8 @@ export const ELECTION_MEASURES: Measures = {
       "lower",
       {
         label: "time until all follow one leader again",
-        says: "all follow one leader again after #",
-        otherwise: "agreement is not lost and regained",
+        says: "all nodes follow one leader again after #",
+        otherwise: "agreement on a leader is either never lost or never regained",
         from: "newAgreementSteps",
       },
     ),

@@ -107,7 +107,7 @@ export function refusedState(
   if (pushPullInterval === 0 || refusedMiB(settings) === 0) return undefined;
   const bytes = nodes * memberBytes(settings);
   return (
-    `full state syncs contain ${formatNodes(nodes)} members and ${formatBytes(bytes)}, and are ` +
+    `a full state sync contains ${formatNodes(nodes)} members (${formatBytes(bytes)}), but syncs are ` +
     `refused beyond ${STATE_NODES_MAX} members or ${stateLimit} MiB (stateLimit)`
   );
 }

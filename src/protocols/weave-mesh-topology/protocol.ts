@@ -190,7 +190,7 @@ export default defineProtocol({
   fields: () => [],
   outsideDomain: ({ nodes }) =>
     nodes > PEERS_MAX
-      ? `Weave's short peer ids have 12 bits, so they collide with more than ${PEERS_MAX} peers`
+      ? `Weave's short peer ids have 12 bits, so they collide when there are more than ${PEERS_MAX} peers`
       : undefined,
   measures,
   wireBytes: () => ({ rumor: MESSAGE_BYTES, control: MESSAGE_BYTES }),

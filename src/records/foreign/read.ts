@@ -51,7 +51,7 @@ export function readForeign(
   }
   if (firstLine.includes('"kind":"measure"')) {
     throw new InputError(
-      `${name} is a hearsay timing record, which contains both sides: read it with hearsay explain`,
+      `${name} is a hearsay timing record, which already contains both sides of a comparison: read it with hearsay explain`,
     );
   }
   // tinybench's results can be a table printed by console.table, which always has this column.

@@ -82,7 +82,7 @@ function checkedParts(parts: readonly Part[]): Part[] {
   if (first === undefined) throw new InputError("merge needs at least one part");
   for (const part of parts) {
     if (part.record.header.status === "partial")
-      throw new InputError(`${part.name} is partial: run it again`);
+      throw new InputError(`${part.name} is partial: run that shard again`);
     checkSameRun(part, first);
   }
   const { count } = first.record.header.shard;

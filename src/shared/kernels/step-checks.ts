@@ -90,7 +90,8 @@ export function number(value: number, none: number, place: string): number {
 /** Warns of a negative u32. It is not an error, because a hash may wrap on purpose. */
 export function unsigned(value: number, place: string): number {
   if (value < 0) {
-    const advice = "declare an i32, or use Math.max(0, x); x >>> 0 wraps without this warning";
+    const advice =
+      "declare an i32, or use Math.max(0, x); to wrap around on purpose, write x >>> 0";
     warn("negative", place, `is ${value}, which a u32 cannot hold; ${advice}`);
   }
   return value;
@@ -134,7 +135,7 @@ export function drawn(tick: number, nodeId: number, drawNumber: number, place: s
   if (drawNumber >= DRAW_NUMBERS)
     warn("draw", place, `uses draw number ${drawNumber}; use 0 to 255, or node.random()`);
   else if (recordAndTestRepeat(tick, nodeId, drawNumber)) {
-    const text = `repeats draw ${drawNumber} of its node in the same tick or round, so it gets the same random number`;
+    const text = `repeats draw ${drawNumber} on the same node in the same tick or round, so it gets the same random number`;
     warn("repeat", place, `${text}; node.random() gives a new one at each call`);
   }
   return nodeId;
@@ -146,8 +147,8 @@ export function drawn(tick: number, nodeId: number, drawNumber: number, place: s
  */
 export function chose(tick: number, nodeId: number, kind: number, place: string): number {
   if (recordAndTestRepeat(tick, nodeId, DRAW_NUMBERS + kind)) {
-    const text = "chooses peers again in the same tick or round, so it gets the same ones";
-    warn("repeat", place, `${text}; for independent ones, choose with node.random()`);
+    const text = "chooses peers again in the same tick or round, so it gets the same peers";
+    warn("repeat", place, `${text}; for an independent choice, use node.random()`);
   }
   return nodeId;
 }

@@ -21,7 +21,7 @@ const REASONS: Readonly<Record<string, string>> = {
   ECONNRESET: "the server closed the connection",
   ERR_SOCKET_BAD_PORT: "the port must be a number up to 65535",
   "28P01": "wrong user name or password",
-  "28000": "the server rejected this user; it may need ?sslmode=require",
+  "28000": "the server rejected this user; if it requires TLS, use ?sslmode=require",
   "3D000": "the database does not exist",
   "53300": "the server has too many connections",
   "57P03": "the server is starting or stopping",

@@ -42,7 +42,7 @@ export async function buildGo(path: string): Promise<Buffer<ArrayBuffer>> {
     const { code, stderr = "" } = error as { code?: unknown; stderr?: string };
     if (code === "ENOENT") {
       throw new InputError(
-        `${path} is a Go program, but go is not on the PATH; install Go, or name a module built with ${GO_BUILD_LINE}`,
+        `${path} is a Go program, but go is not on the PATH; install Go, or specify a .wasm file built with ${GO_BUILD_LINE}`,
       );
     }
     const progressOrBlank = /^(go: downloading|#|\s*$)/;

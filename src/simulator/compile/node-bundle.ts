@@ -40,7 +40,7 @@ const FILE_PATH = /^(\.|\/|\w:)/;
 /** Matches a JavaScript or TypeScript extension, case-insensitively, or no extension. */
 const SCRIPT = /(\.[cmCM]?[jtJT][sS]|[/\\][^./\\]+)$/;
 const NO_METADATA =
-  "emitDecoratorMetadata is not supported, so decorators get no types; compile with tsc, and import its output";
+  "emitDecoratorMetadata is not supported, so decorators get no type metadata; compile with tsc, and import its output";
 
 /**
  * @param entryOf generates the entry module, which passes the node's definition to `__loaded`. Its argument converts a

@@ -55,7 +55,7 @@ export async function projectFiles(path: string): Promise<ProjectFiles | undefin
       bytes += stats.size;
       if (bytes > LIMITS.bytes || contents.size >= LIMITS.files)
         throw new InputError(
-          `${errorPrefix} is limited to ${LIMITS.files} files and ${formatBytes(LIMITS.bytes)}, and ${name} exceeds that`,
+          `${errorPrefix} is limited to ${LIMITS.files} files and ${formatBytes(LIMITS.bytes)}; adding ${name} would exceed the limit`,
         );
       contents.set(
         `/${name}`,

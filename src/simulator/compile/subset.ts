@@ -20,7 +20,7 @@ const RULES: readonly Rule[] = [
   },
   {
     pattern: /=>|\bfunction\s*\(/,
-    rule: "no functions as values: name them, and call them by name",
+    rule: "no functions as values: declare each function, and call it by name",
   },
   { pattern: /["'`]/, rule: "no strings" },
   {

@@ -172,7 +172,7 @@ function relapseFindings(
   return trial.laws!.eventually.flatMap(({ law, spans }): Finding[] => {
     const at = staying.includes(law) ? relapseOf(spans, due) : undefined;
     if (at === undefined) return [];
-    const message = `eventuallyAlways ${JSON.stringify(law)} became false again at ${at} ${unitOf(scenario)}, but had to stay true from ${due}`;
+    const message = `eventuallyAlways ${JSON.stringify(law)} became false again at ${at} ${unitOf(scenario)}, but should have stayed true from ${due} onwards`;
     return [{ kind: "unstable", law, message, at, due, ...trial.laws!.lastLosses.get(law) }];
   });
 }

@@ -44,7 +44,7 @@ export interface RecordedTrial {
 export function checkRecordable(nodes: number): void {
   if (nodes <= RECORDED_NODES_MAX) return;
   throw new InputError(
-    `--microscope shows up to ${RECORDED_NODES_MAX} nodes, got ${nodes}; try --nodes 7`,
+    `--microscope can show at most ${RECORDED_NODES_MAX} nodes, got ${nodes}; try --nodes 7`,
   );
 }
 

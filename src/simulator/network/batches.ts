@@ -34,7 +34,7 @@ export function withBatches(
   const outages = [...userOutages, ...sleep];
   if (outages.length <= OUTAGES_MAX) return outages;
   throw new InputError(
-    `${field("outages")} must contain at most ${OUTAGES_MAX}, got ${outages.length}`,
+    `${field("outages")} must contain at most ${OUTAGES_MAX} outages, got ${outages.length}`,
   );
 }
 

@@ -449,6 +449,6 @@ function zonesOf(reader: Reader, nodes: number): Zones | undefined {
   if (hosts === 1) return dcs * racks === 1 ? undefined : { dcs, racks };
   if (hosts % dcs === 0) return { dcs, racks: hosts / dcs };
   throw new InputError(
-    `${reader.field("hosts")} must be a multiple of the ${dcs} data centres, got ${hosts}`,
+    `${reader.field("hosts")} must be a multiple of the number of data centres (${dcs}), got ${hosts}`,
   );
 }

@@ -250,7 +250,7 @@ describe("a file that is not an edge list", () => {
       for await (const chunk of chunks) if (chunk.length > 0) change(file);
     });
     await expect(reading).rejects.toThrow(
-      "a.txt changed while it was read; run again when it is complete",
+      "a.txt changed while it was being read; run again when the file is complete",
     );
   });
 });
@@ -260,7 +260,7 @@ describe("a directed gap", () => {
     const file = fileOf("graph.txt", "10 20\n20 30\n");
     expect(await failure(file, { directed: true })).toBe(
       "graph.txt: node 30 has no outgoing edge, so it could never gossip; " +
-        "give it one, remove it, or set network.directed to false",
+        "add an outgoing edge, remove the node, or set network.directed to false",
     );
     expect((await readEdgeList(file)).nodes).toBe(3);
   });

@@ -95,7 +95,7 @@ function isolatedNote(count: number): string {
 function deadEndFailure(label: string, id: number | string): InputError {
   return new InputError(
     `${label}: node ${id} has no outgoing edge, so it could never gossip; ` +
-      "give it one, remove it, or set network.directed to false",
+      "add an outgoing edge, remove the node, or set network.directed to false",
   );
 }
 

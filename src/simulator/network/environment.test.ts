@@ -133,7 +133,7 @@ describe("an environment", () => {
       {
         outages: Array.from({ length: 32 }, () => ({ from: 5, share: 0.1 })),
       },
-      "environment.outages must contain at most 31, got 32",
+      "environment.outages must contain at most 31 outages, got 32",
     ],
     [
       { outages: [{ from: 1, dc: 4 }] },

@@ -306,7 +306,7 @@ function noticeOf(
   }
   if (role !== undefined) {
     throw new InputError(
-      `${field("notice")} cannot be used with a role, because its nodes are not known in advance`,
+      `${field("notice")} cannot be used with a role, because the nodes in that role are not known in advance`,
     );
   }
   return parseDuration(field("notice"), notice, clock);

@@ -81,7 +81,7 @@ function refuseIneffectiveSettings(
   }
   if (isSet("reachableKbps") && nodesDialOthers === false) {
     throw new InputError(
-      `${field("reachableKbps")} needs a network in which nodes dial others, such as reachable`,
+      `${field("reachableKbps")} needs a network in which nodes dial others, such as the "reachable" network`,
     );
   }
 }

@@ -26,7 +26,7 @@ it.each([
   [{ start, within: "60" }, 'within must be a time from 1 ms to 1 d, such as "30 s", got "60"'],
   [
     { start, eventually: { a: holds }, eventuallyAlways: { a: holds } },
-    'eventuallyAlways already has "a"',
+    'eventuallyAlways and eventually both have a property named "a"',
   ],
   [{ start, within: 0 }, "within must be a number from 1 to 86400 seconds"],
   [{ start, within: NaN }, "got NaN"],

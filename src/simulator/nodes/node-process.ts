@@ -98,7 +98,7 @@ export class NodeProcess {
       const view: unknown = await this.definition!.start(context);
       if (view !== undefined && typeof view !== "function")
         throw new TypeError(
-          "start() must return a function that returns the node's view, or nothing",
+          "start() must return either nothing or a function that returns the node's view",
         );
       this.view = (view as (() => unknown) | undefined) ?? (() => null);
     });

@@ -91,7 +91,8 @@ export function goNode(
     if (!GO_MODULES.includes(from)) continue;
     const call = runtime.imports[name];
     runtimeImports[name] = (sp) => {
-      if (call === undefined) throw new NodeFault(`this version of Go needs ${name}`);
+      if (call === undefined)
+        throw new NodeFault(`this version of Go needs ${name}, which hearsay does not provide`);
       call((sp as number) >>> 0);
     };
   }

@@ -71,7 +71,7 @@ export function checkInterface(file: string, module: WebAssembly.Module): void {
     const isAbort = from === "env" && name === "abort";
     if (isKnown || isAbort || GO_MODULES.includes(from) || from === WASI_MODULE) continue;
     throw new InputError(
-      `${file} imports ${from}.${name}, which is not available to nodes; it may import from ${HOST_MODULE}: ` +
+      `${file} imports ${from}.${name}, which is not available to nodes; the functions available in ${HOST_MODULE} are: ` +
         IMPORTS.join(", "),
     );
   }

@@ -154,6 +154,8 @@ const orNull = (view: unknown): unknown => view ?? null;
 /** Rejects a promise as a view: a property would find none of its fields, and might hold for any state. */
 function rejectPromise(view: unknown): unknown {
   if (view instanceof Promise)
-    throw new TypeError("a view must not be a promise; remove async from its function");
+    throw new TypeError(
+      "a view must not be a promise; remove async from the function that returns it",
+    );
   return view;
 }

@@ -134,7 +134,7 @@ export function queueAndParcelsOf(
   const queueSizeMib = sizeOf(memoryBytes);
   if (queueSizeMib === undefined) {
     throw new InputError(
-      `${scenario.name} needs ${formatBytes(memoryBytes)}, more than a runner can have`,
+      `${scenario.name} needs ${formatBytes(memoryBytes)} of memory, more than any runner can provide`,
     );
   }
   const queue = queueName(sender.engine, queueSizeMib);
@@ -152,7 +152,9 @@ export function checkFinished({ state, output }: Finished, name: string): void {
   if (state === "cancelled")
     throw new Interrupted(`the trials of ${name} were cancelled in the queue`);
   if (state === "failed") {
-    throw new TrialFailure(`${name}: ${RUNNERS_LOST_MAX} runners were lost while running it`);
+    throw new TrialFailure(
+      `${name}: ${RUNNERS_LOST_MAX} runners were lost while running the same job`,
+    );
   }
   if (output?.failure === undefined) return;
   // A runner sets `isLimit` if the error that it caught was a `LimitReached`.

@@ -241,7 +241,7 @@ function partlyIdleBandwidth(
   if (departures.bytes < CARRIED_MIN * shareNotLost * modelBytes) {
     const percent = Math.round((100 * departures.bytes) / modelBytes);
     return [
-      `bandwidth limits apply to only ${percent} % of the bytes: the model counts the others without sending them`,
+      `bandwidth limits apply to only ${percent} % of the bytes: the model counts the remaining bytes without sending them`,
     ];
   }
   return [];

@@ -74,7 +74,7 @@ async function probedCopy(
     // The thread may still be running, so no other trial can follow.
     if (error instanceof Hangs || error instanceof LimitReached)
       throw new LimitReached(
-        `${error.message}; this was during probe reads, which --set probeReads=off skips`,
+        `${error.message}; this happened during probe reads; skip them with --set probeReads=off`,
       );
     // The probes stop a trial themselves if they are TOO_COSTLY, or if a node does not answer at once (NOT_LOCAL). Any
     // other failure must be a side effect of theirs, because the original trial passed.

@@ -30,7 +30,7 @@ export function programNotes(
   if (program === undefined) return [];
   if (clock?.timer !== undefined && clock.timer !== "periodic") {
     throw new InputError(
-      `${label("clock.timer")} has no effect on ${id}, which sets its own timers, got "${clock.timer}"`,
+      `${label("clock.timer")} has no effect on ${id}, which sets its own timers; remove "${clock.timer}"`,
     );
   }
   if (workers === 1) return [];

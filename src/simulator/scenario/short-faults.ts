@@ -253,7 +253,7 @@ function selectDataCentre(dc: number, { nodes, zones }: Cluster): NodeSelection 
   if (!exists) return { dc };
   const [firstNode] = dcRange(nodes, zones, dc);
   if (firstNode < nodes) return { dc };
-  throw new InputError(`zone:${dc} has no node, because the zones before it are filled first`);
+  throw new InputError(`zone:${dc} has no nodes, because all the nodes fit in the zones before it`);
 }
 
 /** @throws InputError if the host does not exist, or has no node */
@@ -267,7 +267,9 @@ function selectHost(host: number, { nodes, zones }: Cluster): NodeSelection {
     );
   const [first, end] = hostRange(nodes, zones, host);
   if (end > first) return { first, count: end - first };
-  throw new InputError(`host:${host} has no node, because the hosts before it are filled first`);
+  throw new InputError(
+    `host:${host} has no nodes, because all the nodes fit on the hosts before it`,
+  );
 }
 
 /** Parses NODES[:in|:out][:datagrams]. */

@@ -91,7 +91,7 @@ export const NETWORK = {
       cyclon: "nodes swap entries of their views with the oldest peer",
       newscast: "nodes exchange whole views and keep the freshest entries",
       hyparview: "a few connections, repaired from a larger passive view",
-      scamp: "views grow with ln n while nodes join, and then stay the same",
+      scamp: "views grow as ln n while nodes join, and then stay fixed",
       "framework-blind": "peer sampling that drops random entries",
       "framework-healer": "peer sampling that drops the oldest entries",
       "framework-swapper": "peer sampling that drops what it sent",
@@ -379,7 +379,7 @@ export const CLOCK = {
     default: "periodic",
     sentence: "event clock: how a node's actions are spaced",
     choices: {
-      periodic: "at a fixed interval, each with its own phase",
+      periodic: "at a fixed interval, with a per-node phase",
       poisson: "at exponentially distributed intervals",
       fresh: "once per period, at a random moment",
     },

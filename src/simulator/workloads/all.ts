@@ -49,7 +49,7 @@ const CHECKERS: Rule = [
 
 const RULES: Readonly<Record<keyof Workload, Rule>> = {
   replies: [
-    `an object such as { read: { value: "integer" } }, with the types ${FIELD_TYPES.join(", ")}`,
+    `an object such as { read: { value: "integer" } }, where each field type is one of ${FIELD_TYPES.join(", ")}`,
     (replies) =>
       everyValue(replies, (fields) =>
         everyValue(fields, (type) => FIELD_TYPES.some((one) => one === type)),

@@ -40,7 +40,7 @@ function wrongSum(history: readonly Operation[]): Violation | undefined {
   const unknownNote =
     unknown.length === 0
       ? ""
-      : `, and no subset of the ${unknown.length} with an unknown outcome makes up the difference`;
+      : `, and no subset of the ${unknown.length} additions with an unknown outcome makes up the difference`;
   return {
     message: `node ${read.node} reads ${String(read.reply!["value"])} at the end, but the ${acknowledged.length} acknowledged additions sum to ${sum(acknowledged)}${unknownNote}`,
     proof: [read],

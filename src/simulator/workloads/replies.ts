@@ -41,7 +41,9 @@ export function mistakeIn(
   fields: RequiredFields = {},
 ): string | undefined {
   if (reply["type"] === "error")
-    return Number.isInteger(reply["code"]) ? undefined : '"code" of an error must be an integer';
+    return Number.isInteger(reply["code"])
+      ? undefined
+      : 'the "code" of an error must be an integer';
   if (reply["type"] !== `${type}_ok`) return `the reply to ${type} must have the type "${type}_ok"`;
   for (const [name, kind] of Object.entries(fields)) {
     const [words, fits] = TYPES[kind];

@@ -64,7 +64,7 @@ ${beforeScript(project)}
 function includedFile(project: Project, path: string, text: string): CiFile {
   const include = `Add to .gitlab-ci.yml:\ninclude:\n  - local: ${path}`;
   const addJobAdvice = `
-The job never starts a pipeline by itself. Add another job too, such as:
+The job never starts a pipeline by itself, so it runs only alongside another job. Add one, such as:
 test:
   image: node:24
   script: [${[...project.install, "npm test"].join(", ")}]`;

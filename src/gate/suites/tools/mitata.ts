@@ -216,7 +216,10 @@ function adaptStateLoop(
     await work({ get, next, [Symbol.iterator]: iterator, [Symbol.asyncIterator]: iterator });
     // The `next` that ends the loop takes `callsLeft` below zero.
     const hasLoopEnded = callsLeft < 0;
-    if (!hasLoopEnded) throw new Error("its function has a parameter, but does not loop over it");
+    if (!hasLoopEnded)
+      throw new Error(
+        "the benchmark function takes a state parameter, but does not loop over that state",
+      );
     return end - start;
   };
 }

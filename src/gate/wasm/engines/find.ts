@@ -130,7 +130,7 @@ function engineOf(name: string): Engine {
   const engine = ENGINE_KINDS.find((each) => KINDS[each].banner.test(banner));
   if (engine === undefined) {
     throw new InputError(
-      `${program} is not Node, Bun, Chromium or Firefox: --version prints ${shown(banner)}`,
+      `${program} is not Node, Bun, Chromium or Firefox: its --version output is ${shown(banner)}`,
     );
   }
   const version = /\d+(\.\d+)+/.exec(banner)?.[0] ?? "";

@@ -69,7 +69,7 @@ export function hostNotes({ hosts, read }: AdviceRecord): string[] {
     notes.push(`The cluster survives the loss of any one of its ${hostCount} hosts.`);
   } else if (fix === undefined) {
     notes.push(
-      "No CLUSTER FAILOVER removes this risk. Bring back failed nodes, or add replicas on other hosts.",
+      "CLUSTER FAILOVER cannot remove this risk. Bring back failed nodes, or add replicas on other hosts.",
     );
   }
   if (masterCount === nodeCount) {
@@ -119,7 +119,8 @@ function resultText({ risksLeft, loss }: NonNullable<Hosts["fix"]>): string {
     risksLeft === 0
       ? "The cluster then survives the loss of any one host."
       : `That leaves ${plural(risksLeft, "host")} that must not fail.`;
-  if (loss === undefined) return `${left} The cluster is too large to simulate this.`;
+  if (loss === undefined)
+    return `${left} The cluster is too large for hearsay to simulate the loss of a host.`;
   // The label names the recovery, such as "a new master works". `ms` summarises the trials in which it happened.
   const { label: recovery, ms } = loss;
   const trials = `${ms.count} of ${plural(loss.trials, "trial")}`;

@@ -123,12 +123,12 @@ function certaintyTexts({ outcome }: AdviceRecord, { margin, answers }: Change):
   const confirmed =
     outcome === "changed"
       ? "The change met the goals again on new seeds."
-      : "The change missed no goal on new seeds, but there were too few trials to decide all goals. Try more --trials.";
+      : "The change did not miss any goal on new seeds, but there were too few trials to confirm every goal. Increase --trials.";
   if (margin === undefined) return [confirmed];
   const spare =
     margin > 0
       ? `It has a margin of ${formatShare(margin)} on pauses and times.`
-      : "It has no safety margin, because no value that leaves one meets the goals.";
+      : "It has no safety margin, because no value meets the goals with a margin.";
   return [`${confirmed} ${spare}`];
 }
 
@@ -141,7 +141,7 @@ function undecidedTexts(
   if (undecidedBy === "seeds") {
     return [
       "No change was confirmed.",
-      "Each value that the search found failed on new seeds. More --trials, or a looser goal, would help.",
+      "Every value found by the search failed when retested on new seeds. Increase --trials, or relax a goal.",
     ];
   }
   if (undecidedBy === "stalls") {

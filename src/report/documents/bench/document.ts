@@ -178,7 +178,7 @@ function terminalBlocks(records: readonly BenchRecord[], grouped: GroupedRows): 
     ...timeBlocks(records, [...shownKernels, ...gossipRounds.slice(-1)]),
     ...(gossipRounds.length === 0
       ? []
-      : [text("Time per round, by node and worker count:", "lead")]),
+      : [text("Time per round, by number of nodes and workers:", "lead")]),
     ...table(roundsTable(gossipRounds)),
   ];
 }
@@ -295,7 +295,7 @@ function methodOf([first]: readonly BenchRecord[]): Block[] {
       "Each variant was warmed up until its speed settled. tinybench collected the samples; on Linux its clock stops while the thread waits for a core.",
     `In each of ${plural(repetitions, "round")} the variants took turns in random order, for about ${formatValue(blockMs, "duration")} each. The time per operation is the median over rounds.`,
     "Ratios are geometric means over rounds, with Student's t confidence intervals.",
-    "The intervals do not include the differences between processes, which hearsay compare wasm ts measures.",
+    "The intervals do not include the differences between processes. To measure those, run hearsay compare wasm ts.",
     wholeRounds(rows).length > 0 &&
       "The whole round is replica-sync with 4 updates and 10 % loss, timed in pairs of trials after a warm-up. Different sizes and numbers of workers are not paired.",
   ];

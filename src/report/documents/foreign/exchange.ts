@@ -45,7 +45,7 @@ export function renderBencher(record: TimingRecord): Exported {
     const measure = row.kind === "wall" && row.metric === "wall" ? "latency" : row.metric;
     if (row.id.length > NAME_MAX || measure.length > MEASURE_MAX) {
       throw new InputError(
-        `Bencher accepts names up to ${NAME_MAX} and measures up to ${MEASURE_MAX} characters, got ${row.id.length} and ${measure.length}`,
+        `Bencher accepts names of up to ${NAME_MAX} characters and measures of up to ${MEASURE_MAX} characters, got ${row.id.length} and ${measure.length}`,
       );
     }
     const bounds = ci95 === null ? {} : { lower_value: ci95[0], upper_value: ci95[1] };

@@ -184,7 +184,9 @@ function timeSummary(named: readonly NamedSeries[]): Summary {
   if (judgedCount < named.length)
     hints.push(`A benchmark needs at least ${POINTS_MIN} points to show a change.`);
   if (unconfirmed.length > 0)
-    hints.push("Measure more commits to confirm a change, or compare two with hearsay gate.");
+    hints.push(
+      "Measure more commits to confirm a change, or compare two commits with hearsay gate.",
+    );
   const changeCountFact: Fact = {
     name: "Step changes",
     unit: "count",
@@ -315,10 +317,10 @@ function methodBlocks({ others: recordsWithoutReference }: Trend): readonly Bloc
   return [
     { kind: "downloads" },
     text(
-      "Each commit was measured in the same session as the pinned reference build, interleaved block by block in fresh processes. A point is the mean log ratio of its rounds with its 95 % interval. A session that measured both references links a new one to the old one. Results from different machine classes are never mixed.",
+      "Each commit was measured in the same session as the pinned reference build, interleaved block by block in fresh processes. A point is the mean log ratio of its rounds with its 95 % interval. A new reference is linked to the old one by a session that measured both. Results from different machine classes are never mixed.",
     ),
     text(
-      "Levels are an exact piecewise-constant fit under weighted L1 cost to the last 400 points. A change counts when Welch's test gives p of at most 0.001, both sides have at least three points, and it is larger than the benchmark's floor and than one and a half standard deviations of the noise.",
+      "Levels are an exact piecewise-constant fit under weighted L1 cost to the last 400 points. A change counts when Welch's test gives p of at most 0.001, both sides have at least three points, and the change exceeds both the benchmark's floor and one and a half standard deviations of the noise.",
     ),
     ...(recordsWithoutReference === 0
       ? []

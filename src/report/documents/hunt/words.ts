@@ -188,7 +188,9 @@ function excludedFaultLines({ case: { faults }, excluded = [] }: Failure): strin
   if (excluded.length > 0)
     lines.push(`excludedFaults lists ${excluded.join(", ")}, but --faults overrides it.`);
   if (faults.some(({ kind }) => kind === "wipe") && !excluded.includes("wipe"))
-    lines.push('If the nodes need not survive a lost disk, declare excludedFaults:\u00a0["wipe"].');
+    lines.push(
+      'If the nodes are not meant to survive a lost disk, declare excludedFaults:\u00a0["wipe"].',
+    );
   return lines;
 }
 
@@ -251,7 +253,8 @@ export function keptLines({ keptIn: keptFile, kept, failures }: HuntResult): str
   }
   const lines: string[] = [];
   if (kept.length > 0) {
-    const place = olderFile === undefined ? file : `${olderFile}, and newer ones go into ${file}`;
+    const place =
+      olderFile === undefined ? file : `${olderFile}, and new cases are saved in ${file}`;
     lines.push([`The kept cases are in ${place}.`, ...reproductionTexts(kept)].join(" "));
   }
   if (added > 0) lines.push(`Added ${plural(added, "case")} to ${file}. Commit this file.`);
@@ -281,7 +284,7 @@ function doubtText(doubt: Doubt): string {
     const at = (time: number): string => timeText(time, doubt.case.unit);
     return (
       `${JSON.stringify(doubt.law)} keeps becoming false, as late as ${at(doubt.last)}, although the faults ended at ${at(doubt.settled)}. ` +
-      "Without faults it stays true. To treat this as a failure and shrink the case, move it to eventuallyAlways."
+      "Without faults it stays true. To treat this as a failure and shrink the case, move the property to eventuallyAlways."
     );
   }
   if (doubt.kind === "kept case")
@@ -296,6 +299,7 @@ function doubtText(doubt: Doubt): string {
     "no case": "No case ran to completion. A longer --budget, or fewer --nodes, may help.",
     "no fault": "No case had a fault.",
     "no effect": "No fault had an effect on the nodes. Add other kinds to --faults.",
-    "no message": "No node sent a message in any case. hearsay run with --log may show why.",
+    "no message":
+      "No node sent a message in any case. To look for the cause, use hearsay run with --log.",
   }[doubt.kind];
 }

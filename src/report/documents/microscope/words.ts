@@ -198,7 +198,7 @@ function messageFacts({ heading, lines }: Trace): Fact[] {
     if (value > 0) facts.push({ name, unit: "count", value });
   };
   addLosses("Lost in transit", "on its way");
-  addLosses("Lost at a down or full node", "at its receiver");
+  addLosses("Lost at a down node or full queue", "at its receiver");
   addLosses("Lost at a closed port", "at a closed port");
   return facts;
 }

@@ -174,7 +174,7 @@ export function checkCount(
   if (count <= most) return;
   const names = listInWords(settings.map(({ name }) => name));
   throw new InputError(
-    `a figure has at most ${most} ${what}, got ${count} for ${names}: run fewer values, or use --csv --tidy`,
+    `a figure can have at most ${most} ${what}, got ${count} for ${names}: run with fewer values, or export the data with --csv --tidy`,
   );
 }
 

@@ -78,7 +78,7 @@ function chosenCourses(results: Results, name: string, pointsMax: number): Cours
 function noCurves({ all }: Results): InputError {
   return new InputError(
     all.every((each) => trialsOf(each).length === 0)
-      ? "--x time needs curves, and this sweep has none: run each setting alone, and report all records"
+      ? "--x time needs curves, and this sweep has none: run each setting separately, then pass all the records to hearsay report"
       : "--x time needs a gauge, a count or a condition, and these runs have none",
   );
 }

@@ -133,7 +133,7 @@ export function plainNote(): string {
   const { processor, sampling, whole } = PLAIN_GAIN;
   return (
     "TypeScript runs the same engine and random generator. " +
-    `Compared with a plain JavaScript loop, WASM was ${whole.toFixed(1)}× as fast in the round and ${sampling.toFixed(1)}× in peer sampling. ` +
+    `Compared with a plain JavaScript loop, WASM was ${whole.toFixed(1)}× as fast over a whole round and ${sampling.toFixed(1)}× as fast in peer sampling. ` +
     `These figures are from an earlier measurement (${processor}, npm run bench -- --kernels).`
   );
 }

@@ -104,7 +104,7 @@ describe("growth", () => {
       "1.500 rounds per doubling (95 % interval 1.500 to 1.500)",
     );
     expect(answerOf(prepareRuns(records)).sentence).toMatch(
-      /^Push: each doubling of the nodes adds 1\.5 rounds to the time until all know/,
+      /^Push: each doubling of the node count adds 1\.5 rounds to the time until all know/,
     );
   });
 

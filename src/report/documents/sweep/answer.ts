@@ -256,6 +256,8 @@ function fallingCostNote(all: readonly Combination[], names: readonly string[]):
   const falls = (name: string): boolean =>
     (meanOf(last, name) ?? 0) < (meanOf(first, name) ?? 0) && areApart(first, last, name);
   return cost !== undefined && falls(cost) && falls("rounds")
-    ? ["Costs accumulate until a trial ends, so a faster setting has less time to send messages"]
+    ? [
+        "Costs accumulate until a trial ends, so a setting that finishes sooner has less time to send messages",
+      ]
     : [];
 }

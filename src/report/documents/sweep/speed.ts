@@ -85,7 +85,7 @@ function timeDots(timed: readonly Timed[]): DotsModel {
     id: "sweep-times",
     kind: "dots",
     title: "Time per trial",
-    summary: "Lines run from the fastest trial to the slowest.",
+    summary: "Each line spans the range from the fastest trial to the slowest.",
     x: fittingAxis("wall time", "duration", times),
     rows: timed.map(({ label }) => label),
     series,
@@ -135,7 +135,9 @@ export function workersAnswer(timed: readonly Timed[]): Answer<Combination> | un
         ? "the trials cannot tell whether more workers are faster"
         : `more workers are ${verdict === "better" ? "faster" : "slower"}: time per trial goes from ${times.join(" to ")}`,
     facts: [fact],
-    notes: ["each worker count ran at a different time, so other load can distort the comparison"],
+    notes: [
+      "each worker count ran at a different time, so background load on the machine can distort the comparison",
+    ],
   };
 }
 

@@ -72,7 +72,7 @@ function rivalNotes(
   const notes = [`${rivalsText}: ${remedy} may decide`];
   if (rareEvent !== undefined) {
     notes.push(
-      `The goal ${rareEvent.goal} limits a rare event; confirming it takes ${plural(rareEvent.trials, "trial")} without that event`,
+      `The goal ${rareEvent.goal} concerns a rare event, so confirming the goal takes ${plural(rareEvent.trials, "trial")} in which the event does not occur`,
     );
   }
   return notes;

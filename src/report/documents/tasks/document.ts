@@ -111,7 +111,7 @@ export function tasksContent(
 }
 
 const METHOD =
-  "Each task was interleaved with the first task in its group, in blocks of many calls. The first task's time is the median of its blocks. The other times are derived from their ratio to it, because paired ratios are more precise than absolute times.";
+  "Each task was interleaved with the first task in its group, in blocks of many calls. The first task's time is the median of its blocks. Every other task's time is derived from its ratio to the first, because paired ratios are more precise than absolute times.";
 
 function answerOf(tasks: readonly Task[], comparisons: readonly Comparison[]): string {
   const timed = tasks.filter(isTimed);

@@ -5,7 +5,7 @@ import type { TimingRow } from "../../../records/timing/record.js";
 const WARNINGS: Readonly<Record<Flaw["kind"], (detail: string) => string>> = {
   "used-up": (detail) => `the input is used up: ${detail}. Give each call a fresh input.`,
   slowing: (detail) =>
-    `each call is slower than the last: ${detail}. Reset the state that the calls add to.`,
+    `each call is slower than the last: ${detail}. Reset any state that builds up between calls.`,
   iterator: () =>
     "it returns an iterator that is never consumed, so its work is not timed. Consume it in the task.",
   open: (detail) =>

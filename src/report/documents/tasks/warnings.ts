@@ -132,7 +132,7 @@ function tooFastText({ counted }: TaskFacts, ns: number): string {
   const { steps, builtIns } = counted!;
   const count = (value: number): string => formatValue(Number(value.toPrecision(2)), "count");
   const calls = builtIns < 1 ? "" : ` and ${count(builtIns)} calls to built-in functions`;
-  return `${timeText(ns)} is too short for ${count(steps)} steps${calls}. The optimiser has probably removed work, or moved it out of a loop. Use varying inputs, and return what is computed.`;
+  return `${timeText(ns)} is too short to execute ${count(steps)} steps${calls}. The optimiser has probably removed work, or moved it out of a loop. Use varying inputs, and return what is computed.`;
 }
 
 function rareText({ everyCalls, meanNs, medianNs, isIncluded }: RareCalls): string {
@@ -152,5 +152,5 @@ function unevenText(rounds: readonly (readonly number[])[]): string | null {
   const usual = median(rounds.flat());
   // Each block counts relative to its own round, so that differences between rounds do not affect the mean.
   const times = `mean ${timeText(usual * mean(multiplesOfMedian))}, median ${timeText(usual)}`;
-  return `a few blocks took much longer (${times}). The reported time excludes them. They come from occasional slow calls or from other programs.`;
+  return `a few blocks took much longer (${times}). The reported time excludes these blocks, which occasional slow calls or other programs can cause.`;
 }

@@ -94,7 +94,7 @@ function countNotes(all: readonly Measured[]): string[] {
     ({ row }) => row.verdict.reason === "clock" && stateOf(row) === "inconclusive",
   );
   if (timeContradictsCounts)
-    notes.push("Where time and counts disagree, run without --count to get a verdict.");
+    notes.push("If the timing contradicts the step counts, run without --count to get a verdict.");
   return notes;
 }
 

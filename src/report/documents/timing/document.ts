@@ -188,7 +188,7 @@ function exactSection(name: string, summary: string, rows: readonly Measured[]):
   const same = rows.filter(({ row }) => row.verdict.state === "same");
   const changed = rows.filter(({ row }) => row.verdict.state !== "same");
   return section(name.toLowerCase(), name, [
-    text(`${summary}. This is exact, and independent of speed.`, "lead"),
+    text(`${summary}. These values are exact and do not depend on the machine's speed.`, "lead"),
     ...table(exactTable(`${name}: what changed`, changed)),
     folded(`${same.length} unchanged`, table(exactTable(`${name}: unchanged`, same))),
   ]);
@@ -231,15 +231,15 @@ function timingMethod({
   const count = packed.rows.length;
   const includedText =
     rowsWithWarmUps === count
-      ? `The raw quads and warm-ups of all ${count} benchmarks are in this page`
-      : `The record has all ${count} benchmarks. This page includes raw quads for the ${rowsWithQuads} most important and warm-ups for ${rowsWithWarmUps}`;
+      ? `This page includes the raw block times and warm-up times of all ${count} benchmarks`
+      : `The record has all ${count} benchmarks. This page includes the raw block times of the ${rowsWithQuads} most important benchmarks and the warm-up times of ${rowsWithWarmUps} benchmarks`;
   const precision = packed.isExact
     ? "exactly as in the record"
     : "with block times rounded to the nanosecond";
   return [
     text(`${includedText}, ${precision}.`),
     text(
-      "A round starts a fresh process for base and head, warms both up and times quads of four blocks, ABBA or BAAB. Each quad gives a log ratio of head time to base time, and the median over a round's quads is one sample. The reported change is the mean over rounds, with a Student's t confidence interval. A benchmark regresses when its slowdown exceeds its floor, at a false discovery rate of 5 % across all benchmarks, and new rounds confirm it. A large change that appears in every round needs fewer rounds. The head's time in the tables is the base's median times this ratio.",
+      "A round starts one fresh process each for the base and the head, warms both up, and times groups of four blocks (quads) in the order ABBA or BAAB. Each quad gives a log ratio of head time to base time, and the median over a round's quads is one sample. The reported change is the mean over rounds, with a Student's t confidence interval. A benchmark regresses when its slowdown exceeds its floor, at a false discovery rate of 5 % across all benchmarks, and new rounds confirm it. A large change that appears in every round needs fewer rounds. The head's time in the tables is the base's median times this ratio.",
     ),
   ];
 }

@@ -54,7 +54,7 @@ const RATIOS: readonly Ratio[] = [
   {
     csvColumn: "detectable",
     gauge: "detectable",
-    help: "Change that would have been found with 80 % power.",
+    help: "Smallest change that this run could detect with 80 % power.",
     read: ({ detectable }) => detectable,
   },
 ];

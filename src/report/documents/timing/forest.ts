@@ -81,7 +81,7 @@ function forestChart(
         "Changes within the band are ignored",
         ...(offScaleCount === 0
           ? []
-          : [`${plural(offScaleCount, "mark")} at the edge, outside the scale`]),
+          : [`${plural(offScaleCount, "mark")} out of range, drawn at the edge`]),
       ].join(". "),
       kind: "forest",
       x: {

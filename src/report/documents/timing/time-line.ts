@@ -68,7 +68,7 @@ export function timeLineChart(row: TimingRow): ChartWithTable {
     model: {
       id: "row-blocks",
       title: "Every block in time order",
-      summary: `${plural(row.rounds.length, "round")} of two fresh processes; warm-up is shaded${outOfRangeClause}`,
+      summary: `${plural(row.rounds.length, "round")}, with two fresh processes per round; warm-up is shaded${outOfRangeClause}`,
       kind: "scatter",
       isFine: true,
       x: { label: "block", format: "count", scale: "linear", min: 0, max: width },

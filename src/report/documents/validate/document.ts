@@ -153,7 +153,7 @@ function noteBlocks(cases: readonly ValidatedCase[]): Block[] {
   const settings = [...new Set(measured.flatMap(({ note }) => note?.split("; ") ?? []))];
   const sentences = [...new Set(cases.flatMap((each) => each.remarks ?? []))];
   if (settings.length > 0) {
-    sentences.unshift(`These settings were not measured as stated. ${settings.join("; ")}.`);
+    sentences.unshift(`Some settings differed from those stated. ${settings.join("; ")}.`);
   }
   return sentences.map((sentence) => text(sentence, "note"));
 }

@@ -25,7 +25,7 @@ const WORDS: Readonly<Record<ValidateRecord["kind"], Words>> = {
     measured: "Measured",
     within: "the published tolerance",
     method:
-      "A measure passes when its difference from the published figure is within the tolerance: the source's own tolerance plus a few standard errors of the measured mean. If even half the published figure would pass, the measure is open and needs more trials. A strict case must pass. An approximate case that does not pass is off; beyond three times its tolerance it fails.",
+      "A measure passes when its difference from the published figure is within the tolerance: the source's own tolerance plus a few standard errors of the measured mean. If the tolerance is so wide that half the published figure would also pass, the measure is open and needs more trials. A strict case must pass. An approximate case that does not pass is off; beyond three times its tolerance it fails.",
   },
   fidelity: {
     title: "Real systems compared with their models",
@@ -33,7 +33,7 @@ const WORDS: Readonly<Record<ValidateRecord["kind"], Words>> = {
     measured: "Modelled",
     within: "a tenth of the real figure plus three standard errors",
     method:
-      "The real systems ran on this machine, on loopback, with as many processes as the model has nodes. A measure passes when the two means differ by at most a tenth of the real mean plus three combined standard errors. It is open when half of the real mean would pass too, and fails beyond three times this tolerance.",
+      "The real systems ran on this machine, on loopback, with as many processes as the model has nodes. A measure passes when the two means differ by at most a tenth of the real mean plus three combined standard errors. It is open (undecided) if this tolerance is so wide that half the real mean would also pass. It fails if the difference exceeds three times the tolerance.",
   },
 };
 

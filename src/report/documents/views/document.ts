@@ -35,7 +35,7 @@ export function viewsContent(
   const sections = [
     ...section("views", "Views", [
       text(
-        "Every node knows a few other nodes: its view. In each round it exchanges entries of its view with another node. A good overlay is like a random graph: similar in-degrees, little clustering, short paths. It soon forgets crashed nodes.",
+        "Every node keeps a short list of other nodes, called its view. In each round it exchanges some of these entries with another node. A good overlay is like a random graph: similar in-degrees, little clustering, short paths. It soon forgets crashed nodes.",
         "lead",
       ),
       ...charts("narrow", otherCharts),
@@ -154,7 +154,7 @@ function setupText({ nodes, rounds, crash, healRounds, trials, seed }: ViewsReco
   const crashText =
     crash === 0
       ? "no crash"
-      : `then ${formatValue(crash, "percent")} crash at once and ${healRounds} rounds follow`;
+      : `then ${formatValue(crash, "percent")} of the nodes crash at once and ${healRounds} more rounds follow`;
   return `${formatValue(nodes, "count")} nodes, ${rounds} rounds, ${crashText}; ${plural(trials, "trial")} starting at seed ${seed}.`;
 }
 

@@ -180,7 +180,7 @@ function batchSections({ scopes, boundary }: WasmParts): Section[] {
   return [
     ...section("scopes", "Scopes", [
       text(
-        "The same batch is timed in three ways: with its data already in linear memory; with its data copied in and out; and through the class that a user calls, with its checks. The headline uses the last one.",
+        "The same batch is timed in three ways: with its data already in linear memory; with its data copied in and out; and through the class that a user calls, including its checks. The headline figure uses the third timing.",
         "lead",
       ),
       ...charts("wide", [scopesChart(scopes)]),
@@ -208,7 +208,7 @@ function startSections({ starts, variants, samples: processCount }: WasmParts): 
       ...charts("", startCharts(starts)),
       ...table(phasesTable(starts)),
       text(
-        "Bytes are compiled synchronously by new WebAssembly.Module. For TypeScript, compile means to load and run the bundle (which reads it once more), and instantiate means to bind a memory. By default V8 compiles a WASM function on first use, so the first call pays for it; lazy-off pays for all functions at once.",
+        "Bytes are compiled synchronously by new WebAssembly.Module. For TypeScript, the compile phase loads and runs the bundle (reading the file again), and the instantiate phase binds a memory. By default V8 compiles a WASM function on first use, so the first call pays for it; lazy-off pays for all functions at once.",
       ),
     ]),
     ...section("tiers", "Tiers", [
@@ -226,7 +226,7 @@ function memoryAndSizeSections({ memory, size, against }: WasmParts): Section[] 
     ...section("memory", "Memory", [
       ...table(memoryTable(memory)),
       text(
-        "Both backends work on a shared WebAssembly memory, which grows in place and detaches no view; V8 does not count it as external. It grows by at least half, and never shrinks. After dispose the allocator keeps the buffers that all objects share.",
+        "Both backends work on a shared WebAssembly memory, which grows in place without detaching typed arrays; V8 does not count it as external memory. It grows by at least 50 % at a time and never shrinks. After dispose(), the allocator keeps the buffers that all objects share.",
       ),
     ]),
     ...section("size", "Module size", size === null ? [] : moduleBlocks(size, against)),

@@ -49,9 +49,9 @@ function answerWithoutDisagreement(
   const verdicts = functions.flatMap((each) => verdictsAt(each, sizes.at(-1)!));
   const decided = verdicts.filter(({ side }) => side !== null);
   if (decided.length === 0)
-    return `Neither side is clearly faster ${atLargestSize}; more rounds may decide.`;
+    return `Neither side is clearly faster ${atLargestSize}; more rounds may settle it.`;
   // The engines agree on each function, so a disagreement here is between functions (kernels).
-  if (disagree(verdicts)) return `The faster side ${atLargestSize} depends on the kernel.`;
+  if (disagree(verdicts)) return `Which side is faster ${atLargestSize} depends on the kernel.`;
   const side = decided[0]!.side!;
   if (decided.length < verdicts.length) {
     const cases =

@@ -31,7 +31,7 @@ export function winnerText({ ratio }: Pick<Ratio, "ratio">): string {
 /** The headline. It uses measured ratios, not a fitted line, because a function's time need not be linear in size. */
 export function functionAnswer(points: readonly Point[], unit: string): string {
   const decided = points.findLast((point) => fasterSide(point) !== null);
-  if (decided === undefined) return "Neither side is clearly faster; more rounds may decide.";
+  if (decided === undefined) return "Neither side is clearly faster; more rounds may settle it.";
   const rest = decided === points.at(-1) ? "" : "; larger sizes are undecided";
   return `${winnerText(decided.tsOverWasm)} at ${sizeText(decided.bytes, unit)}${rest}.`;
 }

@@ -248,7 +248,8 @@ function hottestFunctionsTable(sides: readonly LabelledProfile[], isPage: boolea
       .filter(({ share }) => share >= FUNCTION_SHARE_MIN)
       .map((profiled) => ({ label, ...profiled })),
   );
-  const title = "The hottest functions. An inlined function may count as its caller";
+  const title =
+    "The hottest functions. Time in an inlined function may be attributed to its caller";
   return tableOf(title, hottest, [
     ["Side", ({ label }) => label, "text", { title: "", isHeading: true }],
     ["Function", ({ name }) => (isPage ? name : truncateStart(name)), "text", "hottest functions"],

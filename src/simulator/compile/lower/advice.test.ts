@@ -86,14 +86,14 @@ const n = (node.a ||= 1); ⇒ use \`if\` instead ⇒ if (!node.a) node.a = 1; co
 const n = 1; n++; ⇒ declare it with let ⇒ let n = 1; n++;
 var n = 1; ⇒ use let instead of var ⇒ let n = 1;
 node.view[0] = node.view[1]; ⇒ use copy(from) ⇒ node.view[0].copy(node.view[1]);
-const all = node.neighbours; ⇒ use it where you need it ⇒ for (const peer of node.neighbours) node.peer = peer;
+const all = node.neighbours; ⇒ use it directly ⇒ for (const peer of node.neighbours) node.peer = peer;
 node.x = Math.random(); ⇒ node.random() ⇒ node.x = node.random();
 node.x = Math.log1p(1); ⇒ Math has floor, ⇒ node.x = Math.log(2);
 node.x = Math.flor(1); ⇒ did you mean floor? ⇒ node.x = Math.floor(1);
 node.x = node.pick(0, node.reals); ⇒ write node.reals[node.drawBelow(0, node.reals.length)] ⇒ node.x = node.reals[node.drawBelow(0, node.reals.length)];
 node.peer = node.pick(node.peers); ⇒ node.pick(0, node.neighbours) ⇒ node.peer = node.pick(0, node.neighbours);
 node.list.some(3); ⇒ such as (x) => x > 0 ⇒ node.list.some((x) => x > 0);
-node.list.some((x: Node) => x); ⇒ leave its type out ⇒ node.list.some((x) => x);
+node.list.some((x: Node) => x); ⇒ remove its type annotation ⇒ node.list.some((x) => x);
 let n = 0; node.list.some((x) => n++ > x); ⇒ use a loop with for … of ⇒ let n = 0; for (const x of node.list) if (n++ > x) break;
 node.list.map((x) => node.a += x); ⇒ use a loop with for … of ⇒ for (const x of node.list) node.a += x;
 for (const k in node.list) node.a++; ⇒ use a loop with for … of ⇒ for (const k of node.list) node.a++;
@@ -111,14 +111,14 @@ const f = (a: u32) => a; node.a = f(1); ⇒ declare the function outside of othe
 const seen = []; seen.push(1); ⇒ declare a list, a set or a record in the model; use \`scratch\` for temporary values ⇒ const seen = scratch.list; seen.clear(); seen.push(1);
 m.reply.ping({ ...m }); ⇒ name each member, as in { term: m.term } ⇒ m.reply.ping({ term: m.term });
 const [first] = node.list; ⇒ declare each variable in its own statement ⇒ const first = node.list[0];
-all: for (;;) for (;;) break all; ⇒ move the loops into a function, and leave it with return ⇒ f(); ## function f() { for (;;) for (;;) return; }
+all: for (;;) for (;;) break all; ⇒ move the loops into a function, and use return to exit them ⇒ f(); ## function f() { for (;;) for (;;) return; }
 if (node.a > 9) throw new Error("x"); ⇒ declare an invariant under \`never\`, or record the case in a count ⇒ if (node.a > 9) count.odd++;
 ## enum Side { left } ⇒ declare it under \`enums\` in the model ⇒ node.role = Role.follower;
 ## type Entry = { age: u32 }; ⇒ declare it under \`types\` in the model ⇒ const e: Entry = node.view[0];
 ## function f(...all: u32[]) {} ⇒ name each parameter, or pass a list declared in the model ⇒ ## function f(a: u32, b: u32) {}
 node.a = 10n; ⇒ omit the BigInt suffix \`n\`; an f64 is exact up to 2^53 ⇒ node.a = 10;
 ## function f(a?: u32) {} ⇒ give it a default value ⇒ ## function f(a: u32 = 0) {}
-## function f(list: Node[]) {} ⇒ give a list or a record a name under \`types\` in the model ⇒ f(node.peers); ## function f(list: Peers8) {}
+## function f(list: Node[]) {} ⇒ declare a list or record type under \`types\` in the model, and use its name here ⇒ f(node.peers); ## function f(list: Peers8) {}
 ## function f(a) { return a; } ⇒ a needs a type, such as u32, f64 or Node ⇒ ## function f(a: u32) { return a; }
 ## function f(a: u32) { return a ? f(a - 1) : 0; } ⇒ needs a return type, such as ): u32 { ⇒ ## function f(a: u32): u32 { return a ? f(a - 1) : 0; }
 ## function f(a: u32): u32 { if (a) return 1; } ⇒ return u32 at its end ⇒ ## function f(a: u32): u32 { if (a) return 1; return 0; }

@@ -28,7 +28,7 @@ export const FOR_FORMS: Readonly<Record<string, string>> = {
   LoopPattern: "use an index loop, as in for (let i = 0; i < list.length; i++)",
   ForInStatement: USE_LOOP,
   SpreadElement: USE_LOOP,
-  LabeledStatement: "move the loops into a function, and leave it with return",
+  LabeledStatement: "move the loops into a function, and use return to exit them",
   ThrowStatement: "declare an invariant under `never`, or record the case in a count",
   EnumDeclaration: "declare it under `enums` in the model",
   TSTypeAliasDeclaration: USE_MODEL_TYPES,

@@ -156,7 +156,7 @@ export function logical(frame: Frame, node: Ast): Value {
   const failMixedTypes = (): never =>
     frame.file.fail(
       node,
-      `${frame.file.source(node)} may be either ${shownType(a.type)} or ${shownType(b.type)}; write !!(…) for a bool, or choose with ? :`,
+      `${frame.file.source(node)} may be either ${shownType(a.type)} or ${shownType(b.type)}; write !!(…) to get a bool, or use the ?: operator`,
     );
   if (a.type === "bool" || b.type === "bool") failMixedTypes();
   if (isObjectLike(frame, a.type)) checkNullTest(frame, left, a);

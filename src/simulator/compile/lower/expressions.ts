@@ -351,7 +351,7 @@ function declaredParameters(frame: Frame, { file, node }: Declaration) {
       defaultValue.sign === "-" ? (defaultValue.operand ?? defaultValue) : defaultValue;
     const isLiteral = /^(\w+Literal|True|False|Null)$/.test(withoutMinus.kind);
     if (!isLiteral)
-      file.fail(defaultValue, "the default of a parameter must be a number, true, false or null");
+      file.fail(defaultValue, "a parameter's default value must be a number, true, false or null");
     const top = topOf(frame, file);
     return {
       name: each.name.text,

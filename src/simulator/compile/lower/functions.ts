@@ -141,7 +141,7 @@ function bodyText(frame: Frame, node: Ast, parameters: Map<string, Local>, prolo
   const withoutBraces = block(inner, node.body, parameters, prologue).slice(1, -1);
   const hasResult = frame.result !== "void" && frame.result !== UNKNOWN.type;
   if (hasResult && canReachEnd(node.body)) {
-    const text = `the function may end without a result; return ${shownType(frame.result!)} at its end`;
+    const text = `the function can end without returning a value; return ${shownType(frame.result!)} at its end`;
     const closingBrace = { range: { start: node.range.end - 1, end: 0 } };
     attempt(frame, () => frame.file.fail(closingBrace, text));
   }
@@ -208,7 +208,7 @@ function callbackParameters(frame: Frame, node: Ast, takes: readonly string[]): 
     const mustBeSame = declared === "i32" || declared === "f64";
     const isCompatible = mustBeSame ? declared === type : fits(frame, type, declared);
     if (!isCompatible)
-      file.fail(each!, `${each!.name.text} is ${shownType(type)}; leave its type out`);
+      file.fail(each!, `${each!.name.text} is ${shownType(type)}; remove its type annotation`);
     const name = each?.name.text ?? `unused$${index}`;
     const isReadOnly = !isAssigned(node.body, name);
     return [name, newLocal(type, isReadOnly)];

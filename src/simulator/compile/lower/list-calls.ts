@@ -113,7 +113,7 @@ export function pick(frame: Frame, call: Ast, member: Member, self: Value): Valu
     const name = file.source(listArgument!);
     file.fail(
       call,
-      `${shownType(entry.type)} cannot be null for an empty list; write ${name}[node.drawBelow(0, ${name}.length)]`,
+      `pick returns null for an empty list, but ${shownType(entry.type)} cannot be null; write ${name}[node.drawBelow(0, ${name}.length)]`,
     );
   }
   const count = fill(frame, call, length.get, list, []);

@@ -123,7 +123,7 @@ it.each([
   ["function f(): u32 { return; }", "steps.ts:3: must return u32"],
   [
     "function f(a: u32 = now): void { f(); }",
-    "steps.ts:3: the default of a parameter must be a number",
+    "steps.ts:3: a parameter's default value must be a number",
   ],
   [
     'import { g } from "./less.js"; function f(): void { g(); }',
@@ -216,7 +216,7 @@ it.each<[object, string]>([
   [{ node: { a: "u8", row: { a: "u8" } } }, "the name a is taken"],
   [
     { node: { row: { a: "u8 durable", b: "u8" } } },
-    "row: either all members of a row are durable, or none",
+    "row: either all members of a row must be durable, or none",
   ],
   [
     { types: { A: { a: "u8 durable" } }, node: { a: "A" } },
@@ -224,7 +224,10 @@ it.each<[object, string]>([
   ],
   [{ types: { A: { next: "A" } } }, "A contains itself"],
   [{ types: { Node: { a: "u8" } } }, "the name Node is taken"],
-  [{ messages: { a: "b" } }, 'messages.a must list members or name an earlier message, got "b"'],
+  [
+    { messages: { a: "b" } },
+    'messages.a must be a mapping of members or the name of an earlier message, got "b"',
+  ],
   [
     { messages: { a: { from: "Node" } } },
     "a.from: every message already has a member with this name",

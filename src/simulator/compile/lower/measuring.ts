@@ -25,7 +25,7 @@ export function measureText(top: Frame): string {
   if (frame.words.hasInvariants && numbered.cell.length === 0)
     onStart?.file.fail(
       onStart.node.name,
-      "`always` would be checked before onStart has run: add a gauge or a condition, which starts all nodes at time 0",
+      "`always` would be checked before onStart has run: add a gauge or a condition, so that all nodes start at time 0",
     );
   if (model.measuredAs === undefined || numbered.cell.length === 0) return "";
   const userMeasure = frame.file.find("measure");

@@ -321,7 +321,7 @@ function switchStatement(frame: Frame, node: Ast): string {
 function switchValue(frame: Frame, node: Ast): Value {
   const value = valueOf(frame, node.condition);
   if (value.type === "bool")
-    frame.file.fail(node, "a switch needs a whole number; use if and else");
+    frame.file.fail(node, "a switch needs a whole number; for a bool, use if and else");
   if (value.type !== "i32") checkType(frame, node.condition, value.type, "u32");
   return value;
 }

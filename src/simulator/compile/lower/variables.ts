@@ -232,7 +232,10 @@ function declaration(frame: Frame, node: Ast, scope: Map<string, Local>, isFixed
   const name = node.name.text;
   const value = node.initializer && valueOf(frame, node.initializer);
   if (value !== null && shapeOf(frame, value.type)?.isScope === true)
-    file.fail(node, `${file.source(node.initializer!)} cannot be stored; use it where you need it`);
+    file.fail(
+      node,
+      `${file.source(node.initializer!)} cannot be stored in a variable; use it directly`,
+    );
   // Inside a function, where `frame.result` is set, a missing type is inferred from all assignments. At the top level
   // it is the type of the initialiser.
   if (node.type === null && frame.result !== undefined)

@@ -91,7 +91,8 @@ function optionRefusals(letter: Letter, { overTcp = false, inOrder }: Transport)
   const isOrdered = isOverLink || (isConnected && inOrder !== false);
   const refusals: Record<string, string> = {};
   if (overTcp === false)
-    refusals["overTcp"] = `needs overTcp: [] in the declaration; or add ${name} to connections`;
+    refusals["overTcp"] =
+      `needs overTcp: [] in the declaration; alternatively, add ${name} to \`connections\``;
   if (isConnected) {
     refusals["overTcp"] = `has no effect: ${name} always uses a connection`;
     refusals["isLossless"] = `has no effect: ${name} is already lossless`;

@@ -101,7 +101,7 @@ export function planFaults(
   if (outages.length > OUTAGES_MAX) {
     throw new InputError(
       `environment.outages must contain at most ${OUTAGES_MAX} outages, got ${outages.length}: ` +
-        "a rolling restart counts as 3, plus 1 for each batch that its notice spans",
+        "a rolling restart counts as 3 outages, plus 1 for each batch that its notice period spans",
     );
   }
   const nodesMayExit = protocol.mayEnd === true;

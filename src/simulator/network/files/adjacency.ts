@@ -212,7 +212,7 @@ export class AdjacencyParser {
     if (this.#check?.mayBeEdges === true) throw ambiguousFormat(this.#label);
     if (this.#wantsLatency) throw noLatency(this.#label, ["names of neighbours"]);
     const kind = this.#kind === "metis" ? "a METIS graph" : "an adjacency list";
-    const advice = 'put a header "from to" above it if its lines are edges';
+    const advice = 'if each line is an edge, add the header "from to" to the file';
     return this.#store.finish([`read as ${kind} of ${this.#nodes} nodes; ${advice}`], this.#nodes);
   }
 

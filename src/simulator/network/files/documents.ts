@@ -57,7 +57,9 @@ export async function readDocument(
     bytes += chunk.length;
     if (bytes > TEXT_BYTES_MAX) {
       const limit = `${kind === "xml" ? "GraphML" : kind.toUpperCase()} files are limited to 512 MiB`;
-      throw new InputError(`${label}: ${limit}; convert it to an edge list, which may be larger`);
+      throw new InputError(
+        `${label}: ${limit}; convert this file to an edge list, which has a higher limit`,
+      );
     }
   }
   const collector = new EdgeCollector(label, wantsLatency);

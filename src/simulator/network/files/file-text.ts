@@ -66,7 +66,9 @@ async function readUnchanged<T>(
   const [outcome] = await Promise.allSettled([readPacked(handle, before.size, label, consume)]);
   const after = await handle.stat();
   if (after.size !== before.size || after.mtimeMs !== before.mtimeMs) {
-    throw new InputError(`${label} changed while it was read; run again when it is complete`);
+    throw new InputError(
+      `${label} changed while it was being read; run again when the file is complete`,
+    );
   }
   if (outcome.status === "rejected") throw outcome.reason;
   return outcome.value;

@@ -333,7 +333,7 @@ export class MatrixParser {
     }
     const latencies = this.#latency === undefined ? "" : ", with latencies in ms";
     const note = `read as a matrix of ${nodes} nodes${latencies}`;
-    const advice = 'put a header "from to" above it if its lines are edges';
+    const advice = 'if each line is an edge, add the header "from to" to the file';
     return this.#store.finish([`${note}; ${advice}`, ...this.#notes], nodes);
   }
 

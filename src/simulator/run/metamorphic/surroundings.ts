@@ -188,7 +188,7 @@ async function idleSurrounding(trials: Trials): Promise<BrokenSurrounding | unde
       const hasTriedAllSeeds = seedOffset === SEEDS - 1;
       if (hasTriedAllSeeds)
         return {
-          difference: `the result with ${name} is the same as without, and no note explains why`,
+          difference: `the result with ${name} is the same as without it, and no note explains why`,
           settings: trial.settings,
         };
     }
@@ -248,7 +248,7 @@ async function missingDuplicates(
   if (trial === undefined) return undefined;
   const { count, duplicates } = await watch(trial.scenario, noMinimumDelay);
   if (duplicates > 0 || count < MESSAGES_FOR_DUPLICATE) return undefined;
-  const difference = `none of ${count} messages arrives twice, but ${100 * DUPLICATES} % should`;
+  const difference = `none of the ${count} messages arrives twice, but ${100 * DUPLICATES} % of them should`;
   return { difference, settings: trial.settings };
 }
 

@@ -41,5 +41,5 @@ function equalNote(run: Measured, trials: number): string {
   });
   if (name === undefined) return "";
   const title = headOf(definitionOf(run.record, name));
-  return `${title}: all ${trials} trials have the same value, but up to ${percent(unseenChance(trials))} of further trials may differ`;
+  return `${title}: all ${trials} trials have the same value, but the chance that another trial differs may be as high as ${percent(unseenChance(trials))}`;
 }

@@ -33,7 +33,7 @@ function untrackedText({ trials }: Run): string {
   const roles = [
     ...new Set(untrackedTrials.flatMap(({ untrackedRoles = [] }) => untrackedRoles)),
   ].join(" or ");
-  return `in ${untrackedTrials.length} of ${trials.length} trials the fault on role ${roles} hit only nodes that the model does not track, so it goes undetected. Increase the "subjects" parameter`;
+  return `in ${untrackedTrials.length} of ${trials.length} trials the fault on role ${roles} hit only nodes that the model does not track, so the fault went undetected. Increase the "subjects" parameter`;
 }
 
 /** The model's own reason for being unsure of a trial's result; "" if it gave none. */

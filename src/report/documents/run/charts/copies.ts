@@ -77,5 +77,5 @@ function copiesSummary(rows: readonly Row[]): string {
     most === least
       ? number(least.total)
       : `between ${number(least.total)} (${least.label}) and ${number(most.total)} (${most.label})`;
-  return `${lead}${lead === "" ? "A" : "a"} node sends ${totalsText} rumor messages; one would be enough.`;
+  return `${lead}${lead === "" ? "A" : "a"} node sends ${totalsText} rumor messages; one per node would be enough.`;
 }

@@ -132,7 +132,7 @@ function pointsTable(growths: readonly Growth[]): Table {
 export function slopeTable(growths: readonly Growth[]): Table | undefined {
   const first = growths[0];
   if (first === undefined) return undefined;
-  const caption = `${first.clock === "round" ? "Rounds" : "Milliseconds"} per doubling of the nodes, until ${first.percent} % are informed: least squares over all trials against log₂ n`;
+  const caption = `${first.clock === "round" ? "Rounds" : "Milliseconds"} added per doubling of the node count, until ${first.percent} % are informed: least-squares fit of all trials against log₂ n`;
   const text = (value: number | null): string => (value === null ? "–" : formatSlope(value));
   return tableOf(caption, growths, [
     ["Runs", ({ label }) => label],

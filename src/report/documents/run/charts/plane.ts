@@ -125,11 +125,11 @@ function readingGuide(
   hasCircle: boolean,
 ): string {
   const sentences = [
-    `Further ${xMeasure.better === "higher" ? "right" : "left"} and further down is better.`,
+    `Runs towards the lower ${xMeasure.better === "higher" ? "right" : "left"} are better.`,
   ];
   if (ringMeasure !== undefined)
     sentences.push(`Rings mark runs that are worse on ${labelOf(ringMeasure)}.`);
-  if (hasCircle) sentences.push("The circle marks the answer.");
+  if (hasCircle) sentences.push("The circle marks the chosen run.");
   return sentences.join(" ");
 }
 

@@ -40,7 +40,7 @@ export function remainingChart(runs: readonly Run[], clock: Clock): ChartWithTab
 function remainingSummary(runs: readonly Run[], clock: Clock): string {
   // In a stream, many items spread instead of one rumor.
   if (runs.some(hasStream)) {
-    return "Items are created one after the other, so nodes lack some until the last one has spread.";
+    return "Items are created one after the other, so nodes are missing items until the last item has spread.";
   }
   const finalPhases = runs
     .flatMap((run) => {
@@ -59,5 +59,5 @@ function remainingSummary(runs: readonly Run[], clock: Clock): string {
     unitText({ unit: clock === "round" ? "rounds" : "ms" }, took);
   const slowestText =
     slowest === fastest ? "" : `, ${quoted(slowest.label)} ${timeText(slowest.took)}`;
-  return `${quoted(fastest.label)} needs ${timeText(fastest.took)} for the last 1 % of the nodes${slowestText}.`;
+  return `${quoted(fastest.label)} takes ${timeText(fastest.took)} to reach the last 1 % of the nodes${slowestText}.`;
 }

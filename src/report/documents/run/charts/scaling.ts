@@ -112,7 +112,7 @@ function summaryOf(curves: readonly Curve[]): string {
   const { label, from, to, factor } = steepest;
   const size = (point: Point): string =>
     `${formatValue(point.nodes, "count")} (${formatValue(point.memoryBytes, "bytes")})`;
-  return `The steepest step is in ${label}, from ${size(from)} to ${size(to)}, where the time per node per round changes by ${formatValue(factor, "ratio")}.`;
+  return `The steepest rise is in ${label}, from ${size(from)} to ${size(to)}, where the time per node per round grows by ${formatValue(factor, "ratio")}.`;
 }
 
 /** The factor by which the time rises between two sizes. It is 1, no rise, unless their intervals are apart. */

@@ -14,7 +14,7 @@ export function speedupChart(runs: readonly Run[]): ChartWithTable {
   const hasIntervals = rows.some(({ ci95 }) => !ci95.includes(null));
   const summary = hasIntervals
     ? asSentence(`${tallyText(rows)}. ${DECIDED_BY}`)
-    : "Too few pairs of trials for an interval: this may be due to chance.";
+    : "Too few pairs of trials for a confidence interval, so any difference may be due to chance.";
   return withTable(
     speedupDots(rows, { id: "speedup", title: "WASM speed-up over TypeScript", summary }),
   );

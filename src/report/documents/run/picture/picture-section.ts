@@ -31,7 +31,7 @@ export function pictureMarkup({ shown, leftOut }: Pictures, isAtTop = false): st
   const omitted =
     leftOut.length === 0
       ? ""
-      : `<p class="note">To keep this page small, it omits the pictures of ${escape(leftOut.map(({ label }) => label).join(", "))}. A report of only these records shows them.</p>`;
+      : `<p class="note">To keep this page small, it omits the pictures of ${escape(leftOut.map(({ label }) => label).join(", "))}. To see them, create a report from only those records.</p>`;
   const heading = `<h2>A rumor spreads among <span id="picture-nodes">${formatCount(initial.picture.nodes)}</span> nodes</h2>\n`;
   return `<div class="stage-figure"${isAtTop ? ' id="picture"' : ""}>
 <div class="stage picture" id="picture-panel"${isAtTop ? " data-plays" : ""}>
@@ -136,13 +136,15 @@ function lossWords({ picture: { nodes }, lossCounts, stepCounts }: RunPicture): 
     formatCount(counts.reduce((max, count) => Math.max(max, count), 0));
   const parts = [
     `${formatCount(everDown)} of ${formatCount(nodes)} nodes were down at some time, at most ${most(down)} at once`,
-    `At most ${most(cut)} were cut off`,
+    `At most ${most(cut)} nodes were cut off by a partition at once`,
     `${formatCount(losing)} nodes lost messages (at most ${formatCount(lostMax)} each) to an outage, a partition or a full link. Random packet loss is not shown`,
   ];
   // The record lists when each node goes down and comes back, and truncates the list after 8 such changes.
   const truncatedLists = lossCounts.cutNodes;
   if (truncatedLists !== 0)
-    parts.push(`For ${formatCount(truncatedLists)} nodes, only the first 8 changes are kept`);
+    parts.push(
+      `For ${formatCount(truncatedLists)} nodes, only the first 8 changes between up and down were recorded`,
+    );
   return `<p class="summary">${parts.join(". ")}.</p>`;
 }
 

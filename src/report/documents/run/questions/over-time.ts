@@ -254,7 +254,8 @@ function summaryOf({ run, measure, isOfTrials }: Course<Measured>, hidesZero: bo
   const sentences: string[] = [];
   if (conditionText !== undefined && !isOfTrials)
     sentences.push(`The condition is that ${conditionText}.`);
-  if (hidesZero) sentences.push("The log scale cannot show 0, so a line ends before it.");
+  if (hidesZero)
+    sentences.push("The log scale cannot show 0, so a line ends just before it reaches 0.");
   return sentences.join(" ");
 }
 

@@ -29,7 +29,7 @@ const OF_RUMOR: ReachWords = {
   left: "Nodes still to inform",
   section: "Spread",
   otherTimes: "Time to other coverage levels",
-  until: "a share of all nodes is informed",
+  until: "a given share of the nodes is informed",
   atEnd: "Informed at the end",
   noneHas: (share) => `No run informed ${share} of its nodes.`,
   between: "99 % know",

@@ -74,6 +74,9 @@ export function wordingNotes(runs: readonly Measured[], name: string): string[] 
   if (one === undefined || other === undefined) return [];
   const [a, b] = [one, other].map(({ meaning, condition }) => condition?.meaning ?? meaning);
   // Two conditions with the same text can differ only in the share of nodes that they require.
-  const difference = a === b ? "asks for different shares of the nodes" : `means “${a}” and “${b}”`;
+  const difference =
+    a === b
+      ? "requires a different share of the nodes in different runs"
+      : `means “${a}” and “${b}”`;
   return [`${name} ${difference}, so its values are not compared`];
 }

@@ -15,7 +15,7 @@ export function profileTables(runs: readonly Run[]): Table[] {
       .map((same) => ({ ...same[0]!, share: sum(same, ({ share }) => share) / trials.length }))
       .sort((a, b) => b.share - a.share)
       .slice(0, ROWS_MAX);
-    const caption = `Where ${label} spends its time. A function includes the built-in functions that it calls`;
+    const caption = `Where ${label} spends its time. A function's time includes the built-in functions that it calls`;
     return tableOf(caption, rows, [
       ["Function", ({ name }) => name],
       ["Time", ({ share }) => formatValue(share, "percent")],

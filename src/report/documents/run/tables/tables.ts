@@ -154,10 +154,14 @@ export function costTable(runs: readonly Run[], shownElsewhere: readonly string[
   ];
   if (hasBusiestShare) costs.push(BUSIEST_SHARE);
   if (hasDataCentres) costs.push(...DATA_CENTRE_COSTS);
-  return tableOf("Cost per node: means over trials and, where a trial was traced, its load", runs, [
-    ["Run", ({ label }) => label],
-    ...costs.map(({ title, text }): ColumnDefinition<Run> => [title, text]),
-  ]);
+  return tableOf(
+    "Cost per node: means over trials. Load figures come from the traced trial, if there is one",
+    runs,
+    [
+      ["Run", ({ label }) => label],
+      ...costs.map(({ title, text }): ColumnDefinition<Run> => [title, text]),
+    ],
+  );
 }
 
 /** Compares the speed of the two backends. "Pairs" counts the timed pairs of trials, one on each backend. */
