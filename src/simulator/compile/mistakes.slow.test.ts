@@ -66,7 +66,7 @@ export function onRumor(node: Node): void { node.infrom(); }`;
   expect(await errorsOf("two", declaration, steps)).toEqual(
     containing(
       "the protocol has 2 errors:",
-      "messages.ack must list members",
+      "messages.ack must be a mapping of members",
       "steps.ts:3: Node has no infrom",
     ),
   );
