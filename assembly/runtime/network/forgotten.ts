@@ -20,6 +20,7 @@ import { mixed } from "../numbers/short-random";
 
 /** Records that the node has forgotten its connection to `peer`, whose last message arrives at the tick `last`. */
 export function noteForgotten(c: u32, node: u32, peer: u32, last: u32): void {
+  // BUSY_CLOSED counts the connections that the worker's nodes forgot while messages were under way.
   setU32(c, BUSY_CLOSED, getU32(c, BUSY_CLOSED) + 1);
   const row = rowOf(c, node);
   // HAS_TAILS is 1 if receivers can hold messages back, for example in a downlink's queue, and otherwise 0.
@@ -33,7 +34,7 @@ export function noteForgotten(c: u32, node: u32, peer: u32, last: u32): void {
 
 /** Postpones the arrival `tick`, if needed, to stay behind the messages of a forgotten connection to `peer`. @inline */
 export function behindForgotten(c: u32, node: u32, peer: u32, tick: u32): u32 {
-  // noteForgotten increments the worker's counter BUSY_CLOSED. While it is 0, the rows of the worker's nodes are empty.
+  // While BUSY_CLOSED is 0, the rows of the worker's nodes are empty.
   return getU32(c, BUSY_CLOSED) == 0 ? tick : behindCells(c, node, peer, tick);
 }
 /** Each of the peer's two cells is an upper bound, so the lower one is used. */

@@ -46,6 +46,7 @@ export function afterTurns(): void {
   if (broadcast > 0) countReach(broadcast - 1);
   if (broadcast == settings.broadcasts) return;
   const sender = senderOf(broadcast);
+  // The sender has the broadcast after 0 hops, and from no peer (null).
   if (sender != null && shard.has(sender)) spread(sender, broadcast, 0, null);
 }
 /**
@@ -80,7 +81,7 @@ function countReach(broadcast: u32): void {
   count.copies = count.copiesOf[broadcast % LATEST];
   count.hops = count.hopsOf[broadcast % LATEST];
   count.mostHops = count.mostHopsOf[broadcast % LATEST];
-  // The next broadcast starts in this tick. Clear the entries of the one after it.
+  // The buffers reuse their entries. Clear those of broadcast + 2 in advance; broadcast + 1 starts in this tick.
   const afterNext = (broadcast + 2) % LATEST;
   count.copiesOf[afterNext] = 0;
   count.hopsOf[afterNext] = 0;
@@ -97,7 +98,7 @@ export function measure(): void {
     connectionSum += connected;
     if (connected == 0) cells.alone++;
   }
-  cells.observers += liveNodes;
+  cells.observers += liveNodes; // The divisor of the means per node.
   cells.connections += connectionSum;
   addTallies();
   cells.lastHop = Math.max(cells.lastHop, count.mostHops);

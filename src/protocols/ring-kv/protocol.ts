@@ -105,7 +105,10 @@ const parameters = {
 const entryBytes = ({ tokens }: { readonly tokens: number }): number =>
   ENTRY_BYTES + TOKEN_BYTES * tokens;
 
-/** A stride that visits each of `count` positions once, and spreads consecutive visits evenly. */
+/**
+ * A stride that visits each of `count` positions once, and spreads consecutive visits evenly. It assigns the heartbeat
+ * times to the tracked instances. For 8 positions it is 5, which gives the order 0, 5, 2, 7, 4, 1, 6, 3.
+ */
 function strideOf(count: number): number {
   const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b));
   let stride = Math.round(count / GOLDEN_RATIO);
@@ -155,9 +158,9 @@ const named: Measures["named"] = {
   ghosts: measure("number", "instances that left and are still in a ring", "lower"),
 };
 
+// In `firstBeats` and `firstKnown`, "first" is tracked instance 0, whose heartbeats time how fast a change spreads.
 const counters = new Counters({
   names: [...TALLIES, ...GAUGES, "firstBeats", "firstKnown"],
-  // "first" is tracked instance 0, whose heartbeats serve to time how fast a change spreads.
   // The number of its newest heartbeat that any node has:
   maxima: ["firstBeats"],
   // The number of its newest heartbeat that all nodes have:
@@ -206,6 +209,7 @@ export default defineProtocol({
   // dskit's tcp_transport.go opens a connection for each packet, and gives up after packet-dial-timeout. That is 5 s,
   // or 2 s in some releases.
   breakAfterMs: 5000,
+  // No coverage ends a trial, because there is always a next heartbeat to spread.
   endless: true,
   length: trialLength,
   // The length of a trial without faults, in nodes times rounds: half that of other failure detectors.
@@ -253,8 +257,10 @@ export default defineProtocol({
       Split: { first: "u32", end: "u32", turns: "u32:31", isForgotten: "bool:1" },
     },
     node: {
+      // The members of this group are stored together. Steps read them directly, as in `node.waiting`.
       rows: {
-        // The length of the receive queue, and the tick at which they were counted.
+        // The length that the receive queue had at the tick `countedAt`. "scratch" keeps a member out of the digest,
+        // the hash of a trial's results.
         waiting: "f32 scratch",
         countedAt: "u32",
         // The share of the recent entries that the queue dropped.
@@ -282,11 +288,12 @@ export default defineProtocol({
       exchange: "entries",
       exchangeAnswer: "entries",
     },
+    // The messages that count as carrying the spread item, here the heartbeats.
     copies: ["entries"],
   },
   measures: {
     ...measures,
-    // The digest (the hash of a trial's results) leaves out the last two counters: `firstBeats` and `firstKnown`.
+    // The digest leaves out the last two counters: `firstBeats` and `firstKnown`.
     undigested: 2,
     unsure: (measured, run) =>
       unsureUnderOverload(

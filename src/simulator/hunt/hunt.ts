@@ -188,7 +188,7 @@ class Hunt {
 
   async #runKept(): Promise<void> {
     const { first: keptCases = [], firstProtocols: keptProtocols = [], signal } = this.#options;
-    // A kept case can have its own workload. The subject then has another id, under that workload.
+    // Each pair of subject and client workload has its own id. A case saved with a workload runs under that id.
     const protocolAt = (index: number): string => keptProtocols[index] ?? this.#protocol;
     const examinedCases = search({
       cases: keptCases.length,
@@ -196,6 +196,7 @@ class Hunt {
       chainLength: 1,
       ahead: 2 * this.#localExaminer.width,
       caseAt: (index) => keptCases[index]!,
+      // FULL is the most thorough depth: it checks all properties, and runs the case twice to compare the results.
       examine: (testCase, index) =>
         this.#localExaminer.examine(
           { protocol: protocolAt(index), case: testCase, depth: FULL },
@@ -217,6 +218,7 @@ class Hunt {
       findings.length > 0 ? examined : await this.#failureWithOtherSeed(examined, protocol);
     if (failing !== undefined)
       return { outcome: "fails", failure: this.#failures.addKept(failing, protocol) };
+    // #relapses reruns cases under the hunt's own id, so it cannot take one that has another workload.
     if (protocol === this.#protocol) await this.#relapses.add(examined.case, examined.outcome);
     return { outcome: "passes" };
   }
@@ -235,6 +237,7 @@ class Hunt {
       chainLength: 1,
       ahead: this.#localExaminer.width,
       caseAt: (attempt) => ({ ...kept, seed: (kept.seed + 1 + attempt) % 2 ** 32 }),
+      // "waiting" checks all properties. If one misses its deadline, a longer trial shows whether it is stuck or slow.
       examine: (testCase) =>
         this.#localExaminer.examine({ protocol, case: testCase, depth: { laws: "waiting" } }),
       signal,

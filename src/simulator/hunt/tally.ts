@@ -33,7 +33,10 @@ const UNTESTED: Readonly<Record<Untested, { reason: string; kinds: readonly Faul
   },
 };
 
-/** Why a case with a client workload has no verdict. `isIdle` means only that some type of request never succeeded. */
+/**
+ * Why a case with a client workload has no verdict. `isIdle` is set if the only reason is that some type of request
+ * never succeeded.
+ */
 type NoVerdict = NonNullable<NonNullable<Outcome["clients"]>["undecided"]>;
 
 export class Tally {
@@ -46,12 +49,13 @@ export class Tally {
   readonly #eventually: Set<string>;
   /** For each `sometimes` property, the number of cases in which it came true. */
   readonly #sometimes: Map<string, number>;
-  readonly #sizes = new Set<number>();
+  /** The cluster sizes of all cases that ran, kept or random. It is empty if none ran. */
+  readonly #sizesOfRunCases = new Set<number>();
   /** The reason for each random case that was refused. */
   readonly #refusedCases: string[] = [];
   /** What no case has exercised so far. Undefined until a case reports it, which only TypeScript nodes do. */
   #untested: Outcome["untested"];
-  /** Whether any case wrote to `disk`, the simple store of a node. One such case is enough for the note about it. */
+  /** Whether any case wrote to `disk`, the simple store of a node. */
   #usesDisk = false;
   /** The cases with a client workload in which nothing failed. Those with a verdict are only counted. */
   readonly #workloadsWithoutVerdict: NoVerdict[] = [];
@@ -76,7 +80,7 @@ export class Tally {
       return;
     }
     if (!isKept) this.#randomCases++;
-    this.#sizes.add(nodes);
+    this.#sizesOfRunCases.add(nodes);
     this.#notes = mergeNotes([this.#notes, outcome]);
     this.#simulatedTime += outcome.simulated;
     this.#messages += outcome.messages;
@@ -93,7 +97,9 @@ export class Tally {
 
   #addUntested({ untested }: Outcome): void {
     if (untested === undefined) return;
+    // A feature stays untested only if every case has left it untested.
     this.#untested = (this.#untested ?? untested).filter((what) => untested.includes(what));
+    // "disk" is the exception: a case lists it if it did use `disk`, whose instant writes leave write faults untested.
     if (untested.includes("disk")) this.#usesDisk = true;
   }
 
@@ -125,7 +131,7 @@ export class Tally {
   }
 
   get tried(): Tried {
-    const sizes = this.#sizes.size === 0 ? [0] : [...this.#sizes];
+    const sizes = this.#sizesOfRunCases.size === 0 ? [0] : [...this.#sizesOfRunCases];
     const untested = this.#untestedFeatures();
     const kindsWithoutEffect = [...this.#noEffectReasons].map(([kind, reason]) => {
       const cause = untested.find((what) => UNTESTED[what].kinds.includes(kind));
@@ -160,7 +166,7 @@ export class Tally {
    * @param isSearch false if only fixed cases ran, which need not cover anything
    */
   doubts(isSearch: boolean): Doubt[] {
-    const hasRunCase = isSearch ? this.#randomCases > 0 : this.#sizes.size > 0;
+    const hasRunCase = isSearch ? this.#randomCases > 0 : this.#sizesOfRunCases.size > 0;
     if (!hasRunCase) return [{ kind: "no case" }, ...this.#refusalDoubts()];
     const doubts = [...this.#refusalDoubts(), ...this.#workloadDoubts(isSearch)];
     return isSearch ? [...doubts, ...this.#coverageDoubts()] : doubts;

@@ -47,26 +47,27 @@ export function measureCommand(
 }
 
 /** The minutes of hunting in each subject (a node, program or protocol): for a change, and on a schedule. */
-const HUNT_MINUTES = { change: 3, schedule: 15 } as const;
+const BUDGET_MINUTES = { change: 3, schedule: 15 } as const;
 
-/** The limit of the whole job. It leaves time to install, and to shrink failures. */
+/** The time limit of the whole hunt job, in minutes. It leaves time to install, and to shrink failures. */
 export function huntMinutes({ hunted }: Project): number {
   const installMinutes = 15;
   const shrinkMinutes = 5;
-  return installMinutes + hunted.length * (HUNT_MINUTES.schedule + shrinkMinutes);
+  return installMinutes + hunted.length * (BUDGET_MINUTES.schedule + shrinkMinutes);
 }
 
 /**
- * Hunts in every subject, also after a failure, and exits with the highest code.
+ * Shell code that first runs the project's `build` command on a line of its own, if there is one. It then hunts in
+ * every subject, also after a failure, and exits with the highest code.
  * @param event shell text that is "schedule" in a scheduled run
  */
 export function huntScript({ build, hunted, hearsay }: Project, event: string): string {
   return `${build === undefined ? "" : `${build}\n`}if [ "${event}" = schedule ]; then
   # A new seed each time.
-  limits="--budget=${HUNT_MINUTES.schedule}m"
+  limits="--budget=${BUDGET_MINUTES.schedule}m"
 else
   # A fixed seed, so that a change does not fail by chance.
-  limits="--seed=1 --cases=300 --budget=${HUNT_MINUTES.change}m"
+  limits="--seed=1 --cases=300 --budget=${BUDGET_MINUTES.change}m"
 fi
 worst=0
 for subject in ${hunted.map(word).join(" ")}; do
@@ -86,9 +87,9 @@ exit "$worst"`;
  */
 export function commentScript({ folder, name }: Project): string {
   const marker = folder === "" ? "hearsay: paired measuring" : `${name}: paired measuring`;
-  const title = folder === "" ? "" : `\n  printf '\\n%s\\n' ${word(`**${folder}**`)}`;
+  const printTitleCommand = folder === "" ? "" : `\n  printf '\\n%s\\n' ${word(`**${folder}**`)}`;
   return `{
-  echo '<!-- ${marker} -->'${title}
+  echo '<!-- ${marker} -->'${printTitleCommand}
   if [ -s comment.md ]; then
     tail -n +2 comment.md
   else

@@ -68,7 +68,7 @@ export class Cells implements Question {
   readonly #combinedRowsStart: number;
   /** Views of that memory: the shards' rows as [parity][shard], and the latest combined row. */
   readonly #shardRows: readonly (readonly Float64Array[])[];
-  readonly #latestRow: Float64Array;
+  readonly #latestInMemory: Float64Array;
   /** Copies of the two combined rows as plain arrays, for `derive`. Kept cells are not copied. */
   #initialCells: readonly number[] = [];
   readonly #latestCells: number[];
@@ -101,7 +101,7 @@ export class Cells implements Question {
     this.#combinedRowsStart = run.at("allCells") / DOUBLE_BYTES;
     const rowAt = (start: number): Float64Array =>
       run.doubles.subarray(start, start + this.#cellCount);
-    this.#latestRow = rowAt(this.#combinedRowsStart + this.#cellCount);
+    this.#latestInMemory = rowAt(this.#combinedRowsStart + this.#cellCount);
     this.#shardRows = [0, 1].map((parity) =>
       Array.from({ length: plan.shards }, (_, shard) => rowAt(this.#shardRowStart(parity, shard))),
     );
@@ -151,11 +151,12 @@ export class Cells implements Question {
       combinedRow,
       isInitial ? this.#allIndexes : this.#usedIndexes,
     );
-    // A protocol can leave its final cells out of the digest.
+    // Digest the latest row, which is the second row of "allCells". A protocol can leave out the last cells of the row.
     const digestedCells = this.#cellCount - (this.#measures.undigested ?? 0);
     run.addTableToDigest(this.#combinedRowsStart + this.#cellCount, digestedCells);
     if (isInitial) {
       this.#initialCells = [...this.#latestCells];
+      // The first row of "allCells" keeps the initial sample.
       run.doubles.set(this.#latestCells, this.#combinedRowsStart);
     }
     const hasNewHistogramEntries = this.#digestNewHistogramEntries();
@@ -199,26 +200,26 @@ export class Cells implements Question {
     });
   }
 
-  /** Appends the kept cells to their series. They also go into #latestRow, so #updateLatest finds them unchanged. */
+  /** Appends the kept cells to their series. They also go into #latestInMemory, so they never count as changed. */
   #recordKeptCells(combinedRow: Float64Array): void {
     for (const { index, column } of this.#keptCells) {
       const value = combinedRow[index]!;
-      this.#latestRow[index] = value;
+      this.#latestInMemory[index] = value;
       column.add(value);
     }
   }
 
-  /** Copies the cells at `indexes` into #latestRow and #latestCells, and returns whether any of them changed. */
+  /** Copies the cells at `indexes` into #latestInMemory and #latestCells, and returns whether any of them changed. */
   #updateLatest(combinedRow: Float64Array, indexes: Int32Array): boolean {
-    const latestRow = this.#latestRow;
+    const latestInMemory = this.#latestInMemory;
     let hasChanged = false;
     for (let position = 0; position < indexes.length; position++) {
       const index = indexes[position]!;
       const value = combinedRow[index]!;
-      if (value === latestRow[index]) continue;
+      if (value === latestInMemory[index]) continue;
       // The row is hashed into the digest, so store the canonical NaN instead of an arbitrary bit pattern.
-      if (Number.isNaN(value)) latestRow[index] = NaN;
-      else latestRow[index] = value;
+      if (Number.isNaN(value)) latestInMemory[index] = NaN;
+      else latestInMemory[index] = value;
       this.#latestCells[index] = value;
       hasChanged = true;
     }
@@ -240,7 +241,7 @@ export class Cells implements Question {
     const values = this.#measures.derive(cells, this.#initialCells, this.#settings);
     this.#addToSeries(values);
     this.values = values;
-    // The protocol's `beginShard` says how much is unanswered. NaN, as when no node is up, counts as answered.
+    // The protocol's `open` says how much is unanswered. NaN, as when no node is up, counts as answered.
     this.unanswered = this.#measures.open?.(values, this.#faults) || 0;
   }
 

@@ -43,7 +43,7 @@ const MESSAGES_FOR_DUPLICATE = 40;
 const SEEDS = 3;
 /** Standard errors by which the share of lost datagrams may differ from the loss that was set. */
 const STANDARD_ERRORS_MAX = 5;
-/** The transmission time of a typical message on the slow link in `fastMessage`. */
+/** The transmission time of a typical message on the slow link in `findEarlyMessage`. */
 const SLOW_TRANSMISSION_MS = 200;
 
 /** A fault that hits half of the nodes from the start of the trial. */
@@ -110,10 +110,10 @@ export async function brokenSurrounding(
     const faultless = await trials.with({ environment: { partitions: [EMPTY_PARTITION] } });
     if (faultless === undefined || messagesOf(faultless.result) === 0) continue;
     const broken =
-      (await idleSurrounding(trials)) ??
-      (await wrongLoss(trials, faultless, watch)) ??
-      (await missingDuplicates(trials, watch)) ??
-      (await fastMessage(trials, faultless, watch));
+      (await findIdleSurrounding(trials)) ??
+      (await findWrongLoss(trials, faultless, watch)) ??
+      (await findMissingDuplicates(trials, watch)) ??
+      (await findEarlyMessage(trials, faultless, watch));
     if (broken !== undefined) return broken;
   }
   return undefined;
@@ -175,9 +175,9 @@ function messagesOf({ series }: TrialResult): number {
 }
 
 /** Finds a surrounding that changes the result for none of the seeds, although no note says that it has no effect. */
-async function idleSurrounding(trials: Trials): Promise<BrokenSurrounding | undefined> {
+async function findIdleSurrounding(trials: Trials): Promise<BrokenSurrounding | undefined> {
   for (const [name, added] of Object.entries(SURROUNDINGS)) {
-    // One seed with a refusal, a note or an effect is enough: each `break` passes this surrounding.
+    // The surrounding passes (`break`) at the first seed with a refusal, a note or an effect. It fails if none has one.
     for (let seedOffset = 0; seedOffset < SEEDS; seedOffset++) {
       const trial = await trials.with(added, seedOffset);
       if (trial === undefined) break; // The protocol refuses this surrounding.
@@ -196,12 +196,13 @@ async function idleSurrounding(trials: Trials): Promise<BrokenSurrounding | unde
   return undefined;
 }
 
-/** Checks that the share of lost datagrams matches LOSS. `faultless` is a trial that counted its departures. */
-async function wrongLoss(
+/** Checks that the share of lost datagrams matches LOSS. `faultless` is a trial with only EMPTY_PARTITION. */
+async function findWrongLoss(
   trials: Trials,
   faultless: Trial,
   watch: Watch,
 ): Promise<BrokenSurrounding | undefined> {
+  // Keep EMPTY_PARTITION, so that the lossy trial counts its departures too.
   const lossy = { environment: faultless.settings.environment, network: { lossRatio: LOSS } };
   const trial = await trials.scenarioWith(lossy);
   if (trial === undefined) return undefined;
@@ -238,7 +239,7 @@ function watchedDatagrams({ datagrams: survived, lost }: Deliveries): Datagrams 
 }
 
 /** Checks that duplicates are delivered. A protocol may ignore them, so comparing results would not show this. */
-async function missingDuplicates(
+async function findMissingDuplicates(
   trials: Trials,
   watch: Watch,
 ): Promise<BrokenSurrounding | undefined> {
@@ -253,7 +254,7 @@ async function missingDuplicates(
 }
 
 /** Finds a message that arrives sooner than a slow uplink or downlink allows. */
-async function fastMessage(
+async function findEarlyMessage(
   trials: Trials,
   { scenario, result }: Trial,
   watch: Watch,
