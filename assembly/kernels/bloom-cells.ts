@@ -1,7 +1,7 @@
 /**
  * Three structures that remember which 64-bit hashes they have seen. Each function handles a batch of `count` hashes.
  * - A counting Bloom filter has `size` cells, each a 4-bit counter, so that hashes can be removed again.
- * - A stable Bloom filter has one-byte cells that fade to 0, so that an endless stream does not fill it up.
+ * - A stable Bloom filter has `size` one-byte cells that fade to 0, so that an endless stream does not fill it up.
  * - An exact set (seenAdd, seenQuery) is the baseline for comparison.
  * A filter maps each hash to `probes` cells, and holds the hash if all of them are above 0.
  * Twin: src/shared/kernels/bloom-cells.ts.
@@ -90,28 +90,28 @@ export function countingQuery(
 /**
  * Adds each hash to a stable filter (Deng, Rafiei 2006) in three steps: it looks the hash up, fades some cells, and
  * sets the hash's own cells. Writes 1 for each hash that was not in the filter, else 0.
- * @param filterAt u8[cells]
- * @param most the value that a hash's cells are set to
- * @param fade how many consecutive cells are decremented per hash, from a random start
- * @param before the number of hashes in earlier calls, so that each hash of the stream gets its own random start
+ * @param filterAt u8[size]
+ * @param cellMax the value that a hash's cells are set to
+ * @param fadeCount how many consecutive cells are decremented per hash, from a random start
+ * @param hashesBefore the number of hashes in earlier calls, so that each hash of the stream gets its own random start
  * @returns number of ones
  */
 export function stableAddUnseen(
-  filterAt: u32, cells: u32, probes: u32, most: u32, fade: u32, seed: u32, before: u32,
+  filterAt: u32, size: u32, probes: u32, cellMax: u32, fadeCount: u32, seed: u32, hashesBefore: u32,
   hashesAt: u32, count: u32, resultAt: u32,
 ): u32 {
-  const remainderOnes = onesInFirstBytes(fade & 15);
+  const remainderOnes = onesInFirstBytes(fadeCount & 15);
   let unseen: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
     const low = load<u32>(hashesAt + (i << 3)), high = load<u32>(hashesAt + (i << 3), 4);
     let isUnseen: u32 = 0;
     for (let probe: u32 = 0; probe < probes; probe++) {
-      isUnseen |= u32(load<u8>(filterAt + probedCell(low, high, probe, cells)) == 0);
+      isUnseen |= u32(load<u8>(filterAt + probedCell(low, high, probe, size)) == 0);
     }
-    const start = <u32>((<u64>mixed(seed + (before + i) * GOLDEN) * <u64>cells) >>> 32);
-    fadeCells(filterAt, cells, start, fade, remainderOnes);
+    const start = <u32>((<u64>mixed(seed + (hashesBefore + i) * GOLDEN) * <u64>size) >>> 32);
+    fadeCells(filterAt, size, start, fadeCount, remainderOnes);
     for (let probe: u32 = 0; probe < probes; probe++) {
-      store<u8>(filterAt + probedCell(low, high, probe, cells), <u8>most);
+      store<u8>(filterAt + probedCell(low, high, probe, size), <u8>cellMax);
     }
     store<u8>(resultAt + i, <u8>isUnseen);
     unseen += isUnseen;
@@ -124,14 +124,14 @@ export function stableAddUnseen(
  * @returns number of ones
  */
 export function stableQuery(
-  filterAt: u32, cells: u32, probes: u32, hashesAt: u32, count: u32, resultAt: u32,
+  filterAt: u32, size: u32, probes: u32, hashesAt: u32, count: u32, resultAt: u32,
 ): u32 {
   let hits: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
     const low = load<u32>(hashesAt + (i << 3)), high = load<u32>(hashesAt + (i << 3), 4);
     let hit: u32 = 1;
     for (let probe: u32 = 0; probe < probes && hit == 1; probe++) {
-      hit = u32(load<u8>(filterAt + probedCell(low, high, probe, cells)) > 0);
+      hit = u32(load<u8>(filterAt + probedCell(low, high, probe, size)) > 0);
     }
     store<u8>(resultAt + i, <u8>hit);
     hits += hit;
@@ -146,32 +146,32 @@ function onesInFirstBytes(count: u32): v128 {
 }
 
 /**
- * Decrements `fade` cells starting at `start`, saturating at 0 and wrapping around. Away from the filter's end, it
+ * Decrements `fadeCount` cells starting at `start`, saturating at 0 and wrapping around. Away from the filter's end, it
  * handles 16 cells at a time.
- * @param remainderOnes what to subtract from the last 16 cells: 1 in the first `fade` % 16 bytes, and 0 in the others
+ * @param remainderOnes what to subtract from the last 16 cells: 1 in the first `fadeCount` % 16 bytes, else 0
  */
-function fadeCells(filterAt: u32, cells: u32, start: u32, fade: u32, remainderOnes: v128): void {
-  if (start + fade + 15 < cells) {
+function fadeCells(filterAt: u32, size: u32, start: u32, fadeCount: u32, remainderOnes: v128): void {
+  if (start + fadeCount + 15 < size) {
     let at = filterAt + start;
-    for (const end = at + (fade & ~15); at < end; at += 16) {
+    for (const end = at + (fadeCount & ~15); at < end; at += 16) {
       v128.store(at, i8x16.sub_sat_u(v128.load(at), i8x16.splat(1)));
     }
     v128.store(at, i8x16.sub_sat_u(v128.load(at), remainderOnes));
     return;
   }
   let cell = start;
-  for (let step: u32 = 0; step < fade; step++) {
+  for (let step: u32 = 0; step < fadeCount; step++) {
     const value = load<u8>(filterAt + cell);
     if (value > 0) store<u8>(filterAt + cell, <u8>(value - 1));
     cell++;
-    if (cell == cells) cell = 0;
+    if (cell == size) cell = 0;
   }
 }
 
 /** Number of cells that are zero. */
-export function zeroCells(filterAt: u32, cells: u32): u32 {
+export function zeroCells(filterAt: u32, size: u32): u32 {
   let zeros: u32 = 0;
-  for (let cell: u32 = 0; cell < cells; cell++) zeros += u32(load<u8>(filterAt + cell) == 0);
+  for (let cell: u32 = 0; cell < size; cell++) zeros += u32(load<u8>(filterAt + cell) == 0);
   return zeros;
 }
 

@@ -122,7 +122,7 @@ const BACKENDS_EFFORT: Effort = {
 };
 /** V8 compiles on other threads, so a process may need a few more blocks than the probe. */
 const PROBE_MARGIN = 1.5;
-/** The fields `halving`, `overhead` and `allocated`, all null. */
+/** The inspection of no sides: the fields `halving`, `overhead` and `allocated`, all null. */
 const NOT_INSPECTED = inspectionOf();
 
 /** Rejects when a process fails, ends or hangs. */
@@ -207,7 +207,7 @@ async function runRound(
   // refers to short-lived objects. hearsay's own kernels have no such objects.
   const isUsersTask = tasks !== undefined;
   const collects = !isUsersTask;
-  // The quads may take at least as long as the round's preparation did.
+  // The time limit for the quads. After a slow preparation, more quads are cheaper than another round, so it grows.
   const msMax = Math.max(QUADS_MS_MAX, machine.now() - start);
   const blockLog: Block[] = []; // Filled by `runQuads`.
   const quads = await runQuads(sides, calls, { ...plan, msMax, collects }, random, blockLog);
@@ -296,14 +296,15 @@ function calibrateBoth(sides: Children, { length }: Effort): Promise<[Reply, Rep
 
 /**
  * Chooses each side's calls per block. A calibration gives the `calls` that its side needs, and has `rare` if it found
- * rare long calls. `callsOfSides` gives both sides the larger number, unless their speeds differ widely.
- * @param isSameVariant both sides have the same task
+ * rare long calls. Both sides get the larger number, unless their speeds differ widely.
+ * @param isSameVariant both sides run the same variant of the benchmark, unlike in WASM against TypeScript
  */
 function chooseCalls([base, head]: readonly [Reply, Reply], isSameVariant: boolean): SideCalls {
   const calibrated = { base: base.calls!, head: head.calls! };
-  // Calibration may catch a rare long call on only one side, so compare the sides by their typical calls.
+  // The calls per block that a side would need without its rare long calls, which calibration may catch on only one.
   const typicalCalls = ({ calls, rare }: Reply): number =>
     rare ? callsOfTime(rare.medianNs) : calls!;
+  // `callsOfSides` takes the numbers to choose from, and then the numbers by which it compares the speeds.
   const wanted = callsOfSides(
     calibrated,
     isSameVariant ? { base: typicalCalls(base), head: typicalCalls(head) } : calibrated,

@@ -253,7 +253,7 @@ function hashesOf(space: Workspace, keys: FilterKeys): Uint32Array {
   buffer.hashInChunks(keys, (count, from) => {
     keyCount = from + count;
     if (2 * keyCount > hashes.length) {
-      // Grow to twice the size that is needed.
+      // Make room for twice as many keys, at two words each.
       const shorter = hashes;
       hashes = new Uint32Array(4 * keyCount);
       hashes.set(shorter);

@@ -82,7 +82,8 @@ const model: Model = {
       // How often the caller has been refused in this round.
       attempt: "u32:3",
     },
-    // Three replies with the same members: to a call, with the rumor or without it, and to a `rumor` reply.
+    // The replies have the same members as `call`. A call gets `rumor` if the callee sends the rumor back, or `answer`
+    // if it does not. `feedback` is the caller's reply to `rumor`.
     rumor: "call",
     answer: "call",
     feedback: "call",

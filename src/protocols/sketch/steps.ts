@@ -66,7 +66,8 @@ function totalOf(node: Node): f64 {
 
 /** Adds the estimates of this shard's live nodes to `cells`, the counters of the current measurement. */
 export function measure(): void {
-  // `firstCells` holds the cells of the first measurement, and NaN while that measurement is being taken.
+  // `firstCells` holds the cells of the first measurement, and NaN while that measurement is being taken. There,
+  // `values` is the true sum, and `largest` has the largest inverse of all nodes for each position.
   const isFirstMeasurement = Number.isNaN(firstCells.values);
   if (isFirstMeasurement) measureStart();
   // The total of a node that knows all global minima. It is added up in the order of totalOf, so `==` is exact.

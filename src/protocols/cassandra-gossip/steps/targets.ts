@@ -26,12 +26,13 @@ const CHOICE_BIT = 1;
 /** A uniform choice among the nodes that the node believes to be up. */
 export function liveTarget(node: Node, view: View): Node | null {
   if (view.live < 1) return null;
-  // If the scenario has a peer graph, the engine picks a neighbour, and there is no second attempt.
+  // GRAPH is 1 if the scenario has a peer graph. The engine then picks a neighbour, and there is no second attempt.
   if (getU32(c, GRAPH) == 1) {
     const peers = node.choosePeers();
     return peers.length > 0 && isBelievedUp(node, peers[0], view, LIVE_STREAM) ? peers[0] : null;
   }
   for (let attempt = 0; attempt < TRIES; attempt++) {
+    // Each attempt has its own stream: RETRY_SHIFT is the position of the attempt's number in a stream's id.
     const stream = LIVE_STREAM | (attempt << RETRY_SHIFT);
     const peer = pickOther(c, stream | CHOICE_BIT, node) as Node;
     if (isBelievedUp(node, peer, view, stream)) return peer;

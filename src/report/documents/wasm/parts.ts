@@ -2,7 +2,10 @@
 import type { ModuleSize, ScopeRow, WasmRecord } from "../../../records/wasm/record.js";
 import { KERNEL_NAMES } from "../../speedups.js";
 
-/** The ID of the no-op kernel, which measures only the overhead of a call. It is not the part named `boundary`. */
+/**
+ * The ID of the no-op kernel, whose time is only that of a call across the boundary between JavaScript and WASM.
+ * Elsewhere in this file, `boundary` is a part of a record, with rows for this kernel and for others.
+ */
 export const NO_WORK = "boundary";
 
 /**

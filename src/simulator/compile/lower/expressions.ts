@@ -50,6 +50,7 @@ export function expression(frame: Frame, node: Ast): Value {
       return nameOrMember(frame, node);
     case "Call": {
       const callee = node.expression;
+      // `changed` tells the runtime checks what the call writes to, as it does for the target of an assignment.
       const callFrame = isMutatingCall(node) ? { ...frame, changed: callee } : frame;
       return nameOrMember(callFrame, callee, node);
     }
@@ -144,7 +145,9 @@ function isStoredAsInteger(frame: Frame, type: string): boolean {
 
 /**
  * Casts an integer to a `type` that is stored as a u32. The value keeps its 32 bits. If runtime checks are on, they
- * warn of a null that is cast to a non-null type, and of a number that is cast to Node but is not a node's id.
+ * warn of two mistakes, and `withWarning` takes the name of the check:
+ * - "number": a null is cast to a non-null type;
+ * - "node": a number that is not a node's id is cast to Node.
  */
 function castToU32(frame: Frame, node: Ast, value: Value, type: string): Value {
   const acts = anyActs(value);
@@ -288,8 +291,9 @@ function enumMember({ file }: Frame, node: Ast, found: Declaration): Value {
 }
 
 /**
- * Lowers a reference to a top-level constant, which may be declared in another file. The code is the constant's name,
- * unless `frame.inlines` asks for its initialiser instead.
+ * Lowers a reference to a top-level constant. `frame.file` has the reference and `file` the declaration; they differ if
+ * the constant is imported. The code is the constant's name, unless `frame.inlines` asks for its initialiser instead.
+ * A constant of a portable file is never inlined.
  */
 function constant(frame: Frame, node: Ast, { file, node: declaration }: Declaration): Value {
   if (declaration.kind === "FunctionDeclaration")
@@ -298,18 +302,21 @@ function constant(frame: Frame, node: Ast, { file, node: declaration }: Declarat
   if (declaration.initializer === null) return file.fail(declaration, ONLY_CONSTANTS);
   if (isAtTopLevel(frame) && file === frame.file && declaration.range.end > node.range.start)
     file.fail(node, `${node.text} is used before it has a value; declare it first`);
+
+  // With a declared type, the name is enough, unless the constant is inlined.
   const declaredType = declaration.type === null ? undefined : file.typeOf(declaration.type);
   const isPortable = file.words === undefined;
   const inlines = frame.inlines === true && !isPortable;
   if (declaredType !== undefined && !inlines) return { code: node.text, type: declaredType };
 
-  // Parts of the initialiser's code may end up in this file, which need not import the constants that the initialiser
-  // names. Those constants are therefore inlined.
+  // Otherwise the initialiser is lowered, for its code or its type. Parts of that code may end up in `frame.file`,
+  // which need not import the constants that the initialiser names. Those constants are therefore inlined.
   const top = { ...topOf(frame, file), inlines: true };
   const initial = expression(top, declaration.initializer);
   if (declaredType !== undefined)
     return { code: convert(top, declaration, initial, declaredType), type: declaredType };
 
+  // Without a declared type, the constant has the type of its initialiser.
   const { type } = initial;
   // The cast is needed because AssemblyScript infers i32 for an untyped integer constant in portable code.
   if (isPortable) return { code: `(${node.text} as ${type})`, type };

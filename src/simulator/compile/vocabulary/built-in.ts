@@ -3,11 +3,15 @@
  * that it compiles to: `node.hops` becomes `$hops(c$, node)`.
  *
  * - `c$` is the worker's context, from which `contextWord` reads a u32. `$name` is a function of the engine.
- * - In a member, `%0` is the owner, and `%1`, `%2`, … are the arguments.
+ * - In a member, `%0` is the owner, and `%1`, `%2`, … are the arguments. The member `[INDEX]` is `owner[%1]`, and its
+ *   `bound` is the code of the length that the index must stay below.
  * - `method` takes the return type, the template, and the parameters, each as "name type" or "name type default".
  * - A `scope` is a type that is only a namespace. The member that leads to one has the template "" or "%0".
- * - `each` describes a `for…of` loop over `%0`. There, `%1` is the counter and `%2` is the value of `end`:
- *   `for (%1 = from; %1 < %2; %1 = next) { const x = item; … }`. With `isOpen`, the test is `!=` instead of `<`.
+ *
+ * A shape's `each` describes a `for…of` loop over `%0`. A loop has no arguments, so there `%1` is the counter and `%2`
+ * is the value of `end`. With `isOpen`, the test is `!=` instead of `<`.
+ *
+ *     for (%1 = from; %1 < %2; %1 = next) { const x = item; … }
  */
 import { INDEX, NONE, contextWord, method, range, scope } from "./shapes.js";
 import type { Member, Shape } from "./shapes.js";
@@ -78,20 +82,28 @@ function stream(type: string, from: string, next: string, end: string): Shape {
 
 /** Random numbers that depend only on the seed and their arguments. */
 function seeded(): Shape {
-  const key = ["purpose u32", "first u32", "second u32"];
-  const order = ["purpose u32", "number u32", "index u32", "count u32"];
+  const drawParameters = ["purpose u32", "first u32", "second u32"];
+  const permuteParameters = ["purpose u32", "number u32", "index u32", "count u32"];
   const word = `$threefry(${contextWord("SEED")}, %1, %2, %3)`;
   return scope({
-    word: method("u32", word, ...key),
-    fraction: method("f64", `($toF64(${word}) / 4294967296.0)`, ...key),
-    below: method("u32", `$drawBelow(${contextWord("SEED")}, %1, %2, %3, %4)`, ...key, "bound u32"),
-    exponential: method("f64", "$seededExponential(c$, %1, %2, %3)", ...key),
-    permute: method("u32", "$seededPermute(c$, %1, %2, %3, %4)", ...order),
-    unpermute: method("u32", "$seededUnpermute(c$, %1, %2, %3, %4)", ...order),
+    word: method("u32", word, ...drawParameters),
+    fraction: method("f64", `($toF64(${word}) / 4294967296.0)`, ...drawParameters),
+    below: method(
+      "u32",
+      `$drawBelow(${contextWord("SEED")}, %1, %2, %3, %4)`,
+      ...drawParameters,
+      "bound u32",
+    ),
+    exponential: method("f64", "$seededExponential(c$, %1, %2, %3)", ...drawParameters),
+    permute: method("u32", "$seededPermute(c$, %1, %2, %3, %4)", ...permuteParameters),
+    unpermute: method("u32", "$seededUnpermute(c$, %1, %2, %3, %4)", ...permuteParameters),
   });
 }
 
-/** The nodes whose period began `%0` ticks ago. The loop iterates over indexes into the node list sorted by phase. */
+/**
+ * The result of `shard.nodesAtPhase(ticks)`: the nodes whose period began that many ticks ago. The call compiles to
+ * just its argument, so `%0` here is `ticks`. The loop's counter is an index into the node list sorted by phase.
+ */
 function nodesAtPhase(): Shape {
   const each = {
     type: "Node",
@@ -182,16 +194,16 @@ export function builtInShapes(hasLinks: boolean): Record<string, Shape> {
     inbox: stream("Message", "$firstOfInbox(c$)", "$nextMessage(c$)", "0"),
     // The shard's nodes that act in this tick.
     actors: stream("Node", "$firstActor(c$)", "$nextActor(c$, %1)", NONE),
-    // Scopes such as `settings` and `world` start empty. The protocol's declaration supplies their members.
-    ...Object.fromEntries(DECLARED.map((name) => [name, scope()])),
+    // `settings`, `world` and the other DECLARED_SCOPES start empty.
+    ...Object.fromEntries(DECLARED_SCOPES.map((name) => [name, scope()])),
   };
 }
 
 /** Globals whose members come from the protocol's declaration. */
-const DECLARED = "settings sizes world count scratch cells firstCells lastCells".split(" ");
+const DECLARED_SCOPES = "settings sizes world count scratch cells firstCells lastCells".split(" ");
 
 export function builtInGlobals(): Record<string, Member> {
-  const scopes = ["nodes", "shard", "seeded", "inbox", "actors", ...DECLARED];
+  const scopes = ["nodes", "shard", "seeded", "inbox", "actors", ...DECLARED_SCOPES];
   return {
     c: property("u32", "c$"),
     now: property("u32", contextWord("TICK")),

@@ -12,7 +12,7 @@ import {
   type Vocabulary,
 } from "./shapes.js";
 
-/** First line of model.ts. A model.ts without this line was written by the user. */
+/** The first line of a generated model.ts, which tells it apart from one that the user wrote. */
 export const WRITTEN =
   "/** Written by hearsay from the model of the declaration; do not edit. */\n";
 
@@ -31,9 +31,12 @@ const CALLBACK_PARAMETERS: Readonly<Record<string, readonly string[]>> = {
 
 /**
  * Returns the text of model.ts.
- * @param steps the module that declares u32 and the other number types
+ * @param numberTypesModule the import path of the module that declares u32 and the like, such as "hearsay/steps"
  */
-export function typesText({ shapes, aliases, globals }: Vocabulary, steps: string): string {
+export function typesText(
+  { shapes, aliases, globals }: Vocabulary,
+  numberTypesModule: string,
+): string {
   const types = Object.entries(shapes).map(([type, shape]) => typeDeclaration(type, shape));
   const aliasDeclarations = Object.entries(aliases).map(
     ([name, type]) => `export type ${name} = ${typeScriptName(type)};\n`,
@@ -43,7 +46,7 @@ export function typesText({ shapes, aliases, globals }: Vocabulary, steps: strin
   });
   return [
     WRITTEN,
-    `import type {} from "${steps}";\n`,
+    `import type {} from "${numberTypesModule}";\n`,
     SEND_OPTIONS,
     RECORD_LITERAL,
     ...types,
@@ -112,7 +115,7 @@ function signatureWithCallback(method: Member, callback: NonNullable<Member["loo
     .map((type, i) => `${CALLBACK_PARAMETERS[callback.result]![i]}: ${typeScriptName(type)}`)
     .join(", ");
   const result = callback.result === "bool" ? "unknown" : callback.result;
-  // `get` is the code that a call without a callback compiles to. `sort` may have such code.
+  // `get` is the code of a call without a callback, such as `sort()`. It is empty if the method has no such form.
   const needsCallback = method.get === "";
   return `(callback${needsCallback ? "" : "?"}: (${parameters}) => ${result}): ${typeScriptName(method.type)}`;
 }
