@@ -73,9 +73,9 @@ function answerChunk(c: u32, chunk: u32, end: u32): void {
     const sender: u32 = info >>> shift;
     storeU32(draft + DRAFT_TO, sender);
     storeU32(draft + DRAFT_FROM, node);
-    // A caller that sent the rumor has it already. Its answer gets no flag, which makes `post` only count it.
+    // The answer CARRIES the rumor unless the call did. An answer without a flag is only counted by `post`.
     storeU32(draft + DRAFT_KIND, ~info & CARRIES);
-    // `knows` is 0 or 1, so it selects ASKS, which is bit 0.
+    // 1 if the node knows the rumor and the call ASKS for it: `knows` is 0 or 1, and ASKS is bit 0 of `info`.
     const isAnswered: u32 = knows & info;
     draft += isAnswered << 2;
     storeU32(newlyInformedEnd, node);
@@ -83,6 +83,7 @@ function answerChunk(c: u32, chunk: u32, end: u32): void {
     newlyInformedEnd += isNews << 2;
     rumorCount += carriesRumor;
   }
+  // Convert bytes to counts. A list entry has 4 bytes (>>> 2), and a contact has 8 (>>> 3).
   const answers = (draft - drafts) >>> 2;
   const contactCount: u32 = (end - start) >>> 3;
   const newsCount: u32 = (newlyInformedEnd - start) >>> 2;
@@ -118,7 +119,8 @@ export function callPeers(c: u32, pushes: u32, pulls: u32): void {
   // The flags ("kind") of an uninformed and of an informed node's call. An uninformed node calls only to pull.
   const uninformedKind: u32 = pulls == 1 ? ASKS : NO_CALL;
   const informedKind: u32 = pushes == 0 ? uninformedKind : uninformedKind | CARRIES;
-  // The nodes whose timer is due are a range of indexes in the list at PHASE_NODES_AT. At most DRAFTS call at a time.
+  // The list at PHASE_NODES_AT sorts a shard's nodes by "phase", the tick of the period at which their timer fires.
+  // `lateRow` gives the range of indexes of those whose timer fired 0 ticks ago. They call in blocks of up to DRAFTS.
   const phaseRange = lateRow(c, 0);
   const end = getU32(phaseRange, PHASE_END);
   const nodes = getU32(c, PHASE_NODES_AT);
@@ -146,7 +148,8 @@ function callBlock(c: u32, nodes: u32, count: u32, uninformedKind: u32, informed
   // Give each draft a random word: a hash of its sender and of the stream id that draftCalls left in DRAFT_TO.
   mixWords(drafts + DRAFT_RANDOM, drafts + DRAFT_FROM, drafts + DRAFT_TO, calls, firstKey(c), secondKey(c));
   const otherNodes = getU32(c, NODES) - 1;
-  // takePeers chooses nearly all peers. The loop's body chooses each one at which it stops, with an exact method.
+  // The main work is in the loop's header: `takePeers` chooses a peer for each draft, and nearly always reaches
+  // `end`. If it stops at a draft, the body chooses that one peer without bias, and the header resumes after it.
   for (let draft = takePeers(drafts, end, otherNodes); draft < end; draft = takePeers(draft + 4, end, otherNodes)) {
     setPeer(draft, mixedBelow(firstKey(c), secondKey(c), loadU32(draft + DRAFT_FROM), EVENT_PEER, otherNodes));
   }
@@ -165,7 +168,7 @@ function draftCalls(informedBits: u32, drafts: u32, nodes: u32, count: u32, unin
     const node = getU32(nodes, index);
     const knows = getBit(informedBits, node);
     storeU32(draft + DRAFT_FROM, node);
-    // CARRIES is bit 1: only an informed node keeps it.
+    // The mask is CARRIES | ASKS for an informed node, because `knows << 1` is then CARRIES. For others it is ASKS.
     storeU32(draft + DRAFT_KIND, informedKind & ((knows << 1) | ASKS));
     storeU32(draft + DRAFT_TO, streamId);
     // Keep the draft if the node is informed, or if uninformed nodes pull: `uninformedKind` is then ASKS, which is 1.

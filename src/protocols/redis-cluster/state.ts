@@ -35,7 +35,7 @@ export const BURST_TOTAL = 262_144;
 /** A node's share of BURST_TOTAL is at least this. */
 const BURST_MIN = 4;
 const GOSSIP_ENTRIES_MIN = 3;
-/** A count of reports has 16 bits. Larger clusters count in units of several reports. */
+/** From this many masters on, reports are counted in units of several, so that a count fits in 16 bits. */
 const COUNT_MAX = 32_768;
 /**
  * How a column stores its failure reports, from the most to the least detailed (steps/reports.ts). "times" has the time
@@ -141,25 +141,36 @@ export const model: Model<ParameterName> = {
     columns: columnsOf,
     columnWords,
     rowPadding,
-    // Reduced tables only: the column count, the id distance between tracked nodes, and the columns per tracked node.
+
+    // The length of the list `columnNodes`, which only a reduced table needs.
     listedColumns: (cluster) => (isReduced(cluster) ? columnsOf(cluster) : 0),
+    // In a reduced table: the distance between the ids of tracked nodes.
     stride: ({ nodes, parameters }) => Math.floor(nodes / parameters.subjects),
+    // In a reduced table: the columns per tracked node.
     subjectColumns: (cluster) => Math.floor(columnsOf(cluster) / cluster.parameters.subjects),
+
     groupSize: ({ parameters }) => parameters.replicas + 1,
     groups: groupsOf,
+    // The length of the lists `seats` and `seated`, which map nodes to their places in the groups and back.
     seats: (cluster) => (isReduced(cluster) ? 0 : cluster.nodes),
+    // A majority of the masters, which it takes to confirm a FAIL or to win an election.
     quorum: (cluster) => Math.floor(groupsOf(cluster) / 2) + 1,
-    // The next three are in tenths of a second.
+
+    // Times, in tenths of a second. `validity` is how long a failure report counts.
     timeout: timeoutOf,
     halfTimeout: (cluster) => Math.floor(timeoutOf(cluster) / 2),
     validity: (cluster) => Math.floor(cluster.parameters.reportValidity * timeoutOf(cluster)),
+
+    // A node's share of BURST_TOTAL.
     burst: ({ nodes }) => Math.max(BURST_MIN, Math.floor(BURST_TOTAL / nodes)),
     entries: entriesOf,
-    // Room for a message's gossip entries, plus one. With a reduced table, it has only those about nodes with a column.
+    // Room for a message's gossip entries, plus one. A message stores only the entries about nodes that have a column.
     entryCapacity: (cluster) =>
       Math.ceil(columnsOf(cluster) * (entriesOf(cluster) / Math.max(1, cluster.nodes - 2))) + 1,
+
     reportForm: (cluster) => REPORT_FORMS.indexOf(reportFormOf(cluster)),
     reportBytes: (cluster) => reportBytesPerNode(cluster, reportFormOf(cluster)),
+    // In the "counts" form: the number of reports that a count of 1 stands for.
     countUnit: (cluster) => Math.floor(groupsOf(cluster) / COUNT_MAX) + 1,
   },
   enums: { ReportForm: REPORT_FORMS },

@@ -17,7 +17,7 @@ export interface WantedTrial {
   readonly trial: number;
 }
 
-/** A source of trials to run, and the receiver of their results. */
+/** The caller's part in running trials side by side: `next` supplies the trials, and `keep` receives the results. */
 export interface SideBySide<W extends WantedTrial> {
   /** Nodes of the largest scenario, which limits how many trials fit into memory at the same time. */
   readonly nodesMax: number;
@@ -29,11 +29,14 @@ export interface SideBySide<W extends WantedTrial> {
   /** Receives each finished trial, in any order. */
   readonly keep: (wanted: W, trial: TrialRecord) => void;
   readonly signal?: AbortSignal | undefined;
-  /** Largest number of trials that are requested before earlier results are known; without it there is no limit. */
+  /** The most trials that may wait for their results on runners. On this machine, the slots are the only limit. */
   readonly ahead?: number;
 }
 
-/** Runs all requested trials, on the cores of this machine or on runners (../queue). `workers` threads share each. */
+/**
+ * Runs all requested trials, on the cores of this machine or on runners, which take them from a queue (../queue).
+ * @param workers the threads that share one trial
+ */
 export type RunTrials = <W extends WantedTrial>(
   workers: number,
   source: SideBySide<W>,
@@ -64,7 +67,10 @@ export class TrialPool {
   readonly #workerPool: WorkerPool;
   #isClosed = false;
 
-  /** @param workers the threads that share one trial */
+  /**
+   * @param workers the threads that share one trial
+   * @param slots the trials that run at once; by default as many as for the smallest trial, of 1 node
+   */
   constructor(workers = 1, slots = slotsFor(workers, 1)) {
     this.#workers = workers;
     this.#slots = new Slots(Array.from({ length: slots }, () => ({})));

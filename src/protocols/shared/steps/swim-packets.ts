@@ -46,8 +46,10 @@ export function packQueue(node: Node, ownBytes: u32, packetId: u32): u32 {
     // The free space that the update needs to get in for certain. An outage creates news about all its nodes at once,
     // and these updates compete for the packet. Other news comes one by one, so the space of one update is enough.
     const needed: f64 = isHitByOutage(s) ? representedBytes : bytes;
-    // With less space, but enough for one update, it gets in with the probability freeBytes / needed. `coin` is uniform
-    // between 0 and 1, and has a separate stream for each packet and tracked node.
+    // The update gets in:
+    // - always, if `needed` bytes are free;
+    // - else with the probability freeBytes / needed, if at least its own `bytes` are free.
+    // `coin` is uniform between 0 and 1. Its second argument selects a stream for this packet and tracked node.
     const getsIn = needed <= freeBytes || (freeBytes >= bytes && coin(c, FIT_STREAM | (packetId << 8) | s, node) * needed < freeBytes);
     if (getsIn) {
       addPiece(s, member.status, member.incarnation, member.accuser);
@@ -94,6 +96,7 @@ function goesBefore(one: Member, other: Member): bool {
  */
 export function packSuspicion(node: Node, ownBytes: u32, s: u32): u32 {
   scratch.packet.count = 0;
+  // The node names itself as the "accuser", the one who suspects. A piece has room for only the low bits of its id.
   addPiece(s, Status.suspect, node.members[s].incarnation, node & ACCUSER_MASK);
   return ownBytes + sizes.alarmBytes;
 }

@@ -32,7 +32,7 @@ import { sidesOf, timeText, victimText } from "./words.js";
 
 /** Rounds to two significant digits. */
 export const twoDigits = (value: number): number => Number(value.toPrecision(2));
-/** Formats a share as a percentage, without rounding a share below 1 up to 100 %. */
+/** Formats a share as a percentage with two digits. Above 99 % it rounds down instead: 0.9996 is "99.9 %". */
 const percent = (share: number): string =>
   `${share > 0.99 && share < 1 ? Math.floor(1000 * share) / 10 : twoDigits(100 * share)} %`;
 /** Formats an upper bound as a percentage. It rounds up, so that the bound stays true. */
@@ -103,11 +103,14 @@ function pauseTable(record: AdviceRecord): Table {
   );
 }
 
-/** The simulated pause lengths. A point of zero risk at `safeMs` precedes them, if it is near the first. */
+/**
+ * The simulated pause lengths. They are preceded by a point of zero risk at `safeMs`, the longest pause that is proved
+ * safe, if that is more than half of the first length.
+ */
 function plottedPoints({ safeMs, points }: PauseCurve): PausePoint[] {
-  const isNear = safeMs > points[0]!.ms / 2;
+  const showsSafePoint = safeMs > points[0]!.ms / 2;
   const zeroRisk = { ms: safeMs, alarms: 0, trials: 1, low: 0, high: 0 };
-  return isNear ? [zeroRisk, ...points] : points;
+  return showsSafePoint ? [zeroRisk, ...points] : points;
 }
 
 /** The risk of an alarm against the pause length, with a line per side. */

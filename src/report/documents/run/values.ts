@@ -214,15 +214,19 @@ export function missingText(run: Measured, name: string): string {
   return why === "limit" ? `${ABSENCES.limit} ${run.limit!.end}` : ABSENCES[why];
 }
 
-/** Whether a trial lacks a value that it should have reached. */
+/**
+ * Whether some trial has no value for the measure although it should have one, as when a crash is never detected.
+ * False if the absence is expected, as when no node crashed in the run.
+ */
 export function lacks(run: Measured, name: string): boolean {
   const value = valueOf(run, name);
   if (value === undefined) return false;
-  const isInNoTrial = value.mean === null;
-  const isInEveryTrial = !isInNoTrial && value.count >= run.trials.length;
-  if (isInEveryTrial) return false;
+  const hasNoValues = value.mean === null;
+  const hasAllValues = !hasNoValues && value.count >= run.trials.length;
+  if (hasAllValues) return false;
   const why = absenceOf(run, name);
-  if (isInNoTrial) return why === "never" || why === "limit";
+  if (hasNoValues) return why === "never" || why === "limit";
+  // Some trials have a value, so the others should have one too, unless the event did not have to happen.
   return why !== "needless";
 }
 
@@ -244,7 +248,10 @@ export function isUnprobed(run: Measured, name: string): boolean {
   return name.startsWith("spreadMs") && (meanOf(run, "withoutProbes") ?? 0) > 0;
 }
 
-/** Whether a mean is only a lower bound, shown as "at least", typically because the round limit stopped trials. */
+/**
+ * Whether a mean is only a lower bound, and so is shown as "at least". That applies to an unprobed time and, if the
+ * round limit stopped a trial, to a time that some trials did not reach and to a total.
+ */
 export function isLeast(run: Measured, name: string): boolean {
   if (isUnprobed(run, name)) return meanOf(run, name) !== null;
   if (run.limit === undefined || meanOf(run, name) === null) return false;
@@ -371,6 +378,7 @@ function residueAsCoverage(run: Measured): PhraseParts | undefined {
 export function missingPhrase(run: Measured, measure: Measure): string {
   const why = absenceOf(run, measure.name);
   if (why === "needless") return measure.otherwise!;
+  // A main measure is omitted only if it needs a kind of fault that the run lacks, so both cases read the same.
   if (why === "calm" || why === "omitted")
     return `no node ${measure.needs === "return" ? "returns" : "crashes"}`;
   if (why === "interrupted") return "the run was interrupted before there was an answer";

@@ -1,8 +1,10 @@
 /**
  * Lists the memory that the engine needs for a trial, as named arrays ("fields"). Each has a name, an element type, a
- * length and a short description. The "surroundings" are mainly the topology and the faults, and the "machine" is the
- * engine's working memory. The bit path, which runs a rumor with one bit per node, needs other fields than the paths
- * that run tick by tick.
+ * length and a short description. There are two groups:
+ * - The "surroundings" are what the nodes run in: mainly the topology, the delays and the faults.
+ * - The "machine" is the engine's own working memory: counters, settings and messages.
+ *
+ * The bit path, which runs a rumor with one bit per node, needs other fields than the paths that run tick by tick.
  */
 import { COUNTERS } from "../../../../assembly/runtime/layout/counters.js";
 import { CONTEXT_WORDS, PARAMETERS_MAX } from "../../../../assembly/runtime/layout/context.js";
@@ -100,10 +102,11 @@ function networkFields(settings: TrialSettings, delays: DelayTables, shards: num
   const delayEntries = delays.table.length + (delays.tail?.length ?? 0);
   if (delayEntries > 0) fields.push(field("delays", "u16", delayEntries, "delays in ticks"));
   if (delays.inflation.length > 0) {
-    // These factors lengthen a delay that is based on distance.
+    // Factors that lengthen a delay based on distance, for the detours of a route. A stored 256 is a factor of 1.
     fields.push(field("inflation", "u16", delays.inflation.length, "x 256"));
   }
   if (network.latency.kind === "distance") {
+    // Four numbers per node: x, y and z of its position on the globe, and an unused zero.
     fields.push(field("places", "i16", 4 * nodes, "unit vectors"));
   }
   if (clock.kind === "event" && clock.timer === "periodic") {
@@ -124,7 +127,8 @@ function graphFields(settings: TrialSettings): FieldSpec[] {
   const linkWords = wordsOfLink(settings);
   const fields: FieldSpec[] = [];
   if (linkWords > 0) {
-    // A node's row has the links that it dialled, and then those that other nodes (its "callers") dialled.
+    // A node's row has the links that it dialled (opened), and then those that other nodes, its "callers", dialled.
+    // So "ends" has two offsets per node, one for each part of the row.
     fields.push(
       field("ends", "u32", 2 * csr.offsets.length, "where a node's links begin, and its callers"),
       field("links", "u32", linkWords * csr.targets.length, "half-links: peer, mirror, state"),
@@ -153,20 +157,23 @@ export function tickMachine(settings: TrialSettings, sizes: MachineSizes): Field
   const { shards, fanout, windowTicks, messageFields } = sizes;
   const cells = protocol.measures?.cells.length ?? 0;
   const callsPerTurn = Math.max(1, fanout);
-  const gains = clock.kind === "round" ? 0 : COUNT_RING * windowTicks * workers;
+  const gainsLength = clock.kind === "round" ? 0 : COUNT_RING * windowTicks * workers;
   return [
     controlField(),
+    // A worker's "context" is the block of words from which the runtime reads the settings and the current tick.
     field("contexts", "u32", CONTEXT_WORDS * workers, "settings and position"),
-    // Each parameter is stored as an f64, and again as a u32, which takes half as much room.
+    // The protocol's parameters. Each is stored as an f64, and again as a u32, which takes half as much room.
     field("parameters", "f64", 1.5 * PARAMETERS_MAX, "as declared"),
     field("rowTable", "u32", PREFETCH_TABLE_WORDS, "fields whose rows are read ahead"),
+    // The cumulative distribution of a random fanout, as thresholds for a random u32.
     field("fanoutTable", "u32", FANOUT_SAMPLED_MAX, "thresholds"),
     field("counts", "f64", COUNT_RING * COUNTERS * workers, "counters"),
-    field("gains", "f64", gains, "nodes informed, by tick of a step"),
+    field("gains", "f64", gainsLength, "nodes informed, by tick of a step"),
     // Each call of a turn has three blocks of random words: for its peer, a lost push and a lost reply.
     field("scratch", "u8", 3 * callsPerTurn * BLOCK_BYTES * workers, "random words"),
-    // Cells are the accumulators of the protocol's measures. Each shard has its own, and "allCells" combines them.
+    // Cells are the accumulators of the protocol's measures. Each shard has two sets, for even and for odd steps.
     field("cells", "f64", 2 * cells * shards, "two rounds, by shard"),
+    // The cells of all shards combined, also twice: the initial sample and the latest.
     field("allCells", "f64", 2 * cells, "first and last round"),
     field("lists", "u32", 2 * PEER_LIST_WORDS * workers, "peers and edges of one action"),
     ...measureFields(settings, shards),

@@ -1,6 +1,9 @@
 /**
  * Turns a run's measures into facts, optionally compared with another run. A fact is a key figure below the report's
- * headline, which a page shows as a tile. Functions take a measure's `name`, and `definitionOf` looks up its definition.
+ * headline, which a page shows as a tile. Functions take a measure's `name`, and `definitionOf` finds its definition.
+ *
+ * A "fault measure" counts the protocol's own mistakes, such as false alarms, and not the injected faults. It is
+ * "flawless" if there were none. A run `lacks` a measure if some trial never reached a value that it should have.
  */
 import type { GoalRecord } from "../../../../records/run/record.js";
 import { sum } from "../../../../shared/statistics/sum.js";
@@ -45,20 +48,23 @@ export function unseenRate(run: Measured, name: string): number | undefined {
   return isUnseen && hoursOf(run) > 0 ? 3 / hoursOf(run) : undefined;
 }
 
-/** Whether the round limit may have distorted a measure. */
+/**
+ * Whether the round limit stopped a trial, and so may have distorted this measure. That is true of any value that the
+ * run lacks. Other values are distorted unless they are final, which means that more time would not change them.
+ */
 export function isCutShort(run: Measured, name: string): boolean {
   // `limit` is set only if the round limit stopped a trial.
   if (run.limit === undefined) return false;
-  // `lacks` means that some trial never reached a value that it should have.
   if (lacks(run, name)) return true;
-  // A fault measure (`isFaultMeasure`) counts mishaps, such as false alarms. It is flawless if there were none, and then
-  // counts as final.
+
+  // Two values count as final in any run: a flawless one, and the time at which a user's condition first held.
   if (isFlawless(run, name)) return false;
-  // The time at which a user's condition first held cannot change later.
   if (definitionOf(run.record, name).condition?.part === "first") return false;
+
   // In a run that should have ended by itself, the only other final values are the times to a coverage level.
   if (run.record.scenario.endless !== true) return !name.startsWith("timeTo");
-  // In a run of fixed duration, work that is still unfinished when a short trial ends looks like a fault.
+
+  // A run of fixed duration distorts only fault measures: if it is too short, unfinished work looks like a mistake.
   const isRate = definitionOf(run.record, name).unit === "per hour";
   const isLimitTooLow = run.limit.tryMaxRounds !== undefined;
   return isFaultMeasure(run, name) && !isRate && isLimitTooLow;
@@ -78,7 +84,8 @@ function readingOf(run: Measured, name: string): Reading {
   }
   const rateCeiling = unseenRate(run, name);
   const isShare = definitionOf(run.record, name).unit === "share";
-  // `isLeast` marks a mean that is shown as "at least": it is only a lower bound, and so has no interval.
+  // A mean that is only a lower bound (`isLeast`) is shown as "at least", and has no interval. The rate of an event
+  // that never occurred has the interval from 0 to its ceiling.
   return {
     value: value.mean,
     ...(isLeast(run, name)
@@ -211,7 +218,7 @@ export function tileNames(runs: readonly Measured[], requested: readonly string[
 
 /** The FACTS_MAX most important of the measures, in their given order. */
 function mostImportant(runs: readonly Measured[], names: readonly string[]): string[] {
-  // Lower ranks are kept first: the headline, faults that occurred, other measures, faults that did not occur.
+  // Lower ranks are kept first: the headline, mistakes that occurred, other measures, mistakes that did not occur.
   const rank = (name: string): number => {
     if (name === names[0]) return 0;
     if (!isFaultMeasure(runs[0]!, name)) return 2;
@@ -236,14 +243,18 @@ export function factsOf(run: Measured, names: readonly string[], of?: string): F
   return [...goals, ...others].slice(0, FACTS_MAX).map((fact) => ({ ...fact, of }));
 }
 
-/** The fact for a goal: a limit that the user set on a statistic of a measure, such as its mean. */
+/**
+ * The fact for a goal: a limit that the user set on a statistic of a measure, such as its mean. It is the measure's
+ * usual fact with the goal's verdict and note, and sometimes with the goal's own interval or statistic.
+ */
 function goalFact(run: Measured, goal: GoalRecord): Fact {
   const { of: statistic, value, state, trials, trialsMissed } = goal;
   const fact = factOf(run, goal.measure);
-  const advice = goal.trialsNeeded === undefined ? undefined : whyUndecided(goal);
+  // Only an undecided goal has `trialsNeeded`, the number of trials that would decide it.
+  const undecidedNote = goal.trialsNeeded === undefined ? undefined : whyUndecided(goal);
   const isMetDespiteMisses = state === "met" && trialsMissed > 0;
   // The interval that left the goal undecided can be wider than that of the summary.
-  const showsGoalInterval = advice !== undefined && fact.ci95 !== undefined;
+  const showsGoalInterval = undecidedNote !== undefined && fact.ci95 !== undefined;
   // `fact` shows the mean. Another statistic replaces it, and is shown without an interval.
   const otherStatistic = {
     name: `${fact.name}, ${statistic} of the trials`,
@@ -259,14 +270,15 @@ function goalFact(run: Measured, goal: GoalRecord): Fact {
     goal: goal.text,
     note: isMetDespiteMisses
       ? `${trialsMissed} of ${trials} trials miss it`
-      : (advice ?? unfinishedText(run, goal.measure)),
+      : (undecidedNote ?? unfinishedText(run, goal.measure)),
   };
 }
 
 /** The facts of a run, each with the value that it has in `base`. */
 export function comparedFacts(base: Measured, run: Measured, names: readonly string[]): Fact[] {
   const all = tileNames([run, base], names);
-  // Drop the missed-nodes tile if it is 0 for both runs and at least two other tiles remain.
+  // Only "residue", the share of missed nodes, can lose its tile. It keeps it if it is the headline, if fewer than two
+  // tiles would remain, or if either run has a value other than 0.
   const deservesTile = (name: string): boolean =>
     name !== "residue" ||
     name === all[0] ||
