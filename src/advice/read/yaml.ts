@@ -21,11 +21,8 @@ import { documentsOf, type Node } from "./yaml-tree.js";
 // - `excuse`: a text whose keys have no effect, such as a description.
 // - `embedded`: a text that may be a configuration of its own, such as an entry of a ConfigMap.
 //
-// Each sink has a scope, which says where the keys apply. `within` returns a sink for a nested scope, and `fresh`
-// allocates an id for one of the scope's fields:
-// - `document`: the id of the YAML document or Kubernetes object.
-// - `member`: the id of the container or Compose service.
-// - `unit`: the id of a group of entries in which a later one overrides an earlier one, such as a file or a command.
+// Each sink has a scope, a few ids that say where its keys apply. For example, `sink.within({ unit: sink.fresh() })`
+// is a sink for a new "unit": a group of entries in which a later one overrides an earlier one, such as a command.
 
 /** The fields that together make up the command line of a container. */
 const COMMAND_FIELDS = ["entrypoint", "command", "args"];
@@ -53,7 +50,7 @@ export function readYaml(source: Text, sink: Sink): void {
   const reader = new YamlReader(source);
   for (const [index, document] of documentsOf(source, (name) => sink.excuse(name)).entries()) {
     if (document instanceof Text) continue;
-    // Documents do not override each other, so only the first one stays in the file's unit.
+    // Each document gets its own id. Documents do not override each other, so only the first stays in the file's unit.
     const unit = index > 0 ? sink.fresh() : sink.scope.unit;
     reader.read(document, Path.TOP, sink.within({ document: sink.fresh(), unit }));
   }
@@ -169,6 +166,7 @@ class YamlReader {
     }
   }
 
+  /** Narrows the scope if the mapping is a container or a conditional task, and then reads its contents. */
   #readMap(map: Collection<Text>, path: Path, outer: Sink): void {
     const pairs = this.#pairs(map);
     const has = (name: string): boolean => fieldOf(pairs, name) !== undefined;
@@ -178,7 +176,8 @@ class YamlReader {
 
     let sink = outer;
     if (isContainer) {
-      // Compose merges services with the same name across files. `fresh` returns the same id for the same name.
+      // `member` is the id of the container. Compose merges services with the same name across files, so `fresh`
+      // returns the same id for the same name.
       const member = outer.fresh(isService ? `service ${path.name}` : undefined);
       const isInitContainer = path.name === "initContainers";
       sink = outer.within({ member, isHelper: isInitContainer });
@@ -190,11 +189,13 @@ class YamlReader {
       sink = sink.within({ branch: { file, start, end } });
     }
 
+    // Some mappings mean something as a whole: a Compose file, one of its services, or an item with name and value.
     const isCompose = path.length === 0 && isMap(fieldOf(pairs, "services"));
     if (isCompose) this.#readCompose(pairs, sink);
     if (isService) this.#readService(map, path, sink);
     if (has("value") || has("valueFrom")) this.#readNamed(pairs, sink);
 
+    // In any mapping, each pair is then read by itself. Only the fields of a command line are read together.
     const syntax = map.isFlow ? "json" : "yaml";
     for (const { key, value } of pairs) {
       if (!(key instanceof Text)) continue;
@@ -244,6 +245,7 @@ class YamlReader {
     node: Node,
     sink: Sink,
   ): boolean {
+    // `#services` is filled only for Compose, whose "services" must not be taken for Consul's.
     const mayBeConsulJson = syntax === "json" && this.#services.size === 0;
     // `tail(3)` joins the last three names of the path with dots.
     if (mayBeConsulJson && FREE_FIELD.test(path.tail(3))) {
@@ -304,7 +306,8 @@ class YamlReader {
       const isFlags =
         node instanceof Text && node.text.startsWith("-") && !previousWord.endsWith("-c");
       const words = isFlags ? wordsIn(node) : wordsOf(node).filter(({ text }) => text !== "");
-      // The sink parses this part last, because a later file may replace it. `isOfImage` is for Dockerfiles.
+      // The sink parses this part last, because a later file may replace it.
+      // It comes from the Compose file, and not from the Dockerfile of the image.
       sink.start({ part, words, isOfImage: false });
       previousWord = words.at(-1)?.text ?? "";
     }
@@ -347,17 +350,19 @@ class YamlReader {
   }
 
   /**
-   * Reads an item such as `{ name: A, value: 1 }`. With `valueFrom` instead of `value`, the item is reported as a
-   * reference to the ConfigMap key that it names, or else to its own name.
+   * Reads an item that gives a key by `name`, such as a variable of a Kubernetes container:
+   * - `{ name: A, value: 1 }` sets A to the literal 1.
+   * - `{ name: A, valueFrom: { configMapKeyRef: { key: B } } }` makes A a reference to B.
+   * - Any other `valueFrom`, such as a Secret, makes A a reference to its own name.
    */
   #readNamed(pairs: Pairs, sink: Sink): void {
     const [key, literal, valueFrom] = ["name", "value", "valueFrom"].map((name) =>
       fieldOf(pairs, name),
     );
-    const reference = isMap(valueFrom)
+    const referencedKey = isMap(valueFrom)
       ? (this.#scalarOf(fieldOf(this.#pairs(valueFrom), "configMapKeyRef"), "key") ?? key)
       : undefined;
-    const value = literal ?? reference;
+    const value = literal ?? referencedKey;
     if (!(key instanceof Text && value instanceof Text)) return;
     const origin = VARIABLE.test(key.text) ? "env" : "file";
     const holds = literal === undefined ? "reference" : undefined;

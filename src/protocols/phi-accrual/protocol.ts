@@ -57,9 +57,10 @@ const model: Model<"subjects" | "longest" | "acceptedPause" | "checkInterval"> =
     acceptedPause: ({ parameters, ticksPerMs, periodTicks }) =>
       Math.round((parameters.acceptedPause * ticksPerMs * PERIOD_UNITS) / periodTicks),
     checkTicks,
-    // The length of `squares`: one entry per tracked node, or none for the exponential law, which needs no variance.
+    // The next two are the lengths of lists, as in "f64[squared]" below.
+    // A node's `squares` has one entry per tracked node, or none for the exponential law, which needs no variance.
     squared: ({ parameters }) => (parameters.law === EXPONENTIAL ? 0 : parameters.subjects),
-    // The length of a digest: one entry per tracked node, or none with direct heartbeats.
+    // A digest's `versions` has one entry per tracked node, or none with direct heartbeats.
     digested: ({ parameters }) => (parameters.spreading === DIRECT ? 0 : parameters.subjects),
   },
   // Sums of the squared intervals in the windows.
@@ -83,11 +84,12 @@ const SAME_TICK_MARGIN = 8;
 function traffic(settings: ProtocolSettings<"subjects">): TrafficBounds {
   const { nodes, parameters, periodTicks, delayTicksMax } = settings;
   if (parameters.spreading !== DIRECT) return contactTraffic(settings);
-  // Once a period, each tracked node sends a heartbeat to all nodes in one tick. Both bounds allow for twice as many.
+  // Once a period, each tracked node sends a heartbeat to all nodes, in a single tick.
   const { subjects: senders } = parameters;
-  const burst = SAME_TICK_MARGIN + Math.ceil((SAME_TICK_FACTOR * senders) / periodTicks);
-  const sendersPerTick = Math.min(senders, burst);
+  const sameTickBound = SAME_TICK_MARGIN + Math.ceil((SAME_TICK_FACTOR * senders) / periodTicks);
+  const sendersPerTick = Math.min(senders, sameTickBound);
   const periodsInFlight = Math.ceil((delayTicksMax + 1) / periodTicks) + 1;
+  // The factor 2 is a safety margin.
   return { perTick: 2 * sendersPerTick * nodes, inFlight: 2 * senders * periodsInFlight * nodes };
 }
 
@@ -96,12 +98,14 @@ function periodsToDetect({
   parameters: given,
   periodMs,
 }: TimedRun<"acceptedPause" | "checkInterval" | "threshold" | "longest" | "deviationMin">): number {
+  // `deviationMin` is in units of `checkInterval`, so phi rises more slowly if checks are more than a period apart.
+  // Allow for the excess over a period, once for each unit of the threshold.
   const rareChecksMarginMs = Math.max(0, given.checkInterval - periodMs) * given.threshold;
-  const extraWait = (given.acceptedPause + rareChecksMarginMs) / periodMs;
+  const extraPeriods = (given.acceptedPause + rareChecksMarginMs) / periodMs;
   // Under the exponential law, phi reaches the threshold after a silence of threshold * ln 10 mean intervals.
-  const silence = given.threshold * Math.LN10 * Math.max(given.longest, given.deviationMin);
+  const silentPeriods = given.threshold * Math.LN10 * Math.max(given.longest, given.deviationMin);
   // SPREAD_PERIODS is the time in which the crashed node's last heartbeat reaches all nodes.
-  return SPREAD_PERIODS + extraWait + silence;
+  return SPREAD_PERIODS + extraPeriods + silentPeriods;
 }
 
 const named: Measures["named"] = {
@@ -167,7 +171,8 @@ export default defineProtocol({
   model,
   fields: detectorFields,
   traffic,
-  // Checks once per period happen in a node's turn, without a timer. Otherwise timers reach at most to the next turn.
+  // The longest delay of a timer. It is 0 with one check per period, which a node makes in its turn, without a timer.
+  // Otherwise each turn sets timers for the checks before the next turn, so at most a period ahead.
   timerTicks: (settings) =>
     checkTicks(settings) === settings.periodTicks ? 0 : settings.periodTicks,
   measures: arrivalMeasures({

@@ -47,9 +47,9 @@ export function sampleItems(
   rawWords(wordsAt, STRIP_NODES, seed, COLUMN_STREAM | slot, tick, strip);
   rawWords(wordsAt + STRIP_BYTES, STRIP_NODES, seed, CHOICE_STREAM | slot, tick, strip);
   const words = u32;
-  const first = at >>> 2;
-  const randomWords = wordsAt >>> 2;
-  const ratio = columns * TWO_TO_MINUS_32;
+  const outputIndex = at >>> 2;
+  const randomIndex = wordsAt >>> 2;
+  const columnsOver2To32 = columns * TWO_TO_MINUS_32;
   const rejectFlipped = rejectBelow(columns) ^ FLIP;
   // Node i of the strip must not get the item firstOwnId + i * ownIdStride, which is its own id. On a torus no item is
   // ruled out: the expression is then always NO_PEER, which equals no item. This saves a branch in the loop.
@@ -57,16 +57,16 @@ export function sampleItems(
   const ownIdStride = width === 0 ? 1 : 0;
   let anyRejected = 0;
   for (let i = 0; i < STRIP_NODES; i++) {
-    const word = words[randomWords + i]!;
-    const low = Math.imul(word, columns);
-    // The high word of word * columns.
-    const column = (word * ratio - (low >>> 0) * TWO_TO_MINUS_32 + 0.5) >>> 0;
-    const item = aliasItem(tableAt, column, words[randomWords + i + STRIP_NODES]!);
+    const columnWord = words[randomIndex + i]!;
+    const low = Math.imul(columnWord, columns);
+    // The high word of columnWord * columns.
+    const column = (columnWord * columnsOver2To32 - (low >>> 0) * TWO_TO_MINUS_32 + 0.5) >>> 0;
+    const item = aliasItem(tableAt, column, words[randomIndex + i + STRIP_NODES]!);
     const isBiased = +((low ^ FLIP) < rejectFlipped);
     const isSelf = +(item === firstOwnId + i * ownIdStride);
     // All ones (NO_PEER) if either flag is 1, and otherwise 0. Arithmetic on the flags avoids a branch.
     const rejectMask = -(isBiased | isSelf);
-    words[first + i] = item | rejectMask;
+    words[outputIndex + i] = item | rejectMask;
     anyRejected |= rejectMask;
   }
   return anyRejected !== 0;
@@ -97,8 +97,8 @@ export function sampleMembers(
   rawWords(wordsAt + STRIP_BYTES, STRIP_NODES, seed, CHOICE_STREAM | slot, tick, strip);
   rawWords(wordsAt + 2 * STRIP_BYTES, STRIP_NODES, seed, MEMBER_STREAM | slot, tick, strip);
   const words = u32;
-  const first = at >>> 2;
-  const randomWords = wordsAt >>> 2;
+  const outputIndex = at >>> 2;
+  const randomIndex = wordsAt >>> 2;
   let isRejected = false;
   for (let i = 0; i < STRIP_NODES; i++) {
     const peer = sampledMember(
@@ -108,19 +108,19 @@ export function sampleMembers(
       membersAt,
       tablesAt,
       groups,
-      words[randomWords + i]!,
-      words[randomWords + i + STRIP_NODES]!,
-      words[randomWords + i + 2 * STRIP_NODES]!,
+      words[randomIndex + i]!,
+      words[randomIndex + i + STRIP_NODES]!,
+      words[randomIndex + i + 2 * STRIP_NODES]!,
     );
-    words[first + i] = peer;
+    words[outputIndex + i] = peer;
     if (peer === NO_PEER) isRejected = true;
   }
   return isRejected;
 }
 
 /**
- * Picks a peer for `node` from three random words. `word` and `choice` pick a group from the alias table of the node's
- * own group. `placeWord` then picks a member of that group uniformly, but never `node`. Returns NO_PEER on rejection.
+ * Picks a peer for `node` from three random words. The first two pick a group from the alias table of the node's own
+ * group. `memberWord` then picks a member of that group uniformly, but never `node`. Returns NO_PEER on rejection.
  */
 export function sampledMember(
   node: number,
@@ -129,22 +129,23 @@ export function sampledMember(
   membersAt: number,
   tablesAt: number,
   groups: number,
-  word: number,
-  choice: number,
-  placeWord: number,
+  columnWord: number,
+  choiceWord: number,
+  memberWord: number,
 ): number {
   const words = u32;
-  const low = Math.imul(word, groups) >>> 0;
+  const low = Math.imul(columnWord, groups) >>> 0;
+  // rejectBelow(n) is less than n, so the first comparison nearly always saves its division.
   if (low < groups && low < rejectBelow(groups)) return NO_PEER;
-  const column = ((word * groups - low) * TWO_TO_MINUS_32 + 0.5) >>> 0;
+  const column = ((columnWord * groups - low) * TWO_TO_MINUS_32 + 0.5) >>> 0;
   const ownGroup = words[(groupsAt >>> 2) + node]!;
-  const group = aliasItem(tablesAt + ownGroup * groups * COLUMN_BYTES, column, choice);
+  const group = aliasItem(tablesAt + ownGroup * groups * COLUMN_BYTES, column, choiceWord);
   const start = words[(startsAt >>> 2) + group]!;
   const isOwnGroup = +(group === ownGroup);
   const candidates = words[(startsAt >>> 2) + group + 1]! - start - isOwnGroup;
-  const lowProduct = Math.imul(placeWord, candidates) >>> 0;
+  const lowProduct = Math.imul(memberWord, candidates) >>> 0;
   if (lowProduct < candidates && lowProduct < rejectBelow(candidates)) return NO_PEER;
-  const place = ((placeWord * candidates - lowProduct) * TWO_TO_MINUS_32 + 0.5) >>> 0;
+  const place = ((memberWord * candidates - lowProduct) * TWO_TO_MINUS_32 + 0.5) >>> 0;
   const cell = (membersAt >>> 2) + start + place;
   const peer = words[cell]!;
   // A group's members are in order of id. To skip the node itself, a pick at or after it moves on by one.

@@ -20,9 +20,9 @@ import { unitOf } from "./examination.js";
 import { gapAt, relapseOf, type Gap } from "./lateness.js";
 
 /** To tell slow from stuck, wait ten times `within`, or three times if that trial cannot be completed. */
-const PATIENCE = [10, 3];
+const LONG_WAIT_FACTORS = [10, 3];
 /** While TCP still holds data back, a trial is rerun for longer, up to this multiple of its normal watching time. */
-const HELD_PATIENCE = 256;
+const EXTRA_TIME_FACTOR_MAX = 256;
 /** The interval between property checks on an event clock, in rounds. */
 const STEP_ROUNDS = 0.1;
 
@@ -45,7 +45,8 @@ export async function checkLiveness(check: LivenessCheck): Promise<Finding[]> {
   const settled = observed.settled!;
   const late = await lateFindings(check, trial, settled);
   if (late.length > 0) return late;
-  // lateFindings may have recorded the length of a further trial. Relapses refer to `trial`, so undo that.
+  // `observed` holds the trial length that a replay uses, and lateFindings may have replaced it with that of a rerun.
+  // Relapses are found in `trial`, so restore its length.
   trials.observed = observed;
   return relapseFindings(check, trial, settled + within);
 }
@@ -64,9 +65,9 @@ async function runPastDeadline({
   let end = trials.faultsEnd + watchTime;
   let checked = await trials.runAndCheckUntil(scenario, end);
   // A longer trial may settle later still, so each rerun doubles the extra time.
-  for (let extraTime = watchTime; extraTime <= HELD_PATIENCE * watchTime; extraTime *= 2) {
+  for (let extraTime = watchTime; extraTime <= EXTRA_TIME_FACTOR_MAX * watchTime; extraTime *= 2) {
     const settled = trials.observed.settled!;
-    // A trial may fall short by half of `within`.
+    // The trial should last until `settled + watchTime`. Accept one that is too short by up to half of `within`.
     const wasLongEnough = settled + watchTime <= end + within / 2;
     if (checked.findings.length > 0 || wasLongEnough) break;
     end = settled + extraTime;
@@ -78,6 +79,11 @@ async function runPastDeadline({
 /**
  * Finds the properties that are false at the common deadline, and stay false until their own deadline. A property's own
  * deadline is later if it held after the faults had settled: `within` then counts from when it became false.
+ *
+ * It uses up to three trials of the same case:
+ * 1. `initialTrial` shows the suspects, which are false at the common deadline.
+ * 2. `deadlineTrial` ends at the last of their own deadlines, and shows which of them are late.
+ * 3. `longTrial` shows whether a late property is slow or stuck.
  */
 async function lateFindings(
   check: LivenessCheck,
@@ -102,31 +108,36 @@ async function lateFindings(
 
   // A finding shows the nodes' states at the end of its trial, so that trial must end at the last deadline.
   const lastDeadline = Math.max(...suspects.map(({ ownDeadline }) => ownDeadline));
-  const trial = await trialEndingAt(check, lastDeadline, initialTrial);
+  const deadlineTrial = await trialEndingAt(check, lastDeadline, initialTrial);
   const late = suspects.filter(({ law, ownDeadline }) => {
-    const trueAgainAt = gapAtCommonDeadline(trial, law)?.until ?? Infinity;
-    return trueAgainAt > ownDeadline;
+    const falseUntil = gapAtCommonDeadline(deadlineTrial, law)?.until ?? Infinity;
+    return falseUntil > ownDeadline;
   });
   if (late.length === 0) return [];
 
-  // Only the depth "waiting" tells slow from stuck. Otherwise every late property is reported as stuck.
-  const waits = trials.depth.laws === "waiting";
-  const longTrial = waits ? await runMuchLonger(check, lastDeadline - within) : undefined;
-  const longestTrial = longTrial ?? trial;
+  // `depth` says how thoroughly to check the case. Unless it is "waiting", every late property is reported as stuck.
+  const tellsSlowFromStuck = trials.depth.laws === "waiting";
+  // The long trial's extra time counts from when the last `within` began.
+  const longTrial = tellsSlowFromStuck
+    ? await runMuchLonger(check, lastDeadline - within)
+    : undefined;
+  const longestTrial = longTrial ?? deadlineTrial;
   return late.map(({ law, ownDeadline }): Finding => {
-    const trueAgainAt = waits ? (gapAtCommonDeadline(longestTrial, law)?.until ?? null) : null;
+    const trueAgainAt = tellsSlowFromStuck
+      ? (gapAtCommonDeadline(longestTrial, law)?.until ?? null)
+      : null;
     const isStuck = trueAgainAt === null;
     const waitedUntil = trueAgainAt ?? longestTrial.laws!.end;
     const phrase = isStuck ? `is still false at` : "only becomes true at";
     const message = `eventually ${JSON.stringify(law)} ${phrase} ${waitedUntil} ${unitOf(scenario)}, but was due at ${ownDeadline}`;
-    const assertion = trial.laws!.assertions?.get(law);
+    const assertion = deadlineTrial.laws!.assertions?.get(law);
     return {
       kind: isStuck ? "stuck" : "slow",
       law,
       message,
       at: ownDeadline,
       waitedUntil,
-      views: trial.laws!.views,
+      views: deadlineTrial.laws!.views,
       ...(assertion && { assertion }),
     };
   });
@@ -151,9 +162,9 @@ async function runMuchLonger(
   { trials, scenario, within }: LivenessCheck,
   start: number,
 ): Promise<FinishedTrial | undefined> {
-  for (const patience of PATIENCE) {
+  for (const factor of LONG_WAIT_FACTORS) {
     try {
-      const stop = stopAt(scenario, start + patience * within);
+      const stop = stopAt(scenario, start + factor * within);
       const longScenario = await scenarioOf({ ...trials.settings, stop });
       return await trials.run(longScenario, "wasm", { watches: "laws" });
     } catch (error) {

@@ -74,7 +74,7 @@ class Adapter {
   }
 
   patch({ prototype, Suite }: Library): void {
-    const add = Reflect.get(Suite.prototype, "add");
+    const originalAdd = Reflect.get(Suite.prototype, "add");
     const handleRun = this.#handleRun.bind(this);
     const noteAdded = (suite: Suite): void => {
       this.#unrunSuites.add(suite);
@@ -84,7 +84,7 @@ class Adapter {
     Object.assign(Suite.prototype, {
       add(this: Suite, ...args: unknown[]): unknown {
         noteAdded(this);
-        return add.apply(this, args);
+        return originalAdd.apply(this, args);
       },
       run(this: Suite, options?: RunOptions): Suite {
         handleRun(this, Array.from(this), options);
@@ -125,8 +125,8 @@ class Adapter {
   ): void {
     if (suite !== null) this.#unrunSuites.delete(suite);
     const batch = this.#batchOf(suite, benchmarks);
-    /** Returns a promise for the end of the timing if the collector times this batch, and otherwise undefined. */
-    const reportBatch = (): Promise<void> | undefined => {
+    /** Offers the batch to the collector. Returns a promise for the end of the timing, or undefined if it declines. */
+    const offerForTiming = (): Promise<void> | undefined => {
       suite?.emit({ type: "start", target: benchmarks[0] ?? suite });
       return this.#collector.visit(batch);
     };
@@ -135,7 +135,7 @@ class Adapter {
     const once = (one: Benchmark): unknown => callOnce(one, this.#hasSetup(one));
     const isAsync = benchmarks.some((one) => one.defer || (options.async ?? one.async));
     if (!isAsync) {
-      const isBeingTimed = reportBatch() !== undefined;
+      const isBeingTimed = offerForTiming() !== undefined;
       // A synchronous `run` cannot wait for the timing. Stop the file, as its next lines may change what the tasks use.
       if (isBeingTimed) throw new Stop("its tasks are timed");
       for (const one of benchmarks) {
@@ -146,7 +146,7 @@ class Adapter {
       return;
     }
     this.#lastAsyncRun = this.#lastAsyncRun.then(async () => {
-      await reportBatch();
+      await offerForTiming();
       for (const one of benchmarks) {
         await once(one);
         suite?.emit({ type: "cycle", target: one });
@@ -175,6 +175,7 @@ function taskOf(benchmark: Benchmark, hasSetup: boolean): SuiteTask {
     self: benchmark,
   };
   const { events = {} } = benchmark as { events?: object };
+  // A benchmark without a teardown of its own inherits the library's no-op from its prototype.
   const hasTeardown =
     teardown !== Reflect.get(Object.getPrototypeOf(benchmark) as object, "teardown");
   if (!hasSetup && !hasTeardown && !("start" in events)) return task;

@@ -34,8 +34,9 @@ export type TestProject = Options & { readonly root: string; readonly configFile
 type Load = (configFile: string) => Promise<Options | undefined>;
 
 /**
+ * Finds the projects that run a file in Node.
  * @param entries the value of `test.projects`
- * @returns the projects that run the file in Node, with their indexes
+ * @returns each such project, with its index in the list of all projects after globs are expanded
  */
 export async function projectsOf(
   file: string,
@@ -56,17 +57,18 @@ export async function projectsOf(
 }
 
 /**
- * @returns the `files` among `scripts` that the configuration, or one of its projects, runs in Node. `ignored` names
- * the vitest features in use that may add further benchmarks, but that hearsay does not support.
+ * Selects the `scripts` that the configuration, or one of its projects, runs in Node as benchmarks.
+ * @returns those `files`, and as `ignored` the vitest features in use that may add more, but that hearsay lacks
  */
 export async function benchFilesOf(
   scripts: readonly string[],
   parent: ViteProject,
   load: Load,
 ): Promise<FoundBenches> {
-  const rootOptions = await load(parent.config!);
-  const root = resolve(parent.root, rootOptions?.test?.root ?? rootOptions?.root ?? "");
-  const entries = rootOptions?.test?.projects;
+  const parentOptions = await load(parent.config!);
+  const root = resolve(parent.root, parentOptions?.test?.root ?? parentOptions?.root ?? "");
+  const entries = parentOptions?.test?.projects;
+  // Without `test.projects`, the parent is the only project. Its folder is `root`, which its options may have moved.
   const projects =
     entries === undefined
       ? [{ root, configFile: parent.config! }]
@@ -77,7 +79,7 @@ export async function benchFilesOf(
   for (const project of projects) {
     const { configFile } = project;
     let fileOptions: Options | undefined;
-    if (configFile === parent.config) fileOptions = rootOptions;
+    if (configFile === parent.config) fileOptions = parentOptions;
     else if (configFile !== false) fileOptions = await load(configFile);
     const testOptions = mergedTestOptions(fileOptions, project);
     const { include, includeSource = [] } = testOptions.benchmark ?? {};
@@ -136,6 +138,7 @@ function runsInNode(
   { dir = "", benchmark = {}, browser }: TestOptions,
 ): boolean {
   const folder = resolve(root, dir);
+  // A pattern may be absolute or begin with "./", so both it and the file are first made relative to the folder.
   const matches = (pattern: string): boolean =>
     matchesGlob(relative(folder, file), relative(folder, resolve(folder, pattern)));
   const { include, exclude = [] } = benchmark;
@@ -154,14 +157,14 @@ async function inlineProject(
   const options = (await (typeof entry === "function"
     ? (entry as (env: object) => unknown)({ command: "serve", mode })
     : entry)) as Options;
-  // Since Vitest 5 (recognised by the mode "test"), a project extends the root configuration by default.
+  // `extends` defaults to true since Vitest 5, which is recognised by the mode "test", and to false before.
   const { extends: extendsOption = mode === "test" } = options;
-  // A path names the file to extend. True means the root configuration's file, if there is one. False means no file.
-  const rootConfigFile = config ?? false;
+  const parentFileOrFalse = config ?? false;
+  // `extends: "a.ts"` gives that file, `extends: true` the parent's file, and `extends: false` no file (false).
   const configFile =
     typeof extendsOption === "string"
       ? resolve(root, extendsOption)
-      : extendsOption && rootConfigFile;
+      : extendsOption && parentFileOrFalse;
   return { ...options, root: resolve(root, options.root ?? options.test?.root ?? ""), configFile };
 }
 

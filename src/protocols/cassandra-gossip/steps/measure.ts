@@ -17,10 +17,11 @@ const STEPS_PER_PERIOD = 10;
 export function measure(): void {
   measureVerdicts();
   addTallies();
+  // Nodes keep beliefs about `sizes.subjects` tracked nodes, of which node 0 has the index 0.
   cells.firstBelievers += believersOf(c, sizes.subjects, 0);
-  // A large cluster measures the spread only in the step that ends a period, and otherwise repeats the previous value
-  // (`lastCells`). After that step, the next tick, `now + 1`, lies within the first tenth of a period.
   const isLarge = nodes.length > EVERY_STEP_NODES_MAX;
+  // A large cluster repeats the previous value (`lastCells`) if the next tick is a step or more into its period.
+  // With a period of 100 ticks, it skips the steps that end at ticks 9, 19, … 89, and measures at tick 99.
   const isSkipped = isLarge && ((now + 1) % period) * STEPS_PER_PERIOD >= period;
   cells.firstKnown = Math.min(cells.firstKnown, isSkipped ? lastCells.firstKnown : oldestVersion());
   // Only the first shard, which contains node 0, reports that node's own state.

@@ -59,11 +59,14 @@ export function placeTrial(settings: TrialSettings, environment: EnvironmentPlan
       ? bitSurroundings(settings, environment, delays)
       : tickSurroundings(settings, environment, delays, forProtocol);
 
-  // The memory for messages depends on how long they are in flight, and on how often the workers synchronise.
+  // A "stretch" is the ticks that workers run between synchronisations. It is limited by the window, by the message
+  // format of the contacts path, and by repeating outages (`stretchLimit`).
   const windowTicks = Math.max(1, Math.round(clock.periodTicks / WINDOWS_PER_PERIOD));
-  const pathLimit = path === "contacts" ? contactStretchMax(nodes) : Infinity;
-  const stretchMax = Math.min(windowTicks, pathLimit, stretchLimit(environment));
+  const formatLimit = path === "contacts" ? contactStretchMax(nodes) : Infinity;
+  const stretchMax = Math.min(windowTicks, formatLimit, stretchLimit(environment));
   const stretchTicks = ticksBetweenSyncs(clock, modelFields, delays.shortest, stretchMax);
+
+  // The memory for messages depends on the stretch, and on how long they are in flight.
   // `delays.longest` leaves out the rare tail of the latency distribution, and the resending of lost messages.
   const longestWithResends =
     delays.longest + (delays.tailTicks ?? 0) + planResends(settings).longest;
@@ -161,13 +164,14 @@ function modelFieldsOf(
   if (path === "bits") return bitFields(nodes, workers);
   const fields = protocol.fields(forProtocol);
   if (path !== "contacts") return fields;
-  // The contacts path needs only the informed bits, the one field with `digest`, so the other fields are left empty.
+  // The contacts path needs only the bits that say which nodes are informed, so the other fields are left empty.
+  // Those bits are the only field that is marked as part of the final state's digest.
   return fields.map((each) => (each.digest === true ? each : { ...each, count: 0 }));
 }
 
 /**
- * The length of a "stretch": the ticks that workers run between synchronisations. No message to another node arrives
- * sooner than the shortest delay, so that interval is safe.
+ * The length of a stretch. No message to another node arrives sooner than the shortest delay, so workers can safely run
+ * that long without synchronising.
  */
 function ticksBetweenSyncs(
   clock: TrialSettings["clock"],
