@@ -44,14 +44,17 @@ export interface Cost {
 
 export const CRASHES_MAX = 30;
 const CRASHES_MIN = 4;
+/** The most trials at one pause length. */
 const PAUSES_MAX = 300;
+
 /** Clusters of up to this size get the small budget. */
 const SMALL_NODES = 100;
 /** The CPU budgets for one study. On two cores, advice that includes a change takes twice as long. */
 const SMALL_BUDGET_MS = 12_000;
 const LARGE_BUDGET_MS = 50_000;
 /** Above this cluster size, a study's budget is halved if the search needs time for pause trials of its own. */
-const CHEAP_NODES = 25;
+const CHEAP_SEARCH_NODES_MAX = 25;
+
 /** Scales the budget for pause trials. */
 const PURPOSE_SHARES: Readonly<Record<Purpose, number>> = { answer: 1, search: 0.15, row: 0.05 };
 /** Shares of the budget for crash trials, for the crash trials of a table row, and for zone loss trials. */
@@ -74,7 +77,7 @@ export function effortOf(cost: Cost, purpose: Purpose, givenTrials: number | und
   const { trialMs, lossMs, isDecidedByCrash } = cost;
   const scale = (givenTrials ?? CRASHES_MAX) / CRASHES_MAX;
   const budgetMs = (cost.nodes <= SMALL_NODES ? SMALL_BUDGET_MS : LARGE_BUDGET_MS) * scale;
-  const isSearchCostly = cost.searchesPauses && cost.nodes > CHEAP_NODES;
+  const isSearchCostly = cost.searchesPauses && cost.nodes > CHEAP_SEARCH_NODES_MAX;
   const studyMs = isSearchCostly ? budgetMs / 2 : budgetMs;
 
   const crashesMax = isSearchCostly && purpose !== "answer" ? CRASHES_MAX / 2 : CRASHES_MAX;
@@ -86,13 +89,15 @@ export function effortOf(cost: Cost, purpose: Purpose, givenTrials: number | und
   const pauseTrials = (share: number, totalMs: number): number =>
     clampCount((share * PURPOSE_SHARES[purpose] * totalMs) / trialMs, crashes, PAUSES_MAX);
   const startShare = isDecidedByCrash ? START_SHARE_IF_DECIDED_BY_CRASH : START_SHARE;
-  const start = pauseTrials(startShare, studyMs);
-  const rise = isDecidedByCrash ? start : Math.min(start, pauseTrials(RISE_SHARE, studyMs));
+  const startTrials = pauseTrials(startShare, studyMs);
+  const riseTrials = isDecidedByCrash
+    ? startTrials
+    : Math.min(startTrials, pauseTrials(RISE_SHARE, studyMs));
   // The pause goal and the zone losses get their share of the full budget, even if the search is costly.
-  const goal = pauseTrials(GOAL_SHARE, budgetMs);
+  const goalTrials = pauseTrials(GOAL_SHARE, budgetMs);
   const isLossTooSlow = lossMs > LARGE_BUDGET_MS * Math.max(1, scale) * ONE_LOSS_SHARE_MAX;
   const losses = isLossTooSlow ? 0 : clampCount((LOSS_SHARE * budgetMs) / lossMs, 1, crashes);
-  return { crashes, rise, start, goal, losses };
+  return { crashes, rise: riseTrials, start: startTrials, goal: goalTrials, losses };
 }
 
 function clampCount(count: number, min: number, max: number): number {

@@ -16,6 +16,7 @@ const TAG = [
 export const PLACEHOLDER = new RegExp(String.raw`\$\{[^{}\n]*\}|\$\([^()\n]*\)|${TAG}`, "g");
 const TAGS = new RegExp(TAG, "g");
 // A template comment: {# ... #} in Jinja, or {{/* ... */}} in Go. The shell's ${#name} is not one.
+// As in TAG, `(?:(?!X)[^])*?` is any text without the opening delimiter X, but here it may span lines.
 const COMMENT = /(?<!\$)\{#(?:(?!\{#)[^])*?#\}|\{\{-? ?\/\*(?:(?!\{\{-? ?\/\*)[^])*?\*\/ ?-?\}\}/g;
 /** A line that begins and ends with a tag. */
 const TAG_LINE = /^[ \t]*(?:\{[{%]|<%|%\{).*(?:\}|%>)[ \t]*$/gm;
@@ -28,7 +29,10 @@ const OPENS = new RegExp(
 );
 const ELSE = new RegExp(`${TAG_START}(?:else|elif|elsif|when)\\b`);
 const CLOSES = new RegExp(`${TAG_START}end(?:if|for|with|block|macro)?\\b`);
-/** Other tags that print no keys, such as {% set x = 1 %}, <% x = 1 %>, {{ $x := 1 }} and {{ ansible_managed }}. */
+/**
+ * Other tags that print no keys. In the order of the pattern: {% ... %} except an include, <% ... %> except <%= ... %>,
+ * any %{ ... }, and the three forms {{ $x := 1 }}, {{ fail ... }} and {{ ansible_managed }}.
+ */
 const SILENT =
   /^(?:\{%(?![-+]?\s*include)|<%(?!=)|%\{|\{\{-?\s*(?:\$\w+\s*:?=|fail\b|ansible_managed\b))/;
 /** Fields of a Kubernetes manifest that no server reads. */
@@ -95,20 +99,22 @@ export class Template {
 function unknownLines(file: SourceFile, text: string): Text[] {
   const isManifest = /^apiVersion:/m.test(text);
   const unknown: Text[] = [];
-  let keyLine: string | undefined;
+  /** The line with the key below which the current tag line prints, such as "labels:"; undefined if unknown. */
+  let parentKeyLine: string | undefined;
   let previousEnd = 0;
   for (const { 0: line, index } of text.matchAll(TAG_LINE)) {
     // If only tag lines lie between the key and this line, the key stays the same.
     const lineAbove = text.slice(previousEnd, index).trimEnd().split("\n").at(-1)!;
-    if (lineAbove !== "") keyLine = lineAbove;
+    if (lineAbove !== "") parentKeyLine = lineAbove;
     const end = index + line.length;
     previousEnd = end;
     const tags = line.match(TAGS) ?? [];
     if (tags.every(isStatement)) continue;
-    const isHarmless = isManifest && keyLine !== undefined && UNREAD_FIELD.test(keyLine);
+    const isHarmless =
+      isManifest && parentKeyLine !== undefined && UNREAD_FIELD.test(parentKeyLine);
     if (!isHarmless) unknown.push(Text.of(file).slice(index + line.search(/\S/), end));
     // This line may have printed other keys, so the key above the next tag line is unknown.
-    keyLine = undefined;
+    parentKeyLine = undefined;
   }
   return unknown;
 }

@@ -83,12 +83,13 @@ export function afterTurns(): void {
 }
 /**
  * Begins the lookups that are due in this tick, each between two random nodes. Lookups are numbered from 0, one per
- * `interval`, and `bornBy` returns how many are due up to and including a tick.
+ * `interval`, and `bornBy` returns how many are due up to and including a tick. So if 5 were due by the previous tick
+ * and 7 are due by now, this begins lookups 5 and 6.
  */
 function beginLookups(ticksSinceWarmUp: u32): void {
   const interval = exactTicks(settings.interval);
-  const end = bornBy(ticksSinceWarmUp, interval, settings.lookups);
-  for (let lookup = ticksSinceWarmUp == 0 ? 0 : bornBy(ticksSinceWarmUp - 1, interval, settings.lookups); lookup < end; lookup++) {
+  const dueByNow = bornBy(ticksSinceWarmUp, interval, settings.lookups);
+  for (let lookup = ticksSinceWarmUp == 0 ? 0 : bornBy(ticksSinceWarmUp - 1, interval, settings.lookups); lookup < dueByNow; lookup++) {
     const node = seededNode(ASKER, lookup, 0) as Node;
     const target = seededNode(TARGET, lookup, 0) as Node;
     if (node == target || !shard.has(node) || !node.isUp) continue;
@@ -105,6 +106,7 @@ export function measure(): void {
   for (const node of shard.upNodes) {
     if (node % MEASURED_NODE_STRIDE != 0) continue;
     cells.observers++;
+    // For each member of the node's own group, `members` holds when that member was last known to be up.
     for (const heard of node.members) if (isFresh(heard)) cells.contacts++;
     for (const contact of node.contacts) if (isFresh(contact.heard)) cells.contacts++;
   }

@@ -33,8 +33,8 @@ const CELLS = [
 ] as const;
 type CellName = (typeof CELLS)[number]["name"];
 
-/** One cell per position of the list, for its minimum over all nodes. Nodes store inverses, hence "largest". */
-const MINIMUM_CELLS = Array.from({ length: VARIATES_MAX }, (_, index) => ({
+/** Nodes store 1 / variate, so the minimum at a position of the list is its largest inverse. Each has one cell. */
+const LARGEST_INVERSE_CELLS = Array.from({ length: VARIATES_MAX }, (_, index) => ({
   name: `largest${index}`,
   combine: "max" as const,
 }));
@@ -81,14 +81,14 @@ export default defineProtocol({
     // `total` is the sum of the smallest variates; 0 while one is unknown. The flag "ahead" makes the engine prefetch a
     // field, and "scratch" leaves it out of the digest of the final state.
     node: { inverses: "Inverses ahead", total: "f64 scratch" },
-    // "@4" places the list at byte 4 of the message. An answer has the same fields as a call.
+    // "@4" places the list at the message's 32-bit word 4, after its header. An answer has the same fields as a call.
     messages: { call: { inverses: "Inverses @4" }, answer: "call" },
     copies: ["call", "answer"],
   },
   measures: {
     reached: "have the final estimate",
     named,
-    cells: [...CELLS, ...MINIMUM_CELLS],
+    cells: [...CELLS, ...LARGEST_INVERSE_CELLS],
     derive(cells, firstCells) {
       const cell = cellReader(cells);
       const truth = cellReader(firstCells)("values");

@@ -4,6 +4,9 @@
  *
  * A model that spreads a rumor ends when it has covered the nodes. An `endless` model, such as a failure detector, runs
  * to its round limit, and declares in `length` how many rounds it usually needs.
+ *
+ * A model's `timing` has two functions that return rounds: `settles`, how long its timers need to react to an event,
+ * and `work.lasts`, when its last work item starts. They also give the deadlines of liveness properties (`lawRounds`).
  */
 import { checkTime } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -88,18 +91,19 @@ function timedRun(planned: Planned, events: Events | undefined): TimedRun {
  */
 export function withEnoughWork(planned: Planned, chosen: object): Planned["parameters"] {
   const { protocol, parameters } = planned;
-  const { work, settles: settlingRounds } = protocol.timing ?? {};
+  const { work, settles: settlingRoundsOf } = protocol.timing ?? {};
   const events = eventsOf(planned);
-  if (events === undefined || work === undefined || settlingRounds === undefined) return parameters;
-  const { count: countName, lasts: lastWorkRound } = work;
+  if (events === undefined || work === undefined || settlingRoundsOf === undefined)
+    return parameters;
+  const { count: countName, lasts: lastWorkRoundOf } = work;
   const run = timedRun(planned, events);
-  if (countName in chosen || events.lastStart <= lastWorkRound(run)) return parameters;
+  if (countName in chosen || events.lastStart <= lastWorkRoundOf(run)) return parameters;
   // Raising the count by one shows how many rounds each item adds.
   const itemCount = parameters[countName]!;
   const oneMore = { ...run.parameters, [countName]: itemCount + 1 };
-  const roundsPerItem = lastWorkRound({ ...run, parameters: oneMore }) - lastWorkRound(run);
+  const roundsPerItem = lastWorkRoundOf({ ...run, parameters: oneMore }) - lastWorkRoundOf(run);
   // The work must go on until the model's timers have reacted to the last event.
-  const roundsWithoutWork = events.last + settlingRounds(run) - lastWorkRound(run);
+  const roundsWithoutWork = events.last + settlingRoundsOf(run) - lastWorkRoundOf(run);
   const extraItems = Math.ceil(roundsWithoutWork / roundsPerItem);
   const countMax = protocol.parameters[countName]!.max;
   return { ...parameters, [countName]: Math.min(countMax, itemCount + extraItems) };
@@ -131,28 +135,35 @@ function timelineOf(planned: Planned): Timeline {
 }
 
 /**
- * Decides when trials may and must end. A round limit set by the user is final. The default limit
- * covers all events and work, and a trial may overrun it while its result is still changing.
+ * Decides when trials may and must end. The rule has four lengths:
+ * - `minRounds`: no trial ends earlier, so that none misses an event.
+ * - `neededRounds`: by then the model has reacted to all events and work.
+ * - `maxRounds`: the round limit. The user's is final. The default covers `neededRounds`, and may be longer in a trial
+ *   without events, to look for a failure detector's false alarms.
+ * - `goesOn`: how far a trial may overrun a default limit while its result is still changing.
  * @throws InputError if the limits contradict each other, or the model refuses the run
  */
 export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}): StopRule {
   // `coverage` is the share of informed nodes at which a trial ends.
-  const { coverage = STOP.coverage.default, minRounds: givenMin = 0 } = given;
+  const { coverage = STOP.coverage.default, minRounds: userMinRounds = 0 } = given;
   const hasDefaultLimit = given.maxRounds === undefined;
   const timeline = timelineOf(planned);
 
   const neededRounds = clampRounds(planned, timelineEnd(timeline));
   const falseAlarmRounds = timeline.events === undefined ? falseAlarmSearchRounds(planned) : 0;
   const defaultLimit = Math.max(
-    givenMin,
+    userMinRounds,
     defaultRoundLimit(planned.protocol, neededRounds, falseAlarmRounds),
   );
   const maxRounds = given.maxRounds ?? clampRounds(planned, defaultLimit);
-  checkLimits(planned, givenMin, maxRounds);
+  checkLimits(planned, userMinRounds, maxRounds);
 
   const overrun = hasDefaultLimit ? allowedOverrun(planned, maxRounds, timeline) : undefined;
   const isExtendedForFalseAlarms = hasDefaultLimit && falseAlarmRounds > neededRounds;
-  const minRounds = Math.max(givenMin, earliestEnd(planned, timeline, { coverage, maxRounds }));
+  const minRounds = Math.max(
+    userMinRounds,
+    earliestEnd(planned, timeline, { coverage, maxRounds }),
+  );
   return {
     coverage,
     maxRounds,
@@ -195,7 +206,8 @@ function earliestEnd(
   if (events === undefined) return 0;
   const { timing, measures } = planned.protocol;
   const justAfterEvents = events.last + STEP_ROUNDS;
-  const monitorsAfterWork = timing?.waits; // Nodes still watch each other once all work is done.
+  // A model sets `waits` if its nodes still watch each other once all work is done.
+  const monitorsAfterWork = timing?.waits;
   if (monitorsAfterWork) {
     // If work starts after the last event began, the trial waits for that work anyway, and needs no settling time.
     const hasPendingWork = events.lastStart < lastWork;
@@ -271,7 +283,8 @@ function allowedOverrun(
   const hasRecurringFaults = churn !== undefined || outages.some(({ every }) => every !== null);
   const reportsUnfinishedResult = protocol.measures?.open !== undefined;
   if (isEndless && (hasRecurringFaults || !reportsUnfinishedResult)) return undefined;
-  // Both limits scale with the usual length of the model's trials.
+  // Both limits scale with the usual length of a trial: for an endless model, its time after an event, if it has one.
+  // Without progress, an endless model gets one more such length, and a model that spreads a rumor half of one.
   const usualRounds = isEndless && afterEvent > 0 ? afterEvent : STOP.maxRounds.default;
   const mostRounds = clampRounds(planned, maxRounds + (OVERRUN_FACTOR_MAX - 1) * usualRounds);
   if (protocol.refuses?.({ nodes, parameters, rounds: mostRounds }) !== undefined) return undefined;

@@ -36,6 +36,12 @@ function taskOf(name: string, mode: string, body: Body | undefined, isGroup: boo
   return { name, mode, body, hooks, context: {}, ...(isGroup ? { tasks: [] } : {}) };
 }
 
+/**
+ * Returns the substitute. Its `startTests` works in three phases:
+ * 1. It imports the files. Their calls of `describe`, `test` and the hooks add to the group `top`.
+ * 2. `collect` runs the body of each group, which adds that group's children.
+ * 3. `runTask` runs the tests.
+ */
 export function withoutVitest(): VitestRuntime {
   const top = taskOf("", "run", undefined, true);
   /** The group whose body is running, to which new tasks and hooks are added. */
@@ -51,18 +57,19 @@ export function withoutVitest(): VitestRuntime {
   });
   /**
    * Runs the bodies of groups, which declares their tests, and skips the siblings of anything marked `only`.
-   * @returns whether the task or a descendant is marked `only`
+   * @returns whether the task is marked `only`, or is an unskipped group that contains such a task
    */
   const collect = async (task: Task): Promise<boolean> => {
-    const markedOnly: Task[] = [];
+    const childrenWithOnly: Task[] = [];
     currentGroup = task;
     const isGroup = task.tasks !== undefined;
     if (isGroup) await task.body?.();
-    for (const inner of task.tasks ?? []) if (await collect(inner)) markedOnly.push(inner);
-    if (markedOnly.length > 0) {
-      for (const inner of task.tasks!) inner.mode = markedOnly.includes(inner) ? "run" : "skip";
+    for (const inner of task.tasks ?? []) if (await collect(inner)) childrenWithOnly.push(inner);
+    if (childrenWithOnly.length > 0) {
+      for (const inner of task.tasks!)
+        inner.mode = childrenWithOnly.includes(inner) ? "run" : "skip";
     }
-    return task.mode === "only" || (task.mode === "run" && markedOnly.length > 0);
+    return task.mode === "only" || (task.mode === "run" && childrenWithOnly.length > 0);
   };
   const hooks = HOOKS.map(
     (name) => [name, (hook: Body) => currentGroup.hooks[name].push(hook)] as const,
@@ -125,17 +132,18 @@ async function runTask(task: Task, groups: readonly Task[]): Promise<void> {
   const groupHooks = (name: "beforeEach" | "afterEach"): Body[] =>
     groups.flatMap((one) => one.hooks[name]);
   const isTest = tasks === undefined;
-  const before = isTest ? groupHooks("beforeEach") : hooks.beforeAll;
-  const after = isTest ? groupHooks("afterEach") : [...hooks.afterAll];
+  const beforeHooks = isTest ? groupHooks("beforeEach") : hooks.beforeAll;
+  // This list is a copy, so a hook that is added while the task runs is not in it.
+  const afterHooks = isTest ? groupHooks("afterEach") : [...hooks.afterAll];
   const cleanups: Body[] = [];
   try {
-    for (const hook of before) {
+    for (const hook of beforeHooks) {
       const cleanup = await hook(context);
       if (typeof cleanup === "function") cleanups.push(cleanup as Body);
     }
     if (isTest) await task.body?.(context);
     for (const inner of tasks ?? []) await runTask(inner, [...groups, task]);
-    for (const hook of [...after.toReversed(), ...cleanups]) await hook(context);
+    for (const hook of [...afterHooks.toReversed(), ...cleanups]) await hook(context);
   } catch (error) {
     task.result = { errors: [error as Error] };
   }

@@ -63,7 +63,7 @@ export function actHub(hub: Node): void {
       if (state.sending != null) state.nextWatcher = 0;
     }
     const change = state.sending;
-    const spent = change != null ? sendChange(hub, state, change) : sendList(hub, state);
+    const spent = change != null ? sendChange(hub, state, change) : serveWaitingWatcher(hub, state);
     const hasNothingToSend = change == null && spent == 0;
     if (hasNothingToSend) break;
     credit -= spent;
@@ -73,8 +73,10 @@ export function actHub(hub: Node): void {
 }
 
 /**
- * Stores the death or the return of each tracked node as a change. Kubernetes (the mode `watch`) looks for expired
- * leases every `monitorInterval`. Consul's leader learns of a death from memberlist, which takes `detectTicks`.
+ * Stores the death or the return of each tracked node as a change. A node counts as dead while it is "silent":
+ * - Kubernetes (the mode `watch`) checks every `monitorInterval` whether the node's lease has expired.
+ * - Consul's leader learns from memberlist that the node is gone, which takes `detectTicks`.
+ *
  * A "drained" node has announced its shutdown, so both handle it at once.
  */
 function detectDeadNodes(hub: Node): void {
@@ -84,6 +86,7 @@ function detectDeadNodes(hub: Node): void {
     const isDrained = shard.gone[subject].isDrained;
     // A tracked node that is itself a hub is skipped, because it has no endpoints.
     if ((!isCheckDue && !isDrained) || trackedNode(c, settings.subjects, subject) < settings.hubs) continue;
+    // `afterRenewal` is the tick of the last renewal plus 1, so `now + 1 - afterRenewal` is the age of the lease.
     const isSilent = hasLeases
       ? now + 1 - world.hubs[hub].afterRenewal[subject] > ticksOf(settings.leaseDuration)
       : goneFor(subject) > shard.detectTicks;
@@ -132,7 +135,7 @@ function sendChange(hub: Node, state: Hub, change: u32): f64 {
  * gets the changes that it missed. `state.waiting` counts both flags.
  * @returns the bytes sent; 0 if no watcher can be served now
  */
-function sendList(hub: Node, state: Hub): f64 {
+function serveWaitingWatcher(hub: Node, state: Hub): f64 {
   for (let scanned = 0; state.waiting > 0 && scanned < SCAN_MAX; scanned++) {
     // The scan goes round the watchers, and resumes where the previous one stopped.
     const watcher = watcherAt(hub, state.nextListed);

@@ -100,18 +100,20 @@ export function eachTick(): void {
   // All validators are in the first shard.
   if (shard.isFirst) tickValidators();
 }
+/** Starts timers, proposes new requests, and fires due alarms. A node is "awake" if it is neither down nor paused. */
 function tickValidators(): void {
-  // startIfNew starts the timer of a validator that has just started. If nodes can crash (MORTAL is 1 in the engine's
-  // context `c`), a validator may restart at any tick. A node is "awake" if it is neither down nor paused.
+  // Start the timers of validators that have just started: at tick 0, and at any tick if nodes can crash (MORTAL).
   if (now == 0 || getU32(c, MORTAL) == 1) for (const replica of validators) if (replica.isAwake) startIfNew(replica);
+
   // Clients send their requests to all validators.
   if (hasNewRequests(world.ledger)) {
     const mark = bytesMark();
     for (const replica of validators) if (replica.isAwake) propose(replica);
     countLeaderBytes(mark);
   }
+
   // nextAlarm(id) is the first validator from that id on whose alarm is due.
-  for (let dueValidator = nextAlarm(0); dueValidator != null; dueValidator = nextAlarm(dueValidator + 1)) onAlarm(dueValidator as Validator);
+  for (let due = nextAlarm(0); due != null; due = nextAlarm(due + 1)) onAlarm(due as Validator);
 }
 
 export function measure(): void {

@@ -20,17 +20,20 @@ import { read } from "./variables.js";
 /** A generated call. `node` is the syntax node that declares the function; its kind is "Missing" after an error. */
 type Call = Value & { readonly node: Ast };
 
+/** The allowed return types, separated by spaces, such as "bool u32". Error messages show the first. */
+type ReturnTypes = string;
+/** The parameters that the engine passes, such as ["node: Node", "m: Ping"]. */
+type ParameterTexts = readonly string[];
+
 /**
  * Generates a call to a function that the file declares, imports or re-exports. The function may omit trailing
- * parameters.
- * @param results the allowed return types, separated by spaces. Error messages show the first.
- * @param takes its parameters, as "name: Type". The call passes variables of these names.
+ * parameters. The call passes variables with the names in `takes`.
  */
 export function engineCall(
   frame: Frame,
   name: string,
-  results: string,
-  takes: readonly string[],
+  results: ReturnTypes,
+  takes: ParameterTexts,
 ): Call {
   const failed = {
     code: "",
@@ -40,7 +43,12 @@ export function engineCall(
   return attempt(frame, () => checkedCall(frame, name, results, takes)) ?? failed;
 }
 
-function checkedCall(frame: Frame, name: string, results: string, takes: readonly string[]): Call {
+function checkedCall(
+  frame: Frame,
+  name: string,
+  results: ReturnTypes,
+  takes: ParameterTexts,
+): Call {
   const { file } = frame;
   const signature = `${name}(${takes.join(", ")}): ${shownType(results.split(" ")[0]!)}`;
   const found = file.find(name) ?? file.fail(null, `must have a function ${signature}`);
@@ -50,10 +58,13 @@ function checkedCall(frame: Frame, name: string, results: string, takes: readonl
   const argumentCodes = found.node.parameters.map((each, index) => {
     const passed = takes[index] ?? failSignature();
     const [variable = "", passedType = ""] = passed.split(": ");
-    const type = found.file.parameterType(each);
-    // A handler may narrow its node parameter to a group type.
+    const declaredType = found.file.parameterType(each);
+    // `fits(frame, a, b)` means that a is assignable to b. The passed value must fit the declared type. For a node it
+    // is the other way round, so that a handler may declare a group of nodes, such as `Validator`.
     const isCompatible =
-      passedType === "Node" ? fits(frame, type, passedType) : fits(frame, passedType, type);
+      passedType === "Node"
+        ? fits(frame, declaredType, passedType)
+        : fits(frame, passedType, declaredType);
     return isCompatible ? `, ${variable}` : failSignature();
   });
   const returned = resultOf(frame, found);
@@ -120,7 +131,7 @@ function checkHandlerNames(frame: Frame): void {
 }
 
 /** Requires an exported function that takes a node and returns one of `results`. */
-function checkNodeFunction(frame: Frame, name: string, results: string): void {
+function checkNodeFunction(frame: Frame, name: string, results: ReturnTypes): void {
   const { file } = frame;
   const declaration = engineCall(frame, name, results, ["node: Node"]).node;
   const isExported =
@@ -164,8 +175,8 @@ export function startNodeText(frame: Frame, has: (hook: keyof typeof HOOKS) => b
 }
 
 /**
- * The description of `node.startedAt`, the tick at which a node started. Its `get` and `set` are code templates, in
- * which `%0` stands for the node and `%v` for the new value.
+ * Looks up the code templates, `get` and `set`, that access `node.startedAt`: the tick at which a node started.
+ * In them, `%0` stands for the node and `%v` for the new value.
  * @returns undefined if nothing depends on a node's start, or if the model has no `measuredAs`
  */
 export function startedAt({ file, words }: Frame) {
@@ -194,16 +205,15 @@ export function startedAt({ file, words }: Frame) {
  * @returns "" if nodes need no initialisation
  */
 export function startStatement(frame: Frame, nodeVariable: string): string {
-  const { get, set } = startedAt(frame) ?? {};
-  if (get === undefined) return "";
+  const { get: getStartTick, set: setStartTick } = startedAt(frame) ?? {};
+  if (getStartTick === undefined) return "";
   const onStart =
     frame.file.find("onStart") && engineCall(frame, "onStart", "void", ["node: Node"]).code;
   const restart = "restart$" in frame.words.functions ? "restart$(c$, node); " : "";
-  // Null is 0xffffffff.
-  // Call isUp first: under churn, that call is what clears the state of a restarted node.
-  const body = `if ($isUp(c$, node) == 1 && ${get} == 0xffffffff) { ${set}; ${restart}${onStart ?? ""}; }`;
-  const filled = body.replaceAll("%0", "node").replace("%v", () => "$getU32(c$, $TICK)");
-  frame.functions.set("begin$", `function begin$(c$: u32, node: u32): void { ${filled} }`);
+  // isUp comes first: under churn, that call clears a restarted node's state, so its start tick is null (0xffffffff).
+  const template = `if ($isUp(c$, node) == 1 && ${getStartTick} == 0xffffffff) { ${setStartTick}; ${restart}${onStart ?? ""}; }`;
+  const body = template.replaceAll("%0", "node").replace("%v", () => "$getU32(c$, $TICK)");
+  frame.functions.set("begin$", `function begin$(c$: u32, node: u32): void { ${body} }`);
   return ` begin$(c$, ${nodeVariable});`;
 }
 
@@ -215,11 +225,12 @@ export function startStatement(frame: Frame, nodeVariable: string): string {
  *     else if (kind == 1) { if ($isUp(c$, node) == 1 && <node's startedAt> == <timer's startedAt>) onRetry(c$, node); }
  */
 export function deliverText(frame: Frame): string {
-  const nodeStartedAt = startedAt(frame)?.get.replace("%0", "node");
+  // Code that reads the node's start tick. A timer carries a copy of that tick, which differs after a restart.
+  const nodeStartCode = startedAt(frame)?.get.replace("%0", "node");
   const cases = frame.words.letters.map(
-    ({ name, kind, shape, needsUp, startedAt: timerStartedAt }) => {
+    ({ name, kind, shape, needsUp, startedAt: timerStartCode }) => {
       const notRestarted =
-        timerStartedAt === undefined ? "" : ` && ${nodeStartedAt} == ${timerStartedAt}`;
+        timerStartCode === undefined ? "" : ` && ${nodeStartCode} == ${timerStartCode}`;
       const { code } = engineCall(frame, `on${capitalised(name)}`, "void", [
         "node: Node",
         `m: ${shape}`,
