@@ -3,7 +3,10 @@
  *
  * An entry is a name and value that the input contains. Its `origin` says whether it is a key in a file, a flag or an
  * environment variable, and its `syntax` says how it is written. New keys go before an existing entry, the "anchor",
- * and imitate it. A hunk of the kind "lines" is applied as a patch, and one of the kind "value" by hand.
+ * and imitate it.
+ *
+ * A hunk of the kind "lines" has whole lines that a patch can insert. One of the kind "value" only tells the user what
+ * to set, and must be applied by hand.
  */
 import type { Hunk } from "../records/advice/record.js";
 import { isHarmless } from "./patch.js";
@@ -59,20 +62,24 @@ export function additions(
     return [manualAddition(added, "etcd-arg of each server")];
   }
   const servers = new Servers(configuration.family, configuration.entries);
-  // `marks` are the entries whose keys only this system has. Skip conditional ones, whose branch may not be taken.
+  // An anchor must be an entry of this system, such as Consul. `marks` lists the entries whose keys no other system
+  // has. Conditional ones are skipped, because their branch may not be taken.
   const systemEntries = servers.marks.filter((entry) => servers.conditionOf(entry) === undefined);
-  const inBlock = systemEntries.filter(({ path }) => block !== undefined && path.at(-2) === block);
+  // If the block has entries, the new keys join these siblings. Otherwise they go before another entry, wrapped in a
+  // new block if they need one.
+  const siblings = systemEntries.filter(({ path }) => block !== undefined && path.at(-2) === block);
   const candidates =
-    inBlock.length > 0 ? inBlock : systemEntries.filter((entry) => !isInOtherBlock(entry, block));
-  const blockToCreate = inBlock.length > 0 ? undefined : block;
+    siblings.length > 0 ? siblings : systemEntries.filter((entry) => !isInOtherBlock(entry, block));
+  const blockToCreate = siblings.length > 0 ? undefined : block;
   const anchors = bestAnchors(candidates, servers, configuration);
   if (anchors.length === 0)
     return [additionWithoutAnchor(configuration, systemEntries, blockToCreate, keys)];
 
-  // A JSON file may already have the block, but without keys. A patch would then add the block a second time.
-  const hasEmptyBlock = systemEntries.some(({ path }) => path.name === blockToCreate);
+  // A block is created only if no siblings were found, but it may exist all the same, as in `"gossip_lan": {}`.
+  // A patch would then give a JSON file the same key twice, so the user adds the keys by hand (kind "value").
+  const blockExists = systemEntries.some(({ path }) => path.name === blockToCreate);
   return anchors.map((anchor) => {
-    const wouldRepeatBlock = hasEmptyBlock && anchor.syntax === "json";
+    const wouldRepeatBlock = blockExists && anchor.syntax === "json";
     const added = linesBefore(anchor, configuration, blockToCreate, keys);
     const kind = isFirstOnLine(anchor) && !wouldRepeatBlock ? "lines" : "value";
     return { kind, ...placeOf(anchor.key), removed: [], added };
@@ -121,7 +128,9 @@ function bestAnchors(
   );
   const bestByServer = new Map<string, Entry>();
   for (const entry of worstFirst) {
-    // A server is identified by its own command or file (`unit`) if it has one, or else by its container (`member`).
+    // `unit` is the id of the command or file that contains the entry, and `member` is the id of its container.
+    // If that unit starts a server (`commandOf` finds the command), it identifies the server. Otherwise the container
+    // does.
     const server =
       servers.commandOf(entry) === undefined ? `member ${entry.member}` : `unit ${entry.unit}`;
     bestByServer.set(server, entry);
@@ -131,15 +140,16 @@ function bestAnchors(
 
 /** Whether the entry is in an editable file, and new keys can be written in the same way next to it. */
 function canBeAnchor({ origin, syntax, path, key }: Entry, { system }: Configuration): boolean {
-  // Pasted command output is no file, and neither is GIVEN, which holds the text of hearsay's --env options.
+  // Two inputs have no file to edit: pasted command output, and hearsay's --env options (whose pseudo path is GIVEN).
   const isEditable = syntax !== "paste" && key.file.path !== GIVEN;
   const lacksVariableForm = origin === "env" && system.variablePrefix === undefined;
   return isEditable && !isAnsibleVariable(path.name) && !lacksVariableForm;
 }
 
 /**
- * How good an anchor is. A patch can only insert before an anchor that starts its line. It is best if that line can
- * hold no secret and may be shown, because git apply by default needs a line of context after each hunk.
+ * How good an anchor is. A patch can only insert before an anchor that starts its line. That line then follows the new
+ * ones, so it is the line of context that git apply by default needs after a hunk. The patch may show it only if it
+ * can hold no secret, so such a line is best.
  */
 const FITNESS = { inMidLine: 0, startsLine: 1, startsShowableLine: 2 };
 

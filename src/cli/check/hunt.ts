@@ -45,16 +45,17 @@ export async function runHunt(name: string, flags: CheckFlags, context: Context)
   };
   const protocol = await openProtocol(name, undefined, workloadChoice(flags));
   checkWritable(name, flags);
+  // `watch` runs the callback at once, and gives it a progress display and a signal for interrupts.
   const result = await context.watch(async (watched) => {
     const { signal } = watched;
+    // "Kept" cases are failures that --keep has saved in a file. `withKeptFirst` reads them, then calls `search` with
+    // `keptOptions`, which make it run them before any random case.
     const search = (keptOptions: Partial<HuntOptions>): Promise<HuntResult> => {
       const searchOptions = { ...options, ...keptOptions, signal };
       return flags.queue === undefined
         ? huntIn(name, protocol, searchOptions)
         : huntOnRunners(flags.queue, name, protocol, searchOptions, context);
     };
-    // "Kept" cases are failures that --keep has saved in a file. `withKeptFirst` reads them, and calls `search` with
-    // extra options that make it run them before any random case.
     const keepsNewFailures = flags.keep === true;
     return withKeptFirst(name, keepsNewFailures, search, progressPrinter(watched, context));
   });
@@ -109,8 +110,8 @@ function progressPrinter({ progress }: Watched, { clock }: Context): HuntOptions
   return (event) => {
     if (event.kind === "found") {
       failures++;
-      // A liveness property (`law`) that misses its deadline is first reported as "stuck": it never becomes true.
-      // A longer trial may yet show that it is only slow, so for now the title just says "late".
+      // The kind "stuck" means that a liveness property (`law`) has missed its deadline. Its usual title claims that it
+      // never becomes true, but a longer trial has yet to confirm that, so this title only says that it is late.
       const { kind, law } = event.finding;
       const title =
         kind === "stuck" ? `${JSON.stringify(law)} is late` : failureTitle(event.finding);

@@ -38,6 +38,9 @@ interface QuadsPlan {
 }
 
 /**
+ * Runs one round. It ends at the maximum number of quads, `plan.quads`, or earlier by one of two rules:
+ * - With QUADS_MIN quads or more: the time is up, or the median is precise enough.
+ * - With fewer, but at least LARGE_QUADS_MIN: the time is up, and all quads show a large change in the same direction.
  * @param sides the child processes of base and head
  * @param calls the calls per block of each side
  * @param log each block is appended to this array
@@ -53,10 +56,10 @@ export async function runQuads(
   const logRatios: number[] = [];
   const start = sides.machine.now();
   const isOver = (): boolean => {
-    const isLate = sides.machine.now() - start > plan.msMax;
-    if (logRatios.length >= QUADS_MIN) return isLate || medianError(logRatios) < ERROR_MAX;
-    // `mayBecomeClear` tests whether all quads so far are much slower, or all much faster.
-    return isLate && logRatios.length >= LARGE_QUADS_MIN && mayBecomeClear(logRatios);
+    const isTimeUp = sides.machine.now() - start > plan.msMax;
+    if (logRatios.length >= QUADS_MIN) return isTimeUp || medianError(logRatios) < ERROR_MAX;
+    // A change "may become clear" if the head is much slower in every quad so far, or much faster in every one.
+    return isTimeUp && logRatios.length >= LARGE_QUADS_MIN && mayBecomeClear(logRatios);
   };
   // Except for large changes, stopping depends only on variance and time, so it does not bias the result.
   while (quads.length < plan.quads && !isOver()) {

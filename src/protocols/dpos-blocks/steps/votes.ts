@@ -21,6 +21,7 @@ export function voteFor(candidate: u32, block: u32): void {
   if (strength == Strength.none) return;
   if (strength == Strength.weak) count.weakVotes++;
   const node = nodeOf(candidate);
+  // If the setting `producerLinks` is on, also send the vote straight to the producers. If off, the loop does not run.
   for (let seat = 0; seat < sizes.seats && settings.producerLinks; seat++) {
     const other = nodeOf(producerOf(seat, blockOf(block)));
     if (needsDirect(node, other)) node.send.directVote(other, { block, voter: candidate, strength }, { bytes: VOTE_EXTRA_BYTES });
@@ -28,8 +29,9 @@ export function voteFor(candidate: u32, block: u32): void {
   recordAndRelayVote(node, block, candidate, strength, null);
 }
 /**
- * Whether the candidate is in the block's schedule. `producerOf(n, block)` is the holder of seat `n % sizes.seats`, and
- * that is the only seat that candidate n can hold.
+ * Whether the candidate is in the block's schedule. Each candidate can hold only one seat: with 21 seats, seat 2 is for
+ * candidates 2, 23, 44, …. `producerOf` takes its first argument modulo the number of seats, so a candidate's number
+ * selects that candidate's seat.
  */
 function holdsSeat(candidate: u32, block: u32): bool {
   return producerOf(candidate, blockOf(block)) == candidate;

@@ -5,6 +5,7 @@
  * contacts that are down then.
  *
  * A "rank" is an index into `world.order`, the nodes sorted by id. So a bucket's id range is `size` ranks from `first`.
+ * A "slot" is the position of a contact in its bucket, and a "place" is its position in the whole table.
  */
 import { FIRST_KEY, SECOND_KEY, getU32, mixedBelow } from "../../../../assembly/internal";
 import { fixedBelow, fixedWord } from "../../shared/steps/keyed-random";
@@ -51,8 +52,8 @@ function fillFromSmallRange(node: Node, bucket: u32, first: u32, size: u32, capa
   let count = 0;
   for (let rank = first; rank < first + size; rank++) {
     const contact = world.order[rank];
-    // A node that is down stays a contact if it was up at the last check. One that is up is a contact without waiting
-    // for a check, because a joining node introduces itself to the nodes with nearby ids.
+    // Skip the node itself, and any node that is down both now and at the last check. So a failure is noticed only at a
+    // check, but a join at once, because a joining node introduces itself to the nodes with nearby ids.
     if (contact == node || (mayBeDown && !isUpAt(contact, now) && !isUpAt(contact, lastCheckTick))) continue;
     if (size <= capacity) {
       list[count] = contact;
@@ -98,11 +99,12 @@ function pickFromLargeRange(node: Node, bucket: u32, first: u32, size: u32, capa
 }
 /** Picks a node that was up at `tick` from the `choices` ranks first, first + step, …; null if it finds none. */
 function pickLiveNode(node: Node, purpose: u32, first: u32, choices: u32, step: u32, tick: u32): Node | null {
-  // `mixedBelow` hashes the trial's two keys, the node and the purpose to a number below `choices`. The odd multipliers
-  // mix the tick and the attempt into the keys.
-  const key = getU32(c, FIRST_KEY) ^ (tick * 0x9e3779b1);
+  // Each pick is a hash of (trial, tick, attempt, node, purpose) to a number below `choices`. `mixedBelow` has no
+  // arguments for the tick and the attempt, so they are XORed into the trial's two random keys, which are in the
+  // worker's context `c`. Multiplying by a large odd constant first spreads them over all 32 bits.
+  const firstKey = getU32(c, FIRST_KEY) ^ (tick * 0x9e3779b1);
   for (let attempt = 0; attempt < TRIES; attempt++) {
-    const picked = mixedBelow(key, getU32(c, SECOND_KEY) ^ (attempt * 0x85ebca6b), node, purpose, choices);
+    const picked = mixedBelow(firstKey, getU32(c, SECOND_KEY) ^ (attempt * 0x85ebca6b), node, purpose, choices);
     const contact = world.order[first + picked * step];
     if (!isMortal() || isUpAt(contact, tick)) return contact;
   }

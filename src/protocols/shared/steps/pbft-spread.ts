@@ -4,6 +4,10 @@
  *
  * A "replica" is a validator; as a number, it is its index in `validators`. A "content" is a number that identifies a
  * proposal for a log entry. A replica's "slot" for an entry holds the votes that it has seen in one view (`votesView`).
+ *
+ * `c` is the address of the worker's context, from which `inOrder` reads the trial's random keys.
+ * `sizes` holds numbers that are derived from the parameters. Two of them stand for parameters that only pbft-gossip
+ * has, and are 0 in other protocols: `relayFanout` (receivers per message) and `mergeMs` (the wait for more votes).
  */
 import { inOrder } from "./committee-order";
 import { ticksOf } from "./decisions";
@@ -99,7 +103,8 @@ function sendVoteSet(replica: Validator, slot: Slot, setIndex: u32): void {
   const content = setIndex % 2;
   const view = slot.votesView;
   const entry = slot.entry!;
-  // A vote set is the address of a bitmap of voters. The casts give that address the type of the message's field.
+  // A vote set and the message's field `merged` are both the address of a bitmap of voters, but their types differ.
+  // So the cast goes through the plain address, a u32. It copies nothing.
   const merged = slot.votes[setIndex] as u32 as Merged;
   // The bitmap has one bit per validator.
   const bytes = AGGREGATE_EXTRA_BYTES + Math.ceil(validators.length / 8);

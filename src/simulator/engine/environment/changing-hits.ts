@@ -1,7 +1,10 @@
 /**
  * Marks the nodes that an outage hits, where these are known only during the trial: for outages that target a role
  * (such as the leader), and for the batches of a long rolling restart. The field `outageHits` has a u32 for each node,
- * and a node is marked for outage i if bit i is set.
+ * and a node is marked for outage i if bit i is set. Throughout, `index` is this i: the outage's place in the plan.
+ *
+ * It also records when crashed nodes go down and return (the field `downSpans`), so that connections can tell which
+ * data a crash has lost. This is done for crashes of fixed nodes too.
  *
  * With one shard, nodes are marked in the tick in which the outage begins. With more, thread 0 marks them at the last
  * synchronisation of the threads before that tick. A role is then read early, but by less than the shortest latency.
@@ -23,13 +26,23 @@ type Role = Outage["nodes"] & { kind: "role" };
 export type RoleReader = Pick<Protocol, "roles" | "knows" | "parameters" | "model">;
 
 /**
- * An outage has `turns` if it runs part of a rolling restart: of the restart's `batches`, it runs batch `first` and
- * every `step`-th one after it. With a `step` of 2, one outage runs batches 0, 2, 4, … and the next runs 1, 3, 5, ….
+ * A rolling restart takes nodes down in a number of `batches`. Outages with consecutive indexes take turns to run them:
+ * each runs batch `first` and every `step`-th one after it. For example, with 5 batches and a `step` of 2:
+ *
+ *     outage 3                the placeholder: it stands for the whole restart, and never begins
+ *     outage 4, `first` = 0   runs batches 0, 2 and 4
+ *     outage 5, `first` = 1   runs batches 1 and 3
+ *
+ * A restart by role also has `size`, the requested nodes per batch, and `whole`, the placeholder's index (here 3).
  */
 type Turns = NonNullable<PlannedOutage["turns"]>;
 
+/**
+ * Keeps the marks ("hits") and the downtimes up to date during one trial. The engine calls `foresee` once before the
+ * trial, and then `pass` whenever time is about to pass the tick `due`.
+ */
 export class ChangingHits {
-  /** The next tick at which the nodes of an outage must be chosen. */
+  /** The next tick at which an outage needs its nodes marked or their downtime recorded. */
   due: number;
   readonly #run: TrialRun;
   readonly #protocol: RoleReader;
@@ -132,7 +145,7 @@ export class ChangingHits {
     const { nodes } = outage;
     const batch = batchAt(outage, turns, tick);
     if (nodes.kind === "role" && batch === 0) {
-      // The nodes of all batches are chosen at once, under the index of the outage that stands for the whole restart.
+      // The nodes of all batches are chosen at once, with the placeholder's marks, random ranks and warning bit.
       const chosen = this.#chooseAndWarn(nodes, turns.whole!, tick, context);
       chosen.sort((a, b) => a - b);
       this.#rolling.set(index, chosen);
@@ -150,9 +163,9 @@ export class ChangingHits {
       for (let node = first; node < end; node++) hits[node]! ^= 1 << index;
       return;
     }
-    // The outages of one restart have consecutive indexes.
-    const outageOfFirstBatch = index - turns.first;
-    const chosen = this.#rolling.get(outageOfFirstBatch)!;
+    // In the example at `Turns`, this is 4 for both outages: 4 - 0 and 5 - 1.
+    const firstBatchOutage = index - turns.first;
+    const chosen = this.#rolling.get(firstBatchOutage)!;
     // A batch has the requested size, or more nodes if the batches would otherwise leave some out.
     const size = Math.max(turns.size!, Math.ceil(chosen.length / turns.batches));
     for (const node of chosen.slice(batch * size, (batch + 1) * size)) hits[node]! ^= 1 << index;
@@ -217,8 +230,11 @@ export class ChangingHits {
       share === undefined
         ? (count ?? Infinity)
         : Math.max(Math.ceil(share), Math.round(share * holders.length));
-    // A failure detector sees only tracked nodes fail, so in its trials a priority comes before the rank: first the
-    // nodes that are already marked, then the tracked nodes, then the rest.
+    // A failure detector sees only tracked nodes fail, so in its trials a priority comes before the rank:
+    // 0: nodes that still have this outage's mark, from its last occurrence or from the prediction before the trial
+    //    (the tracked sample was picked to include the predicted nodes)
+    // 1: other tracked nodes
+    // 2: the rest
     const priorityOf = (node: number): number => {
       const isMarked = (hits[node]! & (1 << index)) !== 0;
       if (tracked.size === 0 || isMarked) return 0;
