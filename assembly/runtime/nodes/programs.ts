@@ -63,6 +63,7 @@ export function streamWindow(c: u32, from: u32, to: u32): f64 {
   const upTicksPerByte: f64 = getU32(c, UPLINK_AT) == 0 ? 0.0 : uplinkTicks(c, from, 1.0);
   const downTicksPerByte: f64 = getU32(c, DOWNLINK_AT) == 0 ? 0.0 : downlinkTicks(c, to, 1.0);
   const slowNodeTicks: u32 = getU32(c, SLOW_NOW) == 0 ? 0 : slowTicks(c, from, to);
+  // A round trip is twice (`<< 1`) the delay. The flag IN_ORDER selects the pair's fixed delay, not a random one.
   const roundTrip = toF64((latencyOf(c, from, to, IN_ORDER, NO_EDGE) + slowNodeTicks) << 1);
   const fullQueueTicks: f64 = getF64(getU32(c, BANDWIDTH_AT), LONGEST_WAIT);
   const ticks = WINDOW_ROUND_TRIPS * roundTrip + QUEUE_SHARE * fullQueueTicks;
@@ -108,6 +109,7 @@ export function setAlarm(c: u32, node: u32, kind: u32, id: u32, ticks: u32, life
 export function noteInformed(c: u32, node: u32, from: u32): void {
   const hopsOfSender: u32 = from == node ? 0 : hops(c, from);
   const isNewlyInformed: bool = receiveRumor(c, node, hopsOfSender) == 1;
-  // receiveRumor has then counted an arrival. Take that back, because countTaken has counted the same packet.
+  // For a newly informed node, receiveRumor returns 1 and counts an arrival. Take that back, because countTaken has
+  // counted the same packet.
   if (isNewlyInformed) addArrived(c, ARRIVED, -1.0);
 }

@@ -39,7 +39,7 @@ export interface SideFiles {
 export interface Loaded extends Glue {
   /** The WASM export that the user wants to run after each call (`afterCall`), such as a garbage collection. */
   readonly after: Work | undefined;
-  /** Whether it also exports a line-by-line port of the TypeScript function. */
+  /** Whether the module also exports a line-by-line port of the TypeScript function, as NAME + "Plain". */
   readonly hasPlain: boolean;
 }
 
@@ -118,7 +118,9 @@ function functionOf(exports: Exports, name: string, label: string): Work {
 }
 
 /**
- * Starts an imported JavaScript module in the way that its compiler requires, if any.
+ * Starts an imported JavaScript module in the way that its compiler requires, if any. It looks for the function in
+ * three places, in this order: the named exports, the result of calling the default export, and the members of the
+ * default export.
  * @param namespace the result of importing it
  * @returns the object that has the function `name`
  */

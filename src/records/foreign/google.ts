@@ -51,6 +51,7 @@ function markAggregates(benchmarks: readonly Entry[]): Entry[] {
     const isOldFormat = each.run_name === undefined;
     const suffixMatch = isOldFormat ? AGGREGATE.exec(each.name) : null;
     // "BM_sort_mean" has the base "BM_sort" and the kind "mean".
+    // Without a match both are "", which fails the tests below, so the entry stays as it is.
     const [, base = "", kind = ""] = suffixMatch ?? [];
     // The suffix may be part of a benchmark's own name. So the file must also have the base's repetitions, or both its
     // mean and its stddev.

@@ -7,6 +7,9 @@
  *
  * The best of many noisy timings looks better than it is. So screening the changes, confirming them and comparing with
  * TypeScript each use their own rounds of timing.
+ *
+ * A "step" (`WhyStep`) is one combination of changes that was tried. Only `whySteps` and `plan.onStep` use the word
+ * for something else: a unit of the progress bar.
  */
 import { relative } from "node:path";
 import type { Ratio, TriedChange, Why, WhyStep } from "../../../records/wasm/record.js";
@@ -49,7 +52,7 @@ export interface WhyPlan extends RowsPlan {
 /** The expected length of the progress bar, in calls of `plan.onStep`. */
 export function whySteps({ rounds }: Pick<RowsPlan, "rounds">): number {
   const { screened, confirmed, recommended } = USUAL;
-  // The 3 fixed progress steps: compiling the variants, and profiling each side.
+  // The 3 fixed calls are for compiling the variants, and profiling each side.
   return 3 + screened * FIRST_ROUNDS + (confirmed + recommended) * Math.max(ROUNDS_MIN, rounds);
 }
 
@@ -100,13 +103,14 @@ export async function findWhy(
   for (const candidate of built) {
     const change = changeOf(candidate);
     const { title, price } = change;
-    // A change already has the status "timed" if it compiled, and gave different code.
+    // Before screening, the status "timed" means "to be timed": the change compiled, and gave different code.
     const canBeTimed = candidate.status === "timed";
     const screening = canBeTimed ? await screenChange(subject, change) : { firstGain: null };
     if (plan.signal.aborted) break;
     tried.push({ ...candidate, title, price, ...screening });
   }
   const steps = await combineChanges(subject, tried);
+  // Time the best steps against TypeScript, and write the results into these same elements of `steps`.
   for (const step of recommendedSteps(steps)) {
     const task = taskOfChanges(step.changes.map((id) => changeOf({ id })));
     const { ratio, failure } = await attempt(() => timeTasks(subject, "against ts", [task, "ts"]));
@@ -121,24 +125,24 @@ function changeOf({ id }: Pick<Change, "id">): Change {
 
 /**
  * Times two tasks at the largest size. A task names a version of the function: "ts", "wasm", or WASM with changes, such
- * as "wasm+unchecked".
- * @returns how many times faster `base` is than `head`, or null if the signal aborted
+ * as "wasm+unchecked". `candidate` is always WASM, and `reference` may be either.
+ * @returns how many times faster `candidate` is than `reference`, or null if the signal aborted
  */
 function timeTasks(
   { file, sizes, plan }: Subject,
   name: string,
-  [base, head]: readonly [string, string],
+  [candidate, reference]: readonly [string, string],
   rounds = plan.rounds,
 ): Promise<Ratio | null> {
-  const pair = pairOfSize(file, sizes.at(-1)!, base, head);
+  const pair = pairOfSize(file, sizes.at(-1)!, candidate, reference);
   // `plan.cold` sets the warm-up of a new process: its length, and how long the speed must then stay steady (`holdMs`).
   // WebAssembly is fully optimised sooner than JavaScript, so it needs less of both.
-  const areBothWasm = head !== "ts";
+  const areBothWasm = reference !== "ts";
   const fullWarmUpMs = plan.cold?.warmUpMs ?? WARM_UP_MS_MIN;
   const warmUpMs = areBothWasm ? fullWarmUpMs / 2 : fullWarmUpMs;
   const holdMs = areBothWasm ? 0 : (plan.cold?.holdMs ?? 0);
   const cold = { ...plan.cold, warmUpMs, holdMs, inspects: false };
-  return measureRatio(`${base}, ${name}`, pair, { ...plan, rounds, cold });
+  return measureRatio(`${candidate}, ${name}`, pair, { ...plan, rounds, cold });
 }
 
 /** Returns a variant's failure as a result of the experiment instead of throwing it. */
@@ -183,8 +187,8 @@ async function combineChanges(subject: Subject, tried: readonly TriedChange[]): 
   const steps: WhyStep[] = [];
   let kept: readonly Change[] = [];
   // Times the kept changes plus this one against the kept changes alone, and keeps it if it gains enough.
-  const tryAdding = async (change: Change): Promise<void> => {
-    // The changes of one group, such as the runtimes, exclude each other.
+  const tryAddingIfEligible = async (change: Change): Promise<void> => {
+    // Only one change of a group, such as the runtimes, can be kept. This also skips a change that is already kept.
     const isGroupFree = kept.every(({ group }) => group !== change.group);
     const wasScreened = screenedChanges.some(({ id }) => id === change.id);
     if (!isGroupFree || !wasScreened) return;
@@ -196,13 +200,13 @@ async function combineChanges(subject: Subject, tried: readonly TriedChange[]): 
     steps.push(step);
     if (step.isKept) kept = changes;
   };
-  for (const change of promising) if (change !== RESIDENT) await tryAdding(change);
+  for (const change of promising) if (change !== RESIDENT) await tryAddingIfEligible(change);
   // A kept change removes a cost that may have hidden others. So try these two even if they gained little alone.
   const wasUncheckedTried = steps.some(({ id }) => id === UNCHECKED.id);
-  if (kept.length > 0 && !wasUncheckedTried) await tryAdding(UNCHECKED);
-  if (promising.includes(RESIDENT) || kept.length > 0) await tryAdding(RESIDENT);
-  // Without the cost of copying, bounds checks may matter after all. So retry UNCHECKED, unless it is already kept.
-  if (kept.includes(RESIDENT)) await tryAdding(UNCHECKED);
+  if (kept.length > 0 && !wasUncheckedTried) await tryAddingIfEligible(UNCHECKED);
+  if (promising.includes(RESIDENT) || kept.length > 0) await tryAddingIfEligible(RESIDENT);
+  // Without the cost of copying, bounds checks may matter after all. So try UNCHECKED again.
+  if (kept.includes(RESIDENT)) await tryAddingIfEligible(UNCHECKED);
   return steps;
 }
 

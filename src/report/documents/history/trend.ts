@@ -200,7 +200,7 @@ function addTiming(
   draft.floor = Math.max(draft.floor, Math.log1p(timing.floor));
 }
 
-/** Whether one of the series has already moved on to a newer reference. */
+/** Whether a series has moved on to a newer reference. The caller has found none that is linked to this one. */
 function isOutdated(
   reference: string,
   existing: readonly SeriesDraft[],

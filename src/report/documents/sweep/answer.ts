@@ -58,19 +58,21 @@ export function answerOf(
     const tuned = tuneAnswer(record.tune, all, names);
     return { ...tuned, notes: [...tuned.notes, ...oneGraph] };
   }
+  // The name of the measure by which "cheapest" is judged: the last one of traffic or energy, or else the last of all.
   const cost =
     names.findLast((name) => isCost(definitionOf(all[0]!.record, name))) ?? names.at(-1)!;
   const hasGoals = all.some(({ goals }) => goals.length > 0);
   const timed = timedCombinations(all);
   // Without goals, a sweep over the number of worker threads has its own answer, which is about speed.
-  const found = hasGoals
+  const answer = hasGoals
     ? goalAnswer(contestsOf(ranged, all), { all, names, cost, noun: "setting", nameOf })
     : (workersAnswer(timed) ?? answerWithoutGoals({ ranged, all, names }));
+  // `lacking` lists the combinations that the headline reports as having no value, so no note repeats that.
   const roundLimitNotes = limitNotes(
     all,
     (each) => availableNames(each, names),
     nameOf,
-    found.lacking,
+    answer.lacking,
   );
   // A combination is "late" if its trials end before a scheduled fault begins. LATE is the note that says so.
   const late = all.filter(({ isLate }) => isLate);
@@ -81,9 +83,9 @@ export function answerOf(
     ? ["One trial gives no confidence interval, so any difference may be chance"]
     : [];
   return {
-    ...found,
+    ...answer,
     notes: [
-      ...found.notes,
+      ...answer.notes,
       ...speedupNotes(timed),
       ...lateFaultNotes,
       ...roundLimitNotes,
@@ -112,6 +114,7 @@ function answerWithoutGoals(sweep: Sweep): SweepAnswer {
     .filter((candidate) => !repeatsHeadline(candidate, headline))
     .slice(0, NOTES_MAX)
     .map(({ sentence }) => sentence);
+  // This note explains the effect of a setting, so it does not suit a ranking.
   const costNotes = isRankingFirst ? [] : fallingCostNote(all, names);
   const notes = [
     ...headline.notes,
@@ -125,8 +128,9 @@ function answerWithoutGoals(sweep: Sweep): SweepAnswer {
 
 /**
  * The rankings and effects that could be the headline, the best first. A setting is either a design choice, such as
- * the fanout, or a condition, such as the cluster size. The headline should be about a choice. So the effect of the
- * main numeric setting leads if that setting is a choice, and otherwise a ranking leads, if there is one.
+ * the fanout, or a condition, such as the cluster size. The headline should be about a choice, which gives two orders:
+ * - If there are rankings, and the main numeric setting is not a choice: the rankings, then that setting's effects.
+ * - Otherwise: that setting's effects, then one ranking if several choices vary, then the other settings' effects.
  */
 function candidatesOf(sweep: Sweep): { candidates: SweepAnswer[]; isRankingFirst: boolean } {
   const { ranged, all, names } = sweep;
@@ -141,9 +145,11 @@ function candidatesOf(sweep: Sweep): { candidates: SweepAnswer[]; isRankingFirst
 
   const isRankingFirst = mainNumeric?.isChoice !== true && contests.length > 0;
   if (isRankingFirst) return { candidates: [...rankings, ...mainEffects], isRankingFirst };
+
+  // If only one choice varies, a ranking would compare the same combinations as its effect.
   const hasSeveralChoices = ranged.filter(({ isChoice }) => isChoice).length > 1;
-  const firstRanking = hasSeveralChoices ? rankings.slice(0, 1) : [];
-  return { candidates: [...mainEffects, ...firstRanking, ...otherEffects], isRankingFirst };
+  const rankingAcrossChoices = hasSeveralChoices ? rankings.slice(0, 1) : [];
+  return { candidates: [...mainEffects, ...rankingAcrossChoices, ...otherEffects], isRankingFirst };
 }
 
 /** Whether a candidate reports combinations that have no value (`lacking`), and the headline reports them all too. */
@@ -167,9 +173,9 @@ const firstAndLast = <T>(items: readonly T[]): T[] =>
   items.length <= 2 ? [...items] : [items[0]!, items.at(-1)!];
 
 function rankingOf({ condition, group }: Contest, names: readonly string[]): SweepAnswer {
-  const found = bestOf(group, availableNames(group[0]!, names), "setting");
+  const answer = bestOf(group, availableNames(group[0]!, names), "setting");
   const prefix = condition === "" ? "" : `with ${condition}, `;
-  return { ...found, sentence: `${prefix}${found.sentence}` };
+  return { ...answer, sentence: `${prefix}${answer.sentence}` };
 }
 
 /** Combinations that differ in only one setting, such as fanout 1 to 8, all at 5 % loss. */

@@ -131,6 +131,7 @@ function lossWords({ picture: { nodes }, lossCounts, stepCounts }: RunPicture): 
     return `<p class="summary">No node could be down or cut off in this run; ${missed} were never informed.</p>`;
   }
   // `down` and `cut` give, for each step, the number of nodes that are down and that a partition cuts off.
+  // `losing` is the number of nodes that lost messages, and `lostMax` the most that one of them lost.
   const { everDown, down, cut, losing, lostMax } = lossCounts;
   const most = (counts: readonly number[]): string =>
     formatCount(counts.reduce((max, count) => Math.max(max, count), 0));
@@ -140,6 +141,7 @@ function lossWords({ picture: { nodes }, lossCounts, stepCounts }: RunPicture): 
     `${formatCount(losing)} nodes lost messages (at most ${formatCount(lostMax)} each) to an outage, a partition or a full link. Random packet loss is not shown`,
   ];
   // The record lists when each node goes down and comes back, and truncates the list after 8 such changes.
+  // `cutNodes` counts the nodes whose list is full. It has nothing to do with partitions.
   const truncatedLists = lossCounts.cutNodes;
   if (truncatedLists !== 0)
     parts.push(
