@@ -26,14 +26,14 @@ const fieldByDocument = (entries: readonly Entry[], pattern: RegExp): Map<number
 export function unreferenced(entries: readonly Entry[], servers: Servers): ReadonlySet<number> {
   const kinds = fieldByDocument(entries, KIND);
   if (kinds.size === 0) return new Set();
-  // `isNode` also accepts a container that merely has the server's image, and so may run only a client. `runsIn`
-  // requires evidence that a server starts.
-  const inPossibleServers = entries.filter(
+  // A container is a possible server (`isNode`) even if it merely has the server's image: it may run only a client.
+  // It is a certain server (`runsIn`) if there is evidence that a server starts in it.
+  const possibleServerEntries = entries.filter(
     ({ member, document }) => kinds.has(document) && servers.isNode(member),
   );
-  if (inPossibleServers.length === 0) return new Set();
-  const inCertainServers = inPossibleServers.filter(({ member }) => servers.runsIn(member));
-  const serverWorkloads = new Set(inCertainServers.map(({ document }) => document));
+  if (possibleServerEntries.length === 0) return new Set();
+  const certainServerEntries = possibleServerEntries.filter(({ member }) => servers.runsIn(member));
+  const serverWorkloads = new Set(certainServerEntries.map(({ document }) => document));
   // If no server is certain, the references of all workloads count.
   const references = matching(entries, REFERENCE).filter(
     ({ document }) => serverWorkloads.size === 0 || serverWorkloads.has(document),
@@ -87,7 +87,7 @@ function knownVolumes(entries: readonly Entry[]): Map<string, Content> {
   );
   const missing = referencesToMissingObjects(references, entries);
   const contentByVolume = new Map<string, Content>();
-  // A volume of ConfigMaps and Secrets is known if none of them is missing.
+  // A volume can hold several ConfigMaps and Secrets. Add all such volumes, then drop those with a missing one.
   for (const reference of references) contentByVolume.set(volumeOf(reference), "objects");
   for (const reference of missing) contentByVolume.delete(volumeOf(reference));
   // A script could fill an emptyDir from any ConfigMap of its workload, so none of those may be missing.

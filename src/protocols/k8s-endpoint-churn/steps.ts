@@ -19,8 +19,8 @@ export { onList, onReport, onShare } from "./steps/hub";
 export { measure } from "./steps/measure";
 
 /**
- * `isDue(c, node, n, id)` is true in one of every n periods. Which one is random, but fixed for a node and an id, so
- * each kind of action has its own id. `c` is the engine's context.
+ * `isDue(c, node, n, X_PHASE)` is true in one of every n periods. Which one, the "phase", is drawn from the node and
+ * the last argument. So these numbers are arbitrary, and only differ for each action. `c` is the engine's context.
  */
 const SYNC_PHASE = 40;
 const REPORT_PHASE = 41;
@@ -30,8 +30,9 @@ const SERVER_UP_PHASE = 43;
 export function onTurn(node: Node): void {
   const isGossip = settings.mode == Mode.gossip;
   const isHub = !isGossip && node < settings.hubs;
-  // `afterLastTurn` is the tick after the previous turn. A node that has missed turns was in an outage.
+  // `afterLastTurn` is the tick of the previous turn plus 1, so that 0 can mean none.
   const ticksSinceLastTurn = now + 1 - node.afterLastTurn;
+  // Turns are a period apart. A node that has missed two or more is back from an outage.
   const isBack = ticksSinceLastTurn > 2.5 * period;
   node.afterLastTurn = now + 1;
   if (isBack && !isHub) reconnect(node);

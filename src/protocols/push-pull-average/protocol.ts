@@ -87,19 +87,19 @@ function fields({ parameters }: ProtocolSettings<"epochRounds">): ReturnType<Pro
 const CELLS = [
   // Live nodes whose estimate is within the tolerance. Coverage is computed from this counter.
   { name: "within", combine: "sum" },
-  // The values of all nodes, including those that are down.
+  // Σ value over all nodes, including those that are down.
   { name: "sums", combine: "sum" },
-  // The differences between each value and the previous sample's mean, and their squares. They give the variance.
+  // Σ (value - m) and Σ (value - m)² over all nodes, which give the variance. m is the previous sample's mean, or 0.
   { name: "offsets", combine: "sum" },
   { name: "squares", combine: "sum" },
   // The smallest and the largest estimate of a live node.
   { name: "least", combine: "min" },
   { name: "most", combine: "max" },
-  // How much of `sums` is due to the `drift` of the inputs, and therefore is no error.
+  // The part of `sums` that is due to the `drift` of the inputs, and therefore is no error.
   { name: "due", combine: "sum" },
-  // The estimates of the live nodes.
+  // Σ estimate over the live nodes.
   { name: "shown", combine: "sum" },
-  // The squared errors of these estimates.
+  // Σ (estimate - true aggregate)² over the live nodes.
   { name: "misses", combine: "sum" },
   // The number of live nodes.
   { name: "living", combine: "sum" },
@@ -123,7 +123,8 @@ function aggregateOf(
 
 /**
  * The sum of the live nodes' squared errors in the first sample. The steps cannot count these, because they learn the
- * true aggregate only from that sample. But in it, `offsets` is Σ value and `squares` is Σ value², over all nodes.
+ * true aggregate only from that sample. It has no previous mean to subtract, so `offsets` is Σ value and `squares` is
+ * Σ value², from which the errors follow.
  */
 function initialSquaredErrors(
   counterValue: (counter: Counter) => number,
@@ -167,6 +168,7 @@ const named: Measures["named"] = {
 export default defineProtocol({
   title: "Push-pull averaging",
   summary: "in each exchange, both nodes take the mean, maximum or minimum of their values",
+  // The measures that a report shows first. `calm` lists those for a run without faults.
   answer: ({ drift }) =>
     drift > 0 ? { calm: ["trackingError", "bytesPerNode"] } : ESTIMATE_ANSWERS,
   workload: ["initial", "aggregate", "tolerance", "drift"],
@@ -193,11 +195,13 @@ export default defineProtocol({
         ? initialSquaredErrors(counterValue, nodes, parameter(parameterValues, "aggregate"))
         : counterValue("misses");
       const offsets = counterValue("offsets");
+      // `shown` is the sum of the live nodes' estimates, and `living` the number of these nodes.
       return {
         estimateMean: counterValue("shown") / counterValue("living"),
         estimateMin: counterValue("least"),
         estimateMax: counterValue("most"),
         variance: Math.max(0, counterValue("squares") - (offsets * offsets) / nodes) / (nodes - 1),
+        // The relative change of the sum of all values, without the part that is `due` to growing inputs.
         sumDrift: (counterValue("sums") - counterValue("due")) / firstCounterValue("sums") - 1,
         // With initial=peak, one node starts at 1 and all others at 0, so the estimates converge to 1 / nodes.
         sizeMean: counterValue("living") / counterValue("shown"),

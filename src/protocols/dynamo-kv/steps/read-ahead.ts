@@ -8,18 +8,19 @@ import { Get, Kind, MessageBatch, scratch, world } from "../model";
 export function previewMessages(batch: MessageBatch): void {
   let checksum: u32 = 0;
   for (const message of batch) {
-    // A get or a put needs the receiver's vector clocks of the key range at index `slot`. Both messages store `slot` at
-    // the same offset, so one cast serves both. Most other messages are answers, which need the open operation.
+    // A get and a put store `slot`, the index of their key range, at the same offset, so one cast serves both.
     const m = message as Get;
     const node = m.to;
+    // A get or a put: load the vector clocks of that range.
+    // Any other message, usually an answer: load the node's open operation and the peers that it suspects.
     checksum ^= m.kind == Kind.get || m.kind == Kind.put ? node.clocks[m.slot][0] : node.operation.state ^ node.suspects[0];
   }
   scratch.touched = checksum;
 }
 
 /**
- * Prefetches the first `length` entries of `scratch.looks`. Each names one key range at one node, by its index at that
- * node (`slot`) and its position on the ring (`place`).
+ * Prefetches the key ranges that are about to be looked at: the first `length` of `scratch.looks`. A "look" names one
+ * range at one node, by its index at that node (`slot`) and its position on the ring (`place`).
  */
 export function readLooks(length: u32): void {
   let checksum: u32 = 0;

@@ -16,7 +16,7 @@ import { Node, c, lowestBit, nodes, settings, shard, sizes } from "./swim.model"
  * Nodes are grouped by outage in `shard.groups`. Group i, from 0 to 31, has the nodes whose lowest-numbered outage is
  * i. This last group has the nodes that no outage hits.
  */
-const UNHIT = 32;
+const NO_OUTAGE_GROUP = 32;
 
 export function nodeOfTracked(s: u32): Node {
   return trackedNode(c, settings.subjects, s) as Node;
@@ -35,18 +35,18 @@ function outagesOf(node: Node): u32 {
 }
 function groupOf(node: Node): u32 {
   const outages = outagesOf(node);
-  return outages == 0 ? UNHIT : lowestBit(outages);
+  return outages == 0 ? NO_OUTAGE_GROUP : lowestBit(outages);
 }
 export function isHitByOutage(s: u32): bool {
   return outagesOf(nodeOfTracked(s)) != 0;
 }
 
 /**
- * Counts each group's nodes (`members`) and tracked nodes (`subjects`), and sets its weight to their ratio. With the
- * option `backgroundLoad` off, updates about untracked nodes take no space in packets, so every weight is 1.
+ * Computes the weights for `newsWeight`. A group of 1000 nodes (`members`) of which 10 are tracked (`subjects`) gets
+ * weight 100. With the option `backgroundLoad` off, updates about untracked nodes take no space, so every weight is 1.
  */
 export function weighTracked(): void {
-  if (!hasOutages()) shard.groups[UNHIT].members = nodes.length;
+  if (!hasOutages()) shard.groups[NO_OUTAGE_GROUP].members = nodes.length;
   else for (const node of nodes) shard.groups[groupOf(node)].members++;
   for (let s = 0; s < settings.subjects; s++) {
     const group = shard.groups[groupOf(nodeOfTracked(s))];
@@ -57,13 +57,13 @@ export function weighTracked(): void {
     group.weight = group.subjects > 0 && sizes.backgroundLoad == 1 ? group.members / group.subjects : 1.0;
   }
 }
-/** How many members an update about tracked node `s` stands for in a packet. */
+/** The weight for packet sizes: an update about tracked node `s` takes the space of this many updates. */
 export function newsWeight(s: u32): f64 {
   return shard.groups[groupOf(nodeOfTracked(s))].weight;
 }
 /**
- * The weight of tracked node `s` when estimating a share of the cluster from the sample. The mean weight is 1. The
- * engine supplies these weights, because the sample can over-represent nodes, such as those that will fail.
+ * The weight for shares: how much tracked node `s` counts when estimating, say, the share of dead members. The mean is
+ * 1. The engine supplies these weights, because the sample can over-represent nodes, such as those that will fail.
  */
 export function memberWeight(s: u32): f64 {
   const weights = getU32(c, TRACKED_WEIGHTS_AT);
@@ -94,8 +94,9 @@ function sideOf(node: Node): u32 {
 
 /** The tracked node that stands in for the untracked `peer` in `node`'s view, or null if the peer counts as alive. */
 export function representativeOf(node: Node, peer: Node): u32 | null {
-  const outages = outagesOf(peer) & getU32(c, OUTAGES_NOW);
-  if (outages != 0) return shard.groups[lowestBit(outages)].firstSubject;
+  // A peer that is in an outage now is represented by the first tracked node of that outage's group.
+  const activeOutages = outagesOf(peer) & getU32(c, OUTAGES_NOW);
+  if (activeOutages != 0) return shard.groups[lowestBit(activeOutages)].firstSubject;
   const side = sideOf(peer);
   if (side == sideOf(node)) return null;
   // Find a tracked node on the peer's side, preferably one that no outage hits. The search starts at an index that

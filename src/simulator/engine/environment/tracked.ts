@@ -1,7 +1,8 @@
 /**
  * Chooses the "tracked" nodes. A model of a failure detector does not follow the health of all nodes, but only of this
  * sample. Without faults, the sample is spread evenly over the ids. With outages or partitions, it must include nodes
- * that the faults hit. That biases the sample, so each tracked node also gets a weight.
+ * that the faults hit. The faults share half of the sample equally, and one fault's part is its "quota": 8 nodes, for
+ * 2 faults and a sample of 32. That biases the sample, so each tracked node also gets a weight.
  */
 import type { Outage } from "../../network/network.js";
 
@@ -9,7 +10,7 @@ import type { Outage } from "../../network/network.js";
 export interface Hits {
   /** u32[nodes]: bit i is set for a node that outage i hits. */
   readonly byNode: Uint32Array;
-  /** An outage with `tracked` set asks for as many tracked nodes as a fault may have. */
+  /** An outage with `tracked` set gets its full quota. */
   readonly outages: readonly Pick<Outage, "tracked">[];
   /** Each cuts the nodes [first, end) off from the others. */
   readonly partitions: readonly { readonly first: number; readonly end: number }[];
@@ -18,7 +19,7 @@ export interface Hits {
 /** The nodes that one fault hits. */
 interface Group {
   readonly has: (node: number) => boolean;
-  /** Whether the group gets as many tracked nodes as a fault may have, however large it is. */
+  /** If false, a group that is larger than the quota gets only one tracked node. */
   readonly getsFullQuota: boolean;
 }
 
@@ -40,7 +41,6 @@ export function trackedNodes(hits: Hits, trackedCount: number): number[] {
   const nodes = hits.byNode.length;
   const spread = spreadNodes(nodes, trackedCount);
   const faultCount = hits.outages.length + hits.partitions.length;
-  // The most tracked nodes that one fault may have.
   const quota = Math.max(1, Math.floor(trackedCount / 2 / faultCount));
   const affected = new Set(
     groupsOf(hits).flatMap((group) => sampleOf(group, quota, nodes, spread)),
