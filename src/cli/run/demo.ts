@@ -17,12 +17,12 @@ const BYTES_PER_NODE = 2000;
 const SIZES = [1e6, 5e5, 2e5, 1e5, 5e4, 2e4, 1e4];
 
 /**
- * @param typed the settings given as flags, which take precedence over the demo's
+ * @param flagSettings the settings given as flags. They are applied later, and override those of the returned suite.
  * @returns the suite for this machine, and a line for the user when it has fewer nodes
  */
 export function fitDemo(
   suite: LoadedSuite,
-  typed: SettingsLayer["settings"],
+  flagSettings: SettingsLayer["settings"],
   { cores, freeBytes }: Machine,
 ): { readonly suite: LoadedSuite; readonly note?: string } {
   const workers = Math.min(cores, WORKERS_MAX);
@@ -33,7 +33,8 @@ export function fitDemo(
     settings: { ...settings, nodes: Math.min(Number(settings.nodes), nodesMax), workers },
   }));
   const fitted = { ...suite, scenarios };
-  if (nodesMax === SIZES[0] || typed.nodes !== undefined) return { suite: fitted };
+  // No note is needed if the full size fits, or if --nodes will override the size.
+  if (nodesMax === SIZES[0] || flagSettings.nodes !== undefined) return { suite: fitted };
   const [needed, free] = [bytesOf(SIZES[0]!), freeBytes].map(formatBytes);
   const note = `the demo uses ${formatCount(nodesMax)} nodes: ${formatCount(SIZES[0]!)} nodes would need ${needed} of memory, but only ${free} is free`;
   return { suite: fitted, note };

@@ -19,10 +19,10 @@ export interface RowState {
 }
 
 export function initialState(target: Target, plan: SessionPlan): RowState {
-  const { figures = [], figureFloor = (_id, _metric, least) => least } = plan;
+  // A row's "floor" is the smallest change that counts. By default it is `floorMin`, the lowest that its metric allows.
+  const { figures = [], figureFloor = (_id, _metric, floorMin) => floorMin } = plan;
   const row = emptyRow(target);
-  // A floor is the smallest change that counts.
-  const floorOf = (metric: string, least: number) => figureFloor(row.id, metric, least);
+  const floorOf = (metric: string, floorMin: number) => figureFloor(row.id, metric, floorMin);
   // A canary only measures the machine's timing noise, so it has no figures.
   const rows = target.scope === "canary" ? [] : figureRows(row, figures, floorOf);
   return { target, row, figureRows: rows, costMs: null, isClear: false };

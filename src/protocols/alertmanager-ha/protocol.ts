@@ -165,7 +165,9 @@ const measures: Measures = {
 export default defineProtocol({
   title: "Alertmanager cluster",
   summary: "peers take turns to notify, and skip alerts that are already in the gossiped log",
+  // The main measures of a report. `calm` is a scenario without faults.
   answer: { calm: ["notificationsPerAlert", "notificationDelay", "alertsNeverNotified"] },
+  // These parameters describe the work, not the protocol. Runs that differ in them are not ranked against each other.
   workload: ["alerts", "alertInterval", "receiverDelay", "receiverFailsAt", "receiverFailsFor"],
   source: "Prometheus Alertmanager, cluster/ and nflog/; memberlist underneath",
   follows: "Alertmanager 0.34.0",
@@ -194,6 +196,7 @@ export default defineProtocol({
       const turnsMs = Math.min(nodes - 1, TURNS_MAX) * given.peerTimeout + given.receiverDelay;
       return (given.alertInterval + given.groupWait + turnsMs) / periodMs + given.settle;
     },
+    // The work of a trial is `alerts` items, which start `alertInterval` apart.
     ...evenWork("alerts", "alertInterval"),
   },
   systems,
@@ -230,8 +233,9 @@ export default defineProtocol({
         log: "Alerts ahead",
         // Alerts for which this peer's turn has come.
         decided: "Alerts",
-        // The ticks of this peer's last (re)start, and of its last gossip interval.
+        // The tick of this peer's last start or restart.
         startedAt: "u32?",
+        // The tick of its last gossip interval. This "turn" is the engine's, and not a turn to notify.
         lastTurn: "u32?",
         // Alerts that this peer is notifying, and that the receiver has not accepted yet.
         sending: "Alerts",
@@ -241,7 +245,7 @@ export default defineProtocol({
       turnOrder: {
         // How many peers with lower ids this peer has detected as failed. Each moves its turn forward.
         departed: "u32",
-        // The tick since which more of them than that have been unreachable.
+        // The tick since which more than `departed` of those peers have been unreachable. Detection takes a while.
         silentSince: "u32?",
         // Alerts for which this peer has begun to wait for its turn, and for each the value of `departed` at that time.
         waiting: "Alerts",
@@ -254,11 +258,14 @@ export default defineProtocol({
     scratch: { queued: "Alerts", news: "Alerts" },
     // `entries` is gossip. The other two carry a whole log, and have the same members as `entries`.
     messages: { entries: { alerts: "Alerts" }, exchange: "entries", exchangeAnswer: "entries" },
+    // The messages that count as carrying the spread item, here a log entry.
     copies: ["entries"],
+    // The messages that go over a connection. All others are datagrams.
     connections: ["exchange", "exchangeAnswer"],
   },
   measures,
   wireBytes: () => ({ rumor: DATAGRAM_BYTES, control: DATAGRAM_BYTES }),
   messages: { 1: "notified", 2: "exchange", 3: "answer to an exchange" },
+  // What the microscope shows of a peer: the numbers of the alerts in its log, such as "0 2 5".
   knows: ({ row }) => ({ "notified of": bitNumbers(row("log")) }),
 });

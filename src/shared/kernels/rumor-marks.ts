@@ -3,6 +3,8 @@
  * for each group of consecutive nodes. Early in an epidemic, most groups are entirely uninformed, and late in it most
  * are entirely informed. A group in that prevailing state is "plain", and every other group is marked. The state of a
  * peer in a plain group is thus known without a cache miss.
+ *
+ * Shift counts are taken modulo 32, so `1 << peer` is the peer's bit within its word of a bitmap.
  * TypeScript version of assembly/kernels/rumor-marks.ts.
  */
 import { u32 } from "./memory.js";
@@ -15,23 +17,23 @@ const HEADER_WORDS = 4;
 /**
  * Writes the header of the summary, and words [from, to) of its marks. Each word covers 32 groups.
  * @param informedAt byte address of the bitmap of informed nodes, which is padded to a multiple of 64 bits
- * @param marksAt    byte address of the summary
+ * @param summaryAt  byte address of the summary
  * @param groupShift log2 of the nodes of a group, 6 or more
  * @param plain      each word of a plain group: 0 (all uninformed) or 0xffffffff (all informed)
  */
 export function markGroups(
   informedAt: number,
   nodes: number,
-  marksAt: number,
+  summaryAt: number,
   groupShift: number,
   plain: number,
   from: number,
   to: number,
 ): void {
   const words = u32;
-  const marksWord = marksAt >>> 2;
-  words[marksWord + GROUP_SHIFT] = groupShift;
-  words[marksWord + PLAIN] = plain;
+  const summary = summaryAt >>> 2;
+  words[summary + GROUP_SHIFT] = groupShift;
+  words[summary + PLAIN] = plain;
   const groupWords = 2 ** (groupShift - 5);
   const end = (informedAt >>> 2) + Math.ceil(nodes / 64) * 2;
   // The index of the next word to read from the bitmap of informed nodes.
@@ -44,21 +46,26 @@ export function markGroups(
       for (; cursor < groupEnd; cursor++) differingBits |= words[cursor]! ^ plain;
       if (differingBits !== 0) marks |= 1 << bit;
     }
-    words[marksWord + HEADER_WORDS + word] = marks;
+    words[summary + HEADER_WORDS + word] = marks;
   }
 }
 
 /**
  * Pushes the rumor from 32 nodes to their peers. It skips a peer whose group is known to be informed.
- * @param next      word index of the bitmap in which the receivers of pushes are set
- * @param calls     word index of a u32[32], the peer of each node
- * @param callers   bit i: node i pushes
- * @param marksWord word index of the summary
+ * @param receivers word index of the bitmap in which the receivers of pushes are set
+ * @param peers     word index of a u32[32], the peer of each node
+ * @param pushers   bit i: node i pushes
+ * @param summary   word index of the summary
  */
-export function pushMarked(next: number, calls: number, callers: number, marksWord: number): void {
-  if (callers === 0) return;
-  const isPlainInformed = u32[marksWord + PLAIN] !== 0;
-  pushEach(next, calls, isPlainInformed ? callers & marksOf(calls, marksWord) : callers);
+export function pushMarked(
+  receivers: number,
+  peers: number,
+  pushers: number,
+  summary: number,
+): void {
+  if (pushers === 0) return;
+  const isPlainInformed = u32[summary + PLAIN] !== 0;
+  pushEach(receivers, peers, isPlainInformed ? pushers & marksOf(peers, summary) : pushers);
 }
 
 /**
@@ -68,43 +75,43 @@ export function pushMarked(next: number, calls: number, callers: number, marksWo
  */
 export function pullMarked(
   informed: number,
-  next: number,
-  calls: number,
-  callers: number,
-  marksWord: number,
+  receivers: number,
+  peers: number,
+  pushers: number,
+  summary: number,
 ): number {
   const words = u32;
-  const plain = words[marksWord + PLAIN]! | 0;
-  const marks = marksOf(calls, marksWord);
+  const plain = words[summary + PLAIN]! | 0;
+  const marks = marksOf(peers, summary);
   // An unmarked peer has the plain state. The loop looks up the marked ones: `i` is the lowest set bit of `rest`.
   let answers = plain & ~marks;
   for (let rest = marks; rest !== 0; rest &= rest - 1) {
     const i = 31 - Math.clz32(rest & -rest);
-    const peer = words[calls + i]!;
+    const peer = words[peers + i]!;
     answers |= ((words[informed + (peer >>> 5)]! >>> peer) & 1) << i;
   }
-  pushEach(next, calls, plain !== 0 ? callers & marks : callers);
+  pushEach(receivers, peers, plain !== 0 ? pushers & marks : pushers);
   return answers;
 }
 
-/** Sets peer i in `next` for each set bit i of `callers`. */
-function pushEach(next: number, calls: number, callers: number): void {
+/** Sets peer i in `receivers` for each set bit i of `pushers`. */
+function pushEach(receivers: number, peers: number, pushers: number): void {
   const words = u32;
-  for (let rest = callers; rest !== 0; rest &= rest - 1) {
+  for (let rest = pushers; rest !== 0; rest &= rest - 1) {
     const lowestBit = rest & -rest;
-    const peer = words[calls + 31 - Math.clz32(lowestBit)]!;
-    words[next + (peer >>> 5)]! |= 1 << peer;
+    const peer = words[peers + 31 - Math.clz32(lowestBit)]!;
+    words[receivers + (peer >>> 5)]! |= 1 << peer;
   }
 }
 
 /** Bit i of the result: the group of peer i is marked. */
-function marksOf(calls: number, marksWord: number): number {
+function marksOf(peers: number, summary: number): number {
   const words = u32;
-  const shift = words[marksWord + GROUP_SHIFT]!;
-  const bits = marksWord + HEADER_WORDS;
+  const shift = words[summary + GROUP_SHIFT]!;
+  const bits = summary + HEADER_WORDS;
   let marks = 0;
   for (let i = 0; i < 32; i++) {
-    const group = words[calls + i]! >>> shift;
+    const group = words[peers + i]! >>> shift;
     marks |= ((words[bits + (group >>> 5)]! >>> group) & 1) << i;
   }
   return marks;

@@ -47,7 +47,10 @@ interface Yielded extends Readonly<Record<number, () => unknown>> {
 /** mitata's functions that group the benchmarks declared in their callback. */
 const GROUPS = ["group", "summary", "boxplot", "barplot", "lineplot"];
 
-/** @returns a function that returns the tasks that the file has declared and not run */
+/**
+ * Makes the benchmark file's imports of mitata give the replaced functions. Its `run()` passes tasks to `collector`.
+ * @returns a function that returns the tasks that the file has declared and not run
+ */
 export function collectMitata(collector: Collector): () => Batch[] {
   const declared: Declared[] = [];
   /** The names of the groups whose callbacks are running, outermost first. */
@@ -56,6 +59,7 @@ export function collectMitata(collector: Collector): () => Batch[] {
   const group = (...args: unknown[]): unknown => {
     const outer = path;
     const name = groupNameOf(args);
+    // An unnamed group gets a number at the top level. Inside another group, its members simply join that one.
     if (name !== undefined) path = [...outer, name];
     else if (outer.length === 0) path = [`group ${++unnamedGroupCount}`];
     const leave = (): void => void (path = outer);
@@ -68,6 +72,7 @@ export function collectMitata(collector: Collector): () => Batch[] {
     for (const batch of batchesOf(chosen, collector)) await collector.visit(batch);
     return mitataResult(chosen.map(reportedTrial));
   };
+  // `standIn` replaces the listed exports of the package with those that the callback returns.
   standIn("mitata", ["bench", "baseline", "run", ...GROUPS], (real: Mitata) => {
     const bench = (...args: unknown[]): Trial => {
       const f = args.at(-1) as Work;
@@ -79,7 +84,7 @@ export function collectMitata(collector: Collector): () => Batch[] {
       };
       const trial = real.bench(...args) ?? trialForOldVersions;
       declared.push({ path, trial });
-      collector.touch();
+      collector.touch(); // A sign that the file is still declaring benchmarks.
       return trial;
     };
     return {
@@ -153,6 +158,7 @@ function combinations(args: Trial["_args"]): Arguments[] {
 function taskOf(name: string, work: Work, args: Arguments, collector: Collector): SuiteTask {
   const get = (key: string): unknown => args[key];
   // mitata's `do_not_optimize(value)` keeps V8 from removing the work, so the function need not return a result.
+  // `unnoted` marks this look at the source as hearsay's own work, which is not recorded as the benchmark's.
   const keepsResult = inspection.unnoted(() => String(work)).includes("do_not_optimize");
   const task = { name, run: work, options: {}, keepsResult };
   if (work.constructor.name.includes("Generator")) {

@@ -3,6 +3,7 @@
  *
  * A large cluster uses a "reduced" table, with columns for only a sample of the nodes. That sample always includes the
  * "tracked" nodes, on which failure detection is measured. `settings.subjects` is their number.
+ * `c` is the address of the engine's context.
  */
 import {
   SEED, TRACKED_AT, acquit, convict, getU32, isDownNow, placeIn, trackedNode, trackedIndex,
@@ -146,8 +147,12 @@ export function listColumns(): void {
 //
 // A master and its replicas form a group, whose members are numbered from 0, the initial master. A node's belief about
 // a group is an `Owner`: the `member` that owns the group's hash slots, and the `epoch` in which it was elected.
+// `memberOf(node)` is a node's number in its group, and `mateOf(node, k)` is member k of that group.
 
-/** The column with the `Owner` of the node's group: that of member 0. A group without one never fails over. */
+/**
+ * The column with the `Owner` of the node's group: that of member 0. If a reduced table has no such column, the result
+ * is null, and the group never fails over.
+ */
 export function slotsColumn(node: Node): u32 | null {
   return columnOf(mateOf(node, 0));
 }

@@ -57,6 +57,7 @@ export function learn(node: Node, decided: u32): bool {
 export function sendNews(node: Node, to: Node, known: u32, decided: u32): void {
   node.send.news(to, { decided, known }, { bytes: (decided - known) * settings.entryBytes });
 }
+/** Like sendNews, to each peer that the node chooses. */
 export function spreadNews(node: Node, known: u32, decided: u32): void {
   for (const peer of node.choosePeers()) sendNews(node, peer, known, decided);
 }
@@ -75,6 +76,7 @@ export function takeNews(node: Node, m: News): bool {
 export function askFor(node: Node, other: Node): void {
   node.send.pull(other, { known: node.decided });
 }
+/** Asks one peer, the first that `choosePeers` gives, for the decisions that the node lacks. */
 export function askAround(node: Node): void {
   const peers = node.choosePeers();
   if (peers.length > 0) askFor(node, peers[0]);
@@ -141,7 +143,7 @@ export function beforeMessages(): void {
 export function afterMessages(): void {
   count.allBytes += postedBytes(c);
 }
-/** Closes the count that eachTick opened, in the same way. */
+/** Closes the count that eachTick opened. Both counts are closed by the same code, so this reuses afterMessages. */
 export function afterTurns(): void {
   afterMessages();
 }

@@ -12,7 +12,11 @@ export interface Comparison {
   readonly fact: Fact;
 }
 
-/** Compares each group's fastest task with the others of the same size. Tasks with implausible times are excluded. */
+/**
+ * Compares each group's fastest task with the others of the same input size. A task's `title` is that of its group, and
+ * its `name` is its own. Tasks with implausible times are excluded.
+ * @param sized the tasks whose input size is known, each with that size
+ */
 export function comparisonsOf(
   tasks: readonly TimedTask[],
   sized: readonly SizedTask[],

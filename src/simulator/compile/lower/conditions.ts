@@ -2,6 +2,7 @@
  * Translates ("lowers") the conditions in a protocol's steps, and the operators that choose a value (`?:`, `&&`, `||`,
  * `??` and `?.`), to code that is valid as both TypeScript and AssemblyScript.
  *
+ * In the code, `node` is a node of the syntax tree, and `frame` is its context: the file, and the names in scope.
  * A lowered expression is a Value: its `code`, its `type`, and whether it may have side effects (`acts`). An integer
  * that may overflow 32 bits also has `exact`, the code for its full value as an f64.
  *
@@ -25,6 +26,7 @@ import type { Ast } from "./syntax.js";
 import { bitsOf, floatOf, rangeOf, whole } from "./whole.js";
 import type { Range } from "./values.js";
 
+/** A type is a string, which ends in "?" if it allows null, as in "u32?". */
 const isNullable = (type: string): boolean => type.endsWith("?");
 
 /** A bool that has side effects if any of its operands has. */
@@ -44,11 +46,11 @@ function shortCircuit(a: Value, sign: string, b: Value): Value {
   return bool(`(${a.code} ? ${branches})`, a, b);
 }
 
-/** A test that may assign to a temporary. */
-const guardOf = (code: string): Value => ({ code, type: "bool", acts: true });
+/** Wraps the code of a test as a Value. The code may assign to a temporary, so it counts as having side effects. */
+const asGuard = (code: string): Value => ({ code, type: "bool", acts: true });
 
 /**
- * Whether the type is a node, link, record or similar. All their values except null are truthy, even node 0.
+ * Whether the type is a cluster node, link, record or similar. All their values except null are truthy, even id 0.
  * Every type but the numbers and bool has a "shape", which describes its members.
  */
 const isObjectLike = (frame: Frame, type: string): boolean =>
@@ -100,7 +102,7 @@ export function chain(frame: Frame, node: Ast): { guard: Value; value: Value } {
   const guards: string[] = [];
   // While the expression is lowered, `addNullGuard` appends a test to `guards` for each `?.` after a nullable value.
   const value = valueOf({ ...frame, guards }, node.expression);
-  const [first = guardOf("(true)"), ...others] = guards.map(guardOf);
+  const [first = asGuard("(true)"), ...others] = guards.map(asGuard);
   return { guard: others.reduce((all, next) => shortCircuit(all, "&&", next), first), value };
 }
 
@@ -108,11 +110,11 @@ export function chain(frame: Frame, node: Ast): { guard: Value; value: Value } {
 export function addNullGuard(frame: Frame, node: Ast, owner: Value): Value {
   checkNullTest(frame, node.expression, owner);
   if (!isNullable(owner.type)) return owner;
-  // `a` must be evaluated once, so `hold` saves it in a temporary and appends that assignment to `before`.
+  // `a` must be evaluated once, so `hold` saves it in a temporary and appends that to `assignments`.
   // The guard is then the comma expression `(held$1 = a, held$1 != null)`.
-  const before: string[] = [];
-  const held = hold(frame, node, owner, before);
-  frame.guards!.push(sequence(before, isPresent(frame, held).code));
+  const assignments: string[] = [];
+  const held = hold(frame, node, owner, assignments);
+  frame.guards!.push(sequence(assignments, isPresent(frame, held).code));
   return { ...held, type: withoutNull(held.type) };
 }
 
@@ -165,14 +167,14 @@ export function logical(frame: Frame, node: Ast): Value {
     if (b.type === "f64" || b.type === "i32") failMixedTypes();
     return choose(frame, node, isPresent(frame, a), b, NULL);
   }
-  const before: string[] = [];
-  const heldA = hold(frame, node, a, before);
+  const assignments: string[] = [];
+  const heldA = hold(frame, node, a, assignments);
   const test = truthOf(frame, left, heldA);
-  // `a && b` is `a ? b : a`.
-  if (sign === "&&") return after(before, choose(frame, node, test, b, heldA));
+  // `a && b` is `a ? b : a`. `after` puts the assignments in front of that, in a comma expression.
+  if (sign === "&&") return after(assignments, choose(frame, node, test, b, heldA));
   // `a || b` is `a ? a : b`, where a truthy `a` cannot be null.
   const nonNull = { ...heldA, type: withoutNull(heldA.type) };
-  return after(before, choose(frame, node, test, nonNull, b));
+  return after(assignments, choose(frame, node, test, nonNull, b));
 }
 
 /** Lowers `a ?? b`, where `a` may be an optional chain. */
@@ -185,9 +187,9 @@ function orElse(frame: Frame, node: Ast): Value {
   if (value.type === "null") return fallback;
   checkNullTest(frame, node.left, value);
   if (!isNullable(value.type)) return guard ? choose(frame, node, guard, value, fallback) : value;
-  const before: string[] = [];
-  const held = hold(frame, node, value, before);
-  const nullTest = guardOf(sequence(before, isPresent(frame, held).code));
+  const assignments: string[] = [];
+  const held = hold(frame, node, value, assignments);
+  const nullTest = asGuard(sequence(assignments, isPresent(frame, held).code));
   const test = guard ? shortCircuit(guard, "&&", nullTest) : nullTest;
   const nonNull = { ...held, type: withoutNull(held.type) };
   return choose(frame, node, test, nonNull, fallback);
