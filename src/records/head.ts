@@ -14,9 +14,11 @@ export const environmentSchema = z.strictObject({
   cpu: z.string(),
   cores: z.int(),
   memoryBytes: z.number(),
+  /** Git's HEAD, and whether there were uncommitted changes. With hearsay installed, they are of the user's project. */
   commit: z.string().nullable(),
   dirty: z.boolean().nullable(),
   wasmHash: z.string(),
+  /** The flags that Node itself was started with. */
   flags: z.array(z.string()),
   /** Hash of CPU model, Node major.minor, V8 and flags: times compare only within a class. */
   class: z.string(),

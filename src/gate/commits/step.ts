@@ -27,10 +27,12 @@ export async function runStep(program: string, options: StepOptions): Promise<vo
     try {
       // The process never started.
       if (child.pid === undefined) return;
-      // Windows has no process groups. Ending the shell alone would leave npm and its compilers running.
+      // Ending the shell alone would leave npm and its compilers running. A negative pid ends the whole process group.
+      // Windows has no groups, so there `taskkill /t` ends the tree of processes.
       if (process.platform !== "win32") process.kill(-child.pid, "SIGKILL");
       else execFileSync("taskkill", ["/pid", String(child.pid), "/t", "/f"], { stdio: "ignore" });
     } catch {
+      // If that fails, end at least the process itself.
       child.kill("SIGKILL");
     }
   };

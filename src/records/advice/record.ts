@@ -2,11 +2,13 @@
  * The record of `hearsay advise`, which reads the configuration of a real cluster, simulates failures in it, and
  * proposes new values for its settings ("keys"). The whole record is `adviceRecordSchema`, at the end of this file.
  *
- * To keep secrets out, the record stores only numbers, known key names and line numbers: no paths, other text or hashes
- * from the user's files. Files are numbered in reading order.
+ * To keep secrets out, the record takes little from the user's files: known keys with their values, line numbers, and
+ * those lines of a diff and file names that can hold no secret. It has no paths or hashes of the files, which are
+ * numbered in reading order.
  *
  * An "alarm" is the system's reaction to a node that it believes has failed. A "pause" is a simulated freeze of a node,
- * and a "stall" is a real one, read from --stalls.
+ * and a "stall" is a real one, read from --stalls. A "loss" is that of a whole zone or host, except in `alarms`, where
+ * it is packet loss.
  */
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMA } from "../head.js";
@@ -59,13 +61,13 @@ const curveSchema = z.strictObject({
   asked: pointSchema.nullable(),
 });
 
-/** An alarm is "needless" if the node only stalled. This is their estimated number per week, with its bounds. */
-const perWeek = { perWeek: z.number(), low: z.number(), high: z.number() };
+/** An alarm is "needless" if the node only stalled. These fields estimate their number per week, with bounds. */
+const needlessRateFields = { perWeek: z.number(), low: z.number(), high: z.number() };
 /**
  * The needless alarms of one configuration. The estimate counts stalls up to `harmlessMs` as harmless. Where that
  * exceeds the curve's `safeMs`, it is an assumption rather than a proof.
  */
-const needlessSchema = z.strictObject({ ...perWeek, harmlessMs: z.number() });
+const needlessSchema = z.strictObject({ ...needlessRateFields, harmlessMs: z.number() });
 
 /** The reasons why a failover did not happen (or came late, if `lateMs` is set), each with its number of trials. */
 const causesSchema = z.array(
@@ -125,7 +127,7 @@ const tradeOffSchema = z.strictObject({
       value: z.string(),
       role: z.enum(["today", "advised", "other"]),
       ms: z.number().nullable(),
-      ...perWeek,
+      ...needlessRateFields,
     }),
   ),
 });

@@ -33,7 +33,7 @@ const NON_FLAG_FIELDS = ["vs", "at", "v", "digest"];
 
 /** The flag that selects one run of a built-in scenario that has several. The command line runs all of them. */
 export const PART = "scenario";
-/** Flags of `run` that change no result, and whether each takes a value. An address leaves them out. */
+/** The flags of `run` that change no result, which an address leaves out. True means that the flag takes a value. */
 const TERMINAL_ONLY_FLAGS: Readonly<Record<string, boolean>> = {
   out: true,
   link: true,
@@ -94,17 +94,17 @@ export function addressText(address: Address): string {
 export function commandOf(args: readonly string[]): Command {
   const flags: Flag[] = [];
   let name = "";
-  for (let at = 0; at < args.length; at++) {
+  for (let index = 0; index < args.length; index++) {
     // Expand the short flag -o to --out.
-    const word = args[at]!.replace(/^-o(.*)/, (_, rest) => (rest ? `--out=${rest}` : "--out"));
+    const word = args[index]!.replace(/^-o(.*)/, (_, rest) => (rest ? `--out=${rest}` : "--out"));
     if (word === "--") continue;
     if (!word.startsWith("--")) {
       name ||= word;
       continue;
     }
     const [flagName, inlineValue] = splitFlag(word.slice("--".length));
-    const isNextWordValue = !word.includes("=") && takesValue(flagName, args[at + 1]);
-    const value = isNextWordValue ? (args[++at] ?? "") : inlineValue;
+    const isNextWordValue = !word.includes("=") && takesValue(flagName, args[index + 1]);
+    const value = isNextWordValue ? (args[++index] ?? "") : inlineValue;
     if (!Object.hasOwn(TERMINAL_ONLY_FLAGS, flagName)) flags.push([flagName, value]);
   }
   return { name, flags };
@@ -181,8 +181,8 @@ function applyChanges(command: Command, changes: readonly string[]): Command {
 
 /** Splits at the first "=": "set=fanout=3" gives ["set", "fanout=3"]. */
 function splitFlag(text: string): Flag {
-  const at = text.indexOf("=");
-  return at < 0 ? [text, ""] : [text.slice(0, at), text.slice(at + 1)];
+  const index = text.indexOf("=");
+  return index < 0 ? [text, ""] : [text.slice(0, index), text.slice(index + 1)];
 }
 
 function joinFlag([name, value]: Flag): string {

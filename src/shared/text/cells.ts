@@ -35,8 +35,8 @@ const STARTS_WITH_TWO_SPACED_INTEGERS = /^\s*\d+\s+\d+\s/;
 
 /**
  * Splits a line into trimmed, unquoted cells, keeping empty ones. Brackets around the line are removed.
- * @param keepsOuterCells whether empty cells at the ends of the line are always kept, so that cells stay in their
- *   columns. Otherwise tabs at either end are ignored, and so is a final separator in a line with quotes.
+ * @param keepsOuterCells whether to keep the empty cells at the ends of a line in the two cases that otherwise drop
+ *   them, so that cells stay in their columns: tabs at either end, and a final separator in a line with quotes (`"a",`)
  */
 export function cellsOf(line: string, separator: Separator, keepsOuterCells = false): string[] {
   const keepsOuterTabs = keepsOuterCells && separator === "\t";

@@ -29,9 +29,9 @@ export const isContinued = (index: number): boolean =>
   (index + 1) % CHAIN_LENGTH !== 0 && styleOf(index) !== "storm";
 
 /** The exclusive upper bound of a case's seed. Short seeds are easier to read and to type. */
-const SEEDS = 100_000;
+const SEED_BOUND = 100_000;
 /** The offset of the chains' random streams, which keeps them apart from those of single cases. */
-const CHAIN_STREAMS = 2 ** 30;
+const FIRST_CHAIN_STREAM = 2 ** 30;
 
 /** The previous case of the chain, and the state changes in its trial. */
 export interface Earlier {
@@ -48,7 +48,7 @@ export function randomCase(space: Space, seed: number, index: number, earlier?: 
   const { unit, settings, sizes, kinds } = space;
   const fresh = {
     nodes: stream.pick(sizes),
-    seed: stream.below(SEEDS),
+    seed: stream.below(SEED_BOUND),
     unit,
     settings,
     faults: [],
@@ -66,7 +66,7 @@ export function randomCase(space: Space, seed: number, index: number, earlier?: 
     schedule.addRandomFaults(1 + stream.below(maxFaults));
   } else {
     // Every case of a chain gets the same numbers from this stream, so they all pursue with the same kind of fault.
-    const chainStream = seededStream(seed, CHAIN_STREAMS + Math.floor(index / CHAIN_LENGTH));
+    const chainStream = seededStream(seed, FIRST_CHAIN_STREAM + Math.floor(index / CHAIN_LENGTH));
     const hasPursued = style === "pursuit" && schedule.pursue(earlier.changes, chainStream);
     if (!hasPursued) schedule.addNearChange(earlier.changes);
   }
@@ -74,16 +74,16 @@ export function randomCase(space: Space, seed: number, index: number, earlier?: 
 }
 
 /**
- * A cycle has one chain of each style. Most cycles favour the fault kinds that affect what the nodes used in case 0.
- * Every fourth cycle does not, because nodes may first use a socket or a file after a fault.
+ * A cycle has one chain of each style. Most cycles are "weighted": they favour the fault kinds that affect what the
+ * nodes used in case 0. Cycles 0, 4, 8, … are not, because nodes may first use a socket or a file after a fault.
  */
-const EVEN_EVERY = 4;
+const UNWEIGHTED_EVERY = 4;
 /** Resets are favoured because only they lose a connection's bytes. Partitions, loss and slow links just delay them. */
 const RESET_WEIGHT = 3;
 
-/** Whether this case picks its fault kinds by `withWeightedKinds`: in all cycles but one in EVEN_EVERY. */
+/** Whether this case picks its fault kinds by `withWeightedKinds`: in all cycles but one in UNWEIGHTED_EVERY. */
 export const isWeighted = (index: number): boolean =>
-  Math.floor(index / (CHAIN_LENGTH * STYLES.length)) % EVEN_EVERY !== 0;
+  Math.floor(index / (CHAIN_LENGTH * STYLES.length)) % UNWEIGHTED_EVERY !== 0;
 
 /**
  * Favours the fault kinds that affect what the nodes actually use. "reset" and "split" act on connections, and

@@ -6,9 +6,10 @@
  * A master and its replicas form a group. `memberOf(node)` is a node's position in its group, and `mateOf(node, p)` is
  * the node at position p of that group.
  *
- * A node's entry about one peer is a "column" of its table; in a large cluster, some peers have none (null). The column
- * `slotsColumn(x)` holds the node's belief about x's group: in `node.owners[column]`, `member` is the position of the
- * master, and `epoch` is the epoch in which it was elected.
+ * A node's entry about a node x is a "column" of its table, `columnOf(x)`; in a large cluster, some have none (null).
+ * Its belief about x's whole group is kept in the column of the group's first member, `slotsColumn(x)`, here called the
+ * group's column. In `node.owners[groupColumn]`, `member` is the position of the master, and `epoch` is the epoch in
+ * which it was elected.
  */
 import { pick } from "../../shared/steps/coin";
 import { AuthAck, AuthRequest, Fail, Node, c, count, nodes, now, period, settings, sizes } from "../model";
@@ -21,23 +22,24 @@ import {
 
 /** The payload of a FAIL message: the failed node's name. */
 const FAIL_BYTES = 40;
-/** A replica waits 500 ms, up to 500 ms at random, and 1000 ms for each replica before it. */
+/** A replica waits DELAY_MS, up to DELAY_MS more at random, and DELAY_RANK_MS for each replica before it. */
 const DELAY_MS = 500;
 const DELAY_RANK_MS = 1000;
-/** Valkey 9.1 shortens the 500 ms to the node timeout divided by this. */
+/** Valkey 9.1 replaces DELAY_MS with the node timeout divided by this, if that is shorter. */
 const DELAY_DIVISOR = 30;
 /** An election stays open for two node timeouts, but at least this long. */
 const AUTH_TIMEOUT_MIN_MS = 2000;
 /** Random stream for the delay of an election. */
 const DELAY_STREAM = 0xfe800000;
 
+/** Marks the node in `m.column` as FAIL, unless it is the receiver itself. `tenths()` is now, in tenths of a second. */
 export function onFail(node: Node, m: Fail): void {
   if (m.column != columnOf(node) && !node.fails.has(m.column)) markFail(node, m.column, tenths());
 }
 
 /** The column of a replica's master, when `node` believes that this master is FAIL; otherwise null. */
-function failedMasterOf(node: Node, replica: Node, ownerColumn: u32): u32 | null {
-  const masterColumn = columnOf(mateOf(replica, node.owners[ownerColumn].member));
+function failedMasterOf(node: Node, replica: Node, groupColumn: u32): u32 | null {
+  const masterColumn = columnOf(mateOf(replica, node.owners[groupColumn].member));
   return masterColumn != null && node.fails.has(masterColumn) ? masterColumn : null;
 }
 
@@ -50,10 +52,10 @@ function failedMasterOf(node: Node, replica: Node, ownerColumn: u32): u32 | null
  * 4. Otherwise it schedules another election after twice that time.
  */
 export function failOver(node: Node): void {
-  const ownerColumn = slotsColumn(node);
-  if (ownerColumn == null || node.owners[ownerColumn].member == memberOf(node)) return;
+  const groupColumn = slotsColumn(node);
+  if (groupColumn == null || node.owners[groupColumn].member == memberOf(node)) return;
   // Call the election off if the master is not FAIL, or if the replica's data is too old.
-  if (failedMasterOf(node, node, ownerColumn) == null || isStale(node)) {
+  if (failedMasterOf(node, node, groupColumn) == null || isStale(node)) {
     node.electionAt = null;
     return;
   }
@@ -61,7 +63,7 @@ export function failOver(node: Node): void {
   const previousStart = node.electionAt;
   const mustSchedule = previousStart == null || now > previousStart + ticksOf(2 * authTimeoutMs);
   if (mustSchedule) {
-    node.electionAt = now + electionDelay(node, node.owners[ownerColumn].member);
+    node.electionAt = now + electionDelay(node, node.owners[groupColumn].member);
     node.electionEpoch = 0;
     node.votes = 0;
     // Only Valkey's fast election can have a delay of 0, and so begin in this same call.
@@ -78,7 +80,7 @@ export function failOver(node: Node): void {
     node.nextReceiver = 0;
     count.elections++;
   } else if (node.votes >= sizes.quorum) {
-    adopt(node.owners[ownerColumn], node.electionEpoch, memberOf(node));
+    adopt(node.owners[groupColumn], node.electionEpoch, memberOf(node));
     node.electionAt = null;
     node.hasWon = true;
     node.nextReceiver = 0;
@@ -115,12 +117,13 @@ function ticksOf(ms: f64): u32 {
 export function onAuthRequest(node: Node, m: AuthRequest): void {
   // `isMaster(a, b)` says whether a believes that b is a master.
   if (!isMaster(node, node) || m.epoch < node.currentEpoch || node.lastVoteEpoch == node.currentEpoch) return;
-  const ownerColumn = slotsColumn(m.from);
+  const groupColumn = slotsColumn(m.from);
   // The sender must be a replica that knows its group's latest master: `m.configEpoch` is the epoch that it knows.
-  if (ownerColumn == null || isMaster(node, m.from) || node.owners[ownerColumn].epoch > m.configEpoch) return;
-  const masterColumn = failedMasterOf(node, m.from, ownerColumn);
+  if (groupColumn == null || isMaster(node, m.from) || node.owners[groupColumn].epoch > m.configEpoch) return;
+  const masterColumn = failedMasterOf(node, m.from, groupColumn);
   // A stamp is a time in 16 bits. Like `sizes.timeout`, it is in tenths of a second.
   const stamp = stampOf(tenths());
+  // No vote unless the sender's master is FAIL, and the last vote to replace it is at least two node timeouts old.
   if (masterColumn == null || ageOf(stamp, node.voteTimes[masterColumn]) < 2 * sizes.timeout) return;
   node.lastVoteEpoch = node.currentEpoch;
   node.voteTimes[masterColumn] = stamp;

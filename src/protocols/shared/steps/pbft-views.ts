@@ -5,6 +5,9 @@
  *
  * While `replica.isChanging` is set, `replica.view` is the view that it has requested, which has not begun yet.
  * `replica.viewChanges[v]` is the latest view that it has heard validator v request.
+ *
+ * An entry is "under way" for a validator if it is among the next `settings.window` entries that it has to decide. The
+ * entry's "slot" holds its votes and its "content", the value that was proposed for it.
  */
 import { carry, openCarried } from "./carried";
 import { askFor } from "./decisions";
@@ -35,10 +38,12 @@ function countRequestersFrom(replica: Validator, view: u32): u32 {
 }
 
 function requestView(replica: Validator, view: u32): void {
+  // Each further request without a decision in between doubles the timeout.
   noteFailure(replica);
   replica.view = view;
   replica.isChanging = true;
   restartTimeout(replica);
+  // The arguments are the sender, the view and the requester. The two validators differ when a request is forwarded.
   spreadViewChange(replica, view, replica);
   recordRequest(replica, replica, view);
 }
@@ -53,12 +58,14 @@ export function onViewChange(replica: Validator, m: ViewChange): void {
  * is honest, so the replica joins them. The new primary takes over once a quorum requests exactly its view.
  */
 function recordRequest(replica: Validator, voter: Validator, view: u32): void {
+  // Whether `voter` now counts towards the quorum of the replica's view for the first time.
   const isNewRequester = replica.viewChanges[voter] < replica.view && view >= replica.view;
   replica.viewChanges[voter] = view;
   const forThisOrLater = countRequestersFrom(replica, replica.view);
   const forLater = countRequestersFrom(replica, replica.view + 1);
   // The timeout of a pending view change starts when its quorum is complete.
   if (isNewRequester && replica.isChanging && forThisOrLater == quorum()) restartTimeout(replica);
+  // Below, `forThisOrLater - forLater` is the number of requests for exactly the replica's view.
   if (forLater > faultsTolerated()) requestView(replica, nextRequestedView(replica));
   else if (replica.isChanging && primaryOf(replica.view) == replica && forThisOrLater - forLater >= quorum()) takeOver(replica);
 }
@@ -119,7 +126,9 @@ function enterView(replica: Validator, view: u32): void {
   for (let entry = carried.first; entry < carried.first + settings.window; entry++) {
     if (!isUnderWay(replica, entry)) continue;
     const slot = slotOf(replica, entry);
+    // `openVotes` discards the slot's votes of earlier views. It returns false if the slot is already in a later one.
     if (!openVotes(slot, view)) continue;
+    // The content that was prepared in an earlier view, or NO_CONTENT if the primary is free to choose.
     const required = requiredContent(view, entry);
     if (required != NO_CONTENT) slot.proposed = required;
     if (slot.proposed != NO_CONTENT) prepare(replica, slot);

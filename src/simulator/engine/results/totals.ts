@@ -52,7 +52,8 @@ export class Totals {
   readonly #kindColumns: readonly Column[];
   /** A step's counters, summed over all workers. */
   readonly #stepCounters: Float64Array;
-  readonly #countsAt: number;
+  /** Where the counters begin in the trial's memory, as an index of 8-byte numbers. */
+  readonly #countsIndex: number;
 
   constructor(run: TrialRun, stepTicks: number) {
     this.#run = run;
@@ -62,7 +63,7 @@ export class Totals {
     this.#kindTotals = new Array<number>(2 * run.task.plan.kinds.length).fill(0);
     this.#kindColumns = kindMeasures(run.task.plan.kinds).map((name) => run.writer.measure(name));
     this.#stepCounters = new Float64Array(FIRST_KIND_COUNTER + this.#kindTotals.length);
-    this.#countsAt = run.at("counts") / 8;
+    this.#countsIndex = run.at("counts") / 8;
     this.#recordKindTotals();
   }
 
@@ -76,6 +77,7 @@ export class Totals {
     const { plan } = run.task;
     const stepCounters = this.#sum(step % COUNT_RING);
     const total = (counter: number): number => stepCounters[counter]!;
+    // `gained` counts newly informed nodes. `sent`, `lost` and `redundant` count copies of the rumor, but no requests.
     const gained = total(INFORMED);
     const sent = total(SENT);
     const requests = total(REQUESTED);
@@ -83,7 +85,8 @@ export class Totals {
     const redundant = total(REDUNDANT);
     const isEventClock = plan.clock.kind === "event";
     const time = isEventClock ? (step + 1) * this.#stepTicks : step + 1;
-    const before = run.reach;
+    // The numbers of informed and of live nodes before this step.
+    const reachBefore = run.reach;
     const canNodesGoDown = plan.environment.mortal;
     if (canNodesGoDown) run.live = total(LIVE);
     // If nodes can go down, a rumor's informed nodes are recounted in each step instead of accumulated.
@@ -102,7 +105,7 @@ export class Totals {
     run.note(time, informedNodes, gained, counts);
     if (isEventClock) {
       this.outages.advanceTo(time);
-      this.spread.note(step, before, gained, this.#reportedTick);
+      this.spread.note(step, reachBefore, gained, this.#reportedTick);
     }
     this.rounds = isEventClock ? time / plan.clock.periodTicks : time;
     this.duplicates += total(DUPLICATED);
@@ -142,14 +145,14 @@ export class Totals {
     const stepCounters = this.#stepCounters;
     this.#reportedTick = -1;
     for (let worker = 0; worker < task.plan.workers; worker++) {
-      const tableAt = this.#countsAt + (worker * COUNT_RING + slot) * COUNTERS;
+      const tableIndex = this.#countsIndex + (worker * COUNT_RING + slot) * COUNTERS;
       for (let i = 0; i < stepCounters.length; i++) {
         // Worker 0 overwrites the sums of the previous step.
         const sumSoFar = worker === 0 ? 0 : stepCounters[i]!;
-        stepCounters[i] = sumSoFar + doubles[tableAt + i]!;
+        stepCounters[i] = sumSoFar + doubles[tableIndex + i]!;
       }
       // LAST_TICK holds tick + 1, so that 0 means no report.
-      this.#reportedTick = Math.max(this.#reportedTick, doubles[tableAt + LAST_TICK]! - 1);
+      this.#reportedTick = Math.max(this.#reportedTick, doubles[tableIndex + LAST_TICK]! - 1);
     }
     return stepCounters;
   }
