@@ -231,7 +231,7 @@ describe("hearsay run", () => {
     ["etcd --nodes 3 --crash host:1@1s", "needs --hosts"],
     ["etcd --nodes 6 --hosts 4 --crash host:3@1s", "has no node"],
     ["etcd --nodes 4 --dcs 3 --crash zone:2@1s", "has no node"],
-    ["etcd --nodes 6 --dcs 2 --hosts 3", "a multiple of the 2 data centres"],
+    ["etcd --nodes 6 --dcs 2 --hosts 3", "a multiple of the number of data centres (2)"],
     ["mimir --goal timeTo99<=15s", "use agreement"],
   ])("refuses %s", async (line, reason) => {
     const { code, stderr } = await hearsayRun(line);
