@@ -1,8 +1,10 @@
 /**
  * Resolves the value of a key: finds the entries that set it, applies precedence, and notes the overridden ones.
  *
- * An entry is one parsed name and value, such as a line of a file, a flag or a variable. `entry.key` is the text of the
- * name with its position, where notes and errors are reported.
+ * An entry is one parsed name and value. It has:
+ * - `origin`: a key in a "file", a "flag", an "env" variable, a script's "local" variable, or the name of a "program";
+ * - `path.name`: its own name, and `name`: up to two enclosing names and its own, joined by dots;
+ * - `key`: the text of the name with its position, where notes and errors are reported.
  */
 import type { System } from "../../protocols/system.js";
 import { InputError } from "../../shared/errors.js";
@@ -13,7 +15,10 @@ import type { Servers } from "./servers.js";
 import type { Entry } from "./text.js";
 import { FORMS, type Filled, type Form, type Variables } from "./values.js";
 
-/** An entry that sets a key, with its value. `Filled` adds the value's text after placeholders have been filled in. */
+/**
+ * An entry that sets a key, with its value. `Filled` adds the value's `text` after placeholders have been filled in,
+ * and `at`, the place that the user must edit to change it.
+ */
 export interface Source extends Filled {
   readonly entry: Entry;
   readonly value: number;
@@ -46,6 +51,7 @@ export interface Resolved {
 }
 
 export interface Context {
+  /** Which system is configured: "consul", "redis" (also for Valkey), "etcd" or "cassandra". */
   readonly family: Family;
   readonly system: System;
   /** The entries that the system uses, in the order of reading. */
@@ -127,7 +133,10 @@ export function entriesOf(
   return direct.length > 0 ? direct : found;
 }
 
-/** @throws InputError when the value is not valid or not certain */
+/**
+ * The value of a key: that of --set, else that of the entries which no other entry overrides, else the default.
+ * @throws InputError when the value is not valid or not certain
+ */
 export function resolve(wanted: Wanted, context: Context): Resolved {
   const { key, form, byDefault } = wanted;
   const { ledger, stated, unused, servers } = context;
@@ -137,6 +146,8 @@ export function resolve(wanted: Wanted, context: Context): Resolved {
     if (value === undefined) throw new InputError(`--set: ${key} must be ${FORMS[form].what}`);
     return { value, sources: [], isStated: true };
   }
+
+  // Tell the user about the entries that have no effect: those that are overridden, and those that the system ignores.
   const noteNoEffect = (entry: Entry, reason: string): void => {
     account(entry, context.variables.fill(entry), context);
     ledger.note(`${key} has no effect here: ${reason}.`, entry.key);
@@ -148,6 +159,8 @@ export function resolve(wanted: Wanted, context: Context): Resolved {
   };
   for (const entry of entriesOf(wanted, context, unused.entries))
     noteNoEffect(entry, unused.reason);
+
+  // `serverWithDefault` is set if some server is left without an entry for the key.
   const candidates = entriesOf(wanted, context, context.entries);
   const { winners, serverWithDefault } = winnersOf(candidates, servers, onOverridden);
   const sources = winners.map((entry) => sourceOf(wanted, entry, context));

@@ -121,16 +121,18 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
     const hasNothingToInstall = project.dependencies.length === 0 && project.locks.length === 0;
     if (hasNothingToInstall) continue;
 
+    // With a `cause`, the project needs its own install. Without one it gets a copy, unless its manager must reinstall.
     let cause = await findChangedFile(project, commits);
     if (cause === null && !buildInstalls && isLeftUninstalled(project)) {
       cause = posix.join(folder, "package.json");
     }
-    const line = await installLine(join(root, folder), project.locks);
+    const line = await installCommandOf(join(root, folder), project.locks);
     if (cause !== null) {
       installs.push({ folder, line, scripts: scriptsToRun(root, members, line), cause, isUsed });
     } else if (isUsed && project.isInstalled) {
-      const reinstall = REINSTALL_COMMANDS[line];
-      if (reinstall) installs.push({ folder, line: reinstall, scripts: [], cause: null, isUsed });
+      const reinstallCommand = REINSTALL_COMMANDS[line];
+      if (reinstallCommand)
+        installs.push({ folder, line: reinstallCommand, scripts: [], cause: null, isUsed });
     }
   }
   return installs;
@@ -293,7 +295,7 @@ function installScripts({ scripts = {} }: Manifest): [name: string, text: string
 }
 
 /** The install command: that of the declared package manager's lockfile, else of the first lockfile, else a default. */
-async function installLine(folder: string, locks: typeof LOCKFILES): Promise<string> {
+async function installCommandOf(folder: string, locks: typeof LOCKFILES): Promise<string> {
   // The field has the form "pnpm@9.1.0".
   const [manager = ""] = (manifestIn(folder).packageManager ?? "").split("@");
   const lock = locks.find(([, command]) => command.startsWith(`${manager} `)) ?? locks[0];
@@ -337,6 +339,7 @@ function withoutOwnVersions(file: string, text: string): string {
   };
   delete lock.version;
   for (const [path, entry] of Object.entries(lock.packages ?? {})) {
+    // PACKAGES is "node_modules".
     const isOwnPackage = !path.includes(PACKAGES);
     if (isOwnPackage) delete entry.version;
   }

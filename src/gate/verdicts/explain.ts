@@ -115,7 +115,14 @@ function clearLines(
   ];
 }
 
-/** The tests at the row's latest look. A look is an interim analysis after a planned number of rounds. */
+/**
+ * The tests at the row's latest look. A look is an interim analysis after a planned number of rounds. The lines give:
+ * - the estimate from the middle rounds, and its interval;
+ * - three t-tests: slower by more than the floor, faster by more than it, and "equivalent" (within it);
+ * - the false discovery rate, which Benjamini-Hochberg keeps over all rows, and which the full looks share equally;
+ * - two checks that resist outliers, and that a change must pass too: the Hodges-Lehmann estimate must be beyond the
+ *   floor, and the test of signed ranks (`signFlip` is its p-value) must be significant.
+ */
 function lookLines(
   row: TimingRow,
   judgement: Judgement,
@@ -130,14 +137,14 @@ function lookLines(
   // Looks are numbered from 1, and `rule.looks` holds the number of rounds at each.
   const judgedRounds = rounds.slice(0, rule.looks[judgement.look - 1]);
   const estimate = trimmedEstimate(judgedRounds);
-  const { mean, standardError: error, count: keptRounds } = estimate;
+  const { mean, standardError, count: keptRounds } = estimate;
   const isFullLook = fullLooks.includes(judgedRounds.length);
   // An early look tests at the stricter significance level SETTLED_P, and its interval is widened to match.
   const [low, high] = isFullLook ? intervalOf(estimate) : intervalOf(estimate, SETTLED_P / 2);
   const detectablePercent = 100 * (detectable(judgement.estimate, floor) ?? NaN);
   const lines = [
     `look ${judgement.look} of ${rule.looks.length}: K = ${judgedRounds.length}, Delta = ${fourDigits(mean)}, the mean of ` +
-      `the middle ${keptRounds}; SE = ${fourDigits(error)}, df = ${keptRounds - 1}`,
+      `the middle ${keptRounds}; SE = ${fourDigits(standardError)}, df = ${keptRounds - 1}`,
     `95 % interval ${percent(low)} to ${percent(high)}; ` +
       `detects a change of ${detectablePercent.toFixed(2)} % with 80 % power`,
     `p regressed = P(T >= (Delta - ln(1 + floor)) / SE) = ${fourDigits(judgement.pRegressed!)}; ` +
@@ -163,6 +170,8 @@ function lookLines(
 function untestedRowLine(row: TimingRow): string {
   // `exact` holds one value per side, such as a file size or a step count. It is null for a row that compares times.
   const { status, note, exact, unit, verdict } = row;
+  // A verdict has a `reason` if it rests on counts of executed steps, and not on a full timing. The reason "clock"
+  // means that a short timing contradicts those counts.
   const timeContradictsCounts = verdict.reason === "clock";
   if (timeContradictsCounts) return `${rowName(row)}: ${verdict.state} (${verdict.note})`;
   if (exact === null) {

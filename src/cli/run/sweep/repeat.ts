@@ -12,10 +12,7 @@ import { NETWORK } from "../../../simulator/settings/table.js";
 import { FAULTS } from "../../../shared/fault-kinds.js";
 import { flagOf } from "../options.js";
 
-/**
- * Flags to drop, with their values. The repeat runs on one machine, with the trials of the chosen
- * setting.
- */
+/** Flags to drop, with their values. The repeat searches nothing, runs on one machine, and gets its own --trials. */
 const DROPPED_FLAGS = ["--least", "--budget", "--trials", "--queue"];
 
 interface Choice {
@@ -36,10 +33,12 @@ export function repeatCommand(
   ranges: readonly Range[],
   { values, settings, trials }: Choice,
 ): string | undefined {
-  const chosenFlags = ranges.map(({ field }, index) => flagWith(field, values[index]!, settings));
+  const chosenFlags = ranges.map(({ field }, index) =>
+    argumentsToSet(field, values[index]!, settings),
+  );
   if (chosenFlags.some((flag) => flag === undefined)) return undefined;
-  // A flag sweeps a fault with a list such as "3@5s,4@5s". Without such a list, a swept fault comes from the scenario
-  // file. Then no command can repeat the choice, because a fault flag adds to the file's faults and replaces none.
+  // No command can repeat a fault that the scenario file sweeps, because a fault flag only adds to the file's faults.
+  // A swept fault must come from the file if no argument is a list of faults, such as "3@5s,4@5s".
   const hasFaultList = args.some((arg) => /@.*,.*@/.test(arg));
   if (!hasFaultList && ranges.some(({ field }) => field in FAULTS)) return undefined;
   const keptArgs = withoutSearchFlags(args, ranges);
@@ -83,7 +82,7 @@ function setsRange(name: string, value: string, { field }: Range): boolean {
 }
 
 /** The arguments that set `field` to `value`; undefined if the field has no flag. */
-function flagWith(
+function argumentsToSet(
   field: string,
   value: Value,
   { network = {} }: PlainSettings,

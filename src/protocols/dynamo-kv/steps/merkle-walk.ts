@@ -13,13 +13,14 @@ import { leadingZeros, lowestBit, mul32, threefry } from "../../../../assembly/i
 const LEAF_STREAM: u32 = 0xef000202;
 
 /**
- * Counts the inner nodes above differing leaves. A walk compares the root, and both children of each of them.
+ * Counts the inner nodes above differing leaves. A comparison visits the root, and both children of each such node.
  * @param place identifies the key range, by its position on the ring
  * @param differing bit k is set if key k differs; only the first 32 keys of a range can differ
  * @param depth of the tree, 0 .. 31; it has 2^depth leaves
  */
 export function differingInner(seed: u32, place: u32, differing: u32, depth: u32): u32 {
   let inner: u32 = 0;
+  // Visit the differing keys in order: `lowestBit` is the next key, and `remaining & (remaining - 1)` clears its bit.
   for (let remaining = differing; remaining != 0; remaining = remaining & (remaining - 1)) {
     // Each key adds the inner nodes of its path that no earlier key has counted.
     const sharedLevels = countSharedLevels(seed, place, differing, lowestBit(remaining), depth);

@@ -119,7 +119,9 @@ type Headline = Pick<ReportContent, "answer" | "facts">;
 /** Summarises the speed-ups. If both backends ran the last whole round, the headline gives its times instead. */
 function headlineOf(rows: readonly BenchRow[], grouped: GroupedRows): Headline {
   const { gossipRounds, mainSpeedups, leadsWithMain } = grouped;
+  // The "" leaves the scope of the timing, such as "end to end", out of the headline.
   const speedups = leadsWithMain ? kernelsAnswer(mainSpeedups, "") : allSpeedupsHeadline(rows);
+  // `roundAnswer` gives no `answer` unless both backends ran the round.
   const { answer = speedups.answer } = roundAnswer(gossipRounds.at(-1));
   return { ...speedups, answer };
 }
@@ -217,8 +219,9 @@ function allSpeedupsHeadline(rows: readonly BenchRow[]): Headline {
       : { answer: "WASM was not compared with TypeScript." };
   }
   if (ratios.length === 1) return kernelsAnswer(ratios, "");
+  // A ratio is clear (`isSure`) if its interval excludes 1.
   const clearCount = ratios.filter(isSure).length;
-  // A ratio is clear if its interval excludes 1. The others count too, as dropping them would inflate the median.
+  // The median includes the unclear ratios, as dropping them would inflate it.
   const ratio = Math.exp(median(ratios.map((each) => Math.log(each.ratio))));
   return {
     answer:
