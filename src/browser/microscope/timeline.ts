@@ -22,11 +22,11 @@ import { SvgContext } from "../../report/svg-context.js";
 /** Rendering more messages than this takes longer than a frame. */
 const VISIBLE_MESSAGES_MAX = 2000;
 /** The average number of visible messages at the default zoom, which `open` then adjusts. */
-const IN_SIGHT_DEFAULT = { tall: 40, wide: 80 } as const;
+const VISIBLE_DEFAULT = { tall: 40, wide: 80 } as const;
 /** `open` zooms out until at least this many messages are visible. */
-const IN_SIGHT_MIN = 16;
+const VISIBLE_MIN = 16;
 /** For a failed trial, the initial view shows this many messages leading up to the failure. */
-const IN_SIGHT_BEFORE_FAILURE = 24;
+const VISIBLE_BEFORE_FAILURE = 24;
 /** The initial zoom aims for a typical message to span this many pixels in time, so that its arrow visibly slants. */
 const SLANT_PIXELS = 6;
 const ZOOM_MAX = 400;
@@ -100,12 +100,12 @@ export class Timeline {
     const room = isTall ? clientHeight - START_MARGIN.tall : clientWidth - START_MARGIN.wide;
     return Math.max(1, room - END_MARGIN) / (this.#trace.heading.until || 1);
   }
-  /** The zoom at which, on average, IN_SIGHT_DEFAULT messages are visible. */
+  /** The zoom at which, on average, VISIBLE_DEFAULT messages are visible. */
   #defaultZoom(): number {
     const { length } = this.#trace.lines;
     return Math.max(
       1,
-      length / (this.#phone.matches ? IN_SIGHT_DEFAULT.tall : IN_SIGHT_DEFAULT.wide),
+      length / (this.#phone.matches ? VISIBLE_DEFAULT.tall : VISIBLE_DEFAULT.wide),
     );
   }
 
@@ -122,12 +122,12 @@ export class Timeline {
     const hasFailed = steps.some(
       (step) => step.at === time && ("broken" in step || "cause" in step),
     );
-    const leadUpStart = lines.at(-IN_SIGHT_BEFORE_FAILURE)?.seen.at;
+    const leadUpStart = lines.at(-VISIBLE_BEFORE_FAILURE)?.seen.at;
     if (!hasFailed || leadUpStart === undefined || leadUpStart >= time) return undefined;
     return heading.until / (heading.until - leadUpStart);
   }
 
-  /** Returns a zoom at which a typical arrow slants visibly, unless too few messages would then be in sight. */
+  /** Returns a zoom at which a typical arrow slants visibly, unless too few messages would then be visible. */
   #zoomForMessagesAround(time: number): number {
     const { lines, heading } = this.#trace;
     const delays = lines.map(({ seen, end }) => end - seen.at).sort((a, b) => a - b);
@@ -138,6 +138,7 @@ export class Timeline {
       spanForNearestMessages(lines, time),
     );
     const zoomToFitSpan = (heading.until || 1) / (SPAN_HEADROOM * spanNeeded);
+    // Zoom in from the default if the slant needs it, but never so far that the needed span no longer fits.
     return Math.min(Math.max(this.#zoom, zoomToSlant), zoomToFitSpan);
   }
 
@@ -154,7 +155,8 @@ export class Timeline {
   }
 
   /**
-   * Multiplies the zoom by `factor`. The lower limit, which keeps drawing fast, takes priority over ZOOM_MAX.
+   * Multiplies the zoom by `factor`, and clamps it between `zoomMin`, which keeps drawing fast, and ZOOM_MAX. In a
+   * recording so long that `zoomMin` exceeds ZOOM_MAX, the zoom is always `zoomMin`.
    * @param time the time that stays visible
    */
   zoom(factor: number, time: number): void {
@@ -225,15 +227,15 @@ export class Timeline {
   }
 }
 
-/** The time span that the viewport must cover to show the IN_SIGHT_MIN messages nearest to `time`. */
+/** The time span that the viewport must cover to show the VISIBLE_MIN messages nearest to `time`. */
 function spanForNearestMessages(lines: readonly Line[], time: number): number {
   const spans = lines.map(({ seen }) => spanToReach(seen.at, time)).sort((a, b) => a - b);
-  return spans[IN_SIGHT_MIN] ?? Infinity;
+  return spans[VISIBLE_MIN] ?? Infinity;
 }
 
 /** The time span that the viewport must cover to show the next few messages after `time`, up to their arrival. */
 function spanForNextArrivals(lines: readonly Line[], time: number): number {
-  const following = lines.filter(({ seen }) => seen.at > time).slice(0, IN_SIGHT_MIN / 2);
+  const following = lines.filter(({ seen }) => seen.at > time).slice(0, VISIBLE_MIN / 2);
   const lastArrival = following.at(-1)?.end ?? time;
   return (lastArrival - time) / (1 - SHARE_BEFORE_STEP);
 }

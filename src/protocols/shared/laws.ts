@@ -26,18 +26,19 @@ export const DEAD_ARE_DOWN: ClusterLaws = {
 export const BELIEFS_ARE_TRUE: ClusterLaws = { ...LIVE_ARE_UP, ...DEAD_ARE_DOWN };
 
 /**
- * For nodes that learn of members only by their heartbeats, and lose them at a restart.
- * @param isTrusted whether a node has heard the tracked node with index `s`, and believes it to be up
+ * A weaker DEAD_ARE_DOWN, for nodes that learn of members only by their heartbeats, and forget them at a restart. Such
+ * a node may never have heard of a dead one, so it only must not believe it to be up.
+ * @param isTrusted whether a node has heard the tracked node with index `subject`, and believes it to be up
  */
 export function noDeadIsTrusted(
-  isTrusted: (member: Cluster["member"], node: number, s: number) => boolean,
+  isTrusted: (member: Cluster["member"], node: number, subject: number) => boolean,
 ): ClusterLaws {
   return {
     "all live nodes believe each dead node down, if they have heard it": (cluster) => {
       const { values, up, member, tracked } = cluster;
       if (values.subjectsKnownByAll === values.subjectsDown) return true;
-      const isDeadButTrusted = (other: number, s: number): boolean =>
-        !up.includes(other) && up.some((node) => isTrusted(member, node, s));
+      const isDeadButTrusted = (other: number, subject: number): boolean =>
+        !up.includes(other) && up.some((node) => isTrusted(member, node, subject));
       return !tracked().some(isDeadButTrusted);
     },
   };
@@ -47,7 +48,8 @@ export function noDeadIsTrusted(
 export const PHI_IS_TRUE: ClusterLaws = {
   ...LIVE_ARE_UP,
   ...noDeadIsTrusted(
-    (member, node, s) => member(node, "windows", s, "count") > 0 && member(node, "downs", s) === 0,
+    (member, node, subject) =>
+      member(node, "windows", subject, "count") > 0 && member(node, "downs", subject) === 0,
   ),
 };
 
@@ -110,12 +112,12 @@ export const RUMOR_REACHES_ALL: ClusterLaws = {
 
 /**
  * The liveness property of consensus. The voters are the nodes with the lowest ids.
- * @param voters the parameter that counts them
+ * @param votersParameter the name of the parameter that counts them
  * @param toleratedDown how many of them may be down
  * @param hasAll whether a node knows all decisions
  */
 export function decisionsArrive(
-  voters: string,
+  votersParameter: string,
   toleratedDown: (voters: number, cluster: Cluster) => number,
   hasAll = ({ member, parameters }: Cluster, node: number): boolean =>
     member(node, "decided") === parameters.entries,
@@ -123,7 +125,7 @@ export function decisionsArrive(
   return {
     "all live nodes have all decisions, if enough voters are up": (cluster) => {
       const { nodes, parameters, up } = cluster;
-      const count = Math.min(nodes, parameters[voters]!);
+      const count = Math.min(nodes, parameters[votersParameter]!);
       const missing = count - up.filter((node) => node < count).length;
       return missing > toleratedDown(count, cluster) || up.every((node) => hasAll(cluster, node));
     },

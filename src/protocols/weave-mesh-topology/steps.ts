@@ -32,7 +32,7 @@ const NEIGHBOUR_STREAM: u32 = 0xf7200000;
 /** The index of the histogram of the times from a link change until a peer learns of it. */
 const LEARN_TIMES: u32 = 0;
 
-/** Once in an interval, at its own phase, a peer sends its whole topology. */
+/** A peer has a turn each second. In one of every `gossipPeriods` turns, its `phase`, it sends its whole topology. */
 export function onTurn(node: Node): void {
   const phase = seeded.below(TURN_STREAM, 0, node, sizes.gossipPeriods);
   if (Math.floor(now / period) % sizes.gossipPeriods != phase) return;
@@ -166,6 +166,7 @@ function changeTick(record: u32, version: u32): u32 {
 function countLearned(node: Node, changedAt: u32): void {
   // The engine stores the last tick at which any node learned something plus 1, so that 0 means never.
   countLatest(c, LAST_TICK, now + 1);
+  // The node's routes stay outdated until their computation finishes, at the tick `node.routes`.
   count.outdatedMs += msOf(node.routes - changedAt);
   noteValue(c, LEARN_TIMES, msOf(now - changedAt));
 }
@@ -230,6 +231,10 @@ function versionAfter(record: u32, changes: u32): u32 {
   return changes <= link ? 0 : Math.floor((changes - link - 1) / settings.links) + 1;
 }
 
+/**
+ * Counts the nodes that know the versions after the trial's last change (`final`, from `scratch.lastVersions`), and
+ * those that do not know the current ones (`outdated`, from `scratch.versions`).
+ */
 export function measure(): void {
   writeTruth(scratch.versions, changesUntil(now));
   writeTruth(scratch.lastVersions, settings.changes);

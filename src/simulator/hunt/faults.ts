@@ -63,10 +63,10 @@ function textBeforeTimes(fault: Fault): string {
 export function settingsOf({ nodes, seed, unit, faults, settings }: Case): PlainSettings {
   let all: PlainSettings = { ...settings, nodes, seed };
   for (const fault of faults) {
-    const { flag, adds } = rowOf(fault);
-    // For a kind without a flag, `adds` names the flag to use: "crash" for "stop".
-    const field = (flag === undefined ? adds : faultName(fault.kind)) as FaultFlag;
-    all = { ...all, [field]: [...(all[field] ?? []), textOf(fault, unit)] };
+    const { flag: ownFlag, adds } = rowOf(fault);
+    // A kind without a flag of its own is written with the flag that `adds` names: "stop" goes into the list `crash`.
+    const flagName = (ownFlag === undefined ? adds : faultName(fault.kind)) as FaultFlag;
+    all = { ...all, [flagName]: [...(all[flagName] ?? []), textOf(fault, unit)] };
   }
   return all;
 }
@@ -99,7 +99,8 @@ const INEXPRESSIBLE = NaN;
 
 /** Parses the value of a fault flag. Returns undefined for a fault that a hunt could not have generated. */
 function faultOf(flag: FaultFlag, text: string, nodes: number, unit: TimeUnit): Fault | undefined {
-  // The text starts with one group of nodes, or two separated by "/". Roles, hosts and zones begin with a letter.
+  // The text starts with one group of nodes, or two separated by "/". A case has only groups of ids, such as "3..4".
+  // A group that does not begin with a digit is a name: a role such as "leader", a host or a zone.
   const hasNamedTarget = /(^|\/)\D/.test(text);
   const spec = hasNamedTarget ? undefined : parseFault(flag, text, { nodes });
   if (spec === undefined) return undefined;

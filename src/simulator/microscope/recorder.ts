@@ -5,10 +5,12 @@
  *
  * The engine calls the methods of `Witness`, from `sent` to `taken`. It passes addresses in its memory: `c` is that of
  * the worker's context (its settings and state), and `m` that of a message. Both are records of u32 words.
+ * record-trial.ts calls `look` after each tick. For nodes that run a program, it also adds what the engine does not
+ * know: a packet's content (`describeNextPacket`), and whether a socket read it (`delivered`).
  *
  * Messages are numbered from 1. An event names its cause in `after`: the number of the message that its node was
- * handling. A node reads stream (TCP) data only after all of the tick's packets have arrived, so there the cause is the
- * last stream message that reached the node in that tick.
+ * handling. A "stream message" carries TCP data, which a node reads only after all of the tick's packets have arrived.
+ * The cause of what it does then is taken to be the last stream message that reached it in that tick.
  */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import {
@@ -63,7 +65,7 @@ const NAMES_MAX = 40;
  */
 const UNKNOWN_KIND = "";
 
-/** Converts the engine's numbers to the times and names of a recording. */
+/** Two conversions from the engine's numbers to the terms of a recording: ticks to times, and kinds to names. */
 export interface Clock {
   /** Time of a tick in the unit of the recording. */
   readonly timeOf: (tick: number) => number;
@@ -86,7 +88,7 @@ export class Recorder implements Witness {
   /** The engine's functions. */
   readonly #bundle: WatchedBundle;
   /** Reports the changes ("news") in each node's state. */
-  readonly #states: News;
+  readonly #stateChanges: News;
   readonly #dropsOldest: boolean;
   readonly #clock: Clock;
   /** Messages in flight, by the tick in which they are due. */
@@ -125,7 +127,7 @@ export class Recorder implements Witness {
     this.#dropsOldest = dropsOldest;
     this.#words = new Uint32Array(memory.buffer);
     this.#bundle = bundle;
-    this.#states = states;
+    this.#stateChanges = states;
     this.#clock = clock;
   }
 
@@ -188,11 +190,15 @@ export class Recorder implements Witness {
     const tick = this.#word(c, CONTEXT.TICK);
     this.#finishHandling(c, tick);
     if (m === 0) return;
+
+    // Find the message's event. A timer has none.
     // The engine delivers a duplicate right after its original, from one fixed address. The two share one event.
     const isDuplicate = m === this.#word(c, CONTEXT.SECOND_COPY_AT);
     const seen = isDuplicate ? this.#lastArrival?.seen : this.#removeInFlight(tick, m)?.seen;
     const message = seen?.message;
     this.#lastArrival = { seen, isDuplicate };
+
+    // Remember the message as the cause of what its receiver does next. `delete` returns whether it was in the set.
     const node = this.#word(m, MESSAGE_TO);
     const isStream = this.#streamMessages.delete(message);
     if (isStream) this.#lastStreamMessage.set(node, message!);
@@ -221,7 +227,7 @@ export class Recorder implements Witness {
 
   /** Records the state changes of all nodes. */
   recordAllStates(nodes: number): void {
-    if (!this.#states.hasChanged()) return;
+    if (!this.#stateChanges.hasChanged()) return;
     for (let node = 0; node < nodes; node++)
       this.#recordState(this.lastTick, node, this.#lastStreamMessage.get(node));
   }
@@ -277,7 +283,7 @@ export class Recorder implements Witness {
 
   /** @param after the number of the message that caused the change */
   #recordState(tick: number, node: number, after?: number): void {
-    const knows = this.#states.newsOf(node);
+    const knows = this.#stateChanges.newsOf(node);
     if (knows === undefined) return;
     const change: SeenChange = { at: this.#clock.timeOf(tick), node, knows };
     this.events.push(after === undefined ? change : { ...change, after });

@@ -1,6 +1,8 @@
 /**
  * Computes which blocks a new block makes final, by the rules of block_header_state_legacy.cpp and finality_core.cpp.
  *
+ * A block's "number" identifies it among the blocks of all forks. Its "height" is its position in its own chain.
+ *
  * Antelope has two finality rules, legacy and Savanna. Both have two stages, and each stage needs a quorum: more than
  * two thirds of the producers. `block.claim` records the first stage: the newest block that a quorum supports. Legacy
  * finality stores that block's height, and Savanna its number. `block.final` records the second stage: the height up to
@@ -16,8 +18,8 @@ import { keepsVotes, votesFor } from "./votes";
 const TWO_FINAL_BLOCKS = 1;
 
 /**
- * Legacy finality has two stages. Each block confirms all heights since its producer's previous block, and "claims" the
- * highest height confirmed by two thirds of the producers. A height claimed by two thirds of the producers is final.
+ * Legacy: each block confirms all heights since its producer's previous block, and claims the highest height that a
+ * quorum has confirmed. A height that a quorum has claimed is final.
  */
 export function settleLegacy(number: u32): void {
   const block = blockOf(number);
@@ -34,19 +36,19 @@ export function settleLegacy(number: u32): void {
  *     confirmations    1      2      2      2
  */
 function confirmedHeight(newest: u32): u32 {
-  // For each height h, the number of ranges so far whose lowest height is h + 1. The scratch array serves as a ring
-  // buffer, so its length limits how far the walk goes back.
-  const rangesJustAbove = world.confirmations;
-  rangesJustAbove.clear();
+  // For each height, how many ranges the walk leaves when it steps down to it: 7..9 is left at 6, and 8..8 at 7.
+  // The scratch array serves as a ring buffer, so its length limits how far the walk goes back.
+  const rangesLeftAt = world.confirmations;
+  rangesLeftAt.clear();
   const newestHeight = blockOf(newest).height;
   let confirmations = 0;
-  for (let block = blockOf(newest); block.height > 0 && newestHeight - block.height < rangesJustAbove.length; block = blockOf(block.parent)) {
+  for (let block = blockOf(newest); block.height > 0 && newestHeight - block.height < rangesLeftAt.length; block = blockOf(block.parent)) {
     // Drop the ranges that the walk has just left. Then add this block's range, unless it is empty.
-    confirmations -= rangesJustAbove[block.height % rangesJustAbove.length];
+    confirmations -= rangesLeftAt[block.height % rangesLeftAt.length];
     if (block.confirmsFrom <= block.height) {
       confirmations++;
       const belowRange = block.confirmsFrom - 1;
-      if (newestHeight - belowRange < rangesJustAbove.length) rangesJustAbove[belowRange % rangesJustAbove.length]++;
+      if (newestHeight - belowRange < rangesLeftAt.length) rangesLeftAt[belowRange % rangesLeftAt.length]++;
     }
     if (confirmations >= quorum()) return block.height;
   }
@@ -77,11 +79,12 @@ function claimedHeight(newest: u32): u32 {
  * strong, the block that this ancestor had claimed is final. A vote is strong unless the voter recently switched forks.
  */
 export function settleSavanna(producer: Node, block: Block): void {
-  for (let each = block.parent; each != block.claim && keepsVotes(producer, each); each = blockOf(each).parent) {
-    const votes = votesFor(producer, each);
+  // Walk back to the inherited claim, or until the producer's ring buffer no longer has the ancestor's votes.
+  for (let ancestor = block.parent; ancestor != block.claim && keepsVotes(producer, ancestor); ancestor = blockOf(ancestor).parent) {
+    const votes = votesFor(producer, ancestor);
     if (votes.all.count() < quorum()) continue;
-    block.claim = each;
-    if (votes.strong.count() >= quorum()) block.final = Math.max(block.final, blockOf(blockOf(each).claim).height);
+    block.claim = ancestor;
+    if (votes.strong.count() >= quorum()) block.final = Math.max(block.final, blockOf(blockOf(ancestor).claim).height);
     return;
   }
 }
@@ -97,12 +100,12 @@ export function noteFinal(number: u32): void {
   count.mostLag = Math.max(count.mostLag, lag);
   // Record the newly final blocks, from the highest down to the first height that already has a final block (is not 0).
   // If that is a different block, two forks are final.
-  for (let each = ancestorAt(number, block.final); each != 0; each = blockOf(each).parent) {
-    const heightIndex = blockOf(each).height - 1;
+  for (let ancestor = ancestorAt(number, block.final); ancestor != 0; ancestor = blockOf(ancestor).parent) {
+    const heightIndex = blockOf(ancestor).height - 1;
     if (world.finalBlocks[heightIndex] != 0) {
-      if (world.finalBlocks[heightIndex] != each) noteBroken(c, TWO_FINAL_BLOCKS, nodeOf(block.producer));
+      if (world.finalBlocks[heightIndex] != ancestor) noteBroken(c, TWO_FINAL_BLOCKS, nodeOf(block.producer));
       return;
     }
-    world.finalBlocks[heightIndex] = each;
+    world.finalBlocks[heightIndex] = ancestor;
   }
 }

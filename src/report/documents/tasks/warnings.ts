@@ -27,8 +27,8 @@ interface Side extends TaskFacts {
 /** All the sides on which one task was timed. The last one supplies its times. In the gate, that is the head. */
 type SidesOfTask = readonly Side[];
 
-/** @param hasSides whether base and head are different builds */
-export function taskWarnings(rows: readonly TimingRow[], hasSides = true): string[] {
+/** @param sidesDiffer whether base and head are different builds */
+export function taskWarnings(rows: readonly TimingRow[], sidesDiffer = true): string[] {
   const sides = rows.flatMap(sidesOf);
   const byTask = [...Map.groupBy(sides, (side) => `${side.file} ${nameOf(side)}`).values()];
   const lastSides = byTask.map((sidesOfTask) => sidesOfTask.at(-1)!);
@@ -38,7 +38,7 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
     return withNames(names, line);
   };
   return [
-    ...groupedFlawWarnings(rows, hasSides),
+    ...groupedFlawWarnings(rows, sidesDiffer),
     // `isEmpty` means that a call is about as fast as a call to an empty function.
     ...warnIfAnySide(
       ({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone === true,
@@ -73,10 +73,10 @@ function sidesOf(row: TimingRow): Side[] {
 }
 
 /** The warnings for benchmarks that do not measure what they claim to. Those with the same warning share a line. */
-function groupedFlawWarnings(rows: readonly TimingRow[], hasSides: boolean): string[] {
+function groupedFlawWarnings(rows: readonly TimingRow[], sidesDiffer: boolean): string[] {
   // A warning may read "cause: details", and the details vary between rows. Keep one warning per name and cause.
   const distinct = new Map<string, { name: string; line: string }>();
-  for (const [name, line] of rows.flatMap((row) => flawWarnings(row, hasSides))) {
+  for (const [name, line] of rows.flatMap((row) => flawWarnings(row, sidesDiffer))) {
     const [cause] = line.split(":");
     distinct.set(`${name} ${cause}`, { name, line });
   }
@@ -97,9 +97,12 @@ function tooFastWarning(side: Side): string[] {
 /** A task that returns nothing is suspect up to this multiple of the minimum plausible time for its steps. */
 const VOID_TASK_MARGIN = 2;
 
+/** Whether a task returns nothing, and is so fast that the optimiser may have removed its work. */
 function mayHaveLostWork(side: Side): boolean {
   if (!side.returnsNothing || side.rounds.length === 0) return false;
+  // Being as fast as an empty call is suspect, unless each call is timed alone, where the clock's cost hides the work.
   if (side.isEmpty) return side.isTimedAlone !== true;
+  // Dividing the time by the margin is the same as multiplying the minimum by it.
   return isTooFast(side, median(side.rounds.flat()) / VOID_TASK_MARGIN);
 }
 
