@@ -2,6 +2,8 @@
  * Copies the user's installed packages (node_modules) into the temporary folder in which a commit is built. Linking to
  * them instead would let the build write into the user's checkout. It would also make an installed package import the
  * user's version of a workspace package, and not the commit's.
+ *
+ * Throughout, `repository` is the user's checkout, `root` is the commit's, and PACKAGES is the name "node_modules".
  */
 import fs, { existsSync, realpathSync } from "node:fs";
 import { dirname, join, normalize, resolve, sep } from "node:path";
@@ -115,6 +117,8 @@ async function copyInstallations(
     const original = realpathSync(path);
     const copy = join(destination, owner, PACKAGES);
     const redirect = (target: string): string => {
+      // First move any target in the user's checkout to the destination. If it is not in a node_modules there, it is
+      // source code, which comes from the commit.
       const moved = movePath(target, [{ from: original, to: copy }, ...checkoutMoves]);
       const relativePath = below(destination, moved);
       const isSource = relativePath !== null && !relativePath.split(sep).includes(PACKAGES);

@@ -30,7 +30,7 @@ import { ALARM_IS_RAISED, PHI_IS_TRUE } from "../shared/laws.js";
 const MESSAGE_BYTES = 60;
 /** A version is generation * GENERATION + heartbeats. A node's generation starts at 1 and grows with each restart. */
 const GENERATION = 2 ** 18;
-/** Measures are sampled in steps. A series has one value per step. */
+/** A series has one sample per "measurement step", a tenth of a period. These are unrelated to steps.ts. */
 const STEPS_PER_PERIOD = 10;
 const TALLIES = ["handled", "handledBySeeds", "synBytes", "ackBytes", "ack2Bytes"] as const;
 
@@ -46,9 +46,10 @@ const model: Model = {
     // considers down, and `noticedShare` is the share of the real failures that it has noticed.
     View: { live: "f64", unreachable: "f64", noticedShare: "f64", downSubjects: "u32" },
   },
+  // The flag "scratch" after a type leaves that member out of the digest of the final state.
   node: {
     checked: "u16 scratch", // when the node last checked phi
-    stood: "u16 scratch", // when it last noticed that it had been paused itself
+    stood: "u16 scratch", // when a check last showed that the node itself had stood still (been paused)
   },
   shard: {
     reach: "u32[2] scratch", // a cache for counting the nodes that an outage has made unreachable
@@ -70,21 +71,23 @@ const model: Model = {
 };
 
 /**
- * Steps from the first heartbeat of node 0's last generation until every node knows that generation.
- * @param version per step, the version of node 0 itself
- * @param known per step, the oldest version of node 0 at any other node
+ * Measurement steps from the first heartbeat of node 0's last generation until every node knows that generation.
+ * @param ownVersions per step, the version of node 0 itself
+ * @param knownVersions per step, the oldest version of node 0 at any other node
  */
-export function restartKnown(version: Values, known: Values): number | null {
+export function restartKnown(ownVersions: Values, knownVersions: Values): number | null {
   const generation = (value = 0): number => Math.floor(value / GENERATION);
-  const newest = version.reduce((most, value) => Math.max(most, generation(value)), 0);
-  const start = version.findIndex((value) => generation(value) === newest);
-  const end = known.findIndex((value, step) => step >= start && generation(value) === newest);
+  const newest = ownVersions.reduce((most, value) => Math.max(most, generation(value)), 0);
+  const restartStep = ownVersions.findIndex((value) => generation(value) === newest);
+  const knownStep = knownVersions.findIndex(
+    (value, step) => step >= restartStep && generation(value) === newest,
+  );
   const hasRestarted = newest >= 2;
-  return hasRestarted && end >= 0 ? end - start : null;
+  return hasRestarted && knownStep >= 0 ? knownStep - restartStep : null;
 }
 
 /**
- * Steps from the last return of node 0 until nobody believes it to be down any more. For each step, `firstIsDown` is 1
+ * Measurement steps from the last return of node 0 until nobody believes it to be down. Per step, `firstIsDown` is 1
  * while node 0 is down, and `firstBelievers` is the number of nodes that believe so.
  */
 export function restartUp({ firstIsDown = [], firstBelievers = [] }: Series): number | null {
@@ -119,6 +122,8 @@ const counters = new Counters({
   }),
 });
 
+// `needs: "return"` marks a measure that has a value only if a node comes back. `from` is the key of its raw value,
+// in which "Steps" says that the time is counted in measurement steps.
 const measures = counters.measures({
   agreement: counters.overTrial(
     (series) => agreement(series.firstVersion, series.firstKnownByAll),
@@ -192,8 +197,9 @@ export default defineProtocol({
     stateBytes: whole("size of an endpoint's full state", [600, 1, 65_536], "bytes"),
   },
   clocks: ["event"],
-  roundTicks: 3,
+  roundTicks: 3, // one for each of SYN, ACK and ACK2
   overTcp: true,
+  // A period without messages does not end the trial.
   rests: () => true,
   endless: true,
   length: detectorLength,

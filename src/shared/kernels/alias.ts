@@ -9,6 +9,7 @@
  *     column 1: full                       always item 1
  *
  * Names that end in `At` are byte addresses. `>>> 2` turns one into an index of `u32`, and `>>> 3` of `f64`.
+ * `weights`, `table` and `list` are such indexes, of an array's first entry: item i weighs `f64[weights + i]`.
  * A processor cannot predict the choices here, so the code selects without a branch: `a ^ ((a ^ b) & mask)` is a if the
  * mask is 0, and b if it is -1.
  * TypeScript version of assembly/kernels/alias.ts, with identical floating-point operations.
@@ -31,12 +32,12 @@ export function aliasBuild(
   count: number,
   scratchAt: number,
 ): void {
-  const values = f64;
-  const words = u32;
+  const f64s = f64;
+  const u32s = u32;
   const weights = weightsAt >>> 3;
   const table = tableAt >>> 2;
   let total = 0;
-  for (let i = weights; i < weights + count; i++) total += values[i]!;
+  for (let i = weights; i < weights + count; i++) total += f64s[i]!;
   const columnsPerWeight = count / total;
   // The scratch list holds item numbers:  | light items, read forwards -> | <- heavy items, read backwards |
   const list = scratchAt >>> 2;
@@ -48,9 +49,9 @@ export function aliasBuild(
     for (let i = 0; i < count; i++) setColumn(table, i, FULL_COLUMN, i);
     return;
   }
-  let heavy = words[heavyIndex]!;
+  let heavy = u32s[heavyIndex]!;
   // The part of the heavy item that is not in a column yet, as a number of columns.
-  let heavyLeft = values[weights + heavy]! * columnsPerWeight;
+  let heavyLeft = f64s[weights + heavy]! * columnsPerWeight;
   while (lightIndex < lightsEnd && heavyIndex > lightsEnd) {
     // Each pass completes one column, in one of two ways:
     // - Usually, the next light item comes in. It gets its column, and the current heavy item is the alias.
@@ -58,15 +59,16 @@ export function aliasBuild(
     //   The spent item gets its own column, and its replacement is the alias.
     const isHeavySpent = +(heavyLeft < 1);
     const spentMask = -isHeavySpent;
-    const light = words[lightIndex]!;
-    const nextHeavy = words[heavyIndex - 1]!;
-    const incoming = light ^ ((light ^ nextHeavy) & spentMask);
-    const incomingSize = values[weights + incoming]! * columnsPerWeight;
-    const column = light ^ ((light ^ heavy) & spentMask);
+    const light = u32s[lightIndex]!;
+    const nextHeavy = u32s[heavyIndex - 1]!;
+    const incoming = light ^ ((light ^ nextHeavy) & spentMask); // spent ? nextHeavy : light
+    const incomingSize = f64s[weights + incoming]! * columnsPerWeight;
+    const column = light ^ ((light ^ heavy) & spentMask); // spent ? heavy : light
     const heavyThreshold = thresholdOf(heavyLeft);
     const lightThreshold = thresholdOf(incomingSize);
+    // spent ? heavyThreshold : lightThreshold
     const threshold = lightThreshold ^ ((lightThreshold ^ heavyThreshold) & spentMask);
-    heavy ^= (heavy ^ nextHeavy) & spentMask;
+    heavy ^= (heavy ^ nextHeavy) & spentMask; // spent ? nextHeavy : heavy
     setColumn(table, column, threshold, heavy);
     // In both cases, the incoming item adds its size to what is left, and one column is used up.
     heavyLeft += incomingSize - 1;
@@ -76,13 +78,13 @@ export function aliasBuild(
   // At most one of these loops runs. Remaining light items are topped up from the last heavy item, and each remaining
   // heavy item from the next one.
   for (; lightIndex < lightsEnd; lightIndex++) {
-    const light = words[lightIndex]!;
-    setColumn(table, light, thresholdOf(values[weights + light]! * columnsPerWeight), heavy);
+    const light = u32s[lightIndex]!;
+    setColumn(table, light, thresholdOf(f64s[weights + light]! * columnsPerWeight), heavy);
   }
   for (; heavyIndex > lightsEnd; heavyIndex--) {
-    const nextHeavy = words[heavyIndex - 1]!;
+    const nextHeavy = u32s[heavyIndex - 1]!;
     setColumn(table, heavy, heavyLeft < 1 ? thresholdOf(heavyLeft) : FULL_COLUMN, nextHeavy);
-    heavyLeft += values[weights + nextHeavy]! * columnsPerWeight - 1;
+    heavyLeft += f64s[weights + nextHeavy]! * columnsPerWeight - 1;
     heavy = nextHeavy;
   }
   // The last heavy item fills a whole column, except for rounding errors.
@@ -101,14 +103,14 @@ function thresholdOf(part: number): number {
  * @returns the number of light items
  */
 function partition(weights: number, columnsPerWeight: number, count: number, list: number): number {
-  const values = f64;
-  const words = u32;
+  const f64s = f64;
+  const u32s = u32;
   let front = list;
   let back = list + count - 1;
   for (let i = 0; i < count; i++) {
-    const isLight = +(values[weights + i]! * columnsPerWeight < 1);
-    words[front] = i;
-    words[back] = i;
+    const isLight = +(f64s[weights + i]! * columnsPerWeight < 1);
+    u32s[front] = i;
+    u32s[back] = i;
     front += isLight;
     back += isLight - 1;
   }

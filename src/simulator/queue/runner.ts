@@ -53,14 +53,14 @@ export async function serveQueue(database: QueueDatabase, options: RunnerOptions
   const stop = new AbortController();
   const slotOptions = { ...options, signal: AbortSignal.any([signal, stop.signal]) };
   const serveSlot = async (): Promise<void> => {
-    const executor = new JobExecutor(database);
+    const jobExecutor = new JobExecutor(database);
     try {
-      await runJobs(claims, executor, slotOptions);
+      await runJobs(claims, jobExecutor, slotOptions);
     } catch (error) {
       stop.abort();
       if (!signal.aborted) throw error;
     } finally {
-      await executor.close();
+      await jobExecutor.close();
     }
   };
   try {
@@ -73,7 +73,7 @@ export async function serveQueue(database: QueueDatabase, options: RunnerOptions
 /** The loop of one slot: claims a job, runs it, and stores its outcome. */
 async function runJobs(
   claims: Claims,
-  executor: JobExecutor,
+  jobExecutor: JobExecutor,
   { untilEmpty, signal, onEnd }: RunnerOptions,
 ): Promise<void> {
   while (!signal.aborted) {
@@ -84,7 +84,7 @@ async function runJobs(
       await delay(IDLE_MS, undefined, { signal }).catch(() => undefined);
       continue;
     }
-    const outcome = await executor.run(claim, signal);
+    const outcome = await jobExecutor.run(claim, signal);
     const wasAborted = outcome === undefined;
     if (wasAborted) await claims.giveBack(claim);
     else {
@@ -197,7 +197,7 @@ class JobExecutor {
     const key = JSON.stringify([program, mixed]);
     let protocol = this.#programs.get(key);
     if (protocol === undefined) {
-      // Some nodes may run other programs. As in --mix, each is a file followed by which nodes run it, and when.
+      // Some nodes may run other programs. As in --mix, `when` follows the file: "old.wasm:30%" or "new.wasm@60s".
       const mix: string[] = [];
       for (const { id, when } of mixed) mix.push(`${await this.#fileOf(id)}${when}`);
       protocol = (await loadProgram(await this.#fileOf(program), mix)).id;

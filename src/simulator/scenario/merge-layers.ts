@@ -53,11 +53,12 @@ export function mergeLayers(given: readonly SettingsLayer[]): Merged {
   // A real system may compute further parameters from a configuration key. Only the raw layers still have the keys.
   const addImpliedParameters = protocol && impliedParameters(rawLayers, protocol);
   // A setting may be too large for the number of nodes. It is scaled down if a later layer has set that number.
-  const mayScaleDown = looseFields(layers);
+  const mayScaleDownField = looseFields(layers);
+  // The faults of a built-in scenario are also moved to nodes that exist. A user's faults are not.
   const isBuiltinScenario = given.some(({ isShipped }) => isShipped === true);
   const completeVariant = (variant: PlainSettings): PlainSettings => {
     const withImplied = addImpliedParameters?.(variant) ?? variant;
-    return fitToCluster(withImplied, mayScaleDown, isBuiltinScenario);
+    return fitToCluster(withImplied, mayScaleDownField, isBuiltinScenario);
   };
   return { settings, completeVariant, origin: originOf(layers) };
 }

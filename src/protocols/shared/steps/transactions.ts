@@ -10,6 +10,9 @@
  * `Items` is a set of transactions, and `link.known` is the set that the link's peer is known to have. A set has a
  * fixed number of slots, so old transactions are "retired" to make room. Each message carries the number retired so
  * far, which lets its receiver drop those that were retired while it was in flight.
+ *
+ * `claim(node, items, set)` removes from `items` those that the node has, has requested (`node.asked`) or has in `set`.
+ * It adds the remaining ones to `set`, and returns their number.
  */
 import {
   bornBefore, bornNow, giveBirth, isHostile, keepRunning, leaveUnanswered, measureItems, retiredItems, startItems, takeItems, toMs,
@@ -35,9 +38,8 @@ export function sendInv(node: Node, link: Link, items: Items): void {
   shard.firstInvMs = Math.min(shard.firstInvMs, toMs(c, now));
 }
 /**
- * Requests the announced transactions, at once or when the `due` timer fires.
- * `claim(node, items, set)` removes from `items` those that the node has, has requested (`node.asked`) or has in `set`.
- * It adds the remaining ones to `set`, and returns their number.
+ * Requests the announced transactions, at once if the node dialled the peer. Otherwise it adds them to `node.waiting`,
+ * and sets the timer `due` to request them after `wait` ticks.
  */
 export function onInv(node: Node, m: Inv): void {
   countIds(node, m.items.count());
@@ -66,6 +68,7 @@ function idBytes(count: u32): u32 {
 export function onGetdata(node: Node, m: Getdata): void {
   if (m.isOwn) {
     cancelRequest(node, m.link as Link | null, m.items);
+    // Try the dialled links first, and then the callers.
     requestAmong(node, 0, node.dialled.length, m.items);
     requestAmong(node, node.dialled.length, node.callers.length, m.items);
     return;
@@ -74,12 +77,12 @@ export function onGetdata(node: Node, m: Getdata): void {
   if (isHostile(c, node, settings.hostile)) withhold(node, m);
   else sendTransactions(node, m.link, m.items);
 }
-/** Requests the items from peers that announced them. It tries the `count` links from index `first`, in rotation. */
-function requestAmong(node: Node, first: u32, count: u32, items: Items): void {
-  if (count == 0) return;
-  const start = node.drawBelow(RETRY_STREAM, count);
-  for (let step = 0; step < count; step++) {
-    const link = node.links[first + ((start + step) % count)];
+/** Requests the items from peers that announced them. It goes round a range of links, from a random start. */
+function requestAmong(node: Node, firstLink: u32, linkCount: u32, items: Items): void {
+  if (linkCount == 0) return;
+  const start = node.drawBelow(RETRY_STREAM, linkCount);
+  for (let step = 0; step < linkCount; step++) {
+    const link = node.links[firstLink + ((start + step) % linkCount)];
     scratch.items.copy(items);
     scratch.items.keepOnly(link.known);
     requestMissing(node, link, scratch.items);
@@ -107,11 +110,12 @@ export function onTx(node: Node, m: Tx): void {
 export function onChecked(node: Node, m: Checked): void {
   accept(node, m.items);
 }
-/** Adds validated transactions to those that the node has. If any is new, it starts the clocks that announce them. */
+/** Stores validated transactions. If `takeItems` counts any new ones, it starts the clocks that announce them. */
 function accept(node: Node, items: Items): void {
   if (takeItems(c, node, items) != 0) runClocks(node);
 }
 
+/** Sets up the slots of the transaction sets, and counts the shard's links and its nodes that have inbound peers. */
 export function startTransactions(): void {
   startItems(c, FIRST_CREATION_TICK);
   for (const node of shard.nodes) {

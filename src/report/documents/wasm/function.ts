@@ -149,13 +149,13 @@ function factsOf(fn: WasmFunction, points: readonly Point[]): Fact[] {
   const name = fn.why ? "WASM speed-up as written" : "WASM speed-up";
   const whyFindings = whyFacts(fn);
   const facts = [ratioFact(name, tsOverWasm, `at ${sizeText(bytes, fn.unit)}`), ...whyFindings];
-  // The fact on the sizes at which WASM cannot win comes last, but the port's fact must leave room for it.
-  const cannotWin = boundFacts(points, fn);
-  const hasRoom = facts.length + cannotWin.length < FACTS_MAX;
-  if (fn.plain && hasRoom) facts.push(ratioFact(PORT_FACT_NAME, fn.plain));
+  // At most one fact, on the sizes at which WASM cannot win. It is shown last, and has priority over the port's fact.
+  const cannotWinFacts = boundFacts(points, fn);
+  const hasRoomForPort = facts.length + cannotWinFacts.length < FACTS_MAX;
+  if (fn.plain && hasRoomForPort) facts.push(ratioFact(PORT_FACT_NAME, fn.plain));
   // Without findings from --why, say from which size the faster side wins.
   if (whyFindings.length === 0) facts.push(...rangeFacts(points, fn.unit));
-  return [...facts, ...cannotWin];
+  return [...facts, ...cannotWinFacts];
 }
 
 /** @param recordNumber goes into the sections' ids and titles. It is null if the page has only one record. */
@@ -215,6 +215,7 @@ function sizesTable(record: WasmRecord): Table {
     ["Computing", ({ shares }) => percent(shares?.computing), "figure", "compute"],
     ["Copying", ({ shares }) => percent(shares?.copying), "figure", "copy"],
     ["Calling", ({ shares }) => percent(shares?.calling), "figure", "call"],
+    // `boundOf` is the speed-up if computing took no time, so that only copying and calling remained.
     ["Best possible ratio", (row) => ratioText(boundOf(row.point?.tsOverWasm.ratio, row))],
   ]);
 }
@@ -237,15 +238,15 @@ function ratesTable(record: WasmRecord): Table | undefined {
 }
 
 function startsTable({ function: fn }: WasmRecord): Table {
-  const at = `at ${sizeText(fn!.firstCallSize ?? fn!.sizes[0]?.size ?? 0, fn!.unit)}`;
+  const atSizeText = `at ${sizeText(fn!.firstCallSize ?? fn!.sizes[0]?.size ?? 0, fn!.unit)}`;
   return tableOf("Start-up time: median over fresh processes", fn!.starts.toReversed(), [
     ["Side", ({ arm: backend }) => BACKEND_LOOKS[backend].label, "text", "start"],
     ["Load", ({ load }) => timeText(load?.median), "figure", "load"],
     [
-      `First call ${at}`,
+      `First call ${atSizeText}`,
       ({ firstCall }) => timeText(firstCall.median),
       "figure",
-      `first call ${at}`,
+      `first call ${atSizeText}`,
     ],
   ]);
 }
@@ -253,15 +254,15 @@ function startsTable({ function: fn }: WasmRecord): Table {
 function spaceTable({ function: fn, size: moduleSizes }: WasmRecord): Table {
   const { memory, sizes } = fn!;
   const largest = sizes.at(-1);
-  const at = `at size ${formatCount(largest?.size ?? 0)}`;
+  const atSizeText = `at size ${formatCount(largest?.size ?? 0)}`;
   const rows = [
     ["module", moduleSizes?.module.rawBytes],
     ["module with brotli", moduleSizes?.module.brotliBytes],
     [`module ${moduleSizes?.against?.file}`, moduleSizes?.against?.rawBytes],
     ["linear memory at the start", memory?.startBytes],
     ["linear memory after all sizes", memory?.endBytes],
-    [`JavaScript heap per TypeScript call ${at}`, largest?.allocated?.ts],
-    [`JavaScript heap per WASM call ${at}`, largest?.allocated?.wasm],
+    [`JavaScript heap per TypeScript call ${atSizeText}`, largest?.allocated?.ts],
+    [`JavaScript heap per WASM call ${atSizeText}`, largest?.allocated?.wasm],
   ] as const;
   const known = rows.filter(([, bytes]) => bytes !== undefined);
   return tableOf("Module size and memory use", known, [

@@ -1,7 +1,12 @@
 /**
  * The frame (scopes, variables and errors) in which a protocol's steps are lowered to portable code (see lower.ts),
  * and the rules for type compatibility and conversion. Types are strings, and a trailing `?` marks a nullable type.
- * "Checked steps" are steps that are lowered with the runtime checks of checks.ts.
+ * "Checked steps" are steps that are lowered with the runtime checks of checks.ts. This file adds some of those checks,
+ * and records what lowering learns about the variables that have no declared type.
+ *
+ * A `Value` is a lowered expression: its `code`, its `type`, and whether it has side effects (`acts`). An integer that
+ * may not fit its type has two forms. For u32s a = 1 and b = 2, the `code` of `a - b` computes the low 32 bits,
+ * 0xffffffff, and its `exact` code computes -1 as an f64.
  */
 import { NONE, withoutNull, type Shape, type Vocabulary } from "../vocabulary/shapes.js";
 import { forTypes } from "./advice.js";
@@ -92,8 +97,8 @@ export function learn({ guesses }: Frame, guess: Guess, changes: Partial<Guess>)
 }
 
 /**
- * Records that `code` will be emitted, so that the variables whose exact value it reads must keep more than their low
- * 32 bits. Such a read appears in the code as the placeholder `§id§`, where `id` identifies the variable's guess.
+ * Marks the variables whose `exact` form `code` reads, so that they keep more than their low 32 bits. Call it for code
+ * that will be emitted. Such a read appears as the placeholder `§id§`, where `id` identifies the variable's guess.
  */
 export function demand(frame: Frame, code: string): void {
   for (const [, id] of code.matchAll(/\u00a7(\d+)\u00a7/g))
@@ -169,7 +174,7 @@ export function isChanged({ changed }: Frame, node: Ast): boolean {
   return part !== undefined;
 }
 
-/** In checked steps: checks the value before the dot or the bracket of `access`. */
+/** In checked steps, adds runtime checks to the "owner" of an access: the `a` in `a.b` or `a[i]`. */
 export function checkedOwner(frame: Frame, access: Ast, given: Value): Value {
   if (!frame.checksIndexes) return given;
   const { local, type } = given;
@@ -215,8 +220,8 @@ export function checkNullTest({ file }: Frame, node: Ast, { type, isEntry, local
 }
 
 /**
- * Code for an integer that is stored as a u32. Checked steps warn if it is negative, as `a - b` may be.
- * An integer that may not fit its type has two forms: `code` computes 32 bits, and `exact` the full value as an f64.
+ * Code for an integer that is stored as a u32. That is its plain `code`, unless the steps are checked and the integer
+ * may be negative, as `a - b` may be. Then the code also computes the `exact` value, and warns if that is negative.
  */
 function unsignedCode(frame: Frame, node: Ast, value: Value): string {
   const { code, exact, acts } = value;
@@ -226,14 +231,15 @@ function unsignedCode(frame: Frame, node: Ast, value: Value): string {
   // Only checked steps emit `exact`, but unchecked steps demand it too, so that both infer the same variable types.
   demand(frame, exact);
   if (!frame.checksIndexes) return code;
-  const checkedExact = withWarning(frame, node, "unsigned", exact);
+
+  const exactWithWarning = withWarning(frame, node, "unsigned", exact);
   const hasSideEffects = acts === true;
-  if (!hasSideEffects) return `(${checkedExact}, ${code})`;
+  if (!hasSideEffects) return `(${exactWithWarning}, ${code})`;
   // Side effects must run only once, so the u32 is computed from the f64 that the check returns: `$floor_f64` clamps
   // it to the u32 range, and `word$` takes its low 32 bits. Beyond 2^53 an f64 loses those bits, so no check is made.
-  if (value.isClamped === true) return `$floor_f64(${checkedExact})`;
+  if (value.isClamped === true) return `$floor_f64(${exactWithWarning})`;
   const isExactInF64 = isWithin(rangeOf(value), [-(2 ** 53), 2 ** 53]);
-  return isExactInF64 ? `word$(${checkedExact})` : code;
+  return isExactInF64 ? `word$(${exactWithWarning})` : code;
 }
 
 /** Code that converts a value to the type `wanted`. */
