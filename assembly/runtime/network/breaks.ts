@@ -40,7 +40,7 @@ export function leaveInRound(c: u32, from: u32, to: u32, latency: u32): u32 {
   const cutTicks = longestCut(c, from, to, getU32(c, TICK));
   if (cutTicks == 0) return latency;
   const breaks = cutTicks >= getU32(c, BREAK_TICKS);
-  // Either the sender learns of the break in one tick, or the message is held.
+  // LEAVING_BREAK = 1 means that the sender learns of the break in one tick. LEAVING_HELD = 1 means "held".
   setU32(c, breaks ? LEAVING_BREAK : LEAVING_HELD, 1);
   return breaks ? DROPPED : latency;
 }
@@ -54,8 +54,10 @@ export function leaveInRound(c: u32, from: u32, to: u32, latency: u32): u32 {
 export function abandon(c: u32, from: u32, to: u32, latency: u32): u32 {
   const ticks = getU32(c, LEAVING_BREAK);
   const now = getU32(c, TICK);
+  // Lost at once: the message is not held, and LEAVING_BREAK stays set, so that the break is reported.
   setU32(c, LEAVING_HELD, 0);
   if (getU32(c, CHECKS_HELD) == 0 || !beginsWithin(c, from, to, now + 1, now + ticks)) return DROPPED;
+  // Lost later: no break is reported now, and the message is marked to be lost when it leaves the wheel.
   setU32(c, LEAVING_BREAK, 0);
   setU32(c, LEAVING_HELD, ABANDONED);
   return ticks > latency ? ticks : latency;
@@ -63,7 +65,7 @@ export function abandon(c: u32, from: u32, to: u32, latency: u32): u32 {
 
 /** Drops a message because the sender's queue is full. A program sees this like a lost datagram. */
 export function refuse(c: u32): u32 {
-  // A protocol, but not a program, is told of a break after one tick.
+  // The two kinds differ for a protocol, which is told of a break after one tick. A program is not told.
   if (getU32(c, BREAK_KIND) != getU32(c, RETURN_KIND)) setU32(c, LEAVING_BREAK, 1);
   return DROPPED;
 }
@@ -116,12 +118,14 @@ export function ticksUntilBreak(c: u32, m: u32): u32 {
   const timeoutTicks = getU32(c, BREAK_TICKS);
   const untilTimeout = timeoutTicks > messageDelay(m) ? timeoutTicks - messageDelay(m) : 0;
   const untilRestart = ticksDown(c, messageTo(m));
-  // No news can reach another shard faster than this. A reset takes just this long, and a timeout that would come
-  // sooner is reported as a reset too.
+  // No news can reach another shard faster than `shortestDelay`, and a reset takes just that long. So the result is:
+  // - a reset, if the receiver restarts at least `shortestDelay` before the timeout
+  // - otherwise the timeout, if it is at least `shortestDelay` away
+  // - otherwise a reset after all, because the timeout cannot be reported in time
   const shortestDelay: u32 = getU32(c, STRETCH_TICKS);
-  const untilReset = (untilRestart < untilTimeout ? untilRestart : untilTimeout) + shortestDelay;
-  const timesOut: bool = untilReset > untilTimeout && untilTimeout >= shortestDelay;
-  return timesOut ? untilTimeout : markAsReset(c, m, untilReset);
+  const ticksIfReset = (untilRestart < untilTimeout ? untilRestart : untilTimeout) + shortestDelay;
+  const timesOut: bool = ticksIfReset > untilTimeout && untilTimeout >= shortestDelay;
+  return timesOut ? untilTimeout : markAsReset(c, m, ticksIfReset);
 }
 
 /**

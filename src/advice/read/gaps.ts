@@ -1,6 +1,7 @@
 /**
- * Decides whether a gap in the input may hide a key. A gap is something that could not be read. Its `name` is the text
- * that refers to it, and its `kind` is one of:
+ * Decides whether a gap in an operator's configuration of a system, such as Redis, may hide a key (a setting).
+ * A "server" is a process of that system. A gap is something that could not be read. Its `name` is the piece of the
+ * input that refers to it, with its position (`file`, `line`) and its characters (`plain`). Its `kind` is one of:
  * - "config", "mounted", "include": a configuration file that a command names, a container mounts or Redis includes;
  * - "variables", "script": an env file or a shell script;
  * - "object": a Kubernetes ConfigMap or Secret;
@@ -73,7 +74,7 @@ export function checkGaps(reading: Reading, context: Context, needsVariables: bo
   if (first === undefined) return;
   const problem = first.failure?.message ?? PROBLEMS[first.kind];
   const ignore = ignoreFlagFor(first, unresolved);
-  // `ASK` tells the user how to get the configuration from a running server.
+  // `failure` makes an error with the gap's position. `ASK` says how to get the configuration from a running server.
   throw first.name.failure(
     `${problem}. If it sets no key, add ${ignore}. Otherwise ${ASK[context.family]}`,
   );
@@ -83,6 +84,7 @@ export function checkGaps(reading: Reading, context: Context, needsVariables: bo
 function ignoreFlagFor({ kind, name }: Gap, unresolved: readonly Gap[]): string {
   if (kind !== "lines") {
     // With a column, --ignore skips only this reference, and the other keys of its line are still read.
+    // `lineHead` is the text before it on that line.
     const column = name.lineHead.length + 1;
     return `${ignoreText(name)}:${column}`;
   }
@@ -152,25 +154,27 @@ class GapJudge {
   #verdictOnMissingConfig(gap: Gap): Verdict {
     const { kind, member: containerId } = gap;
     const path = pathOf(gap);
+    // An "emptyDir" volume starts empty. An "objects" volume holds ConfigMaps or Secrets.
     const mount = this.#knownMounts.get(mountKey(containerId, path));
     if (mount === "emptyDir") return dismissWithNote(EMPTY_DIR);
     if (mount === "objects") return { maySetKey: false };
     if (this.#foundElsewhere.keys.has(path)) return dismissWithNote(FOUND_ELSEWHERE);
+    // The id 0 stands for no container.
     const isInContainer = containerId !== 0;
     const isEmptyInImage = kind === "config" && isInContainer && EMPTY_IN_IMAGE.test(path);
     return { maySetKey: !isEmptyInImage };
   }
 
-  /** Whether a placeholder without a value reaches a server. */
+  /** Whether a placeholder reaches a server, and has neither a definition nor a default (`variables.knows`). */
   #mayHoldKeys(gap: Gap): boolean {
     const { servers, variables } = this.#context;
     const { file, plain: placeholder } = gap.name;
     // For systemd, a variable that is not set is empty. But a missing env file could set it.
-    const isEmpty =
+    const expandsToNothing =
       this.#systemdFiles.has(file) && placeholder.startsWith("$") && !this.#lacksEnvFile;
     // Lines reach a server if their file mentions the system, and words do if their command starts a server.
     const reachesServer =
-      gap.kind === "lines" ? servers.isNamedIn(file) : servers.starts(gap) && !isEmpty;
+      gap.kind === "lines" ? servers.isNamedIn(file) : servers.starts(gap) && !expandsToNothing;
     return reachesServer && !variables.knows(gap.name, gap);
   }
 
@@ -190,6 +194,7 @@ class GapJudge {
     if (isConfigGap(gap)) return servers.owns(gap);
     // Variables count unless their container or systemd service is known to run another program.
     const { file } = gap.name;
+    // A service that does not mention the system counts as another program, unless the input has no key of the system.
     const isOtherService =
       this.#systemdFiles.has(file) && !servers.isNamedIn(file) && this.#systemEntries.length > 0;
     return !servers.isForeign(gap) && !isOtherService;

@@ -25,12 +25,14 @@ export function readConfiguration(
     if (typeof input === "string") reading.readPath(input);
     else reading.readText(input.name, input.text);
   }
+  // Read each container's start command only now, because a later file may replace it.
   reading.readStarts();
   const isBroken = reading.gaps.some(({ kind }) => kind === "syntax");
   // A parse failure may mean that the file belongs to an unsupported system.
   const other = isBroken && options.system === undefined ? otherSystem(reading.files) : undefined;
   if (other !== undefined) throw other.failure;
   checkSyntax(reading, (options.set ?? []).length > 0);
+  // Load nearby files that the input mentions, such as a template, so that they are searched for keys too.
   loadMentioned(reading);
   return configurationOf(reading, options);
 }

@@ -35,7 +35,7 @@ const OUTPUT_BYTES_MAX = 2 ** 28;
 const CRASH = { withDetector: "1@20s", withoutDetector: "1@10s..15s" } as const;
 const LOSS = ["--loss", "0.01"];
 const LATENCY = ["--latency", "uniform:5:50"];
-/** The cost measures to compare. `workPerNode` counts the blocks of code that a node executes. */
+/** The cost measures to compare without a workload. `workPerNode` counts the blocks of code that a node executes. */
 const COSTS = [
   "messagesPerNode",
   "bytesPerNode",
@@ -43,6 +43,7 @@ const COSTS = [
   "writesPerNode",
   "workPerNode",
 ];
+/** With a workload, these and `workPerNode` are compared instead. */
 const WORKLOAD_COSTS = ["messagesPerOperation", "bytesPerOperation"];
 /** The exit code of a run whose workload check can neither pass nor fail the history. */
 const EXIT_UNDECIDED = 3;
@@ -102,7 +103,7 @@ export interface ClusterPlan {
  */
 type Run = (side: keyof Roots, flags: readonly string[]) => Promise<RunRecord>;
 
-/** One row for each measure; one row in all when a side lacks the file or fails. */
+/** Returns a row for each measure. If a side lacks the file or fails, it returns a single row that says so. */
 export async function clusterRows(roots: Roots, plan: ClusterPlan): Promise<readonly TimingRow[]> {
   const sideWithoutFile = (["head", "base"] as const).find(
     (side) => !existsSync(join(roots[side], plan.file)),
@@ -113,6 +114,7 @@ export async function clusterRows(roots: Roots, plan: ClusterPlan): Promise<read
   const run: Run = (side, flags) => runFile(roots[side], plan, [...flags, "--out", out]);
   // If only the base lacks the file, the head still runs, so that its failures are reported.
   const hasBase = sideWithoutFile !== "base";
+  // An abort makes `compareSides` throw. The rows of its last finished stage are then still the result.
   let rowsIfAborted = [outOfBudgetRow(plan)];
   try {
     return await compareSides(run, plan, hasBase, (rows) => {
@@ -276,7 +278,10 @@ function rowsOf({ base, head }: Record<keyof Roots, RunRecord[]>, plan: ClusterP
       return { ...emptyClusterRow(plan, "missing-head", "only the base has it"), ...fields };
     if (baseValues.includes(undefined))
       return { ...emptyClusterRow(plan, "missing-base", "only the head has it"), ...fields };
-    const pairs = baseValues.map((value, seed): Pair => [value ?? null, headValues[seed] ?? null]);
+    const pairs = baseValues.map((value, trial): Pair => [
+      value ?? null,
+      headValues[trial] ?? null,
+    ]);
     const isLowerBound = lacksProbes && metric.startsWith("stableMs");
     const row = emptyClusterRow(plan, "measured", isLowerBound ? WITHOUT_PROBES : null);
     const { exact, verdict } = compareSeeds(pairs, row.verdict.floor);

@@ -14,15 +14,21 @@ export interface Crash extends Death {
 /** What a trial of programs reports in addition to the engine's counts. */
 export interface ProgramOutput extends RunnerOutput, ScriptOutput, WatchedWork, FaultsOutput {
   readonly crashes: readonly Crash[];
-  /** The settings that nodes asked for with `setting`, with their defaults. */
+  /** The default of each setting that a node read by calling `setting(name, default)`. */
   readonly settings: Readonly<Record<string, number>>;
   readonly log: readonly string[];
+  /** Whether any node sent bytes on a TCP stream. */
   readonly usesStreams: boolean;
-  /** When TCP delivers the bytes that it held at the end of the last fault, if any. May be after the trial's end. */
+  /**
+   * Faults can hold up bytes in TCP. This is the time at which TCP has caught up after the last fault, which may be
+   * after the trial's end. It is absent if nothing was held.
+   */
   readonly heldUntilMs?: number;
-  /** These three flags record whether any node sent a datagram, read a skewed clock, or lost data in a disk wipe. */
+  /** Whether any node sent a datagram. */
   readonly usesDatagrams?: boolean;
+  /** Whether any node read a skewed clock. */
   readonly sawSkew?: boolean;
+  /** Whether any node lost data in a disk wipe. */
   readonly lostDisk?: boolean;
   /** Only with a workload. */
   readonly clients?: ClientsOutput;

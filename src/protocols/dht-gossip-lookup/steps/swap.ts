@@ -5,6 +5,7 @@
  *     | node.members: the node's own group, if any | node.contacts: rows of `settings.contacts` other nodes |
  *     | length sizes.members                       | length sizes.places                                    |
  *
+ * Despite its name, `sizes.places` counts only the second array. `allPlaces` counts both.
  * Each place has a `heard` value: the latest tick at which its node is known to have been up, plus 1; 0 = never.
  */
 import { CONTROL, bytesOf } from "../../../../assembly/internal";
@@ -92,7 +93,7 @@ function fillEntries(node: Node, to: Node, out: Swap): void {
   for (let i = 0; i < nearSize && out.size <= settings.entries >>> 1; i++) {
     addKnownNode(node, to, out, nearStart + ((first + i) % nearSize));
   }
-  // Goes once around the whole table, and skips the near places.
+  // Goes once around the whole table, from the place `first + nearSize` on, and skips the near places.
   for (let i = nearSize; i < nearSize + allPlaces && out.size < settings.entries; i++) {
     const place = (first + i) % allPlaces;
     if (place < nearStart || place >= nearStart + nearSize) addKnownNode(node, to, out, place);
