@@ -13,6 +13,7 @@ const LOST_MAX = 50;
 const FIRST_MAX = 100;
 /** IPv4 and TCP. */
 const HEADER_BYTES = 40;
+/** At the default `pexMs` of one minute. This is the default length of a trial. */
 const PERIODS_PER_HOUR = 60;
 /**
  * To count the connected components of the swarm (`parts`), the peers of each component elect a leader: the one with
@@ -130,13 +131,13 @@ const session = {
   lost: `Node[${LOST_MAX}]`,
   slots: "Slot[connections]",
 };
-/** The part of a peer's state that is stored side by side in memory. */
+/** A peer's row: the part of its state that is stored as one record. `rows` below is the array of these records. */
 const row = {
   ...session,
   // The addresses that the peer has stored for later dials, and the backoff state of each.
   candidates: "Node[candidates]",
   retries: "Retry[candidates]",
-  // A second view of the session fields above, which start at offset 0. It lets the steps clear them with one call.
+  // `@0` places this at the start of the row, over the session fields above, so the steps can clear them in one call.
   session: "Session @0",
 };
 const model: Model<Name> = {
@@ -164,9 +165,11 @@ const model: Model<Name> = {
     rows: row,
     // A compact copy of each slot's peer, for fast searches.
     linked: "Node?[linkedCapacity]",
-    // A score for each slot. When a connection must be closed, it is the one with the highest score.
+    // A score for each slot. When a connection must be closed, it is the one with the highest score. The flag `scratch`
+    // keeps the scores out of the digest, the hash by which trials are compared.
     weakness: "u32[connections] scratch",
   },
+  // Tallies are counters that each shard keeps for itself. There is one field of them, with an f64 for each of SUMS.
   tallies: { tallies: f64s(SUMS) },
   // Temporary lists of a peer's new connections and of all its connections. A peer has at most 200.
   scratch: { gained: "Node[200]", all: "Node[200]" },
@@ -183,16 +186,19 @@ const model: Model<Name> = {
       leaderAt: "u32",
       peers: "Node[peerCapacity]",
     },
+    // It has the same members as `pex`.
     keepAlive: "pex",
   },
   // `comes` fires when the peer joins or returns.
   timers: { dialDue: {}, comes: { tick: "u32" } },
+  // These timers fire even if the peer is down or has restarted.
   whileDown: ["dialDue", "comes"],
 };
 
 const counters = new Counters({
   names: [...NOW, ...SUMS, "elapsedMs"],
   maxima: ["elapsedMs"],
+  // Records the number of leaders at each measuring step. Once the peers agree, each component ("part") has one.
   series: (at) => ({ parts: at("leaders") }),
 });
 
@@ -214,6 +220,7 @@ const connectedTime = (quantile: number, shareText: string) =>
       population: "newcomers",
       label: `time until ${shareText} of the newcomers are connected`,
       never: `fewer than ${shareText} of the newcomers get enough connections`,
+      // The text for a headline, in which # stands for the value.
       says: `${shareText} of the newcomers have enough connections after #`,
     },
   );
@@ -227,6 +234,7 @@ const declared = counters.measures({
     meaning: "newcomers that got enough connections",
     population: "newcomers",
     label: "share of connected newcomers",
+    // How a report describes a run in which this share is 100 %.
     none: "without a newcomer left out",
     says: "# of the newcomers get enough connections",
   }),
@@ -267,6 +275,7 @@ const declared = counters.measures({
     population: "peer lists",
   }),
 });
+/** The steps fill one histogram: the times that newcomers waited for enough connections. */
 const measures: Measures = { ...declared, histograms: 1 };
 
 export default defineProtocol({
@@ -278,6 +287,7 @@ export default defineProtocol({
   follows: "libtorrent 2.1",
   parameters,
   clocks: ["event"],
+  // There is no rumor to finish, so a trial lasts `length` periods, even if some pass without a message (`rests`).
   endless: true,
   length: () => PERIODS_PER_HOUR,
   rests: () => true,
@@ -303,6 +313,7 @@ export default defineProtocol({
     modelField("tallies", { digest: true }),
   ],
   measures,
+  // The engine has a size for messages with a rumor and one for the rest. Here both are a header; steps add the body.
   wireBytes: () => ({ rumor: HEADER_BYTES, control: HEADER_BYTES }),
   knows: ({ member }) => ({ connections: member("connected") }),
   outsideDomain: ({ restartMs = 0 }) =>

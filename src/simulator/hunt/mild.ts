@@ -35,8 +35,8 @@ const TRIES_MAX = 60;
 /** Threads that share one trial. */
 const WORKERS = 2;
 /**
- * How a case is checked. `compares` runs it on both backends. With `laws: "given"`, it lasts as long as its settings
- * say, and only invariants are checked, not liveness.
+ * How thoroughly a case is checked. `compares` runs it on both backends. `laws: "given"` runs it as given: it lasts as
+ * long as its settings say, and of the protocol's properties ("laws") only invariants are checked, not liveness.
  */
 const DEPTH = { compares: true, laws: "given" } as const;
 
@@ -65,13 +65,16 @@ export async function checkProtocol(
   options: CheckOptions,
 ): Promise<ChecksDone> {
   const { seed, cases } = options;
+  // Step 1: the random cases.
   const faulty = await checkCases(protocol, options);
   const pool = new WorkerPool(1);
   const runAllTrials: RunAll = (scenario) => runTrials(scenario, pool);
   const runFirstTrial = async (scenario: Scenario): Promise<FinishedTrial> =>
     (await runAllTrials({ ...scenario, trials: 1, observe: false }))[0]!;
   try {
+    // Step 2: network settings and faults.
     await checkSurroundings(protocol, seed, runFirstTrial);
+    // Step 3: advice.
     const faster = await fasterBuiltIn(protocol, runFirstTrial);
     const warnings = await metamorphicWarnings(protocol, seed, runAllTrials);
     return { cases, faulty, ...(faster && { faster }), ...(warnings.length > 0 && { warnings }) };
@@ -108,19 +111,19 @@ async function checkSurroundings(
 }
 
 /** Converts the error of a failed trial or run. Returns undefined for any other error. */
-function failedCaseOfError(error: unknown, seed: number): FailedCase | undefined {
+function failedCaseOfError(error: unknown, checkSeed: number): FailedCase | undefined {
   const trial = failedTrialOf(error);
   if (trial !== undefined) {
     const { scenario, at: violationTime } = trial;
     const settings = { ...scenario.settings, seed: trial.seed } as Settings;
     const replay = trialArguments(scenario, trial.seed, violationTime);
     const isError = violationTime === undefined;
-    return new FailedCase((error as Error).message, seed, settings, isError, replay);
+    return new FailedCase((error as Error).message, checkSeed, settings, isError, replay);
   }
   if (!(error instanceof FailedRun)) return undefined;
-  // A FailedRun has only the settings of a whole run, so it gets no replay.
+  // A FailedRun has only the settings of a whole run, so it gets no replay. It is an error unless it is a violation.
   const isViolation = error.cause instanceof BrokenLaw;
-  return new FailedCase(error.message, seed, error.settings, !isViolation);
+  return new FailedCase(error.message, checkSeed, error.settings, !isViolation);
 }
 
 /**
@@ -131,6 +134,7 @@ async function checkCases(
   protocol: Protocol,
   { seed, cases, onNotes }: CheckOptions,
 ): Promise<number> {
+  // A lane is a pool of threads that examines one case at a time: it runs the case and judges it. One lane is enough.
   const lanes = new Lanes(1, WORKERS);
   const examine = (testCase: Case) =>
     lanes.examine({ protocol: protocol.id, case: testCase, depth: DEPTH });
@@ -145,17 +149,19 @@ async function checkCases(
   let faulty = 0;
   try {
     const oneCaseAtATime = { chainLength: 1, ahead: 1 };
-    for await (const each of search({ cases, ...oneCaseAtATime, caseAt, examine })) {
-      onNotes?.(each.outcome);
-      const { environment, network } = settingsOf(each.case);
+    for await (const examined of search({ cases, ...oneCaseAtATime, caseAt, examine })) {
+      onNotes?.(examined.outcome);
+      const { environment, network } = settingsOf(examined.case);
       if (environment !== undefined || network?.lossRatio !== undefined) faulty++;
-      checkWithinLimits(each.outcome);
-      const { findings, refused } = each.outcome;
+      // Stop if hearsay could not finish the case, or the protocol cannot run it (`refused` says why).
+      checkWithinLimits(examined.outcome);
+      const { findings, refused } = examined.outcome;
       if (refused !== undefined) throw new InputError(refused);
+      // A finding is a failure, such as a violated invariant. Shrink and report the first.
       const [finding] = findings;
       if (finding === undefined) continue;
-      const simplest = await simplify({ case: each.case, finding }, examine);
-      throw failedCaseOfFinding(protocol, simplest, seed + each.index);
+      const simplest = await simplify({ case: examined.case, finding }, examine);
+      throw failedCaseOfFinding(protocol, simplest, seed + examined.index);
     }
     return faulty;
   } finally {
@@ -196,9 +202,10 @@ function failedCaseOfFinding(
 export class FailedCase extends TrialFailure {
   /** What went wrong, in words: the violated invariant, or the message of an error. */
   readonly law: string;
+  /** The --seed with which `hearsay check` repeats this failure. The seed of the trial itself is in `settings`. */
   readonly seed: number;
   readonly settings: Settings;
-  /** The settings that matter, as JSON. */
+  /** The nodes, parameters, network and environment of `settings` as JSON, for messages. Empty ones are left out. */
   readonly given: string;
   /** Whether an error ended the trial, such as an index out of bounds, rather than an invariant violation. */
   readonly isError: boolean;

@@ -117,19 +117,21 @@ function withEmptySummaries(combination: Combination): Combination {
   return { ...combination, variant: { summary: { ...run.summary, ...Object.fromEntries(empty) } } };
 }
 
-/** Rebuilds a run's scenario for old records, which store only the first. The measures' names reveal the clock. */
+/** Old records have one scenario for the whole sweep. Rebuilds the entries in which a run's scenario differs. */
 function oldScenario(
   { settings, scenario }: SweepRecord,
   { values, summary, nodes }: SweptRun,
 ): Partial<ScenarioRecord> {
-  const sweptValuesUnder = (group: string) =>
+  // For the prefix "network.", the swept field "network.lossRatio" gives { lossRatio: this run's value }.
+  const sweptValuesUnder = (prefix: string) =>
     Object.fromEntries(
       settings.flatMap(({ field }, at) =>
-        field.startsWith(group) ? [[field.slice(group.length), values[at]!]] : [],
+        field.startsWith(prefix) ? [[field.slice(prefix.length), values[at]!]] : [],
       ),
     );
+  // The run's clock is not stored, but the names of its measures reveal it.
   const names = Object.keys(summary);
-  const isEvent =
+  const hasEventClock =
     names.includes("bytesPerNodeSecond") || names.some((name) => name.startsWith("latencyMsTo"));
   const protocolIndex = settings.findIndex(({ field }) => field === "protocol");
   return {
@@ -137,7 +139,7 @@ function oldScenario(
     protocol: protocolIndex < 0 ? scenario.protocol : String(values[protocolIndex]),
     parameters: { ...scenario.parameters, ...sweptValuesUnder("parameters.") },
     network: { ...scenario.network, ...sweptValuesUnder("network.") },
-    clock: { ...scenario.clock, kind: isEvent ? "event" : "round" },
+    clock: { ...scenario.clock, kind: hasEventClock ? "event" : "round" },
   };
 }
 
@@ -148,8 +150,8 @@ function endOf({ clock }: RunRecord["scenario"], { summary }: SweptRun): number 
   return rounds * roundLength;
 }
 
-/** "fanout 2 with 5 % loss and 600 nodes". */
-function withOthers([first = "", ...others]: readonly string[]): string {
+/** Joins the values of a combination into its label in a contest: "fanout 2 with 5 % loss and 600 nodes". */
+function contestLabel([first = "", ...others]: readonly string[]): string {
   return others.length === 0 ? first : `${first} with ${listInWords(others)}`;
 }
 
@@ -161,6 +163,7 @@ export type Contest = ContestOf<Combination>;
  */
 export function contestsOf(ranged: readonly Ranged[], all: readonly Combination[]): Contest[] {
   const conditions = ranged.filter(({ isChoice }) => !isChoice);
+  // Group by equal conditions. `alternativesOf` then splits each group into sets whose results can be compared.
   return groupedBy(conditions, all)
     .flatMap(alternativesOf)
     .map((group) => {
@@ -171,7 +174,7 @@ export function contestsOf(ranged: readonly Ranged[], all: readonly Combination[
         group:
           varying.length === 0
             ? group
-            : group.map((each) => ({ ...each, label: withOthers(wordsOf(varying, each)) })),
+            : group.map((each) => ({ ...each, label: contestLabel(wordsOf(varying, each)) })),
       };
     });
 }
@@ -193,6 +196,7 @@ export function spansOf(
     isInSpan = chosen.has(run);
     if (isInSpan) spans.at(-1)!.push(settings.get(setting.field)!);
   }
+  // A span is named by its two ends. The Set merges them if they are equal, to avoid "fanout 7 to 7".
   return spans.map((span) => valueWords(setting, ...new Set([span[0]!, span.at(-1)!])));
 }
 
@@ -217,7 +221,7 @@ export function nameOfSome(
   return someOf(names, count);
 }
 
-/** "fanout 2 (5 % loss, 600 nodes)". */
+/** Joins values into a name, with all but the first in brackets: "fanout 2 (5 % loss, 600 nodes)". */
 function withBrackets([first, ...rest]: readonly string[]): string {
   return rest.length === 0 ? first! : `${first} (${rest.join(", ")})`;
 }
@@ -231,17 +235,20 @@ export function mainSetting(ranged: readonly Ranged[]): Ranged | undefined {
     )[0];
 }
 
-/** The measures to show: those that the combinations are judged by, followed by a cost. */
+/**
+ * The measures to show: those that the combinations are judged by, followed by a cost. That cost is the measure that
+ * `hearsay tune` optimises (`tune.least`), or else the traffic. Without goals, a headline cost replaces the traffic.
+ */
 export function namesOf({ tune }: SweepRecord, all: readonly Combination[]): string[] {
   const first = all[0];
   if (first === undefined) return [];
   const hasGoals = first.goals.length > 0;
   const headlineNames = comparedNames(all, [...new Set(all.flatMap(answerNames))]);
   const names = hasGoals ? goalAndMistakeNames(first, headlineNames) : [...headlineNames];
-  const showsCost = !hasGoals && names.some((name) => isCost(definitionOf(first.record, name)));
-  // `tune.least` is the measure that `hearsay tune` optimises.
+  const headlineReplacesTraffic =
+    !hasGoals && names.some((name) => isCost(definitionOf(first.record, name)));
   if (tune !== undefined) names.push(tune.least);
-  else if (!showsCost) names.push(trafficName(first));
+  else if (!headlineReplacesTraffic) names.push(trafficName(first));
   return [...new Set(names)].filter((name) =>
     all.some((each) => valueOf(each, name) !== undefined),
   );

@@ -20,6 +20,7 @@ export const NONE_RETURNING: Returning = { nodes: 0, informed: 0 };
 
 /** Whether the outage is a crash from which the nodes come back. */
 function isTemporaryCrash(outage: PlannedOutage): boolean {
+  // The outage first lasts from `from` to `until`. If `every` > 0, it repeats at that interval, up to the tick `ends`.
   const { from, until, every, ends } = outage;
   const repeatsForeverWithoutGap = every > 0 && every <= until - from && ends === undefined;
   return has(outage, "endsProcess") && until < NEVER && !repeatsForeverWithoutGap;
@@ -27,6 +28,7 @@ function isTemporaryCrash(outage: PlannedOutage): boolean {
 
 export class ReturningNodes {
   readonly #plan: TrialPlan;
+  /** The trial's whole memory. A byte address, such as a field's `at`, is divided by 4 to index it. */
   readonly #words: Uint32Array;
   #counted = NONE_RETURNING;
   /** Nodes that are down neither learn nor forget, so the counts hold until the outages change at this tick. */
@@ -49,7 +51,8 @@ export class ReturningNodes {
    */
   count(time: number): Returning {
     const { clock, roundTicks, environment } = this.#plan;
-    // Use the tick at which the engine counts the nodes that are up, so that the two counts agree.
+    // Use the tick at which the engine counts the nodes that are up, so that the two counts agree. On an event clock,
+    // that is the last tick of the step, one before its end.
     const tick = clock.kind === "event" ? time - 1 : time * roundTicks;
     if (tick < this.#expiresAt) return this.#counted;
     this.#expiresAt = nextChange(environment, tick);

@@ -37,12 +37,12 @@ interface ProbedNode {
   probedMs: number;
   /** True if the node answered its last probe, and has not run since. */
   isIdle: boolean;
-  /** The node's generation, which changes with each restart. */
+  /** Identifies the node's current life: the number changes with each restart. */
   life: number;
 }
 
 export class Probes {
-  /** Lists the clients' values in `values`. Gets the results in `everywhereMs`: when each value was on all nodes. */
+  /** This class reads the clients' values from `values`, and writes to `everywhereMs` when each was on all nodes. */
   readonly #log: SetLog;
   readonly #read: ReadNode;
   readonly #nodes: readonly ProbedNode[];
@@ -70,7 +70,7 @@ export class Probes {
     return this.#cost > COST.max;
   }
 
-  /** Records that a node has run, in its generation `life`. */
+  /** Records that a node has run. A new `life` means that it has restarted. */
   noteTurn(id: number, life: number): void {
     const node = this.#byId.get(id);
     if (node === undefined) return;
@@ -109,6 +109,7 @@ export class Probes {
   #probeUntilMissing(value: number, from: number, nowMs: number): void {
     for (let index = from; index < this.#nodes.length; index++) {
       const node = this.#nodes[index]!;
+      // The last reply is still valid if it is from this instant, and the node has not run since.
       const mayHaveChanged = node.probedMs < nowMs || !node.isIdle;
       if (node.has[value] !== 1 && mayHaveChanged) this.#probe(node, nowMs);
       if (node.has[value] === 1) continue;
@@ -123,7 +124,7 @@ export class Probes {
     const reply = this.#read(node.id);
     node.probedMs = nowMs;
     if (reply === undefined) {
-      // A failed read costs nothing, so the node stays on the shorter interval.
+      // Try again after the short interval of an active node. Failed reads do not count against the budget.
       node.isIdle = false;
       return;
     }

@@ -30,21 +30,23 @@ const CURVES_MAX = 7;
 
 /**
  * @param best the run that the headline recommends
- * @param curves charts over time of the measures that the models declare themselves, by the measure's name
+ * @param modelCharts charts over time of the measures that the models declare themselves, by the measure's name
  */
 export function answerChart(
   all: readonly Run[],
   best?: Run,
-  curves: ReadonlyMap<string, readonly CourseChart[]> = new Map(),
+  modelCharts: ReadonlyMap<string, readonly CourseChart[]> = new Map(),
 ): ChartWithTable | undefined {
   const runs = all.filter((run) => run.trials.length > 0 && answerNames(run).length > 0);
   if (runs.length === 0) return undefined;
   // A goal is a limit that the user set for a measure. A chart shows it as a line, if that measure is on an axis.
   const [firstGoal] = runs.flatMap(({ goals }) => goals);
-  const ownChart = ownMeasureChart(runs, curves);
+  // Without a goal, a model's own chart is preferred.
+  const ownChart = ownMeasureChart(runs, modelCharts);
   if (ownChart !== undefined && firstGoal === undefined) return ownChart;
 
   let chart = standardChart(runs, best);
+  // If the standard chart cannot show a goal, plot the first goal's measure instead.
   if (firstGoal !== undefined) {
     const showsGoal = chart !== undefined && goalLines(chart.model, runs).length > 0;
     if (!showsGoal) chart = rowsChart(runs, firstGoal.measure) ?? chart;
@@ -60,11 +62,11 @@ function mainMeasureOf(run: Run): string {
 /** The curve that illustrates the main measure, if the model has one, the runs are few, and each has a line in it. */
 function ownMeasureChart(
   runs: readonly Run[],
-  curves: ReadonlyMap<string, readonly CourseChart[]>,
+  modelCharts: ReadonlyMap<string, readonly CourseChart[]>,
 ): ChartWithTable | undefined {
   const [curveName] = runs.flatMap((run) => leadingCurve(run, mainMeasureOf(run)) ?? []);
   if (curveName === undefined) return undefined;
-  const [chart] = curves.get(curveName) ?? [];
+  const [chart] = modelCharts.get(curveName) ?? [];
   const coversAllRuns = chart?.model.kind === "lines" && chart.model.series.length === runs.length;
   if (!coversAllRuns || runs.length > CURVES_MAX || !isWorthDrawing(chart)) return undefined;
   return withNotes(chart);
@@ -79,7 +81,7 @@ function standardChart(runs: readonly Run[], best: Run | undefined): ChartWithTa
     (hasEnoughPairs ? pairsChart(runs) : undefined) ??
     sweptChart(runs) ??
     tradeOffChart(runs, best) ??
-    curvesChart(runs) ??
+    spreadOverTimeChart(runs) ??
     rowsChart(runs)
   );
 }
@@ -221,7 +223,7 @@ function dotsChart(
 }
 
 /** For a few runs: the share of nodes that know the rumor, or know of a crash, over time. */
-function curvesChart(runs: readonly Run[]): ChartWithTable | undefined {
+function spreadOverTimeChart(runs: readonly Run[]): ChartWithTable | undefined {
   // Rounds and milliseconds cannot share an axis, so plot only the runs on the more common clock.
   const runsByClock = CLOCKS.map((clock) =>
     runs.filter(({ record }) => record.scenario.clock.kind === clock),

@@ -48,10 +48,11 @@ export function stopsHoldingText(run: Measured, name: string, isNamed = true): s
   return `, but ${subject} does not ${falseAtEnd < run.trials.length ? "always " : ""}last`;
 }
 
-/** Whether a condition's measure is redundant. For example, if it never stopped holding, the first time says it all. */
+/** Whether a condition's measure only repeats what another measure says. */
 export function isRepetition(run: Measured, name: string): boolean {
   const { condition } = definitionOf(run.record, name);
   if (condition === undefined || condition.part === "afterFault") return false;
+  // "lasting" and "lost" add nothing to the first time if the condition never stopped holding.
   if (condition.part !== "first") return !historyOf(run, condition).stopsHolding;
   // The time at which a condition first holds may also be reported under a built-in name, such as "timeTo99". It is
   // then redundant if the headline measures (`answer`) have it under its other name.
