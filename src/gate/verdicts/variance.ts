@@ -87,9 +87,10 @@ export function variantTime(row: TimingRow, side: "A" | "B", seed: number): Vari
     const values = timesByRound[index]!;
     return median(values.map(() => values[Math.floor(random() * values.length)]!));
   };
-  // `bcaInterval` resamples the round indexes, and this statistic resamples the quads of each drawn round. It is also
-  // called with the original sample and with jackknife samples, which omit one round. Their quads must not be
-  // resampled. They are recognised by having no round twice.
+  // `bcaInterval` calls this with three kinds of sample, without saying which. For 3 rounds:
+  // - a resample, such as [2, 0, 2]: resample the quads of each of its rounds too;
+  // - the original, [0, 1, 2], or a "jackknife" sample that omits one round, [0, 2]: use the quads as measured.
+  // A sample with no round twice is taken to be one of the last two.
   const statistic = (sample: readonly number[]): number => {
     const isOriginalOrJackknife =
       new Set(sample).size === sample.length && sample.length >= roundIndexes.length - 1;

@@ -13,8 +13,8 @@ export const HASH_BYTES = 8;
 export abstract class Filter {
   readonly #backend: BackendName;
   /**
-   * Hashes keys to its `hashesAt`, and has room for one result byte per hash at its `resultsAt`. The batch methods get
-   * this same buffer from `keyBuffer(this.space)`, so that they throw after `dispose` even for an empty batch.
+   * The workspace's buffer for keys. It writes their hashes at `hashesAt`, and has a result byte for each at
+   * `resultsAt`.
    */
   readonly #buffer: KeyBuffer;
   #spaceUntilDisposed: Workspace | undefined;
@@ -30,7 +30,7 @@ export abstract class Filter {
     return this.#spaceUntilDisposed ?? throwDisposed("filter");
   }
 
-  /** Address of a u8[1024] scratch buffer for results that are discarded. */
+  /** Address of a u8[1024], for subclasses whose kernel writes results that nobody reads. */
   protected get unreadAt(): number {
     return this.#buffer.resultsAt;
   }
@@ -76,6 +76,7 @@ export abstract class Filter {
   }
 
   addMany(keys: FilterKeys): void {
+    // `keyBuffer(this.space)` is `#buffer`. Reading `space` makes even an empty batch throw after `dispose`.
     keyBuffer(this.space).hashInChunks(keys, (count) =>
       this.insertHashes(this.#buffer.hashesAt, count),
     );

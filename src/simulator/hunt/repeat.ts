@@ -37,9 +37,23 @@ export function needsComparison({ kind }: Pick<Finding, "kind">, protocol: strin
  *     replay swim --nodes 5 --seed 7 --set fanout=2 --with {"environment":{"duplicateRatio":0.2}} --rounds 40
  *
  * @param subject the name or path of the code under test
+ * @param addsCompare whether to add `--compare`; see `needsComparison`
  */
-export function replayArguments(subject: string, all: PlainSettings, compares = false): string[] {
-  const { nodes, seed, preset, parameters = {}, network = {}, clock = {}, environment, stop } = all;
+export function replayArguments(
+  subject: string,
+  plainSettings: PlainSettings,
+  addsCompare = false,
+): string[] {
+  const {
+    nodes,
+    seed,
+    preset,
+    parameters = {},
+    network = {},
+    clock = {},
+    environment,
+    stop,
+  } = plainSettings;
   const splitNetwork = splitNetworkSettings(network);
   const splitClock = splitSettings(CLOCK, clock);
   const withoutFlag = Object.entries({
@@ -47,29 +61,29 @@ export function replayArguments(subject: string, all: PlainSettings, compares = 
     network: splitNetwork.withoutFlag,
     clock: splitClock.withoutFlag,
   }).filter(([, value]) => !isEmpty(value));
-  const chosenWorkload = findProtocol(String(all.protocol))?.program?.choice;
+  const chosenWorkload = findProtocol(String(plainSettings.protocol))?.program?.choice;
 
   const args = ["replay", subject.startsWith("-") ? `./${subject}` : subject];
   if (chosenWorkload !== undefined) args.push(...flagsOf(chosenWorkload));
-  args.push("--nodes", String(nodes), "--seed", String(seed), ...faultFlags(all));
+  args.push("--nodes", String(nodes), "--seed", String(seed), ...faultFlags(plainSettings));
   if (preset !== undefined) args.push("--preset", preset);
   for (const [name, value] of Object.entries(parameters)) args.push("--set", `${name}=${value}`);
   args.push(...splitNetwork.flags, ...splitClock.flags);
   if (withoutFlag.length > 0) args.push("--with", JSON.stringify(Object.fromEntries(withoutFlag)));
   if (stop?.maxRounds !== undefined) args.push("--rounds", String(stop.maxRounds));
-  if (compares) args.push("--compare");
+  if (addsCompare) args.push("--compare");
   return args;
 }
 
 /**
  * The arguments that replay one trial of a run.
- * @param at when an invariant was violated; undefined if the trial ended with an error, which has no time
+ * @param violatedAt when an invariant was violated; undefined if the trial ended with an error, which has no time
  * @returns undefined if a replay would generate a different random graph
  */
 export function trialArguments(
   scenario: Scenario,
   seed: number,
-  at?: number,
+  violatedAt?: number,
 ): string[] | undefined {
   const { settings, protocol, nodes, network } = scenario;
   // The trials of a run may share one random graph, which comes from the run's seed. A replay has only the trial's.
@@ -84,25 +98,32 @@ export function trialArguments(
     seed,
     // The preset's values are already merged into the settings.
     preset: undefined,
-    stop: stopOfReplay(scenario, at),
+    stop: stopOfReplay(scenario, violatedAt),
   };
-  const compares = at === undefined && needsComparison({ kind: "error" }, protocol.id);
-  const args = replayArguments(subjectOf(protocol), trialSettings, compares);
+  // Without a violation, the trial ended with an error.
+  const addsCompare = violatedAt === undefined && needsComparison({ kind: "error" }, protocol.id);
+  const args = replayArguments(subjectOf(protocol), trialSettings, addsCompare);
   // `mixed` lists the other programs that some of the nodes run. `when` is the text that followed the file in `--mix`.
   for (const { file, when } of protocol.program?.mixed ?? []) args.push("--mix", file + when);
   return args;
 }
 
-/** The length that a replay needs to reach the failure, or undefined if its default length is enough. */
-function stopOfReplay(scenario: Scenario, failedAt: number | undefined) {
-  const { within: timeAllowed, from: earliestStart } = lawsOf(scenario);
+/**
+ * The round limit with which a replay reaches the failure:
+ * - for an error, which has no time: the limit of the run;
+ * - for a violation within a replay's default length: undefined;
+ * - for a later violation: one round past it.
+ */
+function stopOfReplay(scenario: Scenario, violatedAt: number | undefined) {
+  // Liveness properties are due `within` a time after the last fault, or after `from` (such as the start of the rumor).
+  const { within: timeAllowed, from: countedFrom } = lawsOf(scenario);
   // By default, a replay runs until the liveness properties are due. With a client workload, it runs until that ends.
   const defaultEnd = scenario.protocol.program?.declared?.workload
     ? Infinity
-    : Math.max(earliestStart, lastFault(scenario)) + timeAllowed;
-  if (failedAt === undefined) return { maxRounds: scenario.stop.maxRounds };
-  if (failedAt <= defaultEnd) return undefined;
-  return { maxRounds: Math.ceil(failedAt / roundLength(scenario.clock)) + 1 };
+    : Math.max(countedFrom, lastFault(scenario)) + timeAllowed;
+  if (violatedAt === undefined) return { maxRounds: scenario.stop.maxRounds };
+  if (violatedAt <= defaultEnd) return undefined;
+  return { maxRounds: Math.ceil(violatedAt / roundLength(scenario.clock)) + 1 };
 }
 
 const isEmpty = (value: unknown): boolean =>

@@ -1,7 +1,13 @@
 /**
  * Goals, such as "coverage >= 99.99%" or "p90(allKnow) <= 10 s": reads them, and judges them by the trials of a run. A
  * goal without a function applies to the mean. Runs, sweeps, `tune` and `advise` all get their verdicts from
- * `judgeGoals`. It handles missing and unreliable values; goal-statistics.ts has the statistical tests.
+ * `judgeGoals`. It takes the verdict of the tests in goal-statistics.ts, but three things can make it "undecided":
+ * - "unsure": the model cannot predict the measure.
+ * - "lower bound": the true value may be higher than the measured one.
+ * - "cut short": the round limit ended a trial before it had a value (`atLeast`), or a final one (`unfinished`).
+ *
+ * `goal.of` is the goal's function, such as "p90". `holds(goal, value)` compares one value with the limit, and
+ * `isUpper(goal)` is true for "<" and "<=".
  */
 import { meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -197,22 +203,22 @@ function sampleOf(trials: readonly TrialEvidence[], goalIndex: number): GoalSamp
 
 /** The verdict of the statistical tests, changed to "undecided" where the values cannot be trusted. */
 export function judgeGoal(goal: Goal, sample: GoalSample, level = 0.95): GoalResult {
-  const statistical = judgeByValues(goal, sample, level);
-  // More trials would not make the values trustworthy, so those verdicts have no `trialsNeeded`.
-  const { trialsNeeded: _, ...result } = statistical;
-  if (sample.isUnsure === true) return { ...result, state: "undecided", unsure: true };
+  const verdictWithTrialsNeeded = judgeByValues(goal, sample, level);
+  // More trials would not decide the cases below, so their verdicts leave out `trialsNeeded`.
+  const { trialsNeeded: _, ...verdict } = verdictWithTrialsNeeded;
+  if (sample.isUnsure === true) return { ...verdict, state: "undecided", unsure: true };
   // A lower bound can only prove that the true value is high: that "<= limit" is missed, or that ">= limit" is met.
-  const isProvenHigh = result.state === (isUpper(goal) ? "missed" : "met");
-  if (sample.isLowerBound === true && result.value !== null && !isProvenHigh)
-    return { ...result, state: "undecided", lowerBound: true };
-  // Trials that the round limit cut short could have changed the verdict, had they run longer: one without a value
-  // might still have got a good one, and an unfinished one might still have missed the goal.
+  const isProvenHigh = verdict.state === (isUpper(goal) ? "missed" : "met");
+  if (sample.isLowerBound === true && verdict.value !== null && !isProvenHigh)
+    return { ...verdict, state: "undecided", lowerBound: true };
+  // The goal is not met so far, but a trial without a value might have got a good one, had it run longer.
   const mayStillMeet =
-    sample.values.includes(null) && result.state !== "met" && !isSurelyMissed(goal, sample, level);
-  const mayStillMiss = sample.isUnfinished === true && result.state !== "missed";
-  if (!mayStillMeet && !mayStillMiss) return statistical;
+    sample.values.includes(null) && verdict.state !== "met" && !isSurelyMissed(goal, sample, level);
+  // The goal is not missed so far, but an unfinished trial might have got a worse value, had it run longer.
+  const mayStillMiss = sample.isUnfinished === true && verdict.state !== "missed";
+  if (!mayStillMeet && !mayStillMiss) return verdictWithTrialsNeeded;
   const trialsMissed = countSureMisses(goal, sample);
-  return { ...result, trialsMissed, state: "undecided", cutShort: true };
+  return { ...verdict, trialsMissed, state: "undecided", cutShort: true };
 }
 
 /** The number of trials that would miss the goal even if they had run longer. */

@@ -78,6 +78,8 @@ function boundOnMissingValue(
   // A time is at least as long as the trial has waited for it. The wait says nothing of other measures, so they get 0.
   const isTime = goal.unit === (scenario.clock.kind === "event" ? "ms" : "rounds");
   const bound = isTime ? Math.max(0, trialEnd - start) : 0;
+  // The value may be missing only for lack of time: the trial had fewer rounds than the scenario normally gets
+  // (`fullRounds`), or it has not yet waited as long as the goal allows.
   const isShorterThanUsual = trial.rounds < fullRounds(scenario);
   const couldStillBeInTime = isTime && bound < goal.limit;
   return isShorterThanUsual || couldStillBeInTime ? bound : undefined;

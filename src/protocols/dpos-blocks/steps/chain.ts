@@ -45,8 +45,10 @@ export function keepBlock(node: Node, block: u32): void {
   node.seen.add(block % REMEMBERED);
   const received = blockOf(block);
   const head = blockOf(node.head);
+  // A block's `final` is the greatest height that can no longer be reverted, as of that block.
   if (received.final < head.final || (received.final == head.final && received.height <= head.height)) return;
-  // A higher `active` means a newer schedule of producers. `unaware` counts the nodes that learn of it too late.
+  // `active` counts the elections in effect, so a higher one means a newer schedule of producers. `unaware` counts the
+  // times that a node learns of a schedule only after its first turn has begun.
   if (received.active > head.active && hasScheduleBegun(received)) count.unaware++;
   node.head = block;
 }
@@ -61,11 +63,12 @@ function hasScheduleBegun(block: Block): bool {
 
 /** Gives the node a block, and all its ancestors that the node lacks. */
 export function keepChain(node: Node, block: u32): void {
-  // Count the missing blocks first, because keepBlock advances the ring, after which old ones count as received.
+  // Walk back from the block twice. First count it and its missing ancestors. This must precede keepBlock, which
+  // advances the ring, so that old blocks count as received.
   let missing = 0;
   for (let each = block; !hasBlock(node, each) && missing < REMEMBERED; each = blockOf(each).parent) missing++;
   keepBlock(node, block);
-  // Mark the other missing blocks as received, as far back as the ring reaches.
+  // Then mark those ancestors as received, as far back as the ring reaches.
   let ancestor = blockOf(block).parent;
   for (let i = 1; i < missing && block - ancestor < REMEMBERED; i++) {
     node.seen.add(ancestor % REMEMBERED);

@@ -27,7 +27,7 @@ export function measure(): void {
 
 /**
  * Counts the groups by their state. A group is a master with its replicas. Its members have consecutive "seats", and
- * member 0 is the initial master. The cells are:
+ * member 0 is the initial master, which the names of cells call the group's "first". The cells are:
  * - `followedGroups`: the groups whose initial master has a column. Only these can fail over.
  * - `followedFirstsDown`: those of them whose initial master is down.
  * - `lostGroups`: those of them whose members are all down.
@@ -36,16 +36,16 @@ export function measure(): void {
  */
 function measureGroups(): void {
   for (let column = 0; column < sizes.columns; column++) {
-    const initialMaster = columnNode(column);
-    // Skip the columns of all other members.
-    if (memberOf(initialMaster) != 0) continue;
-    const firstSeat = groupOf(initialMaster) * sizes.groupSize;
+    const peer = columnNode(column);
+    // Visit each group once, at the column of its initial master. Below, `peer` is that master.
+    if (memberOf(peer) != 0) continue;
+    const firstSeat = groupOf(peer) * sizes.groupSize;
     // The last group may be incomplete.
     const members = Math.min(sizes.groupSize, nodes.length - firstSeat);
-    if (shard.has(initialMaster)) {
+    if (shard.has(peer)) {
       cells.followedGroups++;
-      if (!initialMaster.isUp) cells.followedFirstsDown++;
-      if (!initialMaster.isUp && isAllDown(firstSeat, members)) cells.lostGroups++;
+      if (!peer.isUp) cells.followedFirstsDown++;
+      if (!peer.isUp && isAllDown(firstSeat, members)) cells.lostGroups++;
     }
     for (let member = 0; member < members; member++) {
       const node = nodeAt(firstSeat + member);

@@ -5,6 +5,9 @@
  * - A helper passes the ack on. With Lifeguard it sends a nack when no ack comes.
  * - Without any ack by the deadline the node accuses the target. Bad local health moves the deadline by whole periods.
  *
+ * The "asker" is the node that a helper pings for. The helper remembers the request in one of a few slots, a "relay",
+ * if one is free. `isKept`, in the helper's ping and in the ack to it, says whether it did.
+ *
  * Lifeguard is an extension of SWIM. Its "local health" (`probe.health`) is a penalty score, so 0 is healthy.
  *
  * Pings, acks and ping requests also carry membership updates: `pack` selects them and returns the message's size,
@@ -35,12 +38,9 @@ const FIRST_REQUEST_PACKET = 1;
 const ACK_PACKET = 9;
 const RELAYED_ACK_PACKET = 10;
 const RELAYED_PING_PACKET = 11;
-/**
- * The "asker" is the node that a helper pings for. The helper remembers the request in one of a few slots, a "relay",
- * which keeps these bits of the asker's id.
- */
+/** The bits of the asker's id that a relay stores. */
 const ASKER_MASK = 0xffffff;
-/** Both the asker and the sequence number of a free relay. */
+/** A free relay has this value in both of its fields, `asker` and `sequence`. */
 export const FREE = 0;
 /** The engine's TIMER_KIND if each node's period always begins at the same offset. */
 const PERIODIC_TIMERS = 0;
@@ -66,14 +66,14 @@ function startProbe(node: Node, target: Node): void {
   probe.target = target;
   probe.deadline = now + period * (probe.health + 1);
   probe.sequence = sequence;
-  // The number of nacks to expect is null until helpers are asked.
+  // `nacksDue` is the number of nacks to expect from helpers. null means that none have been asked yet.
   probe.nacksDue = null;
   probe.nacks = 0;
   node.isProbing = true;
   // Lifeguard's "buddy system": a ping to a suspect tells it of the suspicion.
   const sendsSuspicion = node.busy && sizes.hasBuddy == 1 && beliefOf(node, target) == Status.suspect;
   const bytes = sendsSuspicion ? packSuspicion(node, sizes.pingBytes, trackedOfNode(target)!) : pack(node, sizes.pingBytes, PING_PACKET);
-  // A direct ping has no asker. In a helper's ping, `isKept` says whether the helper has a relay for it.
+  // A direct ping has no asker and no relay.
   attach(node.send.ping(target, { asker: null, sequence, isKept: false }, { bytes }));
   if (!timesOutByPhase()) node.inTicks.noAck(sizes.timeout, { sequence });
 }
@@ -106,7 +106,7 @@ function acceptAck(node: Node, sequence: u32): void {
 /** Ends an unanswered probe and accuses the target. Each missing nack also worsens the node's own health. */
 function failProbe(node: Node): void {
   const probe = node.probe;
-  // A node that was paused at the timeout asks now, too late for any answer.
+  // Usually this does nothing, as helpers were asked at the timeout. A node that was paused then asks now, too late.
   probeIndirectly(node);
   node.isProbing = false;
   count.failedProbes++;
@@ -230,8 +230,8 @@ function targetOf(node: Node, attempt: u32): Node {
 }
 /**
  * For a batch of nodes whose period begins, writes each one's first candidate target to `scratch.targets`.
- * In round-robin mode, `orderedPeersOf` does the work of targetOf for the whole batch, in place: it takes each node's
- * `probe.count` from the list (hence the cast), and overwrites it with the target.
+ * In round-robin mode this takes two steps. The loop fills the list with each node's `probe.count`, cast to the list's
+ * type. Then `orderedPeersOf`, the batch form of targetOf, replaces each count with the target.
  */
 export function firstTargets(batch: TurnBatch): void {
   const length = batch.length;
