@@ -15,8 +15,10 @@ interface Card {
   /** The URL fragment that starts the run. */
   readonly address: string;
   /**
-   * Flags that are appended to the address to scale the trial down for the thumbnail; "" if it is small already.
-   * The WASM comparison omits this field and is not simulated, because a short trial would give misleading timings.
+   * How the thumbnail is made:
+   * - flags such as "nodes=700": they are appended to the address, to simulate a smaller trial;
+   * - "": the run is small enough to be simulated as it is;
+   * - absent: it shows a placeholder. This is for the WASM comparison, where a short trial would give misleading times.
    */
   readonly small?: string;
 }
@@ -107,23 +109,23 @@ export class Cards {
   }
 }
 
-/** Plays the thumbnail up to its busiest moment, immediately and again on hover or focus. */
+/** Plays the thumbnail up to a moment that makes a good still image, immediately and again on hover or focus. */
 function animate(link: HTMLElement, painter: Painter): void {
-  // `from`, `end` and `time` are simulated times. `start` and `now` are wall-clock times.
+  // `from`, `liveliestTime` and `time` are simulated times. `start` and `now` are wall-clock times.
   const { from } = painter.film;
-  const end = painter.liveliest;
+  const liveliestTime = painter.liveliest;
   /** The id of the pending animation frame, or 0 while nothing plays. */
   let frame = 0;
-  let time = end;
+  let time = liveliestTime;
   const replay = (): void => {
     if (frame !== 0 || prefersReducedMotion()) return;
     let start: number | undefined;
     const advance = (now: number): void => {
       start ??= now;
       const shareLeft = Math.max(0, 1 - (now - start) / REPLAY_MS);
-      time = end - (end - from) * shareLeft;
+      time = liveliestTime - (liveliestTime - from) * shareLeft;
       painter.paint(time);
-      frame = time < end ? requestAnimationFrame(advance) : 0;
+      frame = time < liveliestTime ? requestAnimationFrame(advance) : 0;
     };
     frame = requestAnimationFrame(advance);
   };

@@ -21,7 +21,7 @@ import type { Result } from "../frame/result.js";
 import { flagLayer, type RunFlags } from "./options.js";
 
 /** The most characters that the digest and the run's name add to a URL. Neither is known before the run. */
-const ADDED_MAX = 80;
+const DIGEST_AND_NAME_CHARS_MAX = 80;
 
 /** The user's arguments after "run", in the form that a playground URL stores. */
 function typedCommand(args: readonly string[]): Command {
@@ -42,24 +42,25 @@ export function checkLinkable(
   }
   const reason = whyNotLinkable(name, flags, isSweep);
   if (reason !== undefined) throw new InputError(`--link ${reason}`);
-  // Check the URL's length for the worst case, with padding in place of what the run will add.
+  // Check the URL's length for the worst case. Only the length matters, so one padded field stands for both the digest
+  // and the run's name.
   const longest = {
     ...typedCommand(args),
     version: packageVersion(),
-    digest: "0".repeat(ADDED_MAX),
+    digest: "0".repeat(DIGEST_AND_NAME_CHARS_MAX),
   };
   const error = lengthError(addressText(longest));
   if (error !== undefined) throw new InputError(`--link: ${error}`);
 }
 
 function whyNotLinkable(name: string, flags: RunFlags, isSweep: boolean): string | undefined {
-  const file = flagLayer(flags).settings.network?.file;
+  const networkFile = flagLayer(flags).settings.network?.file;
   if (!isShipped(name))
     return `needs one built-in scenario, protocol or preset, got ${shown(name)}`;
   if (name === "demo")
     return "cannot be used with demo, whose sizes depend on the machine: run a protocol instead";
-  if (file !== undefined)
-    return `cannot include the file ${shown(file)}: use a built-in topology instead`;
+  if (networkFile !== undefined)
+    return `cannot include the file ${shown(networkFile)}: use a built-in topology instead`;
   if (isSweep) return "needs one value for each setting, got a list";
   if (flags.dryRun === true) return "cannot be used with --dry-run";
   return undefined;

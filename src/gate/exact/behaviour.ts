@@ -112,7 +112,7 @@ interface RunOutput {
 type Owner = "ours" | "a user's";
 
 /**
- * Runs hearsay's command line, whose entry file is at `cliPath`.
+ * A function that runs hearsay's command line, whose entry file is at `cliPath`. The default is `runCommand`.
  * @returns its output
  */
 export type Ask = (cliPath: string, args: readonly string[]) => Promise<string>;
@@ -124,7 +124,10 @@ interface Side {
   readonly runCli: Ask;
 }
 
-/** The paths, relative to `root`, of a user's protocols: folders with protocol.ts and steps.ts, and programs. */
+/**
+ * The paths, relative to `root`, of a user's own protocols: folders with protocol.ts and steps.ts, and programs.
+ * "Own" always means the user's, whereas the owner "ours" means hearsay.
+ */
 export function ownProtocols(root: string): readonly string[] {
   const found = (pattern: string): string[] =>
     // Cargo keeps second copies of what it builds in "deps".
@@ -330,23 +333,24 @@ function rowsOf(
   const metrics = Object.keys(base?.values ?? head?.values ?? UNITS);
   return metrics.map((metric): TimingRow => {
     const isDigest = metric === "digest";
-    // When the digests of base and head cover different data, they are not compared.
-    const comparableBase = isDigest && !hasSameDigestKind ? undefined : base;
-    const status = statusOf(comparableBase, head, headOneSeed.failure);
-    const baseValue = comparableBase?.values[metric] ?? null;
+    // Digests that cover different data are not compared: the digest's row then treats the base as missing.
+    const baseOfRow = isDigest && !hasSameDigestKind ? undefined : base;
+    const status = statusOf(baseOfRow, head, headOneSeed.failure);
+    const baseValue = baseOfRow?.values[metric] ?? null;
     const headValue = head?.values[metric] ?? null;
     const valuesNote = status === "measured" ? unreachedNote(baseValue, headValue) : null;
-    const baseDigest = hasSameDigestKind ? base?.digest : undefined;
+    // The rows of all metrics also store the full digests, and omit the base's in that case.
+    const fullBaseDigest = hasSameDigestKind ? base?.digest : undefined;
     const rowWithoutVerdict = {
       id: `${BEHAVIOUR_PREFIX}${name}`,
       metric,
       size: NODES,
       status,
-      unit: isDigest ? digestUnit(head ?? comparableBase) : ALL_UNITS[metric]!,
+      unit: isDigest ? digestUnit(head ?? baseOfRow) : ALL_UNITS[metric]!,
       note: status === "failed" ? headOneSeed.failure : valuesNote,
       scope: "end-to-end" as const,
       kind: "exact" as const,
-      digests: { base: baseDigest || null, head: head?.digest ?? null },
+      digests: { base: fullBaseDigest || null, head: head?.digest ?? null },
       // These three fields apply only to timed rows.
       blockCalls: 0,
       overhead: null,

@@ -16,7 +16,8 @@
  * therefore comes with `retired`, the number of items retired so far. Each handler first calls `openItems`, which
  * removes the items that have been retired since.
  *
- * `c` is the engine's context, which the runtime's functions need.
+ * `c` is the engine's context, which the runtime's functions need. `keepRunning(c)` keeps the trial from ending while
+ * no message is in flight. Nodes call it as long as they have cached items to offer.
  */
 import {
   bornBefore, bornNow, bornUntil, giveBirth, isChosen, keepRunning, measureItems, openItems, retireItems, retiredItems,
@@ -55,11 +56,12 @@ export function onPublish(node: Node, m: Publish): void {
     if (!m.link.inMesh) count.listenerAsked += m.items.countCommon(node.have);
   }
   if (keepsScores()) noteDeliveries(node, m.link, m.items, checkTicks(node));
-  // With `skipSenders` the node remembers who sent duplicates too. Otherwise it remembers only the first sender, below.
+  // The sender need not get these items back. With `skipSenders` the node notes that for duplicates too.
   if (settings.skipSenders) m.link.known.addAll(m.items);
   // Stores the items, and leaves only the new ones in `m.items`.
   const newCount = takeItems(c, node, m.items);
   if (newCount == 0) return;
+  // For the new items it always notes that.
   m.link.known.addAll(m.items);
   count.firstCopies += newCount;
   if (isListener(node)) count.listenerFirsts += newCount;
@@ -204,6 +206,7 @@ export function onMessage(node: Node, m: Message): void {
 
 /** Publishes the items that are due in this tick. Items are numbered from 0 in the order of their birth. */
 export function eachTick(): void {
+  // `bornNow` counts the items born up to and including this tick, and `bornBefore` those of earlier ticks.
   const endOfDueItems = bornNow(c);
   const firstDueItem = bornBefore(c);
   for (let item = firstDueItem; item < endOfDueItems; item++) {
@@ -211,8 +214,8 @@ export function eachTick(): void {
     const author = giveBirth(c, item, scratch.items) as Node | null;
     if (author != null) publish(author, scratch.items);
   }
-  // The trial goes on while the mesh settles, and until LAST_BEATS heartbeats after the last birth.
-  // `bornUntil` counts the items born before a tick.
+  // The trial goes on for `linger` ticks after the mesh has settled, and for as long after the last birth. The latter
+  // holds while some item was still unborn `linger` ticks ago: `bornUntil` counts the items born before a given tick.
   const linger = LAST_BEATS * period;
   if (now < linger + settings.settle * period || bornUntil(c, now - linger) < settings.items) keepRunning(c);
 }

@@ -3,8 +3,9 @@
  * (WASM_SCOPES), the cost of crossing the JS-WASM boundary, memory and module size. Times are in ns, sizes in bytes.
  * A record describes hearsay's own kernels, a user's function (`function`), or functions in several `engines`.
  *
- * An "arm", "side" or "backend" is WASM or TypeScript. Timing proceeds in rounds. Each round times several blocks of
- * calls of both sides, and yields one sample per side. Each figure is stored with its raw samples.
+ * The two "sides" are WASM and TypeScript. Fields that name a side are called `arm` or `backend`. Timing proceeds in
+ * rounds. Each round times several blocks of calls of both sides, and yields one sample per side. Each figure is stored
+ * with its raw samples.
  */
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMA } from "../head.js";
@@ -51,7 +52,7 @@ const variantSchema = z.strictObject({
   available: z.boolean(),
 });
 
-/** The start-up of one kernel on one backend, under one V8 configuration (`variant`). */
+/** The start-up of one kernel on one side, under one V8 configuration (`variant`). */
 const startSchema = z.strictObject({
   kernel: name,
   arm: z.enum(["wasm", "ts"]),
@@ -66,21 +67,21 @@ const startSchema = z.strictObject({
     }),
   /** This configuration's steady-state time divided by that of `default`. */
   overDefault: ratioSchema.nullable(),
-  /** TypeScript's steady-state time divided by this configuration's. Null except for WASM without V8 flags. */
+  /** "TypeScript over this": its steady-state time divided by this entry's. Null except for WASM without V8 flags. */
   tsOver: ratioSchema.nullable(),
 });
 
-const timedBackendSchema = <N extends string>(backend: N) =>
+const timedSideSchema = <N extends string>(backend: N) =>
   sampledSchema.extend({ name: z.literal(backend), digest });
 
-/** The speed of one kernel at one scope, on both backends. */
+/** The speed of one kernel at one scope, on both sides. */
 const scopeRowSchema = z.strictObject({
   kernel: name,
   scope: z.enum(WASM_SCOPES),
   /** Bytes that cross the boundary in one operation, both ways. */
   bytes: z.int().min(0),
   /** The time of one operation. A round's sample comes from its median block. */
-  arms: z.tuple([timedBackendSchema("wasm"), timedBackendSchema("ts")]),
+  arms: z.tuple([timedSideSchema("wasm"), timedSideSchema("ts")]),
   /** Time of TypeScript divided by time of WASM: above 1, WASM is faster. */
   tsOverWasm: ratioSchema,
 });
@@ -97,7 +98,10 @@ const lineSchema = z.strictObject({
   chiSquare: z.number().nullable(),
 });
 
-/** The time of a call by the bytes that cross the boundary: the measured points, and a fitted line per backend. */
+/**
+ * The time of a call by the bytes that cross the boundary: the measured points, and a fitted line per side.
+ * For a user's function, the fields named `bytes` hold the size of the input instead, counted in `function.unit`.
+ */
 const boundarySchema = z.strictObject({
   kernel: name,
   /** The description of one operation. */

@@ -43,25 +43,25 @@ export function contentOf({ body, port, signal, end }: SentPacket, frames?: Fram
   if (body.length === 0)
     return { kind: signal === undefined ? UNNAMED : `TCP ${signal}`, ...facts };
   const payload = frames?.payload ?? body;
-  const start = textStart(payload);
+  const textOffset = textStart(payload);
   // Shown in hex: the frame headers and the bytes before the text, or the first bytes if there is no text.
-  const binary = [
+  const bytesShownInHex = [
     ...(frames?.headers ?? []),
-    ...payload.subarray(0, start ?? CONTENT_BYTES_MAX.hex),
+    ...payload.subarray(0, textOffset ?? CONTENT_BYTES_MAX.hex),
   ];
-  const hex = hexOf(binary.slice(0, CONTENT_BYTES_MAX.hex));
-  if (start === undefined) return { kind: UNNAMED, ...facts, hex };
-  const textBytes = payload.subarray(start);
+  const hex = hexOf(bytesShownInHex.slice(0, CONTENT_BYTES_MAX.hex));
+  if (textOffset === undefined) return { kind: UNNAMED, ...facts, hex };
+  const textBytes = payload.subarray(textOffset);
   const name = nameOf(decodeText(textBytes, SEARCHED_BYTES, /* fatal */ false)!);
   const text = decodeText(textBytes, CONTENT_BYTES_MAX.text, /* fatal */ false)!;
   const json = textBytes.length <= CONTENT_BYTES_MAX.text ? parseJson(text) : undefined;
   // Show JSON only if it round-trips, because parsing rounds large numbers and drops duplicate keys.
-  const isJson = json !== undefined && JSON.stringify(json) === text.trim();
+  const roundTrips = json !== undefined && JSON.stringify(json) === text.trim();
   return {
     kind: name.length > NAME_CHARS_MAX ? `${name.slice(0, NAME_CHARS_MAX - 1)}…` : name,
     ...facts,
     ...(hex !== "" && { hex }),
-    ...(isJson ? { json } : { text }),
+    ...(roundTrips ? { json } : { text }),
   };
 }
 

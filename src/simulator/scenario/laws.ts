@@ -1,6 +1,8 @@
 /**
- * Lists the properties ("laws") that a model, protocol, program or TypeScript node declares, in one common
- * form. ../watch checks them during a trial.
+ * Lists the properties ("laws") that a protocol declares, in one common form, and the kinds of fault that do not apply
+ * to it. ../watch checks the properties during a trial.
+ *
+ * A protocol consists either of steps or of a `program`, which is a WebAssembly module or a TypeScript node.
  */
 import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import { roundLength } from "../network/duration.js";
@@ -43,12 +45,12 @@ export function lawsOf(
 ): DeclaredLaws {
   const { protocol, parameters, clock } = scenario;
   const { program, excludedFaults = [] } = protocol;
-  // Of all programs, only a TypeScript node declares its properties in advance.
+  // A TypeScript node declares its properties in advance. A WebAssembly program does not.
   const nodeDeclaration = program?.declared;
   const isWasmProgram = program !== undefined && nodeDeclaration === undefined;
   const timePerRound = roundLength(clock);
   const { within: withinRounds, from: fromRound } = lawRounds(scenario);
-  const excluded = checkFaultKinds(
+  const declaredExclusions = checkFaultKinds(
     "excludedFaults",
     nodeDeclaration?.excludedFaults ?? excludedFaults,
   );
@@ -66,7 +68,11 @@ export function lawsOf(
     within: nodeDeclaration?.withinMs ?? ceilIgnoringFloatError(withinRounds * timePerRound),
     from: program?.rumorAtMs ?? Math.ceil(fromRound * timePerRound),
     excludedFaults: [
-      ...new Set([...excluded, ...variantsOf(excluded), ...ineffectiveFaults(scenario)]),
+      ...new Set([
+        ...declaredExclusions,
+        ...variantsOf(declaredExclusions),
+        ...ineffectiveFaults(scenario),
+      ]),
     ],
   };
 }
@@ -84,7 +90,9 @@ function ineffectiveFaults(
   scenario: Pick<Scenario, "protocol" | "parameters" | "clock">,
 ): string[] {
   const { protocol, parameters, clock } = scenario;
+  // Start with the kinds that have an unmet requirement, such as an event clock.
   const kinds: string[] = FAULT_KINDS.filter((kind) => lackedBy(scenario, kind) !== undefined);
+  // `connectedKinds` is true if all messages go over connections, false if none does, or else a list of those that do.
   const usesOnlyConnections =
     protocol.program === undefined && connectedKinds(protocol, parameters) === true;
   if (usesOnlyConnections) {
@@ -99,16 +107,19 @@ function ceilIgnoringFloatError(value: number): number {
   return Math.ceil(Number(value.toFixed(6)));
 }
 
-/** The requirement of a fault kind that the protocol or its clock does not meet, if any. */
+/**
+ * What the scenario lacks for a kind of fault.
+ * @returns the unmet requirement, such as "an event clock"; undefined if the kind has no requirement, or if it is met
+ */
 export function lackedBy(
   { protocol: { program }, clock }: Pick<Scenario, "protocol" | "clock">,
   kind: FaultKind,
 ): string | undefined {
   const { needs } = FAULTS[faultName(kind)];
-  const has = {
+  const isMet = {
     "a TypeScript node": isTypeScriptNode(program),
     "a program or a TypeScript node": program !== undefined,
     "an event clock": clock.kind === "event",
   };
-  return needs === undefined || has[needs] ? undefined : needs;
+  return needs === undefined || isMet[needs] ? undefined : needs;
 }

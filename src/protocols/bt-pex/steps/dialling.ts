@@ -24,6 +24,7 @@ const NEWCOMER_WAIT_HISTOGRAM: u32 = 0;
 export function dialSoon(node: Node): void {
   if (node.awaited > 0 || (node.known > 0 && freeSlotCount(node) > 0)) startTimer(node);
 }
+/** Starts the dial timer, unless it is already running (`node.isDialling`). */
 function startTimer(node: Node): void {
   if (node.isDialling) return;
   node.isDialling = true;
@@ -53,7 +54,7 @@ export function boost(node: Node): void {
 function dialSome(node: Node, wanted: u32): u32 {
   const dials = Math.min(Math.min(wanted, freeSlotCount(node)), node.known);
   for (let i = 0; i < dials; i++) {
-    const index = pickCandidate(node, i);
+    const index = pickCandidate(node, /* drawIndex */ i);
     const peer = node.candidates[index];
     const failures = node.retries[index].failures;
     removeCandidate(node, index);
@@ -91,12 +92,12 @@ function makeRoomFor(node: Node, caller: Node): void {
 }
 /** The connection to close first: the one with the lowest rank, or the oldest one if `settings.ranking` is off. */
 export function lowestSlot(node: Node): Slot | null {
-  // `node.weakness` has a score for each slot, which is highest for that connection, and 0 without a connection.
-  let highestScore = 0;
-  for (const score of node.weakness) highestScore = Math.max(highestScore, score);
-  if (highestScore == 0) return null;
+  // Each slot has a `weakness`: the lower its rank (or the older it is), the greater. It is 0 without a connection.
+  let greatestWeakness = 0;
+  for (const slotWeakness of node.weakness) greatestWeakness = Math.max(greatestWeakness, slotWeakness);
+  if (greatestWeakness == 0) return null;
   let index = 0;
-  while (node.weakness[index] != highestScore) index++;
+  while (node.weakness[index] != greatestWeakness) index++;
   return node.slots[index];
 }
 export function close(node: Node, slot: Slot): void {

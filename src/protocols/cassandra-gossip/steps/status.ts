@@ -40,7 +40,8 @@ export function checkStatus(node: Node, own: u32 | null, time: u32): View {
   const mayJudge = !wasPaused(node, time);
   const otherSubjects = own == null ? sizes.subjects : sizes.subjects - 1;
   // One exchange of gossip tells a node of all endpoints. So it knows the cluster once it knows a tracked node other
-  // than itself: more than 1 if it is tracked, or else more than 0. If no other node is tracked, assume that it does.
+  // than itself. If no other node is tracked, assume that it does.
+  // `sizes.subjects - otherSubjects` discounts the node's own entry: it is 1 if the node is tracked, and 0 if not.
   const knowsCluster = otherSubjects == 0 || findKnown(node).count() > sizes.subjects - otherSubjects;
   if (mayJudge && isAnyOverdue(node, time, limit)) {
     for (let s = 0; s < sizes.subjects; s++) if (isOverdue(node, s, time, limit)) believeDown(node, s);
@@ -98,7 +99,9 @@ function endQuarantine(node: Node, s: u32, time: u32): void {
 
 /**
  * Whether the node has noticed a pause of its own within the last 5 s. A pause is a gap of more than 5 s between two
- * calls. Two timestamps track this: `node.checked` is the last call, and `node.stood` the call that ended a pause.
+ * calls. The node stores two timestamps:
+ * - `node.checked`: the last call.
+ * - `node.stood`: the call that found that the node had stood still. It is reset to NO_TIMESTAMP after 5 s.
  */
 function wasPaused(node: Node, time: u32): bool {
   // A gap needs nodes that go down (MORTAL), nodes that are paused (PAUSING_OUTAGES), or turns at random times
@@ -108,6 +111,7 @@ function wasPaused(node: Node, time: u32): bool {
   const endsPause = node.checked != NO_TIMESTAMP && ((timestamp - node.checked) & EIGHTHS_MASK) > PAUSE_EIGHTHS;
   if (endsPause) node.stood = timestamp;
   node.checked = timestamp;
+  // Without a recent pause this value means nothing, but then `node.stood` stays NO_TIMESTAMP either way.
   const eighthsSincePause = (timestamp - node.stood) & EIGHTHS_MASK;
   if (eighthsSincePause >= PAUSE_EIGHTHS) node.stood = NO_TIMESTAMP;
   return node.stood != NO_TIMESTAMP;
