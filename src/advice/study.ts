@@ -55,8 +55,9 @@ export class Study {
   readonly cluster: Cluster;
   readonly values: Values;
   /**
-   * How many trials to run: `crashes` with a crash and `losses` per outage. Per pause length, it is `start` at the
-   * start of the risk curve, `rise` on its rising part, and `goal` for the pause that must be survived.
+   * How many trials to run: `crashes` with a crash, and `losses` per outage (the loss of a zone or host). Per pause
+   * length, it is `start` at the start of the risk curve, `rise` on its rising part, and `goal` for the pause that must
+   * be survived.
    */
   readonly effort: Effort;
   /** The longest pause that the timers prove to be safe. */
@@ -81,13 +82,15 @@ export class Study {
     this.cluster = cluster;
     this.#warmUpMs = Math.ceil(profile.warmUpMs(cluster) / WARM_UP_STEP_MS) * WARM_UP_STEP_MS;
     this.safeMs = Math.max(0, Math.floor(profile.pauses.safeMs(cluster)));
-    // A trial's processor time. `costMs` is per simulated second, and `reactionMs` is the time to recover from a crash.
-    const costOf = (afterWarmUpMs: number): number =>
+
+    // The number of trials follows from their processor time: `trialMs` for a crash, and `lossMs` for an outage. The
+    // profile's `costMs` is per simulated second, and `reactionMs` is the simulated time to recover from a crash.
+    const processorMsOf = (afterWarmUpMs: number): number =>
       TRIAL_MS + (profile.costMs(cluster) * (this.#warmUpMs + afterWarmUpMs)) / 1000;
     const cost = {
       nodes: question.configuration.size?.nodes ?? cluster.nodes,
-      trialMs: costOf(profile.reactionMs(cluster)),
-      lossMs: costOf(OUTAGE_COST * profile.reactionMs(cluster)),
+      trialMs: processorMsOf(profile.reactionMs(cluster)),
+      lossMs: processorMsOf(OUTAGE_COST * profile.reactionMs(cluster)),
       isDecidedByCrash: crashesPredictPauses(profile),
       searchesPauses: (question.pauseMs ?? question.stalls) !== undefined,
     };
@@ -102,32 +105,37 @@ export class Study {
 
   async answers(): Promise<Answers> {
     const { pauseMs } = this.#question;
-    const [times, pause, bytesPerNodeSecond, alarms, goals, losses, needless] = await Promise.all([
-      this.times(),
-      this.curve(),
-      this.bytes(),
-      Promise.all(PACKET_LOSS_RATIOS.map((loss) => this.#falseAlarmRate(loss))),
-      this.goals(),
-      this.#outages.simulateAll(),
-      this.needless(),
-    ]);
+    const [times, riskCurve, bytesPerNodeSecond, alarms, goals, losses, needless] =
+      await Promise.all([
+        this.times(),
+        this.curve(),
+        this.bytes(),
+        Promise.all(PACKET_LOSS_RATIOS.map((loss) => this.#falseAlarmRate(loss))),
+        this.goals(),
+        this.#outages.simulateAll(),
+        this.needless(),
+      ]);
     const { setup, trials } = await this.#crashes();
     const longestPauseMs = await this.longestPause();
     // `pauseCommand` repeats the trials of one pause: the one that the user `asked` for, or else the longest survived.
     const shownMs = pauseMs ?? longestPauseMs;
-    const shown = pause.asked ?? pause.points.find(({ ms }) => ms === shownMs);
+    const shown = riskCurve.asked ?? riskCurve.points.find(({ ms }) => ms === shownMs);
     return {
       trials: trials.length,
       seed: this.#trials.seed,
       times,
       causes: causesOf(await this.#trials.scenario(setup), trials),
       longestPauseMs,
-      pause,
+      pause: riskCurve,
       ...(needless && { needless }),
       losses,
       bytesPerNodeSecond,
       alarms,
-      goals: [...goals, ...(await this.stallGoals()), ...this.#pauseGoal(pause, longestPauseMs)],
+      goals: [
+        ...goals,
+        ...(await this.stallGoals()),
+        ...this.#pauseGoal(riskCurve, longestPauseMs),
+      ],
       command: this.#trials.command(setup, trials.length),
       pauseCommand: shownMs
         ? this.#trials.command(await this.#pauseSetup(shownMs), shown?.trials ?? trials.length)
@@ -165,7 +173,11 @@ export class Study {
     return points === undefined ? null : clearMs({ safeMs: this.safeMs, points });
   }
 
-  /** Tests one pause length until an alarm occurs. Returns null if the timeouts guarantee that the pause is safe. */
+  /**
+   * Tests one pause length until an alarm occurs.
+   * @param ms 0 stands for no pause, as when the user asked for none
+   * @returns null for no pause, or if the timeouts guarantee that the pause is safe
+   */
   async pauseOf(ms: number): Promise<PausePoint | null> {
     return ms <= this.safeMs ? null : testPause(this.#pauseTrials(this.effort.goal), ms);
   }
@@ -214,7 +226,10 @@ export class Study {
       : texts.map((text) => judgeNeedless(text, needless, this.effort.start));
   }
 
-  /** Evaluates --longest-pause as a goal. The list is empty without that flag. */
+  /**
+   * Evaluates --longest-pause as a goal. One alarm misses it. Without alarms, it is met if there were enough trials to
+   * bound the risk. The list is empty without that flag.
+   */
   #pauseGoal({ asked }: PauseCurve, longestPauseMs: number | null): GoalRecord[] {
     const limit = this.#question.pauseMs;
     if (limit === undefined) return [];
@@ -384,7 +399,7 @@ export class Study {
       const goals = this.#question.goals.filter((goal) => !isNeedlessGoal(goal));
       const fullLength = { crash: `${this.#victim}@${timeText(this.#warmUpMs)}`, goals };
       const run = async (setup: Setup): Promise<Crashes> => {
-        await this.#trials.scenario(setup);
+        await this.#trials.scenario(setup); // Rejects an invalid goal before any trial starts.
         return { setup, trials: await this.#trials.first(setup, count) };
       };
       if (!endsEarly) return run(fullLength);

@@ -75,10 +75,8 @@ const named: Measures["named"] = {
   massDrift: measure(
     "share",
     "drift in the total histogram mass, caused by lost messages",
-    undefined,
-    {
-      signed: true,
-    },
+    undefined, // Neither direction is better.
+    { signed: true },
   ),
 };
 
@@ -113,6 +111,7 @@ export default defineProtocol({
         parameter(parameterValues, "bins"),
         parameter(parameterValues, "level"),
       );
+      // In the first sample, `cells` and `first` are the same array.
       const squaredErrors =
         cells === first ? firstSquaredErrors(counterValue, truth) : counterValue("squares");
       return {

@@ -29,7 +29,8 @@ interface AssignmentTarget {
   readonly old: Value;
   /**
    * Returns the code that stores `value`.
-   * @param isIncrement whether the assignment is an increment by 1
+   * @param isIncrement whether it adds 1 to a value that has not overflowed. Type inference then treats the variable
+   *   as a counter.
    */
   readonly write: (node: Ast, value: Value, isIncrement?: boolean) => string;
 }
@@ -84,7 +85,7 @@ function assign(frame: Frame, node: Ast, before: string[], isValueUsed: boolean)
   const yieldsNew = isValueUsed && !yieldsOld;
   const written = yieldsNew ? hold(frame, node, computed, before) : computed;
 
-  // An old value has `exact` code only if it may have overflowed its type.
+  // `exact` is code for the full value of an integer that may have overflowed. Without it, `old` fits its type.
   const isIncrement = operator === "++" && old.exact === undefined;
   const nodeForErrors = operator === "=" ? node.right : node;
   return {
@@ -127,18 +128,19 @@ function newValue(frame: Frame, node: Ast, old: Value, right: Value): Value {
   return keepsType ? { code: value.code, type: old.type } : value;
 }
 
-/** `[a, b] = [b, a]`. */
+/** Lowers `[a, b] = [b, a]` to one comma expression, which first saves all right-hand values and then writes them. */
 function swap(frame: Frame, node: Ast): string {
   const { left, right } = node;
   if (right.kind !== "ArrayLiteral" || right.values.length !== left.values.length)
     frame.file.refuse({ ...node, kind: "Pattern" });
-  const before: string[] = [];
-  const values = valuesOf(frame, right.values).map((each) => hold(frame, node, each, before));
-  for (const [i, target] of left.values.entries()) {
-    const place = targetOf(frame, target, before, false);
-    before.push(place.write(right.values[i]!, values[i]!));
+  const parts: string[] = [];
+  const values = valuesOf(frame, right.values).map((each) => hold(frame, node, each, parts));
+  for (const [i, targetNode] of left.values.entries()) {
+    const target = targetOf(frame, targetNode, parts, false);
+    parts.push(target.write(right.values[i]!, values[i]!));
   }
-  return sequence(before.slice(0, -1), before.at(-1)!);
+  // `sequence` takes the last part of a comma expression separately.
+  return sequence(parts.slice(0, -1), parts.at(-1)!);
 }
 
 /** @param isDelayed whether other code runs between evaluating the target and writing to it */

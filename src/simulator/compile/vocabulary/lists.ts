@@ -14,7 +14,10 @@
 import { NONE, INDEX_PARAMETER, method, portableType, withoutNull } from "./shapes.js";
 import type { Member, Shape, Vocabulary } from "./shapes.js";
 
-/** Code fragments that describe a list. In them, the variable `list` is the list's address. */
+/**
+ * Code fragments that describe a list. In them, the variable `list` is the list's address, so replacing "list" with
+ * "%0" turns a fragment into a template.
+ */
 export interface ListCode {
   /** The list's type name. */
   readonly text: string;
@@ -71,8 +74,8 @@ function toolsOf(
       checkedFunctions[callee] = functions[callee]!.replace("{", () => `{ ${notes.join(" ")}`);
     },
     /**
-     * Adds a function to the vocabulary, and returns a method that calls it. Generated code can also call the function
-     * through `functionName`, so internal helpers discard the method.
+     * Adds a function to the vocabulary, and returns a method whose `get` is the template of a call to it. Generated
+     * code can also call the function through `functionName`, so internal helpers discard the method.
      * @param type the return type
      * @param takes the parameters, each as "name type"
      */
@@ -160,7 +163,10 @@ function valueMethods(
   };
 }
 
-/** Sorting and reversing. Insertion sort is stable, in place, and fast for short lists. */
+/**
+ * `sort` and `reverse`, both built on the helper `swap`. Insertion sort is stable, in place, and fast for short lists.
+ * `sort` has two forms: a call with a comparator `%f` is generated from `loop`, and one without from its template.
+ */
 function orderMethods(
   { address, define, get, put, functionName, reportMoves }: Tools,
   list: ListCode,
@@ -177,6 +183,7 @@ function orderMethods(
   const swapValues = `const x = ${get("a")}; ${put("a", get("b"))} ${put("b", "x")}`;
   define("swap", "void", isComposite(entry) ? swapBytes : swapValues, "a u32", "b u32");
   reportMoves("swap", ["a", "a + 1"], ["b", "b + 1"]);
+
   // Swaps each entry towards the front while `isOutOfOrder`, a condition on the entries j - 1 and j, holds.
   const insertionSort = (isOutOfOrder: string): string =>
     joinCode(
@@ -194,7 +201,7 @@ function orderMethods(
   // NaN comes last, as in a typed array.
   const orOnlyEarlierIsNaN =
     entry.type === "f64" ? ` || (${earlier} != ${earlier} && ${later} == ${later})` : "";
-  // Entries without a natural order can be sorted only with a comparator.
+  // For entries without a natural order, the template is empty, which makes the compiler require a comparator.
   const hasOrder = !isComposite(entry) && entry.type !== "bool";
   const sortAscending = hasOrder
     ? define(
@@ -203,6 +210,7 @@ function orderMethods(
         `${insertionSort(`(${earlier} > ${later}${orOnlyEarlierIsNaN})`)} return list;`,
       )
     : { type: list.text, get: "", takes: [] };
+
   // Swaps each entry of the first half with its counterpart in the second.
   const reverseLoop = joinCode(
     `for (let i: u32 = 0; i < ${length} >>> 1; i++)`,
@@ -219,10 +227,11 @@ function addMethods(
   list: ListCode,
 ): Shape["members"] {
   const { entry, length, capacity } = list;
-  const value = `value ${entry.type}`;
+  const valueParameter = `value ${entry.type}`;
   // Returns 0 if the list is full. Otherwise adds 1 to the length, and declares `n`, the index of the new entry.
   const lengthen = `const n = ${length}; if (n >= ${capacity}) return 0; $setU32(list, 0, n + 1);`;
-  // `grows` lets `push` build a record in place. It appends a zeroed entry and gives its address, or 0 if full.
+  // The template of a call that appends a zeroed entry and gives its address, or 0 if the list is full. With it,
+  // `list.push({ … })` builds the record in place.
   const grows = define("grow", "u32", `${lengthen} return ${address("n")};`).get;
   // `insert` appends the value with `push`, then swaps it towards the front until it is at the given index. Shifting
   // the entries first could overwrite the value, which may be one of them. `end` is the new length, or 0 if the list is
@@ -233,11 +242,16 @@ function addMethods(
     `${functionName("swap")}(c$, list, j - 1, j - 2);`,
     "return end;",
   );
-  const push = define("push", "u32", `${lengthen} ${put("n", "value")} return n + 1;`, value);
+  const push = define(
+    "push",
+    "u32",
+    `${lengthen} ${put("n", "value")} return n + 1;`,
+    valueParameter,
+  );
   return {
     push: { ...push, ...(isComposite(entry) && { grows }) },
-    insert: define("insert", "u32", pushThenSwapDown, `${INDEX_PARAMETER} u32`, value),
-    unshift: method("u32", `${functionName("insert")}(c$, %0, 0, %1)`, value),
+    insert: define("insert", "u32", pushThenSwapDown, `${INDEX_PARAMETER} u32`, valueParameter),
+    unshift: method("u32", `${functionName("insert")}(c$, %0, 0, %1)`, valueParameter),
     isFull: method("bool", `(${length.replace("list", "%0")} >= ${capacity})`),
   };
 }

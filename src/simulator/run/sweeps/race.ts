@@ -49,7 +49,7 @@ export interface Standing {
 const STANDARD_ERRORS = 2;
 /** The assumed standard deviation of a cost, as a share of its mean, until some setting has two trials. */
 const INITIAL_RELATIVE_STDDEV = 0.05;
-/** The confidence level of each decision. It is high because settings are judged many times. */
+/** The confidence level of each "look": a judgement of a setting. It is high because there is one after every trial. */
 export const LOOK_LEVEL = 0.99;
 
 export class Race {
@@ -86,7 +86,7 @@ export class Race {
   }
 
   /**
-   * Estimates how many trials without an event it takes to prove a goal such as "under 1 false alarm per hour". Of
+   * Estimates in how many trials an event must stay unseen to prove a goal such as "under 1 false alarm per hour". Of
    * several such goals, the strictest counts.
    * @returns undefined if there is no such goal, or no trial has finished
    */
@@ -212,7 +212,9 @@ export class Race {
 
   /** Keeps a goal undecided until the setting has had `trialsMin` trials, unless its verdict is already final. */
   #withMinimumTrials(result: GoalResult): GoalResult {
+    // The minimum is reached, or there is no value to judge.
     if (result.trials >= this.#options.trialsMin || result.value === null) return result;
+    // More trials would not change the verdict.
     if (isFinalMiss(result) || isBeyondTrials(result)) return result;
     // It is already undecided, and has no estimate of the trials needed that could be raised.
     if (result.state === "undecided" && result.trialsNeeded === undefined) return result;

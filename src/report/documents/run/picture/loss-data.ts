@@ -1,6 +1,7 @@
 /**
  * Decodes a record's loss data into counts of down nodes, partitioned nodes and lost messages. Time is measured in the
  * steps of the record's picture (rounds, or equal spans of simulated time), which are numbered from 1.
+ * `cut` and `cuts` are about partitions, whereas `cutNodes` counts the nodes whose data are truncated.
  */
 import { InputError } from "../../../../shared/errors.js";
 import type { Losses, Picture } from "../../../../records/run/record.js";
@@ -19,7 +20,7 @@ export interface LossCounts {
   readonly everDown: number;
   /** The number of nodes whose list of changes is full, and so may be truncated. */
   readonly cutNodes: number;
-  /** The number of nodes that lost at least one message. */
+  /** The number of nodes that lost at least one message, at any step. */
   readonly losing: number;
   /** The most messages that one node lost. */
   readonly lostMax: number;
@@ -33,10 +34,10 @@ export function countLosses(label: string, losses: Losses, { nodes, steps }: Pic
   if (lost.length !== nodes) {
     throw new InputError(`${field}.lost must contain ${nodes} bytes, got ${lost.length}`);
   }
-  const cut = countCutOffNodes(`${field}.cuts`, losses.cuts, nodes, steps);
+  const cutOffByStep = countCutOffNodes(`${field}.cuts`, losses.cuts, nodes, steps);
   return {
     ...countDownNodes(`${field}.changes`, losses.changes, nodes, steps),
-    cut,
+    cut: cutOffByStep,
     cutNodes: losses.cutNodes ?? 0,
     losing: lost.reduce((count, value) => count + Number(value > 0), 0),
     lostMax: losses.lostMax,
