@@ -99,7 +99,7 @@ export function reportingBench(
       beforeUntimedCalls();
       const tasks = await super.run();
       await Promise.all(this.#pending.splice(0));
-      return this.#recordDurations(tasks);
+      return recordDurations(tasks);
     }
 
     override runSync(): readonly FinishedTask[] {
@@ -107,13 +107,7 @@ export function reportingBench(
       // `runSync` cannot wait for the timing. Stop the file, as its next lines may change what the tasks use.
       if (isBeingTimed) throw new Stop("its tasks are timed");
       beforeUntimedCalls();
-      return this.#recordDurations(super.runSync());
-    }
-
-    /** Records how long each single call took, for a warning about tasks that delay the rest of the file. */
-    #recordDurations(tasks: readonly FinishedTask[]): readonly FinishedTask[] {
-      for (const { name, result } of tasks) afterUntimedCall(name, result?.totalTime ?? 0);
-      return tasks;
+      return recordDurations(super.runSync());
     }
 
     #takeUnreported(): Batch {
@@ -123,4 +117,10 @@ export function reportingBench(
       return { path: name === undefined ? [] : [name], tasks };
     }
   };
+}
+
+/** Records how long each single call took, for a warning about tasks that delay the rest of the file. */
+function recordDurations(tasks: readonly FinishedTask[]): readonly FinishedTask[] {
+  for (const { name, result } of tasks) afterUntimedCall(name, result?.totalTime ?? 0);
+  return tasks;
 }

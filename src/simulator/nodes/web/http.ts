@@ -81,24 +81,12 @@ function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
         this.#timeoutChecks?.close();
         const repeats = true;
         this.#timeoutChecks = new Timeout(
-          () => this.#expireRequests(),
+          () => expireRequests(this.#progressBySocket, this),
           this.connectionsCheckingInterval,
           [],
           repeats,
         );
       });
-    }
-
-    /** Fails the connections on which a request takes too long to arrive. A timeout of 0 means no limit. */
-    #expireRequests(): void {
-      for (const [socket, { sinceMs, request }] of this.#progressBySocket) {
-        // A socket is no longer served once it has been upgraded to another protocol, such as WebSocket.
-        if (!isServed(socket) || request?.complete === true) continue;
-        const hasExceeded = (ms: number): boolean => ms > 0 && uptimeMs() - sinceMs > ms;
-        const awaitsHeaders = request === undefined;
-        if (hasExceeded(this.requestTimeout) || (awaitsHeaders && hasExceeded(this.headersTimeout)))
-          socket.emit("error", coded("ERR_HTTP_REQUEST_TIMEOUT", "Request timeout"));
-      }
     }
 
     override close(listener?: Callback): this {
@@ -123,6 +111,21 @@ function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
       return listener === undefined ? this : this.on("timeout", listener);
     }
   };
+}
+
+/** Fails the connections on which a request takes too long to arrive. A timeout of 0 means no limit. */
+function expireRequests(
+  progressBySocket: ReadonlyMap<Socket, RequestProgress>,
+  server: Pick<Http.Server, "headersTimeout" | "requestTimeout">,
+): void {
+  for (const [socket, { sinceMs, request }] of progressBySocket) {
+    // A socket is no longer served once it has been upgraded to another protocol, such as WebSocket.
+    if (!isServed(socket) || request?.complete === true) continue;
+    const hasExceeded = (ms: number): boolean => ms > 0 && uptimeMs() - sinceMs > ms;
+    const awaitsHeaders = request === undefined;
+    if (hasExceeded(server.requestTimeout) || (awaitsHeaders && hasExceeded(server.headersTimeout)))
+      socket.emit("error", coded("ERR_HTTP_REQUEST_TIMEOUT", "Request timeout"));
+  }
 }
 
 const SERVERS = {
