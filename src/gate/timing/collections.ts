@@ -1,13 +1,17 @@
-/** Garbage collections during timed blocks. Times include them, and the record reports them. */
+/**
+ * Finds the garbage collections that fall into timed "blocks". A block is a batch of calls of a benchmark that is timed
+ * as a whole. Its time includes the collections, and the record reports them.
+ */
 import { constants, PerformanceObserver } from "node:perf_hooks";
 import type { Collections } from "../../records/timing/round-evidence.js";
 
+/** In milliseconds. */
 interface Span {
   readonly from: number;
   readonly to: number;
 }
 
-/** The platform's types lack Node's field `detail`. */
+/** Node's performance entry for one collection. It is declared here because `PerformanceEntry` lacks `detail`. */
 export interface GcEntry {
   readonly startTime: number;
   readonly duration: number;
@@ -19,6 +23,7 @@ function observeCollections(report: (entries: readonly GcEntry[]) => void): void
   new PerformanceObserver((list) => report(list.getEntries())).observe({ entryTypes: ["gc"] });
 }
 
+/** Call `begin`, then `block` after each timed block, and `end` to get the collections inside those blocks. */
 export class CollectionLog {
   readonly #observe: typeof observeCollections;
   readonly #entries: GcEntry[] = [];
@@ -38,6 +43,7 @@ export class CollectionLog {
     this.#observe((entries) => this.#entries.push(...entries));
   }
 
+  /** Records the time span of one block. */
   block(from: number, to: number): void {
     this.#blocks.push({ from, to });
   }

@@ -35,7 +35,7 @@ const NO_BLOCK = 0xffffffff;
 /** What a thread needs to run the shards of a worker. */
 export interface WorkerState {
   readonly run: TrialRun;
-  /** The protocol's compiled code. */
+  /** The protocol's compiled code. Its functions are also called "steps", but are unrelated to the steps of time. */
   readonly code: Steps;
   readonly context: number;
   readonly stepTicks: number;
@@ -150,7 +150,8 @@ export function openStretch(
   const arrivalStep = isEvent ? step : Math.max(0, Math.floor((from - 1) / stepTicks));
   const beginsStep = from % stepTicks === 0;
   if (beginsStep) {
-    // Zero the ring tables that are about to be reused.
+    // Zero the ring tables that are about to be reused. Only an event clock has gains. A worker that skips idle ticks
+    // goes further, and zeroes a gains table only if it has written to it.
     zero(run.doubles, counterTableAt(state, step + 1) / 8, COUNTERS);
     const mayHoldGains = state.skipsIdleTicks
       ? state.isGainsTableDirty[step % COUNT_RING]
@@ -266,12 +267,14 @@ function runShard(state: WorkerState, { from, until, closesStep }: Stretch, shar
     words[c + CONTEXT.DRAWN_BLOCK] = NO_BLOCK;
     words[c + CONTEXT.POSTED] = 0;
     words[c + CONTEXT.RANDOM_CALLS] = 0;
+    // Choose the nodes of the outages that fall due in this tick. `pass` handles all that are due before its argument.
     if (changingHits !== undefined && tick >= changingHits.due)
       changingHits.pass(tick + 1, context);
     if (posts.isStaged) resumeBatching(words, c, posts);
 
     // Apply the faults. `write` returns a mask of the outages that erase their nodes' state in this tick.
     const erasingOutages = surroundings.write(tick);
+    // The active faults stay the same from tick `surroundings.from` until `surroundings.until`.
     const outagesMayChange = tick === surroundings.from;
     state.awake.update(shard, tick, outagesMayChange);
     if (erasingOutages !== 0) state.awake.forget(tick, erasingOutages);

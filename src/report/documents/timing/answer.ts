@@ -151,7 +151,8 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
   // A suspect is an undecided benchmark that looks slower.
   const hasBadResult = slower.length + wrong.length + suspectsOf(all).length > 0;
 
-  // An entry is null or undefined where there is nothing to report.
+  // Two findings have two possible places. Clusters come first if one has failed, and otherwise last. Slowdowns move
+  // down the list if all are accepted. An entry is null or undefined where there is nothing to report.
   const findings: (string | null | undefined)[] = [];
   if (hasFailedCluster) findings.push(clusterWords(rows));
   findings.push(wrongResultWords(wrong));

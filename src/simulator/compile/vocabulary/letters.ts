@@ -73,9 +73,10 @@ function startedAtCode(draft: Draft, letter: Letter, transport: Transport): stri
 
 /**
  * Disallows `m.link` on a message that is not sent over a link, because that word holds the message's first member.
- * A model without `measuredAs` writes its own message loops. It is exempt, as it may store a link there.
+ * A model with its own message loops is exempt, as it may store a link there.
  */
 function refuseLink({ model, shapes }: Draft, shape: string, { name }: Letter): void {
+  // `measuredAs` selects standard measures, such as "rumor". Only models with their own loops go without it.
   const hasCustomLoops = model.measuredAs === undefined;
   if (hasCustomLoops) return;
   const refusal = `does not exist: ${name} is not sent over a link`;
@@ -117,23 +118,33 @@ function checkLetter({ letters }: Draft, { name, kind, members }: Letter): void 
 function addSending(draft: Draft, letter: Letter, shape: string, transport: Transport): void {
   const slots = namedSlots(letter.type);
   const members = slots.map(({ name, type, isView }) => {
-    // A "view" overlays an earlier member, as in a union.
+    // The sender must pass numbers, and members that contain a bounded list (a list of variable length). It may omit
+    // other members, and any "view", which overlays an earlier member as in a union.
     const isOptional = isView || (type.sort !== "number" && !containsBoundedList(type));
     return { name, type: nameOf(draft, type), isOptional };
   });
-  const bytes = wireBytesCode(draft, slots);
-  // Besides the members that the caller gives, a timer's hidden member STARTED_AT is written, if it has one.
-  const writes = (given: readonly string[]) => writesOf(draft, letter.type, [...given, STARTED_AT]);
+  const bytesCode = wireBytesCode(draft, slots);
+  // Generates the code that stores the members that one call passes, plus a timer's hidden member STARTED_AT, if any.
+  const generateWrites = (given: readonly string[]) =>
+    writesOf(draft, letter.type, [...given, STARTED_AT]);
   const refusals = optionRefusals(letter, transport);
   // Code for the message flags that the send option `overTcp` adds.
-  const connection = transport.inOrder === true ? "($OVER_TCP | $IN_ORDER)" : "$OVER_TCP";
+  const tcpFlagsCode = transport.inOrder === true ? "($OVER_TCP | $IN_ORDER)" : "$OVER_TCP";
   // Adds the method `OWNER.ROUTE.LETTER`, such as `node.send.ping`. Its code is generated from `sends`, not from `get`.
   const add = (owner: string, route: Sending["route"], ...takes: Argument[]): void => {
     const sendMethod = {
-      type: `${shape}?`,
+      type: `${shape}?`, // The method returns the letter. "?" means that there may be none.
       get: "",
       takes,
-      sends: { letter, route, members, bytes, refusals, connection, writes },
+      sends: {
+        letter,
+        route,
+        members,
+        bytes: bytesCode,
+        refusals,
+        connection: tcpFlagsCode,
+        writes: generateWrites,
+      },
     };
     addAll(draft.shapes[`${owner}.${route}`]!.members, { [letter.name]: sendMethod });
   };
@@ -150,6 +161,7 @@ function addSending(draft: Draft, letter: Letter, shape: string, transport: Tran
 
 /** Code for the bytes that a letter's members add to its wire size. Member `x` is read from the variable `x_`. */
 function wireBytesCode(draft: Draft, slots: readonly Slot[]): string {
+  // `sizesMembers` is false if the protocol gives its message sizes in another way.
   if (!draft.sizesMembers) return "0";
   const sizes = slots
     .filter(({ isView }) => !isView)

@@ -220,7 +220,7 @@ export class Connection {
       this.#send(PACKET.probe);
       this.#timeOutAfter(PROBING_MS);
     };
-    this.#keepAlive = new Timeout(probe, idleMs, [], false);
+    this.#keepAlive = new Timeout(probe, idleMs, /* arguments */ [], /* repeats */ false);
   }
 
   /** Handles a packet from the peer. */
@@ -243,10 +243,12 @@ export class Connection {
   /** Handles one of this connection's own packets, which the engine has returned as undeliverable. */
   takeBack({ kind }: Packet, fate: PeerFate): void {
     if (fate === "silent") return this.#break("ETIMEDOUT");
+    // Retransmit a SYN: the peer is down or has restarted, and its new process may accept it.
     if (kind === PACKET.open && fate !== "killed") return this.#send(PACKET.open);
     // A peer that is down has lost the connection and can never use the data, so retransmit only an empty probe.
     if (fate === "down") return this.#send(PACKET.probe);
-    // A restarted or killed peer answers with a reset. It ignores a window update, as its data may still be on the way.
+    // A restarted or killed peer answers with a reset. A window update causes none, because the last data that the peer
+    // sent may still be on the way.
     if (kind !== PACKET.window) this.#receiveReset();
   }
 
