@@ -131,27 +131,29 @@ export class Reading {
 
   /** Reads a file or a folder. Skips a file that an earlier one referred to. */
   readPath(path: string): void {
-    const namesFolder = isFolder(path);
-    const paths = namesFolder ? filesIn(path, CONFIG_FILE) : [path];
+    const isFolderPath = isFolder(path);
+    const paths = isFolderPath ? filesIn(path, CONFIG_FILE) : [path];
     if (paths.length === 0) {
       throw new InputError(
         `${pathLabel(path)} has no file that ends in .hcl, .json, .conf, .yaml, .yml, .service, .env or .sh`,
       );
     }
-    if (namesFolder) checkOneProject(paths);
-    if (namesFolder) this.#folders.push(path);
-    for (const each of paths) {
-      if (this.#byPath.has(realPath(each)) || (namesFolder && COMPOSE_OVERRIDE.test(each)))
+    if (isFolderPath) checkOneProject(paths);
+    if (isFolderPath) this.#folders.push(path);
+    for (const filePath of paths) {
+      if (this.#byPath.has(realPath(filePath)) || (isFolderPath && COMPOSE_OVERRIDE.test(filePath)))
         continue;
-      const file = this.#load(each);
-      // Only Consul merges the files in a folder. For other systems, each file may belong to a different node.
-      const isOwnUnit = namesFolder ? !CONSUL_FILE.test(each) : NODE_FILE_LINE.test(file.text);
+      const file = this.#load(filePath);
+      // A file that may belong to a different node gets its own unit, so that it overrides no other file.
+      // - In a folder, that is any file but Consul's, because only Consul merges the files in a folder.
+      // - Among files passed one by one, it is a server's own file of Redis, etcd or Cassandra.
+      const isOwnUnit = isFolderPath ? !CONSUL_FILE.test(filePath) : NODE_FILE_LINE.test(file.text);
       const scope = { ...TOP, unit: isOwnUnit ? ++this.#lastScopeId : 0 };
       const entriesBefore = this.entries.length;
-      this.#read(file, scope, { isNamed: !namesFolder });
+      this.#read(file, scope, { isNamed: !isFolderPath });
       this.#standaloneEntries.set(file, this.entries.slice(entriesBefore));
       // Drop-ins are the files that extend a systemd service or k3s configuration, as in etcd.service.d/.
-      for (const dropIn of dropInsOf(each)) this.#read(this.#load(dropIn), scope);
+      for (const dropIn of dropInsOf(filePath)) this.#read(this.#load(dropIn), scope);
     }
   }
 
@@ -160,7 +162,8 @@ export class Reading {
     for (const path of this.#folders.flatMap((folder) => filesBelow(folder, SEARCHED))) {
       if (this.#byPath.has(realPath(path))) continue;
       let text = "";
-      // `attempt` catches the error for a file that is too large or unreadable, which then counts as empty.
+      // A file that is too large or unreadable counts as empty. `attempt` returns the error, which is ignored, so its
+      // first argument, the place to blame for an error, can be any text.
       attempt(Text.of(this.files[0]!), () => (text = readTextFile(path, LIMITS)));
       const file = new SourceFile(path, this.files.length + 1, text);
       const [found] = RECORD.test(file.text) ? [] : findOutsideComments(file, pattern);
@@ -177,9 +180,11 @@ export class Reading {
 
   /** Reads compose.override.yml, which Compose merges automatically unless it is given several files. */
   #readComposeOverride(): void {
-    const [file, other] = [...this.parsed].filter(({ text }) => SERVICES.test(text));
-    if (file === undefined || other !== undefined) return;
-    const base = /^(.*compose)\.ya?ml$/.exec(file.path)?.[1];
+    const [composeFile, secondComposeFile] = [...this.parsed].filter(({ text }) =>
+      SERVICES.test(text),
+    );
+    if (composeFile === undefined || secondComposeFile !== undefined) return;
+    const base = /^(.*compose)\.ya?ml$/.exec(composeFile.path)?.[1];
     const paths = base === undefined ? [] : [`${base}.override.yml`, `${base}.override.yaml`];
     const path = paths.find((each) => isFile(each));
     if (path === undefined) return;
@@ -191,11 +196,11 @@ export class Reading {
   /** Reads what each container runs. Call it after the last file, because a later file may replace a command. */
   readStarts(): void {
     this.#readComposeOverride();
-    const fresh = (name?: string): number => this.#newScopeId(name);
+    const allocateScopeId = (name?: string): number => this.#newScopeId(name);
     for (const { entrypoint, command, scope, template } of this.#starts.values()) {
       const items: Item[] = [];
       const words = [...(entrypoint?.words ?? []), ...(command?.words ?? [])];
-      readStart(words, new Collector({ items, template, fresh }, scope));
+      readStart(words, new Collector({ items, template, fresh: allocateScopeId }, scope));
       this.#addItems(items, template);
     }
   }
@@ -229,6 +234,7 @@ export class Reading {
     return undefined;
   }
 
+  /** Fetches a file's text once. Later calls return the same `SourceFile`. */
   #load(path: string): SourceFile {
     const real = realPath(path);
     if (!this.#byPath.has(real)) {

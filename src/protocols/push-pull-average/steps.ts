@@ -61,7 +61,7 @@ function call(node: Node, peer: Node, epoch: u32): void {
 
 /** The callee updates its value at once. It answers with half the difference or, for max and min, its old value. */
 export function onCall(node: Node, m: Call): void {
-  if (m.fails || !isOfThisEpoch(node, m)) return;
+  if (m.fails || !enterEpochAndAccept(node, m)) return;
   const isAverage = settings.aggregate == Aggregate.average;
   const amountForCaller = isAverage ? (node.value - m.value) / 2 : node.value;
   m.reply.answer({ fails: false, epoch: m.epoch, value: amountForCaller });
@@ -70,7 +70,7 @@ export function onCall(node: Node, m: Call): void {
 }
 
 export function onAnswer(node: Node, m: Call): void {
-  if (isOfThisEpoch(node, m)) applyExchange(node, m.value);
+  if (enterEpochAndAccept(node, m)) applyExchange(node, m.value);
 }
 
 /** When averaging, `amount` is added to the value. For max and min it is the peer's value, and the extreme is kept. */
@@ -79,8 +79,8 @@ function applyExchange(node: Node, amount: f64): void {
   else if (settings.aggregate == Aggregate.max ? amount > node.value : amount < node.value) node.value = amount;
 }
 
-/** Enters the epoch in which the message arrived, and tests whether the message was sent in that epoch too. */
-function isOfThisEpoch(node: Node, m: Call): bool {
+/** Enters the epoch in which the message arrived. Returns whether the message was sent in that epoch too. */
+function enterEpochAndAccept(node: Node, m: Call): bool {
   const epoch = epochOf(hasRounds ? arrivalRound : roundNumber());
   enterEpoch(node, epoch);
   return m.epoch == epoch;
@@ -112,25 +112,26 @@ function driftBy(epoch: u32): f64 {
 /**
  * Takes a sample: adds this shard's nodes to the counters in `cells`. `firstCells` and `lastCells` hold the totals of
  * the first and the previous sample. During the first sample both are NaN, and differences are taken from 0 instead.
+ * - Over all nodes: `sums` adds up the values, `offsets` their differences from the previous mean, and `squares` the
+ *   squares of these, which give a precise variance. `due` is the part of `sums` that is due to the inputs' growth.
+ * - Over the live nodes: `shown` adds up their estimates, and `misses` the squared errors. `within` counts the
+ *   estimates that are within the tolerance.
  */
 export function measure(): void {
   const rounds = now / period;
   const truth = initialAggregate() + settings.drift * rounds;
   const truthOrZero = Number.isNaN(truth) ? 0.0 : truth;
   const previousMean = lastCells.sums / nodes.length;
-  const meanOrZero = Number.isNaN(previousMean) ? 0.0 : previousMean;
+  const previousMeanOrZero = Number.isNaN(previousMean) ? 0.0 : previousMean;
   const hasEpochs = settings.epochRounds > 0;
   for (const node of shard.nodes) {
     const value = node.value;
     const estimate = hasEpochs ? node.result : value;
-    // Over all nodes: the sum, and the variance. Its terms are taken around the previous mean to preserve precision.
     cells.sums += value;
-    cells.offsets += value - meanOrZero;
-    cells.squares += (value - meanOrZero) * (value - meanOrZero);
-    // `due` is the part of the sum that comes from the growth of the inputs.
+    cells.offsets += value - previousMeanOrZero;
+    cells.squares += (value - previousMeanOrZero) * (value - previousMeanOrZero);
     if (hasEpochs) cells.due += driftBy(node.epoch);
     if (!node.isUp) continue;
-    // Over the live nodes: their estimates (`shown`), and the squared errors of these (`misses`).
     cells.living++;
     cells.least = Math.min(cells.least, estimate);
     cells.most = Math.max(cells.most, estimate);

@@ -6,7 +6,8 @@
  * - An exchange of full state carries the clock and the event buffer. Its events are delivered, but not passed on.
  *
  * Events are numbered from 0, and `shard.born` counts those created so far. The model tracks only the recent ones, each
- * in a slot of a ring. An event is "retired" when a newer one takes its slot, and `shard.over` counts these.
+ * in a slot of a ring. An event is "retired" when a newer one takes its slot. `shard.over` is the number of retired
+ * events, and so the oldest tracked one: with 64 slots and 70 events born, it is 6, and the slots hold events 6 to 69.
  *
  * A message lists its events as a set of slots, which is built in `scratch.packet`. It also carries the sender's
  * `over`, which tells the receiver what events the slots held at that time.
@@ -101,7 +102,7 @@ function pack(node: Node, capacity: u32): u32 {
 // In a very large cluster the state exceeds memberlist's limit, and every exchange is refused. `sizes.refusedMiB` is
 // then that limit. Otherwise it is 0.
 
-/** Answers with the member's own state, and then merges the received one in the same way as an answer. */
+/** Answers with the member's own state, unless the exchange is refused. The rest is the same as for an answer. */
 export function onExchange(node: Node, m: Exchange): void {
   const isAccepted = sizes.refusedMiB == 0;
   if (isAccepted) {
@@ -110,6 +111,7 @@ export function onExchange(node: Node, m: Exchange): void {
   }
   onExchangeAnswer(node, m);
 }
+/** Merges the received state, or counts the exchange as refused. */
 export function onExchangeAnswer(node: Node, m: Exchange): void {
   if (sizes.refusedMiB > 0) {
     count.exchangesRefused++;
@@ -131,12 +133,13 @@ function packState(node: Node): u32 {
 
 // --- Hooks
 
+/** Brings the numbers of retired and born events up to this tick, and retires the events that lose their slots. */
 export function beforeMessages(): void {
-  const over = overBy(now);
+  const retiredByNow = overBy(now);
   const firstToRetire = shard.over;
-  shard.over = over;
+  shard.over = retiredByNow;
   shard.born = bornUntil(now);
-  for (let event = firstToRetire; event < over; event++) retire(event);
+  for (let event = firstToRetire; event < retiredByNow; event++) retire(event);
 }
 
 export function eachTick(): void {
@@ -151,6 +154,7 @@ function mustContinue(): bool {
   if (count.queued > 0.0 || shard.openLeaves > 0) return true;
   // With a limited number of event names, members drop some events as duplicates of others, so gaps can stay for ever.
   const canRepair = sizes.exchangePeriods > 0 && sizes.refusedMiB == 0 && settings.eventNames == 0;
+  // Future events and gaps concern the whole cluster, so only the first shard (group of members) checks for them.
   return shard.isFirst && (shard.born < settings.events || (shard.isIncomplete && canRepair));
 }
 

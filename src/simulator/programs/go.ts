@@ -144,12 +144,22 @@ class GoRuntime {
       _pendingEvent: null,
       _makeFuncWrapper: (id: unknown) => this.#wrapGoFunction(id),
     };
-    const flags = ["O_WRONLY", "O_RDWR", "O_CREAT", "O_TRUNC", "O_APPEND", "O_EXCL", "O_DIRECTORY"];
+    const openFlags = [
+      "O_WRONLY",
+      "O_RDWR",
+      "O_CREAT",
+      "O_TRUNC",
+      "O_APPEND",
+      "O_EXCL",
+      "O_DIRECTORY",
+    ];
     this.#system = host.system;
     this.#fs = this.#system?.fs ?? {
-      constants: Object.fromEntries(flags.map((name) => [name, -1])),
+      // Go reads these at its start. No file can be opened, so -1 is a placeholder, as in wasm_exec.js.
+      constants: Object.fromEntries(openFlags.map((name) => [name, -1])),
       write: (_file: unknown, bytes: Uint8Array, ...rest: unknown[]) => {
         this.#print(bytes);
+        // The last argument is the callback, which takes an error and the number of bytes written.
         (rest.at(-1) as Call)(null, bytes.length);
       },
     };
@@ -360,7 +370,7 @@ class GoRuntime {
     const due = Math.min(...this.#timeouts.values());
     if (due >= this.#alarmUs) return;
     this.#alarmUs = due;
-    this.#hostCalls["set_timer"]!(0, due - this.#now());
+    this.#hostCalls["set_timer"]!(/* timer id */ 0, due - this.#now());
   }
 
   #fireTimeouts(): void {

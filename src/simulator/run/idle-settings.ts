@@ -82,14 +82,14 @@ function idleFromSettingsAlone({ protocol, network, parameters, nodes }: TrialSe
   if (partitions.some(({ first, end }) => end - first === nodes)) {
     notes.push("a partition of all nodes has no effect: no node is on the other side");
   }
-  // True if all messages go over connections, and false if none does.
+  // True if all messages go over connections, false if none does, and otherwise a list of the kinds that do.
   const overConnections = connectedKinds(protocol, parameters);
   const isModel = protocol.program === undefined;
-  const usesOnlyConnections = isModel && overConnections === true;
+  const isModelAllOverConnections = isModel && overConnections === true;
   if (network.environment?.breakAfter !== undefined && overConnections === false) {
     notes.push("environment.breakAfter has no effect: the model has no connections");
   }
-  if (duplicateRatio > 0 && !duplicatesAll && usesOnlyConnections) {
+  if (duplicateRatio > 0 && !duplicatesAll && isModelAllOverConnections) {
     notes.push(
       'environment.duplicateRatio has no effect: connections deliver each message once unless environment.duplicated is "all"',
     );
@@ -103,7 +103,7 @@ export function idleSpans(
   { output, series }: FinishedTrial,
 ): { kind: FaultKind; note: string }[] {
   const { outages = [], duplicatesAll = false } = network.environment ?? {};
-  // True if all of the protocol's messages go over connections.
+  // `connectedKinds` is true if all messages go over connections.
   const isAllOverConnections = connectedKinds(protocol, parameters) === true;
   const idle: ReturnType<typeof idleSpans> = [];
   const add = (kind: FaultKind, note: string): number => idle.push({ kind, note });
@@ -126,6 +126,7 @@ export function idleSpans(
       );
     }
   }
+  // On a round clock, a connection resends within the round. Loss then shows only if a message was lost for good.
   const resendsAtOnce = clock.kind === "round" && isAllOverConnections && sum(series.lost) === 0;
   if (highestRatio(network, "lossy") > 0 && resendsAtOnce) {
     add(
@@ -136,7 +137,11 @@ export function idleSpans(
   return idle;
 }
 
-/** Features that the TypeScript nodes did not exercise in a trial; undefined if the trial ran anything else. */
+/**
+ * What a trial of TypeScript nodes left untested; undefined if the trial ran anything else.
+ * - "connection", "broken connection", "file": the trial had none.
+ * - "disk": a node did use hearsay's `disk` API. Its writes are instant, so races and lost or torn writes are untested.
+ */
 export function untestedIn(
   { protocol }: TrialSettings,
   { output }: FinishedTrial,
@@ -148,8 +153,6 @@ export function untestedIn(
   if (brokenConnections === undefined) untested.push("connection");
   if (!brokenConnections) untested.push("broken connection");
   if (!filesWritten) untested.push("file");
-  // This entry is added when the feature is used. A node can store data through hearsay's `disk` API instead of files.
-  // Those writes are instant, so write races and lost or torn writes remain untested.
   if (diskWrites) untested.push("disk");
   return untested;
 }
@@ -233,9 +236,10 @@ function partlyIdleBandwidth(
 ): string[] {
   const { protocol, network, parameters } = settings;
   if (network.environment?.bandwidth === undefined || departures === undefined) return [];
-  // The model counts a fixed size for each message with the rumor, another for each without it, and any extra bytes.
-  const { rumor, control } = protocol.wireBytes(parameters);
-  const modelBytes = rumor * sum(series.sent) + control * sum(series.requests) + sum(series.bytes);
+  // `sent` counts the messages with the rumor, `requests` those without it, and `bytes` what exceeds their fixed sizes.
+  const { rumor: bytesPerRumor, control: bytesPerRequest } = protocol.wireBytes(parameters);
+  const modelBytes =
+    bytesPerRumor * sum(series.sent) + bytesPerRequest * sum(series.requests) + sum(series.bytes);
   // Lost datagrams are not among the departures.
   const shareNotLost = 1 - highestRatio(network, "lossy");
   if (departures.bytes < CARRIED_MIN * shareNotLost * modelBytes) {

@@ -59,14 +59,13 @@ export interface TestSettings {
 }
 
 /**
- * The settings, plus all that the suite's earlier processes have had resolved. A later process therefore needs only
- * this one request.
+ * The settings, plus every import that the server has already resolved for this suite. A suite runs in many processes,
+ * and the later ones therefore need only this one request.
  */
 export interface LoadedSettings extends TestSettings {
-  /**
-   * Entries of a map from `JSON.stringify(link)` to its result. Many links share a module, so modules are sent apart.
-   */
+  /** Entries of a map from `JSON.stringify(link)` to its result, without the module. */
   readonly links: readonly (readonly [link: string, linked: Omit<Linked, "module">])[];
+  /** The modules of those results, by URL. Many links lead to the same module, which is sent only once. */
   readonly modules: readonly (readonly [url: string, module: ViteModule])[];
 }
 

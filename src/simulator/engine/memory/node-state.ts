@@ -28,20 +28,22 @@ type StatePlan = Pick<TrialPlan, "fields" | "nodes" | "protocolId" | "protocolFi
  *     row("peers", 2)             all numbers of a list or record, or the node's part of a field
  *     value("table", 5)           an entry of a field that all nodes share
  *
- * @param valuesOfField gives all values of a field
+ * A wrong call throws an InputError such as: my-protocol: member("peers") refers to several numbers; use row().
+ * The inner errors have only the text after the call, and `read` adds the beginning.
+ * @param valuesByName gives all values of the field with that name
  */
 export function readersOf(
   model: Model | undefined,
   plan: StatePlan,
   node: number,
-  valuesOfField: (name: string) => ArrayLike<number>,
+  valuesByName: (name: string) => ArrayLike<number>,
 ): Pick<NodeState, "member" | "row" | "value"> {
   // This reader returns undefined for a name that the model does not have.
   const readFromModel =
-    model && readMembers(model, plan.sizes, node, (name) => valuesOfField(name) as Uint32Array);
+    model && readMembers(model, plan.sizes, node, (name) => valuesByName(name) as Uint32Array);
   const readFromField = (name: string, path: MemberPath): ArrayLike<number> => {
     checkField(name, path, plan.protocolFields, model);
-    return partOfNode(plan.fields[name]!, valuesOfField(name), node, plan.nodes);
+    return partOfNode(plan.fields[name]!, valuesByName(name), node, plan.nodes);
   };
   const read = (reader: "row" | "member", name: string, path: MemberPath): ArrayLike<number> => {
     try {
@@ -50,7 +52,6 @@ export function readersOf(
         throw new Error("refers to several numbers; use row()");
       return numbers;
     } catch (error) {
-      // The message is the end of a sentence about the call, as in: member("peers") refers to several numbers.
       const argumentsText = JSON.stringify([name, ...path]).slice(1, -1); // Without the array's brackets.
       const call = `${reader}(${argumentsText})`;
       throw new InputError(`${plan.protocolId}: ${call} ${(error as Error).message}`);
@@ -59,7 +60,7 @@ export function readersOf(
   return {
     member: (name, ...path) => read("member", name, path)[0] ?? NULL,
     row: (name, ...path) => read("row", name, path),
-    value: (name, index) => valuesOfField(name)[index] ?? 0,
+    value: (name, index) => valuesByName(name)[index] ?? 0,
   };
 }
 
@@ -99,7 +100,7 @@ export function valuesOf(
   return new TYPED_ARRAYS[type](buffer as ArrayBuffer, at, count);
 }
 
-/** Returns a function that gives the values of one of the protocol's fields. */
+/** Applies `valuesOf` to each of the protocol's fields, and returns a function that looks up the result by name. */
 export function fieldValues(
   { fields, protocolFields }: TrialPlan,
   { buffer }: WebAssembly.Memory,
