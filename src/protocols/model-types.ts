@@ -81,11 +81,14 @@ export function valueOf(extent: Extent, settings: SizeSettings): number {
   return typeof extent === "number" ? extent : extent.value(settings);
 }
 
-/** Lifts a binary operation to extents. Two constants give a constant; otherwise the result is a new formula. */
-function combine(name: string, rule: (a: number, b: number) => number) {
+/**
+ * Lifts a binary operation to extents. Two constants give a constant; otherwise the result is a new formula.
+ * @param nameInKey how the formula's key spells the operation: `ceilDiv` appears as in "parts(nodes,32)"
+ */
+function combine(nameInKey: string, rule: (a: number, b: number) => number) {
   return (a: Extent, b: Extent): Extent => {
     if (typeof a === "number" && typeof b === "number") return rule(a, b);
-    const key = `${name}(${[a, b].map((each) => (typeof each === "number" ? each : each.key)).join()})`;
+    const key = `${nameInKey}(${[a, b].map((each) => (typeof each === "number" ? each : each.key)).join()})`;
     return { key, value: (settings) => rule(valueOf(a, settings), valueOf(b, settings)) };
   };
 }
@@ -138,6 +141,7 @@ export function readMember(label: string, text: string, names: Names): Member {
     // The last length is that of the innermost list.
     for (const length of lengths.toReversed()) type = listOf(type, length, names);
     const at = word === undefined ? undefined : Number(word) * 32 + Number(bit);
+    // Each flag follows a space, as in " durable ahead", so the first piece is empty.
     return { type, at, flags: flags.split(" ").slice(1) };
   } catch (error) {
     throw new Error(`${label}: ${(error as Error).message}`);
@@ -242,7 +246,7 @@ function isMisaligned(type: Type, bit: number): boolean {
 
 /**
  * Lays members out in their order, from `firstWord` on. A member with "@word.bit" lies at that position instead.
- * @param text the name of the record
+ * @param text the record's name, such as "Entry". It is how declarations refer to the type, so it is the type's `text`.
  */
 export function recordOf(text: string, members: Members, names: Names, firstWord = 0): RecordType {
   const slots: Slot[] = [];

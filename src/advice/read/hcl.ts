@@ -43,19 +43,21 @@ class HclReader {
   }
 
   /**
-   * Reads the attributes and blocks of the file or of one block.
+   * Reads the attributes and blocks of the file or of one block. In a Nomad job, it also passes on a task's image and
+   * command line, which say what program the task runs.
    * @param skipEnd returns whether the body ends here, and consumes its closing brace if it has one
    */
   #body(path: Path, outer: Sink, skipEnd: () => boolean): void {
     // A Nomad task gives its command line in two attributes, in either order.
     let command: Text[] = [];
     let args: Text[] = [];
+    // The outermost block around this body. The body of the file has none, so there each key is itself outermost.
     const topBlock = path.at(0);
     while (!skipEnd()) {
       const key = this.#scalar("a key");
       const isLoneTemplateTag = key.text.startsWith(MASK) && !/[={]/.test(this.#peek() ?? "");
       if (isLoneTemplateTag) {
-        // Unless the tag only controls the template, report that it may render whole lines of entries.
+        // A template tag stands in place of an entry. Unless it only controls the template, it may render any keys.
         if (!printsNoKey(key)) outer.refer({ kind: "lines", name: key });
         continue;
       }
@@ -84,7 +86,10 @@ class HclReader {
     return path;
   }
 
-  /** Like `#value`, but the value of a free-form field is "excused": a key's name in it is known to have no effect. */
+  /**
+   * Like `#value`, but handles free-form fields. In `node_meta { gossip_interval = "1s" }`, the inner key is only the
+   * user's text. So it yields no entry, and `sink.excuse` declares that keys in this text have no effect.
+   */
   #entryValue(path: Path, key: Text, sink: Sink): Text[] {
     const lastThreeNames = path.tail(3);
     if (!FREE_FIELD.test(lastThreeNames)) return this.#value(path, key, sink);

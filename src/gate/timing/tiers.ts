@@ -99,6 +99,7 @@ function sampleStatus(
   status: GetStatus,
   optimiser: string | null,
 ): { duringCall: number; afterCall: number } {
+  // This is `native` itself with its type argument fixed, and not a call.
   const intrinsic = native<(of: unknown) => void>;
   // The test function f calls `ask` if x > 8, to read its status while it is running.
   // The text is different each time, because closures with the same text share their optimised code.
@@ -119,8 +120,9 @@ function sampleStatus(
 
 /** The tiers at one point in time. */
 interface Reading {
-  /** Whether the variant's function, and the loop that calls it, are at the top tier. Null if unknown. */
+  /** Whether the variant's function, `variant.run`, is at the top tier. Null if unknown. */
   readonly run: boolean | null;
+  /** Whether the timed loop, which calls that function, is at the top tier. Null if unknown. */
   readonly loop: boolean | null;
   /** The number of WASM exports at the top tier (TurboFan). */
   readonly top: number;
@@ -175,17 +177,18 @@ async function warmProbe(ownCode: () => Promise<unknown>, logBytes: () => number
 
 /**
  * Runs blocks until the tiers stop changing.
- * @param loop the function that contains the timed loop. It is only inspected.
- * @param block runs a block of `calls` calls of a function in the variant's loop
- * @param emptyBlock runs one call of nothing, in a loop of its own
+ * @param loopFunction the function that contains the timed loop. It is only inspected.
+ * @param runBlock calls a function `callsPerBlock` times in the variant's loop
+ * @param runEmptyBlock runs one call of nothing, in a loop of its own
+ * @param watch reads the clock, and the size of V8's compile log
  * @returns the final tiers, the number of deoptimisations, and the block of the last change; null outside a probe
  */
 export async function probeTiers(
   variant: { readonly run: () => unknown },
-  loop: unknown,
-  calls: number,
-  block: (run: () => unknown) => Promise<unknown>,
-  emptyBlock: () => Promise<unknown>,
+  loopFunction: unknown,
+  callsPerBlock: number,
+  runBlock: (run: () => unknown) => Promise<unknown>,
+  runEmptyBlock: () => Promise<unknown>,
   watch = { now: (): number => performance.now(), logBytes: compileLogBytes },
 ): Promise<VariantTiers | null> {
   const status = native<GetStatus>("GetOptimizationStatus");
@@ -197,11 +200,11 @@ export async function probeTiers(
   // the last call of each block reads it.
   const runAndReadLoopStatus = (): unknown => {
     const result = variant.run();
-    if (++callsInBlock === calls) loopStatus = status(loop);
+    if (++callsInBlock === callsPerBlock) loopStatus = status(loopFunction);
     return result;
   };
   await warmProbe(async () => {
-    await emptyBlock();
+    await runEmptyBlock();
     read(loopStatus);
   }, watch.logBytes);
 
@@ -214,7 +217,7 @@ export async function probeTiers(
   let lastChangeMs = start;
   for (;;) {
     callsInBlock = 0;
-    await block(runAndReadLoopStatus);
+    await runBlock(runAndReadLoopStatus);
     blocks++;
     const next = read(loopStatus);
     const now = watch.now();
@@ -228,7 +231,7 @@ export async function probeTiers(
     }
     last = next;
     logBytes = nextBytes;
-    if (isQuiet(blocks - lastChangeBlock, calls, now - lastChangeMs)) break;
+    if (isQuiet(blocks - lastChangeBlock, callsPerBlock, now - lastChangeMs)) break;
     if (now - start >= PROBE_MS_MAX) break;
   }
   return {

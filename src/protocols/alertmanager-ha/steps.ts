@@ -26,7 +26,7 @@ const DETECTION_MS = 6000.0;
 /** Failures are detected for only this many peers, those with the lowest ids, so `onTurn` takes constant time. */
 const WATCHED_MAX = 64;
 
-/** Runs once per gossip interval. That is the engine's "turn"; elsewhere in this file a turn is a turn to notify. */
+/** Runs once per gossip interval, which the engine calls a "turn". `node.lastTurn` is the tick of the previous one. */
 export function onTurn(node: Node): void {
   const lastTurn = node.lastTurn;
   const isStarting = lastTurn == null || now - lastTurn >= MISSED_INTERVALS * period;
@@ -46,7 +46,8 @@ export function onTurn(node: Node): void {
     if (isExchangeDue && i == 0) node.send.exchange(peers[i], { alerts: node.log }, { bytes: bytesOf(node.log) });
   }
 }
-/** Restarts a peer. Its pending notification attempts are lost, so it waits for its turn again for those alerts. */
+
+/** Restarts a peer. Its pending notification attempts are lost, so it waits again for those alerts. */
 function restart(node: Node): void {
   node.startedAt = now;
   node.decided.deleteAll(node.sending);
@@ -73,33 +74,34 @@ function watchPeers(node: Node, isStarting: bool): void {
 }
 
 /**
- * Advances each ready alert as far as it can go now. At this peer an alert is first `waiting` for the peer's turn, and
- * then `decided`. If the log lacks it at that moment, it is also `sending` until the receiver accepts it.
+ * Advances each ready alert as far as it can go now. At this peer an alert is first `waiting`, while the peers ahead
+ * get their chance, and then `decided`. If the log lacks it then, it is also `sending` until the receiver accepts it.
  */
 function notify(node: Node): void {
   const readyCount = firedBefore(ticksOf(settings.groupWait));
   for (let alert = 0; alert < readyCount; alert++) {
     // Skip an alert that this peer has finished with.
     if (node.decided.has(alert) && !node.sending.has(alert)) continue;
-    // notify.go, New: a peer waits until the cluster has settled, and only then for its turn.
+    // notify.go, New: a peer waits until the cluster has settled, and only then for the peers ahead.
     const readyAt = ticksOf(1.0 * alert * settings.alertInterval) + ticksOf(settings.groupWait);
     const waitsFrom = Math.max(readyAt, settledAt(node));
     if (waitsFrom > now) continue;
-    // A peer's position in the order of turns is its id, minus the peers ahead that had departed when the wait began.
+    // A peer's position is its id, minus the peers ahead that had departed when the wait began.
     if (!node.waiting.has(alert)) node.departedThen[alert] = node.departed;
     node.waiting.add(alert);
-    const turnAt = waitsFrom + peerWaitTicks(node - node.departedThen[alert]);
-    if (turnAt > now) continue;
-    // The peer checks its log only once, when its turn comes. It then keeps sending until the receiver accepts.
+    const waitEndsAt = waitsFrom + peerWaitTicks(node - node.departedThen[alert]);
+    if (waitEndsAt > now) continue;
+    // The peer checks its log only once, when its wait ends. It then keeps sending until the receiver accepts.
     if (!node.decided.has(alert) && !node.log.has(alert)) node.sending.add(alert);
     node.decided.add(alert);
-    if (!node.sending.has(alert) || acceptedAt(turnAt) > now) continue;
+    if (!node.sending.has(alert) || acceptedAt(waitEndsAt) > now) continue;
     // The receiver has accepted the notification.
     node.sending.delete(alert);
     count.notifications[alert]++;
     learn(node, alert);
   }
 }
+
 /**
  * The tick from which a peer may notify. A restarted peer first "settles": it waits `settle` intervals for its log to
  * catch up. Peers that are up at the start of a trial need not wait.
@@ -108,9 +110,12 @@ function settledAt(node: Node): f64 {
   if (node.startedAt! <= period) return 0.0;
   return 1.0 * node.startedAt! + settings.settle * period;
 }
+
+/** How long a peer waits with `position` peers ahead of it. */
 function peerWaitTicks(position: u32): f64 {
   return ticksOf(1.0 * position * settings.peerTimeout);
 }
+
 /**
  * The tick at which the receiver accepts a notification. While the receiver fails, the peer retries with exponential
  * backoff (Alertmanager's RetryStage).
@@ -119,6 +124,7 @@ function acceptedAt(firstAttempt: f64): f64 {
   const failsAt = ticksOf(settings.receiverFailsAt);
   const worksAt = failsAt + ticksOf(settings.receiverFailsFor);
   let attempt = firstAttempt;
+  // Skip the attempts that fall between `failsAt` and `worksAt`. The waits are 500 ms, 750 ms, 1125 ms and so on.
   for (let waitMs = FIRST_WAIT_MS; attempt >= failsAt && attempt < worksAt; waitMs = Math.min(waitMs * WAIT_FACTOR, LONGEST_WAIT_MS)) {
     attempt += ticksOf(waitMs);
   }
@@ -143,6 +149,7 @@ function merge(node: Node, alerts: Alerts): bool {
   for (const alert of scratch.news) learn(node, alert);
   return !scratch.news.isEmpty();
 }
+
 /**
  * Logs an alert, and queues it to be gossiped `sizes.transmits` times. `node.transmits` packs one countdown per alert
  * into `sizes.digits` words, and the countdown functions select alerts by a bit mask.
@@ -152,11 +159,13 @@ function learn(node: Node, alert: u32): void {
   node.log.add(alert);
   setCountdown(node.transmits, sizes.digits, 1 << alert, sizes.transmits);
 }
+
 /** The alerts whose countdown is above 0. The result is a temporary set, whose only word is their bit mask. */
 function queuedAlerts(node: Node): Alerts {
   scratch.queued.words[0] = countingDown(node.transmits, sizes.digits);
   return scratch.queued;
 }
+
 function bytesOf(alerts: Alerts): u32 {
   return alerts.count() * settings.entryBytes;
 }
@@ -166,6 +175,7 @@ function firedBefore(age: f64): u32 {
   if (now < age) return 0;
   return Math.floor(Math.min((now - age) / ticksOf(settings.alertInterval) + 1.0, settings.alerts));
 }
+
 /** Converts milliseconds to ticks. The gossip interval is the period of the clock. */
 function ticksOf(ms: f64): f64 {
   return ms * ticksPerMs(c, settings.gossipInterval);
@@ -187,16 +197,16 @@ export function measure(): void {
 }
 
 /**
- * Counts the alerts that should have been notified by now: those for which the first running peer has had its turn.
+ * Counts the alerts that should have been notified by now: those for which the first running peer's wait is over.
  * If no peer is running, all ready alerts count.
  */
 function dueAlerts(): u32 {
   for (const node of shard.nodes) {
     if (!node.isAwake) continue;
-    // The longest wait for this peer's turn: its position is at most its id, and it checks only once per period.
+    // This peer's longest wait: its position is at most its id, and it checks only once per period.
     const wait = peerWaitTicks(node) + period;
-    const isBeforeFirstTurn = node.startedAt == null || settledAt(node) + wait > now;
-    return isBeforeFirstTurn ? 0 : firedBefore(ticksOf(settings.groupWait) + wait);
+    const isInFirstWait = node.startedAt == null || settledAt(node) + wait > now;
+    return isInFirstWait ? 0 : firedBefore(ticksOf(settings.groupWait) + wait);
   }
   return firedBefore(ticksOf(settings.groupWait));
 }

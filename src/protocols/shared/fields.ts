@@ -1,25 +1,26 @@
 /** Fields of a protocol's memory in one line each: name, type, number of elements, meaning. */
 import type { FieldSpec } from "../../shared/memory/layout.js";
 
-type Arguments = readonly [
+/** The parameters of `field` and `stateField`, as in `field("age", "u32", nodes, "ticks since the last message")`. */
+type FieldArguments = readonly [
   name: string,
   type: FieldSpec["type"],
   count: number,
   meaning: string,
-  more?: Partial<FieldSpec>,
+  options?: Partial<FieldSpec>,
 ];
 
 /** A field excluded from the digest, because it is derived from others or only used within a tick. */
-export function field(...[name, type, count, meaning, more]: Arguments): FieldSpec {
-  return { name, type, count, meaning, ...more };
+export function field(...[name, type, count, meaning, options]: FieldArguments): FieldSpec {
+  return { name, type, count, meaning, ...options };
 }
 
 /** State of the nodes, which enters the digest. */
-export function stateField(...given: Arguments): FieldSpec {
-  return { ...field(...given), digest: true };
+export function stateField(...args: FieldArguments): FieldSpec {
+  return { ...field(...args), digest: true };
 }
 
-/** A placeholder for a field that the protocol's `model` declares. Its type and count are dummies until filled in. */
+/** A placeholder for a field that the protocol's `model` declares. */
 interface ModelField extends FieldSpec {
   readonly changes: Partial<FieldSpec>;
 }
@@ -29,6 +30,7 @@ interface ModelField extends FieldSpec {
  * @param changes overrides what the model declares; with `count: 0` the field gets no memory
  */
 export function modelField(name: string, changes: Partial<FieldSpec> = {}): ModelField {
+  // The type, count and meaning are dummies, until the model's declaration replaces them.
   return { ...field(name, "u8", 0, name), changes };
 }
 

@@ -8,7 +8,8 @@
  *                bits 31 .. 26   bits 25 .. 0
  *     words[i]   flags           version in the message
  *
- * The *Bits functions compare `count` (at most 32) entries and return one bit per entry.
+ * The *Bits functions test `count` (at most 32) entries and return a mask with one bit per entry. For example, if only
+ * entries 0 and 2 of the message have later versions, `laterBits` can return 0b101.
  * TypeScript version of assembly/kernels/versions.ts.
  */
 import { u16, u32 } from "./memory.js";
@@ -66,12 +67,13 @@ export function otherBits(heard: number, words: number, mask: number, count: num
   return bits >>> 0;
 }
 
-/** Bit i is set if the version of heard[i] is later than `least`. */
-export function knownBits(heard: number, least: number, count: number): number {
+/** Bit i is set if the version of heard[i] is later than `threshold`. */
+export function knownBits(heard: number, threshold: number, count: number): number {
   const memory = u32;
   const heardStart = heard >>> 2;
   let bits = 0;
-  for (let i = 0; i < count; i++) if (memory[heardStart + i]! >>> TIME_BITS > least) bits |= 1 << i;
+  for (let i = 0; i < count; i++)
+    if (memory[heardStart + i]! >>> TIME_BITS > threshold) bits |= 1 << i;
   return bits >>> 0;
 }
 

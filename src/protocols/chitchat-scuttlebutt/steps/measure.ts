@@ -33,6 +33,7 @@ export function measure(): void {
     const node = id as Node;
     const nodesInGroup = Math.min(shard.end - node, groupSize);
     const hasNoOutage = getU32(c, OUTAGES_NOW) == 0;
+    // Both calls overwrite `gaps`. An outage implies MORTAL, so during one the group is a single node.
     if (hasNoOutage) gapsBelow(gaps, node.versions, nodesInGroup * sizes.subjects, written);
     else gapsOfLiveWriters(gaps, node, written);
     cells.live += nodesInGroup;
@@ -40,7 +41,7 @@ export function measure(): void {
       cells.behind += gaps.sum;
       cells.pairsBehind += gaps.count;
       cells.mostBehind = Math.max(cells.mostBehind, gaps.widest);
-    } else if (isWritingOver) cells.covered++;
+    } else if (isWritingOver) cells.covered++; // Once writing is over, the group is a single node.
     if (hasTombstones()) for (const keys of node.zombies) cells.zombieKeys += keys;
   }
   // Reports 0 if no node is behind, instead of leaving the maximum unset.

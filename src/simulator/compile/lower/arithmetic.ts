@@ -92,11 +92,11 @@ function sumOrProduct(frame: Frame, operator: string, a: Value, b: Value): Value
   return whole(frame, { code, type, exact, acts, range });
 }
 
-/** JavaScript's `*` loses the low bits of a large product, so products normally call a helper. */
+/** Code for a product's low 32 bits. JavaScript's `*` loses them in a large one, so this normally calls a helper. */
 function productCode(frame: Frame, type: string, a: Value, b: Value): string {
   const operands = `${bitsOf(a, type)}, ${bitsOf(b, type)}`;
   if (type === "i32") return `$mulSigned(${operands})`;
-  // Outside functions there is no result type. A constant there is faster if its initialiser has no call.
+  // A top-level constant is faster without a call in its initialiser. Only functions have a return type (`result`).
   const isTopLevelConstant = frame.result === undefined;
   return isTopLevelConstant ? wrappedCode(type, "*", a, b) : `$mul32(${operands})`;
 }
@@ -106,11 +106,11 @@ function resultRange(operator: string, [aMin, aMax]: Range, [bMin, bMax]: Range)
   if (operator === "+") return [aMin + bMin, aMax + bMax];
   if (operator === "-") return [aMin - bMax, aMax - bMin];
 
-  // The operator is `*`.
+  // The operator is `*`. A zero product may be -0, and only an unbounded range, such as ANY, includes -0 and NaN.
   const min = aMin * bMin;
   const areConstants = aMin === aMax && bMin === bMax;
   if (areConstants && min !== 0) return [min, min];
-  // A negative factor can give -0. Only an unbounded range, such as ANY, counts as including -0 and NaN.
+  // A negative factor can give -0.
   if (aMin < 0 || bMin < 0) return ANY;
   const isUnbounded = Math.max(aMax, bMax) === Infinity;
   return [min, isUnbounded ? Infinity : aMax * bMax];
@@ -121,18 +121,20 @@ function divide(frame: Frame, a: Value, b: Value): Value {
   return { code: floatCode(frame, "/", a, b), type: "f64", acts: anyActs(a, b), quotient: [a, b] };
 }
 
+/** Lowers `%`: as an integer remainder for unsigned operands, or for any integers if the file `wraps`; else as f64. */
 function remainder(frame: Frame, a: Value, b: Value): Value {
   const type = numberType([a, b]);
   const acts = anyActs(a, b);
   const exact = `modulo$(${floatOf(frame, a)}, ${floatOf(frame, b)})`;
   if (type === "f64") return { code: exact, type, acts };
 
-  const unguarded = wrappedCode(type, "%", a, b);
+  const plainCode = wrappedCode(type, "%", a, b);
   // In a file that `wraps`, all integer arithmetic is plain 32-bit arithmetic, with no exact values.
-  if (frame.file.wraps) return { code: unguarded, type, acts };
+  if (frame.file.wraps) return { code: plainCode, type, acts };
 
   const [dividendMin, dividendMax] = rangeOf(a);
   const [divisorMin, divisorMax] = rangeOf(b);
+  // The result can be NaN if the divisor is 0 or an operand is unbounded. The sum is finite only if both maxima are.
   const areBounded = dividendMax + divisorMax < Infinity;
   const isNeverNaN = divisorMin >= 1 && areBounded;
   const max = isNeverNaN ? Math.min(dividendMax, divisorMax - 1) : Infinity;
@@ -142,7 +144,7 @@ function remainder(frame: Frame, a: Value, b: Value): Value {
   if (!areUnsigned) return whole(frame, { ...fromFloat(exact, type, range), acts });
 
   // WebAssembly traps on a zero divisor, which `remainder$` guards against.
-  const code = isNeverNaN ? unguarded : `remainder$(${a.code}, ${b.code})`;
+  const code = isNeverNaN ? plainCode : `remainder$(${a.code}, ${b.code})`;
   return whole(frame, { code, type, exact, range, acts });
 }
 

@@ -61,6 +61,7 @@ export function fill(
     if (placeholder === "@") return rowAddress(owner, row!);
     const argument = argumentCodes[Number(placeholder) - 1]!;
     if (placeholder !== "1" || bound === undefined) return argument;
+    // This is `%1` of a member with a bound, so it is an index. `checkedIndex` adds the test, in checked steps only.
     const isWrite = isChanged(frame, node.kind === "Call" ? node.expression : node);
     return checkedIndex(frame, node, argument, {
       bound: withOwner(bound, owner),
@@ -85,10 +86,10 @@ function rowAddress(owner: Value, row: NonNullable<Member["row"]>): string {
   return `${owner.code}$${row.name}`;
 }
 
-/** The template that reads a member. */
+/** The template that reads a member: its `get`, in which checked steps may wrap the owner (`%0`) in a runtime check. */
 export function getterOf(frame: Frame, node: Ast, { get, checkedSelf }: Member): string {
   if (!frame.checksIndexes || checkedSelf === undefined) return get;
-  // `checkedSelf` is a template for the owner with a runtime check. Its `%p` is the location that the check reports.
+  // `checkedSelf` is the template of that check. Fill in its `%p`, the location to report, and put it in place of `%0`.
   return get.replace("%0", () => checkedSelf.replace("%p", () => placeCode(frame, node)));
 }
 
