@@ -82,6 +82,7 @@ function counterReader(cells: readonly number[]): (counter: Counter) => number {
   return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
 }
 
+/** The measures of a trial, which `summary` computes. A time is converted from the number of steps named in `from`. */
 const named: Measures["named"] = {
   versionSkewMax: measure(
     "number",
@@ -117,6 +118,7 @@ const measures: Measures = {
   reached: "run the last change",
   named,
   cells: CELLS,
+  // Turns the counters of one step into one sample of each series.
   derive(cells, _, { parameters: given, nodes }) {
     const at = counterReader(cells);
     const live = at("live");
@@ -132,19 +134,20 @@ const measures: Measures = {
       wastedPerNode: at("wasted") / chunksPerPayload / nodes,
     };
   },
+  // Turns the series of a whole trial into its measures.
   summary(series) {
     const values = (name: string): readonly number[] => series[name] ?? [];
-    const onBad = values("onBadNodes");
+    const nodesOnBad = values("onBadNodes");
     // The first and the last step in which any node runs the bad change; -1 if none ever does.
-    const firstBad = onBad.findIndex((count) => count > 0);
-    const lastBad = onBad.findLastIndex((count) => count > 0);
+    const firstBad = nodesOnBad.findIndex((count) => count > 0);
+    const lastBad = nodesOnBad.findLastIndex((count) => count > 0);
     const most = (name: string): number => values(name).reduce((top, v) => Math.max(top, v), 0);
     const behind = values("versionsBehindMean").filter(Number.isFinite);
     return {
       versionSkewMax: most("versionSkew"),
       versionsBehindMean: behind.reduce((sum, v) => sum + v, 0) / behind.length,
       onBadNodesMax: most("onBadNodes"),
-      onBadNodeSteps: onBad.reduce((sum, count) => sum + count, 0),
+      onBadNodeSteps: nodesOnBad.reduce((sum, count) => sum + count, 0),
       onBadSteps: lastBad < 0 ? 0 : lastBad + 1 - firstBad,
       payloadsPerNode: values("payloadsPerNode").at(-1) ?? 0,
       wastedPerNode: values("wastedPerNode").at(-1) ?? 0,
@@ -169,14 +172,18 @@ export default defineProtocol({
   workload: ["payloadBytes", "changes", "changeRounds", "writers", "badChange"],
   source: "the hearsay specification of service discovery, section E; rules of Demers et al. 1987",
   parameters,
+  // One tick for each of the three messages of an exchange.
   roundTicks: 3,
+  // A trial goes on after a round without messages, because more changes may come.
   rests: () => true,
+  // For the length of a trial: the parameter that counts the changes, and the round in which the last one starts.
   timing: {
     work: {
       count: "changes",
       lasts: ({ parameters: given }) => (given.changes - 1) * given.changeRounds,
     },
   },
+  // All state is declared in `model`.
   fields: () => [],
   model: {
     sizes: {
@@ -202,10 +209,12 @@ export default defineProtocol({
       answer: "push",
       chunks: "push",
     },
+    // The messages that count as carrying the configuration.
     copies: ["push", "chunks"],
   },
   measures,
   wireBytes: () => ({ rumor: HEADER_BYTES, control: HEADER_BYTES }),
+  // The names under which the microscope, the message viewer, shows the model's messages.
   messages: { 1: "push", 2: "SYN", 3: "answer", 4: "chunks" },
   // Only the exchange method guarantees agreement, because pushing stops after `activeRounds`.
   eventually: ({ method }) =>

@@ -17,7 +17,7 @@ import { modelField } from "../shared/fields.js";
 const HEADER_BYTES = 28;
 const PERIOD_MS = 2000;
 /** The time that the last lookup gets to finish. */
-const REST_MS = 30_000;
+const LAST_LOOKUP_MS = 30_000;
 
 const parameters = {
   method: choice(
@@ -83,6 +83,7 @@ const lookup = { target: "Node", asker: "Node", began: "u32:31", wasGone: "bool:
 const model: Model<Name> = {
   sizes: {
     rows: rowCount,
+    // The number of contacts that fit into all rows together.
     places: (settings) => rowCount(settings) * settings.parameters.contacts,
     members: ({ nodes, parameters: given }) =>
       given.method === GROUPS ? Math.ceil(nodes / groupCount(nodes)) : 0,
@@ -94,6 +95,7 @@ const model: Model<Name> = {
     // A contact in a message.
     Entry: { peer: "Node", heard: "u32" },
   },
+  // Here `rows` is the engine's term for one record per node. Each record is a whole routing table.
   node: { rows: routingTable },
   tallies: { tallies },
   messages: {
@@ -186,8 +188,10 @@ export default defineProtocol({
   clocks: ["event"],
   endless: true,
   length: ({ after, lookups, interval }) =>
-    Math.ceil((after + lookups * interval + REST_MS) / PERIOD_MS),
+    Math.ceil((after + lookups * interval + LAST_LOOKUP_MS) / PERIOD_MS),
+  // A trial goes on after a period without messages.
   rests: () => true,
+  // The default number of lookups grows until they outlast the last fault.
   timing: growingWork("lookups", "interval", "after"),
   choosesPeers: false,
   findsPeers: true,

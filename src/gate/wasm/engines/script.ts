@@ -59,10 +59,11 @@ export async function runJob(bundled: Bundled, job: Job, host: EngineHost): Prom
   await host.send(outcome);
 }
 
+/** Compares the sides' results at each size, on all inputs or on one (`comparesAll`). If they agree, times them. */
 async function measure(bundled: Bundled, job: Job, host: EngineHost): Promise<Outcome> {
   const sendHeartbeat = heartbeat(host);
   const pairs = await loadPairs(bundled, host);
-  let fewestCompared = Infinity;
+  let fewestInputsCompared = Infinity;
   for (const pair of pairs) {
     let comparedCount = 0;
     for (const inputNumber of comparedInputs(job.comparesAll)) {
@@ -71,10 +72,10 @@ async function measure(bundled: Bundled, job: Job, host: EngineHost): Promise<Ou
       comparedCount++;
       await sendHeartbeat();
     }
-    fewestCompared = Math.min(fewestCompared, comparedCount);
+    fewestInputsCompared = Math.min(fewestInputsCompared, comparedCount);
   }
   const times = await timePairs(pairs, job.seed, host.now, sendHeartbeat);
-  return { status: "timed", inputs: fewestCompared, times };
+  return { status: "timed", inputs: fewestInputsCompared, times };
 }
 
 /** Times both sides at each size. A size is left out if either side was still getting faster at the end. */
@@ -94,7 +95,7 @@ async function timePairs(
     const wasmTimer = await timerOf(pair.wasm, now, sendHeartbeat);
     const tsTimer = await timerOf(pair.ts, now, sendHeartbeat);
     const timers = [wasmTimer, tsTimer];
-    // The TypeScript side is still cold at the first size, and needs a longer warm-up.
+    // Until one size has given steady times, the TypeScript side counts as cold, and gets a longer warm-up.
     const coldSides = times.length === 0 ? [timers.indexOf(tsTimer)] : [];
     const [wasm, ts] = await timePaired(timers, { ...plan, coldSides });
     if (!wasm?.isSettled || !ts?.isSettled) continue;
@@ -152,24 +153,24 @@ async function timerOf(
 ): Promise<TimeBlock> {
   const prepared = await prepareCalls(subject);
   const { changes: writesArguments, calls: originalInputs, restore } = prepared;
-  // `restore` always returns the same copy for an original, so calling it again refreshes `copies` in place.
+  // `restore` makes a copy of an input. Called again, it overwrites that same copy, which refreshes `copies` in place.
   const copies = writesArguments ? originalInputs.map(restore) : originalInputs;
   // `changes: false` turns off restoring before each call, because the timer below restores in bulk.
   const cycling = cycleThroughInputs(subject, { ...prepared, calls: copies, changes: false });
   const task = await prepareTask({ name: subject.backend, ...cycling });
   const loop = task.loop();
   let callsUntilRestore = writesArguments ? 0 : Infinity;
-  return async (calls) => {
+  return async (callsInBlock) => {
     let ms = 0;
-    for (let left = calls; left > 0;) {
+    for (let left = callsInBlock; left > 0;) {
       if (callsUntilRestore === 0) {
         originalInputs.forEach(restore);
         callsUntilRestore = originalInputs.length;
       }
       const batch = Math.min(left, callsUntilRestore);
-      const isPartOfBlock = batch < calls;
-      // Such short batches use the plain clock, because in Node `now` makes a system call.
-      const clock = isPartOfBlock ? plainClock : now;
+      const isBlockSplit = batch < callsInBlock;
+      // The short batches of a split block use the plain clock, because in Node `now` makes a system call.
+      const clock = isBlockSplit ? plainClock : now;
       const start = clock();
       const loopResult = loop(task.run, batch);
       // The loop of an async function returns a promise.
@@ -179,7 +180,8 @@ async function timerOf(
       callsUntilRestore -= batch;
     }
     await sendHeartbeat();
-    return Math.max(1, ms * 1e6) / calls;
+    // A coarse clock may not have advanced. A block counts as at least 1 ns, so that ratios of times stay finite.
+    return Math.max(1, ms * 1e6) / callsInBlock;
   };
 }
 

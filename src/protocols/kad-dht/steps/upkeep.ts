@@ -1,8 +1,11 @@
 /**
  * How a node keeps its Kademlia routing table up to date. The peers in the table are its contacts, and a "place" is an
- * index into `node.contacts`.
+ * index into `node.contacts`. Bucket b holds the contacts whose ids share their first b bits with the node's id.
  * - A node that joins or returns looks up its own id, so that it and its neighbours learn of each other.
  * - Once a period it refreshes its table, in the way that `settings.upkeep` selects; see `maintainTable`.
+ *
+ * `lookUp(node, id, purpose, record, contact, began)` searches for an id. Upkeep seeks no stored `record`, so that is
+ * always null. `contact` is one more node to start from, or null.
  */
 import { seededNode } from "../../shared/steps/keyed-random";
 import { hasChurn, nextReturn, timerDelayUntil } from "../../shared/steps/presence";
@@ -18,6 +21,7 @@ import { bucketAge, contactAge, fillTable, isFree, peerIn, stampBucket } from ".
 const BOOTSTRAP_STREAM: u32 = 0x80000002;
 const REFRESH_STREAM: u32 = 0x80000003;
 const BOOTSTRAP_ATTEMPTS: u32 = 64;
+/** An age is the time since a contact was heard from or a bucket changed, in units of refreshMs. STALE_AGE is 1. */
 const ANY_AGE: f64 = 0.0;
 
 // --- Joins
@@ -59,6 +63,7 @@ function join(node: Node): void {
 function pickBootstrap(node: Node): Node | null {
   const since = now - Math.min(now, sizes.lostTicks);
   for (let attempt = 0; attempt < BOOTSTRAP_ATTEMPTS; attempt++) {
+    // The same key gives the same node, so mix the attempt into the tick's high bits.
     const drawKey = now ^ (attempt << 24);
     const candidate = seededNode(BOOTSTRAP_STREAM, drawKey, node) as Node;
     if (candidate != node && isUpAt(candidate, now) && isUpAt(candidate, since)) return candidate;
@@ -80,6 +85,7 @@ export function maintainTable(node: Node): void {
 }
 /** A random id that belongs in the bucket: the bucket's prefix, followed by random bits. */
 function randomIdIn(node: Node, bucket: u32): u32 {
+  // Each bucket draws from a stream of its own.
   return firstId(idOf(node), bucket) | (seeded.word(REFRESH_STREAM + (bucket << 8), now, node) & idMask(bucket));
 }
 function contactsIn(node: Node, bucket: u32): u32 {
@@ -89,9 +95,9 @@ function contactsIn(node: Node, bucket: u32): u32 {
 }
 
 /**
- * Looks up a random id in each bucket that is at least `minAge` old.
+ * Looks up a random id in each bucket that is at least `minAge` old. `stampBucket` then resets that bucket's age.
  * The model has a fixed number of buckets, but a real table splits its last bucket only when that overflows. So once
- * the contacts from some bucket on number K or fewer, that bucket is the last of a real table, and the refresh ends.
+ * the remaining contacts fit into one bucket of size `k`, this bucket is a real table's last, and the refresh ends.
  */
 function refreshBuckets(node: Node, minAge: f64): void {
   let contactsFromHere = node.contactCount;
@@ -119,9 +125,11 @@ function askOldest(node: Node): void {
   }
   if (oldest == null) return;
   const isBucketFull = contactsIn(node, oldestBucket) == endPlace(oldestBucket) - firstPlace(oldestBucket);
+  // The ping's null means that no newcomer waits to replace the contact.
   if (isBucketFull) ping(node, oldest, null);
   else lookUp(node, randomIdIn(node, oldestBucket), Purpose.probe, null, peerIn(oldest), now);
 }
+/** Pings each contact that is at least `minAge` old. The null means that no newcomer waits to replace it. */
 function pingOld(node: Node, minAge: f64): void {
   for (let place = 0; place < node.contacts.length; place++) {
     const contact = node.contacts[place];

@@ -2,12 +2,17 @@
  * Exposes cells, the f64 counters behind a protocol's measures, to its steps. Also generates `addTallies`, which adds
  * each `count` member to the cell of the same name.
  *
- * Members are code templates, in which `%0` is the member's owner, `%1` an index, and `%v` the assigned value.
+ * `shapes` lists the members of each type that steps can use. A member has code templates to `get` and `set` it, in
+ * which `%0` is its owner, `%1` an index, and `%v` the assigned value. The member INDEX is `list[i]`, and its `bound`
+ * is the code for the list's length.
  */
 import type { Draft } from "./memory.js";
 import { INDEX, contextWord, method, scope, type Member } from "./shapes.js";
 
-/** Each of these globals exposes one array of cells. The worker's context holds its address under the given name. */
+/**
+ * Each of these globals exposes one array of cells: the shard's own, those of all nodes at the start, and those of all
+ * nodes a round ago. The worker's context holds the array's address under the given name.
+ */
 const TABLES = { cells: "CELLS_AT", firstCells: "FIRST_CELLS_AT", lastCells: "LAST_CELLS_AT" };
 
 export function addCells(draft: Draft): void {
@@ -61,6 +66,7 @@ function addTallyCode({ shapes }: Draft, cell: Member, tally: Member): string {
   const cellEntry = shapes[cell.type]?.members[INDEX];
   const tallyEntry = shapes[tally.type]?.members[INDEX];
   if (cellEntry === undefined || tallyEntry?.type !== "f64") return "";
+  // The replacement is a function, so that a `$` in the code is not read as a pattern.
   const amount = tallyEntry.get.replace("%0", () => tally.get);
   const increaseEntry = increaseCode(cellEntry, amount).replaceAll("%1", "i");
   const commonLength = `$min_u32(${cellEntry.bound}, ${tallyEntry.bound})`;
