@@ -9,24 +9,26 @@ import { isKnown } from "./usage.js";
 const CHECK_SHARE = 0.25;
 
 /**
- * Returns the targets (benchmarks to compare between base and head) with their flaws added to `known`, which holds
- * what is known before timing. Checks only the user's own tasks that still have to be timed.
+ * Returns all targets (benchmarks to compare between base and head) with their flaws added to `known`, which holds
+ * the findings from before timing. Checks only the user's own tasks that still have to be timed.
  */
 export async function withChecks(
-  all: readonly Target[],
+  allTargets: readonly Target[],
   budgetMs: number | null,
   context: Context,
 ): Promise<readonly Target[]> {
-  const targets = all.filter(
+  // A target `isKnown` if it needs no timing: it cannot be compared, or base and head execute the same steps.
+  const targetsToCheck = allTargets.filter(
     (one) => isUsersTask(one.base) && isUsersTask(one.head) && !isKnown(one),
   );
-  if (targets.length === 0) return all;
+  if (targetsToCheck.length === 0) return allTargets;
   const { checkTargets } = await context.sampler();
   const flawsById = await context.watch(async ({ progress, signal }) => {
+    // One signal that fires when the check's share of the budget is used up, or none if there is no budget.
     const timeouts =
       budgetMs === null ? [] : [AbortSignal.timeout(Math.ceil(budgetMs * CHECK_SHARE))];
     const flaws = await checkTargets({
-      targets,
+      targets: targetsToCheck,
       signal: AbortSignal.any([signal, ...timeouts]),
       onFile: (file, done, files) => progress.step(`checking ${file}`, done, files),
     });
@@ -35,7 +37,7 @@ export async function withChecks(
       progress.note("  the budget ran out before all benchmarks were checked");
     return flaws;
   });
-  return all.map((target) => {
+  return allTargets.map((target) => {
     const flaws = [...(target.known?.flaws ?? []), ...(flawsById.get(target.id) ?? [])];
     return flaws.length === 0 ? target : { ...target, known: { ...target.known, flaws } };
   });

@@ -9,7 +9,7 @@
 import { runsOf, type Run } from "../binary/instructions.js";
 import { KINDS, PREAMBLE, SECTIONS, type SectionKind, type WasmModule } from "../binary/module.js";
 
-/** The counter of function N is exported as this prefix plus N. Imported functions do not count. */
+/** A counter is exported as this prefix plus its function's position, from 0, among those that are not imported. */
 export const COUNTER_PREFIX = "hearsay.steps.";
 
 /** The order of sections in a module by their ids (WebAssembly spec, 5.5.17). Custom ones (0) are put last. */
@@ -33,6 +33,7 @@ export function addStepCounters(
   // `vector` gives a cursor, and the first number that it reads is the number of entries.
   const declaredGlobals = module.vector("global").number();
   const firstCounterIndex = importedGlobals + declaredGlobals;
+  // For each function: its `runs`, and a hash of its instructions (`code`).
   const parsed = module.functions.map(({ body }) => runsOf(body));
   const bodies = module.functions.map(({ body }, functionIndex) =>
     withLength(withCounter(body, parsed[functionIndex]!.runs, firstCounterIndex + functionIndex)),

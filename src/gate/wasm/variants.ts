@@ -4,7 +4,7 @@ import type { WasmVariant } from "../../records/wasm/record.js";
 
 interface TierSetting {
   readonly name: string;
-  /** Alternatives, the best first, because names of flags changed between versions of V8. */
+  /** Alternative sets of flags, the best first, because names of flags changed between versions of V8. */
   readonly flags: readonly (readonly string[])[];
   readonly note: string;
 }
@@ -40,14 +40,17 @@ export function readVariants(program = process.execPath): WasmVariant[] {
 
 /** @param options what `node --v8-options` prints */
 export function variantsOf(options: string): WasmVariant[] {
-  const known = new Set([...options.matchAll(/^ {2}--([\w-]+)/gm)].map(([, name]) => name!));
+  const listedNames = new Set([...options.matchAll(/^ {2}--([\w-]+)/gm)].map(([, name]) => name!));
   return TIER_SETTINGS.map(({ name, flags, note }) => {
-    const found = flags.find((flagSet) =>
+    // V8 lists "--no-liftoff" as "liftoff". The second look-up is for a flag that is listed with its "no-".
+    const supportedSet = flags.find((flagSet) =>
       flagSet.every(
-        (flag) => known.has(flag.replace(/^--(?:no-)?/, "")) || known.has(flag.slice(2)),
+        (flag) =>
+          listedNames.has(flag.replace(/^--(?:no-)?/, "")) || listedNames.has(flag.slice(2)),
       ),
     );
-    if (found !== undefined) return { name, flags: [...found], note, available: true };
+    if (supportedSet !== undefined)
+      return { name, flags: [...supportedSet], note, available: true };
     const missing = flags.map((flagSet) => flagSet.join(" ")).join(" or ");
     return { name, flags: [], note: `this V8 does not support ${missing}`, available: false };
   });

@@ -1,6 +1,9 @@
 /** Values that the presets of several models use. */
 
-/** Consul's agent/config/default.go gives its WAN pool the gossip_nodes of the LAN; `serf agent -profile=wan` has 4. */
+/**
+ * The `gossipNodes` of Consul's WAN pool: the number of peers to which a node gossips in each interval.
+ * Consul uses the same value as in its LAN pool (agent/config/default.go), whereas `serf agent -profile=wan` uses 4.
+ */
 export const CONSUL_WAN_NODES = 3;
 
 /** DefaultLANConfig of memberlist's config.go. */
@@ -16,9 +19,10 @@ export const MEMBERLIST_LAN = {
   pushPullInterval: 30_000,
 };
 
-/** Links within a data centre, and between several. */
+/** Links within a data centre. */
 export const DATA_CENTRE = { latency: "lognormal", latencyMs: 0.5, latencySigma: 0.6 } as const;
 
+/** Links between data centres. */
 export const BETWEEN_CENTRES = {
   latency: "lognormal",
   latencyMs: 40,

@@ -19,6 +19,7 @@ const STAMP_SHIFT: u32 = 14;
 /** A stamp is the tick modulo this number, 2^18. */
 const STAMPS: u32 = 0x40000;
 
+/** The shift drops the high bits of `tick`, which leaves its stamp. */
 function packEntry(tick: u32, before: u32, count: u32): u32 {
   return (tick << STAMP_SHIFT) | (before << COUNT_BITS) | count;
 }
@@ -49,6 +50,7 @@ export function truthOf(place: u32, key: u32): u32 {
 /** Whether `look.node` has every acknowledged write of the range `look.place`, which it stores at index `look.slot`. */
 export function isInSync(look: Look): bool {
   const replica = look.node.clocks[look.slot];
+  // `knowsAll` gives 0 if the first clock lacks a write of the second.
   for (let key: u32 = 0; key < replica.length; key++) if (knowsAll(replica[key], truthOf(look.place, key)) == 0) return false;
   return true;
 }
@@ -65,6 +67,7 @@ export function renewStamps(): void {
       const range = world.acknowledged[placeOf(node, slot)];
       for (let key: u32 = 0; key < settings.activeKeys; key++) {
         const entry = range[key][candidateOf(slot)];
+        // The older count is read only in the tick of the stamp, which is over. So both get the current count.
         if (entry != 0 && !isOfThisTick(entry)) range[key][candidateOf(slot)] = packEntry(now - 1, entry & CLOCK_MAX, entry & CLOCK_MAX);
       }
     }

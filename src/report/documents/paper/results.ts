@@ -96,14 +96,16 @@ function runResults(records: readonly RunRecord[]): Result[] {
 function sweepResults(sweep: SweepRecord): Result[] {
   return combinationsOf(sweep).map((each) => {
     const { scenario } = each.record;
-    const stored = each.run.trialValues;
+    // For each measure, its value in each trial. It is absent if the record has only summaries.
+    const valuesByMeasure = each.run.trialValues;
     const settings = new Map([...scenarioSettings(scenario, sweep.id), ...each.settings]);
-    if (stored === undefined) return { ...each, settings, valuesOf: undefined };
+    if (valuesByMeasure === undefined) return { ...each, settings, valuesOf: undefined };
     const missingValues = Array<null>(each.trials.length).fill(null);
     const valuesOf = (name: string): readonly (number | null)[] => {
-      // A time such as timeTo99 may be stored under a name with its unit, such as roundsTo99. Other measures have none.
+      // A time such as timeTo99 may be stored under a name with its unit, such as roundsTo99. Other measures have no
+      // second name, and "" matches nothing.
       const nameWithUnit = storedTime(name, scenario.clock.kind) ?? "";
-      return stored[name] ?? stored[nameWithUnit] ?? missingValues;
+      return valuesByMeasure[name] ?? valuesByMeasure[nameWithUnit] ?? missingValues;
     };
     return { ...each, settings, valuesOf };
   });
@@ -128,7 +130,10 @@ export function findSetting({ settings }: Results, flag: string, name: string): 
   return settings[names.indexOf(checkChoice(flag, name, names))]!;
 }
 
-/** The given settings, and as few others as are needed to distinguish all results, so that no two are merged. */
+/**
+ * The given settings, and as few others as are needed to distinguish all results, so that no two are merged.
+ * @param given the settings that the figure or table already shows, such as the one on its x axis
+ */
 export function distinguishingSettings(
   { settings, all }: Results,
   given: readonly Setting[],

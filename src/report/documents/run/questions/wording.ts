@@ -1,13 +1,13 @@
 /**
  * Decides whether measures with the same name are comparable. Two protocols may use one name for different things,
- * so their descriptions must match too. `definitionOf` looks up a measure's definition, and `valueOf` its statistics over
- * the trials, if the run has the measure.
+ * so their descriptions must match too. This concerns the measures that a model declares itself. The name of a built-in
+ * measure means the same in every model.
  */
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import { meanOf, definitionOf, valueOf, type Measured } from "../values.js";
 
 /**
- * Whether a user's measure has borrowed the name of a built-in one. A user's model can wait for a condition, such as
+ * Whether a model's measure has borrowed the name of a built-in one. A model can declare a condition, such as
  * `done`: "99 % of the nodes have the update". The time at which it first holds (part "first") is a measure named
  * `done`. With the option `sameAs: "timeTo99"`, the same time is also reported under that borrowed name.
  */
@@ -15,18 +15,21 @@ export function isBorrowed({ name, condition }: Measure): boolean {
   return condition?.part === "first" && condition.name !== name;
 }
 
-/** Stands for the description of a built-in measure, whose name means the same in every model. */
+/** Stands for the description of any built-in measure. */
 const BUILT_IN = "";
 
 /** A measure's description, normalised for comparison. For a condition it includes the required share of nodes. */
 function descriptionOf({ record }: Measured, name: string): string {
   const measure = definitionOf(record, name);
-  if (!isUserDefined(measure)) return BUILT_IN;
+  if (!isDeclaredByModel(measure)) return BUILT_IN;
   return `${measure.meaning.trim().toLowerCase()} ${measure.condition?.share ?? ""}`;
 }
 
-/** Whether the measure is a model's own. One with a borrowed name counts as built in, so that it is compared. */
-function isUserDefined(measure: Measure): boolean {
+/**
+ * Whether the model declares the measure: as a condition, or as a gauge or count (`isDeclared`). One with a borrowed
+ * name counts as built in, so that it is compared.
+ */
+function isDeclaredByModel(measure: Measure): boolean {
   if (measure.condition !== undefined) return !isBorrowed(measure);
   return measure.isDeclared === true;
 }
@@ -58,12 +61,13 @@ export function measureColumns<T extends Measured>(
   return names.flatMap((name) => {
     const runsWithMeasure = runs.filter((run) => valueOf(run, name) !== undefined);
     const groups = Map.groupBy(runsWithMeasure, (run) => descriptionOf(run, name));
-    const allAgree = groups.size === 1;
-    return [...groups].map(([description, [first]]) => ({
+    // A single column also covers the runs that have no value, whatever their description.
+    const isSingleColumn = groups.size === 1;
+    return [...groups].map(([description, [firstRun]]) => ({
       name,
-      measure: definitionOf(first!.record, name),
+      measure: definitionOf(firstRun!.record, name),
       has: (run: T) =>
-        !isMeaningless(run, name) && (allAgree || descriptionOf(run, name) === description),
+        !isMeaningless(run, name) && (isSingleColumn || descriptionOf(run, name) === description),
     }));
   });
 }
