@@ -61,6 +61,16 @@ describe("run", () => {
     expect(stdout).toMatch(/Longest time until a value is everywhere +3[789]/);
   });
 
+  it.each([
+    ["3s..40s", 0, "Valid under broadcast."],
+    ["3s", 3, "Undecided under"],
+  ])("does not blame a correct node for a burst of loss at %s", async (span, exitCode, verdict) => {
+    const { code, stdout } = await hearsay(
+      `run gossip.mjs --workload broadcast --time-limit 3 --lossy 99%@${span} --trials 1 --no-report`,
+    );
+    expect([code, stdout]).toEqual([exitCode, expect.stringContaining(verdict)]);
+  });
+
   it("names the subject of a table that breaks a law", async () => {
     const { code, stdout, stderr } = await hearsay(
       "run gossip.mjs,small.mjs --workload broadcast --arg send-once --partition 0@3s..5s --trials 1",

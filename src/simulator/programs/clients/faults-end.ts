@@ -19,7 +19,7 @@ export interface FaultsEnd {
 }
 
 export function faultsEnd({ outages, partitions, churn }: EnvironmentPlan): FaultsEnd {
-  const spans: Span[] = [...partitions, ...outages.filter(isPlannedForNodes).map(spanOf)];
+  const spans: Span[] = [...partitions, ...outages.filter(isRealFault).map(spanOf)];
   return {
     tick: Math.max(0, ...spans.map(({ from, until }) => (until < NEVER ? until : from))),
     allFaultsEnd: churn === 0 && spans.every(({ until }) => until < NEVER),
@@ -27,12 +27,13 @@ export function faultsEnd({ outages, partitions, churn }: EnvironmentPlan): Faul
 }
 
 /**
- * False for an outage that never begins, or that names no nodes. A fault on all links names none, and neither does the
- * placeholder outage for nodes that exit on their own.
+ * False for the two outages that are only placeholders. One stands for a rolling restart, and never begins. The other
+ * is a crash without nodes, which marks the nodes that exit on their own. A burst of loss has no nodes either, because
+ * it affects all links, but it is a real fault.
  */
-function isPlannedForNodes({ from, nodes }: PlannedOutage): boolean {
-  const hasNoNodes = nodes.kind === "range" && nodes.end === 0;
-  return from < NEVER && !hasNoNodes;
+function isRealFault({ from, effect, nodes }: PlannedOutage): boolean {
+  const marksExits = effect === "crash" && nodes.kind === "range" && nodes.end === 0;
+  return from < NEVER && !marksExits;
 }
 
 /** An outage may repeat with the period `every`. Then `until` ends only its first occurrence, and `ends` the series. */
