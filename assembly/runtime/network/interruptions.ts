@@ -35,32 +35,37 @@ const NO_BREAK: u32 = 0;
 export function throughCuts(c: u32, from: u32, to: u32, firstByteTick: u32, lastByteTick: u32, bytes: f64): u32 {
   const earlierBreak = pendingBreak(c, from, to);
   if (earlierBreak != NO_BREAK) return earlierBreak;
-  // Without a cut, the transfer ends once the last byte has arrived and the downlink, if limited, has taken all bytes.
+  // Without a cut, the transfer ends at the later of two ticks: when the downlink has taken all bytes, and when the
+  // last byte arrives. DOWNLINK_AT is 0 if downlinks are unlimited.
   const downlinkDoneTick = getU32(c, DOWNLINK_AT) == 0 ? firstByteTick : firstByteTick + wholeTicks(downlinkTicks(c, to, bytes));
   const uncutEndTick = downlinkDoneTick > lastByteTick ? downlinkDoneTick : lastByteTick;
   if (uncutEndTick <= firstByteTick || firstCutWithin(c, from, to, getU32(c, TICK) + 1, uncutEndTick) == NO_TICK) return lastByteTick;
   // IN_ORDER selects the pair's fixed latency, instead of a random one for this message.
   const oneWayTicks = latencyOf(c, from, to, IN_ORDER, NO_EDGE);
-  // Each pass sends from the tick `sendsFrom` until the next cut, with `ticksLeft` ticks of the transfer still to go.
+  // Sending begins one latency before the first byte arrives, but not before the current tick.
   let sendsFrom = firstByteTick > getU32(c, TICK) + oneWayTicks ? firstByteTick - oneWayTicks : getU32(c, TICK);
   let ticksLeft = uncutEndTick - firstByteTick;
-  let due = lastByteTick;
+  let arrivalTick = lastByteTick;
+  // Each pass sends from the tick `sendsFrom` until the next cut, with `ticksLeft` ticks of the transfer still to go.
   while (true) {
     const cutTick = firstCutWithin(c, from, to, sendsFrom + 1, sendsFrom + ticksLeft);
-    if (cutTick == NO_TICK) return due;
+    if (cutTick == NO_TICK) return arrivalTick;
     ticksLeft -= cutTick - sendsFrom;
     const roundTrip: u32 = oneWayTicks << 1;
-    const resumes = acknowledgedAfterCut(c, from, to, cutTick, roundTrip, timeoutTicks(c, roundTrip));
+    const resumeTick = acknowledgedAfterCut(c, from, to, cutTick, roundTrip, timeoutTicks(c, roundTrip));
     // A connection breaks after BREAK_TICKS without an acknowledgement.
-    const outcome: u32 = resumes == NO_TICK ? NEVER_COMPLETE + cutTick + getU32(c, BREAK_TICKS) : resumes;
-    // Store the outcome in the connection's record of stalls, so that its later messages wait for it.
+    const outcome: u32 = resumeTick == NO_TICK ? NEVER_COMPLETE + cutTick + getU32(c, BREAK_TICKS) : resumeTick;
+
+    // Make later messages wait for the outcome: store it in the connection's record of stalls, and raise the sender's
+    // LATE_UNTIL, the latest tick until which any of its connections delays messages.
     setU32(stallOf(c, openConnection(c, from, to)), INTERRUPTED_UNTIL, outcome);
-    // The sender's LATE_UNTIL is the latest tick until which any of its connections delays messages.
     const outcomeTick: u32 = outcome & DUE_TICK;
     if (outcomeTick > getU32(trafficOf(c, from), LATE_UNTIL)) setU32(trafficOf(c, from), LATE_UNTIL, outcomeTick);
-    if (resumes == NO_TICK) return outcome;
+
+    if (resumeTick == NO_TICK) return outcome;
+    // The connection has survived, so the outcome has no flag and equals `resumeTick`.
     sendsFrom = outcome;
-    due = sendsFrom + ticksLeft + oneWayTicks;
+    arrivalTick = sendsFrom + ticksLeft + oneWayTicks;
   }
 }
 

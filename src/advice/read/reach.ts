@@ -1,6 +1,7 @@
 /**
  * Checks that a server actually reads each line that sets a key. An entry is one parsed name and value, such as a line
- * of a file or a flag. `entry.key` is the text of that name with its position, where errors are reported.
+ * of a file or a flag. `entry.key` is the text of that name with its position: `place` prints the position, and
+ * `failure` makes an error there. A setting's `key` is a plain string. A server's `at` is the entry that revealed it.
  */
 import { FILE } from "./command.js";
 import type { Gap } from "./files.js";
@@ -31,14 +32,14 @@ export function checkReached(
 /** Rejects a value from a Kubernetes ConfigMap or Secret that no server refers to. */
 function checkObjectIsReferenced(settings: readonly Setting[], { unreferenced }: Context): void {
   for (const { key, sources } of settings) {
-    const at = sources
+    const position = sources
       // `via` lists the variable definitions through which an entry got its value.
       .flatMap(({ entry, via }) => [entry, ...via])
       .find(({ document }) => unreferenced.has(document))?.key;
-    if (at === undefined) continue;
-    throw at.failure(
+    if (position === undefined) continue;
+    throw position.failure(
       `${key} is set here, but no server workload refers to this ConfigMap or Secret; ` +
-        `specify the value with ${setText(key)}, or skip the line with ${ignoreText(at)}`,
+        `specify the value with ${setText(key)}, or skip the line with ${ignoreText(position)}`,
     );
   }
 }
@@ -51,7 +52,6 @@ const isDirective = ({ syntax }: Entry): boolean => syntax === "directive";
  * no command or container that starts a server, a file with `cluster-enabled` is taken to be the main file.
  */
 function checkRedisFileIsIncluded(settings: readonly Setting[], { servers }: Context): void {
-  // A server's `at` is the entry that revealed it.
   const areKnownOnlyByFiles = servers.all.every(({ at }) => isDirective(at));
   if (!areKnownOnlyByFiles) return;
   // `marks` are the entries whose keys only this system has.
@@ -68,9 +68,9 @@ function checkRedisFileIsIncluded(settings: readonly Setting[], { servers }: Con
     return !mainUnits.has(entry.unit) && !mainFiles.has(entry.key.file);
   };
   for (const { key, sources } of settings) {
-    const at = sources.find(({ entry }) => isInOtherFile(entry))?.entry.key;
-    if (at === undefined) continue;
-    throw at.failure(
+    const position = sources.find(({ entry }) => isInOtherFile(entry))?.entry.key;
+    if (position === undefined) continue;
+    throw position.failure(
       `${key} is set here, but a server reads only one file, and the file at ${mainFileEntries[0]!.key.place} does not include this one; specify the value with ${setText(key)}`,
     );
   }

@@ -25,19 +25,22 @@ type Text = Omit<MeasureText, "unit"> & Partial<Pick<MeasureText, "unit">>;
 type SampleText = Text & { readonly population: string };
 
 /** A model's counters, and the series that are recorded from them. */
-interface Layout<Counter extends string, Curve extends string> {
+interface Layout<Counter extends string, SeriesName extends string> {
   /** The cells that the steps fill. Their order is part of the digest. */
   readonly names: readonly Counter[];
   /** The values of all nodes are added up, except for these counters. */
   readonly maxima?: readonly NoInfer<Counter>[];
   readonly minima?: readonly NoInfer<Counter>[];
-  /** Counters that are stored as series. A mean, share or total of these needs no series of its own. */
+  /**
+   * Counters whose value at each step is stored as a series. A mean, share or total that uses only these is computed
+   * once, from their last values.
+   */
   readonly stored?: readonly NoInfer<Counter>[];
-  /** Computes one step's values of further series, for charts, properties and `overTrial`. `Curve` is their names. */
+  /** Computes one step's values of further series, for charts, properties and `overTrial`. */
   readonly series?: (
     readCounters: Read<NoInfer<Counter>>,
     settings: MeasureSettings,
-  ) => Record<Curve, number>;
+  ) => Record<SeriesName, number>;
 }
 
 type Formula<Counter> = (readCounters: Read<Counter>, settings: MeasureSettings) => number;
@@ -52,12 +55,12 @@ interface MeasureDefinition<Counter> {
   readonly atEnd?: Summary<string>;
 }
 
-export class Counters<const Counter extends string, Curve extends string = never> {
+export class Counters<const Counter extends string, SeriesName extends string = never> {
   readonly cells: Measures["cells"];
-  readonly #layout: Layout<Counter, Curve>;
+  readonly #layout: Layout<Counter, SeriesName>;
   readonly #indexes: ReadonlyMap<Counter, number>;
 
-  constructor(layout: Layout<Counter, Curve>) {
+  constructor(layout: Layout<Counter, SeriesName>) {
     const { names, maxima = [], minima = [] } = layout;
     this.cells = names.map((name) => ({
       name,
@@ -133,7 +136,7 @@ export class Counters<const Counter extends string, Curve extends string = never
   }
 
   /** A function of the layout's `series`, such as a peak. */
-  overTrial(atEnd: Summary<Curve>, text: Text): MeasureDefinition<Counter> {
+  overTrial(atEnd: Summary<SeriesName>, text: Text): MeasureDefinition<Counter> {
     return { text, atEnd };
   }
 
@@ -157,10 +160,11 @@ export class Counters<const Counter extends string, Curve extends string = never
         return values;
       },
       summary(series) {
-        // An empty `series` means that the caller wants only the names.
-        const isEmpty = Object.keys(series).length === 0;
+        // A measure is the result of its `atEnd`, or else the last value of its own series. A caller that wants only
+        // the names passes no series. Then `atEnd` is not called, and all values are null.
+        const wantsOnlyNames = Object.keys(series).length === 0;
         const entries = all.map(({ key, atEnd }) => {
-          const value = atEnd === undefined || isEmpty ? series[key]?.at(-1) : atEnd(series);
+          const value = atEnd === undefined || wantsOnlyNames ? series[key]?.at(-1) : atEnd(series);
           return [key, finiteOrNull(value ?? NaN)] as const;
         });
         return Object.fromEntries(entries);

@@ -5,7 +5,8 @@
  * Some faults are aimed at a state change that an earlier trial recorded. Such a change names a node, a time (`at`) and
  * a "part": the piece of the node's state that changed, such as its leader.
  *
- * `stream.below(n)` is a random integer below n. The order of all draws matters, because a seed must keep its cases.
+ * `stream.below(n)` is a random integer below n. `stream.pick(list)` is a random item, so one that is listed twice is
+ * twice as likely. The order of all draws matters, because a seed must keep its cases.
  */
 import type { Case, Fault } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
@@ -52,7 +53,7 @@ const SKEW_MS = { min: 50, max: 600_000 } as const;
 /** In a "poor network", nodes still work together, but their messages cross and repeat. These faults make one. */
 const POOR_KINDS: readonly FaultKind[] = ["slow", "loss", "duplicates", "split", "slowdisk"];
 const POOR_PERCENTS = { loss: [20, 35, 50], duplicates: [30, 60, 90] } as const;
-/** Faults that take a node out of service. Kinds listed twice are twice as likely. */
+/** Faults that take a node out of service. */
 const OUTAGES = [
   "crash",
   "crash",
@@ -83,7 +84,10 @@ export class Schedule {
   readonly #ranges: ReturnType<typeof timeRanges>;
   /** The one to three kinds of this case's random faults. Faults of all kinds at once would hide each other. */
   readonly #kinds: readonly FaultKind[];
-  /** It is random because the timeouts of the code under test are unknown. One case in three has none. */
+  /**
+   * The length around which this case's faults vary. It is random, because the timeouts of the code under test are
+   * unknown. One case in three has none.
+   */
   readonly #typicalLength: number | undefined;
 
   constructor(space: Space, stream: SeededStream, start: Case) {
@@ -124,6 +128,7 @@ export class Schedule {
       faults = faults.map((fault) => endedBy(fault, from));
     this.case = { ...this.case, faults };
 
+    // Three times in four, aim at the node that changed.
     const hitsChangedNode = !this.#chance(1, 4);
     const length = this.#stream.pick([
       this.#logUniform(this.#ranges.moment),
@@ -162,16 +167,16 @@ export class Schedule {
     const hitsSingleNodes = this.#chance(1, 2);
     let from = 1 + this.#stream.below(interval);
     while (from <= stormEnd) {
-      // A long fault ends just before the next one begins.
-      const longLength = this.#logUniform({ min: interval / 2, max: 2 * interval });
+      // The time until the next fault. A long fault fills all of it, and a short one has a length of its own.
+      const spacing = this.#logUniform({ min: interval / 2, max: 2 * interval });
       const length = isShort
         ? this.#logUniform({ min: interval / 100, max: interval / 3 })
-        : longLength;
+        : spacing;
       const targets = hitsSingleNodes
         ? { first: this.#stream.below(this.case.nodes), count: 1 }
         : this.#pickNodes(kind);
       this.#addIfAllowed(kind, targets, from, length);
-      from += longLength + 1;
+      from += spacing + 1;
     }
   }
 

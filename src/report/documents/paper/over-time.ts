@@ -109,13 +109,16 @@ function missingNotes(results: Results, choice: Choice, courses: readonly Course
     .map((each) => `${labelOf(settings, each)}: no curve for ${courses[0]!.measure.name}`);
 }
 
-/** @returns the figure, and notes on how to read it and what it omits */
+/**
+ * Plots one measure over time, with a line for each run.
+ * @returns the figure, and the `notes` to print beside it: how to read the curves, and which runs have none
+ */
 export function timeFigure(results: Results, choice: Choice): { figure: Figure; notes: string[] } {
   const [name = defaultName(results), ...more] = choice.measure ?? [];
   if (more.length > 0)
     throw new InputError(`a figure takes only one --measure, got ${[name, ...more].join(", ")}`);
-  const medians = chosenCourses(results, name, POINTS_MAX);
-  const courses = choice.mean === true ? medians.map(withMeans) : medians;
+  const medianCourses = chosenCourses(results, name, POINTS_MAX);
+  const courses = choice.mean === true ? medianCourses.map(withMeans) : medianCourses;
   if (courses.every(({ curve }) => curve.time.length === 0))
     throw new InputError(
       `${name} has no curve: there is no time at which all trials have a finite value`,
@@ -123,15 +126,17 @@ export function timeFigure(results: Results, choice: Choice): { figure: Figure; 
   checkAlike(courses, name, choice);
   const settings = labelSettings(results, choice);
   checkCount(courses.length, LINES_MAX, "lines", settings);
-  const ends = courses.map(({ curve }) => curve.time.at(-1) ?? 0);
+
+  const endTimes = courses.map(({ curve }) => curve.time.at(-1) ?? 0);
   const values = courses.flatMap((course) => lineOf(course).points.map(([, y]) => y));
-  // Each axis has a title, and a `size`: the divisor from the stored unit to the unit in the title.
+  // An axis has a `title` with a unit, and the `size` of that unit in stored units: 1000 if ms are shown as seconds.
   const timeAxis =
     courses[0]!.run.record.scenario.clock.kind === "round"
       ? { title: "Round", size: 1 }
-      : settingShown({ field: "time", name: "Time", unit: "ms" }, ends);
+      : settingShown({ field: "time", name: "Time", unit: "ms" }, endTimes);
   const valueAxis = measureShown(courses[0]!.measure, values);
-  const faults = faultMarks(courses, Math.max(...ends));
+
+  const faults = faultMarks(courses, Math.max(...endTimes));
   const curveNotes = courseNotes(courses);
   const figure: Figure = {
     title: choice.title,
@@ -141,15 +146,16 @@ export function timeFigure(results: Results, choice: Choice): { figure: Figure; 
       figureLine(course, labelOf(settings, course.run), timeAxis.size, valueAxis.size),
     ),
     marks: faults.times.map((time) => time / timeAxis.size),
+    // The figure itself carries only the notes that explain trials that end early, gaps and the marks of faults.
     notes: [
       ...curveNotes.filter((note) => note === UNEVEN_ENDS_NOTE || note === GAPS_NOTE),
       faults.note,
     ],
   };
-  const notes = curveNotes.map((note) =>
+  const printedNotes = curveNotes.map((note) =>
     note === MEDIANS_NOTE && choice.mean ? MEANS_NOTE : note,
   );
-  return { figure, notes: [...notes, ...missingNotes(results, choice, courses)] };
+  return { figure, notes: [...printedNotes, ...missingNotes(results, choice, courses)] };
 }
 
 /** A course as a line in the units of the axes. It has a shaded band, and its points have no error bars. */
@@ -205,14 +211,16 @@ function checkAlike(courses: readonly Course<Result>[], name: string, { yTitle }
       "one axis cannot show rounds and seconds: use the same clock for all runs",
     );
   // One course from each group of courses that agree in unit and meaning.
-  const examples = alikeCourses(courses, name).map(([first]) => first!);
-  const isOneUnit = examples.every(({ measure }) => measure.unit === examples[0]!.measure.unit);
-  if (examples.length === 1 || (isOneUnit && yTitle !== undefined)) return;
-  const found = examples.map(
+  const distinctCourses = alikeCourses(courses, name).map(([first]) => first!);
+  const isOneUnit = distinctCourses.every(
+    ({ measure }) => measure.unit === distinctCourses[0]!.measure.unit,
+  );
+  if (distinctCourses.length === 1 || (isOneUnit && yTitle !== undefined)) return;
+  const meanings = distinctCourses.map(
     ({ run }) => `“${definitionOf(run.record, name).meaning}” (${run.record.scenario.name})`,
   );
   const advice = isOneUnit ? ": name the axis with --y-title" : "";
-  throw new InputError(`one axis cannot show ${name} as ${listInWords(found)}${advice}`);
+  throw new InputError(`one axis cannot show ${name} as ${listInWords(meanings)}${advice}`);
 }
 
 /**

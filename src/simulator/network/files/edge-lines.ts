@@ -72,16 +72,16 @@ export class EdgeLineParser {
     this.#lines.finish();
     const skippedNote = `lines skipped for a missing endpoint: ${this.#incompleteLines} (the first is line ${this.#firstIncompleteLine})`;
     if (this.#store.size === 0) {
-      const only = this.#layout.hasHeader ? "only a header" : "only comments";
+      const contentNote = this.#layout.hasHeader ? "only a header" : "only comments";
       throw new InputError(
-        `${this.#label} has no edges, ${this.#incompleteLines === 0 ? only : skippedNote}`,
+        `${this.#label} has no edges, ${this.#incompleteLines === 0 ? contentNote : skippedNote}`,
       );
     }
     const notes = this.#incompleteLines === 0 ? [] : [skippedNote];
     const found = this.#store.finish([...this.#layout.notes, ...notes]);
     const { counts, hasHeader } = this.#layout;
     if (counts !== undefined) {
-      // The first line looks like counts. If it has as many cells as an edge, it was stored as one.
+      // The first line looks like counts. `isEdge` means that it has as many cells as an edge, and was stored as one.
       if (counts.isEdge) return dropFirstEdgeIfCounts(found, counts);
       this.#checkEdgeCount(counts, found.sources.length);
       return { ...found, nodes: counts.nodes };
@@ -162,13 +162,13 @@ export class EdgeLineParser {
   /** Skips blanks with at most one other separator between them; false when there is no separator. */
   #skipSeparator(text: Buffer, end: number): boolean {
     const start = this.#at;
-    let marks = 0;
+    let punctuationCount = 0;
     for (; this.#at < end; this.#at++) {
       const byte = text[this.#at]!;
-      if (byte === COMMA || byte === SEMICOLON || byte === BAR) marks++;
+      if (byte === COMMA || byte === SEMICOLON || byte === BAR) punctuationCount++;
       else if (!isBlank(byte)) break;
     }
-    return this.#at > start && marks <= 1;
+    return this.#at > start && punctuationCount <= 1;
   }
 
   /** The general parser. */
@@ -186,6 +186,7 @@ export class EdgeLineParser {
     const target = nameIn(ends[1]);
     const hasExtraCells =
       columns === 2 && sections === undefined && cells.slice(2).some((cell) => cell !== "");
+    // `columns` is the number of cells in the file's first edge. Below 2, even that line lacks an endpoint.
     if (cells.length < columns || columns < 2 || hasExtraCells) this.#fail(line);
     if (source === "" || target === "") {
       this.#firstIncompleteLine ||= this.#lines.line;

@@ -27,10 +27,11 @@ export const UNINFORMED = "uninformed";
 /** Linux gives a connection up after 15 retransmissions (tcp_retries2 in ip-sysctl.rst). */
 const BREAK_MS = 924_600;
 
+/** Counts the informed and the uninformed nodes, and ends the trial once the rumor has reached all live ones. */
 const RUMOR_MEASURES: Measures = {
   ...COVERAGE_MEASURES,
   cells: [...COVERAGE_MEASURES.cells, ...sums([UNINFORMED])],
-  // `cells` are the counters that the engine samples. `derive` picks the values to store from each sample.
+  // The engine samples the two `cells`, "covered" and UNINFORMED. `derive` says what to store of each sample.
   derive: ([_covered, uninformed = 0]) => ({ [UNINFORMED]: uninformed }),
   // The trial ends once `open` returns 0, that is, once no live node is uninformed.
   open: (values) => values[UNINFORMED] ?? 0,
@@ -46,26 +47,35 @@ export function declaredProtocol(
   declared: DeclaredNode,
   periodMs: number,
 ): Partial<Protocol> {
-  const { always, eventually, gauges, withinMs: livenessDeadlineMs, nodes, workload } = declared;
+  const {
+    always,
+    eventually,
+    gauges,
+    withinMs: livenessDeadlineMs,
+    nodes: defaultNodeCount,
+    workload: clientWorkload,
+  } = declared;
   // Without properties or gauges, the engine's own counts measure a rumor.
   const isPlainRumor = spreads && always.length + eventually.length + gauges.length === 0;
   const trialMs = (parameters: Parameters): number => {
-    if (workload === undefined) return rumorAtMs + livenessDeadlineMs;
+    if (clientWorkload === undefined) return rumorAtMs + livenessDeadlineMs;
     return Math.max(livenessDeadlineMs, 1000 * workloadSeconds(parameters));
   };
   return {
     ...(!isPlainRumor && { measures: measuresOf(spreads, declared) }),
-    // Measure a rumor from its start. Without a rumor, coverage is no reason to stop, so run to the round limit.
+    // A rumor is measured from its start, `leadMs`. Without one, coverage is no reason to stop: the trial is `endless`.
     ...(spreads ? { leadMs: () => rumorAtMs } : { endless: true }),
     answer: headlineMeasures(spreads, declared),
+    // The default length of a trial, in periods.
     length: (parameters) => Math.ceil(trialMs(parameters) / periodMs),
-    usualNodes: nodes,
+    usualNodes: defaultNodeCount,
     breakAfterMs: BREAK_MS,
-    ...(workload && {
-      // These parameters set the amount of work, so runs that differ in them are not ranked against each other.
+    ...(clientWorkload && {
+      // A protocol's `workload` names the parameters that set the amount of work. Runs that differ in them are not
+      // ranked against each other.
       workload: ["rate", "timeLimit"],
       // Rejects parameter values with which the workload cannot run.
-      refuses: refusesLoad(workload),
+      refuses: refusesLoad(clientWorkload),
     }),
   };
 }
@@ -88,23 +98,24 @@ function baseMeasures(spreads: boolean, { reportsMembers, workload }: DeclaredNo
 
 /**
  * The names of the measures that a report's headline shows ("answers"). There is one list for each kind of fault, and
- * `calm` is the list for a run without faults. The result's `spreads` says whether reports plot a rumor's coverage.
+ * `calm` is the list for a run without faults.
+ * Beside the lists, the result has the flag `spreads`, which tells reports to plot a rumor's coverage.
  */
 function headlineMeasures(
   spreads: boolean,
   { eventually, reportsMembers, workload }: DeclaredNode,
 ): Answers {
-  const ofProperties = livenessMeasures(eventually);
+  const propertyMeasures = livenessMeasures(eventually);
   if (workload !== undefined)
-    return { calm: [...workloadAnswer(workload), ...ofProperties], spreads: false };
+    return { calm: [...workloadAnswer(workload), ...propertyMeasures], spreads: false };
   if (!spreads && !reportsMembers)
-    return { calm: [...ofProperties, "bytesPerNodeSecond"], spreads: false };
+    return { calm: [...propertyMeasures, "bytesPerNodeSecond"], spreads: false };
   // Every entry of these two objects is a list of measures.
   const standardAnswers: Answers = spreads ? RUMOR_ANSWERS : DETECTOR_ANSWERS;
   // Insert the properties after the first measure, because that one decides which models a run can be compared with.
   const entries = Object.entries(standardAnswers).map(([fault, list]) => {
     const [first, ...others] = list as readonly string[];
-    return [fault, [first!, ...ofProperties, ...others]] as const;
+    return [fault, [first!, ...propertyMeasures, ...others]] as const;
   });
   return { ...standardAnswers, ...Object.fromEntries(entries), spreads };
 }
