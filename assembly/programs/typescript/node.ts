@@ -9,6 +9,7 @@ const MESSAGE_BYTES: i32 = 32;
 class Gossip extends Node {
   self: u32 = 0;
   nodes: u32 = 0;
+  /** In microseconds, the unit of `setTimer`. */
   period: f64 = 0;
   isInformed: bool = false;
 
@@ -18,6 +19,7 @@ class Gossip extends Node {
     this.period = setting("periodMs", 1000) * 1000;
     setTimer(0, this.period);
   }
+  /** hearsay calls this only on the node where the rumor starts. The others learn it from a message. */
   inform(): void {
     this.learn();
   }
@@ -32,6 +34,7 @@ class Gossip extends Node {
     else if (this.isInformed) this.call(from, RUMOR);
   }
   private learn(): void {
+    // Tell hearsay, which measures the spread. The 0 is the event's subject, which INFORMED does not need.
     if (!this.isInformed) report(INFORMED, 0);
     this.isInformed = true;
   }

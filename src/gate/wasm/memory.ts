@@ -13,8 +13,9 @@ export interface MemoryPlan {
   readonly rounds: number;
   readonly seed: number;
   readonly signal: AbortSignal;
+  /** Sends one request to a new child process, and then stops it. */
   readonly ask: typeof askOnce;
-  /** Called before each round of a kernel. */
+  /** Called before each round. A round takes one sample of every kernel on each backend. */
   onStep(name: string): void;
 }
 
@@ -31,6 +32,7 @@ export async function measureMemory(plan: MemoryPlan): Promise<MemoryRow[]> {
     plan.onStep(`memory, round ${round + 1} of ${plan.rounds}`);
     for (const job of shuffled(jobs, random)) {
       if (plan.signal.aborted) break;
+      // Ctrl-C may also end the child process. `untilStopped` ignores the error that results.
       await untilStopped(plan.signal, async () => {
         job.replies.push(await sampleMemory(job.id, job.backend, plan));
       });
@@ -40,13 +42,13 @@ export async function measureMemory(plan: MemoryPlan): Promise<MemoryRow[]> {
     const [first] = replies;
     if (first === undefined) return [];
     // Everything but the times is the same in every process.
-    const { growNs: _, ...counts } = first;
+    const { growNs: _, ...byteAndPageCounts } = first;
     const grow = sampled(
       replies.map(({ growNs }) => growNs),
       plan.seed,
       `memory ${id} ${backend}`,
     );
-    return [{ kernel: id, backend: backend, ...counts, grow }];
+    return [{ kernel: id, backend: backend, ...byteAndPageCounts, grow }];
   });
 }
 

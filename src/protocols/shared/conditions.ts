@@ -32,7 +32,8 @@ const CONDITION_KEYS = [
 /** The headline measures of a run, most important first. The "after a fault" times apply only to runs with faults. */
 export function conditionAnswers(conditions: Conditions): string[] {
   const all = Object.entries(conditions);
-  // `sameAs` names the equivalent measure of built-in models. It comes first, which decides what can be compared.
+  // `sameAs` gives the condition's time the name that built-in models use, such as timeTo99. That name then leads the
+  // list, so that a report can compare this model with those.
   const headlines = all.flatMap(([name, { sameAs }]) =>
     sameAs === undefined
       ? [conditionNames(name).afterFault, name]
@@ -61,40 +62,41 @@ export function withConditions(
     ...entries.map(([name]) => conditionNames(name).holds),
   ]);
   const perNodeNames = entries.flatMap(([name, { when }]) => (when === undefined ? name : []));
-  const ending = entries.flatMap(([name, { ends }]) => (ends === true ? name : []));
+  const endingNames = entries.flatMap(([name, { ends }]) => (ends === true ? name : []));
   // The trial waits for the conditions with `ends`, or for all conditions if none has it.
-  const awaited = ending.length > 0 ? ending : Object.keys(conditions);
-  const firstOwnCell = base.cells.length;
-  const firstConditionCell = firstOwnCell + 1;
+  const awaitedNames = endingNames.length > 0 ? endingNames : Object.keys(conditions);
+  // The cells below `askedCell` belong to `base`.
+  const askedCell = base.cells.length;
+  const firstConditionCell = askedCell + 1;
   return {
     ...base,
     named: { ...Object.fromEntries(texts), ...base.named },
     cells: [...base.cells, ...sums([ASKED, ...perNodeNames])],
-    ...(ending.length > 0 && { endsWhenAnswered: true }),
+    ...(endingNames.length > 0 && { endsWhenAnswered: true }),
     // How far the trial is from what it waits for; 0 once it is there. Conditions with `ends` replace the base's goal.
     open(values, run) {
-      let distance = ending.length > 0 ? 0 : (base.open?.(values, run) ?? 0);
-      for (const name of awaited) distance += unmetShare(name, values);
+      let distance = endingNames.length > 0 ? 0 : (base.open?.(values, run) ?? 0);
+      for (const name of awaitedNames) distance += unmetShare(name, values);
       return distance;
     },
     derive(cells, first, settings) {
       const baseValues = base.derive(
-        cells.slice(0, firstOwnCell),
-        first.slice(0, firstOwnCell),
+        cells.slice(0, askedCell),
+        first.slice(0, askedCell),
         settings,
       );
       const values = { ...baseValues };
-      const up = cells[firstOwnCell]!;
+      const liveNodes = cells[askedCell]!;
       for (const [name, { when, share = 1 }] of entries) {
-        // A condition of either kind holds only if at least one node is up.
+        // A condition of either kind holds only if at least one node is live.
         let holds: boolean;
         if (when === undefined) {
-          const trueShare = cells[firstConditionCell + perNodeNames.indexOf(name)]! / up;
-          holds = up > 0 && trueShare >= share;
+          const trueShare = cells[firstConditionCell + perNodeNames.indexOf(name)]! / liveNodes;
+          holds = liveNodes > 0 && trueShare >= share;
           values[name] = trueShare;
         } else {
           holds =
-            up > 0 &&
+            liveNodes > 0 &&
             evaluateWhen(name, when, baseValues, withParameterNames(settings, parameters));
           values[name] = Number(holds);
         }
@@ -157,25 +159,26 @@ function evaluateWhen(
  */
 function textsOf(name: string, { meaning, share, when, sameAs }: Condition) {
   const { lasting, lost, afterFault } = conditionNames(name);
+  // Each text says which `condition` it measures, and which `part` of it.
   const condition = { name, meaning, ...(when === undefined && { share: share ?? 1 }) };
-  const time = (part: "first" | "lasting" | "afterFault", words: string): MeasureText => ({
+  const timeText = (part: "first" | "lasting" | "afterFault", words: string): MeasureText => ({
     unit: "time",
     better: "lower",
     meaning: words,
     label: `time ${words}`,
     condition: { ...condition, part },
   });
-  const first = {
-    ...time("first", `until ${meaning}`),
+  const firstTimeText = {
+    ...timeText("first", `until ${meaning}`),
     says: `${meaning} after #`,
     never: `“${meaning}” is not reached`,
   };
   const texts: [string, MeasureText][] = [
-    [name, { ...first, hasCurve: true }],
+    [name, { ...firstTimeText, hasCurve: true }],
     [
       lasting,
       {
-        ...time("lasting", `from which “${meaning}” stays true`),
+        ...timeText("lasting", `from which “${meaning}” stays true`),
         label: `moment from which “${meaning}” stays true`,
         says: `${meaning} from # to the end of the trial`,
         never: `“${meaning}” is not reached`,
@@ -194,14 +197,14 @@ function textsOf(name: string, { meaning, share, when, sameAs }: Condition) {
     [
       afterFault,
       {
-        ...time("afterFault", `after a fault until ${meaning}`),
+        ...timeText("afterFault", `after a fault until ${meaning}`),
         meaning: `from the start or end of a fault until ${meaning}, maximum over all faults`,
         says: `${meaning} # after a fault`,
         never: `after a fault, “${meaning}” is not reached`,
       },
     ],
   ];
-  return sameAs === undefined ? texts : [...texts, [sameAs, first] as const];
+  return sameAs === undefined ? texts : [...texts, [sameAs, firstTimeText] as const];
 }
 
 function checkCondition(name: string, condition: Condition): void {

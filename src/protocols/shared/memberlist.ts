@@ -106,7 +106,10 @@ const alarmBytes = ({ parameters }: Sized): number => PART_BYTES + 31 + 2 * para
 const aliveBytes = ({ parameters }: Sized): number =>
   PART_BYTES + 62 + parameters.nameBytes + parameters.metaBytes;
 
-/** The SWIM model with memberlist's features. `sizes` are the whole numbers that the steps read; a flag is 1 or 0. */
+/**
+ * The `model` entry of `memberlistModel` below: SWIM's state and messages, with memberlist's features. `sizes` are the
+ * whole numbers that the steps read; a flag is 1 or 0.
+ */
 export const memberlistState: Model<Name> = {
   extends: swimModel,
   sizes: {
@@ -117,7 +120,8 @@ export const memberlistState: Model<Name> = {
     hasTcpPings: ({ parameters }) => parameters.tcpPings,
     healthMax: ({ parameters }) => parameters.awarenessMaxMultiplier - 1,
     confirmations,
-    // The bits kept of each accuser's id. All accusers of a suspect share one 32-bit word.
+    // The bits kept of each accuser's id, to recognise a repeated accusation. The ids share one 32-bit word, which must
+    // hold one for each confirmation: 2 of 16 bits, 4 of 8 bits, or 8 of 4 bits.
     markBits(settings) {
       const count = confirmations(settings);
       if (count <= 2) return 16;
@@ -139,7 +143,8 @@ export const memberlistState: Model<Name> = {
     aliveBytes,
     memberBytes,
     packetBytes: ({ parameters }) => parameters.udpBufferSize - COMPOUND_BYTES,
-    // The most updates in one packet. Updates exist only for the tracked nodes, a sample of the cluster: one for each.
+    // The most updates in one packet. The model follows only a sample of the cluster, the tracked nodes, and a packet
+    // has at most one update about each of them.
     piecesMax(settings) {
       const { subjects: trackedNodes, udpBufferSize } = settings.parameters;
       const smallestUpdateBytes = Math.min(alarmBytes(settings), aliveBytes(settings));
@@ -205,7 +210,7 @@ function pauseWarning({ pauseMs = 0 }: { pauseMs?: number }): string | undefined
     : undefined;
 }
 
-/** Everything that a memberlist model declares, except its names and measures. */
+/** The entries of a protocol's declaration that all memberlist models share. Each adds its names and measures. */
 export const memberlistModel = {
   ...swimShared,
   model: memberlistState,

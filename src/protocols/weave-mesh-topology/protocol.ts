@@ -20,7 +20,12 @@ const PERIOD_MS = 1000;
 /** A message's overhead: TCP and IPv4 headers, length and tag, channel name and sender, and Go's gob type header. */
 const MESSAGE_BYTES = 40 + 5 + 29 + 231;
 
-/** Measured anew each time: live peers that know the final topology, those that lack the current one, and the time. */
+/**
+ * Measured anew each time:
+ * - `final`: the live peers that know the topology as it is after the trial's last change;
+ * - `outdated`: those that do not know it as it is now;
+ * - `seconds`: the simulated time.
+ */
 const SNAPSHOT_COUNTERS = ["final", "outdated", "seconds"] as const;
 /** Running totals. `byBroadcast` and `byGossip` count the changes that peers learned in each way. */
 const RUNNING_TOTALS = [
@@ -92,7 +97,8 @@ const model: Model<Name> = {
   // `update` broadcasts a change, `all` is the periodic whole topology, and `news` passes on what was new in that.
   // All three have the same field, in which a record that is not sent has version 0.
   messages: { update: { versions: "Versions" }, news: "update", all: "update" },
-  // Holds `records` back until the routes are computed. `sendAs` is the kind of message, `source` where they came from.
+  // A peer that is computing its routes sends nothing yet. When this timer fires, it sends `records` in a message of
+  // the kind `sendAs`, though not to `source`, the neighbour that they came from.
   timers: { routesReady: { sendAs: "u32:2", source: "Node?:30", records: "Records" } },
   copies: ["update", "news", "all"],
 };
@@ -114,7 +120,9 @@ const counters = new Counters({
   }),
 });
 
-const declared = counters.measures({
+// A time counts only the deliveries that happened. `unfinished` names the measure that tells how much is missing: if
+// `residue`, the share of peers left uninformed, is above 1 %, the time is only a lower bound.
+const counterMeasures = counters.measures({
   learnMsP50: counters.percentile(50, {
     unit: "ms",
     better: "lower",
@@ -163,7 +171,7 @@ const declared = counters.measures({
     { unit: "bytes/s", better: "lower", meaning: "that a peer sends as periodic gossip" },
   ),
 });
-const measures: Measures = { ...declared, histograms: 1, reached: "know all changes" };
+const measures: Measures = { ...counterMeasures, histograms: 1, reached: "know all changes" };
 
 export default defineProtocol({
   title: "Weave's mesh of peers that gossip their links",

@@ -4,6 +4,10 @@
  *
  * A "measure" is what the user sees: a name, a unit and texts, in which # stands for the value. A "metric" is a number
  * that a trial stores. A measure is either stored as it is, or converted from the metric that its `from` names.
+ * A `MeasureText` is a measure without its name. Tables of them, called "texts", are keyed by the name.
+ *
+ * A "program" is a user's real code that runs on each node in place of a model's steps. A "TypeScript node" is one kind
+ * of program. The measures of both are declared here.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { MeasureText, MeasureUnit } from "../../protocols/measure-text.js";
@@ -56,7 +60,7 @@ export const PROGRAM_TEXTS: Readonly<Record<string, MeasureText>> = {
   },
 };
 
-/** What a node's code costs to run. CPU time varies between runs, so a trial stores it outside its metrics. */
+/** What a program costs to run. CPU time varies between runs, so a trial stores it outside its metrics. */
 export const NODE_TEXTS = {
   cpuMsPerNode: {
     label: "processor time per node",
@@ -98,6 +102,7 @@ const SOCKET_TEXTS = {
   },
 } as const satisfies Record<string, MeasureText>;
 
+/** The measures that apply to a program. Only a TypeScript node has `declared`, the content of its declaration. */
 function programTexts({
   declared,
   watch: profiling,
@@ -148,8 +153,8 @@ export function measureLine(measure: Measure): string {
 }
 
 /**
- * Descriptions that a record must store because only the model knows them: its own measures, and
- * its wording for coverage.
+ * The measures whose descriptions a record must store, because they depend on the run: the model's own measures, those
+ * of single faults (such as doneAfterFault2), and the measures of coverage in the model's wording.
  */
 export function recordedMeasures(run: MeasuredRun): Measure[] {
   // A model may say that covered nodes "have all entries", for example, instead of "know".
@@ -239,7 +244,13 @@ export function namedMetrics(
   return Object.fromEntries(missing.map((each) => [each.name, valueOf(each, trial, setting)]));
 }
 
-/** One measure of one trial; null where the trial does not have it. */
+/**
+ * One measure of one trial; null where the trial does not have it. The value is the first of these that applies:
+ * 1. a metric of the same name;
+ * 2. a field of the trial itself, such as `rounds`;
+ * 3. a time that is stored under another name on each clock;
+ * 4. the metric `from`, converted to the measure's unit.
+ */
 export function valueOf(
   { name, unit, from = name }: Measure,
   trial: MeasuredTrial,
@@ -309,7 +320,8 @@ function trackedUptimeHours(
   const live = isWeighted === true ? measures?.["live"] : undefined;
   let ms = 0;
   for (let step = 1; step < time.length; step++) {
-    // Weighted tracked nodes have the same share of uptime as the whole cluster.
+    // Without weights, count the tracked nodes that are up. With weights they stand for the whole cluster, so if 90 %
+    // of its initial nodes are live, then 90 % of the tracked nodes count as up.
     const up =
       live === undefined ? tracked - (down[step] ?? 0) : (tracked * live[step]!) / live[0]!;
     ms += (time[step]! - time[step - 1]!) * up;

@@ -1,11 +1,12 @@
 /**
  * Tracks when events are created ("born") and how far they have spread. Events are numbered from 0. Each has a slot in
- * a ring until `sizes.slots` newer events exist; it is then "over". `shard.over` is the oldest event that is not over.
+ * a ring until `sizes.slots` newer events exist; it is then "over". `shard.over` is the oldest event that is not over,
+ * and `shard.born` counts the events so far. An event whose sender is down is born, but never sent, and not measured.
  */
 import { CHURN, MORTAL, bornBy, bornTick, getU32 } from "../../../../assembly/internal";
 import { addTallies, c, cells, count, lastCells, lowestBit, now, period, settings, shard, sizes, world } from "../model";
 
-/** The minimum interval, which guarantees that an event keeps its slot for at least two ticks. */
+/** In ticks. The ring has at least 32 slots, so an event keeps its slot for at least 32 * 0.0625 = 2 ticks. */
 const INTERVAL_MIN = 0.0625;
 
 /** Ticks between consecutive events. */
@@ -35,8 +36,8 @@ export function eventInSlot(slot: u32, oldest: u32): u32 {
   return oldest + slotOf(slot - oldest);
 }
 /**
- * The Lamport time of an event; 0 if its sender was down. The array has two entries per slot, so no shard reads an
- * entry while another writes it.
+ * The Lamport time of an event; 0 if it was never sent. The array is twice as long as the ring, so one shard can write
+ * the time of a new event while another still reads that of the slot's previous event.
  */
 export function timeOf(event: u32): u32 {
   return world.times[event & (world.times.length - 1)];
@@ -57,20 +58,21 @@ export function reachedShare(event: u32): f64 {
 export function measureEvents(): void {
   const canBeDown = getU32(c, MORTAL) == 1;
   const live = canBeDown ? recount() : shard.nodes.length;
-  let delivered = 0.0;
-  let events = 0;
+  // The sent events in the ring, and the (event, member) pairs in which the member has such an event.
+  let deliveredPairs = 0.0;
+  let sentEvents = 0;
   const end = bornBefore(now);
   for (let event = shard.over; event < end; event++) {
-    if (timeOf(event) == 0) continue;
-    events++;
-    delivered += shard.reached[slotOf(event)];
+    if (timeOf(event) == 0) continue; // It was never sent.
+    sentEvents++;
+    deliveredPairs += shard.reached[slotOf(event)];
     cells.slot[slotOf(event)] += shard.reached[slotOf(event)];
   }
   cells.live += live;
   // Coverage is the delivered share of all (event, member) pairs, expressed as a number of members. `count.owed` and
   // `count.delivered` are the pairs of the events that are over.
-  const pairs = count.owed + 1.0 * live * events;
-  if (pairs > 0.0) cells.covered += (live * (count.delivered + delivered)) / pairs;
+  const pairs = count.owed + 1.0 * live * sentEvents;
+  if (pairs > 0.0) cells.covered += (live * (count.delivered + deliveredPairs)) / pairs;
   cells.queueDepthMax = Math.max(cells.queueDepthMax, shard.depthMax);
   if (shard.isFirst) recordSpreadTimes();
   addTallies();
@@ -102,9 +104,11 @@ function recount(): u32 {
  */
 function recordSpreadTimes(): void {
   const lastStepTick = shard.lastStep;
+  // The totals cover only the events before `end`. Any later one counts as incomplete.
   const end = bornBefore(lastStepTick);
   shard.isIncomplete = now > 0 && shard.born > end;
   for (let event = shard.over; event < end; event++) {
+    // Record the milestones of each sent event. The result tells whether it has finished spreading.
     if (timeOf(event) > 0 && !recordMilestones(event, ageOf(event, lastStepTick) / period)) shard.isIncomplete = true;
   }
   shard.lastStep = now;

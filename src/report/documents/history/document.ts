@@ -51,29 +51,30 @@ export function trendContent(
   entries: readonly HistoryEntry[],
   options: TrendOptions = {},
 ): PageContent {
-  const named = namedSeries(trend.series);
-  const timeCharts = inChartOrder(named)
+  // Each is the series of one benchmark's times, with its name for display.
+  const timedBenchmarks = namedSeries(trend.series);
+  const timeCharts = inChartOrder(timedBenchmarks)
     .slice(0, CHART_ROWS_MAX)
     .map(({ name, series }, index) => trendChart(series, `trend-${index + 1}`, name));
   const work = trend.figures.filter(isWork);
-  const countCharts = workCharts(work);
-  const topChart = timeCharts[0] ?? countCharts[0];
-  const hasOnlyCounts = named.length === 0 && work.length > 0;
-  const summary = hasOnlyCounts ? workAnswer(work, options.timingOf) : timeSummary(named);
+  const countedWorkCharts = workCharts(work);
+  const topChart = timeCharts[0] ?? countedWorkCharts[0];
+  const hasOnlyWork = timedBenchmarks.length === 0 && work.length > 0;
+  const summary = hasOnlyWork ? workAnswer(work, options.timingOf) : timeSummary(timedBenchmarks);
   const notes = [...summary.notes];
   // COUNT_LIMITS is a warning that counted work is not time.
-  if (hasOnlyCounts) notes.push(COUNT_LIMITS);
+  if (hasOnlyWork) notes.push(COUNT_LIMITS);
   else if (work.length > 0) notes.push(workAnswer(work, options.timingOf).answer);
   const sections = [
-    ...section("changes", ["Changes", "Step changes"], changeBlocks(named, options)),
+    ...section("changes", ["Changes", "Step changes"], changeBlocks(timedBenchmarks, options)),
     ...section("trends", "Trends", charts("narrow", timeCharts.slice(1))),
-    ...section("rows", "All benchmarks", table(rowsTable(named))),
+    ...section("rows", "All benchmarks", table(rowsTable(timedBenchmarks))),
     ...section("work", "Counted work", [
-      ...(hasOnlyCounts ? [] : [text(COUNT_LIMITS, "lead")]),
+      ...(hasOnlyWork ? [] : [text(COUNT_LIMITS, "lead")]),
       ...table(workTable(work, options.timingOf)),
       ...charts(
         "narrow",
-        countCharts.filter((chart) => chart !== topChart),
+        countedWorkCharts.filter((chart) => chart !== topChart),
       ),
     ]),
     ...figureSection(trend),
@@ -104,15 +105,15 @@ const SAME_COMMIT_NOTE =
 function terminalBlocks(trend: Trend, options: TrendOptions): Block[] {
   const { series, others: recordsWithoutReference } = trend;
   const figures = trend.figures.filter((each) => !isWork(each));
-  const named = namedSeries(series);
+  const timedBenchmarks = namedSeries(series);
   const changed = figures.filter(({ changes }) => changes.length > 0);
-  const hasChangeWithinCommit = changesOf(named).some(
+  const hasChangeWithinCommit = changesOf(timedBenchmarks).some(
     ({ change }) => change.lastGood === change.firstBad,
   );
   const unchangedCount = figures.length - changed.length;
   return [
-    ...table(rowsTable(named)),
-    ...changeBlocks(named, options),
+    ...table(rowsTable(timedBenchmarks)),
+    ...changeBlocks(timedBenchmarks, options),
     ...(hasChangeWithinCommit ? [text(SAME_COMMIT_NOTE)] : []),
     ...table(workTable(trend.figures.filter(isWork), options.timingOf)),
     ...table(figuresTable(options.isChosen === true ? figures : changed)),
@@ -131,8 +132,8 @@ interface Change extends NamedSeries {
 }
 
 /** The step changes, from the largest slowdown to the largest speed-up. */
-function changesOf(named: readonly NamedSeries[]): readonly Change[] {
-  return named
+function changesOf(timedBenchmarks: readonly NamedSeries[]): readonly Change[] {
+  return timedBenchmarks
     .flatMap((each) => each.series.breaks.map((change) => ({ ...each, change })))
     .sort((a, b) => b.change.size - a.change.size);
 }
@@ -143,11 +144,13 @@ function largestChange({ series }: NamedSeries): number {
 }
 
 /** The benchmark that the headline names, then the others by the size of their largest change. */
-function inChartOrder(named: readonly NamedSeries[]): NamedSeries[] {
-  const headline = (changesOf(named)[0] ?? unconfirmedChanges(named)[0])?.name;
+function inChartOrder(timedBenchmarks: readonly NamedSeries[]): NamedSeries[] {
+  const headline = (changesOf(timedBenchmarks)[0] ?? unconfirmedChanges(timedBenchmarks)[0])?.name;
   const rank = (each: NamedSeries): number =>
     each.name === headline ? Infinity : largestChange(each);
-  return named.filter(({ series }) => series.points.length > 1).sort((a, b) => rank(b) - rank(a));
+  return timedBenchmarks
+    .filter(({ series }) => series.points.length > 1)
+    .sort((a, b) => rank(b) - rank(a));
 }
 
 /** @param size ln(new time / old time) */
@@ -156,15 +159,17 @@ function timeText(size: number): string {
 }
 
 /** The benchmarks whose latest point deviates from the earlier ones, largest slowdown first. */
-function unconfirmedChanges(named: readonly NamedSeries[]): { name: string; size: number }[] {
-  return named
+function unconfirmedChanges(
+  timedBenchmarks: readonly NamedSeries[],
+): { name: string; size: number }[] {
+  return timedBenchmarks
     .map(({ name, series }) => ({ name, size: unconfirmedChange(series) }))
     .filter(({ size }) => size !== 0)
     .sort((a, b) => b.size - a.size);
 }
 
-function unconfirmedSentences(named: readonly NamedSeries[]): string[] {
-  return unconfirmedChanges(named)
+function unconfirmedSentences(timedBenchmarks: readonly NamedSeries[]): string[] {
+  return unconfirmedChanges(timedBenchmarks)
     .slice(0, FACTS_MAX)
     .map(({ name, size }) => `Unconfirmed: ${name} takes ${timeText(size)} in the latest commit.`);
 }
@@ -173,15 +178,17 @@ function unconfirmedSentences(named: readonly NamedSeries[]): string[] {
 type Summary = Pick<PageContent, "answer" | "facts" | "notes">;
 
 /** The headline names the first step change, or else an unconfirmed change, or else says that there is none. */
-function timeSummary(named: readonly NamedSeries[]): Summary {
-  if (named.length === 0)
+function timeSummary(timedBenchmarks: readonly NamedSeries[]): Summary {
+  if (timedBenchmarks.length === 0)
     return { answer: "Nothing has been measured against a reference yet.", notes: [] };
-  const changes = changesOf(named);
-  const unconfirmed = unconfirmedSentences(named);
+  const changes = changesOf(timedBenchmarks);
+  const unconfirmed = unconfirmedSentences(timedBenchmarks);
   // A benchmark is "judged" if it has enough points to show a change.
-  const judgedCount = named.filter(({ series }) => series.points.length >= POINTS_MIN).length;
+  const judgedCount = timedBenchmarks.filter(
+    ({ series }) => series.points.length >= POINTS_MIN,
+  ).length;
   const hints: string[] = [];
-  if (judgedCount < named.length)
+  if (judgedCount < timedBenchmarks.length)
     hints.push(`A benchmark needs at least ${POINTS_MIN} points to show a change.`);
   if (unconfirmed.length > 0)
     hints.push(
@@ -201,10 +208,10 @@ function timeSummary(named: readonly NamedSeries[]): Summary {
     name: "Benchmarks with enough points",
     unit: "count",
     value: judgedCount,
-    total: named.length,
+    total: timedBenchmarks.length,
   };
   return {
-    answer: unconfirmed[0] ?? noChangeSentence(named, judgedCount),
+    answer: unconfirmed[0] ?? noChangeSentence(timedBenchmarks, judgedCount),
     facts: [changeCountFact, judgedFact],
     notes: [...unconfirmed.slice(1), ...hints],
   };
@@ -226,11 +233,12 @@ function changeSentence({ name, change }: Change): string {
   return `${name} takes ${timeText(size)} ${when}.`;
 }
 
-function noChangeSentence(named: readonly NamedSeries[], judgedCount: number): string {
+function noChangeSentence(timedBenchmarks: readonly NamedSeries[], judgedCount: number): string {
   if (judgedCount === 0) return "There are too few points to detect a change.";
   let scope = `${judgedCount} benchmarks`;
-  if (judgedCount < named.length) scope = `${judgedCount} of ${named.length} benchmarks`;
-  else if (judgedCount === 1) scope = named[0]!.name;
+  if (judgedCount < timedBenchmarks.length)
+    scope = `${judgedCount} of ${timedBenchmarks.length} benchmarks`;
+  else if (judgedCount === 1) scope = timedBenchmarks[0]!.name;
   return `No change in time was found in ${scope}.`;
 }
 
@@ -243,10 +251,10 @@ function statusOf({ references, ...trend }: Trend, entries: readonly HistoryEntr
 }
 
 function changeBlocks(
-  named: readonly NamedSeries[],
+  timedBenchmarks: readonly NamedSeries[],
   { suiteFlags = () => [] }: TrendOptions,
 ): readonly Block[] {
-  const changes = tableOf("Step changes, largest slowdown first", changesOf(named), [
+  const changes = tableOf("Step changes, largest slowdown first", changesOf(timedBenchmarks), [
     ["Benchmark", ({ name }) => name],
     ["Change", ({ change }) => changeText(change.size)],
     ["p (Welch)", ({ change }) => (change.p < 1e-4 ? "< 0.0001" : change.p.toFixed(4))],

@@ -18,13 +18,13 @@ export interface Answer<T = Measured> {
   readonly facts: readonly Fact[];
   /** Doubts, the next best choice, and how to become certain. One sentence each, the most important first. */
   readonly notes: readonly string[];
-  /** The runs that the answer chooses: one for each condition. */
+  /** The best run, or the best of each group if the runs are compared in groups. */
   readonly chosen?: readonly T[];
   /** The runs whose missing main measure is already reported in the headline. */
   readonly lacking?: readonly T[];
   /** Set if the headline states nothing but a proven ratio. */
   readonly effect?: Effect | undefined;
-  /** With several runs, the ones whose goals are shown. */
+  /** With several runs, those for which the report shows whether they meet the goals. */
   readonly judged?: readonly T[];
 }
 
@@ -35,10 +35,12 @@ export interface Effect {
   readonly ratio: number;
 }
 
-type Known = Summary & { readonly mean: number };
+/** The statistics of a measure over a run's trials, where at least one trial has a value. `count` is how many do. */
+type SummaryWithMean = Summary & { readonly mean: number };
 
-/** The summary of a measure that has a value. */
-export const knownSummary = (run: Measured, name: string): Known => valueOf(run, name) as Known;
+/** The caller must know that the measure has a value in this run. */
+export const knownSummary = (run: Measured, name: string): SummaryWithMean =>
+  valueOf(run, name) as SummaryWithMean;
 
 /** Whether two runs differ significantly in a measure. A run with a value always differs from one without. */
 export function areApart(a: Measured, b: Measured, name: string): boolean {
@@ -54,7 +56,7 @@ export function areApart(a: Measured, b: Measured, name: string): boolean {
 }
 
 /** Whether every trial gave the same integer. The interval then has zero width, although another trial might differ by 1. */
-function isConstantInteger({ mean, stddev }: Known): boolean {
+function isConstantInteger({ mean, stddev }: SummaryWithMean): boolean {
   return stddev === 0 && Number.isInteger(mean);
 }
 
@@ -70,7 +72,7 @@ function integerChanceMargin(trials: number, otherTrials: number): number {
   return t * INTEGER_STDDEV_MAX * Math.sqrt(1 / trials + 1 / otherTrials);
 }
 
-function meansDiffer(a: Known, b: Known): boolean {
+function meansDiffer(a: SummaryWithMean, b: SummaryWithMean): boolean {
   if (a.mean === b.mean) return false;
   if (a.mean > 0 && b.mean > 0) return isSure(ratioOfMeans(b, a));
   // Without two positive means there is no ratio. They differ only if one is 0 and the other's interval excludes 0.
@@ -93,9 +95,9 @@ export function firstInWords(names: readonly string[], most = NAMES_MAX): string
 const LIST_CHARS_MAX = 70;
 
 /** Lists the names, or falls back to a count such as "12 of 18 settings" if the list is too long. */
-export function someOf(names: readonly string[], count: string): string {
+export function someOf(names: readonly string[], countText: string): string {
   const list = firstInWords(names);
-  return list.length <= LIST_CHARS_MAX || names.length === 1 ? list : count;
+  return list.length <= LIST_CHARS_MAX || names.length === 1 ? list : countText;
 }
 
 const TRIALS_MAX = 1000;
@@ -104,7 +106,7 @@ const TRIALS_MAX = 1000;
  * Advice on how many trials would separate two means. Intervals shrink with the square root of the
  * trials.
  */
-export function moreTrials(a: Known, b: Known): string {
+export function moreTrials(a: SummaryWithMean, b: SummaryWithMean): string {
   const halfWidth = ({ ci95: [low, high] }: Summary): number =>
     low === null || high === null ? NaN : (high - low) / 2;
   const margin = [a, b].every(isConstantInteger)
