@@ -8,8 +8,12 @@
  *     OTHERS_FIRST_ID, OTHERS_END_ID   if set, the partition is "partial": it separates them from this id range only
  *     CUT_PASSES                       flags for what still gets through: PASSES_OUT, PASSES_IN, PASSES_CONNECTIONS
  *
- * For speed, the first active partition of an id range from all others has no record. Its range and flags are words of
- * the context: BLOCK_FIRST, BLOCK_END and BLOCK_PASSES. The other active ones are a list of "further" cuts.
+ * For speed, the context holds two id ranges directly. Each is empty, or that of the first active partition that:
+ *
+ *     BLOCK_FIRST, BLOCK_END           separates an id range from all others; its flags are in BLOCK_PASSES
+ *     CUT_FIRST, CUT_END               does the same and also stops connections, so the nodes inside are "cut off"
+ *
+ * All active partitions but the one in BLOCK_FIRST are in a list of records, the "further" cuts.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, mul32 } from "../../memory";
@@ -30,25 +34,23 @@ export function isBlocked(c: u32, from: u32, to: u32, isOverConnection: bool): b
   const end = getU32(c, BLOCK_END);
   const isInside = from >= first && from < end;
   const crosses = isInside != (to >= first && to < end);
+  // The message gets through if the partition has the flag of its transport or of its direction.
   if (crosses && (getU32(c, BLOCK_PASSES) & (transportFlag | (isInside ? PASSES_OUT : PASSES_IN))) == 0) return true;
   return getU32(c, FURTHER_CUTS) != 0 && crossesFurtherCut(c, from, to, transportFlag | PASSES_OUT, transportFlag | PASSES_IN);
 }
 
-/**
- * true when two nodes cannot exchange messages now: a partition cuts at least one direction of all transports.
- * The context's CUT_FIRST and CUT_END are like BLOCK_FIRST and BLOCK_END, but for the first such partition that also
- * cuts connections. The range is empty if there is none.
- */
+/** true when two nodes cannot exchange messages now: a partition cuts at least one direction of all transports. */
 export function isCut(c: u32, from: u32, to: u32): bool {
   const first = getU32(c, CUT_FIRST);
   const end = getU32(c, CUT_END);
   if ((from >= first && from < end) != (to >= first && to < end)) return true;
+  // An exchange needs both directions, so PASSES_OUT or PASSES_IN does not help. Only PASSES_CONNECTIONS does.
   return getU32(c, FURTHER_CUTS) != 0 && crossesFurtherCut(c, from, to, PASSES_CONNECTIONS, PASSES_CONNECTIONS);
 }
 
 /**
- * true when a further cut lies between the nodes and blocks the message. A cut lets it through if its CUT_PASSES has
- * any of the given flags for the message's direction.
+ * true when a further cut lies between the nodes and blocks the message. A message from inside the cut gets through if
+ * CUT_PASSES has any of `flagsThatLetOut`, and one from outside if it has any of `flagsThatLetIn`.
  */
 function crossesFurtherCut(c: u32, from: u32, to: u32, flagsThatLetOut: u32, flagsThatLetIn: u32): bool {
   for (let index: u32 = 0; index < getU32(c, FURTHER_CUTS); index++) {
@@ -71,13 +73,13 @@ function liesBetween(c: u32, cut: u32, one: u32, other: u32): bool {
 function isPartial(cut: u32): bool {
   return getU32(cut, OTHERS_END_ID) != 0;
 }
-/** OUTAGE_HITS_AT has a bit mask for each node. The nodes inside a partition by role have its ROLE_BIT set there. */
+/** OUTAGE_HITS_AT points to a bit mask for each node. A partition by role sets its ROLE_BIT for the nodes inside. */
 function isInsideCut(c: u32, cut: u32, node: u32): bool {
   if (getU32(cut, ROLE_BIT) != 0) return (getU32(getU32(c, OUTAGE_HITS_AT), node) & getU32(cut, ROLE_BIT)) != 0;
   return node >= getU32(cut, FIRST_ID) && node < getU32(cut, END_ID);
 }
 
-/** true when a partition separates the node from the others now. */
+/** true when the node is inside an active partition that stops connections and is not partial. */
 export function isCutOff(c: u32, node: u32): bool {
   if (node >= getU32(c, CUT_FIRST) && node < getU32(c, CUT_END)) return true;
   for (let index: u32 = 0; index < getU32(c, FURTHER_CUTS); index++) {
@@ -87,7 +89,10 @@ export function isCutOff(c: u32, node: u32): bool {
   return false;
 }
 
-/** true while an id-based partition is active that makes isCut true for some pair of nodes. */
+/**
+ * true while an id range is cut off from all other nodes, or any partial partition is active. The first case always
+ * fills CUT_FIRST and CUT_END, so the further cuts are searched only for the second.
+ */
 export function hasCutIds(c: u32): bool {
   if (getU32(c, CUT_FIRST) != getU32(c, CUT_END)) return true;
   for (let index: u32 = 0; index < getU32(c, FURTHER_CUTS); index++) if (isPartial(furtherCut(c, index))) return true;
@@ -96,7 +101,7 @@ export function hasCutIds(c: u32): bool {
 
 /**
  * The number of id ranges that are cut off now. rangeFirst and rangeEnd give the bounds of each. Some may be empty or
- * equal. The ranges are numbered like this:
+ * equal. After range 0, each further cut has an odd and an even range, so range r belongs to further cut (r - 1) / 2:
  *
  *     0      CUT_FIRST .. CUT_END
  *     1, 2   further cut 0: the ids inside it, and the other ids if it is partial

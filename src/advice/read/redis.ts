@@ -4,6 +4,7 @@
  * a `Sink`.
  *
  * A later check rejects any mention of a key in the file that no entry explains. `sink.excuse` exempts a text from it.
+ * `sink.refer` reports a place that brings in settings from elsewhere, such as an include.
  */
 import { posix } from "node:path";
 import { printsNoKey } from "./templates.js";
@@ -29,8 +30,12 @@ const ARGUMENT = /"(?:[^"\\]|\\.)*"|'(?:\\'|[^'])*'|[^\s"']+|(\S)/g;
  *     07c37dfe...dfd2ca 10.0.0.1:6379@16379 myself,master - 0 1426238317239 1 connected 0-5460
  */
 const NODE_LINE = /^[ \t]*(?:\d+\) )?"?([0-9a-f]{40}) +\S+ +([a-z?,]+) .*/dgm;
-/** A field of CLUSTER INFO, such as `cluster_size:3`. It starts a word, or follows the two characters `\n`. */
-const INFO = /(?<!\w)(?:n(?<=\\n))?(cluster_known_nodes|cluster_size):(\d*)/dg;
+/** The flags of a line of CLUSTER NODES that is a `LEFTOVER`, unless it is a master with slots. */
+const LEFTOVER_FLAGS = /handshake|noaddr|master,fail(?:,|$)/;
+/** The start of a word. In a quoted reply, a word may also start after a line break that is written as `\n`. */
+const WORD_START = String.raw`(?<!\w)(?:n(?<=\\n))?`;
+/** A field of CLUSTER INFO, such as `cluster_size:3`. Captures its name and its value. */
+const INFO = new RegExp(String.raw`${WORD_START}(cluster_known_nodes|cluster_size):(\d*)`, "dg");
 /** Captures the name of a key that matters to hearsay. */
 const NAME = String.raw`(cluster-[\w-]+|hz)`;
 const SET_COMMAND = new RegExp(String.raw`config set ${NAME} "?(\w+)"?\s+OK$`, "dgim");
@@ -49,9 +54,16 @@ const COMMENT_LINE = /^[ \t]*#.*/gm;
 /** Any line but a directive that matters to hearsay. A directive is a line of redis.conf, such as `hz 10`. */
 const NON_DIRECTIVE_LINE = /^(?![ \t]*(?:cluster-[\w-]+|hz|include) +\S).+/gim;
 
-/** Matches the start of a line that only a redis-cli session has: one of the replies above, or a prompt. */
-export const PASTED_LINE =
-  /^(?:\d+[)#] "|"?cluster-[\w-]+"?(?:,|$)|"?cluster_(?:state|size|known_nodes):\S|"?[0-9a-f]{40} |\S+> *(?:config|cluster) |\S*\$ .*-cli )/i;
+const PASTED_LINE_STARTS = [
+  /\d+[)#] "/, // CONFIG GET as a numbered list or a RESP3 map
+  /"?cluster-[\w-]+"?(?:,|$)/, // CONFIG GET as raw text or CSV
+  /"?cluster_(?:state|size|known_nodes):\S/, // CLUSTER INFO
+  /"?[0-9a-f]{40} /, // CLUSTER NODES
+  /\S+> *(?:config|cluster) /, // a command at the prompt of redis-cli
+  /\S*\$ .*-cli /, // redis-cli at a shell prompt
+].map(({ source }) => source);
+/** Matches the start of a line that only a redis-cli session has. */
+export const PASTED_LINE = new RegExp(`^(?:${PASTED_LINE_STARTS.join("|")})`, "i");
 
 /**
  * Reads the output of redis-cli, and the directives among it.
@@ -113,8 +125,8 @@ function readNodeLine(source: Text, match: RegExpMatchArray, sink: Sink): void {
   const hasSlots = /connected +\d/.test(match[0]);
   let name = REPLICA;
   if (flags.includes("master") && hasSlots) name = MASTER;
-  else if (/handshake|noaddr|master,fail(?:,|$)/.test(flagsText.text)) name = LEFTOVER;
-  addPasted(name, source, match, sink.within({ unit: sink.scope.unit }));
+  else if (LEFTOVER_FLAGS.test(flagsText.text)) name = LEFTOVER;
+  addPasted(name, source, match, sink);
 }
 
 /** Adds an entry whose key and value are the two capture groups of `match`. */

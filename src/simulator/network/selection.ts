@@ -3,7 +3,8 @@
  * tables that assembly/runtime/peers/selection.ts samples from. By default, selection is uniform.
  *
  * Weighted rules use alias tables (Walker 1977), which allow a weighted random choice in constant time. `AliasRows`
- * builds one or more of them in a single array.
+ * builds one or more of them in a single array. A `Csr` is a graph in compressed sparse rows: all lists of neighbours,
+ * one after the other.
  */
 import { InputError } from "../../shared/errors.js";
 import { checkBudget } from "../../shared/memory/layout.js";
@@ -223,9 +224,11 @@ function byDistance(reader: Reader, spec: NetworkValues, nodes: number): Describ
   return { part: rule, description: { space, rho, ...(space === "ring" ? {} : { rowNodes }) } };
 }
 
-/** The weight d^-rho of each distance d. No peer on a ring or torus is more than nodes / 2 steps away. */
+/** The weight d^-rho of each distance d. No peer is at distance 0, whose entry is 1 only to keep it finite. */
 function weightsByDistance(nodes: number, rho: number): Float64Array {
-  return Float64Array.from({ length: Math.floor(nodes / 2) + 2 }, (_, d) => Math.max(1, d) ** -rho);
+  // No peer on a ring or torus is more than nodes / 2 steps away.
+  const distanceBound = Math.floor(nodes / 2) + 1;
+  return Float64Array.from({ length: distanceBound + 1 }, (_, d) => Math.max(1, d) ** -rho);
 }
 
 /** Nodes in a row of the torus: the given width, or the width that makes the torus most nearly a square. */

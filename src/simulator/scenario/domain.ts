@@ -15,7 +15,10 @@ interface SpanMs {
   readonly endMs: number;
 }
 
-/** Summarises the scenario's faults. Each duration is that of the longest fault of its kind, or 0 if there is none. */
+/**
+ * Summarises the scenario's faults. Each duration is that of the longest fault of its kind, or 0 if there is none.
+ * A "restart" is a crash that ends, so `restartMs` is the time for which its nodes are down.
+ */
 function faultsOf(scenario: Scenario) {
   const { partitions = [], outages = [], churn } = scenario.network.environment ?? {};
   const crashes = outages.filter(({ effect }) => effect === "crash");
@@ -30,7 +33,7 @@ function faultsOf(scenario: Scenario) {
   // A node may restart while another crash or a partition is in effect. A repeating crash may overlap any other fault.
   const faultSpans = [...crashSpans, ...partitionSpans];
   const hasRepeatingCrash = crashes.some(({ every: repeatInterval }) => repeatInterval !== null);
-  const mayAlwaysOverlap = hasRepeatingCrash && faultSpans.length > 1;
+  const repeatMayHitOtherFault = hasRepeatingCrash && faultSpans.length > 1;
   const isDuringFault = (ms: number): boolean =>
     faultSpans.some(({ startMs, endMs }) => startMs < ms && ms < endMs);
 
@@ -38,7 +41,9 @@ function faultsOf(scenario: Scenario) {
     cutMs: longestMs(partitionSpans),
     crashMs: longestMs(crashSpans),
     restartMs: longestMs(restartSpans),
-    restartsInFault: restartSpans.some(({ endMs }) => mayAlwaysOverlap || isDuringFault(endMs)),
+    restartsInFault: restartSpans.some(
+      ({ endMs }) => repeatMayHitOtherFault || isDuringFault(endMs),
+    ),
     pauseMs: longestMs(spansInMs(pauses, roundMs)),
     nodesHit: sum([...crashes, ...pauses], (outage) => nodesHitBy(outage, scenario.nodes)),
     hasChurn: churn !== undefined,

@@ -3,9 +3,11 @@
  * time, and drops the event if it is too old for the buffer or is a duplicate (same time and name). Otherwise it
  * delivers the event and queues it for gossip.
  *
- * Events are numbered, and the model keeps only the recent ones, each in a slot of a ring. `shard.over` is the oldest
- * event that still has a slot. A set of events has a bit per slot, in `sizes.cells` 32-bit words. For the events that a
- * member has, these words are `node.cells[word].held`.
+ * Events are numbered from 0, and the model keeps only the recent ones, each in a slot of a ring. `shard.over` counts
+ * the events that are over (retired), so it is also the number of the oldest event that still has a slot.
+ *
+ * A set of events has a bit per slot, in 32-bit words. `sizes.cells` is the number of words, a power of two. For the
+ * events that a member has, these words are `node.cells[word].held`.
  */
 import { LAST_TICK, countLatest } from "../../../../assembly/internal";
 import {
@@ -53,10 +55,12 @@ function isTooOld(node: Node, event: u32): bool {
  */
 export function receiveEvents(node: Node, oldestAtSend: u32, events: Events, isExchange: bool): bool {
   let hasNewEvent = false;
-  // The slots are a ring. Walk its words backwards, starting and ending at the word of the oldest event:
-  // - The first step takes that word's bits below the oldest slot (`newestMask`). They are the newest events.
-  // - The steps between take whole words.
-  // - The last step takes that word's other bits, which are the oldest events.
+  // Walk the ring's words backwards. The word of the oldest slot also has the newest events, in the bits below that
+  // slot, so it is visited first and last. With 2 words and the oldest event in slot 40:
+  //
+  //     step 0    word 1 & newestMask     slots 39 to 32
+  //     step 1    word 0 & WHOLE_WORD     slots 31 to 0
+  //     step 2    word 1 & ~newestMask    slots 63 to 40
   const oldestSlot = slotOf(oldestAtSend);
   const newestMask = (1 << (oldestSlot & 31)) - 1;
   for (let step = 0; step <= sizes.cells; step++) {
@@ -115,6 +119,7 @@ function deliverEvent(node: Node, event: u32): void {
 /** Writes the member's events that are still in its buffer into `events`. */
 export function bufferedEvents(node: Node, events: Events): void {
   for (let word = 0; word < sizes.cells; word++) events.words[word] = node.cells[word].held;
+  // No event can be too old until the clock exceeds the length of the buffer.
   if (clockOf(node) <= settings.eventBuffer) return;
   for (const slot of events) if (isTooOld(node, eventInSlot(slot, shard.over))) events.delete(slot);
 }

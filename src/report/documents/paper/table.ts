@@ -37,14 +37,25 @@ export function paperTable(results: Results, choice: Choice): GroupedTable {
   const { all } = results;
   const by = (choice.by ?? []).map((each) => findSetting(results, "--by", each));
   const x = choice.x === undefined ? undefined : findSetting(results, "--x", choice.x);
-  const measures = chosenMeasures(results, choice.measure).flatMap((name) => columnsOf(all, name));
+  const measureNames = chosenMeasures(results, choice.measure);
+  const measureColumns = measureNames.flatMap((name) => columnsOf(all, name));
   const settings = rowSettings(results, x, by);
-  if (x === undefined) return tableOf(all, settings, measures);
-  const [measure] = measures;
+  if (x === undefined) return tableOf(all, settings, measureColumns);
+  const [measure] = measureColumns;
   if (measure === undefined || (choice.measure ?? []).length > 1 || !all.every(measure.has))
     throw new InputError(
       "with --x, a table requires a single --measure that all runs report in the same unit",
     );
+  return tableAcross(x, all, settings, measure);
+}
+
+/** A table of one measure, with a column for each value of the setting `x`. */
+function tableAcross(
+  x: Setting,
+  all: readonly Result[],
+  settings: readonly Setting[],
+  measure: MeasureColumn,
+): GroupedTable {
   const columns = sortedGroups(all, [x]).map((columnResults) => ({
     title: labelOf([x], columnResults[0]!),
     has: (result: Result) => columnResults.includes(result),
