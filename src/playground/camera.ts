@@ -20,12 +20,12 @@ const FRAMES = { min: 48, max: 300 } as const;
 const TAIL_SHARE = 0.15;
 /**
  * A failure detector's beliefs stay stable for long periods and then change quickly. To catch those changes, the
- * camera polls `dots` of the dots, `perStride` times between two regular frames, and adds a frame if one has changed.
+ * camera polls up to 16 dots, 8 times per stride (the time between regular frames), and adds a frame if one differs.
  */
 const PROBES = { dots: 16, perStride: 8 } as const;
 
-/** Networks of up to `dots` nodes show up to `values` extra values next to each node. */
-const NOTES = { dots: 9, values: 2 } as const;
+/** Only a network of up to 9 dots has room for details next to each: its timer, and up to 2 more values ("notes"). */
+const DETAILS = { dots: 9, values: 2 } as const;
 
 /** The deadline of a timer that is not running. */
 const NO_DEADLINE = 0xffffffff;
@@ -89,11 +89,11 @@ export class Camera {
     this.#nextFrameTick = skippedTicks < this.#lastTick ? Math.max(0, skippedTicks) : 0;
     this.#nextOutageChange = nextChange(trial.plan.environment, 0);
     this.#startMs = this.#nextFrameTick * clock.tickMs;
-    // The length of an endless protocol's trial is known, so regular frames get half of the limit, and the other half
-    // is left for sudden changes. Other protocols start with enough frames for one period, and `capture` adapts.
-    const coveredTicks =
+    // The stride spreads all frames over this many ticks. An endless protocol's trial has a known length; taking twice
+    // that leaves half of the frames for sudden changes. Other protocols start with one period, and `capture` adapts.
+    const ticksForAllFrames =
       protocol.endless === true ? 2 * shownRounds(stop) * clock.periodTicks : clock.periodTicks;
-    this.#stride = Math.ceil(coveredTicks / (this.#framesMax - 1));
+    this.#stride = Math.ceil(ticksForAllFrames / (this.#framesMax - 1));
   }
 
   /**
@@ -165,6 +165,7 @@ export class Camera {
       deadlines: this.#deadlines(),
       faults: Uint8Array.from(ids, (id) => {
         if (this.#kernels.isUpAnywhere(context, id) === 0) return STATE.down;
+        // Both are bitmasks of outages, so a common bit is an active pause that affects this node.
         return (outagesOfNode[id] ?? 0) & activePauses ? STATE.paused : NO_FAULT;
       }),
     };
@@ -187,7 +188,7 @@ export class Camera {
   #deadlines(): number[] {
     const { plan, memory } = this.#trial;
     const field = plan.fields["alarms"];
-    if (field === undefined || this.#dots.ids.length > NOTES.dots) return [];
+    if (field === undefined || this.#dots.ids.length > DETAILS.dots) return [];
     // Skip the first word, which holds the earliest deadline of any node.
     const ticks = new Uint32Array(memory.buffer, field.at, field.count).subarray(1);
     return Array.from(this.#dots.ids, (id) =>
@@ -209,7 +210,7 @@ export class Camera {
     if (peerIds.length === 0) {
       const [name, ...more] = names;
       if (name === undefined) return { caption: "Which nodes are up", read: () => "up" };
-      const noted = this.#dots.ids.length <= NOTES.dots ? more.slice(0, NOTES.values) : [];
+      const noted = this.#dots.ids.length <= DETAILS.dots ? more.slice(0, DETAILS.values) : [];
       return { caption: `“${name}” of each node`, read: (known) => known[name], noted };
     }
     const masks = this.#outageMasks();

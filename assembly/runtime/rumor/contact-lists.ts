@@ -4,7 +4,8 @@
  *   CONTACT_TO     the receiver
  *   CONTACT_INFO   | sender (from bit senderShift) | tick within the stretch (from bit 2) | CARRIES | ASKS |
  *
- * ASKS means that the contact asks for the rumor, and CARRIES that it brings it.
+ * ASKS means that the contact asks for the rumor, and CARRIES that it brings it. The sender of a contact that asks is
+ * a "caller", and the contact that it gets back is an "answer".
  *
  * Contacts wait in the timing wheel, where each worker writes its own list for each tick and receiving shard. A list is
  * a header and a chain of fixed-size chunks. Its last chunk has room from LIST_FREE up to LIST_END.
@@ -47,7 +48,8 @@ export function dueContacts(c: u32): u32 {
 
 /**
  * Address of a u8 table whose entry i is the offset of the tick `now + i` within its stretch. It is a part of the table
- * at STRETCH_PLACES_AT, whose pattern repeats every STEP_TICKS ticks, such as 0 1 2 0 1 2 0 for 7 ticks.
+ * of such offsets at STRETCH_PLACES_AT. Each step of simulated time, of STEP_TICKS ticks, begins a new stretch. So with
+ * steps of 7 ticks and stretches of 3, that table repeats 0 1 2 0 1 2 0.
  */
 function stretchOffsetsFromNow(c: u32): u32 {
   return getU32(c, STRETCH_PLACES_AT) + (getU32(c, TICK) % getU32(c, STEP_TICKS));
@@ -74,6 +76,7 @@ function sortStretch(c: u32): void {
       const next = getU32(chunk, CHUNK_NEXT);
       readLinesAhead(c, chunk, endOfChunk(c, list, chunk));
       sortChunk(c, chunk + CHUNK_HEADER_BYTES, endOfChunk(c, list, chunk));
+      // To keep a chunk is to put it into this worker's own pool. giveBack takes the first and last of a chain.
       if (keepsChunks) giveBack(c, chunk, chunk);
       chunk = next;
     }
@@ -110,15 +113,16 @@ function keptAt(c: u32, worker: u32, from: u32): u32 {
 /** Copies the contacts at the addresses [start, end) into the lists of their ticks. */
 function sortChunk(c: u32, start: u32, end: u32): void {
   const lists = getU32(c, SCRATCH_AT) + SORTED_LISTS;
-  // A mask for the tick in CONTACT_INFO. The masked value is tick * 4, so `<< 2` gives tick * 16, its list's offset.
-  const tickBits = (0xffffffff >>> (32 - senderShift(c))) & ~(ASKS | CARRIES);
+  // Selects the tick in CONTACT_INFO: the bits below the sender and above the flags. As the tick starts at bit 2,
+  // `info & tickMask` is tick * 4. A list header has 16 bytes, so `(info & tickMask) << 2` is the offset of its list.
+  const tickMask = (0xffffffff >>> (32 - senderShift(c))) & ~(ASKS | CARRIES);
   // sortUntilFull copies most contacts. The loop's body copies each one at which it stops, and `append` adds a chunk.
   for (
-    let contact = sortUntilFull(lists, tickBits, start, end);
+    let contact = sortUntilFull(lists, tickMask, start, end);
     contact < end;
-    contact = sortUntilFull(lists, tickBits, contact + CONTACT_BYTES, end)
+    contact = sortUntilFull(lists, tickMask, contact + CONTACT_BYTES, end)
   ) {
-    const sorted = append(c, lists + ((getU32(contact, CONTACT_INFO) & tickBits) << 2), CONTACT_BYTES);
+    const sorted = append(c, lists + ((getU32(contact, CONTACT_INFO) & tickMask) << 2), CONTACT_BYTES);
     setU32(sorted, CONTACT_TO, getU32(contact, CONTACT_TO));
     setU32(sorted, CONTACT_INFO, getU32(contact, CONTACT_INFO));
   }
@@ -127,10 +131,10 @@ function sortChunk(c: u32, start: u32, end: u32): void {
  * The fast path of sortChunk: copies contacts for as long as their lists have room.
  * @returns the first contact that needs a new chunk, or `end`
  */
-function sortUntilFull(lists: u32, tickBits: u32, start: u32, end: u32): u32 {
+function sortUntilFull(lists: u32, tickMask: u32, start: u32, end: u32): u32 {
   for (let contact = start; contact < end; contact += CONTACT_BYTES) {
     const info = getU32(contact, CONTACT_INFO);
-    const list = lists + ((info & tickBits) << 2);
+    const list = lists + ((info & tickMask) << 2);
     const sorted = getU32(list, LIST_FREE);
     if (sorted == getU32(list, LIST_END)) return contact;
     setU32(list, LIST_FREE, sorted + CONTACT_BYTES);

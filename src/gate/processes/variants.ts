@@ -52,19 +52,20 @@ export interface OpenVariant extends Pick<DeclaredBench, "sizes" | "headlineSize
 /**
  * Loads the variant that `source` names. A process can open only one task in this way, because a suite runs only once;
  * use `walkSuite` to visit all of its tasks.
- * @param compares whether to call the task many times, and keep the digest of each result
+ * @param comparesMany whether a task keeps the results of many calls, not only the first, to compare base and head
+ * @param loadDeclared loads the benchmarks of a source that is not a suite
  * @returns null when the source has no such variant
  */
 export async function openVariant(
   source: VariantSource,
   loader: SuiteLoader,
-  compares = false,
+  comparesMany = false,
   loadDeclared = loadBenches,
 ): Promise<OpenVariant | null> {
   const { root, suite } = source;
   const isSuiteTask = root !== null && typeof suite === "string" && !isProgram(suite);
   if (isSuiteTask) {
-    return openTask({ ...source, root, suite }, loader, compares);
+    return openTask({ ...source, root, suite }, loader, comparesMany);
   }
   const bench = (await loadDeclared(source)).find(({ id }) => id === source.bench);
   if (bench === undefined) return null;
@@ -88,13 +89,13 @@ export async function openVariant(
 async function openTask(
   source: VariantSource & { readonly root: string; readonly suite: string },
   loader: SuiteLoader,
-  compares: boolean,
+  comparesMany: boolean,
 ): Promise<OpenVariant | null> {
   const { openBatch } = await import("../suites/file.js");
   const batch = await openBatch(source, loader);
   if (batch === null) return null;
   const task = batch.tasks.find(({ name }) => name === source.variant)!;
-  const variant = await prepareTask(task, compares).catch(async (error: unknown) => {
+  const variant = await prepareTask(task, comparesMany).catch(async (error: unknown) => {
     await batch.close();
     throw error;
   });

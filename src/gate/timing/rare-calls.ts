@@ -48,23 +48,23 @@ interface Summary {
 
 /**
  * Searches for long calls, and enlarges the block if it would miss them.
- * @param block runs this number of calls and returns the nanoseconds of one call
+ * @param timeCalls runs this number of calls and returns the nanoseconds of one call
  * @param calls the current calls per block
  * @returns the new calls per block. `rare` is set if the current size would miss long calls: one occurs every
  * `everyCalls` calls, and `isIncluded` tells whether the block could be enlarged to include them.
  */
 export async function withRareCalls(
-  block: (calls: number) => Promise<number>,
+  timeCalls: (calls: number) => Promise<number>,
   calls: number,
   now: () => number,
 ): Promise<{ readonly calls: number; readonly rare?: RareCalls }> {
   const partCalls = Math.ceil(calls / PARTS);
   const start = now();
-  const ns: number[] = [];
-  let summary = summarize(ns);
+  const partsNs: number[] = [];
+  let summary = summarize(partsNs);
   for (let stageEndMs = STAGE_MS; stageEndMs <= SEARCH_MS_MAX; stageEndMs += STAGE_MS) {
-    while (now() - start < stageEndMs) ns.push(await block(partCalls));
-    summary = summarize(ns);
+    while (now() - start < stageEndMs) partsNs.push(await timeCalls(partCalls));
+    summary = summarize(partsNs);
     const longCallsMatter = summary.share >= SHARE_MIN;
     if (!longCallsMatter) return { calls };
     if (summary.firstParts.length >= LONG_CALLS_WANTED) break;
@@ -82,7 +82,7 @@ export async function withRareCalls(
   if (hasEnoughPerBlockAlready) return { calls };
 
   // Untimed hooks and clock readings make a call last longer than its measured time.
-  const elapsedNsPerCall = ((now() - start) * 1e6) / (ns.length * partCalls);
+  const elapsedNsPerCall = ((now() - start) * 1e6) / (partsNs.length * partCalls);
   const callNs = Math.max(meanNs, elapsedNsPerCall);
   const longCallsMin = evenGap === null ? LONG_CALLS_ENOUGH : 1;
   const enlarged = enlargedCalls(everyCalls, callNs, longCallsMin);
@@ -109,13 +109,13 @@ function evenGapOf(gaps: readonly number[], partCalls: number): number | null {
   return near.length < EVEN_GAPS.share * gaps.length ? null : mean(near);
 }
 
-/** @param ns the nanoseconds per call of each part */
-function summarize(ns: readonly number[]): Summary {
-  const medianNs = ns.length === 0 ? NaN : median(ns);
-  const total = sum(ns);
+/** @param partsNs the nanoseconds per call of each part */
+function summarize(partsNs: readonly number[]): Summary {
+  const medianNs = partsNs.length === 0 ? NaN : median(partsNs);
+  const total = sum(partsNs);
   const longCalls: LongCall[] = [];
-  const isLong = (part: number): boolean => (ns[part] ?? 0) > LONG_FACTOR * medianNs;
-  for (const [part, value] of ns.entries()) {
+  const isLong = (part: number): boolean => (partsNs[part] ?? 0) > LONG_FACTOR * medianNs;
+  for (const [part, value] of partsNs.entries()) {
     if (!isLong(part)) continue;
     if (!isLong(part - 1)) longCalls.push({ firstPart: part, excess: 0 });
     longCalls.at(-1)!.excess += value - medianNs;
@@ -124,7 +124,7 @@ function summarize(ns: readonly number[]): Summary {
   // Long calls that are much smaller than the typical one are noise.
   const excessMin = typicalExcess(longCalls, excess) / 3;
   const firstParts = longCalls.filter((one) => one.excess >= excessMin).map((one) => one.firstPart);
-  return { firstParts, medianNs, meanNs: total / ns.length, share: excess / total };
+  return { firstParts, medianNs, meanNs: total / partsNs.length, share: excess / total };
 }
 
 /** The median excess, with each long call weighted by its excess. */

@@ -47,7 +47,7 @@ function beginLookup(node: Node, lookup: u32): void {
   const target = record == null ? seeded.word(TARGET_STREAM, 0, lookup) : keyOf(record);
   // `bornTick` is the time from the first lookup until this one is due.
   const dueTick = ticks(settings.after) + bornTick(lookup, exactTicks(settings.interval));
-  const hasStarted = lookUp(node, target, Purpose.measured, record, null, dueTick);
+  const hasStarted = lookUp(node, target, Purpose.measured, record, /* contact */ null, /* timed from */ dueTick);
   // The retry comes after `lostTicks`, the timeout of a query.
   if (!hasStarted) node.inTicks.again(sizes.lostTicks, { lookup });
 }
@@ -69,32 +69,35 @@ export function eachTick(): void {
   if (settings.records > 0) storeRecords();
   if (now >= ticks(settings.after)) beginLookups(now - ticks(settings.after));
 }
-/** Starts the lookups that are due `since` ticks after the first one. `bornBy` counts those due up to a tick. */
-function beginLookups(since: u32): void {
+/** Starts the lookups that are due now. `bornBy` counts those due up to a time, in ticks since the first lookup. */
+function beginLookups(ticksSinceFirst: u32): void {
   const interval = exactTicks(settings.interval);
-  const end = bornBy(since, interval, settings.lookups);
-  const alreadyStarted = since == 0 ? 0 : bornBy(since - 1, interval, settings.lookups);
+  const end = bornBy(ticksSinceFirst, interval, settings.lookups);
+  const alreadyStarted = ticksSinceFirst == 0 ? 0 : bornBy(ticksSinceFirst - 1, interval, settings.lookups);
   for (let lookup = alreadyStarted; lookup < end; lookup++) {
     const node = pickLiveNodeInShard(ASKER_STREAM, lookup);
     if (node != null) beginLookup(node, lookup);
   }
 }
-/** Returns a random node that is up, or null when it belongs to another shard. Every shard picks the same one. */
-function pickLiveNodeInShard(purpose: u32, number: u32): Node | null {
+/**
+ * Returns a random node that is up, or null if it belongs to another shard or none was found. The choice depends only
+ * on the random `stream`, the `drawId` within it and which nodes are up, so every shard picks the same node.
+ */
+function pickLiveNodeInShard(stream: u32, drawId: u32): Node | null {
   for (let attempt = 0; attempt < TRIES; attempt++) {
-    const node = seededNode(purpose, attempt, number) as Node;
+    const node = seededNode(stream, attempt, drawId) as Node;
     if (isUpAt(node, now)) return shard.has(node) ? node : null;
   }
   return null;
 }
 /** Stores the record that is due now, if any, from a random node. Record i is due `i * pause` ticks into each cycle. */
 function storeRecords(): void {
-  const pause = ticks(STORE_PAUSE_MS) + 1;
+  const pause = ticks(STORE_PAUSE_MS) + 1; // At least 1, so it can be a divisor.
   const tickInCycle = now % ticks(settings.republishMs);
   const record = Math.floor(tickInCycle / pause);
   if (record >= settings.records || record * pause != tickInCycle) return;
   const node = pickLiveNodeInShard(STORER_STREAM, now);
-  if (node != null) lookUp(node, keyOf(record), Purpose.store, record, null, now);
+  if (node != null) lookUp(node, keyOf(record), Purpose.store, record, /* contact */ null, /* timed from */ now);
 }
 
 export function hasTurns(): bool {

@@ -137,10 +137,11 @@ export async function recordOn<T>(
 ): Promise<{ recording: Recording; ending: Ending<T>; host: ProgramHost | undefined }> {
   const { protocol, plan, memory, seed } = trial;
   const { nodes } = plan;
-  // `bundle` is the engine's code, built so that it reports each message to a listener.
-  const { backend: engine, bundle } = await watchedBackend(memory, protocol.built);
-  const backend = withPrograms(engine, protocol, { plan, seed, memory });
+  // `bundle` is the engine's code, built so that it reports each message to a listener. `withPrograms` adds the host.
+  const { backend: engineBackend, bundle } = await watchedBackend(memory, protocol.built);
+  const backend = withPrograms(engineBackend, protocol, { plan, seed, memory });
   const clock = clockOf(protocol, plan);
+  // The host whose logs, packets and node states are recorded, if any.
   const watchedHost = onlyMessages ? undefined : backend.host;
   const engineStates = engineStatesOf(trial, onlyMessages);
   // TypeScript nodes (`scripts`) have state of their own, which NodeStates adds to that in the engine's memory.
@@ -151,7 +152,7 @@ export async function recordOn<T>(
   if (watchedHost !== undefined) listenToHost(recorder, watchedHost, nodes);
 
   const afterTick = (c: number, tick: number): void => {
-    recorder.look(c, tick);
+    recorder.look(c, tick); // Records the faults and state changes of all nodes.
     if (clock.timeOf(tick) >= (endAt ?? Infinity)) throw new RecordingOver();
   };
   bundle.listen(recorder);
@@ -173,8 +174,8 @@ export async function recordOn<T>(
 }
 
 /** Reads the node states in the engine's memory. A protocol's `knows` says which values to show for a node. */
-function engineStatesOf({ protocol, plan, memory }: Recordable, showsNothing: boolean): Knowledge {
-  const shownProtocol = showsNothing ? { ...protocol, knows: () => ({}) } : protocol;
+function engineStatesOf({ protocol, plan, memory }: Recordable, onlyMessages: boolean): Knowledge {
+  const shownProtocol = onlyMessages ? { ...protocol, knows: () => ({}) } : protocol;
   return new Knowledge(shownProtocol, plan, namedParameters(protocol, plan), memory);
 }
 
@@ -281,7 +282,7 @@ function withTickHook(
   backend: Backend,
   afterTick: (c: number, tick: number) => void,
   memory: WebAssembly.Memory,
-  skipsIdleTicks: boolean,
+  onlyMessages: boolean,
 ): Backend {
   const words = new Uint32Array(memory.buffer);
   return {
@@ -292,7 +293,7 @@ function withTickHook(
         ...steps,
         // The engine skips ahead to the tick that `nextWork` returns, so 0 makes it run every tick. That is needed to
         // record liveness, because churn can take a node down in any tick.
-        ...(skipsIdleTicks ? {} : { nextWork: () => 0 }),
+        ...(onlyMessages ? {} : { nextWork: () => 0 }),
         act: (c) => {
           steps.act(c);
           afterTick(c, words[(c >>> 2) + CONTEXT.TICK]!);
@@ -308,7 +309,7 @@ const LAST_UNNUMBERED_KIND = 2;
 /** Converts ticks to times, and the numbers of message kinds to names, for the recording. */
 function clockOf({ kinds, messages }: Protocol, { clock, roundTicks }: TrialPlan): Clock {
   // The names by number, such as { 0: "", 1: "ping", 2: "ack" }. A protocol either gives this table as `messages`, or
-  // declares `kinds` by name, which are numbered from 1.
+  // declares `kinds` by name, which are numbered from 1: spreading the array into an object keys them by index.
   const names = kinds === undefined ? messages : { ...["", ...Object.keys(kinds)] };
   return {
     timeOf: (tick) => (clock.kind === "event" ? tick * clock.tickMs : tick / roundTicks),

@@ -61,7 +61,7 @@ export function afterBlock(node: Node, block: u32, source: Link | null): void {
       node.send.notice(link, { block }, { bytes: NOTICE_EXTRA_BYTES });
       continue;
     }
-    // A block without a nack ends the run of nacks.
+    // If the previous block on this link got no nack, the run of nacks is over.
     if (!link.hadLast) link.nacks = 0;
     link.hadLast = false;
     node.send.block(link, { block }, { bytes: settings.blockBytes, after: ticks(settings.validation) });
@@ -88,7 +88,10 @@ function noteHandover(candidate: u32, block: u32): void {
   count.handoverSpare -= now;
 }
 
-/** A producer sends its own block to the other producers, in the order of their turns. */
+/**
+ * With the setting `producerLinks`, a producer sends its own block to the other producers, in the order of their turns.
+ * There are `sizes.seats` producers. Neighbours get the block over a link, so `needsDirect` is false for them.
+ */
 export function sendToProducers(node: Node, block: u32): void {
   const turn = Math.floor(blockOf(block).slot / settings.repetitions);
   for (let ahead = 1; ahead < sizes.seats && settings.producerLinks; ahead++) {

@@ -108,6 +108,7 @@ export function nearestDistance(target: u32, except: Node, from: u32, until: u32
     const firstBin = (bin >>> level) << level;
     const end = world.starts[firstBin + (1 << level)];
     for (let rank = world.starts[firstBin]; rank < end; rank++) {
+      // Jump over the ranks that the previous level has searched. They may reach to the end of this level's range.
       if (rank == searchedFirst) rank = searchedEnd;
       if (rank >= end) break;
       const node = world.order[rank];

@@ -54,12 +54,13 @@ function closedConnectionsText({ trials }: Run): string {
   return `nodes closed ${formatCount(closed)} busy ${closed === 1 ? "connection" : "connections"} per trial, so some messages may arrive too early or too late. Increase environment.keptConnections`;
 }
 
-/** The note on settings without effect. A setting that acted in at least one trial is not listed. */
+/** The first trial's warnings about settings, such as those without effect; "" unless every trial has some warning. */
 function idleText({ trials }: Run): string {
   const isIdle = trials.every(({ idleSettings }) => idleSettings !== undefined);
   return isIdle ? (trials[0]?.idleSettings?.join("; ") ?? "") : "";
 }
 
+/** The notes for all runs. Each function in the list describes one kind of incident in a run, or returns "". */
 export function incidentNotes(runs: readonly Run[]): string[] {
   return [
     unsureText,
