@@ -39,6 +39,7 @@ export function plainSha256(bytes: Uint8Array): Uint8Array {
     expand(view, at);
     compress(state, constants.rounds);
   }
+  // The digest is the state in big-endian order. `padded` is no longer needed, so it is reused to write it.
   state.forEach((word, index) => view.setInt32(4 * index, word));
   return padded.slice(0, state.byteLength);
 }

@@ -25,8 +25,8 @@ interface Table {
 type Operation = "add" | "query";
 
 export class SeenSet {
-  /** undefined after `dispose`. */
-  #open: Workspace | undefined;
+  /** Undefined after `dispose`. The getter `#workspace` returns it, or throws in that case. */
+  #workspaceIfOpen: Workspace | undefined;
   /** The addresses of a kernel's input, CHUNK pairs, and of its output, one byte per pair. */
   readonly #pairsAt: number;
   readonly #resultsAt: number;
@@ -37,8 +37,8 @@ export class SeenSet {
 
   constructor(options: { readonly backend?: BackendName } = {}) {
     warnOfUnknown("SeenSet", options, ["backend"]);
-    this.#open = workspace(options.backend ?? "wasm");
-    this.#pairsAt = this.#space.allocate(this, CHUNK * PAIR_BYTES + CHUNK);
+    this.#workspaceIfOpen = workspace(options.backend ?? "wasm");
+    this.#pairsAt = this.#workspace.allocate(this, CHUNK * PAIR_BYTES + CHUNK);
     this.#resultsAt = this.#pairsAt + CHUNK * PAIR_BYTES;
     this.#table = this.#newTable(INITIAL_SLOTS);
   }
@@ -63,18 +63,18 @@ export class SeenSet {
 
   /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    this.#open?.release(this.#table.owner);
-    this.#open?.release(this);
-    this.#open = undefined;
+    this.#workspaceIfOpen?.release(this.#table.owner);
+    this.#workspaceIfOpen?.release(this);
+    this.#workspaceIfOpen = undefined;
   }
 
-  get #space(): Workspace {
-    return this.#open ?? throwDisposed("set");
+  get #workspace(): Workspace {
+    return this.#workspaceIfOpen ?? throwDisposed("set");
   }
 
   /** Returns one result for each pair (nodes[i], messages[i]). */
   #applyToPairs(operation: Operation, nodes: Uint32Array, messages: Uint32Array): Uint8Array {
-    if (this.#open === undefined) throwDisposed("set");
+    if (this.#workspaceIfOpen === undefined) throwDisposed("set");
     if (nodes.length !== messages.length) {
       throw new InputError(
         `nodes and messages must have the same length, got ${nodes.length} and ${messages.length}`,
@@ -83,7 +83,7 @@ export class SeenSet {
     const results = new Uint8Array(nodes.length);
     for (let from = 0; from < nodes.length; from += CHUNK) {
       const end = Math.min(from + CHUNK, nodes.length);
-      const { u32 } = this.#space;
+      const { u32 } = this.#workspace;
       // For each pair in the kernel's input, its index in `nodes`. The two differ because (0, 0) is left out.
       const indexes: number[] = [];
       for (let index = from; index < end; index++) {
@@ -99,7 +99,7 @@ export class SeenSet {
         indexes.push(index);
       }
       this.#runKernel(operation, indexes.length);
-      const { u8 } = this.#space;
+      const { u8 } = this.#workspace;
       indexes.forEach((index, position) => {
         results[index] = u8[this.#resultsAt + position]!;
       });
@@ -119,7 +119,7 @@ export class SeenSet {
   #runKernel(operation: Operation, count: number): void {
     if (operation === "add") this.#growToHold(this.#size + count);
     const { at, slots } = this.#table;
-    const { kernels } = this.#space;
+    const { kernels } = this.#workspace;
     if (operation === "add") {
       const newPairs = kernels.seenAdd(at, slots - 1, this.#pairsAt, count, this.#resultsAt) >>> 0;
       this.#size += newPairs;
@@ -135,18 +135,18 @@ export class SeenSet {
     let { slots } = old;
     while (slots < size * 2) slots *= 2;
     this.#table = this.#newTable(slots);
-    const { kernels, u32 } = this.#space;
+    const { kernels, u32 } = this.#workspace;
     for (let slot = 0; slot < old.slots; slot++) {
       const pairAt = old.at + slot * PAIR_BYTES;
       const word = pairAt / 4;
       const isEmpty = u32[word] === 0 && u32[word + 1] === 0;
       if (!isEmpty) kernels.seenAdd(this.#table.at, slots - 1, pairAt, 1, this.#resultsAt);
     }
-    this.#space.release(old.owner);
+    this.#workspace.release(old.owner);
   }
 
   #newTable(slots: number): Table {
     const owner = {};
-    return { owner, at: this.#space.allocate(owner, slots * PAIR_BYTES), slots };
+    return { owner, at: this.#workspace.allocate(owner, slots * PAIR_BYTES), slots };
   }
 }

@@ -58,7 +58,12 @@ const WRITE_HISTOGRAM = 1;
 /** `knowing` counts the live nodes that know a leader for every range. */
 const counters = new Counters({ names: ["knowing", ...TALLIES] });
 
-const declared = counters.measures({
+/**
+ * - `says` is the report's headline, with # for the value. `never` replaces it if the event never happened.
+ * - `from` names the raw value of a time, which is in ticks.
+ * - `unfinished` names the measures of work left undone. If they exceed 1 %, the time is only a lower bound.
+ */
+const counterMeasures = counters.measures({
   knownMs: counters.formula((_, settings) => histogramOf(settings).mean, {
     unit: "ms",
     better: "lower",
@@ -134,7 +139,7 @@ const declared = counters.measures({
   }),
   elections: counters.total("elections", { meaning: "leaders elected" }),
 });
-const measures: Measures = { ...declared, histograms: 2 };
+const measures: Measures = { ...counterMeasures, histograms: 2 };
 
 /** There is one info for the leader of each range, and one for each gossiped capacity. */
 const infoCount = ({ ranges, capacities }: Parameters<Name>): number => ranges + capacities;
@@ -176,7 +181,8 @@ const model: Model<Name> = {
     },
     // The model stores no log entries. It keeps only each term's first log index, and the term of the entry before it.
     Term: { first: "u32", before: "u32" },
-    // For invariant checks: the term and place of a group's latest leader, and the index and term of its last commit.
+    // A group's true state, for invariant checks: the term and place of its latest leader, and the index and term of
+    // its last commit.
     Truth: { term: "u32", place: "u32", finished: "u32", finishedTerm: "u32" },
   },
   // A restart clears `started`, which is how the steps notice it.
@@ -184,7 +190,9 @@ const model: Model<Name> = {
   // The newest stamp of each key that the peer has.
   link: { stamps: "u32[keys]" },
   // State that exists once, and not per node. All stores are in the first shard.
+  // The flag "scratch" keeps a value out of the digest of the trial's final state.
   firstShard: {
+    // The Raft group of each range.
     groups: "Replica[ranges][replicas]",
     leaders: "Truth[ranges]",
     // Elections stop once this table is full.
@@ -212,7 +220,9 @@ const model: Model<Name> = {
     vote: IN_GROUP,
   },
   timers: { retry: { write: "u32", tries: "u32" } },
+  // The messages that count as copies of what is spread.
   copies: ["info"],
+  // The messages that go to any node, and not over a link to a gossip peer.
   direct: ["write", "done", "refused", "append", "appended", "beat", "ask", "vote"],
 };
 
@@ -230,12 +240,16 @@ export default defineProtocol({
   parameters,
   clocks: ["event"],
   overTcp: true,
+  // A few nodes, the stores, send most messages.
   hasHubs: true,
+  // Gossip goes to all neighbours.
   choosesPeers: false,
+  // A trial runs for its whole length, at any coverage.
   endless: true,
   // The trial's length in periods of one second: all writes, and time for an election.
   length: ({ writes, writeInterval, electionTimeout }) =>
     Math.max(60, (writes * writeInterval + 4 * electionTimeout) / 1000),
+  // A period without messages does not end the trial.
   rests: () => true,
   timing: growingWork("writes", "writeInterval"),
   periodMs: () => 1000,
@@ -253,6 +267,7 @@ export default defineProtocol({
   },
   timerTicks: ({ parameters: { retryInterval }, ticksPerMs }) =>
     Math.ceil(retryInterval * ticksPerMs) + 1,
+  // The invariants. `notesLaws` says that the steps check them and report violations themselves.
   never: {
     twoLeaders: "two leaders of a group in one term",
     lostWrite: "a finished write that is lost",

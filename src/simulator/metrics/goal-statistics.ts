@@ -131,9 +131,9 @@ function binomialTest(
   return "undecided";
 }
 
-/** The binomial tail: the chance that an outcome of this `probability` occurs more than `seen` times in all trials. */
-function chanceOfMore(seen: number, otherTrials: number, probability: number): number {
-  return regularizedBeta(probability, seen + 1, otherTrials);
+/** The chance that an outcome of this `probability` occurs more than `seen` times in `seen + notSeen` trials. */
+function chanceOfMore(seen: number, notSeen: number, probability: number): number {
+  return regularizedBeta(probability, seen + 1, notSeen);
 }
 
 function decideMean(goal: Goal, observed: Observations, level: number): Decision {
@@ -142,6 +142,7 @@ function decideMean(goal: Goal, observed: Observations, level: number): Decision
   const [low, high] = interval;
   const state = stateWithin(goal, interval);
   if (state === "missed") return { state };
+  // An interval without width may show a goal as met by luck, so it is examined before "met" is accepted.
   if (low === high) return decideWithoutSpread(goal, values, state, level);
   if (state === "met") return { state };
   // Without both ends of the interval, there is no estimate of the trials needed.
@@ -211,7 +212,7 @@ function holdsDespiteOutliers(goal: Goal, usual: number, share: number): boolean
 }
 
 /**
- * The confidence interval of the mean. It covers both the usual interval and the one for rare exceptions, and is
+ * The confidence interval of the mean. It is widened if most trials have one value and only a few differ, and is
  * clamped to the values that the measure can have.
  */
 export function intervalOfMean(

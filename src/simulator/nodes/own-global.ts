@@ -19,6 +19,7 @@ const CONNECTION_POOL_KEYS: readonly PropertyKey[] = [1, 2].map((version) =>
 /** Defines a global whose value `get` supplies for the running node. A node that assigns to it affects only itself. */
 export function defineForEachNode(name: string, get: () => unknown): void {
   Object.defineProperty(realm, name, {
+    // The value is undefined while no node is running.
     get: () => runningOrNone() && get(),
     set: (value: unknown) => void Object.defineProperty(ownGlobal(), name, dataDescriptor(value)),
     configurable: true,
@@ -75,7 +76,7 @@ const nodeScope = perNode(() => {
     },
     // A name that is on the real global object only because another node defined it must stay invisible.
     has: (target, name) => Object.hasOwn(target, name) || isRealGlobal(name),
-    // This trap keeps the proxy from being the `this` of inherited getters.
+    // With this trap, a getter that is inherited from the real global object has `values` as `this`, not the proxy.
     get: (target, name): unknown => target[name],
   });
   const itself = { value: global, writable: true, configurable: true };

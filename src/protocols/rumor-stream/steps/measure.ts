@@ -3,8 +3,9 @@
  * and each is "retired" at the end of its lifetime. It is then "owed" to every node that is up, and "delivered" to
  * those of them that have it.
  *
- * Until it retires, a rumor has a slot in each node's state: one bit in each word of a `Slots` record. The word `given`
- * marks the rumors that the node has, and `refused` those that its duplicate filter has wrongly rejected.
+ * Until it retires, a rumor has a slot in each node's state. Each row in `node.rows` covers 32 slots, with one bit per
+ * slot in each of its words. `cellOf` finds a rumor's row, and `bitOf` its bit. The word `given` marks the rumors that
+ * the node has, and `refused` those that its duplicate filter has wrongly rejected.
  *
  * `count` holds the shard's running totals. `cells` holds the results of one measurement, combined over all shards.
  */
@@ -18,16 +19,16 @@ export function retire(rumor: u32): void {
   let owed = 0;
   let delivered = 0;
   for (const node of shard.nodes) {
-    const slots = cellOf(node, rumor);
+    const row = cellOf(node, rumor);
     if (node.isUp) {
       owed++;
-      if ((slots.given & bit) != 0) delivered++;
-      else if ((slots.refused & bit) != 0) count.lostToFilter++;
+      if ((row.given & bit) != 0) delivered++;
+      else if ((row.refused & bit) != 0) count.lostToFilter++;
     }
     // Free the slot. That includes its counter of the turns left to forward, which has a word per binary digit.
-    slots.given &= ~bit;
-    slots.refused &= ~bit;
-    for (let digit = 0; digit < slots.turnsLeft.length; digit++) slots.turnsLeft[digit] &= ~bit;
+    row.given &= ~bit;
+    row.refused &= ~bit;
+    for (let digit = 0; digit < row.turnsLeft.length; digit++) row.turnsLeft[digit] &= ~bit;
   }
   count.owed += owed;
   count.delivered += delivered;
@@ -45,7 +46,7 @@ export function measure(): void {
   let aliveDeliveries = 0.0;
   for (const node of shard.upNodes) {
     upCount++;
-    for (const slots of node.rows) aliveDeliveries += popcount(slots.given);
+    for (const row of node.rows) aliveDeliveries += popcount(row.given);
   }
   // The (rumor, node) pairs so far are those of the retired rumors, plus those of the rumors that are alive.
   const pairs = count.owed + upCount * aliveRumors;
@@ -55,13 +56,14 @@ export function measure(): void {
   cells.owed += count.owed;
   cells.delivered += count.delivered;
   cells.lostToFilter += count.lostToFilter;
+  // Received copies: new and accepted by the filter, old and rejected, new but rejected, old but accepted, retired.
   cells.firstCopies += count.firstCopies;
   cells.duplicates += count.duplicates;
   cells.falseDrops += count.falseDrops;
   cells.acceptedAgain += count.acceptedAgain;
   cells.expired += count.expired;
   cells.deliveryRounds += count.deliveryTicks / period;
-  cells.finished = Math.max(cells.finished, retired);
+  cells.finished = Math.max(cells.finished, retired); // The number of retired rumors, which is equal in all shards.
   if (!shard.isFirst) return;
   measureRetiredRumors();
   cells.missedMost = Math.max(cells.missedMost, count.missedMost);
@@ -74,7 +76,7 @@ export function measure(): void {
  */
 function measureRetiredRumors(): void {
   const end = retiredBefore(now);
-  // `count.judged` is the number of rumors that earlier calls have measured.
+  // `count.judged` is the number of rumors that earlier calls have measured. `Math.floor` makes this f64 an integer.
   for (let rumor = Math.floor(count.judged); rumor < end; rumor++) {
     let delivered = 0.0;
     let owed = 0.0;

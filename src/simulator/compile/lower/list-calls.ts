@@ -1,7 +1,9 @@
 /**
- * Most methods are lowered by filling in a code template, which `fill` does with the value before the dot (`self`) and
- * the arguments. This file lowers the list calls that need more: those with a callback or an object literal, and the
- * random pick. A `Member` describes a method or property; its `get` template calls or reads it.
+ * Lowers (compiles to portable code) the list calls that need more than one code template: those with a callback or an
+ * object literal, and the random pick.
+ * - A `Member` describes a method or property. Its `get` template calls or reads it.
+ * - `fill` puts the value before the dot (`self`) and the arguments into a template.
+ * - A `Value` is the code of an expression, with its type. It `acts` if it may have side effects.
  */
 import { INDEX, withoutNull, type Member } from "../vocabulary/shapes.js";
 import { choose } from "./conditions.js";
@@ -25,8 +27,8 @@ import type { Ast } from "./syntax.js";
 export function withCallback(frame: Frame, call: Ast, { type, loop }: Member, self: Value): Value {
   if (call.args.length !== 1)
     frame.file.fail(call, `${frame.file.source(call.expression)} takes one function`);
-  // The variables that the callback captures go from the call site (`given`) to the loop function (`parameters`), and
-  // from there to the callback (`passed`).
+  // Three pieces of code carry the captured variables. Each is empty or starts with a comma. In the example, the call
+  // site adds `given` (", limit"), the loop declares `parameters`, and the callback gets `passed` (", outer$0").
   const { name, parameters, passed, given } = callback(
     frame,
     call.args[0]!,

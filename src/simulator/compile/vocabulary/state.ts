@@ -2,9 +2,12 @@
  * Adds a model's declared state to the vocabulary, the table of types ("shapes") that steps can use. The state becomes
  * members of nodes, groups, links, shards and `world`.
  *
- * A field is an array in memory with one entry per owner, such as a node or a shard. A `Column` is the description of
- * one field. If its entries are "rows", they are records whose members steps access directly on the owner, as in
- * `node.x`. State that is flagged "durable" survives a restart.
+ * - A field is an array in memory with one entry per owner, such as a node or a shard. A `Column` describes one field.
+ * - A row is an entry that packs several members of its owner into one record. Steps write `node.x`, and never name the
+ *   row's field. A record's `slots` give the position of each member.
+ * - State that is flagged "durable" survives a restart.
+ * - The `Draft` is the vocabulary under construction. Its `numbered` lists the names of fields and settings, to which
+ *   generated code refers by index. `extentCode` gives the code for a size or offset, which may depend on settings.
  *
  * Members are code templates, in which `%0` is the owner, `%v` the assigned value, `c$` the worker's context, and
  * `$name` a function of the engine. A global that is only a namespace has the template "".
@@ -24,7 +27,7 @@ export function addState(draft: Draft): void {
   if (layout.link !== undefined) {
     addAll(shapes["Link"]!.members, rowMembers(draft, layout.link, "state", "$linkState(c$, %0)"));
   }
-  // A model without `measuredAs` writes its own loops, so no restart code is generated for it.
+  // `measuredAs` selects a standard set of measures. A model without it gets no generated restart code either.
   if (draft.model.measuredAs !== undefined) addRestart(draft);
   addScratch(draft);
 }

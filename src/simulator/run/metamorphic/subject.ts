@@ -76,7 +76,7 @@ export class Subject {
   readonly #baseSettings: Settings;
   readonly #runAll: RunAll;
 
-  /** @param more overrides for the default settings */
+  /** @param more settings that override the defaults in every run */
   constructor(
     protocol: Protocol,
     { clock, seed, more = {} }: { clock: "round" | "event"; seed: number; more?: Settings },
@@ -86,15 +86,15 @@ export class Subject {
     this.clock = clock;
     this.seed = seed;
     this.#runAll = runAll;
-    // Unrelated to this class: a failure detector's `subjects` parameter is the number of nodes that it tracks.
-    const { subjects } = protocol.parameters;
+    // Only a failure detector has this parameter: the number of nodes that it tracks.
+    const { subjects: trackedNodes } = protocol.parameters;
     const defaults: Settings = {
       protocol: protocol.id,
       nodes: NODES,
       seed,
       trials: 1,
       observe: false,
-      parameters: subjects === undefined ? {} : { subjects: Math.min(subjects.max, NODES) },
+      parameters: trackedNodes === undefined ? {} : { subjects: Math.min(trackedNodes.max, NODES) },
       network: clock === "event" ? { latency: "constant", latencyMs: LATENCY_MS } : {},
       clock: { kind: clock },
     };
@@ -102,12 +102,12 @@ export class Subject {
   }
 
   /**
-   * Runs with extra settings. The round limit defaults to what the model needs.
+   * Runs with the base settings plus `change`. The round limit defaults to what the model needs.
    * @returns undefined when the settings are refused
    */
-  run(added: Settings = {}): Promise<Run | undefined> {
+  run(change: Settings = {}): Promise<Run | undefined> {
     return unlessRefused(async () => {
-      const requested = merged(this.#baseSettings, added);
+      const requested = merged(this.#baseSettings, change);
       const maxRounds = requested.stop?.maxRounds ?? enoughRounds(await scenarioOf(requested));
       const settings = merged(requested, { stop: { maxRounds } });
       const scenario = await scenarioOf(settings);

@@ -1,6 +1,6 @@
 /**
- * Searches for the cheapest combination of values that meets all goals. A `Race` decides from the results so far which
- * combination needs another trial. This file runs those trials in parallel.
+ * Searches for the cheapest "setting", a combination of parameter values, that meets all goals. A `Race` decides from
+ * the results so far which setting needs another trial. This file runs those trials in parallel.
  */
 import type { TrialRecord } from "../../../records/run/record.js";
 import type { SweptRun } from "../../../records/sweep/record.js";
@@ -14,7 +14,7 @@ import { sweptRun, type SweepTask } from "./sweep.js";
 import type { Scenario } from "../../scenario/scenario.js";
 
 export interface TuneOptions {
-  /** One task for each combination. */
+  /** For each setting, its scenario and the key that identifies it. */
   readonly tasks: readonly SweepTask[];
   /** The cost to optimise. It is minimised, unless higher values of this measure are better. */
   readonly least: Measure;
@@ -35,12 +35,12 @@ const TRIALS_AHEAD_MAX = 32;
 
 export interface Tuned {
   readonly race: Race;
-  /** The run of each combination that finished a trial, by task key. */
+  /** The run of each setting that finished a trial, by task key. */
   readonly runs: ReadonlyMap<string, SweptRun>;
 }
 
 interface SettingTrial extends WantedTrial {
-  /** The index into `tasks`. The race calls each combination a "setting". */
+  /** The setting's index in `tasks`. */
   readonly setting: number;
 }
 
@@ -92,21 +92,22 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
   return { race, runs: runsByKey(tasks, trialsBySetting, race) };
 }
 
-/** Summarises the trials of each combination that has any. */
+/** Summarises the trials of each setting that has any. */
 function runsByKey(
   tasks: readonly SweepTask[],
   trialsBySetting: readonly (readonly TrialRecord[])[],
   race: Race,
 ): Map<string, SweptRun> {
   const verdictsBySetting = new Map(race.standings().map((each) => [each.setting, each.goals]));
-  const trialCount = trialsBySetting.flat().length;
+  // The more trials the whole search has, the less detail `sweptRun` keeps.
+  const totalTrials = trialsBySetting.flat().length;
   const runs = new Map<string, SweptRun>();
   for (const [setting, task] of tasks.entries()) {
     const trials = trialsBySetting[setting]!;
     if (trials.length === 0) continue;
     // The race's stricter verdicts replace the run's own, because a few passing trials do not prove that a goal is met.
     const verdicts = verdictsBySetting.get(setting)!.map(goalRecord);
-    const run = sweptRun(task, trials, trialCount);
+    const run = sweptRun(task, trials, totalTrials);
     runs.set(task.key, run.goals === undefined ? run : { ...run, goals: verdicts });
   }
   return runs;
