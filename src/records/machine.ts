@@ -5,22 +5,22 @@ import { join } from "node:path";
 import * as z from "zod";
 import { sha256 } from "../shared/sha256.js";
 
-const text = z.string().nullable();
+const textOrNull = z.string().nullable();
 
 export const machineSchema = z.strictObject({
-  microcode: text,
+  microcode: textOrNull,
   /** The CPU governor of the first core: "performance", "schedutil", "powersave". */
-  governor: text,
+  governor: textOrNull,
   boost: z.boolean().nullable(),
   /** Whether two hardware threads share a core. */
   smt: z.boolean().nullable(),
   /** A guess: "docker", "podman", "kubernetes" or "virtual machine". Null when there is no sign of one. */
-  container: text,
+  container: textOrNull,
   /** The hash of package-lock.json, because different dependencies can change the times. */
-  lockfile: text,
-  assemblyScript: text,
+  lockfile: textOrNull,
+  assemblyScript: textOrNull,
   /** Options of the release target in asconfig.json. */
-  compileFlags: text,
+  compileFlags: textOrNull,
   /** The load average of the last minute, per core, at the start of the run. */
   load: z.number().nullable(),
   /** Share of CPU time since boot that the hypervisor kept for others. */
@@ -49,7 +49,7 @@ export function readMachine(root: string, read: Read = readText): Machine {
     microcode: /^microcode\s*:\s*(\S+)/m.exec(read("/proc/cpuinfo") ?? "")?.[1] ?? null,
     governor: trimmed(read(`${CPU}/cpu0/cpufreq/scaling_governor`)),
     boost: boostOf(read),
-    smt: flag(read(`${CPU}/smt/active`)),
+    smt: isSwitchedOn(read(`${CPU}/smt/active`)),
     container: containerOf(read),
     ...buildOf(root, read),
     load: loadOf(read),
@@ -61,14 +61,15 @@ function trimmed(value: string | null): string | null {
   return value?.trim() || null;
 }
 
-function flag(value: string | null): boolean | null {
+/** A file in /sys holds "1" for on. */
+function isSwitchedOn(value: string | null): boolean | null {
   return value === null ? null : value.trim() === "1";
 }
 
 /** AMD and others report whether boost is on. Intel's driver reports whether it is off. */
 function boostOf(read: Read): boolean | null {
-  const boost = flag(read(`${CPU}/cpufreq/boost`));
-  const noTurbo = flag(read(`${CPU}/intel_pstate/no_turbo`));
+  const boost = isSwitchedOn(read(`${CPU}/cpufreq/boost`));
+  const noTurbo = isSwitchedOn(read(`${CPU}/intel_pstate/no_turbo`));
   return boost ?? (noTurbo === null ? null : !noTurbo);
 }
 
@@ -86,7 +87,10 @@ function loadOf(read: Read): number | null {
   return cores === 0 || !Number.isFinite(load) ? null : load / cores;
 }
 
-/** The CPU times user, nice, system, idle, iowait, irq, softirq and steal. Guest time is already included in user. */
+/**
+ * The CPU time since boot in "jiffies" (clock ticks), by kind: user, nice, system, idle, iowait, irq, softirq and
+ * steal. Guest time is already included in user.
+ */
 export function jiffiesOf(read: Read): readonly number[] | null {
   const line = /^cpu\s+(.*)$/m.exec(read("/proc/stat") ?? "")?.[1];
   const counts = line?.trim().split(/\s+/).slice(0, 8).map(Number) ?? [];
@@ -133,6 +137,7 @@ function releaseFlags(config: string): string | null {
       options?: object;
       targets?: { release?: object };
     };
+    // The empty `outFile` only gives the type that field, so that it can be destructured away.
     const { outFile: _, ...release } = { outFile: "", ...targets?.release };
     return JSON.stringify({ ...options, ...release });
   } catch {

@@ -39,13 +39,13 @@ function sendLinkControl(c: u32, to: u32, from: u32, kind: u32, link: u32): void
   writeAfterPosted(c, to, from, kind | (ticks << DELAY_SHIFT), ticks, link);
 }
 /**
- * Handles a timer, a request that returns, or a message about a link itself.
- * @returns whether to pass the message on to the protocol
+ * Handles a timer, a request that returns, or link control (HELLO and NO_SUCH_LINK).
+ * @returns whether to pass the message on to the protocol: false for link control, and true for all others
  */
 export function handleLinkEvent(c: u32, m: u32, kind: u32): bool {
   const node = messageTo(m);
   const peer = messageFrom(m);
-  // A node that is down ignores link control. Its timers and returning requests still reach the protocol.
+  // A node that is down does not act on link control. Its timers and returning requests still reach the protocol.
   if (isUp(c, node) == 0) return kind != HELLO && kind != NO_SUCH_LINK;
   if (kind == HELLO) {
     // The payload of HELLO is the sender's end. The node accepts the link if it has a free end of its own.
@@ -89,15 +89,20 @@ export function leaveUnanswered(c: u32, m: u32): void {
 }
 /** Returns a message to its sender after `ticks`. Its payload becomes the "mirror": the end at the other node. */
 export function returnAfter(c: u32, m: u32, ticks: u32): void {
-  const info: u32 = messageKind(m) | delayBits(ticks);
-  const back = writeAfterPosted(c, messageFrom(m), messageTo(m), info, ticks, mirrorOf(c, messagePayload(m)));
+  const kindAndDelay: u32 = messageKind(m) | delayBits(ticks);
+  const back = writeAfterPosted(c, messageFrom(m), messageTo(m), kindAndDelay, ticks, mirrorOf(c, messagePayload(m)));
+  // The write has failed, which ends the trial.
   if (back == 0) return;
-  // Copy everything after the header.
+  // Copy the words that follow the header and the payload.
   for (let word = HEADER_WORDS; word < getU32(c, MESSAGE_BYTES) >>> 2; word++) setU32(back, word, getU32(m, word));
 }
 
-/** Flushes the outbox to preserve the send order, then writes a message into the wheel. */
-function writeAfterPosted(c: u32, to: u32, from: u32, info: u32, ticks: u32, payload: u32): u32 {
+/**
+ * Writes a message into the timing wheel, where it waits until it is due. Messages that are still buffered in the
+ * outbox go first, to keep the send order.
+ * @returns its address, or 0 after an error
+ */
+function writeAfterPosted(c: u32, to: u32, from: u32, kindAndDelay: u32, ticks: u32, payload: u32): u32 {
   if (getU32(c, OUTBOX_COUNT) != 0) sendPostedFirst(c);
-  return writeMessage(c, to, from, info, ticks, payload);
+  return writeMessage(c, to, from, kindAndDelay, ticks, payload);
 }

@@ -5,14 +5,16 @@
  * the "mirror", the index of the peer's end. A variable `link` is the index of an end. Each node has a fixed range:
  *
  *   | ends of links that the node dialled | ends for nodes that dial it ("callers") |
- *   ^ firstLink                           ^ firstCaller                             ^ endLink (exclusive limit)
+ *   ^ firstLink                           ^ firstCaller                             ^ endLink
+ *
+ * Despite its name, endLink is not an end of a link, but the first index after the range.
  *
  * network/closed-links.ts sends the messages, and calls these steps:
  * 1. Once in a period, a node looks for broken links that it had dialled (nextBroken).
  * 2. It closes such a link, and a period later picks a random new peer (redial), to which it sends HELLO.
  * 3. The peer gives the caller a free end (welcome), or else answers NO_SUCH_LINK.
- * 4. A node that receives NO_SUCH_LINK closes its end (closeEnd). So does one that was down and lost its peer's end to
- *    another caller. Both then dial again.
+ * 4. A node that receives NO_SUCH_LINK closes its end (closeEnd), and dials again. This also happens after a node was
+ *    down: if its peer has given the end to another caller, the peer answers the node's messages with NO_SUCH_LINK.
  *
  * `c` is the address of the worker's context (layout/context.ts).
  */
@@ -68,6 +70,7 @@ export function closeEnd(c: u32, node: u32, peer: u32): void {
 export function nextBroken(c: u32, node: u32, link: u32): u32 {
   const linkLimit = firstCaller(c, node);
   for (let next = link; next < linkLimit; next++) {
+    // isUpAnywhere is 1 if a node is up. Unlike isUp, it also works for the nodes of other shards.
     if (isClosed(c, next) || isUpAnywhere(c, peerOf(c, next)) == 0) return next;
   }
   return NOWHERE_TO;
@@ -86,6 +89,7 @@ export function redial(c: u32, node: u32, link: u32): u32 {
     const peer = drawBelow(getU32(c, SEED), REDIALS | attempt, getU32(c, TICK), link, getU32(c, NODES));
     // A peer without ends for callers accepts no connections.
     if (peer == node || firstCaller(c, peer) == endLink(c, peer)) continue;
+    // Skip a peer that is down, or that already has a link with the node.
     if (isUpAnywhere(c, peer) == 0 || endWith(c, node, peer, link) != NOWHERE_TO) continue;
     // The peer has not chosen its end yet, so the mirror is a guess. If that is wrong, the peer searches (lastEndWith).
     setLink(c, link, peer, firstCaller(c, peer));

@@ -1,13 +1,15 @@
 /**
- * Per-node state for phi accrual failure detection. All nodes monitor the same sample of the cluster, the tracked nodes
- * (`sizes.subjects` of them), and `s` is an index among these. For each `s`, a node stores:
+ * Per-node state for phi accrual failure detection. "Phi" is the level of suspicion. It grows with a node's silence,
+ * relative to the usual interval between its heartbeats. All nodes monitor the same sample of the cluster, the tracked
+ * nodes (`sizes.subjects` of them), and `s` is an index among these. For each `s`, a node stores:
  *
  *     heard[s]     the latest version (26 bits), then the high 6 bits of its arrival time
  *     timeLow[s]   the low 16 bits of that time
  *     windows[s]   the sum and the count of the recent intervals between arrivals
  *     downs        a bit for whether the node considers `s` down
  *
- * `whole` accesses a record as one word. The parameter `time` is always the result of `clock()`.
+ * `heard[s]` and `windows[s]` each pack two fields into one word, and `.whole` is that word.
+ * The parameter `time` is always the result of `clock()`.
  */
 import { isAnySilent } from "../../../../assembly/kernels/versions";
 import {
@@ -31,6 +33,8 @@ export const VERSION_MASK = 0x3ffffff;
 export const GENERATION_MASK = 0x3fc0000;
 export const FIRST_VERSION = (1 << BEAT_BITS) | 1;
 const GENERATION_MAX = 255;
+
+/** The number of the histogram that collects the values of phi. */
 const PHI_HISTOGRAM = 0;
 
 export function clock(): u32 {
@@ -83,6 +87,7 @@ export function addInterval(node: Node, s: u32, time: u32): u32 | null {
   addSample(node, s, sample, time);
   return sample;
 }
+/** Adds an interval to the window. A full window drops one mean interval, and `time` randomises how that is rounded. */
 export function addSample(node: Node, s: u32, sample: u32, time: u32): void {
   const window = node.windows[s];
   window.whole = withSample(window.whole, sample, sizes.windowSize, time);
@@ -120,6 +125,7 @@ export function believeUp(node: Node, s: u32): void {
 export function sampledTracked(node: Node, time: u32): u32 {
   return (node + Math.floor(time / PERIOD_UNITS)) % sizes.subjects;
 }
+/** Adds a node's phi for `s`, and its mean interval in periods, to the measures. */
 export function notePhi(node: Node, s: u32, phi: f64): void {
   count.pairsSampled++;
   count.meanIntervals += meanOf(node, s) / PERIOD_UNITS;

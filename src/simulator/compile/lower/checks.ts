@@ -11,7 +11,7 @@ import type { Value } from "./values.js";
 /** The part of the step compiler's context that checks depend on. */
 interface Frame {
   readonly file: StepFile;
-  /** Whether to add checks, of indexes and of everything else. If false, code is returned unchanged. */
+  /** Despite its name, this turns on every kind of check. If false, code is returned unchanged. */
   readonly checksIndexes: boolean;
 }
 
@@ -48,6 +48,7 @@ export const CHECKS: Readonly<Record<string, string>> = {
       `import { ${name} as check$${name} } from "${CHECKS_MODULE}";`,
     ]),
   ),
+  // The last two functions are not imported, but defined here.
   // Whether `node` lists `peer` as a neighbour. A "neighbour place" is a position in the node's list of neighbours.
   lists$: `function lists$(c$: u32, node: u32, peer: u32): bool {
   const end = $endNeighbourPlace(c$, node);
@@ -72,10 +73,10 @@ const SOURCE_MAX = 60;
  * A string literal with the file, line and source of a syntax node, for the message of a failed check.
  * @param what text to put before the quoted source
  */
-export function placeCode({ file }: Frame, node: Ast, what = ""): string {
-  const source = file.source(node).replace(/\s+/g, " ");
+export function placeCode({ file }: Frame, syntaxNode: Ast, what = ""): string {
+  const source = file.source(syntaxNode).replace(/\s+/g, " ");
   const shown = source.length > SOURCE_MAX ? `${source.slice(0, SOURCE_MAX)}…` : source;
-  const text = JSON.stringify(`${file.place(node)}: ${what}${shown}`);
+  const text = JSON.stringify(`${file.place(syntaxNode)}: ${what}${shown}`);
   // The compiler later substitutes placeholders marked with $, % and § in generated code, so escape those characters.
   return text.replaceAll("$", "\\x24").replaceAll("%", "\\x25").replaceAll("\u00a7", "\\xa7");
 }
@@ -86,31 +87,31 @@ export function placeCode({ file }: Frame, node: Ast, what = ""): string {
  */
 export function withWarning(
   frame: Frame,
-  node: Ast,
+  syntaxNode: Ast,
   check: string,
   code: string,
   ...more: string[]
 ): string {
   if (!frame.checksIndexes) return code;
-  return `check$${check}(${[code, ...more, placeCode(frame, node)].join(", ")})`;
+  return `check$${check}(${[code, ...more, placeCode(frame, syntaxNode)].join(", ")})`;
 }
 
 /** Wraps the code of an index in a runtime check that it is below `bound`. */
 export function checkedIndex(
   frame: Frame,
-  node: Ast,
+  syntaxNode: Ast,
   code: string,
   { bound, isWrite, what }: { bound: string; isWrite: boolean; what?: string },
 ): string {
   if (!frame.checksIndexes) return code;
-  return `check$index(${code}, ${bound}, ${placeCode(frame, node, what)}, ${isWrite})`;
+  return `check$index(${code}, ${bound}, ${placeCode(frame, syntaxNode, what)}, ${isWrite})`;
 }
 
 /** Warns of a null that is used as a number. */
-export function checkedNumber(frame: Frame, node: Ast, value: Value): Value {
+export function checkedNumber(frame: Frame, syntaxNode: Ast, value: Value): Value {
   if (!frame.checksIndexes) return value;
   const isNullable = value.type.endsWith("?");
   if (!isNullable) return value;
   // NONE is the code of the number that represents null.
-  return { ...value, code: withWarning(frame, node, "number", value.code, NONE) };
+  return { ...value, code: withWarning(frame, syntaxNode, "number", value.code, NONE) };
 }

@@ -1,7 +1,8 @@
 /**
  * Generates `measure` for a model with `measuredAs`. That function loops over the nodes of a shard that are up, and
  * accumulates results in numbered f64 counters called cells. `frame.words` describes the model, and its
- * `numbered.cell` lists the cells' names in the order of their numbers.
+ * `numbered.cell` lists the cells' names in the order of their numbers. `frame.file.find(name)` gives the declaration
+ * of a function in the protocol's steps, if there is one: its `file`, and its syntax tree (`node`).
  *
  * In the generated code, `c$` is the worker's context and `$name` is an export of assembly/internal.ts. The shard's
  * nodes run from `$FIRST` up to `$END`. Names that end in `$` or `$$` are private to the generated code.
@@ -18,9 +19,11 @@ const EACH_UP =
   "for (let node = $nextUp(c$, $getU32(c$, $FIRST), end$$); node < end$$; node = $nextUp(c$, node + 1, end$$))";
 
 /** The source of `measure`, or "" if the model needs no generated one, as when only informed nodes are counted. */
-export function measureText(top: Frame): string {
-  const frame = { ...top, result: "void" };
+export function measureText(fileFrame: Frame): string {
+  const frame = { ...fileFrame, result: "void" };
   const { model, numbered } = frame.words;
+  // Invariants need all nodes to have started. Only a generated `measure` ensures that, and it needs cells. So without
+  // cells, an `onStart` is a compile error, which `fail` throws.
   const onStart = frame.file.find("onStart");
   if (frame.words.hasInvariants && numbered.cell.length === 0)
     onStart?.file.fail(
@@ -28,6 +31,7 @@ export function measureText(top: Frame): string {
       "`always` would be checked before onStart has run: add a gauge or a condition, so that all nodes start at time 0",
     );
   if (model.measuredAs === undefined || numbered.cell.length === 0) return "";
+  // If the steps define `measure` too, that is an error.
   const userMeasure = frame.file.find("measure");
   userMeasure?.file.fail(
     userMeasure.node.name,
@@ -108,13 +112,20 @@ function gaugeParts(frame: Frame, { gauges = {} }: Model): string[] {
     // A "gathered" statistic needs all values at once, so each node stores its own as a sample.
     if (isGathered(statistic)) return setSample(frame, name, code);
     if (statistic !== "min" && statistic !== "max") return addToCell(cells.indexOf(name), code);
-    const found = frame.file.find(name);
-    const checked = found
-      ? withWarning({ ...frame, file: found.file }, found.node.name, "extreme", code)
+    // The runtime check "extreme" warns if a NaN enters the minimum or maximum, and points at the gauge's function.
+    const gaugeFunction = frame.file.find(name);
+    const checked = gaugeFunction
+      ? withWarning(
+          { ...frame, file: gaugeFunction.file },
+          gaugeFunction.node.name,
+          "extreme",
+          code,
+        )
       : code;
     const keepExtreme = statistic === "min" ? "$lowerCell" : "$raiseCell";
     return `${keepExtreme}(c$, ${cells.indexOf(name)}, ${checked});`;
   });
+  // The cell "upNodes" counts the nodes that are up. Means are divided by it.
   return cells.includes("upNodes") ? [addToCell(cells.indexOf("upNodes")), ...parts] : parts;
 }
 

@@ -77,12 +77,13 @@ export function goalAnswer<T extends Measured>(
   // Lead with a condition under which no run meets the goals, or else with the last, which is usually the hardest.
   const featured = choices.find(({ best }) => best === undefined) ?? choices.at(-1)!;
   const claim = featured.claim ?? noneAnswer({ ...judging, all: featured.group }).sentence;
+  // A single contest has a `best`, because some run meets the goals.
   const isOneContest = choices.length === 1;
   return {
     sentence: isOneContest ? claim : `with ${featured.condition}, ${claim}`,
     facts: isOneContest
       ? factsOf(featured.best!, names, featured.best!.label)
-      : choiceTiles(choices, featured),
+      : choiceFacts(choices, featured),
     notes: [...notes, ...featured.notes],
     judged,
     chosen: choices.flatMap(({ best }) => best ?? []),
@@ -103,7 +104,7 @@ function cheapestOf<T extends Measured>(
 ): Choice<T> {
   // A lower score is better. `|| 0` makes two infinite scores a tie, since their difference is NaN.
   const byScore = (name: string) => (a: T, b: T) => scoreOf(a, name) - scoreOf(b, name) || 0;
-  // Among equal costs the main measure decides, not the order of the records.
+  // The second sort is stable, so the first one breaks its ties: among equal costs, the main measure decides.
   const cheapestFirst = group.toSorted(byScore(names[0]!)).sort(byScore(cost));
   const undecided = inState(cheapestFirst, "undecided");
   const met = inState(cheapestFirst, "met");
@@ -119,7 +120,7 @@ function cheapestOf<T extends Measured>(
     };
 
   const { pool: leastFaulty } = leastFaultyPool(met, freeNames(cheapestMet, names));
-  // If every run is beaten on some kind of fault, cost alone decides.
+  // The pool is empty if each run has more faults of some kind than another run. Then cost alone decides.
   const candidates = leastFaulty.length > 0 ? leastFaulty : met;
   const best = candidates[0]!;
   const isCheapest = best === cheapestMet;
@@ -129,6 +130,7 @@ function cheapestOf<T extends Measured>(
   // The claim: "X is the cheapest run that meets the goal".
   const isOnly = met.length === 1;
   const isTied = candidates.slice(1).some((run) => !areApart(run, best, cost));
+  // `superlative` gives two words that suit the measure, such as ["cheapest", "cheaper"] or ["fastest", "faster"].
   const [cheapestWord] = superlative(cheapestFirst[0]!, cost);
   let adjective = "best";
   if (isOnly) adjective = "only";
@@ -174,7 +176,7 @@ function trialsToDecide(runs: readonly Measured[]): string {
   return Number.isFinite(most) ? `About ${plural(most, "trial")}` : "More trials";
 }
 
-/** "2 of 5 runs meet the goal", with a tile that counts the runs in each state. */
+/** "2 of 5 runs meet the goal", with a fact (a key figure) that counts the runs in each state. */
 function countingHeadline<T extends Measured>(
   judging: Judging<T>,
 ): Pick<Answer, "sentence" | "facts"> {
@@ -193,8 +195,8 @@ function countingHeadline<T extends Measured>(
   return { sentence, facts };
 }
 
-/** A tile for each condition, up to FACTS_MAX. If the featured one is beyond that limit, it takes the last tile. */
-function choiceTiles<T extends Measured>(
+/** A fact for each condition, up to FACTS_MAX. If the featured one is beyond that limit, it takes the last place. */
+function choiceFacts<T extends Measured>(
   choices: readonly Choice<T>[],
   featured: Choice<T>,
 ): Fact[] {
@@ -208,7 +210,10 @@ function choiceTiles<T extends Measured>(
   }));
 }
 
-/** The answer when no run is chosen. Its facts are those of the run that comes closest. */
+/**
+ * The answer when no run is chosen. Its facts are those of the run that comes closest.
+ * @param isSure whether to claim that no run "meets" the goals, rather than that none "is known to meet" them
+ */
 export function noneAnswer<T extends Measured>(
   { all, names, noun }: Pick<Judging<T>, "all" | "names" | "noun">,
   isSure = all.every((run) => stateOf(run) === "missed"),
