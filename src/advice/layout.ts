@@ -74,6 +74,7 @@ export function layoutOf(configuration: Configuration): Layout | undefined {
   const live = nodes.filter(({ isDown }) => !isDown);
   // Mixed with other addresses, a loopback address could be any of those hosts.
   const isAllOrNoneLoopback = new Set(live.map(({ host }) => LOOPBACK.test(host))).size === 1;
+  // The lines must cover the whole cluster, which has `size.nodes` nodes.
   const isComplete =
     nodes.length === size?.nodes &&
     sum(nodes, ({ slots }) => slots) >= SLOTS &&
@@ -94,6 +95,7 @@ interface HostLoss {
   nodes: number;
   /** For each shard that needs a new master, the number of its replicas that survive. */
   spare: number[];
+  /** What the record stores: the line of one of the host's nodes, the masters still up, and the shards lost. */
   risk: HostRisk;
   /** Whether some shard cannot fail over. A failover needs a live replica, and votes from a majority of masters. */
   isFatal: boolean;
@@ -115,6 +117,7 @@ export function lossesOf(layout: Layout): HostLoss[] {
     const isFatal = shardsLost > 0 || !hasMajority;
     return { host, nodes: nodes.length, spare, risk, isFatal };
   });
+  // `spare` has one entry for each shard without a master.
   return losses.sort(
     (a, b) => Number(b.isFatal) - Number(a.isFatal) || b.spare.length - a.spare.length,
   );
@@ -124,20 +127,20 @@ export function lossesOf(layout: Layout): HostLoss[] {
 export function balanceMasters(layout: Layout): Layout {
   // CLUSTER FAILOVER needs the old master to be up, so plan nothing if any master is down.
   if (layout.some(([master]) => master!.isDown)) return layout;
-  // The planned layout, which `moveMasterOff` updates.
-  const shards = [...layout];
-  const mastersPerHostMax = Math.floor((shards.length - 1) / 2);
+  // `layout` stays as it is, and `moveMasterOff` updates `planned`. A shard has the same index and nodes in both.
+  const planned = [...layout];
+  const mastersPerHostMax = Math.floor((planned.length - 1) / 2);
   const mastersOn = (host: string): number =>
-    shards.filter(([shardMaster]) => shardMaster!.host === host).length;
+    planned.filter(([shardMaster]) => shardMaster!.host === host).length;
   /**
    * Moves one master off a host, and returns whether that was possible. If the new host is full, one of its masters
    * is moved first, and so on (an augmenting path, as in bipartite matching).
    */
   const moveMasterOff = (host: string, visitedHosts: Set<string>): boolean => {
-    // A move promotes `node` in shard `index`, whose master is on this host. Try the least loaded hosts first.
+    // A move promotes `node` in shard `index`, whose planned master is on this host. Try the least loaded hosts first.
     const moves = layout
       .flatMap((shard, index) =>
-        shards[index]![0]!.host === host ? shard.map((node) => ({ node, index })) : [],
+        planned[index]![0]!.host === host ? shard.map((node) => ({ node, index })) : [],
       )
       .sort((a, b) => mastersOn(a.node.host) - mastersOn(b.node.host));
     for (const { node, index } of moves) {
@@ -147,7 +150,7 @@ export function balanceMasters(layout: Layout): Layout {
         const hasMadeRoom = moveMasterOff(node.host, visitedHosts);
         if (!hasMadeRoom) continue;
       }
-      shards[index] = [node, ...layout[index]!.filter((each) => each !== node)];
+      planned[index] = [node, ...layout[index]!.filter((each) => each !== node)];
       return true;
     }
     return false;
@@ -158,5 +161,5 @@ export function balanceMasters(layout: Layout): Layout {
       if (!hasMoved) break;
     }
   }
-  return shards;
+  return planned;
 }

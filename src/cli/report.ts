@@ -42,7 +42,7 @@ const UNWRITABLE: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** For each flag, the output formats on which it has an effect. */
-const FLAGS_OF_FORMATS = {
+const FORMATS_BY_FLAG = {
   measure: ["svg", "tex", "tidy"],
   x: ["svg", "tex"],
   by: ["svg", "tex"],
@@ -140,16 +140,18 @@ async function report(
   context: Context,
 ): Promise<Result> {
   const format = formatOf(flags);
-  const found = (await Promise.all(files.map((file) => readRecords(file)))).flat();
-  if (found.length === 0) throw new InputError(`${files.join(", ")} has no record`);
+  const taggedRecords = (await Promise.all(files.map((file) => readRecords(file)))).flat();
+  if (taggedRecords.length === 0) throw new InputError(`${files.join(", ")} has no record`);
   const target =
     flags.output ?? (format === "html" ? pageName(join("reports", "report.html")) : undefined);
   if (target !== undefined) checkFileWritable("--output", target);
-  const isCurves = format === "csv" && flags.x !== undefined;
-  const isForPaper = format === "svg" || format === "tex" || format === "tidy" || isCurves;
+  const isCsvOfCurves = format === "csv" && flags.x !== undefined;
+  const isForPaper = format === "svg" || format === "tex" || format === "tidy" || isCsvOfCurves;
   const text = isForPaper
-    ? await (await import("./records/paper.js")).renderForPaper(found, format, flags, context.note)
-    : await render(found, format, flags.title, context.now());
+    ? await (
+        await import("./records/paper.js")
+      ).renderForPaper(taggedRecords, format, flags, context.note)
+    : await render(taggedRecords, format, flags.title, context.now());
   if (target === undefined) {
     return { output: typeof text === "string" ? text.replace(/\n?$/, "\n") : text };
   }
@@ -172,7 +174,8 @@ function formatOf(flags: ReportFlags): AnyFormat {
   if (flags.tidy === true && named !== undefined && named !== "csv")
     throw new InputError(`--tidy writes CSV, so it cannot be used with the format ${named}`);
   const format = flags.tidy === true ? "tidy" : (named ?? "html");
-  for (const [flag, formats] of Object.entries(FLAGS_OF_FORMATS)) {
+  for (const [flag, formats] of Object.entries(FORMATS_BY_FLAG)) {
+    // A flag is fine if it is not given, if it suits the format, or if it selects the curves of a CSV.
     if (!Object.hasOwn(flags, flag) || formats.some((each) => each === format)) continue;
     const isCsv = format === "csv" || format === "tidy";
     if (isCsv && flags.x !== undefined && FLAGS_OF_CURVES.includes(flag)) continue;
@@ -202,12 +205,12 @@ function namedFormat(flags: ReportFlags): AnyFormat | undefined {
 
 /** Renders the formats that are not for papers. Records of several kinds are combined if the format allows it. */
 async function render(
-  found: readonly TaggedRecord[],
+  taggedRecords: readonly TaggedRecord[],
   format: Format,
   title: string | undefined,
   now: Date,
 ): Promise<string | Iterable<string>> {
-  const kinds = [...new Set(found.map(({ kind }) => kind))];
+  const kinds = [...new Set(taggedRecords.map(({ kind }) => kind))];
   const kind = kinds[0] ?? "run";
   const options = {
     generatedAt: now.toISOString(),
@@ -215,12 +218,12 @@ async function render(
   };
   // Runs share one page with the records of `hearsay views`, which describe peer-sampling overlays.
   if (format === "html" && kinds.length === 2 && kinds.includes("run") && kinds.includes("views")) {
-    return renderRunsWithViews(found, options);
+    return renderRunsWithViews(taggedRecords, options);
   }
   const isPage = format === "html" || format === "md";
   // A part is a group of records that make one document. Each kind of record is one part, but each sweep is a part of
   // its own. On a page, so is each record of `hearsay bench FILE`.
-  const parts = partsOf(found, isPage);
+  const parts = partsOf(taggedRecords, isPage);
   // A recording of a run's messages (the kind "messages") cannot be combined with other records.
   const combinesParts = parts.length > 1 && !kinds.includes("messages");
   if (combinesParts && isPage) return renderOverview(parts, format, options);
@@ -229,8 +232,8 @@ async function render(
   }
   // Of the remaining cases, only JSON can hold more than one part.
   if (format !== "json") checkSinglePart(kinds, parts.length, format);
-  if (kind === "messages" && format === "html" && found.length > 1) {
-    throw new InputError(`RECORD must be a single message recording, got ${found.length}`);
+  if (kind === "messages" && format === "html" && taggedRecords.length > 1) {
+    throw new InputError(`RECORD must be a single message recording, got ${taggedRecords.length}`);
   }
   const renderer = rendererOf(kind, format);
   if (renderer === undefined) {
@@ -239,7 +242,7 @@ async function render(
       `${kind} records can only be rendered with ${known.join(" or ")}, got --${format}`,
     );
   }
-  return renderer(found, options);
+  return renderer(taggedRecords, options);
 }
 
 /** @throws InputError if the records are of several kinds, or are several sweeps */

@@ -1,7 +1,8 @@
 /**
  * A safety net that is independent of the parsers. It searches the raw text for key names, and stops the run unless
  * every mention outside a comment is accounted for: resolved to a value, known to have no effect (an `Excuse`), or
- * skipped with --ignore. A `Text` is a part of a file that knows its position.
+ * skipped with --ignore. A `Text` is a part of a file that knows its position. A `Reading` holds the input files and
+ * all that was parsed from them.
  */
 import { statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -21,7 +22,7 @@ export interface Watched {
   readonly flag: string;
 }
 
-/** What a key's mention may omit: its block, or Redis's "cluster-" where the rest of the name is distinctive. */
+/** What a mention may omit: a key's name up to its last dot, or Redis's "cluster-" if the rest is distinctive. */
 const OPTIONAL_PREFIX = /.*\.|^cluster-(?:replica-)?(?=node-|no-|message-|validity-)/;
 /** One or two of "-", "_" and ".", perhaps after a backslash. */
 const PUNCTUATION = String.raw`\\?[-_.]{1,2}`;
@@ -34,10 +35,13 @@ export function spellings(name: string): RegExp {
   return new RegExp(words.join(`(?:${PUNCTUATION}|${YAML_NESTING})?`), "gi");
 }
 
+/** The option that skips these lines, for error messages: "--ignore redis.conf:12". */
 export const ignoreText = (at: Text, lines = [at.line]): string =>
   `--ignore ${pathLabel(at.file.path)}:${lines.join(",")}`;
 
+/** The most lines at which the same note is shown. */
 const NOTES_MAX = 3;
+/** A run of base64 characters that is long enough to be encoded configuration. */
 const BASE64 = /(?<![\w+/])[A-Za-z0-9+/]{24,}/g;
 /** A path with the extension of a configuration file. */
 const PATH = new RegExp(String.raw`(?<![\w./-])[\w./-]{1,200}\.(?:${EXTENSIONS})(?![\w./-])`, "g");
@@ -175,8 +179,8 @@ export class Ledger {
     const accounted = this.#accounted.get(file);
     return [...findOutsideComments(file, BASE64)]
       .filter(({ index }) => accounted?.[index] !== 1)
-      .map(({ 0: run, index }) => {
-        const decoded = Buffer.from(run, "base64").toString("latin1");
+      .map(({ 0: matchedText, index }) => {
+        const decoded = Buffer.from(matchedText, "base64").toString("latin1");
         return { text: decoded.replace(/^[ \t]*#.*/gm, ""), index };
       });
   }

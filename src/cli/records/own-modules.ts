@@ -11,13 +11,14 @@ import type { OwnModule } from "../../report/playground/parts.js";
 
 /** One entry for each user's protocol whose compiled steps are still on this machine. */
 export function ownModules(records: readonly RunRecord[]): OwnModule[] {
-  const built = new Map(
+  const foldersByProtocol = new Map(
     records.flatMap(({ scenario: { protocol, steps } }) => {
+      // `steps` names the cache folder with the compiled steps of a user's protocol. A built-in protocol has none.
       const folder = steps === undefined ? "" : cacheFolder("protocols", steps);
       return existsSync(join(folder, "hearsay.wasm")) ? [[protocol, folder]] : [];
     }),
   );
-  return [...built].map(([id, folder]) => ({
+  return [...foldersByProtocol].map(([id, folder]) => ({
     id,
     declaration: readFileSync(join(folder, "declaration.js"), "utf8"),
     wasm: unshared(readFileSync(join(folder, "hearsay.wasm"))),

@@ -153,7 +153,8 @@ class Socket extends inheritable(EventEmitter) {
     const conflicting = bindings()
       .get(requestedPort)
       ?.find((other) => !(reuseAddr && other.reuseAddr));
-    // Linux also allows sharing with `reusePort`, or between addresses that do not overlap. Neither is simulated.
+    // Linux also allows sharing with `reusePort`, or between addresses that do not overlap. Neither is simulated, and
+    // `sharedPort` is the error that says so.
     if (conflicting !== undefined && (reusePort || areApart(address, conflicting.address)))
       return sharedPort(requestedPort);
     if (port === undefined || conflicting !== undefined)
@@ -185,6 +186,7 @@ class Socket extends inheritable(EventEmitter) {
   /** Takes (data, [offset, length], port, [host], [callback]). A connected socket takes no port or host. */
   send(data: unknown, ...values: unknown[]): void {
     const done = takeCallback(values);
+    // Port and host are at most two values, and a connected socket takes neither. Any more are the offset and length.
     const hasOffsetAndLength =
       values.length > 2 || (this.#remote !== undefined && typeof values[1] === "number");
     let body = Array.isArray(data) ? Buffer.concat(data.map(bufferOf)) : bufferOf(data);
@@ -206,11 +208,13 @@ class Socket extends inheritable(EventEmitter) {
     this.#checkOpen();
     const address = resolveHost(host);
     const peer = address === undefined ? undefined : nodeOf(address);
+    // A datagram to an address outside the cluster is dropped, so leave a note for the user.
     if (address !== undefined && peer === undefined && !isGroup(address)) noteUnreachable(address);
     const sendAndReport = (): void => {
       if (this.#state !== "bound") return;
       const error =
         address === undefined ? notFound(host) : this.#sendDatagram(body, peer, address, port);
+      // The callback gets every error. Without one, only a failed lookup is emitted, and other errors are dropped.
       if (done !== undefined)
         process.nextTick(done, error ?? null, error ? undefined : body.length);
       else if (address === undefined) this.emit("error", error);
@@ -357,6 +361,7 @@ class Socket extends inheritable(EventEmitter) {
 
   close(listener?: Callback): this {
     if (typeof listener === "function") this.on("close", listener);
+    // Calls that wait for the socket to be bound, such as sends, go first.
     if (this.#waiting.length > 0) {
       this.#waiting.push(() => this.close());
       return this;

@@ -24,7 +24,7 @@ const SHORT_SHARE_MAX = 0.1;
 /** `shareShorter` ignores latencies up to a given limit. This limit is negative, so even a latency of 0 counts. */
 const IGNORE_NONE = -1;
 
-/** Limits for `linkError`. Above `tolerated`, the tick is shortened until the error is within `aim`. */
+/** If rounding distorts a hop's time by more than the share `tolerated`, the tick is shortened until `aim` is met. */
 const LINK_ERROR = { tolerated: 0.03, aim: 0.01 } as const;
 /** A node often sends about this many messages at once, and their times on its link add up. */
 const BURST_MESSAGES = 10;
@@ -32,7 +32,10 @@ const BURST_MESSAGES = 10;
 const UNKNOWN_BYTES = 1500;
 /** The rate that stands for a link without a limit. */
 const UNLIMITED = 0;
-/** The limit when link rates shorten the tick. A trial on several threads cannot skip ticks without events. */
+/**
+ * Link rates shorten the tick only until a period has this many ticks. Each tick costs time, because a trial on several
+ * threads cannot skip those without events.
+ */
 const TICKS_PER_PERIOD_MAX = 100_000;
 
 type LinkScenario = Pick<Scenario, "protocol" | "parameters" | "network" | "clock">;
@@ -106,6 +109,7 @@ function linkError({ protocol, parameters, network, clock }: LinkScenario, tickM
   const largestBits = isRumorModel(protocol)
     ? typicalBits
     : Math.max(typicalBits, 8 * UNKNOWN_BYTES);
+  // The result is errorMs / hopMs. The hop starts as the latency alone, and each limited direction adds to both.
   let errorMs = 0;
   let hopMs = Math.max(tickMs, Math.min(...medians));
   for (const direction of ["uplinkKbps", "downlinkKbps"] as const) {
@@ -117,7 +121,7 @@ function linkError({ protocol, parameters, network, clock }: LinkScenario, tickM
     if (limitedKbps.length === 0) continue;
     const slowestKbps = limitedKbps.reduce((a, b) => Math.min(a, b));
     const burstMs = (BURST_MESSAGES * largestBits) / slowestKbps;
-    // A time shorter than half a tick is rounded to 0, so its error is only the time itself.
+    // The error is half a tick, unless even a burst of messages takes less. That rounds to 0, and is itself the error.
     errorMs += Math.min(tickMs / 2, burstMs);
     const fastestTransmissionMs = nodeKbps.includes(UNLIMITED)
       ? 0

@@ -6,6 +6,7 @@
  * - "marks": a bit per master in each of two time windows, `recent` and `older`.
  * - "counts": only the number of reports in each window.
  * A master's index is `groupOf(master)`, the number of the group that it forms with its replicas.
+ * `isMaster(node, node)` says whether a node believes itself to be a master with slots.
  */
 import { SEED, getU32, threefry, threefrySecond } from "../../../../assembly/internal";
 import {
@@ -15,7 +16,7 @@ import { groupOf } from "./seats";
 import { ageOf, isMaster, stampOf } from "./table";
 
 /** Random stream for the draws of the "counts" form. */
-const COIN = 0xfe000000;
+const COUNTS_STREAM = 0xfe000000;
 const TWO_TO_32 = 4294967296.0;
 
 // `node.reports` is raw bytes. These three functions view them in each of the forms.
@@ -64,6 +65,7 @@ export function validReportCount(node: Node, column: u32, time: u32): u32 {
  */
 export function ageReports(node: Node, time: u32): void {
   if (sizes.reportForm == ReportForm.times) return;
+  // The window's number is time / (2/3 * validity). The + 1 keeps the divisor above 0.
   const window = Math.floor((3 * time) / (2 * sizes.validity + 1));
   if (window == node.window) return;
   // If the node has missed a whole window, all its reports have expired.
@@ -103,31 +105,35 @@ function reportCount(counts: Counts): u32 {
  */
 function countReport(node: Node, column: u32, master: Node): void {
   const counts = countsOf(node, column);
-  const draw = randomFraction(node, column, master) * Math.max(otherReporters(node, column), reportCount(counts));
-  if (!shouldChangeCount() || draw < counts.recent * sizes.countUnit) return;
-  if (draw < reportCount(counts)) counts.older--;
+  const drawnPoint = randomFraction(node, column, master) * Math.max(otherReporters(node, column), reportCount(counts));
+  if (!shouldChangeCount() || drawnPoint < counts.recent * sizes.countUnit) return;
+  if (drawnPoint < reportCount(counts)) counts.older--;
   counts.recent++;
 }
 
 /**
- * Handles a master that no longer reports. The draw places it at a random point among all masters that are no
- * reporters. Some of these are still counted, and if it is one of them, a count is lowered.
+ * Handles a master that says the peer is up. The draw places it at a random point among the masters that do not
+ * suspect the peer. As far as the count exceeds the number of real reporters, it still includes some of them:
+ *
+ *     | still counted      | not counted     |
+ *       a count is lowered   nothing changes
  */
 function uncountReport(node: Node, column: u32, master: Node): void {
   const counts = countsOf(node, column);
   if (reportCount(counts) == 0) return;
   const reporters = otherReporters(node, column);
   const nonReporters = sizes.groups - reporters;
-  const draw = randomFraction(node, column, master) * nonReporters;
+  const drawnPoint = randomFraction(node, column, master) * nonReporters;
   const stillCounted = reportCount(counts) - reporters;
-  if (draw >= stillCounted || !shouldChangeCount()) return;
+  if (drawnPoint >= stillCounted || !shouldChangeCount()) return;
   if (counts.older > 0) counts.older--;
   else counts.recent--;
 }
 
 /** A random number from 0 to below 1. The generator `threefry` hashes the seed, the tick and the three arguments. */
 function randomFraction(node: Node, column: u32, master: Node): f64 {
-  return threefry(getU32(c, SEED), (now * 0x9e3779b1) ^ (COIN | column), master, node) / TWO_TO_32;
+  // The tick, the stream and the column share one word. The large odd factor spreads the tick over all its bits.
+  return threefry(getU32(c, SEED), (now * 0x9e3779b1) ^ (COUNTS_STREAM | column), master, node) / TWO_TO_32;
 }
 /**
  * True with probability 1 / `countUnit`, because one report is only that fraction of a stored unit. `threefry` yields
@@ -137,7 +143,10 @@ function shouldChangeCount(): bool {
   return (threefrySecond() as f64) * sizes.countUnit < TWO_TO_32;
 }
 
-/** The number of masters besides `node` that had flagged the column's peer as PFAIL or FAIL in the last tick. */
+/**
+ * The number of masters besides `node` that had flagged the column's peer in the last tick: as suspected (PFAIL,
+ * `node.pfails`) or as failed (FAIL, `node.fails`).
+ */
 function otherReporters(node: Node, column: u32): f64 {
   let reporters = 0;
   const lastTickParity = (now + 1) & 1;

@@ -61,11 +61,14 @@ function withOneDelay(network: Network): { network: Network; tableBytes: number 
   };
 }
 
-/** The largest round node count (such as 6e6) that fits. Memory is not linear in nodes, so each count is planned. */
+/**
+ * The largest node count with one significant digit (such as 6e6) that fits. Memory is not linear in nodes, so each
+ * count is planned.
+ */
 function nodesThatFit(settings: TrialSettings, fits: Fits): number | undefined {
   const { nodes, network, protocol } = settings;
-  // A small run is traced (`observe`) by default, which can take more memory. So the candidates allow for tracing,
-  // except for rumors that have the one-bit-per-node fast path.
+  // With fewer nodes, a run may be traced (`observe`) by default, which can take more memory. So plan each count with
+  // tracing on. Only a rumor that has the one-bit-per-node fast path keeps its current setting.
   const hasBitPath = protocol.bitRounds !== undefined;
   const observe = settings.observe || !hasBitPath;
   for (let power = 10 ** Math.floor(Math.log10(nodes)); power >= 1; power /= 10) {
