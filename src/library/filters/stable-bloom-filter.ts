@@ -1,7 +1,8 @@
 /**
- * Stable Bloom filter for deduplicating an unbounded stream (Deng, Rafiei 2006). Each insertion decrements `fade`
- * consecutive cells at a random offset, then sets the key's own cells to `most`. The fraction of zero cells converges,
- * and so does the false-positive rate. Old keys are gradually forgotten, so false negatives occur too.
+ * Stable Bloom filter for deduplicating an unbounded stream (Deng, Rafiei 2006). Each cell is a counter from 0 to a
+ * maximum, `most`. An insertion first decrements a number of consecutive cells, `fade`, at a random offset. Then it
+ * sets the key's own cells to the maximum. The fraction of zero cells converges, and so does the false-positive rate.
+ * Old keys are gradually forgotten, so false negatives occur too.
  */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
@@ -104,9 +105,9 @@ export class StableBloomFilter extends Filter {
     return filter;
   }
 
+  /** The only kernel that inserts also writes results. They go to `unreadAt`, a scratch buffer that nobody reads. */
   protected override insertHashes(hashesAt: number, count: number): void {
-    const discardedResultsAt = this.unreadAt;
-    this.addUnseenHashes(hashesAt, count, discardedResultsAt);
+    this.addUnseenHashes(hashesAt, count, this.unreadAt);
   }
 
   /** Writes one byte per key hash to `resultsAt`: 1 if the filter contains it. A query decrements no cells. */

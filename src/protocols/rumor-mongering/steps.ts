@@ -16,7 +16,7 @@
  *     caller <--rumor---- callee    the pulled rumor, and the verdict on the push if there was one
  *     caller --feedback-> callee    the verdict on the pulled rumor
  *
- * `hasRumor` only marks a call that pushes. It is false in every reply, even in a `rumor`.
+ * The field `hasRumor` means "this call pushes". Replies leave it false: their kind says if they carry the rumor.
  */
 import { SENT, countSent, knewAt } from "../../../assembly/internal";
 import {
@@ -39,7 +39,8 @@ export function onTurn(node: Node): void {
 /** @param attempt how often the node has already been refused in this round */
 function call(node: Node, peer: Node, isInfective: bool, attempt: u32): void {
   const hasRumor = isInfective && settings.mode != Mode.pull;
-  // `isCopy` makes the engine count a sent copy of the rumor. Under a limit, onCall counts it, if it accepts the call.
+  // A push that cannot be refused counts at once: for the engine as a sent copy of the rumor (`isCopy`), and for a
+  // blind node as a contact. Under a limit, onCall counts the copy and onAnswer notes the contact.
   const isCopy = hasRumor && !isLimited();
   if (isCopy && isBlind()) noteContact(node, peer, /* wasNeeded */ false, /* otherCounter */ null);
   const hops = isInfective ? node.hops : 0;
@@ -71,14 +72,14 @@ export function onCall(node: Node, m: Call): void {
     if (isBlind()) noteContact(node, m.from, /* wasNeeded */ false, /* otherCounter */ null);
     m.reply.rumor({ hops, counter, hasRumor: false, verdict, isRefused: false, isInfective, attempt: 0 });
   } else if (m.hasRumor && (isLimited() || !isBlind())) {
-    // The caller waits for a reply to its push, unless it is blind and cannot be refused.
+    // A push needs an answer if it could have been refused, or if the caller heeds verdicts.
     m.reply.answer({ hops, counter, hasRumor: false, verdict, isRefused: false, isInfective, attempt: 0 });
   }
 }
 
 /**
- * Hunts after a refusal. Otherwise notes the contact that the verdict reports, as onFeedback does for a pulled rumor.
- * A blind caller that cannot be refused has already noted it in `call`.
+ * Hunts after a refusal. Otherwise a verdict on a push is noted as a contact, if the push could have been refused or
+ * the node heeds verdicts. In the remaining case, `call` has already noted it.
  */
 export function onAnswer(node: Node, m: Call): void {
   if (m.isRefused) hunt(node, m);
@@ -91,7 +92,8 @@ export function onRumor(node: Node, m: Call): void {
   const isInfective = isInfectiveIn(node, arrivalRound);
   const hops = isInfective ? node.hops : 0;
   const counter = isInfective ? node.counter : 0;
-  // The copy is needed if the node lacked the rumor: until now (sequential), or else at the start of this round.
+  // The setting `judgement` says which copies are needed. "sequential": only the first that the node receives.
+  // "snapshot": all that arrive in the round in which it learns the rumor.
   const knew = settings.judgement == Judgement.sequential ? node.isInformed : knewAt(c, node, arrivalRound);
   const verdict = takeRumor(node, m, isInfective, /* isNeeded */ !knew);
   if (!isBlind()) m.reply.feedback({ hops, counter, hasRumor: false, verdict, isRefused: false, isInfective, attempt: 0 });

@@ -37,8 +37,9 @@ export function resolveClock(
   const { clock = {} } = input.settings;
   const hasLatency = spec.latency !== "round"; // "round" means that messages arrive within their round.
   const kind = clock.kind ?? (hasLatency ? "event" : protocol.clocks[0]!);
-  // `checkChoice` throws an error that lists the supported clocks.
-  if (!protocol.clocks.includes(kind)) checkChoice(label("clock.kind"), kind, protocol.clocks);
+  const isSupported = protocol.clocks.includes(kind);
+  // Here `checkChoice` always throws. It is called for its error message, which lists the supported clocks.
+  if (!isSupported) checkChoice(label("clock.kind"), kind, protocol.clocks);
   if (kind === "round") {
     if (hasLatency) {
       throw new InputError(
@@ -60,7 +61,8 @@ export function resolveClock(
     );
   }
   const timer = clock.timer ?? CLOCK.timer.default;
-  const scaling = scalingNotes(protocol, input, modelPeriodMs, label);
+  const override = checkPeriodOverride(protocol, input, modelPeriodMs, label);
+  const scaling = override === undefined ? [] : overrideNotes(protocol, override, label);
   const faultTimes = faultNotes(input.settings, periodMs, label);
   return { clock: { kind, tickMs, periodTicks, timer }, notes: [...scaling, ...faultTimes] };
 }
@@ -72,35 +74,47 @@ function rejectPeriodFlag(periodMs: number | undefined, label: Label, why: strin
   if (periodMs !== undefined && isFromFlag) throw new InputError(`${field} ${why}`);
 }
 
+/** A period that the user has set in place of the model's own. */
+interface PeriodOverride {
+  readonly userPeriodMs: number;
+  readonly modelPeriodMs: number;
+  /** The name of the parameter that sets the model's period, if there is one. */
+  readonly periodName: string | undefined;
+}
+
 /**
- * Notes on what the user's period does to a model that has its own period.
- * @throws InputError if a flag sets the period, although the model has a parameter for it
+ * Returns the override, if the user and the model both have a period and the two differ.
+ * @throws InputError if a flag sets the period, although the model has a parameter for it. A file may do so
  */
-function scalingNotes(
+function checkPeriodOverride(
   protocol: Protocol,
   { settings: { clock = {} }, parameters }: UserInput,
   modelPeriodMs: number | undefined,
   label: Label,
+): PeriodOverride | undefined {
+  const userPeriodMs = clock.periodMs;
+  if (userPeriodMs === undefined || modelPeriodMs === undefined) return undefined;
+  const periodName = periodParameter(protocol, parameters);
+  if (periodName !== undefined) {
+    const why = `is set by a parameter of ${protocol.id}: --set ${periodName}=${userPeriodMs}`;
+    rejectPeriodFlag(userPeriodMs, label, why);
+  }
+  return userPeriodMs === modelPeriodMs ? undefined : { userPeriodMs, modelPeriodMs, periodName };
+}
+
+/** Tells the user what their period does to the model. */
+function overrideNotes(
+  protocol: Protocol,
+  { userPeriodMs, modelPeriodMs, periodName }: PeriodOverride,
+  label: Label,
 ): string[] {
-  if (clock.periodMs === undefined || modelPeriodMs === undefined) return [];
-  const parameter = periodParameter(protocol, parameters);
-  if (parameter !== undefined) {
-    rejectPeriodFlag(
-      clock.periodMs,
-      label,
-      `is set by a parameter of ${protocol.id}: --set ${parameter}=${clock.periodMs}`,
-    );
-  }
-  if (clock.periodMs === modelPeriodMs) return [];
-  const periodSetting = `${label("clock.periodMs")} ${clock.periodMs}`;
+  const periodSetting = `${label("clock.periodMs")} ${userPeriodMs}`;
   if (protocol.timesInMs === true) {
-    return parameter === undefined
-      ? []
-      : [`${periodSetting} replaces ${parameter} ${modelPeriodMs} of ${protocol.id}`];
+    if (periodName === undefined) return [];
+    return [`${periodSetting} replaces ${periodName} ${modelPeriodMs} of ${protocol.id}`];
   }
-  const periodName = parameter ?? "period";
   return [
-    `${periodSetting} scales all times of ${protocol.id}: its ${periodName} of ${modelPeriodMs} ms becomes ${clock.periodMs} ms`,
+    `${periodSetting} scales all times of ${protocol.id}: its ${periodName ?? "period"} of ${modelPeriodMs} ms becomes ${userPeriodMs} ms`,
   ];
 }
 
@@ -119,7 +133,7 @@ function periodParameter(protocol: Protocol, parameters: Parameters): string | u
 }
 
 /**
- * The parameter values that were in effect. If the clock's period differs from the model's own, the model's times and
+ * The parameters that a trial ran with. If the clock's period differs from the model's own, the model's times and
  * rates are scaled accordingly. Running the returned parameters with that period gives the same trial.
  */
 export function ranParameters({

@@ -2,8 +2,8 @@
  * How contacts enter and leave a node's Kademlia routing table. A contact is a peer in the table, and its "place" is
  * its index in `node.contacts`. With `isLazy()`, nodes store no tables, so there is nothing to update.
  * - A node adds each peer that it hears from, if the bucket has room.
- * - If the bucket is full, the node pings the contact that has been silent for longest. The newcomer takes its place
- *   only if that contact fails to answer.
+ * - If the bucket is full, the node pings the contact that has been silent for longest, provided that it is stale. The
+ *   newcomer takes its place only if that contact fails to answer.
  * - A contact is dropped after `settings.failures` unanswered queries in a row, or after one if it has never answered.
  */
 import { Contact, Kind, Message, Node, PingOver, Upkeep, settings, sizes } from "../model";
@@ -51,7 +51,7 @@ export function hear(node: Node, peer: Node, isAnswer: bool): void {
 function addOrPingOldest(node: Node, bucket: u32, peer: Node, isAnswer: bool): void {
   const end = endPlace(bucket);
   let oldest: Contact | null = null;
-  let oldestAge: f64 = STALE_AGE;
+  let oldestAge: f64 = STALE_AGE; // Younger contacts are never pinged.
   for (let place = firstPlace(bucket); place < end; place++) {
     const contact = node.contacts[place];
     if (isFree(contact) || contact.failures >= settings.failures) {
@@ -93,7 +93,11 @@ export function onPong(node: Node, m: Message): void {
   countUpkeep(Kind.pong);
   hear(node, m.from, true);
 }
-/** A ping's timeout. If no answer has cleared `isPinged`, the contact has failed, and may be dropped or replaced. */
+/**
+ * A ping's timeout. If no answer has cleared `isPinged`, the contact has failed once more.
+ * - Without a newcomer, it is dropped if it has failed too often.
+ * - With a newcomer, it is replaced if it has failed too often, and otherwise pinged again.
+ */
 export function onPingOver(node: Node, m: PingOver): void {
   if (!node.isUp) return;
   const bucket = bucketFor(node, m.peer);

@@ -43,7 +43,8 @@ export function dealSeats(): void {
   const isApart = settings.placement == Placement.apart && getU32(c, DC_SIZE) != 0;
   const zoneSize = isApart ? getU32(c, DC_SIZE) : nodes.length;
   const hostSize = isApart ? getU32(c, RACK_SIZE) : nodes.length;
-  // Zones and hosts have consecutive ids. The zone changes fastest, then the host, then the node within its host.
+  // The nodes of a zone or host have consecutive ids. The zone changes fastest, then the host, then the node within its
+  // host. Two zones (0-3 and 4-7) with hosts of two nodes give the order 0 4 2 6 1 5 3 7.
   let dealt = 0;
   for (let offsetInHost = 0; offsetInHost < hostSize; offsetInHost++) {
     for (let offsetInZone = offsetInHost; offsetInZone < zoneSize; offsetInZone += hostSize) {
@@ -68,15 +69,16 @@ function rotatedSeat(dealt: u32, domainSize: u32): u32 {
   const group = Math.floor(dealt / size);
   const isGroupIncomplete = (group + 1) * size > nodes.length;
   if (isGroupIncomplete) return dealt;
-  // The last domain may be smaller. Once it has run out of nodes, one domain fewer takes turns.
+  // 1. Count the domains that still take turns. The last one may be smaller, and runs out of nodes once
+  // allDomains * lastDomainSize seats are dealt. Before this group, group * size seats were dealt.
   const allDomains = Math.ceil(nodes.length / domainSize);
   const lastDomainSize = nodes.length - (allDomains - 1) * domainSize;
-  const hasLastDomainNodes = group * size < allDomains * lastDomainSize;
-  const domains = hasLastDomainNodes ? allDomains : allDomains - 1;
-  // Find the greatest common divisor of the group size and the number of domains.
+  const lastDomainTakesTurns = group * size < allDomains * lastDomainSize;
+  const domains = lastDomainTakesTurns ? allDomains : allDomains - 1;
+  // 2. Find the greatest common divisor of the group size and the number of domains.
   let gcd = size;
   while (size % gcd != 0 || domains % gcd != 0) gcd--;
-  // Without rotation, masters would fall only into every gcd-th domain, in a cycle of domains / gcd groups. With
+  // 3. Rotate. Otherwise masters would fall only into every gcd-th domain, in a cycle of domains / gcd groups. With
   // 4 domains and groups of 2, they would be in A, C, A, C. Rotating by one more seat in each cycle gives A, C, B, D.
   const cycle = Math.floor((group * gcd) / domains);
   const rotation = cycle % gcd;

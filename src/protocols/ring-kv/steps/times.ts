@@ -50,10 +50,10 @@ function phaseOf(s: u32): f64 {
 export function weight(): f64 {
   return nodes.length / settings.subjects;
 }
-/** The number of the latest heartbeat of a tracked instance that has never stopped. */
+/** The number of the latest heartbeat of a tracked instance that has never stopped. The trial's first has number 2. */
 export function beatsByNow(s: u32): u32 {
-  const secondBeatTick = beatTick(s, 2);
-  return now < secondBeatTick ? 1 : Math.floor((now - secondBeatTick) / beatTicks()) + 2;
+  const firstTrialBeatTick = beatTick(s, 2);
+  return now < firstTrialBeatTick ? 1 : Math.floor((now - firstTrialBeatTick) / beatTicks()) + 2;
 }
 
 /** The index of the tracked instance that leaves the ring at the time `settings.leaveAt`, unless that is 0. */

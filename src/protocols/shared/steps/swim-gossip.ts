@@ -92,6 +92,8 @@ export function onGossip(node: Node, m: Gossip): void {
 }
 
 // --- Exchanges of full state
+// If the cluster's state exceeds the size limit, every exchange is refused, and `sizes.refusedMiB` is that limit.
+// So `sizes.refusedMiB == 0` means that exchanges work.
 
 export function exchangeWithLiveMember(node: Node): void {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -132,20 +134,19 @@ export function reconnect(node: Node): void {
 export function join(node: Node, peer: Node): void {
   writeStates(node, node.send.exchange(peer, {}, { bytes: stateSize() }));
 }
-/**
- * Answers with the node's own state, then merges the sender's. If the cluster's state exceeds the size limit, every
- * exchange is refused, and `sizes.refusedMiB` is that limit. Otherwise it is 0.
- */
+/** Answers with the node's own state, unless exchanges are refused. Then treats the sender's state like an answer. */
 export function onExchange(node: Node, m: Exchange): void {
   if (sizes.refusedMiB == 0) writeStates(node, node.send.exchangeAnswer(m.from, {}, { bytes: stateSize() }));
   onExchangeAnswer(node, m);
 }
+/** Merges the peer's state, or counts the refusal. A message that is refused or has nothing new is redundant. */
 export function onExchangeAnswer(node: Node, m: Exchange): void {
   if (sizes.refusedMiB > 0) count.exchangesRefused++;
   if (sizes.refusedMiB > 0 || !mergeStates(node, m.states)) countRedundant();
 }
 /** The bytes of a full state exchange. A refused one counts only up to the limit, where the receiver disconnects. */
 function stateSize(): u32 {
+  // `1.0 *` makes the product a float, which cannot overflow.
   return wireSize(c, sizes.refusedMiB > 0 ? sizes.refusedMiB * MIB : 1.0 * nodes.length * sizes.memberBytes);
 }
 
@@ -173,7 +174,7 @@ function mergeStates(node: Node, states: States): bool {
     const state = states[Math.floor(s / STATES_PER_WORD)] >>> shift;
     const peerStatus = (state & STATUS_MASK) as Status;
     const incarnation = (state >>> STATUS_BITS) & INCARNATION_MASK;
-    // A node stores "left" as dead, with the member as its own accuser. Both suspect and dead become suspect.
+    // left -> dead, with the member as its own accuser (how a node stores "left"); alive -> alive; others -> suspect.
     const status = peerStatus == Status.left ? Status.dead : peerStatus == Status.alive ? Status.alive : Status.suspect;
     const accuser = peerStatus == Status.left ? nodeOfTracked(s) : node;
     if (applyUpdate(node, s, status, incarnation, accuser)) isNew = true;
