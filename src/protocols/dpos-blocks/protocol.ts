@@ -22,10 +22,12 @@ import { growingWork } from "../shared/work.js";
 const HEADER_BYTES = 200;
 const CONTROL_BYTES = 41;
 
+/** `whole` takes [default, min, max]. The last argument of `onOff` and `choice` is the default, as an index. */
 const parameters = {
   producers: whole("number of block producers", [21, 1, 101], "nodes"),
   repetitions: whole("blocks per producer turn", [12, 1, 100], "blocks"),
   slotTime: whole("time between blocks", [500, 10, 60_000], "ms"),
+  // With the defaults, each of a turn's 12 blocks is built 450 / 12 ms faster than its slot passes.
   offset: whole(
     "how early the last block of a turn is ready; the offset is spread evenly over the turn's blocks",
     [450, 0, 60_000],
@@ -88,6 +90,7 @@ const counters = new Counters({
   names: ["observers", "lagMin", "lagMax", ...TALLIES],
   minima: ["lagMin"],
   maxima: ["lagMax"],
+  // The record keeps these as series over time.
   stored: ["blocks", "height"],
 });
 
@@ -234,6 +237,7 @@ const model: Model<Name> = {
     },
   },
   // How many consecutive blocks the peer reported as duplicates, and whether the last one sent was among them.
+  // The number after a colon is the field's width in bits.
   link: { nacks: "u32:3", hadLast: "bool:1" },
   // Global state. Only the first shard, which has all candidates, writes it.
   firstShard: {
@@ -247,6 +251,7 @@ const model: Model<Name> = {
   },
   // The steps keep the extremes of the lag in `leastLag` and `mostLag`, and report them as `lagMin` and `lagMax`.
   tallies: { tallies: f64s([...TALLIES, "leastLag", "mostLag"]) },
+  // The fields of each message, or the name of an earlier message that has the same fields.
   messages: {
     block: { block: "u32" },
     notice: "block",
@@ -258,7 +263,9 @@ const model: Model<Name> = {
     directBlock: "block",
     directVote: "vote",
   },
+  // The messages that carry a whole block.
   copies: ["block", "missing", "directBlock"],
+  // The messages that are sent to a node, instead of over a link.
   direct: ["directBlock", "directVote"],
 };
 

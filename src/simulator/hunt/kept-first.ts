@@ -11,7 +11,10 @@ import type { HuntOptions } from "./options.js";
 
 /** Fields not allowed in saved settings: a case stores its size and seed separately, and the hunt sets the rest. */
 const NOT_KEPT = ["protocol", "nodes", "seed", "stop", "scenarios"];
-/** With five seeds in all, a bug that shows with half of all seeds is missed once in 32 times. */
+/**
+ * A kept case that now passes is also run with this many other seeds. With five seeds in all, a bug that shows with
+ * half of all seeds is missed once in 32 times.
+ */
 const OTHER_SEEDS = 4;
 
 /**
@@ -31,19 +34,19 @@ export async function withKeptFirst(
   const current = readKept(subject);
   const { older } = current;
   const files = older === undefined ? [current] : [current, older];
-  // A kept case can have its own workload, and the subject has a separate protocol id under each workload. This lists
-  // the id for each kept case, or undefined if the case names no workload.
-  const firstProtocols: (string | undefined)[] = [];
+  // The protocol id to run each kept case with. Each pair of subject and client workload has its own id, so a case
+  // that was saved with a workload needs one. For the other cases it is undefined, which stands for the subject.
+  const protocolIds: (string | undefined)[] = [];
   for (const keptFile of files) {
     for (const [index, { settings }] of keptFile.failures.entries())
       checkSettings(settings, `${keptFile.file}: failures[${index}].settings`);
-    firstProtocols.push(...(await openKeptWorkloads(subject, keptFile)));
+    protocolIds.push(...(await openKeptWorkloads(subject, keptFile)));
   }
   const failures = files.flatMap((keptFile) => keptFile.failures);
   const keeper = new Keeper(current.file);
   const result = await hunt({
     first: failures.map(caseOf),
-    firstProtocols,
+    firstProtocols: protocolIds,
     otherSeeds: OTHER_SEEDS,
     onEvent(event) {
       onEvent?.(event);
@@ -109,15 +112,15 @@ class Keeper {
     }
   }
 
+  /** Adds a failure to the file, and removes `replaces` if this hunt added it. Cases of earlier hunts stay. */
   #writeOne(failure: Failure, replaces: Case | undefined): void {
-    // Only replace a case that this hunt added.
-    const outdated = replaces !== undefined && this.#added.has(replaces) ? replaces : undefined;
-    // The file stores each case together with its workload, so the outdated case needs those fields to be found there.
+    const replacesOwnCase = replaces !== undefined && this.#added.has(replaces);
+    // The file stores each case together with its workload, so the case to remove needs those fields to be found.
     const workload = workloadToKeep(failure, this.#file);
-    const outdatedAsSaved = outdated && { ...outdated, ...workload };
-    const addedCount = keepFailures(this.#file, [{ ...failure, ...workload }], outdatedAsSaved);
+    const toRemove = replacesOwnCase ? { ...replaces, ...workload } : undefined;
+    const addedCount = keepFailures(this.#file, [{ ...failure, ...workload }], toRemove);
     if (addedCount > 0) this.#added.add(failure.case);
-    if (outdated !== undefined) this.#added.delete(outdated);
+    if (replacesOwnCase) this.#added.delete(replaces);
   }
 }
 

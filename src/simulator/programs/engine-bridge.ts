@@ -33,7 +33,7 @@ export class EngineBridge {
   readonly refusals = new Map<string, string>();
   readonly #parts: RunnerParts;
   readonly #runner: Runner;
-  #connections = 0;
+  #connectionCount = 0;
   /** An error that the engine raised while a node's code ran. If it were thrown at once, that code could catch it. */
   #deferred: { readonly error: unknown } | undefined;
 
@@ -65,13 +65,13 @@ export class EngineBridge {
         calls.setTimer(id, Math.max(1, ticks));
       },
       // A connection takes two ids, one for each end.
-      newConnection: () => 2 * this.#connections++,
+      newConnection: () => 2 * this.#connectionCount++,
       streams: this.#runner.streams,
       diskOf: (node) => this.#runner.diskOf(node),
       diskDelayMs: (node) => this.#runner.diskDelayMs(node),
-      setting: (name, otherwise) => {
-        if (typeof name === "string" && Number.isFinite(otherwise))
-          return calls.setting(name, otherwise);
+      setting: (name, defaultValue) => {
+        if (typeof name === "string" && Number.isFinite(defaultValue))
+          return calls.setting(name, defaultValue);
         throw new TypeError("setting() requires a name and a number");
       },
       reportInformed: () => this.#report(REPORT.informed, 0),
@@ -115,7 +115,8 @@ export class EngineBridge {
   }
 
   #send(packet: Packet): void {
-    const { kind, peer, end: endpointId, body } = packet;
+    // For TCP, `end` identifies the sender's end of the connection. For UDP it holds a flag.
+    const { kind, peer, end, body } = packet;
     const { payloads, calls, engine } = this.#parts;
     if (this.#deferred !== undefined) return;
     this.#runner.streams.notePacket(packet);
@@ -124,7 +125,7 @@ export class EngineBridge {
     if (startsSocket(packet)) engine.kernels.reconnect(engine.context, engine.self, peer);
     const mode = kind === PACKET.datagram ? DATAGRAM : STREAM;
     try {
-      calls.post(peer, payloadOffset, body.length, mode, endpointId);
+      calls.post(peer, payloadOffset, body.length, mode, end);
     } catch (error) {
       this.#deferred = { error };
     }
@@ -132,6 +133,8 @@ export class EngineBridge {
 }
 
 /** Whether this is the first packet of a TCP socket: a client's first SYN (`open`), or a server's SYN-ACK (`accept`). */
-function startsSocket({ kind, number: earlierAttempts }: Packet): boolean {
-  return (kind === PACKET.open && earlierAttempts === 0) || kind === PACKET.accept;
+function startsSocket({ kind, number }: Packet): boolean {
+  // A SYN's `number` counts the earlier attempts to connect.
+  const isFirstSyn = kind === PACKET.open && number === 0;
+  return isFirstSyn || kind === PACKET.accept;
 }

@@ -92,24 +92,21 @@ export class QueueDatabase implements QueueAccess {
    */
   async use<T>(work: (boss: PgBoss) => Promise<T>): Promise<T> {
     const { note, signal } = this.#user;
-    let isLost = false;
+    let hasReportedLoss = false;
     for (;;) {
       try {
         const result = await work(this.#boss);
-        if (isLost) note("the queue is available again");
+        if (hasReportedLoss) note("the queue is available again");
         return result;
       } catch (error) {
         const kind = kindOf(error);
         if (kind === "other") throw failureOf(error);
         signal.throwIfAborted();
-        if (!isLost) note(lostText(kind, statementFailure(error)));
-        isLost = true;
-        this.#isMissing ||= kind === "empty";
-        if (this.#isMissing) {
-          this.#recreating ??= this.#recreate().finally(() => (this.#recreating = undefined));
-        }
+        if (!hasReportedLoss) note(lostText(kind, statementFailure(error)));
+        hasReportedLoss = true;
+        if (kind === "empty") this.#isMissing = true;
         // Retry at once if the queue has just been recreated. Otherwise give the database time.
-        const isRecreated = (await this.#recreating) ?? false;
+        const isRecreated = await this.#recreateIfMissing();
         if (!isRecreated) await delay(RETRY_MS, undefined, { signal });
       }
     }
@@ -117,6 +114,14 @@ export class QueueDatabase implements QueueAccess {
 
   async close(): Promise<void> {
     await this.#boss.stop({ graceful: false }).catch(() => undefined);
+  }
+
+  /** Joins the recreation that is in progress, or starts one if the queue is missing. True if it succeeds. */
+  #recreateIfMissing(): Promise<boolean> {
+    if (this.#isMissing) {
+      this.#recreating ??= this.#recreate().finally(() => (this.#recreating = undefined));
+    }
+    return this.#recreating ?? Promise.resolve(false);
   }
 
   /** @returns false if the database is not ready yet */

@@ -1,9 +1,9 @@
 /**
  * Compares the versions in a gossip message with those that a node knows, and writes such messages.
  *
- * Versions are stored only for a sample of the endpoints: the tracked nodes, or "subjects". For the one with index `s`,
- * `node.heard[s]` has the node's version, and `entries[s]` the message's version and flag. A version consists of a
- * generation, which grows with each restart, and a heartbeat count. It is 0 for an unknown endpoint.
+ * Versions are stored only for a sample of `sizes.subjects` nodes, the "tracked nodes". For the one with index `s`,
+ * `node.heard[s]` is the address of the version that the node knows, and `entries[s]` that of the message's version and
+ * flag. A version consists of a generation, which grows with each restart, and a heartbeat count. 0 means unknown.
  *
  * `Subjects` is a bit set of tracked nodes. Each `find` function returns its own set in scratch memory, which is valid
  * until that function is called again.
@@ -12,7 +12,7 @@ import { earlierBits, knownBits, laterBits, otherBits, writeChosen } from "../..
 import { GENERATION_MASK, VERSION_MASK } from "../../shared/steps/arrivals";
 import { Entries, Node, Subjects, popcount, scratch, sizes } from "../model";
 
-/** A sentinel version: the endpoint was removed, and gossip about it is ignored for a while. */
+/** A sentinel version: the tracked node was removed, and gossip about it is ignored for a while. */
 export const REMOVED = 1;
 /** Flag bits above an entry's version: DELTA delivers this version, REQUEST asks for newer ones. A digest has neither. */
 export const DELTA = 0x40000000;
@@ -21,7 +21,7 @@ export const REQUEST = 0x20000000;
 export const ANY = VERSION_MASK;
 /**
  * The imported SIMD kernels handle a block of up to 32 tracked nodes per call, which is one word of a bit set.
- * For the block that starts at `s`, they take `node.heard[s]` and `entries[s]` as addresses, and their bits belong in
+ * For the block that starts at `s`, they read on from `node.heard[s]` and `entries[s]`, and their bits belong in
  * `words[s >>> BLOCK_SHIFT]`.
  */
 const BLOCK = 32;

@@ -1,6 +1,6 @@
 /**
- * The part of Redis's clusterCron that pings peers, and marks them as suspected (PFAIL). It runs ten times a second;
- * `run` counts these runs from 0. A run has a budget of `sizes.burst` pings, and further pings wait for the next run.
+ * The part of Redis's clusterCron that pings peers, and marks them as suspected (PFAIL). It runs ten times a second,
+ * and `run` goes from 0 to 9 in each second. A run may send `sizes.burst` pings; further ones wait for the next run.
  *
  * A node's entry about one peer is a "column" of its table. It has the time of the last pong in `pongs`. While a ping
  * is unanswered, the column is in the set `awaited`, and `pings` has the time since which the peer has been silent.
@@ -87,8 +87,8 @@ function watchBlock(node: Node, block: u32, run: u32, time: u32, budget: u32): u
   for (let column = 32 * block; column < end; column++) {
     if (column == ownColumn) continue;
     const age = ageOf(stamp, pongs[column]);
-    // A column gets a new ping only if none is unanswered, its pong is older than half the timeout, and the budget
-    // allows it. `oldestAge` covers the columns that are left waiting for a new ping.
+    // No new ping is sent while one is unanswered, the pong is recent, or the budget is spent. In the last two cases
+    // the column is due later, and `oldestAge` tracks the most urgent such column.
     if (awaited.has(column)) checkUnansweredPing(node, column, run, time);
     else if (age <= half || pinged >= budget) oldestAge = Math.max(oldestAge, age);
     else {
@@ -121,7 +121,7 @@ function checkUnansweredPing(node: Node, column: u32, run: u32, time: u32): void
 
 /**
  * In a reduced table, a column also represents the ids up to the next column's node: with columns for 20 and 30, the
- * first represents 21 to 29. They share its pong time, so they are pinged together with it. Pinging random nodes
+ * first represents 21 to 29. They are pinged whenever the column's own node is due. Pinging random nodes
  * instead would lose the waves in which all nodes ping the same peer, and from which that peer learns most.
  * @returns the number of pings sent, at most `budget`; the rest are added to `owedPings`
  */

@@ -1,6 +1,7 @@
 /**
  * Chooses the facts of a timing report: the few key figures that are shown below its headline. A row is one metric of
- * one benchmark, compared between a base and a head commit.
+ * one benchmark, compared between a base and a head commit. A row of the kind "count" compares the number of executed
+ * "steps". Such a benchmark may also be timed briefly as a cross-check, so its change can be in steps or in time.
  */
 import { resultFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRow, VerdictState } from "../../../records/timing/record.js";
@@ -73,7 +74,7 @@ function notSlowerFact(rows: readonly Measured[]): Fact | null {
 /** A suspect is an undecided benchmark that looks slower, by its time or by its count of executed steps. */
 function suspectFact({ name, row, change, ci95, isTime }: Suspect): Fact {
   return {
-    name: `${isTime ? figureName(row) : "Steps"} of ${name}`,
+    name: `${figureName(row, { isInSteps: !isTime })} of ${name}`,
     ...changeReading(change, ci95),
     verdict: "undecided",
     note: sidesText(row) ?? undefined,
@@ -88,7 +89,7 @@ function changeFact({ name, row, isAccepted }: Measured): Fact {
   const returnsOtherValue = resultFlaw(row) !== undefined;
   const isFasterButFlawed = returnsOtherValue && row.verdict.state === "improved";
   return {
-    name: `${isOfSteps(row) ? "Steps" : figureName(row)} of ${name}`,
+    name: `${figureName(row, { isInSteps: isOfSteps(row) })} of ${name}`,
     ...changeReading(delta!, ci95),
     verdict: isFasterButFlawed ? "changed" : VERDICTS[row.verdict.state],
     note: notes.filter(Boolean).join("; ") || undefined,
@@ -97,8 +98,9 @@ function changeFact({ name, row, isAccepted }: Measured): Fact {
 
 /** The fact on the worst rise in usage, which is memory or load time. Empty if nothing rose. */
 function usageRiseFacts(all: readonly Measured[]): Fact[] {
-  const [worst] = grownUsage(all.map(({ row }) => row));
-  return all.filter(({ row }) => row === worst).map(usageFact);
+  const [worstRow] = grownUsage(all.map(({ row }) => row));
+  const worst = all.find(({ row }) => row === worstRow);
+  return worst === undefined ? [] : [usageFact(worst)];
 }
 
 function usageFact({ row, isAccepted }: Measured): Fact {
@@ -114,12 +116,11 @@ function usageFact({ row, isAccepted }: Measured): Fact {
   };
 }
 
-/**
- * Names a change that is not in steps. A row of the kind "count" then shows the time from its brief cross-check. Any
- * metric other than time is called "Change", because the row's name already includes that metric.
- */
-function figureName(row: TimingRow): string {
-  return row.kind === "count" || formatOf(row) === "nanoseconds" ? "Time" : "Change";
+/** Names what has changed. Any metric but steps and time is just "Change", because the row's name includes it. */
+function figureName(row: TimingRow, { isInSteps }: { isInSteps: boolean }): string {
+  if (isInSteps) return "Steps";
+  const isCrossCheckTime = row.kind === "count";
+  return isCrossCheckTime || formatOf(row) === "nanoseconds" ? "Time" : "Change";
 }
 
 /** Converts log ratios to relative changes. Omits the interval if it spans more than tenfold in each direction. */

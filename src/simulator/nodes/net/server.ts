@@ -79,6 +79,7 @@ export class Server extends inheritable(EventEmitter) {
   #bind(host: string, requestedPort: number, reusePort: boolean): void {
     const address = resolveHost(host);
     if (address === undefined) return void this.emit("error", notFound(host));
+    // Undefined if any port would do, but none is free.
     const port = requestedPort || freeStreamPort();
     const isOwnAddress = nodeOf(address) === running().id;
     if (!isOwnAddress) return this.#failLater(listenError("EADDRNOTAVAIL", address, requestedPort));
@@ -87,8 +88,8 @@ export class Server extends inheritable(EventEmitter) {
     const other = listeners().get(requestedPort);
     if (other !== undefined && (reusePort || areApart(address, other.address)))
       return this.#failLater(sharedPort(requestedPort));
-    if (port === undefined || listeners().has(port))
-      return this.#failLater(listenError("EADDRINUSE", address, requestedPort));
+    const isUnavailable = port === undefined || listeners().has(port);
+    if (isUnavailable) return this.#failLater(listenError("EADDRINUSE", address, requestedPort));
     this.#local = { address, port };
     // `inContext` binds the callback to the current AsyncLocalStorage context.
     const accept = inContext((connection: Connection) => this.#accept(connection));

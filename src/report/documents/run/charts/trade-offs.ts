@@ -12,7 +12,7 @@ const GROUPS_MAX = 2;
 
 /** Speed against cost (traffic or energy): one chart for each of the largest groups of comparable runs. */
 export function costCharts(runs: readonly Run[]): ChartWithTable[] {
-  // Each group holds runs under the same conditions, such as size and loss. The largest group comes first.
+  // `alternativesOf` groups the runs that share their conditions, such as size and loss. The largest group is first.
   const groups = alternativesOf(runs.filter(({ trials }) => trials.length > 0));
   const chartedGroups = groups.filter(({ length }) => length >= POINTS_MIN).slice(0, GROUPS_MAX);
   return chartedGroups.flatMap((group, at) => {
@@ -20,9 +20,11 @@ export function costCharts(runs: readonly Run[]): ChartWithTable[] {
     const loss = network["lossRatio"]
       ? ` and ${formatValue(Number(network["lossRatio"]), "percent")} loss`
       : "";
-    // The chart plots the first of these measures against the first cost among the others. `answerNames` gives the
-    // measures that a run is judged by, the main one first.
-    const wantedNames = [...answerNames(group[0]!), "bytesPerNode", "residue"];
+    // The measures that a run is judged by. The chart's axes are the main one, which is first, and the first cost.
+    const judgedBy = answerNames(group[0]!);
+    const fallbackCost = "bytesPerNode";
+    const unreachedShare = "residue";
+    const wantedNames = [...judgedBy, fallbackCost, unreachedShare];
     // Totals are not comparable between runs of different lengths, so they are then dropped or replaced by rates.
     const names = comparedNames(group, wantedNames);
     const condition = `with ${formatCount(nodes)} nodes${loss}`;
