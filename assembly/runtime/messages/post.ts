@@ -5,9 +5,12 @@
  * Each function returns the address at which to write the payload (MESSAGE_PAYLOAD) and the protocol's own words. It is
  * valid until the next message or timer is sent, and does not reveal whether the message is lost.
  *
- * The fast path (addPost) appends to the outbox, which sends its messages in batches. STAGING, REPLY_STAGING and
- * PEER_STAGING hold the batch size, or 0 while that path is off, so a single comparison detects both a full outbox and
- * a disabled path. postOne bypasses the outbox. It needs the flags declared for the kind, which wholeKind adds.
+ * The fast path (addPost) "stages" a message: it appends it to the outbox, which sends in batches. The context words
+ * STAGING, REPLY_STAGING and PEER_STAGING hold the batch size, or 0 while that path is off, so a single comparison
+ * detects both a full outbox and a disabled path.
+ *
+ * postOne bypasses the outbox. It needs the "whole" kind: the kind's number with all its flags, such as OVER_TCP.
+ *
  * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32 } from "../../memory";
@@ -57,7 +60,8 @@ export function postOverEdge(c: u32, from: u32, edge: u32, kind: u32, payload: u
 
 /**
  * Sends over a link, after waiting `ticks` at the sender. A link joins two nodes, and each has a record for its end
- * (peers/overlay.ts). `link` is the index of the sender's record. The payload is that of the receiver's, its "mirror".
+ * (peers/overlay.ts). `link` is the index of the sender's record. The index of the receiver's record, the "mirror", is
+ * sent as the payload.
  */
 export function postOverLink(c: u32, from: u32, link: u32, kind: u32, bytes: u32, ticks: u32): u32 {
   const to = peerOf(c, link);

@@ -33,9 +33,9 @@ export const compareCommand: CommandDefinition = {
   common: RECORD_FLAGS,
   help: `${VERDICT_HELP}${EXAMPLES}`,
   run: async (context, a: string, b: string, flags: TimingFlags & { crossClass?: true }) => {
-    const { isForeign } = await import("../import/files.js");
-    // "Foreign" means any stored result, from hearsay or another tool. With --suite, A and B are folders or tasks.
-    if (flags.suite === undefined && (isForeign(a) || isForeign(b))) {
+    const { isForeign: isStoredResult } = await import("../import/files.js");
+    // A stored result may come from hearsay or another tool. With --suite, A and B are folders or tasks instead.
+    if (flags.suite === undefined && (isStoredResult(a) || isStoredResult(b))) {
       refuseExports(flags, "comparing results of other tools");
       return (await import("./stored.js")).runForeignCompare(a, b, flags, context);
     }

@@ -32,7 +32,8 @@ function isMaster(state: RoleState<ParameterName>): boolean {
   const position = seat % groupSize;
   const firstSeat = seat - position;
   const initialMaster = isTableFull ? read("seated", firstSeat) : firstSeat;
-  // The initial master's column records which position owns the slots. A group without that column never fails over.
+  // In the initial master's column, `owners[column].member` is the position that owns the slots. A group without that
+  // column never fails over.
   const column = columnOf(state, initialMaster);
   const ownerPosition =
     column === NO_COLUMN ? INITIAL_MASTER_POSITION : read("owners", column, "member");
@@ -41,15 +42,16 @@ function isMaster(state: RoleState<ParameterName>): boolean {
 
 /** The column about `node`, or NO_COLUMN if a reduced table leaves it out. */
 function columnOf(state: RoleState<ParameterName>, node: number): number {
+  const { nodes, member: read } = state;
   const columns = columnsOf(state);
-  if (columns === state.nodes) return node;
+  if (columns === nodes) return node;
   // Binary search in `columnNodes`, which lists the node of each column, sorted by id.
   let first = 0;
   let end = columns;
   while (first < end) {
     const middle = (first + end) >>> 1;
-    if (state.member("columnNodes", middle) < node) first = middle + 1;
+    if (read("columnNodes", middle) < node) first = middle + 1;
     else end = middle;
   }
-  return state.member("columnNodes", first) === node ? first : NO_COLUMN;
+  return read("columnNodes", first) === node ? first : NO_COLUMN;
 }

@@ -41,7 +41,7 @@ export function candidateOf(slot: u32): u32 {
 export function placeOf(node: Node, slot: u32): u32 {
   return placeBefore(shard.ring, ringPlace(c, shard.ring, node, Math.floor(slot / sizes.width)), candidateOf(slot));
 }
-/** Fills in `look`, a scratch record that identifies one range at one node by both its slot and its place. */
+/** Points `look` at a node's range. A `Look` is a scratch record of the range being looked at: node, slot and place. */
 export function selectRange(look: Look, node: Node, slot: u32): void {
   look.node = node;
   look.slot = slot;
@@ -84,6 +84,7 @@ export function homesOf(place: u32, changes: u32): u32 {
   }
   return homes;
 }
+/** Whether `look.node` is a home of the range at `look.place`, for a node that knows these changes. */
 export function isHome(look: Look, changes: u32): bool {
   return contains(homesOf(look.place, changes), candidateOf(look.slot));
 }

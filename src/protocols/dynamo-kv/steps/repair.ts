@@ -32,8 +32,10 @@ export function startComparison(node: Node): void {
   const homes = homesOf(place, node.changes);
   if (!contains(homes, candidateOf(slot))) return;
   for (let attempt: u32 = 0; attempt < PARTNER_ATTEMPTS; attempt++) {
+    // Each attempt draws from a stream of its own.
     const partner = seeded.word(PARTNER_STREAM | (attempt << 12), now, node) % sizes.width;
     if (partner == candidateOf(slot) || !contains(homes, partner)) continue;
+    // The range has a different slot at each node. The message's `slot` is the partner's.
     node.send.compare(
       candidateNode(place, partner),
       { place, slot: candidateSlot(place, partner), senderSlot: slot, clocks: node.clocks[slot] },

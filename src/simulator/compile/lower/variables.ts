@@ -60,7 +60,8 @@ export function lowerUntilStable(frame: Frame, lower: () => string): string {
   for (;;) {
     const { version } = frame.guesses;
     const text = lower();
-    // Note the variables whose exact value `text` needs. Like any change to a guess, a new one increments the version.
+    // Where `text` needs a variable's exact value but only its low bits are stored, it has a placeholder. `demand`
+    // finds these and marks their guesses. Like any change to a guess, that increments the version.
     demand(frame, text);
     if (frame.guesses.version === version) return text;
     frame.errors.length = earlierErrorCount;
@@ -79,39 +80,36 @@ function isWide({ type, clamps, wraps, isRead }: Guess): boolean {
 /** Whether a second variable tracks the low 32 bits. Hashes need them, and an f64 loses them in a large product. */
 const tracksLowBits = (guess: Guess): boolean => isWide(guess) && guess.wraps === true;
 
+const hasSideEffects = (value: Value): boolean => value.acts === true;
+
 /** Code for the low 32 bits of a value just assigned to `name`. */
 function lowBits(name: string, value: Value): string {
   // A value with side effects must not be evaluated again, so its bits are taken from the variable.
-  const hasSideEffects = value.acts === true;
-  return hasSideEffects ? `word$(${name})` : wordOf(value);
+  return hasSideEffects(value) ? `word$(${name})` : wordOf(value);
 }
 
-/**
- * Code that assigns to a variable without a declared type.
- * @param counts whether the assignment is an increment with `++`
- */
+/** Code that assigns to a variable without a declared type. `isIncrement` is true for `++`. */
 export function assignmentCode(
   frame: Frame,
   node: Ast,
   { name, guess }: { name: string; guess: Guess },
   value: Value,
-  counts = false,
+  isIncrement = false,
 ): string {
-  const code = `${name} = ${widenAndStore(frame, node, guess, value, counts)}`;
+  const code = `${name} = ${widenAndStore(frame, node, guess, value, isIncrement)}`;
   if (!tracksLowBits(guess)) return code;
-  const hasSideEffects = value.acts === true;
-  const low = { code: lowBits(name, value), type: "u32" };
-  if (hasSideEffects) return sequence([code], `${name}$$word = ${low.code}`);
+  const lowCode = lowBits(name, value);
+  if (hasSideEffects(value)) return sequence([code], `${name}$$word = ${lowCode}`);
   // The value may read the variable itself, so `hold` saves its low bits in a temporary before the assignment:
   // `(temporary = LOW_BITS, x = VALUE, x$$word = temporary)`.
   const saveLow: string[] = [];
-  const savedLow = hold(frame, node, low, saveLow);
+  const savedLow = hold(frame, node, { code: lowCode, type: "u32" }, saveLow);
   return sequence([...saveLow, code], `${name}$$word = ${savedLow.code}`);
 }
 
 /**
- * Reads a named variable. Unlike `read`, it takes the low 32 bits from `NAME$$word` if the variable has one. A callback
- * cannot do that for a variable that it captures (`isOuter`), because it receives only `NAME`.
+ * The Value of a named variable. Its low 32 bits come from `NAME$$word`, if the variable has one. The exception is a
+ * variable that a callback captures (`isOuter`), because the callback receives only `NAME`.
  */
 export function readLocal(frame: Frame, name: string, local: Local): Value {
   const value = { ...read(frame, name, local), local };
@@ -133,7 +131,6 @@ function widenType(frame: Frame, node: Ast, { type, mayLack }: Guess, given: str
 /**
  * Extends a variable's inferred type and range to include an assigned value. Each `learn` updates the guess, and causes
  * another pass if that changes it.
- * @param counts whether the assignment is an increment with `++`
  * @returns code for the value, converted to the variable's storage type
  */
 export function widenAndStore(
@@ -141,7 +138,7 @@ export function widenAndStore(
   node: Ast,
   guess: Guess,
   value: Value,
-  counts = false,
+  isIncrement = false,
 ): string {
   // `let x = null` gets its type from a later assignment. `isTried` records that there is one, even if it fails below.
   if (guess.type === "null" && value.type !== "null") learn(frame, guess, { isTried: true });
@@ -149,7 +146,7 @@ export function widenAndStore(
   learn(frame, guess, { type });
   if (type === "null") return "";
   if (!isInteger(type) || frame.file.wraps) return convert(frame, node, value, type);
-  learnRange(frame, guess, value, counts);
+  learnRange(frame, guess, value, isIncrement);
   const [, typeMax] = limitsOf(type);
   if (upperBoundOf(guess) > typeMax) learn(frame, guess, { wraps: true });
   return isWide(guess) ? floatOf(frame, value) : bitsOf(value, type);
@@ -170,9 +167,9 @@ function learnRange(frame: Frame, guess: Guess, value: Value, isIncrement: boole
 const roundedUpBound = (most: number): number =>
   Math.ceil((most + 1) / INCREMENTS_MAX) * INCREMENTS_MAX - 1;
 
-/** The bound on the assigned values, plus room for increments if the variable `counts` with `++`. */
-const upperBoundOf = ({ most, counts }: Guess): number =>
-  most + (counts === true ? INCREMENTS_MAX : 0);
+/** The bound on the assigned values, plus room for increments with `++`. */
+const upperBoundOf = ({ most, counts: isIncremented }: Guess): number =>
+  most + (isIncremented === true ? INCREMENTS_MAX : 0);
 
 /**
  * Turns `code`, which reads a variable or calls a function, into a Value. An inferred integer also gets its range and,
@@ -204,7 +201,7 @@ export function read(
  */
 export function declare(frame: Frame, node: Ast, isFixed: boolean): string {
   const scope = frame.scopes.at(-1) ?? new Map<string, Local>();
-  const codeOrError = resultOrError(frame, () => declaration(frame, node, scope, isFixed));
+  const codeOrError = resultOrError(frame, () => declareOrThrow(frame, node, scope, isFixed));
   if (!(codeOrError instanceof StepError))
     return codeOrError + referenceCheck(frame, node.name.text, scope);
   // The declaration failed. Declare the name anyway, so that its uses are not reported as unknown.
@@ -226,7 +223,13 @@ function referenceCheck(frame: Frame, name: string, scope: Map<string, Local>): 
   return `, ${name}$$since: f64 = check$movesSoFar()`;
 }
 
-function declaration(frame: Frame, node: Ast, scope: Map<string, Local>, isFixed: boolean): string {
+/** Does the work of `declare`, but on an error it may leave the name undeclared. */
+function declareOrThrow(
+  frame: Frame,
+  node: Ast,
+  scope: Map<string, Local>,
+  isFixed: boolean,
+): string {
   const { file } = frame;
   if (node.kind !== "VariableDeclaration") file.refuse(node);
   const name = node.name.text;
@@ -239,7 +242,7 @@ function declaration(frame: Frame, node: Ast, scope: Map<string, Local>, isFixed
   // Inside a function, where `frame.result` is set, a missing type is inferred from all assignments. At the top level
   // it is the type of the initialiser.
   if (node.type === null && frame.result !== undefined)
-    return inferredDeclaration(frame, node, value, isFixed);
+    return declareInferred(frame, node, value, isFixed);
   const type = node.type === null ? value!.type : file.typeOf(node.type);
   scope.set(name, newLocal(type, isFixed));
   const code =
@@ -252,12 +255,8 @@ function firstValue(frame: Frame, node: Ast, type: string): string {
   return type.endsWith("?") ? convert(frame, node, NULL, type) : zeroOf(type);
 }
 
-function inferredDeclaration(
-  frame: Frame,
-  node: Ast,
-  value: Value | null,
-  isFixed: boolean,
-): string {
+/** Like `declare`, for a variable whose type is inferred from all assignments to it. */
+function declareInferred(frame: Frame, node: Ast, value: Value | null, isFixed: boolean): string {
   const name = node.name.text;
   const guess = guessOf(frame, node);
   if (value === null) guess.mayLack = true;

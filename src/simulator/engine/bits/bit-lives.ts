@@ -57,7 +57,7 @@ export class BitLives {
     ];
     this.#surroundings = this.contexts.map((context) => new Surroundings(run, context));
     this.#writeAllUpBits = run.team.define((worker, moment) => this.#writeUpBits(worker, moment));
-    this.#forgetAll = run.team.define((worker, outages) => this.#forget(worker, outages));
+    this.#forgetAll = run.team.define((worker, outageMask) => this.#forget(worker, outageMask));
   }
 
   /** Writes the contexts, and marks the nodes that each outage hits. Call it after the bitmaps have been zeroed. */
@@ -114,18 +114,18 @@ export class BitLives {
    */
   forgetBeforeAnswers(): void {
     const { churnForgets } = this.#run.task.plan.environment;
-    const outages = this.#forgetting[CALLS_ARRIVE];
-    if (churnForgets || outages !== 0) this.#forgetAll(outages);
+    const outageMask = this.#forgetting[CALLS_ARRIVE];
+    if (churnForgets || outageMask !== 0) this.#forgetAll(outageMask);
   }
 
   /** Does the same after the merge, because a call may inform a node that then forgets as the round ends. */
   forgetAtEnd(): void {
-    const outages = this.#forgetting[ANSWERS_ARRIVE];
-    if (outages !== 0) this.#forgetAll(outages);
+    const outageMask = this.#forgetting[ANSWERS_ARRIVE];
+    if (outageMask !== 0) this.#forgetAll(outageMask);
   }
 
   /**
-   * Copies the bits of the nodes that are up as the calls of this round leave.
+   * Copies the bits of the nodes that are up ("awake") as the calls of this round leave.
    * @param at the address of the destination, which has one bit per node
    */
   noteAwake(at: number): void {
@@ -188,8 +188,8 @@ export class BitLives {
   }
 
   /** Clears the bits of the nodes that these outages hit, in the words [from, to). */
-  #clearHits(bits: Uint32Array, outages: number, from: number, to: number): void {
-    for (let rest = outages; rest !== 0; rest &= rest - 1) {
+  #clearHits(bits: Uint32Array, outageMask: number, from: number, to: number): void {
+    for (let rest = outageMask; rest !== 0; rest &= rest - 1) {
       const outage = 31 - Math.clz32(rest & -rest); // The index of the lowest set bit.
       const hits = this.#bitmap("hitBits", outage);
       for (let word = from; word < to; word++) bits[word]! &= ~hits[word]!;
@@ -210,11 +210,11 @@ export class BitLives {
       this.#run.backend.kernels.applyChurn(this.contexts[moment]!, from, to);
   }
 
-  #forget(worker: number, outages: number): void {
+  #forget(worker: number, outageMask: number): void {
     const { workers, environment } = this.#run.task.plan;
     const informed = this.#bitmap("informed");
     const [from, to] = ownRange(this.#bitmapWords, worker, workers);
-    this.#clearHits(informed, outages, from, to);
+    this.#clearHits(informed, outageMask, from, to);
     if (!environment.churnForgets) return;
     const kept = this.#bitmap("keptBits");
     for (let word = from; word < to; word++) informed[word]! &= kept[word]!;

@@ -116,8 +116,9 @@ function canCoverageStandIn(
       const measure = definitionOf(record, measureName);
       const isTimeToShare =
         measureName.startsWith("timeTo") && measure.condition?.share !== undefined;
-      const isNamedBySameAs = isBorrowed(measure) && measure.condition?.name === conditionName;
-      return isTimeToShare && isNamedBySameAs && valueOf(run, measureName) !== undefined;
+      // A measure is "borrowed" if it has its name from `sameAs`.
+      const isAliasOfCondition = isBorrowed(measure) && measure.condition?.name === conditionName;
+      return isTimeToShare && isAliasOfCondition && valueOf(run, measureName) !== undefined;
     }),
   );
 }
@@ -127,10 +128,12 @@ export function alikeCourses<T extends Measured>(
   courses: readonly Course<T>[],
   name: string,
 ): Course<T>[][] {
-  const firstOwn = courses.find(({ run }) => valueOf(run, name) !== undefined) ?? courses[0];
+  // A run whose coverage stands in for the measure has no definition of it. Its course shares the `measure` object of
+  // the course that it imitates, so it can be recognised and given that course's definition.
+  const imitated = courses.find(({ run }) => valueOf(run, name) !== undefined) ?? courses[0];
   const keyOf = ({ run, measure }: Course<T>): string => {
-    // The run of a stand-in does not define the measure, so the definition comes from the course that it imitates.
-    const definingRun = measure === firstOwn!.measure ? firstOwn!.run : run;
+    const sharesMeasure = measure === imitated!.measure;
+    const definingRun = sharesMeasure ? imitated!.run : run;
     // `measureKey` gives the unit and then the description. A time unit is dropped, since the clock implies it.
     const definition = measureKey(definingRun, name).replace(/^(ms|rounds) /, "");
     return `${run.record.scenario.clock.kind} ${definition}`;
@@ -157,6 +160,7 @@ export function isExponential(courses: readonly Course<Measured>[]): boolean {
   return positive.some((value) => most / value > EXPONENTIAL_FACTOR);
 }
 
+// The notes that can accompany a chart.
 export const BANDS =
   "Lines are medians over the trials; bands span the 10th to the 90th percentile.";
 export const ENDS = "Trials end at different times. A trial that has ended keeps its last value.";
