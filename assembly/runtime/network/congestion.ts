@@ -23,7 +23,8 @@ const WINDOW_MAX: f64 = 1073741824.0;
  * @returns the extra round trips before the lost segment leaves, or before the last segment if none is lost
  */
 export function addedRounds(c: u32, connection: u32, size: f64, bytesUntilLoss: f64): f64 {
-  // For the trial's results, record the size of the largest message that was sent under loss.
+  // For the trial's results, record the size of the largest message that was sent under loss. The cap
+  // keeps the size within a u32.
   if (size > toF64(getU32(c, LARGEST_UNDER_LOSS))) setU32(c, LARGEST_UNDER_LOSS, toU32(size < WINDOW_MAX ? size : WINDOW_MAX));
   // The window is stored in the connection's record about losses. It is 0 until the first loss.
   const lossRecord = stallOf(c, connection);
@@ -33,7 +34,8 @@ export function addedRounds(c: u32, connection: u32, size: f64, bytesUntilLoss: 
   // A window grows only while the sender fills it. So before the first loss, it is taken to just exceed the message.
   let window = isShrunk ? toF64(getU32(lossRecord, SHRUNK_WINDOW)) : size + SEGMENT_BYTES;
 
-  // Send full windows until the lost segment, or the end of the message, fits into the next one.
+  // Send full windows until the lost segment, or the end of the message, fits into the next one. Each iteration is
+  // one round trip: a window of bytes leaves, and then the window grows by a segment.
   const lostSegmentEnd: f64 = bytesUntilLoss + SEGMENT_BYTES;
   const bytesToSend: f64 = lostSegmentEnd < size ? lostSegmentEnd : size;
   let rounds: f64 = 0;

@@ -67,6 +67,7 @@ export function partitionOf(
   const direction = reader.choice("direction");
   const span = spanOf(spec, field, surroundings);
   const side = partitionSide(spec, field, surroundings);
+  // With `isOfDatagrams`, the partition blocks only datagrams, and connections keep working.
   return {
     ...span,
     ...side,
@@ -186,7 +187,8 @@ export function outageOf(spec: OutageSpec, field: FieldNamer, surroundings: Surr
   const span = isInstant ? { ...userSpan, until: userSpan.from } : userSpan;
   const every = everyOf(spec, span, field, surroundings);
   const notice = noticeOf(spec, effect, field, surroundings);
-  const nodes = isOfLinks(effect)
+  const actsOnAllLinks = isOfLinks(effect);
+  const nodes = actsOnAllLinks
     ? noNodes(spec, effect, field)
     : affectedNodes(spec, field, surroundings);
   // In a rolling restart, the nodes fail in batches, one batch after the other.
@@ -250,7 +252,7 @@ const STRENGTHS: Readonly<Record<keyof typeof EFFECT_SETTINGS, Strength>> = {
   },
 };
 
-/** Undefined for an effect without a strength. A fault's `numberInOwnUnit` is the name of the setting that holds it. */
+/** Undefined for an effect without a strength. A fault's `amount` names the setting that holds its strength. */
 function strengthOf(effect: Effect): Strength | undefined {
   const { amount: setting } = FAULTS[effect];
   return setting && STRENGTHS[setting];

@@ -62,8 +62,8 @@ export class Calls {
   instances!: Instances;
   readonly #engine: EngineState;
   readonly #parts: Parts;
-  /** The values that the run gives to settings, by name. They override the program's defaults. */
-  readonly #settingValues: ReadonlyMap<string, number>;
+  /** The values that the run gives to settings, by name, in place of the program's defaults. */
+  readonly #overrides: ReadonlyMap<string, number>;
   /** Random words that each node has used. */
   readonly #randomCount: Uint32Array;
   /** For each stream (one direction of a TCP connection), the tick at which its last bytes arrive. */
@@ -78,7 +78,7 @@ export class Calls {
     this.#engine = engine;
     this.skews = new Skews(engine);
     this.#parts = parts;
-    this.#settingValues = values;
+    this.#overrides = values;
     this.held = new HeldBytes(engine, parts.lives);
     const { nodes } = engine.plan;
     this.#randomCount = new Uint32Array(nodes);
@@ -118,7 +118,7 @@ export class Calls {
   };
 
   /**
-   * Makes `node` the running node, to which the host functions apply. Call this before each call into a node.
+   * Opens a call into `node`: makes it the running node, to which the host functions apply. Do this before each call.
    * @param from the sender of the message that the call delivers
    */
   open(node: number, from: number): void {
@@ -191,18 +191,19 @@ export class Calls {
   /** Returns the run's value for a setting, or else the default `otherwise`. Also records that default. */
   setting(name: string, otherwise: number): number {
     const { program } = this.#engine;
-    const discoveredDefaults = program.settings;
     // A TypeScript node's defaults are discovered once, in a small trial before the run, so they must not vary.
+    const discoveredDefaults = program.settings;
+    const defaultsOfThisTrial = this.settings;
     const knownDefault = Object.hasOwn(discoveredDefaults, name)
       ? discoveredDefaults[name]
-      : this.settings[name];
+      : defaultsOfThisTrial[name];
     if (isTypeScriptNode(program) && knownDefault !== undefined && knownDefault !== otherwise) {
       throw new NodeFault(
         `setting "${name}" must have one constant default, got ${knownDefault} and ${otherwise}`,
       );
     }
-    this.settings[name] ??= otherwise;
-    return this.#settingValues.get(name) ?? otherwise;
+    defaultsOfThisTrial[name] ??= otherwise;
+    return this.#overrides.get(name) ?? otherwise;
   }
 
   /**

@@ -1,6 +1,7 @@
 /**
- * Elections of producers. The schedule has `sizes.seats` seats, whose holders take turns to produce blocks. The nodes
- * that may hold a seat are the candidates, numbered from 0. Each election gives the next seat to the next candidate:
+ * Elections of producers. Time is divided into slots of `period` ticks, one for each block. A turn is several slots in
+ * a row with one producer. The schedule has `sizes.seats` seats, whose holders take these turns. The nodes that may
+ * hold a seat are the candidates, numbered from 0. Each election gives the next seat to the next candidate:
  *
  *     elections in effect     0       1       2       3       4
  *     holders of 3 seats      0 1 2   3 1 2   3 4 2   3 4 5   6 4 5

@@ -28,8 +28,9 @@ export function onAppend(voter: Voter, m: Append): void {
     return;
   }
   follow(voter, m.term);
-  // `voter.heard` is the newest round that the voter has received. With gossip, only a newer round shows that the
-  // leader is alive, because old ones may still circulate after its crash.
+
+  // 1. Note that the leader is alive. With gossip, old rounds may still circulate after its crash, so only a round
+  // after `voter.heard`, the newest one received, shows that.
   const isSignOfLife = !settings.relay || m.round > voter.heard;
   if (isSignOfLife) {
     voter.heard = m.round;
@@ -39,19 +40,23 @@ export function onAppend(voter: Voter, m: Append): void {
     voter.leaseEnd = tickAfter(voter, ticksOf(settings.electionTimeoutMin));
     if (!isPolled()) restartTimeout(voter);
   }
-  // `voter.relayed` is the newest round that the voter has forwarded. Without gossip, every message counts as new.
+
+  // 2. Store the entries if the log has the one before them. A round is new if it comes after `voter.relayed`, the
+  // newest one forwarded. Without gossip, every message counts as a new round.
   const isNewRound = !settings.relay || m.round > voter.relayed;
-  // Store the entries if the log has the one before them.
   const matchesLog = m.previous <= voter.last && agreeAt(voter.lastTerm, m.lastTerm, m.previous);
   const hasNewEntries = matchesLog && appendEntries(voter, m);
   const isHeartbeat = m.last == m.previous;
   if (!isHeartbeat && !isNewRound && !hasNewEntries) countRedundant();
-  // Forward a new round, and also an older one whose entries were new. Repairs are not forwarded.
+
+  // 3. Forward a new round, and also an older one whose entries were new. Repairs are not forwarded.
   if (settings.relay && (isNewRound || (hasNewEntries && m.round != REPAIR_ROUND))) {
     if (isNewRound) voter.relayed = m.round;
     passOn(voter, m.lastTerm, m.previous, m.last, m.commit, m.round);
   }
-  // Accept entries that match, and reject the others. A repeated round that changes nothing gets no reply.
+
+  // 4. Reply. If the entries match the log, accept a new round or new entries. If they do not, reject a new round or
+  // a repair. Anything else, such as a repeated round that changes nothing, gets no reply.
   if (matchesLog && (isNewRound || hasNewEntries)) voter.send.appended(leader, { term: voter.term, shared: m.last, isTaken: true });
   if (!matchesLog && (isNewRound || m.round == REPAIR_ROUND)) rejectEntries(voter, m, leader);
 }

@@ -2,7 +2,8 @@
  * Renders a recording as one offline page: the timeline, each node's state at a step (a recorded event), and all
  * messages. The page's script draws the timeline, and fills the empty elements from the embedded recording.
  *
- * The class `live-only` shows an element only with JavaScript, and `scripts-only` shows it only without.
+ * The class `live-only` shows an element only with JavaScript. `scripts-only` marks the substitute for something that
+ * needs scripts, so it shows only without JavaScript.
  * `trace.lines` has one entry per message: its arrow in the timeline, with the recorded message in `seen`.
  */
 import type { Recording } from "../../../records/microscope/record.js";
@@ -40,6 +41,7 @@ export function renderMicroscope(recording: Recording, generatedAt: string): str
   const failureMark = hasFailure
     ? `<span class="broken" aria-hidden="true">${MARKS.wrong}</span> `
     : "";
+  // Without the tiles of key figures, more of the first screen is left for the failure.
   const tiles = isCompact && hasFailure ? "" : factTiles(facts);
   const body = `<header>
 <p class="brand">hearsay <span>microscope · <time datetime="${escape(generatedAt)}">${escape(minuteText(generatedAt))}</time></span></p>
@@ -151,7 +153,8 @@ function stillMarkup(trace: Trace): string {
   // SvgContext wants a canvas to measure text. There is none here, so this stub replaces it.
   const measure = { measureText: () => ({ fontBoundingBoxAscent: 0, fontBoundingBoxDescent: 0 }) };
   const pen = new SvgContext({}, measure as unknown as CanvasRenderingContext2D, "");
-  const scale = (STILL.width - START.wide - END) / (until || 1);
+  const widthWithoutPadding = STILL.width - START.wide - END;
+  const scale = widthWithoutPadding / (until || 1);
   const viewport = { isTall: false, ...STILL, offset: 0, scale };
   new Drawing(pen, shown, viewport, PAGE_COLOURS).draw({ kinds: trace.kinds.map(() => true) });
   const rest =

@@ -1,4 +1,4 @@
-/** Warns about rare outcomes that a few trials can miss: a rumor dying out, or a change in a constant value. */
+/** Warns about rare outcomes that a few trials can miss: a rumor dying out, or a value unlike the one they all had. */
 import { UNANIMOUS_TRIALS_MIN } from "../../../../simulator/metrics/goal-statistics.js";
 import { unseenChance } from "../../../../simulator/metrics/intervals.js";
 import { formatValue } from "../../../format.js";

@@ -11,7 +11,7 @@ function sizeOf({ record: { scenario } }: Run): number | undefined {
   return size === undefined ? undefined : Math.min(Number(size), scenario.nodes);
 }
 
-/** No columns where no run has a committee. */
+/** The three columns, each as a heading and a function for a run's cell. Empty unless a run has a committee. */
 export function committeeCells(runs: readonly Run[]): ColumnDefinition<Run>[] {
   if (runs.every((run) => sizeOf(run) === undefined)) return [];
   const loss = ({ record }: Run): number => Number(record.scenario.network["lossRatio"] ?? 0);
