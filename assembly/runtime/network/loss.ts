@@ -30,13 +30,14 @@ export function isPushLost(c: u32, node: u32, slot: u32): u32 {
   if (isLost == 1) sawPushLost(c, node, slot);
   return isLost;
 }
-/** Like isPushLost, but it does not report the loss. */
+/** Like isPushLost, but it does not report the loss. A "call" is another word for a push. */
 export function isSlotCallLost(c: u32, node: u32, slot: u32): u32 {
   return isSlotLost(c, node, slot, LOSS_OF_PUSH, DRAWN_PUSH_LOSS, getU32(c, SLOTS));
 }
 /** 1 when the reply to the push in `slot` of `node` will be lost. */
 export function isReplyLost(c: u32, node: u32, slot: u32): u32 {
   if (getU32(c, LOSS_BELOW) == 0) return 0;
+  // The blocks for replies start at 2 * SLOTS; isSlotLost shows the layout.
   return isSlotLost(c, node, slot, LOSS_OF_REPLY, DRAWN_REPLY_LOSS, getU32(c, SLOTS) << 1);
 }
 /**
@@ -82,6 +83,7 @@ function isSlotLost(c: u32, node: u32, slot: u32, purpose: u32, cachedCountField
 export function isMessageLost(c: u32, from: u32, to: u32, kind: u32): u32 {
   const lossThreshold = getU32(c, LOSS_BELOW);
   if (lossThreshold == 0) return 0;
+  // Time and kind must share one input of threefry. The factor, 2^32 over the golden ratio, scatters the time's bits.
   const key = mul32(drawTick(c), 0x9e3779b1) ^ (LOSS_OF_MESSAGE | kind);
   const isLost: u32 = threefry(getU32(c, SEED), key, from, to) < lossThreshold ? 1 : 0;
   if (isLost == 1) sawLost(c, from, to, kind & KIND_NUMBER);

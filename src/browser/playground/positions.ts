@@ -20,6 +20,18 @@ const MAP_CENTRE = { x: 0.1, y: 0.09 } as const;
 /** A zone's label is left out unless its cell is larger than this. */
 const LABELLED_CELL_MIN = 110;
 
+// The proportions below affect only the looks. A "step" sets the spacing of the dots.
+/** How much wider than high a ring may be. A ring of up to `fewDots` dots stays rounder. */
+const RING_STRETCH_MAX = { usual: 1.5, ofFewDots: 1.25, fewDots: 12 } as const;
+/** A dot's radius in a grid, in steps. Dots that are less than `denseBelow` pixels apart almost touch. */
+const GRID_RADIUS = { usual: 0.3, dense: 0.45, denseBelow: 4 } as const;
+/** The radius of a zone's disc, and the widest spacing of zones in a row, relative to the side of a zone's cell. */
+const ZONE_PER_CELL = { discRadius: 0.43, spacingMax: 1.2 } as const;
+/** A dot's radius in a zone: in steps, and at most in pixels. */
+const ZONE_RADIUS = { steps: 0.62, max: 12 } as const;
+/** The limits of a dot's radius on the map, in pixels. */
+const MAP_RADIUS = { min: 0.6, max: 6 } as const;
+
 type Point = readonly [x: number, y: number];
 
 /** @param film the recorded trial. `film.ids[dot]` is the node that a dot shows; a large network is only sampled */
@@ -38,7 +50,8 @@ function onRing(dots: number, { width, height }: Size): Positions {
   // A circle of radius `half` gives each dot an arc of 2π × half / dots. A dot's radius is up to about a third of it.
   const dotRadius = Math.min(half / 8, (2.1 * half) / dots);
   const radiusY = height / 2 - dotRadius - MARGIN;
-  const stretchMax = dots > 12 ? 1.5 : 1.25;
+  const stretchMax =
+    dots > RING_STRETCH_MAX.fewDots ? RING_STRETCH_MAX.usual : RING_STRETCH_MAX.ofFewDots;
   const radiusX = Math.min(width / 2 - dotRadius - MARGIN, radiusY * stretchMax);
   for (let dot = 0; dot < dots; dot++) {
     const angle = (2 * Math.PI * dot) / dots;
@@ -70,16 +83,17 @@ function inRows(dots: number, size: Size, fixedColumns?: number): Positions {
     xy[2 * dot] = left + step * ((dot % columns) + oddRowShift * (row % 2));
     xy[2 * dot + 1] = top + step * rowSpacing * row;
   }
-  return { xy, radius: step * (step < 4 ? 0.45 : 0.3), labels: [] };
+  const radiusInSteps = step < GRID_RADIUS.denseBelow ? GRID_RADIUS.dense : GRID_RADIUS.usual;
+  return { xy, radius: step * radiusInSteps, labels: [] };
 }
 
 /** Each zone (data centre) is a disc of dots. A zone holds `nodesPerZone` consecutive node ids. */
 function inZones({ ids, nodes }: Film, nodesPerZone: number, size: Size): Positions {
   const zones = Math.ceil(nodes / nodesPerZone);
   const { cell, centres } = zoneGrid(zones, size);
-  const discRadius = cell * 0.43;
+  const discRadius = cell * ZONE_PER_CELL.discRadius;
   const dotsPerZone = Math.ceil(ids.length / zones);
-  // With this step, the spiral of a zone's dots just fills its disc.
+  // With this step, the spiral of a zone's dots just fills its disc. It starts off centre, at index 0.5.
   const step = discRadius / Math.sqrt(dotsPerZone + 0.5);
   const xy = new Float32Array(2 * ids.length);
   const dotsPlaced = new Uint32Array(zones);
@@ -91,7 +105,8 @@ function inZones({ ids, nodes }: Film, nodesPerZone: number, size: Size): Positi
   const labels = centres.map(([x, y], zone) => {
     return { text: `dc ${zone}`, x: x - discRadius * 0.9, y: y - discRadius * 0.9 };
   });
-  return { xy, radius: Math.min(12, step * 0.62), labels: cell > LABELLED_CELL_MIN ? labels : [] };
+  const radius = Math.min(ZONE_RADIUS.max, step * ZONE_RADIUS.steps);
+  return { xy, radius, labels: cell > LABELLED_CELL_MIN ? labels : [] };
 }
 
 /** Gives each zone a square cell, in as many centred rows as make the cells largest. `cell` is the side length. */
@@ -104,7 +119,7 @@ function zoneGrid(zones: number, { width, height }: Size): { cell: number; centr
   }
   const cell = cellSizeFor(rows);
   const columns = Math.ceil(zones / rows);
-  const columnSpacing = Math.min(width / columns, cell * 1.2);
+  const columnSpacing = Math.min(width / columns, cell * ZONE_PER_CELL.spacingMax);
   const centres = Array.from({ length: zones }, (_, zone) => {
     const row = Math.floor(zone / columns);
     const zonesInRow = Math.min(columns, zones - row * columns);
@@ -124,8 +139,9 @@ function zoneGrid(zones: number, { width, height }: Size): { cell: number; centr
  */
 function onMap({ ids, states }: Film, places: Float32Array, size: Size): Positions {
   // Sizes scale with the spacing that the dots would have if spread evenly over a square as wide as the map.
+  // They are about a tenth of it, because the dots crowd into a few cities.
   const evenSpacing = mapWidth(size) / Math.sqrt(ids.length);
-  const radius = Math.min(6, Math.max(0.6, evenSpacing / 11));
+  const radius = Math.min(MAP_RADIUS.max, Math.max(MAP_RADIUS.min, evenSpacing / 11));
   const step = Math.min(radius * 1.2, evenSpacing / 8);
   const finalStates = states.at(-1)!;
   const xy = new Float32Array(2 * ids.length);

@@ -15,10 +15,15 @@ export const SERVICES = ["github", "gitlab"] as const;
 export type Service = (typeof SERVICES)[number];
 
 export interface CiFlags {
+  /** The GitHub action that measures, as OWNER/REPO@REF. */
   readonly action?: string;
+  /** Benchmark files or globs. */
   readonly suite?: readonly string[];
+  /** Also comment on pull requests from forks. */
   readonly forks?: true;
+  /** Also keep a history of the default branch. */
   readonly history?: true;
+  /** Decide by work counts instead of timings. */
   readonly count?: true;
   /** The nodes, programs or protocols to test. */
   readonly hunt?: readonly string[];
@@ -41,19 +46,22 @@ export function writeCi(service: Service, flags: CiFlags, cwd = process.cwd()): 
     throw new InputError(`--action must be OWNER/REPO@REF, got ${shown(flags.action)}`);
   }
   const project = readProject(cwd, flags.suite ?? [], flags.count, flags.hunt);
+  const repositoryRoot = project.top;
+  const packageFolder = join(repositoryRoot, project.folder);
   const files = filesOf(service, project, flags).map((file) => {
-    const path = join(project.top, file.path);
+    const path = join(repositoryRoot, file.path);
     const exists = lstatSync(path, { throwIfNoEntry: false }) !== undefined;
-    return { ...file, path, exists, label: relative(join(project.top, project.folder), path) };
+    return { ...file, path, exists, label: relative(packageFolder, path) };
   });
   const unchangedNote = ({ label }: { label: string }): string =>
     `${label} already exists and was not changed`;
   if (files.every(({ exists }) => exists)) throw new InputError(unchangedNote(files.at(-1)!));
   for (const { path, text, exists } of files) if (!exists) replaceWhole(path, text);
-  const parts = files.map((file) =>
-    file.exists ? unchangedNote(file) : `wrote ${file.label}\n${file.next}`,
+  const fileNotes = files.map(({ exists, label, next: nextSteps }) =>
+    exists ? unchangedNote({ label }) : `wrote ${label}\n${nextSteps}`,
   );
-  return `${[...parts, ...project.warnings.map((line) => `warning: ${line}`)].join("\n\n")}\n`;
+  const warnings = project.warnings.map((line) => `warning: ${line}`);
+  return `${[...fileNotes, ...warnings].join("\n\n")}\n`;
 }
 
 /**

@@ -1,6 +1,7 @@
 /**
  * Counts the work of benchmarks inside a child process, which handles all those of one file in turn. Work is counted in
- * steps: executed JavaScript tokens and WebAssembly instructions. A variant is one side's version of a benchmark.
+ * steps: executed JavaScript tokens and WebAssembly instructions. The process counts one "side" of a comparison, base
+ * or head. A variant is that side's version of a benchmark.
  *
  * Five phases are counted separately. For a benchmark that is called 16 times:
  *
@@ -144,6 +145,7 @@ async function countCalls(call: () => unknown): Promise<CallCounts> {
   }
   // Take the counts before any `await`, because that lets the promises run that the calls left pending.
   const synchronous = thread.take();
+  // `returned` is no promise here. Awaiting it only gives those promises a turn.
   await returned;
   const workerCounts = await workers.take();
   const leftPending = thread.take();
@@ -194,6 +196,7 @@ function callsFor(steps: number, stepsOfCall: number): number {
 /**
  * Makes the calls after the first, in batches of 1, 2, 4 and so on, so each batch doubles the total. The final batch
  * is thus half of all calls, and is counted separately as `last`. The batches before it are `middle`.
+ * @param extent the goal, as a number of `calls` or of `steps`, and optionally a limit on the CPU time in `ms`
  * @returns the total number of calls, and the step counts of all but the first
  */
 async function countFurtherCalls(

@@ -30,9 +30,10 @@ interface Family extends Pick<Protocol, "kinds" | "timers" | "model"> {
   readonly cells?: readonly { readonly name: string }[];
 }
 
+/** `arrivalMeasures` adds the family's cells to a model's own. Given these, it returns the family's cells alone. */
 const NO_OWN_MEASURES = { cells: [], derive: () => ({}), summary: () => ({}) };
 
-/** The families, in the form in which the compiler of steps reads declarations. */
+/** The table `families` below, in the form in which the compiler of steps reads declarations. */
 export function familyDeclarations() {
   return Object.entries(families).map(([id, family]) => {
     const { cells = [], fields: listedFields = () => [], ...declared } = family;
@@ -48,6 +49,7 @@ export function familyDeclarations() {
 }
 
 const families: Readonly<Record<string, Family>> = {
+  // For shared steps that need no declarations, only the step types that every model has.
   Plain: { model: {} },
   Rumor: { fields: rumorFields },
   Detector: {

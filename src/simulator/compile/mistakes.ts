@@ -35,8 +35,9 @@ const EMPTY = Symbol("empty");
  * @param first the error of the whole declaration
  */
 export function allErrors(first: Error, declared: unknown, check: Check, folder: string): Error {
-  if (!isMapping(declared) || errorOf(check, minimalDeclaration(declared)) !== undefined)
-    return first;
+  if (!isMapping(declared)) return first;
+  const hasValidStart = errorOf(check, minimalDeclaration(declared)) === undefined;
+  if (!hasValidStart) return first;
   const { valid, refused } = largestValidDeclaration(declared, check);
   const declarationErrors = refused.flatMap((part) => {
     const others = refused.filter((other) => other !== part);
@@ -98,29 +99,38 @@ function largestValidDeclaration(
   // A missing summary is tried as "", which is an error. Otherwise the placeholder in `valid` would hide its absence.
   let refused = partsOf({ path: [], value: { summary: "", ...declared } });
   for (;;) {
-    // A part may depend on a later one, so each pass retries all refused parts.
-    const stillRefused: Part[] = [];
-    for (const part of refused) {
-      if (!tryAdd(part)) stillRefused.push(part);
-    }
-    if (stillRefused.length < refused.length) {
-      refused = stillRefused;
-      continue;
-    }
-    // No whole part can be added. To split a part, add an empty mapping in its place, for its entries to go into.
-    const smallerParts: Part[] = [];
-    let hasSplit = false;
-    for (const part of refused) {
-      if (canSplit(part) && tryAdd({ ...part, value: EMPTY })) {
-        smallerParts.push(...partsOf(part));
-        hasSplit = true;
-      } else {
-        smallerParts.push(part);
-      }
-    }
-    if (!hasSplit) return { valid, refused };
+    refused = addWholeParts(refused, tryAdd);
+    const smallerParts = splitParts(refused, tryAdd);
+    if (smallerParts === undefined) return { valid, refused };
     refused = smallerParts;
   }
+}
+
+/** Adds a part to the growing declaration if that stays valid. Returns whether it did. */
+type TryAdd = (part: Part) => boolean;
+
+/** Adds all parts that can be added, and returns the others. A part may depend on a later one, so they are retried. */
+function addWholeParts(parts: readonly Part[], tryAdd: TryAdd): Part[] {
+  const refused = parts.filter((part) => !tryAdd(part));
+  return refused.length < parts.length ? addWholeParts(refused, tryAdd) : refused;
+}
+
+/**
+ * Replaces each part that can be split by its entries, and adds an empty mapping for these entries to go into.
+ * @returns undefined if no part can be split
+ */
+function splitParts(parts: readonly Part[], tryAdd: TryAdd): Part[] | undefined {
+  const smallerParts: Part[] = [];
+  let hasSplit = false;
+  for (const part of parts) {
+    if (canSplit(part) && tryAdd({ ...part, value: EMPTY })) {
+      smallerParts.push(...partsOf(part));
+      hasSplit = true;
+    } else {
+      smallerParts.push(part);
+    }
+  }
+  return hasSplit ? smallerParts : undefined;
 }
 
 /**
@@ -177,9 +187,11 @@ function stepErrors(
     return [];
   } catch (error) {
     return errorsIn(error)
-      .filter(
-        ({ path, line }) => !mentions(readTextFile(path).split("\n")[line - 1] ?? "", refused),
-      )
+      .filter(({ path, line }) => !mentions(sourceLine(path, line), refused))
       .map(({ message }) => message);
   }
+}
+
+function sourceLine(path: string, line: number): string {
+  return readTextFile(path).split("\n")[line - 1] ?? "";
 }

@@ -29,10 +29,11 @@ export function propose(acceptor: Acceptor): void {
   for (let entry = first; entry < requestCount && isUnderWay(acceptor, entry); entry++) {
     const slot = slotOf(acceptor, entry);
     if (slot.proposal >= ballot) continue;
-    // If phase 1 has found a value that was accepted in an earlier ballot, the leader must propose that one again.
+    // `carried` has the values that phase 1 found accepted in earlier ballots. The leader must propose those again.
     const earlierValue = contentCarried(acceptor.carried, ballot, entry);
     const value = earlierValue == NO_VALUE ? ballot : earlierValue;
     slot.proposal = ballot;
+    // A flood goes to all neighbours but the message's source. Here the leader is both the sender and the source.
     floodProposal(acceptor, acceptor, value, ballot, entry);
     accept(acceptor, entry, ballot, value);
   }
@@ -84,7 +85,8 @@ export function onVote(node: Node, m: Vote): void {
   if (!isRemembered(node, m.entry)) return;
   const slot = slotOf(node, m.entry);
   if (!prepareSlot(slot, m.ballot, m.value)) return;
-  // With `mergeWait`, a message has a set of voters, `merged`, laid out like `Votes`. Otherwise it has one `voter`.
+  // With `mergeWait`, a message has a set of voters, `merged`. Otherwise it has one `voter`. The set has its own type
+  // but the layout of `Votes`, so it is cast by way of its address.
   const isMerged = settings.mergeWait > 0;
   const merged = m.merged as u32 as Votes;
   const isDuplicate = isMerged ? slot.votes.countCommon(merged) == merged.count() : slot.votes.has(m.voter);

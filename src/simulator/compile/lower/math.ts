@@ -4,6 +4,9 @@
  * An integer has `code` for its 32-bit value and, if it may overflow, `exact` for JavaScript's value as an f64. In a
  * file with `wraps` set, integers wrap at 2^32 and need no `exact`. `acts` says whether a value has side effects.
  *
+ * `floatOf` gives the code for a value as an f64, and `bitsOf` the code for its low 32 bits. A `Range` is the
+ * [least, most] that a value can be, and `ANY` has no bounds.
+ *
  * Generated code calls `$name` from assembly/internal.ts, and `name$` from NUMBER_FUNCTIONS in whole.ts.
  */
 import { meantName } from "../../../shared/check.js";
@@ -57,13 +60,15 @@ function rounding(name: "floor" | "ceil" | "round" | "trunc"): Rule {
     // If the argument is `a / b`, then `quotient` is [a, b].
     const { quotient } = value;
     const roundsDown = name === "floor" || name === "trunc";
+    // Rounding down a quotient of unsigned integers is an integer division.
     if (roundsDown && quotient?.every(isUnsigned)) {
       const { code, max } = integerDivision(frame, call, ...quotient);
       return whole(frame, { code, type: "u32", exact, range: [0, max], acts });
     }
-    // `$floor_f64` rounds down to a u32.
+    // A file that wraps needs no `exact`, so `$floor_f64` can round straight down to a u32.
     if (frame.file.wraps && name !== "ceil")
       return { code: `$floor_f64(${x}${name === "round" ? " + 0.5" : ""})`, type: "u32", acts };
+    // The general case rounds as an f64.
     const operands = quotient ?? [value];
     const isNonNegative = operands.map(rangeOf).every(([min]) => min >= 0);
     const range: Range = isNonNegative ? [0, Infinity] : ANY;
@@ -86,6 +91,7 @@ function integerDivision(
     const checkedDivisor = withWarning(frame, call, "divisor", divisor.code);
     return { code: `quotient$(${dividend.code}, ${checkedDivisor})`, max: Infinity };
   }
+  // A top-level constant is faster if its initialiser has no function call.
   const code = isAtTopLevel(frame)
     ? `((${dividend.code} / ${divisor.code}) >>> 0)`
     : `$div32(${dividend.code}, ${divisor.code})`;
@@ -110,14 +116,15 @@ function minOrMax(name: "min" | "max"): Rule {
     const fitsType =
       type !== "f64" &&
       values.every((each, i) => each.exact === undefined && isWithin(ranges[i]!, limitsOf(type)));
-    // Compare in the result type if that loses nothing. Otherwise compare the exact values as f64.
-    if (fitsType || frame.file.wraps) {
+    const canCompareInType = fitsType || frame.file.wraps;
+    if (canCompareInType) {
       const codes = values.map((each) =>
         type === "f64" ? floatOf(frame, each) : bitsOf(each, type),
       );
       const code = codes.reduce((a, b) => `$${name}_${type}(${a}, ${b})`);
       return { code, type, acts, ...(fitsType && { range }) };
     }
+    // A value may not fit the result type, so compare the exact values as f64.
     const exact = values
       .map((each) => floatOf(frame, each))
       .reduce((a, b) => `Math.${name}(${a}, ${b})`);
@@ -150,9 +157,9 @@ const absolute: Rule = (frame, values) => {
 const predicate =
   (template: string): Rule =>
   (frame, [value], node) => {
-    const before: string[] = [];
-    const x = floatOf(frame, hold(frame, node, value!, before));
-    return after(before, { code: template.replaceAll("%1", () => x), type: "bool" });
+    const assignments: string[] = [];
+    const x = floatOf(frame, hold(frame, node, value!, assignments));
+    return after(assignments, { code: template.replaceAll("%1", () => x), type: "bool" });
   };
 
 /** The argument count of a function that takes one or more arguments. */
@@ -243,7 +250,8 @@ const CONSTANTS: Readonly<Record<string, number>> = {
  */
 export function math(frame: Frame, node: Ast, name: string, call: Ast | undefined): Value {
   const { file } = frame;
-  if (call === undefined && Object.hasOwn(CONSTANTS, name)) return literal(CONSTANTS[name]!, true);
+  if (call === undefined && Object.hasOwn(CONSTANTS, name))
+    return literal(CONSTANTS[name]!, /* isFloat */ true);
   if (name === "Math.random")
     file.fail(
       node,
