@@ -186,6 +186,7 @@ export function figureCount(names: readonly FigureName[]): number {
 /**
  * Splits a row's name into the benchmark's id and the figure that its metric belongs to. For example,
  * "random/raw-words/ts cpu" gives `{ id: "random/raw-words/ts", also: "usage" }`. Null for a plain timing.
+ * The field `also` is named after the flag that requests a figure, as in `--also usage`.
  */
 export function figureOfRow(
   name: string,
@@ -211,8 +212,9 @@ export function figureRows(
   return names.flatMap((name) =>
     FIGURES[name].metrics.map(({ metric, unit, floor: floorMin }) => {
       const floor = floorOf(metric, floorMin ?? timingRow.verdict.floor);
-      const unjudged = { ...timingRow, metric, unit, verdict: { ...timingRow.verdict, floor } };
-      return { ...unjudged, verdict: plainVerdict(unjudged) };
+      const row = { ...timingRow, metric, unit, verdict: { ...timingRow.verdict, floor } };
+      // `plainVerdict` is the verdict of a row that has no timed rounds to be judged by.
+      return { ...row, verdict: plainVerdict(row) };
     }),
   );
 }

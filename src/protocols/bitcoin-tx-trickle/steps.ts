@@ -48,7 +48,8 @@ export function start(): void {
   startTransactions();
 }
 export function beforeMessages(): void {
-  // Frees the slots that this tick's new transactions reuse. Each link has 1 set to clear them from: `known`.
+  // Clears the slots that this tick's new transactions reuse, in all nodes and links. The 1 is the number of item sets
+  // to clear in each link: only `known`, the ids that its peer knows.
   retireItems(c, 1);
 }
 export function onMessage(node: Node, m: Message): void {

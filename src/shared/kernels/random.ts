@@ -1,6 +1,7 @@
 /**
  * Counter-based random numbers. Threefry hashes (seed, purpose, tick, node) into single values, and seeds four
  * interleaved xoshiro128++ lanes for bulk output. A "purpose" is an id that keeps different uses independent.
+ * A node may choose several peers in a tick. The "slot" says which of them is being chosen, counting from 0.
  *
  * A random 32-bit word becomes an integer below `bound` by Lemire's method (2019). The high word of the 64-bit product
  * `word * bound` is the result. A low word below rejectBelow(bound) would bias it, so that sample is drawn again.
@@ -19,7 +20,7 @@ export const BLOCK_WORDS = 1024;
  *     salt (see redraw)    attempt of drawBelow   slot
  */
 const REDRAW = 0x20000000;
-/** Purpose of the random blocks for peers. The low byte holds the "slot": which of a node's peers is being chosen. */
+/** Purpose of the random blocks for peers. The low byte holds the slot. */
 const PEER = 0x10000000;
 /**
  * A margin for the rounding error of multiplying two words as doubles, which is at most 2^10. The error can only carry
@@ -273,9 +274,10 @@ function makeDistinct(
 /** Whether any node's peer duplicates an earlier slot. A cheap pre-check: duplicates are rare in large networks. */
 function hasRepeats(start: number, slot: number): boolean {
   const words = u32;
-  for (let apart = slot * BLOCK_WORDS; apart > 0; apart -= BLOCK_WORDS) {
+  // A node's peer in an earlier slot lies a whole number of blocks before `cell`.
+  for (let distance = slot * BLOCK_WORDS; distance > 0; distance -= BLOCK_WORDS) {
     for (let cell = start; cell < start + BLOCK_WORDS; cell++) {
-      if (words[cell] === words[cell - apart]) return true;
+      if (words[cell] === words[cell - distance]) return true;
     }
   }
   return false;

@@ -57,18 +57,21 @@ export function hasFaults(run: MeasuredRun): boolean {
 }
 
 /**
- * The protocol's conditions. `measure` is the name under which the time until it first holds is reported. That is the
- * condition's own `name`. A condition that also reports this time under an alias has a second entry for the alias.
+ * The protocol's conditions, found by the measures that report when one first holds. Such a `measure` is called like
+ * its condition (`name`). A condition that also reports this time under an alias has a second entry for the alias.
  */
 function conditionsOf({ measures }: Pick<Protocol, "measures">) {
-  return Object.entries(measures?.named ?? {}).flatMap(([name, { condition }]) =>
-    condition?.part === "first" ? { measure: name, ...condition } : [],
-  );
+  return Object.entries(measures?.named ?? {}).flatMap(([measure, { condition }]) => {
+    const reportsFirstTime = condition?.part === "first";
+    if (!reportsFirstTime) return [];
+    const { name, meaning } = condition;
+    return { measure, name, meaning, isAlias: measure !== name };
+  });
 }
 
 /** The texts of the per-fault measures, such as doneAfterFault1 and doneAfterFault2, in a run with several faults. */
 export function faultTexts(run: MeasuredRun): Record<string, MeasureText> {
-  const conditions = conditionsOf(run.protocol).filter(({ measure, name }) => measure === name);
+  const conditions = conditionsOf(run.protocol).filter(({ isAlias }) => !isAlias);
   const spans = conditions.length === 0 ? [] : spansOf(run);
   if (spans.length < 2 || spans.length > NUMBERED_MAX) return {};
   const texts: Record<string, MeasureText> = {};
@@ -150,21 +153,32 @@ interface Course {
 /** The recovery time of each fault. For a fault that repeats, it is the longest among its occurrences. */
 function recoveries(run: MeasuredRun, time: readonly number[], holds: readonly number[]) {
   const course = { clockKind: run.clock.kind, time, holds, heldSinceStep: heldSince(holds) };
-  const trialEnd = time.at(-1)!;
-  const faults = spansOf(run).map((span) => occurrencesOf(span, run, time));
-  const starts = faults.flat().flatMap(({ start, nextStart }) => [start, nextStart]);
+  const occurrencesByFault = spansOf(run).map((span) => occurrencesOf(span, run, time));
+  const starts = occurrencesByFault.flat().flatMap(({ start, nextStart }) => [start, nextStart]);
   starts.sort((a, b) => a - b);
-  return faults.map((occurrences) => {
-    const times: (number | null)[] = [];
-    for (const [index, { end }] of occurrences.entries()) {
-      const nextFaultStart = starts[countBefore(starts, (start) => start <= end)] ?? Infinity;
-      const recovery = recoveryTime(course, end, nextFaultStart);
-      // The last repetition is left out if the trial ended before the condition recovered from it.
-      const isCutShort = recovery === null && index > 0 && nextFaultStart > trialEnd;
-      if (!isCutShort) times.push(recovery);
-    }
-    return longest(times);
-  });
+  return occurrencesByFault.map((occurrences) => longestRecovery(course, occurrences, starts));
+}
+
+/**
+ * The longest recovery time among the occurrences of one fault.
+ * @param starts the times at which any fault begins, in ascending order
+ */
+function longestRecovery(
+  course: Course,
+  occurrences: readonly Occurrence[],
+  starts: readonly number[],
+): number | null {
+  const trialEnd = course.time.at(-1)!;
+  const times: (number | null)[] = [];
+  for (const [index, { end }] of occurrences.entries()) {
+    const startedCount = countBefore(starts, (start) => start <= end);
+    const nextFaultStart = starts[startedCount] ?? Infinity;
+    const recovery = recoveryTime(course, end, nextFaultStart);
+    // The last repetition is left out if the trial ended before the condition recovered from it.
+    const isCutShort = recovery === null && index > 0 && nextFaultStart > trialEnd;
+    if (!isCutShort) times.push(recovery);
+  }
+  return longest(times);
 }
 
 /** The first occurrence of a fault, and all repetitions that end within the trial. */
@@ -198,11 +212,10 @@ function occurrencesOf(
  */
 function recoveryTime(course: Course, faultEnd: number, nextFaultStart: number): number | null {
   const { time, holds, heldSinceStep } = course;
-  const lastStepBeforeNextFault = Math.max(
-    firstStepAfter(course, faultEnd),
-    firstStepAfter(course, nextFaultStart) - 1,
-  );
-  const heldStep = holds.indexOf(1, lastStepBeforeNextFault);
+  const firstStepAfterFault = firstStepAfter(course, faultEnd);
+  const lastStepBeforeNextFault = firstStepAfter(course, nextFaultStart) - 1;
+  // There may be no step between the two faults. The search must still begin after the end of the first.
+  const heldStep = holds.indexOf(1, Math.max(firstStepAfterFault, lastStepBeforeNextFault));
   if (heldStep < 0) return null;
   const recoveredAt = time[heldSinceStep[heldStep]!]!;
   // Rounding to 12 digits removes floating-point noise.

@@ -1,6 +1,7 @@
 /**
  * Prepares run records for a report, giving each a unique label and selecting its trials. Also has the helpers that
- * read a run's settings and tell what kind of model it ran. A record's `arms` are its variants, one per backend.
+ * read a run's settings and speed-up, tell what kind of model it ran, select the runs whose costs can be ranked, and
+ * put labels and networks into words. A record's `arms` are its variants, one per backend.
  */
 import type {
   RunVariant,
@@ -111,9 +112,7 @@ export function comparableCosts<T extends { readonly run: Run }>(
     : { ranked: fullyCovered, lead: "Of the runs that informed 99 % of the nodes: " };
 }
 
-// Each of the next three tests recognises a kind of model by a measure that is typical of it.
-
-/** Whether the model is a failure detector. */
+/** Whether the model is a failure detector. Only these count false alarms. */
 export function isFailureDetectorRun(run: Run): boolean {
   return valueOf(run, "falseAlarms") !== undefined;
 }
@@ -235,11 +234,10 @@ export function quoted(label: string): string {
 }
 
 /**
- * Whether the run spreads a stream of many items, such as transactions. `deliveredMsTo99` counts from the creation of
- * each item, whereas `latencyMsTo99` normally counts from that of the first. A run with many items reports the former
- * under both names (protocols/shared/items.ts), so equal values identify it.
+ * Whether the run spreads a stream of many items, such as transactions. Such a run times each item from its own
+ * creation, and also reports that time as its latency. In other runs, latency counts from the first item's creation.
  */
 export function hasStream(run: Run): boolean {
-  const delivered = meanOf(run, "deliveredMsTo99");
-  return delivered !== null && delivered === meanOf(run, "latencyMsTo99");
+  const timeFromOwnCreation = meanOf(run, "deliveredMsTo99");
+  return timeFromOwnCreation !== null && timeFromOwnCreation === meanOf(run, "latencyMsTo99");
 }

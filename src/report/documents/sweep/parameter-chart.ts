@@ -44,12 +44,12 @@ export function parameterCharts(
   const withMeasure = all.filter((each) => valueOf(each, name) !== undefined);
   const groups = [...Map.groupBy(withMeasure, (each) => measureKey(each, name)).values()];
   const units = groups.map(([first]) => definitionOf(first!.record, name).unit);
-  return groups.flatMap((group, at) => {
+  // An ID contains the unit, so only a later group with the same unit needs a suffix to be unique.
+  const idSuffixes = units.map((unit, index) => (units.indexOf(unit) === index ? "" : `-${index}`));
+  return groups.flatMap((group, index) => {
     const chart = parameterChart(ranged, xSetting, group, name);
     if (chart === undefined) return [];
-    // An ID contains the unit, so only a later group with the same unit needs a suffix to be unique.
-    const isFirstOfUnit = units.indexOf(units[at]!) === at;
-    const id = isFirstOfUnit ? chart.model.id : `${chart.model.id}-${at}`;
+    const id = chart.model.id + idSuffixes[index]!;
     const model = withGoals({ ...chart.model, id }, goalLines(group[0]!, name));
     const chosenInGroup = group.filter(({ run }) => chosen.some((each) => each.run === run));
     const chosenLines = linesOf(ranged, chosenInGroup, xSetting, plottedNameOf(name));

@@ -52,13 +52,9 @@ interface Check {
 }
 
 /** Lowers a call such as `sender.send.kind(to, { members }, { options })`. */
-export function send(
-  frame: Frame,
-  call: Ast,
-  { type, takes: positionalParameters = [], sends }: Member,
-  sender: Value,
-): Value {
-  const sending = sends!;
+export function send(frame: Frame, call: Ast, method: Member, sender: Value): Value {
+  const { type, takes: positionalParameters = [] } = method;
+  const sending = method.sends!;
   const positionalCodes = positionalArguments(frame, call, positionalParameters);
   const objects = objectArguments(frame, call, sending, positionalParameters.length);
   const check = checkOf(frame, call, sending);
@@ -116,7 +112,8 @@ function entriesOf(frame: Frame, call: Ast, node: Ast | undefined, known: readon
   const list = known.map((key) => (isRequired(key) ? key.name : `${key.name}?`));
   const failUsage = (): never =>
     file.fail(node ?? call, `${file.source(call.expression)} takes { ${list.join(", ")} }`);
-  // An object with a spread, or a computed or quoted key, has the kind "ObjectExpression".
+  // Only an object with plain keys is an "ObjectLiteral". One with a spread, or a computed or quoted key, is an
+  // "ObjectExpression", for which `refuse` has specific advice.
   if (node !== undefined && node.kind === "ObjectExpression") file.refuse(node);
   if (node !== undefined && node.kind !== "ObjectLiteral") failUsage();
   const names = node?.names.map(({ text }) => text) ?? [];
@@ -154,10 +151,9 @@ function addFunction(
   const optionNames = options.map((each) => each.name);
   const post = postCode(sending, payload, optionNames);
   const stamp = startStamp(frame, sending);
-  frame.functions.set(
-    name,
-    `${head} { ${check?.code ?? ""}${stamp}const m = ${post}; ${writeOtherMembers} return m; }`,
-  );
+  const beforePosting = `${check?.code ?? ""}${stamp}`;
+  const body = `${beforePosting}const m = ${post}; ${writeOtherMembers} return m;`;
+  frame.functions.set(name, `${head} { ${body} }`);
   return name;
 }
 

@@ -7,7 +7,7 @@ export interface ReachWords {
   /** The labels of the two shares: "share of nodes informed". */
   readonly covered: string;
   readonly uncovered: string;
-  /** The titles of their charts. */
+  /** The chart titles for `covered` and `uncovered`: "Nodes informed", "Nodes still to inform". */
   readonly reached: string;
   readonly left: string;
   /** The title of the section. */
@@ -16,9 +16,9 @@ export interface ReachWords {
   readonly otherTimes: string;
   readonly until: string;
   readonly atEnd: string;
-  /** The chart summary if no run reached this share of its nodes. */
+  /** The chart summary if no run reached this share: "No run informed 99 % of its nodes." */
   readonly noneHas: (share: string) => string;
-  /** Completes the sentence "On average, … between round 9 and round 12". */
+  /** The words before "between", such as "99 % know" in "On average, 99 % know between round 9 and round 12". */
   readonly between: string;
 }
 
