@@ -96,6 +96,14 @@ export function lineLabels(
 /** The box of an empty label. It is far off the canvas, so it overlaps nothing. */
 const NOWHERE: Box = { left: -1e6, top: -1e6, right: -1e6, bottom: -1e6 };
 
+// A label takes the position with the lowest cost. These are the parts of that cost.
+/** For each sample of a line that the label covers. */
+const COVERED_POINT_COST = 10;
+/** For touching another line. It falls with the distance from that line. */
+const OTHER_LINE_COST = 40;
+/** For a position at the start of the label's own line. It falls towards the end, where a reader looks for a name. */
+const LINE_START_COST = 2;
+
 /** Returns one label box per line, or undefined if the labels cannot be placed without overlap. */
 function placeLabels(
   chart: Chart,
@@ -116,9 +124,8 @@ function placeLabels(
     let best: Box | undefined;
     let bestCost = Infinity;
     const pixels = pixelsByLine[index]!;
-    for (const [at, point] of pixels.entries()) {
-      // Prefer the end of the line, where a reader looks for its name.
-      const earlinessCost = 2 * (1 - at / pixels.length);
+    for (const [pointIndex, point] of pixels.entries()) {
+      const earlinessCost = LINE_START_COST * (1 - pointIndex / pixels.length);
       for (const box of boxesBeside(point, width)) {
         if (!isInside(box, chartArea)) continue;
         if ([...placed, ...taken].some((other) => overlaps(box, other))) continue;
@@ -191,10 +198,11 @@ function costOf(box: Box, ownLineIndex: number, lines: readonly (readonly Point[
     let nearest = Infinity;
     for (const point of line) {
       const away = distance(box, point);
-      if (away < 2) cost += 10;
+      const isCovered = away < 2;
+      if (isCovered) cost += COVERED_POINT_COST;
       nearest = Math.min(nearest, away);
     }
-    if (index !== ownLineIndex) cost += 40 / (1 + nearest);
+    if (index !== ownLineIndex) cost += OTHER_LINE_COST / (1 + nearest);
   });
   return cost;
 }

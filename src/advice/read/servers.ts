@@ -1,5 +1,6 @@
 /**
- * Identifies the servers that a configuration starts, and which entries apply to each.
+ * Identifies the servers that a configuration starts, and which entries apply to each. "The system" is the product that
+ * is being configured (its `Family`): Consul, Redis, etcd or Cassandra.
  *
  * An entry is one parsed name and value: a key in a file, a flag, a variable, or the name of a program or image. Its
  * `member` is the id of its container, and its `unit` is the id of its command, or of its file with any includes.
@@ -10,12 +11,14 @@ import { NO_CONTAINER, type Branch, type Entry, type Scope, type SourceFile } fr
 
 /** The result of `Servers.#hostOf` for an entry that is neither in a container nor in a server's command. */
 const NO_HOST = 0;
+/** The `document` of an entry that is neither in a YAML document nor in a Nomad task group. */
+const NO_DOCUMENT = 0;
 
 /** Keys of etcd that many other programs have too. */
-const GENERIC = /(?<!etcd.)(?:heartbeat.interval|election.timeout)$/i;
+const GENERIC_ETCD_KEY = /(?<!etcd.)(?:heartbeat.interval|election.timeout)$/i;
 /** If the first argument looks like this, the official images prepend their server's command. */
 const IMAGE_ARGUMENT = /^(?:-|agent\b|\S+\.conf\b)/;
-const CLIENT = /^(?:(?:redis|valkey)-(?:cli|trib.rb|sentinel)|etcd[cu]tl)$/;
+const CLIENT_PROGRAM = /^(?:(?:redis|valkey)-(?:cli|trib.rb|sentinel)|etcd[cu]tl)$/;
 
 /** Whether the entry makes a Consul agent a server. bootstrap_expect does, because Consul refuses it on a client. */
 function makesConsulServer({ name, value, holds, origin }: Entry): boolean {
@@ -43,14 +46,14 @@ export interface Server {
 /** The servers in the input. A server is a process of the system, and a node is a server that is in the cluster. */
 export class Servers {
   all: Server[] = [];
-  /** The entries whose keys are unique to this system. For Redis, these are the cluster keys. */
+  /** The entries whose keys mark a configuration as this system's. For Redis, these are the cluster keys. */
   readonly marks: readonly Entry[];
   /** Whether the input shows which servers are cluster nodes. If so, `all` lists only the cluster nodes. */
   knowsRoles = false;
   readonly #family: Family;
 
   /** By unit, the program entry of each command that starts a server. For a node's own file, a key stands in. */
-  readonly #commands = new Map<number, Entry>();
+  readonly #serverCommands = new Map<number, Entry>();
   /** By unit, the program entry of each command that runs a client, such as redis-cli. */
   readonly #clientCommands: ReadonlyMap<number, Entry>;
   /** Units that have a program or a key of the system. */
@@ -61,15 +64,15 @@ export class Servers {
   /** Containers that have a program or a key of the system. May include `NO_CONTAINER`. */
   readonly #systemContainers = new Set<number>();
   /** Containers in which a server runs, started by a command or by the image. */
-  readonly #running = new Set<number>();
-  /** Those of `#running` whose server is started by the image. */
+  readonly #containersWithServer = new Set<number>();
+  /** Containers whose server is started by the image. */
   readonly #startedByImage = new Set<number>();
   /** Containers that are taken to be nodes because they have the system's image, even without any of its keys. */
   readonly #nodesByImage = new Set<number>();
   /** Containers whose custom command, such as a script, hides whether they start a server. */
-  readonly #hidden = new Set<number>();
+  readonly #hiddenContainers = new Set<number>();
   /** Containers and commands that run the program but are not cluster nodes. */
-  readonly #outside = new Set<number>();
+  readonly #excludedHosts = new Set<number>();
 
   /** For each file, the number of entries that belong to the system, and the offsets of the first and last. */
   readonly #spans = new Map<SourceFile, { first: number; last: number; count: number }>();
@@ -85,9 +88,12 @@ export class Servers {
     );
     this.marks = entries.filter((entry) => isMark(family, entry));
     const programs = entries.filter((entry) => isProgram(family, entry));
-    const systemEntries = [...programs, ...this.marks.filter(({ name }) => !GENERIC.test(name))];
+    const systemEntries = [
+      ...programs,
+      ...this.marks.filter(({ name }) => !GENERIC_ETCD_KEY.test(name)),
+    ];
     const clientPrograms = entries.filter(
-      ({ origin, name }) => origin === "program" && CLIENT.test(name),
+      ({ origin, name }) => origin === "program" && CLIENT_PROGRAM.test(name),
     );
     this.#clientCommands = new Map(clientPrograms.map((entry) => [entry.unit, entry]));
     // Clients use the same images as servers, so an image proves nothing in these containers.
@@ -98,7 +104,7 @@ export class Servers {
     this.#recordSpans([...programs, ...this.marks]);
     this.#addCommandServers(systemEntries);
     this.#addImageServers(entries, systemEntries, clientContainers);
-    this.#findHidden(entries);
+    this.#findHiddenContainers(entries);
     this.#findNodesByImage(programs.filter(({ member }) => !clientContainers.has(member)));
     if (family === "redis") this.#excludeRedisCaches(entries);
     else if (isRaft) this.#excludeConsulClients(entries);
@@ -129,16 +135,16 @@ export class Servers {
   /** Adds a server for each command that starts one. If there is none, but several node files, each file counts. */
   #addCommandServers(systemEntries: readonly Entry[]): void {
     for (const entry of systemEntries)
-      if (entry.holds === "command") this.#commands.set(entry.unit, entry);
+      if (entry.holds === "command") this.#serverCommands.set(entry.unit, entry);
     const nodeFiles = new Map(
       this.marks.filter(isKeyOfNodeFile).map((entry) => [entry.unit, entry]),
     );
-    if (this.#commands.size === 0 && nodeFiles.size > 1) {
-      for (const [unit, entry] of nodeFiles) this.#commands.set(unit, entry);
+    if (this.#serverCommands.size === 0 && nodeFiles.size > 1) {
+      for (const [unit, entry] of nodeFiles) this.#serverCommands.set(unit, entry);
     }
-    for (const [unit, at] of this.#commands) {
+    for (const [unit, at] of this.#serverCommands) {
       this.all.push({ member: at.member, unit, at });
-      this.#running.add(at.member);
+      this.#containersWithServer.add(at.member);
     }
   }
 
@@ -153,21 +159,27 @@ export class Servers {
     const configured = new Set([...this.marks, ...files].map(({ member }) => member));
     for (const at of systemEntries) {
       const { member, isHelper: isInitContainer } = at;
-      if (member === NO_CONTAINER || isInitContainer === true || this.#running.has(member))
+      if (
+        member === NO_CONTAINER ||
+        isInitContainer === true ||
+        this.#containersWithServer.has(member)
+      )
         continue;
       if (!configured.has(member) || clientContainers.has(member)) continue;
       this.all.push({ member, unit: undefined, at });
       this.#startedByImage.add(member);
-      this.#running.add(member);
+      this.#containersWithServer.add(member);
     }
   }
 
-  #findHidden(entries: readonly Entry[]): void {
-    const withServerCommand = new Set([...this.#commands.values()].map(({ member }) => member));
+  #findHiddenContainers(entries: readonly Entry[]): void {
+    const withServerCommand = new Set(
+      [...this.#serverCommands.values()].map(({ member }) => member),
+    );
     // The value of an entry named `START` is the first word of a container's command.
     for (const { name, member, value } of entries) {
       if (name === START && !withServerCommand.has(member) && !IMAGE_ARGUMENT.test(value.text))
-        this.#hidden.add(member);
+        this.#hiddenContainers.add(member);
     }
   }
 
@@ -177,16 +189,17 @@ export class Servers {
     const hasServers = this.all.some(({ member }) => member !== NO_CONTAINER);
     if (hasServers && this.#family === "redis") return;
     for (const { member, isHelper: isInitContainer, syntax } of programs) {
+      // A program's name has the syntax "yaml" if it is an image, and "word" if it is part of a command.
       const isImage = syntax === "yaml";
       if (member === NO_CONTAINER || isInitContainer === true || !isImage) continue;
-      if (!hasServers || !this.#hidden.has(member)) this.#nodesByImage.add(member);
+      if (!hasServers || !this.#hiddenContainers.has(member)) this.#nodesByImage.add(member);
     }
   }
 
   /** The "host" of an entry is its container, or else its command if that starts a server. Their ids never collide. */
   #hostOf({ member, unit }: Scope): number {
     if (member !== NO_CONTAINER) return member;
-    return this.#commands.has(unit) ? unit : NO_HOST;
+    return this.#serverCommands.has(unit) ? unit : NO_HOST;
   }
 
   #serverHosts(): number[] {
@@ -209,8 +222,11 @@ export class Servers {
       .map(({ member }) => member)
       .filter((member) => member !== NO_CONTAINER);
     // A script in a YAML document, such as a ConfigMap, may start a node. Any custom command may run that script.
-    const hasScript = this.all.some(({ member, at }) => member === NO_CONTAINER && at.document > 0);
-    const mayRunScript = (member: number): boolean => hasScript && this.#hidden.has(member);
+    const hasScript = this.all.some(
+      ({ member, at }) => member === NO_CONTAINER && at.document > NO_DOCUMENT,
+    );
+    const mayRunScript = (member: number): boolean =>
+      hasScript && this.#hiddenContainers.has(member);
     const byImage = [...this.#nodesByImage].filter((member) => !mayRunScript(member));
     this.#exclude([...containers, ...byImage].filter((host) => !nodeHosts.has(host)));
   }
@@ -229,47 +245,54 @@ export class Servers {
 
   /** Records that these hosts are not cluster nodes, and removes their servers from `all`. */
   #exclude(hosts: readonly number[]): void {
-    for (const host of hosts) this.#outside.add(host);
+    for (const host of hosts) this.#excludedHosts.add(host);
     this.knowsRoles = true;
     this.all = this.all.filter(({ at }) => !this.isOutside(at));
   }
 
   /** Whether the entry's container or command runs a server that is not a cluster node. */
   isOutside(scope: Scope): boolean {
-    return this.#outside.size > 0 && this.#outside.has(this.#hostOf(scope));
+    return this.#excludedHosts.size > 0 && this.#excludedHosts.has(this.#hostOf(scope));
   }
 
   /** Whether this container is a node of the cluster. */
   isNode(member: number): boolean {
-    return (this.runsIn(member) || this.#nodesByImage.has(member)) && !this.#outside.has(member);
+    return (
+      (this.runsIn(member) || this.#nodesByImage.has(member)) && !this.#excludedHosts.has(member)
+    );
   }
 
   /** Whether a custom command makes it unclear that this container is a node. */
   isHidden(member: number): boolean {
-    return this.#hidden.has(member);
+    return this.#hiddenContainers.has(member);
   }
 
   /** The command that starts a server with the entries of this unit. */
   commandOf({ unit }: Scope): Entry | undefined {
-    return this.#commands.get(unit);
+    return this.#serverCommands.get(unit);
   }
 
   /** Whether a server runs in this container. */
   runsIn(member: number): boolean {
-    return member !== NO_CONTAINER && this.#running.has(member);
+    return member !== NO_CONTAINER && this.#containersWithServer.has(member);
   }
 
-  /** Whether the entry's command or container has a program or a key of the system. */
+  /** Whether the system owns this scope: its command or container has a program or a key of the system. */
   owns({ member, unit }: Scope): boolean {
     return (
       this.#systemUnits.has(unit) || (member !== NO_CONTAINER && this.#systemContainers.has(member))
     );
   }
 
-  /** Whether the words of this command reach a server. */
+  /**
+   * Whether the scope's command starts a server, so that its arguments configure one. It does if it names the server's
+   * program, has a flag of the system, or is in a container whose image starts the server.
+   */
   starts({ member, unit }: Scope): boolean {
     return (
-      this.#commands.has(unit) || this.#unitsWithFlags.has(unit) || this.#startedByImage.has(member)
+      this.#serverCommands.has(unit) ||
+      this.#unitsWithFlags.has(unit) ||
+      this.#startedByImage.has(member)
     );
   }
 
@@ -286,13 +309,13 @@ export class Servers {
     return realContainers > 0;
   }
 
-  /** Whether an entry with the name of a key may be meant for another program. */
+  /** Whether it is doubtful that the system reads this entry, although it is named like one of the system's keys. */
   doubts(entry: Entry): boolean {
     const { origin, path, hasProgram, name, unit } = entry;
     // As a Java property, Cassandra's key works only as -Dcassandra.settings.KEY, and only if properties are allowed.
     if (this.#family === "cassandra" && origin === "flag" && name.endsWith("phi_convict_threshold"))
       return !(this.#allowsProperties && name.startsWith("dcassandra.settings."));
-    if (this.#family !== "etcd" || !GENERIC.test(name)) return false;
+    if (this.#family !== "etcd" || !GENERIC_ETCD_KEY.test(name)) return false;
     // A generic etcd key is doubtful in another program's container or command, or in a block not named after etcd.
     if (this.isForeign(entry)) return true;
     if (origin === "flag")

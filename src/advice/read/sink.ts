@@ -1,6 +1,8 @@
 /**
  * Collects the parsers' output for one file, as a list of items. Each item has a scope, which says where it is in
- * effect: in which container (`member`), YAML document, command or file (`unit`), and conditional branch.
+ * effect: in which container (`member`), YAML document, command or file (`unit`), and conditional branch. It also
+ * says whether the item is applied after others and so overrides them (`isLate`), or is in an init container
+ * (`isHelper`).
  */
 import { InputError } from "../../shared/errors.js";
 import { readHcl } from "./hcl.js";
@@ -78,6 +80,7 @@ export class Collector implements Sink {
     return new Collector(this.#shared, inner, depth);
   }
 
+  /** Adds a name and its value. `holds` is set if the entry has no ordinary value, as for a block of other entries. */
   add({ path, origin, syntax, key, value, holds, hasProgram }: RawEntry): void {
     const { member, document, unit, isLate, isHelper, branch: scriptBranch } = this.scope;
     const branch = innerBranch(this.#shared.template.branchAt(key.start), scriptBranch);
@@ -126,6 +129,8 @@ export class Collector implements Sink {
     if (failure !== undefined) items.length = itemsBefore;
   }
 
+  // Each of the next four methods adds one kind of `Item`.
+
   refer(reference: Reference): void {
     this.#shared.items.push({ reference, scope: this.scope });
   }
@@ -142,6 +147,7 @@ export class Collector implements Sink {
     this.#shared.items.push({ excuse: { at, reason } });
   }
 
+  /** Allocates the id of a container, document or unit. Calls with the same name return the same id. */
   fresh(name?: string): number {
     return this.#shared.fresh(name);
   }

@@ -77,14 +77,15 @@ export function emptyRow({
     exact: null,
     ...known,
   };
-  // `plainVerdict` builds the initial verdict, "inconclusive". From the row's old verdict it reads only the floor.
-  const floorOnly = { floor } as TimingRow["verdict"];
-  return { ...row, verdict: plainVerdict({ ...row, verdict: floorOnly }) };
+  // `plainVerdict` builds the initial verdict, "inconclusive". It takes the floor from the row's previous verdict. A
+  // new row has none, so a stub carries the floor.
+  const stubVerdict = { floor } as TimingRow["verdict"];
+  return { ...row, verdict: plainVerdict({ ...row, verdict: stubVerdict }) };
 }
 
 /**
  * Measures one more round. The first round calibrates the block sizes, and later rounds reuse them.
- * @returns the updated row and the round's full result. Rejects when `measure` does.
+ * @returns the updated row and, as `found`, the round's full result. Rejects when `measure` does.
  */
 export async function addRound(
   row: TimingRow,

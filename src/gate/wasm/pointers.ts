@@ -43,7 +43,7 @@ export function withPointers(work: Work, name: string, memoryOf: () => LinearMem
         glue.watch(false);
       }
     },
-    timed: (sample) => glueFor(sample).call,
+    timed: (sampleArgs) => glueFor(sampleArgs).call,
     resident: () => ({
       call: work,
       place: (args, old) => copyIntoMemory(args, hasLengths(work, args), memoryOf(), old),
@@ -52,8 +52,8 @@ export function withPointers(work: Work, name: string, memoryOf: () => LinearMem
 }
 
 /**
- * Whether each address is followed by a length. Only a function with exactly one parameter per argument takes none.
- * An Emscripten wrapper may declare no parameters at all, and so gets lengths too.
+ * Whether each address is followed by a length. For the arguments (array, seed), a function with two parameters gets
+ * (address, seed). Any other gets (address, length, seed), including an Emscripten wrapper that declares no parameters.
  */
 function hasLengths(work: Work, args: readonly unknown[]): boolean {
   return work.length !== args.length;

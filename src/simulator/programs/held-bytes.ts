@@ -12,14 +12,16 @@ import type { EngineState } from "./engine-state.js";
 interface HeldPacket {
   readonly from: number;
   readonly to: number;
-  /** Both nodes' starts and stops up to the sending. The sum changes if either goes down, which may lose the packet. */
+  /**
+   * How often the two nodes had started or stopped, in total, when the packet was sent. If the total is higher later,
+   * one of them has gone down since, which may have lost the packet.
+   */
   readonly startsAndStops: number;
 }
 
 export class HeldBytes {
   readonly #engine: EngineState;
-  /** For each node, how often it has started or stopped. */
-  readonly #lives: Uint32Array;
+  readonly #startsAndStopsByNode: Uint32Array;
   /** The last tick at which a fault begins or ends. */
   readonly #faultsEndTick: number;
   /** The tracked packets in flight. A packet is identified by its `place`: the offset at which its bytes are stored. */
@@ -29,9 +31,9 @@ export class HeldBytes {
   /** The latest tick, among those known so far, at which a tracked packet arrives or its connection's stall ends. */
   #caughtUpTick = 0;
 
-  constructor(engine: EngineState, lives: Uint32Array) {
+  constructor(engine: EngineState, startsAndStopsByNode: Uint32Array) {
     this.#engine = engine;
-    this.#lives = lives;
+    this.#startsAndStopsByNode = startsAndStopsByNode;
     const { outages, partitions } = engine.plan.environment;
     // The ticks at which faults begin or end. Only a repeating outage has `ends`, the tick at which it stops repeating.
     const edges = [
@@ -42,8 +44,8 @@ export class HeldBytes {
   }
 
   /**
-   * The tick at which TCP has caught up. While held bytes are still in flight, it is a lower bound.
-   * Reading it also forgets packets that can no longer arrive.
+   * The tick until which bytes are held, that is, at which TCP has caught up. While held bytes are still in flight, it
+   * is a lower bound. Reading it also forgets packets that can no longer arrive, so that they are not examined again.
    */
   get until(): number {
     const { kernels, context, tick } = this.#engine;
@@ -96,6 +98,6 @@ export class HeldBytes {
   }
 
   #startsAndStopsOf(from: number, to: number): number {
-    return this.#lives[from]! + this.#lives[to]!;
+    return this.#startsAndStopsByNode[from]! + this.#startsAndStopsByNode[to]!;
   }
 }

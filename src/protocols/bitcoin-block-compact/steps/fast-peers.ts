@@ -29,19 +29,19 @@ export function askFirstPeers(node: Node): void {
 export function promoteToFastPeer(node: Node, link: Link): void {
   const list = node.fastPeers;
   if (list.length == 0 || !settings.compact) return;
-  // `gap` is the entry that may be overwritten: the link's own, or else a free one, or else that of an evicted peer.
-  let gap = 0;
-  while (gap < list.length && list[gap] != null && list[gap] != link) gap++;
-  const mustEvict = gap == list.length;
-  const isNew = mustEvict || list[gap] == null;
+  // Find the entry to give up: the link's own, or else the first free one. If there is neither, a peer is evicted.
+  let vacated = 0;
+  while (vacated < list.length && list[vacated] != null && list[vacated] != link) vacated++;
+  const mustEvict = vacated == list.length;
+  const isNew = mustEvict || list[vacated] == null;
   if (mustEvict) {
-    const sparesFirst = list.length > 1 && isOnlyDialledPeerFirst(node) && !node.dialled.has(link);
-    gap = sparesFirst ? 1 : 0;
-    node.send.sendcmpct(list[gap]!, { isWanted: false }, { bytes: SENDCMPCT_BYTES });
+    const mustKeepFirst = list.length > 1 && isOnlyDialledPeerFirst(node) && !node.dialled.has(link);
+    vacated = mustKeepFirst ? 1 : 0;
+    node.send.sendcmpct(list[vacated]!, { isWanted: false }, { bytes: SENDCMPCT_BYTES });
   }
-  // The later peers move forward by one, which moves the gap behind the last of them.
-  for (; gap + 1 < list.length && list[gap + 1] != null; gap++) list[gap] = list[gap + 1];
-  list[gap] = link;
+  // The later peers move forward by one, and the link takes the entry behind the last of them.
+  for (; vacated + 1 < list.length && list[vacated + 1] != null; vacated++) list[vacated] = list[vacated + 1];
+  list[vacated] = link;
   if (isNew) node.send.sendcmpct(link, { isWanted: true }, { bytes: SENDCMPCT_BYTES });
 }
 /** Whether the list has exactly one outbound peer, and that peer comes first. The list must be full. */

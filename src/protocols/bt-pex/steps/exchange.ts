@@ -37,6 +37,7 @@ export function joinSwarm(node: Node): void {
   node.isMember = true;
   node.boostsLeft = BOOSTS;
   // The measures record how long a newcomer waits for enough connections, but only from `settings.after` on.
+  // `count.came` is the number of these measured newcomers.
   if (now >= ticks(settings.after)) {
     node.waitsSince = now;
     count.came++;
@@ -124,6 +125,7 @@ function listAll(node: Node, except: Slot): u32 {
 function report(node: Node, to: Slot, gainedCount: u32): void {
   const isFirst = !to.hasList;
   const isPexOff = settings.added == 0;
+  // For a first message, `listAll` also fills scratch.all, from which the peers are copied below.
   const added = isPexOff ? 0 : isFirst ? Math.min(listAll(node, to), FIRST_MAX) : Math.min(gainedCount, settings.added);
   const dropped = isPexOff || isFirst ? 0 : node.lostCount;
   const leader = node.leader;
@@ -149,8 +151,8 @@ export function onPex(node: Node, m: Pex): void {
   source.accepted -= Math.min(source.accepted, m.dropped);
   const withinQuota = Math.min(m.added, settings.accepted - source.accepted);
   source.accepted += withinQuota;
-  // `common` counts the listed peers that the node is already connected to. The measure `clustering` needs it for the
-  // whole of a first message, so the loop then goes on beyond the quota.
+  // The measure `clustering` is the share of the peers listed in first messages (`named`) that the receiver is already
+  // connected to (`common`). So for a first message, the loop goes on beyond the quota.
   let common = 0;
   const end = m.isFirst ? m.added : withinQuota;
   for (let i = 0; i < end; i++) {

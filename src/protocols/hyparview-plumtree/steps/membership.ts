@@ -65,6 +65,7 @@ export function tendViews(node: Node): void {
 export function repair(node: Node): void {
   const connected = connections(node);
   while (connected + node.waiting < settings.active && node.attempts < ATTEMPTS_MAX) {
+    // Packs both counters into one number, so that each attempt draws anew.
     const salt = (node.attempts << 16) | node.waiting;
     const peer = randomPassive(node, CANDIDATE_STREAM, salt);
     if (peer == null) {
@@ -91,6 +92,7 @@ function connectAnyway(node: Node, peer: Node): void {
 export function onNeighbor(node: Node, m: Neighbor): void {
   // A request is urgent if its sender has no connection. It is granted even if the active view is full.
   if (m.isUrgent) connectAnyway(node, m.from);
+  // `connect` succeeds if the view has room, or already holds the peer, as it does after an urgent request.
   const isConnected = connect(node, m.from);
   if (isConnected) node.send.accept(m.from, { bytes: MESSAGE_BYTES });
   else node.send.refuse(m.from, { bytes: MESSAGE_BYTES });

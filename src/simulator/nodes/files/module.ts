@@ -1,7 +1,7 @@
 /**
  * Simulates node:fs on the node's volume, an in-memory file system from the package memfs. There are four layers:
  * 1. `systemCall` performs one operation at once, with a `Sync` function of memfs.
- * 2. `stepsOf` describes an fs function as a generator that makes one or more of those calls.
+ * 2. `callsOf` describes an fs function as a generator that makes one or more of those calls.
  * 3. `syncFunction` runs that generator to its end. `callbackFunction` waits for a seeded random delay before each
  *    call, so that the calls can interleave with messages, timers and crashes.
  * 4. The promise and stream APIs are built on the callback functions.
@@ -23,7 +23,7 @@ import { fileClasses, Volume } from "./volume.js";
 
 type Functions = Record<string, Callback>;
 /** The system calls behind one fs function. Before each call, it yields that call's minimum duration. */
-type Steps = (...values: unknown[]) => Generator<number, unknown>;
+type SystemCalls = (...values: unknown[]) => Generator<number, unknown>;
 
 interface Options {
   readonly encoding?: string;
@@ -84,7 +84,6 @@ const bytesOf = (data: string | ArrayBufferView, encoding?: string): Buffer =>
 
 /**
  * The running node's file system. `immediate` holds the undelayed functions of memfs, such as `mkdirSync` as "mkdir".
- * The promise API of memfs calls its callback API, so replacing the callback API with the delayed one delays both.
  */
 const ownFs = perNode(() => {
   const { disk, bundle } = attachment();
@@ -95,11 +94,17 @@ const ownFs = perNode(() => {
   );
   immediate["fsync"] = immediate["fdatasync"] = (fd) => volume.sync(fd as number);
   immediate[CP_ASYNC] = promisify(memfs.cp) as Callback;
+  // The promise API of memfs calls its callback API. Replacing that with the delayed functions below delays both.
   Object.assign(memfs, WITH_CALLBACKS, { createReadStream, createWriteStream });
   return { volume, immediate, promises: memfs.promises as unknown as Functions };
 });
 
-/** Performs one system call immediately: adapts the arguments, calls memfs, and records any file that is missing. */
+// --- Layer 1: system calls
+
+/**
+ * Performs one system call immediately: adapts the arguments, calls memfs, and records any file that is missing.
+ * @param values the arguments of the fs function. The first is a path or descriptor; for `open`, the flags follow
+ */
 function systemCall(name: string, ...values: unknown[]): unknown {
   checkNotExited();
   const file = (values[0] = fileOf(values[0]));
@@ -143,8 +148,10 @@ function noteMissing(file: unknown): void {
     disk!.missing.set(absolute, { bundle: bundle!, stack: currentStack() });
 }
 
+// --- Layer 2: the system calls of each fs function
+
 /** Writes a file as Node does, with separate open, write and close calls. In between, the file may be empty. */
-const writeFileSteps = (defaultFlag: string): Steps =>
+const writeFileCalls = (defaultFlag: string): SystemCalls =>
   function* (target, data, given) {
     const { flag = defaultFlag, mode, encoding, flush, signal } = optionsOf(given);
     if (typeof data !== "string" && !ArrayBuffer.isView(data)) {
@@ -159,16 +166,16 @@ const writeFileSteps = (defaultFlag: string): Steps =>
       const isDurableWrite = ownFs().volume.isSynchronous(fd);
       yield isDurableWrite ? SLOW_CALL_MS : CALL_MS;
       systemCall("writeFile", fd, bytesOf(data, encoding));
-      if (flush === true) yield* stepsOf("fsync")(fd);
+      if (flush === true) yield* callsOf("fsync")(fd);
     } finally {
-      if (!isOpen) yield* stepsOf("close")(fd);
+      if (!isOpen) yield* callsOf("close")(fd);
     }
   };
 
-/** The steps of an fs function. Only `writeFile` and `appendFile` consist of several system calls. */
-function stepsOf(name: string): Steps {
-  if (name === "writeFile") return writeFileSteps("w");
-  if (name === "appendFile") return writeFileSteps("a");
+/** The system calls of an fs function. Only `writeFile` and `appendFile` make several. */
+function callsOf(name: string): SystemCalls {
+  if (name === "writeFile") return writeFileCalls("w");
+  if (name === "appendFile") return writeFileCalls("a");
   return function* (...values) {
     const isDurableWrite = name.startsWith("write") && ownFs().volume.isSynchronous(values[0]);
     yield isDurableWrite || SLOW_CALLS.has(name) ? SLOW_CALL_MS : CALL_MS;
@@ -178,11 +185,13 @@ function stepsOf(name: string): Steps {
   };
 }
 
+// --- Layer 3: synchronous and callback functions
+
 /** Builds the synchronous form of an fs function, which runs all of its system calls without delay. */
 function syncFunction(name: string): Callback {
-  const steps = stepsOf(name);
+  const calls = callsOf(name);
   return (...values) => {
-    const run = steps(...values);
+    const run = calls(...values);
     for (;;) {
       const { done, value } = run.next();
       if (done === true) return value;
@@ -192,7 +201,7 @@ function syncFunction(name: string): Callback {
 
 /** Builds the callback form of an fs function. */
 function callbackFunction(name: string): Callback {
-  const steps = stepsOf(name === "cp" ? CP_ASYNC : name);
+  const calls = callsOf(name === "cp" ? CP_ASYNC : name);
   return (...values) => {
     // Only `close` may be called without a callback.
     if (name === "close" && values[1] === undefined) values[1] = () => undefined;
@@ -203,7 +212,7 @@ function callbackFunction(name: string): Callback {
     // Reading stdin waits for input, and does not involve the disk.
     if (name === "read" && file === STDIN) return readStdin(values, done);
     if (name === "readFile" && file === STDIN) return readAllStdin(optionsOf(values[1]), done);
-    const run = steps(...values);
+    const run = calls(...values);
     const performNextCall = (): unknown => {
       let step;
       try {
@@ -223,11 +232,11 @@ function callbackFunction(name: string): Callback {
 /** Runs `callback` once the duration of a system call on `file` has passed. */
 function afterDelay(file: unknown, minMs: number, callback: Callback): void {
   const loop = running();
-  // Output does not go to the disk, so it takes no simulated time.
+  // Output does not go to the disk, so it takes no simulated time. It completes in the event loop's input phase.
   if (file === STDOUT || file === STDERR) return loop.onInput(callback);
   // The duration is random, from `minMs` to three times that, so overlapping calls may end in any order.
   const ms = minMs + Math.floor(randomUnit() * (2 * minMs + 1));
-  new Timeout(callback, ms + loop.world.diskDelayMs(loop.id), [], false);
+  new Timeout(callback, ms + loop.world.diskDelayMs(loop.id), /* values */ [], /* repeats */ false);
 }
 
 /** Passes the result of the fs function `name` to its callback `done`, in the form that Node uses for that function. */
@@ -310,6 +319,8 @@ Object.assign(WITH_CALLBACKS["exists"]!, {
     new Promise((done) => WITH_CALLBACKS["exists"]!(path, done)),
 });
 
+// --- Layer 4: streams and promises
+
 /** Node's file stream on the simulated fs. It is not a class, because graceful-fs calls it with its own `this`. */
 function streamOf(name: "ReadStream" | "WriteStream") {
   function Stream(this: unknown, path?: unknown, given?: unknown): unknown {
@@ -334,6 +345,7 @@ const WriteStream = streamOf("WriteStream");
 const createReadStream = (path: unknown, options: unknown) => ReadStream(path, options);
 const createWriteStream = (path: unknown, options: unknown) => WriteStream(path, options);
 
+/** The promise form of an fs function. It looks up the running node's file system on each call. */
 const promiseFunction =
   (name: string): Callback =>
   (...values) =>
@@ -382,7 +394,9 @@ async function openHandle(...values: unknown[]): Promise<object> {
   return Object.assign(handle, { close, readLines });
 }
 
-const PROMISES = {
+// --- The modules
+
+const FS_PROMISES_MEMBERS = {
   ...Object.fromEntries(
     NAMES.filter((name) => name in real.promises).map((name) => [name, promiseFunction(name)]),
   ),
@@ -392,7 +406,7 @@ const PROMISES = {
   watch: refused("watch of node:fs/promises", NO_WATCH),
 };
 
-const MEMBERS: Functions = {
+const FS_MEMBERS: Functions = {
   ...WITH_CALLBACKS,
   ...Object.fromEntries(NAMES.map((name) => [`${name}Sync`, syncFunction(name)])),
   watch: refused("watch of node:fs", NO_WATCH),
@@ -405,8 +419,11 @@ const MEMBERS: Functions = {
   createWriteStream,
 };
 for (const name of ["realpath", "realpathSync"])
-  Object.assign(MEMBERS[name]!, { native: MEMBERS[name] });
+  Object.assign(FS_MEMBERS[name]!, { native: FS_MEMBERS[name] });
 
 // These build the exports of node:fs/promises and node:fs. They are functions because memfs is loaded on demand.
-export const fsPromises = (): object => ({ ...PROMISES, constants: fileClasses().constants });
-export const fs = (): object => ({ ...MEMBERS, ...fileClasses() });
+export const fsPromises = (): object => ({
+  ...FS_PROMISES_MEMBERS,
+  constants: fileClasses().constants,
+});
+export const fs = (): object => ({ ...FS_MEMBERS, ...fileClasses() });
