@@ -3,7 +3,8 @@
  *
  * A set of ids is encoded as an endless sequence of "symbols". Each symbol sums up some of the ids in a 16-byte cell,
  * { i32 count, u32 checksum, u64 idSum }: their number, the XOR of their checksums, and the XOR of the ids themselves.
- * Symbol i contains an id with probability 1 / (1 + i/2), so symbol 0 contains them all.
+ * Symbol i contains an id with probability 1 / (1 + i/2), so symbol 0 contains them all. Its cell is at byte offset
+ * `i << 4`. Within a cell, the checksum is at offset 4, and the id sum at 8.
  *
  * Each id has its own random generator, seeded with its hash, that picks the next symbol to contain it. A "source"
  * records how far an id has got, in 24 bytes: { u64 id, u64 generator state, u32 next symbol's index, u32 checksum }.
@@ -83,8 +84,9 @@ export function ratelessDecode(
 ): u32 {
   const endAsDouble = <f64>end;
   for (let symbolsUsed = from + 1; symbolsUsed <= end; symbolsUsed++) {
+    // The stack holds the indexes of `depth` symbols that may be pure. It starts with the newest symbol. Each pass
+    // below pops one, and if it is pure, recovers its id.
     store<u32>(stackAt, symbolsUsed - 1);
-    // The stack holds the indexes of `depth` symbols that may be pure.
     for (let depth: u32 = 1; depth != 0; ) {
       const cell = cellsAt + (load<u32>(stackAt + (--depth << 2)) << 4);
       if (!isPure(cell, seed)) continue;
@@ -93,6 +95,7 @@ export function ratelessDecode(
       // Split the cell into its count, which is subtracted, and its checksum and id, which are XORed out.
       const countLane = v128.and(pureCell, i64x2(0xffffffff, 0));
       const xorLanes = v128.xor(pureCell, countLane);
+      // Count the id among the plus or the minus ids.
       const foundCountAt = foundAt + (isPlus ? 0 : 4);
       const found = load<u32>(foundCountAt);
       if (found == end) return INCOMPLETE; // Valid input cannot contain more ids than symbols.

@@ -61,15 +61,14 @@ export class Trials {
   /** Runs the first seed with per-message simulation instead of the fast path, and records its animation. */
   trace(onProgress: OnProgress): Promise<{ result: TrialResult; film: Film }> {
     const scenario = this.#scenario;
-    const { protocol, seed } = scenario;
+    const { seed } = scenario;
     return withCapacity(async (capacity) => {
       const prepared = this.#prepare(seed, { capacity, isTraced: true });
       const unhookedBackend = await this.#backend("wasm", prepared);
-      const storesArrivalTimes = prepared.plan.protocolFields.includes("since");
-      const hasOwnStateToShow = protocol.knows !== undefined;
-      const isRumor = storesArrivalTimes && !hasOwnStateToShow;
       // A rumor's animation is built afterwards from its arrival times. Other protocols are sampled while they run.
-      const camera = isRumor ? undefined : new Camera(scenario, prepared, unhookedBackend.kernels);
+      const camera = isRumor(scenario, prepared)
+        ? undefined
+        : new Camera(scenario, prepared, unhookedBackend.kernels);
       const reportProgress = progressReporter(scenario, prepared, onProgress);
       let lastContextAt = 0;
       let lastTick = 0;
@@ -80,6 +79,7 @@ export class Trials {
         reportProgress(tick);
       });
       const result = runInline({ ...prepared, backend }, seed, { now });
+      // The camera skips ticks, and only now is it known which was the last. Capture that one too.
       const isLast = true;
       camera?.capture(lastContextAt, lastTick, isLast);
       const film = camera?.film() ?? rumorFilm(scenario, prepared, result.series.time.at(-1) ?? 0);
@@ -108,6 +108,13 @@ export class Trials {
   }
 }
 
+/** Whether all there is to show of a node is when the rumor reached it. */
+function isRumor({ protocol }: Scenario, { plan }: Prepared): boolean {
+  const storesArrivalTimes = plan.protocolFields.includes("since");
+  const hasOwnStateToShow = protocol.knows !== undefined;
+  return storesArrivalTimes && !hasOwnStateToShow;
+}
+
 /** Returns a function to call after each tick, which now and then passes an estimate to `onProgress`. */
 function progressReporter(
   { nodes, stop, clock }: Scenario,
@@ -125,7 +132,8 @@ function progressReporter(
       // An endless trial always runs to its round limit.
       onProgress(tick / (stop.maxRounds * clock.periodTicks));
     } else {
-      // The informed count grows exponentially, so its logarithm gives roughly linear progress.
+      // The informed count grows exponentially, so its logarithm gives roughly linear progress. The factor 2 keeps
+      // the share below 1 when all nodes are informed.
       onProgress(Math.log1p(counters[PROGRESS_INFORMED]!) / Math.log(2 * nodes));
     }
   };

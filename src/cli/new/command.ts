@@ -79,9 +79,8 @@ async function writeTemplate(
     (flag) => flag in flags,
   );
   if (ciFlag !== undefined && chosen !== "ci") {
-    throw new InputError(
-      `--${ciFlag} can only be used with ci${["suite", "count", "hunt"].includes(ciFlag) ? "" : " github"}`,
-    );
+    const isForAnyService = ["suite", "count", "hunt"].includes(ciFlag);
+    throw new InputError(`--${ciFlag} can only be used with ci${isForAnyService ? "" : " github"}`);
   }
   if (chosen === "gate-example") {
     return (await import("./gate-example.js")).writeGateExample(name ?? chosen);
@@ -93,6 +92,10 @@ async function writeTemplate(
   if (chosen === "node") return (await import("./node.js")).writeNode(name, from);
   if (chosen === "wasm") return (await import("./wasm.js")).writeWasm(name);
   if (chosen === "protocol") return (await import("./protocol.js")).writeProtocol(name, from);
+  return writeCiJob(name, flags);
+}
+
+async function writeCiJob(service: string, flags: CiFlags): Promise<string> {
   const { benchWarnings, SERVICES, writeCi } = await import("./ci.js");
-  return writeCi(checkChoice("new ci", name, SERVICES), flags) + (await benchWarnings(flags));
+  return writeCi(checkChoice("new ci", service, SERVICES), flags) + (await benchWarnings(flags));
 }

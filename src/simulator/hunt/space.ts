@@ -32,7 +32,7 @@ export interface Space {
   readonly within: number;
   /** The first fault of a case begins before this time. */
   readonly opening: number;
-  /** The maximum number of simultaneous partitions, of any kind. */
+  /** The maximum number of simultaneous cuts of the network: partitions of any kind. */
   readonly cutsMax: number;
   readonly settings: Case["settings"];
   /** The invariants and liveness properties that the subject declares. */
@@ -56,9 +56,10 @@ const FAULTS_MAX = 20;
 /** @throws InputError for settings or options that the subject cannot have */
 export async function spaceOf(protocol: Protocol, options: HuntOptions): Promise<Space> {
   const settings = withLatency(protocol, options.settings ?? {});
-  const built = await scenariosBySize(protocol, settings, options);
-  const scenario = built.at(-1)!;
-  const sizes = built.map(({ nodes }) => nodes);
+  const scenarios = await scenariosBySize(protocol, settings, options);
+  const sizes = scenarios.map(({ nodes }) => nodes);
+  // The rest of the space comes from one scenario: the last, which among the default sizes is the largest.
+  const scenario = scenarios.at(-1)!;
   const laws = lawsOf(scenario);
   const { topology } = scenario.network;
   // An overlay in which nodes change their neighbours during the trial supports only one partition at a time.
@@ -88,7 +89,8 @@ function openingOf({ program }: Protocol, laws: DeclaredLaws): number {
 /** Adds LATENCY, unless the user chose a latency, a preset or the round clock, or the subject has no event clock. */
 function withLatency({ clocks }: Protocol, settings: PlainSettings): PlainSettings {
   const { network, clock, preset } = settings;
-  const hasOwnLatency = (network?.latency ?? preset) !== undefined || clock?.kind === "round";
+  const latencyOrPreset = network?.latency ?? preset;
+  const hasOwnLatency = latencyOrPreset !== undefined || clock?.kind === "round";
   if (hasOwnLatency || !clocks.includes("event")) return settings;
   return { ...settings, network: { ...network, ...LATENCY } };
 }

@@ -4,6 +4,8 @@
  *   not send it what it already has.
  * - Two loops per link, for block data and for votes, send whatever the peer lacks and otherwise sleep.
  * - A connection buffers messages, and sends ("flushes") them after `flushWait`.
+ *
+ * `c` is the engine's context, which low-level helpers take as their first argument.
  */
 import { drawWhole } from "../../../../assembly/internal";
 import { isGone } from "../../shared/steps/reach";
@@ -76,6 +78,7 @@ function sendState(node: Node, link: Link, bytes: u32, isFirst: bool): void {
 }
 export function onState(node: Node, m: State): void {
   const link = m.link;
+  // The peer has opened a new connection, so this end starts afresh too. Its answer must not open yet another.
   if (m.isFirst) reconnect(node, link, /* isFirst */ false);
   setPeerRound(link, m.height, m.round);
   if (settings.partNotices) link.parts.addAll(m.parts);
@@ -101,8 +104,9 @@ function resetPeer(link: Link, height: u32, round: u32): void {
 
 /**
  * Updates the state of a link's connection, and returns whether the node can send over it.
- * - While either end is down or cut off by a partition, the link is marked as broken.
- * - The first call after that reconnects, but still returns false.
+ * - Either end is down or cut off by a partition: marks the link as broken, and returns false.
+ * - Both ends are back, but the link is still marked: reconnects, and returns false.
+ * - Otherwise returns true.
  */
 export function checkConnection(node: Node, link: Link): bool {
   if (!node.isUp || isGone(c, node, link.peer)) link.isBroken = true;

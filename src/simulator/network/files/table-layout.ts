@@ -29,6 +29,7 @@ export interface TableLayout {
   readonly latency: (LatencyColumn & { readonly column: number }) | undefined;
   /** The numbers of nodes and edges, if the file states them before the edges. */
   readonly counts: Counts | undefined;
+  /** Whether a header was recognised. The opening lines of a DIMACS or Pajek file count as one. */
   readonly hasHeader: boolean;
   /** The header's cells, unless the header is a comment. */
   readonly header?: readonly string[] | undefined;
@@ -85,7 +86,8 @@ export function tableLayout(label: string, head: string, wantsLatency: boolean):
   const sample = sampleOf(head, { rowsMax: SAMPLE_ROWS, isWhole: true });
   const { separator, decimals } = sample;
 
-  // Take the titles, the counts and the header off the top. The sample has set aside only titles of a single cell.
+  // Take the titles, the counts and the header off the top. Titles of one cell are already in `sample.titles`, but
+  // wide titles, which have several cells, are still at the start of `sample.rows`.
   const wideTitleCount = rowsAboveHeader(sample.rows);
   const titles = [...sample.titles, ...sample.rows.slice(0, wideTitleCount)];
   const belowTitles = sample.rows.slice(wideTitleCount);
@@ -111,9 +113,11 @@ export function tableLayout(label: string, head: string, wantsLatency: boolean):
   const hasIds = edges.every(({ cells }) =>
     ends.every((end) => /^(\d+|NA)$/.test(cells[end] ?? "")),
   );
+  // A file without edges is skipped down to its last row.
+  const lastRowLine = belowTitles.at(-1)?.line ?? 0;
   return {
     separator,
-    skippedLines: edges[0] === undefined ? (belowTitles.at(-1)?.line ?? 0) : edges[0].line - 1,
+    skippedLines: edges[0] === undefined ? lastRowLine : edges[0].line - 1,
     columns,
     ends,
     latency,
@@ -189,22 +193,28 @@ function headerOf([first, ...rest]: readonly Row[]): Header | undefined {
   if (first === undefined) return undefined;
   const names = first.cells;
   const others = rest.filter(({ cells }) => !repeats(names, cells));
-  // A row with a cell that starts like a number is data.
-  if (names.some((name) => /^[-+]?\d/.test(name))) return undefined;
-  // A row of words above rows with numeric ids is a header.
-  const othersHaveIds = others.every(
-    ({ cells }) => cells.filter((cell) => WHOLE_NUMBER.test(cell)).length > 1,
-  );
-  if (othersHaveIds && others.length > 0) return { names, isComment: false };
-  // Otherwise the nodes may have names too. If the word above a likely end appears again, it names a node.
-  const laterCells = new Set(others.flatMap(({ cells }) => cells));
-  const [from, to] = endColumns(names) ?? [0, 1];
-  if (laterCells.has(names[from]!) || laterCells.has(names[to] ?? "")) return undefined;
-  // Finally, the words must be known names of ends. "host1 host2" counts only if there is a third column.
+  const hasNumber = names.some((name) => /^[-+]?\d/.test(name));
+  if (hasNumber) return undefined;
+  const isAboveNumericIds = others.length > 0 && others.every(hasTwoIds);
+  const isHeader = isAboveNumericIds || isHeaderOfNamedNodes(names, others);
+  return isHeader ? { names, isComment: false } : undefined;
+}
+
+function hasTwoIds({ cells }: Row): boolean {
+  return cells.filter((cell) => WHOLE_NUMBER.test(cell)).length > 1;
+}
+
+/** Where nodes have names, tells a header such as "from to" from a first edge such as "alice bob". */
+function isHeaderOfNamedNodes(names: readonly string[], others: readonly Row[]): boolean {
+  // "host1 host2" alone may well be an edge, so such a pair counts only if there is a third column.
   const ends = names.length > 2 ? endColumns(names) : endsByWord(names);
-  // Single letters, as in "a b c", may be node names too.
-  const namesEnds = ends !== undefined && names[from]!.length > 1;
-  return namesEnds ? { names, isComment: false } : undefined;
+  if (ends === undefined) return false;
+  const [from, to] = ends;
+  // Single letters, as in "a b c", may be nodes. So may words that appear again in later rows.
+  const isSingleLetter = names[from]!.length <= 1;
+  const laterCells = new Set(others.flatMap(({ cells }) => cells));
+  const appearsAgain = laterCells.has(names[from]!) || laterCells.has(names[to]!);
+  return !isSingleLetter && !appearsAgain;
 }
 
 /** Reads a header from the last comment before the edges, such as "# from to latency_s". */
@@ -235,9 +245,9 @@ function chooseEnds(
 
   const [from, to] = named ?? possibleEnds(edges, columns, names);
   if (from === undefined || to === undefined) {
-    const header = `only ${(names ?? []).join(", ")}`;
+    const foundText = `only ${(names ?? []).join(", ")}`;
     throw new InputError(
-      `${label} does not have two node columns, ${header}; name them "from" and "to"`,
+      `${label} does not have two node columns, ${foundText}; name them "from" and "to"`,
     );
   }
   // Tell the user about the guess, unless the third column is accounted for: it holds the latencies, or the attributes
