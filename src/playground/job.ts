@@ -100,21 +100,21 @@ async function runRemainingTrials(
   let spentMs = 0;
   let recordSentAt = 0;
   let progressSentAt = 0;
-  for (let trialsDone = firstTrial; trialsDone < scenario.trials; trialsDone++) {
+  for (let trial = firstTrial; trial < scenario.trials; trial++) {
     const start = performance.now();
     // The order alternates, as on the command line.
-    for (const backend of trialsDone % 2 === 0 ? backends : backends.toReversed()) {
-      session.add(backend, await trials.run(backend, scenario.seed + trialsDone));
+    for (const backend of trial % 2 === 0 ? backends : backends.toReversed()) {
+      session.add(backend, await trials.run(backend, scenario.seed + trial));
     }
     const end = performance.now();
     spentMs += end - start;
-    const isLast = trialsDone === scenario.trials - 1;
+    const isLast = trial === scenario.trials - 1;
     // The record grows with every trial, so send it less often as the run progresses.
     if (isLast || end - recordSentAt > Math.max(3 * PROGRESS_MS, spentMs / 4)) {
       send({ kind: "record", record: session.record(trials) });
       recordSentAt = end;
     } else if (end - progressSentAt > PROGRESS_MS) {
-      send({ kind: "progress", trials: trialsDone + 1 });
+      send({ kind: "progress", trials: trial + 1 });
       progressSentAt = end;
     }
   }
@@ -128,6 +128,7 @@ function requireConfirmationIfLarge(bytes: number | undefined, nodes: number): v
   if (bytes > BYTES_MAX) throw new Waiting(`This run needs about ${formatBytes(bytes)} of memory.`);
 }
 
+/** Reports the progress of the traced trial, which runs first, as a fraction of one completed trial. */
 function watchProgress(send: Send): OnProgress {
   let sentAt = performance.now();
   return (share) => {

@@ -1,4 +1,7 @@
-/** The chart at the top of a speed report: WASM's speed-up for each kernel and for a whole round. */
+/**
+ * Presents WASM's speed-up over TypeScript: the charts, the labels of backends and kernels, the text of a ratio, and
+ * the warning about a busy machine.
+ */
 import { capitalised } from "../shared/capital.js";
 import { withTable } from "./chart-table.js";
 import type { DotsModel } from "./chart.js";
@@ -42,7 +45,7 @@ export function speedupsChart(ratios: readonly NamedRatio[], method: string) {
 
 export const SPEEDUP_AXIS = "TypeScript time ÷ WASM time";
 
-/** A chart with more rows than this draws thin marks instead of large bars. */
+/** Up to this many rows get the look "race": large bars beside TypeScript's bar. More rows get thin marks. */
 const BARS_MAX = 6;
 
 /** A row for each ratio of TypeScript to WASM. */

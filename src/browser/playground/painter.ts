@@ -89,21 +89,24 @@ export class Painter {
 
   /**
    * A good moment for a still image: when the last kind of message to appear is first in flight or, if no messages
-   * were recorded, when enough nodes have reached their final state.
+   * were recorded, when enough nodes have reached their final state: 80 % in a layout of zones, else 20 %. A map
+   * without messages is shown at its end.
    */
   get liveliest(): number {
     const { states, times, layout, until } = this.film;
     const { sent = [], kinds = [] } = this.messages ?? {};
     const firstOfLastKind = sent.find(({ kind }) => kind === kinds.length - 1);
     if (firstOfLastKind !== undefined) {
+      // A little more than halfway through the shortest flight that is displayed.
       const timeToMidFlight = 0.6 * FLIGHT_MIN_SHARE * this.#duration;
       return firstOfLastKind.at + timeToMidFlight;
     }
     if (layout.kind === "map") return until;
     const finalStates = states.at(-1)!;
-    const shareNeeded = layout.kind === "zones" ? 0.8 : 0.2;
+    const finalShareNeeded = layout.kind === "zones" ? 0.8 : 0.2;
     const hasEnoughFinal = (frame: Uint8Array): boolean =>
-      frame.filter((state, dot) => state === finalStates[dot]).length > shareNeeded * frame.length;
+      frame.filter((state, dot) => state === finalStates[dot]).length >
+      finalShareNeeded * frame.length;
     const lastEarlyFrame = states.findLastIndex((frame) => !hasEnoughFinal(frame));
     return times[lastEarlyFrame + 1]!;
   }
@@ -220,19 +223,21 @@ export class Painter {
 
   /** Draws what is the same in every frame: the land of a map, or the chords of a small ring. */
   #drawBackground(positions: Positions, size: Size, scale: number): ImageData {
-    const land = new OffscreenCanvas(this.#canvas.width, this.#canvas.height).getContext("2d")!;
-    land.scale(scale, scale);
+    const offscreen = new OffscreenCanvas(this.#canvas.width, this.#canvas.height).getContext(
+      "2d",
+    )!;
+    offscreen.scale(scale, scale);
     for (const ring of this.#coast) {
       for (const [index, [lat, lon]] of ring.entries()) {
-        land[index === 0 ? "moveTo" : "lineTo"](...mapPoint(lat, lon, size));
+        offscreen[index === 0 ? "moveTo" : "lineTo"](...mapPoint(lat, lon, size));
       }
     }
-    land.fillStyle = "#202736";
+    offscreen.fillStyle = "#202736";
     // Lakes are rings inside land rings, and the even-odd rule leaves them unfilled.
-    land.fill("evenodd");
-    land.strokeStyle = "#252d3d";
-    land.stroke(chordsOf(this.film, positions));
-    return land.getImageData(0, 0, this.#canvas.width, this.#canvas.height);
+    offscreen.fill("evenodd");
+    offscreen.strokeStyle = "#252d3d";
+    offscreen.stroke(chordsOf(this.film, positions));
+    return offscreen.getImageData(0, 0, this.#canvas.width, this.#canvas.height);
   }
 
   /** A copy of the background with one square of pixels per dot. */

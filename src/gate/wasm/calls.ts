@@ -142,14 +142,14 @@ export async function resultOf(subject: Subject, inputNumber: number): Promise<u
 interface Calls {
   /** The function to time. */
   readonly work: Work;
-  /** The cycle of inputs: one argument list of `work` for each. */
+  /** The arguments of each call of `work`. The timed calls go through these lists in a cycle. */
   readonly calls: readonly (readonly unknown[])[];
   /** Takes an entry of `calls`, and returns arguments with its original content. It reuses one array per entry. */
   readonly restore: (args: readonly unknown[]) => readonly unknown[];
 }
 
 interface PreparedCalls extends Calls {
-  /** Whether the function writes to its arguments. If so, `restore` runs before each call, and is not timed. */
+  /** Whether a call changes (writes to) its arguments. If so, `restore` runs before each call, and is not timed. */
   readonly changes: boolean;
 }
 

@@ -1,7 +1,10 @@
 /** Maps Consul's gossip settings (agent/config/default.go, since July 2018) to the parameters of a model. */
 import type { System } from "../system.js";
 
-/** The keys of one gossip pool. `sets` names the model's parameter, and `implies` overrides parameters afterwards. */
+/**
+ * The keys of one gossip pool, a group of agents that gossip with each other: the LAN pool within a data centre, or the
+ * WAN pool between data centres. `sets` names the model's parameter, and `implies` overrides parameters afterwards.
+ */
 const KEYS: System["keys"] = {
   probe_interval: { sets: "probeInterval", form: "duration" },
   probe_timeout: { sets: "probeTimeout", form: "duration" },

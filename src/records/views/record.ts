@@ -29,8 +29,8 @@ const healingPointSchema = z.strictObject({
   largestShare: z.number().min(0).max(1),
 });
 
-/** The result of a trial on one backend: an entry of `arms`. */
-const viewVariantSchema = z.strictObject({
+/** An "arm": the result of a trial on one backend. */
+const viewArmSchema = z.strictObject({
   backend: z.enum(["wasm", "ts"]),
   /** The digests of all views before the crash and at the end. */
   digests: z.tuple([digest, digest]),
@@ -40,7 +40,7 @@ const viewVariantSchema = z.strictObject({
 
 const viewTrialSchema = z.strictObject({
   seed: z.int().min(0).max(0xffffffff),
-  arms: z.array(viewVariantSchema).min(1),
+  arms: z.array(viewArmSchema).min(1),
   points: z.array(viewPointSchema).min(1),
   /** inDegree[d] = the number of nodes that are in d views, before the crash. */
   inDegree: z.array(z.int().min(0)),

@@ -6,7 +6,10 @@
  * A liveness property (a "law") that misses its deadline is "late". Only a long trial shows whether it is "slow" (it
  * holds in the end) or "stuck". A `Depth` says how a case is checked:
  * - `laws: "all"` runs short trials, which report every late property as stuck;
- * - `laws: "waiting"` adds the long trial.
+ * - `laws: "waiting"` adds the long trial;
+ * - `compares` runs the case twice, and requires the same final state;
+ * - `until` ends the trial by that time, and `isBrief` ends it early if all properties hold soon after the last fault;
+ * - `isHurried` gives up sooner on endless loops and on liveness properties.
  */
 import { findProtocol } from "../../protocols/registry.js";
 import type { Case, Failure, Finding } from "../../records/hunt/record.js";
@@ -189,19 +192,23 @@ export class Failures {
   /**
    * Reports the first of the `#candidates` that fails in the same way when it is rerun at full depth.
    *
-   * If that stays open, because time runs out or one of hearsay's limits ends the rerun, the failure counts as
+   * If no rerun can tell, because time runs out or one of hearsay's limits ends the rerun, the failure counts as
    * repeating. `repeats: false` would blame the nodes for depending on something outside the simulation.
    */
   async #shrinkAndConfirm(original: Broken, outcome: Outcome): Promise<Shrunk> {
     const key = keyOf(original.finding);
-    let unconfirmed = original;
+    // The case to report if no rerun can tell: the latest candidate with the original kind of finding.
+    let fallback = original;
+    const assumeRepeating = (): Shrunk => ({
+      ...this.#describe(fallback, outcome),
+      isSmallest: false,
+      repeats: true,
+    });
     for await (const candidate of this.#candidates(original)) {
       // The kind can differ, because a slow property looks stuck in a short trial.
-      if (candidate.finding.kind === original.finding.kind) unconfirmed = candidate;
+      if (candidate.finding.kind === original.finding.kind) fallback = candidate;
       const rerun = await this.#examine(candidate.case, FULL);
-      if (rerun === undefined || rerun.limit !== undefined) {
-        return { ...this.#describe(unconfirmed, outcome), isSmallest: false, repeats: true };
-      }
+      if (rerun === undefined || rerun.limit !== undefined) return assumeRepeating();
       const sameFinding = rerun.findings.find((each) => keyOf(each) === key);
       if (sameFinding === undefined) continue;
       const confirmed = { case: candidate.case, finding: sameFinding };
@@ -212,8 +219,7 @@ export class Failures {
       };
     }
     const isOutOfTime = this.#setup.signal.aborted;
-    if (isOutOfTime)
-      return { ...this.#describe(unconfirmed, outcome), isSmallest: false, repeats: true };
+    if (isOutOfTime) return assumeRepeating();
     // Not even the original case failed again.
     return { ...this.#describe(original, outcome), isSmallest: false, repeats: false };
   }
@@ -232,7 +238,7 @@ export class Failures {
     // "unstable" means that a liveness property became false again.
     const isLivenessFailure = isLate(finding) || kind === "unstable";
     if (!isLivenessFailure && failedAt !== undefined) {
-      // The trial can end soon after the failure.
+      // The trial can end soon after the failure: after the fraction BRIEF of the deadline.
       const until = failedAt + BRIEF * this.#setup.space.within;
       return { laws: "all", until, isHurried: kind === "hangs" };
     }

@@ -57,7 +57,8 @@ export class Relapses {
 
     const relapses = (await this.#relapseTimes(testCase, law, rerunEnd)) ?? [];
     const lateRelapses = relapses.filter((at) => at > faultsEnd + deadline);
-    if (lateRelapses.length < RELAPSES) return;
+    const isFlapping = lateRelapses.length >= RELAPSES;
+    if (!isFlapping) return;
     const last = lateRelapses.at(-1)!;
     const isStableInSecondHalf = last < (faultsEnd + rerunEnd) / 2;
     if (isStableInSecondHalf) return;
@@ -72,7 +73,7 @@ export class Relapses {
     this.doubts.push({ kind: "lost again", law, case: testCase, settled: faultsEnd, last, repeat });
   }
 
-  /** Runs a case for `length`, and returns when the property last relapsed. Undefined if the trial did not finish. */
+  /** Runs a case for `length`, and returns the property's last few relapse times. Undefined if it did not finish. */
   async #relapseTimes(
     testCase: Case,
     law: string,

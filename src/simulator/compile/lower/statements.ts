@@ -2,6 +2,9 @@
  * Lowers (compiles) the statements of a protocol's steps to portable code, which is valid as both AssemblyScript and
  * TypeScript. Each statement keeps its line number, so that errors point to the source.
  *
+ * A `Frame` is the state of lowering one function, such as its scopes and return type. `effect` lowers an expression
+ * whose value is not needed. A syntax node's `sign` is its operator, or "forEach" for a loop made from such a call.
+ *
  * Lowering continues after an error, in order to report all errors. `attempt` and `resultOrError` record the error in
  * the frame, and return undefined or the error. The code that is then generated is never run.
  */
