@@ -111,13 +111,13 @@ function steps(from: number, to: number, step: number): number[] {
   );
 }
 
-/** Round numbers of milliseconds. They are at most 10 % apart. */
+/** Round numbers of milliseconds, at most 10 % apart: 100, 110, …, 200, 220, 240, 250, …, 500, 550, …, 1000, 1100, … */
 function roundTimes(min: number, max: number): number[] {
-  const decade = [...steps(10, 19, 1), ...steps(20, 48, 2), 25, 35, 45, ...steps(50, 95, 5)].sort(
-    (a, b) => a - b,
-  );
+  const wideningSteps = [...steps(10, 19, 1), ...steps(20, 48, 2), ...steps(50, 95, 5)];
+  const skippedMultiplesOf5 = [25, 35, 45];
+  const leadingDigits = [...wideningSteps, ...skippedMultiplesOf5].sort((a, b) => a - b);
   return [10, 100, 1000, 10_000]
-    .flatMap((scale) => decade.map((value) => value * scale))
+    .flatMap((scale) => leadingDigits.map((digits) => digits * scale))
     .filter((ms) => ms >= min && ms <= max);
 }
 

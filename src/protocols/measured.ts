@@ -2,6 +2,8 @@
  * Fills in the defaults that a model's `measuredAs` implies: the measures, the headline measures (`answer`), and when a
  * trial ends. A model may add measures of its own: `counts` (events), `gauges` (a value per node, combined over the
  * nodes) and `until` (conditions whose time is measured).
+ *
+ * The defaults are "entries": properties of the object with which a protocol is declared.
  */
 import { meantName } from "../shared/check.js";
 import type { Condition, Measured, Model, State } from "./model.js";
@@ -48,8 +50,7 @@ const WITH_TIMERS: Partial<Protocol> = {
 export function measuredDefaults(model: Model, declared: Declared): Defaults {
   const { measuredAs = "rumor", timers = {} } = model;
   const standard = standardDefaults(measuredAs, declared);
-  const extended = applyCountsAndGauges(standard, model);
-  const defaults = applyConditions(extended, model, declared);
+  const defaults = applyConditions(applyCountsAndGauges(standard, model), model, declared);
   return {
     parameters: {},
     fields: () => [],
@@ -113,8 +114,9 @@ function kindNames(model: Model, declared: Declared): Partial<Protocol> {
   const { messages = {}, timers = {} } = model;
   const kinds = Object.keys(messages).map((name) => [name, `${name} messages`] as const);
   if (kinds.length > COUNTED_KINDS) return {};
-  // Kinds are not counted if the model gives them its own `numbers`, or has the fast path on bit sets (`bitRounds`).
-  if ((model.numbers ?? declared.bitRounds) !== undefined) return {};
+  // `numbers` are the model's own ids for the kinds, and `bitRounds` is the fast path on bit sets.
+  const hasOwnNumbersOrFastPath = (model.numbers ?? declared.bitRounds) !== undefined;
+  if (hasOwnNumbersOrFastPath) return {};
   return { kinds: Object.fromEntries(kinds), timers: Object.keys(timers) };
 }
 
@@ -134,10 +136,9 @@ function withMeasuringState(model: Model, declared: Declared): Model {
 function measuringNodeState(model: Model, declared: Declared): State {
   const { measuredAs, gauges = {} } = model;
   const state: Record<string, string> = {};
+  const hasOwnState = (model.node ?? model.timers ?? model.link ?? model.groups) !== undefined;
+  const isPlainPushPull = declared.bitRounds !== undefined && !hasOwnState;
   // The tick at which the node started. Plain push and pull nodes omit it, which saves memory in the largest runs.
-  const isPlainPushPull =
-    declared.bitRounds !== undefined &&
-    (model.node ?? model.timers ?? model.link ?? model.groups) === undefined;
   if (!isPlainPushPull) state["startedAt"] = "u32? scratch";
   // One bit for each monitored node ("subject"): whether this node last believed it to be down.
   if (measuredAs === "detector") state["lastVerdicts"] = "bits[subjects] scratch";
@@ -168,11 +169,13 @@ function applyConditions(
   if (!conditionsEndTrial) return { ...defaults, measures, answer };
   // The trial no longer has a fixed length.
   const { length: _length, ...withoutLength } = defaults;
-  // A fault may break a condition only after a timeout. So the trial waits as long as an endless one would.
+  // A fault may break a condition only after a timeout. So the trial `waits` for the nodes to settle after each fault,
+  // for as long as an endless one would.
   const timing = { ...endlessDefaults(declared).timing, waits: true };
+  const ending = { ...withoutLength, measures, answer, timing };
+  if (defaults.endless !== true) return ending;
   // A model that was endless now ends, but still goes on after a step without messages (`rests`).
-  const noLongerEndless = defaults.endless === true && { endless: false, rests: () => true };
-  return { ...withoutLength, measures, answer, timing, ...noLongerEndless };
+  return { ...ending, endless: false, rests: () => true };
 }
 
 /** Validates a model's `until` conditions, and fills in the default for whether each one ends the trial. */
@@ -188,7 +191,10 @@ function conditionsOf({ until = {}, measuredAs }: Model): Conditions {
   return Object.fromEntries(entries);
 }
 
-/** Puts the conditions' measures first in each list of headline measures. There is a list for each kind of failure. */
+/**
+ * Puts the conditions' measures first in each list of headline measures. `Answers` has a list for each kind of failure,
+ * the list `calm` for trials without one, and the flag `spreads`.
+ */
 function answerWithConditions(defaults: Partial<Protocol>, conditions: Conditions): Answers {
   const { spreads: _, ...lists } = (defaults.answer ?? { calm: ["bytesPerNode"] }) as Answers;
   const conditionMeasures = conditionAnswers(conditions);

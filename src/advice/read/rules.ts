@@ -107,12 +107,10 @@ export function splitUnused(
     };
   }
   if (isEmbedded) {
-    const { env = [], other = [] } = Object.groupBy(entries, ({ origin }) =>
-      origin === "env" ? origin : "other",
-    );
+    const variables = entries.filter(({ origin }) => origin === "env");
     return {
-      entries: other,
-      unused: { entries: env, reason: "k3s and RKE2 configure etcd through a file" },
+      entries: entries.filter(({ origin }) => origin !== "env"),
+      unused: { entries: variables, reason: "k3s and RKE2 configure etcd through a file" },
     };
   }
   return splitByEtcdConfigFile(entries, servers);
@@ -130,20 +128,20 @@ function splitByEtcdConfigFile(
   });
   const containersWithFile = new Set<number>();
   const commandsWithFile = new Set<number>();
-  // The `unit` of a flag is the id of its command.
-  for (const { origin, member, unit } of fileOptions) {
-    containersWithFile.add(member);
-    if (origin === "flag") commandsWithFile.add(unit);
+  for (const { origin, member: container, unit: command } of fileOptions) {
+    containersWithFile.add(container);
+    if (origin === "flag") commandsWithFile.add(command);
   }
   const allServersHaveFile = fileOptions.some(
-    ({ origin, member }) => origin === "env" && member === NO_CONTAINER,
+    ({ origin, member: container }) => origin === "env" && container === NO_CONTAINER,
   );
-  const isUnused = ({ origin, member, unit }: Entry): boolean => {
-    if (origin !== "env" && origin !== "flag") return false;
-    if (allServersHaveFile || commandsWithFile.has(unit)) return true;
+  const isUnused = ({ origin, member: container, unit: command }: Entry): boolean => {
+    const isFlagOrVariable = origin === "flag" || origin === "env";
+    if (!isFlagOrVariable) return false;
+    if (allServersHaveFile || commandsWithFile.has(command)) return true;
     // Outside containers, the commands share their variables, but a flag belongs only to its own command.
-    if (member === NO_CONTAINER && origin === "flag") return false;
-    return containersWithFile.has(member);
+    if (container === NO_CONTAINER && origin === "flag") return false;
+    return containersWithFile.has(container);
   };
   const reason = "with --config-file, etcd ignores flags and variables";
   return {
@@ -199,9 +197,20 @@ export function clusterOf(context: ClusterContext): Size {
   if (family === "redis") return redisCluster(context, given);
   if (family === "etcd") return etcdCluster(context, given);
   if (pool === "raft") return { ...(given ?? consulRaftSize(context)), facts: [] };
-  const facts = family === "consul" ? encryptionFacts(context) : seedFacts(context);
+  return family === "consul" ? consulGossipPool(context, given) : cassandraCluster(context, given);
+}
+
+function cassandraCluster(context: ClusterContext, given: Sized | undefined): Size {
+  const facts = seedFacts(context);
   const { size, notes } = given ?? gossipPoolSize(context);
-  if (family !== "consul" || size?.at === undefined) return { size, facts, notes };
+  return { size, facts, notes };
+}
+
+function consulGossipPool(context: ClusterContext, given: Sized | undefined): Size {
+  const facts = encryptionFacts(context);
+  const { size, notes } = given ?? gossipPoolSize(context);
+  const isSizeFromFile = size?.at !== undefined;
+  if (!isSizeFromFile) return { size, facts, notes };
   const text =
     "The gossip pool includes both servers and clients. If yours has more nodes than this, use --nodes.";
   return { size, facts, notes: [{ text, at: size.at }] };
@@ -316,6 +325,7 @@ function createdReplicas(context: ClusterContext): { value: number; at: Text } |
   const creators = entriesNamed(context.entries, "REDIS_CLUSTER_CREATOR", "VALKEY_CLUSTER_CREATOR");
   const isSure = ({ branch }: Entry): boolean => creators.some((each) => each.branch === branch);
 
+  // `resolve` finds the value in effect, a whole number. With `isPartial`, it accepts that only some servers set it.
   const { value, sources } = resolve(
     { ...wanted, form: "whole", byDefault: NO_COUNT, isPartial: true, isSure },
     context,

@@ -7,11 +7,11 @@ import { MalformedModule } from "./cursor.js";
 import { PREAMBLE, WasmModule } from "./module.js";
 
 /**
- * Sections in the order of the file, each with its header; together with the 8 bytes of preamble
- * they are the whole file. A function's size includes the length field of its body; the largest
- * come first.
+ * Measures a module: as a whole, compressed, by section and by function.
+ * - Sections are in the order of the file, and include their headers. With the preamble they add up to the whole file.
+ * - Functions are sorted, largest first. A function's size includes the length field of its body.
  * @param file the name for messages
- * @param named the same code built with names
+ * @param named another build of the same code that has kept the function names, from which they are taken
  * @throws InputError, one line, for bytes that are not a complete module
  */
 export function moduleSize(file: string, bytes: Uint8Array, named?: Uint8Array): ModuleSize {
@@ -28,7 +28,7 @@ export function moduleSize(file: string, bytes: Uint8Array, named?: Uint8Array):
     brotliBytes: brotliBytes(bytes),
     sections: [{ name: "preamble", bytes: PREAMBLE.length }, ...sections],
     functions: module.functions
-      .map(({ sizeBytes }, place) => ({ name: names[place] || null, bytes: sizeBytes }))
+      .map(({ sizeBytes }, index) => ({ name: names[index] || null, bytes: sizeBytes }))
       .sort((a, b) => b.bytes - a.bytes),
   };
 }

@@ -146,6 +146,7 @@ export class ScriptHost implements Runner {
     return this.#withoutProcess.has(node);
   }
 
+  /** Notifies the listener of `watchStates`. Runs after each call into a node, even one in which the node crashed. */
   afterCall(node: number): void {
     this.#listener?.(this.#parts.engine.now / US_PER_MS, node);
   }

@@ -35,16 +35,20 @@ export function observe(scenario: Observable, executor: Traced, result: TrialRes
   if (scenario.nodes > PICTURE_NODES_MAX) return observed;
   const losses = keptLosses(executor);
 
-  // A picture lasts until the last node was informed, or until `endStamp` if that is later. With losses it covers the
-  // whole trial, because nodes may still go down and come back.
-  const endStamp = losses === undefined ? FIRST_STAMP : lastStamp(scenario, result);
-  const { shape, pixels, time } = rasterize(scenario, informedAt, endStamp);
+  // A picture normally ends when the last node was informed. With losses it covers the whole trial, because nodes may
+  // still go down and come back.
+  const earliestEnd = losses === undefined ? FIRST_STAMP : lastStamp(scenario, result);
+  const { shape, pixels, time: timeScale } = rasterize(scenario, informedAt, earliestEnd);
   const data = deflateRawSync(pixels, { level: 9 }).toString("base64");
   const picture = { ...shape, data, ...packPlaces(scenario.network.cityPlaces) };
   if (losses === undefined) return { ...observed, picture };
   const { environment, roundTicks } = executor.plan;
   const ticksPerStamp = hasEventClock(scenario) ? 1 : roundTicks;
-  return { ...observed, picture, losses: packLosses(losses, environment, time, ticksPerStamp) };
+  return {
+    ...observed,
+    picture,
+    losses: packLosses(losses, environment, timeScale, ticksPerStamp),
+  };
 }
 
 /** The distribution of the number of messages that each node sent and received. */
@@ -55,7 +59,10 @@ function loadOf(scenario: Observable, executor: Traced, result: TrialResult): Ob
   return loadDistribution(loadOfNodes(counters, countedRounds));
 }
 
-/** The stamp of the trial's last round or tick. Rounds count from 1 and ticks from 0, so only rounds need the + 1. */
+/**
+ * The stamp of the trial's last round or tick. Rounds count from 1, and ticks from 0. So a trial of 10 rounds ends with
+ * round 10 (stamp 11), but one of 10 ticks ends with tick 9 (stamp 10).
+ */
 function lastStamp(scenario: Observable, { series }: TrialResult): number {
   const endTime = series.time.at(-1) ?? 0;
   return hasEventClock(scenario) ? endTime : endTime + 1;
