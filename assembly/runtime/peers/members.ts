@@ -60,7 +60,8 @@ export function dueBits(c: u32, list: u32, count: u32, periods: u32, eventKind: 
 }
 /** The phase that is due now. All nodes that act in a tick need it, so it is cached. */
 function duePhase(c: u32, periods: u32, eventKind: u32): u32 {
-  // The context has four cache entries at TURNS. Each maps a key (TURN_TICK, TURN_PERIODS) to a phase (TURN_DUE).
+  // The cache says whose turn it is. It has four entries at TURNS in the context, and the low two bits of `eventKind`
+  // select one. An entry maps a key (TURN_TICK, TURN_PERIODS) to the phase (TURN_DUE), so kinds can safely share it.
   const cache = TURNS + mul32(eventKind & 3, TURN_WORDS);
   // The tick plus 1, so that an empty cache does not match tick 0.
   const tickPlusOne = getU32(c, TICK) + 1;

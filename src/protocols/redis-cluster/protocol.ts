@@ -11,7 +11,14 @@ import { cause, retryMs } from "./cause.js";
 import { roles } from "./roles.js";
 import { defineProtocol } from "../define.js";
 import { sizeOf } from "../model-layout.js";
-import type { Measures, Parameters, ProtocolSettings, Series, TrafficBounds } from "../protocol.js";
+import type {
+  Measures,
+  Parameters,
+  Protocol,
+  ProtocolSettings,
+  Series,
+  TrafficBounds,
+} from "../protocol.js";
 import {
   CALM_NODE_ROUNDS,
   detectorLength,
@@ -72,8 +79,9 @@ function traffic(settings: ProtocolSettings<ParameterName>): TrafficBounds {
 
 /**
  * Counters that need no extrapolation. Failure detection is measured on a sample of "tracked" nodes (`subjects`).
- * `suspected` counts the suspicions of tracked nodes that are down, and `wrongly` of those that are up. TALLIES has
- * running totals, such as `mentions` (gossip entries received) and `adoptions` (a node learned of a new master).
+ * `suspected` counts the current suspicions of tracked nodes that are down, and `wrongly` of those that are up. TALLIES
+ * has running totals: `falsePfails`, `elections`, `promotions`, `adoptions` (a node learned of a new master) and
+ * `mentions` (gossip entries received).
  */
 const PLAIN_COUNTERS = ["suspected", "wrongly", ...TALLIES] as const;
 /** Counters of shards, which the steps call groups. A shard is "followed" if its initial master has a column. */
@@ -85,6 +93,8 @@ const GROUP_COUNTERS = [
   "lostGroups", // Followed shards whose nodes are all down.
 ] as const;
 const counters = new Counters({ names: [...PLAIN_COUNTERS, ...GROUP_COUNTERS, "staleReplicas"] });
+/** The digest, a trial's hash, leaves out the last two counters: `lostGroups` and `staleReplicas`. */
+const UNDIGESTED_COUNTERS = 2;
 
 /**
  * Extrapolates a count from the followed shards to the whole cluster. The factor is the ratio of all initial masters
@@ -100,13 +110,12 @@ function waitingShards(withoutAMaster = 0, lost = 0): number {
   return Math.max(0, withoutAMaster - lost);
 }
 
-/**
- * Options shared by the failover times. If only replicas crash, these times have no value, and the report prints the
- * text `otherwise`. It does so `unless` a shard is left without a master: then the missing value is a failure.
- */
+/** Options shared by the failover times. They say how a report explains a time that has no value. */
 const FAILOVER = {
   needs: "crash",
+  // The text for a harmless absence, as when only replicas crash.
   otherwise: "no new master is needed",
+  // The absence is a failure if this measure reaches 1.
   unless: "shardsWithoutMaster",
 } as const;
 
@@ -179,8 +188,7 @@ const detector = detectorMeasures({
 
 const measures: Measures = {
   ...detector,
-  // The digest, a trial's hash, leaves out the last two counters: `lostGroups` and `staleReplicas`.
-  undigested: 2,
+  undigested: UNDIGESTED_COUNTERS,
   cause,
   // How much is still unresolved. A trial of the default length goes on while this number falls.
   open: (values, faults) =>
@@ -231,6 +239,7 @@ function summary(series: Series): Record<string, number | null> {
     subjectsDown.map((n, step) => n * (1 - suspectedShare[step]!)),
     series,
   );
+  // A step is a tenth of the period of one second, so there is one step for each cron run.
   const periods = (subjectsDown.length - 1) / CRON_RUNS_PER_SECOND;
   // While a shard still waits for a master, the time of the last promotion is unknown.
   const isWaiting = waitingShards(last("shardsWithoutMaster"), last("shardsLost")) > 0;
@@ -252,18 +261,61 @@ function summary(series: Series): Record<string, number | null> {
   };
 }
 
+/** The main measures of a report on a crash: those of any detector, and after "allKnow" those of the failover. */
+function mainCrashMeasures(replicas: number): string[] {
+  const failover =
+    replicas > 0 ? ["promotedFirst", "shardsWithoutMaster"] : ["shardsWithoutMaster"];
+  return DETECTOR_ANSWERS.crash.flatMap((name) =>
+    name === "allKnow" ? [name, ...failover] : [name],
+  );
+}
+
+/**
+ * Warns where a real cluster would behave differently. Each time in `faults` is that of the longest such fault; a cut
+ * is a partition. `nodesHit` counts the nodes that crash or pause.
+ */
+const outsideDomain: NonNullable<Protocol<ParameterName | "validityFactor">["outsideDomain"]> = ({
+  nodes,
+  parameters,
+  losesDisk,
+  hasChurn,
+  ...faults
+}) => {
+  const { restartMs = 0, crashMs = 0, pauseMs = 0, cutMs = 0, nodesHit = 0 } = faults;
+  if (nodes > DESIGN_NODES)
+    return `${nodes} nodes exceed the roughly ${DESIGN_NODES} that Redis Cluster is designed for`;
+  if (losesDisk)
+    return "a real node that has lost its nodes.conf stays outside the cluster until CLUSTER MEET; here it rejoins in its initial role";
+  if (parameters.replicas === 0) return undefined;
+  if (hasChurn)
+    return "under churn the model never treats a replica's data as too old, so it elects some replicas that a real cluster would not";
+  const { replicas, validityFactor, nodeTimeout } = parameters;
+  const isStale =
+    validityFactor > 0 && pauseMs > REPLICA_PING_MS + (validityFactor + 1) * nodeTimeout;
+  const warnings: string[] = [];
+  if (restartMs > 0) {
+    warnings.push(
+      "a real replica must copy its master's data after a restart before it can take over; here the copy takes no time",
+    );
+  }
+  // A single paused master is replaced long before its replica's data goes stale.
+  if (isStale && (nodesHit > 1 || cutMs > 0)) {
+    warnings.push(
+      "when a master is paused this long, a real replica's data gets too old for an election; here the replica stays eligible",
+    );
+  }
+  if (replicas > 1 && crashMs > 0 && nodesHit >= replicas) {
+    warnings.push(
+      "a real master that has lost all its replicas gets one from another shard; here the master is left without a replica",
+    );
+  }
+  return warnings.length > 0 ? warnings.join(". Also, ") : undefined;
+};
+
 const redisCluster = defineProtocol({
   title: "Redis Cluster bus",
   summary: "pings carry gossip; a majority of masters turns PFAIL into FAIL, and elects a replica",
-  // The main measures of a report: those of any detector, and after "allKnow" those of the failover.
-  answer: ({ replicas }) => ({
-    ...DETECTOR_ANSWERS,
-    crash: DETECTOR_ANSWERS.crash.flatMap((name) =>
-      name === "allKnow"
-        ? [name, ...(replicas > 0 ? ["promotedFirst"] : []), "shardsWithoutMaster"]
-        : [name],
-    ),
-  }),
+  answer: ({ replicas }) => ({ ...DETECTOR_ANSWERS, crash: mainCrashMeasures(replicas) }),
   source: "redis/redis, src/cluster_legacy.c and cluster_legacy.h",
   follows: "Redis of October 2024, before 8.0",
   parameters: {
@@ -333,39 +385,7 @@ const redisCluster = defineProtocol({
     calmNodeRounds: CALM_NODE_ROUNDS / 5,
   },
   systems,
-  // Warns where a real cluster would behave differently. Each time is that of the longest such fault; a cut is a
-  // partition. `nodesHit` counts the nodes that crash or pause.
-  outsideDomain: ({ nodes, parameters, losesDisk, hasChurn, ...faults }) => {
-    const { restartMs = 0, crashMs = 0, pauseMs = 0, cutMs = 0, nodesHit = 0 } = faults;
-    if (nodes > DESIGN_NODES)
-      return `${nodes} nodes exceed the roughly ${DESIGN_NODES} that Redis Cluster is designed for`;
-    if (losesDisk)
-      return "a real node that has lost its nodes.conf stays outside the cluster until CLUSTER MEET; here it rejoins in its initial role";
-    if (parameters.replicas === 0) return undefined;
-    if (hasChurn)
-      return "under churn the model never treats a replica's data as too old, so it elects some replicas that a real cluster would not";
-    const { replicas, validityFactor, nodeTimeout } = parameters;
-    const isStale =
-      validityFactor > 0 && pauseMs > REPLICA_PING_MS + (validityFactor + 1) * nodeTimeout;
-    const warnings: string[] = [];
-    if (restartMs > 0) {
-      warnings.push(
-        "a real replica must copy its master's data after a restart before it can take over; here the copy takes no time",
-      );
-    }
-    // A single paused master is replaced long before its replica's data goes stale.
-    if (isStale && (nodesHit > 1 || cutMs > 0)) {
-      warnings.push(
-        "when a master is paused this long, a real replica's data gets too old for an election; here the replica stays eligible",
-      );
-    }
-    if (replicas > 1 && crashMs > 0 && nodesHit >= replicas) {
-      warnings.push(
-        "a real master that has lost all its replicas gets one from another shard; here the master is left without a replica",
-      );
-    }
-    return warnings.length > 0 ? warnings.join(". Also, ") : undefined;
-  },
+  outsideDomain,
   // A trial goes on after a period without messages.
   rests: () => true,
   // The protocol itself decides which nodes a node pings.

@@ -163,10 +163,12 @@ export class Replay {
         if (memory.bytes.length === 0) memory = bytesOf(instance.memory.buffer);
         copy(memory, at, bytes, 0, length);
         instance.message(from, at, length, how);
-      } else if (kind === CALL.timer) instance.timer(values[0]);
-      else if (kind === CALL.inform) instance.inform!();
-      else {
-        // CALL.start: each start gets a new instance.
+      } else if (kind === CALL.timer) {
+        instance.timer(values[0]);
+      } else if (kind === CALL.inform) {
+        instance.inform!();
+      } else {
+        // The remaining kind is CALL.start. Each start gets a new instance.
         const [self, nodes] = values;
         const beginMs = this.#clock();
         instance = this.#newInstance();

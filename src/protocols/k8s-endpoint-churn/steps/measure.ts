@@ -6,8 +6,12 @@
  *     word endpointWords             deaths of the "tracked" nodes, a sample of up to 32 that stands for all nodes
  *     the last word                  returns of the tracked nodes
  *
- * The results go to `cells`, the counters from which protocol.ts derives the measures. The lists `cells.happened` and
- * `cells.unknown` have one entry for each of the first 32 endpoint changes, and then one for each death.
+ * The results go to `cells`, the counters from which protocol.ts derives the measures:
+ * - `live` and `current`: the proxies that are up, and those of them that have applied all changes;
+ * - `stale`: the changes that proxies have not applied ("unknown" changes), summed over the proxies;
+ * - `deadRequests`: the endpoints that proxies still use although they are gone, summed likewise;
+ * - two lists, with an entry for each of the first 32 endpoint changes and then one for each death. `cells.happened` is
+ *   1 if the bit is set in `shard.happened`, and `cells.unknown` counts the proxies that have not applied the change.
  */
 import { isDownNow, trackedNode } from "../../../../assembly/internal";
 import { Changes, addTallies, c, cells, lowestBit, popcount, settings, shard, sizes, world } from "../model";
@@ -20,7 +24,7 @@ const FIRST_DEATH_CELL = 32;
 
 export function measure(): void {
   measureProxies();
-  addTallies();
+  addTallies(); // Adds the model's running counters to the cells of the same names.
   // The rest is the same in all shards, so only one counts it: nodes that wait for a server (hub), and the true state.
   if (!shard.isFirst) return;
   for (let hub = 0; hub < settings.hubs; hub++) cells.listsWaiting += world.hubs[hub].waiting;
@@ -59,7 +63,7 @@ function countProxies(followed: Changes, proxies: f64): void {
   const happened = shard.happened.words;
   const deathsWord = sizes.endpointWords;
   const returnsWord = deathsWord + 1;
-  // For each proxy: the changes that it has not applied, and the endpoints that it uses although they are gone.
+  // What one proxy adds to `cells.stale` and to `cells.deadRequests`.
   let staleChanges = 0;
   let deadEndpoints = 0.0;
   for (let word = 0; word < deathsWord; word++) {
@@ -74,7 +78,7 @@ function countProxies(followed: Changes, proxies: f64): void {
   countUnknown(FIRST_DEATH_CELL, unknownDeaths, proxies);
   const unknownReturns = happened[returnsWord] & believedDead;
   staleChanges += popcount(unknownDeaths) + popcount(unknownReturns);
-  // Each unknown death leaves the endpoints of all the nodes for which the tracked node stands.
+  // A proxy that has missed a death still uses the endpoints of all the nodes for which that tracked node stands.
   if (unknownDeaths != 0) deadEndpoints += settings.endpointsPerNode * nodesPerTracked() * popcount(unknownDeaths & ~stillServing());
   cells.live += proxies;
   if (staleChanges == 0) cells.current += proxies;
@@ -87,7 +91,10 @@ function countUnknown(first: u32, changes: u32, proxies: f64): void {
   for (let bits = changes; bits != 0; bits &= bits - 1) cells.unknown[first + lowestBit(bits)] += proxies;
 }
 
-/** A bitmask of the tracked nodes that are draining: their endpoints are removed, but still answer requests. */
+/**
+ * A bitmask of the tracked nodes that still answer requests, although they count as dead: they have removed their
+ * endpoints in order to stop (`isDrained`), but are not down yet.
+ */
 function stillServing(): u32 {
   let serving = 0;
   for (let subject = 0; subject < settings.subjects; subject++) {

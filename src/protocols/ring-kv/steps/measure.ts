@@ -4,7 +4,9 @@
  * has from tracked instance `s`, or 0 for none. Each shard adds the results of its live nodes to these `cells`:
  * - `ages` and `known`: the sum of the ages of their heartbeats in ticks, and the number of these heartbeats;
  * - `oldest` and `watchers`: the sum of the age of each node's oldest heartbeat, and the number of nodes in that sum;
- * - `backlog`: the entries that wait in receive queues;
+ * - `firstBeats` and `firstKnown`: of the first tracked instance, the newest heartbeat that any node has, and the
+ *   newest that all nodes have. They show how fast a change spreads;
+ * - `backlog`: the entries that wait in receive queues, each of which holds at most `settings.queue`;
  * - `ghosts`: the nodes that still list the one instance that has left the ring, `leaver()`.
  */
 import { countBeliever, forgetBelievers, isGone, measureBeliefs, trackedNode } from "../../../../assembly/internal";
@@ -18,28 +20,27 @@ const WATCHERS = 8;
 export function measureRing(): void {
   // A "believer" is a node that considers an instance unhealthy. scanEntries counts them anew for measureBeliefs.
   forgetBelievers(c, settings.subjects);
-  // scanEntries also counts in `unknowing[s]` the nodes that lack a heartbeat of instance s.
+  // scanEntries also counts in `unknowing[s]` the nodes that do not list instance s: it is unknown to them or has left.
   scratch.unknowing.clear();
   // The ages omit the "ageless" instances, which are down or have left, and so send no heartbeats.
   scratch.ageless.clear();
   for (let s = 0; s < settings.subjects; s++) if (!hasAge(s)) scratch.ageless.add(s);
   let live = 0;
-  // The sum of the heartbeat numbers in all entries that have an age. The sum of the ages follows from it below.
+  // 1. Visit the nodes. Sum the heartbeat numbers of all entries that have an age: scanEntries sums `beatsOf` over all
+  // instances, so the ageless ones are taken out again.
   let shardBeatSum = 0.0;
   for (const node of shard.upNodes) {
     let nodeBeatSum = scanEntries(node);
     for (const s of scratch.ageless) nodeBeatSum -= beatsOf(node.entries[s]);
     shardBeatSum += nodeBeatSum;
     live++;
-    // The heartbeats of tracked instance 0 show how fast a change spreads. This is the newest that any node has.
     cells.firstBeats = Math.max(cells.firstBeats, node.entries[0].beats);
-    // This is the newest that all nodes have.
     cells.firstKnown = Math.min(cells.firstKnown, node.entries[0].beats);
     if (live <= WATCHERS) measureOldest(node);
     if (node.waiting != 0) cells.backlog += Math.min(waitingNow(node), 1.0 * settings.queue);
   }
   if (leaverHasLeft()) cells.ghosts += live - scratch.unknowing[leaver()];
-  // Heartbeats are beatTicks() apart, so the age of heartbeat n of instance s is
+  // 2. Turn that sum into the sum of the ages. Heartbeats are beatTicks() apart, so heartbeat n of instance s has age
   //     (now - beatTick(s, 0)) - n * beatTicks().
   // Summed over all entries, the second term is `shardBeatSum * beatTicks()`. The loop adds the first term, which is
   // the same for all nodes that have a heartbeat of s. This saves computing an age for each entry.
@@ -51,15 +52,15 @@ export function measureRing(): void {
     ages += nodesWithHeartbeat * (now - beatTick(s, 0));
   }
   cells.ages += ages;
+  // 3. Report the believers, and the model's running counters in the cells of the same names.
   measureBeliefs(c, settings.subjects);
-  // Report the model's running counters in the cells of the same names.
   addTallies();
 }
 
 /**
  * Scans a node's entries. Counts the node as a believer for each instance that it considers unhealthy, and in
  * `scratch.unknowing` for each that is unknown to it or has left.
- * @returns the sum of its heartbeat numbers, without those of instances that have left
+ * @returns the sum of `beatsOf` over its entries
  */
 function scanEntries(node: Node): u32 {
   const entries = node.entries;

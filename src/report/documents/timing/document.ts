@@ -2,7 +2,8 @@
  * The report for paired base/head timings: which benchmarks changed, and with what certainty.
  *
  * A row is one metric of one benchmark. Its speed is either timed, or counted in executed steps (`--count`). The raw
- * times come in quads: four timed blocks of calls, two by the base (A) and two by the head (B).
+ * times come in quads: four timed blocks of calls, two by the base (A) and two by the head (B). Other rows hold results
+ * such as sizes. A row's "floor" is the smallest relative change that counts.
  */
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import type { TimingOptions } from "../../../records/timing/ending.js";
@@ -129,9 +130,10 @@ function stateOfRun(all: readonly Measured[], isPartial: boolean): ReportContent
   // "missed" is a report's word for slower than allowed.
   if (hasUnaccepted("regressed")) return "missed";
   if (isPartial) return "partial";
-  const isNothingDecided = isUndecided(judgedRows(all));
-  const mayBeSlower = suspectsOf(all).length > 0;
-  return isNothingDecided || mayBeSlower ? "undecided" : "fine";
+  const timedAndCountedRows = judgedRows(all);
+  const isNothingDecided = isUndecided(timedAndCountedRows);
+  const undecidedThatLookSlower = suspectsOf(all);
+  return isNothingDecided || undecidedThatLookSlower.length > 0 ? "undecided" : "fine";
 }
 
 /** This many rows get a table of their rounds, which works without scripts. */
@@ -194,24 +196,27 @@ function exactSection(name: string, summary: string, rows: readonly Measured[]):
   ]);
 }
 
-/** The download buttons, and a description of the method: counting steps, or timing. */
+/**
+ * The download buttons, and a description of the method: counting steps, or timing.
+ * @param isCountOnly whether speed is judged by counts alone. Rows may then still have times, from a brief cross-check
+ */
 function dataBlocks(
   raw: PackedRaw,
   records: readonly TimingRecord[],
   isCountOnly: boolean,
 ): readonly Block[] {
-  const isTimed = records.some(({ rows }) =>
+  const hasTimes = records.some(({ rows }) =>
     rows.some(({ kind, rounds }) => kind !== "exact" && rounds.length > 0),
   );
-  const quadsButton = isTimed
+  const quadsButton = hasTimes
     ? ' <button type="button" id="download-quads">Download every quad (CSV)</button>'
     : "";
   const downloads: Block = {
     kind: "html",
     html: `<p class="downloads"><button type="button" id="download-record">Download records (JSON Lines)</button>${quadsButton}</p>`,
   };
-  if (isCountOnly) return [downloads, ...countingMethod(isTimed)];
-  if (isTimed) return [downloads, ...timingMethod(raw)];
+  if (isCountOnly) return [downloads, ...countingMethod(hasTimes)];
+  if (hasTimes) return [downloads, ...timingMethod(raw)];
   return [downloads, text("Nothing was timed.")];
 }
 

@@ -226,18 +226,20 @@ const COLUMNS = [
   "note",
 ];
 
-/** One row per measure. A case without measures gets one row, whose measure columns are empty. */
+/** The columns from "measure" to "runs". */
+const EMPTY_MEASURE_COLUMNS = [null, null, null, null, null, null];
+
+/** One row per measure. A case without measures gets one row. */
 function csvOf(records: readonly ValidateRecord[]): Csv {
   const rows = records.flatMap(({ id, createdAt, cases }) =>
     cases.flatMap(({ source, index, label, acceptance, measures, verdict, note }) => {
       const caseColumns = [id, createdAt, source, index, label, acceptance];
-      return measures.length === 0
-        ? [[...caseColumns, null, null, null, null, null, null, verdict, note]]
-        : measures.map((measure) => {
-            const { name, expected, measured, standardError, reach, runs } = measure;
-            const figures = [name, expected, measured, standardError, reach, runs];
-            return [...caseColumns, ...figures, measure.verdict, note];
-          });
+      if (measures.length === 0) return [[...caseColumns, ...EMPTY_MEASURE_COLUMNS, verdict, note]];
+      return measures.map((measure) => {
+        const { name, expected, measured, standardError, reach, runs } = measure;
+        const measureColumns = [name, expected, measured, standardError, reach, runs];
+        return [...caseColumns, ...measureColumns, measure.verdict, note];
+      });
     }),
   );
   return { columns: COLUMNS, rows };
@@ -262,6 +264,11 @@ function junitOf({ source, label, elapsedMs, verdict, note, measures }: Validate
   }
 }
 
+function passedValue(verdict: ValidatedCase["verdict"]): number | null {
+  if (verdict === "fail") return 0;
+  return verdict === "pass" || verdict === "off" ? 1 : null;
+}
+
 function failureText({ name, expected, measured, reach }: ValidatedMeasure): string {
   const figure = (value: number | null): string => formatValue(value, "number");
   return `${name} is ${figure(measured)}, not ${figure(expected)} within ${figure(reach)}`;
@@ -270,13 +277,13 @@ function failureText({ name, expected, measured, reach }: ValidatedMeasure): str
 /** The metric families for OpenMetrics. A sample whose value is null is not written. */
 function familiesOf(records: readonly ValidateRecord[]): Family[] {
   const cases = records.flatMap(({ id, cases: all }) =>
-    all.map((each) => {
-      const { source, index, label } = each;
-      return { labels: { record: id, source, index: String(index), case: label }, each };
+    all.map((result) => {
+      const { source, index, label } = result;
+      return { labels: { record: id, source, index: String(index), case: label }, result };
     }),
   );
-  const measures = cases.flatMap(({ labels, each }) =>
-    each.measures.map((measure) => {
+  const measures = cases.flatMap(({ labels, result }) =>
+    result.measures.map((measure) => {
       return { labels: { ...labels, measure: measure.name }, measure };
     }),
   );
@@ -284,9 +291,9 @@ function familiesOf(records: readonly ValidateRecord[]): Family[] {
     {
       name: "hearsay_validate_passed",
       help: "1 for the verdicts pass and off (approximate), 0 for fail; cases that were skipped or not judged are left out.",
-      samples: cases.map(({ labels, each: { verdict } }) => ({
+      samples: cases.map(({ labels, result: { verdict } }) => ({
         labels: { ...labels, verdict },
-        value: verdict === "fail" ? 0 : ["pass", "off"].includes(verdict) ? 1 : null,
+        value: passedValue(verdict),
       })),
     },
     {
@@ -302,7 +309,7 @@ function familiesOf(records: readonly ValidateRecord[]): Family[] {
     {
       name: "hearsay_validate_case_seconds",
       help: "Wall time of a case.",
-      samples: cases.map(({ labels, each }) => ({ labels, value: each.elapsedMs / 1000 })),
+      samples: cases.map(({ labels, result }) => ({ labels, value: result.elapsedMs / 1000 })),
     },
   ];
 }

@@ -1,4 +1,9 @@
-/** The headline for runs that differ in one setting: a pair of runs, or the points along one axis of a sweep. */
+/**
+ * The headline for runs that differ in one setting: a pair of runs, or the points along one axis of a sweep.
+ *
+ * A value can be missing in two ways. `meanOf` is null if no trial has one, which may be expected, as when no node
+ * crashed. A run `lacks` a measure if some trial should have a value but has none, as when a crash is never detected.
+ */
 import { ratioOfMeans } from "../../../../shared/statistics/interval.js";
 import { trimmed } from "../../../../shared/units.js";
 import { listInWords } from "../../../../shared/words.js";
@@ -48,7 +53,7 @@ export function changeAnswer<T extends Measured>(
   change: Change<T>,
   names: readonly string[],
 ): Answer<T> {
-  const { runs, conditions = [] } = change;
+  const { runs } = change;
   const first = runs[0]!;
   const last = runs.at(-1)!;
   const main = names[0]!;
@@ -60,10 +65,22 @@ export function changeAnswer<T extends Measured>(
   const comparesResidues =
     runs.every((run) => isUnreachable(run, main)) && provenNames.includes("residue");
   const isMainMissing = runs.some((run) => meanOf(run, main) === null || lacks(run, main));
-  if (isMainMissing && !comparesResidues) return missingValueAnswer(change, names, facts);
+  if (comparesResidues) return measureAnswer(change, names, facts, { name: "residue" });
+  if (isMainMissing) return missingValueAnswer(change, names, facts);
 
-  const name = comparesResidues ? "residue" : headlineMeasure(runs, names, provenNames);
-  const turningRun = name === main && !comparesResidues ? turningPoint(runs, main) : undefined;
+  const name = headlineMeasure(runs, names, provenNames);
+  const turningRun = name === main ? turningPoint(runs, main) : undefined;
+  return measureAnswer(change, names, facts, { name, turningRun });
+}
+
+/** The answer whose headline is about the measure `name`. At `turningRun`, if any, that measure changes direction. */
+function measureAnswer<T extends Measured>(
+  change: Change<T>,
+  names: readonly string[],
+  facts: readonly Fact[],
+  { name, turningRun }: { readonly name: string; readonly turningRun?: T | undefined },
+): Answer<T> {
+  const { runs, conditions = [] } = change;
   const allEndBeforeFault = runs.every((run) => run.isLate === true);
   // A caveat reads like ", but 5 % of the nodes are not reached".
   const caveat = allEndBeforeFault ? "" : exceptionOf(runs.toReversed(), [name, ...names]);
@@ -73,8 +90,10 @@ export function changeAnswer<T extends Measured>(
   // If the trials ended before a planned fault began, the headline says so (LATE), and the change is only a note.
   if (allEndBeforeFault)
     return { sentence: prefix + LATE, facts, notes: [`without that fault, ${headline}`] };
-  // A sweep merges the `effect`s of several answers and drops their text, so a claim with a caveat gets none.
-  const isUnqualified = caveat === "" && notes.length === 0 && isProven(first, last, name);
+  // `effect` is the bare ratio, from which a sweep may word one headline for several answers. That would lose a caveat
+  // or a note, so only a proven claim without them has an effect.
+  const isUnqualified =
+    caveat === "" && notes.length === 0 && isProven(runs[0]!, runs.at(-1)!, name);
   return {
     sentence: prefix + headline,
     facts,
@@ -83,7 +102,7 @@ export function changeAnswer<T extends Measured>(
   };
 }
 
-/** Whether no trial has the value that was expected. For `lacks`, one trial without it is enough. */
+/** Whether no trial has the value that was expected. */
 function lacksInAllTrials(run: Measured, name: string): boolean {
   return lacks(run, name) && meanOf(run, name) === null;
 }
@@ -142,13 +161,13 @@ function headlineMeasure(
     (name) => isFaultMeasure(last, name) && verdictOf(first, last, name) === "worse",
   );
   if (worsenedMistake !== undefined) return worsenedMistake;
-  // The main measure keeps the headline if it changes direction, or may have changed a lot without proof.
+  // Next, the main measure, if it changes direction.
   if (turningPoint(runs, main) !== undefined) return main;
-  const isMainDecided =
+  // Last, the first proven change, but only if it would not distract from an open question about the main measure.
+  const isMainSettled =
     verdictOf(first, last, main) !== "undecided" ||
     largestPlausibleChange(first, last, main) <= NEGLIGIBLE_CHANGE;
-  if (!isMainDecided) return main;
-  return provenNames[0] ?? main;
+  return isMainSettled ? (provenNames[0] ?? main) : main;
 }
 
 /** A run in the middle that is clearly above or below both ends. */
@@ -197,9 +216,22 @@ function describeChange<T extends Measured>(
     const amount = sawNoEvents ? "" : ` to ${valueText(last, name)}`;
     return { headline: claim(after.mean > before.mean ? "raises" : "lowers", amount), notes: [] };
   }
+  return describeUnproven(runs, name, claim, `whether ${setting} changes ${label}`);
+}
 
-  // No change is proven: say why, or how small the change must be.
-  const question = `whether ${setting} changes ${label}`;
+/**
+ * Words a measure for which no change is proven: says why not, or how small the change must be.
+ * @param claim makes a headline from a verb and an amount
+ * @param question such as "whether fanout changes the time until all know"
+ */
+function describeUnproven(
+  runs: readonly Measured[],
+  name: string,
+  claim: (verb: string, amount: string) => string,
+  question: string,
+): { headline: string; notes: string[] } {
+  const first = runs[0]!;
+  const last = runs.at(-1)!;
   if (runs.some((run) => isCutShort(run, name)))
     return { headline: `the round limit is too short to tell ${question}`, notes: [] };
   if (runs.every((run) => verdictOf(first, run, name) === "same"))
@@ -207,8 +239,10 @@ function describeChange<T extends Measured>(
   const largestChange = Math.max(
     ...runs.slice(1).map((run) => largestPlausibleChange(first, run, name)),
   );
-  if (largestChange > NEGLIGIBLE_CHANGE)
-    return { headline: `the trials cannot tell ${question}`, notes: [moreTrials(before, after)] };
+  if (largestChange > NEGLIGIBLE_CHANGE) {
+    const advice = moreTrials(knownSummary(first, name), knownSummary(last, name));
+    return { headline: `the trials cannot tell ${question}`, notes: [advice] };
+  }
   const percent = Math.max(1, Math.ceil(100 * largestChange));
   return { headline: claim("changes", ` by at most ${percent} %`), notes: [] };
 }
