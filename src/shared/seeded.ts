@@ -1,6 +1,6 @@
 /**
- * Seeded randomness for building networks on the host: xoshiro128++ (Blackman, Vigna 2021,
- * Scrambled Linear Pseudorandom Number Generators). Trials use kernels/random instead.
+ * Seeded randomness for ordinary TypeScript code, such as that which builds networks: xoshiro128++ (Blackman, Vigna
+ * 2021, Scrambled Linear Pseudorandom Number Generators). The steps of a protocol use kernels/random instead.
  */
 
 /** One stream of random words; each (seed, purpose) has its own. */
@@ -17,6 +17,8 @@ export class SeededStream {
 
   /** The next word, 0 .. 2^32 - 1. */
   nextU32(): number {
+    // The paper's steps, with each state word written only once. `(x << n) | (x >>> (32 - n))` rotates x left by n.
+    //   result = rotl(a + d, 7) + a;  t = b << 9;  c ^= a;  d ^= b;  b ^= c;  a ^= d;  c ^= t;  d = rotl(d, 11)
     const { a, b, d } = this;
     const c = this.c ^ a;
     const sum = (a + d) | 0;

@@ -13,8 +13,12 @@
  * - RESUME is 0 until a segment has needed recovery.
  * - BREAKS_AT is the tick at which the stall breaks the connection, or 0 if it does not.
  * - FLUSH is the tick at which the queue begins to drain, and WAITING_SIZE is the queue's length in bytes.
+ * - INTERRUPTED_UNTIL is set if a partition (a "cut") stops a message halfway. It has the tick at which that resumes.
  *
- * Connections have stall records only if the context's RECOVERS is set: when loss or partitions ("cuts") affect them.
+ * The connection itself has USED, the last tick in which it carried data, and REACH, the latest tick at which the first
+ * byte of a delayed message arrives.
+ *
+ * Connections have stall records only if the context's RECOVERS is set: when loss or cuts affect them.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { div32, getU32, setU32, toF64, toU32 } from "../../memory";
@@ -88,11 +92,11 @@ function resetConnection(c: u32, connection: u32): void {
 
 /**
  * Hands a message to its connection, and computes its final transmission: the one that gets through, after any stall
- * and resends. Call it before noteUse, which overwrites the time of the previous message.
- * @param word a random u32 that decides whether the message's last segment is lost when it is first sent
+ * and resends. Call it before noteUse, which overwrites the connection's USED.
+ * @param lossDraw a random u32 that decides whether the message's last segment is lost when it is first sent
  * @returns the tick at which the message leaves for the last time; or NO_TICK when it is lost (see loseWaiting)
  */
-export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size: f64, roundTrip: u32, word: u32): u32 {
+export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size: f64, roundTrip: u32, lossDraw: u32): u32 {
   const now = getU32(c, TICK);
   const stall = stallOf(c, connection);
   // A recovery is under way until the stall has ended and the last delayed message has reached the peer (at REACH).
@@ -117,7 +121,8 @@ export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size:
     if (willBreak(stall)) return loseWaiting(c, stall, roundTrip);
     tick = startWaiting(c, from, stall, size, roundTrip);
   }
-  const fate = fateOf(c, from, to, tick, roundTrip >>> 1, word);
+  // The acknowledgement leaves after half a round trip. Either it or the segment may be lost.
+  const fate = fateOf(c, from, to, tick, roundTrip >>> 1, lossDraw);
   if (fate == ACKED) return tick;
   // The segment or its acknowledgement is lost. Later messages can reveal that, so the recovery depends on the gap
   // between messages. A connection gets its WINDOW with its first message, for which the gap counts as infinite.
@@ -127,9 +132,10 @@ export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size:
   const setsStallEnd = noteStall(c, from, to, stall, tick, roundTrip, recovery);
   const getsThroughAt = getU32(recovery, GETS_THROUGH);
   if (getsThroughAt == NO_TICK) return loseWaiting(c, stall, roundTrip);
-  // One case remains special: a cut drops a message of several segments, and stalls the connection.
+  // Usually the whole message has left once the resent segment gets through.
   if (!setsStallEnd || size <= SEGMENT_BYTES || !isBlockedAt(c, from, to, tick)) return getsThroughAt;
-  // In that case a timeout resends one segment, and the others follow when it is acknowledged.
+  // Here a cut has dropped several segments and stalled the connection. A timeout resends only one of them, and the
+  // others follow when it is acknowledged.
   return willBreak(stall) ? loseWaiting(c, stall, roundTrip) : startWaiting(c, from, stall, size - SEGMENT_BYTES, roundTrip);
 }
 
@@ -184,7 +190,8 @@ function firstTimeout(c: u32, stall: u32, tick: u32, roundTrip: u32, gap: u32): 
 /**
  * Merges a recovery that began at `start` into the connection's stall record: first the stall's start, then its end.
  * The record may already hold a "pending" stall: one from an earlier loss that has not ended by `start`.
- * @param recovery the result of `recover`: ticks, each of which is NO_TICK if its event never happens
+ * @param recovery the address of the result of `recover`. It has the ticks at which the sender STOPS_SENDING and the
+ *   segment is ACKNOWLEDGED, among others. Each is NO_TICK if that never happens.
  * @returns true when this recovery sets the end of the stall
  */
 function noteStall(c: u32, from: u32, to: u32, stall: u32, start: u32, roundTrip: u32, recovery: u32): bool {

@@ -31,8 +31,8 @@ export interface Host {
   readonly heading: "h1" | "h3";
   /** The version of hearsay; undefined in a report, which has no links. */
   readonly version: string | undefined;
-  /** @param isStep whether to add a browser history entry instead of replacing the current one */
-  readonly onAddress: (address: Address, isStep: boolean) => void;
+  /** @param addsHistoryEntry whether to add a browser history entry instead of replacing the current one */
+  readonly onAddress: (address: Address, addsHistoryEntry: boolean) => void;
 }
 
 /** One side of the comparison: the current or the pinned run, with the results received from its worker. */
@@ -133,9 +133,9 @@ export class Playground {
 
   /**
    * Starts the run of an address. The old picture stays until there is a new one.
-   * @param isAllowed whether to start a large run without asking for confirmation
+   * @param isConfirmed whether to start a large run without asking the reader
    */
-  open(address: Address, isAllowed = false): void {
+  open(address: Address, isConfirmed = false): void {
     this.#cancelRuns();
     if (address.name !== this.#address.name) {
       this.#description = undefined;
@@ -147,7 +147,7 @@ export class Playground {
     this.#resumeAt = 0;
     this.#recentFlag = "";
     this.#setAddress(address);
-    this.#start(isAllowed);
+    this.#start({ isConfirmed });
   }
 
   /** Ends the runs, and removes their picture. */
@@ -155,6 +155,7 @@ export class Playground {
     this.#cancelRuns();
     this.#address = { name: "", flags: [] };
     this.#timeline.hide();
+    // `cover` shows a caption and other content instead of the picture: here nothing.
     this.#network.cover("");
   }
 
@@ -166,8 +167,8 @@ export class Playground {
     this.#controls.clear();
     this.#runTitle.textContent = "";
     Object.assign(this.#current, { record: undefined, end: { kind: "failed", text } });
-    // `close` has emptied the address. Adopting it removes the crash chips and renders the error.
-    this.#setAddress(this.#address);
+    // An empty address removes the crash chips. Setting it also renders the error.
+    this.#setAddress({ name: "", flags: [] });
   }
 
   /** Cancels both runs and forgets their commands, so that `#start` begins them again. */
@@ -180,20 +181,17 @@ export class Playground {
     }
   }
 
-  /**
-   * Runs another command, and keeps the pinned run.
-   * @param isStep whether the change gets its own browser history entry
-   */
-  change(command: Command, isStep = true): void {
+  /** Runs another command, and keeps the pinned run. */
+  change(command: Command, addsHistoryEntry = true): void {
     const address = { name: command.name, flags: command.flags, pinned: this.#address.pinned };
-    this.#host.onAddress(address, isStep);
+    this.#host.onAddress(address, addsHistoryEntry);
     this.#recentFlag = "";
     const error = lengthError(addressText(address));
     if (error !== undefined) return this.refuse(error);
     if (command.name !== this.#address.name) return this.open(address);
     this.#setAddress(address);
     clearTimeout(this.#debounceTimer);
-    this.#debounceTimer = setTimeout(() => this.#start(false), DEBOUNCE_MS);
+    this.#debounceTimer = setTimeout(() => this.#start({ isConfirmed: false }), DEBOUNCE_MS);
   }
 
   /** Changes one flag and reruns. After a change of crashes, the animation resumes at the current moment. */
@@ -201,8 +199,8 @@ export class Playground {
     this.#resumeAt = flag === "crash" ? this.#timeline.time : 0;
     const command =
       flag === "nodes" ? withCrashesBelow(this.#address, Number(values[0])) : this.#address;
-    const isStep = flag === "crash" || flag !== this.#recentFlag;
-    this.change(withValues(command, flag, values), isStep);
+    const addsHistoryEntry = flag === "crash" || flag !== this.#recentFlag;
+    this.change(withValues(command, flag, values), addsHistoryEntry);
     this.#recentFlag = flag;
     clearTimeout(this.#recentFlagTimer);
     this.#recentFlagTimer = setTimeout(() => (this.#recentFlag = ""), HISTORY_MERGE_MS);
@@ -230,15 +228,17 @@ export class Playground {
     }
     this.#address = { ...this.#address, pinned: isPinning ? { name, flags } : undefined };
     this.#recentFlag = "";
-    this.#host.onAddress(this.#address, true);
-    this.#start(false);
+    const addsHistoryEntry = true;
+    this.#host.onAddress(this.#address, addsHistoryEntry);
+    this.#start({ isConfirmed: false });
   }
 
   /** Stores the playback position in the URL. */
   #saveMoment(): void {
     const at = this.#timeline.isAtEnd ? undefined : this.#timeline.momentText();
     this.#address = { ...this.#address, at };
-    this.#host.onAddress(this.#address, false);
+    const addsHistoryEntry = false;
+    this.#host.onAddress(this.#address, addsHistoryEntry);
   }
 
   /** Adopts the address, discards the current run if its command differs, and renders. It starts no run. */
@@ -263,8 +263,8 @@ export class Playground {
     this.#render();
   }
 
-  /** Starts each run that has not started. With `isAllowed`, also restarts a run that waits for confirmation. */
-  #start(isAllowed: boolean): void {
+  /** Starts each run that has not started. With `isConfirmed`, also restarts a run that waits for the reader. */
+  #start({ isConfirmed }: { readonly isConfirmed: boolean }): void {
     // The current run wants "all" replies, including the animation. The pinned run needs only its "record" of results.
     const sides = [
       [this.#current, this.#address, "all"],
@@ -272,13 +272,15 @@ export class Playground {
     ] as const;
     for (const [side, command, wants] of sides) {
       const isStarted = side.key === keyOf(command) && command !== undefined;
-      const isNowConfirmed = isAllowed && side.end?.kind === "waiting";
+      const isNowConfirmed = isConfirmed && side.end?.kind === "waiting";
       if (isStarted && !isNowConfirmed) continue;
       side.runner.stop();
       resetSide(side, keyOf(command));
       if (side === this.#current) this.#progress = 0;
       if (command === undefined) continue;
-      side.runner.start({ command, wants, isAllowed }, (reply) => this.#receive(side, reply));
+      side.runner.start({ command, wants, isAllowed: isConfirmed }, (reply) =>
+        this.#receive(side, reply),
+      );
     }
     this.#render();
   }
@@ -286,6 +288,7 @@ export class Playground {
   /** Handles the Stop button: keeps the results so far, and marks unfinished runs as waiting. */
   #stopByUser(): void {
     clearTimeout(this.#debounceTimer);
+    // A run that was still waiting for the debounce has no key yet. Give it one, so that it counts as stopped too.
     this.#current.key = keyOf(this.#address);
     for (const side of [this.#current, this.#pinned]) {
       side.runner.stop();
@@ -384,7 +387,7 @@ export class Playground {
     } else if (end?.kind === "waiting") {
       this.#sentence.textContent = end.text;
       this.#clearResult();
-      this.#network.overlay(button("primary", "Run it", () => this.#start(true)));
+      this.#network.overlay(button("primary", "Run it", () => this.#start({ isConfirmed: true })));
     } else if (this.#network.isEmpty) {
       this.#network.overlay(make("span.pg-hint", {}, BUSY));
     } else {
@@ -424,7 +427,7 @@ export class Playground {
     const text = `${counted}${unfinished === pinnedEnd ? "The pinned run: " : ""}${unfinished.text} `;
     return unfinished.kind === "failed"
       ? [text]
-      : [text, button("pg-quiet", "Run all", () => this.#start(true))];
+      : [text, button("pg-quiet", "Run all", () => this.#start({ isConfirmed: true }))];
   }
 
   #showResult(record: RunRecord, isRunning: boolean): void {
@@ -446,6 +449,7 @@ export class Playground {
     // A run that times both backends shows speed bars instead of the curve and the animation.
     if (ratios === undefined) return this.#timeline.draw(curvesFor(record, pinned));
     this.#timeline.hide();
-    this.#network.cover("Speed on this device: a longer bar is faster", raceOf(ratios));
+    const speedBars = raceOf(ratios);
+    this.#network.cover("Speed on this device: a longer bar is faster", speedBars);
   }
 }

@@ -1,23 +1,22 @@
 /**
  * Limits for timing a user's benchmarks, and the rules that pair their tasks and give them ids. A suite is a user's
  * benchmark file. Each benchmark in it has one or more tasks: named functions that are timed and compared.
+ * The file also recognises one special kind of suite by its name, wasm-inputs.
  */
 import { posix } from "node:path";
 
 /** Number of rounds with new processes. It is enough for an estimate; a gate needs 8 or more. */
 export const ROUNDS = 5;
 /**
- * Maximum number of quads per round. A quad is four timed blocks of calls to two tasks, in the order ABBA or BAAB.
- * When all tasks share one process, they are timed in passes such as ABCCBA. A pass gives one quad per pair of tasks,
- * so this also limits the passes.
+ * Maximum number of quads per pair of tasks and round. A quad is four timed blocks of calls, in the order ABBA or BAAB.
  */
 export const QUADS = 20;
-/** Time limit of the passes in one process. */
+/** Tasks that share one process are timed in "passes" such as ABCCBA. This is their time limit, per task. */
 export const PASSES_MS_MAX = 1000;
 
 export interface OneProcessPlan {
   readonly seed: number;
-  /** The maximum number of passes over all tasks. */
+  /** The maximum number of quads per pair of tasks. Each pass gives every pair one, so it also limits the passes. */
   readonly quads: number;
   /** Time limit of the passes. A minimum number of passes runs even if it takes longer. */
   readonly msMax: number;

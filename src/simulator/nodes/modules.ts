@@ -51,6 +51,8 @@ const pick = (name: string, test: RegExp): Members =>
       .map((key) => [key, real(name)[key]]),
   );
 const nothing = (): void => undefined;
+/** Matches any name except one in upper case, such as Z_FINISH. `refusedModule` copies those constants. */
+const NOT_A_CONSTANT = /^(?![A-Z_\d]+$)/;
 
 /** For each module, a function that returns the members that work in a node. Its other members are refused. */
 const SIMULATED: Readonly<Record<string, () => object>> = {
@@ -83,8 +85,7 @@ const SIMULATED: Readonly<Record<string, () => object>> = {
     builtinModules,
   }),
   v8: () => pick("v8", /^(de)?serialize$/),
-  // Everything except the upper-case constants, which `refusedModule` copies.
-  zlib: () => pick("zlib", /^(?![A-Z_\d]+$)/),
+  zlib: () => pick("zlib", NOT_A_CONSTANT),
   async_hooks: () => ({
     ...pick("async_hooks", /^AsyncResource$|^executionAsync(Resource|Id)$/),
     AsyncLocalStorage: Storage,
@@ -92,7 +93,7 @@ const SIMULATED: Readonly<Record<string, () => object>> = {
   diagnostics_channel: ownChannels,
 };
 
-/** Propagating async context is slow, so a node only starts doing it when it creates its first storage. */
+/** A node's AsyncLocalStorage. Propagating async context is slow, so a node only starts with its first instance. */
 class Storage<T> extends AsyncLocalStorage<T> {
   constructor(...values: ConstructorParameters<typeof AsyncLocalStorage<T>>) {
     super(...values);
@@ -207,8 +208,8 @@ function replaceCrlfDelay(patches: PatchSet): void {
 }
 
 /**
- * Builds the running node's version of a built-in module. Parts of it are shared by all nodes and trials, so they are
- * recorded in the trial's `patches`, which undoes any changes to them after the trial.
+ * Builds the running node's version of a built-in module. Parts of it are shared by all nodes and trials. So the
+ * trial's `patches` takes a snapshot of their properties, and restores those after the trial.
  */
 function load(name: string): unknown {
   if (name === "process") return ownProcess();
@@ -219,7 +220,7 @@ function load(name: string): unknown {
 }
 
 function loadPure(name: string, patches: PatchSet): Members {
-  // Record the module and one level of its members.
+  // The snapshot covers the module and one level of its members.
   patches.snapshot(real(name), 1);
   if (name.startsWith("readline")) replaceCrlfDelay(patches);
   return real(name);
@@ -227,16 +228,16 @@ function loadPure(name: string, patches: PatchSet): Members {
 
 /** Combines the module's simulated members, if it has any, with stubs for all the others. */
 function loadSimulated(name: string, patches: PatchSet): object {
-  // On a trial's first load, before `crypto` is recorded, make private keys refuse an export with a random salt.
+  // On a trial's first load, before `crypto` has a snapshot, make private keys refuse an export with a random salt.
   if (name === "crypto" && !patches.has(crypto)) patches.replace(...privateKeyExportPatch());
   if (name === "http" || name === "https") replaceHttp(patches, name);
   if (!refusedModules.has(name)) refusedModules.set(name, refusedModule(name));
   const stubs = refusedModules.get(name)!;
   const simulated = SIMULATED[name]?.() ?? {};
-  // Nodes share the prototypes of simulated classes, so record them once per trial. `simulated` may be a new object on
-  // each load, but `stubs` is always the same, so recording `stubs` too marks the module as done.
-  const isRecorded = patches.has(stubs);
-  if (!isRecorded) patches.snapshot([stubs, simulated], 2);
+  // Nodes share the prototypes of simulated classes, so each trial takes one snapshot. Its two levels are the objects
+  // in the array, and their members. The test uses `stubs`, because `simulated` may be a new object on each load.
+  const hasSnapshot = patches.has(stubs);
+  if (!hasSnapshot) patches.snapshot([stubs, simulated], 2);
   // The node gets its own copy of a simulated member when it first reads it.
   const module = withOwnCopies(simulated, stubs);
   return name === "http" ? withWebClasses(module) : module;

@@ -1,9 +1,11 @@
 /**
- * The failure detector of chitchat (failure_detector.rs). In the model it watches only the writers ("subjects").
+ * The failure detector of chitchat (failure_detector.rs). In the model it watches only the "writers": the
+ * `sizes.subjects` nodes that write keys.
  *
- * A newer heartbeat of a writer in a digest is an arrival. A node keeps the recent intervals between these arrivals
- * in a "window". Phi is the time since the last arrival, divided by the mean interval. A node believes a writer dead
- * (`node.downs`) when its phi exceeds the threshold.
+ * A gossip exchange opens with a "digest" (a Syn), which has a heartbeat for each writer. One that is newer than the
+ * receiver's is an arrival. A node keeps the recent intervals between arrivals in a "window". Phi is the time since the
+ * last arrival, divided by the mean interval. A node believes a writer dead (`node.downs`) when its phi exceeds the
+ * threshold.
  *
  * `node.heard[writer].version` is the latest heartbeat that a node knows. `own` is the node's index among the writers,
  * or null if it is no writer. Times count PERIOD_UNITS per gossip period.
@@ -17,8 +19,8 @@ import {
 import { Node, Syn, c, scratch, settings, sizes } from "../model";
 
 /**
- * The mean interval includes a prior: five imaginary samples of `settings.initialInterval`. `addInterval` puts one of
- * them into each new window, and `phiOf` adds these four.
+ * The imaginary intervals, each of `settings.initialInterval`, that `phiOf` adds to a window's mean. Chitchat's prior
+ * has five. The fifth is already in the window, where `addInterval` puts it.
  */
 const PRIOR_SAMPLES = 4.0;
 /** The heartbeat of a writer that the node has not heard of. */
@@ -28,6 +30,7 @@ const JUST_BELOW_ONE = 0.999999;
 
 /** A writer's heartbeat grows with every message that it receives, and once a round (lib.rs, update_self_heartbeat). */
 export function raiseOwnHeartbeat(node: Node, own: u32 | null): void {
+  // `beat` stores the writer's next heartbeat.
   if (own != null) beat(node, own, clock());
 }
 
@@ -49,6 +52,7 @@ export function hearBeats(node: Node, own: u32 | null, m: Syn): void {
       if (hasRestarted) clearWindow(node, writer);
       addInterval(node, writer, time);
     }
+    // Store the heartbeat and the time of its arrival.
     hear(node, writer, version, time);
   }
 }

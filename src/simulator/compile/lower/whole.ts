@@ -1,14 +1,20 @@
 /**
- * How the lowering (lower.ts) represents integers. Each has `code` for its low 32 bits, which is all that a store or an
- * index needs. If its range shows that JavaScript's value may differ, as for `a - b`, it also has `exact`, code for
- * that value as an f64. The file ends with the numeric helper functions that lowered code calls.
+ * How integers are represented when steps are "lowered" (lower.ts): translated into code that is valid as both
+ * AssemblyScript and TypeScript. The file ends with the numeric helper functions that such code calls.
+ *
+ * A `Value` is a translated expression. For an integer it has:
+ * - `code`: code for its low 32 bits, which is all that a store or an index needs;
+ * - `range`: the least and the greatest value that it can have;
+ * - `exact`: code for JavaScript's value as an f64, if that may not fit into 32 bits, as for `a - b`;
+ * - `isClamped`: whether `code` limits `exact` to the range of u32, instead of taking its low bits;
+ * - `acts`: whether it may have side effects.
  *
  * In generated code, `name$` is one of those helpers, and `$name` is a function of the engine.
  */
 import { portableType } from "../vocabulary/shapes.js";
 import type { Range, Value } from "./values.js";
 
-/** The part of a frame that numbers depend on. */
+/** Where the expression stands: its file and its function. */
 interface Frame {
   /** `wraps`: whether the file's integer arithmetic wraps at 2^32, so that no value needs `exact`. */
   readonly file: { readonly wraps: boolean };
@@ -31,7 +37,7 @@ export function rangeOf({ range, type }: Value): Range {
   return type === "Node" ? SMALL : limitsOf(type);
 }
 
-/** The value of an expression that is constant and has no side effects (`acts`); otherwise undefined. */
+/** The value of an expression that is constant and has no side effects; otherwise undefined. */
 export function constantOf({ range, acts }: Value): number | undefined {
   return range !== undefined && range[0] === range[1] && acts !== true ? range[0] : undefined;
 }
@@ -54,8 +60,9 @@ export function floatOf(frame: Frame, { code, type, exact }: Value): string {
   // An integer literal becomes a float literal: `(7 as u32)` gives `7.0`.
   const digits = /^\((\d+) as u32\)$/.exec(code)?.[1];
   if (digits !== undefined) return `${digits}.0`;
-  // A top-level constant is faster if its initialiser has no function call.
-  return type === "i32" || frame.result === undefined ? `(${code} as f64)` : `$toF64(${code})`;
+  // `$toF64` takes only a u32. And a top-level constant is faster if its initialiser has no function call.
+  const isTopLevel = frame.result === undefined;
+  return type === "i32" || isTopLevel ? `(${code} as f64)` : `$toF64(${code})`;
 }
 
 /** The low 32 bits, as a u32. */
@@ -96,13 +103,15 @@ export const NUMBER_FUNCTIONS = {
   const low = Math.trunc(x) - Math.floor(Math.trunc(x) / 4294967296.0) * 4294967296.0;
   return low >= 0.0 ? $toU32(low) : 0;
 }`,
-  // WebAssembly traps on integer division by 0, and has no float remainder.
+  // Integer `/` and `%`. They give 0 for a divisor of 0, on which WebAssembly would trap.
   quotient$: "function quotient$(a: u32, b: u32): u32 { return b == 0 ? 0 : $div32(a, b); }",
   remainder$: "function remainder$(a: u32, b: u32): u32 { return b == 0 ? 0 : (a % b) >>> 0; }",
+  // `%` of floats. WebAssembly has no instruction for it, so whole numbers that fit a u32 use the integer one.
   modulo$: `function modulo$(a: f64, b: f64): f64 {
   const isSmall = a > 0.0 && a < 4294967296.0 && b >= 1.0 && b < 4294967296.0;
   return isSmall && Math.floor(a) == a && Math.floor(b) == b ? $toF64($toU32(a) % $toU32(b)) : a % b;
 }`,
+  // `base ** exponent`: a square root, exp(exponent * log(base)) for a fractional or huge exponent, or a whole power.
   power$: `function power$(base: f64, exponent: f64): f64 {
   if (exponent == 0.5) return Math.sqrt(base + 0.0);
   const size = Math.abs(exponent);
@@ -123,7 +132,7 @@ export const NUMBER_FUNCTIONS = {
   return (quarter < 2.0 ? sum : -sum) * (isCosine ? 1.0 : r);
 }`,
   distance$: "function distance$(a: f64, b: f64): f64 { return Math.sqrt(a * a + b * b); }",
-  // The result is exact for a power of the base, because a following Math.ceil would turn a rounding error into 1.
+  // The result is exact for a power of the base. Otherwise Math.ceil could turn 3.0000000000000004 into 4.
   logarithm$: `function logarithm$(x: f64, base: f64): f64 {
   const near = $log_f64(x) / $log_f64(base);
   return power$(base, Math.round(near)) == x ? Math.round(near) : near;

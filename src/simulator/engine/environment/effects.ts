@@ -1,6 +1,7 @@
 /**
- * How the engine applies each effect of an outage. Either the runtime (assembly/runtime) applies an effect, or the
- * host: the TypeScript code that drives the runtime. The effects are in src/shared/fault-kinds.ts.
+ * How the engine applies each effect of an outage. An outage is a scheduled fault, such as "node 7 from 10 s to 22 s",
+ * and its effect is what happens then, such as a crash or a pause. Either the runtime (assembly/runtime) applies an
+ * effect, or the host: the TypeScript code that drives the runtime.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import { numberInOwnUnit } from "../../network/duration.js";
@@ -59,12 +60,15 @@ export const APPLIED: Readonly<Record<Effect, Applied>> = {
     delaysByAmount: true,
     paths: { bits: false, batches: true },
   },
+  // Shifts a node's wall clock.
   skew: { ...OF_PROGRAMS, amount: ({ offsetMs }) => offsetMs! },
   lossy: OF_LINKS,
   duplicate: OF_LINKS,
   // A trial's plan turns a kill into a crash with `isKill` set, so the runtime follows the entry for `crash`.
   kill: OF_PROGRAMS,
+  // Breaks a node's open connections.
   reset: OF_PROGRAMS,
+  // Splits a node's stream reads at random bytes.
   split: OF_PROGRAMS,
   slowdisk: { ...OF_PROGRAMS, amount: ({ delay }) => numberInOwnUnit(delay!) },
 };
