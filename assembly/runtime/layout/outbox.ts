@@ -8,13 +8,17 @@
 export const BATCH: u32 = 252;
 /** The capacity is larger than BATCH, because a node adds the entries for all its peers at once. */
 export const OUTBOX_ENTRIES: u32 = 320;
-/** Capacities of POST_FRESH and POST_ACTORS. */
+/** The number of bits in POST_FRESH, the bitmap of nodes that may just have got the rumor. */
 export const FRESH_BITS: u32 = 16384;
+/** The most nodes in POST_ACTORS, the list of those that act next. */
 export const LISTED_ACTORS: u32 = 128;
 /** The maximum number of deferred messages (see POST_DEFERRED), and the maximum bytes of each after its header. */
 export const DEFERRED_MAX: u32 = 256;
 export const DEFERRED_BYTES: u32 = 32;
-/** The end of the tables below. A row for each entry follows, with the words that the protocol adds to a message. */
+/**
+ * The offset of the last table, which has a row for each entry: the words that the protocol adds to its message.
+ * The tables below all come before it, so this is also their total size.
+ */
 export const POST_WORDS: u32 = 54592;
 
 // @offsets outbox u8[POST_WORDS]

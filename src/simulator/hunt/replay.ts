@@ -42,7 +42,9 @@ export async function replay(
 ): Promise<Replay> {
   const threads = compares ? 2 : 1;
   const pool = new ReplayPool(threads, records && testCase.nodes <= RECORDED_NODES_MAX);
+  // A station keeps the threads and the memory that consecutive trials reuse.
   const station = { pool };
+  // The hunt has its examiner judge each case, `width` cases at a time.
   const examiner: Examiner = {
     width: 1,
     examine: ({ depth, ...others }) => {
@@ -53,7 +55,7 @@ export async function replay(
     },
     close: () => pool.close(),
   };
-  // A hunt with this one fixed case, and no random ones.
+  // A hunt with this one fixed case (`first`), and no random ones (`cases`).
   const singleCase = {
     seed: testCase.seed,
     nodes: [testCase.nodes],

@@ -117,12 +117,15 @@ function primaryRows(all: readonly Measured[]): readonly Measured[] {
   return all.filter(({ row }) => row.metric === "wall" || row.kind === "count");
 }
 
+/** Weights for sorting rows. Each is so large that the smaller terms of the sum only break ties. */
+const REGRESSION_WEIGHT = 1e6;
+const DIRECTION_WEIGHT = 1e3;
+
 /** Regressions come first, then other rows with more work, then those with less. In each group, larger changes lead. */
 function changedRows(all: readonly Measured[]): readonly Measured[] {
-  // Each factor is so large that the terms after it only break ties.
   const importance = (one: Measured): number =>
-    1e6 * Number(one.row.verdict.state === "regressed") +
-    1e3 * directionOf(one) +
+    REGRESSION_WEIGHT * Number(one.row.verdict.state === "regressed") +
+    DIRECTION_WEIGHT * directionOf(one) +
     Math.abs(changeOfWork(one));
   return primaryRows(all)
     .filter((one) => directionOf(one) !== UNCHANGED)
@@ -182,7 +185,8 @@ export function workRemarks(all: readonly Measured[]): readonly string[] {
   return [...Map.groupBy(remarks, ({ remark }) => remark)].map(([remark, rows]) => {
     const names = rows.map(({ measured }) => measured.name);
     if (names.length === 1) return `${names[0]}: ${remark}`;
-    return `${names.length} benchmarks: ${remark}${remark === NOT_REPEATABLE ? `: ${namesText(names)}` : ""}`;
+    const line = `${names.length} benchmarks: ${remark}`;
+    return remark === NOT_REPEATABLE ? `${line}: ${namesText(names)}` : line;
   });
 }
 
@@ -223,27 +227,29 @@ function countRemarks(measured: Measured): string[] {
   const isUnchanged = directionOf(measured) === UNCHANGED;
 
   // A row that ran no edited function gets only a short timing at first.
-  const ranNoEditedFunction = work.isUnedited === true;
-  if (kind === "wall" && ranNoEditedFunction && isUnchanged) {
-    if (!isTimed) return [];
-    const passedShortTiming = verdict.reason === "counts";
-    if (passedShortTiming)
-      return [
-        `${whyCountsFallShort(work)}, but no edited function ran, and a short timed run found no change`,
-      ];
-  }
-
-  if (!work.isRepeatable) return [NOT_REPEATABLE];
-  // `uncounted` is a verb phrase that names the work that the counts miss.
-  if (work.uncounted !== null) return [`some work is not counted: it ${work.uncounted}`];
+  const getsShortTiming = kind === "wall" && work.isUnedited === true && isUnchanged;
+  if (getsShortTiming && !isTimed) return [];
+  const passedShortTiming = getsShortTiming && verdict.reason === "counts";
+  if (passedShortTiming)
+    return [
+      `${whyCountsFallShort(work)}, but no edited function ran, and a short timed run found no change`,
+    ];
 
   const passedByCounts = kind === "count" && verdict.state === "equivalent";
-  const caveat = passedByCounts ? uncheckedEditsRemark(work, isTimed) : null;
+  const caveat =
+    unreliableCountsRemark(work) ?? (passedByCounts ? uncheckedEditsRemark(work, isTimed) : null);
   if (caveat !== null) return [caveat];
 
   if (!work.isEqual || !isUnchanged) return [];
   const ending = isTimed ? ", so the time was measured" : ", which counts cannot judge";
   return [`equal counts, but ${whyCountsFallShort(work)}${ending}`];
+}
+
+/** Says that the counts vary or miss some work. Null if they do neither. */
+function unreliableCountsRemark({ isRepeatable, uncounted }: RowWork): string | null {
+  if (!isRepeatable) return NOT_REPEATABLE;
+  // `uncounted` is a verb phrase that names the work that the counts miss.
+  return uncounted === null ? null : `some work is not counted: it ${uncounted}`;
 }
 
 /** Names the edits that a pass by step counts says little about. Null if there are none. */

@@ -59,11 +59,9 @@ export function costChart(runs: readonly Measured[], plane: Plane): ChartWithTab
 export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTable | undefined {
   const { id, names, condition = "", chosen = [] } = plane;
   const [xName, yName] = names as [string, string];
-  // A plotted run reports the x measure, though perhaps without a value, and has a value for y.
-  const runs = all.filter(
-    (run) =>
-      isSameMeasure(run, all[0]!, xName) && valueOf(run, xName) && meanOf(run, yName) !== null,
-  );
+  // A plotted run reports the same x measure as the first, though perhaps without a value, and has a value for y.
+  const reportsX = (run: Measured) => isSameMeasure(run, all[0]!, xName) && valueOf(run, xName);
+  const runs = all.filter((run) => reportsX(run) && meanOf(run, yName) !== null);
   const [sample] = runs;
   if (sample === undefined || runs.every((run) => meanOf(run, xName) === null)) return undefined;
   const measure = (name: string): Measure => definitionOf(sample.record, name);
@@ -71,9 +69,10 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
   const yMeasure = measure(yName);
   const x = xAxis(runs, xMeasure);
   const y = yAxis(runs, yMeasure);
-  // A missing x, or a y of 0, goes into the gutter of its axis.
+  const missingXAt = x.gutter?.at ?? 0;
+  const zeroYAt = y.gutter?.at ?? 0;
   const positionOf = (run: Measured) =>
-    [meanOf(run, xName) ?? x.gutter?.at ?? 0, meanOf(run, yName) || (y.gutter?.at ?? 0)] as const;
+    [meanOf(run, xName) ?? missingXAt, meanOf(run, yName) || zeroYAt] as const;
   const faultName = names.slice(2).find((name) => isFaultMeasure(sample, name));
   const rings = ringsOf(runs, faultName);
   const hasSmallMarks = runs.length > NAMED_MAX;
@@ -174,7 +173,9 @@ function ringsOf(runs: readonly Measured[], fault: string | undefined): number[]
     return Math.log1p(distance);
   });
   const most = Math.max(...amounts);
-  return amounts.map((amount) => (amount ? RING_MIN + (1 - RING_MIN) * (amount / most) : amount));
+  const visibleSize = (amount: number): number => RING_MIN + (1 - RING_MIN) * (amount / most);
+  // An amount of 0 stays 0, which draws no ring.
+  return amounts.map((amount) => amount && visibleSize(amount));
 }
 
 /** The Pareto front, ordered from the best value of `xName`. Excludes runs in which any trial lacks that measure. */
@@ -184,9 +185,11 @@ function frontOf(runs: readonly Measured[], xName: string, yName: string): Measu
     scoreOf(a, name) - scoreOf(b, name) || 0;
   const compareX = by(xName);
   const compareY = by(yName);
+  // Sorting is stable, so runs with equal x stay in the order of y.
+  const byXThenY = runs.toSorted(compareY).sort(compareX);
   const front: Measured[] = [];
   // From the best x to the worst, so a run joins the front only by improving on y, or by a tie on both.
-  for (const run of runs.toSorted(compareY).sort(compareX)) {
+  for (const run of byXThenY) {
     const last = front.at(-1);
     const isTied = last !== undefined && compareY(run, last) === 0 && compareX(run, last) === 0;
     const isOnFront = last === undefined || compareY(run, last) < 0 || isTied;
