@@ -50,10 +50,11 @@ export class Outages {
     const { zones = 1, hosts = 1, layout } = this.#options.machines ?? {};
     if (this.#options.trialCount === 0) return [];
     const real = layout === undefined ? undefined : await this.#loseRealHost(layout);
-    const realHostCount = real?.of;
+    // A loss is that of one unit out `of` several. An assumed host adds nothing if there are as many real ones.
+    const isHostCountCovered = hosts === real?.of;
     const assumed: Promise<Loss>[] = [];
     if (zones > 1) assumed.push(this.#loseAssumed("zone", zones));
-    if (hosts > 1 && hosts !== realHostCount) assumed.push(this.#loseAssumed("host", hosts));
+    if (hosts > 1 && !isHostCountCovered) assumed.push(this.#loseAssumed("host", hosts));
     const assumedLosses = await Promise.all(assumed);
     return real === undefined ? assumedLosses : [real, ...assumedLosses];
   }
@@ -69,12 +70,13 @@ export class Outages {
     const lossPerHost = lossesOf(layout);
     const stillFatal = lossesOf(rebalanced).filter(({ isFatal }) => isFatal);
     const fatal = lossPerHost.filter(({ isFatal }) => isFatal);
+    // A risk says how many masters stay up without the host, and how many shards are lost.
     const risks = fatal.map(({ risk }) => risk);
     const hosts = { count: lossPerHost.length, masters: layout.length, risks };
 
     const fixed = fatal.find(({ host }) => stillFatal.every((each) => each.host !== host));
     if (fixed === undefined) return { hosts };
-    // Offer the fix unless the simulation refutes it.
+    // Offer the fix unless the simulation refutes it. `ms` summarises the times of the trials that recovered.
     const loss = await this.#loseRealHost(rebalanced, fixed.host);
     const recoveredTrials = loss?.ms.count;
     if (recoveredTrials === 0) return { hosts };
@@ -93,7 +95,7 @@ export class Outages {
    */
   async #loseRealHost(layout: Layout, lostHost?: string): Promise<Loss | undefined> {
     const worstFirst = lossesOf(layout);
-    const { nodes, spare: survivorsPerHitShard } =
+    const { nodes: nodesOnHost, spare: survivorsPerHitShard } =
       worstFirst.find(({ host }) => host === lostHost) ?? worstFirst[0]!;
     if (this.#options.trialCount === 0 || survivorsPerHitShard.length > OUTAGES_MAX)
       return undefined;
@@ -108,7 +110,7 @@ export class Outages {
     const setup = { nodes: shardSize * layout.length, set: { replicas }, crash };
     const results = await this.#simulate(setup);
     // `of` is the number of hosts, and `isRead` says that the layout was read rather than assumed.
-    return { unit: "host", of: worstFirst.length, nodes, isRead: true, ...results };
+    return { unit: "host", of: worstFirst.length, nodes: nodesOnHost, isRead: true, ...results };
   }
 
   /**
@@ -132,7 +134,10 @@ export class Outages {
       const crash = `${unit}:${index}@${timeText(startMs)}`;
       return { size: end - first, setup: { ...placementSetup, crash } };
     }).filter(({ size }) => size > 0);
-    const staysDown = await Promise.all(choices.map(({ setup }) => this.#staysDown(setup, 0)));
+    // Probe each choice with one trial, and prefer one from which the cluster does not recover.
+    const staysDown = await Promise.all(
+      choices.map(({ setup }) => this.#staysDown(setup, /* trial */ 0)),
+    );
     const { size, setup } = choices.find((_, index) => staysDown[index]) ?? choices[0]!;
     return { unit, of: unitCount, nodes: size, ...(await this.#simulate(setup)) };
   }

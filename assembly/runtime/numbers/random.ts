@@ -1,7 +1,7 @@
 /**
  * Random numbers for the protocol's own use. A draw keeps no state: it is a hash of the trial's seed, the node, the
- * time and a stream. The time (drawTick) is the round on a round clock, and the tick on an event clock. The parameter
- * `number`, from 0 to 255, names the stream, so a node needs a different one for each independent draw at one time.
+ * time and a stream. The time (drawTick) is the round on a round clock, and the tick on an event clock. `number` is the
+ * number of the stream, from 0 to 255. A node needs a different one for each independent draw at one time.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, toF64 } from "../../memory";
@@ -21,11 +21,12 @@ export function draw(c: u32, number: u32, node: u32): f64 {
 }
 /**
  * Whether `index`, such as a node's id, belongs to a random subset that stays the same during the whole trial.
- * @param what an id for this choice; different ids select independent subsets
+ * @param subsetId different ids select independent subsets
  * @param share the probability that an index is in the subset
  */
-export function isChosen(c: u32, index: u32, what: u32, share: f64): bool {
-  const hash: u32 = mixed(getU32(c, SEED), what, index, what) >>> 0;
+export function isChosen(c: u32, index: u32, subsetId: u32, share: f64): bool {
+  // `mixed` hashes two keys and two inputs. The subset's id serves as the second of each.
+  const hash: u32 = mixed(getU32(c, SEED), subsetId, index, subsetId) >>> 0;
   return toF64(hash) < share * U32_VALUES;
 }
 /** Returns a random whole number from 0 to `bound` - 1. */

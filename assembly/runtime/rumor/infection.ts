@@ -79,7 +79,7 @@ export function receiveRumor(c: u32, node: u32, hopsOfSender: u32): u32 {
 export function gainRumor(c: u32, node: u32, hopsOfSender: u32): u32 {
   const pathHops = hopsOfSender < HOPS_MAX ? hopsOfSender + 1 : HOPS_MAX;
   const isEventClock = getU32(c, EVENT_CLOCK) == 1;
-  // The value of `since` for a node that is informed by this copy.
+  // The value of `since` for a node that is informed by this copy: this tick, or the round after that of the arrival.
   const sinceNow = isEventClock ? getU32(c, TICK) + TIME_OFFSET : getU32(c, ARRIVAL_ROUND) + (1 + TIME_OFFSET);
   if (getBit(field(c, INFORMED_FIELD), node) == 1) {
     countArrived(c, REDUNDANT);
@@ -107,8 +107,9 @@ function noteFresh(c: u32, node: u32): void {
 }
 
 /**
- * true when a node knew the rumor at the start of this round, or of this tick on an event clock. noteFresh's bitmap
- * rules out most nodes, which avoids a cache miss on their `since` timestamp.
+ * true when a node knew the rumor before the messages that arrive now: at the start of ARRIVAL_ROUND, or of this tick
+ * on an event clock. So, unlike `knewAt`, it ignores a copy that arrived earlier in this tick. noteFresh's bitmap shows
+ * that most nodes got no such copy, which avoids a cache miss on their `since` timestamp.
  */
 export function knewAtStart(c: u32, node: u32): bool {
   if (getBit(field(c, INFORMED_FIELD), node) == 0) return false;

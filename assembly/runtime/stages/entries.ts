@@ -3,8 +3,8 @@
  * an "entry", or in function names a "post". It is stored in two parts:
  * - Its receiver, sender, kind and so on are in columns of u32. A variable `entry` is the address of its cell in the
  *   first column, and each column's constant is a byte offset: `entry + POST_KIND` holds its kind and flags.
- * - What the protocol writes is in a "row": one word of payload, then any further words that it declares for its
- *   messages (its "own words").
+ * - What the protocol writes is in a "row", whose address `wordsOfPost` returns: one word of payload, then any further
+ *   words that the protocol declares for its messages (its "own words").
  * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, loadU32, mul32, setU32, storeU32 } from "../../memory";
@@ -58,6 +58,7 @@ export function unsentRow(c: u32, index: u32, payload: u32): u32 {
 /**
  * Fills the column of payloads from the rows. When one message goes to several peers, only the first entry's row is
  * written. The others have the flag SAME_WORDS, and share that row.
+ * @param first the address of the outbox's entry 0
  */
 export function gatherPayloads(c: u32, first: u32, count: u32): void {
   let payload: u32 = 0;
@@ -71,8 +72,8 @@ export function gatherPayloads(c: u32, first: u32, count: u32): void {
   }
 }
 
-/** Copies the protocol's own words from the row at `words` into a message. */
-export function copyOwnWords(c: u32, m: u32, words: u32): void {
+/** Copies the protocol's own words from a row into a message. */
+export function copyOwnWords(c: u32, m: u32, row: u32): void {
   const end = getU32(c, OWN_WORDS_END);
-  for (let word = HEADER_WORDS; word < end; word++) setU32(m, word, getU32(words, word));
+  for (let word = HEADER_WORDS; word < end; word++) setU32(m, word, getU32(row, word));
 }

@@ -1,7 +1,4 @@
-/**
- * Turns a timing record into the command's outcome: accepted slowdowns, the exit code, and their
- * messages.
- */
+/** Finds which slowdowns of a timing record the user accepts, and the command's "outcome": its exit code. */
 import { existsSync } from "node:fs";
 import { readTextFile } from "../../shared/text/file.js";
 import { shown } from "../../shared/check.js";

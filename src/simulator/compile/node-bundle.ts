@@ -60,9 +60,10 @@ export async function bundleNode(
     );
   });
   const entry = entryOf((each) => JSON.stringify(`./${relativePath(folder, existingFile(each))}`));
-  // The node reads files from a virtual disk. The disk gets the `project` files that the node's definition lists, and
-  // the data files that modules name, which the plugin adds to `layout.files` during the build.
+  // The node reads files from a virtual disk, which is filled from two sources. The first is the `files` list in the
+  // node's definition. Without such a list, `project` is undefined.
   const project = await projectFiles(path);
+  // The second is the data files that modules name, which the plugin adds to `layout.files` during the build.
   const layout: Layout = {
     folder: project?.root ?? folder,
     isProject: project !== undefined,
@@ -89,7 +90,7 @@ export async function bundleNode(
     sourcemap: "external",
     sourcesContent: false,
     legalComments: "none",
-    plugins: [{ name: "node", setup: (bundler) => setup(bundler, path, layout, refusals) }],
+    plugins: [nodePlugin(path, layout, refusals)],
     logLevel: "silent",
   }).catch((error: unknown) => {
     throw bundleFailure(error, file, folder);
@@ -129,10 +130,21 @@ function withRelativeSources(text: string, folder: string): string {
 }
 
 /**
- * Registers the plugin's hooks.
+ * The esbuild plugin that bundles the node in `file`.
  * @param refusals collects a message for each unsupported feature that the sources use
  */
-function setup(
+function nodePlugin(file: string, layout: Layout, refusals: Set<string>): Esbuild.Plugin {
+  return {
+    name: "node",
+    setup(bundler) {
+      addScriptHooks(bundler, file, layout, refusals);
+      addGeneratedModuleHooks(bundler);
+    },
+  };
+}
+
+/** Registers the hooks that load scripts from disk. */
+function addScriptHooks(
   bundler: Esbuild.PluginBuild,
   file: string,
   layout: Layout,
@@ -159,11 +171,10 @@ function setup(
     const rewritten = preparedSource(path, source, layout, mainModules.has(path));
     return { contents: rewritten ?? source, loader };
   });
-  addGeneratedModules(bundler);
 }
 
 /** Registers the hooks that redirect imports into a NAMESPACE, and those that generate the source of its modules. */
-function addGeneratedModules(bundler: Esbuild.PluginBuild): void {
+function addGeneratedModuleHooks(bundler: Esbuild.PluginBuild): void {
   bundler.onResolve({ filter: /^hearsay\/node$/ }, ({ path }) => ({
     path,
     namespace: NAMESPACE.own,

@@ -43,7 +43,7 @@ export function spreadTable(
     ["Run", ({ label }) => label],
     ...percents.map((percent): ColumnDefinition<Run> => [
       `${percent} %`,
-      (run) => spreadText(run, valueOf(run, timeToName(clock, percent)), format),
+      (run) => coverageTimeText(run, valueOf(run, timeToName(clock, percent)), format),
     ]),
     [atEnd, (run) => formatValue(meanOf(run, "coverage"), "percent")],
     ["Trials", ({ trials }) => formatCount(trials.length)],
@@ -52,7 +52,7 @@ export function spreadTable(
 }
 
 /** Formats the time to a coverage level, as a lower bound if the round limit stopped some trials first. */
-function spreadText(run: Run, summary: Summary | undefined, format: Format): string {
+function coverageTimeText(run: Run, summary: Summary | undefined, format: Format): string {
   const trials = run.trials.length;
   if (summary === undefined || summary.mean === null) {
     // The text is a reason, such as "not within 260 s". It is the same for all levels, so any level's name will do.
@@ -60,8 +60,10 @@ function spreadText(run: Run, summary: Summary | undefined, format: Format): str
   }
   const hitRoundLimit = run.limit !== undefined;
   const someTrialsFellShort = summary.count < trials;
-  if (hitRoundLimit && someTrialsFellShort)
-    return `at least ${meanText({ ...summary, ci95: [null, null] }, format, trials)}`;
+  if (hitRoundLimit && someTrialsFellShort) {
+    const withoutInterval: Summary = { ...summary, ci95: [null, null] };
+    return `at least ${meanText(withoutInterval, format, trials)}`;
+  }
   return meanText(summary, format, trials);
 }
 
@@ -81,7 +83,7 @@ interface Cost {
   readonly name?: string;
 }
 
-const measureCost = (title: string, name: string, format?: Format): Cost => ({
+const columnOfMeasure = (title: string, name: string, format?: Format): Cost => ({
   title,
   text: (run) => formatValue(meanOf(run, name), format ?? formatOf(definitionOf(run.record, name))),
   name,
@@ -89,12 +91,12 @@ const measureCost = (title: string, name: string, format?: Format): Cost => ({
 
 /** Cost columns for models that spread a rumor, which count rumor messages and requests separately. */
 const RUMOR_COSTS: readonly Cost[] = [
-  measureCost("Rumor messages per node", "messagesPerNode"),
-  measureCost("Redundant per node", "redundancy"),
-  measureCost("Bytes per node", "bytesPerNode"),
-  measureCost("Rumor messages", "messages", "count"),
-  measureCost("Requests", "requests", "count"),
-  measureCost("Lost", "lost", "count"),
+  columnOfMeasure("Rumor messages per node", "messagesPerNode"),
+  columnOfMeasure("Redundant per node", "redundancy"),
+  columnOfMeasure("Bytes per node", "bytesPerNode"),
+  columnOfMeasure("Rumor messages", "messages", "count"),
+  columnOfMeasure("Requests", "requests", "count"),
+  columnOfMeasure("Lost", "lost", "count"),
 ];
 
 /** Cost columns for user programs and models without a rumor, which count all messages together. */
@@ -103,21 +105,21 @@ const MESSAGE_COSTS: readonly Cost[] = [
     title: "Messages per node",
     text: (run) => formatValue(allMessages(run, run.record.scenario.nodes), "number"),
   },
-  measureCost("Bytes per node", "bytesPerNode"),
+  columnOfMeasure("Bytes per node", "bytesPerNode"),
   { title: "Messages sent", text: (run) => formatValue(allMessages(run, 1), "count") },
 ];
 
 /** Extra cost columns for nodes written in TypeScript, which count their payload and socket writes exactly. */
 const SOCKET_COSTS: readonly Cost[] = [
-  measureCost("Payload per node", "payloadBytesPerNode"),
-  measureCost("Writes per node", "writesPerNode"),
+  columnOfMeasure("Payload per node", "payloadBytesPerNode"),
+  columnOfMeasure("Writes per node", "writesPerNode"),
 ];
 
 /** Extra cost columns for networks with data centres (DCs). */
 const DATA_CENTRE_COSTS: readonly Cost[] = [
-  measureCost("Bytes between DCs", "crossDcBytes"),
-  measureCost("Share", "crossDcShare"),
-  measureCost("Bytes between racks", "crossRackBytes"),
+  columnOfMeasure("Bytes between DCs", "crossDcBytes"),
+  columnOfMeasure("Share", "crossDcShare"),
+  columnOfMeasure("Bytes between racks", "crossRackBytes"),
 ];
 
 /** A node's load is the messages that it sent and received. It is `observed` in one extra trial, the traced trial. */
