@@ -26,7 +26,7 @@ const ONLY_SYNTAX =
 /** The hunks that change the configuration's settings to `values`, in the order of files and lines. */
 export function diffOf(configuration: Configuration, values: Values): Hunk[] {
   const changed = configuration.settings.filter(({ key, value }) => values[key] !== value);
-  /** The setting's new value as text, in the same unit as `oldText`. */
+  /** The setting's new value as text, in the same unit as `oldText`. Its `form` is its type, by default an integer. */
   const newTextOf = ({ key, spec }: Setting, oldText?: string): string =>
     valueText(spec.form ?? "whole", values[key]!, oldText);
   if (areOnlyInPastedOutput(changed, configuration)) {
@@ -63,6 +63,7 @@ export function diffOf(configuration: Configuration, values: Values): Hunk[] {
   const sorted = [...distinct.values()].sort(
     (a, b) => (a.file ?? 0) - (b.file ?? 0) || (a.line ?? 0) - (b.line ?? 0),
   );
+  // Adapts the patches to the files' bytes on disk. One that cannot be applied there becomes an edit by hand.
   return asStored(sorted, configuration);
 }
 
@@ -88,7 +89,9 @@ function hunkWithoutLine(kind: Hunk["kind"], removed: string[], added: string[])
 
 /** The hunk that changes one source to `newText`: its whole line if that is safe to show, else only key and value. */
 function replacement({ key, spec, value }: Setting, source: Source, newText: string): Hunk {
-  // `at` is the text to replace. If the value is a placeholder, such as ${TIMEOUT}, `by` says what filled that in.
+  // `source.text` is the value in effect, and `at` the text to replace. `at.plain` is that text as written, whereas
+  // `at.text` has its placeholders masked. If the value is a placeholder, such as ${TIMEOUT}, `by` says what filled it
+  // in: hearsay's option "--env", a "variable" of the input, or the placeholder's own "default".
   const { at, by } = source;
   const name = shortName(key);
   const hunk = (kind: Hunk["kind"], lineWith: (text: string) => string, oldText: string): Hunk => ({

@@ -4,7 +4,7 @@
  * id of its command or file.
  */
 import type { Server, Servers } from "./servers.js";
-import type { Entry } from "./text.js";
+import { NO_CONTAINER, type Entry } from "./text.js";
 
 /**
  * The rank of each origin; higher wins. The ranks are two apart, so that `rankOf` can place an entry between two
@@ -13,7 +13,8 @@ import type { Entry } from "./text.js";
 const RANKS = { program: 0, local: 0, file: 2, env: 4, flag: 6 };
 
 /** Whether the entry is a variable that is set on one container. It outranks a variable from a ConfigMap. */
-const isContainerVariable = ({ origin, member }: Entry): boolean => origin === "env" && member > 0;
+const isContainerVariable = ({ origin, member }: Entry): boolean =>
+  origin === "env" && member !== NO_CONTAINER;
 
 /** An entry's precedence; higher wins. */
 export function rankOf(entry: Entry): number {
@@ -29,6 +30,7 @@ export function rankOf(entry: Entry): number {
 export function whyOverriddenBy(winner: Entry, loser: Entry): string {
   if (rankOf(loser) === rankOf(winner)) return "a later line overrides it";
   if (rankOf(winner) === RANKS.flag) return "a flag overrides it";
+  // A key in a file can outrank another entry only by being late, which for such a key means Consul's -hcl.
   if (winner.origin === "file") return "-hcl overrides it";
   return winner.isLate === true ? "an EnvironmentFile overrides it" : "a variable overrides it";
 }
@@ -49,7 +51,7 @@ interface Group {
 /**
  * Applies precedence in three steps: later lines override earlier ones, higher ranks override lower ones in a group,
  * and then each server uses the best of the groups that apply to it.
- * @returns the entries in effect for at least one server, and the position of a server for which nothing sets the key
+ * @returns the entries in effect for at least one server, and the entry that starts a server without the key, if any
  */
 export function winnersOf(
   candidates: readonly Entry[],

@@ -117,7 +117,7 @@ type Sized = Pick<SizeSettings<Name>, "nodes" | "parameters">;
 /** How many times a member sends each event. */
 const transmits = (settings: Sized): number => Math.min(TRANSMITS_MAX, retransmitLimit(settings));
 /** The bits of an event's transmit counter. */
-const digits = (settings: Sized): number => 32 - Math.clz32(transmits(settings));
+const transmitBits = (settings: Sized): number => 32 - Math.clz32(transmits(settings));
 /** A member stores its events in `Cell` records of 32 slots each. */
 const cellCount = ({ parameters: given }: Sized): number => slotCount(given) / 32;
 // The encoded sizes of a ping and an ack without events, as in shared/memberlist.ts. A ping has the names of two
@@ -236,7 +236,7 @@ const named: Measures["named"] = {
 const measures: Measures = {
   named,
   cells: counters.cells,
-  // Computes the measures at one step from `cells`, the values of the counters.
+  // Computes the measures at one step. Here `cells` are the values of the counters, not the model's `Cell` records.
   derive(cells, _, settings) {
     const counterValue = counters.read(cells);
     // All deliveries so far: those of the events that still have a slot, plus those of retired events.
@@ -276,8 +276,13 @@ const measures: Measures = {
 };
 
 /** The latest Lamport time that a member has seen, the length of its queue, and its events. */
-const row = { latestTime: "u32", depth: "u32", cells: "Cell[cells]" };
+const memberRow = { latestTime: "u32", depth: "u32", cells: "Cell[cells]" };
 
+/**
+ * The state and messages that the steps use. State exists per `node`, per `shard` (a range of nodes), or once in the
+ * `world`. The suffix "scratch" keeps a value out of the trial's digest, whereas the entry `scratch` is working memory
+ * for one step. `sizes` are numbers that follow from the settings, and can be lengths in types, as in "u32[slots]".
+ */
 const model: Model<Name> = {
   sizes: {
     slots: ({ parameters: given }) => slotCount(given),
@@ -285,7 +290,7 @@ const model: Model<Name> = {
     timeSlots: ({ parameters: given }) => 2 * slotCount(given),
     cells: cellCount,
     transmits,
-    digits,
+    digits: transmitBits,
     rowBytes: (settings) => sizeOf(model, "Row", settings),
     gossipCapacity: (settings) => capacityBeside(settings.parameters.membershipBytes, settings),
     pingCapacity: (settings) => capacityBeside(pingBytes(settings), settings),
@@ -306,7 +311,7 @@ const model: Model<Name> = {
   },
   enums: { Stage: ["leaving", "announced", "left"] },
   types: {
-    Row: row,
+    Row: memberRow,
     Events: "bits[slots]",
     // Each word has a bit for each of 32 slots. `held` marks the events that the member has. `transmits` counts the
     // sends that each has left: word k holds binary digit k of all 32 counts.
@@ -316,7 +321,7 @@ const model: Model<Name> = {
     Progress: { event: "u32", shares: "u32" },
   },
   node: {
-    rows: row,
+    rows: memberRow,
     // Whether the member has had its first turn.
     hasJoined: "bool scratch",
     // If false, its queue is empty. Testing this spares idle members a read of their row.
@@ -324,7 +329,7 @@ const model: Model<Name> = {
   },
   shard: {
     figures: {
-      // The events that are retired, and those that have been created.
+      // How many events have been retired, and how many created. The events from `over` up to `born` have a slot.
       over: "u32 scratch",
       born: "u32",
       // The leaves whose process has not exited yet.
@@ -363,11 +368,13 @@ const model: Model<Name> = {
   // `over` is the number of retired events at send time, which lets the receiver map slots back to events.
   messages: {
     gossip: { over: "u32", events: "Events" },
+    // A name in place of the members means the same members as that message.
     ping: "gossip",
     ack: "gossip",
     exchange: { over: "u32", events: "Events", latestTime: "u32" },
     exchangeAnswer: "exchange",
   },
+  // The messages that count as carrying events, and those that go over a connection instead of in a datagram.
   copies: ["gossip"],
   connections: ["exchange", "exchangeAnswer"],
 };
@@ -399,6 +406,7 @@ export default defineProtocol({
         : ["spreadMsTo99", "deliveredShare", "bytesPerNode"],
     spreads: events === 1 && leaves === 0,
   }),
+  // Runs that differ in these parameters do different work, so they are not ranked against each other.
   workload: ["eventBytes", "events", "eventInterval"],
   source: "hashicorp/serf, hashicorp/memberlist",
   follows: "Serf 0.10.2",
@@ -409,12 +417,14 @@ export default defineProtocol({
   // Members stop sending events by themselves, and a trial runs until all have stopped.
   dies: true,
   systems: [consul(parameters)],
+  // The work is `events` items, evenly spaced `eventInterval` apart.
   timing: evenWork("events", "eventInterval"),
   // The protocol itself decides which nodes a node gossips with.
   choosesPeers: false,
   periodMs: ({ gossipInterval }) => gossipInterval,
   measures,
   refuses: tooManyLeaves,
+  // Warns the user if the full state is too large for memberlist to exchange.
   outsideDomain: refusedState,
   wireBytes: () => ({ rumor: HEADER_BYTES, control: HEADER_BYTES }),
   messages: { 1: "gossip", 2: "ping", 3: "ack", 4: "exchange", 5: "answer to an exchange" },
@@ -423,6 +433,7 @@ export default defineProtocol({
     const words = Array.from({ length: slotCount(given) / 32 }, (_, cell) =>
       member("cells", cell, "held"),
     );
+    // A member's Lamport clock is the time that its next event gets.
     return { clock: member("latestTime") + 1, events: bitNumbers(words) };
   },
 });

@@ -10,6 +10,7 @@ import { lawsWith, type Cluster, type ClusterLaws, type Law, type LawKind } from
 import type { DeclaredNode } from "../program.js";
 import type { Protocol } from "../protocol.js";
 
+/** @param parameters the run's values, on which a protocol's `eventually` properties may depend */
 export function declaredLaws(protocol: Protocol, parameters: Cluster["parameters"]): Law[] {
   const { program, model, never = {}, always, eventually, eventuallyAlways, sometimes } = protocol;
   if (program?.declared !== undefined) return nodeLaws(program.declared);
@@ -85,8 +86,8 @@ function lawOfCondition(condition: DeclaredNode["eventually"][number]): Law {
 }
 
 /**
- * Wraps predicates on the whole cluster as properties. Each `test` throws TrialFailure if its predicate throws or
- * returns a non-boolean.
+ * Wraps predicates on the whole cluster as properties. Each `test` returns the predicate's boolean, or the error of a
+ * failed assertion, which is a violation. Any other error or result is a bug in the predicate, and throws TrialFailure.
  */
 function clusterLaws(kind: LawKind, laws: ClusterLaws = {}): Law[] {
   return Object.entries(laws).map(([name, law]) => ({
@@ -98,7 +99,8 @@ function clusterLaws(kind: LawKind, laws: ClusterLaws = {}): Law[] {
       try {
         const answer = answerOf(law, cluster);
         if (typeof answer === "boolean" || answer instanceof Error) return answer;
-        throw new Error(`it must return true or false, got ${shown(answer.other)}`);
+        const { other: unexpectedResult } = answer;
+        throw new Error(`it must return true or false, got ${shown(unexpectedResult)}`);
       } catch (error) {
         throw new TrialFailure(`${kind} ${JSON.stringify(name)}: ${(error as Error).message}`);
       }

@@ -29,7 +29,7 @@ import { modelField } from "./fields.js";
 /** The overhead of a message under BIP 324: length (3 bytes), header (1), type (1) and authentication tag (16). */
 const FRAME_BYTES = 21;
 
-/** The leading parameters of every protocol in this family. */
+/** The leading parameters of every protocol in this family. The lists are [default, minimum, maximum]. */
 export const transactionParameters = {
   ...itemParameters,
   dialledMs: whole(
@@ -63,7 +63,8 @@ export const transactionModel: Model<Name> = {
   extends: itemModel,
   // Counts of messages, and of what they carry: ids, transactions, and elements of Erlay's reconciliation sketches.
   types: { Traffic: { messages: "f64", ids: "f64", txs: "f64", sketched: "f64" } },
-  // The number of dialled links whose clock runs, and whether the clock of the inbound peers runs.
+  // One record per node: the number of dialled links whose clock runs, a bit for whether the clock of the inbound peers
+  // runs, and the sets of transactions that the node has, has requested, and will request (`itemSets`).
   node: { rows: { dialledClocks: "u16", hasCallersClock: "bool:1", ...itemSets } },
   shard: {
     // Traffic is counted separately for "reachable" nodes, which have inbound peers, and for the others.
@@ -76,6 +77,7 @@ export const transactionModel: Model<Name> = {
       firstInvMs: "f64",
     },
   },
+  // `withItems` gives a message or timer a set of transactions. `withSource` adds the link that they came from.
   messages: { inv: withItems, getdata: withItems, tx: withItems },
   timers: {
     // One timer stands for the `clocks` dialled clocks that started together.
@@ -88,20 +90,22 @@ export const transactionModel: Model<Name> = {
   },
   // Timers that also expire while their node is down.
   whileDown: ["dialledClock", "callersClock"],
+  // The messages that carry the transactions themselves.
   copies: ["tx"],
 };
 
 /** The members of `Traffic`. Each message is counted at both its sender and its receiver. */
-const COUNTED = ["messages", "ids", "txs", "sketched"] as const;
+const TRAFFIC_MEMBERS = ["messages", "ids", "txs", "sketched"] as const;
 const counters = new Counters({
   names: [
     ...ITEM_COUNTERS,
-    ...COUNTED.map((what) => `${what}AtOthers` as const),
-    ...COUNTED.map((what) => `${what}AtReachable` as const),
+    ...TRAFFIC_MEMBERS.map((member) => `${member}AtOthers` as const),
+    ...TRAFFIC_MEMBERS.map((member) => `${member}AtReachable` as const),
     "reachable",
     "links",
     "firstInvMs",
   ],
+  // Combined as a minimum. All other counters are summed.
   minima: ["firstInvMs"],
 });
 export const transactionCells: Measures["cells"] = counters.cells;
@@ -134,27 +138,29 @@ const named: NonNullable<Measures["named"]> = {
 export const transactionMeasures: Measures = {
   named,
   cells: transactionCells,
+  // The histogram of delivery times, which `deliveryTimes` reads.
   histograms: 1,
   derive(cells, _, settings) {
     const { nodes } = settings;
     const items = parameterIn(settings, itemParameters, "items");
-    const at = counters.read(cells);
-    const reachable = at("reachable");
-    const trafficPerNode = COUNTED.flatMap((what) => [
-      [`${what}PerReachable`, at(`${what}AtReachable`) / reachable],
-      [`${what}PerOther`, at(`${what}AtOthers`) / (nodes - reachable)],
+    const counterValue = counters.read(cells);
+    const reachable = counterValue("reachable");
+    const trafficPerNode = TRAFFIC_MEMBERS.flatMap((member) => [
+      [`${member}PerReachable`, counterValue(`${member}AtReachable`) / reachable],
+      [`${member}PerOther`, counterValue(`${member}AtOthers`) / (nodes - reachable)],
     ]);
     return {
       ...deliveryTimes(settings),
       ...(Object.fromEntries(trafficPerNode) as Record<string, number>),
-      // Halved, because both ends of a link count each id.
-      idsPerLink: at("idsAtReachable", "idsAtOthers") / 2 / at("links") / items,
-      firstInvMs: at("firstInvMs"),
+      // The sum of the two counters is halved, because both ends of a link count each id.
+      idsPerLink: counterValue("idsAtReachable", "idsAtOthers") / 2 / counterValue("links") / items,
+      firstInvMs: counterValue("firstInvMs"),
     };
   },
   summary(series) {
     const bytes = ANNOUNCING_KINDS.map((kind) => series[`bytes${kind}`]?.at(-1) ?? 0);
-    return { ...lastValues(named)(series), announcementBytes: sum(bytes) };
+    const lastValueOfEach = lastValues(named);
+    return { ...lastValueOfEach(series), announcementBytes: sum(bytes) };
   },
 };
 

@@ -7,6 +7,7 @@
  * - `%0` is the member's owner, here `node`.
  * - `%1`, `%2`, … are the arguments of a method.
  * - `%v` is the assigned value.
+ * - `%@`, `%p` and `%f` belong to `Member.row`, `Member.checkedSelf` and `Member.loop`, and are described there.
  * - `c$` is the address of the worker's context.
  * - `$name` is an export of assembly/internal.ts.
  */
@@ -34,8 +35,9 @@ export interface Member {
   /** The parameters, if the member is a method. */
   readonly takes?: readonly Argument[];
   /**
-   * Set for a member of a "row", a record that holds the state of one node or link. In the templates, `%@` stands for
-   * the row's `address`. If the owner is a constant, that address is computed only once.
+   * Set for a member of a "row", a record that holds the state of one node or link. `address` is code that finds the
+   * owner's row, and replaces `%@` in `get` and `set`. So if `node` is a constant, and `node.a` and `node.b` are in one
+   * row, their address is computed only once.
    */
   readonly row?: { readonly name: string; readonly address: string };
   /** Code for the exclusive upper bound of the index `%1`. */
@@ -44,19 +46,20 @@ export interface Member {
   readonly checkedSelf?: string;
   /** Set for a method that sends a message or sets a timer. */
   readonly sends?: Sending;
-  /** Set for a method with a callback. In `body`, `list` is the list and `%f(…)` calls the callback. */
+  /** Set for a list's method that takes a callback, such as `some` or `sort`. */
   readonly loop?: {
     /** The types of the callback's parameters. */
     readonly takes: readonly string[];
     /** The callback's return type. */
     readonly result: string;
+    /** The method's statements. They see their owner as the variable `list`, and call the callback as in `%f(x, i)`. */
     readonly body: string;
   };
   /**
    * For `push`: code that appends a zeroed entry and returns its address, or 0 if the list is full.
    */
   readonly grows?: string;
-  /** Set for `node.pick`, whose `get` draws the random index. */
+  /** Set for `node.pick`, which chooses an entry of a list at random. Its `get` only draws the index. */
   readonly picks?: boolean;
   /** The error to report if the member is unavailable in this model. */
   readonly refusal?: string;
@@ -80,9 +83,9 @@ export interface Sending {
   readonly writes: (given: readonly string[]) => { payload: string; rest: string };
 }
 /**
- * Templates for a `for…of` loop over `%0`. Here `%1` is the loop's counter, and `%2` holds the value of `end`:
+ * Templates for a `for…of` loop over `%0`. Here `%1` and `%2` are the loop's variables, its counter and its limit:
  *
- *     for (%1 = from; %1 < %2; %1 = next) { const x = item; … }
+ *     for (%1 = from, %2 = end; %1 < %2; %1 = next) { const x = item; … }
  */
 interface Iteration {
   /** The type of `item`. */
@@ -121,12 +124,14 @@ export interface Vocabulary {
   readonly aliases: Record<string, string>;
   /** The values and functions of model.ts. */
   readonly globals: Record<string, Member>;
-  /**
-   * Messages and timers, each with the name of its type. For a timer `m`, `startedAt` is code that
-   * reads the start tick of the node that set it, which reveals whether that node has restarted since.
-   */
+  /** Messages and timers. */
   readonly letters: (Layout["letters"][number] & {
+    /** The name of the letter's type. */
     readonly shape: string;
+    /**
+     * A timer may carry a copy of the tick at which its node started, so that it can be dropped after a restart. This
+     * is code that reads the copy from the timer `m`, or undefined if the letter has none.
+     */
     readonly startedAt: string | undefined;
   })[];
   /** Portable functions that members call, by their names, which end in `$`. */
@@ -150,6 +155,7 @@ export const portableType = (type: string): string => (PLAIN.includes(type) ? ty
 export const withoutNull = (type: string): string => type.replace(/\?$/, "");
 /** Code that reads the u32 called `name` from the worker's context. */
 export const contextWord = (name: string): string => `$getU32(c$, $${name})`;
+/** A type that is only a namespace for these members. */
 export const scope = (members: Shape["members"] = {}): Shape => ({ isScope: true, members });
 
 /**
@@ -157,11 +163,11 @@ export const scope = (members: Shape["members"] = {}): Shape => ({ isScope: true
  * @param takes its parameters, each as "name type" or "name type default"
  */
 export function method(type: string, get: string, ...takes: string[]): Member {
-  const list = takes.map((each) => {
+  const parameters = takes.map((each) => {
     const [name = "", parameterType = "", otherwise] = each.split(" ");
     return { name, type: parameterType, ...(otherwise === undefined ? {} : { otherwise }) };
   });
-  return { type, get, takes: list };
+  return { type, get, takes: parameters };
 }
 
 /** A read-only list of the numbers in [from, end), each typed as `type`. */
