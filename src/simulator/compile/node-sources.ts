@@ -1,7 +1,7 @@
 /**
  * Prepares modules that use their own path (`__dirname`, `import.meta`). A node has no real files,
  * and the bundler follows only imports. So the data files that such a module names are copied into
- * the bundle, and the module gets a virtual folder.
+ * the bundle, and the module gets a virtual path, also called its "place".
  */
 import { readFileSync } from "node:fs";
 import { dirname, join, posix, relative } from "node:path";
@@ -79,10 +79,11 @@ export function preparedSource(
     const bytes = readFileSync(join(dirname(file), name), "base64");
     files.set(posix.join(posix.dirname(virtualPath), name), bytes);
   }
-  const needsVirtualPath = isMain || isProject || dataFiles.length > 0;
+  const appearsOnDisk = isMain || isProject;
+  const needsVirtualPath = appearsOnDisk || dataFiles.length > 0;
   if (!needsVirtualPath) return text === source ? undefined : text;
   // Create an empty file, so that the module's folder exists and `realpath` succeeds.
-  if (isMain || isProject) files.set(virtualPath, "");
+  if (appearsOnDisk) files.set(virtualPath, "");
   return text.replace(PROLOGUE, (start) => start + placeText(virtualPath, isMain));
 }
 
@@ -96,8 +97,9 @@ function withMainTestsAnswered(source: string): string {
 
 /** Rewrites the forms of `require` that the bundler cannot follow into plain calls. */
 function withPlainRequires(source: string): string {
+  const emptyBlock = "{}";
   return source
-    .replace(OWN_REQUIRE, (match) => paddedLike(match, "{}"))
+    .replace(OWN_REQUIRE, (match) => paddedLike(match, emptyBlock))
     .replace(REQUIRE_AT_ONCE, (match) => paddedLike(match, "require"))
     .replace(RAW_REQUIRE, (match) => paddedLike(match, ""));
 }

@@ -25,14 +25,18 @@ export function gapAt(spans: Spans, time: number, faultsEnd: number): Gap | unde
   // A property that has not held yet has been false since time 0.
   const [, heldUntil] = latestSpan ?? [0, 0];
   if (heldUntil === null || heldUntil > time) return undefined;
-  const [holdsAgainAt = null] = spans.find(([from]) => from > time) ?? [];
+  const nextSpan = spans.find(([from]) => from > time);
+  const holdsAgainAt = nextSpan === undefined ? null : nextSpan[0];
   return { from: Math.max(faultsEnd, heldUntil), until: holdsAgainAt };
 }
 
-/** The times at which a property went from true to false. */
+/** The times of a property's relapses, which the outcome of a case calls its `losses`. */
 export const lossesOf = (spans: Spans): number[] => spans.flatMap(([, until]) => until ?? []);
 
-/** The time of the last relapse. Undefined if there was none, or if the property held from `due` to the trial's end. */
+/**
+ * The time of the last relapse. Undefined if there was none, or if the property held from `due` to the trial's end.
+ * @param due the deadline, from which the property must hold
+ */
 export function relapseOf(spans: Spans, due: number): number | undefined {
   const lastSpan = spans.at(-1);
   if (lastSpan === undefined) return undefined;

@@ -10,7 +10,7 @@
  *
  * The votes of a step are three sets of validators: those for the proposed `block`, for `nothing`, and for an `other`
  * block. Nodes only record their own votes and proposals here, and `announce` that their state has changed. The gossip
- * loops (blocks.ts, votes.ts) send them.
+ * loops (blocks.ts, votes.ts) send them. `c` is the engine's context, which low-level helpers take first.
  */
 import { noteBroken, noteValue } from "../../../../assembly/internal";
 import { Node, Step, Timeout, VoteSet, Voters, c, count, now, settings, sizes, world } from "../model";
@@ -32,6 +32,7 @@ export function isQuorum(votes: u32): bool {
 export function countAll(votes: VoteSet): u32 {
   return votes.block.count() + votes.nothing.count() + votes.other.count();
 }
+/** The validators are the nodes with the lowest ids. As a number, a `Node` is its id. */
 function isValidator(node: Node): bool {
   return node < sizes.voters;
 }
@@ -74,7 +75,7 @@ export function onTimeout(node: Node, m: Timeout): void {
   } else if (m.step == node.step) {
     if (m.step == Step.newHeight) beginRound(node, 0);
     else if (m.step == Step.propose) prevote(node);
-    else precommit(node, /* isForBlock */ false);
+    else precommit(node, /* isForBlock */ false); // The prevote step has timed out.
   }
   progress(node);
 }

@@ -66,7 +66,12 @@ export function deliverHints(node: Node): void {
     if (now - hint.storedAt > sizes.hintTicks) {
       node.held.delete(index);
       count.hintsLost++;
-    } else node.send.hint(hint.home, { index, slot: hint.slot, key: hint.key, clock: hint.clock }, { bytes: siblingBytes(hint.clock) });
+    } else
+      node.send.hint(
+        hint.home,
+        { index, slot: hint.slot, key: hint.key, clock: hint.clock },
+        { bytes: siblingBytes(hint.clock) },
+      );
   }
 }
 
@@ -76,7 +81,10 @@ export function onHint(node: Node, m: Hint): void {
   m.reply.hintArrived({ index: m.index, slot: m.slot, key: m.key, clock: m.clock });
 }
 
-/** Drops a delivered hint, unless another write was merged into it in the meantime. */
+/**
+ * Drops a delivered hint. It does nothing if, since the hint was sent, it has been dropped, its index has gone to
+ * another hint, or another write has been merged into it.
+ */
 export function onHintArrived(node: Node, m: Hint): void {
   if (!node.held.has(m.index) || !isHintFor(node, m.index, m.from, m.slot, m.key) || node.hints[m.index].clock != m.clock) return;
   node.held.delete(m.index);

@@ -12,7 +12,7 @@ import { Phase, Slot, Validator, Votes, now, settings, validators } from "./pbft
 
 /** The view-change timeout doubles at most this many times. */
 const DOUBLINGS_MAX = 6;
-/** A "content" is a number that identifies a proposal for an entry. This one means that there is no proposal. */
+/** The content that means that there is no proposal. */
 export const NO_CONTENT = 0;
 /** `replica.mergeAt` is the tick at which a validator sends its batched votes. It has this value if there are none. */
 export const NO_MERGE_DUE = 0;
@@ -93,13 +93,18 @@ export function restartTimeout(replica: Validator): void {
   }
   scheduleReplica(replica);
 }
-/** Sets the validator's single alarm to its next deadline: the view-change timeout, or the sending of batched votes. */
+/**
+ * Sets the validator's single alarm to its next deadline: the view-change timeout, or the sending of batched votes.
+ * Without a timeout, `patienceEnd` is NO_ALARM, which is later than any tick.
+ */
 export function scheduleReplica(replica: Validator): void {
   setAlarm(replica, replica.mergeAt == NO_MERGE_DUE ? replica.patienceEnd : Math.min(replica.mergeAt, replica.patienceEnd));
 }
+/** Counts a request for a view change, up to the limit on doublings. */
 export function noteFailure(replica: Validator): void {
   if (replica.failed <= DOUBLINGS_MAX) replica.failed++;
 }
+/** Called when a validator learns of a decision. Restarts the timeout at its shortest length. */
 export function noteProgress(replica: Validator): void {
   replica.failed = 0;
   restartTimeout(replica);

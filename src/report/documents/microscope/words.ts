@@ -4,7 +4,7 @@
  * (a partition), `log` (printed output) or `broken` (a violated invariant).
  *
  * `trace.lines` has a `Line` for each message. Its `seen` is the send, and its `news` is set if the message changed the
- * receiver's state.
+ * receiver's state. `trace.changes` has only the `knows` steps.
  */
 import type { Known, SeenEvent, SeenLog, SeenMessage } from "../../../records/microscope/record.js";
 import { withNodeNames } from "../../../shared/node-names.js";
@@ -75,7 +75,8 @@ function deliveryText({ seen, news }: Line, unit: Unit): string {
     return `It is lost at the receiver: node ${to} is down or its queue is full.`;
   // Only packets of real programs have `bytes`. The state that such a program reports is called its view.
   const effect = bytes === undefined ? " and brings news" : " and changes the view";
-  return `It arrives${twice ? " twice" : ""} after ${timeText(arrives! - at, unit)}${news === undefined ? "" : effect}.`;
+  const arrival = `It arrives${twice ? " twice" : ""} after ${timeText(arrives! - at, unit)}`;
+  return news === undefined ? `${arrival}.` : `${arrival}${effect}.`;
 }
 
 /** " (port 7000, 24 bytes)". */
@@ -291,7 +292,8 @@ function rumorText(trace: Trace, finalStates: readonly Known[]): string | undefi
 function decidedText(trace: Trace, finalStates: readonly Known[]): string | undefined {
   const { nodes } = trace.heading;
   const mostDecided = Math.max(...finalStates.map(({ decided = 0 }) => Number(decided)));
-  if (!(mostDecided > 0)) return undefined;
+  // A program's `decided` may be any text, which makes the maximum NaN.
+  if (Number.isNaN(mostDecided) || mostDecided <= 0) return undefined;
   const knowingCount = finalStates.filter(({ decided }) => decided === mostDecided).length;
   const who =
     knowingCount === nodes ? `all ${nodes} nodes know` : `${knowingCount} of ${nodes} nodes know`;

@@ -25,14 +25,21 @@ export function enginesAnswer(functions: readonly FunctionInEngines[]): string {
     return `WASM and TypeScript give different results in ${engineNames(differing)}.`;
   const timed = rows.filter(({ status }) => status === "timed");
   if (timed.length === 0) return "Nothing was timed in any engine.";
+  const isComplete = timed.length === rows.length;
+  return disagreementAnswer(functions) ?? answerWithoutDisagreement(functions, timed, isComplete);
+}
+
+/** The headline for the first function on which the engines disagree, at the largest size at which they do. */
+function disagreementAnswer(functions: readonly FunctionInEngines[]): string | undefined {
   for (const each of functions) {
-    const size = each.sizes.findLast((one) => disagree(verdictsAt(each, one)));
-    if (size === undefined) continue;
-    const verdicts = verdictsAt(each, size);
-    const topic = `${functions.length > 1 ? `on ${each.name} ` : ""}at ${sizeText(size, each.unit)}`;
+    const disputedSize = each.sizes.findLast((size) => disagree(verdictsAt(each, size)));
+    if (disputedSize === undefined) continue;
+    const verdicts = verdictsAt(each, disputedSize);
+    const onFunction = functions.length > 1 ? `on ${each.name} ` : "";
+    const topic = `${onFunction}at ${sizeText(disputedSize, each.unit)}`;
     return `The engines disagree ${topic}: WASM is faster in ${enginesWith(verdicts, "WASM")}, TypeScript in ${enginesWith(verdicts, "TypeScript")}.`;
   }
-  return answerWithoutDisagreement(functions, timed, timed.length === rows.length);
+  return undefined;
 }
 
 /**
