@@ -153,9 +153,12 @@ class Adviser {
       fresh: (values) => studies.fresh(values),
     });
     const needsSearch = this.#maySearch && findings.outcome !== "met";
+    let awaitsVerdict = needsSearch;
     let result: SearchResult = { findings };
     try {
       if (needsSearch) result = await searchForChange(findings, this.#question, search);
+      // A search that returns the findings as they were has left the goals undecided.
+      if (result.findings !== findings) awaitsVerdict = false;
       if (this.#question.stalls === undefined) return result.findings;
       this.#step = TRADE_OFF_STEP;
       const rowStudy = (values: Values): Study => studies.of(values, "row");
@@ -165,8 +168,7 @@ class Adviser {
       if (!this.#pool.signal.aborted) throw error;
       // The user's interrupt or the time budget stopped the trials. Only an interrupt makes the record partial.
       const status = signal.aborted ? "partial" : "complete";
-      const hasSearchUpdatedFindings = result.findings !== findings;
-      if (!needsSearch || hasSearchUpdatedFindings) return { ...result.findings, status };
+      if (!awaitsVerdict) return { ...result.findings, status };
       return { ...findings, searched: search.ranges(), ...OUT_OF_BUDGET, status };
     }
   }
@@ -233,17 +235,17 @@ async function searchForChange(
     return { findings };
 
   const best = await search.best();
-  const searched = { ...findings, searched: search.ranges() };
+  const withRanges = { ...findings, searched: search.ranges() };
   if (best === undefined)
-    return { findings: { ...searched, outcome: outcome === "missed" ? "impossible" : outcome } };
+    return { findings: { ...withRanges, outcome: outcome === "missed" ? "impossible" : outcome } };
   // The search found values, but they failed when they were run again on fresh seeds.
   if (best === "unconfirmed")
-    return { findings: { ...searched, outcome: "undecided", undecidedBy: "seeds" } };
+    return { findings: { ...withRanges, outcome: "undecided", undecidedBy: "seeds" } };
   const change = { ...(await changeOf(question.configuration, best.study)), margin: best.margin };
   // In a very large cluster, the budget may allow too few trials to decide a pause goal.
   const isMet = worstState(change.answers.goals) === "met";
   return {
-    findings: { ...searched, outcome: isMet ? "changed" : "undecided", change },
+    findings: { ...withRanges, outcome: isMet ? "changed" : "undecided", change },
     advised: best.study,
   };
 }
@@ -301,8 +303,8 @@ function checkQuestion(question: Question, nodes: number): Question {
   if (placement !== undefined && configuration.family !== "redis") {
     throw new InputError("--placement is only for Redis and Valkey");
   }
-  const hasNoGoal = stalls !== undefined && goals.length === 0 && pauseMs === undefined;
-  return hasNoGoal ? { ...question, goals: [USUAL_GOAL] } : question;
+  const needsDefaultGoal = stalls !== undefined && goals.length === 0 && pauseMs === undefined;
+  return needsDefaultGoal ? { ...question, goals: [USUAL_GOAL] } : question;
 }
 
 /**

@@ -43,26 +43,26 @@ export function noteFollower(c: u32, node: u32, leader: u32): void {
 /**
  * Counts whether `node` believes that another node is down. A failure detector is measured on a sample of
  * `trackedCount` "tracked" nodes (tracked.ts). The counts of believers are reset before each measurement.
- * @param s the index of the other node in the sample
- * @param verdicts address of a bit set of the tracked nodes that it believed down at the last measurement; updated here
- * @param isDown whether the node now believes that `s` is down
+ * @param subject the index of the other node in the sample
+ * @param verdicts address of a bit set: the subjects that `node` believed down at the last measurement; updated here
+ * @param isDown whether `node` now believes that the subject is down
  */
-export function noteVerdict(c: u32, trackedCount: u32, node: u32, s: u32, verdicts: u32, isDown: bool): void {
-  if (getBit(verdicts, s) == 1) {
+export function noteVerdict(c: u32, trackedCount: u32, node: u32, subject: u32, verdicts: u32, isDown: bool): void {
+  if (getBit(verdicts, subject) == 1) {
     // Count the old belief again. If the node has given it up, countRetraction subtracts it.
-    countBeliever(c, trackedCount, s);
+    countBeliever(c, trackedCount, subject);
     if (isDown) return;
-    clearBit(verdicts, s);
-    countRetraction(c, trackedCount, s);
-  } else if (isDown && trackedNode(c, trackedCount, s) != node) {
+    clearBit(verdicts, subject);
+    countRetraction(c, trackedCount, subject);
+  } else if (isDown && trackedNode(c, trackedCount, subject) != node) {
     // This is a new belief. A node's verdict about itself does not count.
-    setBit(verdicts, s);
-    countVerdict(c, trackedCount, node, s);
+    setBit(verdicts, subject);
+    countVerdict(c, trackedCount, node, subject);
   }
 }
 
 /** Returns the index of a node among the tracked nodes, or NOBODY. */
 export function trackedOrNobody(c: u32, trackedCount: u32, node: u32): u32 {
-  const s = trackedIndex(c, trackedCount, node);
-  return s < trackedCount ? s : NOBODY;
+  const subject = trackedIndex(c, trackedCount, node);
+  return subject < trackedCount ? subject : NOBODY;
 }

@@ -94,7 +94,7 @@ export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, 
   // Each pass follows one transmission of the segment, and the later segments that may reveal its loss.
   while (true) {
     expiresAt = segmentSentAt + timeout;
-    let lastSentAt = segmentSentAt;
+    let lastSentAt = segmentSentAt; // When the sender last sent anything: the segment, a later one, or the probe.
     let inFlight: u32 = 1;
     let isLossRevealed = false;
     // Later segments leave every `gap` ticks, until one is acknowledged, the window is full or the timeout expires.
@@ -104,17 +104,17 @@ export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, 
       if (laterFate == ACK_LOST) lostAckSentAt = lastSentAt;
       isLossRevealed = laterFate == ACKED;
     }
-    // A full window stops the sender, but no earlier than when the segment's acknowledgement is overdue.
+    // A full window stops the sender at max(the tick after its last send, the tick when the acknowledgement is due).
     if (!isLossRevealed && inFlight >= window) {
-      stopsSendingAt = earlierTick(stopsSendingAt, lastSentAt < segmentSentAt + roundTrip ? segmentSentAt + roundTrip : lastSentAt + 1);
+      stopsSendingAt = minTicks(stopsSendingAt, lastSentAt < segmentSentAt + roundTrip ? segmentSentAt + roundTrip : lastSentAt + 1);
     }
     // Only the first transmission is followed by a probe.
     if (!isLossRevealed && segmentSentAt == start) {
       // If no later segment has left, the probe is a copy of the lost segment, and so it can deliver it. That probe
       // waits for the whole timeout, because a receiver may delay its acknowledgement of a single segment.
-      lastSentAt = inFlight > 1 ? earlierTick(lastSentAt + probeWait, expiresAt) : expiresAt;
+      lastSentAt = inFlight > 1 ? minTicks(lastSentAt + probeWait, expiresAt) : expiresAt;
       const probeFate = fateOf(c, from, to, lastSentAt, oneWay, postWord(c, from, wordNumber++));
-      if (inFlight == 1 && probeFate != SEGMENT_LOST) deliveredAt = earlierTick(deliveredAt, lastSentAt);
+      if (inFlight == 1 && probeFate != SEGMENT_LOST) deliveredAt = minTicks(deliveredAt, lastSentAt);
       isLossRevealed = probeFate == ACKED;
       expiresAt = lastSentAt + timeout;
     }
@@ -125,7 +125,7 @@ export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, 
     }
     // From now on a segment leaves only for each one that is acknowledged (RFC 6937). So the lost one shrinks the window.
     window--;
-    // Resend when the revealing acknowledgement is back, but not before the segment's own is overdue by reorderWait.
+    // Resend at max(the revealing acknowledgement is back, the segment's own is overdue by reorderWait).
     segmentSentAt = roundTrip + (lastSentAt > segmentSentAt + reorderWait ? lastSentAt : segmentSentAt + reorderWait);
     const fate = fateOf(c, from, to, segmentSentAt, oneWay, postWord(c, from, wordNumber++));
     if (fate != SEGMENT_LOST) deliveredAt = segmentSentAt;
@@ -134,10 +134,10 @@ export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, 
     }
   }
   // Nothing has revealed the loss. From now on only timeouts resend the segment.
-  stopsSendingAt = earlierTick(stopsSendingAt, expiresAt);
+  stopsSendingAt = minTicks(stopsSendingAt, expiresAt);
   for (let wait = timeout; expiresAt - start < getU32(c, BREAK_TICKS); expiresAt += wait) {
     const resendFate = fateOf(c, from, to, expiresAt, oneWay, postWord(c, from, wordNumber++));
-    if (resendFate != SEGMENT_LOST) deliveredAt = earlierTick(deliveredAt, expiresAt);
+    if (resendFate != SEGMENT_LOST) deliveredAt = minTicks(deliveredAt, expiresAt);
     if (resendFate == ACKED) break;
     wait = doubleTimeout(c, wait);
   }
@@ -159,22 +159,24 @@ function writeRecovery(c: u32, start: u32, deliveredAt: u32, acknowledged: u32, 
   const breaksAt = start + getU32(c, BREAK_TICKS);
   setU32(recovery, GETS_THROUGH, deliveredAt < breaksAt ? deliveredAt : NO_TICK);
   setU32(recovery, ACKNOWLEDGED, acknowledged < breaksAt ? acknowledged : NO_TICK);
-  // If the acknowledgement comes before the break, `stopsSendingAt` holds. Otherwise the sender stops at the break at
-  // the latest, or already at `start` if the segment never got through.
+  // The sender stops, if before the break the segment is
+  // - acknowledged:        at `stopsSendingAt`
+  // - only delivered:      at `stopsSendingAt` or the break, whichever comes first
+  // - not even delivered:  already at `start`
   setU32(recovery, STOPS_SENDING,
-    acknowledged < breaksAt ? stopsSendingAt : deliveredAt < breaksAt ? earlierTick(stopsSendingAt, breaksAt) : start);
+    acknowledged < breaksAt ? stopsSendingAt : deliveredAt < breaksAt ? minTicks(stopsSendingAt, breaksAt) : start);
   setU32(recovery, TIMED_SEGMENT, lostAckSentAt);
   return recovery;
 }
 
-function earlierTick(one: u32, other: u32): u32 {
+function minTicks(one: u32, other: u32): u32 {
   return one < other ? one : other;
 }
 
-/** The timeout after one that has expired (RFC 6298, 5.5). */
+/** The timeout after one that has expired: twice as long, up to TIMEOUT_MS_MAX (RFC 6298, 5.5). */
 function doubleTimeout(c: u32, timeout: u32): u32 {
   const longest = wholeTicks(TIMEOUT_MS_MAX * getF64(c, TICKS_PER_MS));
-  return timeout < longest ? earlierTick(timeout << 1, longest) : timeout;
+  return timeout < longest ? minTicks(timeout << 1, longest) : timeout;
 }
 
 /**

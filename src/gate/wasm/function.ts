@@ -39,10 +39,10 @@ export interface MeasuredFunction {
   readonly rows: readonly TimingRow[];
 }
 
-/** The plan that the stages get. Its `onStep` takes only the name of the step, and counts the steps itself. */
+/** The plan that the stages get. `WhyPlan` adds the form `onStep(name)`, for which `withProgress` counts the steps. */
 type Plan = FunctionPlan & WhyPlan;
 
-/** What the wasm-inputs.ts declares. */
+/** What the wasm-inputs.ts declares. `amounts` has the items and bytes that one call processes at each size. */
 type Declaration = NonNullable<SurveyReply["declaration"]>;
 
 /**
@@ -172,7 +172,10 @@ async function unlessStopped<T>(
 
 function measureBreakdown(file: SuiteFile, plan: Plan): Promise<Breakdown> {
   plan.onStep("time breakdown, memory and module size");
-  return unlessStopped(plan.signal, async () => (await ask(file, "shares", plan)).crossed);
+  return unlessStopped(plan.signal, async () => {
+    const { crossed: breakdown } = await ask(file, "shares", plan);
+    return breakdown;
+  });
 }
 
 /** The bytes that one call allocates on the JavaScript heap. A row's `base` is WASM, and its `head` is TypeScript. */
@@ -243,7 +246,10 @@ async function explainRatio(
   return findWhy(file, sizes, variants!, breakdown?.shares.at(-1)?.calling, plan);
 }
 
-/** Asks a new child process one question about the function. survey.ts answers it. */
+/**
+ * Asks a new child process, which runs survey.ts, one question about the function. The answer is in the reply's field
+ * of the same name, except that "shares" is answered in `crossed`, and "wasm" or "ts" (its start-up) in `start`.
+ */
 export async function ask(
   source: SuiteFile,
   of: SurveyRequest["of"],

@@ -1,8 +1,8 @@
 /**
  * Scuttlebutt reconciliation; its steps are in steps.ts.
  *
- * Some nodes are writers. Each write of one is an "entry" (a key and its value), and has the next version. A node's
- * digest lists the version that it has of each writer, and a peer answers it with a delta: the entries that it lacks.
+ * Some nodes are writers. Each write is an "entry" (a key and its value), and gets its writer's next version number.
+ * A node sends a digest: its latest version of each writer. The peer replies with a delta: the entries the node lacks.
  * Digests also carry heartbeats, which feed a phi accrual failure detector (../shared/arrivals.ts).
  */
 import { defineProtocol } from "../define.js";
@@ -232,15 +232,15 @@ export default defineProtocol({
     "nodes compare the versions of each writer, and send missing entries in packets of limited size",
   // The headline measures for each kind of scenario.
   answer: (_, clock) => {
-    const [faults, bytes] =
+    const [falseAlarms, bytes] =
       clock === "event"
         ? ["falseAlarmsPerNodeHour", "bytesPerNodeSecond"]
         : ["falseBeliefsMax", "bytesPerNode"];
     return {
-      calm: ["versionsBehindMean", faults, bytes],
-      crash: ["allKnow", faults, bytes],
-      restart: ["rejoin", faults, bytes],
-      pause: [faults, "versionsBehindMean", bytes],
+      calm: ["versionsBehindMean", falseAlarms, bytes],
+      crash: ["allKnow", falseAlarms, bytes],
+      restart: ["rejoin", falseAlarms, bytes],
+      pause: [falseAlarms, "versionsBehindMean", bytes],
     };
   },
   workload: ["entryBytes", "writers", "writesPerRound", "writeRounds", "deleteEvery"],
@@ -249,12 +249,14 @@ export default defineProtocol({
   follows: "chitchat 0.10.1",
   parameters,
   roundTicks: 3,
+  // A round without messages does not end the trial.
   rests: () => true,
   timing: {
     // The periods that a trial must last after a fault: the last heartbeat spreads, and then phi reaches the threshold
     // after `threshold` mean intervals of silence.
     settles: ({ parameters: given }) =>
       SPREAD_PERIODS + given.threshold * Math.max(2, given.initialInterval),
+    // Nodes still monitor each other after the last write, so a trial waits for every fault and then for `settles`.
     waits: true,
   },
   tracks: "writers",

@@ -60,7 +60,7 @@ export const decisionModel: Model<Name> = {
     // The state that a new leader takes over. The entries before `first` are decided, and the node `informed` knows
     // them. `choices` has the votes on the entries from `first` on.
     Carried: { term: "u32", first: "u32", informed: "Node", choices: "Choice[carriedMax]" },
-    // For invariant checks: the number of requests so far (`born`), and the first decision of each entry.
+    // For invariant checks: how many requests clients have made ("born"), and the first decision of each entry.
     Ledger: { born: "u32", decisions: "u32[entries]" },
   },
   // Entries are decided in order, so a node stores only how many it knows. "durable" state survives a restart.
@@ -150,9 +150,13 @@ export function decisionMeasures<const Tally extends string>(own: {
   readonly derive?: (at: Read<NoInfer<Tally>>) => Parameters;
 }): Measures {
   const { tallies = [], derive } = own;
-  // knowingAll: the live nodes that know all decisions. decidedMost: the most decisions that a live node knows.
   const counters = new Counters({
-    names: ["knowingAll", "decidedMost", ...TALLIES, ...tallies],
+    names: [
+      "knowingAll", // the live nodes that know all decisions
+      "decidedMost", // the most decisions that a live node knows
+      ...TALLIES,
+      ...tallies,
+    ],
     maxima: ["decidedMost"],
   });
   return {

@@ -35,23 +35,25 @@ const result = z.union([z.object({ latency }), latency.transform((own) => ({ lat
 const vitestTask = z.union([named.extend({ latency }), named]);
 const tinybenchTask = z.union([named.extend({ latency }), named.extend({ result }), named]);
 
-export function readTinybench(name: string, value: unknown): ToolResults {
-  const tasks = checked(name, z.array(tinybenchTask).min(1), value).map((task) => {
+export function readTinybench(fileName: string, value: unknown): ToolResults {
+  const tasks = checked(fileName, z.array(tinybenchTask).min(1), value).map((task) => {
     const id = task.name;
     if ("result" in task) return { id, stats: task.result.latency };
     if ("latency" in task) return { id, stats: task.latency };
     return { id, stats: null };
   });
-  return { tool: "tinybench", ...splitByResult(name, tasks) };
+  return { tool: "tinybench", ...splitByResult(fileName, tasks) };
 }
 
 /** Converts the tasks that have statistics to benches, and lists the names of those that have none. */
 function splitByResult(
-  name: string,
+  fileName: string,
   tasks: readonly { readonly id: string; readonly stats: Latency | null }[],
 ): Pick<ToolResults, "benches" | "empty"> {
   return {
-    benches: tasks.flatMap(({ id, stats }) => (stats === null ? [] : [benchOf(name, id, stats)])),
+    benches: tasks.flatMap(({ id, stats }) =>
+      stats === null ? [] : [benchOf(fileName, id, stats)],
+    ),
     empty: tasks.flatMap(({ id, stats }) => (stats === null ? [id] : [])),
   };
 }
@@ -71,14 +73,14 @@ const outputJson = z.object({
 });
 
 /** vitest 1 to 4. */
-export function readVitestOutput(name: string, value: unknown): ToolResults {
-  const groups = checked(name, outputJson, value).files.flatMap((each) => each.groups);
+export function readVitestOutput(fileName: string, value: unknown): ToolResults {
+  const groups = checked(fileName, outputJson, value).files.flatMap((each) => each.groups);
   const tasks = groups.flatMap(({ fullName, benchmarks }) =>
     benchmarks.map((each) => {
       return { id: `${fullName} > ${each.name}`, stats: "mean" in each ? each : null };
     }),
   );
-  return { tool: "vitest", ...splitByResult(name, tasks) };
+  return { tool: "vitest", ...splitByResult(fileName, tasks) };
 }
 
 const vitestReport = z.object({
@@ -96,8 +98,8 @@ const vitestReport = z.object({
 });
 
 /** vitest 5. */
-export function readVitestReport(name: string, value: unknown): ToolResults {
-  const { startTime, testResults } = checked(name, vitestReport, value);
+export function readVitestReport(fileName: string, value: unknown): ToolResults {
+  const { startTime, testResults } = checked(fileName, vitestReport, value);
   const tests = testResults.flatMap((each) => each.assertionResults);
   const tasks = tests.flatMap(({ fullName, benchmarks }) =>
     benchmarks
@@ -107,17 +109,17 @@ export function readVitestReport(name: string, value: unknown): ToolResults {
         stats: "latency" in task ? task.latency : null,
       })),
   );
-  const createdAt = startTime === undefined ? null : isoDate(name, startTime);
-  return { tool: "vitest", createdAt, ...splitByResult(name, tasks) };
+  const createdAt = startTime === undefined ? null : isoDate(fileName, startTime);
+  return { tool: "vitest", createdAt, ...splitByResult(fileName, tasks) };
 }
 
-function isoDate(name: string, ms: number): string {
+function isoDate(fileName: string, ms: number): string {
   // Date cannot format a larger value.
-  if (Math.abs(ms) > 8.64e15) throw new InputError(`${name}: startTime is not a time`);
+  if (Math.abs(ms) > 8.64e15) throw new InputError(`${fileName}: startTime is not a time`);
   return new Date(ms).toISOString();
 }
 
-function benchOf(name: string, id: string, stats: Latency): ForeignBench {
+function benchOf(fileName: string, id: string, stats: Latency): ForeignBench {
   const samples = stats.samples ?? [];
   // A coarse clock gives samples of 0. In that case, use the tool's statistics instead of the samples.
   if (samples.length > 0 && samples.every((ms) => ms > 0)) {
@@ -127,7 +129,7 @@ function benchOf(name: string, id: string, stats: Latency): ForeignBench {
     );
   }
   const count = stats.samplesCount ?? stats.sampleCount ?? samples.length;
-  if (count === 0) throw new InputError(`${name}: ${id} has no sample count`);
+  if (count === 0) throw new InputError(`${fileName}: ${id} has no sample count`);
   const median = stats.p50 ?? stats.median;
   // A median or maximum of 0 was too short for the clock, so it counts as unknown.
   return fromStatistics(id, count, {

@@ -41,7 +41,7 @@ function givePromise(acceptor: Acceptor, ballot: u32): void {
   acceptor.leads = false;
   restartTimeout(acceptor);
   acceptor.promises.add(acceptor);
-  floodPromise(acceptor, acceptor, ballot, acceptor);
+  floodPromise(acceptor, /* source */ acceptor, ballot, /* voter */ acceptor);
   leadIfMajority(acceptor, ballot);
 }
 

@@ -36,7 +36,8 @@ export function enqueue(node: Node, tracked: u32, arriving: f64): f64 {
   const averageDropRate = node.dropping + (dropRate - node.dropping) * shareOfWindow;
   node.dropping = averageDropRate;
 
-  // Of the w real entries, w - 1 meet the average drop rate, and one meets the current rate instead.
+  // Of the w real entries, w - 1 meet the average drop rate, and one meets the current rate. So their mean drop rate is
+  // ((w - 1) * average + current) / w, which equals average + (current - average) / w.
   const extraDropRate = (dropRate - averageDropRate) / weight();
   return 1.0 - averageDropRate - extraDropRate;
 }

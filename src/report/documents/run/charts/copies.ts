@@ -1,4 +1,5 @@
 /** A stacked bar chart of rumor messages per node: useful, redundant and lost. */
+import { capitalised } from "../../../../shared/capital.js";
 import { zeroAxis } from "../../../chart-axes.js";
 import { withTable } from "../../../chart-table.js";
 import type { ChartWithTable } from "../../../chart.js";
@@ -52,7 +53,7 @@ function rowOf(run: Run): Row | undefined {
   const total = meanOf(run, "messagesPerNode");
   const redundant = meanOf(run, "redundancy");
   if (total === null || redundant === null) return undefined;
-  // A model's own redundancy measure covers just one of its many broadcasts.
+  // A model with many broadcasts defines its own redundancy, per broadcast. That is not comparable with `total`.
   const hasOwnRedundancy = Object.hasOwn(run.record.measures ?? {}, "redundancy");
   if (hasOwnRedundancy) return undefined;
   // If the nodes run a user's program, rumor messages cannot be told from other packets.
@@ -77,5 +78,7 @@ function copiesSummary(rows: readonly Row[]): string {
     most === least
       ? number(least.total)
       : `between ${number(least.total)} (${least.label}) and ${number(most.total)} (${most.label})`;
-  return `${lead}${lead === "" ? "A" : "a"} node sends ${totalsText} rumor messages; one per node would be enough.`;
+  return capitalised(
+    `${lead}a node sends ${totalsText} rumor messages; one per node would be enough.`,
+  );
 }
