@@ -59,31 +59,44 @@ export function meanWords(
   const format = formatOf(measure);
   // The mean as it is shown without an interval, such as "7.93 s".
   const plainMean = formatValue(value, format);
-  // From one minute on, the mean has two units ("2 min 5 s"), so the half-width gets its own, in whole seconds.
-  if (format === "duration" && Math.abs(value) >= 60_000) {
-    if (half === null || half < 500) return [plainMean, ""];
-    return [plainMean, formatValue(Math.round(half / 1000) * 1000, format)];
-  }
+  // From one minute on, the mean has two units ("2 min 5 s"), so the half-width gets its own.
+  if (format === "duration" && Math.abs(value) >= 60_000) return [plainMean, inWholeSeconds(half)];
 
-  const [meanAtIntervalPrecision, halfText] = formatRounded(value, half, format);
-  // A wide interval may leave only one digit, which is too coarse to compare two means: 7.93 ± 3 is shown as 7.9 ± 3.
-  const isTooCoarse = half !== null && keepsOneDigit(meanAtIntervalPrecision, plainMean);
-  const roundedMean = isTooCoarse ? withTwoDigits(value, format) : meanAtIntervalPrecision;
+  const [roundedMean, halfText] = roundedToInterval(value, half, format, plainMean);
 
   // A narrow interval may leave too many digits: 12.346 ± 0.004 is shown as 12.3 ± 0.1.
   const excessDigits = significantDigits(roundedMean) - DIGITS_MAX;
   if (excessDigits > 0 && decimalsOf(roundedMean) > 0) {
-    // The half-width gets the decimals of `plainMean`. Near 100 %, these go beyond DIGITS_MAX, as in "99.9998 %".
-    const decimals =
-      format === "percent"
-        ? decimalsOf(plainMean)
-        : Math.max(0, decimalsOf(roundedMean) - excessDigits);
+    const decimalsWithoutExcess = Math.max(0, decimalsOf(roundedMean) - excessDigits);
+    // Near 100 %, the plain mean has more than DIGITS_MAX digits, as in "99.9998 %", and the half-width matches them.
+    const decimals = format === "percent" ? decimalsOf(plainMean) : decimalsWithoutExcess;
     return [withSuffix(measure, plainMean), roundUp(halfText, decimals)];
   }
 
   // The plain text is the shorter one if the rounded text has trailing zeros: "8 s" instead of "8.0 s".
   const shorterMean = plainMean.length < roundedMean.length ? plainMean : roundedMean;
   return [withSuffix(measure, shorterMean), halfText];
+}
+
+/** A half-width in whole seconds; empty if it is missing or rounds to 0. */
+function inWholeSeconds(halfMs: number | null): string {
+  if (halfMs === null || halfMs < 500) return "";
+  return formatValue(Math.round(halfMs / 1000) * 1000, "duration");
+}
+
+/**
+ * Rounds a mean to the precision of its interval, but keeps two digits, because one is too coarse to compare two means:
+ * 7.93 ± 3 is shown as 7.9 ± 3.
+ */
+function roundedToInterval(
+  mean: number,
+  half: number | null,
+  format: Format,
+  plainMean: string,
+): readonly [mean: string, half: string] {
+  const [meanText, halfText] = formatRounded(mean, half, format);
+  const isTooCoarse = half !== null && keepsOneDigit(meanText, plainMean);
+  return [isTooCoarse ? withTwoDigits(mean, format) : meanText, halfText];
 }
 
 /** Whether rounding has left at most one significant digit. A mean such as 9.66 that became 10 counts as one digit. */
@@ -130,6 +143,7 @@ export function headOf(measure: Measure): string {
 export function axisOf(measure: Measure): Pick<Axis, "label" | "format"> {
   const [, , axisSuffix] = UNIT_TEXTS[measure.unit];
   // A measure without a label gets a generated one, which begins with the unit ("bytes a second ...").
+  // So only a measure's own label needs the suffix. Rounds are the exception: they always get it.
   const needsSuffix = measure.label !== undefined || measure.unit === "rounds";
   const unit = needsSuffix ? axisSuffix : "";
   return { label: `${headOf(measure)}${unit}`, format: formatOf(measure) };

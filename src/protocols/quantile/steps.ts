@@ -60,11 +60,11 @@ export function onAnswer(node: Node, m: Answer): void {
 
 /**
  * Takes a sample: adds this shard's nodes to the counters in `cells`. `firstCells` holds the totals of the first
- * sample. Its `bin` is the histogram of all values, whose quantile is the true value. During the first sample
- * `firstCells` is still NaN, so errors are measured from 0.
+ * sample, and is NaN until that sample is complete.
  */
 export function measure(): void {
   const isFirstSample = Number.isNaN(firstCells.defined);
+  // The first sample's bins are the histogram of all values, so their quantile is the true one.
   for (let bin = 0; bin < settings.bins; bin++) scratch.all[bin] = firstCells.bin[bin];
   const truth = isFirstSample ? 0.0 : quantileOf(scratch.all);
   for (const node of shard.nodes) {
@@ -93,6 +93,7 @@ function quantileOf(shares: Histogram): f64 {
     if (share > 0 && below + share >= wantedMass) return (bin + (wantedMass - below) / share) / settings.bins;
     below += share;
   }
-  // Rounding left the wanted mass just above the sum, or the histogram is empty, in which case 0 / 0 gives NaN.
+  // No bin reaches the wanted mass. If the histogram has any mass, rounding is the cause, and the quantile is the end
+  // of the range. If it is empty, 0 / 0 gives NaN.
   return total > 0 ? 1.0 : 0.0 / total;
 }

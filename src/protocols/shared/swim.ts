@@ -57,9 +57,10 @@ export const memberSizes = {
     "MiB",
   ),
 };
-/** The most members in an exchange of full state, and the bytes of each besides name and meta. */
+/** The most members that memberlist accepts in an exchange of full state. */
 const STATE_NODES_MAX = 1_048_576;
-const MEMBER_BYTES = 70;
+/** The bytes of a member in an exchange, without its name and metadata. */
+const MEMBER_OVERHEAD_BYTES = 70;
 const MIB = 1_048_576;
 
 /** A warning when the probe's timeout leaves no time for an indirect probe. */
@@ -80,23 +81,25 @@ export function probeTimeoutWarning({
 
 /** Bytes of a member in an exchange of full state. */
 export function memberBytes({ parameters }: Pick<ProtocolSettings, "parameters">): number {
-  return MEMBER_BYTES + (parameters.nameBytes ?? 0) + (parameters.metaBytes ?? 0);
+  return MEMBER_OVERHEAD_BYTES + (parameters.nameBytes ?? 0) + (parameters.metaBytes ?? 0);
 }
 
 /**
- * memberlist's net.go refuses an exchange of full state that has too many members or bytes. Returns `stateLimit`, in
- * MiB, if this cluster's exchanges are refused, and 0 if they are accepted. So a `stateLimit` of 0 refuses none.
+ * The size at which this cluster's exchanges are cut off, or 0 if they are accepted. memberlist's net.go refuses an
+ * exchange that has too many members, or more than `stateLimit` MiB.
  */
 export function refusedMiB(settings: Pick<ProtocolSettings, "nodes" | "parameters">): number {
   const {
     nodes,
     parameters: { stateLimit = 0 },
   } = settings;
+  const isUnlimited = stateLimit === 0;
+  if (isUnlimited) return 0;
   const isTooLarge = nodes > STATE_NODES_MAX || nodes * memberBytes(settings) > stateLimit * MIB;
   return isTooLarge ? stateLimit : 0;
 }
 
-/** The text of a warning if the cluster is so large that its exchanges of full state are refused, else undefined. */
+/** A warning when the cluster is so large that its exchanges of full state are refused. */
 export function refusedState(
   settings: Pick<ProtocolSettings, "nodes" | "parameters">,
 ): string | undefined {
@@ -154,26 +157,28 @@ const SWIM_MEASURES: Measures["named"] = {
   unhealthyNodesMax: measure("number", "peak number of nodes with a local health score above 0"),
 };
 
-const COUNTERS = [...TALLIES, ...GAUGES];
-const counters = new Counters({ names: COUNTERS });
-/** The counters that `derive` records as series. The engine records `probes` directly; see `kept` below. */
-const DERIVED = COUNTERS.filter((name) => name !== "probes");
+const COUNTER_NAMES = [...TALLIES, ...GAUGES];
+const counters = new Counters({ names: COUNTER_NAMES });
+/**
+ * Each counter is recorded as a series of values over time. Most pass through the function `derive`, which runs again
+ * whenever one of them changes. `probes` grows all the time, so it is `kept` instead: the engine stores it directly.
+ */
+const DERIVED_NAMES = COUNTER_NAMES.filter((name) => name !== "probes");
 
 /** The measures of every failure detector, with SWIM's counters added. */
 const detector = detectorMeasures({
   named: SWIM_MEASURES,
-  // `subjects` is the first parameter.
+  // The index of `subjects` in `swimParameters`.
   subjectsAt: 0,
   cells: counters.cells,
   derive(cells) {
     const at = counters.read(cells);
-    return Object.fromEntries(DERIVED.map((name) => [name, at(name)]));
+    return Object.fromEntries(DERIVED_NAMES.map((name) => [name, at(name)]));
   },
 });
 
 export const swimMeasures: Measures = {
   ...detector,
-  // `derive` runs again whenever one of its counters changes. `probes` grows all the time, so it bypasses `derive`.
   kept: ["probes"],
   summary(series) {
     const last = (name: string): number => lastOf(series[name]);

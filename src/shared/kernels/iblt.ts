@@ -2,6 +2,7 @@
  * Kernels for invertible Bloom lookup tables, which find the difference of two sets of 64-bit ids.
  *
  * A table has `hashes` partitions of `partCells` cells each, and an id is added to one cell in every partition.
+ * A cell has four words: first the count of its ids, then the XORs of their checksums, low words and high words.
  * Subtracting two tables cancels the ids that they share. "Peeling" then lists the rest: it reads an id that is alone
  * in a cell, and removes it from its other cells, which may leave more ids alone.
  *
@@ -36,9 +37,9 @@ export function ibltAdd(
   const table = tableAt >>> 2;
   const partWords = partCells * CELL_WORDS;
   const end = (idsAt >>> 2) + count * 2;
-  for (let id = idsAt >>> 2; id < end; id += 2) {
-    const idLow = words[id]!;
-    const idHigh = words[id + 1]!;
+  for (let idWord = idsAt >>> 2; idWord < end; idWord += 2) {
+    const idLow = words[idWord]!;
+    const idHigh = words[idWord + 1]!;
     const checksum = xxh64Of8(idLow, idHigh, seed, 0);
     const step = xxh64High();
     let partStart = table;

@@ -12,7 +12,7 @@ export const HOST_MODULE = `hearsay_${INTERFACE_VERSION}`;
 /** The import module of Go's runtime: "go" up to Go 1.20, and "gojs" since. */
 export const GO_MODULES: readonly string[] = ["go", "gojs"];
 
-/** The events that a node can pass to `report`. Its other argument is a peer for `up` and `down`, or a property. */
+/** The events that a node can pass to `report`. `up` and `down` come with a peer, and those below with a property. */
 export const REPORT = {
   /** The node has the rumor. */
   informed: 1,

@@ -9,7 +9,7 @@
 import { threefry } from "../../shared/kernels/random.js";
 import type { MixedProgram, Program } from "../../protocols/program.js";
 
-/** The id of the random stream that assigns versions. The previous id is `OWN_STREAM` in calls.ts. */
+/** The id of the random stream that assigns versions. A node's own random numbers use 0x80000000. */
 const VERSION_STREAM = 0x80000001;
 /** Each node draws two independent numbers from that stream. */
 const DRAW = { version: 0, restartTime: 1 } as const;

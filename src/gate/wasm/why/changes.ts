@@ -32,6 +32,7 @@ export interface Change extends Pick<TriedChange, "id" | "title" | "price"> {
   apply(settings: Settings): Settings | null;
 }
 
+/** The outcome of compiling a change, before it is timed. */
 export type BuiltChange = Pick<TriedChange, "id" | "status" | "failure">;
 
 const RESET = "resetHeap";
@@ -58,7 +59,7 @@ export const UNCHECKED: Change = {
   },
 };
 
-/** The stub runtime with a heap reset after each call. It excludes RESIDENT, whose arguments the reset would free. */
+/** Resets the heap after each call, with the stub runtime. It excludes RESIDENT, whose arguments a reset would free. */
 export const RESETTING = runtimeChange(
   "stub",
   `Your program must call ${RESET}() after each call. This frees all objects in the module, including globals.`,
@@ -179,12 +180,12 @@ export function withChanges(written: Settings, changes: readonly Change[]): Sett
 }
 
 /**
- * Each variant of the WASM function is timed as a benchmark task, whose name identifies the variant. This task times an
- * optional export of the user's module: a line-by-line port of the TypeScript function, such as `sumPlain` for `sum`.
+ * The name of the benchmark task that times an optional export of the user's module: a line-by-line port of the
+ * TypeScript function, such as `sumPlain` for `sum`.
  */
 export const PLAIN_TASK = "plain";
 
-/** The name of the task that times the variant with these changes, such as "wasm+unchecked". */
+/** The name of the task that times the variant of the WASM function with these changes, such as "wasm+unchecked". */
 export function taskOfChanges(changes: readonly Change[]): string {
   return ["wasm", ...changes.map(({ id }) => id)].join("+");
 }

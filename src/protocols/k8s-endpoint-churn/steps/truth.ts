@@ -1,6 +1,7 @@
 /**
  * The ground truth: which changes of the services' endpoints have happened. Each shard derives it independently from
- * the seed and the outages.
+ * the seed and the outages. The "owner" of a change is the node that runs the endpoint's pod. The first nodes are
+ * "hubs" (Kubernetes API servers or Consul servers), and own no change.
  *
  * The death or return of a node is also a change. It is simulated only for a sample of up to 32 "tracked" nodes, and a
  * "subject" is an index into that sample. A change's number is its index in a bit set. With 64 endpoint changes:
@@ -16,7 +17,7 @@ import { Mode, Pattern, c, nodes, now, period, seeded, settings, shard, sizes } 
 /** A rolling update makes its changes in four batches, each spread over one second. */
 const BATCHES = 4;
 const BATCH_MS = 1000;
-/** Random streams: times, owners, services. */
+/** Ids of the random streams that decide when a change happens, at which node, and in which service. */
 const TIMES = 0xf6000000;
 const OWNERS = 0xf6100000;
 const SERVICE = 0xf6200000;
@@ -60,6 +61,7 @@ function setIntervals(): void {
   shard.serverUpPeriods = periodsOf(SERVER_UP_MS * stagger);
   shard.syncPeriods = periodsOf(settings.proxySync);
   shard.exchangePeriods = periodsOf(settings.pushPullInterval) * pushPullFactor(nodes.length);
+  // -ln(1 / n) is ln(n). The error bound of the steps' logarithm covers only arguments up to 1.
   const log10Nodes = -Math.log(1 / nodes.length) / LN_10;
   const suspicion = settings.suspicionMult * Math.max(1, log10Nodes);
   // In probe intervals, memberlist needs FIRST_PING to ping a dead node, 1 for that probe to fail, and `suspicion`
@@ -74,13 +76,14 @@ export function sampleChanges(): void {
   const meanGapMs = settings.changeInterval as f64;
   let ms = 0.0;
   for (let index = 0; index < settings.changes; index++) {
-    // rolling: a random time within the change's batch. poisson: an exponential gap after the previous change.
     const chance = uniform(TIMES, index);
+    // In a rolling update, a change happens at a random time within its batch. Otherwise it follows the previous one
+    // after an exponential gap: ln(chance) is negative, so `ms` grows.
     if (settings.pattern == Pattern.rolling) ms = meanGapMs * (1 + Math.floor(index / batchSize)) + chance * BATCH_MS;
     else ms -= Math.log(chance) * meanGapMs;
     const change = shard.changes[index];
     change.tick = 1 + Math.floor(ms * perMs());
-    // The owner is any node but the hubs, the servers, which are the first nodes.
+    // A random node that is not a hub.
     change.owner = nodes[settings.hubs + seeded.below(OWNERS, 0, index, nodes.length - settings.hubs)];
     change.serviceSize = serviceSize(index);
   }
@@ -95,6 +98,7 @@ function uniform(purpose: u32, change: u32): f64 {
 export function serviceSize(change: u32): u32 {
   // This is ln(services + 1). The error bound of the steps' logarithm covers only arguments up to 1.
   const logServices = -Math.log(1 / (settings.services + 1));
+  // Deaths and returns of nodes draw from a stream of their own.
   const stream: u32 = isEndpoint(change) ? SERVICE : SERVICE | 1;
   // The largest service has rank 1. The rank is log-uniform, so a service is chosen in proportion to its size.
   const rank = Math.floor(Math.exp(uniform(stream, change) * logServices));

@@ -3,8 +3,9 @@
  * then announces itself dead, waits for `leavePropagateDelay`, and exits. Members that missed the intent show it as
  * failed.
  *
- * Each event of the model is one leave intent. The events from `shard.over` on have a slot in a ring, and the state of
- * a leave is kept in its event's slot.
+ * Each event of the model is one leave intent. Events are numbered from 0, and a recent one has a slot in a ring, which
+ * also keeps the state of its leave. An event is "over" once a newer one takes its slot. `shard.over` counts those, so
+ * it is also the number of the oldest event that has a slot.
  */
 import { ticksPerMs } from "../../../../assembly/internal";
 import { Leave, Node, Stage, c, count, now, period, settings, shard } from "../model";
@@ -15,8 +16,8 @@ import { ageOf, bornBefore, reachedShare, slotOf, timeOf } from "./spread";
 /** Advances each leave of the shard's members to its next stage, if due. Runs once per measurement step. */
 export function followLeaves(): void {
   shard.openLeaves = 0;
-  const end = bornBefore(now);
-  for (let event = shard.over; event < end; event++) {
+  const eventsSoFar = bornBefore(now);
+  for (let event = shard.over; event < eventsSoFar; event++) {
     const node = senderOf(event);
     // The Lamport time 0 marks an event that was never sent, because its sender was down.
     if (!shard.has(node) || timeOf(event) == 0) continue;
@@ -38,12 +39,13 @@ function advance(node: Node, leave: Leave): void {
     leave.stage = Stage.announced;
     leave.announcedAt = now;
     count.leavesSent++;
+    // The sum of the times that the intents were gossiped, in periods.
     count.leaveWaits += ageTicks / period;
     if (hasTransmitsLeft) count.leaveTimeouts++;
   } else if (leave.stage == Stage.announced && now - leave.announcedAt >= settings.leavePropagateDelay * ticksPerMillisecond) {
     leave.stage = Stage.left;
     count.leavesEnded++;
-    // The share of the live members that have missed the intent.
+    // The sum, over all ended leaves, of the share of the live members that have missed the intent.
     count.unaware += 1.0 - reachedShare(leave.event);
   }
 }
