@@ -8,18 +8,18 @@
 export function isWatched(): bool {
   return false;
 }
-/** A message, or a timer, is in the wheel, and due in `ticks`. */
+/** A message or a timer has been scheduled, and is due in `ticks`. */
 export function sawSent(c: u32, m: u32, ticks: u32): void {}
 /**
  * The network loses a message as it is sent.
- * @param kind the protocol's own, without flags
+ * @param kind the protocol's number for that type of message, without the engine's flag bits
  */
 export function sawLost(c: u32, from: u32, to: u32, kind: u32): void {}
-/** The same for the push in `slot` of the peers that a node chose; only its sender knows its kind. */
+/** Like sawLost, for what `node` sends to the peer at index `slot` of those it chose. The kind is not known here. */
 export function sawPushLost(c: u32, node: u32, slot: u32): void {}
 /** A message that is due is lost at its receiver. */
 export function sawGone(c: u32, m: u32): void {}
 /** A message that is due waits for its receiver. */
 export function sawWaiting(c: u32, m: u32, ticks: u32): void {}
-/** A shard takes its next message; 0 when none is left. It has finished with the previous one. */
+/** The worker has finished with the previous message, and takes `m` from its inbox. `m` is 0 when none is left. */
 export function sawTaken(c: u32, m: u32): void {}

@@ -58,7 +58,10 @@ export interface MeasureText {
   readonly unfinished?: readonly string[];
   /** The fault without which the measure has no value: a node that stays down, or one that returns. */
   readonly needs?: "crash" | "return";
-  /** The text for headlines, with # for the value: "all nodes know of a crash after #". */
+  /**
+   * The text for headlines, with # for the value: "all nodes know of a crash after #". `one`, `never`, `otherwise` and
+   * `none` replace it in special cases.
+   */
   readonly says?: string;
   /** Replaces `says` for a count of exactly 1. Default: the label, then the value. */
   readonly one?: string;
@@ -67,8 +70,9 @@ export interface MeasureText {
   /** Replaces `never` where it is harmless that the event did not happen: "no new leader is needed". */
   readonly otherwise?: string;
   /**
-   * The name of a second measure, which chooses between `otherwise` and `never`. If it reaches 1 in any trial, the
-   * event should have happened, and `never` is shown. Default: "residue", the share of the nodes never reached.
+   * The name of a second measure, which shows that the event was needed by reaching 1 in any trial. A headline without
+   * the event then has `never` instead of `otherwise`. For example, with "leaderless", it says "no new leader is
+   * needed" unless a trial was leaderless. Default: "residue", the share of the nodes never reached.
    */
   readonly unless?: string;
   /**

@@ -10,6 +10,7 @@
  *   | peers of slot 0 | … | peers of the last slot | loss of calls | loss of answers | callers |
  *
  * `callers` has a bit for each node, and the others a u32. The two loss arrays hold random words.
+ * In a bit set, node n is in byte `n >>> 3` and in word `n >>> 5`. In a u32 array, entry i is at byte `i << 2`.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { addF64, getBit, getU32, loadU32, lowestBit, mul32, popcount, setU32, toF64 } from "../../memory";
@@ -26,7 +27,10 @@ import { LOSS_OF_PUSH, LOSS_OF_REPLY, NEIGHBOUR, REPEAT } from "../peers/peer-wo
 /** The size of one u32 array in the scratch. */
 const ARRAY_BYTES: u32 = 4096;
 const LOSS_ARRAYS_BYTES: u32 = 8192;
-/** Values of `pull`. Under LOSSY_PULL, any call can be lost. Under the value 1, only one that carries the rumor can. */
+// The values of `pull`:
+// - NO_PULL: only informed nodes call.
+// - 1: every node calls. Random loss spares the calls that do not carry the rumor.
+// - LOSSY_PULL: every node calls, and any call can be lost.
 const NO_PULL: u32 = 0;
 const LOSSY_PULL: u32 = 2;
 
@@ -86,15 +90,16 @@ export function callRound(
         if (calling == 0) continue;
         // Outbound: `pushes` are the calls that carry the rumor, and `dropped` the calls that the network loses.
         const pushes: u32 = push != 0 ? calling & informed : 0;
+        // Random loss can hit every call under LOSSY_PULL, and otherwise only the pushes.
         let dropped: u32 = lossBelow == 0 ? 0 : (pull == LOSSY_PULL ? calling : pushes) & lossMask(lossAt + offset, lossBelow);
-        if (hasPartition) dropped |= blockedCalls(leaving, node, calledPeersAt, false);
+        if (hasPartition) dropped |= blockedCalls(leaving, node, calledPeersAt, /* isAnswer */ false);
         // With pull, a call that arrives is answered if its peer is both informed and up.
         const answers: u32 = pull == NO_PULL ? 0 : calling & ~dropped & peersInBoth(informedAt, upWhenCalled, calledPeersAt);
         // Deliver the pushes, except to the peers that answer, which have the rumor already.
         const lostAtPeers = informPeers(nextAt, upWhenCalled, calledPeersAt, pushes & ~dropped & ~answers);
         // Inbound: `returned` are the answers that the network delivers, and `heard` those whose caller is still up.
         let returned = lossBelow == 0 ? answers : answers & ~lossMask(lossAt + ARRAY_BYTES + offset, lossBelow);
-        if (hasPartition) returned &= ~blockedCalls(arriving, node, calledPeersAt, true);
+        if (hasPartition) returned &= ~blockedCalls(arriving, node, calledPeersAt, /* isAnswer */ true);
         if (hasZones) {
           // Count the traffic between racks and data centres. A "request" is a call without the rumor.
           const carriedRequests: u32 = calling & ~pushes & ~dropped;

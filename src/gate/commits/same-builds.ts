@@ -15,14 +15,18 @@ const PATTERNS = [
 ];
 
 export function areSameBuilds(base: string, head: string): boolean {
-  if (!existsSync(join(head, "dist", "cli", "main.js"))) return false;
-  const [baseFiles, headFiles] = [base, head].map((root) =>
-    globSync(PATTERNS, { cwd: root })
-      .filter((file) => statSync(join(root, file)).isFile())
-      .sort(),
-  );
+  // Without a build of hearsay, the patterns would match too few files to show that the code is the same.
+  const isBuilt = existsSync(join(head, "dist", "cli", "main.js"));
+  if (!isBuilt) return false;
+  const baseFiles = filesOfBuild(base);
+  const headFiles = filesOfBuild(head);
   const isSame = (file: string, at: number): boolean =>
-    file === baseFiles![at] &&
-    readFileSync(join(base, file)).equals(readFileSync(join(head, file)));
-  return baseFiles!.length === headFiles!.length && headFiles!.every(isSame);
+    file === baseFiles[at] && readFileSync(join(base, file)).equals(readFileSync(join(head, file)));
+  return baseFiles.length === headFiles.length && headFiles.every(isSame);
+}
+
+function filesOfBuild(root: string): string[] {
+  return globSync(PATTERNS, { cwd: root })
+    .filter((file) => statSync(join(root, file)).isFile())
+    .sort();
 }

@@ -18,6 +18,9 @@
  * A set of transactions (`Items`) is a bit set. A new transaction reuses the bit ("slot") of an old one, which is then
  * "retired". Each message carries `retired`, the number of transactions retired when it was sent, so that the receiver
  * can drop those that were retired while it was in flight.
+ *
+ * An "inv" is a message that announces transaction ids. To "flood" an id is to announce it without reconciling.
+ * `c` is the address of the worker's context, which the engine's functions take.
  */
 import { openItems, retireItems, retiredItems } from "../../../assembly/internal";
 import { fireCallersClock, firedLink, restartDialledClocks, takeQueue } from "../shared/steps/inv-clocks";
@@ -84,8 +87,10 @@ function fillSet(node: Node, link: Link): void {
 export function onRound(node: Node): void {
   // Rounds stop `settleMs` after the last transaction.
   if (now > ticks(settings.interval * (settings.items - 1.0) + settings.settleMs)) return;
+  // Sets the timer named `round`, which calls this function again.
   node.inTicks.round(roundTicks(node));
   if (!node.isUp) return;
+  // `node.turns` is the index of the dialled link whose turn is next.
   for (let tried = 0; tried < node.dialled.length; tried++) {
     const dialledIndex = node.turns % node.dialled.length;
     node.turns = dialledIndex + 1;
@@ -99,6 +104,7 @@ export function onRound(node: Node): void {
 }
 /** Ticks between a node's reconciliation rounds, which rotate over its outbound links; 0 if no link reconciles. */
 function roundTicks(node: Node): u32 {
+  // In the variant `backup`, the first `floodLinks` dialled links flood everything and never reconcile.
   const floodOnlyLinks = settings.variant == Variant.backup ? settings.floodLinks : 0;
   if (node.dialled.length <= floodOnlyLinks) return 0;
   return Math.max(1, ticks(settings.roundMs / (node.dialled.length - floodOnlyLinks)));

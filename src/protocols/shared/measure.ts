@@ -38,7 +38,7 @@ export function numbered<Prefix extends string>(
 }
 
 /**
- * The value of a parameter.
+ * The value of the parameter `name`. `parameters` has only the values, in the order of their declaration.
  * @param declared all parameters of the model, in their order
  */
 export function parameterIn<Name extends string>(
@@ -70,7 +70,7 @@ export function mostOf(values: readonly number[] = []): number {
   return values.reduce((most, value) => (value > most ? value : most), 0);
 }
 
-/** A measure has no value where its number is missing or not finite. */
+/** Turns a missing or non-finite number into null, which means that a measure has no value. */
 export function finiteOrNull(value = NaN): number | null {
   return Number.isFinite(value) ? value : null;
 }

@@ -43,14 +43,14 @@ function faultsOf({ network }: Pick<AnsweredRun, "network">): Faults {
     isPermanent: until === null,
   }));
   const leavesNodesRunning = effects.some(({ stopsNodes }) => !stopsNodes);
-  const endsWithoutRestart = effects.some(
+  const hasTemporaryPauseOrSlowness = effects.some(
     ({ endsProcess, isPermanent }) => !endsProcess && !isPermanent,
   );
   return {
     crash: effects.some(({ stopsNodes, isPermanent }) => stopsNodes && isPermanent),
     restart: effects.some(({ endsProcess, isPermanent }) => endsProcess && !isPermanent),
     churn: churn !== undefined,
-    other: partitions.length > 0 || leavesNodesRunning || endsWithoutRestart,
+    other: partitions.length > 0 || leavesNodesRunning || hasTemporaryPauseOrSlowness,
   };
 }
 
@@ -102,8 +102,9 @@ export function undeclaredAnswers(ownMeasures: readonly Measure[], isEndless: bo
 function answersOf({ protocol, parameters, clock }: AnsweredRun): Answers {
   const { answer, measures, endless = false } = protocol;
   if (typeof answer === "function") return answer(parameters, clock.kind);
-  const ownMeasures = modelMeasures(measures === undefined ? {} : { measures });
-  return answer ?? undeclaredAnswers(ownMeasures, endless);
+  // Passing only `measures` leaves out those that are generated for each kind of message and for programs.
+  const namedMeasures = modelMeasures(measures === undefined ? {} : { measures });
+  return answer ?? undeclaredAnswers(namedMeasures, endless);
 }
 
 /** The main measures of the run, the most important first: the user's, or else the model's. */
@@ -119,7 +120,8 @@ export function answerOfRun(run: AnsweredRun): string[] {
     )
     // `residue` (the share not reached) is meaningless if the trial is set to stop before full coverage.
     .filter((name) => runsToFullCoverage || name !== "residue");
-  // Programs also report dead nodes, except under a workload, where a node's death fails the run anyway.
+  // A program is a user's WebAssembly module or TypeScript bundle that runs as a node. Its answer also reports dead
+  // nodes, except under a workload, where a node's death fails the run anyway.
   const { program } = run.protocol;
   const deathMeasures = program === undefined || program.declared?.workload ? [] : ["diedNodes"];
   return [...declared, ...deathMeasures].filter((name) => hasMeasure(run, name));

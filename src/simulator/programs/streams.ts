@@ -22,8 +22,8 @@ const SEGMENTS_PER_ACK = 2;
  * of either end of the data, where length prefixes and delimiters usually are.
  */
 const EDGE_BYTES = 8;
-/** The id of a separate sequence of random numbers, so that splitting reads does not consume a node's own. */
-const SPLIT_STREAM = OWN_STREAM + 1;
+/** Splitting reads draws from this sequence of random numbers, so that it does not consume a node's own. */
+const SPLIT_RANDOM_SEQUENCE = OWN_STREAM + 1;
 
 export interface StreamOutput {
   /** Totals for all nodes, excluding loopback traffic: payload bytes, and write system calls. */
@@ -67,7 +67,7 @@ export class Streams implements StreamRules {
     const { seed, self } = this.#engine;
     if (waitingBytes < 2 || !this.splitsReads(self)) return waitingBytes;
     const randomBelow = (limit: number): number =>
-      threefry(seed, SPLIT_STREAM, self, this.#randomDraws++) % limit;
+      threefry(seed, SPLIT_RANDOM_SEQUENCE, self, this.#randomDraws++) % limit;
     if (randomBelow(2) === 0) return waitingBytes;
     this.#splitReads++;
     const nearStart = 1 + randomBelow(Math.min(EDGE_BYTES, waitingBytes - 1));
@@ -101,6 +101,7 @@ export class Streams implements StreamRules {
 
   /** Counts an outgoing packet and its TCP overhead, excluding retransmissions. */
   notePacket({ kind, peer, end: datagramFlag, body }: Packet): void {
+    // In a datagram, the field `end` holds a flag. It is unrelated to the kind `PACKET.end`, which is TCP's FIN.
     // A broadcast is one write, however many nodes get it, so only its first datagram counts.
     const isBroadcastCopy = kind === PACKET.datagram && datagramFlag === DATAGRAM_FLAG.copy;
     if (isBroadcastCopy) return;

@@ -1,6 +1,6 @@
 /**
  * The state, sort order and formatted times of the rows in a timing record. A row compares one metric of one benchmark
- * between two sides, a base and a head commit.
+ * between two sides, a base and a head commit. The file also has `Listing`, the summary of results other than speed.
  *
  * A row of the kind "wall" is timed, in rounds that each give one sample. A row of the kind "count" compares the
  * number of executed steps instead. In both, the verdict's `delta` is the change as a log ratio, ln(head / base), and
@@ -125,7 +125,7 @@ export function isNotable({ row }: Measured): boolean {
 }
 
 /**
- * Whether the verdict's change refers to step counts rather than time. A counted benchmark may also be timed briefly
+ * Whether the verdict's change is one of executed steps rather than of time. A counted benchmark may be timed briefly
  * as a cross-check, and the reason "clock" means that this timing determined its verdict.
  */
 export function isOfSteps({ kind, verdict }: TimingRow): boolean {
@@ -160,20 +160,25 @@ export function isUndecided(timed: readonly Measured[]): boolean {
   return timed.length > 0 && timed.every(({ row }) => !decided.has(stateOf(row)));
 }
 
-/** Sorts rows by importance to a reader: confirmed changes first, and otherwise the largest change first. */
+/**
+ * Sorts rows by their weight for a reader: confirmed changes first, and otherwise the largest change first.
+ * Unlike `rank`, the weight ignores the direction, so a large improvement also comes early.
+ */
 export function byWeight(rows: readonly Measured[]): readonly Measured[] {
-  return [...rows].sort((a, b) => importanceOf(b.row) - importanceOf(a.row));
+  return [...rows].sort((a, b) => weightOf(b.row) - weightOf(a.row));
 }
 
-/** The bonus exceeds the largest size, so every confirmed change is more important than every other row. */
+/** The bonus exceeds the cap on a change, so every confirmed change outweighs every other row. */
 const CONFIRMED_BONUS = 1e9;
-const SIZE_MAX = 1e8;
+const CHANGE_IN_FLOORS_MAX = 1e8;
 
-function importanceOf(row: TimingRow): number {
+function weightOf(row: TimingRow): number {
   const changeInFloors = Math.abs(rank(row));
-  const size = Number.isFinite(changeInFloors) ? Math.min(changeInFloors, SIZE_MAX) : 0;
+  const cappedChange = Number.isFinite(changeInFloors)
+    ? Math.min(changeInFloors, CHANGE_IN_FLOORS_MAX)
+    : 0;
   const isConfirmed = row.verdict.state === "regressed" || row.verdict.state === "improved";
-  return isConfirmed ? CONFIRMED_BONUS + size : size;
+  return isConfirmed ? CONFIRMED_BONUS + cappedChange : cappedChange;
 }
 
 /** The median of a side's times, in the row's unit (usually ns per call). Null if nothing was timed. */

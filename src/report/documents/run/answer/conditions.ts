@@ -15,13 +15,12 @@ const CONDITION_SETTINGS = [
   "churn",
 ] as const;
 
-/** Why two runs are not comparable, as a noun; undefined if they are. */
+/** The first difference that makes two runs incomparable, such as "number of nodes"; undefined if there is none. */
 function whyIncomparable(a: Measured, b: Measured): string | undefined {
   const one = a.record.scenario;
   const other = b.record.scenario;
   if (one.clock.kind !== other.clock.kind) return "clock";
-  if (answerNames(a)[0] !== answerNames(b)[0] || !isSameMeasure(a, b, answerNames(a)[0] ?? ""))
-    return "question";
+  if (!haveSameMainMeasure(a, b)) return "question";
   if (one.nodes !== other.nodes) return "number of nodes";
   if (!isSameWork(a, b)) return "workload";
   const hasSameFaults = CONDITION_SETTINGS.every(
@@ -30,7 +29,16 @@ function whyIncomparable(a: Measured, b: Measured): string | undefined {
   return hasSameFaults ? undefined : "faults";
 }
 
-/** Explains why some runs are not ranked against the first. */
+/** A run's main measure is the first in its headline. Reports call it the "question" that the run answers. */
+function haveSameMainMeasure(a: Measured, b: Measured): boolean {
+  const name = answerNames(a)[0];
+  return name === answerNames(b)[0] && isSameMeasure(a, b, name ?? "");
+}
+
+/**
+ * A note on the runs that are set apart from the first: ["Runs that differ in workload are not compared"].
+ * Empty if all are comparable with it.
+ */
 export function apartNote(runs: readonly Measured[], pluralNoun: string): string[] {
   const why = [...new Set(runs.flatMap((run) => whyIncomparable(runs[0]!, run) ?? []))];
   return why.length === 0
@@ -63,14 +71,18 @@ function groupsOf<T>(items: readonly T[], isAlike: (a: T, b: T) => boolean): T[]
   return groups;
 }
 
-/** Groups of comparable runs, the largest first. */
+/** Splits runs into groups of alternatives: runs that are comparable with each other. The largest group is first. */
 export function alternativesOf<T extends Measured>(runs: readonly T[]): T[][] {
   return groupsOf(runs, (a, b) => whyIncomparable(a, b) === undefined).sort(
     (a, b) => b.length - a.length,
   );
 }
 
-/** Whether two runs differ, and only in conditions: size, loss, or what fails. */
+/**
+ * Whether two runs test the same design under different conditions. The design is the protocol, its parameters, and
+ * the network settings that an operator chooses. Here, a condition is anything else that makes runs incomparable,
+ * such as the number of nodes or the faults.
+ */
 export function isOtherCondition([base, run]: readonly [Measured, Measured]): boolean {
   const designOf = ({ record: { scenario } }: Measured): string => {
     const { protocol, parameters, network } = scenario;
