@@ -35,10 +35,8 @@ export function isHarness(url: string): boolean {
 export function post<Result>(session: Session, method: string, params: object = {}): Result {
   let outcome: { error: Error | null; result: unknown } | undefined;
   session.post(method, params, (error, result) => (outcome = { error, result }));
-  if (outcome?.error !== null) {
-    // Either the callback reported an error, or it was never called.
-    throw outcome?.error ?? new Error(`${method} got no answer`);
-  }
+  if (outcome === undefined) throw new Error(`${method} got no answer`);
+  if (outcome.error !== null) throw outcome.error;
   return outcome.result as Result;
 }
 
@@ -197,7 +195,7 @@ export class Scripts {
     this.#ignoresScripts = false;
   }
 
-  /** Runs `work` and ignores the scripts that it compiles, which belong to the harness. */
+  /** Runs `work` of the harness without taking note of the scripts that it compiles, so they are not counted. */
   unnoted<T>(work: () => T): T {
     this.#ignoresScripts = true;
     try {

@@ -52,6 +52,7 @@ export function pinsketchExchange(
   if (handshakeFindsEqual(sides)) return NO_DIFFERENCE;
   const salts = settings.bits === 64 ? 1 : SALTS;
   for (let attempt = 0; attempt < salts; attempt++) {
+    // Side `a` asks for a sketch with the next salt. Both sides share this loop, so the message is only counted.
     if (attempt > 0) sides.exchange.send("a", new MessageWriter().byte(attempt));
     const salt = (settings.seed + attempt) >>> 0;
     const found = exchangeWithSalt(sides, settings, salt);
@@ -73,7 +74,7 @@ function exchangeWithSalt(
   // The first message from `b`: DIFFERENT, the summary (size and checksum) of its set, `hasZero`, and syndromes.
   const opening = writeSummary(new MessageWriter().byte(DIFFERENT), sides.b);
   opening.byte(Number(theirs.hasZero));
-  // Each message from `b` carries the syndromes from .. end - 1, so `end` is the current capacity.
+  // Each message from `b` carries the syndromes numbered `from` to `end - 1`, so `end` is the current capacity.
   let from = 0;
   let end = Math.min(capacity, capacityMax(bits));
   let reader = exchange.send("b", opening.raw(encodeSyndromes(sides, theirs, bits, from, end)));
@@ -100,7 +101,7 @@ function exchangeWithSalt(
   }
 }
 
-/** The received syndromes from .. end - 1. */
+/** The syndromes of one message, numbered `from` to `end - 1`. */
 interface Part {
   readonly from: number;
   readonly end: number;

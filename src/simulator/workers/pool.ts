@@ -31,7 +31,11 @@ import type {
 /** How long to wait for a trial's other workers to stop after one has failed. */
 const ABORT_GRACE_MS = 500;
 
-/** Shared by all pools of the process. */
+/**
+ * Keeps the threads of closed pools for later pools of the process, because starting a thread is slow:
+ * - "Spares", for tests: the threads of a pool whose trials all succeeded, and that never ran a user's program.
+ * - One "warm" thread, which has loaded a user's program.
+ */
 const idleThreads = new IdleThreads();
 let setupCount = 0;
 
@@ -61,7 +65,7 @@ export class WorkerPool {
   static readonly supportsPacing = true;
   /** The number of threads. */
   readonly threads: number;
-  /** The piscina instance that owns the threads, and the total size of the memories that were sent to them. */
+  /** The threads themselves: the piscina instance that owns them, and the total size of the memories sent to them. */
   readonly #pool: Threads;
   /** The latest setup of each memory. A setup is the part of a job that threads cache, because it is costly to send. */
   readonly #setups = new WeakMap<WebAssembly.Memory, SharedSetup & { readonly id: number }>();
@@ -71,7 +75,7 @@ export class WorkerPool {
   /** Whether the threads were handed to `idleThreads`, so that this pool may no longer use them. */
   #isPassedOn = false;
 
-  /** @param mayBeWarm allows reusing a thread that has run a program, which is fine for untimed trials */
+  /** @param mayBeWarm allows reusing the warm thread, which is fine for untimed trials */
   constructor(threads: number, mayBeWarm = false) {
     this.threads = threads;
     this.#pool = idleThreads.take(threads, mayBeWarm) ?? startThreads(threads);

@@ -93,15 +93,16 @@ export function onPart(node: Node, m: Part): void {
 }
 
 /**
- * Sends a peer at a lower height the stored block and its precommits, once per `timeoutCommit`. `link.behindSince` is
- * the start of the current wait, or null if the peer has only just fallen behind.
- * @param getsParts whether the peer is being sent the same block in parts; it then has one wait to catch up that way
+ * Sends a peer at a lower height the stored block and its precommits, and waits `timeoutCommit` before sending again.
+ * @param getsParts whether the peer is being sent the same block in parts
  */
 function sendStoredBlock(node: Node, link: Link, getsParts: bool): void {
-  const since = link.behindSince;
-  if (since != null && now < since + ticks(settings.timeoutCommit)) return;
+  // Null if the peer has only just fallen behind.
+  const waitStart = link.behindSince;
+  if (waitStart != null && now < waitStart + ticks(settings.timeoutCommit)) return;
   link.behindSince = now;
-  if (since == null && getsParts) return;
+  // The parts may be enough to catch up, so such a peer gets the stored block only after a first wait.
+  if (waitStart == null && getsParts) return;
   const bytes = settings.blockBytes + VOTE_BYTES * settings.validators;
   node.send.stored(link, { height: link.height }, { bytes, after: flushTicks() });
 }

@@ -33,7 +33,7 @@ const SERIAL_MAX: u32 = 0x7ff;
 const ENDED: u32 = 0;
 /** The index of the histogram of the times that successful lookups took. */
 const FOUND_TIMES: u32 = 0;
-/** IPFS keeps the connections to the contacts of its first buckets open. */
+/** The number of buckets, from the first, to whose contacts IPFS keeps its connections open. */
 const PROTECTED_BUCKETS: u32 = 2;
 
 // --- Begin
@@ -141,7 +141,8 @@ function advanceLookup(lookup: Lookup): void {
     else if (!lookup.isFollowingUp) followUp(lookup);
     return;
   }
-  // Keep `alpha` queries open. With `settings.rounds`, first wait until none is open.
+  // Keep `alpha` queries open. If the flag `settings.rounds` is on, first wait until none is open.
+  // With or without it, `lookup.rounds` counts the times that new queries went out.
   if (settings.rounds && lookup.open > 0) return;
   const queriesBefore = lookup.queries;
   while (lookup.open < settings.alpha) {
@@ -194,6 +195,7 @@ function ask(lookup: Lookup, entry: Entry): void {
   const node = lookup.asker;
   // Entries at 1 hop come from the node's own table, except that a join also starts from a bootstrap node.
   const isContact = entry.hops == 1 && lookup.purpose != Purpose.join;
+  // The connection to a protected contact is open already. `connect` spares the query the handshake.
   if (isLibp2p() && isContact && bucketFor(node, entry.peer) < PROTECTED_BUCKETS) connect(c, node, entry.peer);
   const mark = lookup.mark;
   const target = lookup.target;
@@ -214,13 +216,14 @@ export function onQuestion(node: Node, m: FindNode): void {
     : node.send.peers(m.from, { mark: m.mark, size, hasRecord: hasRecord(node, record) }, { bytes: sizeOf(Kind.peers, size) });
   // `send` returns the message in transit, if there is one, so that its array can be filled in place.
   if (out != null) for (let i = 0; i < size; i++) out.nearest[i] = scratch.nearest[i];
-  hear(node, m.from, false);
+  // `hear` updates the routing table's entry for the sender.
+  hear(node, m.from, /* isAnswer */ false);
 }
 
 export function onAnswer(node: Node, m: Nodes): void {
   const lookup = shard.lookups[m.slot];
   if (!m.isUsers) countUpkeep(Kind.nodes, m.size);
-  hear(node, m.from, true);
+  hear(node, m.from, /* isAnswer */ true);
   // Ignore a late answer: its lookup has ended, and another one may have the slot.
   if (lookup.mark != m.mark || lookup.asker != node) return;
   const entry = entryOf(lookup, m.from);

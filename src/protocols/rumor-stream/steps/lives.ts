@@ -2,9 +2,8 @@
  * When rumors are born and retired, and where nodes store them. Rumors are numbered from 0 and born at a steady rate. A
  * rumor is retired `lifetimeRounds` after its birth.
  *
- * Until then it has a slot in each node's state, which a later rumor reuses. `node.rows` is a list of "cells" (the type
- * `Slots`), and each word of a cell has a bit for each of 32 slots. With 64 slots, rumor 100 has slot 36, which is
- * bit 4 of cell 1.
+ * Until then it has a slot in each node's state, which a later rumor reuses. Slots are stored in groups of 32, called
+ * "cells". With 64 slots, rumor 100 has slot 36, which is bit 4 of cell 1.
  */
 import { bornBy } from "../../../../assembly/internal";
 import { Node, Slots, period, settings, sizes } from "../model";
@@ -38,6 +37,7 @@ export function slotOf(rumor: u32): u32 {
   return rumor & (sizes.slots - 1);
 }
 
+/** The cell that has a rumor's slot. Its words have one bit per slot: `given`, for example, marks accepted rumors. */
 export function cellOf(node: Node, rumor: u32): Slots {
   return node.rows[slotOf(rumor) >>> 5];
 }

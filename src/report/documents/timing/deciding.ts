@@ -21,6 +21,8 @@ const SHORT_ROUNDS = 2;
 const ROUNDS_ADVISED_MAX = 60;
 /** Four rounds for each of the four canaries (noise checks). */
 const CANARY_ROUNDS = 16;
+/** A safety margin in the rounds that are budgeted for each row. */
+const SPARE_ROUNDS = 1;
 /** Allows for the share of a budget that the gate holds back for confirmations, and for a busier machine next time. */
 const MARGIN = 1.3;
 /** The assumed duration of a round, if the record has none. */
@@ -65,13 +67,10 @@ function isTooNoisy({ row, record }: Measured): boolean {
 function needsMoreRounds(row: TimingRow): boolean {
   // No number of rounds helps if the head defers work until after the timed call, or if the benchmark is defective.
   const isUndecidable = isDeferring(row.work) || voidingFlaw(row) !== undefined;
-  // The note of a skipped row has its own advice.
-  return (
-    row.status === "measured" &&
-    row.note === null &&
-    row.verdict.state === "inconclusive" &&
-    !isUndecidable
-  );
+  const isInconclusive = row.status === "measured" && row.verdict.state === "inconclusive";
+  // A skipped row has a note, which says what to do.
+  const hasOwnAdvice = row.note !== null;
+  return isInconclusive && !hasOwnAdvice && !isUndecidable;
 }
 
 /** The log ratio of head to base in each round, excluding confirmation rounds. */
@@ -81,25 +80,32 @@ function ratiosOf({ rounds }: TimingRow): number[] {
 
 /** Estimates the total number of rounds that would decide the row. */
 function roundsFor(row: TimingRow): number {
-  const { delta, standardError, floor, rounds: roundsDone, obstacle } = row.verdict;
+  const { rounds: roundsDone, obstacle } = row.verdict;
   const ratios = ratiosOf(row);
   if (row.work?.isUnedited === true && ratios.length < SHORT_ROUNDS) return SHORT_ROUNDS;
+  const needed = roundsUntilDecisive(row, ratios);
+  if (needed === undefined) return ROUNDS_MIN;
+  if (roundsDone < ROUNDS_MIN) return needed > ROUNDS_MIN ? ROUNDS_IF_UNCERTAIN : ROUNDS_MIN;
+  // An unconfirmed slowdown lacks only its confirmation.
+  if (obstacle === "unconfirmed") return roundsDone;
+  // Advise whole pairs of rounds, and at least one pair more than this run had, since that was not enough.
+  return Math.max(roundsDone + 2, 2 * Math.ceil(needed / 2));
+}
+
+/** Extrapolates after how many rounds the row's change will be decisive. Undefined if it has no estimate yet. */
+function roundsUntilDecisive(row: TimingRow, ratios: readonly number[]): number | undefined {
+  const { delta, standardError, floor, rounds: roundsDone } = row.verdict;
   // Before the first look, the verdict has no mean log ratio (`delta`), so the rounds so far supply one.
   const earlyEstimate = ratios.length < 2 ? null : trimmedEstimate(ratios);
   const mean = delta ?? earlyEstimate?.mean;
   const error = standardError ?? earlyEstimate?.standardError;
-  if (mean === undefined || error === undefined) return ROUNDS_MIN;
+  if (mean === undefined || error === undefined) return undefined;
   // The floor is the smallest relative change that counts. The threshold is the same change as a log ratio.
   const threshold = Math.log1p(floor);
   // The distance is kept above 0 for the division.
   const distance = Math.max(1e-4, Math.abs(Math.abs(mean) - threshold));
   // The error shrinks as 1 / sqrt(rounds), so halving it takes four times the rounds.
-  const needed = roundsDone * ((DECISIVE_STANDARD_ERRORS * error) / distance) ** 2;
-  if (roundsDone < ROUNDS_MIN) return needed > ROUNDS_MIN ? ROUNDS_IF_UNCERTAIN : ROUNDS_MIN;
-  // An unconfirmed slowdown lacks only its confirmation.
-  if (obstacle === "unconfirmed") return roundsDone;
-  const neededEven = 2 * Math.ceil(needed / 2);
-  return Math.max(roundsDone + 2, neededEven);
+  return roundsDone * ((DECISIVE_STANDARD_ERRORS * error) / distance) ** 2;
 }
 
 /** A repeat of the whole run that should decide the `undecided` rows. */
@@ -116,7 +122,9 @@ function flagsFor(record: TimingRecord, undecided: readonly TimingRow[]): string
   const roundsNeeded = Math.max(ROUNDS_MIN, ...undecided.map(roundsFor));
   const roundsAllowed = looks.at(-1)!;
   const hadBudget = flagsOf(argumentsOf(command), ["--budget"]).length > 0;
-  const roundsFlag = roundsNeeded > roundsAllowed || !hadBudget ? roundsNeeded : null;
+  // More time alone helps only if a budget cut this run short, and its last look allows enough rounds.
+  const needsRoundsFlag = roundsNeeded > roundsAllowed || !hadBudget;
+  const roundsFlag = needsRoundsFlag ? roundsNeeded : null;
   const budget = `--budget ${budgetMinutes(record, { undecided, looks, roundsFlag })}m`;
   return roundsFlag === null ? budget : `--rounds ${roundsFlag} ${budget}`;
 }
@@ -141,15 +149,19 @@ function budgetMinutes({ header, rows }: TimingRecord, rerun: Rerun): number {
 function roundsInRerun(row: TimingRow, { undecided, looks, roundsFlag }: Rerun): number {
   // A row that is already decided is expected to need as many rounds as it did this time.
   const needed = undecided.includes(row) ? roundsFor(row) : ratiosOf(row).length;
-  if (roundsFlag === null && needed <= SHORT_ROUNDS) return needed;
+  const passesBeforeFirstLook = roundsFlag === null && needed <= SHORT_ROUNDS;
+  if (passesBeforeFirstLook) return needed;
   // With --rounds, assume that every row runs that many. Without it, a row runs until the next look.
   const nextLook = looks.find((look) => look >= needed) ?? needed;
   const planned = roundsFlag ?? nextLook;
-  // The sum is positive if the mean log ratio exceeds the floor.
-  const isSlower = ratiosOf(row).reduce((sum, ratio) => sum + ratio - row.verdict.floor, 0) > 0;
-  const confirming = isSlower ? ROUNDS_MIN : 0;
-  const spare = 1;
-  return spare + planned + confirming;
+  const confirming = seemsSlower(row) ? ROUNDS_MIN : 0;
+  return SPARE_ROUNDS + planned + confirming;
+}
+
+/** Whether the log ratios so far exceed the floor on average. */
+function seemsSlower(row: TimingRow): boolean {
+  const totalExcess = ratiosOf(row).reduce((sum, ratio) => sum + ratio - row.verdict.floor, 0);
+  return totalExcess > 0;
 }
 
 function meanRoundMs(rows: readonly TimingRow[]): number | undefined {

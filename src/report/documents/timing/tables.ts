@@ -61,7 +61,7 @@ const COLUMNS: readonly ColumnDefinition<Measured>[] = [
   ["Scope", ({ row }) => row.scope, "text"],
 ];
 
-/** Columns by their titles, in this order. */
+/** How to fill a row's cells under these titles: the definitions of those columns, in this order. */
 export function cellsOf(...titles: readonly string[]): readonly ColumnDefinition<Measured>[] {
   return titles.map((title) => COLUMNS.find(([name]) => name === title)!);
 }
@@ -103,9 +103,13 @@ export function verdictTable(rows: readonly Measured[]): Table {
     rows,
     COLUMNS.filter(([title]) => title !== "Work" || isCounted(rows)),
   );
-  // `withShort` gives columns their titles in the terminal. Here these are the same as in the page.
-  const terminalTitles = ["Benchmark", ...terminalFigures(rows)];
-  return withShort(table, Object.fromEntries(terminalTitles.map((title) => [title, title])));
+  return showingInTerminal(table, ["Benchmark", ...terminalFigures(rows)]);
+}
+
+/** Selects the columns that the terminal shows. Each keeps the title that it has in the page. */
+function showingInTerminal(table: Table, titles: readonly string[]): Table {
+  const terminalTitleByPageTitle = Object.fromEntries(titles.map((title) => [title, title]));
+  return withShort(table, terminalTitleByPageTitle);
 }
 
 /** The titles of the columns that the terminal shows after the benchmark's name. */
