@@ -161,9 +161,9 @@ export function cuckooQuery(
 
 // Xor filters (Graf, Lemire 2020) and binary fuse filters (Graf, Lemire 2022) are arrays of one-byte slots. Each key
 // has three slots, whose XOR is its fingerprint. The two kinds differ only in where those slots are:
-// - An xor filter has three parts of `third` slots each. A key has one slot in each part.
-// - A fuse filter has many segments of `length` slots each. A key's first slot is below `starts`, and its other two
-//   are in the next two segments.
+// - An xor filter has three parts of `partSlots` slots each. A key has one slot in each part.
+// - A fuse filter has many segments of `segmentSlots` slots each. A key's first slot is below `starts`, and its other
+//   two are in the next two segments.
 // To build a filter, call xorPlaces or fusePlaces, then peelTriples. If that fails, repeat with another seed.
 
 /** Returns the hash at `at` for seed 0, and otherwise rehashes it, so that each seed gives the keys other slots. */
@@ -203,32 +203,32 @@ function fuseSlot(hash: u64, firstSlot: u32, segmentSlots: u32, part: u32): u32 
  * @param printsAt u8[count]; receives the fingerprints
  */
 export function xorPlaces(
-  hashesAt: u32, count: u32, seed: u32, third: u32, placesAt: u32, printsAt: u32,
+  hashesAt: u32, count: u32, seed: u32, partSlots: u32, placesAt: u32, printsAt: u32,
 ): void {
   for (let i: u32 = 0; i < count; i++) {
     const hash = seededHash(hashesAt + (i << 3), seed);
     const at = placesAt + i * 12;
-    store<u32>(at, xorSlot(hash, third, 0));
-    store<u32>(at, xorSlot(hash, third, 1), 4);
-    store<u32>(at, xorSlot(hash, third, 2), 8);
+    store<u32>(at, xorSlot(hash, partSlots, 0));
+    store<u32>(at, xorSlot(hash, partSlots, 1), 4);
+    store<u32>(at, xorSlot(hash, partSlots, 2), 8);
     store<u8>(printsAt + i, <u8>byteFingerprint(hash));
   }
 }
 
 /**
  * The same for a binary fuse filter.
- * @param length of a segment, a power of two
+ * @param segmentSlots a power of two
  */
 export function fusePlaces(
-  hashesAt: u32, count: u32, seed: u32, length: u32, starts: u32, placesAt: u32, printsAt: u32,
+  hashesAt: u32, count: u32, seed: u32, segmentSlots: u32, starts: u32, placesAt: u32, printsAt: u32,
 ): void {
   for (let i: u32 = 0; i < count; i++) {
     const hash = seededHash(hashesAt + (i << 3), seed);
     const firstSlot = fuseFirstSlot(hash, starts);
     const at = placesAt + i * 12;
     store<u32>(at, firstSlot);
-    store<u32>(at, fuseSlot(hash, firstSlot, length, 1), 4);
-    store<u32>(at, fuseSlot(hash, firstSlot, length, 2), 8);
+    store<u32>(at, fuseSlot(hash, firstSlot, segmentSlots, 1), 4);
+    store<u32>(at, fuseSlot(hash, firstSlot, segmentSlots, 2), 8);
     store<u8>(printsAt + i, <u8>byteFingerprint(hash));
   }
 }
@@ -311,13 +311,13 @@ function xorOfSlots(filterAt: u32, a: u32, b: u32, c: u32): u32 {
  * @returns number of ones
  */
 export function xorQuery(
-  filterAt: u32, third: u32, seed: u32, hashesAt: u32, count: u32, resultAt: u32,
+  filterAt: u32, partSlots: u32, seed: u32, hashesAt: u32, count: u32, resultAt: u32,
 ): u32 {
   let hits: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
     const hash = seededHash(hashesAt + (i << 3), seed);
     const stored = xorOfSlots(
-      filterAt, xorSlot(hash, third, 0), xorSlot(hash, third, 1), xorSlot(hash, third, 2),
+      filterAt, xorSlot(hash, partSlots, 0), xorSlot(hash, partSlots, 1), xorSlot(hash, partSlots, 2),
     );
     const hit = u32(stored == byteFingerprint(hash));
     store<u8>(resultAt + i, <u8>hit);
@@ -328,14 +328,14 @@ export function xorQuery(
 
 /** Like xorQuery, for a binary fuse filter. */
 export function fuseQuery(
-  filterAt: u32, length: u32, starts: u32, seed: u32, hashesAt: u32, count: u32, resultAt: u32,
+  filterAt: u32, segmentSlots: u32, starts: u32, seed: u32, hashesAt: u32, count: u32, resultAt: u32,
 ): u32 {
   let hits: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
     const hash = seededHash(hashesAt + (i << 3), seed);
     const firstSlot = fuseFirstSlot(hash, starts);
     const stored = xorOfSlots(
-      filterAt, firstSlot, fuseSlot(hash, firstSlot, length, 1), fuseSlot(hash, firstSlot, length, 2),
+      filterAt, firstSlot, fuseSlot(hash, firstSlot, segmentSlots, 1), fuseSlot(hash, firstSlot, segmentSlots, 2),
     );
     const hit = u32(stored == byteFingerprint(hash));
     store<u8>(resultAt + i, <u8>hit);

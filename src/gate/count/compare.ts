@@ -59,6 +59,8 @@ export function workOf(
   const outside = changedOutside(base, head);
   // A description of work that the counts miss, such as that of another process, or null.
   const uncounted = head.uncounted ?? base.uncounted;
+  // Why the list of files that the row reads may be incomplete, or null.
+  const fileListGap = head.unseen ?? base.unseen;
   // Edits in another process or in a native add-on cannot be seen.
   const mayHideEdits = uncounted !== null || changedFiles.some((file) => file.endsWith(".node"));
   const hasSameCode = matched.every((match) => match.base?.code === match.head?.code);
@@ -74,7 +76,7 @@ export function workOf(
     isRepeatable: !hasFailedAgain && unrepeatableKeys.size === 0,
     changedFileCount: changedFiles.length,
     changedFiles: changedFiles.slice(0, FILES_MAX),
-    unseen: head.unseen ?? base.unseen,
+    unseen: fileListGap,
     uncounted,
     functions: mostChanged(functions),
     ...(outside.length === 0 ? {} : { outside }),

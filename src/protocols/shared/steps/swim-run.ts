@@ -71,7 +71,7 @@ export function beforeMessages(): void {
   notePartition();
 }
 
-/** Times out pings without a timer: a node that is still probing `sizes.timeout` ticks into its period asks helpers. */
+/** A node that is still probing `sizes.timeout` ticks into its period asks helpers. This saves a timer per ping. */
 export function eachTick(): void {
   for (const node of shard.nodesAtPhase(sizes.timeout)) if (node.isProbing) probeIndirectly(node);
 }
@@ -90,7 +90,7 @@ export function swimNextWork(): u32 {
   return Math.min(turn, nextTurn(c, sizes.timeout));
 }
 
-/** Adds this shard's nodes to `cells`, the measured counters. Nodes that are not busy would add nothing to the loop. */
+/** Adds this shard's nodes to `cells`, the measured counters. Only busy nodes have anything to add. */
 export function swimMeasure(): void {
   // The engine keeps a running count of each tracked member's "believers": the nodes that believe it dead. A believer
   // that crashes is not subtracted, so if nodes can crash, the counts are reset and rebuilt from the live nodes.

@@ -158,6 +158,7 @@ function rerunBlocksOf({ tune }: SweepRecord): Block[] {
 /** The goals of the combinations that the answer judges, each with its combination's full label. */
 function labelledGoals(judged: readonly Combination[], all: readonly Combination[]) {
   return judged.flatMap(({ run, goals }) => {
+    // A judged combination may be a copy whose label omits the values that its group shares. `run` finds the original.
     const { label } = all.find((each) => each.run === run)!;
     return goals.map((goal) => ({ ...goal, at: label }));
   });
@@ -176,12 +177,12 @@ function frontChart(
 
 /** The chart sections, which precede the results table. */
 function chartSections(
-  more: readonly ChartWithTable[],
+  measureCharts: readonly ChartWithTable[],
   front: ChartWithTable | undefined,
 ): Section[] {
-  const layout = more.some(({ model }) => panelsOf(model).length > 0) ? "wide" : "narrow";
+  const layout = measureCharts.some(({ model }) => panelsOf(model).length > 0) ? "wide" : "narrow";
   return [
-    ...section("measures", ["Measures", "The other measures"], charts(layout, more)),
+    ...section("measures", ["Measures", "The other measures"], charts(layout, measureCharts)),
     ...section("front", ["Speed and cost", "Speed against cost"], charts("wide", [front])),
   ];
 }

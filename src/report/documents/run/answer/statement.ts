@@ -2,6 +2,11 @@
  * Chooses what the headline says about one run: normally the value of its main measure, but unreached nodes and trials
  * cut short by the round limit take priority. A run "lacks" a measure if some trial never reached a value that it
  * should have. Functions take a measure's `name`, and `definitionOf` looks up its definition.
+ *
+ * Three tests concern the round limit. `run.limit` is set if the limit stopped a trial.
+ * - `isTooShort`: one measure lacks a value, which a higher limit might give.
+ * - `isCutShort`: one measure lacks a value, or has one that the limit may have distorted.
+ * - `isCut`: the headline of the whole run needs a caveat about the limit.
  */
 import { formatDuration, MS_PER_HOUR } from "../../../../shared/units.js";
 import { labelOf } from "../../../measure-words.js";
@@ -30,11 +35,11 @@ const STARTS_SENTENCE = true;
 
 /** Whether a missing value might appear with a higher round limit. */
 export function isTooShort(run: Measured, name: string): boolean {
-  return lacks(run, name) && isLimitTooLow(run);
+  return lacks(run, name) && suggestsHigherLimit(run);
 }
 
 /** `tryMaxRounds` is the higher round limit to suggest. It is undefined if the limit was high enough. */
-function isLimitTooLow(run: Measured): boolean {
+function suggestsHigherLimit(run: Measured): boolean {
   return run.limit?.tryMaxRounds !== undefined;
 }
 
@@ -49,18 +54,23 @@ export function hidesResidue(run: Measured, names: readonly string[]): boolean {
   return !statesCoverage && residue > 0 && (names.includes("residue") || residue >= RESIDUE_SHOWN);
 }
 
-/** Why some or all trials lack a measure: "not all nodes learn of a crash within 1 min". */
+/**
+ * The headline for a measure that has no value in some or all trials. It gives the reason ("not all nodes learn of a
+ * crash within 1 min"), or, if no trial failed, the value of those that have one ("in 3 of 5 trials, …").
+ */
 export function lackText(run: Measured, name: string): string {
   // "in 3 of 5 trials" if only those have a value; "" if all or none have one.
   const inSomeTrials = someTrials(run, name);
+  const isInSomeTrialsOnly = inSomeTrials !== "";
   if (isTooShort(run, name)) {
     const label = labelOf(definitionOf(run.record, name));
-    return `${inSomeTrials ? "some trials are" : "the round limit is"} too short to measure the ${label}`;
+    return `${isInSomeTrialsOnly ? "some trials are" : "the round limit is"} too short to measure the ${label}`;
   }
-  if (inSomeTrials === "") return phraseOf(run, name, STARTS_SENTENCE);
-  // If the other trials needed no value or were interrupted, state the value. Otherwise state how many failed.
-  if (!lacks(run, name) || run.record.status === "partial")
-    return `${inSomeTrials}, ${phraseOf(run, name, STARTS_SENTENCE)}`;
+  // If no trial has a value, `phraseOf` gives the reason.
+  if (!isInSomeTrialsOnly) return phraseOf(run, name, STARTS_SENTENCE);
+  // Trials that needed no value, or were interrupted, have not failed.
+  const haveOthersFailed = lacks(run, name) && run.record.status !== "partial";
+  if (!haveOthersFailed) return `${inSomeTrials}, ${phraseOf(run, name, STARTS_SENTENCE)}`;
   const trialsWithValue = valueOf(run, name)!.count;
   const all = run.trials.length;
   return `in ${all - trialsWithValue} of ${all} trials, ${missingPhrase(run, definitionOf(run.record, name))}`;
@@ -74,20 +84,28 @@ export function statementOf(run: Measured, names: readonly string[]): string {
   const [main] = names;
   if (main === undefined) return "the table shows the measures";
   if (isTooShort(run, main)) return lackText(run, main);
-  // The main measure may be the time until a user's condition holds. `stopsHoldingText` is "" if it kept holding.
-  const isReachedCondition =
-    definitionOf(run.record, main).condition !== undefined && !lacks(run, main);
-  if (isReachedCondition && stopsHoldingText(run, main) === "" && meanOf(run, main) !== null)
+  // A user's condition that was met stays in the headline. Worse news only becomes a caveat.
+  if (isLastingCondition(run, main))
     return phraseOf(run, main, STARTS_SENTENCE) + exceptionOf([run], names);
 
   const name = measureToState(run, main, names);
   const isInEveryTrial = meanOf(run, name) !== null && someTrials(run, name) === "";
-  if (!isInEveryTrial) return lackText(run, name);
-  // The value gets at most one caveat.
+  return isInEveryTrial ? valueWithCaveat(run, name, names) : lackText(run, name);
+}
+
+/** Whether the measure belongs to a user's condition that was met, and has no caveat about ceasing to hold. */
+function isLastingCondition(run: Measured, name: string): boolean {
+  const isReached = definitionOf(run.record, name).condition !== undefined && !lacks(run, name);
+  return isReached && stopsHoldingText(run, name) === "" && meanOf(run, name) !== null;
+}
+
+/** The value of the measure `name`, with at most one caveat: a condition stopped holding, or the trials were cut. */
+function valueWithCaveat(run: Measured, name: string, names: readonly string[]): string {
   const phrase = valuePhrase(run, name);
   const stopsHolding = stopsHoldingText(run, name);
   if (stopsHolding !== "") return phrase + stopsHolding;
   if (!isCut(run, names)) return phrase;
+  // The residue is exact for the time at which the trials stopped, so naming that time ("after 20 rounds") is enough.
   return name === "residue" ? `${phrase} after ${run.limit!.end}` : phrase + CUT_SHORT;
 }
 
@@ -129,7 +147,7 @@ export function isCut(run: Measured, names: readonly string[]): boolean {
   // In an `endless` scenario every trial ends at the round limit, so reaching it is no problem in itself.
   if (run.record.scenario.endless !== true) return run.limit !== undefined;
   const isAffected = run.isLate === true || names.some((name) => isCutShort(run, name));
-  return isAffected && isLimitTooLow(run);
+  return isAffected && suggestsHigherLimit(run);
 }
 
 /**
