@@ -91,14 +91,7 @@ export function configurationOf(reading: Reading, options: ReadOptions): Configu
   const unset = settings.filter(isUnset).map(({ key }) => key);
 
   checkMentions(reading, survey);
-  // No missing file or unresolved placeholder may hide a key.
-  const readsVariables = model.system.variablePrefix !== undefined && !release.isEmbedded;
-  checkGaps(reading, context, settings.some(usesPlaceholderDefault) || readsVariables);
-  if (family === "redis") checkClustered(context);
-  // Each value must be in a place that a server reads.
-  checkReached(settings, context, reading.gaps);
-  // An unset key gets its default only if the input includes the place where it would be set.
-  if (!release.isEmbedded) checkDefaults(unset, reading, context, unset.length < settings.length);
+  checkEvidence(reading, survey, settings, unset);
 
   const assumptions = release.notes(unset, context.stated);
   const notes = [...settings.flatMap(settingNotes), ...assumptions, ...size.notes, ...ledger.notes];
@@ -115,6 +108,28 @@ export function configurationOf(reading: Reading, options: ReadOptions): Configu
   };
   checkAccepted(configuration);
   return configuration;
+}
+
+/**
+ * @param unset the keys that get their defaults
+ * @throws InputError unless the input shows that the servers really run with these settings
+ */
+function checkEvidence(
+  reading: Reading,
+  { model, release, context }: Survey,
+  settings: readonly Setting[],
+  unset: readonly string[],
+): void {
+  const readsVariables = model.system.variablePrefix !== undefined && !release.isEmbedded;
+  const mayDependOnVariables = settings.some(usesPlaceholderDefault) || readsVariables;
+  const isAnyKeySet = unset.length < settings.length;
+  // No "gap", such as a missing file or an unresolved placeholder, may hide a key.
+  checkGaps(reading, context, mayDependOnVariables);
+  if (context.family === "redis") checkClustered(context);
+  // Each value must be in a place that a server reads.
+  checkReached(settings, context, reading.gaps);
+  // An unset key gets its default only if the input includes the place where it would be set.
+  if (!release.isEmbedded) checkDefaults(unset, reading, context, isAnyKeySet);
 }
 
 /** Detects the system and its release, and gathers what is needed to resolve its keys. */
@@ -149,6 +164,7 @@ function surveyOf(reading: Reading, given: ReadOptions): Survey {
     ledger,
     variables,
     stated: parseSetFlags(options.set ?? [], [...keys, ...premises.map(({ key }) => key)]),
+    // Whether the system refuses to start if both a flag and a variable set the same key.
     refusesBoth: release.refusesFlagWithVariable,
   };
   return { options, model, release, allEntries, keys, premises, context };
@@ -182,7 +198,8 @@ function otherPoolPrefix({ pool }: ReadOptions): string {
 
 function resolveSettings({ options, model, release, keys, context }: Survey): Setting[] {
   const parameterDefaults: Values = { ...defaultsOf(model), ...release.parameterDefaults };
-  // Consul's client agents need no Raft keys. If they cannot be told from its servers, some agents may lack those keys.
+  // `isPartial` accepts a key that only some agents set. Consul's client agents need no Raft keys, so this is necessary
+  // if they cannot be told from its servers.
   const mayBeUnsetOnSome = options.pool === "raft" && !context.servers.knowsRoles;
   return keys.map((key) => {
     const spec = model.system.keys[key]!;
@@ -346,27 +363,52 @@ export function parametersOf({ settings, facts }: Configuration, values: Values)
   return settings.reduce((all, { spec }) => ({ ...all, ...spec.implies?.(all) }), direct);
 }
 
+interface Refusal {
+  /** The key to blame. */
+  readonly key: string;
+  readonly text: string;
+}
+
 /** Why the system or the model would refuse these values; undefined when both accept them. */
-export function refusal(
-  configuration: Configuration,
+export function refusal(configuration: Configuration, values: Values): Refusal | undefined {
+  return (
+    outsideSystemRange(configuration, values) ??
+    brokenSystemRule(configuration, values) ??
+    outsideModelRange(configuration, values)
+  );
+}
+
+function outsideSystemRange(
+  { system, settings }: Configuration,
   values: Values,
-): { readonly key: string; readonly text: string } | undefined {
-  const { system, settings, protocol } = configuration;
+): Refusal | undefined {
   for (const { key, spec } of settings) {
     const [min, max] = spec.accepts ?? [0, Infinity];
     if (values[key]! >= min && values[key]! <= max) continue;
     const text = `${system.name} requires ${key} to be between ${min} and ${max}, got ${values[key]}`;
     return { key, text };
   }
-  const written = settings.map(({ key, spec }) => [spec.sets, values[key]!] as const);
-  // Check the system's rules that relate several values. Passing no `keys` skips the ranges, which were checked above.
-  const rule = refusalOf({ ...system, keys: {} }, Object.fromEntries(written));
+  return undefined;
+}
+
+/** Checks the system's rules that relate several values. */
+function brokenSystemRule(
+  { system, settings }: Configuration,
+  values: Values,
+): Refusal | undefined {
+  const valueByParameter = settings.map(({ key, spec }) => [spec.sets, values[key]!] as const);
+  const systemWithoutRanges = { ...system, keys: {} };
+  const text = refusalOf(systemWithoutRanges, Object.fromEntries(valueByParameter));
+  if (text === undefined) return undefined;
   // A broken rule names no key. Blame the last key in the input from which other parameters are derived, if any.
   const isSetAndImpliesOthers = ({ spec, sources }: Setting): boolean =>
     sources.length > 0 && !!spec.implies;
-  if (rule !== undefined)
-    return { key: (settings.findLast(isSetAndImpliesOthers) ?? settings[0]!).key, text: rule };
-  // The system accepts the values. Now check the ranges of the model's parameters.
+  const blamed = settings.findLast(isSetAndImpliesOthers) ?? settings[0]!;
+  return { key: blamed.key, text };
+}
+
+function outsideModelRange(configuration: Configuration, values: Values): Refusal | undefined {
+  const { settings, protocol } = configuration;
   const parameters = parametersOf(configuration, values);
   for (const { key, spec } of settings) {
     const { min, max, integer, unit } = findProtocol(protocol)!.parameters[spec.sets]!;

@@ -50,28 +50,33 @@ const K3S =
   /^(?:cluster-init|tls-san|write-kubeconfig-mode)$|(?:^|\.)etcd-(?:arg\+?|expose-metrics|snapshot-(?:retention|schedule-cron))$/;
 
 /**
- * The signs of each system. `keys` matches the dotted key paths that only this system has, which are called "marks".
+ * The signs of each system. `marks` matches the dotted key paths that only this system has. In these patterns,
+ * `(?:^|\.)` allows parent keys, as in server.gossip_lan, whereas `^` alone requires a key at the top level.
  * `programs` is weaker evidence: the names of its programs and images, and for Redis also common redis.conf keys.
  */
-const MARKS: Readonly<Record<Family, { keys: RegExp; programs: RegExp }>> = {
+const SIGNS: Readonly<Record<Family, { marks: RegExp; programs: RegExp }>> = {
   consul: {
-    keys: /(?:^|\.)gossip_[lw]an(?:\.|$)|^(?:(?:retry|start)[_-]join(?:[_-]wan)?|bootstrap[_-]expect|(?:primary_)?datacenter|encrypt|client_addr|ui_config|auto_encrypt)$|raft_multiplier$/,
+    marks:
+      /(?:^|\.)gossip_[lw]an(?:\.|$)|^(?:(?:retry|start)[_-]join(?:[_-]wan)?|bootstrap[_-]expect|(?:primary_)?datacenter|encrypt|client_addr|ui_config|auto_encrypt)$|raft_multiplier$/,
     programs: /^consul$/,
   },
   redis: {
-    keys: new RegExp(
+    marks: new RegExp(
       `(?:^|\\.)(?:cluster-(?:enabled|node-timeout|config-file|(?:replica|slave)-no-failover|message-gossip-perc|announce-ip)|cluster_known_nodes|(?:REDIS|VALKEY)_NODES|(?:redis|valkey)_cluster_node_timeout|${MASTER}|${REPLICA})$`,
     ),
     programs:
       /^(?:redis|valkey)(?:-server|-cluster|-stack-server)?$|^(?:appendonly|requirepass|maxmemory|dbfilename)$/,
   },
   etcd: {
-    keys: /(?:^|\.)(?:(?:ETCD_)?(?:heartbeat.interval|election.timeout|initial.cluster(?:.state|.token)?|(?:listen|advertise).(?:client|peer).urls)|ETCD_(?:NAME|DATA_DIR|PRE_VOTE|CONFIG_FILE))$/i,
+    // A bare "." stands for any separator, so that both election-timeout and ETCD_ELECTION_TIMEOUT match.
+    marks:
+      /(?:^|\.)(?:(?:ETCD_)?(?:heartbeat.interval|election.timeout|initial.cluster(?:.state|.token)?|(?:listen|advertise).(?:client|peer).urls)|ETCD_(?:NAME|DATA_DIR|PRE_VOTE|CONFIG_FILE))$/i,
     // "embedded etcd" is the parser's name for the etcd that k3s or RKE2 starts.
     programs: /^(?:embedded )?etcd$/,
   },
   cassandra: {
-    keys: /(?:^|\.)(?:(?:cassandra_)?phi_convict_threshold|seed_provider|endpoint_snitch|commitlog_sync|CASSANDRA_SEEDS)$/,
+    marks:
+      /(?:^|\.)(?:(?:cassandra_)?phi_convict_threshold|seed_provider|endpoint_snitch|commitlog_sync|CASSANDRA_SEEDS)$/,
     programs: /^cassandra$/,
   },
 };
@@ -132,7 +137,7 @@ const UNSUPPORTED: readonly UnsupportedPattern[] = [
 
 /** Whether the entry is a "mark": a key that only this system has. */
 export function isMark(family: Family, { origin, name }: Entry): boolean {
-  if (origin === "program" || !MARKS[family].keys.test(name)) return false;
+  if (origin === "program" || !SIGNS[family].marks.test(name)) return false;
   // etcd's own file spells these two keys with dashes. With underscores and no "etcd" in front, they are not etcd's.
   const isOtherProgramsKey =
     origin === "file" && /(?<!etcd.)(?:heartbeat_interval|election_timeout)$/.test(name);
@@ -141,7 +146,7 @@ export function isMark(family: Family, { origin, name }: Entry): boolean {
 
 /** Whether the entry names the system's program or image, or is a common line ("directive") of redis.conf. */
 export function isProgram(family: Family, { origin, syntax, name }: Entry): boolean {
-  return (origin === "program" || syntax === "directive") && MARKS[family].programs.test(name);
+  return (origin === "program" || syntax === "directive") && SIGNS[family].programs.test(name);
 }
 
 /** Finds evidence that etcd is embedded in k3s or RKE2. Returns undefined if an external etcd is used instead. */
@@ -224,6 +229,7 @@ export function familyOf(files: readonly SourceFile[], entries: readonly Entry[]
   const families = byMarks.length > 0 ? byMarks : familiesWith(entries, showsProgram);
   const systems: Detected[] = unsupported === undefined ? families : [...families, unsupported];
   if (systems.length === 0) throw noSystemError(files);
+  // A single system is a supported one, because an unsupported one without marks beside it was refused above.
   if (systems.length === 1) return families[0]!.name;
   const names = listInWords(systems.map(({ name, at }) => `${name} (${at.place})`));
   throw systems[1]!.at.failure(`found keys for ${names}; choose one with --system`);

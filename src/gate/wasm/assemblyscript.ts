@@ -77,11 +77,9 @@ export function compileBuilds(file: string, builds: readonly Build[]): (Compiled
     return { flags, addedSource, folder: cacheFolder("wasm", hash) };
   });
   const missing = jobs.filter(({ folder }) => !existsSync(folder));
-  // `inspection` is shared with the step counter and the profiler. The counter records the files that a benchmark
-  // reads, and `unnoted` keeps the compiler's files out of that record.
-  const failures =
-    missing.length > 0 ? inspection.unnoted(() => compileIntoCache(compiler, file, missing)) : null;
-  // Compiled function names begin with a source path, which the counter resolves from this folder.
+  const failures = missing.length > 0 ? compileUnrecorded(compiler, file, missing) : null;
+  // `inspection` is the state that this process shares with the step counter and the profiler. Compiled function names
+  // begin with a source path, which the counter resolves from this folder.
   inspection.sourceFolder = dirname(file);
   return jobs.map((job) => {
     const { folder } = job;
@@ -91,6 +89,11 @@ export function compileBuilds(file: string, builds: readonly Build[]): (Compiled
     const types = readFileSync(join(folder, "module.d.ts"), "utf8");
     return { module, bindings: join(folder, "module.mjs"), types };
   });
+}
+
+/** The step counter records the files that a benchmark reads. This keeps the compiler's files out of that record. */
+function compileUnrecorded(compiler: string, file: string, jobs: readonly Job[]): Map<Job, string> {
+  return inspection.unnoted(() => compileIntoCache(compiler, file, jobs));
 }
 
 /** A build with its complete flags. */
@@ -163,15 +166,19 @@ function compileIntoCache(compiler: string, file: string, jobs: readonly Job[]):
 function prepareRun(file: string, { flags, addedSource }: Job, workFolder: string) {
   // An empty config replaces the user's asconfig.json, which may name output files that must not be overwritten.
   writeFileSync(join(workFolder, "asconfig.json"), "{}");
-  const added = addedSource === "" ? [] : [join(workFolder, "added.ts")];
-  for (const path of added) writeFileSync(path, addedSource);
+  const sources = [basename(file)];
+  if (addedSource !== "") {
+    const addedFile = join(workFolder, "added.ts");
+    writeFileSync(addedFile, addedSource);
+    sources.push(addedFile);
+  }
   const paths = [
     "--config",
     join(workFolder, "asconfig.json"),
     "--outFile",
     join(workFolder, "module.wasm"),
   ];
-  const args = [basename(file), ...added, ...paths, "--noColors", ...flags];
+  const args = [...sources, ...paths, "--noColors", ...flags];
   return { args, log: join(workFolder, "errors.txt") };
 }
 

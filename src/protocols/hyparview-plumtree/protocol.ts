@@ -58,7 +58,8 @@ const nodeState = {
   // Requests for a connection that have no answer yet, and all attempts since the node's last turn.
   waiting: "u16",
   attempts: "u16",
-  // For each of the latest four broadcasts: the earliest tick for the next GRAFT, and the hop count on arrival.
+  // For each of the latest four broadcasts: the earliest tick at which this node may request it again (`graft`), and
+  // the hops by which it reached this node.
   nextGraft: "u32[4]",
   hopsOf: "u8[4]",
   active: "Slot[active]",
@@ -66,10 +67,10 @@ const nodeState = {
   received: "bits[broadcasts]",
 };
 /** The running counts of each shard. */
-const tallies = {
-  // `mostHops` is the longest path of the latest finished broadcast. It is reported as `lastHop`.
+const shardCounts = {
+  // `mostHops` is the longest path of the latest finished broadcast. Its maximum over all shards is `lastHop`.
   ...f64s([...BROADCAST_COUNTS, "mostHops"]),
-  // The values of `copies`, `hops` and `mostHops` so far, for each of the latest four broadcasts.
+  // The values of `copies`, `hops` and `mostHops` so far, over the whole shard, for each of the latest four broadcasts.
   copiesOf: "f64[4]",
   hopsOf: "f64[4]",
   mostHopsOf: "f64[4]",
@@ -83,7 +84,8 @@ const model: Model = {
     Entries: "Node[8]",
   },
   node: { rows: nodeState },
-  tallies: { tallies },
+  // `rows` and `tallies` also name the areas of memory that hold this state; `fields` below reserves them.
+  tallies: { tallies: shardCounts },
   // `kinds` below says what each message is for.
   messages: {
     copy: { broadcast: "u16", hops: "u16" },
@@ -103,6 +105,7 @@ const model: Model = {
   },
   // Fires when a broadcast is overdue. Here `owner` is the peer that announced it.
   timers: { missing: { broadcast: "u32", owner: "Node" } },
+  // The messages that carry the broadcast itself.
   copies: ["copy"],
 };
 
@@ -220,6 +223,7 @@ export default defineProtocol({
   },
   timers: ["missing"],
   model,
+  // An upper bound on the delay of a timer. `missing` waits for `graftMs`, and less if it is set again.
   timerTicks: ({ parameters: { graftMs }, ticksPerMs }) => Math.ceil(2 * graftMs * ticksPerMs) + 1,
   fields: () => [modelField("rows", { ahead: true }), modelField("tallies", { digest: true })],
   inOrder: true,

@@ -6,6 +6,9 @@
  * A symbol with a single id left is "pure". Decoding reads that id and removes it from its other symbols, which may
  * make them pure in turn.
  *
+ * A symbol is stored in a "cell" of four words. The first, `words[cell]`, counts its ids. The others hold the XOR of
+ * their checksums, and the XOR of the 64-bit ids themselves.
+ *
  * Each id has its own random generator, which picks the symbols that contain it.
  * Names that end in `At` are byte addresses, and `>>> 2` turns one into an index of `u32`.
  * TypeScript version of assembly/kernels/iblt-rateless.ts. The 64-bit state rounds to the same double in both.
@@ -122,6 +125,7 @@ export function ratelessDecode(
   const cells = cellsAt >>> 2;
   const stack = stackAt >>> 2;
   for (let symbolsUsed = from + 1; symbolsUsed <= end; symbolsUsed++) {
+    // Start with the newest symbol, and recover ids until the stack has no more symbols that may be pure.
     words[stack] = symbolsUsed - 1;
     for (let stackSize = 1; stackSize !== 0;) {
       const cell = cells + words[stack + --stackSize]! * CELL_WORDS;
@@ -163,6 +167,7 @@ export function ratelessDecode(
       words[source + NEXT_SYMBOL] = next;
       words[source + CHECKSUM] = checksum;
     }
+    // Symbol 0 is empty if all four words of its cell are 0.
     if ((words[cells]! | words[cells + 1]! | words[cells + 2]! | words[cells + 3]!) === 0) {
       return symbolsUsed;
     }

@@ -29,7 +29,10 @@ import {
   storedType,
 } from "./variables.js";
 
-/** A function's return type. `guess` holds the state of its inference, and is set only if the type is not declared. */
+/**
+ * A function's return type. An undeclared type has a `guess`: what has been inferred about it so far. The guess's
+ * `state` is unset before the inference, "open" during it, and "known" afterwards.
+ */
 type Result = Pick<Local, "type" | "guess">;
 /** A parameter's name, and the variable that it declares. */
 type Parameter = readonly [name: string, local: Local];
@@ -37,16 +40,19 @@ type Parameter = readonly [name: string, local: Local];
 const UNKNOWN: Result = { type: "" };
 
 /**
- * Whether the lowering adds the context parameter `c$` to this function. It does so for every lowered function, except
- * one that follows the convention of portable code and declares the context itself, as in `export function f(c: u32)`.
+ * Whether the context is a hidden parameter of this function: absent from its source, and added by the lowering. That
+ * holds for every lowered function, except one that follows the convention of portable code and declares the context
+ * itself, as in `export function f(c: u32)`.
  */
 export function hidesContext({ file, node }: Declaration): boolean {
+  const isLowered = file.words !== undefined; // only a file that is lowered has a vocabulary (`words`)
+  if (!isLowered) return false;
   const [first] = node.parameters;
   // The convention covers exports, and all of a file that keeps the 32-bit arithmetic of portable code (`wraps`).
   const mayDeclareContext = file.wraps || file.source(node).startsWith("export");
-  const declaresContext = first?.name.text === "c" && first.type?.text === "u32";
-  const isLowered = file.words !== undefined; // only a file that is lowered has a vocabulary (`words`)
-  return isLowered && !(mayDeclareContext && declaresContext);
+  const declaresContext =
+    mayDeclareContext && first?.name.text === "c" && first.type?.text === "u32";
+  return !declaresContext;
 }
 
 /** A function's return type: the declared one, or else the one inferred from its `return` statements. */
@@ -55,11 +61,12 @@ export function resultOf(frame: Frame, { file, node }: Declaration): Result {
   if (!contains(node.body, (each) => each.kind === "Return" && each.value !== null))
     return { type: "void" };
   const guess = guessOf(frame, node);
-  const isBeingInferred = guess.state === "open";
-  if (isBeingInferred)
+  if (guess.state === "open")
     file.fail(node, `${node.name.text} is recursive, so it needs a return type, such as ): u32 {`);
-  const isInferred = guess.state === "known";
-  if (!isInferred) inferResult(topOf(frame, file), node, guess);
+  if (guess.state !== "known") {
+    const topLevelFrame = topOf(frame, file);
+    inferResult(topLevelFrame, node, guess);
+  }
   if (guess.type === undefined) throw guess.error!;
   return { type: guess.type, guess };
 }
@@ -99,8 +106,9 @@ function lowerOnce(
 ): string {
   const { file } = frame;
   // `c$` replaces a context parameter that the source declares.
-  const declaresContext = !hidesContext({ file, node });
-  const ordinaryParameters = declaresContext ? node.parameters.slice(1) : node.parameters;
+  const ordinaryParameters = hidesContext({ file, node })
+    ? node.parameters
+    : node.parameters.slice(1);
   const parameters = ordinaryParameters.map((each): Parameter => {
     const name = each.name.text;
     const type = resultOrError(frame, () => file.parameterType(each));
@@ -152,25 +160,32 @@ function bodyText(frame: Frame, node: Ast, parameters: Map<string, Local>, prolo
 }
 
 /**
- * Lifts the callback of a list method to a top-level function. The variables that it captures become extra parameters.
- * They reach it through the method's loop, which the caller generates. For a callback `(x) => x > limit`:
- *
- *     call site:  loop(c$, list, limit)                            `given` is ", limit"
- *     the loop:   function loop(c$: u32, list: u32, outer$0: u32)  `parameters` is ", outer$0: u32"
- *     its body:   callback$12$(c$, outer$0, entry)                 `passed` is ", outer$0"
- *
- * @param takes the types of the callback's own parameters
+ * A callback that has become a top-level function. The variables that it captures are extra parameters. They reach it
+ * through the loop of the list method, in three pieces of code. The examples are for `(x) => x > limit`.
+ */
+interface LiftedCallback {
+  readonly name: string;
+  /** The extra arguments of the loop: ", limit" in `loop(c$, list, limit)`. */
+  readonly given: string;
+  /** The loop's parameters for them: ", outer$0: u32" in `function loop(c$: u32, list: u32, outer$0: u32)`. */
+  readonly parameters: string;
+  /** The extra arguments of the callback, within the loop: ", outer$0" in `callback$12$(c$, outer$0, entry)`. */
+  readonly passed: string;
+}
+
+/**
+ * Lifts the callback of a list method to a top-level function. The caller generates the method's loop.
+ * @param parameterTypes the types of the callback's own parameters
  * @param resultType "bool" for a predicate, or the number type of a comparator
- * @returns the lifted function's `name`, and the three lists shown above
  */
 export function callback(
   frame: Frame,
   argument: Ast,
-  takes: readonly string[],
+  parameterTypes: readonly string[],
   resultType: string,
-) {
-  const node = asFunction(frame, argument, takes.length);
-  const ownParameters = callbackParameters(frame, node, takes);
+): LiftedCallback {
+  const node = asFunction(frame, argument, parameterTypes.length);
+  const ownParameters = callbackParameters(frame, node, parameterTypes);
   const captured = capturedVariables(frame, node, ownParameters);
   const allParameters = [...captured, ...ownParameters];
   const returned = (inner: Frame, operand: Ast): string =>
@@ -196,12 +211,16 @@ export function callback(
   };
 }
 
-/** One parameter for each type in `takes`. Those that the callback leaves out get a placeholder name. */
-function callbackParameters(frame: Frame, node: Ast, takes: readonly string[]): Parameter[] {
+/** One parameter for each of the types. Those that the callback leaves out get a placeholder name. */
+function callbackParameters(
+  frame: Frame,
+  node: Ast,
+  parameterTypes: readonly string[],
+): Parameter[] {
   const { file } = frame;
-  if (node.parameters.length > takes.length)
-    file.fail(node, `this callback takes at most ${takes.length} parameters`);
-  return takes.map((type, index) => {
+  if (node.parameters.length > parameterTypes.length)
+    file.fail(node, `this callback takes at most ${parameterTypes.length} parameters`);
+  return parameterTypes.map((type, index) => {
     const each = node.parameters[index];
     const declared = each?.type ? file.typeOf(each.type) : type;
     // The argument is passed without conversion, so it cannot be widened to i32 or f64.

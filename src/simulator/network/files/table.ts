@@ -67,7 +67,7 @@ export function isComment(line: string): boolean {
  */
 export function sampleOf(
   head: string,
-  { rowsMax, isWhole, isExact: keepsOuterCells = false }: SampleOptions,
+  { rowsMax, isWhole, isExact = false }: SampleOptions,
 ): Sample {
   const lines = head.split("\n");
   if (!isWhole && lines.length > 1) lines.pop();
@@ -77,7 +77,7 @@ export function sampleOf(
   }
   const separator = separatorIn(data.map(({ text }) => text));
   const all = data
-    .map(({ text, line }) => ({ cells: cellsOf(text, separator, keepsOuterCells), line }))
+    .map(({ text, line }) => ({ cells: cellsOf(text, separator, isExact), line }))
     .filter(({ cells }) => filledCount(cells) > 0);
   // The rows above the first one with several cells are titles. Without such a row, there are no titles.
   const firstWideRow = all.findIndex(({ cells }) => filledCount(cells) > 1);
@@ -121,17 +121,17 @@ export function repeats(header: readonly string[] | undefined, cells: readonly s
 /**
  * The cells of a line; undefined for a comment or an empty row.
  * @param place names the file and line, for the error message
- * @param keepsOuterCells like `SampleOptions.isExact`
+ * @param isExact whether to keep all empty cells at the ends of the line
  * @throws InputError for a quote that does not end
  */
 export function rowCells(
   line: string,
   separator: Separator,
   place: () => string,
-  keepsOuterCells = false,
+  isExact = false,
 ): string[] | undefined {
   if (isComment(line)) return undefined;
-  const cells = cellsOf(line, separator, keepsOuterCells);
+  const cells = cellsOf(line, separator, isExact);
   // Spreadsheets write empty rows as separators alone.
   if (cells.every((cell) => cell === "")) return undefined;
   // An odd number of quotes splits the line into an even number of pieces.
@@ -160,8 +160,7 @@ export function rowReader(
     const { line } = lines;
     if (line < firstLine || start === end) return;
     const text = lines.decode(bytes.subarray(start, end));
-    const keepsOuterCells = true;
-    const cells = rowCells(text, separator, lines.place, keepsOuterCells);
+    const cells = rowCells(text, separator, lines.place, /* isExact */ true);
     if (cells !== undefined) read({ cells, line });
   });
   return lines;
