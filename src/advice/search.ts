@@ -72,30 +72,31 @@ export class Search {
 
   /** "phi_convict_threshold from 5 to 16", for each key. */
   ranges(): string[] {
-    return this.#dials.map(({ key, values }) => {
-      const ends = [Math.min(...values), Math.max(...values)];
+    return this.#dials.map(({ key, values: positions }) => {
+      const ends = [Math.min(...positions), Math.max(...positions)];
       return `${key} from ${ends.map((end) => this.#text(key, end)).join(" to ")}`;
     });
   }
 
   /**
    * Lists the candidates along one dial, with the other dials unchanged.
-   * @param changed selects the first dial that differs from the user's values (default: the first dial)
+   * @param candidate selects the dial: the first in which it differs from the user's values, or else the first dial
    * @returns the dial's full `key`, a `ladder` of one candidate per valid position, and a formatter for positions
    */
-  ladder(changed: Values = this.#base.values): {
+  ladder(candidate: Values = this.#base.values): {
     key: string;
     ladder: Values[];
     textOf: (value: number) => string;
   } {
-    const { values } = this.#base;
+    const current = this.#base.values;
     const differs = ({ key }: Dial): boolean =>
-      changed[this.#fullKeys.get(key)!] !== values[this.#fullKeys.get(key)!];
+      candidate[this.#fullKeys.get(key)!] !== current[this.#fullKeys.get(key)!];
     const dial = this.#dials.find(differs) ?? this.#dials[0]!;
+    const positions = dial.values;
     return {
       key: this.#fullKeys.get(dial.key)!,
-      ladder: dial.values
-        .map((position) => this.#withPosition(values, dial, position))
+      ladder: positions
+        .map((position) => this.#withPosition(current, dial, position))
         .filter((each) => each !== undefined),
       textOf: (value) => this.#text(dial.key, value),
     };
@@ -143,8 +144,9 @@ export class Search {
     const { values } = this.#base;
     const bestPerDial = await Promise.all(this.#dials.map((dial) => this.#nearest(values, dial)));
     const found = bestPerDial.filter((study) => study !== undefined);
-    // Turning one dial can also change no key, if none needs it, or two keys, if a dependent key must follow.
-    if (found.some((study) => this.#changedKeyCount(study) === 1)) return this.#cheapest(found);
+    // Search pairs of dials unless one key is enough. One dial is not always one key: a dependent key may follow it.
+    const isOneKeyEnough = found.some((study) => this.#changedKeyCount(study) === 1);
+    if (isOneKeyEnough) return this.#cheapest(found);
     const [first, ...others] = this.#dials as [Dial, ...Dial[]];
     const pairs = others.flatMap((second) =>
       DIRECTIONS.map((direction) => this.#searchPair(first, direction, second)),
@@ -161,7 +163,8 @@ export class Search {
     // A direction that no goal asks for is tried with only one partner: the next dial in the list.
     const isMainPartner = second === this.#dials[1];
     if (!isNeededDirection && !isMainPartner) return undefined;
-    const oppositeEnd = direction === "slower" ? second.values[0]! : second.values.at(-1)!;
+    const secondPositions = second.values;
+    const oppositeEnd = direction === "slower" ? secondPositions[0]! : secondPositions.at(-1)!;
     for (const position of this.#positionsBeyond(values, first, direction)) {
       const turned = this.#withPosition(values, first, position);
       if (turned === undefined) continue;
@@ -170,7 +173,7 @@ export class Search {
       // Turn `second` fully the other way. If even that cannot compensate for `first`, further steps are useless.
       const compensated = this.#withPosition(turned, second, oppositeEnd);
       if (compensated === undefined) return undefined;
-      if (await this.#needsChange(compensated, opposite(direction))) return undefined;
+      if (await this.#mustMove(compensated, opposite(direction))) return undefined;
     }
     return undefined;
   }
@@ -219,7 +222,7 @@ export class Search {
       const next = isBisecting
         ? Math.floor((tooNear + farEnough) / 2)
         : Math.min(tooNear + step, farEnough - 1);
-      if (await this.#needsChange(candidates[next]!, need)) tooNear = next;
+      if (await this.#mustMove(candidates[next]!, need)) tooNear = next;
       else farEnough = next;
     }
     const found = candidates[farEnough];
@@ -228,16 +231,16 @@ export class Search {
     return (await this.#neededChange(found)) === "nothing" ? this.#studyOf(found) : undefined;
   }
 
-  /** Which way these values must move. It combines the yes-or-no answers of `#needsChange` for both directions. */
+  /** Which way these values must move. */
   async #neededChange(values: Values): Promise<NeededChange> {
-    const faster = await this.#needsChange(values, "faster");
-    const slower = await this.#needsChange(values, "slower");
+    const faster = await this.#mustMove(values, "faster");
+    const slower = await this.#mustMove(values, "slower");
     if (faster) return slower ? "both" : "faster";
     return slower ? "slower" : "nothing";
   }
 
   /** Whether the values must move in this direction: they miss a goal with the margin, or did so on fresh seeds. */
-  async #needsChange(values: Values, direction: Direction): Promise<boolean> {
+  async #mustMove(values: Values, direction: Direction): Promise<boolean> {
     const study = this.#studyOf(values);
     const failedConfirmation = this.#failed.get(study)?.includes(direction) === true;
     return failedConfirmation || this.#misses(study, direction, this.#margin);

@@ -79,7 +79,8 @@ export function describe({ suite, resolved }: ReadCommand, scenario: Scenario): 
 
 /**
  * Whether a parameter describes the work (sizes, counts, rates) rather than the protocol. A protocol lists these in
- * `workload`. The parameter that `tracks` names, which sets how many items a node tracks, always counts as one.
+ * `workload`. The number of items that a node tracks always counts too: the parameter "subjects", unless `tracks`
+ * names another.
  */
 function isWorkloadParameter({ tracks, workload }: Protocol, name: string): boolean {
   return name === (tracks ?? "subjects") || (workload ?? []).includes(name);

@@ -11,14 +11,18 @@
 import { isStatement } from "./templates.js";
 import { Path, type RawEntry, type Sink, type Text } from "./text.js";
 
-/** The entry names for the first word of a container's command, and for a Redis server's file argument. */
+/** The name of the entry for the first word of a container's command. */
 export const START = "first word";
+/** The name of the entry for a Redis server's file argument, as in `redis-server redis.conf`. */
 export const FILE = "file argument";
 /** The name of the entries for the node addresses of `redis-cli --cluster create`. */
 export const MEMBER = "created member";
 /** The name of the entry for each list of arguments that k3s or RKE2 passes to its own etcd. */
 const EMBEDDED = "embedded etcd";
 
+// --- Patterns that classify a single word
+
+/** Matches "NAME=" or "NAME+=". Captures the name. */
 const VARIABLE = /^([A-Za-z_]\w*)\+?=/;
 /** Matches "--name", "--name=" or, if one word holds both a flag and its value, "--name ". Captures the name. */
 const FLAG = /^--?([A-Za-z][\w.-]*)(?:=|\s+(?=\S+$)|$)/;
@@ -254,7 +258,11 @@ function startsServer(words: readonly Text[], index: number, isProgramWord: bool
 function mayBeFlags(word: Text, previous: string): boolean {
   // A template statement, such as {% if tls %}, prints nothing.
   if (!ONLY_PLACEHOLDERS.test(word.text) || isStatement(word.plain)) return false;
-  return FLAGS_VARIABLE.test(word.plain) || !/^-[^=]*$|-server$|^\d?[<>]+$/.test(previous);
+  if (FLAGS_VARIABLE.test(word.plain)) return true;
+  const followsBareFlag = /^-[^=]*$/.test(previous);
+  const followsServer = previous.endsWith("-server");
+  const followsRedirection = /^\d?[<>]+$/.test(previous);
+  return !(followsBareFlag || followsServer || followsRedirection);
 }
 
 /** Records a plain word if it names a program of a supported system, or a shell script. */

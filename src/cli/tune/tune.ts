@@ -2,8 +2,8 @@
  * Implements `hearsay tune`. It tries the combinations of the swept values, and records the choice: the combination
  * that meets all goals and is best in the objective, the measure that --least names.
  *
- * The search is a race: only combinations that may still win get more trials. The race and the messages call a
- * combination a "setting". The race identifies it by its index, which is the same in `sweep.variants` and in `tasks`.
+ * The search is a race: only combinations that may still win get more trials. Combination i has its scenario in
+ * `sweep.variants[i]`, and is ready to run in `tasks[i]`. The race and the messages call it "setting" i.
  */
 import { join } from "node:path";
 import { firstNames, meantName, shown } from "../../shared/check.js";
@@ -125,7 +125,7 @@ function tuneFields(
   args: readonly string[],
 ): NonNullable<SweepRecord["tune"]> {
   const choice = race.choice();
-  // For a goal such as "under 1 false alarm per hour": how many trials without an alarm it takes to prove it.
+  // A goal such as "under 1 false alarm per hour" is proved by `unseen.trials` trials in which no alarm is seen.
   const unseen = race.unseenTrials();
   // The rivals are the undecided combinations that may still be better than the choice.
   const undecided = race.rivals().map(({ setting }) => tasks[setting]!.key);
@@ -204,17 +204,24 @@ function objectiveOf(name: string, tasks: readonly SweepTask[]): Measure {
 async function search(
   options: Pick<TuneOptions, "tasks" | "least" | "trialsMin" | "trialsMax">,
   { budget, queue }: Pick<TuneFlags, "budget" | "queue">,
-  { progress, signal: interrupt, ...forQueue }: Pick<Submission, "wasmHash" | "titleOf"> & Watched,
+  {
+    progress,
+    signal: interrupt,
+    ...submissionFields
+  }: Pick<Submission, "wasmHash" | "titleOf"> & Watched,
 ): Promise<Awaited<ReturnType<typeof runSearch>> & { readonly interrupted: boolean }> {
   const { tasks } = options;
+  // The budget also stops the race, but only the user's `interrupt` marks the result as interrupted.
   const signal = AbortSignal.any([interrupt, AbortSignal.timeout(budget)]);
   const note = (line: string): void => progress.note(line);
   const onTrial = (raceSoFar: Race): void => {
     const decided = tasks.length - raceSoFar.rivals().length;
     progress.step(stateText(raceSoFar), Math.min(decided, tasks.length - 1), tasks.length);
   };
-  const tuned = await withRunners(queue, { ...forQueue, tasks, signal, note }, (runTrials) =>
-    runSearch({ ...options, signal, onTrial, ...(runTrials && { runTrials }) }),
+  const tuned = await withRunners(
+    queue,
+    { ...submissionFields, tasks, signal, note },
+    (runTrials) => runSearch({ ...options, signal, onTrial, ...(runTrials && { runTrials }) }),
   );
   return { ...tuned, interrupted: interrupt.aborted };
 }

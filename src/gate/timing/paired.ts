@@ -76,8 +76,8 @@ export async function timePaired(
   plan: PairedPlan,
 ): Promise<PairedTimes[]> {
   const sides = blocks.map((block) => ({ block, calls: 1, roundNs: [] as number[] }));
-  for (const [index, side] of sides.entries()) {
-    if (plan.rounds === 0) break;
+  const sidesToWarmUp = plan.rounds === 0 ? [] : sides;
+  for (const [index, side] of sidesToWarmUp.entries()) {
     const isCold = plan.coldSides?.includes(index) ?? false;
     side.calls = await warmUpSide(side.block, isCold, plan);
     await plan.pause?.("warm-up");
@@ -115,10 +115,11 @@ async function warmUpSide(block: TimeBlock, isCold: boolean, plan: PairedPlan): 
   const { blockMs, now, processCpuMs = now } = plan;
   const blockNs = blockMs === undefined ? USUAL_LENGTH.blockNs : blockMs * 1e6;
   const timed = (calls: number): Promise<number> => Promise.resolve(block(calls));
+  // No untimed work, such as a `beforeEach` hook, runs around the calls.
   const hasHooks = false;
-  // `callsOfBlock` doubles the calls until a block lasts `blockNs`, and until all calls have taken `settledNs`.
-  const calibrate = (settledNs: number): Promise<number> =>
-    callsOfBlock(timed, hasHooks, { blockNs, settledNs }, now);
+  // Doubles the calls until a block lasts `blockNs`. It keeps calling for `totalNsMin`, so that V8 can optimise.
+  const calibrate = (totalNsMin: number): Promise<number> =>
+    callsOfBlock(timed, hasHooks, { blockNs, settledNs: totalNsMin }, now);
   let calls = await calibrate(USUAL_LENGTH.settledNs);
   const warmUpStartMs = now();
   if (isCold) {

@@ -18,11 +18,11 @@ const HEADER_BYTES = [28, 70];
 const LIBP2P = 1;
 const MINUTE_MS = 60_000;
 /** The interval at which a node queries its oldest contact (libtorrent). */
-const OLDEST_MS = 5000;
+const OLDEST_QUERY_INTERVAL_MS = 5000;
 /** The index of "oldest" among the choices of `upkeep`. */
-const OLDEST = 2;
+const UPKEEP_OLDEST = 2;
 /** The time that the last lookup gets to finish. */
-const REST_MS = 30_000;
+const LAST_LOOKUP_MS = 30_000;
 
 type ParameterValues = Readonly<Record<string, number>>;
 
@@ -173,10 +173,11 @@ const declared = counters.measures({
     },
   ),
 });
+/** The one histogram holds the times of the successful lookups, for the percentiles. */
 const measures: Measures = { ...declared, histograms: 1 };
 
 const periodMs = ({ upkeep }: ParameterValues): number =>
-  upkeep === OLDEST ? OLDEST_MS : MINUTE_MS;
+  upkeep === UPKEEP_OLDEST ? OLDEST_QUERY_INTERVAL_MS : MINUTE_MS;
 
 export default defineProtocol({
   title: "Kademlia DHT",
@@ -192,7 +193,7 @@ export default defineProtocol({
   endless: true,
   length: (given) => {
     const { after, lookups, interval } = given;
-    return Math.ceil((after + lookups * interval + REST_MS) / periodMs(given));
+    return Math.ceil((after + lookups * interval + LAST_LOOKUP_MS) / periodMs(given));
   },
   rests: () => true,
   timing: growingWork("lookups", "interval", "after"),
@@ -210,6 +211,7 @@ export default defineProtocol({
     ping: "checks whether a node is up",
     pong: "answers to a ping",
   },
+  // In order: a lookup's queries are overdue, a ping times out, a node joins or returns, a lookup retries its start.
   timers: ["lookupDue", "pingOver", "comes", "again"],
   model,
   // 2^22 - 1 ticks. A longer wait, such as for a node that comes back after days, takes several timers.

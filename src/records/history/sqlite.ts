@@ -1,4 +1,4 @@
-/** Node's built-in SQLite, with one file. Every commit is on the disk before it returns. */
+/** Opens the history's index, a database file, with Node's built-in SQLite. A commit is on disk before it returns. */
 import { existsSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
@@ -13,8 +13,8 @@ export const BUSY_MS = 10_000;
 export class DamagedIndex extends InputError {}
 
 /**
- * @param mode "read": no file is made or changed. Without a write-ahead log beside the file this also takes no lock: the
- *   caller must check that the file has not changed while it was read.
+ * @param mode "read" creates and changes no file. It locks the database only if a write-ahead log (FILE-wal) exists.
+ *   Otherwise the caller must check that the file has not changed while it was read.
  * @throws InputError, one line, when the file cannot be opened
  */
 export function openSqlite(file: string, mode: "read" | "write"): Database {
@@ -23,11 +23,11 @@ export function openSqlite(file: string, mode: "read" | "write"): Database {
   const path = isImmutable ? `${pathToFileURL(file).href}?immutable=1` : file;
   const options = { readOnly: mode === "read", timeout: BUSY_MS };
   const database = withInputErrors(file, () => new DatabaseSync(path, options));
-  const prepared = new Map<string, ReturnType<DatabaseSync["prepare"]>>();
+  const statementsBySql = new Map<string, ReturnType<DatabaseSync["prepare"]>>();
   const statement = (sql: string): ReturnType<DatabaseSync["prepare"]> => {
-    const known = prepared.get(sql) ?? database.prepare(sql);
-    prepared.set(sql, known);
-    return known;
+    const compiled = statementsBySql.get(sql) ?? database.prepare(sql);
+    statementsBySql.set(sql, compiled);
+    return compiled;
   };
   const run = (sql: string, values: readonly SqlValue[] = []): void => {
     withInputErrors(file, () => statement(sql).run(...values));

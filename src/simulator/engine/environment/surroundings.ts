@@ -24,7 +24,7 @@ export class Surroundings {
   from = 0;
   until = 0;
   /** A mask of the outages that begin at the tick `from` and erase node state. */
-  #forgetting = 0;
+  #erasingOutages = 0;
   readonly #environment: EnvironmentPlan;
   readonly #plan: TrialPlan;
   /** The loss and duplication faults, which affect all links. */
@@ -47,7 +47,7 @@ export class Surroundings {
    */
   write(tick: number): number {
     if (tick < this.from || tick >= this.until) this.#rewrite(tick);
-    return tick === this.from ? this.#forgetting : 0;
+    return tick === this.from ? this.#erasingOutages : 0;
   }
 
   #rewrite(tick: number): void {
@@ -67,10 +67,11 @@ export class Surroundings {
     // The outages that are about to begin, and whose nodes have been warned.
     words[CONTEXT.LEAVING_NOW] = noticedAt(environment, tick);
     words[CONTEXT.PAUSED_UNTIL] = pausedUntil(environment, tick);
-    // The id range that counts as cut off. A partition that lets connections through does not count.
+    // CUT_… is the id range whose nodes count as cut off, because neither datagrams nor connections reach them.
+    // BLOCK_… decides which messages are stopped, so it also covers a partition that lets connections through.
     [words[CONTEXT.CUT_FIRST], words[CONTEXT.CUT_END]] = cutAt(environment, tick);
     this.#writeBlockedTraffic(partitionsAt(environment, tick));
-    this.#forgetting = forgettingAt(environment, tick);
+    this.#erasingOutages = forgettingAt(environment, tick);
     this.from = tick;
     this.until = nextChange(environment, tick);
   }

@@ -67,15 +67,13 @@ export class Spread {
    * @param reportedTick the tick that the model reported in this step, or NO_TICK
    */
   note(step: number, before: NodeCounts, gainedInStep: number, reportedTick: number): void {
-    const { isRumor, informings: gainedInTrial } = this.#run;
     const { informed, live } = this.#run.reach;
     this.lastInformedTick = Math.max(this.lastInformedTick, reportedTick);
     const isUnchanged = gainedInStep === 0 && informed === before.informed && live === before.live;
     // The first step always gets a point.
     if (isUnchanged && step > 0) return;
-    const countsInformedPerTick = isRumor || gainedInTrial > 0;
     const hasOutageChange = this.#outages.last !== undefined;
-    if (gainedInStep > 0 || (hasOutageChange && countsInformedPerTick)) {
+    if (gainedInStep > 0 || (hasOutageChange && this.#countsGainsPerTick())) {
       this.#addPointPerTick(step, before, gainedInStep);
       return;
     }
@@ -83,6 +81,12 @@ export class Spread {
     const isReported = reportedTick > NO_TICK && informed > before.informed;
     const stepEndTick = (step + 1) * this.#stepTicks;
     this.#add(isReported ? reportedTick : stepEndTick, informed, live);
+  }
+
+  /** Whether the model counts the nodes that each tick informs. A rumor does. Other models show it by a first gain. */
+  #countsGainsPerTick(): boolean {
+    const { isRumor, informings: gainedInTrial } = this.#run;
+    return isRumor || gainedInTrial > 0;
   }
 
   /**
@@ -112,8 +116,11 @@ export class Spread {
       gainedSoFar += gainedInTick;
       if (gainedInTick > 0) this.lastInformedTick = Math.max(this.lastInformedTick, tick);
       if (gainedInTick === 0 && tick !== lastChange) continue;
-      if (tick < firstChange) this.#add(tick, before.informed + gainedSoFar, before.live);
-      else if (tick >= lastChange) this.#add(tick, informed - gainedInStep + gainedSoFar, live);
+      // Without an outage change, both bounds are NO_TICK, so every tick is known from the end.
+      const isKnownFromStart = tick < firstChange;
+      const isKnownFromEnd = tick >= lastChange;
+      if (isKnownFromStart) this.#add(tick, before.informed + gainedSoFar, before.live);
+      else if (isKnownFromEnd) this.#add(tick, informed - gainedInStep + gainedSoFar, live);
     }
   }
 

@@ -1,6 +1,6 @@
 /**
  * Marks scheduled faults, such as crashes and partitions, on a chart's time axis, and describes them for screen
- * readers. A scenario's record calls these faults `events`.
+ * readers. A fault is stored in a scenario's `events`, and drawn as a `Shade`: a named range of the axis.
  */
 import type { ScenarioRecord } from "../../../../records/run/record.js";
 import type { Shade } from "../../../chart.js";
@@ -13,6 +13,7 @@ const NAMES_MAX = 5;
 /** The name of a fault that is drawn without a label. */
 const UNLABELLED = "";
 
+/** What a chart shows and says about its faults. */
 export interface Events {
   /** The range of the time axis to shade for each fault. Absent if there are no faults. */
   readonly shades?: readonly Shade[];
@@ -20,6 +21,7 @@ export interface Events {
   readonly text: string;
 }
 
+/** A shade for each fault of one scenario. */
 export function faultsOf({ events = [] }: ScenarioRecord): Shade[] {
   return events.map(({ name, from, until }) => ({ from, to: until, name }));
 }
