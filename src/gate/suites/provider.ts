@@ -3,7 +3,8 @@
  * (named functions). Each task is compared with the first, and each such pair gives one row of a timing record.
  *
  * Pairs are timed in rounds, each with fresh processes. If the file cannot be loaded outside Vitest, they are timed in
- * Vitest's process instead, with a warning. A group with a single task always runs in Vitest's process.
+ * Vitest's process instead, with a warning. A group with a single task always runs in Vitest's process. A round has at
+ * most QUADS "quads": four timed blocks of calls to the two tasks, in the order ABBA or BAAB.
  */
 import { randomUUID } from "node:crypto";
 import { join, relative } from "node:path";
@@ -102,7 +103,7 @@ export function providerOn(
     if (out === undefined || rows.length === 0) return;
     savedRows.push(...rows);
     const command = "vitest bench";
-    // A single round never gives a verdict.
+    // `look` is the number of rounds after which a row is tested for a verdict. A single round never gives one.
     const roundsForVerdict = Math.max(2, rounds);
     const options = { id, command, name: command, seed, quads: QUADS, look: roundsForVerdict };
     const record = recordOfRows(savedRows, options);
@@ -158,34 +159,34 @@ async function timeInFreshProcesses(
 ): Promise<TimingRow[] | null> {
   const bench = benchId(suite, pathOf(test));
   const [first, ...others] = registrations.map(({ name }) => name);
-  const pairs = others.map((name) => ({
+  const comparisons = others.map((name) => ({
     pair: pairOf({ root, headRoot, suite, bench }, first!, name),
     row: emptyTaskRow(pairId(bench, first!, name)),
   }));
   const signal = host.deadline(ROUNDS_MS_MAX);
   for (let round = 0; round < rounds; round++) {
-    for (const entry of pairs) {
+    for (const comparison of comparisons) {
       // After the deadline, keep the finished rounds. Without a complete first round there is no result.
       if (signal.aborted && round > 0) break;
       if (signal.aborted) return warnOfFallback(suite, TOO_LONG);
       const roundOptions = { seed, quads: QUADS, signal, machine: host.machine };
       try {
-        const added = await addRound(entry.row, roundOptions, (plan) =>
-          measureRound(entry.pair, plan),
+        const added = await addRound(comparison.row, roundOptions, (plan) =>
+          measureRound(comparison.pair, plan),
         );
-        entry.row = added.row;
+        comparison.row = added.row;
       } catch (error) {
         // Rounds that finished earlier count.
         if (signal.aborted && round > 0) break;
         return warnOfFallback(suite, signal.aborted ? TOO_LONG : (error as Error).message);
       }
-      if (entry.row.status.startsWith("missing"))
+      if (comparison.row.status.startsWith("missing"))
         return warnOfFallback(suite, "the task was not found");
       // The two tasks return different results, and more rounds would not change that.
-      if (entry.row.status === "incorrect") return [entry.row];
+      if (comparison.row.status === "incorrect") return [comparison.row];
     }
   }
-  return pairs.map(({ row }) => row);
+  return comparisons.map(({ row }) => row);
 }
 
 /** Warns that the tasks will be timed in Vitest's process instead. */

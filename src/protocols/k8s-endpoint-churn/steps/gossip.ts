@@ -52,7 +52,8 @@ export function learnAll(node: Node, changes: Changes): bool {
 
 /**
  * Starts the gossip about tracked nodes that have died or returned. A death is noticed after `detectTicks`, or at once
- * if the node is drained, which means that it announced its shutdown.
+ * if the node is drained, which means that it announced its shutdown. `goneFor` gives the ticks for which a node's
+ * endpoints have been gone, or 0. `shard.happened` has the changes that have occurred, whether or not a node knows.
  */
 export function announceNodes(): void {
   // No node can fail in this trial.

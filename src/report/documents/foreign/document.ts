@@ -119,8 +119,9 @@ function answerOf(
   const fastestAndSlowest = [...new Set([...sorted.slice(0, 1), ...sorted.slice(-1)])];
   const times = fastestAndSlowest.map(({ meanNs }) => timeText(meanNs)).join(" to ");
   const verb = benches.length === 1 ? "takes" : "take";
+  const timesClause = times === "" ? "" : ` ${verb} ${times} per call`;
   return {
-    answer: `${plural(benches.length, "benchmark")} from ${tools}${times && ` ${verb} ${times} per call`}.`,
+    answer: `${plural(benches.length, "benchmark")} from ${tools}${timesClause}.`,
     facts: fastestAndSlowest.map(({ id, meanNs }) => ({ name: id, unit: "ns", value: meanNs })),
   };
 }

@@ -115,9 +115,9 @@ const METHOD =
 
 function answerOf(tasks: readonly Task[], comparisons: readonly Comparison[]): string {
   const timed = tasks.filter(isTimed);
-  const wrong = tasks.filter(({ problem }) => problem !== null).length;
-  if (wrong > 0)
-    return `${wrong} of ${plural(tasks.length, "task")} failed or gave different results.`;
+  const problemCount = tasks.filter(({ problem }) => problem !== null).length;
+  if (problemCount > 0)
+    return `${problemCount} of ${plural(tasks.length, "task")} failed or gave different results.`;
   if (timed.length === 0) return "Nothing was timed.";
   if (comparisons.length === 1 && timed.length === 2) return `${comparisons[0]!.headline}.`;
   const [flawed, ...more] = timed.filter(({ flaw }) => flaw !== undefined);
@@ -126,12 +126,14 @@ function answerOf(tasks: readonly Task[], comparisons: readonly Comparison[]): s
       more.length === 0 ? "" : ` See the warnings for ${plural(more.length, "more task")}.`;
     return `The time of ${flawed.name} is misleading: ${causeOfFlaw(flawed.flaw!)}.${others}`;
   }
-  const doubted = timed.filter((task) => !isCredible(task));
-  if (doubted.length > 0) {
+  const implausiblyFast = timed.filter((task) => !isCredible(task));
+  if (implausiblyFast.length > 0) {
     // `isEmpty`: as fast as an empty function. If each call was timed alone, that is the cost of reading the clock.
-    const isClockTooSlow = doubted.every(({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone);
-    const aim = isClockTooSlow ? "be timed one call at a time" : "have done the work";
-    return `${doubted.length} of ${plural(timed.length, "task")} ran too fast to ${aim}.`;
+    const isClockTooSlow = implausiblyFast.every(
+      ({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone,
+    );
+    const tooFastTo = isClockTooSlow ? "be timed one call at a time" : "have done the work";
+    return `${implausiblyFast.length} of ${plural(timed.length, "task")} ran too fast to ${tooFastTo}.`;
   }
   const times = timed.map(({ time }) => time.ns).sort((a, b) => a - b);
   const [least, most] = [times[0], times.at(-1)].map((ns) => timeText(ns));
