@@ -103,11 +103,11 @@ export function gfDivide(
 ): void {
   for (let k = length; k > degree; ) {
     k--;
-    const leading = polyAt + (k << 3);
-    if (load<u64>(leading) == 0) continue;
-    // Long division: subtract (XOR) leading * divisor from the coefficients below. `leading` stays, as the quotient's.
-    gfTimesTable(tableAt, leading, bits);
-    gfMapAdd(leading - (degree << 3), divisorAt, degree, tableAt);
+    const leadingAt = polyAt + (k << 3);
+    if (load<u64>(leadingAt) == 0) continue;
+    // Long division: subtract (XOR) the leading coefficient times the divisor. That coefficient joins the quotient.
+    gfTimesTable(tableAt, leadingAt, bits);
+    gfMapAdd(leadingAt - (degree << 3), divisorAt, degree, tableAt);
   }
 }
 
@@ -118,7 +118,7 @@ export function gfDivide(
  * @param elementsAt u64[count], none 0
  * @param tableAt u64[256], overwritten
  * @param squareAt table of squaring
- * @param powerAt u64, overwritten
+ * @param powerAt u64, overwritten with e^2 of each element in turn
  */
 export function gfSyndromes(
   syndromesAt: u32, capacity: u32, elementsAt: u32, count: u32, bits: u32, tableAt: u32,

@@ -81,10 +81,11 @@ export function lastIfEqual<List extends Counted>(
   lists: readonly (List | undefined)[],
 ): List | undefined {
   const last = lists.at(-1);
-  const other = last && lists.find((list) => list !== undefined && list.nodes !== last.nodes);
-  if (other === undefined) return last;
-  throw last!.at!.failure(
-    `${name} has ${last!.nodes} members here and ${other.nodes} at ${other.at!.place}; add --nodes`,
+  if (last === undefined) return undefined;
+  const differing = lists.find((list) => list !== undefined && list.nodes !== last.nodes);
+  if (differing === undefined) return last;
+  throw last.at!.failure(
+    `${name} has ${last.nodes} members here and ${differing.nodes} at ${differing.at!.place}; add --nodes`,
   );
 }
 
@@ -153,13 +154,14 @@ function nodeContainers({ all, servers }: SizeContext): Map<number, Entry> {
   for (const entry of all) {
     const { member, origin } = entry;
     if (!servers.isNode(member)) continue;
+    // A "program" entry names a command or an image. Commands are split into words, so a YAML one is an image.
     const isImage = origin === "program" && entry.syntax === "yaml";
     if (!containers.has(member) || isImage) containers.set(member, entry);
   }
   return containers;
 }
 
-/** The parts that run these containers. Returns undefined unless their replicas add up to the number of nodes. */
+/** The parts that run these containers. Returns undefined if the sum of their replicas may not be the cluster size. */
 function partsOf(
   containers: ReadonlyMap<number, Entry>,
   { all, servers }: SizeContext,

@@ -24,7 +24,8 @@ export async function timeCounted(
   hooks: SessionHooks,
   world: SessionWorld = MACHINE,
 ): Promise<readonly TimingRow[]> {
-  const timedByCounted = new Map<TimingRow, TimingRow>();
+  // From a row of `plan.rows` to the same row with its timing.
+  const replacements = new Map<TimingRow, TimingRow>();
   const targets = new Map(plan.targets.map((target) => [target.id, target]));
   const expiry = plan.budgetMs === null ? [] : [world.timeout(Math.ceil(plan.budgetMs))];
   const signal = AbortSignal.any([plan.signal, ...expiry]);
@@ -37,11 +38,12 @@ export async function timeCounted(
       hooks.onRound(`timing ${id}`, at, waiting.length);
       const before = row.rounds.length;
       row = await withNextRound(row, targets.get(id)!, { seed: plan.seed, signal }, world);
+      // `onRow` expects only the new round.
       hooks.onRow?.({ ...row, rounds: row.rounds.slice(before) });
     }
-    timedByCounted.set(counted, { ...row, verdict: checkedCount(row, plan).verdict });
+    replacements.set(counted, { ...row, verdict: checkedCount(row, plan).verdict });
   }
-  return plan.rows.map((row) => timedByCounted.get(row) ?? row);
+  return plan.rows.map((row) => replacements.get(row) ?? row);
 }
 
 /** `checkedCount` weighs a row's counts against its timing so far. It stays open until the timing is conclusive. */

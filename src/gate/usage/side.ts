@@ -65,8 +65,8 @@ function nsSince(start: Moment): number {
 }
 
 /**
- * Doubles the total number of calls while the doubled total still fits `extent`, a number of calls or a time.
- * @returns that total: a power of two, so that cycled inputs count equally
+ * Warms up the task with 1, 1, 2, 4, … calls, for as long as `extent` (a number of calls or a time) allows.
+ * @returns the total number of calls: a power of two, so that cycled inputs count equally
  */
 async function firstHalf(variant: ReadyVariant, extent: UsageRequest["extent"]): Promise<number> {
   const loop = variant.newLoop();
@@ -90,11 +90,11 @@ async function secondHalf(variant: ReadyVariant, calls: number): Promise<number>
   const parts = Math.min(PARTS, calls);
   const partCalls = calls / parts;
   const overhead = await allocatedBy(() => undefined);
-  let bytes = 0;
+  let lastPartBytes = 0;
   for (let part = 0; part < parts; part++) {
-    bytes = await allocatedBy(() => loop(variant.run, partCalls));
+    lastPartBytes = await allocatedBy(() => loop(variant.run, partCalls));
   }
-  return Math.max(0, bytes - overhead) / partCalls;
+  return Math.max(0, lastPartBytes - overhead) / partCalls;
 }
 
 /** The growth of the heap and of buffers, plus all that collections freed meanwhile. */

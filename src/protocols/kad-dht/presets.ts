@@ -1,4 +1,12 @@
-/** Presets for the DHTs of BitTorrent and IPFS. */
+/**
+ * Presets for the DHTs of BitTorrent and IPFS. The parameters with short names:
+ * - `k`: contacts per bucket, and nodes per response
+ * - `alpha`: parallel queries per lookup
+ * - `rounds`: whether a lookup waits for all pending queries before it sends more
+ * - `settled`: how many of the nearest nodes must answer before a lookup ends; `k` by default
+ * - `failures`: failed queries in a row after which a contact is dropped
+ * - `upkeep`: how a node refreshes its routing table
+ */
 import type { Presets } from "../../simulator/settings/preset.js";
 import { HOMES } from "../shared/presets.js";
 

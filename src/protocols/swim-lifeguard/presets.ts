@@ -15,7 +15,7 @@ const CONSUL_LAN = {
 } satisfies Partial<Preset>;
 
 export const presets: Presets = {
-  // The three sets of defaults in memberlist's config.go.
+  // The values follow the LAN, WAN and local defaults in memberlist's config.go.
   "consul-lan": {
     summary: "Consul or Serf members in one data centre: memberlist's LAN defaults",
     ...CONSUL_LAN,

@@ -1,6 +1,6 @@
 /**
  * Raft logs without stored entries, and the checks of Raft's invariants. Each range of the data has its own Raft group,
- * and a "replica" is the state of one member.
+ * and a "replica" is the state of one member. The node that holds it is its `store`.
  *
  * A replica keeps only the index and term of its last entry (`last`, `lastTerm`), which identify its whole log (section
  * 3.5 of Ongaro's thesis). The rest follows from `world.terms`, which has for each term the index of its `first` entry,

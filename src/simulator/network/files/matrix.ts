@@ -287,6 +287,13 @@ function commentNames(comment: string | undefined, size: number): string[] | und
   return names.length === size && distinct.size === size ? names : undefined;
 }
 
+/** The error for a header in which a column name is empty or repeated. */
+function columnNameError(label: string, { names, header, columns }: MatrixLayout): InputError {
+  const name = names.find((each, at) => each === "" || names.indexOf(each) < at)!;
+  const place = cellPlace(label, header!.line, columns[names.lastIndexOf(name)]!, name);
+  return new InputError(`${place} must have a unique name`);
+}
+
 /** Receives the text of one file with push(), and returns its edges from finish(). */
 export class MatrixParser {
   readonly #label: string;
@@ -301,7 +308,7 @@ export class MatrixParser {
 
   /** @param label the file's name in messages */
   constructor(label: string, layout: MatrixLayout, wantsLatency: boolean) {
-    const { names, header, decimals } = layout;
+    const { names, decimals } = layout;
     this.#label = label;
     this.#layout = layout;
     this.#latency = wantsLatency ? { ...CELLS, decimals } : undefined;
@@ -310,11 +317,8 @@ export class MatrixParser {
       this.#readRow(row),
     );
     this.#unreadRows = new Set(names);
-    if (this.#unreadRows.size === names.length && !this.#unreadRows.has("")) return;
-    // A column name is empty or repeated.
-    const name = names.find((each, at) => each === "" || names.indexOf(each) < at)!;
-    const place = cellPlace(label, header!.line, layout.columns[names.lastIndexOf(name)]!, name);
-    throw new InputError(`${place} must have a unique name`);
+    const hasRepeatedName = this.#unreadRows.size < names.length;
+    if (hasRepeatedName || this.#unreadRows.has("")) throw columnNameError(label, layout);
   }
 
   push(chunk: Buffer): void {
@@ -362,7 +366,7 @@ export class MatrixParser {
       const cell = cells[columns[node]!]!;
       if (cell === "0" || isMissing(cell)) continue;
       const place = (): string =>
-        cellPlace(this.#label, line, columns[node]!, header && names[node]);
+        cellPlace(this.#label, line, columns[node]!, header === undefined ? "" : names[node]);
       const quantity = numberIn(cell);
       if (quantity === undefined) {
         throw new InputError(
