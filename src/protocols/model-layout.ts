@@ -223,8 +223,8 @@ function columnsOf(model: Model, names: Names): Column[] {
 }
 
 /**
- * Scratch memory as one more field, for a model with `measuredAs`. Other models get it from the engine instead. They
- * may share steps, which find a field by its index, so they must not have an extra field.
+ * Scratch memory as one more field, for a model with `measuredAs`. A model without it gets its scratch memory from the
+ * engine, and must not have an extra field: it may share steps with other models, and those find a field by its index.
  */
 function scratchColumn(scratch: RecordType, names: Names): Column {
   return {

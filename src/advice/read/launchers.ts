@@ -1,6 +1,6 @@
 /**
  * Parses systemd units and Dockerfiles for their commands, variables and files, and reports them to a `Sink`. A `Text`
- * is a part of a file that knows its position.
+ * is a part of a file that knows its position. `sink.embedded` reads a text that may be a configuration of its own.
  */
 import { readImage, readVariable } from "./command.js";
 import { isInstalled } from "./locate.js";
@@ -86,6 +86,7 @@ function readInstruction(instruction: string, value: Text, sink: Sink): void {
     case "CMD":
     case "ENTRYPOINT": {
       const words = value.text.startsWith("[") ? wordsOf(value) : [value];
+      // Reports this part of the container's start command. `isOfImage` says that it comes from a Dockerfile.
       sink.start({
         part: instruction === "CMD" ? "command" : "entrypoint",
         words,

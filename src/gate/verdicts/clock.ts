@@ -46,13 +46,14 @@ export function checkedByClock(row: TimingRow, counted: Verdict, level: number):
   const logRatios = row.rounds.map(roundLogRatio);
   // The changes of time that would agree with the counts. It is null if the counts were inconclusive themselves.
   const range = consistentTimeRange(counted);
-  // Step 1: without any timing, the counts cannot decide the row.
-  const untimedVerdict = (note: string): Verdict =>
-    range === null ? counted : { ...counted, state: "inconclusive", note };
-  if (logRatios.length === 0)
-    return { verdict: untimedVerdict(row.note ?? "not timed"), isOpen: true };
+  // Without any timing, the counts cannot decide the row.
+  if (logRatios.length === 0) {
+    if (range === null) return { verdict: counted, isOpen: true };
+    const note = row.note ?? "not timed";
+    return { verdict: { ...counted, state: "inconclusive", note }, isOpen: true };
+  }
 
-  // Step 2: look for a doubled time that the counts missed. While one is possible, the row gets more rounds.
+  // Look for a doubled time that the counts missed. While one is possible, the row gets more rounds.
   // A "clear" change is so large that a few rounds prove it. CLEAR_ROUNDS_MAX is the last round that tests for one.
   const isLast = logRatios.length >= CLEAR_ROUNDS_MAX;
   const medianChange = median(logRatios);
@@ -65,12 +66,12 @@ export function checkedByClock(row: TimingRow, counted: Verdict, level: number):
   }
   const mayDouble = !isExplained && !isLast && medianChange >= NEAR_DOUBLING;
 
-  // Step 3: the verdict of the counts stands if it is inconclusive anyway, or if the timing agrees with it.
+  // The verdict of the counts stands if it is inconclusive anyway, or if the timing agrees with it.
   if (range === null) return { verdict: counted, isOpen: mayDouble };
   const finding = compareWithClock(row, range, counted);
   if (finding === "agrees") return { verdict: counted, isOpen: mayDouble };
 
-  // Step 4: otherwise report the change of time as inconclusive. One round gives a plain number, with no error.
+  // Otherwise report the change of time as inconclusive. One round gives a plain number, with no error.
   const estimate = logRatios.length > 1 ? trimmedEstimate(logRatios) : medianChange;
   const why = finding === "open" ? "too few rounds" : "the counts do not explain the time";
   const timeChange = typeof estimate === "number" ? estimate : estimate.mean;
@@ -156,6 +157,7 @@ function compareMean(
   const distanceOutside = Math.max(low - mean, mean - high);
   if (distanceOutside > halfWidthAt(EARLY_LEVEL)) return "disagrees";
   if (mayContinue) return "open";
+  // No more rounds will come, so weaker evidence decides: one standard error outside the range contradicts the counts.
   return distanceOutside > standardError ? "disagrees" : "agrees";
 }
 

@@ -75,6 +75,7 @@ const model: Model<Name> = {
     committee: ({ nodes, parameters: given }) => acceptorsOf(nodes, given),
     // The number of log entries for which a node keeps state: those in progress, and as many decided ones.
     remembered: ({ parameters: given }) => 2 * given.window,
+    // The most voters that one merged message can name.
     mergedMax: ({ nodes, parameters: given }) =>
       given.mergeWait > 0 ? acceptorsOf(nodes, given) : 0,
   },
@@ -125,9 +126,12 @@ const model: Model<Name> = {
     vote: { value: "u32", ballot: "u32", entry: "u32", voter: "Acceptor", merged: "Merged" },
   },
   timers: { mergeEnds: {} },
+  // This timer expires even while its node is down.
   whileDown: ["mergeEnds"],
-  // The kinds of message are numbered in order, from `prepare` on. The display names at the end use these numbers.
+  // Messages and timers are numbered in order, from `prepare` on. The display names at the end use these numbers, so
+  // the timer `mergeEnds` is shown as "merged votes".
   numbers: { prepare: 1, mergeEnds: 5 },
+  // The messages that count as copies of the item that is being spread.
   copies: ["proposal"],
 };
 

@@ -62,7 +62,7 @@ interface ExistingSchemas {
 }
 
 /**
- * Writes nothing.
+ * Finds the tables that a reader uses, without creating or moving any.
  * @throws InputError for a store of a later version, and when the schema has tables of others
  */
 export async function findLayout(database: Database): Promise<Layout> {

@@ -66,7 +66,7 @@ function setCost(costs: Costs, difference: u32, bytes: f64, trips: f64): void {
 /**
  * Fills the cost table for differences of 0 .. maxDifference. For the full, checksum, Merkle and range methods it only
  * sets the first message and the cost of equal sets; pair-costs.ts computes the rest per exchange.
- * @param firstSize how much the callee sends at first; see writeRateless and writePinSketch
+ * @param firstSize the number of symbols in the first message of a rateless IBLT, or the first PinSketch's capacity
  */
 export function writeCosts(costs: Costs, method: u32, keys: f64, maxDifference: u32, firstSize: u32): void {
   const summary = summaryBytes(keys);
@@ -134,7 +134,7 @@ function cellBytes(ids: f64, hitChance: f64): f64 {
 function cellCountBytes(ids: f64, hitChance: f64): f64 {
   const variance = ids * hitChance * (1.0 - hitChance);
   if (variance < 1.0) return 1.0;
-  // The square root of the variance.
+  // The square root of the variance, written as 1 / e^(-ln(variance) / 2) because `exponential` takes only x <= 0.
   const deviation = 1.0 / exponential(-0.5 * naturalLog(variance));
   // `normalBelow` is the standard normal distribution function. The factor 2 covers both tails.
   const secondByteChance = 2.0 * normalBelow(-63.5 / deviation);
@@ -144,19 +144,21 @@ function cellCountBytes(ids: f64, hitChance: f64): f64 {
 
 /**
  * Rateless IBLT: the callee streams cells, here called "symbols", until the caller has decoded the difference and stops
- * it. Each message carries `symbols` symbols, or a sixteenth of the total sent so far if that is more.
+ * it. Each message carries `perMessageMin` symbols, or a sixteenth of the total sent so far if that is more.
  */
-function writeRateless(costs: Costs, keys: f64, maxDifference: u32, symbols: u32): void {
+function writeRateless(costs: Costs, keys: f64, maxDifference: u32, perMessageMin: u32): void {
   const summary = summaryBytes(keys);
   const startAndStopBytes = HEADER + summary + HEADER + TAG;
   for (let difference: u32 = 1; difference <= maxDifference; difference++) {
+    // The callee's first message begins with a tag and its own summary.
     setCost(costs, difference, startAndStopBytes + TAG + summary, 1.0);
   }
   // Messages more than four standard deviations beyond the mean are too unlikely to count.
   const symbolsMax = symbolsMean(maxDifference) + 4.0 * symbolsDeviation(maxDifference);
   // One pass per message: adds its bytes to each difference, weighted by the probability that it is sent.
   for (let sentSoFar: u32 = 0; toF64(sentSoFar) <= symbolsMax;) {
-    const count = symbols > sentSoFar >>> 4 ? symbols : sentSoFar >>> 4;
+    // The larger of `perMessageMin` and sentSoFar / 16.
+    const count = perMessageMin > sentSoFar >>> 4 ? perMessageMin : sentSoFar >>> 4;
     // Symbol i contains each id with probability 2 / (i + 2).
     let bytes = HEADER;
     for (let i = sentSoFar; i < sentSoFar + count; i++) bytes = bytes + cellBytes(keys, 2.0 / toF64(i + 2));
@@ -197,6 +199,7 @@ function interpolate(d: f64, d0: f64, y0: f64, d1: f64, y1: f64): f64 {
 }
 /** The standard deviation of that number: 1.6 * difference^0.43, a fit of measured values (2 for 2 ids, 23 for 512). */
 function symbolsDeviation(difference: u32): f64 {
+  // Divides by difference^-0.43, because `exponential` takes only x <= 0.
   return 1.6 / exponential(-0.43 * naturalLog(toF64(difference)));
 }
 

@@ -11,8 +11,8 @@ import { faultsText } from "./incidents.js";
 import { verdictOf } from "./run-facts.js";
 
 /**
- * Pairs each run with the baseline that its scenario names in `against`. If none does and there are just two runs, the
- * first is the baseline.
+ * Pairs each run with the baseline that its scenario names in `against`. If none does and there are just two runs, on
+ * the same kind of clock, the first is the baseline.
  */
 export function pairsOf(runs: readonly Run[]): Pair[] {
   const named = runs.flatMap((run): Pair[] => {
@@ -32,11 +32,11 @@ const NOTES_MAX = 3;
 
 /** The answer of the most informative pair, with those of other pairs as notes. Undefined without a usable pair. */
 export function pairsAnswer(runs: readonly Run[]): Answer<Run> | undefined {
-  const pairs = pairsOf(runs).filter((pair) => namesOf(pair).length > 0);
+  const pairs = pairsOf(runs).filter((pair) => sharedMeasures(pair).length > 0);
   // Pairs with the same baseline and the same main measure compete for one sentence.
   const alike = Map.groupBy(pairs, (pair) => {
     const [baseline] = pair;
-    const [main] = namesOf(pair);
+    const [main] = sharedMeasures(pair);
     return `${baseline.index} ${main}`;
   });
   const [first, ...others] = [...alike.values()]
@@ -49,7 +49,7 @@ export function pairsAnswer(runs: readonly Run[]): Answer<Run> | undefined {
 }
 
 /** The measures that both runs have, with a result in at least one. The main measure comes first. */
-function namesOf(pair: Pair): string[] {
+function sharedMeasures(pair: Pair): string[] {
   const isShared = (name: string): boolean =>
     isSameMeasure(...pair, name) &&
     pair.every((run) => valueOf(run, name) !== undefined) &&
@@ -66,7 +66,7 @@ function namesOf(pair: Pair): string[] {
 
 /** The factor by which a pair differs in its main measure, or 0 if the difference is not significant. */
 function effectFactor(pair: Pair): number {
-  const name = namesOf(pair)[0]!;
+  const name = sharedMeasures(pair)[0]!;
   if (!["better", "worse", "changed"].includes(verdictOf(...pair, name) ?? "")) return 0;
   const [a, b] = pair.map((run) => meanOf(run, name) ?? 0) as [number, number];
   return Math.max(a / b, b / a);
@@ -77,7 +77,8 @@ function headlinePair(pairs: readonly Pair[]): Pair {
   // Prefer changes that users control (settings) over changed conditions such as faults.
   const settingChanges = pairs.filter((pair) => !isOtherCondition(pair));
   const candidates = settingChanges.length > 0 ? settingChanges : pairs;
-  const improves = (pair: Pair): boolean => verdictOf(...pair, namesOf(pair)[0]!) === "better";
+  const improves = (pair: Pair): boolean =>
+    verdictOf(...pair, sharedMeasures(pair)[0]!) === "better";
   const beats = (pair: Pair, other: Pair): boolean => {
     if (improves(pair) !== improves(other)) return improves(pair);
     return effectFactor(pair) > effectFactor(other);
@@ -94,7 +95,7 @@ function pairAnswer(pair: Pair, isAlone: boolean): Answer<Run> {
     if (some.length > 1) return isAlone ? "" : `${from} and ${to}`;
     return some[0] === runs[0] ? from : to;
   };
-  const answer = changeAnswer({ runs, cause, nameOf }, namesOf(pair));
+  const answer = changeAnswer({ runs, cause, nameOf }, sharedMeasures(pair));
   if (hiddenConditions.length === 0) return answer;
   const changes = hiddenConditions.map((name) =>
     pair.map((run) => settingText(run, name)).join(" → "),
