@@ -4,50 +4,65 @@
  * "field" is the typed array that the engine allocates for it.
  */
 import { fieldBytes, type FieldSpec } from "../shared/memory/layout.js";
-import { lettersOf, lineage, type Model, type SizeSettings } from "./model.js";
+import { lettersOf, lineage, type Letter, type Model, type SizeSettings } from "./model.js";
 import { HEADER_WORDS, layoutOf, type Column, type Layout } from "./model-layout.js";
 import { isBoundedList, valueOf, type Type } from "./model-types.js";
 import type { Protocol } from "./protocol.js";
 
-type Entries = Pick<
+/** The properties of a `Protocol` that follow from its model. */
+type DerivedProperties = Pick<
   Protocol,
   "fields" | "sizes" | "payloadWords" | "messages" | "kinds" | "timers" | "overTcp"
 > &
   Pick<Protocol, "needsLinks" | "linkWords" | "scratchBytes">;
 
-/**
- * Returns the properties of a `Protocol` that follow from its model.
- * @param declaredFields the fields that the declaration lists by hand
- */
-export function modelEntries(model: Model, declaredFields: Protocol["fields"]): Entries {
+/** @param declaredFields the fields that the declaration lists by hand */
+export function modelEntries(model: Model, declaredFields: Protocol["fields"]): DerivedProperties {
   // The layout is computed lazily, because most commands use only one protocol.
   let laidOut: Layout | undefined;
   const layout = (): Layout => (laidOut ??= layoutOf(model));
-  // A "letter" is a message or a timer.
+  // A "letter" is a message or a timer. Its `kind` is the number that identifies it.
   const letters = lettersOf(model);
-  const messageNames = letters.filter(({ isTimer }) => !isTimer).map(({ name }) => name);
-  const timerNames = letters.filter(({ isTimer }) => isTimer).map(({ name }) => name);
-  const tcpNames = lineage(model).flatMap((each) => each.connections ?? []);
-  const tcpKinds = letters.filter(({ name }) => tcpNames.includes(name)).map(({ kind }) => kind);
-  const hasDatagrams = tcpKinds.length < messageNames.length;
-  const overTcp = hasDatagrams ? tcpKinds : true;
-  const entries: Entries = {
+  const modelAndBases = lineage(model);
+  const hasLinkState = modelAndBases.some(({ link }) => link !== undefined);
+  return {
     fields: (settings) => withColumns(declaredFields(settings), layout().columns, settings),
     sizes: (settings) => layout().table.map(({ value }) => value(settings)),
     // A model with standard measures (`measuredAs`) has its scratch memory among its columns instead.
     scratchBytes: (settings) =>
       model.measuredAs === undefined ? scratchBytes(layout(), settings) : 0,
     payloadWords: (parameters, nodes) => payloadWords(layout(), { parameters, nodes }),
-    ...(tcpKinds.length === 0 ? {} : { overTcp }),
+    ...tcpProperty(modelAndBases, letters),
+    ...(hasLinkState ? linkProperties(letters, layout) : labelProperty(letters)),
   };
-  const hasLinkState = lineage(model).some(({ link }) => link !== undefined);
-  if (!hasLinkState) {
-    // `messages` only labels the kinds for display, whereas `kinds` below also makes the engine count each of them.
-    const messages = Object.fromEntries(letters.map(({ kind, name }) => [kind, name]));
-    return letters.length === 0 ? entries : { ...entries, messages };
-  }
+}
+
+/** `overTcp` lists the kinds that go over a connection. It is true if all messages do, and absent if none does. */
+function tcpProperty(
+  models: readonly Model[],
+  letters: readonly Letter[],
+): Pick<Protocol, "overTcp"> {
+  const tcpNames = models.flatMap((each) => each.connections ?? []);
+  const tcpKinds = letters.filter(({ name }) => tcpNames.includes(name)).map(({ kind }) => kind);
+  if (tcpKinds.length === 0) return {};
+  const messageCount = letters.filter(({ isTimer }) => !isTimer).length;
+  return { overTcp: tcpKinds.length < messageCount ? tcpKinds : true };
+}
+
+/** For a model without state on links: `messages`, which only labels the kinds for display. */
+function labelProperty(letters: readonly Letter[]): Pick<Protocol, "messages"> {
+  if (letters.length === 0) return {};
+  return { messages: Object.fromEntries(letters.map(({ kind, name }) => [kind, name])) };
+}
+
+/** For a model with state on links: the size of that state, and `kinds`, which makes the engine count each kind. */
+function linkProperties(
+  letters: readonly Letter[],
+  layout: () => Layout,
+): Pick<Protocol, "needsLinks" | "linkWords" | "kinds" | "timers"> {
+  const messageNames = letters.filter(({ isTimer }) => !isTimer).map(({ name }) => name);
+  const timerNames = letters.filter(({ isTimer }) => isTimer).map(({ name }) => name);
   return {
-    ...entries,
     needsLinks: true,
     linkWords(parameters, nodes) {
       const bytes = valueOf(layout().link!.bytes, { parameters, nodes } as SizeSettings);
@@ -115,6 +130,7 @@ function fieldOf(column: Column, settings: SizeSettings): FieldSpec {
     // A "durable" field survives a restart, and an "ahead" field is prefetched.
     ...(flags.includes("durable") ? { durable: true } : {}),
     ...(flags.includes("ahead") ? { ahead: true } : {}),
+    // A `shared` field is no node's own state, so it survives when a node loses that.
     ...(owner === "Node" ? {} : { shared: isSharedByAll ? true : "by shard" }),
   };
 }

@@ -40,16 +40,15 @@ export function checkDefaults(
   // A mention of an unset key in a file that lies under an input folder, but was not read.
   const unreadMention = reading.findUnread(unsetKeyPattern);
 
-  if (unreadMention && hasServerFileOrCommand)
-    ledger.note(
-      "This file mentions a relevant setting, but hearsay did not read the file.",
-      unreadMention,
-    );
-  if (family === "etcd" && hidesEtcdVariables(unpastedMarks, context.entries))
-    ledger.note(
-      "ETCD_* variables override the defaults, but do not appear in a command line. If you set any, pass the env file too.",
-    );
-  if (hasServerFileOrCommand) return;
+  if (hasServerFileOrCommand) {
+    if (unreadMention)
+      ledger.note(
+        "This file mentions a relevant setting, but hearsay did not read the file.",
+        unreadMention,
+      );
+    noteHiddenEtcdVariables(unpastedMarks, context);
+    return;
+  }
 
   if (unreadMention)
     throw unreadMention.failure(
@@ -77,6 +76,16 @@ function isDirect({ origin, syntax, path }: Entry): boolean {
   return isTopLevel && !isAnsibleVariable(path.name);
 }
 
+function noteHiddenEtcdVariables(
+  marks: readonly Entry[],
+  { family, entries, ledger }: Context,
+): void {
+  if (family !== "etcd" || !hidesEtcdVariables(marks, entries)) return;
+  ledger.note(
+    "ETCD_* variables override the defaults, but do not appear in a command line. If you set any, pass the env file too.",
+  );
+}
+
 /** Whether the input is a bare etcd command line. Unlike a manifest, that does not show etcd's environment. */
 function hidesEtcdVariables(marks: readonly Entry[], entries: readonly Entry[]): boolean {
   const hasFlags = marks.some(({ origin }) => origin === "flag");
@@ -86,6 +95,10 @@ function hidesEtcdVariables(marks: readonly Entry[], entries: readonly Entry[]):
   // Only a manifest nests its entries in blocks.
   const hasManifest = entries.some(({ path }) => path.length > 1);
   return hasFlags && !hasVariables && !hasManifest;
+}
+
+function isAloneOnLine({ lineHead: before, lineTail: after }: Text): boolean {
+  return `${before}${after}`.trim() === "";
 }
 
 /** Looks for weaker evidence than a mark: a common key, the system's program, or an unset key in a comment. */
@@ -100,11 +113,11 @@ function resemblesServerConfiguration(
     if (COMMON_KEYS[family].test(entry.name)) return true;
     if (!isProgram(family, entry)) return false;
     // `isProgram` also accepts the common directives of redis.conf.
-    if (entry.origin !== "program") return true;
-    if (hasPastedOutput) return false;
+    const isRedisDirective = entry.origin !== "program";
+    if (isRedisDirective) return true;
     // An "etcd" alone on its line takes its keys from variables that the input does not show.
-    const restOfLine = `${entry.key.lineHead}${entry.key.lineTail}`;
-    return family !== "etcd" || restOfLine.trim() !== "";
+    const isBareEtcd = family === "etcd" && isAloneOnLine(entry.key);
+    return !hasPastedOutput && !isBareEtcd;
   };
   if (entries.some(isEvidence)) return true;
   // Stock configuration files list the keys in comments.

@@ -69,14 +69,14 @@ export class NetworkView {
     });
     canvas.addEventListener("keydown", (event) => {
       const move = MOVES[event.key];
-      if (this.#painter === undefined || (move === undefined && event.key !== "Enter")) return;
-      event.preventDefault();
-      const { marked, film } = this.#painter;
-      const dots = film.ids.length;
-      if (move === undefined) return pick(); // Enter
-      if (marked === undefined) return this.#mark(0);
-      // The mark wraps around. No move is below -10, so adding 10 * dots prevents a negative remainder.
-      this.#mark((marked + move + 10 * dots) % dots);
+      if (this.#painter === undefined) return;
+      if (event.key === "Enter") {
+        event.preventDefault();
+        pick();
+      } else if (move !== undefined) {
+        event.preventDefault();
+        this.#moveMark(this.#painter, move);
+      }
     });
     new ResizeObserver(() => this.paint(this.#time)).observe(canvas);
   }
@@ -135,12 +135,20 @@ export class NetworkView {
 
   /** @param share the completed fraction, or undefined when idle */
   progress(share: number | undefined): void {
+    // The bar starts at 4 %, so that it is visible as soon as the work begins.
     this.#progressBar.style.width = share === undefined ? "0" : `${4 + 96 * Math.min(1, share)}%`;
   }
 
   paint(time: number): void {
     this.#time = time;
     this.#painter?.paint(time);
+  }
+
+  #moveMark({ marked, film }: Painter, move: number): void {
+    if (marked === undefined) return this.#mark(0);
+    const dots = film.ids.length;
+    // The mark wraps around. No move is below -10, so adding 10 * dots prevents a negative remainder.
+    this.#mark((marked + move + 10 * dots) % dots);
   }
 
   #mark(dot: number | undefined): void {

@@ -35,24 +35,25 @@ export async function readShortTimings(
   const timings = new Map<string, ShortTiming>();
   for (const { key, base, head } of wanted.slice(-RECORDS_MAX)) {
     const { header, rows } = await history.read(key);
-    // A short timing needs this significance level, so only records that store one have short timings.
+    // Older records judged their counts without a timing. They can be told by the missing header field `clearLevel`.
     const hasShortTimings = header.clearLevel !== undefined;
     if (!hasShortTimings) continue;
     for (const row of rows.filter(({ kind }) => kind === "count")) {
+      // If the counts are equal and no changed file affects the benchmark, a change in its time is only noise.
       const changeFromBase = isSameWork(row.work) ? 0 : clockChange(row);
       if (changeFromBase === null) continue;
-      const baseSlot = slotOf(base, rowName(row));
+      const baseTimingKey = timingKey(base, rowName(row));
       // A base that no earlier record has measured starts the chain.
-      if (!timings.has(baseSlot)) timings.set(baseSlot, { change: 0, disagrees: false });
-      const change = timings.get(baseSlot)!.change + changeFromBase;
+      if (!timings.has(baseTimingKey)) timings.set(baseTimingKey, { change: 0, disagrees: false });
+      const change = timings.get(baseTimingKey)!.change + changeFromBase;
       // The reason "clock" means that the timing contradicted the counts.
       const disagrees = row.verdict.reason === "clock";
-      timings.set(slotOf(head, rowName(row)), { change, disagrees });
+      timings.set(timingKey(head, rowName(row)), { change, disagrees });
     }
   }
-  return (benchmark, commit) => timings.get(slotOf(commit, benchmark));
+  return (benchmark, commit) => timings.get(timingKey(commit, benchmark));
 }
 
-function slotOf(commit: string | null, benchmark: string): string {
+function timingKey(commit: string | null, benchmark: string): string {
   return `${commit} ${benchmark}`;
 }

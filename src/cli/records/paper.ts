@@ -87,10 +87,11 @@ async function renderFirstChartOrTable(
 ): Promise<string> {
   const kinds = [...new Set(tagged.map(({ kind }) => kind))];
   const got = `got ${listInWords(kinds)}`;
-  const [choiceFlag] = Object.entries({ measure, x, by }).find(([, value]) => value) ?? [];
-  const unsupportedFlag = format === "tidy" ? "tidy" : choiceFlag;
+  const flagsForTrials = { tidy: format === "tidy", measure, x, by };
+  const [unsupportedFlag] = Object.entries(flagsForTrials).find(([, given]) => given) ?? [];
   if (unsupportedFlag !== undefined)
     throw new InputError(`--${unsupportedFlag} requires run or sweep records, ${got}`);
+  // A report page is made from records of one kind. A recording of messages has no such page.
   if (kinds.length > 1 || kinds[0] === "messages")
     throw new InputError(
       `--${format} requires records of a single kind (only runs and sweeps can be mixed), ${got}`,

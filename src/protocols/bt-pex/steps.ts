@@ -52,6 +52,7 @@ export function beforeMessages(): void {
 
 /** Tells the engine the next tick at which a node has its periodic turn, so that it does not skip that tick. */
 export function nextWork(): u32 {
+  // `c` is the worker's context, which the engine's functions take. 0 asks for the turn itself, with no lag after it.
   return nextTurn(c, 0);
 }
 
@@ -59,6 +60,7 @@ export function nextWork(): u32 {
 export function measure(): void {
   // A period has ten measuring steps.
   const step = Math.floor((now * 10) / period);
+  // The context's word MORTAL is 1 if nodes can be down in this trial.
   const canFail = getU32(c, MORTAL) != 0;
   for (const node of shard.upNodes) {
     cells.observers++;
@@ -66,9 +68,9 @@ export function measure(): void {
     cells.members++;
     cells.connections += node.connected;
     cells.known += node.known;
+    // Peers with connections elect one leader per connected component (steps/exchange.ts). So counting those that have
+    // elected themselves counts the components.
     if (node.connected == 0) cells.alone++;
-    // Each connected component elects one leader (steps/exchange.ts). Counting the peers that have elected themselves
-    // counts the components.
     else if (node.leader == electionIdOf(node)) cells.leaders++;
     if (canFail && (node + step) % SAMPLE_EVERY == 0) countDeadConnections(node);
   }

@@ -18,6 +18,7 @@ const DIRECT_BYTES: u32 = 4096;
 // The engine calls the transactions "items" (assembly/runtime/models/items.ts), and creating one its "birth". `Items`
 // is a bit set of fixed size, so a new item eventually reuses the bit of an old one, which is then "retired". Each
 // message and timer carries the number of items retired at its creation, so `openItems` can drop those retired since.
+// The engine's functions take `c`, the worker's context.
 
 /** Each link stores one `Items` set, the items that the peer is known to have. Retired items are cleared from it. */
 const SETS_PER_LINK: u32 = 1;
@@ -58,12 +59,14 @@ export function onMessage(node: Node, m: Message): void {
 }
 /** Creates and sends this tick's new transactions. */
 export function eachTick(): void {
+  // Items are numbered in order of birth. `bornBefore` counts those of earlier ticks, and `bornNow` adds this tick's.
   const createdCount = bornNow(c);
   for (let item = bornBefore(c); item < createdCount; item++) {
     // `giveBirth` puts just the new item into `scratch.items`. It returns null if the author is in another shard.
     const author = giveBirth(c, item, scratch.items) as Node | null;
     if (author != null) spread(author, scratch.items, directPeerCount(author), settings.hashes);
   }
+  // While transactions are still to come, the trial must not end just because no message is in flight.
   if (createdCount < settings.items) keepRunning(c);
 }
 export function measure(): void {

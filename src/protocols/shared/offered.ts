@@ -3,7 +3,8 @@
  * names and definitions of the built-in models, so that both can be compared.
  *
  * Generated code (src/simulator/compile/lower/measuring.ts) fills the `cells`, which are counters over all nodes.
- * `derive` turns them into one sample of each series, and `summary` turns the series into the trial's results.
+ * `derive` turns them into one sample of each series, and `summary` turns the series into the trial's results. The
+ * first cell is always `covered`, from which the engine computes coverage. The measures differ in what it counts.
  */
 import type { Measures, Series } from "../protocol.js";
 import type { Answers } from "../measure-text.js";
@@ -12,7 +13,7 @@ import { areaOf, stepsBetween } from "./leads.js";
 import { Counters } from "./counters.js";
 import { finiteOrNull, lastOf, measure, sums } from "./measure.js";
 
-/** Coverage alone. The engine computes it from a model's first cell, so nothing is derived here. */
+/** Coverage alone. The engine computes it, so nothing is derived here. */
 export const COVERAGE_MEASURES: Measures = {
   cells: sums(["covered"]),
   derive: () => ({}),
@@ -100,7 +101,8 @@ export const ELECTION_MEASURES: Measures = {
       at("followers") === at("covered") && at("leastLeader") === at("mostLeader");
     return { leaders, isAgreed: Number(leaders === 1 && allFollowOne) };
   },
-  // The distance from agreement: 0 once agreed, otherwise 1 plus the number of missing or surplus leaders.
+  // How much of the election is still open: 0 once agreed, otherwise 1 plus the number of missing or surplus leaders.
+  // A trial of the default length goes on while this number falls.
   open: ({ leaders = 0, isAgreed }) => (isAgreed === 1 ? 0 : 1 + Math.abs(leaders - 1)),
   summary(series) {
     const { leaders = [], isAgreed = [] } = series;

@@ -12,6 +12,10 @@ import type { PlainSettings } from "../../scenario/schema.js";
 import type { Scenario } from "../../scenario/scenario.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
+/** A sweep with more trials keeps no curves, because they would fill its record. */
+const CURVE_TRIALS_MAX = 2000;
+const CURVE_POINTS = 200;
+
 /** The job for one combination of values. Its key identifies its result. */
 export interface SweepTask {
   readonly key: string;
@@ -107,6 +111,9 @@ export function sweptRun(
   const summaryOf = summariesOf(scenario, trials);
   // The first unexpected crash of a node's own code, if any.
   const death = trials.find((trial) => trial.death !== undefined)?.death;
+  // The limit on values must hold even if trials are added, because the record has to fit into one file.
+  const keepsTrialValues = trialCountMax <= TRIALS_KEPT_MAX;
+  const keepsCurves = trialCount <= CURVE_TRIALS_MAX;
   return {
     key,
     values: [...values],
@@ -118,8 +125,8 @@ export function sweptRun(
     ...mergeNotes(trials),
     digest: digestOf(trials),
     summary: Object.fromEntries(columns.map(([name, column]) => [name, summaryOf(name, column)])),
-    ...(trialCountMax > TRIALS_KEPT_MAX ? {} : { trialValues: Object.fromEntries(columns) }),
-    ...(trialCount > CURVE_TRIALS_MAX ? {} : curvesOf(scenario, trials)),
+    ...(keepsTrialValues && { trialValues: Object.fromEntries(columns) }),
+    ...(keepsCurves && curvesOf(scenario, trials)),
     ...(scenario.goals === undefined ? {} : { goals: goalResults(scenario, trials) }),
   };
 }
@@ -136,10 +143,6 @@ function measureColumns(trials: readonly TrialRecord[]) {
     .map((name) => [name, metricsPerTrial.map((metrics) => metrics[name] ?? null)] as const)
     .filter(([, column]) => column.some((value) => value !== null));
 }
-
-/** A larger sweep keeps no curves, because they would fill its record. */
-const CURVE_TRIALS_MAX = 2000;
-const CURVE_POINTS = 200;
 
 /** The values over time of each measure for which the model declares a curve. */
 function curvesOf(
