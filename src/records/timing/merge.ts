@@ -16,8 +16,8 @@ export interface Part {
 }
 
 /**
- * Merges the rows in the order of the whole run. Canaries that differ keep the number of their shard in the name, and
- * `header.parts` lists which rows they apply to.
+ * Merges the rows in the order of the whole run. A canary whose results differ from those in the first part gets the
+ * number of its shard added to its id. `header.parts` lists each shard's rows, which are those its canaries apply to.
  * @throws InputError, one line, when a part is missing, repeated, partial or from another run
  */
 export function mergeParts(parts: readonly Part[]): TimingRecord {
@@ -70,7 +70,9 @@ const MATCHING_FIELDS: readonly (readonly [
   ["commits", ({ commits }) => commits],
   ["config hash", ({ configHash }) => configHash],
   ["seed", ({ seed }) => seed],
+  // The numbers of rounds after which verdicts are tested.
   ["looks", ({ looks }) => looks],
+  // The length of a round. A quad is a group of four timed blocks of calls.
   ["quads", ({ quads }) => quads],
   ["number of shards", ({ shard }) => shard.count],
   ["plan", ({ plan }) => plan ?? null],

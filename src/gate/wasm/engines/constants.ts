@@ -1,6 +1,7 @@
 /**
- * esbuild turns each top-level `const` into a `var`, which engines cannot fold. That slows only the TypeScript side,
- * and can change the winner for a loop over a constant table. The source map shows which declarations to change back.
+ * Restores the top-level `const` declarations of a bundle. esbuild turns each into a `var`, whose value JavaScript
+ * engines cannot treat as a constant. When TypeScript is timed against WASM, that slows only the TypeScript, and can
+ * change the winner for a loop over a constant table.
  */
 import { SourceMap, type SourceMapPayload } from "node:module";
 import { pathToFileURL } from "node:url";
@@ -9,6 +10,7 @@ import { pathToFileURL } from "node:url";
 const DECLARATION = /^var (?:[[{]|\S+ = (?!__))/;
 
 /**
+ * Changes a top-level `var` back to `const` wherever the source map shows that the source had one.
  * @param bundle not minified, so that each statement begins a line
  * @param inputs the bundled files, relative to the same folder as the map's sources
  */
@@ -17,15 +19,15 @@ export function withConstants(bundle: string, mapText: string, inputs: readonly 
   const map = new SourceMap(payload);
   // An input with its own map points to other sources, whose `const` may have been compiled away.
   const bundled = new Set(inputs.map((file) => pathToFileURL(file).href));
-  const linesOf = new Map<string, string[] | undefined>();
+  const linesBySource = new Map<string, string[] | undefined>();
   payload.sources.forEach((source, at) => {
     if (!bundled.has(new URL(source, pathToFileURL("./")).href)) return;
-    linesOf.set(source, payload.sourcesContent[at]?.split("\n"));
+    linesBySource.set(source, payload.sourcesContent[at]?.split("\n"));
   });
   const wasConstant = (line: number): boolean => {
     const entry = map.findEntry(line, 0);
     if (!("originalSource" in entry) || entry.generatedLine !== line) return false;
-    const original = linesOf.get(entry.originalSource)?.[entry.originalLine] ?? "";
+    const original = linesBySource.get(entry.originalSource)?.[entry.originalLine] ?? "";
     return /^(export\s+)?const\b(?!\s+enum\b)/.test(original.slice(entry.originalColumn));
   };
   return bundle

@@ -44,26 +44,26 @@ export function writeRing(c: u32, ring: u32, rounds: u32, distinctSpan: u32, pur
   setU32(ring, PLACES, mul32(nodes, rounds));
   setU32(ring, ROUNDS, rounds);
   const areRoundsEqual = nodes < NODES_MIN;
-  for (let t: u32 = 0; t < rounds; t++) {
-    const roundAddress = ring + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
-    const factor = randomFactor(c, nodes, purpose | (areRoundsEqual ? 0 : t));
+  for (let round: u32 = 0; round < rounds; round++) {
+    const roundAddress = ring + ((FIRST_ROUND + mul32(round, ROUND_WORDS)) << 2);
+    const factor = randomFactor(c, nodes, purpose | (areRoundsEqual ? 0 : round));
     setU32(roundAddress, FACTOR, factor);
     setU32(roundAddress, INVERSE, inverseOf(factor, nodes));
     for (let attempt: u32 = 0; attempt < ATTEMPTS; attempt++) {
       // The bit 0x100 separates the random stream of a round's shift from that of its factor.
-      const key = purpose | 0x100 | t;
+      const key = purpose | 0x100 | round;
       setU32(roundAddress, SHIFT, areRoundsEqual ? 0 : drawBelow(getU32(c, SEED), key, attempt, 0, nodes));
-      if (areRoundsEqual || t == 0 || hasDistinctOwnersAtSeams(c, ring, t, distinctSpan)) break;
+      if (areRoundsEqual || round == 0 || hasDistinctOwnersAtSeams(c, ring, round, distinctSpan)) break;
     }
   }
 }
 
-/** Checks the seam before round t. For the last round it also checks the seam at place 0, where the ring closes. */
-function hasDistinctOwnersAtSeams(c: u32, ring: u32, t: u32, distinctSpan: u32): bool {
+/** Checks the seam before `round`. For the last round it also checks the seam at place 0, where the ring closes. */
+function hasDistinctOwnersAtSeams(c: u32, ring: u32, round: u32, distinctSpan: u32): bool {
   const nodes = getU32(c, NODES);
-  const seam = mul32(t, nodes);
+  const seam = mul32(round, nodes);
   if (!hasDistinctOwnersAround(c, ring, seam, distinctSpan)) return false;
-  return t + 1 < getU32(ring, ROUNDS) || hasDistinctOwnersAround(c, ring, 0, distinctSpan);
+  return round + 1 < getU32(ring, ROUNDS) || hasDistinctOwnersAround(c, ring, 0, distinctSpan);
 }
 function hasDistinctOwnersAround(c: u32, ring: u32, seam: u32, distinctSpan: u32): bool {
   for (let before: u32 = 1; before < distinctSpan; before++) {
@@ -78,20 +78,20 @@ function hasDistinctOwnersAround(c: u32, ring: u32, seam: u32, distinctSpan: u32
 /** The node that owns a ring position. */
 export function ringOwner(c: u32, ring: u32, place: u32): u32 {
   const nodes = getU32(c, NODES);
-  const t = div32(place, nodes);
-  const roundAddress = ring + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
-  const node = mulMod(place - mul32(t, nodes), getU32(roundAddress, FACTOR), nodes) + getU32(roundAddress, SHIFT);
+  const round = div32(place, nodes);
+  const roundAddress = ring + ((FIRST_ROUND + mul32(round, ROUND_WORDS)) << 2);
+  const node = mulMod(place - mul32(round, nodes), getU32(roundAddress, FACTOR), nodes) + getU32(roundAddress, SHIFT);
   return node >= nodes ? node - nodes : node;
 }
-/** Place of a node's token of round t. */
-export function ringPlace(c: u32, ring: u32, node: u32, t: u32): u32 {
+/** The place that a node owns in a round. */
+export function ringPlace(c: u32, ring: u32, node: u32, round: u32): u32 {
   const nodes = getU32(c, NODES);
-  const roundAddress = ring + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
+  const roundAddress = ring + ((FIRST_ROUND + mul32(round, ROUND_WORDS)) << 2);
   const shift = getU32(roundAddress, SHIFT);
   const unshifted = node >= shift ? node - shift : node + nodes - shift;
-  return mul32(t, nodes) + mulMod(unshifted, getU32(roundAddress, INVERSE), nodes);
+  return mul32(round, nodes) + mulMod(unshifted, getU32(roundAddress, INVERSE), nodes);
 }
-/** Round of a place, which is the number of its owner's token. */
+/** The round that a place lies in. This is also the place's index among its owner's tokens. */
 export function ringRound(c: u32, place: u32): u32 {
   return div32(place, getU32(c, NODES));
 }

@@ -25,10 +25,10 @@ const ENTRY_BYTES = 104;
 const UPDATE_BYTES = 2096;
 /** A sender draws at most this many random peers per wanted gossip entry. */
 const TRIES = 3;
-/** Tenths per second. Redis gossips pong times in whole seconds, so receivers round down to a multiple of this. */
-const TENTHS_OF_SECOND = 10;
+/** Redis gossips pong times in whole seconds, so receivers round down to a multiple of this. */
+const TENTHS_PER_SECOND = 10;
 /** Random stream that chooses the gossip entries. */
-const SECTION = 0xfd000000;
+const ENTRIES_STREAM = 0xfd000000;
 
 // --- Pings and pongs. A beat is written in place, into the message that `send` returns.
 
@@ -107,6 +107,7 @@ function hearClaim(node: Node, master: Node, configEpoch: u32): void {
   if (configEpoch > owner.epoch) adopt(owner, configEpoch, memberOf(master));
   else if (configEpoch < owner.epoch && owner.member != memberOf(master)) {
     const member = owner.member;
+    // Every message has an `epoch`, to which the receiver raises its `currentEpoch`. 0 leaves that unchanged.
     node.send.update(master, { epoch: 0, slots: ownerColumn, configEpoch: owner.epoch, member }, { bytes: UPDATE_BYTES });
   }
 }
@@ -154,7 +155,7 @@ function readEntries(node: Node, sender: Node, beat: Beat, time: u32): void {
     const ownAge = ageOf(stamp, node.pongs[column]);
     if (exactAge >= ownAge) continue;
     // Round the gossiped time down to a whole second, which makes it older.
-    const tenthsPastSecond = (time - exactAge) % TENTHS_OF_SECOND;
+    const tenthsPastSecond = (time - exactAge) % TENTHS_PER_SECOND;
     const roundedAge = exactAge + tenthsPastSecond;
     if (roundedAge < ownAge) node.pongs[column] = stampOf(time - roundedAge);
   }
@@ -179,7 +180,7 @@ function adoptPongTimes(node: Node, beat: Beat, time: u32): void {
     const column = entries[i].wellColumn;
     const known = pongs[column];
     const stamp = entries[i].pong;
-    const tenthsPastSecond = (stampOrigin + stamp) % TENTHS_OF_SECOND;
+    const tenthsPastSecond = (stampOrigin + stamp) % TENTHS_PER_SECOND;
     const gossiped = stamp - tenthsPastSecond;
     // 1 if the column's bit in the set `awaited` is clear.
     const isNotAwaited = (~awaitedWords[column >>> 5] >>> (column & 31)) & 1;
@@ -226,7 +227,7 @@ function writeEntries(beat: Beat, node: Node, peer: Node): u32 {
   // With a reduced table, write only the share of the entries that would fall on peers with a column.
   const mean = isReduced() ? ((sizes.entries as f64) * columns) / (nodes.length - 2) : sizes.entries;
   // All random choices below derive from this hash of the trial's seed, the tick, the sender and the receiver.
-  const key = mixed(firstKey(c) ^ SECTION, secondKey(c), node, peer);
+  const key = mixed(firstKey(c) ^ ENTRIES_STREAM, secondKey(c), node, peer);
   // Round `mean` up or down at random, by adding a hash divided by 2^32: 2.3 becomes 3 in 30 % of the messages.
   const wanted = Math.floor(mean + lowbias32(key) / 4294967296.0);
   const excluded = scratch.taken;

@@ -20,6 +20,9 @@ const RESEND_MS = 1000;
  */
 const RANDOM_TURNS = 8;
 
+/** An outage or a partition lasts for the ticks [from, until). A permanent one has an `until` of NEVER. */
+const isTemporary = ({ until }: { readonly until: number }): boolean => until < NEVER;
+
 /** A repeating outage begins each `every` ticks, up to the tick `ends`. */
 const repeatsForever = ({ every, ends }: PlannedOutage): boolean => every > 0 && ends === undefined;
 
@@ -48,7 +51,7 @@ export class Sleepers {
   /** @param turnTicks the number of ticks within which every awake node has a turn */
   constructor(run: TrialRun, turnTicks: number) {
     const { outages } = run.task.plan.environment;
-    const stopping = outages.filter((each) => has(each, "stopsNodes") && each.until < NEVER);
+    const stopping = outages.filter((each) => has(each, "stopsNodes") && isTemporary(each));
     this.#run = run;
     this.#turnTicks = turnTicks;
     this.#finite = stopping.filter((each) => !repeatsForever(each));
@@ -71,18 +74,19 @@ export class Sleepers {
   mayHoldMessages(tick: number): boolean {
     const { environment, clock } = this.#run.task.plan;
     const resendTicks = clock.kind === "event" ? RESEND_MS / clock.tickMs : 0;
-    return environment.partitions.some(({ from, until }) => {
+    return environment.partitions.some((partition) => {
+      const { from, until } = partition;
       // After the partition ends, a connection retries within the partition's length plus a margin.
       const length = until - from;
       const lastRetry = until + length + resendTicks;
-      return until < NEVER && tick >= from && tick <= lastRetry;
+      return isTemporary(partition) && tick >= from && tick <= lastRetry;
     });
   }
 
-  /** Whether a permanent pause has begun. Messages to its nodes are never delivered. */
+  /** Whether some sleepers hold their messages forever, because a permanent pause has begun. */
   holdForever(tick: number): boolean {
     return this.#run.task.plan.environment.outages.some(
-      (outage) => has(outage, "holdsMessages") && outage.until >= NEVER && outage.from < tick,
+      (outage) => has(outage, "holdsMessages") && !isTemporary(outage) && outage.from < tick,
     );
   }
 
@@ -183,13 +187,16 @@ export class Sleepers {
       .sort((a, b) => b.until - a.until);
   }
 
-  /** The "bits" fast path stores a bit set of nodes for each outage. Other paths store a mask of outages per node. */
-  #isHit(node: number, outage: number): boolean {
+  /**
+   * Whether the node is one of those that an outage affects. The "bits" fast path stores a bit set of nodes for each
+   * outage. Other paths store a mask of outages per node.
+   */
+  #isHit(node: number, outageIndex: number): boolean {
     const { words, task } = this.#run;
     const { outageHits, hitBits } = task.plan.fields;
     return hitBits === undefined
-      ? hasBit(words, outageHits!.at + 4 * node, outage)
-      : hasBit(words, hitBits.at + outage * paddedBytes(task.plan.nodes), node);
+      ? hasBit(words, outageHits!.at + 4 * node, outageIndex)
+      : hasBit(words, hitBits.at + outageIndex * paddedBytes(task.plan.nodes), node);
   }
 }
 
