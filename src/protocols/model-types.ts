@@ -185,7 +185,7 @@ function setOf(lengthText: string, names: Names): Type {
 /** @param lengthText the text in the brackets, such as "8", "nodes", "<=8" or "" */
 function listOf(entry: Type, lengthText: string, names: Names): ListType {
   if (entry.sort === "number" && ![8, 16, 32, 64].includes(entry.bits)) {
-    throw new Error("the entries of a list must have 8, 16 or 32 bits");
+    throw new Error("the entries of a list must have 8, 16, 32 or 64 bits");
   }
   const length = lengthText === "" ? undefined : lengthOf(lengthText.replace("<=", ""), names);
   // The new length goes first: a list of 4 "u32[8]" is "u32[4][8]".

@@ -211,7 +211,7 @@ it.each<[object, string]>([
   [{ node: { a: "bits?[4]" } }, "a: only a number can be nullable (?) or have a bit width"],
   [{ node: { a: "f64?" } }, "a: f64 cannot be null"],
   [{ node: { a: "u32:33" } }, "a: a bit width requires an unsigned integer type"],
-  [{ node: { a: "u32:3[4]" } }, "a: the entries of a list must have 8, 16 or 32 bits"],
+  [{ node: { a: "u32:3[4]" } }, "a: the entries of a list must have 8, 16, 32 or 64 bits"],
   [{ node: { row: { a: "u16 @0.20" } } }, "row.a crosses a word boundary"],
   [{ node: { a: "u8", row: { a: "u8" } } }, "the name a is taken"],
   [

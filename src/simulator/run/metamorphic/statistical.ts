@@ -132,7 +132,7 @@ export const slightJitter: Relation = {
 
 /** A failure detector tracks only a sample of the nodes. Its parameter `subjects` is the size of that sample. */
 export const fewTracked: Relation = {
-  claim: "tracking few nodes agrees with tracking all",
+  claim: "tracking a few nodes gives the same results as tracking all",
   appliesTo: ({ parameters }) => "subjects" in parameters,
   test(subject) {
     const sampleSizeRange = subject.protocol.parameters["subjects"]!;
