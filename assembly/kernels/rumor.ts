@@ -18,9 +18,13 @@ import { LOSS_OF_PUSH, LOSS_OF_REPLY } from "../runtime/peers/peer-words";
 import { LOST, PUSHED, REPLIED } from "../runtime/layout/round-counts";
 import { BLOCK_BYTES_SHIFT, NODE_TO_BLOCK_SHIFT } from "../runtime/layout/values";
 
-/** Values of `pull`. With 1, pulling is on, but a request is lost only together with a push. */
+/**
+ * The parameter `pull` of a round has three values:
+ * - 0 (NO_PULL): nodes send no requests.
+ * - 1: every node sends requests. One can be lost only if it travels with a push.
+ * - 2 (LOSSY_PULL): every node sends requests, and any of them can be lost.
+ */
 const NO_PULL: u32 = 0;
-/** Pulling is on, and any request can be lost. */
 const LOSSY_PULL: u32 = 2;
 
 /** Passed as the address of an optional structure that is not in use. */
@@ -29,7 +33,10 @@ const ABSENT: u32 = 0;
 const BLOCK_BYTES: u32 = 4096;
 
 /**
- * Runs one round for nodes [from, to).
+ * Runs one round for nodes [from, to). Contacts reach the peers' bits in one of three ways, with the same result:
+ * - directly (pushWord, or pullWord, which also pushes), if `marksAt` and `bucketsAt` are both ABSENT;
+ * - through the marks (pushMarked, pullMarked);
+ * - through buckets. These have delivered the pushes beforehand, so only takeAnswers remains.
  * @param informedAt bits[nodes], state at the start of the round; read only
  * @param nextAt     bits[nodes], this worker's own; gains the newly informed
  * @param from       first node, a multiple of 1024
@@ -61,6 +68,7 @@ export function rumorRound(
       const blockPeersAt = scratchAt + (slot << BLOCK_BYTES_SHIFT);
       peerBlock(blockPeersAt, nodes, seed, slot, tick, block);
       if (lossBelow != 0) sampleLosses(lossPushAt, lossReplyAt, push, pull, seed, slot, tick, block);
+      // `node` counts from the start of the block, and is the first of 32 nodes.
       for (let node: u32 = 0; node < size; node += 32) {
         const inRange: u32 = size - node >= 32 ? 0xffffffff : (1 << (size - node)) - 1;
         const informedWordAt = blockAt + (node >>> 3);
@@ -81,7 +89,7 @@ export function rumorRound(
           else if (bucketsAt == ABSENT) pushWord(nextAt, peersAt, deliveredPushes);
           continue;
         }
-        // pullWord and pullMarked also deliver the pushes.
+        // Through buckets, directly, or through the marks. The last two also deliver the pushes.
         const informedPeers: u32 = bucketsAt != ABSENT ? takeAnswers(bucketsAt, peersAt)
           : marksAt == ABSENT ? pullWord(informedAt, nextAt, peersAt, deliveredPushes)
           : pullMarked(informedAt, nextAt, peersAt, deliveredPushes, marksAt);
@@ -112,7 +120,7 @@ function sampleLosses(
   if (pull != NO_PULL) rawBlock(replyAt, seed, LOSS_OF_REPLY | slot, tick, block);
 }
 
-/** Sets the peer's bit in `next` for every set bit of `pushers`. A shift by `peer` counts modulo 32. */
+/** Sets the peer's bit in `next` for every set bit of `pushers`. Unrolled by two. A shift counts modulo 32. */
 function pushWord(nextAt: u32, peersAt: u32, pushers: u32): void {
   if (pushers == 0) return;
   for (let i: u32 = 0; i < 32; i += 2) {
@@ -125,7 +133,7 @@ function pushWord(nextAt: u32, peersAt: u32, pushers: u32): void {
   }
 }
 
-/** Pushes as pushWord does, and returns which of the 32 peers are informed. */
+/** Pushes as pushWord does, and returns which of the 32 peers are informed. The loops are unrolled by four and two. */
 function pullWord(informedAt: u32, nextAt: u32, peersAt: u32, pushers: u32): u32 {
   let answers: u32 = 0;
   if (pushers == 0) {
@@ -188,8 +196,9 @@ export function mergeRound(
 }
 
 /**
- * The same round as rumorRound, for bitmaps that are larger than the cache: see rumor-buckets.ts. The result is equal,
- * because OR does not depend on the order.
+ * The same round as rumorRound, for bitmaps that are larger than the cache. It first sorts the contacts into buckets,
+ * each for one range of peers, and then delivers them bucket by bucket. The result is equal, because OR does not depend
+ * on the order.
  * @param bucketShift log2 of the nodes of one bucket
  * @param capacity    contacts of one bucket, at least 1024 times the fanout
  */
@@ -201,8 +210,9 @@ export function rumorRoundBucketed(
   for (let first = from; first < to;) {
     openBuckets(bucketsAt, nodes, bucketShift, capacity);
     let end = first;
-    // Sort only as many blocks as would fit even if all their contacts fell into the fullest bucket. After
-    // those, measure the room again. When no block fits, process the buckets and start with empty ones.
+    // Fill the buckets with the contacts of the nodes [first, end), one block at a time. `blocksThatFit` assumes the
+    // worst: that all contacts fall into the fullest bucket. So when it reaches 0, it is computed again from the room
+    // that is really left. The loop ends if it is still 0.
     for (let blocksThatFit = capacity / (fanout << NODE_TO_BLOCK_SHIFT); blocksThatFit > 0 && end < to;) {
       const size = min<u32>(BLOCK_WORDS, to - end);
       sortBlock(informedAt, end, size, nodes, push, pull, fanout, seed, tick, lossBelow, scratchAt, bucketsAt);
@@ -215,7 +225,7 @@ export function rumorRoundBucketed(
   }
 }
 
-/** Sorts the contacts of the `size` nodes from `first` on, in the order in which rumorRound asks for them. */
+/** Puts the contacts of the `size` nodes from `first` on into the buckets, in the order in which rumorRound asks. */
 function sortBlock(
   informedAt: u32, first: u32, size: u32, nodes: u32, push: u32, pull: u32,
   fanout: u32, seed: u32, tick: u32, lossBelow: u32, scratchAt: u32, bucketsAt: u32,

@@ -1,5 +1,7 @@
 /**
- * Holds back the engine's own messages while the outbox collects a batch of the protocol's messages ("entries").
+ * Holds back the engine's own messages while the outbox collects a batch of the protocol's messages.
+ * - An "entry" is a message of the protocol, in the outbox.
+ * - An "item" is a deferred message of the engine.
  *
  * The engine's messages are random timers, and messages that must wait for a busy link. They cannot be entries, because
  * they must be neither counted nor lost. Nor can they go into the timing wheel at once, because they would overtake
@@ -39,7 +41,7 @@ export function mayDeferCopy(c: u32): bool {
 
 /**
  * Appends an item.
- * @param ticks 0 for a random timer, whose delay and payload sampleBatchWaits fills in later
+ * @param ticks 0 for a random timer, whose delay and payload are drawn later, for the whole batch (nodes/waits.ts)
  * @returns the item
  * @inline */
 export function defer(c: u32, from: u32, to: u32, kind: u32, ticks: u32): u32 {
@@ -74,6 +76,7 @@ export function entryAfter(item: u32): u32 {
 /** Address of an item's body, the part of its message after the header. Bodies are an array of DEFERRED_BYTES each. */
 function bodyOf(c: u32, item: u32): u32 {
   const bodies: u32 = getU32(c, OUTBOX_AT) + POST_DEFERRED_WORDS;
+  // index * DEFERRED_BYTES, computed as (index * 4) * (DEFERRED_BYTES / 4), because items are 4 bytes apart.
   const indexTimes4: u32 = item - firstDeferred(c);
   return bodies + mul32(indexTimes4, DEFERRED_BYTES >>> 2);
 }

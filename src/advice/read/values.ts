@@ -8,7 +8,7 @@ import { PLACEHOLDER } from "./templates.js";
 import { NO_CONTAINER, type Entry, type Scope, type Text } from "./text.js";
 import { countBefore } from "../../shared/bisect.js";
 
-/** A value whose placeholders have been filled in. */
+/** A value whose placeholders have been filled in. If it had several, `at` and `by` describe the last one. */
 export interface Filled {
   readonly text: string;
   /** The text to edit for a different result: the value itself, its placeholder's default, or a variable's value. */
@@ -22,12 +22,20 @@ export interface Filled {
 /** The definition of a variable that is in effect. "uncertain" if that cannot be decided; undefined if it has none. */
 type Lookup = Entry | "uncertain" | undefined;
 
-/** A value that may contain placeholders, with the id of its container (`member`) and its conditional branch. */
+/**
+ * A value that may contain placeholders. `member` is the id of its container, and `branch` its conditional branch.
+ * `holds` marks a special value: a "block" of other entries, or a "reference" to a ConfigMap entry.
+ */
 type Use = Pick<Entry, "value" | "holds" | "member" | "branch">;
 
 /** Two namespaces of `Variables`: the variables of all containers together, and the keys of files. */
 const ANY_CONTAINER = "*";
 const FILE_KEYS = "file";
+
+/** The key of a variable in `Variables`. `container` is a container's id, NO_CONTAINER or ANY_CONTAINER. */
+const variableKey = (container: number | string, name: string): string => `${container} ${name}`;
+/** The key in `Variables` of a value in a file, such as "etcd.port". */
+const fileKey = (dottedName: string): string => `${FILE_KEYS} ${dottedName}`;
 
 /** ${...}, $(...), a template tag or $NAME, with the extra "$" that Compose uses as an escape. */
 const ANY_PLACEHOLDER = new RegExp(`\\$?(?:${PLACEHOLDER.source}|\\$[A-Za-z_]\\w*)`, "g");
@@ -70,7 +78,7 @@ export class Variables {
    * - "file etcd.port": a key in a file, such as a Helm value or a ConfigMap's data
    */
   readonly #defined = new Map<string, Entry[]>();
-  /** Lists of `#defined` whose values differ. */
+  /** The lists of `#defined` whose definitions have different values, so that it matters which one is in effect. */
   readonly #conflicting = new Set<readonly Entry[]>();
   /** The keys of `#defined` that `takeNamesakes` has already returned. */
   readonly #taken = new Set<string>();
@@ -95,19 +103,19 @@ export class Variables {
   }
 
   #index(entry: Entry): void {
-    const { origin, holds, member, path, name, syntax } = entry;
+    // For the path a.b.c.d, `path.name` is "d". `dottedName` has at most the last three parts: "b.c.d".
+    const { origin, holds, member: container, path, name: dottedName, syntax } = entry;
     const isVariable = origin === "env" || origin === "local";
-    // A template may refer to a scalar in a file, other than a line of redis.conf. `name` has only the last three
-    // parts of the path, so a deeper key is left out.
+    // A template may refer to a scalar in a file, other than a line of redis.conf, if `dottedName` is its whole path.
     const isFileValue =
       origin === "file" && holds !== "block" && syntax !== "directive" && path.length <= 3;
     if (isVariable) {
-      this.#define(`${member} ${path.name}`, entry);
-      if (member !== NO_CONTAINER) this.#define(`${ANY_CONTAINER} ${path.name}`, entry);
+      this.#define(variableKey(container, path.name), entry);
+      if (container !== NO_CONTAINER) this.#define(variableKey(ANY_CONTAINER, path.name), entry);
       // A variable in a ConfigMap's `data` is also a key of that file.
-      else if (path.at(-2) === "data") this.#define(`${FILE_KEYS} ${name}`, entry);
+      else if (path.at(-2) === "data") this.#define(fileKey(dottedName), entry);
     } else if (isFileValue) {
-      this.#define(`${FILE_KEYS} ${name}`, entry);
+      this.#define(fileKey(dottedName), entry);
     }
   }
 
@@ -123,7 +131,7 @@ export class Variables {
 
   /** All definitions of the entry's variable in its namespace. A second call for that variable returns none. */
   takeNamesakes({ origin, name, member, path }: Entry): readonly Entry[] {
-    const key = origin === "file" ? `${FILE_KEYS} ${name}` : `${member} ${path.name}`;
+    const key = origin === "file" ? fileKey(name) : variableKey(member, path.name);
     const isNew = !this.#taken.has(key);
     this.#taken.add(key);
     return isNew ? this.#definitions(key) : [];
@@ -145,9 +153,9 @@ export class Variables {
   knows(value: Text, { member }: Scope): boolean {
     const { name, byDefault } = partsOf(value.plain.trim());
     if (byDefault !== undefined) return true;
-    const namespaces = [member, NO_CONTAINER, FILE_KEYS];
-    if (member === NO_CONTAINER) namespaces.push(ANY_CONTAINER);
-    return namespaces.some((namespace) => this.#definitions(`${namespace} ${name}`).length > 0);
+    const keys = [variableKey(member, name), variableKey(NO_CONTAINER, name), fileKey(name)];
+    if (member === NO_CONTAINER) keys.push(variableKey(ANY_CONTAINER, name));
+    return keys.some((key) => this.#definitions(key).length > 0);
   }
 
   /** @returns undefined when a placeholder has no certain value */
@@ -181,7 +189,7 @@ export class Variables {
   #fillReference(use: Use, expanding: readonly Entry[]): Filled | undefined {
     const { value } = use;
     const envValue = this.#envOptionFor(value.plain);
-    const definition = this.#lastDefinition(`${FILE_KEYS} data.${value.plain}`, use, expanding);
+    const definition = this.#lastDefinition(fileKey(`data.${value.plain}`), use, expanding);
     if (envValue !== undefined) return { text: envValue, at: value, by: "--env", via: [] };
     if (definition === undefined || definition === "uncertain") return undefined;
     return this.#expand(definition, expanding);
@@ -229,11 +237,11 @@ export class Variables {
   #findDefinition(name: string, isShell: boolean, use: Use, expanding: readonly Entry[]): Lookup {
     // A shell placeholder names a variable of its container. A template tag names a key of a file, such as values.yaml.
     const nearest = isShell
-      ? `${use.member} ${name}`
-      : `${FILE_KEYS} ${name.replace(/^Values\./, "")}`;
-    const keys = [nearest, `${NO_CONTAINER} ${name}`];
+      ? variableKey(use.member, name)
+      : fileKey(name.replace(/^Values\./, ""));
+    const keys = [nearest, variableKey(NO_CONTAINER, name)];
     // A script outside containers may be run in any of them.
-    if (isShell && use.member === NO_CONTAINER) keys.push(`${ANY_CONTAINER} ${name}`);
+    if (isShell && use.member === NO_CONTAINER) keys.push(variableKey(ANY_CONTAINER, name));
     for (const key of keys) {
       const found = this.#lastDefinition(key, use, expanding);
       if (found !== undefined) return found;
@@ -245,15 +253,17 @@ export class Variables {
   #lastDefinition(key: string, { value, branch }: Use, expanding: readonly Entry[]): Lookup {
     const list = this.#definitions(key);
     // An assignment in a script has the syntax "word". It has no effect on an earlier command.
-    const comesLater = (each: Entry): boolean =>
-      each.value.file === value.file && each.value.start >= value.start && each.syntax === "word";
-    let index = countBefore(list, (each) => !comesLater(each)) - 1;
+    const canAffectUse = (each: Entry): boolean =>
+      each.value.file !== value.file || each.value.start < value.start || each.syntax !== "word";
+    // A binary search for the last of the leading definitions that can affect the use.
+    let index = countBefore(list, canAffectUse) - 1;
     // Skip definitions that would refer to themselves, as in A="$A x".
     while (index >= 0 && (list[index]!.value === value || expanding.includes(list[index]!)))
       index--;
     const definition = list[index];
     if (definition === undefined) return undefined;
-    // The last definition need not win if the list spans several containers, or several files or ConfigMaps (`unit`).
+    // A later definition overrides an earlier one only within one `unit`: a command, or a file with its includes.
+    // Across units or containers the winner is unknown, which matters if the values differ.
     const spansContainers = key.startsWith(ANY_CONTAINER);
     const spansUnits = definition.member === NO_CONTAINER && list[0]!.unit !== definition.unit;
     if ((spansContainers || spansUnits) && this.#conflicting.has(list)) return "uncertain";
@@ -303,6 +313,7 @@ export const FORMS: Readonly<
 export function valueText(form: Form, value: number, like = ""): string {
   if (form === "switch") return String(value === 1);
   if (form !== "duration") return String(value);
-  const isSeconds = like === "" ? value % 1000 === 0 : /(?:\ds|m|h)$/.test(like);
+  const endsInSecondsOrLonger = /(?:\ds|m|h)$/; // "5s", "2m" or "1h", but not "500ms"
+  const isSeconds = like === "" ? value % 1000 === 0 : endsInSecondsOrLonger.test(like);
   return isSeconds ? `${value / 1000}s` : `${value}ms`;
 }

@@ -14,7 +14,10 @@ import {
   type RowCounts,
 } from "./messages.js";
 
-/** The counts of one benchmark on one side, by when the functions ran. */
+/**
+ * The counts of one benchmark on one side (base or head), by when the functions ran. The group `first` is made of the
+ * functions that appear only in `early`.
+ */
 export interface Phases {
   /** Loading, and all calls before the last half. */
   readonly early: readonly Counts[];
@@ -33,8 +36,10 @@ const REPORTED_MAX = 5;
 export function outsideOf({ early, late, after }: Phases, calls: number): Outside {
   const steadySteps = new Map(late.functions.map((one) => [functionKey(one), one.steps]));
   const ranAfter = sumCounts(after).functions;
-  const laterKeys = new Set([...steadySteps.keys(), ...ranAfter.map(functionKey)]);
-  const first = sumCounts(early).functions.filter((one) => !laterKeys.has(functionKey(one)));
+  const keysOfLateOrAfter = new Set([...steadySteps.keys(), ...ranAfter.map(functionKey)]);
+  const first = sumCounts(early).functions.filter(
+    (one) => !keysOfLateOrAfter.has(functionKey(one)),
+  );
   return {
     first: calls < CALLS_MIN ? [] : first,
     after: ranAfter.filter((one) => one.steps > (steadySteps.get(functionKey(one)) ?? 0)),
@@ -54,8 +59,8 @@ export function changedOutside(base: RowCounts, head: RowCounts): OutsideWork[] 
   const isEdited = ({ code, file, name }: FunctionCount): boolean =>
     !baseCodes.has(code) && name !== "" && baseNames.has(`${file} ${name}`);
 
-  // An unedited function may run afterwards by chance, as an unrelated timer does that fires on one side only. It is
-  // reported only if its work seems to grow with the calls, by at least one step for every two calls.
+  // An unedited function may run afterwards by chance: an unrelated timer may fire on one side only. So it is reported
+  // only if its work seems to grow with the calls, by at least one step for every two calls.
   const growsWithCalls = ({ steps }: FunctionCount): boolean => steps >= head.calls / 2;
   const changedAfter = (head.outside?.after ?? []).filter(
     (one) => !baseAfterCodes.has(one.code) && (isEdited(one) || growsWithCalls(one)),

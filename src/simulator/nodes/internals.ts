@@ -84,7 +84,10 @@ export interface Progress {
 }
 
 const progressOf = new WeakMap<object, Progress>();
-/** Set by `httpInternalsWork`, when `checkInternals` runs before the first trial. */
+/**
+ * The prototype of Node's HTTP parsers. It is taken from a live parser, so `httpInternalsWork` sets it while it serves
+ * its test request. `checkInternals` runs that test before the first trial.
+ */
 let parserPrototype: Parser | undefined;
 
 /** Looks up the socket on each call, because Node reuses parsers and this hook stays attached. */
@@ -254,7 +257,8 @@ export const CHECKS: Readonly<Record<string, (patches: PatchSet) => boolean>> = 
   "the parser of node:http": httpInternalsWork,
   "the handles of node:zlib": zlibInternalsWork,
 };
-let isChecked = false;
+/** Whether all `CHECKS` have passed in this thread, so that they need not run again. */
+let haveChecksPassed = false;
 
 /**
  * Checks that the private APIs still work as expected in this version of Node. Call it before a trial.
@@ -262,7 +266,7 @@ let isChecked = false;
  * @param checks by default all of `CHECKS`, or none once they have passed in this thread
  * @throws InputError
  */
-export function checkInternals(patches: PatchSet, checks = isChecked ? {} : CHECKS): void {
+export function checkInternals(patches: PatchSet, checks = haveChecksPassed ? {} : CHECKS): void {
   for (const [part, works] of Object.entries(checks)) {
     let cause: unknown;
     try {
@@ -279,5 +283,5 @@ export function checkInternals(patches: PatchSet, checks = isChecked ? {} : CHEC
       cause,
     });
   }
-  if (checks === CHECKS) isChecked = true;
+  if (checks === CHECKS) haveChecksPassed = true;
 }

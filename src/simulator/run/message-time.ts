@@ -71,8 +71,10 @@ async function loadVariant(file: string): Promise<MessageVariant> {
       replay.runTrial();
     },
     ownMs: () => {
-      const msSpentStartingNode = replay.startMs;
-      return (performance.now() - msSpentStartingNode) / messages;
+      // This clock stands still while a replay starts its node. It runs `messages` times slower than real time, so
+      // that one replay advances it by the time of one message.
+      const totalStartUpMs = replay.startMs;
+      return (performance.now() - totalStartUpMs) / messages;
     },
   };
 }
@@ -95,13 +97,14 @@ export async function recordReplay(
   // Set up the trial.
   const stop = { maxRounds: isGo(module) ? ROUNDS.go : ROUNDS.others };
   const scenario = await scenarioOf({ ...SCENARIO, stop, protocol: loaded.id });
-  // Always run to the round limit, whatever the coverage.
+  // A trial would end early once it has informed the target share of the nodes (`coverage`), or all that can be reached
+  // (`reachable`, below). Both are infinite here, so that neither ends it.
   const stopAtLimit = { ...scenario.stop, coverage: Infinity };
   const settings = { ...scenario, stop: stopAtLimit, workers: 1, observe: false };
   const protocol = { ...settings.protocol, program };
   const { plan, memory } = prepareTrial(settings);
 
-  // Run it on this thread. An infinite `reachable` count keeps it from ending once all nodes are informed.
+  // Run it on this thread.
   const tape = new Tape(RECORDED_NODE);
   const engine = wasmBackend(compileWasm(), memory);
   const backend = withPrograms(engine, protocol, { plan, seed: SEED, memory }, tape);

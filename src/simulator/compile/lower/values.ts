@@ -45,18 +45,18 @@ export interface Guess {
   readonly id: number;
   /** The type that covers all assignments so far. It is "null" while only null has been assigned. */
   type?: string;
-  /** The variable is declared without an initialiser, so it may lack a value. */
+  /** The variable may lack a value, because it is declared without an initialiser: `let x;`. */
   mayLack?: boolean;
   /**
-   * A variable that held only null has been assigned another value. If its type is still "null", then that assignment
-   * has reported an error, and the declaration need not report a missing type too.
+   * The compiler has tried to take the type of `let x = null` from a later assignment, such as `x = peer`. If that
+   * failed, the assignment has reported the error, so the declaration does not report a missing type too.
    */
   isTried?: boolean;
 
   // The next fields decide whether an integer fits 32 bits, or must be stored as an f64.
   /** An upper bound on the assigned values, apart from increments and values that may overflow. */
   most: number;
-  /** The variable is incremented with `++`, so it may grow beyond `most`. */
+  /** The variable counts upwards with `++`, so it may grow beyond `most`. */
   counts?: boolean;
   /** An assigned value may be negative. */
   isNegative?: boolean;
@@ -64,7 +64,7 @@ export interface Guess {
   wraps?: boolean;
   /** An assigned value may overflow, and storing it in 32 bits would clamp it to the u32 range. */
   clamps?: boolean;
-  /** Some code needs the variable's full value, not only its low 32 bits. */
+  /** The variable is read in full: some code needs more than its low 32 bits. If it also `wraps`, it must be an f64. */
   isRead?: boolean;
 
   // The remaining fields are only for a function's result.

@@ -2,7 +2,8 @@
  * Chooses the best of several comparable runs, for suites and sweeps. A "fault" here is a mistake of the protocol, such
  * as a false alarm or an unreached node. Measures of faults come first: a run that is worse on any of them cannot win.
  *
- * `names` lists the measures to judge by, with the main one first.
+ * `names` lists the measures to judge by, with the main one first. An answer is a sentence, notes, and `facts`: the key
+ * figures that are shown with it.
  */
 import { plural } from "../../../format.js";
 import { labelOf } from "../../../measure-words.js";
@@ -54,50 +55,56 @@ function rankedBy<T extends Measured>(runs: readonly T[], name: string): T[] {
     .map(({ run }) => run);
 }
 
-/**
- * Whether a run has more faults of one kind than another. A difference that may be chance does not
- * count.
- */
+/** Whether a run has more faults of one kind than another. */
 function hasMoreFaults(run: Measured, other: Measured, fault: string): boolean {
   if (scoreOf(run, fault) <= scoreOf(other, fault)) return false;
-  if (isFlawless(other, fault) || scoreOf(run, fault) === Infinity || run.trials.length < 2)
-    return true;
-  return areApart(run, other, fault);
+  // Any fault is worse than none, and a missing score is worse than any score.
+  if (isFlawless(other, fault) || scoreOf(run, fault) === Infinity) return true;
+  // Otherwise the difference must be significant. A single trial allows no such test, so it is taken at face value.
+  return run.trials.length < 2 || areApart(run, other, fault);
 }
 
-interface Pool<T> {
+/** The runs that may win (the "pool"), and what is needed to rank and describe them. */
+interface Candidates<T> {
   /** The runs that are not beaten on any fault measure. May be empty. */
   readonly pool: readonly T[];
   /** The pool in words: " without a false alarm", " with the fewest faults", or "" if no run was excluded. */
-  readonly words: string;
+  readonly poolWords: string;
   /** Whether the pool is entirely free of the first kind of fault that any run has. Absent if no run was excluded. */
   readonly isClean?: boolean;
   /** The measures that are left to rank the pool by, once the faults that none of its runs has are dropped. */
-  readonly rest: readonly string[];
+  readonly namesToRankBy: readonly string[];
 }
 
 /** Narrows the runs down to the candidates for the best: those that no other run beats on a fault measure. */
 export function leastFaultyPool<T extends Measured>(
   runs: readonly T[],
   names: readonly string[],
-): Pool<T> {
+): Candidates<T> {
   const first = runs[0]!;
   const faults = names.filter((name) => isFaultMeasure(first, name));
   const leastFaultyRuns = faults.map((fault) => rankedBy(runs, fault)[0]);
   const pool = runs.filter((run) =>
-    faults.every((fault, at) => !hasMoreFaults(run, leastFaultyRuns[at] ?? run, fault)),
+    faults.every((fault, at) => {
+      const leastFaulty = leastFaultyRuns[at];
+      return leastFaulty === undefined || !hasMoreFaults(run, leastFaulty, fault);
+    }),
   );
   const absentFaults = faults.filter(
     (fault) => pool.length > 0 && pool.every((run) => isFlawless(run, fault)),
   );
   const remaining = names.filter((name) => !absentFaults.includes(name));
-  const rest = remaining.length > 0 ? remaining : names;
-  if (pool.length === runs.length) return { pool, words: "", rest };
-  const deciding = faults.find((fault) => runs.some((run) => !isFlawless(run, fault)))!;
-  const isClean = absentFaults.includes(deciding);
+  const namesToRankBy = remaining.length > 0 ? remaining : names;
+  if (pool.length === runs.length) return { pool, poolWords: "", namesToRankBy };
+
+  // Some runs were excluded, so say what sets the pool apart.
+  const firstOccurringFault = faults.find((fault) => runs.some((run) => !isFlawless(run, fault)))!;
+  const isClean = absentFaults.includes(firstOccurringFault);
   // `none` is a fault measure's wording for having no faults, such as "without a false alarm".
-  const words = isClean ? definitionOf(first.record, deciding).none! : "with the fewest faults";
-  return { pool, words: ` ${words}`, isClean, rest };
+  const words = isClean
+    ? definitionOf(first.record, firstOccurringFault).none!
+    : "with the fewest faults";
+  return { pool, poolWords: ` ${words}`, isClean, namesToRankBy };
 }
 
 /**
@@ -121,6 +128,7 @@ export function bestOf<T extends Measured>(
   }
   const tied = others.filter((other) => !areApart(best, other, main));
   const excluded = runs.filter((run) => !pool.includes(run));
+  // The facts compare the best with the second in the pool, or else the best excluded run, or else any other run.
   const runnerUp = others[0] ?? rankedBy(excluded, main)[0] ?? runs.find((run) => run !== best)!;
   const onlyOpponent = runs.length === 2 ? others[0] : undefined;
   const claim = winnerClaim({ main, best, tied, onlyOpponent }, candidates, noun);
@@ -140,10 +148,10 @@ export function bestOf<T extends Measured>(
 }
 
 /** The first measure that tells the pool's runs apart. The very first is used if none does, or if no run has it. */
-function rankingMeasure({ pool, rest: names }: Pool<Measured>): string {
-  const first = names[0]!;
+function rankingMeasure({ pool, namesToRankBy }: Candidates<Measured>): string {
+  const first = namesToRankBy[0]!;
   if (rankedBy(pool, first).length === 0) return first;
-  return names.find((name) => scoresDiffer(pool, name)) ?? first;
+  return namesToRankBy.find((name) => scoresDiffer(pool, name)) ?? first;
 }
 
 function scoresDiffer(runs: readonly Measured[], name: string): boolean {
@@ -163,7 +171,7 @@ interface Ranking {
 /** "push is the fastest of 4 runs", or a variant for a single candidate, a tie or just two runs. */
 function winnerClaim(
   { main, best, tied, onlyOpponent }: Ranking,
-  { pool, words: poolWords, isClean }: Pool<Measured>,
+  { pool, poolWords, isClean }: Candidates<Measured>,
   noun: string,
 ): string {
   const bestLabel = labelIn(best, noun);
@@ -204,13 +212,13 @@ function noBest<T extends Measured>(
     sentence = `in ${allOf(runs.length, noun)}: ${lackText(runs[0]!, main)}`;
   else if (runs.every((run) => isTooShort(run, main)))
     sentence = `the trials are too short to tell which ${noun} is best`;
-  // The tiles show the run that does best on the main measure, or else leaves the fewest nodes unreached ("residue").
+  // The facts show the run that does best on the main measure, or else leaves the fewest nodes unreached ("residue").
   const featuredRun =
     rankedBy(runs, main)[0] ?? runsWithValue[0] ?? rankedBy(runs, "residue")[0] ?? runs[0]!;
   return { sentence, facts: factsOf(featuredRun, names, featuredRun.label), notes: [] };
 }
 
-/** The answer for runs that are not comparable: the first one's result, and a tile for each. */
+/** The answer for runs that are not comparable: the first one's result, and a fact for each. */
 export function listAnswer<T extends Measured>(
   runs: readonly T[],
   namesOf: (run: T) => string[],
