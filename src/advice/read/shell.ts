@@ -15,6 +15,8 @@ const BLANK = /(?:[^\S\n]+|\\[ \t]*(?:\n|$)|#.*)*/y;
 const HEREDOC = /<<(-?)[ \t]*(["'\\]?)(\w+)["']?/y;
 /** What ends a command: "&&", "||", ";;", or else one character, such as a line end. */
 const SEPARATOR = /&&|\|\||;;|[^]/y;
+/** A line continuation that is followed by a comment line, which ends the command early. */
+const COMMENT_AFTER_CONTINUATION = /\\\n[ \t]*#/;
 const KEYWORD = /^(?:if|then|elif|else|fi|case|esac|do|done|while|until|[{}!])$/;
 
 interface Command {
@@ -35,9 +37,9 @@ interface Command {
 
 /** @throws InputError for a quote that is not closed */
 export function readShell(source: Text, sink: Sink): void {
-  // The test is built on first use, because that parses the whole script again.
-  let cachedTest: ((name: string) => boolean) | undefined;
-  const isLocal = (name: string): boolean => (cachedTest ??= localVariableTest(source))(name);
+  // `isLocal` tells whether a variable stays inside the script. It is set up on first use, which parses it all again.
+  let cachedIsLocal: ((name: string) => boolean) | undefined;
+  const isLocal = (name: string): boolean => (cachedIsLocal ??= localVariableTest(source))(name);
   const openBranches: Branch[] = [];
   let previousProgram = "";
   for (const command of commandsOf(source)) {
@@ -150,7 +152,8 @@ function* commandsOf(source: Text): Generator<Command> {
       continue;
     }
     // No word starts here, so a separator ends the command.
-    const cutsNext = at > blankStart && /\\\n[ \t]*#/.test(text.slice(blankStart, at));
+    const isNextCommandCut =
+      at > blankStart && COMMENT_AFTER_CONTINUATION.test(text.slice(blankStart, at));
     const separator = text.slice(at, endOf(SEPARATOR, text, at));
     at += separator.length;
     if (separator === "\n") {
@@ -165,7 +168,7 @@ function* commandsOf(source: Text): Generator<Command> {
       for (const each of heldBack) yield each;
       heldBack = [];
     }
-    command = newCommand(separator, cutsNext);
+    command = newCommand(separator, isNextCommandCut);
     heldBack.push(command);
   }
 }
@@ -226,6 +229,7 @@ function wordAt(source: Text, from: number): readonly [word: Text | undefined, e
   if (text[at] === "'") throw source.failure("this quote is not closed", at);
   if (at === from) return [undefined, at];
   const word = kept.map((index) => text[index]).join("");
+  // `pick` makes the word a `Text` whose characters keep their positions in the file.
   return [source.pick(word, kept, from), at];
 }
 

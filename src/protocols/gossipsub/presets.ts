@@ -1,4 +1,7 @@
-/** Presets for gossipsub's versions and implementations. */
+/**
+ * Presets for gossipsub's versions and implementations. A node starts to prune its mesh at `dHigh` links. So with a
+ * `dHigh` of 12 it keeps at most 11, or 12 if `keepHigh` is on.
+ */
 import type { Presets } from "../../simulator/settings/preset.js";
 
 const GOSSIPSUB_NETWORK = {
@@ -56,11 +59,13 @@ export const presets: Presets = {
       floodPublish: "off",
       // Lighthouse, Nimbus and Lodestar skip senders. Prysm, on go-libp2p-pubsub, does not.
       skipSenders: "on",
-      // With this and the uplink 95 % of the nodes have a block after 0.8 s, as measured in August 2025 (ethresear.ch 23016).
+      // The time to validate a block. Together with `uplinkKbps` below, it gives the spread that was measured in
+      // August 2025: 95 % of the nodes have a block after 0.8 s (ethresear.ch 23016).
       checkMs: 50,
       interval: 12_000,
-      // Prysm's topic of blocks (beacon-chain/p2p/gossip_scoring_params.go, July 2026). It does not use P3.
+      // Prysm's topic of blocks (beacon-chain/p2p/gossip_scoring_params.go, July 2026).
       scores: "on",
+      // Prysm does not use the score term P3, the penalty for a mesh peer that delivers too few messages.
       meshWeight: 0,
       firstDecayMs: 7_680_000,
       penaltyDecayMs: 3_840_000,

@@ -123,11 +123,12 @@ function ratesOf(spec: RatesSpec, field: FieldNamer, defaults: Rates): Rates {
 function connectionsOf(spec: TransportSpec, field: FieldNamer): Connections | undefined {
   const reader = new SettingsReader(ENVIRONMENT, spec, field);
   const state = reader.choice("connections");
+  // Throws for a setting that has no effect with the choices made in other settings, such as this state.
   reader.refuseUnused();
   if (spec.windowUpdates !== undefined && spec.windowBytes === undefined)
     throw new InputError(`${field("windowUpdates")} has no effect without windowBytes`);
-  const anyLimit = spec.windowBytes ?? spec.keptConnections;
-  if (state === "warm" && anyLimit === undefined) return undefined;
+  const hasLimit = (spec.windowBytes ?? spec.keptConnections) !== undefined;
+  if (state === "warm" && !hasLimit) return undefined;
   return {
     state,
     handshakeRtts: state === "new" ? reader.number("handshakeRtts") : 0,

@@ -1,6 +1,12 @@
 /**
- * Divides the time in a CPU profile into parts, such as computing or copying. The profile is of one side of a
- * comparison: WASM or TypeScript. Samples of hearsay's own timing code ("the harness") are left out.
+ * Divides the time in a CPU profile into parts. The profile is of one side of a comparison: WASM or TypeScript.
+ * Samples of hearsay's own timing code ("the harness") are left out. The parts are:
+ * - computing: the benchmarked function itself.
+ * - copying: the JavaScript glue around a WASM function.
+ * - strings: the glue that converts strings.
+ * - memory: allocation and garbage collection.
+ * - calling: V8's wrappers for calls between JavaScript and WASM.
+ * - other: the time that V8 assigns to no function.
  */
 import { TIME_PARTS, type SideProfile, type TimePart } from "../../../records/wasm/record.js";
 import { sum } from "../../../shared/statistics/sum.js";
@@ -10,14 +16,14 @@ import type { TimedBackend } from "../declaration.js";
 
 const FUNCTIONS_MAX = 5;
 /** Internal allocator and garbage collector functions of AssemblyScript, Rust and C. `isAllocator` covers exported ones. */
-const MEMORY =
+const MEMORY_FUNCTION =
   /^~lib\/rt\/|^__(retain|release)$|^(dl|em)(malloc|free)|^(dlmalloc|wee_alloc|talc)::|^__r(ust|dl)_\w*alloc/;
 /** The glue for strings of AssemblyScript, wasm-bindgen, Emscripten and hearsay. */
-const STRINGS =
+const STRING_FUNCTION =
   /^__l(ower|ift)String$|^(passStringToWasm|getStringFromWasm)\d*$|UTF8|^(encodeInto|encode|decode)$/;
 /** Function names generated in ../calls.ts: the timed call, and the untimed copy before it. */
-const TIMED = /^run\d+$/;
-const UNTIMED = "beforeEach";
+const TIMED_FUNCTION = /^run\d+$/;
+const UNTIMED_FUNCTION = "beforeEach";
 
 /** Call overhead is measured with an empty function. A real call with arguments may cost this many times as much. */
 const CALLING_MARGIN = 3;
@@ -78,11 +84,11 @@ function classifyNodes({ profile: { nodes }, frames }: CallTree, side: TimedBack
     // V8 begins the name of a WebAssembly function with "$", and Rust ends it with a hash.
     const name = callFrame.functionName.replace(/^\$|::h[0-9a-f]{16}$/g, "");
     const isCalledByHarness = callerPart === null;
-    if (name === UNTIMED && isCalledByHarness) continue;
+    if (name === UNTIMED_FUNCTION && isCalledByHarness) continue;
     const part = partOf({ name, isWasm }, callerPart, side);
     // A name in parentheses, such as "(generated code)", is not a real file.
     const place = line === null || file.startsWith("(") ? "" : `${file}:${line}`;
-    const shownName = TIMED.test(name) ? "(the call)" : name || "(anonymous)";
+    const shownName = TIMED_FUNCTION.test(name) ? "(the call)" : name || "(anonymous)";
     if (part !== null && hitCount > 0)
       classified.push({ name: shownName, place, part, hits: hitCount });
     for (const id of children) queue.push({ index: indexById.get(id)!, callerPart: part });
@@ -103,14 +109,14 @@ function partOf(
   if (name === "(garbage collector)") return "memory";
   if (name === "(program)") return "other";
   // Below the timed call, JavaScript is the function itself on the "ts" side, but glue code on the WASM side.
-  if (TIMED.test(name)) return side === "ts" ? "computing" : "copying";
+  if (TIMED_FUNCTION.test(name)) return side === "ts" ? "computing" : "copying";
   const isHarnessCode = callerPart === null && !isWasm;
   if (side === "ts" || isHarnessCode) return callerPart;
   // The remaining rules divide the time of the WASM side.
-  if (MEMORY.test(name) || isAllocator(name) || callerPart === "memory") return "memory";
+  if (MEMORY_FUNCTION.test(name) || isAllocator(name) || callerPart === "memory") return "memory";
   if (/^(js|wasm)-to-/.test(name)) return "calling";
   if (isWasm) return "computing";
-  if (STRINGS.test(name) || callerPart === "strings") return "strings";
+  if (STRING_FUNCTION.test(name) || callerPart === "strings") return "strings";
   // A module's imports do part of its work, such as Math.sin.
   return callerPart === "calling" ? "computing" : callerPart;
 }

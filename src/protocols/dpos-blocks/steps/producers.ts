@@ -68,8 +68,10 @@ function finishBlock(candidate: u32, slot: u32): void {
   writeBlock(number, parent, candidate, slot);
   keepBlock(node, number);
   count.blocks++;
+  // The new block is not final itself. This records which of its ancestors it makes final.
   noteFinal(number);
   sendToProducers(node, number);
+  // Relays the block, and lets the producer vote for it. null means that it did not arrive over a link.
   afterBlock(node, number, null);
 }
 
@@ -84,7 +86,7 @@ function writeBlock(number: u32, parent: u32, candidate: u32, slot: u32): void {
   block.slot = slot;
   block.producer = candidate;
   // A producer confirms no height twice, on whatever fork, so it starts above the greatest height it has produced.
-  // The check can fail only if this rule is changed, as a test does to show that the invariant notices.
+  // The check after this rule never fails as written. A test breaks the rule, to show that the invariant notices.
   block.confirmsFrom = producer.made + 1;
   if (block.confirmsFrom <= producer.made) noteBroken(c, CONFIRMS_TWICE, node);
   producer.made = Math.max(producer.made, block.height);
