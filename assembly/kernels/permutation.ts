@@ -8,6 +8,8 @@
  *
  * There may be more pairs than indices: size 10 has 4 * 3 pairs. A result of 10 or 11 is then scrambled again, until it
  * is in range. This is called cycle walking.
+ *
+ * A node's key is the two words of one random draw: `threefry` returns key0, and `threefrySecond` then returns key1.
  * Twin: src/shared/kernels/permutation.ts.
  */
 import { threefry, threefrySecond } from "./random";
@@ -56,7 +58,8 @@ export function permuteRun(
     const left = i32x4.sub(i32x4.splat(firstLeft), i32x4.ge_u(right, rightRanges));
     v128.store(outAt + (k << 2), v128.or(i32x4.shl(left, 16), wrapAroundLanes(right, rightRanges)));
   }
-  // Rounds depend on each other, so run each round over all pairs before the next, swapping the halves.
+  // Run each round over all pairs before the next. The CPU can overlap the work on different pairs, but not the rounds
+  // of one pair. Each round swaps the halves of a word, so that the side to change is always the high half.
   for (let round: u32 = 0; round < ROUNDS; round++) {
     const keys = i32x4.splat(key0 + round * (key1 | 1));
     const bounds = i32x4.splat((round & 1) == 0 ? leftRange : rightRange);
@@ -244,7 +247,7 @@ function wrapAround(sum: i32, size: i32): u32 {
   return less + (size & (less >> 31));
 }
 
-/** The same for four sums. */
+/** `wrapAround` for four sums. Below its size, a sum is the minimum, because the unsigned difference is huge. */
 function wrapAroundLanes(sums: v128, sizes: v128): v128 {
   return i32x4.min_u(sums, i32x4.sub(sums, sizes));
 }
@@ -254,6 +257,7 @@ function hashBelowLanes(words: v128, bounds: v128): v128 {
   let mixed = i32x4.mul(v128.xor(words, i32x4.shr_u(words, 16)), i32x4.splat(0x7feb352d));
   mixed = i32x4.mul(v128.xor(mixed, i32x4.shr_u(mixed, 15)), i32x4.splat(0x846ca68b));
   mixed = v128.xor(mixed, i32x4.shr_u(mixed, 16));
+  // Compute (mixed * bound) >>> 32: two 64-bit products per vector, whose upper halves are the odd 32-bit lanes.
   const low = i64x2.extmul_low_i32x4_u(mixed, bounds);
   const high = i64x2.extmul_high_i32x4_u(mixed, bounds);
   return v128.shuffle<i32>(low, high, 1, 3, 5, 7);

@@ -17,24 +17,24 @@ export function watchMemories(): () => number {
   const isCountedByV8 =
     getHeapStatistics().external_memory - before > probe.byteLength - PAGE_BYTES;
   if (isCountedByV8) return () => 0;
-  // The memories, exports objects and exported values that `track` has already seen.
-  const known = new WeakSet<object>();
+  const seen = new WeakSet<object>();
   const memories: WeakRef<WebAssembly.Memory>[] = [];
+  /** Marks any object as seen, and adds it to `memories` if it is a new memory. */
   const track = <T>(value: T): T => {
-    if (value instanceof Memory && !known.has(value)) memories.push(new WeakRef(value));
-    known.add(value as object);
+    if (value instanceof Memory && !seen.has(value)) memories.push(new WeakRef(value));
+    seen.add(value as object);
     return value;
   };
   WebAssembly.Memory = new Proxy(Memory, {
     construct: (target, args, derived) => track(Reflect.construct(target, args, derived) as object),
   });
   // A module can also create its own memory, which JavaScript first sees among the exports of an instance.
-  const exports = Object.getOwnPropertyDescriptor(Instance.prototype, "exports")!;
+  const originalProperty = Object.getOwnPropertyDescriptor(Instance.prototype, "exports")!;
   Object.defineProperty(Instance.prototype, "exports", {
-    ...exports,
+    ...originalProperty,
     get(this: WebAssembly.Instance) {
-      const instanceExports = exports.get!.call(this) as object;
-      if (!known.has(instanceExports))
+      const instanceExports = originalProperty.get!.call(this) as object;
+      if (!seen.has(instanceExports))
         [instanceExports, ...(Object.values(instanceExports) as unknown[])].forEach(track);
       return instanceExports;
     },

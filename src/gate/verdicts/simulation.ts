@@ -35,7 +35,7 @@ export interface Noise {
   readonly biasSd: number;
 }
 
-/** Shares of runs. "Red" means that a row was called slower, and "falseRed" that an unchanged row was. */
+/** The result of `simulate`, as shares of its runs. A "red" row was called slower, and a "false red" was unchanged. */
 export interface SimulationCell {
   readonly falseRed: number;
   readonly falseRedNaive: number;
@@ -125,13 +125,15 @@ export async function recordRounds(
 ): Promise<RecordedRounds["rounds"]> {
   const [base, head] = suites.map((suite) => {
     const bench = `${suite.replace(".bench.mjs", "")}/work`;
+    // The gate calls a task a `variant`. It runs at its usual size, not its smallest.
     return { root, suite, bench, variant: task, smallest: false };
   });
   const rounds: MeasuredRound[] = [];
   // The first round finds out how many calls to time as one block. Later rounds reuse that number.
   let calls = null;
   for (let index = 0; index < count; index++) {
-    // A quad is four blocks, two of each side. No probe has measured how many blocks V8 needs to warm up.
+    // An ordinary round, not one that confirms a slowdown. A quad is four blocks, two of each side. No probe has
+    // measured how many blocks V8 needs to warm up.
     const plan = { confirms: false, quads: 20, calls, probedBlocks: 0 };
     const roundSeed = childSeed(seed, `${task} ${suites.join()} ${index}`);
     const measured = await measureRound({ base: base!, head: head! }, { ...plan, seed: roundSeed });

@@ -24,10 +24,11 @@ export async function scenarioFrom(
 ): Promise<Scenario> {
   const { settings, maxRounds } = settingsOf(recorded, networkFields);
   // Prefer the default round limit if it equals the recorded one. A trial that is still making progress may run past a
-  // default limit, but not past one that is given as a setting.
+  // default limit, but not past one that is given as a setting. If this first build fails, the second one either
+  // succeeds with the recorded limit, or reports the error.
   let scenario = await build(settings).catch(() => undefined);
-  const recordedLimit = maxRounds ?? scenario?.stop.maxRounds;
-  if (scenario === undefined || scenario.stop.maxRounds !== recordedLimit) {
+  const hasOtherLimit = maxRounds !== undefined && scenario?.stop.maxRounds !== maxRounds;
+  if (scenario === undefined || hasOtherLimit) {
     scenario = await build({ ...settings, stop: { ...settings.stop, maxRounds } });
   }
   const unreproducible = unreproducedFields(recorded, scenarioRecord(scenario), networkFields);

@@ -1,7 +1,8 @@
 /**
  * The cost of one exchange between caller A and callee B: the bytes and round trips until A knows the set difference.
  * A database has the `settings.keys` initial keys, which all nodes share, and one more key per update. A key is sent as
- * an id of ID bytes. In sums of bytes, `HEADER + 1` is a packet header and a one-byte tag.
+ * an id of ID bytes. In sums of bytes, `HEADER + 1` is a packet header and a one-byte tag, and `firstBytes` is the size
+ * of A's first message. A set's "summary" is its number of ids and its checksum.
  *
  * Each key has a "place": its 32-bit position in the key space. A node of a Merkle tree, or a range, covers all places
  * with one prefix. So the cost of those two methods follows from `distinctPrefixes(n)`: the number of n-bit prefixes
@@ -50,17 +51,17 @@ function listBytes(ids: f64): f64 {
  * that B lacks and an updated checksum. If the checksums still differ, B sends all its ids.
  */
 function checksumCosts(pair: Pair, a: Updates, b: Updates): void {
-  const youngOfA = shard.updates;
-  youngOfA.copy(a);
-  youngOfA.keepOnly(shard.young);
-  const common = youngOfA.countCommon(b);
-  const youngOnlyAtA = youngOfA.count() - common;
-  const youngOfB = b.countCommon(shard.young);
+  const youngSetOfA = shard.updates;
+  youngSetOfA.copy(a);
+  youngSetOfA.keepOnly(shard.young);
+  const youngAtBoth = youngSetOfA.countCommon(b);
+  const youngOnlyAtA = youngSetOfA.count() - youngAtBoth;
+  const youngAtB = b.countCommon(shard.young);
   const request = HEADER + world.costs.firstBytes;
-  const youngListBytes = HEADER + 1 + listBytes(youngOfB);
+  const youngListBytes = HEADER + 1 + listBytes(youngAtB);
   const replyBytes = HEADER + 1 + summaryBytes(settings.keys) + listBytes(youngOnlyAtA);
   let lastBytes = HEADER + 1;
-  const youngDifference = youngOnlyAtA + youngOfB - common;
+  const youngDifference = youngOnlyAtA + youngAtB - youngAtBoth;
   if (pair.extra + pair.missing > youngDifference) {
     lastBytes += listBytes(settings.keys + pair.held);
     count.sentAll++;
@@ -73,6 +74,7 @@ function checksumCosts(pair: Pair, a: Updates, b: Updates): void {
 function leafBits(pair: Pair): u32 {
   if (settings.leafBits > 0) return settings.leafBits;
   let bits: u32 = 1;
+  // A has B's keys (the initial ones and `held`), plus those that only A has, minus those that only B has.
   const keysOfA = settings.keys + pair.held + pair.extra - pair.missing;
   // Doubles the leaves until the keys fit at eight per leaf.
   while (8 << bits < keysOfA) bits++;
@@ -91,6 +93,7 @@ function treeCosts(pair: Pair, difference: u32): void {
   pair.bytes = FORM; // The description of the tree's shape.
   pair.trips = 0;
   // Each trip descends `levelsPerTrip` levels, and compares the hashes of the last one, or of the leaves (at `depth`).
+  // The first trip covers the levels from 0, so it ends one short of `levelsPerTrip`.
   for (let level = settings.levelsPerTrip - 1; differingNodes > 0; level += settings.levelsPerTrip) {
     const comparedLevel = Math.min(level, depth);
     // The length of the key prefix that a tree node of this level covers.
@@ -114,7 +117,8 @@ function treeCosts(pair: Pair, difference: u32): void {
 
 /**
  * The cost of range reconciliation. A and B take turns to split each differing range into 2^BUCKETS_BITS parts, until a
- * range has fewer than LIST_BELOW keys. A message skips over the equal ranges. A's first message splits the whole set.
+ * range has fewer than LIST_BELOW keys. A's first message splits the whole set. Each later one takes `splitBytes` for
+ * each range that it splits, and `skipBytes` for each run of equal ranges that it skips.
  */
 function rangeCosts(pair: Pair, difference: u32): void {
   const table = world.costs;

@@ -51,12 +51,13 @@ export function overviewVariants(row: BenchRow): BenchVariant[] {
   );
 }
 
-/** Whether a variant's ratio may be due to chance, and so gets the CHANCE_MARK mark. */
+/** Whether a variant's ratio may be due to chance, and so is followed by CHANCE_MARK. */
 export function isChance({ status, overWasm }: BenchVariant): boolean {
   if (status === "wrong" || overWasm === null) return false;
   const excludesOne = isSure(overWasm);
   const [, high] = overWasm.ci95;
-  return !excludesOne || high! > WIDE_INTERVAL_FACTOR * overWasm.ratio;
+  const isWide = high! > WIDE_INTERVAL_FACTOR * overWasm.ratio;
+  return !excludesOne || isWide;
 }
 
 /** One row per benchmark and size: the WASM time, and the other variants' times relative to it. */

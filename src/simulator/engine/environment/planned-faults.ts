@@ -26,7 +26,10 @@ export interface PlannedPartition extends Span, Omit<Partition, "from" | "until"
   readonly outage?: number;
 }
 
-/** `from` and `until` are those of the outage's first occurrence. */
+/**
+ * `from` and `until` are those of the outage's first occurrence. `tracked` makes a failure detector, which watches only
+ * a sample of the nodes, draw part of it from the outage's nodes. `others` limits a connection reset to some peers.
+ */
 export interface PlannedOutage
   extends Span, Pick<Outage, "stateLost" | "diskLost" | "nodes" | "tracked" | "others"> {
   readonly effect: PlannedEffect;
@@ -50,6 +53,7 @@ export interface PlannedOutage
   readonly turns?: {
     readonly batches: number;
     readonly first: number;
+    /** The number of outages that take turns, and so the distance from one batch of this outage to its next. */
     readonly step: number;
     /** For a restart by role: the nodes per batch. */
     readonly size?: number;
@@ -149,7 +153,7 @@ function batchOutagesOf(restart: Outage, placeholderIndex: number, clock: Clock)
     until: firstBatch.from + (first + 1) * batchTicks,
     every: step * batchTicks,
     ends: firstBatch.from + batches * batchTicks,
-    // `tracked` makes a failure detector watch the outage's nodes. That is left to the placeholder.
+    // Tracking the restart's nodes is left to the placeholder.
     tracked: false,
     turns: { batches, first, step, ...(size !== undefined && { size, whole: placeholderIndex }) },
   }));

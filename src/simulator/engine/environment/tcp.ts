@@ -93,15 +93,9 @@ interface CutPlan {
 
 /** @returns undefined when no connection can hold a message or report a break */
 export function planBreaks(settings: TrialSettings): BreakPlan | undefined {
-  const { protocol, network, clock } = settings;
+  const { protocol, network } = settings;
   if (!usesConnections(settings)) return undefined;
-  const {
-    partitions = [],
-    outages = [],
-    churn,
-    bandwidth,
-    connections,
-  } = network.environment ?? {};
+  const { partitions = [], outages = [] } = network.environment ?? {};
   const ticks = breakTicks(settings);
   const kind = breakKind(protocol);
   const hasCuts = partitions.some(cutsConnections);
@@ -109,19 +103,28 @@ export function planBreaks(settings: TrialSettings): BreakPlan | undefined {
   const reportsBreaks = kind !== NO_KIND;
   if (!hasCuts && !hasResends && !reportsBreaks && !stopsTransfers(settings)) return undefined;
   const hasCrashes = outages.some((each) => has(each, "endsProcess"));
-  const nodesMayGoDown = hasCrashes || churn !== undefined;
-  // With two or more faults, a message that one of them holds may be lost to another.
-  const faultCount =
-    partitions.filter(cutsConnections).length + Number(hasResends) + Number(nodesMayGoDown);
-  // A single partition needs the check too on a round clock, or if limits on bandwidth or windows make a message leave
-  // so slowly that the partition may begin in the middle of it.
-  const leavesSlowly = bandwidth !== undefined || connections !== undefined;
-  const singleCutNeedsCheck = hasCuts && (clock.kind === "round" || leavesSlowly);
-  const checksHeld = faultCount > 1 || singleCutNeedsCheck;
+  const checksHeld = mayLoseHeld(settings, hasResends, hasCrashes);
   return { ticks, kind, hasCuts, checksHeld, recordsOutages: hasCrashes };
 }
 
-/** true when a node may crash while a message over a connection waits for a link, a window or a handshake. */
+/** Whether a held message may be lost before it arrives. */
+function mayLoseHeld(
+  { network, clock }: TrialSettings,
+  hasResends: boolean,
+  hasCrashes: boolean,
+): boolean {
+  const { partitions = [], churn, bandwidth, connections } = network.environment ?? {};
+  const cutCount = partitions.filter(cutsConnections).length;
+  const nodesMayGoDown = hasCrashes || churn !== undefined;
+  // With two or more faults, a message that one of them holds may be lost to another.
+  if (cutCount + Number(hasResends) + Number(nodesMayGoDown) > 1) return true;
+  // A single partition is enough on a round clock, or if limits on bandwidth or windows make a message leave so slowly
+  // that the partition may begin in the middle of it.
+  const leavesSlowly = bandwidth !== undefined || connections !== undefined;
+  return cutCount > 0 && (clock.kind === "round" || leavesSlowly);
+}
+
+/** Whether a crash may stop a transfer: a message over a connection that waits for a link, a window or a handshake. */
 export function stopsTransfers(settings: TrialSettings): boolean {
   const { network, clock } = settings;
   const { outages = [], churn, bandwidth, connections } = network.environment ?? {};
@@ -218,6 +221,7 @@ export function cutWords(cut: PlannedPartition): number[] {
   return [first, end, outageMask, passesOf(cut), others?.first ?? 0, others?.end ?? 0];
 }
 
+/** The arrays to allocate in the trial's memory for breaks. Empty ones are left out. */
 export function breakFields(plan: CutPlan, nodes: number): FieldSpec[] {
   const { recordsOutages = false } = plan.breaks ?? {};
   return [
@@ -241,6 +245,7 @@ export function breakContext(
     [CONTEXT.BREAK_KIND, kind],
     [CONTEXT.KILLING_OUTAGES, maskOf(plan.outages, ({ isKill }) => isKill === true)],
     [CONTEXT.CHECKS_HELD, Number(checksHeld)],
+    // Like `lossBelow`, for the loss of either a packet or its acknowledgement.
     [CONTEXT.UNACKED_BELOW, unackedBelow(lossBelow)],
     [CONTEXT.ALL_CUTS, cutTable(plan).length / PLANNED_CUT_WORDS],
     [CONTEXT.ALL_CUTS_AT, address("allCuts")],
