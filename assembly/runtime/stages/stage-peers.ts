@@ -7,7 +7,7 @@
  * A node that sends to SLOTS distinct peers has that many adjacent entries. An entry's "slot" is its index among them.
  *
  * A random u32 ("word") gives a number below n as the high half of word * n (Lemire's method). If the low half is below
- * n, the result may be biased, and a slow path decides.
+ * n, the result may be biased, and a slow path decides. A round clock draws for a "block" of 1024 nodes at once.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, loadU32, mul32, mulHigh, storeU32 } from "../../memory";
@@ -35,22 +35,28 @@ const SURPLUS: u32 = 0;
 
 /**
  * Chooses the receivers of the entries [first, end). Before the call, POST_TO holds the id of the random stream for
- * each choice, `EVENT_PEER | slot`.
+ * each choice, `EVENT_PEER | slot`. Each entry first gets a random draw, which then becomes its receiver:
+ *
+ *     network          clock   draw                         receiver
+ *     complete graph   round   a peer, drawn by block       that peer
+ *     complete graph   event   a word, hashed               the word scaled to a peer
+ *     other graph      round   a word, drawn by block       the word scaled to an edge, and then its neighbour
+ *     other graph      event   a word, hashed               the same
+ *
  * @param allNeedPeers whether all entries have ANY_PEER
  * @returns the new end of the entries
  */
 export function stagePeers(c: u32, first: u32, end: u32, allNeedPeers: bool): u32 {
   const isGraph = getU32(c, GRAPH) == 1;
-  // Step 1: give each entry a random word. On an event clock it is a hash of the sender and the slot.
   if (getU32(c, EVENT_CLOCK) == 1) {
+    // Hash each sender and stream to a word.
     mixWords(first + POST_RANDOM, first + POST_FROM, first + POST_TO, (end - first) >>> 2, firstKey(c), secondKey(c));
   } else {
-    // On a round clock it comes from the sender's block. On the complete graph that word is already the peer's id, so
-    // step 2 is not needed.
+    // On the complete graph the block's draws are peers, so they go straight to POST_TO.
     takeBlockWords(c, first, end, isGraph ? POST_RANDOM : POST_TO);
     if (!isGraph) return end;
   }
-  // Step 2 on a graph: turn each word into an edge (POST_EDGE), an index into the array of neighbours at TARGETS_AT.
+  // On a graph: turn each word into an edge (POST_EDGE), an index into the array of neighbours at TARGETS_AT.
   if (isGraph) {
     readEdgeRows(first, end, getU32(c, OFFSETS_AT));
     // If each sender needs one peer, SIMD code chooses edges for as long as it can. chooseEdges does the rest.
@@ -62,12 +68,12 @@ export function stagePeers(c: u32, first: u32, end: u32, allNeedPeers: bool): u3
     else readSomeTargets(getU32(c, TARGETS_AT), first, newEnd);
     return newEnd;
   }
-  // Step 2 on the complete graph, on an event clock: turn each word into a peer.
+  // What remains is the complete graph on an event clock: turn each word into a peer.
   const otherNodes = getU32(c, NODES) - 1;
   // SIMD code goes first, up to a word that may be biased. If it gave a sender the same peer twice, start over.
   let firstSlow = takeAnyPeers(first, end, otherNodes);
   if (hasRepeats(first, firstSlow, getU32(c, SLOTS))) firstSlow = first;
-  // wordsToPeers does the rest. The loop's body handles each entry at which it stops.
+  // wordsToPeers converts entries until it meets one that needs the slow path. Handle that one, and resume after it.
   for (let entry = wordsToPeers(firstSlow, end, otherNodes); entry < end; entry = wordsToPeers(entry + 4, end, otherNodes)) {
     choosePeerSlowly(c, entry, otherNodes);
   }
@@ -128,6 +134,7 @@ function choosePeerSlowly(c: u32, entry: u32, otherNodes: u32): void {
     const stream: u32 = EVENT_PEER | (retry << RETRY_SHIFT) | slot;
     const peer = otherThan(from, mixedBelow(firstKey(c), secondKey(c), from, stream, otherNodes));
     storeU32(entry + POST_TO, peer);
+    // The peers of the sender's earlier slots begin `slot` entries back.
     const earlierPeers: u32 = entry - (slot << 2) + POST_TO;
     if (!isListed(earlierPeers, slot, peer)) return;
   }
@@ -151,7 +158,7 @@ function chooseEdges(c: u32, first: u32, end: u32): bool {
       storeU32(entry + POST_KIND, SURPLUS);
       hasNoSurplus = false;
     } else if (degree > slots && (mul32(word, degree) < degree || isListed(entry - (slot << 2) + POST_EDGE, slot, edge))) {
-      // The word may give a biased edge, or an earlier slot has chosen the same edge.
+      // The word may give a biased edge, or one of the sender's `slot` entries before this one has the same edge.
       edge = chooseEdgeSlowly(c, entry, slot, degree);
     }
     storeU32(entry + POST_EDGE, edge);

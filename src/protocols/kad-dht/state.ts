@@ -1,6 +1,6 @@
 /**
  * The state and the messages of kad-dht, a Kademlia hash table. A node's routing table holds "contacts", grouped into
- * "buckets" by the length of the prefix that their ids share with its own.
+ * "buckets" by the length of the prefix that their ids share with its own. A "record" is a value that nodes store.
  *
  * Types are written as text:
  *
@@ -91,6 +91,7 @@ const table = {
 /** What each shard keeps besides its lookups. The model stores it in the field `rules`. */
 const bookkeeping = {
   // The index in `contacts` at which each of at most 32 buckets starts, followed by the end of the last bucket.
+  // The 34th word is unused.
   bucketStarts: "u32[34]",
   // Where the search for a free lookup slot begins, and the serial number of the latest lookup.
   nextSlot: "u32",
@@ -114,7 +115,7 @@ const tallies = {
  *
  * The serial number is needed because an answer may arrive after the lookup's slot was reused. A lookup's mark is set
  * to 0 when it ends.
- * @param word the index of that word in the record
+ * @param word the index of that word in the lookup or message
  */
 const markAt = (word: number) => ({
   mark: `u32 @${word}`,
@@ -175,6 +176,7 @@ export const model: Model<ParameterName> = {
       ...markAt(2),
       began: "u32",
       purpose: "Purpose:8",
+      // The lookup has converged, and only waits for the rest of the K nearest nodes. It takes no new entries.
       isFollowingUp: "bool:1",
       queries: "u32",
       rounds: "u32",
@@ -182,6 +184,7 @@ export const model: Model<ParameterName> = {
       open: "u32",
       // The number of `entries` in use.
       size: "u32",
+      // The record that the lookup fetches or stores; null if it only looks for nodes.
       record: "u32?",
       entries: "Entry[entryCapacity]",
     },
@@ -205,7 +208,7 @@ export const model: Model<ParameterName> = {
   },
   messages: {
     findNode: { mark: "u32", target: "u32", record: "u32?" },
-    // Words 0 to 2 of a message are its header, so the mark is the first member here too.
+    // Words 0 to 2 of a message are its header, so word 3 is its first member, like `mark` in `findNode`.
     nodes: { ...markAt(3), size: "u8", hasRecord: "bool:1", nearest: "Node[k]" },
     // These two have the same members as the messages that they name.
     getPeers: "findNode",

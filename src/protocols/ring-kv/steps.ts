@@ -24,7 +24,8 @@ import { hasForgotten, memberToRejoin, rediscover, watchPartitions } from "./ste
 
 /**
  * Random streams: whether an entry fits into a packet, and whether it fits into the queue. `coin` draws a number from 0
- * to 1 that is fixed by the stream, the node and the tick. So each entry and packet adds its index to the stream's id.
+ * to 1 that is fixed by the stream, the node and the tick. To get a draw of its own, an entry puts its index into the
+ * stream's id from bit 1 on, and a packet from bit 8 on. Bit 0 tells the two streams apart.
  */
 const PACKET_STREAM = 0xfc100000;
 const QUEUE_STREAM = 0xfc100001;
@@ -73,15 +74,10 @@ function rewrite(entry: Entry, beats: u32, hasLeft: bool): void {
 function expireAndCountPending(node: Node, ownIndex: u32): u32 {
   const timeout = ticksOf(settings.heartbeatTimeout);
   const isTombstoneOver = now > ticksOf(settings.leaveAt + settings.tombstone);
-  // A heartbeat has timed out if it was sent before the cutoff, `now - timeout`. Its exact tick is costly to compute,
-  // so first find a heartbeat number that is recent enough for every instance. Each instance sends one heartbeat
-  // somewhere in each interval of beatTicks():
-  //
-  //     heartbeat number       |  1  |  2  |  3  |  4  |
-  //     time, in intervals    -1     0     1     2     3
-  //
-  // The first safe number is that of the interval after the cutoff's. For a cutoff at 1.5, it is floor(1.5) + 3 = 4.
-  // For a cutoff between -1 and 0 it is 2, and for an earlier one it is 1.
+  // Heartbeats from `oldestSafeBeat` on cannot have timed out, so the loop skips the costly `beatTick` for them.
+  // Measured in intervals of beatTicks(), heartbeat n is sent between n - 2 and n - 1. It is safe if n - 2 is after the
+  // cutoff, `now - timeout`. That gives floor(cutoff) + 3. The cases 2 and 1 are for a cutoff up to 0 and up to -1,
+  // which unsigned ticks cannot express.
   const oldestSafeBeat = now > timeout
     ? Math.floor((now - timeout) / beatTicks()) + 3
     : now + beatTicks() > timeout ? 2 : 1;
@@ -109,8 +105,8 @@ function expireAndCountPending(node: Node, ownIndex: u32): u32 {
 function sendEntries(node: Node, peer: Node, packetIndex: u32, pendingCount: u32): void {
   const meanWeight = weight();
   const entriesPerPacket = settings.packetBytes / sizes.entryBytes;
-  // The instances that one tracked entry represents would beat at different times, and not compete with each other. So
-  // the candidates for the packet are this one entry, and all that the other pending entries represent.
+  // An entry competes for room with all instances that the other pending entries represent. The instances that it
+  // represents itself count as 1, because they would send their heartbeats at different times.
   const candidates = 1.0 + (pendingCount - 1) * meanWeight;
   const fitProbability = entriesPerPacket / candidates;
   const entries = node.entries;
@@ -202,7 +198,7 @@ function merge(node: Node, m: Entries, survivalProbability: f64): bool {
     if (survivalProbability < 1.0 && coin(c, QUEUE_STREAM | (s << 1), node) >= survivalProbability) continue;
     const entry = entries[s];
     const hasLeft = m.leaverHasLeft && s == leaver();
-    // Take only a newer heartbeat or a new tombstone, and never for the node's own entry.
+    // Skip the node's own entry, and any that brings neither a newer heartbeat nor a new tombstone.
     if (s == ownIndex || !(beats > entry.beats || (hasLeft && !entry.hasLeft))) continue;
     // A node that has removed a tombstone does not take it again.
     if (hasLeft && entry.beats == 0) continue;

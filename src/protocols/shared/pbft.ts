@@ -52,7 +52,7 @@ export const pbftParameters = {
   ),
 };
 /** pbft-broadcast lacks the two parameters of gossip. */
-type Name = Exclude<keyof typeof pbftParameters, "voterFanout" | "mergeWait">;
+type ParameterName = Exclude<keyof typeof pbftParameters, "voterFanout" | "mergeWait">;
 
 const TALLIES = [
   "prePrepares",
@@ -89,7 +89,7 @@ export const pbftMeasures = decisionMeasures({
   },
 });
 
-const validatorsOf = (nodes: number, { validators }: Parameters<Name>): number =>
+const validatorsOf = (nodes: number, { validators }: Parameters<ParameterName>): number =>
   Math.min(nodes, validators);
 
 /** The members of a vote message. If votes are batched (`mergeWait`), `merged` is the set of all voters in it. */
@@ -101,7 +101,7 @@ const VOTE = {
   merged: "Merged",
 };
 
-export const pbftModel: Model<Name> = {
+export const pbftModel: Model<ParameterName> = {
   extends: decisionModel,
   sizes: {
     committee: ({ nodes, parameters }) => validatorsOf(nodes, parameters),
@@ -158,7 +158,7 @@ export const pbftModel: Model<Name> = {
           firstProposed: "u32",
         },
         slots: "Slot[window]",
-        // The latest view that each validator has asked this one for.
+        // The latest view that each validator has asked this one for. "scratch" keeps it out of the trial's digest.
         viewChanges: "u32[validators] scratch",
         // The undecided entries that a new primary must propose again.
         carried: "Carried",
@@ -180,11 +180,12 @@ export const pbftModel: Model<Name> = {
   },
   // The kinds of these messages are numbered from 1, in the order above.
   numbers: { prePrepare: 1 },
+  // The messages that carry the item being spread.
   copies: ["prePrepare"],
 };
 
 /** The stage of a validator's next entry to decide, for display; "" before its proposal. */
-function nextEntry(decided: number, { parameters, member }: NodeState<Name>): string {
+function nextEntry(decided: number, { parameters, member }: NodeState<ParameterName>): string {
   const ofSlot = (name: string): number => member("slots", decided % parameters.window, name);
   if (ofSlot("entry") !== decided) return "";
   if (ofSlot("isCommitted") === 1) return "committed";
@@ -192,7 +193,7 @@ function nextEntry(decided: number, { parameters, member }: NodeState<Name>): st
   return ofSlot("proposed") === 0 ? "" : "proposed";
 }
 
-/** The entries that both models declare. Each adds its name and parameters. */
+/** The part of the protocol's declaration that both models share. Each adds its name and parameters. */
 export const pbftShared = {
   source: "Castro, Liskov 1999, Practical Byzantine Fault Tolerance, sections 4.2 to 4.5",
   ...decisionShared,
@@ -223,4 +224,4 @@ export const pbftShared = {
   measures: pbftMeasures,
   model: pbftModel,
   wireBytes: () => ({ rumor: VOTE_BYTES, control: VOTE_BYTES }),
-} satisfies Partial<Protocol<Name>>;
+} satisfies Partial<Protocol<ParameterName>>;

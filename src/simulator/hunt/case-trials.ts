@@ -3,7 +3,8 @@
  * of messages, and that the result is reproducible.
  *
  * The code under test is either a model, whose steps run on both backends, or a "program" that brings its own code,
- * such as a TypeScript node. A "law" is one of its properties.
+ * such as a TypeScript node. A "law" is one of its properties. The "depth" says how thoroughly the case is checked.
+ * With `depth.laws` set to "given", the case runs as its own settings give it, and only invariants are checked.
  */
 import type { Finding, FindingKind } from "../../records/hunt/record.js";
 import { mergeNotes } from "../../shared/node-notes.js";
@@ -75,15 +76,15 @@ export class CaseTrials {
    * @throws TrialFailure if an invariant breaks, a node dies or a loop does not end
    */
   async runAndCheck(scenario: Scenario): Promise<CheckedTrial> {
-    const watches = watchLevelOf(this.depth);
+    const options = { watches: watchLevelOf(this.depth) };
     // A model's comparison trial uses the TypeScript backend. It runs first, because it reports an index out of range,
     // on which WebAssembly could fail in any way. A program is the same on both backends, so it simply runs twice.
     const comparisonBackend = scenario.protocol.program === undefined ? "ts" : "wasm";
     const comparisonTrial =
       this.depth.compares === true
-        ? await this.run(scenario, comparisonBackend, { watches })
+        ? await this.run(scenario, comparisonBackend, options)
         : undefined;
-    const trial = await this.run(scenario, "wasm", { watches });
+    const trial = await this.run(scenario, "wasm", options);
     this.#observe(scenario, trial);
     const difference =
       comparisonTrial && (await this.#difference(scenario, trial, comparisonTrial));
@@ -182,12 +183,14 @@ export class CaseTrials {
         ? "WebAssembly and TypeScript differ"
         : "the same seed gives different messages";
     if (program !== undefined) return undefined;
+    // The trials so far ran on one worker, which is the default. Now use all threads.
     const workers = this.#station.pool.threads;
     if (workers > 1 && (await this.run(scenario, "wasm", { workers })).digest !== digest)
       return "one worker and two workers give different results";
     // A model that declares `bitRounds` has a fast path, which runs when the trial is not traced (`observe`).
     if (bitRounds === undefined) return undefined;
     const fast = await this.run(scenario, "wasm", { workers, observe: false });
+    // FALSE_BIT_ROUNDS is the message that the fast path and the steps differ.
     return fast.digest === digest ? undefined : FALSE_BIT_ROUNDS;
   }
 }
@@ -204,6 +207,7 @@ function roundLimitMs(
   { isHurried, until }: Depth,
 ): number | undefined {
   const programLimitMs = program && ROUND_CALLS * 1000 * callSeconds();
+  // The shrinker hurries a case whose failure is known. For a hang, it also sets the time `until` which the trial runs.
   const isShrinkingHang = isHurried === true && until !== undefined;
   return isShrinkingHang ? Math.min(HURRIED_MS, programLimitMs ?? Infinity) : programLimitMs;
 }

@@ -50,22 +50,23 @@ async function findingsAtDepth(
   { case: testCase, depth }: Examination,
 ): Promise<Finding[]> {
   const scenario = await scenarioOf(trials.settings);
-  // The case's own settings give the length.
+  // A case that runs as "given" takes its length from its own settings. Only invariants are checked.
   if (depth.laws === "given") return (await trials.runAndCheck(scenario)).findings;
 
-  // Liveness properties must hold `within` after the faults end, but that time never starts before `earliestStart`.
+  // `within` is the time that liveness properties have to become true. It counts from `faultsEnd`.
   // The `staying` ones (declared as `eventuallyAlways`) must then also stay true.
   const { within, from: earliestStart, staying } = lawsOf(scenario);
   const faultsEnd = Math.max(earliestStart, lastFault(scenario));
   trials.faultsEnd = faultsEnd;
 
-  // If the depth sets the length, liveness is not checked.
+  // The depth may set the trial's exact `length`, or its latest end (`until`). Liveness is then not checked.
   if (depth.length !== undefined)
     return (await trials.runAndCheckUntil(scenario, depth.length)).findings;
   if (depth.until !== undefined) {
     const end = Math.min(depth.until, faultsEnd + within);
     return (await trials.runAndCheckUntil(scenario, end)).findings;
   }
+  // In a hurried check the failure is already known, so the deadline is shorter and no property has to stay true.
   if (depth.isHurried === true)
     return checkLiveness({ trials, scenario, within: BRIEF * within, staying: [] });
   if (depth.isBrief === true) {

@@ -12,8 +12,8 @@ const KINDS_WITH_TAKEN_LABEL = ["rumor", "redundant"];
 const measureName = (what: "messages" | "bytes", kind: string): string => what + capitalised(kind);
 
 /**
- * Describes two measures for each kind. For the kind "ping", they are `messagesPing` and `bytesPing`. Reports put the
- * word "bytes" before the `meaning` of the second.
+ * Describes two measures for each kind. For the kind "ping", they are `messagesPing` and `bytesPing`. Both add up over
+ * a trial (`total`).
  */
 export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {
   const entries = Object.entries(kinds).flatMap(([kind, meaning]): [string, MeasureText][] => [
@@ -34,6 +34,7 @@ export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {
         unit: "bytes",
         label: `${kind} traffic per node`,
         total: true,
+        // Reports put the unit first: "bytes of ping that a node sends: …".
         meaning: `of ${kind} that a node sends: ${meaning}`,
       },
     ],

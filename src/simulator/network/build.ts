@@ -89,7 +89,7 @@ export async function buildRunNetwork(
   label?: FieldNames["label"],
   onRound?: OnRound,
 ): Promise<Network> {
-  // A field has the same name at the start of a message and `later` in it.
+  // `fieldIn` can name a field differently in the middle of an error message (`later`). Use `label` there too.
   const field = fieldIn("network", { label, later: label });
   const { network, graphOfSeed } = await buildForFirstSeed(spec, nodes, seed, onRound, field);
   const { description, topology } = network;
@@ -141,7 +141,7 @@ async function buildForFirstSeed(
       ...zones,
       ...selection?.description,
     },
-    // For a graph from a file: its node names, and notes on how it was read.
+    // Only a graph from a file has `given`: the `names` of its nodes, and `notes` on how it was read.
     ...topology.given,
     // Nodes in cities are numbered along a Hilbert curve, so that close ids are close on the map.
     order: spec.latency === "cities" ? "hilbert" : "id",
