@@ -106,6 +106,7 @@ export function runHistoryRebuild({ store }: StoreFlags): Promise<Result> {
   });
 }
 
+/** @param part selects the benchmarks whose name contains this text */
 export async function runHistoryTrend(
   part: string,
   flags: TrendFlags,
@@ -130,14 +131,14 @@ async function trendResult(
   // A point is one benchmark's time in one record. A figure is an exact result, such as a work count or a file size.
   const points = (await history.points()).filter(({ row: name }) => name.includes(part));
   const figures = (await history.figures()).filter((figure) => rowName(figure).includes(part));
-  const isFiltered = part !== "";
-  if (isFiltered && points.length + figures.length === 0) {
+  const isChosenByName = part !== "";
+  if (isChosenByName && points.length + figures.length === 0) {
     throw new InputError(`${shown(part)} matches no benchmark in ${shown(history.name)}`);
   }
   const trend = trendOf({ entries, points, figures }, await readCommitOrder(context));
   const suiteFlagsByKey = output === undefined ? undefined : await readSuiteFlags(history, trend);
   const content = trendContent(trend, entries, {
-    isChosen: isFiltered,
+    isChosen: isChosenByName,
     timingOf: await readShortTimings(history, entries, figures),
     suiteFlags: (key) => suiteFlagsByKey?.get(key) ?? [],
   });
@@ -182,9 +183,8 @@ export async function runHistoryMeasure(
   const requested = flags.reference && (await resolveCommit(process.cwd(), flags.reference));
   const isRange = range !== undefined || flags.last !== undefined;
   const rangeCommits = isRange ? await commitsIn(range, flags.last, context) : undefined;
-  // Only --reference or a range can start a new history. The mode "write" creates a missing store, and "read" does not.
-  // Records can be added in both modes.
-  const mode = requested === undefined && !isRange ? "read" : "write";
+  const canStartHistory = requested !== undefined || isRange;
+  const mode = canStartHistory ? "write" : "read";
   return withStore(flags.store, mode, async (history) => {
     const pinned = await pinnedReference(history);
     const reference = pinned ?? requested;
@@ -317,6 +317,11 @@ async function readCommitOrder({ git }: Context): Promise<(commit: string) => nu
   return (commit) => positions.get(commit);
 }
 
+/**
+ * Opens the store for `work`, and closes it afterwards.
+ * @param mode what opening does: "read" changes nothing, "write" creates or migrates the store, and "rebuild" renews
+ * its index. `work` may add records in any mode, even "read".
+ */
 async function withStore(
   where: string,
   mode: Parameters<typeof openStore>[1],

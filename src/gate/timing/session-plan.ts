@@ -28,8 +28,8 @@ export interface SessionPlan extends JudgeRule {
   readonly canaryFloor?: (id: string) => number;
   /** The quantities to measure besides the time per call. Each has its own rows. */
   readonly figures?: readonly FigureName[];
-  /** Gives the floor of such a row. The default is `least`. */
-  readonly figureFloor?: (id: string, metric: string, least: number) => number;
+  /** Gives the floor of such a row. The default is `floorMin`, the lowest floor that its metric allows. */
+  readonly figureFloor?: (id: string, metric: string, floorMin: number) => number;
   /** If false, no extra process is started to check V8's compiler tiers. */
   readonly probes?: boolean;
   /** Set if any regression fails the run, which may then end soon after the first one. */
@@ -44,7 +44,7 @@ export interface SessionHooks {
   /** Called when a round has finished or failed, with the row and only this round. An exception ends the run. */
   onRow?(row: TimingRow): void;
   /**
-   * Called once for a row that is so much slower that its first rounds prove it. Other rows may still need minutes.
+   * Called once for a "clear" regression: one so large that its first rounds prove it. Other rows may need minutes yet.
    * @param delta ln(head's time / base's time)
    */
   onClear?(id: string, delta: number): void;

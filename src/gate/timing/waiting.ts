@@ -2,7 +2,7 @@
  * Measures how long the main thread waited for a CPU, as reported by Linux. Other programs cause these waits, so they
  * are subtracted from a benchmark's time.
  */
-import { waitedNs } from "../../shared/core-wait.js";
+import { waitedNs as totalWaitedNs } from "../../shared/core-wait.js";
 
 export interface Moment {
   readonly ms: number;
@@ -12,10 +12,11 @@ export interface Moment {
 
 /**
  * Reads the clock and the CPU wait time consistently, retrying if the thread was preempted in between, as often happens
- * after a system call. Otherwise a wait outside a block could be subtracted from its time.
+ * after a system call. Otherwise a wait just outside the timed code could be subtracted from its time.
  */
-export function moment(readWaitedNs = waitedNs): Moment {
-  for (let before = readWaitedNs(); ;) {
+export function moment(readWaitedNs = totalWaitedNs): Moment {
+  let before = readWaitedNs();
+  for (;;) {
     const ms = performance.now();
     const after = readWaitedNs();
     if (after === before) return { ms, waitedNs: after };
@@ -24,8 +25,8 @@ export function moment(readWaitedNs = waitedNs): Moment {
 }
 
 /** The clock of benchmarks, in milliseconds. It stands still while the main thread waits for a processor. */
-export function runningMs({ ms, waitedNs: waited } = moment()): number {
-  return ms - waited / 1e6;
+export function runningMs({ ms, waitedNs } = moment()): number {
+  return ms - waitedNs / 1e6;
 }
 
 /** Share of the time between two moments in which the thread could run. */

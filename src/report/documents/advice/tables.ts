@@ -1,8 +1,10 @@
 /**
- * The tables and charts of an advice report. `Answers` are the simulated results for one "side": the user's settings,
- * or the settings with the advised change. The trials crash a node, fail a whole zone or host (`losses`), or "pause"
- * (freeze) a healthy node. An "alarm" is the system's reaction to a node that it takes for failed. A record's `words`
- * are the system's own terms: for etcd, the `victim` of a crash is the "leader", and an `alarm` is "an election".
+ * The tables and charts of an advice report.
+ *
+ * - A "side" is the user's settings, or the settings with the advised change. `Answers` are its simulated results.
+ * - The trials crash a node, fail a whole zone or host (`losses`), or "pause" (freeze) a healthy node.
+ * - An "alarm" is the system's reaction to a node that it takes for failed.
+ * - `words` are the system's own terms: for etcd, the `victim` of a crash is the "leader", an `alarm` "an election".
  */
 import type { AdviceRecord, Answers, Growth, Loss } from "../../../records/advice/record.js";
 import { formatCount, formatShare } from "../../../shared/units.js";
@@ -156,19 +158,20 @@ function pauseRows({ answers, words }: AdviceRecord): Row[] {
     ({ pause }) => (pause!.safeMs > 0 ? timeText(pause!.safeMs) : "none"),
   ];
   const risk: Row = ["… its risk", longestPauseRisk];
-  // The alarms that the pauses measured in the user's real cluster would raise. Known only with --stalls.
+  // "Needless" alarms are those that the pauses measured in the user's real cluster would raise. They need --stalls.
+  if (answers.needless === undefined) return [safe, longest, risk];
   const needless: Row = [
     `${capitalised(words.needless!)} per week`,
     (side) => needlessText(side.needless!),
   ];
-  return answers.needless === undefined ? [safe, longest, risk] : [safe, longest, risk, needless];
+  return [safe, longest, risk, needless];
 }
 
 /** The risk of an alarm that remains at the longest pause that raised none in the trials. */
 function longestPauseRisk(side: Answers): string {
   const trials = longestPauseTrials(side);
   if (trials !== undefined) return riskText(trials);
-  // A pause length without trials was proved safe.
+  // A pause length without trials was proved safe. If the length is 0, or no pause raises an alarm, the cell is empty.
   return side.longestPauseMs ? "none" : "";
 }
 

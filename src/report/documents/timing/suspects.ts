@@ -30,7 +30,8 @@ export interface Suspect extends Measured {
 
 /** The suspects, the largest slowdown first. */
 export function suspectsOf(all: readonly Measured[]): readonly Suspect[] {
-  return judgedRows(all)
+  const rowsAboutSpeed = judgedRows(all);
+  return rowsAboutSpeed
     .map(asSuspect)
     .filter((suspect) => suspect !== null)
     .sort((a, b) => b.change - a.change);
@@ -39,7 +40,7 @@ export function suspectsOf(all: readonly Measured[]): readonly Suspect[] {
 function asSuspect(measured: Measured): Suspect | null {
   const { row } = measured;
   const { state, floor } = row.verdict;
-  // "advisory" means too noisy to be judged.
+  // "advisory" means too noisy to be decided.
   const isUndecided = state === "inconclusive" || state === "advisory";
   if (row.status !== "measured" || !isUndecided) return null;
   // A voiding flaw is a defect of the benchmark that makes its times meaningless.
@@ -48,7 +49,9 @@ function asSuspect(measured: Measured): Suspect | null {
   // The floor is the smallest relative change that counts. log1p converts it to a log ratio.
   const looksSlower = change !== null && change > Math.log1p(floor) + tolerance;
   if (!looksSlower || !hasEvidence(row)) return null;
-  return { ...measured, change, ci95, isTime: row.rounds.length > 0 };
+  // `bestEstimate` prefers times to steps, and only a row that was timed has rounds.
+  const isTime = row.rounds.length > 0;
+  return { ...measured, change, ci95, isTime };
 }
 
 interface ChangeEstimate {
@@ -63,8 +66,9 @@ interface ChangeEstimate {
 function bestEstimate(row: TimingRow): ChangeEstimate {
   const briefTiming = row.kind === "count" ? clockChange(row) : null;
   if (briefTiming !== null) {
-    // If the brief timing contradicted the steps, it has become the verdict's own estimate, and needs no tolerance.
-    const tolerance = isOfSteps(row) ? CLOCK_TOLERANCE : 0;
+    // A brief timing that contradicts the steps replaces them in the verdict. It then needs no tolerance.
+    const hasTimingReplacedSteps = !isOfSteps(row);
+    const tolerance = hasTimingReplacedSteps ? 0 : CLOCK_TOLERANCE;
     return { change: briefTiming, ci95: row.verdict.ci95, tolerance };
   }
   const { delta, ci95 } = estimateOf(row);

@@ -33,7 +33,7 @@ interface Advised extends WhyStep {
   readonly tsOverWasm: Ratio;
   /** Its name in a chart. */
   readonly label: string;
-  /** All changes in this build. The inherited `changes` holds only their ids. */
+  /** Those entries of `why.tried` that this build applies. The inherited `changes` holds only their ids. */
   readonly tried: readonly TriedChange[];
 }
 
@@ -48,9 +48,9 @@ const titlesOf = ({ tried }: Advised): string => listInWords(tried.map(({ title 
 export function advisedSteps({ why }: WasmFunction): Advised[] {
   return (why?.steps ?? []).flatMap(({ tsOverWasm, ...step }) => {
     if (tsOverWasm === null) return [];
-    const tried = step.changes.flatMap((id) => why!.tried.filter((change) => change.id === id));
+    const applied = step.changes.flatMap((id) => why!.tried.filter((change) => change.id === id));
     const label = step.isResident ? "without copying" : "best build";
-    return [{ ...step, tsOverWasm, tried, label }];
+    return [{ ...step, tsOverWasm, tried: applied, label }];
   });
 }
 
@@ -63,8 +63,8 @@ export function whyAnswer(fn: WasmFunction): string | null {
   const clearlyWins = ({ tsOverWasm: { ci95 } }: Advised): boolean => (ci95[0] ?? 0) > 1;
   const step = steps.find(clearlyWins) ?? steps.at(-1);
   if (step === undefined) return null;
-  const { tsOverWasm, tried } = step;
-  const changes = tried.length > 2 ? plural(tried.length, "change") : titlesOf(step);
+  const { tsOverWasm, tried: applied } = step;
+  const changes = applied.length > 2 ? plural(applied.length, "change") : titlesOf(step);
   const result = isSure(tsOverWasm) ? winnerText(tsOverWasm) : "neither side is clearly faster";
   const start = isSure(tsOverWasm) && tsOverWasm.ratio < 1 ? "Even with" : "With";
   return `${start} ${changes}, ${result} at ${sizeText(fn.why!.size, fn.unit)}.`;
@@ -125,9 +125,9 @@ const METHOD =
 
 /** @param before the previous recommendation, whose trade-offs are not repeated */
 function stepBlocks(step: Advised, before: Advised | undefined): Block[] {
-  const { tsOverWasm, edits, tried } = step;
+  const { tsOverWasm, edits, tried: applied } = step;
   const interval = formatRange(tsOverWasm.ci95, "ratio");
-  const prices = tried
+  const prices = applied
     .filter(({ id }) => !before?.changes.includes(id))
     .flatMap(({ price }) => price ?? []);
   return [
@@ -187,6 +187,7 @@ const SIDES = [
 ] as const;
 /** Smaller shares rest on too few samples to show. */
 const SHARE_MIN = 0.005;
+/** A function is listed from 1 % on, the smallest share that `percent` shows without rounding up. */
 const FUNCTION_SHARE_MIN = 2 * SHARE_MIN;
 /** How many functions the terminal lists for each side. */
 const TERMINAL_FUNCTIONS = 3;
@@ -205,7 +206,8 @@ type LabelledProfile = SideProfile & { readonly label: string };
 
 /**
  * Shows where each side spends its time, by kind of work and by function.
- * @param suffix makes the id of the page's chart unique. Null selects the terminal form: no chart and fewer functions.
+ * A page gets a chart. The terminal gets a table instead, and fewer functions.
+ * @param suffix for a page, the text that makes the chart's id unique; null for the terminal
  */
 export function profileBlocks({ why, unit }: WasmFunction, suffix: string | null): Block[] {
   const isPage = suffix !== null;
