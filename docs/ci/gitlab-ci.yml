@@ -21,14 +21,14 @@ hearsay:
   before_script:
     - |
       if [ -n "${HEARSAY_GITLAB_TOKEN:-}" ]; then
-        echo "This job runs the change's code. Limit HEARSAY_GITLAB_TOKEN to the environment hearsay-comment."
+        echo "This job runs the change's code, which could read the token. Limit HEARSAY_GITLAB_TOKEN to the environment hearsay-comment."
         exit 2
       fi
     - npm ci
   script:
     - |
       if [ -n "${CI_MERGE_REQUEST_IID:-}" ]; then
-        # With merged results HEAD contains newer commits of the target. They are not part of the change.
+        # In a merged results pipeline, HEAD includes newer target branch commits that are not part of the change.
         base="${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}"
       else
         git fetch --quiet origin "$CI_DEFAULT_BRANCH"

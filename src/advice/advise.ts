@@ -423,7 +423,7 @@ function notesOf(question: Question, base: Study): Findings["notes"] {
   // Nodes that Redis's CLUSTER NODES lists as down matter only if that output is used as the layout of the hosts.
   const down = listedNodes(configuration).filter(({ isDown }) => isDown && machines?.layout);
   const others = down.length > 1 ? `, along with ${down.length - 1} more` : "";
-  const downText = `This node is failed or disconnected, so it counts as down${others}.`;
+  const downText = `This node is listed as failed or disconnected, so it counts as down${others}.`;
   return [
     ...down.slice(0, 1).map(({ at }) => ({ text: downText, ...at })),
     ...configuration.notes.map(({ text, at }) => ({ text, ...placeOf(at) })),
@@ -443,7 +443,7 @@ function caveatsOf(
     );
   if (machines?.layout === undefined && listedNodes(configuration).length > 0)
     caveats.push(
-      "The hosts in CLUSTER NODES are ignored. To use them, pass output that shows all slots and each node's real address.",
+      "The hosts in CLUSTER NODES are ignored. To use them, pass a listing that shows all slots and each node's real address.",
     );
   if (machines !== undefined && effort.losses === 0)
     caveats.push("The loss of a zone is not simulated, because it would take too long.");

@@ -269,7 +269,7 @@ const redis: Profile = {
   dials: [{ key: "cluster-node-timeout", values: roundTimes(500, 120_000) }],
   notes: (cluster, system) => [
     system === "Valkey" &&
-      "Valkey is simulated with the election rules of 9.1. Older releases wait 0.5 to 1 s longer.",
+      "Valkey is simulated with the election rules of 9.1. Older releases take 0.5 to 1 s longer to fail over.",
     cluster.nodes > SPLIT_VOTES_NODES &&
       cluster.parameters.replicas! > 0 &&
       "The model assumes a latency of at least 10 ms. On a faster network, fewer elections fail after the loss of a zone.",
@@ -350,7 +350,7 @@ const etcd: Profile = {
     },
   ],
   notes: () => [
-    "Traffic is estimated for a nearly idle cluster. The model has no slow disks: count a slow fsync as a pause.",
+    "Traffic is estimated for a nearly idle cluster. The model does not simulate slow disks, so treat a slow fsync as a pause.",
   ],
 };
 

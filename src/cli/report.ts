@@ -192,7 +192,7 @@ function namedFormat(flags: ReportFlags): AnyFormat | undefined {
   if (chosen.length > 1) {
     const got = chosen.map((format) => `--${format}`).join(" and ");
     const all = NAMED_FORMATS.map((format) => `--${format}`).join(", ");
-    throw new InputError(`the format must be one of ${all}, got ${got}`);
+    throw new InputError(`only one format can be chosen from ${all}, got ${got}`);
   }
   const extension = extname(flags.output ?? "")
     .slice(1)
@@ -233,7 +233,9 @@ async function render(
   // Of the remaining cases, only JSON can hold more than one part.
   if (format !== "json") checkSinglePart(kinds, parts.length, format);
   if (kind === "messages" && format === "html" && taggedRecords.length > 1) {
-    throw new InputError(`RECORD must be a single message recording, got ${taggedRecords.length}`);
+    throw new InputError(
+      `a page can show only one recording of messages, got ${taggedRecords.length}`,
+    );
   }
   const renderer = rendererOf(kind, format);
   if (renderer === undefined) {

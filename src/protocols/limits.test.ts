@@ -49,13 +49,13 @@ const digest = (nodes: number): Given => ({ nodes, parameters: { digestBytes: 13
 
 it.each<[string, string, Given, Given, string]>([
   ["ring-kv", "a cut", { cutMs: 60_000 }, { cutMs: 60_001 }, "stay apart without rejoin_interval"],
-  ["raft-gossip", "learners of etcd", etcd(5), etcd(6), "1 of the nodes only learn"],
+  ["raft-gossip", "learners of etcd", etcd(5), etcd(6), "1 of the nodes cannot vote"],
   [
     "redis-cluster",
     "nodes",
     { nodes: 1000 },
     { nodes: 1001 },
-    "1001 nodes exceed the roughly 1000",
+    "1001 nodes, but Redis Cluster is designed for up to about 1000",
   ],
   ["weave-mesh-topology", "nodes", { nodes: 4096 }, { nodes: 4097 }, "there are more than 4096"],
   // 5039 x 13 = 65,507.

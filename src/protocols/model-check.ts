@@ -108,7 +108,7 @@ function checkDurable({ node = {}, types = {}, link = {} }: Model): void {
   for (const [name, members] of Object.entries({ ...types, link })) {
     const [member] = durableNames(members);
     if (member !== undefined)
-      throw new Error(`${name}.${member}: only a member of a node can be durable`);
+      throw new Error(`${name}.${member}: only members declared under node can be durable`);
   }
 }
 

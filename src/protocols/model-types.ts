@@ -125,7 +125,7 @@ export function readMember(label: string, text: string, names: Names): Member {
   const match = typeof text === "string" ? MEMBER.exec(text) : null;
   if (match === null) {
     throw new Error(
-      `${label} must be a type like "u32" or "Node?[8]" or "Node[<=8]", got ${JSON.stringify(text)}`,
+      `${label} must be a type like "u32", "Node?[8]" or "Node[<=8]", got ${JSON.stringify(text)}`,
     );
   }
   const [, typeName = "", nullMark, width, brackets = "", word, bit = "0", flags = ""] = match;
@@ -167,7 +167,7 @@ function lengthOf(lengthText: string, names: Names): Extent {
 }
 
 function setOf(lengthText: string, names: Names): Type {
-  if (!/^\w/.test(lengthText)) throw new Error('a set needs its size, as in "bits[nodes]"');
+  if (!/^\w/.test(lengthText)) throw new Error('a set must have a size, as in "bits[nodes]"');
   const length = lengthOf(lengthText, names);
   const words = ceilDiv(length, 32);
   const bytes = times(words, 4);

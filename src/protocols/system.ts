@@ -71,7 +71,7 @@ export function refusalOf(system: System, parameters: Values): string | undefine
     const min = Math.min(...ends);
     const max = Math.max(...ends);
     if (value >= min && value <= max) continue;
-    return `${system.name} accepts ${key} (${sets}) only from ${min} to ${max}, not ${value}`;
+    return `${system.name} requires ${key} (${sets}) to be between ${min} and ${max}, got ${value}`;
   }
   const violation = system.refuses?.(parameters);
   return violation === undefined ? undefined : `${system.name} ${violation}`;

@@ -170,14 +170,14 @@ const joinNonEmpty = (parts: readonly (string | undefined)[], between: string): 
 
 /**
  * Says which trials a value covers: "in 3 of 5 trials", "cut short at 1 min", "within 1 min" after a missing value, or
- * "in 2 of 5 trials not within 1 min" after a lower bound. Empty if there is no caveat.
+ * "not reached within 1 min in 2 of 5 trials" after a lower bound. Empty if there is no caveat.
  */
 function caveatText({ value, trials, cutShortAt, isLeast }: Reading): string {
   const parts: string[] = [];
   if (trials) {
     const [having, all] = trials;
     if (isLeast && cutShortAt)
-      return `in ${all - having} of ${all} trials not within ${cutShortAt}`;
+      return `not reached within ${cutShortAt} in ${all - having} of ${all} trials`;
     parts.push(`in ${having} of ${all} trials`);
   }
   if (cutShortAt) parts.push(`${value === null ? "within" : "cut short at"} ${cutShortAt}`);

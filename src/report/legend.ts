@@ -2,7 +2,7 @@
 
 const COLUMNS: Readonly<Record<string, string>> = {
   // Runs
-  "Redundant per node": "rumor messages a node receives after the first",
+  "Redundant per node": "copies of the rumor that a node receives after its first copy",
   Requests: "messages without the rumor",
   "Load p50": "messages that the median node sends and receives",
   "Load p99": "99th percentile of messages per node",
@@ -22,7 +22,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
   Clustering: "share of a node's neighbour pairs that know each other",
   "Path length": "mean number of hops between two nodes",
   "Rounds to heal": "rounds until no link leads to a crashed node",
-  "Largest component": "live nodes that are still connected",
+  "Largest component": "share of the live nodes that are in the largest connected group",
   // Benches and measuring
   Base: "the build that the head is compared with",
   Head: "the build under test",
@@ -37,7 +37,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
   Misfit: "reduced chi-square, about 1 if the line fits the times",
   "Clearly faster from": "size at which the speed-up becomes statistically significant",
   // Published figures
-  Kind: "a strict case must pass, an approximate one may be off by three times the tolerance",
+  Kind: "a strict case must pass; an approximate one may be off by up to three times the tolerance",
   "May differ by": "the tolerance",
 };
 

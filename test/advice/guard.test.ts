@@ -327,7 +327,7 @@ describe("a refusal", () => {
   it.each<[Files, string, ReadOptions, number]>([
     [
       `[Service]\nEnvironment=ETCD_ELECTION_TIMEOUT=5000\nExecStart=etcd --election-timeout=2000`,
-      "f:3:16: etcd 3.4 and later does not start",
+      "f:3:16: etcd 3.4 or later refuses to start",
       stated,
       5000,
     ],
@@ -553,7 +553,10 @@ describe("a refusal", () => {
   });
 
   it.each<[ReadOptions, string]>([
-    [set("requirepass=madeup"), "--set must be KEY=VALUE, with one of cluster-node-timeout"],
+    [
+      set("requirepass=madeup"),
+      "--set must be KEY=VALUE, where KEY is one of cluster-node-timeout",
+    ],
     [set("cluster-node-timeout=madeup"), "--set: cluster-node-timeout must be a whole number"],
     [ignore("madeup:1"), "--ignore must be FILE:LINE"],
   ])("of the wrong flag %j does not repeat it", (options, message) => {

@@ -189,8 +189,8 @@ it("finds the zone with two of four masters, though it is not the first", async 
 it.each([
   ["12 23 31", 0, undefined],
   ["13 12 32", 1, "only 1 of 3 masters is up, which is not a majority"],
-  ["11 23 32", 1, "a master is down with all its replicas"],
-  ["123 2 31", 1, "a master is down with all its replicas"],
+  ["11 23 32", 1, "a master and all its replicas are down"],
+  ["123 2 31", 1, "a master and all its replicas are down"],
 ])("simulates the worst host of the layout %s", async (shards, exit, cause) => {
   const text = clusterNodes(shardsOf(shards));
   const found = await advise("nodes.txt", text, "--check", "--hosts", "3");

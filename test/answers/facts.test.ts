@@ -164,7 +164,7 @@ it.each<[Partial<Fact>, string]>([
   [{ trials: [3, 5], cutShortAt: "9 s" }, "7.9 s, in 3 of 5 trials, cut short at 9 s"],
   [
     { isLeast: true, trials: [17, 20], cutShortAt: "9 s" },
-    "at least 7.9 s, in 3 of 20 trials not within 9 s",
+    "at least 7.9 s, not reached within 9 s in 3 of 20 trials",
   ],
   [{ unit: "ratio", value: 2.9, ci95: [2.7, 3.3] }, "2.9× (2.7× to 3.3×)"],
   [{ unit: "count", value: 3, total: 1200 }, "3 of 1,200"],

@@ -295,7 +295,7 @@ describe("a project", () => {
       "--suite must not contain",
     );
     expect(() => generate("gitlab", NPM, { history: true })).toThrow(
-      "--history can only be used with github",
+      "--history can only be used with new ci github",
     );
   });
 });

@@ -38,7 +38,7 @@ const CASES: readonly (readonly [command: string, message: RegExp])[] = [
   ["run", /missing required argument 'scenario'/],
   [
     "run swim-basic --nodes 2 --trials 200 --max-rounds 1000",
-    /a record holds at most 40,000,000 numbers, but 200 trials of 1000 rounds produce [\d,]+: --trials \d+ fits/,
+    /a record can hold at most 40,000,000 numbers, but 200 trials of 1000 rounds produce [\d,]+: --trials \d+ fits/,
   ],
   ["run push pull", /too many arguments/],
   ...["0", "1", "-5", "1e12", "1.5", "NaN", "abc", "Infinity", "''"].map(
@@ -86,7 +86,10 @@ const CASES: readonly (readonly [command: string, message: RegExp])[] = [
   ["run protocol.yaml", /protocol\.yaml:2: protocol must be one of .*did you mean push\?/],
   ["run parameter.yaml", /parameter\.yaml:4: parameters\.fanuot is not a parameter of push/],
   ["run clock.yaml", /clock\.yaml:4: clock\.kind must be "event" when latency is constant/],
-  ["run period.yaml", /period\.yaml:3: clock\.periodMs must be a multiple of the tick of 3 ms/],
+  [
+    "run period.yaml",
+    /period\.yaml:3: clock\.periodMs must be a multiple of the tick length \(3 ms\)/,
+  ],
   ["run broken.json", /broken\.json is not valid JSON/],
   ["run enum.ts", /enum\.ts uses TypeScript that Node cannot strip/],
   ["run push --nodes 100 --out ''", /--out must be a folder, got ""/],
@@ -98,7 +101,10 @@ const CASES: readonly (readonly [command: string, message: RegExp])[] = [
   ["report gone.json", /there is no record "gone\.json"/],
   ["report broken.json", /broken\.json is not valid JSON/],
   ["report not-a-record.json", /not-a-record\.json: kind does not match the format/],
-  ["report not-a-record.json --md --csv", /the format must be one of .*, got --md and --csv/],
+  [
+    "report not-a-record.json --md --csv",
+    /only one format can be chosen from .*, got --md and --csv/,
+  ],
   ["bench nothing", /FILTER must be kernels, one of bloom, .*got "nothing"/],
   ["bench bloom --quick --full", /--quick and --full cannot be used together/],
   ["validate nothing", /SOURCE must be one of pittel-1987-push, .*got "nothing"/],

@@ -50,7 +50,9 @@ it("says how often a rumor dies out, and judges goals by it", async () => {
 it("does not take five trials without a death for certainty", async () => {
   const { text } = await run(`${DYING} --trials 5`, "coverage >= 70%");
   expect(text).toContain("coverage >= 70%: undecided");
-  expect(text).toContain("The rumor died out in none of 5 trials, but the risk may be up to 52 %");
+  expect(text).toContain(
+    "The rumor did not die out in any of the 5 trials, but the risk may be up to 52 %",
+  );
 });
 
 it.each([

@@ -66,7 +66,7 @@ describe("gate --suite", () => {
     const env = { GITHUB_STEP_SUMMARY: join(cwd, "out", "summary.md") };
     const run = hearsay([...gate, ...files], { cwd, env });
     expect(run.code, run.stderr).toBe(0); // two rounds are too few for a verdict
-    expect(run.stdout).toContain("may be broken: its return value differs from the base");
+    expect(run.stdout).toContain("may be broken: its return value differs from the base's");
     const { header, rows } = recordIn(join(cwd, "out"));
     expect(header.commits.head).toBe(git("rev-parse", "HEAD").trim());
     const [row] = rows.filter(({ scope }) => scope !== "canary");
@@ -299,8 +299,14 @@ describe("bad input", () => {
     ["bench gone.bench.js", /"gone.bench.js" matches no file/],
     ["compare . . --suite /x.bench.js", /--suite must be a relative path/],
     ["compare . . --suite throws.js", /"throws.js" cannot be loaded: no luck/],
-    ["compare . b --suite x.bench.js", /two folders or two tasks; "." is a folder, "b" is not/],
-    ["compare a z --suite x.bench.js", /no benchmark has both "a" and "z"; tasks are "a", "b"/],
+    [
+      "compare . b --suite x.bench.js",
+      /two folders or two tasks, but "." is a folder and "b" is not/,
+    ],
+    [
+      "compare a z --suite x.bench.js",
+      /no benchmark has both of the tasks "a" and "z"; the available tasks are "a", "b"/,
+    ],
   ])("%s", (command, message) => {
     const cwd = project({
       "throws.js": "throw new Error('no luck');",

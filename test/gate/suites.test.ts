@@ -254,7 +254,7 @@ describe("the provider", () => {
 
   it.each([
     ["a bb ccc", 7, [2, 2], /2 rounds/],
-    ["a bb ccc", 1, [1, 1], /not timed in separate processes: a round takes too long/],
+    ["a bb ccc", 1, [1, 1], /not timed in separate processes: a round of timing takes too long/],
     ["a bb", Infinity, [1, 1], /not timed in separate processes: the task was not found/],
   ])(
     "with the tasks %s and time for %d processes has %j rounds",

@@ -71,7 +71,7 @@ test("bisect finds the commit that holds more memory, also beside one that does 
   const { code, stdout } = await repository.hearsay("bisect", "a/run held", ...range);
   expect(stdout).toMatch(/regressed, memory held .* → [89]\S* MiB/);
   expect(stdout).toContain("equivalent (the same work)");
-  expect(stdout).toContain("first commit where it is larger");
+  expect(stdout).toContain("first commit where the benchmark is larger");
   expect(code).toBe(0);
 });
 

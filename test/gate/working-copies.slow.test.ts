@@ -42,7 +42,7 @@ it.each(["bench a.bench.js --quick", "compare a b --suite a.bench.js --rounds 2 
     expect(stdout + stderr).not.toContain("blocked");
     const folders = new Set(fs.readFileSync(outside, "utf8").trim().split("\n"));
     expect([...folders].map((folder) => fs.existsSync(folder))).toEqual([false, false]);
-    expect(stdout + stderr).toContain(`it writes ${outside}, outside the project`);
+    expect(stdout + stderr).toContain(`writes to ${outside}, which is outside the project`);
     if (args[0] === "bench") expect(stdout).toContain(`both sides write ${outside}`);
   },
 );

@@ -93,7 +93,7 @@ describe("a Redis Cluster", () => {
     ["only 1 of 3 masters is up, which is not a majority", 6, { crash: ["masters:2@2s"] }],
     ["the masters have no replicas", 6, { crash: ["0@2s"], parameters: { replicas: 0 } }],
     [
-      "a master is down with all its replicas",
+      "a master and all its replicas are down",
       6,
       { network: { dcs: 3 }, crash: ["dc:0@2s"], parameters: { placement: "together" } },
     ],

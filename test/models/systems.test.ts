@@ -146,7 +146,7 @@ it.each<[Settings, string | undefined]>([
   [{ protocol: "cassandra-gossip", parameters: { threshold: 5 } }, undefined],
   [
     { protocol: "cassandra-gossip", parameters: { threshold: 3 } },
-    "Cassandra accepts phi_convict_threshold (threshold) only from 5 to 16, not 3",
+    "Cassandra requires phi_convict_threshold (threshold) to be between 5 and 16, got 3",
   ],
   [{ protocol: "raft-gossip" }, undefined],
   [

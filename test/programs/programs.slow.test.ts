@@ -199,7 +199,9 @@ describe("faults", () => {
   it("refuses more nodes than fit before any node starts, and a start that does not return", async () => {
     const many = await run(file("rust"), "--nodes", "20000");
     expect(many).toMatchObject({ code: 2, stdout: "" });
-    expect(many.stderr).toMatch(/20000 nodes of .*rust\.wasm do not fit: .*; try --nodes \d+\n$/);
+    expect(many.stderr).toMatch(
+      /20000 nodes of .*rust\.wasm do not fit in memory: .*; try --nodes \d+\n$/,
+    );
     vi.stubEnv("HEARSAY_CALL_SECONDS", "0.2");
     const slow = await run(file("faults"), "--nodes", "77");
     vi.unstubAllEnvs();

@@ -201,7 +201,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     expect(run("runner", "--queue", url)).toMatchObject({
       code: 2,
       stderr: expect.stringMatching(
-        /^hearsay: the runs in the queue are for version 9.9.9-00000000, but this is /,
+        /^hearsay: the runs in the queue are for version 9.9.9-00000000, but this runner is /,
       ),
     });
     expect(run("queue", "--queue", url, "--cancel").stdout).toMatch(

@@ -93,7 +93,7 @@ it("knows every flag that changes a scenario", () => {
 });
 
 it.each([
-  ["push,pull", "needs one built-in scenario"],
+  ["push,pull", "needs a single built-in scenario"],
   ["push --set fanout=1..2", "needs one value for each setting"],
   ["push --network playground.html", "cannot include the file"],
   ["push --nodes 5 --microscope", "cannot be used with --link"],

@@ -223,7 +223,7 @@ describe("sizes", () => {
     ["--only must be one of phases, scopes", ["--only", "phase"]],
     ["--samples must be a whole number from 1 to 1000", ["--samples", "0"]],
     ["--rounds must be a whole number from 1 to 1000", ["--rounds", "x"]],
-    ["--against compares sizes", ["--only", "memory", "--against", "x.wasm"]],
+    ["--against compares module sizes", ["--only", "memory", "--against", "x.wasm"]],
     ["--against must be a readable file", ["--against", join(folder, "nothing")]],
     ['must begin with "\\0asm" and version 1', ["--against", artifact("index.js")]],
   ])("are not written when %s", async (message, args) => {

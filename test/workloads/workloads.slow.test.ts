@@ -142,7 +142,7 @@ describe("run", () => {
     const { code, stderr } = await hearsay(line);
     expect([code, stderr]).toEqual([
       3,
-      expect.stringContaining("no verdict for 2 of the settings"),
+      expect.stringContaining("no verdict for 2 of the combinations"),
     ]);
   });
 

@@ -264,7 +264,7 @@ function parseSetFlags(given: readonly string[], keys: readonly string[]): Map<s
       const key = keys.find((each) => [each, shortName(each)].map(plain).includes(plain(name)));
       if (key !== undefined) return [key, value!];
       throw new InputError(
-        `--set must be KEY=VALUE, with one of ${keys.map(shortName).join(", ")}`,
+        `--set must be KEY=VALUE, where KEY is one of ${keys.map(shortName).join(", ")}`,
       );
     }),
   );
@@ -287,7 +287,9 @@ function checkPremise(premise: Premise, context: Context): void {
   const problem = `${effect} because of ${key}, so hearsay cannot give advice`;
   const source = sources.at(-1);
   if (source === undefined) throw new InputError(`--set: ${problem}`);
-  throw source.at.failure(`${problem}; for advice without it, add --set ${key}=${defaultText}`);
+  throw source.at.failure(
+    `${problem}; to get advice for the default value, add --set ${key}=${defaultText}`,
+  );
 }
 
 /** Excuses the keys of Consul's other gossip pool, and similar names in containers that run other programs. */

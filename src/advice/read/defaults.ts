@@ -82,7 +82,7 @@ function noteHiddenEtcdVariables(
 ): void {
   if (family !== "etcd" || !hidesEtcdVariables(marks, entries)) return;
   ledger.note(
-    "ETCD_* variables override the defaults, but do not appear in a command line. If you set any, pass the env file too.",
+    "ETCD_* variables override the defaults, but do not appear in a command line. If you use such variables, pass the env file too.",
   );
 }
 

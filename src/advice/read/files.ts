@@ -54,7 +54,7 @@ const COMPOSE_OVERRIDE = /compose\.override\.ya?ml$/;
 const STAND_IN_NOTE =
   "Instead of this path, hearsay read the file of the same name in the configuration's folder.";
 const RELATIVE_PATH_NOTE =
-  "Redis resolves this path from its working directory. hearsay assumes that it refers to the file that was read.";
+  "Redis resolves this path from its working directory. hearsay cannot see that directory, and assumes that the file it found is the same one.";
 
 /** Something that may set keys, and that was not read. */
 export interface Gap extends Scope {
@@ -135,7 +135,7 @@ export class Reading {
     const paths = isFolderPath ? filesIn(path, CONFIG_FILE) : [path];
     if (paths.length === 0) {
       throw new InputError(
-        `${pathLabel(path)} has no file that ends in .hcl, .json, .conf, .yaml, .yml, .service, .env or .sh`,
+        `${pathLabel(path)} has no file whose name ends in .hcl, .json, .conf, .yaml, .yml, .service, .env or .sh`,
       );
     }
     if (isFolderPath) checkOneProject(paths);

@@ -40,7 +40,7 @@ const PROBLEMS: Readonly<Partial<Record<Gap["kind"], string>>> = {
   object:
     "this ConfigMap or Secret is not in the input, and may set keys; pass it as another argument",
   words:
-    "this placeholder may hold flags; give its value with --env NAME=VALUE, which may be empty",
+    "this placeholder may hold flags; give its value with --env NAME=VALUE (VALUE may be empty)",
   lines:
     "this placeholder may hold keys; render the template, or give its value with --env NAME=VALUE",
 };

@@ -103,7 +103,8 @@ export class Release {
     if (!unset.includes("pre-vote")) return [];
     const oldest = this.#etcdVersions[0];
     if (oldest === undefined) {
-      const text = "hearsay assumes etcd 3.5 or later. For an older one, add --set pre-vote=false.";
+      const text =
+        "hearsay assumes etcd 3.5 or later. For an older release, add --set pre-vote=false.";
       return [{ text }];
     }
     if (oldest.minor >= PRE_VOTE_MINOR) return [];

@@ -199,7 +199,7 @@ function checkCertain(
   }
   if (serverWithDefault !== undefined && last.value !== byDefault && wanted.isPartial !== true) {
     throw last.at.failure(
-      `${key} is ${last.value} here, but the server at ${serverWithDefault.key.place} has the default; ${remedy}`,
+      `${key} is ${last.value} here, but the server at ${serverWithDefault.key.place} has the default value; ${remedy}`,
     );
   }
 }
@@ -207,7 +207,7 @@ function checkCertain(
 /** From 3.4, etcd rejects a key that is set by both a flag and a variable (verifyEnv in pkg/flags/flag.go). */
 function checkFlagAndVariable(key: string, flag: Entry, variable: Entry, context: Context): void {
   if (!context.refusesBoth) return;
-  const problem = `etcd 3.4 and later does not start when ${key} is set by both a flag and a variable`;
+  const problem = `etcd 3.4 or later refuses to start when ${key} is set by both a flag and a variable`;
   // If the flag takes its value from this variable, the value is certain. `via` lists the variables that a value uses.
   if (context.variables.fill(flag)?.via.includes(variable)) {
     context.ledger.note(`${problem} in its environment.`, variable.key);

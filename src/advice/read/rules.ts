@@ -167,7 +167,7 @@ function checkDetector(entries: readonly Entry[]): void {
   for (const { path, key, value } of entries) {
     if (path.name !== "failure_detector" || BUILT_IN_DETECTOR.test(value.text)) continue;
     throw key.failure(
-      `cannot give advice for a custom failure_detector; for advice without it, add ${ignoreText(key)}`,
+      `cannot give advice for a custom failure_detector; to get advice for the built-in detector, add ${ignoreText(key)}`,
     );
   }
 }

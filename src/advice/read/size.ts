@@ -113,7 +113,8 @@ export function serversOf(context: SizeContext, expected: Counted | undefined): 
   const running = context.servers.knowsRoles ? containersOf(context) : undefined;
   if (running !== undefined && running.nodes >= (expected?.nodes ?? 0))
     return { size: running, notes: sumNotes(running) };
-  const text = "hearsay assumes that no more servers have joined. Use --nodes to set the size.";
+  const text =
+    "hearsay assumes that the cluster has only the servers that bootstrap_expect requires. Use --nodes to set the size.";
   return { size: expected, notes: expected === undefined ? [] : [{ text, at: expected.at }] };
 }
 

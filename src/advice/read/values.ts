@@ -298,7 +298,7 @@ export const FORMS: Readonly<
     parse: (text) => (/^\d{1,12}(?:\.\d*)?$/.test(text) ? Number(text) : undefined),
   },
   switch: {
-    what: "true or false, or yes or no",
+    what: "true, false, yes or no",
     parse: (text) => {
       if (/^(?:1|t|true|yes)$/i.test(text)) return 1;
       return /^(?:0|f|false|no)$/i.test(text) ? 0 : undefined;

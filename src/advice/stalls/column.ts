@@ -239,7 +239,7 @@ function withDecimalPoint(cell: string, decimals: readonly string[], line: Line)
   const mark = TWO_WAYS.exec(cell)?.[1];
   if (mark !== undefined && !decimals.includes(mark)) {
     throw new InputError(
-      `${line.place}: the ${mark === "," ? "comma" : "point"} in this number is ambiguous; remove it if it separates thousands, or else use more or fewer than three decimal places`,
+      `${line.place}: the ${mark === "," ? "comma" : "point"} in this number is ambiguous; remove it if it separates thousands, or add a trailing zero if it marks decimals`,
     );
   }
   return cell.replace(/^(\d+),(?=\d)/, "$1.");
@@ -261,7 +261,7 @@ function parseDuration(cell: string, { msPerUnit }: Layout, { place }: Line): nu
   if (plain === 0) return 0;
   if (plain !== undefined && msPerUnit === undefined) {
     throw new InputError(
-      `${place}: this number has no unit; write 350ms or 1.2s, or add a first line "ms" or "s"`,
+      `${place}: this number has no unit; write 350ms or 1.2s, or put "ms" or "s" on a header line`,
     );
   }
   const ms = plain === undefined ? (quantityIn("ms", cell) ?? NaN) : plain * msPerUnit!;

@@ -117,7 +117,7 @@ it.each([
   ["2026-01-05 madeup took 1.2s\n", "f:1: give one duration per line"],
   ["pause_ms,stall_ms\n1,2\n", "f:1: exactly one column"],
   ["time,pause_ms\n1,2,3\n", "f:2: this line has 3 columns"],
-  ["s\n90000\n", "more than --stalls-over"],
+  ["s\n90000\n", "longer than the --stalls-over period"],
   ['madeup_seconds{quantile="0.99"} 1\n', "the quantiles of a summary"],
   [histogram("madeup", "", [1, 1, 1, 1]), "f:1: the metric name must end with the unit"],
   [

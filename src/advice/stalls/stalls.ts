@@ -37,7 +37,7 @@ export function readStalls(label: string, text: string, overMs: number): Stalls 
   const stalledMs = sum(bins, ({ fromMs, count }) => fromMs * count) / found.nodes;
   if (stalledMs > overMs) {
     throw new InputError(
-      `${label}: the stalls add up to ${formatDuration(stalledMs)} per node, which is more than --stalls-over; check the unit`,
+      `${label}: the stalls add up to ${formatDuration(stalledMs)} per node, which is longer than the --stalls-over period; check the unit`,
     );
   }
   return { form, overMs, nodes: found.nodes, bins };

@@ -39,7 +39,7 @@ export function answerFor(record: RunRecord, pinned: RunRecord | undefined): Ans
   const current = answerOf([run!]);
   return {
     ...current,
-    notes: ["The pinned run has no measure that can be compared with this run.", ...current.notes],
+    notes: ["This run and the pinned run have no comparable measures.", ...current.notes],
   };
 }
 

@@ -32,7 +32,7 @@ export const CARDS: readonly Card[] = [
   },
   {
     title: "Consul loses a node",
-    text: "500 agents with the real defaults. How long until they all know?",
+    text: "500 agents with the real defaults. How long until they all know of the crash?",
     address: "consul-lan&nodes=500&crash=262@2s",
     small: "nodes=294&max-rounds=18",
   },

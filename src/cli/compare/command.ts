@@ -7,7 +7,7 @@ import type { TimingFlags } from "../gate/timing.js";
 const EXAMPLES = `
 Extra measurements with --also:
   usage   CPU time and heap
-  tails   latency at half load: p50, p90 and p99, from when a message was due
+  tails   p50, p90 and p99 latency at half load, from each message's due time
   growth  how the time grows when the size doubles
 
 Examples:

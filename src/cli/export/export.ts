@@ -24,7 +24,7 @@ export function runExport(file: string, flags: ExportFlags, context: Context): R
   );
   if (formatKeys.length !== 1) {
     throw new InputError(
-      `pass exactly one of --bencher and --github-action-benchmark, got ${formatKeys.length}`,
+      `pass exactly one of --bencher and --github-action-benchmark, got ${formatKeys.length} of them`,
     );
   }
   if (flags.output !== undefined) checkFileWritable("--output", flags.output);
@@ -33,7 +33,7 @@ export function runExport(file: string, flags: ExportFlags, context: Context): R
   if (partial !== null) throw new InputError(`${partial}: export needs a complete record`);
   const { text, omitted, untimed } = FORMATS[formatKeys[0]!](record);
   if (omitted > 0)
-    context.note(`omitted ${plural(omitted, "result")} without a timing for the head`);
+    context.note(`omitted ${plural(omitted, "result")} for which the head commit was not timed`);
   // `hearsay gate` first counts the work that a benchmark does, and skips timing it if base and head do the same.
   if (untimed > 0) {
     context.stderr.write(

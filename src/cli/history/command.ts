@@ -53,7 +53,8 @@ const showCommand: CommandDefinition = {
 const exportCommand: CommandDefinition = {
   name: "export",
   summary: "print all records as JSON Lines",
-  description: "Print all records, oldest first, as JSON Lines for report or history add.",
+  description:
+    "Print all records as JSON Lines, oldest first. hearsay report and hearsay history add can read the output.",
   flags: storeFlag,
   run: async (context, flags: StoreFlags) =>
     (await import("./history.js")).runHistoryExport(flags, context),
@@ -93,7 +94,7 @@ const measureCommand: CommandDefinition = {
         "measure this many recent commits of the branch",
         numberFlag("--last", LAST),
       )
-      .option("--reference <ref>", "the commit to pin; needed the first time"),
+      .option("--reference <ref>", "the commit to pin; required on the first run"),
   common: RECORD_FLAGS,
   run: async (context, range: string | undefined, flags: HistoryTimingFlags) =>
     (await import("./history.js")).runHistoryMeasure(range, flags, context),

@@ -32,7 +32,7 @@ const DEFAULT_NODES = 5;
 /** The time at which clients start sending requests: the default of the parameter `warmup`. */
 const LOAD_FROM_MS = 2000;
 const AVAILABILITY_NOTE =
-  "The goal is missed if any test falls below --availability. If the goal is reported as undecided, no test fell below that rate.";
+  "The goal is missed if any test falls below --availability. A goal reported as undecided means that every test reached that rate.";
 const COUNT = { min: 1, max: 1e6, integer: true };
 const SECONDS = { min: 0.1, max: 86_400 };
 

@@ -40,7 +40,7 @@ export function writeCi(service: Service, flags: CiFlags, cwd = process.cwd()): 
     (name) => flags[name] !== undefined,
   );
   if (githubOnly !== undefined && service !== "github") {
-    throw new InputError(`--${githubOnly} can only be used with github`);
+    throw new InputError(`--${githubOnly} can only be used with new ci github`);
   }
   if (flags.action !== undefined && !/^[\w.-]+\/[\w./-]+@[\w./-]+$/.test(flags.action)) {
     throw new InputError(`--action must be OWNER/REPO@REF, got ${shown(flags.action)}`);

@@ -20,8 +20,8 @@ KIND is one of these. Except for node and ci, NAME is a new folder.
   gate-example
             A git repository whose last commit is slower, to try hearsay gate.
             Without NAME the folder is gate-example.
-  ci        A job that runs hearsay gate, or with --hunt one that hunts for
-            bugs. NAME is github or gitlab.
+  ci        A CI job that runs hearsay gate. With --hunt, the job hunts for
+            bugs instead. NAME is github or gitlab.
 
 Examples:
   hearsay new protocol my-gossip
@@ -55,7 +55,7 @@ export const newCommand: CommandDefinition = {
       .option("--action <owner/repo@ref>", "ci github: measure with this action")
       .option("--suite <file>", "ci: a benchmark file or a quoted glob", appendFlag)
       .option("--hunt <file>", "ci: hunt for bugs in this node or protocol", appendFlag)
-      .option("--count", "ci: decide by work counts instead of timings")
+      .option("--count", "ci: compare work counts instead of timings")
       .option("--history", "ci github: also keep a history of the default branch")
       .option("--forks", "ci github: also comment on pull requests from forks"),
   help: HELP,

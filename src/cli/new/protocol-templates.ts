@@ -34,8 +34,8 @@ export interface Template {
 
 /** `copies` lists the messages that carry the rumor. `node.inform` records that a node has received it. */
 const rumor: Template = {
-  rule: `In each period an informed node offers the rumor to \`fanout\` random peers. A peer that lacks it requests it. While it
-waits for the answer it ignores other offers, for at most \`timeout\` ms.`,
+  rule: `In each period an informed node offers the rumor to \`fanout\` random peers. A peer that lacks the rumor requests it,
+then ignores other offers until the answer arrives or \`timeout\` ms have passed.`,
   declaration: `import { defineProtocol, fanout, payloadBytes } from "hearsay/protocol";
 
 export default defineProtocol({
@@ -113,7 +113,7 @@ scenarios:
 const detector: Template = {
   rule: `In each period a node sends the latest heartbeats that it knows to \`fanout\` random peers (van Renesse, Minsky, Hayden 1998).
 When a peer's heartbeat has not risen for \`silence\` ms, the node pings that peer. If no answer comes, it considers the peer down.
-Nodes keep state only for some \`subjects\`, which represent all nodes.`,
+Each node tracks only a sample of \`subjects\` nodes, which stands for the whole cluster.`,
   declaration: `import { defineProtocol, fanout } from "hearsay/protocol";
 
 export default defineProtocol({

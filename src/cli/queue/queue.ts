@@ -62,7 +62,7 @@ export async function runQueue(flags: QueueFlags, context: Context): Promise<Res
     ...failed.map(({ title, reason }) => `failed: ${title}: ${reason}`),
     ...runners.map(
       ({ host, version, memoryMib }) =>
-        `runner on ${host}: version ${version}, trials of up to ${formatCount(memoryMib)} MiB`,
+        `runner on ${host}: version ${version}, up to ${formatCount(memoryMib)} MiB of memory per trial`,
     ),
     ...(runners.length === 0 ? ["no runner is connected"] : []),
   ];

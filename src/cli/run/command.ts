@@ -9,7 +9,7 @@ SCENARIO is one of these:
   - a built-in scenario (hearsay list scenarios)
   - a protocol with its defaults (hearsay list protocols)
   - the folder of your own protocol (hearsay new protocol NAME)
-  - your TypeScript and its packages (NAME.node.ts; docs/typescript-nodes.md)
+  - your own node, in TypeScript (NAME.node.ts; docs/typescript-nodes.md)
   - your own program, which runs as the nodes (node.wasm; docs/c-rust-go.md)
   - with --workload, a Maelstrom program in JavaScript or Go (docs/workloads.md)
   - a scenario file (.yaml, .json, .ts, .js)
@@ -43,7 +43,7 @@ export const runCommand: CommandDefinition = {
         ),
       ),
     )
-      .option(QUEUE_FLAG, "run on the runners of this queue: postgres://USER@HOST/DB")
+      .option(QUEUE_FLAG, "send the trials to this queue: postgres://USER@HOST/DB")
       .option("--dry-run", "only estimate the number of runs, memory and time")
       .option("--microscope", "run one trial of up to 100 nodes, and show every message")
       .option("--link <base>", "print the URL of this run in the playground at BASE")

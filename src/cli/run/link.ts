@@ -56,7 +56,7 @@ export function checkLinkable(
 function whyNotLinkable(name: string, flags: RunFlags, isSweep: boolean): string | undefined {
   const networkFile = flagLayer(flags).settings.network?.file;
   if (!isShipped(name))
-    return `needs one built-in scenario, protocol or preset, got ${shown(name)}`;
+    return `needs a single built-in scenario, protocol or preset, got ${shown(name)}`;
   if (name === "demo")
     return "cannot be used with demo, whose sizes depend on the machine: run a protocol instead";
   if (networkFile !== undefined)

@@ -83,7 +83,7 @@ function checkVersion(engine: string, states: readonly VersionState[]): void {
   const waiting = states.filter(({ counts }) => counts.waiting > 0).map(({ version }) => version);
   if (waiting.length === 0 || waiting.includes(engine)) return;
   throw new InputError(
-    `the runs in the queue are for version ${waiting.join(", ")}, but this is ${engine}: ` +
+    `the runs in the queue are for version ${waiting.join(", ")}, but this runner is version ${engine}: ` +
       "install the version that queued them",
   );
 }

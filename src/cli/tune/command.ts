@@ -14,8 +14,8 @@ fixed length, a total such as bytesPerNode is compared by its rate.
 Exit codes:
   0  a setting was chosen
   1  no setting meets all goals
-  3  the budget was too short to find one or, with --strict, too
-     short to rule out a cheaper one
+  3  the budget was too short to find a setting or, with --strict,
+     too short to rule out a cheaper one
 
 Examples:
   hearsay tune push --nodes 1000 --set fanout=1..9 --set activeRounds=1 \\
@@ -42,7 +42,7 @@ export const tuneCommand: CommandDefinition = {
             .default(300_000, "5m"),
         ),
     )
-      .option(QUEUE_FLAG, "run on the runners of this queue: postgres://USER@HOST/DB")
+      .option(QUEUE_FLAG, "send the trials to this queue: postgres://USER@HOST/DB")
       .option("--strict", "exit 3 when a cheaper setting is undecided"),
   common: RECORD_FLAGS,
   help: HELP,

@@ -58,7 +58,9 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
   const sweep = sweepToSearch(suite, layer, context);
   const trialsMin =
     layer.settings.trials ?? Math.max(TRIALS_MIN, sweep.variants[0]!.scenario.trials);
-  context.note(rangesText(sweep, `; the winner gets at least ${plural(trialsMin, "trial")}`));
+  context.note(
+    rangesText(sweep, `; the best one is run for at least ${plural(trialsMin, "trial")}`),
+  );
   checkFolderWritable("--out", flags.out);
   const environment = await context.environment();
   const tasks = await buildTasks(sweep.variants, environment.wasmHash);

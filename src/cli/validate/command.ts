@@ -9,7 +9,7 @@ with exact runs.
 
 A strict case fails outside its tolerance. An approximate case is "off" outside
 its tolerance, and fails outside three times the tolerance. A case is "open"
-when half of the published value would pass too: it needs more runs. A failed
+when it has so few runs that even half the published value would pass. A failed
 case gives exit code 1.
 
 Examples:

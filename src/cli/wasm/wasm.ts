@@ -100,10 +100,14 @@ export function chosenParts(flags: WasmFlags): readonly WasmPart[] {
   const parts: readonly WasmPart[] =
     flags.only === undefined ? WASM_PARTS : [checkChoice("--only", flags.only, WASM_PARTS)];
   if (flags.against !== undefined && !parts.includes("size")) {
-    throw new InputError(`--against compares sizes: it cannot be used with --only ${flags.only}`);
+    throw new InputError(
+      `--against compares module sizes, so it cannot be used with --only ${flags.only}`,
+    );
   }
   if (flags.why === true && !parts.includes("boundary")) {
-    throw new InputError(`--why requires timings: it cannot be used with --only ${flags.only}`);
+    throw new InputError(
+      `--why needs the boundary timings, so it cannot be used with --only ${flags.only}`,
+    );
   }
   return parts;
 }

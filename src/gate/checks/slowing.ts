@@ -27,7 +27,7 @@ export function slowingFlaws(rounds: readonly MeasuredRound[]): Flaw[] {
     const isBeyondNoise =
       slowdowns.length > 1 || slowdowns.some((slowdown) => slowdown >= SINGLE_ROUND_SLOWDOWN_MIN);
     if (!isBeyondNoise || slowdowns.length < rounds.length / 2) return [];
-    const detail = `${median(slowdowns).toFixed(1)} times as long at the end of a round as at its start`;
+    const detail = `a call takes ${median(slowdowns).toFixed(1)} times as long at the end of a round as at its start`;
     return [{ side, kind: "slowing", detail }];
   });
 }

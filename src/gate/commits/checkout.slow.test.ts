@@ -124,7 +124,7 @@ it("moves each variable that leads into the checkout to the commit's folder", as
     expect(found).toContain(`OWN_${name}=${texts.at(-1)}`);
   expect(read("ca.pem")).toBe("trusted");
   await expect(buildCommit(top, head, { build: "cat $OWN_SDK/cc" })).rejects.toThrow(
-    "the folder in OWN_SDK exists only in your checkout",
+    "the folder named by OWN_SDK exists only in your checkout",
   );
 });
 

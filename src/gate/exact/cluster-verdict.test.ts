@@ -40,7 +40,7 @@ describe("a measure of a cluster", () => {
   it("regresses when the head never reaches the event", () => {
     expect(judged(() => null).verdict).toMatchObject({
       state: "regressed",
-      note: "never reached with 8 of 8 seeds in the head, and 0 in the base",
+      note: "never reached for 8 of 8 seeds in the head and for 0 in the base",
     });
   });
 

@@ -37,7 +37,7 @@ export function compareSeeds(pairs: readonly Pair[], floor: number): Compared {
   const note =
     baseMisses + headMisses === 0
       ? null
-      : `never reached with ${headMisses} of ${pairs.length} seeds in the head, and ${baseMisses} in the base`;
+      : `never reached for ${headMisses} of ${pairs.length} seeds in the head and for ${baseMisses} in the base`;
   const defaults = { note, delta: null, ci95: null, rounds: pairs.length };
 
   const missesState = judgeMisses(pairs);

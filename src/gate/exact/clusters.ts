@@ -182,7 +182,7 @@ function assertComparable(head: RunRecord, plan: ClusterPlan, flags: readonly st
   const seedsWithDeaths = valuesOf([head], "diedNodes").filter((count) => count !== 0).length;
   if (seedsWithDeaths > 0)
     throw new Error(
-      `nodes crash from errors in their own code with ${seedsWithDeaths} of the seeds; to reproduce: ${repeatCommand(plan, flags)}`,
+      `nodes crash from errors in their own code in ${seedsWithDeaths} of the trials; to reproduce: ${repeatCommand(plan, flags)}`,
     );
   // A trial's `verdict` is the result of the workload's check. Its `undecided` is a text that gives the reason.
   const reason = head.arms[0]!.trials.map(({ verdict }) => verdict?.undecided).find(Boolean);

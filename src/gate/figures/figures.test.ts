@@ -139,7 +139,7 @@ describe("rows of figures", () => {
       values,
     );
     expect(rows.map(({ rounds }) => rounds.length)).toEqual([1, 0, 0]);
-    expect(rows[2]!.note).toBe("too few messages in a round to estimate it");
+    expect(rows[2]!.note).toBe("a round has too few messages for an estimate");
   });
 
   it("need equal results at every size", async () => {

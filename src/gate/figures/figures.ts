@@ -53,7 +53,7 @@ const EXPONENT_FLOOR = 0.05;
 /** V8 cannot measure an allocation of fewer bytes than this in a block. */
 const MEASURABLE_BYTES_MIN = 2 ** 15;
 
-const TOO_FEW_MESSAGES = "too few messages in a round to estimate it";
+const TOO_FEW_MESSAGES = "a round has too few messages for an estimate";
 
 export type FigureName = "usage" | "tails" | "growth";
 

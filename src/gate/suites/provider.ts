@@ -80,7 +80,8 @@ export interface ProviderHost {
 
 /** vitest allows a benchmark test at least 60 s. These rounds take at most half of that. */
 const ROUNDS_MS_MAX = 30_000;
-const TOO_LONG = "a round takes too long, perhaps because the tasks differ greatly in speed";
+const TOO_LONG =
+  "a round of timing takes too long, perhaps because the tasks differ greatly in speed";
 
 export function benchmarkProvider(options: ProviderOptions = {}): {
   run(group: Group): Promise<PairedResult[]>;

@@ -73,7 +73,8 @@ export function checkedByClock(row: TimingRow, counted: Verdict, level: number):
 
   // Otherwise report the change of time as inconclusive. One round gives a plain number, with no error.
   const estimate = logRatios.length > 1 ? trimmedEstimate(logRatios) : medianChange;
-  const why = finding === "open" ? "too few rounds" : "the counts do not explain the time";
+  const why =
+    finding === "open" ? "too few rounds" : "the counts do not explain the change in time";
   const timeChange = typeof estimate === "number" ? estimate : estimate.mean;
   const note = `${describeChanges(counted, timeChange)}: ${why}`;
   const verdict = clockVerdict(counted, "inconclusive", note, estimate);

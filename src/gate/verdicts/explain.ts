@@ -93,7 +93,7 @@ function decisionLines(
   // A benchmark that ran no edited code may pass on a "short timing": a few rounds, judged with a wider tolerance.
   if (judgement.isShort) {
     const tolerance = percent(Math.log1p(row.verdict.floor) + CLOCK_TOLERANCE);
-    return [`a short timing can miss a change of up to about ${tolerance}`];
+    return [`a short timing run can miss a change of up to about ${tolerance}`];
   }
   if (judgement.isClear) return clearLines(judgement, rule);
   return lookLines(row, judgement, rule, testedRowCount);

@@ -46,7 +46,7 @@ export function argumentsTwice(
   const again = argumentsOf(inputs, size, inputNumber);
   if (isDeepStrictEqual(args, again)) return [args, again];
   throw new Error(
-    `input(${size}, ${seedOf(inputNumber)}) returns different values each time: derive them from the seed`,
+    `input(${size}, ${seedOf(inputNumber)}) returns different values each time: use the seed as its only source of randomness`,
   );
 }
 

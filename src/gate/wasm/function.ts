@@ -187,7 +187,7 @@ function allocatedPerCall(row: TimingRow | undefined): { wasm: number; ts: numbe
 const NO_CALL =
   "no call into WebAssembly was seen on the wasm side, so its time breakdown, memory and size are unknown. It may be plain JavaScript, or use another thread.";
 const COPIED_BACK =
-  "the function changes an argument, and AssemblyScript's bindings do not copy the change back. hearsay does so, and includes the copy in the time, because your program must do the same.";
+  "the function changes an argument, and AssemblyScript's bindings do not copy the change back. hearsay copies it back and includes that in the measured time, because your program must do the same.";
 
 /** A warning if the module leaks memory. */
 function growthText(breakdown: Breakdown): string | null {

@@ -113,7 +113,7 @@ function generateGlue(
   const declaresParameters = work.length !== 0;
   if (declaresParameters && work.length !== expected) {
     throw new Error(
-      `${name} takes ${work.length} numbers, but these arguments expand to ${args.length + copiedIndexes.length}: an array or string is passed as an address and a length`,
+      `${name} takes ${work.length} numeric parameters, but the given arguments expand to ${args.length + copiedIndexes.length}: an array or string is passed as an address and a length`,
     );
   }
   if (copiedIndexes.length === 0) return { call: work, watch: () => undefined };

@@ -18,7 +18,7 @@ const TIER_SETTINGS: readonly TierSetting[] = [
   {
     name: "lazy-off",
     flags: [["--no-wasm-lazy-compilation"]],
-    note: "all functions are compiled with the module",
+    note: "all functions are compiled up front, not at their first call",
   },
   {
     name: "baseline-only",

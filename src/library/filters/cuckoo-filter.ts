@@ -140,7 +140,9 @@ export class CuckooFilter extends Filter {
   protected override insertHashes(hashesAt: number, count: number): void {
     if (this.#insertUntilFull(hashesAt, count) === count) return;
     const load = this.load.toFixed(3);
-    throw new InputError(`cuckoo filter: full with ${this.#storedKeys} keys, at a load of ${load}`);
+    throw new InputError(
+      `the cuckoo filter is full: it holds ${this.#storedKeys} keys, at a load factor of ${load}`,
+    );
   }
 
   /** @returns the number of hashes inserted */

@@ -91,7 +91,7 @@ describe.each(BACKENDS)("on %s", (backend) => {
       expect(filter.items).toBe(more);
       const before = filter.serialise();
       expect(() => filter.addMany([more])).toThrow(
-        /cuckoo filter: full with \d+ keys, at a load of 0\.9/,
+        /the cuckoo filter is full: it holds \d+ keys, at a load factor of 0\.9/,
       );
       expect(filter.serialise()).toEqual(before);
       expect(sum(filter.hasMany(numbers(0, more)))).toBe(more);

@@ -190,7 +190,9 @@ export class FixedFilter {
       );
       if (filled === 1) return seed;
     }
-    throw new Error(`hearsay bug: no table for ${count} keys in ${ATTEMPTS} attempts`);
+    throw new Error(
+      `hearsay bug: could not build a filter table for ${count} keys in ${ATTEMPTS} attempts`,
+    );
   }
 }
 

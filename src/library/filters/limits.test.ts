@@ -83,7 +83,7 @@ it("a scalable filter refuses more keys when the rate of its next slice would be
   const filter = new ScalableBloomFilter({ items: 1, falsePositiveRate: 1.024e-6 });
   filter.addMany(span(1, 1022));
   expect(() => filter.add(0)).toThrow(
-    "scalable filter is full after 10 slices: set the items option higher than 1",
+    "the scalable filter is full after 10 slices: set the items option higher than 1",
   );
   filter.dispose();
 });

@@ -106,7 +106,7 @@ export class ScalableBloomFilter {
     const falsePositiveRate = this.#rate * (1 - TIGHTENING) * TIGHTENING ** index;
     if (falsePositiveRate < SLICE_RATE_MIN) {
       throw new InputError(
-        `scalable filter is full after ${index} slices: set the items option higher than ${this.#firstSliceItems}`,
+        `the scalable filter is full after ${index} slices: set the items option higher than ${this.#firstSliceItems}`,
       );
     }
     this.#liveSlices.push(new BloomFilter({ items, falsePositiveRate, backend: this.#backend }));

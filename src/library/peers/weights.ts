@@ -109,8 +109,8 @@ export function checkGraph(field: string, { offsets, targets }: PeerGraph, nodes
       const target = targets[edge]!;
       if (target <= last || target >= nodes || target === node) {
         throw new InputError(
-          `${field}.targets of node ${node} must be ascending, below ${nodes} ` +
-            `and not ${node}, got ${target}`,
+          `${field}.targets of node ${node} must be ascending, less than ${nodes} ` +
+            `and different from ${node}, got ${target}`,
         );
       }
       last = target;

@@ -126,7 +126,7 @@ export class Iblt {
     const body = bytes.subarray(0, Math.max(0, bytes.length - 8));
     const reader = new MessageReader(body);
     if (reader.word32() !== MAGIC || reader.byte() !== VERSION) {
-      throw new InputError(`bytes must begin with the header of an IBLT of version ${VERSION}`);
+      throw new InputError(`bytes must begin with a version ${VERSION} IBLT header`);
     }
     const storedChecksum = new MessageReader(bytes.subarray(body.length)).word64();
     if (storedChecksum !== xxh64Of(body, workspace(backend))) {

@@ -76,7 +76,7 @@ const parameters = {
     "ms",
   ),
   receiverDelay: whole(
-    "time from a notification until the receiver accepts it",
+    "time that the receiver takes to accept a notification",
     [0, 0, 300_000],
     "ms",
   ),

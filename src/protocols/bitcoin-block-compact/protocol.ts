@@ -180,6 +180,6 @@ export default defineProtocol({
   // A warning for runs with a partition (`cutMs`) or a restart.
   outsideDomain: ({ cutMs = 0, restartMs = 0 }) =>
     cutMs + restartMs > 0
-      ? "real nodes fetch the blocks that they missed on another branch; the model does not"
+      ? "real nodes fetch the blocks that they missed while on another branch of the chain; nodes in the model do not"
       : undefined,
 });

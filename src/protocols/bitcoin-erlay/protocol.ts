@@ -28,7 +28,7 @@ const parameters = {
   roundMs: whole("time between reconciliations of a link", [8000, 100, 600_000], "ms"),
   invToDialled: whole("hybrid: outbound peers that an id is flooded to", [1, 0, 64], "peers"),
   invToCallers: share("hybrid: share of inbound peers that an id is flooded to", 0.1),
-  floodLinks: whole("backup, paper: outbound links that flood", [8, 0, 64], "links"),
+  floodLinks: whole("backup, paper: outbound links used for flooding", [8, 0, 64], "links"),
   firstQ: share("initial estimate of the set difference, as a share of the smaller set", 0.25),
   settleMs: whole(
     "how long reconciliation continues after the last new transaction",

@@ -318,6 +318,6 @@ export default defineProtocol({
   knows: ({ member }) => ({ connections: member("connected") }),
   outsideDomain: ({ restartMs = 0 }) =>
     restartMs > 0
-      ? "in the model, a restarted peer forgets all other peers, even if it keeps its state"
+      ? "in the model, a restarted peer forgets all other peers, even if the restart is set to keep its state"
       : undefined,
 });

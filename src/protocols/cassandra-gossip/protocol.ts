@@ -223,6 +223,6 @@ export default defineProtocol({
   knows: believesDown,
   outsideDomain: ({ restartsInFault }) =>
     restartsInFault
-      ? "a real node remembers endpoints across a restart; in the model it cannot mark one down until it hears of it again"
+      ? "a real node remembers endpoints across a restart; a simulated node forgets them, and cannot mark an endpoint down until it hears of that endpoint again"
       : undefined,
 });

@@ -50,7 +50,7 @@ const TALLIES = [
 const parameters = {
   writers: {
     ...whole(
-      "nodes that write their own keys; the model tracks only their heartbeats",
+      "nodes that write their own keys; the model tracks the heartbeats of these nodes only",
       [16, 1, WRITERS_MAX],
       "nodes",
     ),
@@ -58,7 +58,7 @@ const parameters = {
     countsSelf: true,
   },
   fanout: { ...fanout, description: "peers that receive a node's digest per round", default: 3 },
-  writesPerRound: real("keys set per writer per round", [4, 0.001, 60], "keys"),
+  writesPerRound: real("keys that each writer sets per round", [4, 0.001, 60], "keys"),
   writeRounds: whole("length of the write phase", [30, 1, 1000], "rounds"),
   order: choice(
     "which entries go first when a packet cannot hold them all: those of the writer that is furthest behind, or some from each writer",
@@ -82,7 +82,7 @@ const parameters = {
   windowSize,
   seeds: {
     ...whole(
-      "seed nodes; a node may also contact one if none of its peers in a round was a seed",
+      "seed nodes; if none of a node's peers in a round is a seed, the node may also contact a seed",
       [3, 0, 64],
       "nodes",
     ),
@@ -94,7 +94,7 @@ const parameters = {
     "versions",
   ),
   keyVersions: whole(
-    "lifetime of a key, in versions written before its deletion",
+    "number of versions written between a key's creation and its deletion",
     [20, 1, 10_000],
     "versions",
   ),

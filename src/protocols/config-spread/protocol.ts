@@ -34,7 +34,11 @@ const parameters = {
     ["push", "exchange"],
     EXCHANGE,
   ),
-  activeRounds: whole("push: rounds for which a node forwards a revision", [4, 1, 1000], "rounds"),
+  activeRounds: whole(
+    "with the push method, how long a node keeps forwarding a revision",
+    [4, 1, 1000],
+    "rounds",
+  ),
   payloadBytes: whole("size of the configuration", [65_536, 0, 16_777_216], "bytes"),
   chunks: whole("number of chunks in the payload", [1, 1, 32], "pieces"),
   chunksPerMessage: whole("maximum chunks per message", [8, 1, 32], "pieces"),

@@ -31,7 +31,11 @@ const parameters = {
     [120_000, 0, 1_000_000_000],
     "ms",
   ),
-  contacts: whole("contacts per common prefix length, or per foreign group", [4, 1, 16], "nodes"),
+  contacts: whole(
+    "contacts that a node keeps for each shared prefix length, or in each other group",
+    [4, 1, 16],
+    "nodes",
+  ),
   entries: whole("nodes listed in a message", [16, 2, 64], "nodes"),
   expiryMs: whole(
     "time after which a contact expires unless it is refreshed",
@@ -179,7 +183,7 @@ const measures: Measures = { ...declared, histograms: 1 };
 export default defineProtocol({
   title: "Lookups by gossip",
   summary:
-    "nodes learn their closest nodes, or their whole group, by gossip; lookups follow these contacts",
+    "each node discovers the nodes closest to it, or its whole group, by gossip; lookups follow these contacts",
   answer: { calm: ["foundMsTo90", "success", "upkeep"] },
   workload: ["lookups", "interval"],
   source:
@@ -200,7 +204,7 @@ export default defineProtocol({
   timesInMs: true,
   kinds: {
     swap: "lists of the sender's contacts",
-    swapped: "answers with the receiver's contacts",
+    swapped: "replies that list the receiver's contacts",
     query: "forwarded lookups",
     found: "answers from the targets of lookups",
   },

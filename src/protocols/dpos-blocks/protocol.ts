@@ -36,7 +36,7 @@ const parameters = {
   blockBytes: whole("size of a block", [50_000, 0, 16_777_216], "bytes"),
   validation: whole("time to validate a block before forwarding it", [5, 0, 60_000], "ms"),
   nacks: onOff(
-    "whether a node reports duplicate blocks, and then gets notices instead of blocks",
+    "whether a node reports duplicate blocks to their sender, which then sends notices instead of blocks",
     1,
   ),
   finality: choice(
@@ -53,7 +53,7 @@ const parameters = {
     1,
   ),
   voteRelay: choice(
-    "nodes that relay block votes; in Spring, non-producers require vote-threads for this",
+    "nodes that relay block votes; in Spring, a non-producer relays them only if vote-threads is set",
     ["producers", "all"],
     0,
   ),
@@ -301,8 +301,8 @@ export default defineProtocol({
   timesInMs: true,
   kinds: {
     block: "blocks",
-    notice: "notices of blocks that the peer gets from others",
-    nack: "replies that a block was a duplicate",
+    notice: "block announcements, for peers that get their blocks from other nodes",
+    nack: "replies that report a duplicate block",
     request: "requests for missing blocks",
     missing: "answers with missing blocks",
     vote: "votes for blocks",

@@ -87,7 +87,7 @@ describe("peer scores", () => {
 
   it.each([
     [{ hostile: 0.2 }, "--set scores=on"],
-    [{ hostile: 0.2, scores: 1, items: 10 }, "increase items"],
+    [{ hostile: 0.2, scores: 1, items: 10 }, "increase the items parameter"],
     [{ scores: 1, items: 100, interval: 12_000 }, "about 1.3 messages"],
     [{ scores: 1, items: 100, hostile: 0.2 }, undefined],
     [{ messageBytes: 2 ** 20 + 1 }, "above 1 MiB"],

@@ -49,7 +49,7 @@ export const scoreParameters = {
   penaltyDecayMs: decay("P7", 320_000),
   gossipThreshold: threshold("score below which a peer takes no part in IHAVE and IWANT", -4000),
   publishThreshold: threshold("score below which flood publishing leaves a peer out", -8000),
-  graylistThreshold: threshold("score below which all messages of a peer are ignored", -16_000),
+  graylistThreshold: threshold("score below which all messages from a peer are ignored", -16_000),
   graftThreshold: amount("median score of the mesh below which two better peers are grafted", 5),
   graftBeats: whole("heartbeats between opportunistic grafts", [60, 1, 100_000], "heartbeats"),
 };
@@ -71,7 +71,7 @@ export function scoreCaution(given: Parameters<Name>): string | undefined {
   const publishingMs = (items - 1) * interval;
   if (meshWeight > 0 && publishingMs <= meshActivationMs) {
     return hostile > 0
-      ? "publishing ends before meshActivationMs, so no hostile node is penalised; increase items"
+      ? "publishing ends before meshActivationMs, so no hostile node is penalised; increase the items parameter"
       : undefined;
   }
   const expected = honestDeliveries(given);

@@ -193,8 +193,7 @@ export default defineProtocol({
   },
   workload: ["payloadBytes", "broadcasts", "interval", "senders"],
   source: "Leitão, Pereira, Rodrigues 2007: HyParView (DSN), Epidemic Broadcast Trees (SRDS)",
-  follows:
-    "the papers of Leitão et al. 2007, as iroh-gossip of June 2026 quotes and implements them",
+  follows: "the papers of Leitão et al. 2007, as quoted and implemented by iroh-gossip (June 2026)",
   parameters,
   clocks: ["event"],
   // A trial always lasts `length` periods, even if all nodes are reached or some periods have no messages (`rests`).
@@ -218,7 +217,7 @@ export default defineProtocol({
     disconnect: "messages that close a connection",
     shuffle: "view entries on a random walk",
     shuffled: "answers to a shuffle",
-    join: "join requests of a node that knows no peer",
+    join: "join requests from a node that knows no peers",
     forwardJoin: "join requests on a random walk",
   },
   timers: ["missing"],

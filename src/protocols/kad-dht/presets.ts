@@ -20,7 +20,7 @@ export const presets: Presets = {
   },
   libtorrent: {
     summary:
-      "BitTorrent's DHT as libtorrent runs it: 5 queries at once, one more after a second of silence",
+      "BitTorrent's DHT as libtorrent runs it: 5 parallel queries, plus one if a query is unanswered after 1 s",
     parameters: {
       k: 8,
       wideBuckets: "on",
@@ -53,7 +53,7 @@ export const presets: Presets = {
   // takes four round trips here: TCP, the choice of the encryption, its handshake, and identify.
   ipfs: {
     summary:
-      "the IPFS DHT: 20 contacts per bucket, 10 parallel queries until the 20 nearest have answered",
+      "the IPFS DHT: 20 contacts per bucket, 10 parallel queries until the 20 nearest nodes have answered",
     parameters: {
       k: 20,
       alpha: 10,

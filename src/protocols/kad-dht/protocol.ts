@@ -31,10 +31,10 @@ const parameters = {
   lookups: whole("number of measured lookups", [1000, 1, 10_000_000], "lookups"),
   interval: real("time between lookup starts", [50, 0.01, 3_600_000], "ms"),
   after: whole("time until the first lookup", [0, 0, 1_000_000_000], "ms"),
-  tables: choice(
-    "whether each node stores its routing table, or random buckets are generated on demand",
-    ["exact", "lazy"],
-  ),
+  tables: choice("whether routing tables are stored, or generated at random on demand", [
+    "exact",
+    "lazy",
+  ]),
   start: choice(
     "whether tables start full or nodes join within joinMs; lazy tables are always full",
     ["full", "joins"],
@@ -75,7 +75,7 @@ const parameters = {
     "ms",
   ),
   records: whole(
-    "stored records; lookups then search for records instead of nodes; 0 = none",
+    "number of stored records; if above 0, lookups search for records instead of nodes",
     [0, 0, 64],
     "records",
   ),

@@ -43,7 +43,7 @@ export default defineProtocol({
   source: "Karp et al. 2000, Randomized Rumor Spreading",
   parameters: {
     counterMax: whole(
-      "counter at which a node enters state C; 0 = ceil(ln ln n) + 2",
+      "counter value at which a node enters state C; 0 = ceil(ln ln n) + 2",
       [0, 0, STAGES_MAX],
       "counts",
     ),

@@ -4,7 +4,8 @@ import { DATA_CENTRE, MEMBERLIST_LAN } from "../shared/presets.js";
 
 export const presets: Presets = {
   metallb: {
-    summary: "MetalLB's speakers, one per node: memberlist's LAN defaults as failure detector",
+    summary:
+      "MetalLB's speakers, one per node: memberlist detects failures, using its LAN defaults",
     parameters: MEMBERLIST_LAN,
     network: DATA_CENTRE,
   },

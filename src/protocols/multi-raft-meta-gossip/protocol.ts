@@ -228,7 +228,8 @@ const model: Model<Name> = {
 
 export default defineProtocol({
   title: "Multi-Raft with gossiped addresses",
-  summary: "groups of stores commit writes; gossip spreads their leaders and capacities",
+  summary:
+    "Raft groups of storage nodes commit writes; gossip announces each group's leader and each node's capacity",
   answer: {
     calm: ["writtenMs", "knownMs"],
     crash: ["writtenMsP99", "written", "knownMs"],

@@ -140,7 +140,8 @@ export default defineProtocol({
   summary: "nodes flood Paxos messages, filtering and merging the votes",
   answer: DECISION_ANSWERS,
   workload: ["entries", "entryInterval", "entryBytes"],
-  source: "Lamport 2001, Paxos Made Simple; gossip after Cason et al. 2021, by its abstract",
+  source:
+    "Lamport 2001, Paxos Made Simple; the gossip is based on the abstract of Cason et al. 2021",
   parameters,
   ...decisionShared,
   needsLinks: true,

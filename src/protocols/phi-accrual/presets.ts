@@ -25,7 +25,7 @@ export const presets: Presets = {
     ...AKKA,
   },
   pekko: {
-    summary: "the failure detector of Pekko Cluster: the same as akka",
+    summary: "the failure detector of Pekko Cluster: identical to the akka preset",
     ...AKKA,
   },
 };

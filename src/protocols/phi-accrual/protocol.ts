@@ -120,7 +120,7 @@ const counters = new Counters({ names: ["arrivals"] });
 export default defineProtocol({
   title: "Phi accrual failure detector",
   summary:
-    "nodes send heartbeats; phi measures how unlikely a silence is, and above a threshold a node counts as down",
+    "nodes send heartbeats; phi measures how unlikely a silence is, and a node counts as down once its phi exceeds a threshold",
   answer: DETECTOR_ANSWERS,
   source: "Hayashibara, Défago, Yared, Katayama 2004, The phi Accrual Failure Detector",
   follows: "Hayashibara et al. 2004, and Pekko, a fork of Akka 2.6",
@@ -145,11 +145,15 @@ export default defineProtocol({
     ),
     heartbeatBytes: whole("size of a heartbeat: node id and version", [8, 1, 256], "bytes"),
     acceptedPause: {
-      ...whole("heartbeat pause that phi ignores", [0, 0, 600_000], "ms"),
+      ...whole(
+        "length of a pause in heartbeats that the detector tolerates",
+        [0, 0, 600_000],
+        "ms",
+      ),
       tunable: [0, 1000, 3000, 5000, 10_000],
     },
     checkInterval: whole(
-      "time between phi checks, 1 s in Akka regardless of the period; 0 = once per period",
+      "time between phi checks (Akka uses 1 s regardless of the period); 0 = once per period",
       [0, 0, 60_000],
       "ms",
     ),
@@ -166,7 +170,7 @@ export default defineProtocol({
   systems,
   outsideDomain: ({ nodes, parameters }) =>
     parameters.law === AKKA && nodes > AKKA_MONITORS + 1
-      ? `in Akka, only ${AKKA_MONITORS} nodes watch each node, and the rest learn of a verdict later by gossip; here all ${nodes - 1} other nodes watch it`
+      ? `in Akka, only ${AKKA_MONITORS} nodes watch each node, and the rest learn of a verdict later by gossip; in this model, each node is watched by all ${nodes - 1} others`
       : undefined,
   model,
   fields: detectorFields,

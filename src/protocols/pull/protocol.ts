@@ -9,7 +9,8 @@ import {
 
 export default defineProtocol({
   title: "Pull",
-  summary: "each round every node asks fanout random peers; informed peers answer with the rumor",
+  summary:
+    "in each round, every node asks fanout random peers; informed peers answer with the rumor",
   workload: ["payloadBytes"],
   source: "Demers et al. 1987; Doerr and Kostrygin 2017",
   parameters: { fanout, payloadBytes, requestLoss },

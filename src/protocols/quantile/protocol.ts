@@ -82,7 +82,8 @@ const named: Measures["named"] = {
 
 export default defineProtocol({
   title: "Quantile of a histogram",
-  summary: "pairs of nodes average their histograms; each reads a quantile from its own",
+  summary:
+    "pairs of nodes average their histograms; each node estimates a quantile from the result",
   answer: ESTIMATE_ANSWERS,
   workload: ["initial", "level", "skew", "tolerance"],
   source: "push-pull averaging (Jelasity, Montresor, Babaoglu 2005), once for each bin",

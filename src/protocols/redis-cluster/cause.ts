@@ -22,7 +22,9 @@ export const cause: NonNullable<Measures["cause"]> = (
   if (typeof shardsWithoutMaster !== "number" || typeof shardsLost !== "number") return undefined;
   const hasLostElection = elections! > promotions!;
   const valkeyNote =
-    cluster.parameters.fastElection === 1 ? "; a real Valkey can try again sooner" : "";
+    cluster.parameters.fastElection === 1
+      ? "; in a real Valkey cluster, the replica can try again sooner"
+      : "";
   // Every shard has a master again. Only a promotion that took longer than one retry needs an explanation.
   if (shardsWithoutMaster === 0) {
     const wasDelayedByRetry = hasLostElection && (promotedAll ?? 0) > retryMs(cluster.parameters);
@@ -45,7 +47,7 @@ export const cause: NonNullable<Measures["cause"]> = (
     const reducedTableNote =
       "; in a cluster with more nodes than `columns`, the model puts replicas next to their masters";
     return {
-      text: `a master is down with all its replicas${isTableReduced ? reducedTableNote : ""}`,
+      text: `a master and all its replicas are down${isTableReduced ? reducedTableNote : ""}`,
     };
   }
   if ((measured.staleReplicas ?? 0) > 0) {

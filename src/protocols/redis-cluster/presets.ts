@@ -14,7 +14,7 @@ export const presets: Presets = {
     ...REDIS_CLUSTER,
   },
   valkey: {
-    summary: "a cluster of Valkey 9.1 in one data centre",
+    summary: "a Valkey 9.1 cluster in one data centre",
     ...REDIS_CLUSTER,
     parameters: { ...REDIS_CLUSTER.parameters, failInCron: "on", fastElection: "on" },
     usualNodes: 6,

@@ -283,7 +283,7 @@ const outsideDomain: NonNullable<Protocol<ParameterName | "validityFactor">["out
 }) => {
   const { restartMs = 0, crashMs = 0, pauseMs = 0, cutMs = 0, nodesHit = 0 } = faults;
   if (nodes > DESIGN_NODES)
-    return `${nodes} nodes exceed the roughly ${DESIGN_NODES} that Redis Cluster is designed for`;
+    return `this cluster has ${nodes} nodes, but Redis Cluster is designed for up to about ${DESIGN_NODES}`;
   if (losesDisk)
     return "a real node that has lost its nodes.conf stays outside the cluster until CLUSTER MEET; here it rejoins in its initial role";
   if (parameters.replicas === 0) return undefined;
@@ -321,7 +321,7 @@ const redisCluster = defineProtocol({
   parameters: {
     subjects,
     columns: whole(
-      "maximum nodes in a node's table; in a larger cluster these represent all the others",
+      "maximum number of peers that a node tracks; in a larger cluster, the tracked peers stand in for the rest",
       [1024, 1, COLUMNS_MAX],
       "nodes",
     ),
@@ -342,7 +342,7 @@ const redisCluster = defineProtocol({
       "timeouts",
     ),
     reportMegabytes: real(
-      "memory for failure reports; a cluster that needs more gets fewer columns, or only counts of reports",
+      "memory for failure reports; if a cluster needs more, the model lowers `columns` or stores only the number of reports",
       [256, 0, 2048],
       "MiB",
     ),
@@ -351,7 +351,7 @@ const redisCluster = defineProtocol({
       ["apart", "together"],
     ),
     randomPhase: onOff(
-      "whether the seed shifts the clock's second boundaries, so that faults hit the ping waves at a random phase",
+      "whether the clock is shifted by a random fraction of a second, so that faults occur at a random point in the ping cycle",
       0,
     ),
     failInCron: onOff(
@@ -363,7 +363,7 @@ const redisCluster = defineProtocol({
       0,
     ),
     validityFactor: whole(
-      "a replica does not fail over after this long without its master, or after restarting without it (cluster-replica-validity-factor); 0 = no limit",
+      "a replica cannot take over if it has been disconnected from its master for this long, or has not reached the master since restarting (cluster-replica-validity-factor); 0 = no limit",
       [10, 0, 1000],
       "timeouts",
     ),

@@ -51,7 +51,11 @@ const GAUGES = [
 // `whole` declares an integer parameter from its description, [default, minimum, maximum] and unit.
 const parameters = {
   subjects,
-  fanout: { ...fanout, description: "nodes to gossip to per interval", default: 3 },
+  fanout: {
+    ...fanout,
+    description: "number of peers that a node gossips to in each interval",
+    default: 3,
+  },
   gossipInterval: whole(
     "time between gossip packets; sets the clock period",
     [200, 10, 60_000],
@@ -86,7 +90,7 @@ const parameters = {
     "messages/s",
   ),
   leaveAt: whole(
-    "when the last tracked instance leaves the ring; 0 = never",
+    "time at which the last tracked instance leaves the ring; 0 = never",
     [0, 0, 86_400_000],
     "ms",
   ),

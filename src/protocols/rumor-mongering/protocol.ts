@@ -93,7 +93,8 @@ const model: Model = {
 
 export default defineProtocol({
   title: "Rumor mongering",
-  summary: "a node spreads the rumor until useless contacts make it lose interest",
+  summary:
+    "a node spreads the rumor until it loses interest after meeting peers that already know it",
   answer: RUMOR_ANSWERS,
   workload: ["payloadBytes"],
   source: "Demers et al. 1987, Epidemic Algorithms for Replicated Database Maintenance",
@@ -108,21 +109,21 @@ export default defineProtocol({
       "blind",
     ]),
     removal: choice(
-      "counter: a node stops after k rounds of losing interest; coin: with probability 1/k per contact",
+      "when a node stops spreading: after k rounds of losing interest (counter), or with probability 1/k per contact (coin)",
       ["counter", "coin"],
     ),
     k: whole(
-      "rounds with useless contacts until a node stops; with removal=coin it stops with probability 1/k",
+      "number of rounds with useless contacts before a node stops; with removal=coin, the node stops with probability 1/k",
       [2, 1, K_MAX],
       "contacts",
     ),
     counterReset: onOff("whether a useful contact sets the counter to 0", 1),
     judgement: choice(
-      "when the receiver must lack the rumor for a copy to be useful: at the start of the round, or on arrival (always on an event clock)",
+      "a copy is useful if its receiver lacks the rumor at the start of the round (snapshot) or on arrival (sequential); an event clock always uses sequential",
       ["snapshot", "sequential"],
     ),
     minimization: choice(
-      "when two infective nodes meet, only the smaller or only the larger counter advances",
+      "which counter advances when two infective nodes meet: both (off), only the smaller, or only the larger",
       ["off", "smaller", "larger"],
     ),
     connectionLimit: whole(

@@ -16,7 +16,7 @@ export const presets: Presets = {
   },
   // A leave is 91 bytes: 34 for Serf's intent, 57 for memberlist's dead message. Consul's LeavePropagateDelay is 3 s.
   "consul-leaves": {
-    summary: "150 Consul agents leave within 3 s: their intents wait in Serf's queues",
+    summary: "150 Consul agents leave within 3 s, so their leave messages wait in Serf's queues",
     parameters: {
       leaves: "on",
       events: 150,

@@ -52,7 +52,7 @@ const parameters = {
     "names",
   ),
   eventBytes: whole(
-    "size of an event with type, Lamport time, name and payload; Serf's limit is 512",
+    "size of an event, including its type, Lamport time, name and payload; Serf's limit is 512",
     [100, 32, 512],
     "bytes",
   ),
@@ -95,12 +95,12 @@ const parameters = {
     0,
   ),
   broadcastTimeout: whole(
-    "with leaves: maximum time a member waits for its intent's last transmission",
+    "with leaves=on, the longest that a member waits for the broadcast of its leave intent to finish",
     [5000, 100, 600_000],
     "ms",
   ),
   leavePropagateDelay: whole(
-    "with leaves: delay from the end of the broadcast until the process exits; 3 s in Consul",
+    "with leaves=on, the delay from the end of the broadcast until the process exits; 3 s in Consul",
     [1000, 0, 60_000],
     "ms",
   ),
@@ -391,7 +391,7 @@ function tooManyLeaves({
   const areSlotsReused = events > slots;
   const slotLifetimeMs = slots * eventInterval;
   if (leaves === 0 || !areSlotsReused || slotLifetimeMs > longestLeaveMs) return undefined;
-  return `the model tracks only ${slots} leave intents at a time (activeEvents, which can be at most ${SLOTS_MAX}): set events to ${slots} or less, or eventInterval above ${Math.ceil(longestLeaveMs / slots)} ms`;
+  return `too many leaves can overlap: the model tracks only ${slots} at a time (set by activeEvents, maximum ${SLOTS_MAX}); set events to ${slots} or less, or eventInterval above ${Math.ceil(longestLeaveMs / slots)} ms`;
 }
 
 export default defineProtocol({

@@ -31,7 +31,10 @@ export const ethParameters = {
     [500, 0, 60_000],
     "ms",
   ),
-  hashes: onOff("whether peers that are not sent an item get its hash", 1),
+  hashes: onOff(
+    "whether a node announces an item's hash to the peers that it does not send the item to",
+    1,
+  ),
   hostile: share("share of nodes that announce hashes but never send items"),
 };
 type Name = keyof typeof ethParameters;

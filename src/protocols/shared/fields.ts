@@ -40,7 +40,7 @@ export type KernelTimes = Readonly<Record<(typeof TIMED_KERNELS)[number], number
 
 /** A model with this field gets `kernelMs` in each trial. Each shard has 8 values, which fill one cache line. */
 export function kernelTimesField(shards: number): FieldSpec {
-  return field("kernelMs", "f64", 8 * shards, "time of each shard in each kernel", {
+  return field("kernelMs", "f64", 8 * shards, "time that each shard spends in each kernel", {
     shared: "by shard",
     scratch: true,
   });

@@ -35,7 +35,7 @@ export const memberlistParameters = {
   ),
   suspicionMult: {
     ...whole(
-      "the minimum suspicion timeout is suspicionMult * log10(nodes) probe intervals, reached after suspicionMult - 2 confirmations",
+      "the minimum suspicion timeout is suspicionMult * log10(nodes) probe intervals; it applies after suspicionMult - 2 confirmations",
       [4, 1, 100],
       "",
     ),
@@ -47,7 +47,7 @@ export const memberlistParameters = {
     "",
   ),
   awarenessMaxMultiplier: whole(
-    "maximum local health score plus 1; 1 = local health is off",
+    "largest factor by which poor local health lengthens the probe interval; 1 = local health is off",
     [8, 1, 16],
     "",
   ),
@@ -199,14 +199,14 @@ function lastingSplitWarning({
   const { reconnectInterval, joinInterval = 0, gossipToTheDeadTime } = parameters;
   if (reconnectInterval > 0 || joinInterval > 0 || cutMs <= gossipToTheDeadTime) return undefined;
   return (
-    "memberlist alone does not contact members that it has declared dead, so the sides of a long partition stay apart; " +
+    "plain memberlist does not contact members that it has declared dead, so the sides of a long partition stay apart; " +
     "Serf and Consul reconnect (--set reconnectInterval=30s)"
   );
 }
 
 function pauseWarning({ pauseMs = 0 }: { pauseMs?: number }): string | undefined {
   return pauseMs > 0
-    ? "a real process handles a missed timer after a pause, so it accuses other members more often than in this model"
+    ? "after a pause, a real process still fires a missed timer, so it suspects other members more often than a node in this model does"
     : undefined;
 }
 

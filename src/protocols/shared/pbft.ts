@@ -41,7 +41,7 @@ export const pbftParameters = {
     "nodes",
   ),
   voterFanout: whole(
-    "validators to which a validator sends or forwards a vote",
+    "number of validators to which each vote is sent or forwarded at each hop",
     [4, 1, 64],
     "nodes",
   ),

@@ -44,7 +44,7 @@ export const swimParameters = {
   ),
 };
 export const backgroundLoad = onOff(
-  "whether an update about a tracked node takes the packet space of all the nodes it represents",
+  "whether an update about a tracked node takes up as much packet space as updates about all the nodes it represents",
   1,
 );
 

@@ -30,13 +30,13 @@ export default defineProtocol({
   parameters: {
     ...swimParameters,
     targets: choice(
-      "the next member that a node pings: a random one, or all others in turn",
+      "how a node chooses the next member to ping: at random, or each member in turn",
       ["random", "round-robin"],
       1,
     ),
     suspicionPeriods: {
       ...whole(
-        "periods a suspect has to refute the suspicion; 0 = declared dead after one failed probe",
+        "number of periods within which a suspect can refute the suspicion; 0 = declared dead after one failed probe",
         [0, 0, 1000],
         "periods",
       ),

@@ -26,7 +26,8 @@ export const presets: Presets = {
     usualNodes: 100,
   },
   "consul-wan": {
-    summary: "Consul's WAN pool: the servers of all data centres, with its memberlist settings",
+    summary:
+      "Consul's WAN pool: the servers of all data centres, with Consul's memberlist settings",
     parameters: {
       probeInterval: 5000,
       probeTimeout: 3000,

@@ -149,7 +149,7 @@ async function findSchemas(database: Database): Promise<ExistingSchemas> {
   const foreignTable = [...reserved.tables].find(([, { isOwn }]) => !isOwn);
   if (foreignTable !== undefined) {
     throw new InputError(
-      `--store: hearsay did not create ${reserved.name}.${foreignTable[0]}: use another database`,
+      `--store: hearsay did not create ${reserved.name}.${foreignTable[0]}, but needs that name for its history: use another database`,
     );
   }
   const old =
@@ -255,7 +255,7 @@ async function createSchema(
 ): Promise<void> {
   if (!rights.mayCreate) {
     throw new InputError(
-      `--store: this user may not create the history; an owner of the database can allow it with ` +
+      `--store: this database user lacks permission to create the history; an owner of the database can allow it with ` +
         (rights.exists
           ? `GRANT ALL ON SCHEMA ${quoted(name)} TO`
           : `CREATE SCHEMA ${quoted(name)} AUTHORIZATION`) +

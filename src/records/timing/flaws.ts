@@ -19,7 +19,7 @@ const CAUSES: Readonly<Record<Flaw["kind"], string>> = {
   // The benchmark leaves promises, callbacks or requests pending.
   open: "its work is unfinished",
   foreign: "it loads no code from the repository",
-  result: "its return value differs from the base",
+  result: "its return value differs from the base's",
 };
 
 export const causeOfFlaw = ({ kind }: Flaw): string => CAUSES[kind];

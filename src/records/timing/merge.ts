@@ -90,7 +90,9 @@ function checkedParts(parts: readonly Part[]): Part[] {
   const { count } = first.record.header.shard;
   const ordered = inShardOrder(parts, count);
   if (count > 1 && first.record.header.plan === undefined) {
-    throw new InputError(`${first.name} does not list the rows of the whole run`);
+    throw new InputError(
+      `${first.name} cannot be merged: its header does not list the rows of the whole run`,
+    );
   }
   return ordered;
 }

@@ -63,7 +63,7 @@ const startSchema = z.strictObject({
   phases: z
     .array(sampledSchema.extend({ phase: z.enum(WASM_PHASES) }))
     .refine((all) => WASM_PHASES.every((wanted) => all.some(({ phase }) => phase === wanted)), {
-      message: `each of ${WASM_PHASES.join(", ")} must be present`,
+      message: `each of the phases ${WASM_PHASES.join(", ")} must be present`,
     }),
   /** This configuration's steady-state time divided by that of `default`. */
   overDefault: ratioSchema.nullable(),

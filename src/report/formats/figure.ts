@@ -79,7 +79,7 @@ const COLOURS = ["#000000", "#0072b2", "#d55e00", "#009e73", "#882255", "#666666
 const DOUBTS = {
   partial: "mean of only those trials that have a value",
   least: "lower bound, because some trials hit the round limit",
-  cut: "value when trials hit the round limit",
+  cut: "value at the moment when the trials hit the round limit",
 };
 
 /** A drawn part of the figure. */

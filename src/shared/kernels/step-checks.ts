@@ -133,7 +133,11 @@ function recordAndTestRepeat(tick: number, nodeId: number, drawNumber: number): 
 /** Warns if a draw number is out of range, or if its node has used it in this tick. */
 export function drawn(tick: number, nodeId: number, drawNumber: number, place: string): number {
   if (drawNumber >= DRAW_NUMBERS)
-    warn("draw", place, `uses draw number ${drawNumber}; use 0 to 255, or node.random()`);
+    warn(
+      "draw",
+      place,
+      `uses draw number ${drawNumber}, but draw numbers must be from 0 to 255; use a lower one, or call node.random()`,
+    );
   else if (recordAndTestRepeat(tick, nodeId, drawNumber)) {
     const text = `repeats draw ${drawNumber} on the same node in the same tick or round, so it gets the same random number`;
     warn("repeat", place, `${text}; node.random() gives a new one at each call`);

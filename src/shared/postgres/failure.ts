@@ -10,7 +10,8 @@ const NO_HOST = "the host name cannot be resolved";
 
 /** Keyed by Node error code or SQLSTATE. The original messages would reveal the host, user or database. */
 const REASONS: Readonly<Record<string, string>> = {
-  [NO_PASSWORD]: "no password: set PGPASSWORD, or add it to ~/.pgpass with mode 600",
+  [NO_PASSWORD]:
+    "no password: set PGPASSWORD, or add the password to ~/.pgpass (the file must have mode 600)",
   ECONNREFUSED: NO_SERVER,
   ETIMEDOUT: NO_SERVER,
   EHOSTUNREACH: NO_SERVER,

@@ -101,7 +101,7 @@ describe("YAML", () => {
     ['f:3:1: the key "a" occurs twice', "a: 1\nb: 2\na: 3"],
     ["f:1:4: this alias has no matching anchor earlier in the file", "a: *b"],
     ["f:2:4: a key must be text; is this a placeholder", "a: 1\nb: {{ n }}"],
-    ["is inside its own anchor", "a: &a [*a]"],
+    ["refers to a value that contains the alias itself", "a: &a [*a]"],
     ["aliases expand to more than 1000000 values", ["a0: &a0 x", ...laughs].join("\n")],
     ["f:2:1: a second document begins here", "a: 1\n---\na: 2"],
     ["f:1:3: this is a no-break space", "a:\u00a01\nb: 2"],

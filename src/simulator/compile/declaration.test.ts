@@ -10,7 +10,7 @@ it("refuses more kinds of messages than the engine can count", () => {
     checkDeclaration({ ...findProtocol("swim-basic")!, kinds }, "protocol.ts");
   };
   expect(() => check(15)).not.toThrow();
-  expect(() => check(16)).toThrow('protocol.ts: "kinds" must have at most 15 entries, got 16');
+  expect(() => check(16)).toThrow('protocol.ts: "kinds" can have at most 15 entries, got 16');
 });
 
 it("names the place of an entry that stands in the model by mistake", () => {

@@ -317,7 +317,7 @@ function isOptional(folder: string, name: string): boolean {
 function nativeWrapperSource(path: string, { name, missingReplacement }: NativePackage): string {
   const instead =
     missingReplacement === undefined
-      ? "use its pure JavaScript mode, if any, or another package"
+      ? "use the package's pure JavaScript mode if it has one, or switch to another package"
       : `install ${missingReplacement} to use in its place`;
   const refusal = `${name} is a native add-on, which a node cannot call: ${instead}`;
   return `try {

@@ -53,7 +53,7 @@ export function checkMessages({ task, words }: TrialRun, context: number, worker
   if (nodesArePrograms) {
     throw new MailboxesFull(
       `the nodes of ${plan.protocolId} have too many messages and timers pending (${where}): ` +
-        "does each message or timer trigger several more?",
+        "check whether each message or timer triggers several more",
     );
   }
   throw new MailboxesFull(

@@ -180,7 +180,7 @@ export class CaseTrials {
     const { program, bitRounds } = scenario.protocol;
     if (comparisonTrial.digest !== digest)
       return program === undefined
-        ? "WebAssembly and TypeScript differ"
+        ? "the WebAssembly and TypeScript builds give different results"
         : "the same seed gives different messages";
     if (program !== undefined) return undefined;
     // The trials so far ran on one worker, which is the default. Now use all threads.

@@ -70,7 +70,9 @@ const needsViews: Absence = ({ network }) =>
     : undefined;
 /** A rumor model is one that is not a program and declares no measures of its own. */
 const needsRumor: Absence = ({ protocol }) =>
-  isRumorModel(protocol) ? undefined : `does not apply: ${protocol.id} spreads no single rumor`;
+  isRumorModel(protocol)
+    ? undefined
+    : `does not apply: ${protocol.id} is not a single-rumor protocol`;
 /** Coverage needs a model that spreads something. One that only monitors nodes counts all as covered from the start. */
 const needsSpread: Absence = ({ protocol }) => {
   if (protocol.measures?.spreadsNothing === true) return `is not a measure of ${protocol.id}`;

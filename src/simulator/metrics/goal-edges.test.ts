@@ -172,7 +172,7 @@ describe("a measure", () => {
 
   it.each([
     ["coverage", runOf("swim-basic"), "swim-basic monitors nodes and spreads no news"],
-    ["redundancy", runOf("push-sum"), "push-sum spreads no single rumor"],
+    ["redundancy", runOf("push-sum"), "push-sum is not a single-rumor protocol"],
     ["falseAlarmsPerNodeHour", runOf("swim-basic", "round"), "requires an event clock"],
     ["joulesPerNode", runOf("push"), "requires the nodes' power draw"],
     ["viewBytesPerNode", runOf("push"), "requires a network whose nodes exchange views"],

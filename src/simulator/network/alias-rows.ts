@@ -50,7 +50,10 @@ export class AliasRows {
       weights[index] = weight;
       total += weight;
     }
-    invariant(total > 0 && Number.isFinite(total), "weights of a row do not add up");
+    invariant(
+      total > 0 && Number.isFinite(total),
+      "the weights of a row do not add up to a positive, finite number",
+    );
     const scale = count / total;
     // The worklist holds two stacks: the light items in [0, lightEnd), and the heavy items in [heavyStart, count).
     let lightEnd = 0;

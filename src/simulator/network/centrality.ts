@@ -204,7 +204,7 @@ class ShortestPaths {
         if (this.#levels[peer] === nextLevel) this.#pathCounts[peer]! += this.#pathCounts[node]!;
       }
     }
-    invariant(end <= this.#order.length, "a search met more nodes than there are");
+    invariant(end <= this.#order.length, "a search visited more nodes than the graph has");
     return end;
   }
 }

@@ -160,7 +160,7 @@ function columnOf(
   const last = stems.lastIndexOf(word);
   if (last !== index) {
     throw new InputError(
-      `${place}: columns ${index + 1} and ${last + 1} both mean ${word}; rename one of them`,
+      `${place}: columns ${index + 1} and ${last + 1} are both read as "${word}"; rename one of them`,
     );
   }
   const name = names[index]!;

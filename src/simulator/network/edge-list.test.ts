@@ -90,7 +90,7 @@ describe("readEdgeList", () => {
     expect([...list.ids]).toEqual([1, 2, 100_000]);
     const odd = await read("1 2\n2 3\n3 1O\n");
     expect(odd.notes).toEqual([
-      'graph.txt: node "1O" (line 3) is not a number, unlike most other nodes',
+      'graph.txt: node id "1O" (line 3) is not a number, unlike most other ids',
     ]);
   });
 
@@ -169,7 +169,7 @@ describe("a broken line", () => {
     ['a,b\n"c,b\n', 'graph.txt:2: a quoted cell must end on the same line, got "\\"c,b"'],
     [
       "1.23457E+11,2\n",
-      "graph.txt:1: a spreadsheet has rounded node 1.23457E+11; " +
+      "graph.txt:1: a spreadsheet has rounded a node id to 1.23457E+11; " +
         "format the column as text and save again",
     ],
     [
@@ -182,7 +182,7 @@ describe("a broken line", () => {
     [
       "a,b,weight\n0,1,2\n",
       "graph.txt has no latencies for --latency edge, only a, b, weight; " +
-        "name the column latency_ms, latency_us or latency_s",
+        "name the latency column latency_ms, latency_us or latency_s",
     ],
     [
       "0 1\n" + "9".repeat(70_000),

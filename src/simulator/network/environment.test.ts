@@ -62,10 +62,10 @@ describe("an environment", () => {
 
   it("needs both settings of a duty cycle, and an event clock", () => {
     expect(() => build({ awakeShare: 0.1 })).toThrow(
-      "if, and only if, environment.wakeEvery is set",
+      "when environment.wakeEvery is set, and must be 1 otherwise",
     );
     expect(() => build({ wakeEvery: "10 s" })).toThrow(
-      "if, and only if, environment.wakeEvery is set",
+      "when environment.wakeEvery is set, and must be 1 otherwise",
     );
     expect(() => build({ awakeMilliwatts: 50 }, "round")).toThrow("requires an event clock");
     const { environment, description } = build({

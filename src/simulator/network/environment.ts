@@ -122,7 +122,7 @@ function sleepAndEnergyOf(
   const hasWakePeriod = wakeEvery !== undefined;
   if (sleeps !== hasWakePeriod) {
     throw new InputError(
-      `${reader.field("awakeShare")} must be below 1 if, and only if, environment.wakeEvery is set`,
+      `${reader.field("awakeShare")} must be below 1 when environment.wakeEvery is set, and must be 1 otherwise`,
     );
   }
   if (awakeMilliwatts === undefined && sendMicrojoules !== undefined) {
@@ -132,7 +132,9 @@ function sleepAndEnergyOf(
   }
   if (clock === "round" && (sleeps || awakeMilliwatts !== undefined)) {
     const name = sleeps ? "awakeShare" : "awakeMilliwatts";
-    throw new InputError(`${reader.field(name)} requires an event clock: set network.latency`);
+    throw new InputError(
+      `${reader.field(name)} requires an event clock: set network.latency to switch to one`,
+    );
   }
 
   const description: Description = {};

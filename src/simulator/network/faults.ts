@@ -225,7 +225,7 @@ function checkClock(effect: Effect, field: FieldNamer, { clock }: Surroundings):
   // `needs` is what a fault requires of the system under test. Every such requirement implies an event clock.
   if (clock !== "round" || FAULTS[effect].needs === undefined) return;
   throw new InputError(
-    `${field("effect")} ${effect} requires an event clock, got a round clock: set a latency`,
+    `${field("effect")} ${effect} requires an event clock, got a round clock: set a latency to switch to an event clock`,
   );
 }
 

@@ -155,7 +155,7 @@ describe("selection", () => {
     [{ selection: "spatial", rowNodes: 10 }, "network.rowNodes has no effect with space ring"],
     [
       { selection: "spatial", space: "torus", rowNodes: 7 },
-      "network.rowNodes must divide 100 nodes into rows, got 7",
+      "network.rowNodes must be a divisor of the number of nodes (100), got 7",
     ],
     [
       { selection: "centrality", topology: "ring", sources: 9 },

@@ -237,7 +237,7 @@ function torusWidth(reader: Reader, spec: NetworkValues, nodes: number): number 
     const rowNodes = reader.number("rowNodes", { max: nodes });
     if (nodes % rowNodes === 0) return rowNodes;
     throw new InputError(
-      `${reader.field("rowNodes")} must divide ${nodes} nodes into rows, got ${rowNodes}`,
+      `${reader.field("rowNodes")} must be a divisor of the number of nodes (${nodes}), got ${rowNodes}`,
     );
   }
   let rows = Math.floor(Math.sqrt(nodes));

@@ -73,7 +73,9 @@ function refuseIneffectiveSettings(
   const isSet = (name: keyof TransportSpec): boolean => spec[name] !== undefined;
   const firstSet = [...RATE_SETTINGS, ...QUEUE_SETTINGS, ...CONNECTION_SETTINGS].find(isSet);
   if (firstSet !== undefined && clock === "round") {
-    throw new InputError(`${field(firstSet)} requires an event clock: set network.latency`);
+    throw new InputError(
+      `${field(firstSet)} requires an event clock: set network.latency to switch to one`,
+    );
   }
   const queueSetting = QUEUE_SETTINGS.find(isSet);
   if (queueSetting !== undefined && !RATE_SETTINGS.some(isSet)) {

@@ -69,11 +69,11 @@ export function checkMemory(
   if (nodes <= nodesMax) return;
   const why =
     nodesThatFitInMemory < instances
-      ? `each takes ${formatBytes(bytes)}, and ${formatBytes(free)} are free`
+      ? `each node needs ${formatBytes(bytes)}, and ${formatBytes(free)} are free`
       : `a process can hold only ${instances} instances`;
   const sharing = trials === 1 ? "" : ` for ${trials} trials at once`;
   throw new InputError(
-    `${nodes} nodes of ${file} do not fit: ${why}${sharing}; try --nodes ${nodesMax}`,
+    `${nodes} nodes of ${file} do not fit in memory: ${why}${sharing}; try --nodes ${nodesMax}`,
   );
 }
 

@@ -91,7 +91,7 @@ function checkSystemCalls(file: string, module: WebAssembly.Module): void {
     .map(({ name }) => name);
   if (missing.length === 0) return;
   throw new InputError(
-    `${file} imports ${missing.join(", ")} of ${WASI_MODULE}, but a node has no files or sockets and cannot wait; ` +
+    `${file} imports ${missing.join(", ")} from ${WASI_MODULE}, but a node has no files or sockets and cannot wait; ` +
       `remove the call, or define a C stub for each import, such as __imported_${WASI_MODULE}_${missing.at(-1)!}`,
   );
 }

@@ -141,7 +141,7 @@ describe("a sender", () => {
     ],
     [
       ["runner e 256", "runner e 1023"],
-      "waiting for a runner with 1,024 MiB: the largest has 1,023 MiB",
+      "waiting for a runner with 1,024 MiB of memory: the largest runner has 1,023 MiB",
     ],
     [["runner e 256", "runner e 1024"], ""],
   ])("reports once why it waits among %j", async (members, reason) => {

@@ -37,7 +37,7 @@ export function packFiles(
   const bytes = sum(Object.values(packed), ({ length }) => length);
   if (bytes > PARCEL_BYTES_MAX) {
     throw new InputError(
-      `${files[0]} must compress to at most ${formatBytes(PARCEL_BYTES_MAX)} to be sent through the queue, got ${formatBytes(bytes)}`,
+      `${files[0]} must have a compressed size of at most ${formatBytes(PARCEL_BYTES_MAX)} to be sent through the queue, got ${formatBytes(bytes)}`,
     );
   }
   return { id: hashOf(packed), files: packed };

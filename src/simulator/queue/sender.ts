@@ -165,7 +165,7 @@ export class Sender {
       this.#note(`waiting for a runner of this version (${this.engine})${otherVersionsText}`);
     } else if (largestMib < neededMib) {
       this.#note(
-        `waiting for a runner with ${formatCount(neededMib)} MiB: the largest has ${formatCount(largestMib)} MiB`,
+        `waiting for a runner with ${formatCount(neededMib)} MiB of memory: the largest runner has ${formatCount(largestMib)} MiB`,
       );
     }
   }

@@ -165,6 +165,6 @@ function trialOf(finished: Finished, name: string): TrialRecord {
   checkFinished(finished, name);
   const trial = trialSchema.safeParse(finished.output?.trial);
   if (!trial.success)
-    throw new TrialFailure(`${name}: the queue contains a result that is not a trial`);
+    throw new TrialFailure(`${name}: the queue contains a result that is not a valid trial result`);
   return trial.data;
 }

@@ -42,7 +42,7 @@ const PROGRAM_FAULTS: readonly {
   {
     kind: "reset",
     evidence: "resetConnection",
-    noteIfIdle: "the reset has no effect: its nodes had no open connection",
+    noteIfIdle: "the reset has no effect: the affected nodes had no open connections",
   },
   {
     kind: "split",
@@ -122,7 +122,7 @@ export function idleSpans(
     } else if (output?.usesStreams === true && output.usesDatagrams !== true) {
       add(
         "duplicates",
-        "duplicates have no effect: the nodes sent no datagram, and a stream delivers its bytes once",
+        "duplicates have no effect: the nodes sent no datagrams, and streams never deliver data twice",
       );
     }
   }
@@ -184,7 +184,7 @@ export function longUnderLoss({ largestUnderLoss = 0 }: TrialResult): string[] {
   if (largestUnderLoss <= MEASURED_BYTES_MAX) return [];
   return [
     `under loss, real TCP may take up to twice as long for messages above ${MEASURED_BYTES_MAX / 1000} kB; ` +
-      "it also re-enters slow start when idle (environment.connections: idle)",
+      "TCP also re-enters slow start after an idle period (environment.connections: idle)",
   ];
 }
 

@@ -62,7 +62,7 @@ export function checkRecordSize({
   if (numbersPerTrial * trials <= NUMBERS_MAX) return;
   const trialsThatFit = Math.floor(NUMBERS_MAX / numbersPerTrial);
   throw new InputError(
-    `a record holds at most ${formatCount(NUMBERS_MAX)} numbers, but ${trials} trials of ${stop.maxRounds} rounds produce ` +
+    `a record can hold at most ${formatCount(NUMBERS_MAX)} numbers, but ${trials} trials of ${stop.maxRounds} rounds produce ` +
       `${formatCount(numbersPerTrial * trials)}: ` +
       `--trials ${trialsThatFit} fits`,
   );

@@ -78,7 +78,7 @@ it("refuses names that cannot be opened", async () => {
   const mix = ["old.wasm:5%"];
   mkdirSync(join(folder, "folder.wasm"));
   const refusals: [() => Promise<unknown>, string | RegExp][] = [
-    [() => openSuite("push", mix), "--mix needs a program (node.wasm) to mix it with, got push"],
+    [() => openSuite("push", mix), "--mix needs a program (node.wasm) as the protocol, got push"],
     [() => openSuite(folder, mix), "--mix needs a program"],
     [
       () => openSuite(file("model.json", { name: "a", protocol: "push", mix })),

@@ -64,7 +64,7 @@ export function hiddenMeasureNotes(protocol: Protocol): string[] {
     .filter(isCommonMeasure)
     .map(
       (name) =>
-        `${protocol.id}: your ${name} hides the built-in measure of the same name; rename it to get both`,
+        `${protocol.id}: your ${name} hides the built-in measure of the same name; rename yours to see both`,
     );
 }
 

@@ -57,7 +57,7 @@ export function resolveClock(
   const isBetweenTicks = Math.abs(periodTicks * tickMs - periodMs) > RELATIVE_TOLERANCE * periodMs;
   if (periodTicks < 1 || isBetweenTicks) {
     throw new InputError(
-      `${label("clock.periodMs")} must be a multiple of the tick of ${tickMs} ms, got ${periodMs}`,
+      `${label("clock.periodMs")} must be a multiple of the tick length (${tickMs} ms), got ${periodMs}`,
     );
   }
   const timer = clock.timer ?? CLOCK.timer.default;

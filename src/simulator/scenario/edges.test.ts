@@ -36,7 +36,7 @@ it.each<[string, Settings, string]>([
   [
     "a period between ticks",
     event({ tickMs: 4, periodMs: 1_000_001 }),
-    "clock.periodMs must be a multiple of the tick of 4 ms, got 1000001",
+    "clock.periodMs must be a multiple of the tick length (4 ms), got 1000001",
   ],
   [
     "rounds with a latency",

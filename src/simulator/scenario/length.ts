@@ -190,7 +190,7 @@ function checkLimits(planned: Planned, minRounds: number, maxRounds: number): vo
   const { protocol, nodes, parameters } = planned;
   if (minRounds > maxRounds) {
     throw new InputError(
-      `stop.minRounds must be at most the round limit ${maxRounds}, got ${minRounds}`,
+      `stop.minRounds must be at most the round limit (${maxRounds}), got ${minRounds}`,
     );
   }
   const refusal = protocol.refuses?.({ nodes, parameters, rounds: maxRounds });

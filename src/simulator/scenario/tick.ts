@@ -186,7 +186,7 @@ export function linkCaution(
   const error = linkError(scenario, tickMs);
   if (scenario.hasShippedTimes === true || error <= LINK_ERROR.tolerated) return undefined;
   return (
-    `transmission times are rounded to the tick of ${tickMs} ms, so a hop may be off by ` +
+    `transmission times are rounded to the tick of ${tickMs} ms, so the delay of a hop may be off by ` +
     `${Math.round(error * 100)} %; a shorter clock.tickMs is more accurate`
   );
 }

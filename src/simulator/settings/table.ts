@@ -83,8 +83,8 @@ export const NETWORK = {
       "k-out": "each node picks --degree others; links work both ways",
       ring: "a circle, --degree neighbours on either side",
       "small-world": "a ring with some of its edges rewired at random",
-      "scale-free": "preferential attachment: few hubs, many leaves",
-      grid: "a square lattice, neighbours left, right, above, below",
+      "scale-free": "preferential attachment: a few hubs, many leaves",
+      grid: "a square lattice; each node has up to four neighbours",
       reachable: "each node dials --degree of the few reachable nodes",
       // From here to `file` come the overlays, which the nodes build themselves. A node's "view" is its list of peers.
       // All but scamp keep changing during a trial.
@@ -94,7 +94,7 @@ export const NETWORK = {
       scamp: "views grow as ln n while nodes join, and then stay fixed",
       "framework-blind": "peer sampling that drops random entries",
       "framework-healer": "peer sampling that drops the oldest entries",
-      "framework-swapper": "peer sampling that drops what it sent",
+      "framework-swapper": "peer sampling that drops the entries just sent",
       file: "your own network: edge list, GraphML, GML, JSON ...: --network FILE",
     },
   },
@@ -159,7 +159,7 @@ export const NETWORK = {
     single: true,
     needed: true,
     of: { topology: ["file"] },
-    sentence: "edge list, plain or gzip; relative to the scenario file",
+    sentence: "edge list, plain or gzip; the path is relative to the scenario file",
   },
   directed: {
     kind: "switch",
@@ -181,10 +181,10 @@ export const NETWORK = {
     sentence: "round, 50ms, uniform:MIN:MAX, cities ...",
     choices: {
       round: "every message takes one tick",
-      constant: "the same delay for all: --latency 50ms",
+      constant: "one delay for all messages: --latency 50ms",
       uniform: "between two delays: --latency uniform:10:100",
       lognormal: "around a median: --latency lognormal:50:0.5",
-      zones: "short within a data centre, long between: zones:0.5:40",
+      zones: "short within data centres, long across them: zones:0.5:40",
       pareto: "mostly short, with a heavy tail: pareto:MEAN",
       exponential: "many short delays, some long: exponential:MEAN",
       edge: "the latency column of your file: --latency edge",
@@ -239,7 +239,7 @@ export const NETWORK = {
     of: { latency: ["cities"] },
     sentence: "how delay is derived from distance",
     choices: {
-      published: "the route factor of Bozkurt et al. 2018, without spread",
+      published: "the route factor of Bozkurt et al. 2018, with no variation",
       cloud: "as measured between 29 regions of Azure",
       public: "as measured between countries by RIPE Atlas",
     },
@@ -248,7 +248,7 @@ export const NETWORK = {
     ...count,
     flag: "--dcs <count>",
     default: 1,
-    sentence: "number of data centres; each has consecutive ids",
+    sentence: "data centres, each a block of consecutive node ids",
   },
   racks: {
     ...count,
@@ -259,7 +259,7 @@ export const NETWORK = {
     ...count,
     flag: "--hosts <count>",
     default: 1,
-    sentence: "total number of hosts, instead of racks; each has consecutive ids",
+    sentence: "total number of hosts (replaces racks); each is a range of node ids",
   },
   selection: {
     kind: "choice",
@@ -296,9 +296,9 @@ export const NETWORK = {
     of: { selection: ["centrality"] },
     sentence: "centrality score used to weight neighbours",
     choices: {
-      coreness: "the densest core that it belongs to",
-      pagerank: "how often a random walk visits it",
-      betweenness: "how many shortest paths pass through it",
+      coreness: "the highest k for which the node is in a k-core",
+      pagerank: "how often a random walk visits the node",
+      betweenness: "how many shortest paths pass through the node",
     },
   },
   sources: {
@@ -319,7 +319,7 @@ export const NETWORK = {
     ...share,
     default: 0.3,
     of: { selection: ["zones"] },
-    sentence: "share of the other calls that leave the rack",
+    sentence: "share of the calls within a data centre that leave the rack",
   },
   candidates: {
     kind: "number",
@@ -327,7 +327,7 @@ export const NETWORK = {
     range: { min: 2, max: 16, integer: true },
     default: 2,
     of: { selection: ["nearest"] },
-    sentence: "number of random peers; the one with the shortest delay is chosen",
+    sentence: "number of peers sampled at random; the one with the shortest delay is chosen",
   },
   space: {
     kind: "choice",
@@ -393,7 +393,7 @@ export const STOP = {
     // Above 0: a share of 0 would be reached before the trial starts.
     range: { min: 1e-9, max: 1 },
     default: 1,
-    sentence: "end a trial when this share is informed",
+    sentence: "end a trial once this share of nodes is informed",
   },
   maxRounds: {
     kind: "number",

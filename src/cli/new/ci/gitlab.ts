@@ -20,7 +20,7 @@ const ENVIRONMENT = "hearsay-comment";
  * processes can read their parent's original environment.
  */
 const REFUSE_TOKEN = `if [ -n "\${HEARSAY_GITLAB_TOKEN:-}" ]; then
-  echo "This job runs the change's code. Limit HEARSAY_GITLAB_TOKEN to the environment ${ENVIRONMENT}."
+  echo "This job runs the change's code, which could read the token. Limit HEARSAY_GITLAB_TOKEN to the environment ${ENVIRONMENT}."
   exit 2
 fi`;
 
@@ -130,7 +130,7 @@ function gateScript(project: Project): string {
     "--openmetrics=hearsay/metrics.txt --csv=hearsay/rows.csv",
   ]);
   return `if [ -n "\${CI_MERGE_REQUEST_IID:-}" ]; then
-  # With merged results HEAD contains newer commits of the target. They are not part of the change.
+  # In a merged results pipeline, HEAD includes newer target branch commits that are not part of the change.
   base="\${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}"
 else
   git fetch --quiet origin "$CI_DEFAULT_BRANCH"

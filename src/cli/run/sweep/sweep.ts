@@ -106,7 +106,7 @@ function reportVerdicts(runs: readonly SweptRun[], flags: RunFlags, context: Con
   if (hasUnjudged) {
     const first = unjudged[0]!.values.join(", ");
     context.stderr.write(
-      `the workload has no verdict for ${unjudged.length} of the settings; run ${first} alone to see why\n`,
+      `the workload check reached no verdict for ${unjudged.length} of the combinations; to see why, run this one alone: ${first}\n`,
     );
   }
   const exit = goalExit(goals, flags.strict === true);

@@ -320,7 +320,7 @@ function exportsOf(record: AdviceRecord): Pick<ReportContent, "csv" | "cases" | 
     families: () => [
       {
         name: "hearsay_advise_seconds",
-        help: "Mean times measured from a crash, and pause lengths that raise no alarm.",
+        help: "Mean times from a crash to each event, and pause lengths that raise no alarm.",
         samples: samples("ms", 0.001),
       },
       {

@@ -118,7 +118,7 @@ function resultText({ risksLeft, loss }: NonNullable<Hosts["fix"]>): string {
   const left =
     risksLeft === 0
       ? "The cluster then survives the loss of any one host."
-      : `That leaves ${plural(risksLeft, "host")} that must not fail.`;
+      : `The cluster then still has ${plural(risksLeft, "host")} that must not fail.`;
   if (loss === undefined)
     return `${left} The cluster is too large for hearsay to simulate the loss of a host.`;
   // The label names the recovery, such as "a new master works". `ms` summarises the trials in which it happened.

@@ -266,7 +266,7 @@ function longStallsNote({ unbounded: countAboveLastBucket, weekly }: Stalls): st
   // The rule of three: if no event was seen, the 95 % upper bound of the expected count is 3.
   // The factor `weekly` converts a count in the file to a count per week in the cluster.
   const unseenPerWeekMax = 3 * weekly;
-  return `The file may have missed rare, longer stalls. It shows only that the cluster has fewer than ${weeklyCountText(unseenPerWeekMax)} such stalls per week.`;
+  return `Rare, longer stalls may be missing from the file. It shows only that the cluster has fewer than ${weeklyCountText(unseenPerWeekMax)} such stalls per week.`;
 }
 
 const DAY_MS = 86_400_000;

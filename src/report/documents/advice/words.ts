@@ -89,7 +89,7 @@ export function outcomeTexts(record: AdviceRecord): Texts {
   if (outcome === "missed")
     return [
       "Your settings miss a goal.",
-      cause ?? "Without --check, hearsay searches for a change.",
+      cause ?? "Run without --check to search for settings that meet the goals.",
     ];
   if (outcome === "undecided") return undecidedTexts(record, goalsPhrase);
   return impossibleTexts(record, goalsPhrase);
@@ -127,7 +127,7 @@ function certaintyTexts({ outcome }: AdviceRecord, { margin, answers }: Change):
   if (margin === undefined) return [confirmed];
   const spare =
     margin > 0
-      ? `It has a margin of ${formatShare(margin)} on pauses and times.`
+      ? `It meets the pause and time goals with a safety margin of ${formatShare(margin)}.`
       : "It has no safety margin, because no value meets the goals with a margin.";
   return [`${confirmed} ${spare}`];
 }
@@ -154,10 +154,10 @@ function undecidedTexts(
     return ["The search found no change within --budget."];
   }
   return [
-    `The trials do not decide whether your settings meet ${goalsPhrase}.`,
+    `The trials do not show whether your settings meet ${goalsPhrase}.`,
     stalls?.form === "histogram"
-      ? "Try more --trials, or give durations instead of buckets."
-      : "More --trials would decide it.",
+      ? "Increase --trials, or give the stall durations instead of a histogram."
+      : "Increase --trials to find out.",
   ];
 }
 

@@ -196,7 +196,7 @@ function terminalOverview(rows: readonly BenchRow[]): Block[] {
       .map(({ name, note }) => `${name}: ${note}`),
   );
   const lines = [
-    "Ratios compare times: above 1×, WASM is faster.",
+    "A ratio above 1× means that WASM is faster.",
     ...(mayBeChance ? [`${CHANCE_MARK} means ${CHANCE_MEANING}.`] : []),
     ...new Set(missing),
   ];
@@ -300,7 +300,7 @@ function methodOf([first]: readonly BenchRecord[]): Block[] {
     "Ratios are geometric means over rounds, with Student's t confidence intervals.",
     "The intervals do not include the differences between processes. To measure those, run hearsay compare wasm ts.",
     wholeRounds(rows).length > 0 &&
-      "The whole round is replica-sync with 4 updates and 10 % loss, timed in pairs of trials after a warm-up. Different sizes and numbers of workers are not paired.",
+      "The whole-round benchmark runs replica-sync with 4 updates and 10 % loss, timed in pairs of trials after a warm-up. Different sizes and numbers of workers are not paired.",
   ];
   return [{ kind: "downloads" }, text(sentences.filter(Boolean).join(" "))];
 }

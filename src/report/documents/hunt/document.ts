@@ -133,7 +133,7 @@ function flappingBlocks({ doubts }: HuntResult): Block[] {
     if (doubt.kind !== "lost again") return [];
     return [
       text(
-        `This command reproduces the case that keeps violating ${JSON.stringify(doubt.law)}:`,
+        `This command reproduces the case in which ${JSON.stringify(doubt.law)} keeps becoming false:`,
         "note",
       ),
       text(commandText(doubt.repeat), "command"),

@@ -284,7 +284,7 @@ function doubtText(doubt: Doubt): string {
     const at = (time: number): string => timeText(time, doubt.case.unit);
     return (
       `${JSON.stringify(doubt.law)} keeps becoming false, as late as ${at(doubt.last)}, although the faults ended at ${at(doubt.settled)}. ` +
-      "Without faults it stays true. To treat this as a failure and shrink the case, move the property to eventuallyAlways."
+      "Without faults, the property stays true. To treat this as a failure and shrink the case, move the property to eventuallyAlways."
     );
   }
   if (doubt.kind === "kept case")

@@ -175,10 +175,10 @@ export function storyOf(trace: Trace): Story {
 function notesOf({ heading }: Trace): string[] {
   const { isWhole, from, unit } = heading;
   const notes = [...(heading.notes ?? [])];
-  if (!isWhole) notes.push("The run continued, but a page cannot show more messages.");
+  if (!isWhole) notes.push("The run continued, but this page has no room for more messages.");
   if (from !== undefined)
     notes.push(
-      `A page cannot show all messages. Before ${shortTime(from, unit)} only faults are shown.`,
+      `This page has no room for all messages. Before ${shortTime(from, unit)}, only faults are shown.`,
     );
   return notes;
 }
@@ -199,7 +199,7 @@ function messageFacts({ heading, lines }: Trace): Fact[] {
     if (value > 0) facts.push({ name, unit: "count", value });
   };
   addLosses("Lost in transit", "on its way");
-  addLosses("Lost at a down node or full queue", "at its receiver");
+  addLosses("Lost: receiver down or queue full", "at its receiver");
   addLosses("Lost at a closed port", "at a closed port");
   return facts;
 }

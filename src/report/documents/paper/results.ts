@@ -44,7 +44,9 @@ export function resultsOf(
 ): Results {
   const wrong = runs.find(({ agreement }) => agreement.digestsEqual === false);
   if (wrong !== undefined)
-    throw new InputError(`record ${wrong.id} must not be used: its two backends disagree`);
+    throw new InputError(
+      `record ${wrong.id} cannot be used: its two backends gave different results`,
+    );
   const all = [...sweeps.flatMap(sweepResults), ...runResults(runs)];
   if (all.length === 0) throw new InputError("RECORD has no finished trial");
   const swept = sweeps.flatMap(({ settings }) => settings);

@@ -68,7 +68,7 @@ describe("a picture", () => {
     [
       { width: 3, height: 1 },
       undefined,
-      "width times height must be from 4 (nodes) to 16777216, got 3",
+      "width times height must be from 4 (the number of nodes) to 16777216, got 3",
     ],
     [{ width: 16_777_217, height: 1 }, undefined, "to 16777216, got 16777217"],
     [{ data: packed(1, 2, 3) }, undefined, "data must contain 4 bytes, got 3"],
@@ -78,7 +78,7 @@ describe("a picture", () => {
       undefined,
       "data must be 4 bytes, compressed with raw deflate and base64-encoded",
     ],
-    [{ data: packed(1, 2, 4, 0) }, undefined, "values from 0 to 3 (steps), got 4"],
+    [{ data: packed(1, 2, 4, 0) }, undefined, "values from 0 to 3 (the number of steps), got 4"],
     [{ places: packed(...place(3), ...place(0)) }, undefined, "node counts add up to 4, got 3"],
     [{ places: packed(...place(4), ...place(7), 0) }, undefined, "node counts add up to 4, got 4"],
     [{ places: packed(...times(34, () => 0)) }, undefined, "32 bytes, compressed with raw deflate"],
@@ -87,8 +87,8 @@ describe("a picture", () => {
     [{}, cut({ end: 5 }), "cuts must lie within 4 nodes and 3 steps"],
     [{}, cut({ until: 5 }), "cuts must lie within 4 nodes and 3 steps"],
     [{}, { changes: packed(4, 0, 0, 0, 0) }, "changes must contain steps from 0 to 3, got 4"],
-    [{}, { changes: packed(0, 0, 0) }, "the changes of 4 nodes, got 3"],
-    [{}, { changes: packed(0, 0, 0, 0, 1) }, "the changes of 4 nodes, got 4"],
+    [{}, { changes: packed(0, 0, 0) }, "transitions of 4 nodes, got 3"],
+    [{}, { changes: packed(0, 0, 0, 0, 1) }, "transitions of 4 nodes, got 4"],
     [{}, { changes: packed(...times(38, () => 0)) }, "36 bytes, compressed with raw deflate"],
   ])("is refused, case %#", (picture, losses, message) => {
     expect(() => read(pictured(picture, losses))).toThrow(message);
@@ -110,7 +110,7 @@ describe("a picture", () => {
     );
     expect(kept).toEqual([true, false, true, null]);
     const { sections } = runContent(runs.map(({ record }) => record));
-    expect(JSON.stringify(sections)).toContain("it omits the pictures of push (2).");
+    expect(JSON.stringify(sections)).toContain("this page omits the pictures of push (2).");
   });
 });
 
@@ -190,9 +190,9 @@ it("reports how many trials would distinguish two means", () => {
   const textOf = (gap: number, count: number): string =>
     moreTrials(summaryOf(10, 3, count), summaryOf(10 + gap, 4));
   expect([textOf(2, 3), textOf(10, 3), textOf(0.5, 10), textOf(0.4999, 10), textOf(0, 3)]).toEqual([
-    "about 19 trials of each would decide",
-    "about 4 trials of each would decide",
-    "about 1,000 trials of each would decide",
+    "about 19 trials of each would settle the question",
+    "about 4 trials of each would settle the question",
+    "about 1,000 trials of each would settle the question",
     "more trials would narrow the intervals",
     "more trials would narrow the intervals",
   ]);

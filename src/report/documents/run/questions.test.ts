@@ -252,7 +252,9 @@ describe("reliability and loss", () => {
       return withMetrics(record, { roundsTo100, messagesPerNode: 4 + lossRatio, residue: 0 });
     });
     const [time, copies, ...missed] = lossCharts(sweepsOf(prepareRuns(records)), "round");
-    expect(time!.model.summary).toMatch(/relative to the lowest: push misses nodes\.$/);
+    expect(time!.model.summary).toMatch(
+      /relative to the value at the lowest: push misses nodes\.$/,
+    );
     expect(missed, "nobody was missed").toEqual([]);
     expect(copies!.model.summary).toMatch(/: push 1\.07×\.$/);
     const values = [time!, copies!].map(({ table }) => table.rows.map((row) => row[1]));

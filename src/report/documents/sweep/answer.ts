@@ -80,7 +80,7 @@ export function answerOf(
   const lateFaultNotes = late.length === 0 ? [] : [where + LATE];
   const isSingleTrial = all.every(({ run }) => run.trials === 1);
   const singleTrialNotes = isSingleTrial
-    ? ["One trial gives no confidence interval, so any difference may be chance"]
+    ? ["One trial gives no confidence interval, so any difference may be due to chance"]
     : [];
   return {
     ...answer,

@@ -198,7 +198,7 @@ function familiesOf({ id }: SweepRecord, all: readonly Combination[]): Family[] 
   return [
     {
       name: "hearsay_sweep_measure",
-      help: "Every measure of a combination, mean over its trials.",
+      help: "Mean of each measure over the trials of a combination.",
       samples,
     },
   ];

@@ -175,7 +175,7 @@ const callsPerSecond = (ns: number): number => Number((1e9 / ns).toPrecision(3))
 /** Sentences on how the tasks were timed. */
 function statusOf({ header, rows }: TimingRecord): string[] {
   const lines: string[] = [];
-  if (header.status === "partial") lines.push("Interrupted: tasks or rounds are missing.");
+  if (header.status === "partial") lines.push("Interrupted: some tasks or rounds are missing.");
 
   const rounds = Math.max(0, ...rows.map((row) => row.rounds.length));
   if (rounds === 1) {

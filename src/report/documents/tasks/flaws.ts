@@ -9,7 +9,7 @@ const WARNINGS: Readonly<Record<Flaw["kind"], (detail: string) => string>> = {
   iterator: () =>
     "it returns an iterator that is never consumed, so its work is not timed. Consume it in the task.",
   open: (detail) =>
-    `each call leaves ${detail} open, so the time may not include that work. Await it in the task.`,
+    `each call leaves ${detail} open, so the time may not include that work. Await the work in the task.`,
   foreign: (detail) =>
     `no benchmark loads any of the repository's source code, although ${detail}. Does an import resolve to an installed copy?`,
   result: (detail) =>

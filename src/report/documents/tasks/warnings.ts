@@ -42,7 +42,7 @@ export function taskWarnings(rows: readonly TimingRow[], sidesDiffer = true): st
     // `isEmpty` means that a call is about as fast as a call to an empty function.
     ...warnIfAnySide(
       ({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone === true,
-      "hooks or computed parameters run around each call, so each is timed alone, and reading the clock takes longer than the call. Prepare the inputs beforehand.",
+      "hooks or computed parameters run around each call, so each call is timed alone, and reading the clock takes longer than the call. Prepare the inputs beforehand.",
     ),
     ...warnIfAnySide(
       ({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone !== true,
@@ -155,5 +155,5 @@ function unevenText(rounds: readonly (readonly number[])[]): string | null {
   const usual = median(rounds.flat());
   // Each block counts relative to its own round, so that differences between rounds do not affect the mean.
   const times = `mean ${timeText(usual * mean(multiplesOfMedian))}, median ${timeText(usual)}`;
-  return `a few blocks took much longer (${times}). The reported time excludes these blocks, which occasional slow calls or other programs can cause.`;
+  return `a few blocks took much longer (${times}). The cause may be occasional slow calls or other programs. The reported time excludes these blocks.`;
 }

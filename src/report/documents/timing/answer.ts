@@ -288,7 +288,7 @@ export function statusOf(all: readonly Measured[], isPartial: boolean): string[]
       ? []
       : [`${plural(rows.length, "benchmark")}${countsText}.`]),
     ...listingsOf(all.map(({ row }) => row)).map(({ name, summary }) => `${name}: ${summary}.`),
-    ...(isPartial ? ["Interrupted: the results are valid, but rounds are missing."] : []),
+    ...(isPartial ? ["Interrupted: the results are valid, but some rounds are missing."] : []),
   ];
 }
 

@@ -104,7 +104,7 @@ function reasonOf({ verdict, note }: TimingRow): string {
 
 /** The ways in which a run can fail without a failed benchmark. An `Ending` is the word that sets the exit code. */
 const RUN_FAILURES: Readonly<Partial<Record<Ending, CaseResult>>> = {
-  interrupted: ["error", "interrupted: benchmarks or rounds are missing"],
+  interrupted: ["error", "interrupted: some benchmarks or rounds are missing"],
   wrong: ["error", "benchmarks are missing, or nothing could be timed"],
   undecided: ["failure", "a benchmark was inconclusive or the noise check failed (--strict)"],
   missing: ["failure", "the head lacks a benchmark (--require-all)"],

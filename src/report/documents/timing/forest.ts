@@ -59,7 +59,7 @@ export function forestCharts(all: readonly Measured[]): readonly ChartWithTable[
 
 function chartTitle(from: number, to: number, total: number): string {
   if (from > 0) return `Benchmarks ${from + 1} to ${to} of ${total}`;
-  if (to < total) return `The ${to} of ${total} benchmarks that changed most`;
+  if (to < total) return `The ${to} benchmarks that changed most, out of ${total}`;
   return "Change by benchmark";
 }
 

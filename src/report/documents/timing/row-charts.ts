@@ -38,7 +38,7 @@ export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWith
       summary: `the head was slower in ${formatValue(slowerShare, "percent")} of ${plural(quadRatios.length, "quad")} for ${id}`,
       kind: "lines",
       x: changeAxis(low, high),
-      y: shareAxis("share of quads at or below"),
+      y: shareAxis("cumulative share of quads"),
       series: [
         { label: "quads", style: QUAD_STYLE, points: cumulativeSteps(quadRatios, low, high) },
         {

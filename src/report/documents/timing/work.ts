@@ -30,7 +30,7 @@ export const COUNT_LIMITS =
   "Step counts do not measure time. They do not reflect built-in functions, native add-ons, caches, garbage collection or the optimiser.";
 
 export const CLOCK_CHECK =
-  "Each changed benchmark was also timed briefly to check its counts. This can miss a change of a few per cent.";
+  "Each changed benchmark was also timed briefly to check its counts. Such a short run can miss a change of a few per cent.";
 
 const NOT_REPEATABLE = "not repeatable, because two counts of the same commit differ";
 
@@ -249,7 +249,7 @@ function countRemarks(measured: Measured): string[] {
 function unreliableCountsRemark({ isRepeatable, uncounted }: RowWork): string | null {
   if (!isRepeatable) return NOT_REPEATABLE;
   // `uncounted` is a verb phrase that names the work that the counts miss.
-  return uncounted === null ? null : `some work is not counted: it ${uncounted}`;
+  return uncounted === null ? null : `some work is not counted: the benchmark ${uncounted}`;
 }
 
 /** Names the edits that a pass by step counts says little about. Null if there are none. */

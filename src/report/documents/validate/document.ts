@@ -290,7 +290,7 @@ function familiesOf(records: readonly ValidateRecord[]): Family[] {
   return [
     {
       name: "hearsay_validate_passed",
-      help: "1 for the verdicts pass and off (approximate), 0 for fail; cases that were skipped or not judged are left out.",
+      help: "1 if the verdict is 'pass' or 'off' (approximate), 0 if it is 'fail'; cases that were skipped or not judged are left out.",
       samples: cases.map(({ labels, result: { verdict } }) => ({
         labels: { ...labels, verdict },
         value: passedValue(verdict),

@@ -25,7 +25,7 @@ const WORDS: Readonly<Record<ValidateRecord["kind"], Words>> = {
     measured: "Measured",
     within: "the published tolerance",
     method:
-      "A measure passes when its difference from the published figure is within the tolerance: the source's own tolerance plus a few standard errors of the measured mean. If the tolerance is so wide that half the published figure would also pass, the measure is open and needs more trials. A strict case must pass. An approximate case that does not pass is off; beyond three times its tolerance it fails.",
+      "A measure passes when its difference from the published figure is within the tolerance: the source's own tolerance plus a few standard errors of the measured mean. If the tolerance is so wide that half the published figure would also pass, the measure is open and needs more trials. A strict case must pass. An approximate case that does not pass is marked as off, and fails only if the difference exceeds three times the tolerance.",
   },
   fidelity: {
     title: "Real systems compared with their models",

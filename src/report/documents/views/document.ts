@@ -101,7 +101,7 @@ function terminalBlocks(
   return [
     ...table(overlaysTable(overlays)),
     text(
-      "Means over trials. Degree sd, clustering and path: before the crash. Dead links: per node at the end. Healed after: rounds until no link is dead.",
+      "Values are means over trials. Degree sd, clustering and path are measured before the crash. Dead links are counted per node at the end. “Healed after” is the number of rounds until no link is dead.",
     ),
     ...(hasFewPathSources
       ? [

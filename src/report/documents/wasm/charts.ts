@@ -63,7 +63,7 @@ export function startCharts(starts: readonly WasmStart[]): ChartWithTable[] {
     const model: BarsModel = {
       id: `start-${kernel}`,
       title: `Time to first result: ${kernel}`,
-      summary: `${firstResultText(kernelStarts)}. Times are medians over cold starts. See the table for warm calls.`,
+      summary: `${firstResultText(kernelStarts)}. Times are medians over cold starts. The table also gives the times of warm calls.`,
       kind: "bars",
       x: zeroAxis("time (sum of medians)", "duration"),
       rows: kernelStarts.map(startLabel),
@@ -213,7 +213,7 @@ function boundaryChart(boundary: Boundary): ChartWithTable | undefined {
   const model: ScatterModel = {
     id: `boundary-${kernel}`,
     title: `Time by batch size: ${kernel}`,
-    summary: `${boundarySummary(boundary)}. Lines are c0 + c1 × bytes. See the table for empty batches.`,
+    summary: `${boundarySummary(boundary)}. Lines are c0 + c1 × bytes. The table also gives the times of empty batches.`,
     kind: "scatter",
     x,
     y,
@@ -279,7 +279,7 @@ function boundarySummary(boundary: Boundary): string {
 /** At which sizes WASM is faster. */
 export function boundaryFinding(boundary: Boundary): string {
   const { breakEven, points, surelyFasterFrom } = boundary;
-  if (breakEven === null) return "Too few sizes to fit a line";
+  if (breakEven === null) return "Too few sizes were timed to fit a line";
   const finding = {
     always: "WASM is faster at every size",
     never: "TypeScript is faster at every size",

@@ -208,7 +208,7 @@ function startSections({ starts, variants, samples: processCount }: WasmParts): 
       ...charts("", startCharts(starts)),
       ...table(phasesTable(starts)),
       text(
-        "Bytes are compiled synchronously by new WebAssembly.Module. For TypeScript, the compile phase loads and runs the bundle (reading the file again), and the instantiate phase binds a memory. By default V8 compiles a WASM function on first use, so the first call pays for it; lazy-off pays for all functions at once.",
+        "Bytes are compiled synchronously by new WebAssembly.Module. For TypeScript, the compile phase loads and runs the bundle (reading the file again), and the instantiate phase binds a memory. By default V8 compiles a WASM function on first use, so the first call includes the compile time; with lazy-off, all functions are compiled up front.",
       ),
     ]),
     ...section("tiers", "Tiers", [
@@ -249,7 +249,7 @@ function methodOf({ samples: startRounds, rounds: batchRounds }: WasmParts): Blo
   if (batchRounds !== 0) {
     blocks.push(
       text(
-        `Scopes and sizes were timed in ${plural(batchRounds, "round")}. In every round, each side ran in a fresh process, with blocks interleaved ABBA or BAAB at random. A ratio is the mean over rounds of the median log ratio of a round's quads, with a Student's t confidence interval. Lines are least-squares fits weighted by 1 / variance; their intervals widen where points do not lie on a line.`,
+        `Scopes and sizes were timed in ${plural(batchRounds, "round")}. In every round, each side ran in a fresh process, with blocks interleaved ABBA or BAAB at random. Each group of four blocks gives a log ratio, and each round gives the median of these. The reported ratio comes from the mean of the medians, with a Student's t confidence interval. Lines are least-squares fits weighted by 1 / variance; their intervals widen where points do not lie on a line.`,
       ),
     );
   }

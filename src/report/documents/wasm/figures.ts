@@ -210,7 +210,7 @@ export function familiesOf(records: readonly WasmRecord[]): Family[] {
     },
     {
       name: "hearsay_wasm_ts_over_wasm_ratio",
-      help: "Time of TypeScript divided by time of WASM, paired block by block.",
+      help: "TypeScript time divided by WASM time, paired block by block.",
       samples: records.flatMap(({ id, scopes }) =>
         scopes.map(({ kernel, scope, tsOverWasm }) => ({
           labels: { record: id, kernel, scope },

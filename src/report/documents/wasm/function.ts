@@ -260,7 +260,7 @@ function spaceTable({ function: fn, size: moduleSizes }: WasmRecord): Table {
     ["module with brotli", moduleSizes?.module.brotliBytes],
     [`module ${moduleSizes?.against?.file}`, moduleSizes?.against?.rawBytes],
     ["linear memory at the start", memory?.startBytes],
-    ["linear memory after all sizes", memory?.endBytes],
+    ["linear memory at the end", memory?.endBytes],
     [`JavaScript heap per TypeScript call ${atSizeText}`, largest?.allocated?.ts],
     [`JavaScript heap per WASM call ${atSizeText}`, largest?.allocated?.wasm],
   ] as const;

@@ -110,7 +110,8 @@ export function adviceBlocks(fn: WasmFunction): Block[] {
     why.tried.length > 0
       ? "No variant was confirmed as faster, so there is no advice."
       : "No variant was tried.";
-  const reason = kind === "AssemblyScript" ? "" : " hearsay does not compile this module.";
+  const reason =
+    kind === "AssemblyScript" ? "" : " hearsay can only recompile AssemblyScript modules.";
   return [
     ...table(variantsTable(why, unit)),
     ...(why.tried.length === 0 ? [] : [text(METHOD, "note")]),
@@ -121,7 +122,7 @@ export function adviceBlocks(fn: WasmFunction): Block[] {
 }
 
 const METHOD =
-  "A gain of 2× halves the time. Screening times each change on its own, so its result may be noise. New rounds then test the changes one by one, on top of those already kept.";
+  "A gain of 2× halves the time. Each change is first screened on its own, and that result may be noise. New rounds then test the changes one by one, on top of those already kept.";
 
 /** @param before the previous recommendation, whose trade-offs are not repeated */
 function stepBlocks(step: Advised, before: Advised | undefined): Block[] {

@@ -71,7 +71,7 @@ node.list.some((of) => of > 1); ⇒ give it another name ⇒ node.list.some((x) 
 node.a = node.i; ⇒ write \`as u32\` if it cannot be negative ⇒ node.a = node.i as u32;
 node.flag = node.a; ⇒ compare it with 0 ⇒ node.flag = node.a != 0;
 node.flag = node.peer; ⇒ compare it with null ⇒ node.flag = node.peer != null;
-node.a += node.flag; ⇒ Number(x) is 1 or 0 ⇒ node.a += Number(node.flag);
+node.a += node.flag; ⇒ use Number(x) to convert it to 1 or 0 ⇒ node.a += Number(node.flag);
 node.peer = node.id + 1; ⇒ use nodes[i] to get a node by its id ⇒ node.peer = nodes[node.id + 1];
 node.peer = node.i; ⇒ use nodes[i] to get a node by its id ⇒ node.peer = nodes[node.i];
 node.role = node.i; ⇒ write \`as Role\` ⇒ node.role = node.i as Role;
@@ -112,7 +112,7 @@ const seen = []; seen.push(1); ⇒ declare a list, a set or a record in the mode
 m.reply.ping({ ...m }); ⇒ name each member, as in { term: m.term } ⇒ m.reply.ping({ term: m.term });
 const [first] = node.list; ⇒ declare each variable in its own statement ⇒ const first = node.list[0];
 all: for (;;) for (;;) break all; ⇒ move the loops into a function, and use return to exit them ⇒ f(); ## function f() { for (;;) for (;;) return; }
-if (node.a > 9) throw new Error("x"); ⇒ declare an invariant under \`never\`, or record the case in a count ⇒ if (node.a > 9) count.odd++;
+if (node.a > 9) throw new Error("x"); ⇒ declare an invariant under \`never\`, or increment a count when this happens ⇒ if (node.a > 9) count.odd++;
 ## enum Side { left } ⇒ declare it under \`enums\` in the model ⇒ node.role = Role.follower;
 ## type Entry = { age: u32 }; ⇒ declare it under \`types\` in the model ⇒ const e: Entry = node.view[0];
 ## function f(...all: u32[]) {} ⇒ name each parameter, or pass a list declared in the model ⇒ ## function f(a: u32, b: u32) {}

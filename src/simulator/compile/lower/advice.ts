@@ -11,7 +11,7 @@ const USE_MODEL_TYPES = "declare it under `types` in the model";
 const USE_LOOP = "use a loop with for … of";
 
 export const ONLY_CONSTANTS =
-  "a variable outside functions must be a const: state is declared in the model";
+  "a variable outside functions must be a const: declare mutable state in the model";
 
 /** Advice for an unsupported construct, by the kind of syntax node. */
 export const FOR_FORMS: Readonly<Record<string, string>> = {
@@ -29,7 +29,7 @@ export const FOR_FORMS: Readonly<Record<string, string>> = {
   ForInStatement: USE_LOOP,
   SpreadElement: USE_LOOP,
   LabeledStatement: "move the loops into a function, and use return to exit them",
-  ThrowStatement: "declare an invariant under `never`, or record the case in a count",
+  ThrowStatement: "declare an invariant under `never`, or increment a count when this happens",
   EnumDeclaration: "declare it under `enums` in the model",
   TSTypeAliasDeclaration: USE_MODEL_TYPES,
   TSInterfaceDeclaration: USE_MODEL_TYPES,
@@ -83,7 +83,7 @@ export function forTypes(
   isEnumeration: boolean,
 ): string | undefined {
   const isNumber = (type: string): boolean => ["u32", "i32", "f64"].includes(type);
-  if (given === "bool" && isNumber(wanted)) return "Number(x) is 1 or 0";
+  if (given === "bool" && isNumber(wanted)) return "use Number(x) to convert it to 1 or 0";
   if (wanted === "bool") return isNumber(given) ? "compare it with 0" : "compare it with null";
   if (given === "f64") return "use Math.floor to get an integer";
   if (given === "i32" && wanted === "u32") return "write `as u32` if it cannot be negative";

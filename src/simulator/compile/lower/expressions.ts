@@ -344,7 +344,7 @@ function checkContext(frame: Frame, call: Ast): void {
   if (call.args[0]?.text === "c" && !isOtherVariable) return;
   file.fail(
     call,
-    `the first parameter c of ${call.expression.text} is reserved for the context; rename it`,
+    `the first parameter of ${call.expression.text} is named c, which is reserved for the context; rename the parameter`,
   );
 }
 

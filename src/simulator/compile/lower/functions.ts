@@ -219,7 +219,7 @@ function callbackParameters(
 ): Parameter[] {
   const { file } = frame;
   if (node.parameters.length > parameterTypes.length)
-    file.fail(node, `this callback takes at most ${parameterTypes.length} parameters`);
+    file.fail(node, `this callback can take at most ${parameterTypes.length} parameters`);
   return parameterTypes.map((type, index) => {
     const each = node.parameters[index];
     const declared = each?.type ? file.typeOf(each.type) : type;

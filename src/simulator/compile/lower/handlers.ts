@@ -153,7 +153,10 @@ export function checkHooks(frame: Frame, code: string): void {
     if (declaration.kind !== "Missing" && declaration.parameters.length < takes.length)
       file.fail(null, `must have a function ${name}(${takes.join(", ")}): ${result}`);
     if (hasExport(code, loop))
-      file.fail(null, `${name} is never called, because the steps have their own ${loop}`);
+      file.fail(
+        null,
+        `${name} is never called, because the steps define their own ${loop} function`,
+      );
   }
 }
 

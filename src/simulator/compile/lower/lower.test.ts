@@ -203,11 +203,11 @@ it.each<[object, string]>([
   [{ node: { "a-b": "u32" } }, 'node must be a mapping with alphanumeric keys, got "a-b"'],
   [
     { node: { a: "u32 durabel" } },
-    'a must be a type like "u32" or "Node?[8]" or "Node[<=8]", got "u32 durabel"',
+    'a must be a type like "u32", "Node?[8]" or "Node[<=8]", got "u32 durabel"',
   ],
   [{ node: { a: "Rol" } }, "a: there is no type Rol; did you mean Role?"],
   [{ node: { a: "u8[sise]" } }, "a: sise is neither a parameter nor a size; did you mean size?"],
-  [{ node: { a: "bits" } }, 'a: a set needs its size, as in "bits[nodes]"'],
+  [{ node: { a: "bits" } }, 'a: a set must have a size, as in "bits[nodes]"'],
   [{ node: { a: "bits?[4]" } }, "a: only a number can be nullable (?) or have a bit width"],
   [{ node: { a: "f64?" } }, "a: f64 cannot be null"],
   [{ node: { a: "u32:33" } }, "a: a bit width requires an unsigned integer type"],
@@ -220,7 +220,7 @@ it.each<[object, string]>([
   ],
   [
     { types: { A: { a: "u8 durable" } }, node: { a: "A" } },
-    "A.a: only a member of a node can be durable",
+    "A.a: only members declared under node can be durable",
   ],
   [{ types: { A: { next: "A" } } }, "A contains itself"],
   [{ types: { Node: { a: "u8" } } }, "the name Node is taken"],
@@ -243,7 +243,7 @@ it.each([
   ["export function hasTurns(): void {}", "must be hasTurns(): bool"],
   [
     "export function afterTurns(): void {}\nexport function act(): void {}",
-    "afterTurns is never called, because the steps have their own act",
+    "afterTurns is never called, because the steps define their own act function",
   ],
 ])("refuses the hook %s", (text, message) => {
   expect(() => lower(`${HANDLER}\n${text}`)).toThrow(message);

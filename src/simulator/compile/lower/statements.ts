@@ -240,7 +240,7 @@ function conditionalCount(frame: Frame, node: Ast): string {
 function countedLoop(frame: Frame, node: Ast): string {
   const { initializer, incrementor } = node;
   if (initializer?.kind === "Variable" && initializer.text === "const")
-    frame.file.fail(initializer, "use let instead of const");
+    frame.file.fail(initializer, "the counter of a for loop cannot be const; use let instead");
   const lowerInitializer = initializer?.kind === "Variable" ? variables : effect;
   const start = initializer && attempt(frame, () => lowerInitializer(frame, initializer));
   const test = (node.condition as Ast | null) && testOf(frame, node.condition);

@@ -230,7 +230,10 @@ export function refuseMissing(node: Shape, isRumor: boolean, hasLinks: boolean):
   if (!isRumor)
     refuse("isInformed wasInformed informedFor hops inform", 'needs measuredAs: "rumor"');
   if (hasLinks)
-    refuse("choosePeers gossip", "cannot be used in a model with `link`: choose among node.links");
+    refuse(
+      "choosePeers gossip",
+      "cannot be used in a model with `link`: choose peers from node.links instead",
+    );
   else
     refuse("links dialled callers", "needs `link` in the model; without it, use node.neighbours");
 }

@@ -155,9 +155,9 @@ class RaggedCheck implements FormatCheck {
 
 function ambiguousFormat(label: string): InputError {
   const advice =
-    "give all edges the same columns, or use the extension .adjlist for an adjacency list";
+    "give every edge the same number of columns, or use the extension .adjlist for an adjacency list";
   return new InputError(
-    `${label} has lines of different lengths, which may be edges or neighbours; ${advice}`,
+    `${label} has lines of different lengths, so it could be an edge list or an adjacency list; ${advice}`,
   );
 }
 

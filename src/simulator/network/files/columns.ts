@@ -153,7 +153,7 @@ export function latencyMs(
 /** Error for a file without a column of latencies, when the user asked for latencies. */
 export function noLatency(label: string, names: readonly string[]): InputError {
   return new InputError(
-    `${label} has no latencies for --latency edge, only ${names.join(", ")}; name the column ` +
+    `${label} has no latencies for --latency edge, only ${names.join(", ")}; name the latency column ` +
       "latency_ms, latency_us or latency_s",
   );
 }

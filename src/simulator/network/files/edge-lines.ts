@@ -215,7 +215,7 @@ function dropFirstEdgeIfCounts(found: FoundEdges, { nodes, edges, line }: Counts
   // Ids may be counted from 0 or from 1.
   if (hasNumericIds && !everyLaterEndpoint(found, (id) => id <= nodes)) return found;
   const meaning = `line ${line} (${nodes} ${edges}) is read as the node and edge counts`;
-  const note = `${meaning}, because it matches the line count; if it is an edge, put a header "from to" above it`;
+  const note = `${meaning}, because its second number matches the number of edges; if it is an edge, put a header "from to" above it`;
   return { ...withoutFirst(found, note), nodes };
 }
 

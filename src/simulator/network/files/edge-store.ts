@@ -102,7 +102,7 @@ export class EdgeStore {
     const areOverAThird = nonNumeric.length * 3 > names.length;
     if (nonNumeric.length === 0 || areOverAThird) return [];
     const place = this.namedLine > 0 ? ` (line ${this.namedLine})` : "";
-    return [`node ${shown(nonNumeric[0])}${place} is not a number, unlike most other nodes`];
+    return [`node id ${shown(nonNumeric[0])}${place} is not a number, unlike most other ids`];
   }
 
   /** The index of a name. A new name is added. */

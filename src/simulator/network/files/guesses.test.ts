@@ -354,7 +354,7 @@ it("refuses lines that are valid both as edges and as lists of neighbours", asyn
     { length: 9 },
     (_, at) => `${at} ${(at + 1) % 9}${at % 3 ? "" : " 5"}\n`,
   ).join("");
-  expect(await read(ring)).toContain("may be edges or neighbours");
+  expect(await read(ring)).toContain("could be an edge list or an adjacency list");
   expect(await read(ring.replaceAll(/(?<=\d \d) 5/g, ""))).toMatch(
     /^0-1 0-8 1-2 2-3 3-4 4-5 5-6 6-7 7-8 of 9/,
   );
@@ -377,6 +377,6 @@ it("the largest id is a number at either end and in documents, and a larger one 
   expect(await read("10 4294967294\n9 10")).toBe("9-10 10-4294967294 of 2");
   expect(await read("[[10,4294967294],[9,10]]")).toBe("9-10 10-4294967294 of 2");
   expect(await read("[[10,4294967295],[9,10]]")).toBe("10-4294967295 10-9 of 2");
-  expect(await read('[[1,2],[2,"x"]]')).toContain('node "x" is not a number');
+  expect(await read('[[1,2],[2,"x"]]')).toContain('node id "x" is not a number');
   expect(await read("PK\x03\x04")).toMatch(/^refused: f is not a valid zip file: /);
 });

@@ -357,7 +357,8 @@ export class MatrixParser {
     const cellsMin = columns[valueCount - 1]! + 1;
     const cellsMax = Math.max(cellsMin, header?.cells.length ?? 0);
     if (rowNode === undefined || cells.length < cellsMin || filledWidth(cells) > cellsMax) {
-      const got = rowNode === undefined ? "one more row" : `a row of ${cells.length - columns[0]!}`;
+      const got =
+        rowNode === undefined ? "an extra row" : `a row of length ${cells.length - columns[0]!}`;
       throw new InputError(
         `${this.#label}:${line}: expected a square matrix of ${names.length} nodes, got ${got}`,
       );

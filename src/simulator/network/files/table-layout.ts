@@ -247,7 +247,7 @@ function chooseEnds(
   if (from === undefined || to === undefined) {
     const foundText = `only ${(names ?? []).join(", ")}`;
     throw new InputError(
-      `${label} does not have two node columns, ${foundText}; name them "from" and "to"`,
+      `${label} does not have two node columns (it has ${foundText}); name the node columns "from" and "to"`,
     );
   }
   // Tell the user about the guess, unless the third column is accounted for: it holds the latencies, or the attributes

@@ -88,7 +88,7 @@ describe("a matrix", () => {
     ],
     [
       ",a,b,c / a,0,1,0 / b,1,0 / c,0,2,0",
-      "f:3: expected a square matrix of 3 nodes, got a row of 2",
+      "f:3: expected a square matrix of 3 nodes, got a row of length 2",
     ],
     [",a,b,c / a,0,1,0 / b,1,0,2", 'node "c" has no row'],
     [",a,b,c / b,1,0,2 / a,0,1,0 / d,0,2,0", 'f:4: column 1: "d" is not the name of a column'],
@@ -175,7 +175,7 @@ describe("a churn trace", () => {
       "node,up_s,down_s / 1,0,5 / Total,0,5",
       'f:3: column 1 ("node") is "Total", which looks like a totals row',
     ],
-    ["node,up_s,up_ms,down_s / 1,0,0,5", "f:1: columns 2 and 3 both mean up"],
+    ["node,up_s,up_ms,down_s / 1,0,0,5", 'f:1: columns 2 and 3 are both read as "up"'],
     ["1,0,5 / 2,0,7", "f:1: the header must be node,up_s,down_s"],
   ])("is refused with the place of the fault: %s", (text, message) => {
     expect(() => trace(text)).toThrow(message);

@@ -110,6 +110,6 @@ export function nodeName(cell: string, place: () => string): string {
   const showsAllDigits = fractionDigits.length >= Number(exponent);
   if (isWrittenByR || showsAllDigits) return `${BigInt(Number(cell))}`;
   throw new InputError(
-    `${place()}: a spreadsheet has rounded node ${cell}; format the column as text and save again`,
+    `${place()}: a spreadsheet has rounded a node id to ${cell}; format the column as text and save again`,
   );
 }

@@ -41,9 +41,9 @@ function notOneFileError(files: readonly Entry[], label: string): InputError {
   // The names will be printed, so control characters are masked.
   const names = files.map(({ fileName }) => fileName.replace(/\p{C}/gu, "?"));
   if (names.includes(WORKBOOK_MARKER)) {
-    return new InputError(`${label} is a workbook; save its sheet as CSV`);
+    return new InputError(`${label} is a spreadsheet workbook; save the sheet as CSV`);
   }
   const list = names.length > 3 ? `${names.slice(0, 3).join(", ")}, ...` : names.join(", ");
   const found = names.length === 0 ? "none" : `${names.length}: ${list}`;
-  return new InputError(`${label} must contain one file, got ${found}; unpack it first`);
+  return new InputError(`${label} must contain exactly one file, got ${found}; unpack it first`);
 }

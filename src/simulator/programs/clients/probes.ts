@@ -15,7 +15,7 @@ import type { SetLog } from "../../workloads/set-log.js";
 const PROBE_INTERVAL = { active: 0.02, idle: 0.08, idleMsMin: 5 } as const;
 /** The fixed cost of a probe, and the budget of a trial. The unit is one returned value, the same on every machine. */
 const COST = { perProbe: 100, max: 1e8 } as const;
-export const TOO_COSTLY = "probe reads would cost too much with this many nodes and values";
+export const TOO_COSTLY = "probe reads would be too expensive with this many nodes and values";
 
 /** Each value costs about one probe per node, plus this many repeated probes of nodes that do not have it yet. */
 const REPEATS = 20;

@@ -41,11 +41,11 @@ const LOAD = {
     "s",
   ),
   servers: whole("number of nodes that get requests, starting at node 0; 0 means all", [0, 0, 1e6]),
-  firstNodeName: whole("number at which node names start; 1 gives n1, n2, …", [0, 0, 1e6]),
+  firstNodeName: whole("number in the first node's name; 1 gives n1, n2, …", [0, 0, 1e6]),
   strictReplies: onOff("fail on an extra field or a missing echo, as Maelstrom does", 0),
 };
 const topology = choice("topology suggested to the nodes", TOPOLOGIES);
-const probeReads = onOff("repeat each trial with probe reads, to measure spreading", 1);
+const probeReads = onOff("repeat each trial with probe reads, to time how values spread", 1);
 
 /** The values of the parameters in `LOAD`, by name. `Parameters` is hearsay's type, not TypeScript's. */
 export type Load = Parameters<keyof typeof LOAD>;

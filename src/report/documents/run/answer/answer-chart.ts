@@ -146,7 +146,7 @@ function pairRowsChart(pairs: readonly Pair[], name: string): ChartWithTable {
   const betterSide = definitionOf(firstChanged.record, name).better === "higher" ? "right" : "left";
   return dotsChart(
     name,
-    `Further ${betterSide} is better. The table below explains missing marks.`,
+    `Marks further to the ${betterSide} are better. The table below explains missing marks.`,
     [
       { label: changedLabel, runs: changed },
       { label: baselineLabel, runs: baselines },
@@ -253,7 +253,7 @@ function crashAwarenessChart(runs: readonly Run[], clock: Clock): ChartWithTable
     id: "answer",
     title: "Nodes that know of a crash, over time",
     summary: "After a crash, the share rises from 0 to 100 %.",
-    y: shareAxis("share of nodes that know"),
+    y: shareAxis("share of nodes informed"),
   });
 }
 

@@ -165,7 +165,7 @@ describe("runs compared two by two", () => {
     expect(sentence).toBe(
       "The trials cannot tell whether going from the first run to the second changes the time until 99 % know.",
     );
-    expect(notes[0]).toMatch(/^About \d+ trials of each would decide/);
+    expect(notes[0]).toMatch(/^About \d+ trials of each would settle the question/);
   });
 });
 
@@ -297,7 +297,7 @@ describe("what is not certain", () => {
     const { sentence, notes } = answer(records);
     expect(sentence).toMatch(/^“run 0” is among the fastest of 3 runs\.$/);
     expect(notes[0]).toMatch(
-      /^Run 0 and run 1 may differ by chance: about \d+ trials of each would decide/,
+      /^Run 0 and run 1 may differ by chance: about \d+ trials of each would settle the question/,
     );
   });
 });

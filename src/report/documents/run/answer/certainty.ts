@@ -116,7 +116,7 @@ export function moreTrials(a: SummaryWithMean, b: SummaryWithMean): string {
   // A huge estimate is not worth quoting: the means may be close by chance, and the true difference larger.
   // The negated test also catches NaN, which results from a missing interval.
   if (!(trials <= TRIALS_MAX)) return "more trials would narrow the intervals";
-  return `about ${formatCount(Math.max(trials, a.count + 1))} trials of each would decide`;
+  return `about ${formatCount(Math.max(trials, a.count + 1))} trials of each would settle the question`;
 }
 
 /** "both runs", "all 3 runs". */

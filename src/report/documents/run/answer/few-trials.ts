@@ -23,7 +23,7 @@ function dyingOutNote(run: Measured, trials: number): string {
   // A scenario omits this measure if its rumor cannot die out.
   if (run.record.scenario.omitted?.includes("diedOut") === true) return "";
   const [, highestRisk] = diedOut!.ci95;
-  return `the rumor died out in none of ${trials} trials, but the risk may be up to ${percent(highestRisk!)}; only more --trials can rule that out`;
+  return `the rumor did not die out in any of the ${trials} trials, but the risk may be up to ${percent(highestRisk!)}; only more --trials can rule that out`;
 }
 
 /** Warns if a headline or goal measure is identical in all trials, since a zero-width interval suggests certainty. */

@@ -48,7 +48,7 @@ function coverageSummary(runs: readonly Run[], clock: Clock): string {
   if (runs.some(hasStream)) {
     const slowestText =
       slowest === fastest ? "" : `, in ${quoted(slowest.label)} within ${timeText(slowest.at)}`;
-    return `Each node is weighted by the share of items it has. In ${quoted(fastest.label)}, 99 % of the deliveries arrive within ${timeText(fastest.at)} of the item's creation${slowestText}.`;
+    return `Each node counts in proportion to the share of the items that it has received. In ${quoted(fastest.label)}, 99 % of the deliveries arrive within ${timeText(fastest.at)} of the item's creation${slowestText}.`;
   }
   if (timesTo99.length === 1)
     return `${quoted(fastest.label)} reaches 99 % at ${timeText(fastest.at)}.`;

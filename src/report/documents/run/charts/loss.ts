@@ -62,5 +62,5 @@ function ratioSummary(lossSweeps: readonly Sweep[], measure: string): string {
   });
   return texts.length === 0
     ? ""
-    : `At the highest loss, relative to the lowest: ${texts.join(", ")}.`;
+    : `Value at the highest loss rate, relative to the value at the lowest: ${texts.join(", ")}.`;
 }

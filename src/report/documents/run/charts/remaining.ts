@@ -58,6 +58,6 @@ function remainingSummary(runs: readonly Run[], clock: Clock): string {
   const timeText = (took: number): string =>
     unitText({ unit: clock === "round" ? "rounds" : "ms" }, took);
   const slowestText =
-    slowest === fastest ? "" : `, ${quoted(slowest.label)} ${timeText(slowest.took)}`;
+    slowest === fastest ? "" : `; ${quoted(slowest.label)} takes ${timeText(slowest.took)}`;
   return `${quoted(fastest.label)} takes ${timeText(fastest.took)} to reach the last 1 % of the nodes${slowestText}.`;
 }

@@ -20,7 +20,7 @@ export function runFamilies(records: readonly RunRecord[]): Family[] {
   return [
     {
       name: "hearsay_run_complete",
-      help: "1 for a run with all its trials, 0 for one that was interrupted.",
+      help: "1 if the run finished all its trials, 0 if it was interrupted.",
       samples: records.map(({ id, scenario, status }) => ({
         labels: { record: id, scenario: scenario.name },
         value: status === "complete" ? 1 : 0,

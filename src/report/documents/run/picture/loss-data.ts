@@ -102,7 +102,9 @@ function countDownNodes(
       changeIndex++;
     }
     if (node !== nodes || changeIndex !== 0) {
-      throw new InputError(`${field} must contain the changes of ${nodes} nodes, got ${node}`);
+      throw new InputError(
+        `${field} must list the up/down transitions of ${nodes} nodes, got ${node}`,
+      );
     }
   }
   let runningTotal = 0;

@@ -101,7 +101,7 @@ function countSteps(run: Run, { data, nodes, steps, width, height }: Picture): n
   const pixels = width * height;
   if (pixels < nodes || pixels > PIXELS_MAX) {
     throw new InputError(
-      `${field}.width times height must be from ${nodes} (nodes) to ${PIXELS_MAX}, got ${pixels}`,
+      `${field}.width times height must be from ${nodes} (the number of nodes) to ${PIXELS_MAX}, got ${pixels}`,
     );
   }
   const values = unpack(`${field}.data`, data, nodes);
@@ -113,7 +113,7 @@ function countSteps(run: Run, { data, nodes, steps, width, height }: Picture): n
   const highestStep = counts.findLastIndex((count) => count > 0);
   if (highestStep > steps) {
     throw new InputError(
-      `${field}.data must contain values from 0 to ${steps} (steps), got ${highestStep}`,
+      `${field}.data must contain values from 0 to ${steps} (the number of steps), got ${highestStep}`,
     );
   }
   return counts.slice(0, steps + 1);

@@ -31,7 +31,7 @@ export function pictureMarkup({ shown, leftOut }: Pictures, isAtTop = false): st
   const omitted =
     leftOut.length === 0
       ? ""
-      : `<p class="note">To keep this page small, it omits the pictures of ${escape(leftOut.map(({ label }) => label).join(", "))}. To see them, create a report from only those records.</p>`;
+      : `<p class="note">To stay small, this page omits the pictures of ${escape(leftOut.map(({ label }) => label).join(", "))}. To see them, create a report from only those records.</p>`;
   const heading = `<h2>A rumor spreads among <span id="picture-nodes">${formatCount(initial.picture.nodes)}</span> nodes</h2>\n`;
   return `<div class="stage-figure"${isAtTop ? ' id="picture"' : ""}>
 <div class="stage picture" id="picture-panel"${isAtTop ? " data-plays" : ""}>
@@ -47,7 +47,7 @@ ${CONTROLS}
 <p class="note scripts-only">JavaScript is disabled, so the picture is not shown. Its data is below.</p>
 ${shown.map(pictureDetails).join("\n")}
 <details class="data"><summary>How to read the picture</summary>
-<p class="note">One node starts a rumor, and nodes pass it on. Each pixel is a node: light when the rumor arrived early, dark when it arrived late. The bars under it count the nodes that each step informs.</p>
+<p class="note">One node starts a rumor, and nodes pass it on. Each pixel is a node: light when the rumor arrived early, dark when it arrived late. The bars below the picture show how many nodes were informed in each step.</p>
 ${shown.some(hasPlaces) ? LAYOUT_NOTES : `<p class="note">The nodes are ordered by ID. On a network where all nodes can call each other, the rumor reaches them in a random pattern.</p>`}
 </details>
 <button type="button" class="live-only" id="picture-save">Save as PNG</button> <button type="button" class="live-only" id="losses-save">Save the second picture</button>
@@ -74,7 +74,7 @@ function pictureMenus(shown: readonly RunPicture[], initial: RunPicture): string
 }
 
 /** Notes for runs whose nodes have places, one for each layout. */
-const LAYOUT_NOTES = `<p class="note map-note">Each city, with the towns around it, is a disc of its nodes. The first informed nodes are in the middle, so a lighter city was informed earlier. With more than 100,000 nodes several nodes share a pixel, which shows their median (the second picture shows the worst).</p>
+const LAYOUT_NOTES = `<p class="note map-note">Each city, with the towns around it, is a disc of its nodes. The first informed nodes are in the middle, so a lighter city was informed earlier. With more than 100,000 nodes, each pixel stands for several nodes and shows their median (in the second picture, their worst value).</p>
 <p class="note plain-note">The nodes follow a Hilbert curve: neighbours on the map are neighbours here. In each city the first informed nodes come first.</p>`;
 
 /** The picture of outages and losses. It shares the main picture's slider. */
@@ -128,7 +128,7 @@ function stepThatInformsHalf(stepCounts: readonly number[], nodes: number): numb
 function lossWords({ picture: { nodes }, lossCounts, stepCounts }: RunPicture): string {
   if (lossCounts === undefined) {
     const missed = formatCount(stepCounts[NEVER_INFORMED]!);
-    return `<p class="summary">No node could be down or cut off in this run; ${missed} were never informed.</p>`;
+    return `<p class="summary">This run had no outages or partitions. Nodes never informed: ${missed}.</p>`;
   }
   // `down` and `cut` give, for each step, the number of nodes that are down and that a partition cuts off.
   // `losing` is the number of nodes that lost messages, and `lostMax` the most that one of them lost.
@@ -145,7 +145,7 @@ function lossWords({ picture: { nodes }, lossCounts, stepCounts }: RunPicture): 
   const truncatedLists = lossCounts.cutNodes;
   if (truncatedLists !== 0)
     parts.push(
-      `For ${formatCount(truncatedLists)} nodes, only the first 8 changes between up and down were recorded`,
+      `For ${formatCount(truncatedLists)} nodes, only the first 8 up/down transitions were recorded`,
     );
   return `<p class="summary">${parts.join(". ")}.</p>`;
 }
