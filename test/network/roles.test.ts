@@ -181,7 +181,7 @@ describe("a partition by role", () => {
 
 it.each([
   [{ partition: Array.from({ length: 9 }, (_, node) => `${node}@1`) }, "at most 8 partitions"],
-  [{ partition: ["1@1", "2@1"], network: { topology: "cyclon" } }, "one partition at a time"],
+  [{ partition: ["1@1", "2@1"], network: { topology: "cyclon" } }, "overlapping partitions"],
 ] as const)("refuses the partitions of %o", async (settings, message) => {
   const scenario = await scenarioOf({ protocol: "push", nodes: 100, ...(settings as Settings) });
   expect(() => prepareTrial(scenario)).toThrow(message);

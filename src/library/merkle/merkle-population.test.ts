@@ -107,7 +107,7 @@ describe("MerklePopulation", () => {
 
   it.each<[MerklePopulationOptions, RegExp]>([
     [{ nodes: 1, fanout: 8 as 2 }, /^fanout must be 2 or 16, got 8$/],
-    [{ nodes: 6e7 }, /^needs 30.8 GiB with .* in use; 4 GiB is the limit/],
+    [{ nodes: 6e7 }, /^needs 30.8 GiB, but .* is already in use; 4 GiB is the limit/],
   ])("refuses %o", (options, message) => {
     expectRefusal(() => new MerklePopulation(options), message);
   });

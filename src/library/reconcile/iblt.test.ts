@@ -85,7 +85,8 @@ describe.each(BACKENDS)("an IBLT on %s", (backend) => {
       const at = position % bytes.length;
       const altered = bytes.slice();
       altered[at]! ^= flip;
-      const cause = /must begin with the header|checksum mismatch|message is truncated/;
+      const cause =
+        /must begin with a version 1 IBLT header|checksum mismatch|message is truncated/;
       expect(() => Iblt.load(altered, backend)).toThrow(cause);
       expect(() => Iblt.load(bytes.subarray(0, at), backend)).toThrow(cause);
     },

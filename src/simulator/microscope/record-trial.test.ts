@@ -139,5 +139,5 @@ it("records why a node of a program died", async () => {
 
 it("records up to 100 nodes", () => {
   expect(() => checkRecordable(100)).not.toThrow();
-  expect(() => checkRecordable(101)).toThrow("up to 100 nodes, got 101");
+  expect(() => checkRecordable(101)).toThrow("at most 100 nodes, got 101");
 });

@@ -79,7 +79,7 @@ it("nodes fit by free memory and by the number of instances", () => {
     "4 nodes of a.wasm do not fit in memory: each node needs 1 KiB, and 7 KiB are free for 2 trials at once; try --nodes 3",
   );
   expect(check(15_001, 1, 15_000 * 1024)).toThrow(
-    "fit: a process can hold only 15000 instances; try --nodes 15000",
+    "fit in memory: a process can hold only 15000 instances; try --nodes 15000",
   );
 });
 

@@ -78,7 +78,7 @@ node.role = node.i; ⇒ write \`as Role\` ⇒ node.role = node.i as Role;
 let best = null; best = node.x; ⇒ use a sentinel value, such as -1 or Infinity ⇒ let best = Infinity; best = node.x;
 let best: i32 | null = null; ⇒ use a sentinel value, such as -1 or Infinity ⇒ let best: i32 = -1;
 let best = null; ⇒ needs a type, such as Node | null ⇒ let best: Node | null = null;
-const ok = node.peer && node.flag; ⇒ write !!(…) for a bool ⇒ const ok = !!(node.peer && node.flag);
+const ok = node.peer && node.flag; ⇒ write !!(…) to get a bool ⇒ const ok = !!(node.peer && node.flag);
 node.a = node.peer?.a; ⇒ write (node.peer?.a ?? 0) ⇒ node.a = (node.peer?.a ?? 0);
 if (node.peer?.peer == node) return; ⇒ write (node.peer?.peer ?? null) ⇒ if ((node.peer?.peer ?? null) == node) return;
 node.flag = node.peer?.flag; ⇒ write (node.peer?.flag ?? false) ⇒ node.flag = (node.peer?.flag ?? false);
@@ -129,7 +129,7 @@ node.a = node.view[0]?.age ?? 7; ⇒ test the length of the list ⇒ node.a = no
 let n; if (node.flag) n = 1; node.a = n ?? 7; ⇒ initialise it to null ⇒ let n = null; if (node.flag) n = 1; node.a = n ?? 7;
 node.list.sort((a, b) => a > b); ⇒ as in (a, b) => a - b ⇒ node.list.sort((a, b) => a - b);
 node.a = Math.max(...node.list); ⇒ use a loop with for … of ⇒ for (const x of node.list) node.a = Math.max(node.a, x);
-f(3); ## export function f(c: u32) { count.odd += c; } ⇒ rename it ⇒ f(3); ## export function f(k: u32) { count.odd += k; }
+f(3); ## export function f(c: u32) { count.odd += c; } ⇒ rename the parameter ⇒ f(3); ## export function f(k: u32) { count.odd += k; }
 switch (true) { case node.flag: return; } ⇒ use if and else ⇒ if (node.flag) return;
 `
   .trim()
