@@ -139,7 +139,7 @@ it("checks one trial of a large run, and says when only a part of it fits", asyn
   await expect(linesOf("node.a -= 3;", { nodes: 60_000 })).resolves.toHaveLength(1);
   await expect(linesOf(statement, { nodes: 30_000, trials: 2 })).rejects.toThrow(text);
   expect(await linesOf("node.a -= 3;", { nodes: 100_000 })).toEqual([
-    expect.stringContaining("checked in only 10 of 15 rounds"),
+    expect.stringContaining("checked for only 10 of 15 rounds"),
   ]);
 });
 

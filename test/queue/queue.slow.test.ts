@@ -211,7 +211,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
       /9\.9\.9-00000000 +1 +0 +0 +0 +0\n/,
     );
     // The same for a runner of this version.
-    const own = /this is (\S+):/.exec(run("runner", "--queue", url).stderr)![1]!;
+    const own = /this runner is version (\S+):/.exec(run("runner", "--queue", url).stderr)![1]!;
     await database.use((boss) => boss.insert(`${own}/256`, [{ data }]));
     expect(run("runner", "--queue", url, "--until-empty")).toMatchObject({ code: 0 });
     expect(run("queue", "--queue", url).stdout).toMatch(/\nfailed: a trial: .*"gone"/);
