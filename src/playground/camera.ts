@@ -231,7 +231,11 @@ export class Camera {
         (a, b) => (displayStateOf(b) > displayStateOf(a) ? b : a),
         undefined as Value,
       );
-    return { caption: "Each node's worst view of any peer", read: worst, isBelief: true };
+    return {
+      caption: "The most severe state that each node assigns to any peer",
+      read: worst,
+      isBelief: true,
+    };
   }
 }
 
