@@ -25,15 +25,15 @@ function cellOfProbe(low: number, high: number, probe: number, size: number): nu
   return scaled(mixed((low + Math.imul(probe, high | 1)) | 0), size);
 }
 
-/** Two counters share a byte: an even cell has its low four bits, and an odd cell its high four bits. */
-function readCounter(filterAt: number, cell: number): number {
-  const byte = u8[filterAt + (cell >>> 1)]!;
+/** `base` is the filter's address. Two counters share a byte: an even cell has the low four bits, an odd the high. */
+function readCounter(base: number, cell: number): number {
+  const byte = u8[base + (cell >>> 1)]!;
   const shift = (cell & 1) << 2;
   return (byte >>> shift) & 15;
 }
 
-function setCounter(filterAt: number, cell: number, value: number): void {
-  const at = filterAt + (cell >>> 1);
+function setCounter(base: number, cell: number, value: number): void {
+  const at = base + (cell >>> 1);
   const shift = (cell & 1) << 2;
   u8[at] = (u8[at]! & ~(15 << shift)) | (value << shift);
 }
@@ -109,20 +109,20 @@ export function countingQuery(
 /**
  * Looks up and inserts each hash in a stable filter (Deng, Rafiei 2006). Writes 1 for each hash that was not in the
  * filter, else 0.
- * @param filterAt u8[cells]
- * @param most the largest value of a cell, which the cells of an inserted hash get
- * @param fade how many cells are decremented before each insertion
- * @param before the number of hashes in earlier calls; with `seed`, it decides which cells fade
+ * @param filterAt u8[size]
+ * @param cellMax the largest value of a cell, which the cells of an inserted hash get
+ * @param fadeCount how many cells are decremented before each insertion
+ * @param hashesBefore the number of hashes in earlier calls; with `seed`, it decides which cells fade
  * @returns number of ones
  */
 export function stableAddUnseen(
   filterAt: number,
-  cells: number,
+  size: number,
   probes: number,
-  most: number,
-  fade: number,
+  cellMax: number,
+  fadeCount: number,
   seed: number,
-  before: number,
+  hashesBefore: number,
   hashesAt: number,
   count: number,
   resultAt: number,
@@ -135,18 +135,18 @@ export function stableAddUnseen(
     const high = u32[hashes + 2 * i + 1]!;
     let fresh = 0;
     for (let probe = 0; probe < probes; probe++) {
-      if (bytes[filterAt + cellOfProbe(low, high, probe, cells)] === 0) fresh = 1;
+      if (bytes[filterAt + cellOfProbe(low, high, probe, size)] === 0) fresh = 1;
     }
     // Fade consecutive cells, from a pseudo-random one onwards.
-    let cell = scaled(mixed((seed + Math.imul(before + i, GOLDEN)) | 0), cells);
-    for (let step = 0; step < fade; step++) {
+    let cell = scaled(mixed((seed + Math.imul(hashesBefore + i, GOLDEN)) | 0), size);
+    for (let step = 0; step < fadeCount; step++) {
       const value = bytes[filterAt + cell]!;
       if (value > 0) bytes[filterAt + cell] = value - 1;
       cell++;
-      if (cell === cells) cell = 0;
+      if (cell === size) cell = 0;
     }
     for (let probe = 0; probe < probes; probe++) {
-      bytes[filterAt + cellOfProbe(low, high, probe, cells)] = most;
+      bytes[filterAt + cellOfProbe(low, high, probe, size)] = cellMax;
     }
     bytes[resultAt + i] = fresh;
     unseen += fresh;
@@ -160,7 +160,7 @@ export function stableAddUnseen(
  */
 export function stableQuery(
   filterAt: number,
-  cells: number,
+  size: number,
   probes: number,
   hashesAt: number,
   count: number,
@@ -173,7 +173,7 @@ export function stableQuery(
     const high = u32[hashes + 2 * i + 1]!;
     let hit = 1;
     for (let probe = 0; probe < probes && hit === 1; probe++) {
-      hit = u8[filterAt + cellOfProbe(low, high, probe, cells)]! > 0 ? 1 : 0;
+      hit = u8[filterAt + cellOfProbe(low, high, probe, size)]! > 0 ? 1 : 0;
     }
     u8[resultAt + i] = hit;
     hits += hit;
@@ -182,9 +182,9 @@ export function stableQuery(
 }
 
 /** Counts the cells that are zero. */
-export function zeroCells(filterAt: number, cells: number): number {
+export function zeroCells(filterAt: number, size: number): number {
   let zeros = 0;
-  for (let at = filterAt; at < filterAt + cells; at++) if (u8[at] === 0) zeros++;
+  for (let at = filterAt; at < filterAt + size; at++) if (u8[at] === 0) zeros++;
   return zeros;
 }
 

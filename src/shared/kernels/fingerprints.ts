@@ -44,7 +44,7 @@ function setSlot(filterAt: number, slot: number, bits: number, value: number): v
 }
 
 /**
- * Replaces `value` in the bucket by `next`.
+ * Replaces `value` in the bucket by `replacement`.
  * @returns 1, or 0 when the bucket does not contain `value`
  */
 function replaceInBucket(
@@ -52,11 +52,11 @@ function replaceInBucket(
   bucket: number,
   bits: number,
   value: number,
-  next: number,
+  replacement: number,
 ): number {
   for (let slot = bucket * 4; slot < bucket * 4 + 4; slot++) {
     if (slotValue(filterAt, slot, bits) !== value) continue;
-    setSlot(filterAt, slot, bits, next);
+    setSlot(filterAt, slot, bits, replacement);
     return 1;
   }
   return 0;
@@ -200,12 +200,12 @@ let highWord = 0;
 /**
  * Returns the hash itself for seed 0, and otherwise rehashes it. Building an xor or fuse filter can fail, and the
  * caller then tries another seed, which maps all keys to new slots.
- * @param hash the u32 index of the hash
+ * @param at the u32 index of the hash
  * @returns the low word; the high word is left in `highWord`
  */
-function seededHash(hash: number, seed: number): number {
-  const low = u32[hash]!;
-  highWord = u32[hash + 1]!;
+function seededHash(at: number, seed: number): number {
+  const low = u32[at]!;
+  highWord = u32[at + 1]!;
   if (seed === 0) return low;
   const rehashedLow = xxh64Of8(low, highWord, seed, 0);
   highWord = xxh64High();
@@ -217,28 +217,34 @@ function fingerprintOf(low: number, high: number): number {
 }
 
 /**
- * A key's slot in part 0, 1 or 2 of an xor filter, whose parts have `third` slots each. The parts use the hash bits
+ * A key's slot in part 0, 1 or 2 of an xor filter, whose parts have `partSlots` slots each. The parts use the hash bits
  * from 63, 42 and 21 downwards.
  */
-function xorSlot(low: number, high: number, third: number, part: number): number {
-  if (part === 0) return scaled(high, third);
-  if (part === 1) return third + scaled((low >>> 11) | (high << 21), third);
-  return 2 * third + scaled((low << 10) | (high >>> 22), third);
+function xorSlot(low: number, high: number, partSlots: number, part: number): number {
+  if (part === 0) return scaled(high, partSlots);
+  if (part === 1) return partSlots + scaled((low >>> 11) | (high << 21), partSlots);
+  return 2 * partSlots + scaled((low << 10) | (high >>> 22), partSlots);
 }
 
 /**
- * A key's slot in a binary fuse filter, `part` (1 or 2) segments after its first slot `start`.
- * @param length the slots per segment, a power of two
+ * A key's slot in a binary fuse filter, `part` (1 or 2) segments after that of `firstSlot`.
+ * @param segmentSlots the slots per segment, a power of two
  */
-function fuseSlot(low: number, high: number, start: number, length: number, part: number): number {
+function fuseSlot(
+  low: number,
+  high: number,
+  firstSlot: number,
+  segmentSlots: number,
+  part: number,
+): number {
   // Move on by whole segments, then XOR the position within the segment with the hash bits from 18 or from 0 upwards.
   const hashBits = part === 1 ? (low >>> 18) | (high << 14) : low;
-  return ((start + part * length) ^ (hashBits & (length - 1))) >>> 0;
+  return ((firstSlot + part * segmentSlots) ^ (hashBits & (segmentSlots - 1))) >>> 0;
 }
 
 /**
  * Computes each hash's three slots and fingerprint for peelTriples. Sorted hashes give sorted first slots.
- * @param third the number of slots in one third of the filter
+ * @param partSlots the number of slots in one third of the filter
  * @param placesAt u32[3 * count]; receives the three slots of each hash
  * @param printsAt u8[count]; receives the fingerprints
  */
@@ -246,7 +252,7 @@ export function xorPlaces(
   hashesAt: number,
   count: number,
   seed: number,
-  third: number,
+  partSlots: number,
   placesAt: number,
   printsAt: number,
 ): void {
@@ -255,23 +261,23 @@ export function xorPlaces(
     const low = seededHash(hashes + 2 * i, seed);
     const high = highWord;
     const at = (placesAt >>> 2) + 3 * i;
-    u32[at] = xorSlot(low, high, third, 0);
-    u32[at + 1] = xorSlot(low, high, third, 1);
-    u32[at + 2] = xorSlot(low, high, third, 2);
+    u32[at] = xorSlot(low, high, partSlots, 0);
+    u32[at + 1] = xorSlot(low, high, partSlots, 1);
+    u32[at + 2] = xorSlot(low, high, partSlots, 2);
     u8[printsAt + i] = fingerprintOf(low, high);
   }
 }
 
 /**
  * Like xorPlaces for a binary fuse filter.
- * @param length the length of a segment, a power of two
+ * @param segmentSlots the slots per segment, a power of two
  * @param starts the number of slots that can be a key's first slot
  */
 export function fusePlaces(
   hashesAt: number,
   count: number,
   seed: number,
-  length: number,
+  segmentSlots: number,
   starts: number,
   placesAt: number,
   printsAt: number,
@@ -280,11 +286,11 @@ export function fusePlaces(
   for (let i = 0; i < count; i++) {
     const low = seededHash(hashes + 2 * i, seed);
     const high = highWord;
-    const start = scaled(high, starts);
+    const firstSlot = scaled(high, starts);
     const at = (placesAt >>> 2) + 3 * i;
-    u32[at] = start;
-    u32[at + 1] = fuseSlot(low, high, start, length, 1);
-    u32[at + 2] = fuseSlot(low, high, start, length, 2);
+    u32[at] = firstSlot;
+    u32[at + 1] = fuseSlot(low, high, firstSlot, segmentSlots, 1);
+    u32[at + 2] = fuseSlot(low, high, firstSlot, segmentSlots, 2);
     u8[printsAt + i] = fingerprintOf(low, high);
   }
 }
@@ -352,10 +358,10 @@ export function peelTriples(
   return 1;
 }
 
-/** Adds (`by` 1) or removes (`by` -1) a key in a slot's tally. Returns the slot's new number of keys. */
-function updateTally(tallies: number, slot: number, key: number, by: number): number {
+/** Adds (`change` 1) or removes (-1) a key in a slot's tally. Returns the slot's new number of keys. */
+function updateTally(tallies: number, slot: number, key: number, change: number): number {
   const at = tallies + 2 * slot;
-  const keys = u32[at]! + by;
+  const keys = u32[at]! + change;
   u32[at] = keys;
   u32[at + 1]! ^= key;
   return keys;
@@ -371,7 +377,7 @@ function xorOfSlots(filterAt: number, a: number, b: number, c: number): number {
  */
 export function xorQuery(
   filterAt: number,
-  third: number,
+  partSlots: number,
   seed: number,
   hashesAt: number,
   count: number,
@@ -384,9 +390,9 @@ export function xorQuery(
     const high = highWord;
     const stored = xorOfSlots(
       filterAt,
-      xorSlot(low, high, third, 0),
-      xorSlot(low, high, third, 1),
-      xorSlot(low, high, third, 2),
+      xorSlot(low, high, partSlots, 0),
+      xorSlot(low, high, partSlots, 1),
+      xorSlot(low, high, partSlots, 2),
     );
     const hit = stored === fingerprintOf(low, high) ? 1 : 0;
     u8[resultAt + i] = hit;
@@ -395,10 +401,10 @@ export function xorQuery(
   return hits;
 }
 
-/** Like xorQuery, for a binary fuse filter. See fusePlaces for `length` and `starts`. */
+/** Like xorQuery, for a binary fuse filter. See fusePlaces for `segmentSlots` and `starts`. */
 export function fuseQuery(
   filterAt: number,
-  length: number,
+  segmentSlots: number,
   starts: number,
   seed: number,
   hashesAt: number,
@@ -410,12 +416,12 @@ export function fuseQuery(
   for (let i = 0; i < count; i++) {
     const low = seededHash(hashes + 2 * i, seed);
     const high = highWord;
-    const start = scaled(high, starts);
+    const firstSlot = scaled(high, starts);
     const stored = xorOfSlots(
       filterAt,
-      start,
-      fuseSlot(low, high, start, length, 1),
-      fuseSlot(low, high, start, length, 2),
+      firstSlot,
+      fuseSlot(low, high, firstSlot, segmentSlots, 1),
+      fuseSlot(low, high, firstSlot, segmentSlots, 2),
     );
     const hit = stored === fingerprintOf(low, high) ? 1 : 0;
     u8[resultAt + i] = hit;
