@@ -65,7 +65,12 @@ const withoutDuplicates = ({ network }: Scenario): Scenario["network"] =>
 
 it.each([
   ["push-pull", "ignores the loss", withLoss(0), /^the result with loss is the same/],
-  ["swim-basic", "ignores duplicates", withoutDuplicates, /^none of \d+ messages arrives twice/],
+  [
+    "swim-basic",
+    "ignores duplicates",
+    withoutDuplicates,
+    /^none of the \d+ messages arrives twice/,
+  ],
   ["push-pull", "loses twice", withLoss(2), /^\d+ % of the datagrams are lost, not 30 %/],
   ["swim-basic", "loses twice", withLoss(2), /^\d+ % of the datagrams are lost, not 30 %/],
   ["push-pull", "ignores sizes", withWideLinks, /^a message of \d+ bytes arrives after/],

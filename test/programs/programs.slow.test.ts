@@ -253,7 +253,7 @@ describe("a program with the C library", () => {
     const text = readFileSync(file("prints"), "latin1").replace("fd_write", "fd_pread");
     writeFileSync(join(folder, "reads.wasm"), text, "latin1");
     await expect(loadProgram(join(folder, "reads.wasm"))).rejects.toThrow(
-      /imports fd_pread of .* __imported_wasi_snapshot_preview1_fd_pread$/,
+      /imports fd_pread from .* __imported_wasi_snapshot_preview1_fd_pread$/,
     );
   });
 });

@@ -289,7 +289,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
   it("has the headline of the shown run when the pinned run cannot be compared", async () => {
     await open("etcd&nodes=5&crash=0@1s&trials=1&vs=push&vs=crash=");
     expect(await sentence()).toMatch(/a new leader/);
-    expect(await page.textContent(".pg-notes")).toContain("The pinned run has no measure");
+    expect(await page.textContent(".pg-notes")).toContain("have no comparable measures");
   });
 
   it("refuses a long address, and runs the next one", async () => {
