@@ -117,10 +117,9 @@ function bandsPlugin({ rows, x: { min, max } }: ForestModel, theme: Theme): Plug
           x.getPixelForValue(Math.min(max, Math.max(min, end))),
         ) as [number, number];
         // Round to whole pixels, because overlapping bands would leave visible seams.
-        const [top, bottom] = [rowIndex - 0.5, rowIndex + 0.5].map((at) =>
-          Math.round(y.getPixelForValue(at)),
-        );
-        ctx.fillRect(left, top!, right - left, bottom! - top!);
+        const top = Math.round(y.getPixelForValue(rowIndex - 0.5));
+        const bottom = Math.round(y.getPixelForValue(rowIndex + 0.5));
+        ctx.fillRect(left, top, right - left, bottom - top);
       });
       ctx.fillStyle = theme.muted;
       const zero = Math.round(x.getPixelForValue(0));

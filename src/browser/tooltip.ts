@@ -94,7 +94,8 @@ function pointFormatter(where: Axis | readonly string[], valueAxis: Axis): Point
       value: ({ x, xMin, xMax }) => {
         const text = formatValue(x, valueAxis.format);
         if (xMin === undefined || xMax === undefined || xMin === xMax) return text;
-        const [low, high] = [xMin, xMax].map((end) => formatValue(end, valueAxis.format));
+        const low = formatValue(xMin, valueAxis.format);
+        const high = formatValue(xMax, valueAxis.format);
         return `${text}, 95 % interval ${low} to ${high}`;
       },
     };

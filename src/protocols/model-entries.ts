@@ -174,7 +174,8 @@ function checkFits(field: FieldSpec, needed: FieldSpec, columnType: Type): void 
   const hasWrongNumberType = columnType.sort === "number" && field.type !== needed.type;
   // A count of 0 is allowed: a declaration uses it to give a field no memory.
   if (hasWrongNumberType || (field.count > 0 && fieldBytes(field) < fieldBytes(needed))) {
-    const [has, needs] = [field, needed].map(({ type, count }) => `${type}[${count}]`);
+    const has = `${field.type}[${field.count}]`;
+    const needs = `${needed.type}[${needed.count}]`;
     throw new Error(`the field ${field.name} is ${has}, but the model needs ${needs}`);
   }
 }
