@@ -169,3 +169,10 @@ export function plural(count: number, noun: string): string {
 export function factorText(factor: number): string {
   return factor >= 10 ? formatCount(Math.round(factor)) : factor.toFixed(factor < 2 ? 2 : 1);
 }
+
+/** "2.1 to 35", or "2.1" if the smallest and the largest factor look the same. */
+export function factorRangeText(factors: readonly number[]): string {
+  const least = factorText(Math.min(...factors));
+  const most = factorText(Math.max(...factors));
+  return least === most ? least : `${least} to ${most}`;
+}

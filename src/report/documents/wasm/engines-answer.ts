@@ -5,7 +5,7 @@
  */
 import type { EngineRow, FunctionInEngines } from "../../../records/wasm/record.js";
 import { listInWords } from "../../../shared/words.js";
-import { factorText } from "../../format.js";
+import { factorRangeText } from "../../format.js";
 import { fasterSide, sizeText } from "./function-answer.js";
 
 /** The outcome for one function in one engine at one size. */
@@ -68,18 +68,16 @@ function answerWithoutDisagreement(
   // A caveat says that something besides WASM affects a row's ratios. The headline has no room for it, so it then
   // quotes no number.
   const hasCaveat = timed.some(({ caveat }) => caveat !== undefined);
-  const gain = hasCaveat ? "faster" : `${factorRangeText(verdicts)} times as fast`;
+  const gain = hasCaveat ? "faster" : `${gainText(verdicts)} times as fast`;
   const isOneEngine = timed.every(({ label }) => label === timed[0]!.label);
   if (isOneEngine) return `In ${engineNames(timed)}, ${side} is ${gain} ${atLargestSize}.`;
   return `${isComplete ? "The engines" : engineNames(timed)} agree: ${side} is ${gain} ${atLargestSize}.`;
 }
 
 /** By what factors the faster side wins: "1.5 to 3", or one number if both ends round to the same. */
-function factorRangeText(verdicts: readonly Verdict[]): string {
+function gainText(verdicts: readonly Verdict[]): string {
   const factors = verdicts.map(({ ratio }) => Math.max(ratio, 1 / ratio));
-  const least = factorText(Math.min(...factors));
-  const most = factorText(Math.max(...factors));
-  return least === most ? least : `${least} to ${most}`;
+  return factorRangeText(factors);
 }
 
 /** One verdict per engine in which the function was timed. */

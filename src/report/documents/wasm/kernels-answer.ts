@@ -1,6 +1,6 @@
 /** The headline and key figures that summarise WASM's speed-up across several kernels. */
 import { FACTS_MAX, type Fact } from "../../facts.js";
-import { factorText, plural } from "../../format.js";
+import { factorRangeText, plural } from "../../format.js";
 import { isSure, ratioFact, type NamedRatio } from "../../ratio-words.js";
 
 /**
@@ -24,9 +24,7 @@ function findingOf(ratios: readonly NamedRatio[]): string {
   if (!ratios.some(isSure)) return `Too few rounds to decide whether WASM is faster in ${kernels}`;
   const wins = ratios.filter((each) => isSure(each) && each.ratio > 1).map(({ ratio }) => ratio);
   if (wins.length === ratios.length) {
-    const least = factorText(Math.min(...wins));
-    const most = factorText(Math.max(...wins));
-    const range = least === most ? least : `${least} to ${most}`;
+    const range = factorRangeText(wins);
     return `WASM is ${range} times as fast as TypeScript in ${kernels}`;
   }
   if (ratios.length === 1) return `WASM is clearly slower than TypeScript in ${kernels}`;
