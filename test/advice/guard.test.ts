@@ -363,6 +363,18 @@ describe("a refusal", () => {
       5000,
     ],
     [
+      `case $S in\na) export ETCD_ELECTION_TIMEOUT=5000 ;;\n*) export ETCD_NAME=b ;;\nesac\n${ETCD}`,
+      "is set under a condition",
+      stated,
+      5000,
+    ],
+    [
+      `export ETCD_NAME=b\ncase $S in\na) ;;\n*)\nexport ETCD_ELECTION_TIMEOUT=5000\n;;\nb) ;;\nesac`,
+      "is set under a condition",
+      stated,
+      5000,
+    ],
+    [
       `if madeup; then T=5000; else T=2000; fi\n${ETCD} --election-timeout=$T`,
       "has a placeholder",
       { env: new Map([["T", "5000"]]) },

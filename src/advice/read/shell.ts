@@ -23,6 +23,8 @@ interface Command {
   readonly words: Text[];
   /** Empty for the first command. */
   readonly separatorBefore: string;
+  /** The offset in the script at which the command begins. */
+  readonly from: number;
   /** The bodies of the command's here-documents. */
   readonly heredocs: Text[];
   /**
@@ -69,24 +71,28 @@ function countLeadingKeywords(words: readonly Text[]): number {
 /** Updates the stack of enclosing `if` and `case` branches, according to the keywords that start a command. */
 function updateBranches(
   openBranches: Branch[],
-  { words, separatorBefore }: Command,
+  { words, separatorBefore, from }: Command,
   keywordCount: number,
   script: Text,
 ): void {
-  // ";;" starts the next branch of a case.
-  if (separatorBefore === ";;" && openBranches.length > 0)
-    openBranches[openBranches.length - 1] = branchFrom(words[0] ?? script, script);
-  for (const keyword of words.slice(0, keywordCount)) {
-    const ended = /^(?:elif|else|fi|esac)$/.test(keyword.text) ? openBranches.pop() : undefined;
-    if (ended !== undefined) ended.end = keyword.start;
-    if (/^(?:if|elif|else|case)$/.test(keyword.text))
-      openBranches.push(branchFrom(keyword, script));
+  const endBranchAt = ({ start }: Text): void => {
+    const ended = openBranches.pop();
+    if (ended !== undefined) ended.end = start;
+  };
+  // A new branch extends to the end of the script until something ends it.
+  const startBranchAt = ({ file, start }: Text): void => {
+    openBranches.push({ file, start, end: script.end });
+  };
+  // ";;" ends one branch of a case, and starts the next.
+  if (separatorBefore === ";;" && openBranches.length > 0) {
+    const separator = script.slice(from - separatorBefore.length, from);
+    endBranchAt(separator);
+    startBranchAt(separator);
   }
-}
-
-/** A new branch. It extends to the end of the script until a keyword ends it. */
-function branchFrom(first: Text, script: Text): Branch {
-  return { file: first.file, start: first.start, end: script.end };
+  for (const keyword of words.slice(0, keywordCount)) {
+    if (/^(?:elif|else|fi|esac)$/.test(keyword.text)) endBranchAt(keyword);
+    if (/^(?:if|elif|else|case)$/.test(keyword.text)) startBranchAt(keyword);
+  }
 }
 
 /** Whether the command is a conditional branch of its own, as in `a || command` and `[ -f x ] && command`. */
@@ -121,8 +127,8 @@ function localVariableTest(source: Text): (name: string) => boolean {
   return (name) => startsEtcd && !exportsAll && !exported.has(name);
 }
 
-function newCommand(separatorBefore: string, isCut: boolean): Command {
-  return { words: [], separatorBefore, heredocs: [], isCut };
+function newCommand(separatorBefore: string, from: number, isCut: boolean): Command {
+  return { words: [], separatorBefore, from, heredocs: [], isCut };
 }
 
 /**
@@ -131,7 +137,7 @@ function newCommand(separatorBefore: string, isCut: boolean): Command {
  */
 function* commandsOf(source: Text): Generator<Command> {
   const { text } = source;
-  let command = newCommand("", false);
+  let command = newCommand("", 0, false);
   let heldBack = [command];
   let openHeredocs: { opening: RegExpExecArray; owner: Command }[] = [];
   for (let at = 0; ;) {
@@ -168,7 +174,7 @@ function* commandsOf(source: Text): Generator<Command> {
       for (const each of heldBack) yield each;
       heldBack = [];
     }
-    command = newCommand(separator, isNextCommandCut);
+    command = newCommand(separator, at, isNextCommandCut);
     heldBack.push(command);
   }
 }
