@@ -153,12 +153,9 @@ class Adviser {
       fresh: (values) => studies.fresh(values),
     });
     const needsSearch = this.#maySearch && findings.outcome !== "met";
-    let awaitsVerdict = needsSearch;
-    let result: SearchResult = { findings };
+    let result: SearchResult | undefined;
     try {
-      if (needsSearch) result = await searchForChange(findings, this.#question, search);
-      // A search that returns the findings as they were has left the goals undecided.
-      if (result.findings !== findings) awaitsVerdict = false;
+      result = needsSearch ? await searchForChange(findings, this.#question, search) : { findings };
       if (this.#question.stalls === undefined) return result.findings;
       this.#step = TRADE_OFF_STEP;
       const rowStudy = (values: Values): Study => studies.of(values, "row");
@@ -168,7 +165,7 @@ class Adviser {
       if (!this.#pool.signal.aborted) throw error;
       // The user's interrupt or the time budget stopped the trials. Only an interrupt makes the record partial.
       const status = signal.aborted ? "partial" : "complete";
-      if (!awaitsVerdict) return { ...result.findings, status };
+      if (result !== undefined) return { ...result.findings, status };
       return { ...findings, searched: search.ranges(), ...OUT_OF_BUDGET, status };
     }
   }

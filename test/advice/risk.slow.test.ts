@@ -4,9 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { TrialPool } from "../../src/simulator/run/side-by-side.js";
+import { advise as findingsFor } from "../../src/advice/advise.js";
 import { valuesOf } from "../../src/advice/read/configuration.js";
 import { readConfiguration } from "../../src/advice/read/index.js";
 import type { ReadOptions } from "../../src/advice/read/rules.js";
+import { readStalls } from "../../src/advice/stalls/stalls.js";
 import { Study } from "../../src/advice/study.js";
 import { clusterOf, Trials } from "../../src/advice/trials.js";
 import { adviceRecordSchema } from "../../src/records/advice/record.js";
@@ -167,6 +169,20 @@ it("gives no value for stalls whose length a histogram does not show", async () 
     undecidedBy: "stalls",
     change: null,
   });
+});
+
+it("does not blame the budget for a goal that lacks only trials", async () => {
+  const question = {
+    configuration: readConfiguration([{ name: "etcd.yaml", text: ETCD }], { nodes: 3 }),
+    goals: ["p99(leaderlessMs) <= 60 s"],
+    stalls: readStalls("stalls.csv", "pause_ms\n30\n40\n", 30 * 86_400_000),
+    trials: 4,
+    seed: 1,
+  };
+  const { signal } = new AbortController();
+  const options = { searches: true, grows: false, budgetMs: 0, signal };
+  const { outcome, undecidedBy, tradeOff } = await findingsFor(question, options);
+  expect([outcome, undecidedBy, tradeOff]).toEqual(["undecided", undefined, undefined]);
 });
 
 it("changes raft_multiplier for a goal on Consul's leader, and names the cause of a lost zone", async () => {
