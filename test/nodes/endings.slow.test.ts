@@ -124,6 +124,7 @@ describe("a supervisor", () => {
   it.each([
     { rest: "", starts: [0, 2.5, 5] },
     { rest: "setInterval(() => {}, 100).unref()", starts: [0, 2.5, 5] },
+    { rest: "AbortSignal.timeout(60_000)", starts: [0, 2.5, 5] },
     { rest: 'process.once("beforeExit", () => setTimeout(() => {}, 1000))', starts: [0, 3.5] },
     { rest: 'require("net").connect(1).on("error", () => {})', starts: [0, 2.5, 5] },
     { rest: "setInterval(() => {}, 100)", starts: [0] },

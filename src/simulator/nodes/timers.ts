@@ -240,12 +240,12 @@ export const timers = {
   },
 };
 
-/** Replaces `AbortSignal.timeout`. */
+/** Replaces `AbortSignal.timeout`. As in Node, its timer does not keep the process alive. */
 export function timeoutSignal(delay: number): AbortSignal {
   checkInteger(delay, "delay", 0, 2 ** 32 - 1);
   const controller = new AbortController();
   const abort = (): void =>
     controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"));
-  timers.setTimeout(abort, delay);
+  timers.setTimeout(abort, delay).unref();
   return controller.signal;
 }
