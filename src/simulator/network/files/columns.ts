@@ -114,15 +114,25 @@ function latencyColumn(name: string): LatencyColumn | undefined {
 const OTHER_STATISTIC =
   /(^|[^a-z])(cnt|count|num|n|samples|std|stdev|sd|var|variance|loss|jitter)([^a-z]|$)/i;
 
-/** The best of several names that mean latencies: one-way before round trips, means before extremes. */
+/** Whether a name such as "StartTime_ms" may mean a point in time, and has no word for a delay. */
+function mayBeTimestamp({ name, isRoundTrip }: LatencyColumn): boolean {
+  const meansDelay = isRoundTrip === true || wordsOf(name).some((word) => DELAY_WORD.test(word));
+  return !meansDelay && TIMESTAMP_NAME.test(name.toLowerCase());
+}
+
+/**
+ * The best of several names that mean latencies: one-way before round trips, means before extremes, and a possible
+ * timestamp last.
+ */
 export function findLatency(names: readonly string[]): LatencyColumn | undefined {
   const found = names
     .filter((name) => !OTHER_STATISTIC.test(name))
     .map(latencyColumn)
     .filter((column) => column !== undefined);
-  const penalty = ({ name, isRoundTrip }: LatencyColumn): number => {
-    const isAverage = /avg|mean|median|p50/i.test(name);
-    return (isRoundTrip === true ? 2 : 0) + (isAverage ? 0 : 1);
+  const penalty = (column: LatencyColumn): number => {
+    if (mayBeTimestamp(column)) return 4;
+    const isAverage = /avg|mean|median|p50/i.test(column.name);
+    return (column.isRoundTrip === true ? 2 : 0) + (isAverage ? 0 : 1);
   };
   return found.sort((one, other) => penalty(one) - penalty(other))[0];
 }

@@ -164,3 +164,11 @@ it.each([
   const { csr } = await read("links.csv", `source,target,${column}\n1,2,10\n`, true);
   expect(csr.latencyMs?.[0]).toBe(ms);
 });
+
+it.each(["Timestamp_ms", "StartTime (ms)", "EPOCH_MS"])(
+  "does not take the column %s for the latency that follows it",
+  async (column) => {
+    const { csr } = await read("links.csv", `source,target,${column},rtt_ms\n1,2,700,10\n`, true);
+    expect(csr.latencyMs?.[0]).toBe(5);
+  },
+);
