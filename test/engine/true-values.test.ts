@@ -156,3 +156,14 @@ it("redundancy has the duplicates that the network makes", async () => {
   const mean = sum(await trialsOf(settings), ({ metrics }) => metrics["redundancy"]!) / 10;
   expect(mean).toBeCloseTo((433 * 1.5 - 143) / 144, 0.8);
 });
+
+it("notes that a directed graph has no nodes with the rate reachableKbps", async () => {
+  const notesWith = async (directed: boolean) => {
+    const network = { topology: "cyclon", frozen: true, directed, ...constant(10) } as const;
+    const environment = { uplinkKbps: 100, reachableKbps: 1000 };
+    const [trial] = await trialsOf({ protocol: "flood", nodes: 30, network, environment });
+    return trial!.idleSettings?.join() ?? "";
+  };
+  expect(await notesWith(true)).toContain("environment.reachableKbps has no effect");
+  expect(await notesWith(false)).not.toContain("reachableKbps");
+});

@@ -71,6 +71,7 @@ export function idleSettings(settings: TrialSettings, result: FinishedTrial): st
     ...unfinishedRestarts(settings, result),
     ...idleConnectionSettings(settings, result),
     ...idleDatagramPartition(settings, result),
+    ...idleReachableRate(settings),
     ...partlyIdleBandwidth(settings, result),
   ];
 }
@@ -227,6 +228,15 @@ function idleDatagramPartition({ network }: TrialSettings, { departures }: Trial
   return hasDatagramPartition && departures?.datagrams === 0
     ? ["the datagram partition has no effect: all messages went over connections"]
     : [];
+}
+
+/** A note if there is a rate for the nodes that others dial, but no such node, as in a graph with one-way links. */
+function idleReachableRate({ network: { topology, environment } }: TrialSettings): string[] {
+  if (environment?.bandwidth?.reachableKbps === undefined || topology.kind !== "graph") return [];
+  const hasDialledNode = topology.csr.callers?.some((bits) => bits !== 0) === true;
+  return hasDialledNode
+    ? []
+    : ["environment.reachableKbps has no effect: it needs links that carry traffic both ways"];
 }
 
 /** A note if the model only counts much of its traffic, without sending it, so that it escapes the bandwidth limits. */
