@@ -13,7 +13,7 @@ import {
   storyOf,
   timeText,
 } from "../../src/report/documents/microscope/words.js";
-import { parseRecording } from "../../src/records/microscope/record.js";
+import { parseRecording, type SeenEvent } from "../../src/records/microscope/record.js";
 import { Random, times } from "../random.js";
 import { randomRecording } from "./random-recordings.js";
 import { Outputs } from "./outputs.js";
@@ -60,6 +60,19 @@ it("answers in words", () => {
       )
       .join("\n"),
   ).toMatchSnapshot();
+});
+
+it("does not count a node that crashed later among those that know of a crash", () => {
+  const { heading } = randomRecording(0, { nodes: 4 });
+  const events: SeenEvent[] = [
+    { at: 1, node: 0, is: "down" },
+    { at: 2, node: 1, knows: { 0: "dead" } },
+    { at: 2, node: 2, knows: { 0: "dead" } },
+    { at: 3, node: 1, is: "down" },
+  ];
+  expect(storyOf(traceOf({ heading: { ...heading, until: 4 }, events })).answer).toBe(
+    "Only 1 of 2 nodes know that node 0 is down when the recording ends.",
+  );
 });
 
 it("traces, steps and pages", () => {

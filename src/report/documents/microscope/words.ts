@@ -233,9 +233,12 @@ function crashText(trace: Trace): string | undefined {
   const name = String(crash.node);
   const isTracked = steps.some((step) => "knows" in step && name in step.knows);
   if (!isTracked) return nextLeaderText(trace, crash);
+  const crashedNodes = new Set(crashes.map(({ node }) => node));
+  const survivors = heading.nodes - crashedNodes.size;
   const learnedAt = detectionTimes(trace, crash);
-  const survivors = heading.nodes - new Set(crashes.map(({ node }) => node)).size;
-  if (learnedAt.size === 0) return `No node declares node ${name} dead before the recording ends.`;
+  for (const node of crashedNodes) learnedAt.delete(node);
+  if (learnedAt.size === 0)
+    return `No surviving node declares node ${name} dead before the recording ends.`;
   if (learnedAt.size < survivors)
     return `Only ${learnedAt.size} of ${survivors} nodes know that node ${name} is down when the recording ends.`;
   const lastLearnedAt = Math.max(...learnedAt.values());
