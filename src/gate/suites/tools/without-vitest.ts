@@ -123,7 +123,8 @@ function withModifiers(
 }
 
 /**
- * Runs a test or a group with its hooks. As in Vitest, a `before` hook may return a cleanup function.
+ * Runs a test or a group with its hooks. As in Vitest, a `before` hook may return a cleanup function, and the `after`
+ * hooks and cleanups run even if the task throws.
  * @param groups the groups around the task, outermost first
  */
 async function runTask(task: Task, groups: readonly Task[]): Promise<void> {
@@ -136,6 +137,9 @@ async function runTask(task: Task, groups: readonly Task[]): Promise<void> {
   // This list is a copy, so a hook that is added while the task runs is not in it.
   const afterHooks = isTest ? groupHooks("afterEach") : [...hooks.afterAll];
   const cleanups: Body[] = [];
+  const recordError = (error: unknown): void => {
+    (task.result ??= { errors: [] }).errors.push(error as Error);
+  };
   try {
     for (const hook of beforeHooks) {
       const cleanup = await hook(context);
@@ -143,8 +147,12 @@ async function runTask(task: Task, groups: readonly Task[]): Promise<void> {
     }
     if (isTest) await task.body?.(context);
     for (const inner of tasks ?? []) await runTask(inner, [...groups, task]);
+  } catch (error) {
+    recordError(error);
+  }
+  try {
     for (const hook of [...afterHooks.toReversed(), ...cleanups]) await hook(context);
   } catch (error) {
-    task.result = { errors: [error as Error] };
+    recordError(error);
   }
 }
