@@ -160,7 +160,8 @@ function roundsInRerun(row: TimingRow, { undecided, looks, roundsFlag }: Rerun):
 
 /** Whether the log ratios so far exceed the floor on average. */
 function seemsSlower(row: TimingRow): boolean {
-  const totalExcess = ratiosOf(row).reduce((sum, ratio) => sum + ratio - row.verdict.floor, 0);
+  const threshold = Math.log1p(row.verdict.floor);
+  const totalExcess = ratiosOf(row).reduce((sum, ratio) => sum + ratio - threshold, 0);
   return totalExcess > 0;
 }
 
