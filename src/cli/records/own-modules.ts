@@ -14,7 +14,8 @@ export function ownModules(records: readonly RunRecord[]): OwnModule[] {
   const foldersByProtocol = new Map(
     records.flatMap(({ scenario: { protocol, steps } }) => {
       // `steps` names the cache folder with the compiled steps of a user's protocol. A built-in protocol has none.
-      const folder = steps === undefined ? "" : cacheFolder("protocols", steps);
+      if (steps === undefined) return [];
+      const folder = cacheFolder("protocols", steps);
       return existsSync(join(folder, "hearsay.wasm")) ? [[protocol, folder]] : [];
     }),
   );
