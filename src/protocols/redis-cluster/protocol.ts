@@ -29,7 +29,7 @@ import {
 import { choice, onOff, real, whole } from "../shared/parameters.js";
 import { areaOf, stepsBetween } from "../shared/leads.js";
 import { Counters, type Read } from "../shared/counters.js";
-import { lastOf, measure, mostOf } from "../shared/measure.js";
+import { lastOf, measure, mostOf, parametersByName } from "../shared/measure.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { BURST_TOTAL, columnsOf, fields, model, TALLIES, type ParameterName } from "./state.js";
 import { systems } from "./systems.js";
@@ -202,7 +202,10 @@ const measures: Measures = {
       ...values
     } = detector.derive(cells, initialCells, settings);
     const trackedDown = values.subjectsDown ?? 0;
-    const parameters = parametersByName(settings.parameters);
+    const parameters = parametersByName(
+      settings,
+      redisCluster.parameters,
+    ) as Parameters<ParameterName>;
     const columns = columnsOf({ nodes: settings.nodes, parameters });
     return {
       ...values,
@@ -212,12 +215,6 @@ const measures: Measures = {
   },
   summary: (series) => ({ ...detector.summary(series), ...summary(series) }),
 };
-
-/** Names the values of the parameters, which are given in the order of their declaration. */
-function parametersByName(values: readonly number[]): Parameters<ParameterName> {
-  const entries = Object.keys(redisCluster.parameters).map((name, i) => [name, values[i]!]);
-  return Object.fromEntries(entries) as Parameters<ParameterName>;
-}
 
 /**
  * Reduces the samples of a trial to its results. A "step" is the time between two samples. Times are in steps from the

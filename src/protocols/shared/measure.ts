@@ -4,7 +4,7 @@
  */
 import { sum } from "../../shared/statistics/sum.js";
 import type { Members } from "../model.js";
-import type { MeasureSettings } from "../protocol.js";
+import type { MeasureSettings, Parameters } from "../protocol.js";
 import type { MeasureText, MeasureUnit } from "../measure-text.js";
 
 /** A measure's text from its unit, its meaning, its good direction, and further entries. */
@@ -47,6 +47,15 @@ export function parameterIn<Name extends string>(
   name: NoInfer<Name>,
 ): number {
   return parameters[Object.keys(declared).indexOf(name)]!;
+}
+
+/** The values of all parameters by name. `declared` is as for `parameterIn`. */
+export function parametersByName<Name extends string>(
+  { parameters }: MeasureSettings,
+  declared: Readonly<Record<Name, unknown>>,
+): Parameters<Name> {
+  const entries = Object.keys(declared).map((name, index) => [name, parameters[index]!]);
+  return Object.fromEntries(entries) as Parameters<Name>;
 }
 
 /** A mean or a share. Without samples it is NaN, never 0, which would look like the best result. */
