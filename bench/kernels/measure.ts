@@ -11,6 +11,7 @@ import {
 import { sum } from "../../src/shared/statistics/sum.js";
 import { processCpuMs } from "../../src/simulator/run/cpu-time.js";
 import { runOrMiss } from "./absent.js";
+import { disagreements } from "./agreement.js";
 import type { KernelVariant, KernelBench } from "./bench.js";
 import type { NativeVersions, NativeTime } from "./native.js";
 import { KernelSampler } from "./sampler.js";
@@ -31,6 +32,15 @@ interface Contest {
   readonly admitted: readonly { readonly variant: KernelVariant; readonly digest: string | null }[];
   readonly native?: { readonly time: () => NativeTime; readonly digest: string };
   readonly rejected: readonly BenchVariant[];
+}
+
+/** What a variant gave in its first run, which is not timed. */
+interface FirstResult {
+  readonly name: string;
+  readonly digest: string | null;
+  readonly state?: string | null;
+  /** Why the variant cannot be timed. */
+  readonly rejection?: { readonly status: "wrong" | "missing"; readonly note: string };
 }
 
 /** A variant runs two blocks of 2 ms in a pass. */
@@ -66,48 +76,60 @@ export async function measure(
   }
 }
 
-/** Runs every variant once, and admits those with the right result and state. */
+/** Runs every variant once, and admits those whose result and state agree with the majority. */
 function admit(variants: readonly KernelVariant[], timeNative?: () => NativeTime): Contest {
-  const admitted: Contest["admitted"][number][] = [];
-  const rejected: BenchVariant[] = [];
-  const compareResult = agreement("its digest");
-  const compareState = agreement("the digest of its state");
-  for (const variant of variants) {
-    const { name } = variant;
-    const absent = runOrMiss(variant);
-    if (absent !== undefined) {
-      rejected.push(untimedVariant(name, "missing", `npm install --save-dev ${absent}`, null));
-      continue;
-    }
-    const digest = variant.digest?.() ?? null;
-    const wrong =
-      variant.check?.() ??
-      compareResult(name, digest) ??
-      compareState(name, variant.state?.() ?? null);
-    if (wrong === undefined) admitted.push({ variant, digest });
-    else rejected.push(untimedVariant(name, "wrong", wrong, digest));
-  }
-  if (timeNative === undefined) return { admitted, rejected };
-  try {
-    const { digest } = timeNative();
-    const wrong = compareResult("c", digest);
-    if (wrong === undefined) return { admitted, rejected, native: { time: timeNative, digest } };
-    rejected.push(untimedVariant("c", "wrong", wrong, digest));
-  } catch (error) {
-    rejected.push(untimedVariant("c", "missing", (error as Error).message, null));
-  }
-  return { admitted, rejected };
+  const results = variants.map(firstResult);
+  if (timeNative !== undefined) results.push(nativeResult(timeNative));
+  const byDigest = rejectDissenters(results, "digest", "its digest");
+  const judged = rejectDissenters(byDigest, "state", "the digest of its state");
+  const rejected = judged.flatMap(({ name, digest, rejection }) =>
+    rejection ? [untimedVariant(name, rejection.status, rejection.note, digest)] : [],
+  );
+  const admitted = variants
+    .map((variant, index) => ({ variant, digest: results[index]!.digest }))
+    .filter((_, index) => judged[index]!.rejection === undefined);
+  const c = judged[variants.length];
+  if (timeNative === undefined || c?.rejection !== undefined) return { admitted, rejected };
+  return { admitted, rejected, native: { time: timeNative, digest: c!.digest! } };
 }
 
-/** Returns a function that compares each digest with the first, and describes a difference. */
-function agreement(subject: string): (name: string, digest: string | null) => string | undefined {
-  let first: { name: string; digest: string } | undefined;
-  return (name, digest) => {
-    if (digest === null) return undefined;
-    first ??= { name, digest };
-    if (digest === first.digest) return undefined;
-    return `${subject} is ${digest}, but ${first.name} has ${first.digest}`;
-  };
+function firstResult(variant: KernelVariant): FirstResult {
+  const { name } = variant;
+  const absent = runOrMiss(variant);
+  if (absent !== undefined) return missing(name, `npm install --save-dev ${absent}`);
+  const digest = variant.digest?.() ?? null;
+  const note = variant.check?.();
+  if (note !== undefined) return { name, digest, rejection: { status: "wrong", note } };
+  return { name, digest, state: variant.state?.() ?? null };
+}
+
+function nativeResult(timeNative: () => NativeTime): FirstResult {
+  try {
+    return { name: "c", digest: timeNative().digest };
+  } catch (error) {
+    return missing("c", (error as Error).message);
+  }
+}
+
+function missing(name: string, note: string): FirstResult {
+  return { name, digest: null, rejection: { status: "missing", note } };
+}
+
+/** Compares one field among the results that have it and are not rejected yet. */
+function rejectDissenters(
+  results: readonly FirstResult[],
+  field: "digest" | "state",
+  subject: string,
+): FirstResult[] {
+  const digests = new Map<string, string>();
+  for (const { name, rejection, [field]: digest } of results) {
+    if (rejection === undefined && typeof digest === "string") digests.set(name, digest);
+  }
+  const notes = disagreements(digests, subject);
+  return results.map((result) => {
+    const note = notes.get(result.name);
+    return note === undefined ? result : { ...result, rejection: { status: "wrong", note } };
+  });
 }
 
 async function timeContest(

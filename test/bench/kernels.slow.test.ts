@@ -45,7 +45,30 @@ describe("benches of kernels", () => {
       result: results,
     });
     const { arms } = await measure(bench, 100, UNTIMED);
-    expect(arms.map(({ status }) => status)).toEqual(["timed", "wrong"]);
+    expect(arms.map(({ status }) => status)).toEqual(["wrong", "wrong"]);
+  });
+
+  it.each([
+    { digests: ["1", "1", "1"], wrong: [] },
+    { digests: ["2", "1", "1"], wrong: ["wasm"] },
+    { digests: ["1", "2", "1"], wrong: ["ts"] },
+    { digests: ["1", "1", "2"], wrong: ["c"] },
+    { digests: ["1", "2", "3"], wrong: ["wasm", "ts", "c"] },
+  ])("reject $wrong if WASM, TypeScript and C give $digests", async ({ digests, wrong }) => {
+    // The state is the same as the result. C has none, so a rejected backend must not drag down the other.
+    const variants = ["wasm", "ts"].map((name, index) => {
+      const digest = (): string => digests[index]!;
+      return { name, run: () => undefined, digest, state: digest };
+    });
+    const bench = {
+      ...kernelBenches.find(({ native }) => native !== undefined)!,
+      prepare: () => Promise.resolve({ arms: variants, operations: 1, workingSetBytes: 1 }),
+    };
+    const fakeC = new NativeVersions(natives.folder);
+    fakeC.time = () => ({ nsPerOperation: 1, digest: digests[2]! });
+    const { arms } = await measure(bench, 1, { ...UNTIMED, natives: fakeC });
+    expect(arms.filter(({ status }) => status === "wrong").map(({ name }) => name)).toEqual(wrong);
+    expect(arms).toHaveLength(3);
   });
 
   it.each(kernelBenches.map((bench) => [bench.id, bench] as const))("%s", async (_, bench) => {

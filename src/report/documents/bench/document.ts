@@ -126,16 +126,20 @@ function headlineOf(rows: readonly BenchRow[], grouped: GroupedRows): Headline {
   return { ...speedups, answer };
 }
 
+function hasWrongVariant({ arms }: BenchRow): boolean {
+  return arms.some(({ status }) => status === "wrong");
+}
+
 function stateOf(
   records: readonly BenchRecord[],
   rows: readonly BenchRow[],
 ): Pick<ReportContent, "state" | "status"> {
-  const wrong = rows.filter(({ arms }) => arms.some(({ status }) => status === "wrong"));
+  const wrong = rows.filter(hasWrongVariant);
   if (wrong.length > 0) {
     const ids = [...new Set(wrong.map(({ id }) => id))];
     return {
       state: "wrong",
-      status: `WRONG OUTPUT in ${ids.join(", ")}: those variants were not timed.`,
+      status: `WRONG OUTPUT in ${ids.join(", ")}: variants whose result differs were not timed.`,
     };
   }
   const isPartial = records.some(({ status }) => status === "partial");
@@ -213,6 +217,8 @@ function latestRows(records: readonly BenchRecord[]): readonly BenchRow[] {
 function allSpeedupsHeadline(rows: readonly BenchRow[]): Headline {
   const ratios = tsRatios(rows).sort((a, b) => a.ratio - b.ratio);
   if (ratios.length === 0) {
+    if (rows.some(hasWrongVariant))
+      return { answer: "The results differ, so there is no speed-up." };
     // An unsettled variant was still getting faster when its timing ended, so it has no ratio.
     return rows.some(({ arms }) => arms.some(isUnsettled))
       ? { answer: "Cannot tell whether WASM or TypeScript is faster." }

@@ -31,6 +31,9 @@ export const CHANCE_MARK = "?";
 const WIDE_INTERVAL_FACTOR = 1.25;
 export const CHANCE_MEANING = "cannot tell: the 95 % interval includes 1 or is wider than ±25 %";
 
+/** In place of the time of a variant whose result differs from the others, or from what its own check expects. */
+const DIFFERS = "DIFFERS";
+
 /** The variants that are not baselines. */
 const OWN_VARIANTS = ["wasm", "ts", "c"];
 
@@ -74,7 +77,9 @@ export function overviewTable(rows: readonly BenchRow[]): Table {
 
 /** WASM's median time per operation: "12 ns/key". The last word of the operation's description is the unit. */
 function wasmTime(row: BenchRow): string {
-  const ns = findVariant(row, "wasm")?.summary?.p50;
+  const wasm = findVariant(row, "wasm");
+  if (wasm?.status === "wrong") return DIFFERS;
+  const ns = wasm?.summary?.p50;
   const unit = row.operation.split(" ").at(-1)!;
   return ns === undefined ? "–" : `${formatValue(ns, "nanoseconds")}/${unit}`;
 }
@@ -90,7 +95,7 @@ export function baselineTable(rows: readonly BenchRow[]): Table {
 }
 
 function ratioText(variant: BenchVariant | undefined): string {
-  if (variant?.status === "wrong") return "WRONG";
+  if (variant?.status === "wrong") return DIFFERS;
   if (variant === undefined || variant.overWasm === null) return "–";
   return `${formatValue(variant.overWasm.ratio, "ratio")}${isChance(variant) ? CHANCE_MARK : ""}`;
 }
