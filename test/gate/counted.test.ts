@@ -160,3 +160,9 @@ it.each([
   };
   expect(excuseAllocations([task, rise])[1]!.verdict.state).toBe(state);
 });
+
+it("names a changed module without a file in words", () => {
+  const files = { changedFileCount: 2, changedFiles: ["a.js", "(WebAssembly)"] };
+  const text = terminalText(pairedContent([recordOf({ hash: files })]));
+  expect(text.replaceAll(/\s+/g, " ")).toContain("a.js and a WASM module changed");
+});

@@ -4,6 +4,7 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { UNNAMED_MODULE } from "../../shared/unnamed-module.js";
 import { WasmModule } from "../binary/module.js";
 import { inspection } from "../processes/inspection.js";
 import type { SideFolder } from "./folder.js";
@@ -29,7 +30,7 @@ export function wasmPlaces(
   bytes: Uint8Array,
   path: string | undefined,
 ): readonly SourceLocation[] {
-  const moduleFile = (path === undefined ? null : folder.nameOf(path)) ?? "(WebAssembly)";
+  const moduleFile = (path === undefined ? null : folder.nameOf(path)) ?? UNNAMED_MODULE;
   const names = module.names(namedBuildOf(path));
   const mapUrl = module.custom("sourceMappingURL")?.text() ?? "";
   const findInSourceMap = sourceFinder(folder, mapUrl, path ?? "");

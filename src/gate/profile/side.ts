@@ -11,6 +11,7 @@ import { fileOf, SideFolder } from "../count/folder.js";
 import type { SourceLocation } from "../count/messages.js";
 import { isHarness, post, Scripts } from "../count/scripts.js";
 import type { ReadyVariant } from "../count/side.js";
+import { UNNAMED_MODULE } from "../../shared/unnamed-module.js";
 import { WasmModule } from "../binary/module.js";
 import { wasmPlaces } from "../count/wasm-places.js";
 import { moment, ranShare } from "../timing/waiting.js";
@@ -155,7 +156,7 @@ type FunctionLookup = (offset: number) => SourceLocation | undefined;
 function wasmFinder(session: Session, root: string): (frame: Runtime.CallFrame) => SourceLocation {
   const lookups = new Map<string, FunctionLookup>();
   return ({ functionName, scriptId, columnNumber: byteOffset }) => {
-    const fallback = { name: functionName.replace(/^\$/, ""), file: "(WebAssembly)", line: null };
+    const fallback = { name: functionName.replace(/^\$/, ""), file: UNNAMED_MODULE, line: null };
     // The code that calls into a module has a frame too, but is not one of its functions.
     if (/^(js|wasm)-to-/.test(functionName)) return fallback;
     try {

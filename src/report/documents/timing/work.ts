@@ -13,6 +13,8 @@ import {
   type FunctionWork,
   type RowWork,
 } from "../../../records/timing/work.js";
+import { UNNAMED_MODULE } from "../../../shared/unnamed-module.js";
+import { listInWords } from "../../../shared/words.js";
 import { section, table, text, type Section } from "../../content.js";
 import { formatValue, plural } from "../../format.js";
 import { tableOf, type Table } from "../../table.js";
@@ -163,7 +165,9 @@ function stepsText({ base, head }: Pick<FunctionWork, "base" | "head">): string 
 }
 
 function filesText(work: { changedFiles: readonly string[]; changedFileCount: number }): string {
-  return namesText(work.changedFiles, work.changedFileCount);
+  const names = work.changedFiles.map((file) => (file === UNNAMED_MODULE ? "a WASM module" : file));
+  const isComplete = work.changedFileCount <= Math.min(NAMES_MAX, names.length);
+  return isComplete ? listInWords(names) : namesText(names, work.changedFileCount);
 }
 
 /**
