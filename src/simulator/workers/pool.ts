@@ -31,15 +31,11 @@ import type {
 /** How long to wait for a trial's other workers to stop after one has failed. */
 const ABORT_GRACE_MS = 500;
 
-/**
- * Keeps the threads of closed pools for later pools of the process, because starting a thread is slow:
- * - "Spares", for tests: the threads of a pool whose trials all succeeded, and that never ran a user's program.
- * - One "warm" thread, which has loaded a user's program.
- */
+/** The threads of closed pools, which later pools of this process can reuse. */
 const idleThreads = new IdleThreads();
 let setupCount = 0;
 
-/** For tests: makes each pool pass its threads on to the next, provided that all its trials succeeded. */
+/** For tests and benches: makes each pool pass its threads on to the next, provided that all its trials succeeded. */
 export function reuseThreads(): void {
   idleThreads.keepsSpares = true;
 }
