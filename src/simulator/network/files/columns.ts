@@ -80,7 +80,7 @@ const DELAY_WORD = /^(latenc|delay|rtt|ping|lag$)|roundtrip/;
 const DELAY_WITH_UNIT = /^(?:latency|delay|rtt|ping)(ns|us|µs|ms|sec)$/;
 /** Matches ns, us and ms. Microseconds may also be written with the micro sign or the Greek mu. */
 const SUBSECOND_UNIT = /^([nuµμ]s|ms)$/;
-const TIMESTAMP_NAME = /time|date|epoch/;
+const TIMESTAMP_NAME = /time|date|epoch/i;
 /** Matches the words of a name such as "srtt", "avg ping" or "round trip", but not "shipping". */
 const ROUND_TRIP_WORDS = /rtt|round ?trip|\b(avg|mean|median|min|max)?ping/;
 
@@ -89,15 +89,16 @@ function latencyColumn(name: string): LatencyColumn | undefined {
   const words = wordsOf(name);
   const lastWord = words.at(-1) ?? "";
   const hasDelayWord = words.some((word) => DELAY_WORD.test(word));
+  const isRoundTrip = ROUND_TRIP_WORDS.test(words.join(" "));
   // The unit alone makes "cost_ms" a latency, but not "timestamp_ms".
-  const unitImpliesDelay = SUBSECOND_UNIT.test(lastWord) && !TIMESTAMP_NAME.test(name);
+  const mayBeTimestamp = TIMESTAMP_NAME.test(name) && !isRoundTrip;
+  const unitImpliesDelay = SUBSECOND_UNIT.test(lastWord) && !mayBeTimestamp;
   if (!hasDelayWord && !unitImpliesDelay) return undefined;
 
   const attachedUnit = DELAY_WITH_UNIT.exec(lastWord)?.[1];
   // `shortUnitMs` knows only units up to a second, so the "min" of "rtt_min" is not taken for minutes.
   const statedUnit = attachedUnit ?? words.findLast((word) => shortUnitMs(word) !== undefined);
   const timeUnit = statedUnit ?? "ms";
-  const isRoundTrip = ROUND_TRIP_WORDS.test(words.join(" "));
   const msPerUnit = unitMs(timeUnit)! / (isRoundTrip ? 2 : 1);
   return {
     name,
@@ -114,25 +115,15 @@ function latencyColumn(name: string): LatencyColumn | undefined {
 const OTHER_STATISTIC =
   /(^|[^a-z])(cnt|count|num|n|samples|std|stdev|sd|var|variance|loss|jitter)([^a-z]|$)/i;
 
-/** Whether a name such as "StartTime_ms" may mean a point in time, and has no word for a delay. */
-function mayBeTimestamp({ name, isRoundTrip }: LatencyColumn): boolean {
-  const meansDelay = isRoundTrip === true || wordsOf(name).some((word) => DELAY_WORD.test(word));
-  return !meansDelay && TIMESTAMP_NAME.test(name.toLowerCase());
-}
-
-/**
- * The best of several names that mean latencies: one-way before round trips, means before extremes, and a possible
- * timestamp last.
- */
+/** The best of several names that mean latencies: one-way before round trips, means before extremes. */
 export function findLatency(names: readonly string[]): LatencyColumn | undefined {
   const found = names
     .filter((name) => !OTHER_STATISTIC.test(name))
     .map(latencyColumn)
     .filter((column) => column !== undefined);
-  const penalty = (column: LatencyColumn): number => {
-    if (mayBeTimestamp(column)) return 4;
-    const isAverage = /avg|mean|median|p50/i.test(column.name);
-    return (column.isRoundTrip === true ? 2 : 0) + (isAverage ? 0 : 1);
+  const penalty = ({ name, isRoundTrip }: LatencyColumn): number => {
+    const isAverage = /avg|mean|median|p50/i.test(name);
+    return (isRoundTrip === true ? 2 : 0) + (isAverage ? 0 : 1);
   };
   return found.sort((one, other) => penalty(one) - penalty(other))[0];
 }

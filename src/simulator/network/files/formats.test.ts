@@ -159,6 +159,8 @@ it.each([
   ["ping_ms", 5],
   ["avgPing_ms", 5],
   ["round-trip ms", 5],
+  ["RoundTripTime_ms", 5],
+  ["round_trip_time_ms", 5],
   ["shipping_delay_ms", 10],
 ])("halves only round-trip times: 10 in the column %s is %d ms", async (column, ms) => {
   const { csr } = await read("links.csv", `source,target,${column}\n1,2,10\n`, true);
@@ -166,8 +168,10 @@ it.each([
 });
 
 it.each(["Timestamp_ms", "StartTime (ms)", "EPOCH_MS"])(
-  "does not take the column %s for the latency that follows it",
+  "does not take the column %s for the latency",
   async (column) => {
+    const alone = read("alone.csv", `source,target,${column}\n1,2,700\n`, true);
+    await expect(alone).rejects.toThrow("has no latencies");
     const { csr } = await read("links.csv", `source,target,${column},rtt_ms\n1,2,700,10\n`, true);
     expect(csr.latencyMs?.[0]).toBe(5);
   },
