@@ -62,17 +62,17 @@ it("answers in words", () => {
   ).toMatchSnapshot();
 });
 
-it("does not count a node that crashed later among those that know of a crash", () => {
-  const { heading } = randomRecording(0, { nodes: 4 });
+it("counts the nodes that are up at the end among those that know of a crash", () => {
+  const heading = { ...randomRecording(0, { nodes: 4 }).heading, until: 5 };
+  const answerFor = (events: SeenEvent[]): string => storyOf(traceOf({ heading, events })).answer;
   const events: SeenEvent[] = [
     { at: 1, node: 0, is: "down" },
     { at: 2, node: 1, knows: { 0: "dead" } },
     { at: 2, node: 2, knows: { 0: "dead" } },
     { at: 3, node: 1, is: "down" },
   ];
-  expect(storyOf(traceOf({ heading: { ...heading, until: 4 }, events })).answer).toBe(
-    "Only 1 of 2 nodes know that node 0 is down when the recording ends.",
-  );
+  expect(answerFor(events)).toContain("Only 1 of 2 nodes know that node 0 is down");
+  expect(answerFor([...events, { at: 4, node: 1, is: "up" }])).toContain("Only 2 of 3 nodes");
 });
 
 it("traces, steps and pages", () => {

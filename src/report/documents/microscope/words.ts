@@ -226,17 +226,21 @@ type Crash = Extract<SeenEvent, { is: string }>;
 /** The first crash, and who learned of it. If the nodes keep no state about the crashed node, the next leader. */
 function crashText(trace: Trace): string | undefined {
   const { steps, heading } = trace;
-  const crashes = steps.filter((step) => "is" in step).filter((step) => step.is === "down");
-  const [crash] = crashes;
+  const fates = steps.filter((step) => "is" in step);
+  const crash = fates.find((step) => step.is === "down");
   if (crash === undefined) return undefined;
   // A node keeps what it knows about a peer under the peer's ID, as in { "5": "dead" }.
   const name = String(crash.node);
   const isTracked = steps.some((step) => "knows" in step && name in step.knows);
   if (!isTracked) return nextLeaderText(trace, crash);
-  const crashedNodes = new Set(crashes.map(({ node }) => node));
-  const survivors = heading.nodes - crashedNodes.size;
+  // The survivors are the other nodes that are not down at the end. They may have restarted.
+  const lastFates = new Map(fates.map(({ node, is }) => [node, is]));
+  const goneNodes = [...lastFates.keys()].filter(
+    (node) => node === crash.node || lastFates.get(node) === "down",
+  );
+  const survivors = heading.nodes - goneNodes.length;
   const learnedAt = detectionTimes(trace, crash);
-  for (const node of crashedNodes) learnedAt.delete(node);
+  for (const node of goneNodes) learnedAt.delete(node);
   if (learnedAt.size === 0)
     return `No surviving node declares node ${name} dead before the recording ends.`;
   if (learnedAt.size < survivors)
