@@ -8,7 +8,8 @@ it("cleans up after a test that throws, before the next test runs", async () => 
   const { test } = runtime.exports;
   const calls: string[] = [];
   const importFile = (): void => {
-    (runtime.exports["beforeEach"] as AddHook)(() => () => calls.push("cleanup"));
+    for (const name of ["cleanup 1", "cleanup 2"])
+      (runtime.exports["beforeEach"] as AddHook)(() => () => calls.push(name));
     (runtime.exports["afterEach"] as AddHook)(() => calls.push("afterEach"));
     test("throws", () => Promise.reject(new Error("broken")));
     test("passes", () => calls.push("second test"));
@@ -20,7 +21,8 @@ it("cleans up after a test that throws, before the next test runs", async () => 
     extendTaskContext: ignore,
     onCollected: ignore,
   });
-  expect(calls).toEqual(["afterEach", "cleanup", "second test", "afterEach", "cleanup"]);
+  const teardown = ["afterEach", "cleanup 2", "cleanup 1"];
+  expect(calls).toEqual([...teardown, "second test", ...teardown]);
   expect(file!.tasks!.map(({ result }) => result?.errors?.[0]?.message)).toEqual([
     "broken",
     undefined,

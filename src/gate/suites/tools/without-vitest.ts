@@ -151,7 +151,7 @@ async function runTask(task: Task, groups: readonly Task[]): Promise<void> {
     recordError(error);
   }
   try {
-    for (const hook of [...afterHooks.toReversed(), ...cleanups]) await hook(context);
+    for (const hook of [...afterHooks.toReversed(), ...cleanups.toReversed()]) await hook(context);
   } catch (error) {
     recordError(error);
   }
