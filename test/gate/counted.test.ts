@@ -166,3 +166,14 @@ it("names a changed module without a file in words", () => {
   const text = terminalText(pairedContent([recordOf({ hash: files })]));
   expect(text.replaceAll(/\s+/g, " ")).toContain("a.js and a WASM module changed");
 });
+
+it.each([
+  ["missing-head", "Benchmark gone is missing from the head."],
+  ["missing-base", "Benchmark gone is new in the head."],
+] as const)("does not call a benchmark undecided if it is %s", (status, sentence) => {
+  const { header, rows } = recordOf({ kept: {}, gone: {} });
+  const gone = { ...rowOf("gone", 0), status };
+  const text = terminalText(pairedContent([{ header, rows: [rows[0]!, gone] }]));
+  expect(text).toContain(sentence);
+  expect(text).not.toContain("undecided");
+});

@@ -166,9 +166,10 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
   if (areSlowdownsAccepted) findings.push(changeWords(slower, "slower"));
   findings.push(usageRiseWords(rows));
   if (isTooNoisy) findings.push(tooNoisyWords(unstableCanary));
-  findings.push(behaviourWords(rows));
+  findings.push(behaviourWords(rows), oneSidedWords(judged, "missing-head"));
   if (nonClusterRows.length > 0 && !hasBadResult && !isTooNoisy)
-    findings.push(noRegressionWords(judged));
+    findings.push(noRegressionWords(judged.filter(isOnBothSides)));
+  findings.push(oneSidedWords(judged, "missing-base"));
   findings.push(...growthWords(rows, "advisory"), changeWords(faster, "faster"));
   if (!hasFailedCluster) findings.push(clusterWords(rows));
   return findings.filter((finding) => typeof finding === "string");
@@ -178,6 +179,22 @@ function wrongResultWords([first, ...others]: readonly Measured[]): string | nul
   if (first === undefined) return null;
   const more = others.length === 0 ? "" : ` and ${plural(others.length, "more benchmark")}`;
   return `base and head give different results in ${first.name}${more}`;
+}
+
+function isOnBothSides({ row }: Measured): boolean {
+  return row.status !== "missing-head" && row.status !== "missing-base";
+}
+
+/** Reports the benchmarks that only one commit has: "benchmark a is missing from the head". */
+function oneSidedWords(
+  rows: readonly Measured[],
+  status: "missing-head" | "missing-base",
+): string | null {
+  const [first, ...others] = rows.filter(({ row }) => row.status === status);
+  if (first === undefined) return null;
+  const subject =
+    others.length === 0 ? `benchmark ${first.name} is` : `${others.length + 1} benchmarks are`;
+  return `${subject} ${status === "missing-head" ? "missing from the head" : "new in the head"}`;
 }
 
 /** Reports the worst rise in memory use or in load time. */

@@ -166,8 +166,7 @@ function stepsText({ base, head }: Pick<FunctionWork, "base" | "head">): string 
 
 function filesText(work: { changedFiles: readonly string[]; changedFileCount: number }): string {
   const names = work.changedFiles.map((file) => (file === UNNAMED_MODULE ? "a WASM module" : file));
-  const isComplete = work.changedFileCount <= Math.min(NAMES_MAX, names.length);
-  return isComplete ? listInWords(names) : namesText(names, work.changedFileCount);
+  return namesText(names, work.changedFileCount);
 }
 
 /**
@@ -176,7 +175,7 @@ function filesText(work: { changedFiles: readonly string[]; changedFileCount: nu
  */
 function namesText(names: readonly string[], count = names.length): string {
   const rest = count - Math.min(NAMES_MAX, names.length);
-  return `${names.slice(0, NAMES_MAX).join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
+  return listInWords([...names.slice(0, NAMES_MAX), ...(rest > 0 ? [`${rest} more`] : [])]);
 }
 
 /** Caveats on the verdicts. Rows with the same remark share a line. */
