@@ -327,3 +327,13 @@ describe("charts of cost", () => {
     );
   });
 });
+
+it("notes the warnings of every trial, and counts those that only some have", () => {
+  const record = bare("push");
+  const { trials } = record.arms[0]!;
+  for (const [index, trial] of trials.entries())
+    trial.idleSettings = [`only ${50 + index} % are limited`, ...(index === 1 ? ["idle"] : [])];
+  expect(answer([record]).notes.join()).toMatch(
+    new RegExp(`nly 50 % are limited; in 1 of ${trials.length} trials, idle`),
+  );
+});

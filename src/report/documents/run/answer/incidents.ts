@@ -54,10 +54,19 @@ function closedConnectionsText({ trials }: Run): string {
   return `nodes closed ${formatCount(closed)} busy ${closed === 1 ? "connection" : "connections"} per trial, so some messages may arrive too early or too late. Increase environment.keptConnections`;
 }
 
-/** The first trial's warnings about settings, such as those without effect; "" unless every trial has some warning. */
+/** The warnings about settings, such as those without effect. One that only some trials have says how many. */
 function idleText({ trials }: Run): string {
-  const isIdle = trials.every(({ idleSettings }) => idleSettings !== undefined);
-  return isIdle ? (trials[0]?.idleSettings?.join("; ") ?? "") : "";
+  const warnings = trials.flatMap(({ idleSettings = [] }, trial) =>
+    idleSettings.map((text) => ({ text, trial })),
+  );
+  // A share that a warning quotes differs between trials. The first trial's stands for all.
+  const alike = Map.groupBy(warnings, ({ text }) => text.replace(/\d+ %/g, ""));
+  const texts = [...alike.values()].map((group) => {
+    const count = new Set(group.map(({ trial }) => trial)).size;
+    const { text } = group[0]!;
+    return count === trials.length ? text : `in ${count} of ${trials.length} trials, ${text}`;
+  });
+  return texts.join("; ");
 }
 
 /** The notes for all runs. Each function in the list describes one kind of incident in a run, or returns "". */
