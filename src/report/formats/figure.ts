@@ -167,11 +167,16 @@ function paragraph(content: string, x: number, top: number, width: number, attri
 
 const colourOf = (seriesIndex: number): string => COLOURS[seriesIndex % COLOURS.length]!;
 
+/** The outline of a cross. The usual cross is two strokes, which have no inside to leave empty. */
+const HOLLOW_CROSS =
+  '<path d="M15 3.5l2.5-2.5 2.5 2.5-2.5 2.5 2.5 2.5-2.5 2.5-2.5-2.5-2.5 2.5-2.5-2.5 2.5-2.5-2.5-2.5 2.5-2.5z" fill="currentColor"/>';
+
 /** The symbol of a series, such as a circle or a cross. */
 function marker(seriesIndex: number, [x, y]: Position, isHollow = false): string {
   const colour = colourOf(seriesIndex);
+  const name = MARKERS[seriesIndex % MARKERS.length]!;
   // The markup in MARKER_PATHS uses "currentColor" for its fill or, in the cross, for its stroke.
-  const shape = MARKER_PATHS[MARKERS[seriesIndex % MARKERS.length]!]
+  const shape = (isHollow && name === "crossRot" ? HOLLOW_CROSS : MARKER_PATHS[name])
     .replace(
       'fill="currentColor"',
       isHollow ? `fill="#fff" stroke="${colour}"` : `fill="${colour}"`,
