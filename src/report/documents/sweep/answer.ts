@@ -4,9 +4,9 @@
  * it ranks combinations ("X is the fastest") or states an effect ("going from fanout 1 to 8 saves ...").
  */
 import type { SweepRecord } from "../../../records/sweep/record.js";
-import { listInWords } from "../../../shared/words.js";
+import { firstInWords, listInWords } from "../../../shared/words.js";
 import { groupedBy, inOrder, numberAt, valueWords, wordsOf } from "../results.js";
-import { areApart, firstInWords, type Answer } from "../run/answer/certainty.js";
+import { areApart, type Answer } from "../run/answer/certainty.js";
 import { changeAnswer, effectText } from "../run/answer/change.js";
 import { bestOf, listAnswer } from "../run/answer/choice.js";
 import { apartNote, isSameMeasure } from "../run/answer/conditions.js";

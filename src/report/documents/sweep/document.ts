@@ -4,6 +4,7 @@
  */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { formatCount } from "../../../shared/units.js";
+import { firstInWords } from "../../../shared/words.js";
 import { panelsOf, type ChartWithTable } from "../../chart.js";
 import {
   charts,
@@ -22,7 +23,6 @@ import { busyNotes } from "../../speedups.js";
 import type { Table } from "../../table.js";
 import { inSentences } from "../run/answer/answer.js";
 import { withNodeIncidents } from "../run/answer/node-incidents.js";
-import { firstInWords } from "../run/answer/certainty.js";
 import { costChart, POINTS_MIN } from "../run/charts/plane.js";
 import { courseCharts, courseSection } from "../run/questions/over-time.js";
 import { answerOf } from "./answer.js";

@@ -14,7 +14,7 @@ import {
   type RowWork,
 } from "../../../records/timing/work.js";
 import { UNNAMED_MODULE } from "../../../shared/unnamed-module.js";
-import { listInWords } from "../../../shared/words.js";
+import { firstInWords } from "../../../shared/words.js";
 import { section, table, text, type Section } from "../../content.js";
 import { formatValue, plural } from "../../format.js";
 import { tableOf, type Table } from "../../table.js";
@@ -39,7 +39,6 @@ const NOT_REPEATABLE = "not repeatable, because two counts of the same commit di
 /** Limits for the terminal and pull request comments. The page shows everything. */
 const ROWS_MAX = 5;
 const FUNCTIONS_MAX = 3;
-const NAMES_MAX = 3;
 
 /** "mix (src/hash.ts:12)". */
 export function placeText({
@@ -166,18 +165,13 @@ function stepsText({ base, head }: Pick<FunctionWork, "base" | "head">): string 
 
 function filesText(work: { changedFiles: readonly string[]; changedFileCount: number }): string {
   const names = work.changedFiles.map((file) => (file === UNNAMED_MODULE ? "a WASM module" : file));
-  return namesText(names, work.changedFileCount);
+  return firstInWords(names, work.changedFileCount);
 }
 
 /**
  * "a, b, c and 2 more".
  * @param count the total, if `names` has only the first few
  */
-function namesText(names: readonly string[], count = names.length): string {
-  const rest = count - Math.min(NAMES_MAX, names.length);
-  return listInWords([...names.slice(0, NAMES_MAX), ...(rest > 0 ? [`${rest} more`] : [])]);
-}
-
 /** Caveats on the verdicts. Rows with the same remark share a line. */
 export function workRemarks(all: readonly Measured[]): readonly string[] {
   const remarks = primaryRows(all).flatMap((measured) =>
@@ -189,7 +183,7 @@ export function workRemarks(all: readonly Measured[]): readonly string[] {
     const names = rows.map(({ measured }) => measured.name);
     if (names.length === 1) return `${names[0]}: ${remark}`;
     const line = `${names.length} benchmarks: ${remark}`;
-    return remark === NOT_REPEATABLE ? `${line}: ${namesText(names)}` : line;
+    return remark === NOT_REPEATABLE ? `${line}: ${firstInWords(names)}` : line;
   });
 }
 
@@ -201,7 +195,7 @@ function benchRemarks({ row: { bench } }: Measured): string[] {
   if (sharedFile) remarks.push(`${sharedFile} changed, so both sides ran the head's version`);
   if (differingFiles) {
     remarks.push(
-      `the benchmark differs between base and head (${namesText(differingFiles)}), so their inputs may differ too`,
+      `the benchmark differs between base and head (${firstInWords(differingFiles)}), so their inputs may differ too`,
     );
   }
   return remarks;
@@ -217,7 +211,7 @@ function outsideRemarks({ row: { work } }: Measured): string[] {
   return [...Map.groupBy(work?.outside ?? [], ({ when }) => when)].map(([when, functions]) => {
     // A function without a name is usually a part of a named one.
     const named = functions.filter(({ name }) => name !== "");
-    return `${namesText((named.length > 0 ? named : functions).map(placeText))} ${OUTSIDE_WORDS[when]}`;
+    return `${firstInWords((named.length > 0 ? named : functions).map(placeText))} ${OUTSIDE_WORDS[when]}`;
   });
 }
 
@@ -259,10 +253,10 @@ function unreliableCountsRemark({ isRepeatable, uncounted }: RowWork): string | 
 function uncheckedEditsRemark({ functions }: RowWork, isTimed: boolean): string | null {
   const withUnrunCode = functions.filter(({ hasIdleCode }) => hasIdleCode).map(placeText);
   if (withUnrunCode.length > 0)
-    return `new code in ${namesText(withUnrunCode)} did not run in the counted calls`;
+    return `new code in ${firstInWords(withUnrunCode)} did not run in the counted calls`;
   const edited = functions.filter(({ isEdited }) => isEdited).map(placeText);
   if (!isTimed && edited.length > 0)
-    return `${namesText(edited)} was edited; only timing can show the full effect`;
+    return `${firstInWords(edited)} was edited; only timing can show the full effect`;
   return null;
 }
 

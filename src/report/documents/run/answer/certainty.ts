@@ -6,7 +6,7 @@ import type { Summary } from "../../../../records/run/record.js";
 import { studentTQuantile } from "../../../../shared/statistics/distributions.js";
 import { ratioOfMeans } from "../../../../shared/statistics/interval.js";
 import { formatCount } from "../../../../shared/units.js";
-import { listInWords } from "../../../../shared/words.js";
+import { firstInWords } from "../../../../shared/words.js";
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import type { Fact } from "../../../facts.js";
 import { isSure } from "../../../ratio-words.js";
@@ -80,15 +80,6 @@ function meansDiffer(a: SummaryWithMean, b: SummaryWithMean): boolean {
   const other = a.mean === 0 ? b : a;
   const [low, high] = other.ci95;
   return low !== null && high !== null && (low > 0 || high < 0);
-}
-
-const NAMES_MAX = 3;
-
-/** Lists the first names and counts the rest: "a, b, c and 2 more". */
-export function firstInWords(names: readonly string[], most = NAMES_MAX): string {
-  const shown = names.slice(0, most);
-  if (names.length > most) shown.push(`${names.length - most} more`);
-  return listInWords(shown);
 }
 
 /** A longer list of names is too hard to read. */

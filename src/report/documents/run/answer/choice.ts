@@ -6,6 +6,7 @@
  * figures that are shown with it.
  */
 import { plural } from "../../../format.js";
+import { firstInWords } from "../../../../shared/words.js";
 import { labelOf } from "../../../measure-words.js";
 import {
   absenceOf,
@@ -20,14 +21,7 @@ import {
   valueText,
   type Measured,
 } from "../values.js";
-import {
-  allOf,
-  areApart,
-  firstInWords,
-  knownSummary,
-  moreTrials,
-  type Answer,
-} from "./certainty.js";
+import { allOf, areApart, knownSummary, moreTrials, type Answer } from "./certainty.js";
 import { FACTS_MAX } from "../../../facts.js";
 import { quoted } from "../runs.js";
 import { comparedFacts, factOf, factsOf } from "./run-facts.js";

@@ -1,8 +1,8 @@
 /** The status line of a run report: how many runs are complete, and whether the two backends agree. */
 import type { RunRecord } from "../../../../records/run/record.js";
+import { firstInWords } from "../../../../shared/words.js";
 import { plural } from "../../../format.js";
 import { hasTypeScriptNodes, type Run } from "../runs.js";
-import { firstInWords } from "./certainty.js";
 import { stateOf } from "./goal-answer.js";
 
 /** "4 runs, all complete. Both backends gave equal digests." */
