@@ -71,12 +71,11 @@ export function idleSettings(settings: TrialSettings, result: FinishedTrial): st
     ...unfinishedRestarts(settings, result),
     ...idleConnectionSettings(settings, result),
     ...idleDatagramPartition(settings, result),
-    ...idleReachableRate(settings),
     ...partlyIdleBandwidth(settings, result),
   ];
 }
 
-/** Notes for faults whose lack of effect follows from the settings alone. */
+/** Notes for settings whose lack of effect follows from the settings alone. */
 function idleFromSettingsAlone({ protocol, network, parameters, nodes }: TrialSettings): string[] {
   const { partitions = [], duplicateRatio = 0, duplicatesAll = false } = network.environment ?? {};
   const notes: string[] = [];
@@ -94,6 +93,15 @@ function idleFromSettingsAlone({ protocol, network, parameters, nodes }: TrialSe
     notes.push(
       'environment.duplicateRatio has no effect: connections deliver each message once unless environment.duplicated is "all"',
     );
+  }
+  // `reachableKbps` is the rate of the nodes that others dial. A graph with one-way links has none.
+  const { topology, environment } = network;
+  if (environment?.bandwidth?.reachableKbps !== undefined && topology.kind === "graph") {
+    const hasDialledNode = topology.csr.callers?.some((bits) => bits !== 0) === true;
+    if (!hasDialledNode)
+      notes.push(
+        "environment.reachableKbps has no effect: it needs links that carry traffic both ways",
+      );
   }
   return notes;
 }
@@ -228,15 +236,6 @@ function idleDatagramPartition({ network }: TrialSettings, { departures }: Trial
   return hasDatagramPartition && departures?.datagrams === 0
     ? ["the datagram partition has no effect: all messages went over connections"]
     : [];
-}
-
-/** A note if there is a rate for the nodes that others dial, but no such node, as in a graph with one-way links. */
-function idleReachableRate({ network: { topology, environment } }: TrialSettings): string[] {
-  if (environment?.bandwidth?.reachableKbps === undefined || topology.kind !== "graph") return [];
-  const hasDialledNode = topology.csr.callers?.some((bits) => bits !== 0) === true;
-  return hasDialledNode
-    ? []
-    : ["environment.reachableKbps has no effect: it needs links that carry traffic both ways"];
 }
 
 /** A note if the model only counts much of its traffic, without sending it, so that it escapes the bandwidth limits. */
