@@ -172,6 +172,21 @@ describe("the value that the system would use", () => {
       `if [ -d a ]; then\n${ETCD} --election-timeout=5000\nelse\netcd --election-timeout=5000\nfi`,
       5000,
     ],
+    [
+      "a last line that overrides two branches",
+      `if [ -d a ]; then\nexport ETCD_ELECTION_TIMEOUT=2000\nelse\nexport ETCD_ELECTION_TIMEOUT=3000\nfi\nexport ETCD_ELECTION_TIMEOUT=5000\n${ETCD}`,
+      5000,
+    ],
+    [
+      "a last line that overrides a line and a branch",
+      `export ETCD_ELECTION_TIMEOUT=2000\n[ -d a ] && export ETCD_ELECTION_TIMEOUT=3000\nexport ETCD_ELECTION_TIMEOUT=5000\n${ETCD}`,
+      5000,
+    ],
+    [
+      "a last line that overrides a branch within its own",
+      `{% if cluster %}\n{% if slow %}\ncluster-node-timeout 9000\n{% endif %}\n${REDIS}{% endif %}`,
+      4000,
+    ],
     ["a template that is one branch", `{% if cluster %}\n${REDIS}{% endif %}`, 4000],
     ["a unit with an empty variable", "[Service]\nExecStart=/usr/bin/etcd $DAEMON_ARGS", 1000],
     [

@@ -84,20 +84,28 @@ export function winnersOf(
 
 /** The candidates that no later line of the same list overrides. */
 function keepLastLines(candidates: readonly Entry[], onOverridden: OnOverridden): Set<Entry> {
-  const lastByList = new Map<string, Entry>();
+  const standingByList = new Map<string, Entry[]>();
   const remaining = new Set(candidates);
   for (const entry of candidates) {
     const list = listIdOf(entry);
-    const earlier = lastByList.get(list);
-    lastByList.set(list, entry);
-    if (earlier === undefined) continue;
-    // A line in a conditional branch may not run, so it overrides only lines of the same branch.
-    const isInOtherBranch = entry.branch !== undefined && entry.branch !== earlier.branch;
-    if (isInOtherBranch) continue;
-    remaining.delete(earlier);
-    onOverridden(earlier, entry);
+    const standing = standingByList.get(list) ?? [];
+    standingByList.set(list, standing);
+    // Branches nest, so the lines that this one overrides are the last ones that still stand.
+    const firstOverridden = standing.findLastIndex((earlier) => !runsWhenever(entry, earlier)) + 1;
+    for (const earlier of standing.splice(firstOverridden, Infinity, entry)) {
+      remaining.delete(earlier);
+      onOverridden(earlier, entry);
+    }
   }
   return remaining;
+}
+
+/** Whether a line runs whenever an earlier one does: it is unconditional, or its branch encloses the earlier line's. */
+function runsWhenever({ branch }: Entry, { branch: earlier }: Entry): boolean {
+  if (branch === undefined) return true;
+  return (
+    earlier?.file === branch.file && earlier.start >= branch.start && earlier.end <= branch.end
+  );
 }
 
 /**
