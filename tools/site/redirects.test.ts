@@ -1,8 +1,9 @@
 /** The old address of a renamed page leads to its new one. */
+import { readFileSync } from "node:fs";
 import { runInNewContext } from "node:vm";
 import { expect, it } from "vitest";
 import { pageFiles } from "./pages.ts";
-import { MOVED_PAGES, redirectPages } from "./redirects.ts";
+import { MOVED_HEADINGS, MOVED_PAGES, redirectPages } from "./redirects.ts";
 
 const SITE = "https://example.org/base/";
 
@@ -12,7 +13,13 @@ it("redirects only to pages that exist, and hides none", () => {
   expect(Object.keys(MOVED_PAGES).filter((file) => pages.includes(file))).toEqual([]);
 });
 
+it.each(Object.entries(MOVED_HEADINGS))("redirects %s to headings that exist", (old, moved) => {
+  const headings = readFileSync(MOVED_PAGES[old]!, "utf8").match(/(?<=^#+ ).*/gm)!;
+  expect(Object.values(moved).filter((heading) => !headings.includes(heading))).toEqual([]);
+});
+
 it.each([
+  ["docs/environment.html", "#rates-of-links", "docs/faults-and-links.html#bandwidth-limits"],
   ["docs/nodes.html", "#the-file", "docs/typescript-nodes.html#the-file"],
   ["docs/guide/faults.html", "#loss", "docs/suites/faults.html#loss"],
   ["docs/guide/index.html", "", "docs/suites/index.html"],

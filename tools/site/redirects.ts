@@ -1,6 +1,6 @@
 /** Redirects from the old addresses of renamed pages. A static host cannot redirect, so each is an HTML page. */
 import { posix } from "node:path";
-import { stagedName } from "./pages.ts";
+import { anchorOf, stagedName } from "./pages.ts";
 
 /** The current file for each old one. Never reuse an old name, because released versions link to it. */
 export const MOVED_PAGES: Readonly<Record<string, string>> = {
@@ -28,16 +28,44 @@ export const MOVED_PAGES: Readonly<Record<string, string>> = {
   "docs/your-code.md": "docs/c-rust-go.md",
 };
 
+/** For an old page, the current text of each heading that has changed since it moved. */
+export const MOVED_HEADINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  "docs/environment.md": { "Rates of links": "Bandwidth limits" },
+  "docs/guide/questions.md": {
+    "To how many peers should a node send, at 5 % loss, to reach 99.99 %?":
+      "What fanout reaches 99.99 % of the nodes at 5 % loss?",
+    "My Consul cluster has 5,000 nodes: when is a dead one gone, and what would halve that time?":
+      "My Consul cluster has 5,000 nodes: how soon is a crash detected, and what would halve that?",
+    "What does aggregation save, beside spreading every value?":
+      "What does aggregation save, compared with spreading every value?",
+  },
+  "docs/measuring.md": { "Behaviour of protocols": "Protocol behaviour" },
+  "docs/measuring-method.md": {
+    "How a row is timed": "How a benchmark is timed",
+    "The short timing of unedited rows": "The short timing of unedited benchmarks",
+    "How the clock checks a count": "How counts are cross-checked",
+  },
+  "docs/node-world.md": { Speed: "Memory use" },
+  "docs/own-questions.md": { "Laws for a hunt": "Properties for a hunt" },
+  "docs/your-benches.md": {
+    "A bench file": "A benchmark file",
+    "Does a row measure what it claims?": "Does a benchmark measure what it claims?",
+    "hearsay as the provider of vitest": "As a Vitest benchmark provider",
+  },
+};
+
 const htmlName = (file: string): string => stagedName(file).replace(/\.md$/, ".html");
 
-/** The script keeps the anchor. The refresh cannot, so it is only a fallback. */
-function redirectTo(url: string): string {
+/** The script keeps or translates the anchor. The refresh cannot, so it is only a fallback. */
+function redirectTo(url: string, headings: Readonly<Record<string, string>> = {}): string {
+  const anchors = Object.entries(headings).map((pair) => pair.map((each) => `#${anchorOf(each)}`));
+  const hash = `new Map(${JSON.stringify(anchors)}).get(location.hash) ?? location.hash`;
   return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <title>This page has moved</title>
 <link rel="canonical" href="${url}">
-<script>location.replace("${url}" + location.search + location.hash);</script>
+<script>location.replace("${url}" + location.search + (${hash}));</script>
 <noscript><meta http-equiv="refresh" content="0; url=${url}"></noscript>
 <p><a href="${url}">This page has moved.</a></p>
 </html>
@@ -49,7 +77,7 @@ export function redirectPages(): Map<string, string> {
   const pages = new Map<string, string>();
   for (const [oldFile, newFile] of Object.entries(MOVED_PAGES)) {
     const url = posix.relative(posix.dirname(oldFile), htmlName(newFile));
-    pages.set(htmlName(oldFile), redirectTo(url));
+    pages.set(htmlName(oldFile), redirectTo(url, MOVED_HEADINGS[oldFile]));
   }
   return pages;
 }
