@@ -12,7 +12,7 @@ import { checkOneReading, quantityOf, type Decimals } from "./values.js";
 export interface LatencyColumn {
   readonly name: string;
   readonly msPerUnit: number;
-  /** Whether the name gives the unit and is not that of a round-trip time, so that nothing had to be assumed. */
+  /** Whether nothing was guessed: the name means a one-way delay, gives the unit, and has no rival. */
   readonly isExact: boolean;
   /** What the column holds, as shown to the user, such as "latencies in ms". */
   readonly unit: string;
@@ -80,20 +80,26 @@ const DELAY_WORD = /^(latenc|delay|rtt|ping|lag$)|roundtrip/;
 const DELAY_WITH_UNIT = /^(?:latency|delay|rtt|ping)(ns|us|µs|ms|sec)$/;
 /** Matches ns, us and ms. Microseconds may also be written with the micro sign or the Greek mu. */
 const SUBSECOND_UNIT = /^([nuµμ]s|ms)$/;
-const TIMESTAMP_NAME = /time|date|epoch/i;
-/** Matches the words of a name such as "srtt", "avg ping" or "round trip", but not "shipping". */
-const ROUND_TRIP_WORDS = /rtt|round ?trip|\b(avg|mean|median|min|max)?ping/;
+/** Matches names that are never latencies by their unit alone. "time_ms" is the usual name of a log's clock. */
+const TIMESTAMP_NAMES = [/time.?stamp|date|epoch/i, /time/];
+/** Matches "Time_ms" or "Start Time (ms)", which may be timestamps too, but not "Transit Time (ms)". */
+const VAGUE_TIME = /^(?!.*(transit|travel|one.?way|propagation)).*time/i;
+/** Matches a name such as "srtt", "fping" or "round trip", but not "StartTime". */
+const ROUND_TRIP_NAME = /rtt(?!ime)|round.?trip|ping/i;
+/** Matches English words that only happen to end in "ping", such as "shipping" and "shaping". */
+const NOT_PING = /([aeiou]p|sha|dam|ram|ee|oo|ou)ping/gi;
+
+const hasDelayWord = (name: string): boolean => wordsOf(name).some((word) => DELAY_WORD.test(word));
 
 /** Interprets a name such as "latency_s", "delayMs" or "rtt (us)". Returns undefined for others, such as "weight". */
 function latencyColumn(name: string): LatencyColumn | undefined {
   const words = wordsOf(name);
   const lastWord = words.at(-1) ?? "";
-  const hasDelayWord = words.some((word) => DELAY_WORD.test(word));
-  const isRoundTrip = ROUND_TRIP_WORDS.test(words.join(" "));
+  const isRoundTrip = ROUND_TRIP_NAME.test(name.replace(NOT_PING, ""));
   // The unit alone makes "cost_ms" a latency, but not "timestamp_ms".
-  const mayBeTimestamp = TIMESTAMP_NAME.test(name) && !isRoundTrip;
-  const unitImpliesDelay = SUBSECOND_UNIT.test(lastWord) && !mayBeTimestamp;
-  if (!hasDelayWord && !unitImpliesDelay) return undefined;
+  const isTimestamp = TIMESTAMP_NAMES.some((pattern) => pattern.test(name)) && !isRoundTrip;
+  const unitImpliesDelay = SUBSECOND_UNIT.test(lastWord) && !isTimestamp;
+  if (!hasDelayWord(name) && !unitImpliesDelay) return undefined;
 
   const attachedUnit = DELAY_WITH_UNIT.exec(lastWord)?.[1];
   // `shortUnitMs` knows only units up to a second, so the "min" of "rtt_min" is not taken for minutes.
@@ -104,7 +110,7 @@ function latencyColumn(name: string): LatencyColumn | undefined {
     name,
     msPerUnit,
     isRoundTrip,
-    isExact: statedUnit !== undefined && !isRoundTrip,
+    isExact: hasDelayWord(name) && statedUnit !== undefined && !isRoundTrip,
     unit: isRoundTrip
       ? `round-trip times in ${timeUnit}, which are halved`
       : `latencies in ${timeUnit}`,
@@ -115,17 +121,26 @@ function latencyColumn(name: string): LatencyColumn | undefined {
 const OTHER_STATISTIC =
   /(^|[^a-z])(cnt|count|num|n|samples|std|stdev|sd|var|variance|loss|jitter)([^a-z]|$)/i;
 
-/** The best of several names that mean latencies: one-way before round trips, means before extremes. */
+/**
+ * The best of several names that mean latencies: one-way before round trips, means before extremes, and then the first.
+ * A vague time counts only if no name says that it is a delay.
+ */
 export function findLatency(names: readonly string[]): LatencyColumn | undefined {
   const found = names
     .filter((name) => !OTHER_STATISTIC.test(name))
     .map(latencyColumn)
     .filter((column) => column !== undefined);
+  const isDelay = ({ name, isRoundTrip }: LatencyColumn): boolean =>
+    isRoundTrip === true || hasDelayWord(name);
+  const candidates = found.some(isDelay)
+    ? found.filter((column) => isDelay(column) || !VAGUE_TIME.test(column.name))
+    : found;
   const penalty = ({ name, isRoundTrip }: LatencyColumn): number => {
     const isAverage = /avg|mean|median|p50/i.test(name);
     return (isRoundTrip === true ? 2 : 0) + (isAverage ? 0 : 1);
   };
-  return found.sort((one, other) => penalty(one) - penalty(other))[0];
+  const [best, rival] = candidates.sort((one, other) => penalty(one) - penalty(other));
+  return rival === undefined ? best : { ...best!, isExact: false };
 }
 
 /**

@@ -167,7 +167,7 @@ it.each([
   expect(csr.latencyMs?.[0]).toBe(ms);
 });
 
-it.each(["Timestamp_ms", "StartTime (ms)", "EPOCH_MS"])(
+it.each(["Timestamp_ms", "time_ms", "EPOCH_MS"])(
   "does not take the column %s for the latency",
   async (column) => {
     const alone = read("alone.csv", `source,target,${column}\n1,2,700\n`, true);
