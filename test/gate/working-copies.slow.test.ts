@@ -82,6 +82,67 @@ it("a project of any size runs: files too large to copy can be read, but not cha
   expect(fs.statSync(data).size).toBe(bytes);
 });
 
+/** A project whose `data` is too large to be copied in advance. */
+function projectWithBulk(script: string): { cwd: string; state: () => unknown } {
+  const cwd = projectWith(["tinybench"], {
+    "data/saved": "mine",
+    "data/deep/later": "mine",
+    "data/large": "",
+    "large.bin": "",
+    "once.js": "export const once = {};",
+    ".built/again.js": 'export * from "../once.js"; export const here = import.meta.dirname;',
+    ".built/large": "",
+    "a.bench.js": `${IMPORTS} import assert from "node:assert"; ${script}`,
+  });
+  for (const file of ["data/large", "large.bin", ".built/large"])
+    fs.truncateSync(join(cwd, file), 33 * 2 ** 20);
+  fs.symlinkSync("data/deep", join(cwd, "link"));
+  const state = (): unknown =>
+    fs.globSync(["*", "data/**"], { cwd }).map((file) => {
+      const { size, mode, mtimeMs } = fs.lstatSync(join(cwd, file));
+      return [file, size, mode, mtimeMs];
+    });
+  return { cwd, state };
+}
+
+const WRITE = "require('node:fs').writeFileSync('data/saved', 'new')";
+
+it.each([
+  `fs.appendFileSync("data/saved", "!"); fs.writeFileSync("link/later", "new"); fs.chmodSync("data/deep", 0o700);
+   assert.equal(fs.readFileSync("data/saved", "utf8") + fs.readFileSync("data/deep/later", "utf8"), "mine!new");
+   assert(fs.lstatSync("data/large").isSymbolicLink()); fs.rmSync("data/", { recursive: true });`,
+  `fs.linkSync("data/saved", "hard"); fs.writeFileSync("hard", ""); fs.renameSync("data", "moved");
+   process.chdir("moved/deep"); fs.mkdtempSync("x"); await fs.promises.writeFile("later", "");`,
+  `fs.mkdirSync("from/deep", { recursive: true }); fs.writeFileSync("from/deep/later", ""); fs.cpSync("from", "data", { recursive: true });`,
+  `const kinds = fs.readdirSync(".", { withFileTypes: true }).map((each) => [each.name, each.isFile(), each.isDirectory()].join());
+   for (const kind of ["large.bin,true,false", "data,false,true", "link,false,false"]) assert(kinds.includes(kind), kind);
+   const { once, here } = await import("./.built/again.js");
+   assert.equal(once, (await import("./once.js")).once); fs.writeFileSync(here + "/out", "");`,
+  `(await import("node:child_process")).execFileSync(process.execPath, ["-e", "${WRITE}"]);`,
+  `const { Worker } = await import("node:worker_threads");
+   await new Promise((done) => new Worker("${WRITE}", { eval: true }).on("exit", done));
+   assert.equal(fs.readFileSync("data/saved", "utf8"), "new");`,
+  `new (await import("node:sqlite")).DatabaseSync("data/new.db").exec("CREATE TABLE a (b)");`,
+])("linked data behaves like a copy, and stays unchanged: %#", async (script) => {
+  const { cwd, state } = projectWithBulk(`${script} ${RUN}`);
+  const before = state();
+  expect(await notesOf(cwd, "a.bench.js")).toBe("");
+  expect(state()).toEqual(before);
+});
+
+it("a write that first happens while a task is timed does not reach linked data", async () => {
+  const seen = join(emptyFolder(), "seen");
+  const { cwd, state } = projectWithBulk(`let calls = 0;
+    await new Bench().add("a", () => {
+      if (++calls !== 50_000) return calls;
+      for (const file of ["data/deep/later", ${JSON.stringify(seen)}]) fs.writeFileSync(file, "");
+    }).run();`);
+  const before = state();
+  await hearsayHere(["bench", "a.bench.js", "--quick", "--no-report", "--out", emptyFolder()], cwd);
+  expect(fs.existsSync(seen)).toBe(true);
+  expect(state()).toEqual(before);
+});
+
 it("a write does not reach a workspace's installed package through its hard link", async () => {
   const cwd = projectWith(["tinybench"], {
     "pnpm-workspace.yaml": "",

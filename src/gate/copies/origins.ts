@@ -9,6 +9,8 @@ import { topOf } from "../count/folder.js";
 export interface CopiedTree {
   readonly original: string;
   readonly copy: string;
+  /** Whether the copy began with links to large data (see bulk.ts). */
+  readonly hasBulk?: boolean;
 }
 
 /** The working copies that exist now, by the folder in which their processes run. working-copies.ts maintains it. */

@@ -10,7 +10,7 @@ import { linkedPath } from "../commits/packages.js";
 import { topOf } from "../count/folder.js";
 
 /** Size limit per copy, so as not to fill the disk. Excess files are symlinked, which requires a privilege on Windows. */
-const COPIED_BYTES_MAX = process.platform === "win32" ? Infinity : 4 * 2 ** 30;
+export const COPIED_BYTES_MAX = process.platform === "win32" ? Infinity : 4 * 2 ** 30;
 /** The name of the temporary folder that holds hearsay's copies. The number is a process id. */
 const FOLDER_OF_COPIES = /^hearsay-tree-\d+-/;
 /** Tools write to these folders of node_modules, so each copy starts without them. */
@@ -42,8 +42,11 @@ export function projectTop(folder: string): string {
   return top;
 }
 
-/** @returns the entries to copy, each folder before its content */
-export function listTree(top: string): TreeEntry[] {
+/**
+ * @param bulk files and folders that are "shared" instead of copied
+ * @returns the entries to copy, each folder before its content
+ */
+export function listTree(top: string, bulk: ReadonlySet<string> = new Set()): TreeEntry[] {
   // Each installed package is normally "shared" as a whole. In a workspace, a shared package would import the
   // original sources of the other workspace packages, so there its folders are recreated.
   const sharesPackages =
@@ -57,7 +60,9 @@ export function listTree(top: string): TreeEntry[] {
       const childKind = isInNodeModules
         ? kindInNodeModules(child, sharesPackages)
         : kindInProject(child);
-      if (childKind !== null) entries.push({ path: join(path, child.name), kind: childKind });
+      if (childKind === null) continue;
+      const childPath = join(path, child.name);
+      entries.push({ path: childPath, kind: bulk.has(childPath) ? "shared" : childKind });
     }
   }
   return entries;
@@ -82,16 +87,19 @@ export function oversizedFiles(
 }
 
 /** The kind of an entry outside node_modules; null if it is left out. */
-function kindInProject(entry: Dirent): TreeEntry["kind"] | null {
+export function kindInProject(entry: Dirent): TreeEntry["kind"] | null {
   // The copies themselves are inside the project if the system's temporary folder is.
   if (entry.name === ".git" || FOLDER_OF_COPIES.test(entry.name)) return null;
   // A node_modules that is a symbolic link is treated like a real one, so that the copy gets its own.
   if (entry.isSymbolicLink()) return entry.name === PACKAGES ? "folder" : "link";
   if (entry.isFile()) return "file";
   if (!entry.isDirectory()) return "shared";
-  // Cargo and others mark their build caches: https://bford.info/cachedir/
-  const isBuildCache = existsSync(join(entry.parentPath, entry.name, "CACHEDIR.TAG"));
-  return isBuildCache ? "shared" : "folder";
+  return isBuildCache(join(entry.parentPath, entry.name)) ? "shared" : "folder";
+}
+
+/** Cargo and others mark their build caches: https://bford.info/cachedir/ */
+export function isBuildCache(folder: string): boolean {
+  return existsSync(join(folder, "CACHEDIR.TAG"));
 }
 
 /** The kind of an entry inside node_modules; null if it is left out. */
@@ -115,8 +123,11 @@ export function readableEntries(folder: string): Dirent[] {
 }
 
 /** @param relocate returns the copy's path for a path in a copied project, and any other path unchanged */
-export function copyEntry({ path, kind }: TreeEntry, relocate: (path: string) => string): void {
-  const copy = relocate(path);
+export function copyEntry(
+  { path, kind }: TreeEntry,
+  relocate: (path: string) => string,
+  copy = relocate(path),
+): void {
   try {
     if (kind === "folder") fs.mkdirSync(copy, { recursive: true });
     else if (kind === "link") link(relocate(linkedPath(path)), copy);
@@ -129,7 +140,8 @@ export function copyEntry({ path, kind }: TreeEntry, relocate: (path: string) =>
     const { code = "an error" } = error as NodeJS.ErrnoException;
     // The benchmark could not read such a file either.
     if (code === "ENOENT" || code === "EACCES") return;
-    throw new InputError(`cannot copy ${shown(path)} to the temporary folder (${code})`);
+    const remedy = /ENOSPC|EFBIG|EDQUOT/.test(code) ? ": set TMPDIR to one with more room" : "";
+    throw new InputError(`cannot copy ${shown(path)} to the temporary folder (${code})${remedy}`);
   }
 }
 

@@ -17,8 +17,9 @@ import { git } from "../commits/git.js";
 import { below, topOf } from "../count/folder.js";
 import { forgetModules } from "../processes/variant-process.js";
 import { suiteFiles } from "../suites/list.js";
+import { findBulk } from "./bulk.js";
 import { openCopies, withOriginalPaths } from "./origins.js";
-import { copyEntry, link, listTree, oversizedFiles, projectTop, readableEntries } from "./tree.js";
+import { copyEntry, link, listTree, projectTop, readableEntries } from "./tree.js";
 
 /**
  * @param roots the user's folder of each side; they may be equal
@@ -62,36 +63,31 @@ export async function withWorkingCopies<T>(
  */
 async function copySide(root: string, suites: readonly string[], mirror: string): Promise<string> {
   const mirrored = (path: string): string => join(mirror, path.slice(parse(path).root.length));
-  const projects = projectsToCopy(root, suites);
-  copyFiles(projects, mirrored);
+  const suiteFolders = suiteFiles(root, suites).map((file) => realpathSync(join(root, file, "..")));
+  const needed = [root, ...suiteFolders];
+  const projects = projectsOf(needed);
+  const mirroredIfInProject = (path: string): string =>
+    projects.some((project) => below(project, path) !== null) ? mirrored(path) : path;
+  const trees = projects.map((project) => {
+    const bulk = findBulk(project, needed);
+    for (const entry of listTree(project, bulk)) copyEntry(entry, mirroredIfInProject);
+    return { original: project, copy: mirrored(project), hasBulk: bulk.size > 0 };
+  });
   for (const project of projects) {
     linkSurroundings(project, mirrored);
     const isRepositoryRoot = topOf(project) === project;
     if (isRepositoryRoot) await addGitFolder(project, mirrored(project));
   }
-  const trees = projects.map((project) => ({ original: project, copy: mirrored(project) }));
   openCopies.set(mirrored(root), trees);
   return mirrored(root);
 }
 
-/** The top folders of the projects that contain `root` and the benchmark files, except those inside another one. */
-function projectsToCopy(root: string, suites: readonly string[]): string[] {
-  const suiteFolders = suiteFiles(root, suites).map((file) => realpathSync(join(root, file, "..")));
-  const projects = [...new Set([root, ...suiteFolders].map(projectTop))];
+/** The top folders of the projects that contain these folders, except those inside another one. */
+function projectsOf(folders: readonly string[]): string[] {
+  const projects = [...new Set(folders.map(projectTop))];
   const isNested = (project: string): boolean =>
     projects.some((other) => other !== project && below(other, project) !== null);
   return projects.filter((project) => !isNested(project));
-}
-
-function copyFiles(projects: readonly string[], mirrored: (path: string) => string): void {
-  const mirroredIfInProject = (path: string): string =>
-    projects.some((project) => below(project, path) !== null) ? mirrored(path) : path;
-  const entries = projects.flatMap(listTree);
-  const oversized = oversizedFiles(entries);
-  for (const { path, kind } of entries) {
-    // A "shared" entry is not copied, but becomes a symbolic link to the original.
-    copyEntry({ path, kind: oversized.has(path) ? "shared" : kind }, mirroredIfInProject);
-  }
 }
 
 /** Fills each parent folder of the copy with symbolic links to the other entries of the original parent. */

@@ -10,6 +10,8 @@ import { fileURLToPath } from "node:url";
 import { cacheFolder } from "../../shared/cache-folder.js";
 import { below } from "../count/folder.js";
 import { inspection } from "../processes/inspection.js";
+import { copyOnWrite } from "./copy-on-write.js";
+import { intercept, ownWork } from "./intercept.js";
 import type { CopiedTree } from "./origins.js";
 
 /** The node:fs functions that modify files, with the positions of their target path arguments. Streams call `open`. */
@@ -21,6 +23,10 @@ const WRITERS = {
   copyFile: [1],
   cp: [1],
   mkdir: [0],
+  mkdtemp: [0],
+  chmod: [0],
+  chown: [0],
+  utimes: [0],
   link: [1],
   symlink: [1],
   rename: [0, 1],
@@ -53,9 +59,12 @@ export function enterSide(root: string, trees: readonly CopiedTree[] = []): void
   inspection.unnoted(() => redirectVariables(trees));
   process.env["PWD"] = root;
   const check = writeChecker(trees);
+  const beforeWrite = trees.some(({ hasBulk }) => hasBulk) ? copyOnWrite(trees) : undefined;
   for (const [name, positions] of Object.entries(WRITERS)) {
     const checkCall = (args: readonly unknown[]): void => {
-      if (writes.isPaused || (name === "open" && !isWriteMode(args[1]))) return;
+      if (name === "open" && !isWriteMode(args[1])) return;
+      beforeWrite?.(name, args, positions);
+      if (writes.isPaused || ownWork.isRunning) return;
       for (const position of positions) inspection.unnoted(() => check(name, args[position]));
     };
     intercept(fs, name, checkCall);
@@ -97,7 +106,7 @@ function writeChecker(trees: readonly CopiedTree[]): (call: string, target: unkn
       const isTemporaryFile = isSubfolder(tree.original, temporary) && isIn(temporary, path);
       if (!isTemporaryFile) throw blockedWrite(path);
     }
-    if (call !== "mkdir" && writes.outside.size < RECORDED_MAX) writes.outside.add(path);
+    if (!call.startsWith("mkd") && writes.outside.size < RECORDED_MAX) writes.outside.add(path);
   };
 }
 
@@ -142,12 +151,4 @@ function realPath(path: string): string {
 /** Resolves the symbolic links in a path, except in its last part. */
 function realPathExceptLastPart(path: string): string {
   return join(realPath(dirname(path)), basename(path));
-}
-
-function intercept(owner: object, name: string, check: (args: readonly unknown[]) => void): void {
-  const original = Reflect.get(owner, name) as (...args: unknown[]) => unknown;
-  Reflect.set(owner, name, (...args: unknown[]): unknown => {
-    check(args);
-    return original.apply(owner, args);
-  });
 }

@@ -9,6 +9,7 @@
 import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
 import { sum } from "../../shared/statistics/sum.js";
+import { asOwnWork } from "../copies/intercept.js";
 import { inspection } from "../processes/inspection.js";
 
 /**
@@ -41,7 +42,7 @@ export function expectTimedTask(): void {
 /** Turns the compilers off. Called before the file calls tasks that are not timed. */
 export function beforeUntimedCalls(): void {
   if (!isTaskAhead || interpreting !== undefined) return;
-  const watchdog = new Worker(WATCHDOG, { eval: true, execArgv: [] });
+  const watchdog = asOwnWork(() => new Worker(WATCHDOG, { eval: true, execArgv: [] }));
   watchdog.unref();
   interpreting = { watchdog, since: performance.now() };
   setFlagsFromString(COMPILERS.off);
