@@ -1,5 +1,5 @@
 /**
- * Building blocks of the XXH64 hash, for xxhash.ts and merkle.ts. A "word" has 64 bits here. The primes and rotation
+ * Building blocks of the XXH64 hash, for xxhash-bigint.ts. A "word" has 64 bits here. The primes and rotation
  * counts come from the XXH64 specification, which hashes 32 bytes or more in these stages:
  *
  * 1. Start four accumulators, the "lanes", from the seed.

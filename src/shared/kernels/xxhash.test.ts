@@ -1,7 +1,32 @@
-/** XXH64 on both backends against the vectors of xxHash's own sanity test and against xxhash-wasm. */
+/** XXH64 in WASM and in both forms of TypeScript, against the vectors of xxHash's own sanity test and xxhash-wasm. */
 import { fc, test } from "@fast-check/vitest";
-import { describe, expect, it } from "vitest";
-import { workspace, type Workspace } from "../../../test/engine/workspace.js";
+import { beforeEach, describe, expect, it } from "vitest";
+import { workspace } from "../../../test/engine/workspace.js";
+import { isV8 } from "./is-v8.js";
+import { bindMemory } from "./memory.js";
+import * as bigint from "./xxhash-bigint.js";
+import * as halves from "./xxhash-halves.js";
+
+/** The functions of one form, and the memory in which they may use 4 KiB from `at` on. */
+interface Form {
+  readonly kernels: Omit<typeof bigint, "hashCells" | "addItemHash">;
+  readonly u8: Uint8Array;
+  readonly at: number;
+}
+
+function inWasm(): Form {
+  const space = workspace("wasm");
+  const at = space.allocate(space, 4096);
+  return { kernels: space.kernels, u8: space.u8, at };
+}
+
+const memory = new Uint8Array(4096);
+const FORMS: Readonly<Record<string, Form>> = {
+  WASM: inWasm(),
+  BigInts: { kernels: bigint, u8: memory, at: 0 },
+  halves: { kernels: halves, u8: memory, at: 0 },
+};
+beforeEach(() => bindMemory(memory.buffer));
 
 const PRIME32 = 2_654_435_761n;
 const PRIME64 = 11_400_714_785_074_694_797n;
@@ -38,14 +63,11 @@ function high(word: bigint): number {
   return Number(word >> 32n);
 }
 
-function hash(space: Workspace, bytes: Uint8Array, seed: bigint, offset = 0): bigint {
-  const owner = {};
-  const at = space.allocate(owner, bytes.length + offset) + offset;
+function hash(space: Form, bytes: Uint8Array, seed: bigint, offset = 0): bigint {
+  const at = space.at + offset;
   space.u8.set(bytes, at);
   const lowWord = space.kernels.xxh64(at, bytes.length, low(seed), high(seed)) >>> 0;
-  const result = (BigInt(space.kernels.xxh64High() >>> 0) << 32n) | BigInt(lowWord);
-  space.release(owner);
-  return result;
+  return (BigInt(space.kernels.xxh64High() >>> 0) << 32n) | BigInt(lowWord);
 }
 
 /** The 64-bit word at byte `at`, little-endian. */
@@ -53,9 +75,7 @@ function wordAt(bytes: Uint8Array, at: number): bigint {
   return new DataView(bytes.buffer).getBigUint64(at, true);
 }
 
-describe.each(["wasm", "ts"] as const)("XXH64 on %s", (backend) => {
-  const space = workspace(backend);
-
+describe.each(Object.entries(FORMS))("XXH64 with %s", (_, space) => {
   it.each(VECTORS)("gives the published hash of %i bytes, seed %i", (length, seed, expected) => {
     expect(hash(space, sanityBytes(length), seed).toString(16)).toBe(expected.toString(16));
   });
@@ -94,9 +114,8 @@ describe.each(["wasm", "ts"] as const)("XXH64 on %s", (backend) => {
     fc.integer({ min: 0, max: 7 }),
   ])("gives the same hash by pieces", (bytes, seed, stripes, offset) => {
     const { kernels } = space;
-    const owner = {};
-    const stateAt = space.allocate(owner, 32);
-    const at = space.allocate(owner, bytes.length + offset) + offset;
+    const stateAt = space.at;
+    const at = stateAt + 32 + offset;
     space.u8.set(bytes, at);
     kernels.xxh64Start(stateAt, low(seed), high(seed));
     const whole = bytes.length - (bytes.length % 32);
@@ -109,8 +128,44 @@ describe.each(["wasm", "ts"] as const)("XXH64 on %s", (backend) => {
     const rest = bytes.length - whole;
     const result = kernels.xxh64End(stateAt, at + whole, rest, bytes.length) >>> 0;
     const resultHigh = kernels.xxh64High() >>> 0;
-    space.release(owner);
     const expected = hash(space, bytes, seed);
     expect([result, resultHigh]).toEqual([low(expected), high(expected)]);
   });
+});
+
+/** Carries between the halves happen at these values. */
+const edgeWord = fc.oneof(fc.constantFrom(0, 2 ** 31, 2 ** 32 - 1), fc.nat(2 ** 32 - 1));
+
+describe.each([
+  ["BigInts", bigint],
+  ["halves", halves],
+])("the hashes of a Merkle tree with %s", (_, form) => {
+  const cells = new BigUint64Array(memory.buffer);
+  const words = fc.array(edgeWord, { minLength: 64, maxLength: 64 });
+  const inWasmOf = (count: number): bigint => hash(FORMS["WASM"]!, memory.slice(0, 8 * count), 0n);
+
+  test.prop([words, fc.constantFrom(2, 4, 8, 16, 32)])("hash cells", (input, count) => {
+    new Uint32Array(memory.buffer).set(input);
+    form.hashCells(40, 0, count);
+    expect(cells[40]).toBe(inWasmOf(count));
+  });
+
+  test.prop([words])("add an item to a leaf, and remove it", (input) => {
+    new Uint32Array(memory.buffer).set(input);
+    const before = cells[2]!;
+    form.addItemHash(2, 0, 1, false);
+    expect(cells[2]).toBe((before + inWasmOf(2)) & MASK);
+    form.addItemHash(2, 0, 1, true);
+    expect(cells[2]).toBe(before);
+  });
+});
+
+it.each([
+  ["Node 20, which has no navigator", { process: { versions: { v8: "11.3" } } }, true],
+  ["Bun", { process: { versions: { v8: "14.6", bun: "1.5.0" } } }, false],
+  ["Chromium", { navigator: { userAgent: "HeadlessChrome/156.0 Safari/537.36" } }, true],
+  ["Firefox", { process: {}, navigator: { userAgent: "Gecko/20100101 Firefox/153.0" } }, false],
+  ["an unknown engine", {}, false],
+])("tells whether %s is V8", (_, globals, expected) => {
+  expect(isV8(globals)).toBe(expected);
 });
