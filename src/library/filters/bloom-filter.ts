@@ -126,12 +126,15 @@ export class BloomFilter extends Filter {
   /** Bytes for `BloomFilter.load`: header, bits, checksum. */
   serialise(): Uint8Array {
     const { kind, bits, probes, blockBits } = this.shape;
-    return pack({ kind, numbers: [bits, probes, blockBits, this.items], body: this.body() });
+    return pack(
+      { kind, numbers: [bits, probes, blockBits, this.items], body: this.body() },
+      this.backend,
+    );
   }
 
   /** @throws InputError for bytes that are truncated, altered, or of another kind */
   static load(bytes: Uint8Array, options: { readonly backend?: BackendName } = {}): BloomFilter {
-    const { kind, numbers, body } = unpack(bytes, KINDS);
+    const { kind, numbers, body } = unpack(bytes, KINDS, options.backend ?? "wasm");
     const [bits, probes, blockBits, items] = numbers;
     checkBody(body, bits / 8);
     const filter = new BloomFilter({

@@ -74,14 +74,17 @@ export class CountingBloomFilter extends Filter {
     const { bits, probes } = this.shape;
     const rate = this.expectedFalsePositiveRate();
     const body = this.space.u8.slice(this.#at, this.#at + this.bytes);
-    return pack({ kind: "counting", numbers: [bits, probes, this.items, rate], body });
+    return pack(
+      { kind: "counting", numbers: [bits, probes, this.items, rate], body },
+      this.backend,
+    );
   }
 
   static load(
     bytes: Uint8Array,
     options: { readonly backend?: BackendName } = {},
   ): CountingBloomFilter {
-    const { numbers, body } = unpack(bytes, ["counting"]);
+    const { numbers, body } = unpack(bytes, ["counting"], options.backend ?? "wasm");
     // The stored `probes` is skipped, because the constructor derives it.
     const [bits, , items, rate] = numbers;
     // The stored rate is the one achieved at this size, which may be below the constructor's minimum.

@@ -118,16 +118,19 @@ export class CuckooFilter extends Filter {
   serialise(): Uint8Array {
     const body = this.space.u8.slice(this.#bucketsAt, this.#bucketsAt + this.bytes);
     // The format has room for four numbers. The last is unused.
-    return pack({
-      kind: "cuckoo",
-      numbers: [this.room, this.fingerprintBits, this.#storedKeys, 0],
-      body,
-    });
+    return pack(
+      {
+        kind: "cuckoo",
+        numbers: [this.room, this.fingerprintBits, this.#storedKeys, 0],
+        body,
+      },
+      this.backend,
+    );
   }
 
   /** @throws InputError for bytes that are truncated, altered, or of another kind */
   static load(bytes: Uint8Array, options: { readonly backend?: BackendName } = {}): CuckooFilter {
-    const { numbers, body } = unpack(bytes, ["cuckoo"]);
+    const { numbers, body } = unpack(bytes, ["cuckoo"], options.backend ?? "wasm");
     const [items, bits, storedKeys] = numbers;
     const filter = new CuckooFilter({ ...options, items, fingerprintBits: bits as 8 | 16 });
     checkBody(body, filter.bytes);

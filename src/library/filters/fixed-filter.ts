@@ -111,12 +111,12 @@ export class FixedFilter {
   /** Bytes for `FixedFilter.load`. */
   serialise(): Uint8Array {
     const body = this.#space.u8.slice(this.#tableAt, this.#tableAt + this.bytes);
-    return pack({ kind: this.kind, numbers: [this.items, this.#seed, 0, 0], body });
+    return pack({ kind: this.kind, numbers: [this.items, this.#seed, 0, 0], body }, this.backend);
   }
 
   /** @throws InputError for bytes that are truncated, altered, or of another kind */
   static load(bytes: Uint8Array, options: { readonly backend?: BackendName } = {}): FixedFilter {
-    const { kind, numbers, body } = unpack(bytes, KINDS);
+    const { kind, numbers, body } = unpack(bytes, KINDS, options.backend ?? "wasm");
     const count = checkNumber("filter: keys", numbers[0], { min: 1, max: KEYS_MAX, integer: true });
     const source = new StoredTable({ count, seed: numbers[1], body });
     return new FixedFilter(source, { ...options, kind: kind as FixedFilterKind });

@@ -7,6 +7,7 @@ import { BloomPopulation } from "./bloom-population.js";
 import { CountingBloomFilter } from "./counting-bloom-filter.js";
 import { CuckooFilter } from "./cuckoo-filter.js";
 import { FixedFilter } from "./fixed-filter.js";
+import { workspace } from "../../shared/kernels/workspace.js";
 import { xxh64Of } from "../hash-of.js";
 import { pack, unpack, type PackedFilter, type PackedKind } from "./packed.js";
 import { RotatingBloomFilter } from "./rotating-bloom-filter.js";
@@ -89,22 +90,27 @@ it("a scalable filter refuses more keys when the rate of its next slice would be
 });
 
 function packed(kind: PackedKind, numbers: PackedFilter["numbers"], bytes: number): Uint8Array {
-  return pack({ kind, numbers, body: new Uint8Array(bytes) });
+  return pack({ kind, numbers, body: new Uint8Array(bytes) }, "wasm");
 }
 
 it("the stored form: header, body, checksum", () => {
-  const bytes = pack({ kind: "xor", numbers: [1, 2, 3, 4], body: Uint8Array.of(0xaa, 0xbb) });
+  const bytes = pack(
+    { kind: "xor", numbers: [1, 2, 3, 4], body: Uint8Array.of(0xaa, 0xbb) },
+    "wasm",
+  );
   const numbers = ["f03f", "0040", "0840", "1040"].map((top) => `000000000000${top}`).join("");
   expect(Buffer.from(bytes.subarray(0, 42)).toString("hex")).toBe(`4853465401080000${numbers}aabb`);
-  expect(Buffer.from(bytes).readBigUInt64LE(42)).toBe(xxh64Of(bytes.subarray(0, 42)));
-  expect(unpack(packed("xor", [1, 2, 3, 4], 0), ["xor"]).numbers).toEqual([1, 2, 3, 4]);
+  expect(Buffer.from(bytes).readBigUInt64LE(42)).toBe(
+    xxh64Of(bytes.subarray(0, 42), workspace("wasm")),
+  );
+  expect(unpack(packed("xor", [1, 2, 3, 4], 0), ["xor"], "wasm").numbers).toEqual([1, 2, 3, 4]);
 });
 
 it("stored filters whose checksum is right, but whose content is not", () => {
   const withByte = (at: number, value: number): Buffer => {
     const bytes = Buffer.from(packed("classic", [64, 1, 64, 1], 8));
     bytes[at] = value;
-    bytes.writeBigUInt64LE(xxh64Of(bytes.subarray(0, 48)), 48);
+    bytes.writeBigUInt64LE(xxh64Of(bytes.subarray(0, 48), workspace("wasm")), 48);
     return bytes;
   };
   const text = refusals(
@@ -129,6 +135,6 @@ it("stored filters whose checksum is right, but whose content is not", () => {
 it("a stable filter counts its keys modulo 2^32", () => {
   const filter = StableBloomFilter.load(packed("stable", [257, 1, 0, 2 ** 32 - 1], 8));
   filter.addMany([1, 2, 3]);
-  expect(unpack(filter.serialise(), ["stable"]).numbers[3]).toBe(2);
+  expect(unpack(filter.serialise(), ["stable"], "wasm").numbers[3]).toBe(2);
   filter.dispose();
 });

@@ -5,6 +5,8 @@
  *   0 "HSFT" | 4 format | 5 kind | 6 two bytes of 0 | 8 four numbers, f64 | 40 body | XXH64
  */
 import { InputError } from "../../shared/errors.js";
+import type { BackendName } from "../../shared/kernels/backend.js";
+import { workspace } from "../../shared/kernels/workspace.js";
 import { xxh64Of } from "../hash-of.js";
 
 const MAGIC = 0x54465348; // "HSFT", little-endian
@@ -33,7 +35,8 @@ export interface PackedFilter {
   readonly body: Uint8Array;
 }
 
-export function pack({ kind, numbers, body }: PackedFilter): Uint8Array {
+/** @param backend computes the checksum */
+export function pack({ kind, numbers, body }: PackedFilter, backend: BackendName): Uint8Array {
   const bytes = new Uint8Array(HEADER_BYTES + body.length + CHECKSUM_BYTES);
   const view = new DataView(bytes.buffer);
   view.setUint32(0, MAGIC, true);
@@ -42,7 +45,7 @@ export function pack({ kind, numbers, body }: PackedFilter): Uint8Array {
   numbers.forEach((value, index) => view.setFloat64(8 + 8 * index, value, true));
   bytes.set(body, HEADER_BYTES);
   const end = HEADER_BYTES + body.length;
-  view.setBigUint64(end, xxh64Of(bytes.subarray(0, end)), true);
+  view.setBigUint64(end, xxh64Of(bytes.subarray(0, end), workspace(backend)), true);
   return bytes;
 }
 
@@ -50,7 +53,11 @@ export function pack({ kind, numbers, body }: PackedFilter): Uint8Array {
  * @param kinds the kinds that the caller can load
  * @throws InputError for bytes that are truncated, altered, of another kind or of a newer format
  */
-export function unpack(bytes: Uint8Array, kinds: readonly PackedKind[]): PackedFilter {
+export function unpack(
+  bytes: Uint8Array,
+  kinds: readonly PackedKind[],
+  backend: BackendName,
+): PackedFilter {
   if (bytes.length < HEADER_BYTES + CHECKSUM_BYTES) {
     throw new InputError(
       `filter: the data is too short for a stored filter (${bytes.length} bytes)`,
@@ -61,7 +68,7 @@ export function unpack(bytes: Uint8Array, kinds: readonly PackedKind[]): PackedF
     throw new InputError("filter: these bytes are not a stored filter");
   }
   const end = bytes.length - CHECKSUM_BYTES;
-  if (view.getBigUint64(end, true) !== xxh64Of(bytes.subarray(0, end))) {
+  if (view.getBigUint64(end, true) !== xxh64Of(bytes.subarray(0, end), workspace(backend))) {
     throw new InputError(
       "filter: the checksum does not match, so the data is truncated or corrupt",
     );

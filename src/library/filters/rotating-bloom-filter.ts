@@ -82,14 +82,14 @@ export class RotatingBloomFilter extends Filter {
     body.set(this.space.u8.subarray(this.#activeAt, this.#activeAt + half));
     body.set(this.space.u8.subarray(this.#olderAt, this.#olderAt + half), half);
     const numbers = [this.items, this.#rate, this.#activeKeys, this.#rotations] as const;
-    return pack({ kind: "rotating", numbers, body });
+    return pack({ kind: "rotating", numbers, body }, this.backend);
   }
 
   static load(
     bytes: Uint8Array,
     options: { readonly backend?: BackendName } = {},
   ): RotatingBloomFilter {
-    const { numbers, body } = unpack(bytes, ["rotating"]);
+    const { numbers, body } = unpack(bytes, ["rotating"], options.backend ?? "wasm");
     const [items, rate, activeKeys, rotations] = numbers;
     const filter = new RotatingBloomFilter({ ...options, items, falsePositiveRate: rate });
     checkBody(body, filter.bytes);

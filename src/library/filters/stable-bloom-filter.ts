@@ -84,14 +84,14 @@ export class StableBloomFilter extends Filter {
     // The format has room for only four numbers. `probes` and `most` are below 256, so one number holds both.
     const probesAndMost = probes * 256 + most;
     const numbers = [probesAndMost, fade, this.#seed, this.#added] as const;
-    return pack({ kind: "stable", numbers, body });
+    return pack({ kind: "stable", numbers, body }, this.backend);
   }
 
   static load(
     bytes: Uint8Array,
     options: { readonly backend?: BackendName } = {},
   ): StableBloomFilter {
-    const { numbers, body } = unpack(bytes, ["stable"]);
+    const { numbers, body } = unpack(bytes, ["stable"], options.backend ?? "wasm");
     const [probesAndMost, fade, seed, added] = numbers;
     const settings = {
       probes: Math.floor(probesAndMost / 256),

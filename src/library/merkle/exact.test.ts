@@ -88,7 +88,7 @@ describe.each(["wasm", "ts"] as const)("the buffer of items on %s", (backend) =>
   it("hashes bytes in pieces of 16 KiB, and its list grows only when it must", () => {
     const bytes = new Uint8Array(new Random(3).words(8210).buffer);
     const lengths = [0, 16_383, 16_384, 16_385, 16_416, 32_768, 32_801];
-    const expected = lengths.map((length) => xxh64Of(bytes.subarray(0, length)));
+    const expected = lengths.map((length) => xxh64Of(bytes.subarray(0, length), workspace("wasm")));
     const memory = guarded(space, () => {
       const buffer = new ItemBuffer(space);
       const hashes = lengths.map((length) => buffer.hashOf(bytes.subarray(0, length)));
@@ -106,7 +106,8 @@ describe.each(["wasm", "ts"] as const)("the buffer of items on %s", (backend) =>
 
   it("writes hashes with their leading zeros", () => {
     const texts = span(1, 40).map(String);
-    const hex = (text: string): string => xxh64Of(Buffer.from(text)).toString(16).padStart(16, "0");
+    const hex = (text: string): string =>
+      xxh64Of(Buffer.from(text), workspace("wasm")).toString(16).padStart(16, "0");
     expect(texts.map((text) => xxh64(text, backend))).toEqual(texts.map(hex));
   });
 
@@ -118,7 +119,13 @@ describe.each(["wasm", "ts"] as const)("the buffer of items on %s", (backend) =>
       tree.dispose();
       return root;
     };
-    const words = BigUint64Array.of(5n, 0n, 2n ** 53n - 1n, TOP, xxh64Of(Buffer.from("é")));
+    const words = BigUint64Array.of(
+      5n,
+      0n,
+      2n ** 53n - 1n,
+      TOP,
+      xxh64Of(Buffer.from("é"), workspace("wasm")),
+    );
     expect(rootOf([0, 2 ** 53 - 1, TOP, "é"])).toBe(rootOf(words.subarray(1)));
     expect(rootOf([0n, 9n], { keyRange: 10 })).toBe(rootOf([0, 9], { keyRange: 10 }));
   });
@@ -184,7 +191,7 @@ describe("limits", () => {
     const changed = (change: (bytes: Buffer) => unknown): Buffer => {
       const bytes = Buffer.from(tree().serialise());
       change(bytes);
-      bytes.writeBigUInt64LE(xxh64Of(bytes.subarray(0, 48)), 48);
+      bytes.writeBigUInt64LE(xxh64Of(bytes.subarray(0, 48), workspace("wasm")), 48);
       return bytes;
     };
     const whole = changed(() => undefined);

@@ -52,7 +52,7 @@ export function reconcileCurve(options: ReconcileCurveOptions): ReconcileCurveRo
   checkNumber("seed", seed, { min: 0, max: 2 ** 32 - 1, integer: true });
   return differences.flatMap((differenceSize) => {
     checkNumber("differences", differenceSize, { min: 0, max: 2 * items, integer: true });
-    const [a, b] = differingSets(items, differenceSize, seed);
+    const [a, b] = differingSets(items, differenceSize, seed, backend);
     return methods.map((method) => {
       const found = reconcile(a, b, { ...options.settings, method, backend });
       const { bytes, messages, roundTrips, fellBack } = found;
@@ -66,8 +66,9 @@ export function differingSets(
   items: number,
   differences: number,
   seed: number,
+  backend: BackendName = "wasm",
 ): [a: BigUint64Array, b: BigUint64Array] {
-  const { kernels } = workspace("wasm");
+  const { kernels } = workspace(backend);
   const onlyInA = Math.floor(differences / 2);
   const onlyInB = differences - onlyInA;
   const ids = BigUint64Array.from({ length: items + onlyInB }, (_, i) =>

@@ -1,5 +1,5 @@
 /** A workspace: zeroed memory, growth, release, and its limit. */
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { findSteps } from "./backend.js";
 import { loadLibrary } from "./load-library.js";
 import { Workspace } from "./workspace.js";
@@ -39,6 +39,23 @@ it.each([2 ** 32 - 64 * KIB + 1, NaN])("refuses %d bytes", (bytes) => {
   expect(() => new Workspace("wasm", loadLibrary).allocate({}, bytes)).toThrow(
     /is the limit of WebAssembly memory$/,
   );
+});
+
+it("names dispose() at the limit, and still uses a freed range below it", () => {
+  const space = new Workspace("ts", loadLibrary);
+  // Zeroing would touch 4 GiB.
+  const fill = vi.spyOn(Uint8Array.prototype, "fill").mockReturnThis();
+  onTestFinished(() => fill.mockRestore());
+  const first = {};
+  const second = {};
+  const at = space.allocate(first, 2 ** 31);
+  space.allocate(second, 2 ** 30);
+  expect(() => space.allocate({}, 2 ** 31)).toThrow("dispose()");
+  expect(space.liveBytes).toBe(3 * 2 ** 30);
+  space.release(first);
+  expect(space.allocate(first, 2 ** 31)).toBe(at);
+  space.release(first);
+  space.release(second);
 });
 
 it("finds the steps of a protocol, which needs both loops", () => {

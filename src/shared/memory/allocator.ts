@@ -15,6 +15,7 @@ export class Allocator {
   /** The size in bytes of each allocated range, by address. */
   readonly #taken = new Map<number, number>();
   #end: number;
+  #liveBytes = 0;
 
   /** @param start first address, a multiple of FIELD_ALIGNMENT */
   constructor(start: number) {
@@ -28,9 +29,7 @@ export class Allocator {
 
   /** Total allocated bytes, including alignment padding. */
   get liveBytes(): number {
-    let bytes = 0;
-    for (const taken of this.#taken.values()) bytes += taken;
-    return bytes;
+    return this.#liveBytes;
   }
 
   /** Address of a range of at least `bytes` bytes, aligned to FIELD_ALIGNMENT. */
@@ -39,6 +38,7 @@ export class Allocator {
     const index = this.#free.findIndex((range) => range.bytes >= wanted);
     const at = index === -1 ? this.#extendEnd(wanted) : this.#cutFromFreeRange(index, wanted);
     this.#taken.set(at, wanted);
+    this.#liveBytes += wanted;
     return at;
   }
 
@@ -65,6 +65,7 @@ export class Allocator {
     const bytes = this.#taken.get(at);
     if (bytes === undefined) throw new Error(`hearsay bug: address ${at} is not allocated`);
     this.#taken.delete(at);
+    this.#liveBytes -= bytes;
     const next = this.#free.findIndex((range) => range.at > at);
     const index = next === -1 ? this.#free.length : next;
     this.#free.splice(index, 0, { at, bytes });
