@@ -10,6 +10,7 @@ const ENTRIES: Readonly<Record<keyof Model, "mapping" | "messages" | "timers" | 
   counts: "mapping",
   gauges: "mapping",
   until: "mapping",
+  caps: "mapping",
   sizes: "mapping",
   enums: "mapping",
   types: "mapping",

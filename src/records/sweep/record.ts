@@ -9,6 +9,7 @@ import {
   goalSchema,
   measureTextSchema,
   nodeIncidentsSchema,
+  overflowSchema,
   scenarioSchema,
   summarySchema,
 } from "../run/record.js";
@@ -71,6 +72,8 @@ export const sweptRunSchema = z.strictObject({
   /** Trials that stopped at the round limit. */
   atRoundLimit: z.int().min(0),
   ...nodeIncidentsSchema.shape,
+  /** The caps of the model that overflowed, counted over all trials. Absent when there were none. */
+  overflows: z.array(overflowSchema).optional(),
   /** The hash of the digests of all trials. Absent in old records. */
   digest: z.string().optional(),
   /** The summary of each measure, by name. A measure that no trial has is left out. */

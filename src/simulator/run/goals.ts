@@ -24,9 +24,9 @@ export function hoursOf({ clock }: Pick<Scenario, "clock">, { series }: TrialRec
   return clock.kind === "event" ? (series.time.at(-1) ?? 0) / MS_PER_HOUR : 0;
 }
 
-/** Whether the trial lists the goal's measure among those that its model cannot predict. */
-function cannotTell({ unsure }: TrialRecord, { measure }: Goal): boolean {
-  return unsure?.measures.includes(measure) === true;
+/** Whether the model cannot predict the goal's measure in this trial. After an overflow of a cap, it can predict none. */
+function cannotTell({ overflows, unsure }: TrialRecord, { measure }: Goal): boolean {
+  return overflows !== undefined || unsure?.measures.includes(measure) === true;
 }
 
 /** Measures that grow with the length of a trial, although they are not declared as totals. */

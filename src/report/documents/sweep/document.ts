@@ -23,6 +23,7 @@ import { busyNotes } from "../../speedups.js";
 import type { Table } from "../../table.js";
 import { inSentences } from "../run/answer/answer.js";
 import { withNodeIncidents } from "../run/answer/node-incidents.js";
+import { withOverflows } from "../run/answer/overflows.js";
 import { costChart, POINTS_MIN } from "../run/charts/plane.js";
 import { courseCharts, courseSection } from "../run/questions/over-time.js";
 import { answerOf } from "./answer.js";
@@ -110,7 +111,7 @@ export function sweepContent(
  * and `judged` those whose goals the page shows.
  */
 function finalAnswer(record: SweepRecord, all: readonly Combination[], names: readonly string[]) {
-  const answer = answerOf(record, all, names);
+  const answer = withOverflows(answerOf(record, all, names), all, ({ run }) => [run]);
   // Add what happened to a user's nodes, such as dying of an error. Each combination's `run` records this.
   const withIncidents = withNodeIncidents(answer, all, ({ run }) => [run]);
   return inSentences(withIncidents);

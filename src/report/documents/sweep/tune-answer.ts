@@ -69,7 +69,11 @@ function rivalNotes(
     : `${plural(undecided.length, "setting")} may still succeed`;
   const hitRoundLimit = all.some(({ goals }) => goals.some(({ cutShort }) => cutShort));
   const remedy = hitRoundLimit ? "a higher --max-rounds" : "more --trials or a longer --budget";
-  const notes = [`${rivalsText}: ${remedy} may decide`];
+  // Nothing but a larger cap decides a setting that overflowed, and the headline says so.
+  const hasAllOverflowed = undecided.every((key) =>
+    all.some(({ run }) => run.key === key && run.overflows),
+  );
+  const notes = [hasAllOverflowed ? rivalsText : `${rivalsText}: ${remedy} may decide`];
   if (rareEvent !== undefined) {
     notes.push(
       `The goal ${rareEvent.goal} concerns a rare event, so confirming the goal takes ${plural(rareEvent.trials, "trial")} in which the event does not occur`,

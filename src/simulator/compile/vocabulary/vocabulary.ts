@@ -3,9 +3,10 @@
  * of a shape has a `type`, and in `get` the code that reading it compiles to. A Draft is a vocabulary under
  * construction.
  */
-import { SIZES_MAX } from "../../../../assembly/runtime/layout/context.js";
+import { CAPS_MAX, SIZES_MAX } from "../../../../assembly/runtime/layout/context.js";
 import { checkModel } from "../../../protocols/model-check.js";
 import { layoutOf } from "../../../protocols/model-layout.js";
+import { capsOf, type Cap } from "../../../protocols/model.js";
 import type { Protocol } from "../../../protocols/protocol.js";
 import { InputError } from "../../../shared/errors.js";
 import { capitalised } from "../../../shared/capital.js";
@@ -14,7 +15,7 @@ import { batchShapes, builtInGlobals, builtInShapes, refuseMissing } from "./bui
 import { addCells } from "./cells.js";
 import { addLetters } from "./letters.js";
 import { extentCode, nameOf, type Draft } from "./memory.js";
-import { addEnumeration, type Vocabulary } from "./shapes.js";
+import { addEnumeration, method, type Vocabulary } from "./shapes.js";
 import { addState, addTracked } from "./state.js";
 
 export type Declaration = Pick<
@@ -45,6 +46,7 @@ export function vocabularyOf(declaration: Declaration, file: string): Vocabulary
 
 function buildVocabulary(declaration: Declaration): Vocabulary {
   const draft = builtInDraft(declaration);
+  addCaps(draft);
   addModelDefinitions(draft);
   if (!hasCustomLoops(draft.model)) {
     // Using a member of Node that this model has no memory for becomes an error.
@@ -106,6 +108,24 @@ function builtInDraft(declaration: Declaration): Draft {
       modelSize: layout.table.map(({ key }) => key),
     },
   };
+}
+
+/** Adds `Cap` and `countOverflow` to a model that has `caps`. Other models may use these names for their own purposes. */
+function addCaps(draft: Draft): void {
+  const caps = Object.entries<Partial<Cap> | null>(capsOf(draft.model));
+  if (caps.length === 0) return;
+  if (caps.length > CAPS_MAX)
+    throw new Error(`caps can have at most ${CAPS_MAX} entries, got ${caps.length}`);
+  for (const [name, cap] of caps) {
+    if (typeof cap?.meaning !== "string" || typeof cap.remedy !== "string")
+      throw new Error(`caps.${name} must have the two texts meaning and remedy`);
+  }
+  addEnumerationOfNames(
+    draft,
+    "Cap",
+    caps.map(([name]) => name),
+  );
+  draft.globals["countOverflow"] = method("void", "$addOverflow(c$, %1)", "cap Cap");
 }
 
 /** Adds the enumerations, sizes and named types that the model defines. */

@@ -1,10 +1,12 @@
 /**
- * Collects incidents that a trial's measures would hide: drops from full queues, faults that hit no
- * node, and the traffic that links carried.
+ * Collects incidents that a trial's measures would hide: drops from full queues, overflows of the model's caps, faults
+ * that hit no node, and the traffic that links carried.
  */
 import {
   BUSY_CLOSED,
   BYTES_LEFT,
+  CAP_OVERFLOWS,
+  CAPS_MAX,
   CHECKS_DEPARTURES,
   CONNECTED_LEFT,
   DATAGRAMS_LEFT,
@@ -47,6 +49,10 @@ export function incidentsOf(run: TrialRun): Incidents {
   }
   const queueDrops = sum(wordPerWorker(QUEUE_DROPS));
   if (queueDrops > 0) incidents.queueDrops = queueDrops;
+  const overflowCounts = Array.from({ length: CAPS_MAX }, (_, cap) =>
+    sumOfDoubles(CAP_OVERFLOWS + cap),
+  );
+  if (overflowCounts.some((count) => count > 0)) incidents.overflowCounts = overflowCounts;
   // Connections that a full table closed while they still had messages in flight.
   const busyClosed = sum(wordPerWorker(BUSY_CLOSED));
   if (busyClosed > 0) incidents.busyClosed = busyClosed;

@@ -19,6 +19,8 @@ import { sum } from "../../../shared/statistics/sum.js";
 export interface RaceTrial extends TrialEvidence {
   /** The measure to optimise, or null if the trial has no value for it. Such a setting cannot be chosen. */
   readonly cost: number | null;
+  /** If true, a cap of the model overflowed, so the cost may be wrong. The setting stays undecided, even without goals. */
+  readonly hasOverflow?: boolean;
 }
 
 export interface RaceOptions {
@@ -140,7 +142,7 @@ export class Race {
     const { trialsMin, trialsMax } = this.#options;
     const mayRunAgain = ({ setting, goals }: Standing): boolean => {
       // Some goals stay undecided however many trials run, as when their measure is only a lower bound.
-      const hasUndecidableGoal = goals.some(isBeyondTrials);
+      const hasUndecidableGoal = goals.some(isBeyondTrials) || this.#hasOverflow(setting);
       return this.#trialsBegun[setting]! < (hasUndecidableGoal ? trialsMin : trialsMax);
     };
     const byCostThenTrials = (a: Standing, b: Standing): number =>
@@ -167,6 +169,7 @@ export class Race {
   /** The lowest signed cost that is consistent with the trials of a setting. */
   #lowestPlausibleCost(standing: Standing): number {
     const { setting, cost } = standing;
+    if (this.#hasOverflow(setting)) return -Infinity;
     if (cost === null) return this.#trials[setting]!.length === 0 ? -Infinity : Infinity;
     const standardError =
       (this.#relativeStddev() * Math.abs(cost)) / Math.sqrt(this.#trials[setting]!.length);
@@ -189,6 +192,10 @@ export class Race {
       : Math.sqrt(weightedVariances / degreesOfFreedom);
   }
 
+  #hasOverflow(setting: number): boolean {
+    return this.#trials[setting]!.some(({ hasOverflow }) => hasOverflow);
+  }
+
   #judge(setting: number): Standing {
     const trials = this.#trials[setting]!;
     const costs = trials.map(({ cost }) => cost);
@@ -198,7 +205,7 @@ export class Race {
       this.#withMinimumTrials(result),
     );
     let state: Standing["state"];
-    if (trials.length === 0) state = "undecided";
+    if (trials.length === 0 || this.#hasOverflow(setting)) state = "undecided";
     else if (hasAllCosts) state = worstState(goals);
     else state = "missed"; // A setting without a cost cannot be chosen.
     return {

@@ -1,4 +1,5 @@
 /** Runs the combinations of a sweep in parallel, and keeps a summary of each. */
+import { mergeOverflows } from "../../../records/run/overflows.js";
 import type { TrialRecord } from "../../../records/run/record.js";
 import { TRIALS_KEPT_MAX, type SweptRun } from "../../../records/sweep/record.js";
 import { mergeNotes } from "../../../shared/node-notes.js";
@@ -123,6 +124,7 @@ export function sweptRun(
     atRoundLimit: trials.filter(({ stopped }) => stopped === "round-limit").length,
     ...(death && { death }),
     ...mergeNotes(trials),
+    ...mergeOverflows(trials),
     digest: digestOf(trials),
     summary: Object.fromEntries(columns.map(([name, column]) => [name, summaryOf(name, column)])),
     ...(keepsTrialValues && { trialValues: Object.fromEntries(columns) }),

@@ -115,5 +115,6 @@ function runsByKey(
 
 /** @param costName the name of the measure that is the trial's cost */
 export function raceTrial(scenario: Scenario, costName: string, trial: TrialRecord): RaceTrial {
-  return { cost: measured(trial, costName), ...evidenceOf(scenario, trial) };
+  const hasOverflow = trial.overflows !== undefined;
+  return { cost: measured(trial, costName), hasOverflow, ...evidenceOf(scenario, trial) };
 }
