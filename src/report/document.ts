@@ -16,6 +16,8 @@ export interface PageParts {
   readonly script?: string;
   /** An extra style sheet, after the common one. */
   readonly look?: "microscope" | "playground" | undefined;
+  /** Adds the script and the styles of flame graphs. */
+  readonly hasFlameGraph?: boolean;
   /** Allows the script to compile embedded WebAssembly and start workers. */
   readonly runsWasm?: boolean;
   /** What the index page of all reports shows for this page. */
@@ -44,16 +46,23 @@ export interface PageAbout {
 
 /**
  * Reads a bundled browser script. `client` draws charts, `panel` also runs trials, `playground` only runs trials,
- * `measure` unpacks raw timings, `microscope` steps through a recording, and `index` searches reports.
+ * `measure` unpacks raw timings, `microscope` steps through a recording, `index` searches reports, and `flame`
+ * draws flame graphs.
  */
 export function clientScript(
-  name: "client" | "panel" | "playground" | "measure" | "microscope" | "index" = "client",
+  name: "client" | "panel" | "playground" | "measure" | "microscope" | "index" | "flame" = "client",
 ): string {
   return inlinable(readFileSync(artifact("report", `${name}.js`), "utf8"));
 }
 
-export function renderDocument({ title, body, script, look, runsWasm, about }: PageParts): string {
-  const sheets = look === undefined ? ["style"] : ["style", look];
+export function renderDocument(parts: PageParts): string {
+  const { title, body, look, hasFlameGraph = false, runsWasm, about } = parts;
+  const script = hasFlameGraph ? clientScript("flame") + (parts.script ?? "") : parts.script;
+  const sheets = [
+    "style",
+    ...(look === undefined ? [] : [look]),
+    ...(hasFlameGraph ? ["flame"] : []),
+  ];
   const style = sheets
     .map((name) => inlinable(readFileSync(artifact("report", `${name}.css`), "utf8")))
     .concat(heightStyles())

@@ -11,7 +11,6 @@ import {
 } from "../../src/records/timing/record.js";
 import { packRaw } from "../../src/report/documents/timing/pack.js";
 import { pairedContent } from "../../src/report/documents/timing/document.js";
-import { profileContent } from "../../src/report/documents/timing/profiles.js";
 import { renderPage } from "../../src/report/formats/render-page.js";
 import { decodeTimes, encodeTimes } from "../../src/report/documents/timing/raw.js";
 import { readHeading } from "../../src/report/read-heading.js";
@@ -108,16 +107,6 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     browser = await launch(executable!);
   });
   afterAll(closeKept);
-
-  it("the page of a profile draws its chart", async () => {
-    const functions = ["mix", "sort"].map((name) => ({ name, file: "a.js", line: 1, ns: [5] }));
-    const content = profileContent([{ name: "a", sides: ["Time"], functions, files: [] }]);
-    const file = join(folder, "profile.html");
-    writeFileSync(file, renderPage(content, GENERATED_AT));
-    const { page, complaints } = await keepOpen(browser, file);
-    expect(complaints).toEqual([]);
-    expect(await drawnCanvases(page)).toMatchObject([{ id: "profile-1" }]);
-  });
 
   const CHARTS = { large: 9, small: 4, pair: 4, hostile: 4, empty: 0 } as const;
 

@@ -7,7 +7,8 @@ import { pathToFileURL } from "node:url";
 import { artifact, packageRoot } from "../../shared/artifacts.js";
 import type { VariantSource } from "../../gate/processes/messages.js";
 import type { Profiled } from "../../gate/profile/files.js";
-import { profileContent, type ShownProfile } from "../../report/documents/timing/profiles.js";
+import { callTree } from "../../gate/profile/stacks.js";
+import { profileContent, type ShownProfile } from "../../report/documents/profile.js";
 import { printable } from "../../report/escape.js";
 import { renderBlocks } from "../../report/formats/terminal.js";
 import type { Context } from "../frame/context.js";
@@ -15,6 +16,9 @@ import type { Result } from "../frame/result.js";
 import { EXIT } from "../terminal/exit.js";
 import { chosenIds, type BenchFlags } from "./benches.js";
 import { wantedBenches, type Wanted, type CopiedFiles } from "./wanted.js";
+
+/** A name with its profile, or with the reason why it has none. */
+type Outcome = readonly [name: string, outcome: Profiled | string];
 
 /** Profiles the timed variants, and adds the profile page and summary to the result of the timing. */
 export async function withProfiles(
@@ -31,19 +35,17 @@ export async function withProfiles(
   const variants = sources.map((source) => ({ name: `${source.bench}/${source.variant}`, source }));
   const { profileVariants } = await context.sampler();
   const folder = join(flags.out, `profile-${context.newId()}`);
-  // For each variant, `outcomes` has its profile, or a string that says why it has none.
-  const { outcomes, isInterrupted } = await context.watch(async ({ progress, signal }) => {
+  const { outcomes, isInterrupted } = await context.watch(async (watched) => {
+    const { progress, signal } = watched;
     const onVariant = (name: string, done: number): void =>
       progress.step(`profiling ${name}`, done, variants.length);
-    return {
-      outcomes: await profileVariants(variants, { folder, signal, onVariant }),
-      isInterrupted: signal.aborted,
-    };
+    const ofVariants = await profileVariants(variants, { folder, signal, onVariant });
+    const named = ofVariants.map((outcome, at): Outcome => [variants[at]!.name, outcome]);
+    return { outcomes: named, isInterrupted: signal.aborted };
   });
   const profiles: ShownProfile[] = [];
-  for (const [at, outcome] of outcomes.entries()) {
-    const { name } = variants[at]!;
-    if (typeof outcome !== "string") profiles.push(asSingleColumn(name, outcome));
+  for (const [name, outcome] of outcomes) {
+    if (typeof outcome !== "string") profiles.push(shownProfile(name, outcome));
     else if (!isInterrupted) context.note(printable(`  ${name} has no profile: ${outcome}`));
   }
   const exit = isInterrupted ? { exit: EXIT.interrupted } : {};
@@ -63,10 +65,21 @@ export async function withProfiles(
   };
 }
 
-/** The page can compare versions of the code in columns ("sides"), so it takes lists with one entry per column. */
-function asSingleColumn(name: string, profile: Profiled): ShownProfile {
-  const functions = profile.functions.map((each) => ({ ...each, ns: [each.ns] }));
-  return { name, sides: ["Time"], functions, files: [profile.file] };
+function shownProfile(title: string, profile: Profiled): ShownProfile {
+  const { threads, functions, callNs, sampleCount, files } = profile;
+  const scaled = threads.map((stacks) =>
+    stacks.map(({ frames, weight }) => ({ frames, weight: weight * (callNs ?? 1) })),
+  );
+  return {
+    title,
+    whole: callNs === undefined ? "the rounds" : "a call",
+    isComparison: false,
+    functions: functions.map(({ share, ...place }) => ({ ...place, shares: [share] })),
+    ns: callNs === undefined ? undefined : [callNs],
+    calls: callTree(scaled),
+    sampleCount,
+    files,
+  };
 }
 
 async function userTaskVariants(wanted: CopiedFiles, flags: BenchFlags): Promise<VariantSource[]> {

@@ -176,17 +176,14 @@ export class Scripts {
   #freshIds: string[] = [];
   #ignoresScripts: boolean;
 
-  /**
-   * @param includesEarlier whether to include scripts that were compiled before
-   * @param skips selects scripts to ignore, by their URL
-   */
-  constructor(session: Session, folder: SideFolder, includesEarlier = false, skips = isHarness) {
+  /** @param includesEarlier whether to include scripts that were compiled before */
+  constructor(session: Session, folder: SideFolder, includesEarlier = false) {
     // "Debugger.enable" below reports all earlier scripts at once, before it returns.
     this.#ignoresScripts = !includesEarlier;
     this.#session = session;
     this.#folder = folder;
     session.on("Debugger.scriptParsed", ({ params }) => {
-      if (this.#ignoresScripts || skips(params.url) || params.url.startsWith("wasm:")) return;
+      if (this.#ignoresScripts || isHarness(params.url) || params.url.startsWith("wasm:")) return;
       this.#parsed.set(params.scriptId, params);
       this.#freshIds.push(params.scriptId);
     });

@@ -1,19 +1,15 @@
 /** Profiles variants (the timed functions of benchmarks), each in a new process, and writes their .cpuprofile files. */
 import { join } from "node:path";
 import { replaceWhole } from "../../records/whole-file.js";
+import type { Place } from "../../records/profile.js";
 import type { RowProfile } from "../../records/timing/work.js";
-import { sum } from "../../shared/statistics/sum.js";
-import type { SourceLocation } from "../count/messages.js";
 import { inOneProcess, type Outcome } from "../count/process.js";
-import type { VariantSource } from "../processes/messages.js";
-import { HARNESS, type VariantProfile } from "./side.js";
+import type { Sides, VariantSource } from "../processes/messages.js";
+import { HARNESS, variantStacks, type VariantProfile } from "./side.js";
+import { callTree, selfShares, type Profile } from "./stacks.js";
 
-export interface Profiled {
-  /** The path of the .cpuprofile file. */
-  readonly file: string;
-  /** Each sampled function, with its self time (`ns`) per call of the variant. */
-  readonly functions: VariantProfile["functions"];
-}
+/** A profile whose .cpuprofile files, one for each thread, have been written. */
+export type Profiled = Omit<Profile, "cpuProfiles"> & { readonly files: readonly string[] };
 
 export interface ProfilePlan {
   /** Where the files go. */
@@ -45,7 +41,9 @@ export async function profileVariants(
   const usedNames = new Set<string>();
   for (const { name, source } of variants) {
     onVariant(name, results.length);
-    const outcome = await profileSource(source, signal);
+    const outcome = await (source.isTrial === true
+      ? ask<Profile>(source, signal)
+      : profileTask(source, signal));
     if (outcome.status !== "done") {
       results.push(outcome.status === "failed" ? outcome.reason : "it is not declared");
       continue;
@@ -55,11 +53,24 @@ export async function profileVariants(
     const isTaken = usedNames.has(safeName.toLowerCase());
     const uniqueName = isTaken ? `${safeName}-${results.length + 1}` : safeName;
     usedNames.add(uniqueName.toLowerCase());
-    const file = join(folder, `${uniqueName}.cpuprofile`);
-    replaceWhole(file, JSON.stringify(outcome.value.profile));
-    results.push({ file, functions: outcome.value.functions });
+    results.push(storeProfile(outcome.value, folder, uniqueName));
   }
   return results;
+}
+
+/** Writes NAME.cpuprofile, or NAME.worker-0.cpuprofile and so on for several threads. */
+function storeProfile(
+  { cpuProfiles, ...profile }: Profile,
+  folder: string,
+  name: string,
+): Profiled {
+  const files = cpuProfiles.map((content, worker) => {
+    const suffix = cpuProfiles.length === 1 ? "" : `.worker-${worker}`;
+    const file = join(folder, `${name}${suffix}.cpuprofile`);
+    replaceWhole(file, JSON.stringify(content));
+    return file;
+  });
+  return { ...profile, files };
 }
 
 /** For example, "bench/parse long lines" becomes "bench-parse-long-lines". A long name keeps its end. */
@@ -70,66 +81,78 @@ function safeFileName(name: string): string {
     .slice(-NAME_CHARS_MAX);
 }
 
+/** Asks a new process for a profile. */
+function ask<Value>(source: VariantSource, signal: AbortSignal): Promise<Outcome<Value>> {
+  return inOneProcess<Value>([{ ask: "profile", source, repository: process.cwd() }], signal)[0]!;
+}
+
 /**
- * Profiles one variant.
+ * Profiles a variant that runs on the main thread.
  * Before Node 26, V8 often charges an inlined function to its caller, which is the harness's loop. Such a profile is
- * taken again without inlining. That run is slower, so its shares are scaled to the time of the first.
+ * taken again without inlining. That run is slower, so it gets the time of the first.
  */
-async function profileSource(
-  source: VariantSource,
-  signal: AbortSignal,
-): Promise<Outcome<VariantProfile>> {
-  const profileWith = (flags: readonly string[]) => {
-    const flagged = { ...source, nodeFlags: [...(source.nodeFlags ?? []), ...flags] };
-    const request = { ask: "profile", source: flagged, repository: process.cwd() } as const;
-    return inOneProcess<VariantProfile>([request], signal)[0]!;
-  };
-  const withInlining = await profileWith([]);
+async function profileTask(source: VariantSource, signal: AbortSignal): Promise<Outcome<Profile>> {
+  const withInlining = await ask<VariantProfile>(source, signal);
   if (withInlining.status !== "done") return withInlining;
-  if (harnessShare(withInlining.value) <= HARNESS_SHARE_MAX) return withInlining;
+  const first = taskProfile(withInlining.value);
+  if (harnessShare(first) <= HARNESS_SHARE_MAX) return { status: "done", value: first };
 
-  const withoutInlining = await profileWith(NO_INLINING);
-  if (withoutInlining.status !== "done") return withInlining;
-  const isNoBetter = harnessShare(withoutInlining.value) >= harnessShare(withInlining.value);
-  if (isNoBetter) return withInlining;
-
-  const scale = callNs(withInlining.value) / callNs(withoutInlining.value);
-  const functions = withoutInlining.value.functions.map((each) => ({
-    ...each,
-    ns: each.ns * scale,
-  }));
-  return { status: "done", value: { ...withoutInlining.value, functions } };
+  const nodeFlags = [...(source.nodeFlags ?? []), ...NO_INLINING];
+  const withoutInlining = await ask<VariantProfile>({ ...source, nodeFlags }, signal);
+  const second = withoutInlining.status === "done" ? taskProfile(withoutInlining.value) : first;
+  const better = harnessShare(second) < harnessShare(first) ? second : first;
+  return { status: "done", value: { ...better, callNs: withInlining.value.callNs } };
 }
 
-/** The time of one call of the variant, which is the sum of all self times. */
-function callNs({ functions }: VariantProfile): number {
-  return sum(functions, ({ ns }) => ns);
+function taskProfile(sampled: VariantProfile): Profile {
+  const { profile, callNs } = sampled;
+  const stacks = variantStacks(sampled);
+  return {
+    threads: [stacks],
+    functions: selfShares(stacks),
+    sampleCount: profile.samples?.length ?? 0,
+    cpuProfiles: [profile],
+    callNs,
+  };
 }
 
-function harnessShare(profile: VariantProfile): number {
-  return (profile.functions.find(({ name }) => name === HARNESS.name)?.ns ?? 0) / callNs(profile);
+function harnessShare({ functions }: Profile): number {
+  return functions.find(({ name }) => name === HARNESS.name)?.share ?? 0;
 }
 
 /** A function and its self time on each side, in nanoseconds per call of the variant. */
-type FunctionTimes = SourceLocation & { readonly base: number; readonly head: number };
+type FunctionTimes = Place & Sides<number>;
 
-/** Lists the functions of two profiles with their times on both sides, the slowest first. */
-export function sideBySide(base: Profiled, head: Profiled): RowProfile {
+/** Lines move between commits, so file and name identify a function. */
+const acrossCommits = ({ file, name }: Place): string => `${file} ${name}`;
+
+/**
+ * Joins the profiles of both sides, the slowest function first.
+ * @param ns the time of one call on each side, which the shares are converted to
+ */
+export function sideBySide({ base, head }: Sides<Profiled>, ns: Sides<number>): RowProfile {
   // Each entry has the time of one side, so adding up the entries of a function gives its times on both.
   const oneSided = [
-    ...head.functions.map(({ ns, ...location }) => ({ ...location, base: 0, head: ns })),
-    ...base.functions.map(({ ns, ...location }) => ({ ...location, base: ns, head: 0 })),
+    ...head.functions.map(({ share, ...place }) => ({ ...place, base: 0, head: share * ns.head })),
+    ...base.functions.map(({ share, ...place }) => ({ ...place, base: share * ns.base, head: 0 })),
   ];
-  // Lines move between commits, so file and name identify a function.
-  const byFunction = Map.groupBy(oneSided, ({ file, name }) => `${file} ${name}`);
-  const slowestFirst = [...byFunction.values()]
+  const slowestFirst = [...Map.groupBy(oneSided, acrossCommits).values()]
     .map(addUp)
     .sort((a, b) => Math.max(b.base, b.head) - Math.max(a.base, a.head));
   const functions = slowestFirst.slice(0, FUNCTIONS_MAX);
   const others = slowestFirst.slice(FUNCTIONS_MAX);
   if (others.length > 0)
     functions.push({ ...addUp(others), name: "(others)", file: "", line: null });
-  return { files: { base: base.file, head: head.file }, functions };
+  const stacksOf = ({ threads }: Profiled, callNs: number) =>
+    threads.flat().map(({ frames, weight }) => ({ frames, weight: weight * callNs }));
+  const helperFiles = [...base.files.slice(1), ...head.files.slice(1)];
+  return {
+    files: { base: base.files[0]!, head: head.files[0]! },
+    ...(helperFiles.length > 0 && { helperFiles }),
+    functions,
+    calls: callTree([stacksOf(base, ns.base), stacksOf(head, ns.head)], acrossCommits),
+    sampleCount: Math.min(base.sampleCount, head.sampleCount),
+  };
 }
 
 /** Sums the times of each side. The result has the location of the first entry. */

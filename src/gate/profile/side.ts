@@ -9,21 +9,24 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { fileOf, SideFolder } from "../count/folder.js";
 import type { SourceLocation } from "../count/messages.js";
-import { isHarness, post, Scripts } from "../count/scripts.js";
+import { post, Scripts } from "../count/scripts.js";
 import type { ReadyVariant } from "../count/side.js";
+import { packageRoot } from "../../shared/artifacts.js";
 import { UNNAMED_MODULE } from "../../shared/unnamed-module.js";
 import { WasmModule } from "../binary/module.js";
 import { wasmPlaces } from "../count/wasm-places.js";
 import { moment, ranShare } from "../timing/waiting.js";
 import { sum } from "../../shared/statistics/sum.js";
+import { BuildSources } from "./build-sources.js";
+import { pathsOf, type Stack } from "./stacks.js";
 
 export interface VariantProfile {
   /** The content of a .cpuprofile file. */
   readonly profile: Profiler.Profile;
   /** For each node of the profile: its function, and whether that is part of a WebAssembly module. */
   readonly frames: readonly (SourceLocation & { readonly isWasm: boolean })[];
-  /** For each function: its self time in nanoseconds, per call of the variant. */
-  readonly functions: readonly (SourceLocation & { readonly ns: number })[];
+  /** The time of one call of the variant. */
+  readonly callNs: number;
 }
 
 /** About 2,500 samples: a share of 10 % is then known to within 1.2 %. */
@@ -64,9 +67,9 @@ export async function profileVariant(
   post(session, "Profiler.start");
   const callNs = await runFor(SAMPLED_MS);
   const { profile } = post<Profiler.StopReturnType>(session, "Profiler.stop");
-  const locations = locateNodes(profile, session, root, isOwn);
+  const locations = isOwn ? locateOwnNodes(profile, root) : locateNodes(profile, session, root);
   session.disconnect();
-  const repositoryTop = new SideFolder(repository).top;
+  const repositoryTop = isOwn && root === packageRoot ? root : new SideFolder(repository).top;
   const nodes = profile.nodes.map((node, at) =>
     withSourceLocation(node, locations[at]!, repositoryTop),
   );
@@ -74,11 +77,7 @@ export async function profileVariant(
     ...locations[at]!,
     isWasm: isWasmFrame(callFrame),
   }));
-  return {
-    profile: { ...profile, nodes },
-    frames,
-    functions: selfTimes(profile, locations, callNs),
-  };
+  return { profile: { ...profile, nodes }, frames, callNs };
 }
 
 /**
@@ -113,16 +112,23 @@ function createRunner(variant: ReadyVariant): (ms: number) => Promise<number> {
   };
 }
 
-/** The source location of each profile node. This starts the debugger, which slows WebAssembly, so call it last. */
+/** The source location of each profile node, for a benchmark of hearsay itself. */
+function locateOwnNodes({ nodes }: Profiler.Profile, root: string): SourceLocation[] {
+  const { locate } = new BuildSources({ root });
+  return nodes.map(({ callFrame }) => {
+    const frame = locate(callFrame);
+    return frame.file.startsWith("src/gate/") ? HARNESS : frame;
+  });
+}
+
+/** The same for a user's task. This starts the debugger, which slows WebAssembly, so call it last. */
 function locateNodes(
   { nodes }: Profiler.Profile,
   session: Session,
   root: string,
-  isOwn: boolean,
 ): SourceLocation[] {
   const includesEarlierScripts = true;
-  const isSkipped = (url: string): boolean => !isOwn && isHarness(url);
-  const scripts = new Scripts(session, new SideFolder(root), includesEarlierScripts, isSkipped);
+  const scripts = new Scripts(session, new SideFolder(root), includesEarlierScripts);
   const wasmLocationOf = wasmFinder(session, root);
   return nodes.map(({ callFrame }) =>
     isWasmFrame(callFrame) ? wasmLocationOf(callFrame) : scriptLocationOf(callFrame, scripts),
@@ -195,15 +201,15 @@ function withSourceLocation(
   location: SourceLocation,
   repositoryTop: string,
 ): Profiler.ProfileNode {
-  // Without a line or a real file, only the name can be improved. "(generated code)" and the like are not real files.
-  if (location.line === null || location.file.startsWith("(")) {
+  // Without a real file, only the name can be improved. "(generated code)" and the like are not real files.
+  if (/^$|^\(|^node:/.test(location.file)) {
     const functionName = location.file === "" ? node.callFrame.functionName : location.name;
     return { ...node, callFrame: { ...node.callFrame, functionName } };
   }
   // `fileOf` is null for a relative path.
   const url = pathToFileURL(fileOf(location.file) ?? join(repositoryTop, location.file)).href;
   // V8 counts lines from 0, and a `SourceLocation` from 1.
-  const lineNumber = location.line - 1;
+  const lineNumber = (location.line ?? 0) - 1;
   const callFrame = { ...node.callFrame, functionName: location.name, url, lineNumber };
   if (lineNumber === node.callFrame.lineNumber) return { ...node, callFrame };
   // The samples per line refer to the built file, whose lines differ from those of the source, so drop them.
@@ -211,22 +217,19 @@ function withSourceLocation(
 }
 
 /**
- * Divides `callNs`, the time of one call, among the functions in proportion to their samples. It counts samples instead
- * of adding their intervals, so that time spent waiting for a CPU is excluded.
+ * The sampled stacks below the harness, weighted by their share of the samples. It counts samples instead of adding
+ * their intervals, so that time spent waiting for a CPU is excluded.
  */
-function selfTimes(
-  { nodes }: Profiler.Profile,
-  locations: readonly SourceLocation[],
-  callNs: number,
-): VariantProfile["functions"] {
-  const sampled = nodes
-    .map(({ hitCount = 0 }, at) => ({ location: locations[at]!, hitCount }))
-    .filter(({ location, hitCount }) => hitCount > 0 && !IDLE.has(location.name));
-  const hitsOf = (all: typeof sampled): number => sum(all, (one) => one.hitCount);
-  const totalHits = hitsOf(sampled);
-  // A function has one node for each call path that leads to it.
-  const byFunction = Map.groupBy(sampled, ({ location }) => JSON.stringify(location));
-  return [...byFunction.values()]
-    .map((group) => ({ ...group[0]!.location, ns: (callNs * hitsOf(group)) / totalHits }))
-    .sort((a, b) => b.ns - a.ns);
+export function variantStacks({ profile, frames }: VariantProfile): Stack[] {
+  const paths = pathsOf(profile, frames);
+  const sampled = profile.nodes.filter(
+    ({ hitCount = 0, callFrame }) => hitCount > 0 && !IDLE.has(callFrame.functionName),
+  );
+  const totalHits = sum(sampled, ({ hitCount }) => hitCount!);
+  return sampled.map(({ id, hitCount }) => {
+    const path = paths.get(id)!;
+    // Frames without a file are Node's, between the harness's own.
+    const first = path.findIndex(({ file }) => file !== "" && !file.startsWith("node:"));
+    return { frames: path.slice(first), weight: hitCount! / totalHits };
+  });
 }

@@ -4,6 +4,7 @@
  * cross-checks the counts.
  */
 import * as z from "zod";
+import { callSchema } from "../profile.js";
 
 const amount = z.number().min(0);
 
@@ -76,8 +77,14 @@ export const rowBenchSchema = z.strictObject({
 export const rowProfileSchema = z.strictObject({
   /** Paths of the .cpuprofile files. */
   files: z.strictObject({ base: z.string(), head: z.string() }),
+  /** A trial has further files, one for each of its other workers. */
+  helperFiles: z.array(z.string()).optional(),
   /** The self time of each function in one call of the row, in nanoseconds, the longest first. */
   functions: z.array(z.strictObject({ ...place, base: amount, head: amount })),
+  /** The call tree, with the totals of base and head in the same unit. */
+  calls: z.array(callSchema).optional(),
+  /** The number of samples on the side that has fewer. */
+  sampleCount: z.int().min(0).optional(),
 });
 
 export type RowWork = z.infer<typeof rowWorkSchema>;

@@ -13,6 +13,7 @@ import { diffMarkup } from "../diff.js";
 import { clientScript, renderDocument, type PageAbout } from "../document.js";
 import { escape, escapeJson } from "../escape.js";
 import { factTiles } from "../facts.js";
+import { hasFlameGraph } from "../flame-graph.js";
 import { minuteText } from "../format.js";
 import { factOfGoal, goalItems } from "../goals.js";
 import { commandMarkup, machineLines, MARKS, renderCommands } from "../heading.js";
@@ -49,6 +50,7 @@ ${dataElements.join("\n")}`;
     body,
     script: clientScript(client),
     look: hasPlayground ? "playground" : undefined,
+    hasFlameGraph: hasFlameGraph(body),
     runsWasm: hasPlayground,
     about: indexEntry(content, generatedAt),
   });

@@ -46,7 +46,8 @@ import {
   verdictTable,
 } from "./tables.js";
 import { remarkBlocks, terminalBlocks } from "./remarks.js";
-import { profileSection, profilesOf } from "./profiles.js";
+import { profileSection } from "../profile.js";
+import { profilesOf } from "./profiles.js";
 import { usageSection } from "./usage.js";
 import { COUNT_LIMITS, workRemarks, workSection } from "./work.js";
 

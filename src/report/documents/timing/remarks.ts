@@ -12,7 +12,8 @@ import { table, text, type Block } from "../../content.js";
 import { asSentence, plural } from "../../format.js";
 import { taskWarnings } from "../tasks/warnings.js";
 import { listingsOf } from "./listings.js";
-import { profileBlocks, profilesOf } from "./profiles.js";
+import { profileBlocks } from "../profile.js";
+import { profilesOf } from "./profiles.js";
 import {
   byWeight,
   isNotable,

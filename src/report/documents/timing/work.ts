@@ -17,6 +17,7 @@ import { UNNAMED_MODULE } from "../../../shared/unnamed-module.js";
 import { firstInWords } from "../../../shared/words.js";
 import { section, table, text, type Section } from "../../content.js";
 import { formatValue, plural } from "../../format.js";
+import { placeText } from "../../place-text.js";
 import { tableOf, type Table } from "../../table.js";
 import { changeText, isOfSteps, type Measured } from "./rows.js";
 
@@ -39,17 +40,6 @@ const NOT_REPEATABLE = "not repeatable, because two counts of the same commit di
 /** Limits for the terminal and pull request comments. The page shows everything. */
 const ROWS_MAX = 5;
 const FUNCTIONS_MAX = 3;
-
-/** "mix (src/hash.ts:12)". */
-export function placeText({
-  name,
-  file,
-  line,
-}: Pick<FunctionWork, "name" | "file" | "line">): string {
-  const where = line === null ? file : `${file}:${line}`;
-  // Some locations begin with parentheses of their own, which are removed so that they are not doubled.
-  return `${name || "(anonymous)"}${where === "" ? "" : ` (${where.replace(/^\((.*)\)/, "$1")})`}`;
-}
 
 /** ln(head steps / base steps), or 0 if that is unknown. */
 function changeOfWork({ row: { work } }: OfRow): number {

@@ -1,26 +1,46 @@
-/** The functions in which TypeScript nodes spent their time, for runs with --profile. */
+/** The profiles of runs with --profile, one for each backend. */
+import type { RunVariant } from "../../../../records/run/record.js";
 import { sum } from "../../../../shared/statistics/sum.js";
-import { formatValue } from "../../../format.js";
-import { tableOf, type Table } from "../../../table.js";
+import type { Table } from "../../../table.js";
+import { functionTable, type ShownProfile } from "../../profile.js";
 import type { Run } from "../runs.js";
 
-const ROWS_MAX = 12;
+const BACKENDS = { wasm: "WASM", ts: "TypeScript" };
 
-/** One table for each run that has a profile. */
-export function profileTables(runs: readonly Run[]): Table[] {
-  return runs.flatMap(({ label, trials }) => {
-    const all = trials.flatMap(({ profile = [] }) => profile);
-    if (all.length === 0) return [];
-    const rows = [...Map.groupBy(all, ({ name, place }) => `${name} ${place}`).values()]
-      .map((same) => ({ ...same[0]!, share: sum(same, ({ share }) => share) / trials.length }))
-      .sort((a, b) => b.share - a.share)
-      .slice(0, ROWS_MAX);
-    const caption = `Where ${label} spends its time. A function's time includes the built-in functions that it calls`;
-    return tableOf(caption, rows, [
-      ["Function", ({ name }) => name],
-      ["Time", ({ share }) => formatValue(share, "percent")],
+export const profileTables = (runs: readonly Run[]): Table[] =>
+  runProfiles(runs).map(functionTable);
+
+export function runProfiles(runs: readonly Run[]): ShownProfile[] {
+  return runs.flatMap(({ label, record }) =>
+    record.arms.flatMap((variant): ShownProfile[] => {
+      const functions = meanShares(variant);
+      if (functions.length === 0) return [];
+      // An old record has only the functions of TypeScript nodes.
+      const flat = functions.map(({ shares, ...place }) => ({
+        ...place,
+        parent: -1,
+        totals: shares,
+      }));
+      const { calls = flat, files = [], sampleCount = 0, of = "trial" } = variant.profile ?? {};
+      // TypeScript nodes are the same code on either backend.
+      const namesBackend = of === "rounds" || record.arms.length > 1;
+      const title = namesBackend ? `${label}, ${BACKENDS[variant.backend]}` : label;
+      const whole = of === "rounds" ? "the rounds" : "a trial";
+      return [{ title, whole, isComparison: false, functions, calls, sampleCount, files }];
+    }),
+  );
+}
+
+/** The functions of the profiled seeds, the largest first. */
+function meanShares({ trials }: RunVariant) {
+  const profiles = trials.flatMap(({ profile }) => (profile === undefined ? [] : [profile]));
+  return [...Map.groupBy(profiles.flat(), ({ name, place }) => `${name} ${place}`).values()]
+    .map((same) => ({
+      name: same[0]!.name,
       // The name of a package is enough to find it.
-      ["Location", ({ place }) => place.replace(/^.*node_modules\//, ""), "text"],
-    ]);
-  });
+      file: same[0]!.place.replace(/^.*node_modules\//, ""),
+      line: null,
+      shares: [sum(same, ({ share }) => share) / profiles.length],
+    }))
+    .sort((a, b) => b.shares[0]! - a.shares[0]!);
 }

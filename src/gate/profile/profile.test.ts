@@ -1,0 +1,172 @@
+/** From V8's samples to phases, call trees and places in the source. */
+import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import type { Profiler } from "node:inspector";
+import { SourceMap, type SourceMapPayload, type SourceMapping } from "node:module";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { sample } from "../../../test/sample.js";
+import { artifact, packageRoot } from "../../shared/artifacts.js";
+import { WasmModule } from "../binary/module.js";
+import { BuildSources, type Locate } from "./build-sources.js";
+import { sideBySide } from "./files.js";
+import { trialSamples } from "./phases.js";
+import { selfShares } from "./stacks.js";
+import { trialProfile } from "./trial.js";
+
+const frameAt = (functionName: string, url: string, lineNumber = 0, columnNumber = 0) => ({
+  functionName,
+  url,
+  lineNumber,
+  columnNumber,
+  scriptId: "1",
+});
+
+/** A profile of samples such as ["a b@team", 500]: a stack, with each function's file in the engine, and its µs. */
+function profileOf(samples: readonly (readonly [string, number])[]): Profiler.Profile {
+  const nodes = [{ id: 0, callFrame: frameAt("(root)", ""), children: [] as number[] }];
+  const ids = samples.map(([stack]) =>
+    stack.split(" ").reduce((parent, frame) => {
+      const [name, file] = frame.split("@");
+      const callFrame = frameAt(name!, file === undefined ? "" : `src/simulator/engine/${file}.ts`);
+      nodes[parent]!.children.push(nodes.length);
+      return nodes.push({ id: nodes.length, callFrame, children: [] }) - 1;
+    }, 0),
+  );
+  return { nodes, startTime: 0, endTime: 0, samples: ids, timeDeltas: samples.map(([, us]) => us) };
+}
+const asGiven: Locate = ({ functionName: name, url }) => ({ name, file: url, line: null, url });
+
+describe("the profile of a trial", () => {
+  const lead = profileOf([
+    ["(idle)", 9000],
+    ["(program)", 9000],
+    ["lead@team runTicks@ticks prepareMemory@ticks @team clearState@a", 100],
+    ["lead@team runTicks@ticks #runWithHelpers@team @ticks runShards@a merkleUpdate", 300],
+    ["(gc)", 100],
+    ["lead@team runTicks@ticks #runWithHelpers@team #waitForChange@team", 200],
+    ["lead@team runTicks@ticks finishTrial@ticks digest@trial-run", 50],
+    ["(idle)", 9000],
+  ]);
+  const helper = profileOf([
+    ["serve@team help@team @bit-rounds clear@trial-run", 100],
+    ["serve@team help@team @ticks runShards@a merkleUpdate", 600],
+    ["serve@team #waitForChange@team", 50],
+  ]);
+  const threads = Object.entries({ helper, lead, unused: profileOf([["(idle)", 1]]) });
+  const profile = trialProfile([
+    new Map(threads.map(([id, each]) => [id, trialSamples(each, asGiven)])),
+  ]);
+
+  it("has the shares of the rounds alone, and no time", () => {
+    expect(profile.functions).toMatchObject([
+      { name: "merkleUpdate", share: expect.closeTo(0.9) as number },
+      { name: "(gc)", share: 0.1 },
+    ]);
+    expect(profile).not.toHaveProperty("callNs");
+  });
+
+  it("starts each stack with its phase, and puts the leading thread first", () => {
+    const texts = profile.threads.map((stacks) =>
+      stacks.map(({ frames, weight }) => `${frames.map(({ name }) => name).join(" ")} ${weight}`),
+    );
+    expect(texts).toEqual([
+      [
+        "(set-up) clearState 0.1",
+        "(rounds) runShards merkleUpdate 0.3",
+        "(rounds) (gc) 0.1",
+        "(waiting) #waitForChange 0.2",
+        "(digest) runTicks finishTrial digest 0.05",
+      ],
+      [
+        "(set-up) clear 0.1",
+        "(rounds) runShards merkleUpdate 0.6",
+        "(waiting) #waitForChange 0.05",
+      ],
+    ]);
+  });
+
+  it("gives a sample in the file the time until the next one", () => {
+    const { nodes, samples, timeDeltas, endTime } = profile.cpuProfiles[1]!;
+    const names = samples!.map(
+      (id) => nodes.find((node) => node.id === id)!.callFrame.functionName,
+    );
+    expect(names).toEqual(["clear", "merkleUpdate", "#waitForChange"]);
+    expect([timeDeltas, endTime]).toEqual([[0, 100, 600], 750]);
+  });
+});
+
+it("joins base and head by file and name, in the times that were measured", () => {
+  const side = (line: number, shares: Record<string, number>) => {
+    const stacks = Object.entries(shares).map(([path, weight]) => ({
+      frames: path.split(" ").map((name) => ({ name, file: "a.js", line })),
+      weight,
+    }));
+    return {
+      threads: [stacks],
+      functions: selfShares(stacks),
+      sampleCount: 9,
+      files: ["f"],
+      callNs: 7,
+    };
+  };
+  const base = side(1, { "run old": 0.5, run: 0.4999, "run tiny": 0.0001 });
+  const head = side(2, { "run added": 0.75, run: 0.25 });
+  const { calls, functions } = sideBySide({ base, head }, { base: 100, head: 200 });
+  expect(calls).toMatchObject([
+    { name: "run", line: 2, parent: -1, totals: [100, 200] },
+    { name: "added", parent: 0, totals: [0, 150] },
+    { name: "old", parent: 0, totals: [50, 0] },
+  ]);
+  expect(functions[0]).toMatchObject({ name: "added", base: 0, head: 150 });
+});
+
+describe("the functions of a build", () => {
+  it("agree with the source map of the TypeScript backend, also where there are no sources", () => {
+    const bare = mkdtempSync(join(tmpdir(), "hearsay-"));
+    onTestFinished(() => rmSync(bare, { recursive: true }));
+    symlinkSync(join(packageRoot, "dist"), join(bare, "dist"), "junction");
+    const inClone = new BuildSources({ root: packageRoot });
+    const inPackage = new BuildSources({ root: bare });
+    const bundle = artifact("backend-ts.js");
+    const map = new SourceMap(
+      JSON.parse(readFileSync(`${bundle}.map`, "utf8")) as SourceMapPayload,
+    );
+    const declared = readFileSync(bundle, "utf8")
+      .split("\n")
+      .flatMap((text, line) => {
+        const built = /^function (\w+)\(/.exec(text)?.[1];
+        return built === undefined ? [] : [{ built, line }];
+      });
+    const numbered = declared.filter(({ built }) => /\d$/.test(built));
+    for (const { built, line } of [...sample(declared, 30), ...sample(numbered, 30)]) {
+      const entry = map.findEntry(line, "function ".length) as SourceMapping & { name?: string };
+      const file = entry.originalSource.replace("../lowered/", "src/").replace("../", "");
+      const frame = frameAt(built, pathToFileURL(bundle).href, line);
+      const expected = { name: entry.name ?? built, file };
+      // Without the source, a name that is in doubt keeps its number.
+      const name = /^onAck\d/.test(built)
+        ? (expect.toBeOneOf([built, expected.name]) as string)
+        : expected.name;
+      expect.soft(inPackage.locate(frame), built).toMatchObject({ name, file, line: null });
+      expect(inClone.locate(frame), built).toMatchObject(expected);
+      // The lowering adds functions that the source does not have.
+      expect([entry.originalLine + 1, null], built).toContain(inClone.locate(frame).line);
+    }
+  });
+
+  it("have names in the module, which a function of another module does not get", () => {
+    const { functions, bytes } = new WasmModule(readFileSync(artifact("hearsay.named.wasm")));
+    const { locate } = new BuildSources({ root: packageRoot, model: "pull" });
+    const find = (end: string, shift = 0) => {
+      const { index, body } = functions.find(({ name }) => name.endsWith(end))!;
+      const offset = body.byteOffset - bytes.byteOffset + shift;
+      return locate(frameAt(`wasm-function[${index}]`, "wasm://wasm/1", 0, offset));
+    };
+    const { file, line } = find("/merkleUpdate");
+    expect(readFileSync(file, "utf8").split("\n")[line! - 1]).toContain("function merkleUpdate(");
+    expect(find("/merkleUpdate", 1).name).toMatch(/^wasm-function/);
+    expect(find("/pushAct")).toMatchObject({ name: "(tick)", file: "src/protocols/pull/steps.ts" });
+  });
+});

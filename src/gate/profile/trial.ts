@@ -1,0 +1,120 @@
+/**
+ * Profiles trials in all their threads. These trials are run for the profile alone, and their results are never read.
+ * Times go only into the .cpuprofile files; everything else gets shares.
+ */
+import type { Profiler } from "node:inspector";
+import { sum } from "../../shared/statistics/sum.js";
+import { PHASES } from "../../shared/trial-phases.js";
+import { packageRoot } from "../../shared/artifacts.js";
+import type { VariantSource } from "../processes/messages.js";
+import { captureTrial } from "../processes/trial-side.js";
+import { BuildSources, type Frame, type Locate } from "./build-sources.js";
+import { trialSamples } from "./phases.js";
+import { selfShares, type Profile, type Stack } from "./stacks.js";
+import { ThreadSampler } from "./threads.js";
+
+/** The samples of each thread, by its id. */
+export type Sampled = ReadonlyMap<string, readonly Stack<Frame>[]>;
+
+/** Short trials are repeated for this long. 2,000 samples give a share of 10 % to within 1.3 %. */
+const SAMPLED_MS = 1000;
+const WARM_UP_MS = 300;
+/** A trial of this length is its own warm-up. */
+const LONG_TRIAL_MS = 10_000;
+
+/** Profiles the trial of a benchmark in the build at `source.root`. It keeps its threads, so use a new process. */
+export async function profileTrialSide(
+  source: VariantSource,
+  repository: string,
+): Promise<Profile> {
+  const root = source.root!;
+  const { protocol: model } = source.scenario as { readonly protocol?: string };
+  const build = { root, model, ...(root !== packageRoot && { repository }) };
+  const runTrial = await captureTrial(source);
+  return trialProfile(await sampleTrials([runTrial], new BuildSources(build).locate));
+}
+
+/** @param trials each runs one trial on worker threads, and may be called several times */
+async function sampleTrials(
+  trials: readonly (() => Promise<unknown>)[],
+  locate: Locate,
+): Promise<Sampled[]> {
+  const sampler = new ThreadSampler();
+  const repeat = (trial: () => Promise<unknown>, ms: number) =>
+    sampler.sample(async () => {
+      const until = performance.now() + ms;
+      do await trial();
+      while (performance.now() < until);
+    });
+  try {
+    await sampler.open();
+    // Sample the warm-up too: V8 attributes samples to inlined functions only in code optimised during profiling.
+    const start = performance.now();
+    const warmUp = await repeat(trials[0]!, WARM_UP_MS);
+    const kept = performance.now() - start > LONG_TRIAL_MS ? [warmUp] : [];
+    for (const trial of trials.slice(kept.length))
+      kept.push(await repeat(trial, SAMPLED_MS / trials.length));
+    return kept.map(
+      (profiles) => new Map([...profiles].map(([id, each]) => [id, trialSamples(each, locate)])),
+    );
+  } finally {
+    sampler.close();
+  }
+}
+
+/** Joins the samples of several trials. Threads that took no part are left out. */
+export function trialProfile(trials: readonly Sampled[]): Profile {
+  const inPhase = (samples: readonly Stack<Frame>[], phase: string) =>
+    samples.filter(({ frames }) => frames[0]!.name === phase);
+  const ids = new Set(trials.flatMap((sampled) => [...sampled.keys()]));
+  const threads = [...ids]
+    .map((id) => trials.flatMap((sampled) => sampled.get(id) ?? []))
+    .filter((samples) => samples.length > 0)
+    // The leading thread comes first. It is the one that computes the digest.
+    .sort((a, b) => inPhase(b, PHASES.digest).length - inPhase(a, PHASES.digest).length);
+  const rounds = inPhase(threads.flat(), PHASES.rounds);
+  const roundsUs = sum(rounds, ({ weight }) => weight);
+  if (roundsUs === 0) throw new Error("its rounds are too short to be sampled");
+  // Equal stacks share their list of frames.
+  const merged = (samples: readonly Stack[]): Stack[] =>
+    [...Map.groupBy(samples, ({ frames }) => frames)].map(([frames, same]) => ({
+      frames,
+      weight: sum(same, ({ weight }) => weight) / roundsUs,
+    }));
+  return {
+    threads: threads.map(merged),
+    functions: selfShares(merged(rounds)),
+    sampleCount: rounds.length,
+    cpuProfiles: threads.map(cpuProfileOf),
+  };
+}
+
+/** Writes samples in V8's format, one after another, without the pauses between trials. */
+function cpuProfileOf(samples: readonly Stack<Frame>[]): Profiler.Profile {
+  const nodes: (Profiler.ProfileNode & { hitCount: number; children: number[] })[] = [];
+  const byPath = new Map<string, (typeof nodes)[number]>();
+  // Chrome's DevTools tells functions apart by their script.
+  const scriptIds = new Map([["", "0"]]);
+  const addNode = ({ name: functionName, url, line }: Omit<Frame, "file">) => {
+    if (!scriptIds.has(url)) scriptIds.set(url, String(scriptIds.size));
+    const position = { lineNumber: (line ?? 0) - 1, columnNumber: line === null ? -1 : 0 };
+    const callFrame = { functionName, url, scriptId: scriptIds.get(url)!, ...position };
+    nodes.push({ id: nodes.length + 1, callFrame, hitCount: 0, children: [] });
+    return nodes.at(-1)!;
+  };
+  const root = addNode({ name: "(root)", url: "", line: null });
+  const ids = samples.map(({ frames }) => {
+    let node = root;
+    for (const frame of frames) {
+      const key = `${node.id} ${frame.name} ${frame.url} ${frame.line}`;
+      if (!byPath.has(key)) node.children.push(byPath.set(key, addNode(frame)).get(key)!.id);
+      node = byPath.get(key)!;
+    }
+    node.hitCount++;
+    return node.id;
+  });
+  // Viewers give a sample the time until the next one.
+  const durations = samples.map(({ weight }) => weight);
+  const endTime = sum(samples, ({ weight }) => weight);
+  return { nodes, startTime: 0, endTime, samples: ids, timeDeltas: [0, ...durations.slice(0, -1)] };
+}

@@ -1,0 +1,23 @@
+/** The call tree of a CPU profile, as the records of runs and of the gate store it. */
+import * as z from "zod";
+
+/** The fields that identify a function. */
+const placeSchema = z.strictObject({
+  /** Empty for an anonymous function. */
+  name: z.string(),
+  /** The source file. Empty for a built-in function. */
+  file: z.string(),
+  /** Null when unknown. */
+  line: z.int().min(1).nullable(),
+});
+
+/** A function on one call path. A tree is a list of these, each after its caller. */
+export const callSchema = placeSchema.extend({
+  /** The index of its caller in the list, or -1. */
+  parent: z.int().min(-1),
+  /** Its time together with that of its callees, for each worker of a run, or for base and head. */
+  totals: z.array(z.number().min(0)),
+});
+
+export type Place = z.infer<typeof placeSchema>;
+export type Call = z.infer<typeof callSchema>;

@@ -1,0 +1,142 @@
+/** Shows the CPU profiles of `run`, `bench` and `gate`: a flame graph, the largest functions, and the files. */
+import type { Place } from "../../records/profile.js";
+import { capitalised } from "../../shared/capital.js";
+import { sum } from "../../shared/statistics/sum.js";
+import { PHASES } from "../../shared/trial-phases.js";
+import {
+  folded,
+  section,
+  table,
+  text,
+  type Block,
+  type PageContent,
+  type Section,
+} from "../content.js";
+import { flameGraph, isOfTrial, type FlameGraph } from "../flame-graph.js";
+import { formatValue, plural } from "../format.js";
+import { placeText } from "../place-text.js";
+import { tableOf, type ColumnDefinition, type Table } from "../table.js";
+
+export interface ShownProfile extends Omit<FlameGraph, "hasTimes"> {
+  /** What the shares are shares of. */
+  readonly whole: "a call" | "the rounds" | "a trial";
+  /** The largest first, with the share of its self time: in base and head, or in the only version. */
+  readonly functions: readonly (Place & { readonly shares: readonly number[] })[];
+  /** The time of the whole in each version. The profile of a trial has none of its own. */
+  readonly ns?: readonly number[] | undefined;
+  /** Paths of the .cpuprofile files. */
+  readonly files: readonly string[];
+}
+
+const FUNCTIONS_SHOWN = 10;
+/** Further profiles are folded on the page, and left out in the terminal. */
+const PROFILES_SHOWN = 8;
+
+/** A decimal would be noise. */
+const percent = (share: number): string =>
+  share > 0 && share < 0.005 ? "< 1 %" : `${Math.round(100 * share)} %`;
+
+export function functionTable({ title, whole, functions, ns, isComparison }: ShownProfile): Table {
+  type Row = ShownProfile["functions"][number];
+  const sides = isComparison ? ["Base", "Head"] : ["Time"];
+  const columns = sides.flatMap((side, at): (ColumnDefinition<Row> | false)[] => [
+    ns !== undefined && [side, ({ shares }) => formatValue(shares[at]! * ns[at]!, "nanoseconds")],
+    // Two more columns would not fit beside the paths in a terminal.
+    !isComparison && ["Share", ({ shares }) => percent(shares[at]!)],
+  ]);
+  return tableOf(`${title}: self time in ${whole}`, functions.slice(0, FUNCTIONS_SHOWN), [
+    ["Function", placeText],
+    ...columns,
+  ]);
+}
+
+/** The share of each phase of a trial in the time of one worker, or of all. */
+function phaseShares({ calls }: ShownProfile, worker?: number): (readonly [string, string])[] {
+  const timeIn = (phase: string): number => {
+    const totals = calls.find(({ name, parent }) => parent < 0 && name === phase)?.totals ?? [];
+    return worker === undefined ? sum(totals) : (totals[worker] ?? 0);
+  };
+  const phases = Object.values(PHASES);
+  return phases.map((phase) => [phase.slice(1, -1), percent(timeIn(phase) / sum(phases, timeIn))]);
+}
+
+const showsPhases = ({ calls, isComparison }: ShownProfile): boolean =>
+  isOfTrial(calls) && !isComparison;
+
+/** The files. Those of a trial are one for each worker, and come with its phases. */
+function fileTable(profile: ShownProfile): Table {
+  const phases = showsPhases(profile) ? phaseShares(profile) : [];
+  return tableOf(`${profile.title}: files for Chrome DevTools or speedscope`, profile.files, [
+    phases.length > 0 && ["Worker", (_, worker) => String(worker)],
+    ...phases.map(([name], at): ColumnDefinition<string> => [
+      capitalised(name),
+      (_, worker) => phaseShares(profile, worker)[at]![1],
+    ]),
+    ["File", (file) => file, "text"],
+  ]);
+}
+
+export function profileSection(profiles: readonly ShownProfile[]): readonly Section[] {
+  const blocks = profiles.flatMap((profile, index) => {
+    const { title, calls, isComparison, sampleCount, ns } = profile;
+    const own = [
+      flameGraph({ title, calls, isComparison, sampleCount, hasTimes: ns !== undefined }),
+      ...table(functionTable(profile)),
+      ...table(fileTable(profile)),
+    ];
+    return index < PROFILES_SHOWN ? own : [folded(title, own)];
+  });
+  const method =
+    "Each profile was sampled in a run of its own, which affects no other result. A function's self time includes the functions that were inlined into it.";
+  return section("profile", ["Profile", "Time by function"], [...blocks, text(method, "note")]);
+}
+
+/** The terminal's form of the profiles. */
+export function profileBlocks(profiles: readonly ShownProfile[]): Block[] {
+  const folders = new Set(
+    profiles.flatMap(({ files }) => files.map((file) => file.replace(/[^/\\]*$/, ""))),
+  );
+  const blocks = profiles.slice(0, PROFILES_SHOWN).flatMap((profile) => {
+    const functions = functionTable(profile);
+    const phases = showsPhases(profile) ? phaseShares(profile) : [];
+    const phaseText = phases.map((each) => each.join(" ")).join(", ");
+    return [
+      text(functions.caption, "lead"),
+      ...table(functions),
+      ...(phases.length === 0 ? [] : [text(`Whole trial: ${phaseText}.`, "note")]),
+    ];
+  });
+  const hidden = profiles.length - PROFILES_SHOWN;
+  if (hidden > 0) blocks.push(text(`The page has ${plural(hidden, "more profile")}.`, "lead"));
+  return [
+    ...blocks,
+    ...[...folders].map((folder) => text(`Profiles: ${folder}*.cpuprofile`, "lead")),
+  ];
+}
+
+/**
+ * The page of `bench --profile`.
+ * @param profiles at least one
+ */
+export function profileContent(profiles: readonly ShownProfile[]): PageContent {
+  const { title, whole, functions } = profiles[0]!;
+  const [largest] = functions;
+  return {
+    kind: "profile",
+    question: "Which functions take the most time?",
+    answer:
+      largest === undefined
+        ? `In ${title}, no function was sampled.`
+        : `In ${title}, the largest is ${largest.name || placeText(largest)}, with ${percent(largest.shares[0]!)} of ${whole}.`,
+    notes: [],
+    goals: [],
+    state: "fine",
+    status: `${plural(profiles.length, "profile")}.`,
+    origins: [],
+    sections: profileSection(profiles),
+    terminal: () => profileBlocks(profiles),
+    // `client` names the page's script. It expects embedded data, even if there are no records.
+    data: { records: [] },
+    client: "client",
+  };
+}

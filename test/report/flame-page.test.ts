@@ -1,0 +1,86 @@
+/** Flame graphs as a reader uses them: offline, under the page's policy, with zoom and search. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it, onTestFinished } from "vitest";
+import { boxesOf } from "../../src/browser/flame/boxes.js";
+import type { Call } from "../../src/records/profile.js";
+import { profileContent, type ShownProfile } from "../../src/report/documents/profile.js";
+import { renderPage } from "../../src/report/formats/render-page.js";
+import { axeViolations, findChromium, launch, openFile, sidewaysPixels } from "./browser.js";
+import { htmlFaults } from "./valid-html.js";
+
+const folder = mkdtempSync(join(tmpdir(), "hearsay-flame-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const HOSTILE = '</script><img src=x onerror="alert(1)">';
+const call = (name: string, parent: number, ...totals: number[]): Call => ({
+  name,
+  file: parent < 0 ? "" : "a.ts",
+  line: null,
+  parent,
+  totals,
+});
+const calls = [
+  call("(rounds)", -1, 400, 600),
+  call("slower", 0, 100, 350),
+  call("same", 0, 200, 204),
+  call(HOSTILE, 0, 100, 0),
+  call("(waiting)", -1, 600, 400),
+];
+const profile: ShownProfile = {
+  title: HOSTILE,
+  whole: "the rounds",
+  isComparison: false,
+  functions: [{ name: "slower", file: "a.ts", line: 3, shares: [0.08] }],
+  calls,
+  sampleCount: 2000,
+  files: ["0.cpuprofile", "1.cpuprofile"],
+};
+const content = profileContent([profile]);
+const html = renderPage(content, "2026-01-01T00:00:00.000Z");
+
+it("colours a change only where it exceeds the error of sampling, and only in the rounds", () => {
+  const graph = { ...profile, isComparison: true, hasTimes: true };
+  const [rounds, waiting] = boxesOf(graph, 1).children;
+  const kinds = [...rounds!.children, waiting!].map(({ colour }) => /--(\w+)/.exec(colour)![1]);
+  expect(kinds).toEqual(["slower", "other", "faster", "other"]);
+  expect(rounds!.children[0]!.figures.replace(/\s/g, " ")).toBe(
+    "58.3 % of (rounds), 100 ns → 350 ns",
+  );
+});
+
+it("gives the share of the largest function, and leaves the script out of other pages", async () => {
+  expect(content.answer).toContain("8 %");
+  expect(await htmlFaults(html)).toEqual([]);
+  expect(html).toContain("d3-flame-graph");
+  expect(renderPage({ ...content, sections: [] }, "2026-01-01")).not.toContain("d3-flame-graph");
+});
+
+it("draws, zooms, searches and shows one worker", async ({ skip }) => {
+  const executable = findChromium();
+  if (executable === undefined) return skip("no Chromium; apt-get install chromium");
+  const file = join(folder, "profile.html");
+  writeFileSync(file, html);
+  const viewport = { width: 390, height: 900 };
+  const { page, complaints, requests } = await openFile(await launch(executable), file, {
+    viewport,
+  });
+  onTestFinished(() => page.context().close());
+  const box = (name: string) => page.locator(`g[name="${name}"]`);
+  const shareOf = async (name: string): Promise<number> =>
+    Number(await box(name).getAttribute("width")) / Number(await box("all").getAttribute("width"));
+  expect(await shareOf("slower")).toBeCloseTo(0.225);
+  await page.selectOption(".flame select", "Worker 1");
+  expect(await shareOf("slower")).toBeCloseTo(0.35);
+  await page.fill(".flame input", "SLOW");
+  expect(await box("slower").locator("rect").getAttribute("fill")).toContain("found");
+  expect(await page.textContent(".flame .reading")).toMatch(/\b35\s%/);
+  await box("same").locator("rect").click();
+  expect(await shareOf("same")).toBe(1);
+  await page.click(".flame button");
+  expect(await shareOf("same")).toBeCloseTo(0.204);
+  expect(await sidewaysPixels(page)).toBe(0);
+  expect(await axeViolations(page)).toEqual([]);
+  expect([complaints, requests]).toEqual([[], []]);
+});
