@@ -15,6 +15,7 @@ import { formatCount, trimmed } from "../../../shared/units.js";
 import { printable } from "../../escape.js";
 import { formatValue } from "../../format.js";
 import type { Result, Value } from "../results.js";
+import { environmentText, originText } from "./origins.js";
 import { limitOf, meanOf, valueOf } from "./values.js";
 
 export interface Run extends Result {
@@ -32,7 +33,7 @@ const LABEL_MAX = 72;
 
 export function prepareRuns(given: readonly RunRecord[]): Run[] {
   const records = inOrderOfSize(given);
-  const labels = uniqueLabels(records.map(({ scenario }) => scenario));
+  const labels = uniqueLabels(records);
   return records.map((record, index) => {
     const variant = record.arms.find(({ trials }) => trials.length > 0);
     const trials = variant?.trials ?? [];
@@ -142,9 +143,17 @@ function titleOf({ title, name }: ScenarioRecord): string {
   return title === "" ? name : title;
 }
 
-/** Each run's title. Equal titles get the settings that differ, and then a number if needed. */
-function uniqueLabels(scenarios: readonly ScenarioRecord[]): string[] {
-  return numberRepeats(scenarios.map((scenario) => detailedLabel(scenario, scenarios)));
+/** Each run's title. Equal titles get the settings that differ, then how the runs were made, and then a number. */
+function uniqueLabels(records: readonly RunRecord[]): string[] {
+  const scenarios = records.map(({ scenario }) => scenario);
+  const labels = scenarios.map((scenario) => detailedLabel(scenario, scenarios));
+  const withOrigins = labels.map((label, index) => {
+    const namesakes = records.filter((_, other) => labels[other] === label);
+    const record = records[index]!;
+    const origin = environmentText(record, namesakes) || originText(record, namesakes);
+    return origin === "" ? label : truncateLabel(`${label}, ${origin}`);
+  });
+  return numberRepeats(withOrigins);
 }
 
 /** A run's title, followed by the settings in which it differs from runs with the same title. The clock is left out. */

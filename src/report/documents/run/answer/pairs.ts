@@ -1,5 +1,6 @@
 /** Compares runs in pairs of [baseline, run]: what was changed, and its effect on the main measures. */
 import { formatValue } from "../../../format.js";
+import { environmentText, originText } from "../origins.js";
 import { networkSettings, quoted, type Run } from "../runs.js";
 import type { Pair } from "../tables/comparison.js";
 import { isMeaningless } from "../questions/wording.js";
@@ -9,6 +10,7 @@ import { changeAnswer } from "./change.js";
 import { comparedNames, isOtherCondition, isSameMeasure } from "./conditions.js";
 import { faultsText } from "./incidents.js";
 import { verdictOf } from "./run-facts.js";
+import { haveSameResults, sameResultsAnswer } from "./same-results.js";
 
 /**
  * Pairs each run with the baseline that its scenario names in `against`. If none does and there are just two runs, on
@@ -95,7 +97,9 @@ function pairAnswer(pair: Pair, isAlone: boolean): Answer<Run> {
     if (some.length > 1) return isAlone ? "" : `${from} and ${to}`;
     return some[0] === runs[0] ? from : to;
   };
-  const answer = changeAnswer({ runs, cause, nameOf }, sharedMeasures(pair));
+  const answer = haveSameResults(pair)
+    ? sameResultsAnswer([runs[0]!, runs[1]!], `${from} and ${to}`, sharedMeasures(pair))
+    : changeAnswer({ runs, cause, nameOf }, sharedMeasures(pair));
   if (hiddenConditions.length === 0) return answer;
   const changes = hiddenConditions.map((name) =>
     pair.map((run) => settingText(run, name)).join(" → "),
@@ -177,7 +181,7 @@ function hiddenConditionsOf(pair: Pair): string[] {
 
 /**
  * If two runs differ in just one setting, labels each by its value: "0 % loss" and "20 % loss". Runs with equal
- * settings and titles are labelled by position. Undefined where the runs' own labels are to be used.
+ * settings and titles are labelled by how they were made, or else by position. Undefined where the runs' own labels are to be used.
  */
 function valueLabelsOf(pair: Pair): string[] | undefined {
   const [a, b] = pair.map(settingsOf) as [Settings, Settings];
@@ -188,10 +192,18 @@ function valueLabelsOf(pair: Pair): string[] | undefined {
       a["protocol"] === b["protocol"] || CONDITIONS.includes(name) || (name in a && name in b),
   );
   const [name, ...otherChanges] = relevant;
-  if (name === undefined) return haveSameTitle(pair) ? ["the first run", "the second"] : undefined;
+  if (name === undefined) return haveSameTitle(pair) ? originLabelsOf(pair) : undefined;
   const [, changed] = pair;
   if (otherChanges.length > 0 || declaresBaseline(changed)) return undefined;
   return pair.map((run) => settingText(run, name));
+}
+
+function originLabelsOf(pair: Pair): string[] {
+  const records = pair.map(({ record }) => record);
+  // A backend or a number of workers must not be named as the cause of different results.
+  const textOf = haveSameResults(pair) ? originText : environmentText;
+  const labels = records.map((record) => textOf(record, records));
+  return labels.includes("") ? ["the first run", "the second"] : labels;
 }
 
 /** A run's value of one setting, in words: "20 % loss", "fanout 3". */
