@@ -18,7 +18,7 @@ import { parseArgs } from "node:util";
 import { root } from "../bench/built.ts";
 import type { RunRecord } from "../src/records/run/record.js";
 import { withPart } from "./docs/generated.ts";
-import { intervalLines, longTable, shortTable, speedupOf } from "./speedup-ranges.ts";
+import { intervalLines, partsTable, speedupOf } from "./speedup-ranges.ts";
 
 /** Fewer runs do not show how much the speed-ups vary. */
 const RUNS_MIN = 5;
@@ -91,12 +91,14 @@ const records = demos.map(({ record }) => record);
 if (new Set(records.map(({ scenario }) => scenario.nodes)).size > 1) {
   throw new Error("the runs have different sizes, because free memory changed");
 }
-console.log(`\n${longTable(records)}\n\n${intervalLines(demos).join("\n")}\n`);
+console.log(`\n${partsTable(records)}\n\n${intervalLines(demos).join("\n")}\n`);
 if (!flags["only-print"]) {
-  const pages = { "README.md": shortTable, "docs/speed.md": longTable };
-  for (const [page, tableOf] of Object.entries(pages)) {
+  for (const page of ["README.md", "docs/speed.md"]) {
     const file = join(root, page);
-    writeFileSync(file, withPart(readFileSync(file, "utf8"), "tools/sample.ts", tableOf(records)));
+    writeFileSync(
+      file,
+      withPart(readFileSync(file, "utf8"), "tools/sample.ts", partsTable(records)),
+    );
   }
   const sorted = demos.toSorted((a, b) => speedupOf(a.record) - speedupOf(b.record));
   writeSample(sorted[count >> 1]!.out);

@@ -1,33 +1,40 @@
 /** The speed-ups of several runs of the demo as ranges. */
 import type { RunRecord, TrialRecord } from "../src/records/run/record.js";
 
-type Part = readonly [name: string, ms: (trial: TrialRecord) => number];
+/** The five parts of a round, in the order of the report's account. */
+const PARTS = {
+  "peer sampling": ({ kernelMs }) => kernelMs!.sampling,
+  "Bloom dedup": ({ kernelMs }) => kernelMs!.dedup,
+  "Merkle diffing": ({ kernelMs }) => kernelMs!.merkleDiff,
+  "Merkle updating": ({ kernelMs }) => kernelMs!.merkleUpdate,
+  "model and messages": ({ kernelMs, elapsedMs }) =>
+    Object.values(kernelMs!).reduce((rest, ms) => rest - ms, elapsedMs),
+} satisfies Record<string, TimeOf>;
+const WHOLE: TimeOf = ({ elapsedMs }) => elapsedMs;
 
-const WHOLE: Part = ["the whole round", ({ elapsedMs }) => elapsedMs];
-const KERNELS: readonly Part[] = [
-  ["peer sampling", ({ kernelMs }) => kernelMs!.sampling],
-  ["Bloom dedup", ({ kernelMs }) => kernelMs!.dedup],
-  ["Merkle diffing", ({ kernelMs }) => kernelMs!.merkleDiff],
-];
-const UPDATING: Part = ["Merkle updating", ({ kernelMs }) => kernelMs!.merkleUpdate];
+type TimeOf = (trial: TrialRecord) => number;
 
-/** The geometric mean over the trials, as on the page. */
-function timeOf({ arms }: RunRecord, backend: "wasm" | "ts", [, ms]: Part): number {
+/** The time of a round, as the geometric mean over the trials. */
+function meanMs({ arms }: RunRecord, backend: "wasm" | "ts", timeOf: TimeOf): number {
   const { trials } = arms.find((each) => each.backend === backend)!;
-  return Math.exp(trials.reduce((sum, trial) => sum + Math.log(ms(trial)), 0) / trials.length);
+  const logs = trials.map((trial) => Math.log(timeOf(trial) / trial.rounds));
+  return Math.exp(logs.reduce((sum, log) => sum + log) / logs.length);
 }
 
-export function speedupOf(record: RunRecord, part = WHOLE): number {
-  return timeOf(record, "ts", part) / timeOf(record, "wasm", part);
+/** As on the page, the parts are scaled so that they add up to the whole. */
+function roundMs(record: RunRecord, backend: "wasm" | "ts", timeOf: TimeOf): number {
+  const ms = meanMs(record, backend, timeOf);
+  if (timeOf === WHOLE) return ms;
+  const all = Object.values(PARTS).reduce((sum, each) => sum + meanMs(record, backend, each), 0);
+  return (ms * meanMs(record, backend, WHOLE)) / all;
+}
+
+export function speedupOf(record: RunRecord, timeOf = WHOLE): number {
+  return meanMs(record, "ts", timeOf) / meanMs(record, "wasm", timeOf);
 }
 
 function rangeOf(values: readonly number[], text: (value: number) => string): string {
   return [...new Set([Math.min(...values), Math.max(...values)].map(text))].join(" to ");
-}
-
-function speedups(records: readonly RunRecord[], part: Part): string {
-  const ratios = records.map((record) => speedupOf(record, part));
-  return rangeOf(ratios, (ratio) => ratio.toFixed(1));
 }
 
 function source(records: readonly RunRecord[]): string {
@@ -41,27 +48,22 @@ function row(cells: readonly string[]): string {
 }
 
 /** @param records the run `replica-sync` of each demo */
-export function shortTable(records: readonly RunRecord[]): string {
-  const parts = [...KERNELS, WHOLE];
+export function partsTable(records: readonly RunRecord[]): string {
+  const range = (digits: number, valueOf: (record: RunRecord) => number): string =>
+    rangeOf(records.map(valueOf), (value) => value.toFixed(digits));
+  const rows = Object.entries({ ...PARTS, "the whole round": WHOLE }).map(([name, timeOf]) =>
+    row([
+      name,
+      range(1, (record) => roundMs(record, "wasm", timeOf)),
+      range(0, (record) => (100 * roundMs(record, "wasm", timeOf)) / meanMs(record, "wasm", WHOLE)),
+      range(1, (record) => roundMs(record, "ts", timeOf)),
+      range(1, (record) => speedupOf(record, timeOf)),
+    ]),
+  );
   return `${source(records)}
 
-${row(["", ...parts.map(([name]) => name)])}
+| part of a round | WASM, ms | share, % | TypeScript, ms | speed-up |
 |---|--:|--:|--:|--:|
-${row(["WASM speed-up over TypeScript", ...parts.map((part) => speedups(records, part))])}`;
-}
-
-export function longTable(records: readonly RunRecord[]): string {
-  const rows = [...KERNELS, UPDATING, WHOLE].map((part) => {
-    const times = (["wasm", "ts"] as const).map((backend) => {
-      const all = records.map((record) => timeOf(record, backend, part));
-      return rangeOf(all, (ms) => Math.round(ms).toLocaleString("en-US"));
-    });
-    return row([part[0], ...times, speedups(records, part)]);
-  });
-  return `${source(records)}
-
-| | WASM, ms | TypeScript, ms | speed-up |
-|---|--:|--:|--:|
 ${rows.join("\n")}`;
 }
 

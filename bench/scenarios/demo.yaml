@@ -24,7 +24,7 @@ scenarios:
     network: { topology: complete, latency: cities }
     clock: { kind: event, tickMs: 1, periodMs: 200, timer: periodic }
     seed: 1
-    trials: 2
+    trials: 1
     workers: 2
     backend: wasm
     observe: true

@@ -57,7 +57,7 @@ export function ratio(a: readonly number[], b: readonly number[]): string {
   return `${show(median(values))} (${show(Math.min(...values))} to ${show(Math.max(...values))})`;
 }
 
-export function processor(): string {
+function processor(): string {
   return cpus()[0]?.model.trim() ?? "unknown processor";
 }
 

@@ -29,7 +29,10 @@ export function linesConfig(
 ): ChartConfiguration {
   const prominent = model.series.filter(({ isFaint }) => isFaint !== true);
   const isCrowded = prominent.length > BANDS_MAX;
-  const lines = model.series.map((series, index) => lineOf(series, index, theme));
+  const lines = model.series.map((series, index) => ({
+    ...lineOf(series, index, theme),
+    ...areaOf(model, index, theme),
+  }));
   const bands = isCrowded
     ? []
     : model.series.flatMap((series, index) => bandOf(series, index, theme));
@@ -61,7 +64,7 @@ export function linesConfig(
       },
       scales: {
         x: { ...valueAxis(model.x, "x", theme), offset: false },
-        y: valueAxis(model.y, "y", theme),
+        y: { ...valueAxis(model.y, "y", theme), stacked: model.areas === "stacked" },
       },
       plugins: {
         tooltip: tooltip(theme, model.x, model.y, isLineDataset),
@@ -112,6 +115,17 @@ function lineOf(series: LineSeries, order: number, theme: Theme): ChartDataset<"
     pointHoverRadius: 5,
     clip: 6,
   };
+}
+
+/** The options that turn a line into an area. A thin line in the background's colour separates stacked areas. */
+function areaOf({ areas, series }: LinesModel, index: number, theme: Theme): object {
+  if (areas === undefined) return {};
+  const colour = colourOf(series[index]!, theme);
+  if (areas === "overlaid")
+    return { fill: "origin", backgroundColor: withOpacity(colour, 0.2), pointRadius: 0 };
+  const edge = { borderColor: theme.paper, borderWidth: 0.5, borderDash: [] };
+  const points = { pointRadius: 0, pointStyle: "rect" };
+  return { fill: index === 0 ? "origin" : "-1", stepped: "middle", ...edge, ...points };
 }
 
 function faintLine(

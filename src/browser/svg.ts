@@ -95,6 +95,8 @@ interface KeyEntry extends Look {
   readonly label: string;
   /** Whether the entry stands for one part of a stacked bar, rather than for a line. */
   readonly isBarPart: boolean;
+  /** Whether it stands for one of several stacked areas. */
+  readonly isArea?: boolean;
 }
 
 function keyOf(model: ChartModel): KeyEntry[] {
@@ -104,9 +106,10 @@ function keyOf(model: ChartModel): KeyEntry[] {
     if (model.parts.length === 1) return [];
     return model.parts.map(({ label }, style) => ({ label, style, isBarPart: true }));
   }
+  const isArea = model.kind === "lines" && model.areas === "stacked";
   return keySeries(model)
     .filter(({ label }) => label !== "")
-    .map((each) => ({ ...each, isBarPart: false }));
+    .map((each) => ({ ...each, isBarPart: false, isArea }));
 }
 
 /** A short sample stroke, followed by the label. `y` is the baseline of the text. */
@@ -123,5 +126,6 @@ function strokeOf(entry: KeyEntry, theme: Theme): { colour: string; width: numbe
     const fills = [theme.accent, theme.tint, theme.accent];
     return { colour: fills[entry.style % fills.length] ?? theme.accent, width: 9, dash: "none" };
   }
+  if (entry.isArea === true) return { colour: colourOf(entry, theme), width: 9, dash: "none" };
   return { colour: colourOf(entry, theme), width: 2, dash: dashOf(entry).join(" ") || "none" };
 }

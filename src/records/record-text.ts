@@ -5,9 +5,10 @@
 import type { TrialRecord } from "./run/record.js";
 
 /** The count of numbers in the series of a trial. They are nearly all of a long record. */
-export function numbersIn({ series }: TrialRecord): number {
+export function numbersIn({ series, partMsByRound }: TrialRecord): number {
   const fixedLists = 3; // time, coverage and messages
-  return series.time.length * (fixedLists + Object.keys(series.measures ?? {}).length);
+  const partTimes = Object.values(partMsByRound ?? {}).flat().length;
+  return series.time.length * (fixedLists + Object.keys(series.measures ?? {}).length) + partTimes;
 }
 
 /** Small pieces of JSON are joined into chunks of this length, so that a file takes few writes. */

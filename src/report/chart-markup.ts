@@ -31,6 +31,8 @@ const REFERENCE_SWATCH =
 const LINE_BOX = 'viewBox="0 0 30 12" width="30"';
 /** SVG attributes that crop a swatch to the marker in its middle. */
 const MARKER_BOX = 'viewBox="9 0 12 12" width="12"';
+/** A square that fills MARKER_BOX. */
+const AREA_SHAPE = '<path d="M9 0h12v12h-12z" fill="currentColor"/>';
 const HOLLOW = 'fill="none" stroke="currentColor" stroke-width="1.5"';
 
 /** @param heading "h2" for the chart at the top of a page, whose heading follows the page's own */
@@ -94,6 +96,11 @@ function keyItems(model: ChartModel): string {
   }
   if (model.kind === "scatter") return scatterKey(model);
   if (model.kind === "forest") return forestKey(model);
+  if (model.kind === "lines" && model.areas === "stacked") {
+    return keySeries(model)
+      .map((each) => item(svgSwatch(each, MARKER_BOX, AREA_SHAPE), each.label))
+      .join("");
+  }
   return keySeries(model)
     .filter(({ label }) => label !== "")
     .map((each) => item(swatch(each, model.kind === "lines" ? "both" : "marker"), each.label))

@@ -48,6 +48,8 @@ export interface LinesModel extends ChartBase {
   readonly x: Axis;
   readonly y: Axis;
   readonly series: readonly LineSeries[];
+  /** Fills the area under each curve. "stacked" draws each series as steps on top of the one before. */
+  readonly areas?: "stacked" | "overlaid";
   /** Shaded ranges of the x axis, which show faults such as an outage. */
   readonly shades?: readonly Shade[];
 }

@@ -23,6 +23,8 @@ export interface PageContent {
   readonly answer: string;
   /** Two to four facts, shown as tiles below the headline. */
   readonly facts?: readonly Fact[];
+  /** Set if a table has the figures of `facts`, so that the terminal and Markdown need not list them again. */
+  readonly areFactsInTable?: boolean;
   /** Sentences that qualify the answer. The page shows the first below the tiles, and the rest beside the chart. */
   readonly notes: readonly string[];
   /** Explanations beside the first chart. Only the page shows them. */
@@ -118,7 +120,7 @@ export function folded(title: string, blocks: readonly Block[]): Block {
 
 /**
  * A block of charts, in a list to spread. It leaves out charts that are not worth drawing.
- * @param layout class of the grid that holds them: "", "wide", "narrow", "crowded"
+ * @param layout class of the grid that holds them: "", "wide", "narrow", "crowded", "two-to-one"
  */
 export function charts(layout: string, given: readonly (ChartWithTable | undefined)[]): Block[] {
   const plotted = given.filter(isWorthDrawing);

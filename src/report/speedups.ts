@@ -28,8 +28,8 @@ function twoDigits(ratio: number): string {
 }
 
 /** "2.4 to 3.1"; "–" without an interval. */
-export function intervalText({ ci95: [low, high] }: Pick<NamedRatio, "ci95">): string {
-  return low === null || high === null ? "–" : `${twoDigits(low)} to ${twoDigits(high)}`;
+export function intervalText({ ci95: [low, high] }: Pick<NamedRatio, "ci95">, to = " to "): string {
+  return low === null || high === null ? "–" : `${twoDigits(low)}${to}${twoDigits(high)}`;
 }
 
 export function speedupText({ ratio }: Pick<NamedRatio, "ratio">): string {
@@ -37,9 +37,12 @@ export function speedupText({ ratio }: Pick<NamedRatio, "ratio">): string {
 }
 
 /** @param method describes what was timed */
-export function speedupsChart(ratios: readonly NamedRatio[], method: string) {
+export function speedupsChart(
+  ratios: readonly NamedRatio[],
+  method: string,
+  title = "WASM speed-up over TypeScript",
+) {
   const summary = `${method} White lines are 95\u00a0% intervals.`;
-  const title = "WASM speed-up over TypeScript";
   return withTable(speedupDots(ratios, { id: "kernel-speedups", title, summary }), "Work");
 }
 

@@ -1,8 +1,13 @@
 /** Records like those of the demo: a run that times its kernels, the same on one worker, and three rumors. */
+import type { PartTimes } from "../../src/records/round-parts.js";
 import type { RunRecord, RunVariant } from "../../src/records/run/record.js";
+import { compareTimes } from "../../src/simulator/run/speedup.js";
 import { demoRecords } from "./fixture.js";
 
 const [base, ...rumors] = demoRecords(500, 3) as [RunRecord, ...RunRecord[]];
+
+/** Each round's share of a trial's time. */
+const ROUND_SHARES = [0.02, 0.02, 0.02, 0.04, 0.2, 0.4, 0.2, 0.06, 0.02, 0.02];
 
 /** Sampling, dedup, diffing, updating and the whole trial. Later trials are slower, TypeScript's a little more. */
 function timed(variant: RunVariant, workers: number, times: readonly number[]): RunVariant {
@@ -10,7 +15,14 @@ function timed(variant: RunVariant, workers: number, times: readonly number[]): 
     const slower = 1 + (index - 1) * (variant.backend === "ts" ? 0.012 : 0.01);
     const [sampling, dedup, merkleDiff, merkleUpdate, elapsedMs] = times.map((ms) => ms * slower);
     const kernelMs = { sampling, dedup, merkleDiff, merkleUpdate };
-    return { ...trial, elapsedMs, kernelMs } as RunVariant["trials"][number];
+    const model = elapsedMs! - sampling! - dedup! - merkleDiff! - merkleUpdate!;
+    const byRound = Object.entries({ ...kernelMs, model }).map(([part, ms]) => [
+      part,
+      ROUND_SHARES.map((share) => share * ms!),
+    ]);
+    const partMsByRound = Object.fromEntries(byRound) as PartTimes;
+    const { length: rounds } = ROUND_SHARES;
+    return { ...trial, rounds, elapsedMs, kernelMs, partMsByRound } as RunVariant["trials"][number];
   });
   return { ...variant, workers, trials };
 }
@@ -20,7 +32,13 @@ export function timedRecord(
   variants: RunVariant[],
   answer = ["elapsedMs"],
 ): RunRecord {
-  return { ...base, scenario: { ...base.scenario, name, title: name, answer }, arms: variants };
+  const timesOf = (index: number) => ({
+    elapsedMs: variants[index]?.trials.map(({ elapsedMs }) => elapsedMs) ?? [],
+    waitedMs: 0,
+  });
+  const scenario = { ...base.scenario, name, title: name, answer };
+  const comparison = compareTimes(timesOf(0), timesOf(1), false);
+  return { ...base, scenario, arms: variants, comparison };
 }
 
 const [wasm, ts] = base.arms as [RunVariant, RunVariant];

@@ -15,7 +15,7 @@ import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { effortOf } from "../frame/flags.js";
 import { benchContent } from "../../report/documents/bench/document.js";
-import { ROUND_KERNELS } from "../../report/documents/bench/kernels-chart.js";
+import { PART_OF_BENCH } from "../../report/documents/bench/kernels-chart.js";
 import { withPrevious } from "./previous.js";
 
 /** The parsed flags. */
@@ -43,7 +43,7 @@ const EFFORTS = {
   full: { rounds: 9, blockMs: 40, sizes: "all" },
 } as const;
 
-/** This filter selects the three main kernels of a gossip round (ROUND_KERNELS), and also times whole gossip rounds. */
+/** This filter selects the kernels of a gossip round (PART_OF_BENCH), and also times whole gossip rounds. */
 const OVERVIEW = "overview";
 /** The overview runs long enough to estimate each kernel's p99. */
 const OVERVIEW_EFFORT = { rounds: 9, blockMs: 80, sizes: "headline" } as const;
@@ -139,14 +139,17 @@ async function measureGossipRounds(
     });
     if (row !== undefined) rows.push(row);
   }
-  return rows;
+  // The report breaks down only the largest round, so the others need not keep their parts.
+  return rows.map(({ parts, ...row }, index) =>
+    index < rows.length - 1 ? row : { ...row, parts },
+  );
 }
 
 /** The benchmark ids that a filter selects. It is "kernels" (all), "overview", a kernel's name, or part of an id. */
 export function chosenIds(filter: string, ids: readonly string[]): readonly string[] {
   const wanted = filter.replace(/^kernels\/?/, "");
   if (wanted === "") return ids;
-  if (filter === OVERVIEW) return [...ROUND_KERNELS.keys()];
+  if (filter === OVERVIEW) return [...PART_OF_BENCH.keys()];
   const prefixes = KERNEL_BENCHES.get(wanted) ?? [];
   const found = ids.filter(
     (id) => id.includes(wanted) || prefixes.some((prefix) => id.startsWith(prefix)),

@@ -1,6 +1,7 @@
 /** Times whole gossip rounds for `hearsay bench overview`: replica-sync on both backends, by node and worker count. */
 import type { BenchRow } from "../../records/bench/record.js";
 import { timedVariants, untimedVariant } from "../../records/bench/variant.js";
+import { roundPartsOf } from "../../report/documents/round/parts.js";
 import { NS_PER_MS } from "../../shared/units.js";
 import { runScenario } from "../../simulator/run/run-scenario.js";
 import { scenarioOf } from "../../simulator/scenario/resolve.js";
@@ -78,7 +79,7 @@ export async function measureRound(
     answer: ["elapsedMs"],
   });
   const roundNs = { wasm: [] as number[], ts: [] as number[] };
-  const { arms, agreement, comparison, status } = await runScenario(scenario, {
+  const record = await runScenario(scenario, {
     signal,
     onProgress: ({ trial, isWarmUp }) => onTrial(isWarmUp ? "warm-up" : trial),
     onRoundTimes: (backend, times) => roundNs[backend].push(...times.map((ms) => ms * NS_PER_MS)),
@@ -86,6 +87,7 @@ export async function measureRound(
       throw error ?? new Error(cause);
     },
   });
+  const { arms, agreement, comparison, status } = record;
   if (status === "partial") return undefined;
   // An arm holds the trials of one backend.
   const times = arms.map(({ backend, trials }) => ({
@@ -109,6 +111,7 @@ export async function measureRound(
     operations: 1,
     workingSetBytes: memoryBytes,
     workers,
+    parts: roundPartsOf(record),
     // The share of the time spent waiting for a core, which shows how busy the machine was.
     busyShare: comparison.waitedShare ?? 0,
     arms:

@@ -6,6 +6,7 @@
  */
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMAS } from "../head.js";
+import { roundPartsSchema } from "../round-parts.js";
 
 const time = z.number().positive();
 
@@ -40,6 +41,8 @@ const benchVariantSchema = z.strictObject({
       operations: z.int().min(1),
       p50: time,
       p99: time.nullable(),
+      /** Up to 100 evenly spaced quantiles, ascending, which give the distribution. Absent in old records. */
+      quantiles: z.array(time).optional(),
     })
     .optional(),
   /** `summary.p50` in the record's previous run. */
@@ -70,6 +73,8 @@ export const benchRowSchema = z.strictObject({
    * `size` is then the number of nodes, and each time comes from one trial.
    */
   workers: z.int().min(1).optional(),
+  /** For the largest whole round: its time by part and by round. */
+  parts: roundPartsSchema.optional(),
   /** The share of processor time that other programs took. */
   busyShare: z.number().min(0).optional(),
   arms: z.array(benchVariantSchema),

@@ -4,7 +4,8 @@ import { median, quantile } from "../../shared/statistics/quantile.js";
 import type { BenchVariant } from "./record.js";
 
 /** With fewer samples, the chance that none lies above the true p99 exceeds 5 %. */
-export const P99_SAMPLES_MIN = 300;
+const P99_SAMPLES_MIN = 300;
+const QUANTILES_MAX = 100;
 
 export interface VariantTimes {
   readonly name: string;
@@ -46,7 +47,12 @@ function ratioOverWasm(ns: readonly number[], wasmNs: readonly number[]): BenchV
 function percentiles({ ns, operations }: NonNullable<VariantTimes["samples"]>) {
   const sorted = Float64Array.from(ns).sort();
   const p99 = ns.length < P99_SAMPLES_MIN ? null : quantile(sorted, 0.99);
-  return { count: ns.length, operations, p50: quantile(sorted, 0.5), p99 };
+  const length = Math.min(QUANTILES_MAX, ns.length);
+  // Each is the middle sample of an equal share of the samples.
+  const quantiles = Array.from({ length }, (_, index) =>
+    Number(sorted[Math.floor(((index + 0.5) * ns.length) / length)]!.toPrecision(4)),
+  );
+  return { count: ns.length, operations, p50: quantile(sorted, 0.5), p99, quantiles };
 }
 
 export function untimedVariant(

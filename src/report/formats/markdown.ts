@@ -8,7 +8,8 @@ import { wholeText, type Table } from "../table.js";
 export function renderMarkdown(content: PageContent & Pick<ReportContent, "tables">): string {
   const { question, answer, facts = [], notes, goals, status, tables, origins } = content;
   const paragraphs = [`# ${escapeMarkdown(question)}`, `**${escapeMarkdown(answer)}**`];
-  if (facts.length > 0) paragraphs.push(facts.map(factItem).join("\n"));
+  if (facts.length > 0 && content.areFactsInTable !== true)
+    paragraphs.push(facts.map(factItem).join("\n"));
   paragraphs.push(...notes.map(escapeMarkdown));
   if (goals.length > 0) {
     const items = goals.map(({ text, state }) => `- ${escapeMarkdown(text)}: ${state}`);

@@ -28,7 +28,7 @@ export type Screen = NodeJS.WritableStream & {
 
 export type TerminalContent = Pick<
   PageContent,
-  "answer" | "facts" | "notes" | "goals" | "status" | "sections" | "terminal"
+  "answer" | "facts" | "areFactsInTable" | "notes" | "goals" | "status" | "sections" | "terminal"
 >;
 
 const INDENT = "  ";
@@ -42,7 +42,7 @@ export function renderTerminal(content: TerminalContent, screen: Screen): string
     line !== "" && !blocks.some((block) => block.kind === "text" && block.text === line);
   const ending = [
     styleText("bold", wrapped(answer), { stream: screen }),
-    ...factLines(facts),
+    ...(content.areFactsInTable === true ? [] : factLines(facts)),
     ...notes.concat(status).filter(needsPrinting).map(wrapped),
   ];
   return [

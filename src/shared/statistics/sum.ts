@@ -17,3 +17,8 @@ export function mean<T>(items: Counted<T>, valueOf: (item: T) => number): number
 export function mean<T>(items: Counted<T>, valueOf = (item: T): number => item as number): number {
   return sum(items, valueOf) / items.length;
 }
+
+/** NaN for no values, and 0 if any is 0. */
+export function geometricMean(values: Counted<number>): number {
+  return Math.exp(mean(values, Math.log));
+}

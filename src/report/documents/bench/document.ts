@@ -18,22 +18,31 @@ import {
 } from "../../content.js";
 import { quickNotes } from "../../heading.js";
 import type { Csv } from "../../formats/csv.js";
+import { formatCount } from "../../../shared/units.js";
+import type { ChartWithTable } from "../../chart.js";
+import { withoutEmpty } from "../../table.js";
 import { formatValue, plural } from "../../format.js";
 import type { JunitCase } from "../../formats/junit.js";
 import type { Family } from "../../formats/openmetrics.js";
-import { speedupsChart } from "../../speedups.js";
+import { intervalText, speedupsChart } from "../../speedups.js";
 import type { BenchRecord, BenchRow } from "../../../records/bench/record.js";
+import { capitalised } from "../../../shared/capital.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { isSure, ratioFact, type NamedRatio } from "../../ratio-words.js";
+import { accountChart } from "../round/account.js";
+import { busiestNotes, byRoundBlocks } from "../round/by-round.js";
 import { winnerText } from "../wasm/function-answer.js";
 import { kernelsAnswer } from "../wasm/kernels-answer.js";
+import { distributionChart } from "./distribution.js";
 import {
+  kernelName,
   kernelRatioChart,
   kernelSizeChart,
   mainRatios,
   mainRows,
   tsRatios,
 } from "./kernels-chart.js";
+import { accountBlocks, timedRoundOf, timesTable } from "./overview.js";
 import { reconciliationChart } from "./reconciliation-chart.js";
 import {
   baselineTable,
@@ -46,11 +55,14 @@ import {
   CHANCE_MARK,
   CHANCE_MEANING,
 } from "./tables.js";
-import { changeBlocks, throughputBlocks, timingNotes } from "./throughput.js";
+import { changeBlocks, throughputTable, timingNotes } from "./throughput.js";
 import { roundAnswer, roundsCharts, roundsTable, wholeRounds } from "./whole-round.js";
 
-/** With more kernel rows, the page folds their throughput, and the terminal shows it only for the main kernels. */
+/** With more kernel rows, the page folds their throughput, and only the main kernels get a distribution. */
 const DETAILED_ROWS_MAX = 8;
+
+/** The columns of the overview that name a row: its benchmark and its size. */
+const NAME_COLUMNS = 2;
 
 /** The rows of a report, grouped as its page and its terminal output need them. */
 interface GroupedRows {
@@ -74,7 +86,8 @@ export function benchContent(
 ): ReportContent {
   const rows = latestRows(records);
   const grouped = groupRows(rows);
-  const { gossipRounds, mainSpeedups, leadsWithMain } = grouped;
+  const { gossipRounds } = grouped;
+  const round = timedRoundOf(gossipRounds.at(-1));
   return {
     ...ofRecords(records, sectionsOf(records, grouped)),
     kind: "bench",
@@ -82,19 +95,30 @@ export function benchContent(
       title ??
       `How fast are the kernels in WASM, compared with TypeScript${gossipRounds.length > 0 ? "" : ", C and packages"}?`,
     ...headlineOf(rows, grouped),
-    notes: [...quickNotes(records), ...timingNotes(rows)],
+    notes: [...quickNotes(records), ...timingNotes(rows), ...(round ? busiestNotes(round) : [])],
     ...stateOf(records, rows),
-    chart: leadsWithMain
-      ? speedupsChart(
-          mainSpeedups,
-          "Each kernel runs alone, on data that is already in its backend's memory.",
-        )
-      : kernelRatioChart(rows),
+    chart: round === undefined ? mainChart(rows, grouped) : accountChart(round, false),
     terminal: () => terminalBlocks(records, grouped),
     csv: () => csvOf(records),
     cases: () => casesOf(records),
     families: () => metricFamiliesOf(records),
   };
+}
+
+/** The chart at the top of a page that has no account of a round. */
+function mainChart(rows: readonly BenchRow[], grouped: GroupedRows): ChartWithTable | undefined {
+  const method = "Each kernel runs on data that is already in its backend's memory.";
+  if (grouped.leadsWithMain)
+    return speedupsChart(grouped.mainSpeedups, method, "WASM speed-up of each kernel alone");
+  return rows.length === 1 ? distributionCharts(grouped)[0] : kernelRatioChart(rows);
+}
+
+function distributionCharts({ kernels, mainKernels }: GroupedRows): (ChartWithTable | undefined)[] {
+  return (kernels.length <= DETAILED_ROWS_MAX ? kernels : mainKernels).map((row) => {
+    const name = kernelName(row.id);
+    const title = name === undefined ? row.id : `${capitalised(name)} alone`;
+    return distributionChart(row, `${title}, size ${formatCount(row.size)}`);
+  });
 }
 
 function groupRows(rows: readonly BenchRow[]): GroupedRows {
@@ -114,7 +138,7 @@ function groupRows(rows: readonly BenchRow[]): GroupedRows {
 }
 
 /** The headline (`answer`), and the tiles of key figures below it (`facts`). */
-type Headline = Pick<ReportContent, "answer" | "facts">;
+type Headline = Pick<ReportContent, "answer" | "facts" | "areFactsInTable">;
 
 /** Summarises the speed-ups. If both backends ran the last whole round, the headline gives its times instead. */
 function headlineOf(rows: readonly BenchRow[], grouped: GroupedRows): Headline {
@@ -123,7 +147,8 @@ function headlineOf(rows: readonly BenchRow[], grouped: GroupedRows): Headline {
   const speedups = leadsWithMain ? kernelsAnswer(mainSpeedups, "") : allSpeedupsHeadline(rows);
   // `roundAnswer` gives no `answer` unless both backends ran the round.
   const { answer = speedups.answer } = roundAnswer(gossipRounds.at(-1));
-  return { ...speedups, answer };
+  const hasAccount = timedRoundOf(gossipRounds.at(-1)) !== undefined;
+  return { ...speedups, answer, ...(hasAccount && { areFactsInTable: true }) };
 }
 
 function hasWrongVariant({ arms }: BenchRow): boolean {
@@ -146,65 +171,93 @@ function stateOf(
   return {
     state: isPartial ? "partial" : "fine",
     status: [
-      `${plural(rows.length, "benchmark")}${isPartial ? ", interrupted" : ""}.`,
+      ...(isPartial ? [`Interrupted after ${plural(rows.length, "benchmark")}.`] : []),
       comparedWords(rows),
     ],
   };
 }
 
 function sectionsOf(records: readonly BenchRecord[], grouped: GroupedRows): Section[] {
-  const { gossipRounds, kernels } = grouped;
-  const times = timeBlocks(records, [...kernels, ...gossipRounds.toReversed()]);
+  const { gossipRounds, kernels, mainKernels } = grouped;
+  const round = timedRoundOf(gossipRounds.at(-1));
+  const times = table(throughputTable(kernels));
   const foldsTimes = kernels.length > DETAILED_ROWS_MAX && times.length > 0;
+  // A single benchmark has its distribution at the top of the page.
+  const distributions =
+    kernels.length === 1 && gossipRounds.length === 0 ? [] : distributionCharts(grouped);
   return [
-    ...section("round", "The whole round", [
-      ...charts("narrow", roundsCharts(gossipRounds)),
-      ...table(roundsTable(gossipRounds)),
-    ]),
+    ...section(
+      "parts",
+      ["Parts", "The round, part by part"],
+      [
+        ...accountBlocks(gossipRounds.at(-1), mainKernels),
+        ...(round === undefined ? [] : byRoundBlocks(round)),
+      ],
+    ),
     ...section(
       "throughput",
-      "Time and throughput",
-      foldsTimes ? [folded("All benchmarks", times)] : times,
+      ["Kernels", "Each kernel alone"],
+      [
+        ...charts("", distributions),
+        ...(foldsTimes ? [folded("All benchmarks", times)] : times),
+        ...changeBlocks(records.at(-1)?.previous, [...kernels, ...gossipRounds]),
+      ],
+    ),
+    ...section(
+      "round",
+      ["Sizes", "The round by number of nodes and workers"],
+      [...charts("narrow", roundsCharts(gossipRounds)), ...table(roundsTable(gossipRounds))],
     ),
     ...kernelSections(records, grouped),
     ...section("method", "Data and method", methodOf(records)),
   ];
 }
 
-/** The time and throughput of some rows, and their change since the previous run. */
-function timeBlocks(records: readonly BenchRecord[], rows: readonly BenchRow[]): Block[] {
-  return [...throughputBlocks(rows), ...changeBlocks(records.at(-1)?.previous, rows)];
-}
-
 function terminalBlocks(records: readonly BenchRecord[], grouped: GroupedRows): Block[] {
   const { gossipRounds, kernels, mainKernels, detailedKernels } = grouped;
-  const shownKernels = kernels.length <= DETAILED_ROWS_MAX ? kernels : mainKernels;
+  const { previous } = records.at(-1) ?? {};
+  if (gossipRounds.length === 0) {
+    // A long list has only the times of WASM, in its table of ratios. So the changes shown are the main kernels'.
+    const timed = kernels.length <= DETAILED_ROWS_MAX ? kernels : mainKernels;
+    const times = table(throughputTable(timed));
+    const hasAllTimes = times.length > 0 && timed.length === kernels.length;
+    return [...times, ...ratioBlocks(kernels, hasAllTimes), ...changeBlocks(previous, timed)];
+  }
+  const account = accountBlocks(gossipRounds.at(-1), mainKernels);
+  const inAccount = account.length === 0 ? undefined : gossipRounds.at(-1);
+  const otherRounds = gossipRounds.filter((row) => row !== inAccount);
   return [
-    ...terminalOverview(detailedKernels),
-    ...timeBlocks(records, [...shownKernels, ...gossipRounds.slice(-1)]),
-    ...(gossipRounds.length === 0
-      ? []
-      : [text("Time per round, by number of nodes and workers:", "lead")]),
-    ...table(roundsTable(gossipRounds)),
+    ...ratioBlocks(detailedKernels, false),
+    ...account,
+    ...table(timesTable(mainKernels, otherRounds)),
+    ...changeBlocks(previous, [...mainKernels, ...gossipRounds], inAccount),
   ];
 }
 
-/** The tables of ratios, followed by their legend and a line for each variant that is not installed. */
-function terminalOverview(rows: readonly BenchRow[]): Block[] {
-  if (rows.length === 0) return [];
-  const overview = overviewTable(rows);
-  const mayBeChance = rows.flatMap(overviewVariants).some(isChance);
+/**
+ * The tables of ratios, followed by their legend and a line for each variant that is not installed.
+ * @param hasTimes whether another table has the times
+ */
+function ratioBlocks(rows: readonly BenchRow[], hasTimes: boolean): Block[] {
+  // The answer has the speed-up of a single benchmark.
+  const isSingle = rows.length === 1 && tsRatios(rows).length === 1;
+  const overview = overviewTable(rows, { time: hasTimes, speedup: isSingle });
+  const hasFigures = withoutEmpty(overview).columns.length > NAME_COLUMNS;
+  const tables = [...table(hasFigures ? overview : undefined), ...table(baselineTable(rows))];
+  const mayBeChance = rows
+    .flatMap(overviewVariants)
+    .some((variant) => isChance(variant) && !(isSingle && variant.name === "ts"));
   const missing = rows.flatMap(({ arms: variants }) =>
     variants
       .filter(({ status }) => status === "missing")
       .map(({ name, note }) => `${name}: ${note}`),
   );
   const lines = [
-    "A ratio above 1× means that WASM is faster.",
+    ...(tables.length > 0 ? ["A ratio above 1× means that WASM is faster."] : []),
     ...(mayBeChance ? [`${CHANCE_MARK} means ${CHANCE_MEANING}.`] : []),
     ...new Set(missing),
   ];
-  return [...table(overview), ...table(baselineTable(rows)), ...lines.map((line) => text(line))];
+  return [...tables, ...lines.map((line) => text(line))];
 }
 
 function latestRows(records: readonly BenchRecord[]): readonly BenchRow[] {
@@ -224,7 +277,13 @@ function allSpeedupsHeadline(rows: readonly BenchRow[]): Headline {
       ? { answer: "Cannot tell whether WASM or TypeScript is faster." }
       : { answer: "WASM was not compared with TypeScript." };
   }
-  if (ratios.length === 1) return kernelsAnswer(ratios, "");
+  if (ratios.length === 1) {
+    const found = kernelsAnswer(ratios, "");
+    // Only the headline of a win has the ratio.
+    if (!isSure(ratios[0]!) || ratios[0]!.ratio < 1) return found;
+    const answer = `${found.answer.slice(0, -1)} (${intervalText(ratios[0]!)}).`;
+    return { ...found, answer, areFactsInTable: true };
+  }
   // A ratio is clear (`isSure`) if its interval excludes 1.
   const clearCount = ratios.filter(isSure).length;
   // The median includes the unclear ratios, as dropping them would inflate it.
@@ -252,7 +311,7 @@ function comparedWords(rows: readonly BenchRow[]): string {
   const compared = rows.filter(isCompared);
   if (compared.length === rows.length) return "All results were compared before timing.";
   if (compared.length === 0) return "Only one variant ran, so no results were compared.";
-  return `For ${compared.length} of them, the variants' results were compared before timing.`;
+  return `For ${compared.length} of ${plural(rows.length, "benchmark")}, the variants' results were compared before timing.`;
 }
 
 /**
@@ -303,6 +362,8 @@ function methodOf([first]: readonly BenchRecord[]): Block[] {
     usedTinybench &&
       "Each variant was warmed up until its speed settled. tinybench collected the samples; on Linux its clock stops while the thread waits for a core.",
     `In each of ${plural(repetitions, "round")} the variants took turns in random order, for about ${formatValue(blockMs, "duration")} each. The time per operation is the median over rounds.`,
+    usedTinybench &&
+      "A kernel's sample is the mean of a batch of consecutive operations. A p99 needs 300 samples; a higher --rounds collects more.",
     "Ratios are geometric means over rounds, with Student's t confidence intervals.",
     "The intervals do not include the differences between processes. To measure those, run hearsay compare wasm ts.",
     wholeRounds(rows).length > 0 &&

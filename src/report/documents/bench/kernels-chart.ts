@@ -4,6 +4,7 @@
  * Each benchmark has a "headline" size, which represents it in summaries.
  */
 import type { BenchRow } from "../../../records/bench/record.js";
+import type { Part } from "../../../records/round-parts.js";
 import { logAxis, spanAxis } from "../../chart-axes.js";
 import { withTable } from "../../chart-table.js";
 import { findVariant, variantLabel } from "./tables.js";
@@ -11,35 +12,47 @@ import type { ChartWithTable, LineSeries } from "../../chart.js";
 import { formatValue } from "../../format.js";
 import { DECIDED_BY, dotOf, isSure, ratioDots, type NamedRatio } from "../../ratio-words.js";
 import { BACKEND_LOOKS, KERNEL_NAMES } from "../../speedups.js";
+import { PART_NAMES } from "../round/parts.js";
 
-/** The main kernels: those that best represent the work in a replica-sync round. Maps benchmark id to display name. */
-export const ROUND_KERNELS: ReadonlyMap<string, string> = new Map([
-  ["peers/uniform", KERNEL_NAMES.sampling],
-  ["bloom/population", KERNEL_NAMES.dedup],
-  ["merkle/population-diff/fanout-16", KERNEL_NAMES.merkleDiff],
+/** The benchmarks that time the kernels of a replica-sync round alone, by id. */
+export const PART_OF_BENCH: ReadonlyMap<string, Part> = new Map([
+  ["peers/uniform", "sampling"],
+  ["bloom/population", "dedup"],
+  ["merkle/population-diff/fanout-16", "merkleDiff"],
+  ["merkle/population-update/fanout-16", "merkleUpdate"],
 ]);
+
+/** The display name of a round's kernel; undefined for any other benchmark. */
+export function kernelName(id: string): string | undefined {
+  const part = PART_OF_BENCH.get(id);
+  return part && PART_NAMES[part];
+}
+
+/** A table shows fewer points better than a curve does. */
+export const CURVE_POINTS_MIN = 3;
 
 /** A series' style is a number that selects its colour and marker. WASM and TypeScript have the ones below this. */
 const FIRST_FREE_STYLE = 2;
 
-/** The rows of the main kernels at their headline sizes, in the order of ROUND_KERNELS. */
+/** The rows of a round's kernels at their headline sizes, in the order of PART_OF_BENCH. */
 export function mainRows(rows: readonly BenchRow[]): BenchRow[] {
   const atHeadlineSize = headlineRows(rows);
-  return [...ROUND_KERNELS.keys()].flatMap((id) => atHeadlineSize.filter((row) => row.id === id));
+  return [...PART_OF_BENCH.keys()].flatMap((id) => atHeadlineSize.filter((row) => row.id === id));
 }
 
 /**
- * WASM's speed-ups over TypeScript in the main kernels and in a whole gossip round, under their display names.
+ * WASM's speed-ups over TypeScript in the three main kernels and in a whole gossip round, under their display names.
  * @param round the row that times a whole round
  */
 export function mainRatios(
   rows: readonly BenchRow[],
   round = headlineRows(rows).find(({ id }) => id === "rounds/replica-sync"),
 ): NamedRatio[] {
-  const shown = round ? [...mainRows(rows), round] : mainRows(rows);
+  const kernels = mainRows(rows).filter(({ id }) => PART_OF_BENCH.get(id)! in KERNEL_NAMES);
+  const shown = round ? [...kernels, round] : kernels;
   return tsRatios(shown).map((ratio) => {
     const benchmarkId = ratio.name;
-    return { ...ratio, name: ROUND_KERNELS.get(benchmarkId) ?? "whole gossip rounds" };
+    return { ...ratio, name: kernelName(benchmarkId) ?? "whole gossip rounds" };
   });
 }
 
@@ -83,11 +96,11 @@ export function tsRatios(rows: readonly BenchRow[]): NamedRatio[] {
   });
 }
 
-/** One benchmark's time against its size, with a line per variant. Undefined if only one size was measured. */
+/** One benchmark's time against its size, with a line per variant. Undefined for too few sizes. */
 export function kernelSizeChart(id: string, rows: readonly BenchRow[]): ChartWithTable | undefined {
   const benchRows = rows.filter((row) => row.id === id);
   const first = benchRows[0];
-  if (first === undefined || benchRows.length < 2) return undefined;
+  if (first === undefined || benchRows.length < CURVE_POINTS_MIN) return undefined;
   const names = [
     ...new Set(benchRows.flatMap(({ arms: variants }) => variants.map(({ name }) => name))),
   ];

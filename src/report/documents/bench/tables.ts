@@ -63,14 +63,25 @@ export function isChance({ status, overWasm }: BenchVariant): boolean {
   return !excludesOne || isWide;
 }
 
-/** One row per benchmark and size: the WASM time, and the other variants' times relative to it. */
-export function overviewTable(rows: readonly BenchRow[]): Table {
+/**
+ * One row per benchmark and size: the WASM time, and the other variants' times relative to it.
+ * @param without the columns whose figures are shown elsewhere
+ */
+export function overviewTable(
+  rows: readonly BenchRow[],
+  without: { readonly time?: boolean; readonly speedup?: boolean } = {},
+): Table {
   const caption = `Time per operation in WASM, and the other variants' times relative to it. ${CHANCE_MARK} means ${CHANCE_MEANING}`;
   return tableOf(caption, rows, [
     ["Benchmark", ({ id }) => id, "text", "benchmark"],
     ["Size", ({ size }) => formatNodes(size), "figure", "size"],
-    ["WASM", wasmTime, "figure", "WASM"],
-    ["TypeScript ÷ WASM", (row) => ratioText(findVariant(row, "ts")), "figure", "TS/WASM"],
+    !without.time && ["WASM", wasmTime, "figure", "WASM"],
+    !without.speedup && [
+      "TypeScript ÷ WASM",
+      (row) => ratioText(findVariant(row, "ts")),
+      "figure",
+      "TS/WASM",
+    ],
     ["C ÷ WASM", (row) => ratioText(findVariant(row, "c")), "figure", "C/WASM"],
   ]);
 }

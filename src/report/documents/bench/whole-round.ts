@@ -8,16 +8,15 @@ import { fittingAxis, spanAxis } from "../../chart-axes.js";
 import { withTable } from "../../chart-table.js";
 import type { ChartWithTable, LineSeries } from "../../chart.js";
 import { formatValue, plural, unbroken, type Format } from "../../format.js";
-import { ratioCells } from "../../ratio-words.js";
 import { BACKEND_LOOKS, SPEEDUP_AXIS } from "../../speedups.js";
 import { tableOf, type Table } from "../../table.js";
+import { speedupCell } from "../round/account.js";
 import { findVariant } from "./tables.js";
-import { rateText } from "./throughput.js";
+import { CURVE_POINTS_MIN } from "./kernels-chart.js";
+import { rateText, TIME_COLUMNS, timeOf } from "./throughput.js";
 
-/** The median time of a round, in nanoseconds. */
-const roundNs = (row: BenchRow, backend: string) => findVariant(row, backend)?.summary?.p50;
 const roundText = (row: BenchRow, backend: string) =>
-  formatValue(roundNs(row, backend), "nanoseconds");
+  formatValue(timeOf(row, backend), "nanoseconds");
 /** TypeScript's time divided by WASM's, with its 95 % interval. Missing unless both were timed. */
 const speedupOf = (row: BenchRow) => findVariant(row, "ts")?.overWasm;
 
@@ -40,23 +39,21 @@ export function roundAnswer(row: BenchRow | undefined): { answer?: string } {
 
 export function roundsTable(rounds: readonly BenchRow[]): Table {
   const nodesPerSecond = (row: BenchRow): string => {
-    const ns = roundNs(row, "wasm");
+    const ns = timeOf(row, "wasm");
     return ns === undefined ? "–" : rateText((1e9 * row.size) / ns);
   };
-  // A column is [title, cell text, "text" or "figure" (the alignment), title in the terminal].
   return tableOf("Wall time per round of replica-sync, and the memory of one backend", rounds, [
-    ["Nodes", ({ size }) => formatCount(size), "figure", "nodes"],
-    ["Workers", ({ workers }) => String(workers), "figure", "workers"],
-    ["WASM", (row) => roundText(row, "wasm"), "figure", "WASM"],
-    ["TypeScript", (row) => roundText(row, "ts"), "figure", "TypeScript"],
-    ...ratioCells("Speed-up", speedupOf, "speed-up", "95 % interval"),
+    ["Nodes", ({ size }) => formatCount(size)],
+    ["Workers", ({ workers }) => String(workers)],
+    ...TIME_COLUMNS,
+    ["Speed-up, with its 95 % interval", (row) => speedupCell(speedupOf(row))],
     ["Nodes per second on WASM", nodesPerSecond],
-    ["Memory", ({ workingSetBytes }) => formatBytes(workingSetBytes), "figure", "memory"],
+    ["Memory", ({ workingSetBytes }) => formatBytes(workingSetBytes)],
   ]);
 }
 
 export function roundsCharts(rounds: readonly BenchRow[]): ChartWithTable[] {
-  const timed = rounds.filter((row) => speedupOf(row) && roundNs(row, "wasm"));
+  const timed = rounds.filter((row) => speedupOf(row) && timeOf(row, "wasm"));
   const rowsBySize = [...Map.groupBy(timed, ({ size }) => size).values()];
   // To compare node counts, each is represented by its row with the most workers.
   const byNodes = rowsBySize.map((rows) => rows.at(-1)!);
@@ -81,7 +78,7 @@ type XOf = (row: BenchRow) => number;
 /** The charts of time, speed-up and memory against the number of nodes or of workers. */
 function chartsBy(axis: "nodes" | "workers", rows: readonly BenchRow[]): ChartWithTable[] {
   const last = rows.at(-1);
-  if (last === undefined || rows.length < 2) return [];
+  if (last === undefined || rows.length < CURVE_POINTS_MIN) return [];
   const xOf: XOf = (row) => (axis === "nodes" ? row.size : row.workers!);
   const plots = [timePlot(rows, xOf), speedupPlot(rows, xOf), memoryPlot(rows, xOf)];
   return plots.map(({ name, yLabel, format, lastResult, series }) =>
@@ -111,7 +108,7 @@ function timePlot(rows: readonly BenchRow[], xOf: XOf): Plot {
     lastResult: `${roundText(last, "wasm")} on WASM, ${roundText(last, "ts")} on TypeScript`,
     series: Object.entries(BACKEND_LOOKS).map(([backend, labelAndStyle]) => ({
       ...labelAndStyle,
-      points: rows.map((row) => [xOf(row), roundNs(row, backend)!] as const),
+      points: rows.map((row) => [xOf(row), timeOf(row, backend)!] as const),
     })),
   };
 }

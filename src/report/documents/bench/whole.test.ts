@@ -1,7 +1,8 @@
 /** All that the page and the terminal show for benches: variants that are timed, wrong or missing, and many rows. */
 import { expect, it } from "vitest";
 import { briefLines, contentLines } from "../../../../test/content-lines.js";
-import { CHART_ROWS_MAX } from "../../chart.js";
+import { timedVariants } from "../../../records/bench/variant.js";
+import { CHART_ROWS_MAX, type LinesModel } from "../../chart.js";
 import { benchContent } from "./document.js";
 import type { BenchVariant, BenchRecord, BenchRow } from "../../../records/bench/record.js";
 import { terminalText } from "../../../../test/terminal.js";
@@ -95,6 +96,22 @@ it("benches of several sizes, variants and methods", () => {
   const record = recordOf(rows, { reconciliation });
   expect(contentLines(benchContent([record]))).toMatchSnapshot();
   expect(terminalText(benchContent([record]))).toMatchSnapshot();
+});
+
+it("draws the samples' density with a peak for each mode", () => {
+  const ns = Array.from({ length: 1000 }, (_, at) => (at % 5 === 0 ? 40 : 10) * (1 + at / 2e4));
+  const samples = { ns, operations: 1 };
+  const variants = timedVariants([
+    { name: "wasm", digest: null, ns: [10], isSettled: true, samples },
+  ]);
+  const { model } = benchContent([recordOf([row("a/x", 1, variants)])]).chart!;
+  const { points } = (model as LinesModel).series[0]!;
+  const peaks = points.filter(
+    ([, height], at) => height > Math.max(0.01, points[at - 1]?.[1] ?? 1, points[at + 1]?.[1] ?? 1),
+  );
+  expect(peaks.map(([time]) => Math.round(time))).toEqual([10, 41]);
+  // A fifth of the samples are slow.
+  expect(peaks[1]![1]).toBeCloseTo(0.25, 1);
 });
 
 it("few, many and repeated rows", () => {

@@ -1,7 +1,6 @@
-/**
- * Tests that times by kernel give the right ratios, and only if both backends did the same work.
- */
+/** Tests the account of a round in reports of runs: its figures add up, and it has ratios only for equal work. */
 import { expect, it } from "vitest";
+import { partsTable } from "../../../../tools/speedup-ranges.ts";
 import {
   alone,
   kernelRecords,
@@ -10,56 +9,125 @@ import {
   variants,
 } from "../../../../test/report/kernel-fixture.js";
 import { terminalText } from "../../../../test/terminal.js";
+import type { RunRecord, TrialRecord } from "../../../records/run/record.js";
+import { sum } from "../../../shared/statistics/sum.js";
+import type { LinesModel } from "../../chart.js";
+import type { ReportContent } from "../../content.js";
 import { renderPage } from "../../formats/render-page.js";
+import { accountOf } from "../round/account.js";
 import { runContent } from "./document.js";
+import { timedRoundOf } from "./kernels.js";
+import { prepareRuns } from "./runs.js";
 
-it("answers with each kernel and the whole round, also where TypeScript is faster", () => {
-  const content = runContent(kernelRecords());
-  expect(content.answer).toBe("WASM runs a gossip round 2.5× as fast as TypeScript.");
-  expect(
-    renderPage(content, "")
-      .match(/(?<=<b>)[\d.]+×(?= <small)/g)
-      ?.slice(0, 4),
-  ).toEqual(["6.0×", "4.0×", "0.50×", "2.5×"]);
-  expect(content.picture).toContain('id="picture-play"');
-  expect(content.sections.slice(0, 3).map(({ id }) => id)).toEqual([
-    "backends",
-    "ranking",
-    "spread",
+const accountIn = (record: RunRecord) => accountOf(timedRoundOf(prepareRuns([record])[0]!)!);
+
+function withTrials(change: (trial: TrialRecord, index: number) => TrialRecord): RunRecord {
+  const changed = variants.map((variant) => ({ ...variant, trials: variant.trials.map(change) }));
+  return timedRecord("sync", changed);
+}
+
+function chartIn({ sections }: ReportContent, id: string): LinesModel | undefined {
+  return sections
+    .flatMap(({ blocks }) =>
+      blocks.flatMap((block) => (block.kind === "charts" ? block.charts : [])),
+    )
+    .find(({ model }) => model.id === id)?.model as LinesModel | undefined;
+}
+
+it("gives each part its time, share and speed-up, also where TypeScript is faster", () => {
+  const rows = accountIn(lead).map(({ part, ms, percent, speedup }) => [
+    part,
+    ...[...ms, percent, speedup!.ratio].map((value) => Number(value.toFixed(2))),
   ]);
-  expect(JSON.stringify(content.sections)).toContain("threads-time");
-  const terminal = terminalText(content);
-  expect(terminal).toMatch(/Model and messages +100 ms +250 ms\n/);
-  expect(terminal.match(/6\.0×/g)).toHaveLength(1);
-  expect(terminal).toContain("2 worker threads are 1.8 times as fast as one");
-  const remains = /plain\s+JavaScript\s+loop,\s+WASM\s+was\s+\d+\.\d×[^]+earlier\s+measurement/;
-  expect(terminal).toMatch(remains);
-  expect(renderPage(content, "")).toMatch(remains);
-  expect(terminal.split("\n").slice(-5)).toEqual([
-    content.answer,
-    "  Peer sampling    6.0×",
-    "  Bloom dedup      4.0×",
-    "  Merkle diffing   0.50×",
-    "  The whole round  2.5×",
+  expect(rows).toEqual([
+    ["sampling", 1, 6, 5, 6],
+    ["dedup", 2, 8, 10, 4],
+    ["merkleDiff", 4, 2, 20, 0.5],
+    ["merkleUpdate", 3, 9, 15, 3],
+    ["model", 10, 25, 50, 2.5],
+    ["whole", 20, 50, 100, 2.5],
   ]);
 });
 
-it("gives the time of a round, nodes per second and memory", () => {
-  const arms = lead.arms.map((arm) => {
-    const elapsedMs = arm.backend === "wasm" ? 1000 : 2500;
-    const trials = arm.trials.map((trial) => ({ ...trial, elapsedMs, rounds: 20 }));
-    return { ...arm, trials, memoryBytes: 2 ** 29 };
+it.each([7.3, 0])("adds up to the whole if one trial has %s times the sampling", (factor) => {
+  const record = withTrials((trial, index) => {
+    if (index !== 1) return trial;
+    const { sampling } = trial.kernelMs!;
+    const kernelMs = { ...trial.kernelMs!, sampling: factor * sampling };
+    return { ...trial, kernelMs, elapsedMs: trial.elapsedMs + (factor - 1) * sampling };
   });
-  const record = { ...lead, arms, observed: null, scenario: { ...lead.scenario, nodes: 1e6 } };
-  expect(runContent([record]).notes[0]).toBe(
-    "With 1,000,000 nodes and 2 worker threads, a round takes 50 ms on WASM (20 million nodes per second) and 125 ms on TypeScript. Simulator memory: 512 MiB per trial.",
+  const parts = accountIn(record).slice(0, 5);
+  for (const [index, { trials }] of record.arms.entries()) {
+    const product = trials.reduce((all, { elapsedMs, rounds }) => (all * elapsedMs) / rounds, 1);
+    expect(sum(parts, ({ ms }) => ms[index]!)).toBeCloseTo(Math.cbrt(product), 9);
+  }
+  expect(sum(parts, ({ percent }) => percent)).toBe(100);
+  expect(parts[0]!.ms[0]).toBeGreaterThan(0);
+});
+
+it("pairs trials by seed if an interrupted run lacks one", () => {
+  const [wasm, ts] = variants;
+  const record = { ...lead, arms: [wasm!, { ...ts!, trials: ts!.trials.slice(1) }] };
+  expect(accountIn(record)[0]!.speedup!.ratio).toBeCloseTo(6 * Math.sqrt(1.012 / 1.01), 9);
+});
+
+it("writes the same figures into the docs", () => {
+  const record = withTrials((trial, index) => ({
+    ...trial,
+    elapsedMs: trial.elapsedMs * 2 ** index,
+  }));
+  const cells = accountIn(record).map(({ ms }) => ms.map((each) => each.toFixed(1)));
+  const rows = partsTable([record]).split("\n").slice(4);
+  expect(rows.map((row) => row.split(" | ")).map((row) => [row[1], row[3]])).toEqual(cells);
+});
+
+it("shows each speed-up once in the terminal, and six bars on the page", () => {
+  const content = runContent(kernelRecords(), { speedDocs: "../docs/speed.md" });
+  expect(content.answer).toContain("2.5×");
+  const page = renderPage(content, "");
+  const bars = page.match(/(?<=<b>)[\d.]+(?=× <small)/g)?.slice(0, 6);
+  expect(bars).toEqual(["6.0", "4.0", "0.50", "3.0", "2.5", "2.5"]);
+  expect(page).toContain('href="../docs/speed.md"');
+  const terminal = terminalText(content);
+  expect(terminal).toMatch(/Model and messages +10 ms +50 % +25 ms +2\.5×/);
+  expect(terminal.match(/6\.0×/g)).toHaveLength(1);
+  expect(terminal).toContain("1.8 times as fast as one");
+});
+
+it("stacks the parts by round, and finds the busiest rounds", () => {
+  const content = runContent([lead]);
+  const { series, areas } = chartIn(content, "time-by-round")!;
+  const sixth = (panel: string): number =>
+    sum(series, (each) => (each.panel === panel ? each.points[5]![1] : 0));
+  expect([areas, sixth("WASM").toFixed(6), sixth("TypeScript").toFixed(6)].join()).toBe(
+    "stacked,80.000000,200.000000",
   );
+  expect(content.notes[0]).toMatch(/5 to 7 of 10\D+80\s%\D+3\.3×/);
+  const coverages = lead.arms[0]!.trials.map((trial) => trial.series.coverage[6]!);
+  const progress = chartIn(content, "progress-by-round")!.series.at(-1)!;
+  expect(progress.points[5]).toEqual([6, sum(coverages) / 3]);
+});
+
+it("has the table but no time by round for an old record", () => {
+  const old = withTrials(({ partMsByRound: _, ...trial }) => trial);
+  expect(accountIn(old)).toEqual(accountIn(lead));
+  expect(chartIn(runContent([old]), "time-by-round")).toBeUndefined();
+});
+
+it("takes results, spread and cost from the headline run, and only the map from the other", () => {
+  const content = runContent([lead, kernelRecords().at(-1)!]);
+  expect(content.picture).toContain("push-pull-cities");
+  const results = content.sections.filter(({ id }) => id !== "data" && id !== "try");
+  expect(results.map(({ id }) => id)).toEqual(expect.arrayContaining(["spread", "cost"]));
+  expect(JSON.stringify([results, content.tables])).not.toContain("push-pull-cities");
+  // Runs without a map are not there for the picture, so their results stay.
+  expect(JSON.stringify(runContent(kernelRecords()).tables)).toContain("push-pull-cities");
 });
 
 it("does not compare threads with a run of different trials", () => {
   const trials = alone.arms[0]!.trials.map((trial) => ({ ...trial, digest: "0".repeat(16) }));
   const other = { ...alone, arms: [{ ...alone.arms[0]!, trials }] };
-  expect(JSON.stringify(runContent([lead, other]).sections)).not.toContain("threads-time");
+  expect(runContent([lead, other]).notes.join()).not.toContain("as fast as one");
 });
 
 it("gives no ratio when the digests differ", () => {
@@ -68,8 +136,10 @@ it("gives no ratio when the digests differ", () => {
   expect(content.state).toBe("wrong");
 });
 
-it("keeps the model's answer where time is not the question, and shows the kernels below", () => {
-  const content = runContent([timedRecord("sync", variants, ["timeTo99"])]);
+it("keeps the model's answer where time is not the question, and has the same account", () => {
+  const record = timedRecord("sync", variants, ["timeTo99"]);
+  const content = runContent([{ ...record, command: "hearsay run sync --backend both" }]);
   expect(content.answer).toMatch(/^99\s% know after/);
-  expect(terminalText(content)).toMatch(/Peer sampling +10 ms +60 ms +6\.0×/);
+  expect(terminalText(content)).toMatch(/Peer sampling +1 ms +5 % +6 ms +6\.0×/);
+  expect(chartIn(content, "time-by-round")).toEqual(chartIn(runContent([lead]), "time-by-round"));
 });

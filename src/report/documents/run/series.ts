@@ -25,7 +25,7 @@ export function withinPage(records: readonly RunRecord[]): readonly RunRecord[] 
     ...record,
     arms: record.arms.map((variant) => ({
       ...variant,
-      trials: variant.trials.map((trial) => ({ ...trial, series })),
+      trials: variant.trials.map(({ partMsByRound: _, ...trial }) => ({ ...trial, series })),
     })),
   }));
 }

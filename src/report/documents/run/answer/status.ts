@@ -27,8 +27,8 @@ function agreementText(runs: readonly Run[]): string {
   const compared = runs.filter(
     ({ record }) => record.agreement.digestsEqual === true && hasBothBackends(record),
   );
-  if (compared.length > 0)
-    return `. Both backends gave equal digests${compared.length < runs.length ? ` in ${compared.length} of them` : ""}`;
+  if (compared.length === runs.length) return ". Both backends gave equal digests";
+  if (compared.length > 0) return ". Where both backends ran, they gave equal digests";
   // TypeScript nodes run the same code on both backends, so a single backend needs no mention for them.
   return runs.every(({ record }) => !hasBothBackends(record)) && !runs.every(hasTypeScriptNodes)
     ? ". Only one backend ran, so there was nothing to compare"

@@ -32,7 +32,7 @@ export function pictureMarkup({ shown, leftOut }: Pictures, isAtTop = false): st
     leftOut.length === 0
       ? ""
       : `<p class="note">To stay small, this page omits the pictures of ${escape(leftOut.map(({ label }) => label).join(", "))}. To see them, create a report from only those records.</p>`;
-  const heading = `<h2>A rumor spreads among <span id="picture-nodes">${formatCount(initial.picture.nodes)}</span> nodes</h2>\n`;
+  const heading = `<h2>Another run: a rumor spreads among <span id="picture-nodes">${formatCount(initial.picture.nodes)}</span> nodes</h2>\n`;
   return `<div class="stage-figure"${isAtTop ? ' id="picture"' : ""}>
 <div class="stage picture" id="picture-panel"${isAtTop ? " data-plays" : ""}>
 <div class="picture-top">${isAtTop ? heading : ""}${pictureMenus(shown, initial)}</div>

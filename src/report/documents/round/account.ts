@@ -1,0 +1,144 @@
+/**
+ * The account of WASM's speed-up: the five parts of a gossip round, each with its time, its share and its speed-up.
+ * The demo, any other run of replica-sync, and `hearsay bench overview` all show it.
+ */
+import type { Part, PartTimes, RoundParts } from "../../../records/round-parts.js";
+import { capitalised } from "../../../shared/capital.js";
+import { pairedRatio } from "../../../shared/statistics/interval.js";
+import { geometricMean, mean, sum } from "../../../shared/statistics/sum.js";
+import { formatCount, NS_PER_MS } from "../../../shared/units.js";
+import type { ChartWithTable } from "../../chart.js";
+import { formatValue, plural } from "../../format.js";
+import { isSure, type NamedRatio, type Ratio } from "../../ratio-words.js";
+import {
+  BACKEND_LOOKS,
+  BACKENDS,
+  intervalText,
+  speedupsChart,
+  speedupText,
+} from "../../speedups.js";
+import { NO_VALUE, tableOf, type ColumnDefinition, type Table } from "../../table.js";
+import { PART_NAMES, PARTS, wholeTimes } from "./parts.js";
+
+/** A run whose rounds were timed by part. */
+export interface TimedRound {
+  readonly parts: RoundParts;
+  readonly nodes: number;
+  readonly workers: number;
+  /** The speed-up of the whole round. Absent if one backend ran, or if the backends disagree. */
+  readonly speedup?: Ratio | undefined;
+}
+
+export interface AccountRow {
+  readonly part: Part | "whole";
+  readonly name: string;
+  /** The time in a mean round, in the order of `RoundParts.backends`. */
+  readonly ms: readonly number[];
+  /** The share of the round on the first backend. The parts' whole percentages add up to 100. */
+  readonly percent: number;
+  readonly speedup: Ratio | undefined;
+}
+
+/** The five parts, then the whole round. */
+export function accountOf({ parts, speedup }: TimedRound): AccountRow[] {
+  const times = parts.backends.map(({ byTrial }) => partMeans(byTrial));
+  const percents = wholePercents(times[0]!);
+  const rows = PARTS.map((part, index) => ({
+    part,
+    name: PART_NAMES[part],
+    ms: times.map((ms) => ms[index]!),
+    percent: percents[index]!,
+    speedup: speedup && speedupIn(parts, (byTrial) => byTrial[part]),
+  }));
+  const ms = times.map((each) => sum(each));
+  return [...rows, { part: "whole", name: "the whole round", ms, percent: 100, speedup }];
+}
+
+/** TypeScript's time divided by WASM's, paired by seed. Undefined if either has no time. */
+export function speedupIn(
+  { backends }: RoundParts,
+  timesOf: (byTrial: PartTimes) => readonly number[],
+): Ratio | undefined {
+  const [wasm, ts] = BACKENDS.map((name) => backends.find(({ backend }) => backend === name));
+  return (wasm && ts && pairedRatio(timesOf(ts.byTrial), timesOf(wasm.byTrial))) ?? undefined;
+}
+
+/**
+ * Speed-ups are geometric means, so times are too: dividing two of them then gives the speed-up beside them. The
+ * geometric means of parts add up to slightly less than that of their sum, so they are scaled up to it.
+ */
+function partMeans(byTrial: PartTimes): number[] {
+  // A coarse clock reads 0 for a short part, and a single 0 would make the geometric mean 0.
+  const meanOf = (ms: readonly number[]): number => (ms.includes(0) ? mean(ms) : geometricMean(ms));
+  const means = PARTS.map((part) => meanOf(byTrial[part]));
+  const scale = meanOf(wholeTimes(byTrial)) / sum(means) || 0;
+  return means.map((ms) => ms * scale);
+}
+
+/** Rounds shares by the largest remainder method, so that they add up to 100. */
+function wholePercents(values: readonly number[]): number[] {
+  const exact = values.map((value) => (100 * value) / sum(values) || 0);
+  const byRemainder = [...exact.keys()].sort((a, b) => (exact[b]! % 1) - (exact[a]! % 1));
+  const roundedUp = byRemainder.slice(0, Math.round(sum(exact, (percent) => percent % 1)));
+  return exact.map((percent, index) => Math.floor(percent) + Number(roundedUp.includes(index)));
+}
+
+export function speedupSentence({ speedup }: TimedRound): string {
+  return speedup !== undefined && isSure(speedup)
+    ? `WASM runs a gossip round ${speedupText(speedup)} as fast as TypeScript.`
+    : "The trials cannot tell whether WASM or TypeScript runs a gossip round faster.";
+}
+
+/** "1,000,000 nodes on 2 worker threads". */
+export function sizeText({ nodes, workers }: TimedRound): string {
+  return `${formatCount(nodes)} nodes on ${plural(workers, "worker thread")}`;
+}
+
+/** "2.8× (2.7–2.9)". It is short, so that two such columns fit into a terminal. */
+export function speedupCell(ratio: Ratio | null | undefined): string {
+  if (ratio === null || ratio === undefined) return NO_VALUE;
+  const interval = intervalText(ratio, "–");
+  return interval === NO_VALUE ? speedupText(ratio) : `${speedupText(ratio)} (${interval})`;
+}
+
+/** @param alone the speed-ups of the kernels in their own benchmarks */
+export function accountTable(round: TimedRound, alone?: ReadonlyMap<string, Ratio>): Table {
+  const { backends } = round.parts;
+  const timeColumns = backends.map(({ backend }, index): ColumnDefinition<AccountRow> => {
+    const { label } = BACKEND_LOOKS[backend];
+    return [label, ({ ms }) => formatValue(NS_PER_MS * ms[index]!, "nanoseconds"), "figure", label];
+  });
+  const trials = plural(backends[0]!.byTrial.model.length, "trial");
+  const intervals = round.speedup === undefined ? "" : ", with 95 % intervals in brackets";
+  const caption = `Time of a round by part, for ${sizeText(round)}: geometric means over ${trials}${intervals}`;
+  return tableOf(caption, accountOf(round), [
+    ["Part", ({ name }) => capitalised(name), "text", "Time of a round"],
+    timeColumns[0]!,
+    ["Share", ({ percent }) => `${percent}\u00a0%`, "figure", "Share"],
+    ...timeColumns.slice(1),
+    round.speedup !== undefined && [
+      "Speed-up in the round",
+      ({ speedup }) => speedupCell(speedup),
+      "figure",
+      alone === undefined ? "Speed-up" : "In the round",
+    ],
+    alone !== undefined && [
+      "Speed-up alone",
+      ({ part }) => speedupCell(alone.get(part)),
+      "figure",
+      "Alone",
+    ],
+  ]);
+}
+
+/** A bar for the speed-up of each part, labelled with its share of the round. */
+export function accountChart(round: TimedRound, isInLockstep: boolean): ChartWithTable {
+  const ratios = accountOf(round).flatMap(({ part, name, percent, speedup }): NamedRatio[] => {
+    const label = part === "whole" ? name : `${name}, ${percent}\u00a0%`;
+    return speedup === undefined ? [] : [{ ...speedup, name: label }];
+  });
+  const pairs = plural(round.parts.backends[0]!.byTrial.model.length, "pair");
+  const turns = isInLockstep ? ", interleaved round by round" : "";
+  const method = `${sizeText(round)}; ${pairs} of trials${turns}. Each part has its share of WASM's time.`;
+  return speedupsChart(ratios, method, "WASM speed-up in the round");
+}

@@ -1,0 +1,76 @@
+/** Names the five parts of a gossip round, and reads their times from the record of a run. */
+import type { Part, PartTimes, RoundParts } from "../../../records/round-parts.js";
+import type { RunRecord, TrialRecord } from "../../../records/run/record.js";
+import { mean, sum } from "../../../shared/statistics/sum.js";
+import { KERNEL_NAMES } from "../../speedups.js";
+
+/** For use in a sentence, in the order of every table and chart. */
+export const PART_NAMES: Readonly<Record<Part, string>> = {
+  ...KERNEL_NAMES,
+  merkleUpdate: "Merkle updating",
+  model: "model and messages",
+};
+export const PARTS = Object.keys(PART_NAMES) as Part[];
+
+/** The time of the whole round, at each index. */
+export function wholeTimes(times: PartTimes): number[] {
+  return times.model.map((_, index) => sum(PARTS, (part) => times[part][index] ?? 0));
+}
+
+/** Undefined unless a backend has trials, all with the times of their kernels. */
+export function roundPartsOf({ arms, scenario }: RunRecord): RoundParts | undefined {
+  const variants = arms.filter(({ trials }) => trials.length > 0);
+  const isTimed = variants.every(({ trials }) => trials.every(({ kernelMs }) => kernelMs));
+  // An interrupted run may have a seed on only one backend.
+  const isPaired = ({ seed }: TrialRecord): boolean =>
+    variants.every(({ trials }) => trials.some((other) => other.seed === seed));
+  const paired = variants.map(({ trials }) => trials.filter(isPaired));
+  const [firstTrials = []] = paired;
+  if (!isTimed || firstTrials.length === 0) return undefined;
+  const backends = paired.map((trials, index) => ({
+    backend: variants[index]!.backend,
+    byTrial: eachPart((part) => trials.map((trial) => meanRoundMs(trial, part))),
+    byRound: eachPart((part) => meansOf(trials.map((trial) => trial.partMsByRound?.[part] ?? []))),
+  }));
+  const { kind, tickMs, periodTicks } = scenario.clock;
+  const roundLength = kind === "round" ? 1 : tickMs * periodTicks;
+  const progress = (valuesOf: (series: TrialRecord["series"]) => readonly number[]): number[] =>
+    meansOf(firstTrials.map((trial) => afterEachRound(trial, valuesOf(trial.series), roundLength)));
+  return {
+    backends,
+    progress: {
+      coverage: progress(({ coverage }) => coverage),
+      delivered: progress(({ measures }) =>
+        (measures?.["missingShare"] ?? []).map((missing) => 1 - (missing ?? 1)),
+      ),
+    },
+  };
+}
+
+function eachPart(timesOf: (part: Part) => number[]): PartTimes {
+  return Object.fromEntries(PARTS.map((part) => [part, timesOf(part)])) as PartTimes;
+}
+
+function meanRoundMs(trial: TrialRecord, part: Part): number {
+  const kernelMs = trial.kernelMs!;
+  const ms = part === "model" ? trial.elapsedMs - sum(Object.values(kernelMs)) : kernelMs[part];
+  // `rounds` leaves out idle rounds at the end of a trial, but they were timed.
+  return Math.max(0, ms) / Math.max(1, trial.rounds, trial.partMsByRound?.model.length ?? 0);
+}
+
+/** The values of a series at the end of each timed round. `roundLength` is in the unit of the series' times. */
+function afterEachRound(trial: TrialRecord, values: readonly number[], roundLength: number) {
+  if (values.length === 0) return [];
+  const { time } = trial.series;
+  let point = 0;
+  return (trial.partMsByRound?.model ?? []).map((_, index) => {
+    while (point + 1 < values.length && time[point + 1]! <= (index + 1) * roundLength) point++;
+    return values[point]!;
+  });
+}
+
+/** The mean at each index, over the lists that reach it. */
+function meansOf(lists: readonly (readonly number[])[]): number[] {
+  const length = lists.reduce((longest, list) => Math.max(longest, list.length), 0);
+  return Array.from({ length }, (_, index) => mean(lists.flatMap((list) => list[index] ?? [])));
+}
