@@ -2,16 +2,20 @@
  * `hearsay bench --profile`: profiles each variant after it has been timed, and writes a separate page. A variant is
  * one implementation of a benchmark: the WASM or TypeScript version of a kernel, or a task in the user's files.
  */
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { artifact, packageRoot } from "../../shared/artifacts.js";
 import type { VariantSource } from "../../gate/processes/messages.js";
-import type { Profiled } from "../../gate/profile/files.js";
+import { storeProfile, type Profiled } from "../../gate/profile/files.js";
 import { callTree } from "../../gate/profile/stacks.js";
+import { trialProfile } from "../../gate/profile/trial.js";
 import { profileContent, type ShownProfile } from "../../report/documents/profile.js";
 import { printable } from "../../report/escape.js";
 import { renderBlocks } from "../../report/formats/terminal.js";
-import type { Context } from "../frame/context.js";
+import { freeBytes } from "../../shared/free-memory.js";
+import { formatCount } from "../../shared/units.js";
+import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { EXIT } from "../terminal/exit.js";
 import { chosenIds, type BenchFlags } from "./benches.js";
@@ -35,13 +39,15 @@ export async function withProfiles(
   const variants = sources.map((source) => ({ name: `${source.bench}/${source.variant}`, source }));
   const { profileVariants } = await context.sampler();
   const folder = join(flags.out, `profile-${context.newId()}`);
+  const isOverview = "filter" in wanted && wanted.filter === "overview";
   const { outcomes, isInterrupted } = await context.watch(async (watched) => {
     const { progress, signal } = watched;
     const onVariant = (name: string, done: number): void =>
       progress.step(`profiling ${name}`, done, variants.length);
     const ofVariants = await profileVariants(variants, { folder, signal, onVariant });
     const named = ofVariants.map((outcome, at): Outcome => [variants[at]!.name, outcome]);
-    return { outcomes: named, isInterrupted: signal.aborted };
+    const ofRound = isOverview ? await profileRound(flags, folder, watched) : [];
+    return { outcomes: [...ofRound, ...named], isInterrupted: signal.aborted };
   });
   const profiles: ShownProfile[] = [];
   for (const [name, outcome] of outcomes) {
@@ -63,6 +69,30 @@ export async function withProfiles(
     summary: async () =>
       `${(await timed.summary?.()) ?? ""}\n\n${renderBlocks(content.terminal!(), context.stdout)}`,
   };
+}
+
+/** Profiles the overview's whole round on both backends, at the largest size that it times. */
+async function profileRound(
+  { quick }: BenchFlags,
+  folder: string,
+  { progress, signal }: Watched,
+): Promise<Outcome[]> {
+  const { planRounds, roundScenario } = await import("./whole-round.js");
+  const { sampleScenario } = await import("../run/sample-scenario.js");
+  const machine = { cores: availableParallelism(), freeBytes: freeBytes() };
+  const cell = planRounds(machine, quick === true).cells.at(-1);
+  if (cell === undefined) return [["The whole round", "there is not enough free memory"]];
+  const scenario = await roundScenario(cell);
+  const outcomes: Outcome[] = [];
+  for (const [at, backend] of scenario.backends.entries()) {
+    const name = `Whole round of ${formatCount(cell.nodes)} nodes, ${backend === "wasm" ? "WASM" : "TypeScript"}`;
+    progress.step(`profiling ${name}`, at, scenario.backends.length);
+    const outcome = await sampleScenario(scenario, backend, [scenario.seed], signal)
+      .then((sampled) => storeProfile(trialProfile(sampled), folder, `whole-round-${backend}`))
+      .catch((error: Error) => error.message);
+    outcomes.push([name, outcome]);
+  }
+  return outcomes;
 }
 
 function shownProfile(title: string, profile: Profiled): ShownProfile {

@@ -5,6 +5,7 @@ import { roundPartsOf } from "../../report/documents/round/parts.js";
 import { NS_PER_MS } from "../../shared/units.js";
 import { runScenario } from "../../simulator/run/run-scenario.js";
 import { scenarioOf } from "../../simulator/scenario/resolve.js";
+import type { Scenario } from "../../simulator/scenario/scenario.js";
 
 /** One combination of size and worker count to time. */
 export interface RoundCell {
@@ -60,16 +61,9 @@ export function planRounds(
   return { cells, tooLarge: wanted.slice(sizesThatFit.length).map(({ nodes }) => nodes) };
 }
 
-/**
- * Times one cell with the settings of `hearsay run demo`. Each trial gives one measurement: its mean time per round.
- * @returns undefined after an interrupt
- */
-export async function measureRound(
-  cell: RoundCell,
-  signal: AbortSignal,
-  onTrial: (trial: number | "warm-up") => void,
-): Promise<BenchRow | undefined> {
-  const scenario = await scenarioOf({
+/** The settings of `hearsay run demo`, at the size of a cell. */
+export function roundScenario(cell: RoundCell): Promise<Scenario> {
+  return scenarioOf({
     ...cell,
     protocol: "replica-sync",
     parameters: { updates: 4 },
@@ -78,6 +72,18 @@ export async function measureRound(
     observe: false,
     answer: ["elapsedMs"],
   });
+}
+
+/**
+ * Times one cell. Each trial gives one measurement: its mean time per round.
+ * @returns undefined after an interrupt
+ */
+export async function measureRound(
+  cell: RoundCell,
+  signal: AbortSignal,
+  onTrial: (trial: number | "warm-up") => void,
+): Promise<BenchRow | undefined> {
+  const scenario = await roundScenario(cell);
   const roundNs = { wasm: [] as number[], ts: [] as number[] };
   const record = await runScenario(scenario, {
     signal,

@@ -60,6 +60,9 @@ export class BuildSources {
 
   readonly locate: Locate = (frame) => {
     const { functionName, url, lineNumber, columnNumber } = frame;
+    // V8's wrappers around calls into and out of WebAssembly.
+    if (/^(js|wasm)-to-/.test(functionName))
+      return { name: functionName, file: "", line: null, url: "", isHidden: true };
     const key = `${functionName} ${url} ${lineNumber} ${columnNumber}`;
     if (!this.#found.has(key))
       this.#found.set(key, url.startsWith("wasm:") ? this.#inWasm(frame) : this.#inScript(frame));
@@ -69,8 +72,7 @@ export class BuildSources {
   #inWasm({ functionName, columnNumber: offset }: Runtime.CallFrame): Frame {
     const name = this.#nameAt(functionName, offset) ?? functionName.replace(/^\$/, "");
     const [, path, bareName] = WASM_NAME.exec(name) ?? [];
-    const isHidden = /^(js|wasm)-to-/.test(name);
-    if (path === undefined) return { name, file: UNNAMED_MODULE, line: null, url: "", isHidden };
+    if (path === undefined) return { name, file: UNNAMED_MODULE, line: null, url: "" };
     return this.#inSource(`${path}.ts`, [bareName!]);
   }
 

@@ -59,7 +59,7 @@ export async function profileVariants(
 }
 
 /** Writes NAME.cpuprofile, or NAME.worker-0.cpuprofile and so on for several threads. */
-function storeProfile(
+export function storeProfile(
   { cpuProfiles, ...profile }: Profile,
   folder: string,
   name: string,

@@ -60,7 +60,7 @@ function phaseOf(path: readonly Frame[]): PhaseName | "idle" | undefined {
 
 /** Removes the frames that hand out jobs. */
 function withinJob(frames: readonly Frame[]): readonly Frame[] {
-  const lastOfTeam = frames.findLastIndex(({ file }) => file === TEAM);
+  const lastOfTeam = frames.findLastIndex(({ file }) => file === TEAM || file.includes("piscina/"));
   const first = frames.findIndex(({ name }, at) => at > lastOfTeam && name !== "");
   return frames.slice(first < 0 ? -1 : first);
 }

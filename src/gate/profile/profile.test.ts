@@ -167,6 +167,7 @@ describe("the functions of a build", () => {
     const { file, line } = find("/merkleUpdate");
     expect(readFileSync(file, "utf8").split("\n")[line! - 1]).toContain("function merkleUpdate(");
     expect(find("/merkleUpdate", 1).name).toMatch(/^wasm-function/);
+    expect(locate(frameAt("js-to-wasm:i:", "")).isHidden).toBe(true);
     expect(find("/pushAct")).toMatchObject({ name: "(tick)", file: "src/protocols/pull/steps.ts" });
   });
 });

@@ -203,8 +203,8 @@ function withSourceLocation(
 ): Profiler.ProfileNode {
   // Without a real file, only the name can be improved. "(generated code)" and the like are not real files.
   if (/^$|^\(|^node:/.test(location.file)) {
-    const functionName = location.file === "" ? node.callFrame.functionName : location.name;
-    return { ...node, callFrame: { ...node.callFrame, functionName } };
+    const url = location === HARNESS ? "" : node.callFrame.url;
+    return { ...node, callFrame: { ...node.callFrame, functionName: location.name, url } };
   }
   // `fileOf` is null for a relative path.
   const url = pathToFileURL(fileOf(location.file) ?? join(repositoryTop, location.file)).href;

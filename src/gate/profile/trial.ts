@@ -18,7 +18,8 @@ export type Sampled = ReadonlyMap<string, readonly Stack<Frame>[]>;
 
 /** Short trials are repeated for this long. 2,000 samples give a share of 10 % to within 1.3 %. */
 const SAMPLED_MS = 1000;
-const WARM_UP_MS = 300;
+/** V8 needs about this long to optimise the TypeScript backend. */
+const WARM_UP_MS = 1000;
 /** A trial of this length is its own warm-up. */
 const LONG_TRIAL_MS = 10_000;
 
@@ -35,7 +36,7 @@ export async function profileTrialSide(
 }
 
 /** @param trials each runs one trial on worker threads, and may be called several times */
-async function sampleTrials(
+export async function sampleTrials(
   trials: readonly (() => Promise<unknown>)[],
   locate: Locate,
 ): Promise<Sampled[]> {

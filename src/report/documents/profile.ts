@@ -32,9 +32,12 @@ const FUNCTIONS_SHOWN = 10;
 /** Further profiles are folded on the page, and left out in the terminal. */
 const PROFILES_SHOWN = 8;
 
+/** The table of a task omits smaller functions, which are mostly stray samples of Node. */
+const SHARE_MIN = 0.005;
+
 /** A decimal would be noise. */
 const percent = (share: number): string =>
-  share > 0 && share < 0.005 ? "< 1 %" : `${Math.round(100 * share)} %`;
+  share > 0 && share < SHARE_MIN ? "< 1 %" : `${Math.round(100 * share)} %`;
 
 export function functionTable({ title, whole, functions, ns, isComparison }: ShownProfile): Table {
   type Row = ShownProfile["functions"][number];
@@ -44,7 +47,10 @@ export function functionTable({ title, whole, functions, ns, isComparison }: Sho
     // Two more columns would not fit beside the paths in a terminal.
     !isComparison && ["Share", ({ shares }) => percent(shares[at]!)],
   ]);
-  return tableOf(`${title}: self time in ${whole}`, functions.slice(0, FUNCTIONS_SHOWN), [
+  const shown = functions.filter(
+    ({ shares }) => whole !== "a call" || Math.max(...shares) >= SHARE_MIN,
+  );
+  return tableOf(`${title}: self time in ${whole}`, shown.slice(0, FUNCTIONS_SHOWN), [
     ["Function", placeText],
     ...columns,
   ]);
@@ -126,8 +132,8 @@ export function profileContent(profiles: readonly ShownProfile[]): PageContent {
     question: "Which functions take the most time?",
     answer:
       largest === undefined
-        ? `In ${title}, no function was sampled.`
-        : `In ${title}, the largest is ${largest.name || placeText(largest)}, with ${percent(largest.shares[0]!)} of ${whole}.`,
+        ? `${title}: no function was sampled.`
+        : `${title}: the largest function is ${largest.name || placeText(largest)}, with ${percent(largest.shares[0]!)} of ${whole}.`,
     notes: [],
     goals: [],
     state: "fine",

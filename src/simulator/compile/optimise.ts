@@ -41,12 +41,14 @@ export function withInlineDecorators(source: string): string {
 
 /**
  * @param bytes a module that asc has not optimised. Function names are preserved
+ * @param afterStage may change the module
  * @returns the module after stage 2 (`small`, for web pages) and after stage 3 (`fast`), which runs up to a fifth
  * faster
  */
 export function optimise(
   binaryen: typeof Binaryen,
   bytes: Uint8Array,
+  afterStage?: (module: Binaryen.Module) => void,
 ): { small: Uint8Array; fast: Uint8Array } {
   const module = binaryen.readBinary(bytes);
   module.setFeatures(featuresOf(binaryen));
@@ -63,6 +65,7 @@ export function optimise(
     binaryen.setAlwaysInlineMaxSize(size);
     binaryen.setOneCallerInlineMaxSize(oneCallerSize);
     module.runPasses(passes.split(" "));
+    afterStage?.(module);
     return module.emitBinary();
   });
   binaryen.setTrapsNeverHappen(false);

@@ -19,7 +19,7 @@ const INSPECT_PUNCTUATION = /( \{|,)$/;
 const PACKAGE_AND_FILE = /^.*node_modules\/((?:@[^/]+\/)?[^/]+)\/(.*)/;
 const COLUMN_SUFFIX = /:\d+$/;
 /** Modules that the bundler writes itself. */
-const GENERATED = /(^|\/)(host:|native:|<stdin>)/;
+export const GENERATED = /(^|\/)(host:|native:|<stdin>)/;
 /** Enough to get past the frames of node:http and undici. */
 const CALLER_FRAMES_MAX = 40;
 

@@ -1,14 +1,10 @@
 /** The profiles of runs with --profile, one for each backend. */
 import type { RunVariant } from "../../../../records/run/record.js";
 import { sum } from "../../../../shared/statistics/sum.js";
-import type { Table } from "../../../table.js";
-import { functionTable, type ShownProfile } from "../../profile.js";
+import type { ShownProfile } from "../../profile.js";
 import type { Run } from "../runs.js";
 
 const BACKENDS = { wasm: "WASM", ts: "TypeScript" };
-
-export const profileTables = (runs: readonly Run[]): Table[] =>
-  runProfiles(runs).map(functionTable);
 
 export function runProfiles(runs: readonly Run[]): ShownProfile[] {
   return runs.flatMap(({ label, record }) =>
