@@ -3,7 +3,7 @@
  * scale cannot show. Missing values get a gutter above the largest value, and zeros one at the low end of a log axis.
  */
 import type { Scale, ScaleOptions, Tick } from "chart.js";
-import { axisTitleOf } from "../report/chart-axes.js";
+import { axisTitleOf, type ChangeAxis } from "../report/chart-axes.js";
 import type { Axis } from "../report/chart.js";
 import { formatValue } from "../report/format.js";
 import type { Theme } from "./theme.js";
@@ -138,7 +138,7 @@ function isRoundTick(value: number, { gutter, min, max }: Axis): boolean {
   return [1, 2, 3, 5].some((step) => Math.abs(mantissa - step) < 1e-6);
 }
 
-function tickText(value: number, axis: Axis): string {
+function tickText(value: number, axis: ChangeAxis): string {
   if (axis.gutter?.at === value) return axis.gutter.label;
   // On an axis of named categories, the positions count from 1.
   if (axis.names !== undefined) return axis.names[value - 1] ?? "";
@@ -148,6 +148,8 @@ function tickText(value: number, axis: Axis): string {
     if (value >= 60_000) return `${formatValue(value / 1000, "count")} s`;
   }
   const text = formatValue(value, axis.format);
+  if (axis.absolute !== undefined)
+    return `${formatValue(axis.absolute.atZero * (1 + value), axis.absolute.format)} · ${text}`;
   return axis.format === "percent" ? text.replace("\u00a0%", "%") : text;
 }
 

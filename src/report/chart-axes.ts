@@ -2,6 +2,12 @@
 import { AXIS_MARGIN, type Axis } from "./chart.js";
 import type { Format } from "./format.js";
 
+/** An axis of relative changes. */
+export interface ChangeAxis extends Axis {
+  /** What a change of 0 stands for. Each tick then shows that value too. */
+  readonly absolute?: { readonly atZero: number; readonly format: Format };
+}
+
 /** Values further apart than this factor need a log scale. */
 export const LINEAR_FACTOR_MAX = 20;
 

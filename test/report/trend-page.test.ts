@@ -68,7 +68,9 @@ function pageOf(
 describe("trendContent", () => {
   it("reports what changed, where, and how to find the commit", () => {
     const html = pageOf(["bloom/insert/wasm", "merkle/build/wasm"], 40);
-    expect(html).toMatch(/<h1 class="answer">bloom\/insert\/wasm takes 6[.\d]*.% more time since/);
+    expect(html).toMatch(
+      /<h1 class="answer">bloom\/insert\/wasm takes 6[.\d]*.% more time than at/,
+    );
     expect(html).toContain("hearsay bisect bloom/insert/wasm --good");
     const own = pageOf(["sort > $(date)"], 40);
     expect(own).toContain("hearsay bisect &#39;sort &gt; $(date)&#39; --good");
@@ -80,14 +82,14 @@ describe("trendContent", () => {
       /hearsay bisect x\/y --good \w+ --bad \w+ --suite &#39;a b.js&#39;/,
     );
     const faster = pageOf(["x/y"], 40, {}, -0.06);
-    expect(faster).toMatch(/[xX]\/y takes [.\d]+.% less time since/);
+    expect(faster).toMatch(/[xX]\/y takes [.\d]+.% less time than at/);
     expect(faster).not.toContain("hearsay bisect");
   });
 
   it("claims no level of a row that has too few points to show a change", () => {
     for (const points of [1, 5]) {
-      expect(pageOf(["x/y"], points)).toMatch(/There are too few points to detect a change/);
-      expect(pageOf(["x/y", "z"], points)).not.toMatch(/No change in time/);
+      expect(pageOf(["x/y"], points, {}, 0)).toMatch(/There are too few points to detect a change/);
+      expect(pageOf(["x/y", "z"], points, {}, 0)).not.toMatch(/No change in time/);
     }
     expect(pageOf(["x/y"], 12, {}, 0)).toContain("No change in time was found in x/y.");
   });
@@ -105,6 +107,12 @@ describe("trendContent", () => {
     expect(pageOf(["x/y"], 12, {}, 0.03, 11)).not.toContain("Unconfirmed");
   });
 
+  it("shows commit subjects as text", () => {
+    const html = pageOf(["x/y"], 12, { subjectOf: () => "Trim <b>slashes</b>" });
+    expect(html).toContain("Trim &lt;b&gt;slashes");
+    expect(html).not.toContain("<b>slashes");
+  });
+
   it("is a page before anything was measured", () => {
     const html = pageOf([], 0);
     expect(html).toContain("Nothing has been measured against a reference yet.");
@@ -116,7 +124,11 @@ describe("trendContent", () => {
       extends: ["html-validate:standard"],
       rules: { "long-title": "off", "no-inline-style": "off" },
     });
-    for (const html of [pageOf([], 0), pageOf(["one"], 1), pageOf([...HOSTILE_TEXTS], 12)]) {
+    for (const html of [
+      pageOf([], 0),
+      pageOf(["one"], 1),
+      pageOf([...HOSTILE_TEXTS], 12, { subjectOf: () => HOSTILE_TEXTS.join(" ") }),
+    ]) {
       const { results } = await validator.validateString(html);
       expect(results.flatMap(({ messages }) => messages.map(({ message }) => message))).toEqual([]);
       expect(html).not.toMatch(/<img|<svg onload/i);

@@ -16,6 +16,8 @@ import { tableOf } from "../../report/table.js";
 import { trendContent } from "../../report/documents/history/document.js";
 import { RECORD_CELLS } from "../../report/documents/history/tables.js";
 import { referencesOf, trendOf, type Trend } from "../../report/documents/history/trend.js";
+import { withScales } from "./scales.js";
+import { readSubjects } from "./subjects.js";
 import { readShortTimings } from "./short-timings.js";
 import { EXIT } from "../terminal/exit.js";
 import { checkFileWritable, shownPath } from "../terminal/files.js";
@@ -135,10 +137,14 @@ async function trendResult(
   if (isChosenByName && points.length + figures.length === 0) {
     throw new InputError(`${shown(part)} matches no benchmark in ${shown(history.name)}`);
   }
-  const trend = trendOf({ entries, points, figures }, await readCommitOrder(context));
+  const ratios = trendOf({ entries, points, figures }, await readCommitOrder(context));
+  const trend = { ...ratios, series: await withScales(history, ratios.series) };
+  // Only the page shows subjects.
+  const subjects = output === undefined ? undefined : await readSubjects(entries);
   const suiteFlagsByKey = output === undefined ? undefined : await readSuiteFlags(history, trend);
   const content = trendContent(trend, entries, {
     isChosen: isChosenByName,
+    subjectOf: (commit) => subjects?.get(commit),
     timingOf: await readShortTimings(history, entries, figures),
     suiteFlags: (key) => suiteFlagsByKey?.get(key) ?? [],
   });

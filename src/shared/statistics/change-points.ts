@@ -1,223 +1,216 @@
 /**
- * Detects level shifts in a series of measurements, in two stages:
+ * Cuts a series of measurements into levels, each flat or with a steady slope, by weighted least squares with a penalty
+ * for each cut and each slope (optimal partitioning).
  *
- * 1. A "fit" cuts the series into segments, each with its weighted median as its level. The cost of a fit is how far
- *    the points are from their levels. More segments always cost less, so each segment also incurs a penalty.
- * 2. Each boundary between two segments, a "break", is tested. It is a change point if it passes Welch's t-test,
- *    reaches a minimum size and has enough points on both sides.
+ * A point's variance is that of its own interval plus a variance between runs, which no single interval shows.
  */
-import { countBefore } from "../bisect.js";
-import { studentTCdf } from "./distributions.js";
+import { studentTCdf, studentTQuantile } from "./distributions.js";
+import { median } from "./quantile.js";
+import { sum } from "./sum.js";
 
-export interface SeriesPoint {
+/** A value and its standard error. */
+export interface Estimate {
   readonly value: number;
-  /** 1 divided by the width of the value's interval, so more precise values count more. */
-  readonly weight: number;
+  readonly error: number;
 }
 
-export interface ChangePoint {
-  /** Index of the first point at the new level. */
+interface Level {
+  /** The indices of its first and last point. Outliers between two levels belong to neither. */
+  readonly first: number;
+  readonly last: number;
+  /** The fitted values at these points. They are equal unless the level slopes. */
+  readonly from: Estimate;
+  readonly to: Estimate;
+}
+
+export interface LevelFit {
+  /** In order. Empty if no three points agree. */
+  readonly levels: readonly Level[];
+  /** The standard deviation of a typical point. */
+  readonly noise: number;
+  /** The degrees of freedom of the errors. */
+  readonly freedom: number;
+}
+
+/** A level needs this many points. Fewer are outliers, or a change that is not confirmed yet. */
+const LEVEL_POINTS_MIN = 3;
+/** Fewer points cannot rule out a change. */
+export const POINTS_MIN = 2 * LEVEL_POINTS_MIN;
+/** With fewer points, a step and a slope look alike. */
+const SLOPE_POINTS_MIN = 8;
+/** The chance of a false cut in a series, shared among its points. */
+const FALSE_CUT_CHANCE = 0.025;
+/** The same for the first fit. It only serves to measure the noise, which a missed step would inflate. */
+const FIRST_CUT_CHANCE = 0.4;
+/** The degrees of freedom that a point's own interval adds: it comes from at least four rounds. */
+const OWN_FREEDOM = 3;
+/** The median of a squared standard normal variable. */
+const MEDIAN_SQUARE = 0.455;
+/** Keeps the weights finite if the intervals have no width. */
+const ERROR_MIN = 1e-6;
+/** The noise and the levels depend on each other. They seldom change after this many fits. */
+const REFITS_MAX = 3;
+
+interface Point extends Estimate {
   readonly index: number;
-  /** New level minus old level. */
-  readonly size: number;
-  /** The two-sided p-value of Welch's test. */
-  readonly p: number;
 }
 
-export interface Fit {
-  /** First index of each segment; the first is 0. */
-  readonly starts: readonly number[];
-  /** Sum of weight * |value - weighted median of its segment| over all points, without penalties. */
-  readonly cost: number;
+/** The points of one level. */
+interface Segment {
+  readonly points: readonly Point[];
+  readonly slopes: boolean;
 }
 
-interface Break extends ChangePoint {
-  readonly hasEnoughPoints: boolean;
-}
-
-/** Only recent points are fitted: older ones are irrelevant to current regressions, and a long fit is slow. */
-export const SERIES_POINTS_MAX = 400;
-/** A change point needs this many points in each of its two segments. */
-export const SIDE_POINTS_MIN = 3;
-/** Fewer points can neither show a change nor rule one out. */
-export const POINTS_MIN = 2 * SIDE_POINTS_MIN;
-const WELCH_P_MAX = 0.001;
-/** The number of penalties that chosenFit tries. */
-const GRID_VALUES = 20;
-/** The smallest of those penalties, as a share of the cost without a break. The largest is that whole cost. */
-const GRID_LEAST = 1e-4;
-
-/**
- * Finds change points among the last 400 points, oldest first. Indices refer to the whole series.
- * @param floor smallest difference of levels that counts, in the unit of the values
- */
-export function changePoints(
-  series: readonly SeriesPoint[],
-  floor: number,
-): readonly ChangePoint[] {
-  const offset = Math.max(0, series.length - SERIES_POINTS_MAX);
-  const points = series.slice(offset);
-  if (points.length < POINTS_MIN) return [];
-  let starts = chosenFit(points).starts;
-  // Remove the weakest failing break and test again, because merging two segments changes the adjacent breaks.
-  for (;;) {
-    const breaks = breaksOf(points, starts);
-    const failing = breaks.filter((candidate) => !isChangePoint(candidate, floor));
-    if (failing.length === 0) {
-      return breaks.map(({ index, size, p }) => ({ index: index + offset, size, p }));
-    }
-    const weakest = failing.reduce((a, b) => (isWeaker(b, a) ? b : a));
-    starts = starts.filter((start) => start !== weakest.index);
+/** @param isFirstKnown whether the first point is a level by itself, as is the reference of relative values */
+export function fitLevels(series: readonly Estimate[], isFirstKnown = false): LevelFit {
+  const points = series.map(({ value, error }, index) => ({ value, error, index }));
+  const typicalError = Math.max(median(points.map(({ error }) => error)), ERROR_MIN);
+  // In reports/sample-trend, runs differ by about one more typical error. A short series may hide that.
+  const leastBetween = (isEnough: (between: number) => boolean): number => {
+    let between = typicalError;
+    while (!isEnough(between)) between *= 1.05;
+    return between;
+  };
+  // The first fit takes the noise from neighbouring points, which steps and outliers hardly affect.
+  let between = leastBetween((each) => !(neighbourSquare(points, each) > MEDIAN_SQUARE));
+  let freedom = Infinity;
+  let segments: readonly Segment[] = [];
+  for (let refit = 0; refit <= REFITS_MAX; refit++) {
+    const chance = refit === 0 ? FIRST_CUT_CHANCE : FALSE_CUT_CHANCE;
+    const penalty = criticalT(chance / points.length, freedom) ** 2;
+    const before = shapeOf(segments);
+    segments = segmentsWithoutOutliers(points, between, penalty, isFirstKnown);
+    if (shapeOf(segments) === before) break;
+    const left = sum(segments, (each) => each.points.length - (each.slopes ? 2 : 1));
+    const fitted = segments;
+    between = leastBetween((each) => !(sum(fitted, (one) => lineOf(one, each).cost) > left));
+    // The intervals add evidence only for the share of the variance that they explain.
+    const explained = (2 * typicalError ** 2) / (typicalError ** 2 + between ** 2);
+    freedom = Math.max(1, left) + OWN_FREEDOM * points.length * explained ** 2;
   }
+  const levels = segments.map((segment) => lineOf(segment, between).level);
+  return { levels, noise: Math.hypot(typicalError, between), freedom };
 }
 
-function isChangePoint({ hasEnoughPoints, p, size }: Break, floor: number): boolean {
-  const isTooSmall = Math.abs(size) < floor;
-  return hasEnoughPoints && p <= WELCH_P_MAX && !isTooSmall;
+/** The difference of two estimates, and its two-sided p-value. */
+export function differenceOf(
+  before: Estimate,
+  after: Estimate,
+  freedom: number,
+): { readonly size: number; readonly p: number } {
+  const size = after.value - before.value;
+  const t = Math.abs(size) / Math.hypot(before.error, after.error);
+  return { size, p: 2 * studentTCdf(-t, freedom) };
 }
 
-function isWeaker(one: Break, other: Break): boolean {
-  if (one.p === other.p) return Math.abs(one.size) < Math.abs(other.size);
-  return one.p > other.p;
+/** A t distribution with this many degrees of freedom is as good as normal. */
+const FREEDOM_MAX = 1000;
+
+function criticalT(chance: number, freedom: number): number {
+  return studentTQuantile(1 - chance / 2, Math.min(freedom, FREEDOM_MAX));
 }
 
-/**
- * Finds the best fit for each of a geometric series of penalties, and returns the one with the lowest score. The score
- * weighs closeness against simplicity, like an information criterion: ln(cost), plus 4 ln(n) / n per break.
- */
-export function chosenFit(points: readonly SeriesPoint[]): Fit {
-  const costs = segmentCosts(points);
-  const count = points.length;
-  const costWithoutBreak = costs[0]![count - 1]!;
-  // Exact fits of noiseless series cost 0, and rounding must not decide between them.
-  const negligibleCost =
-    1e-12 * points.reduce((sum, { value, weight }) => sum + weight * Math.abs(value), 0);
-  if (costWithoutBreak <= negligibleCost) return { starts: [0], cost: costWithoutBreak };
-  let best: Fit = { starts: [0], cost: costWithoutBreak };
-  let bestScore = Math.log(costWithoutBreak);
-  const scorePerBreak = (4 * Math.log(count)) / count;
-  for (let step = 0; step < GRID_VALUES; step++) {
-    const penalty = costWithoutBreak * GRID_LEAST ** (step / (GRID_VALUES - 1));
-    const fit = fitOf(costs, penalty);
-    const breakCount = fit.starts.length - 1;
-    const score = scorePerBreak * breakCount + Math.log(Math.max(fit.cost, negligibleCost));
-    if (score < bestScore) {
-      best = fit;
-      bestScore = score;
-    }
-  }
-  return best;
-}
+const weightOf = ({ error }: Estimate, between: number): number => 1 / (error ** 2 + between ** 2);
 
-/** Minimises the total segment cost plus a penalty of `gamma` per segment, by dynamic programming. */
-export function penalisedFit(points: readonly SeriesPoint[], gamma: number): Fit {
-  return fitOf(segmentCosts(points), gamma);
-}
+const shapeOf = (segments: readonly Segment[]): string =>
+  segments.map(({ points, slopes }) => [points[0]!.index, points.length, slopes]).join();
 
-/** @param costs [first][last] is the cost of one segment from point `first` to point `last` */
-function fitOf(costs: readonly Float64Array[], penalty: number): Fit {
-  const count = costs.length;
-  // best[n] is the lowest penalised cost of the first n points. That fit's last segment starts at lastStart[n].
-  const best = new Float64Array(count + 1);
-  const lastStart = new Int32Array(count + 1);
-  for (let end = 1; end <= count; end++) {
-    best[end] = Infinity;
-    for (let start = 0; start < end; start++) {
-      const cost = best[start]! + penalty + costs[start]![end - 1]!;
-      if (cost < best[end]!) {
-        best[end] = cost;
-        lastStart[end] = start;
-      }
-    }
-  }
-  // Collect the segments of the best fit, from the last to the first.
-  const starts: number[] = [];
-  let cost = 0;
-  for (let end = count; end > 0; end = lastStart[end]!) {
-    const start = lastStart[end]!;
-    starts.unshift(start);
-    cost += costs[start]![end - 1]!;
-  }
-  return { starts, cost };
-}
-
-/** The cost of every possible segment: entry [left][right] is for the points from left to right, both included. */
-function segmentCosts(points: readonly SeriesPoint[]): readonly Float64Array[] {
-  const count = points.length;
-  return points.map((_, left) => {
-    const row = new Float64Array(count);
-    const sorted: SeriesPoint[] = [];
-    for (let right = left; right < count; right++) {
-      insertSorted(sorted, points[right]!);
-      row[right] = costAround(sorted, weightedMedian(sorted));
-    }
-    return row;
+/** The lower median of the squared difference of neighbours, in units of its variance. */
+function neighbourSquare(points: readonly Point[], between: number): number {
+  const squares = points.slice(1).map((point, at) => {
+    const variance = 1 / weightOf(point, between) + 1 / weightOf(points[at]!, between);
+    return (point.value - points[at]!.value) ** 2 / variance;
   });
+  return squares.length < 2 ? 0 : squares.sort((a, b) => a - b)[(squares.length - 1) >> 1]!;
 }
 
-function insertSorted(sorted: SeriesPoint[], point: SeriesPoint): void {
-  const place = countBefore(sorted, ({ value }) => value < point.value);
-  sorted.splice(place, 0, point);
-}
-
-/** Lower weighted median of points in order of value. */
-function weightedMedian(sorted: readonly SeriesPoint[]): number {
-  let half = 0;
-  for (const { weight } of sorted) half += weight / 2;
-  let below = 0;
-  for (const { value, weight } of sorted) {
-    below += weight;
-    if (below >= half) return value;
+/** Fits again without the segments that are too short, until none is left. */
+function segmentsWithoutOutliers(
+  all: readonly Point[],
+  between: number,
+  penalty: number,
+  isFirstKnown: boolean,
+): readonly Segment[] {
+  for (let kept = all; ;) {
+    const segments = bestSegments(kept, between, penalty);
+    const values = segments.map(({ points }) => points[0]!.value);
+    const short = segments.flatMap(({ points }, at) =>
+      points.length >= LEVEL_POINTS_MIN || (isFirstKnown && at === 0) ? [] : [at],
+    );
+    if (short.length === 0) return segments;
+    // Spikes go first, because the short segments on their two sides may then join.
+    const spikes = short.filter(
+      (at) => (values[at]! - values[at - 1]!) * (values[at]! - values[at + 1]!) > 0,
+    );
+    const dropped = new Set(spikes.length > 0 ? spikes : short);
+    kept = segments.flatMap(({ points }, at) => (dropped.has(at) ? [] : points));
   }
-  return sorted.at(-1)!.value;
 }
 
-function costAround(points: readonly SeriesPoint[], level: number): number {
-  let cost = 0;
-  for (const { value, weight } of points) cost += weight * Math.abs(value - level);
-  return cost;
+/** Minimises the weighted squares plus the penalties, by dynamic programming. */
+function bestSegments(points: readonly Point[], between: number, penalty: number): Segment[] {
+  const weights = points.map((point) => weightOf(point, between));
+  // best[n] describes the best fit of the first n points: its cost, and its last segment.
+  const best = [{ cost: 0, start: 0, slopes: false }];
+  for (let end = 1; end <= points.length; end++) {
+    const sums = new LineSums();
+    let last = { cost: Infinity, start: 0, slopes: false };
+    for (let start = end - 1; start >= 0; start--) {
+      sums.add(points[start]!, weights[start]!);
+      const saving = end - start < SLOPE_POINTS_MIN ? 0 : sums.slopeGain - penalty;
+      const slopes = saving > 0;
+      const cost = best[start]!.cost + penalty + sums.yy - Math.max(0, saving);
+      if (cost < last.cost) last = { cost, start, slopes };
+    }
+    best.push(last);
+  }
+  const segments: Segment[] = [];
+  for (let end = points.length; end > 0; end = best[end]!.start) {
+    const { start, slopes } = best[end]!;
+    segments.unshift({ points: points.slice(start, end), slopes });
+  }
+  return segments;
 }
 
-/** The break at the start of each segment but the first. */
-function breaksOf(points: readonly SeriesPoint[], starts: readonly number[]): readonly Break[] {
-  const segments = starts.map((start, at) => points.slice(start, starts[at + 1]));
-  return starts.slice(1).map((index, at) => {
-    const before = segments[at]!;
-    const after = segments[at + 1]!;
-    return {
-      index,
-      size: levelOf(after) - levelOf(before),
-      p: welchP(
-        before.map(({ value }) => value),
-        after.map(({ value }) => value),
-      ),
-      hasEnoughPoints: Math.min(before.length, after.length) >= SIDE_POINTS_MIN,
-    };
+/** A segment's line, and the weighted squares that it leaves. */
+function lineOf({ points, slopes }: Segment, between: number): { level: Level; cost: number } {
+  const sums = new LineSums();
+  for (const point of points) sums.add(point, weightOf(point, between));
+  const { weight, x, y, xx, xy, yy } = sums;
+  const at = (index: number): Estimate => ({
+    value: y + (slopes ? (xy / xx) * (index - x) : 0),
+    error: Math.sqrt(1 / weight + (slopes ? (index - x) ** 2 / xx : 0)),
   });
+  const first = points[0]!.index;
+  const last = points.at(-1)!.index;
+  const level = { first, last, from: at(first), to: at(last) };
+  return { level, cost: yy - (slopes ? sums.slopeGain : 0) };
 }
 
-function levelOf(points: readonly SeriesPoint[]): number {
-  return weightedMedian(points.toSorted((a, b) => a.value - b.value));
-}
+/** The weighted means of index (x) and value (y), and the sums of products around them, by Welford's update. */
+class LineSums {
+  weight = 0;
+  x = 0;
+  y = 0;
+  xx = 0;
+  xy = 0;
+  yy = 0;
 
-/** Two-sided p-value of Welch's t-test; 1 if either sample has a single value. */
-export function welchP(a: readonly number[], b: readonly number[]): number {
-  if (a.length < 2 || b.length < 2) return 1;
-  const first = momentsOf(a);
-  const second = momentsOf(b);
-  // The squared standard errors of the two means.
-  const u = first.variance / a.length;
-  const v = second.variance / b.length;
-  const difference = first.mean - second.mean;
-  if (u + v === 0) return difference === 0 ? 1 : 0;
-  // The Welch-Satterthwaite degrees of freedom.
-  const freedom = (u + v) ** 2 / (u ** 2 / (a.length - 1) + v ** 2 / (b.length - 1));
-  const t = Math.abs(difference) / Math.sqrt(u + v);
-  return Math.min(1, 2 * studentTCdf(-t, freedom));
-}
+  add({ index, value }: Point, weight: number): void {
+    const dx = index - this.x;
+    const dy = value - this.y;
+    const share = weight / (this.weight + weight);
+    const spread = this.weight * share;
+    this.weight += weight;
+    this.x += share * dx;
+    this.y += share * dy;
+    this.xx += spread * dx * dx;
+    this.xy += spread * dx * dy;
+    this.yy += spread * dy * dy;
+  }
 
-function momentsOf(values: readonly number[]): { mean: number; variance: number } {
-  const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
-  const squares = values.reduce((sum, value) => sum + (value - mean) ** 2, 0);
-  return { mean, variance: squares / (values.length - 1) };
+  /** How much less a sloping line leaves of the weighted squares than a flat one. */
+  get slopeGain(): number {
+    return this.xy ** 2 / this.xx;
+  }
 }

@@ -1,7 +1,6 @@
 /** Values of SciPy and mpmath for small and extreme inputs, to 11 digits, and the ends of each domain. */
 import { describe, expect, it } from "vitest";
 import { bcaInterval } from "./bootstrap.js";
-import { changePoints, chosenFit, penalisedFit, welchP } from "./change-points.js";
 import * as distributions from "./distributions.js";
 import { meanInterval, pairedRatio, ratioOfMeans } from "./interval.js";
 import { LatencyHistogram } from "./latency-histogram.js";
@@ -78,8 +77,6 @@ describe("tests of samples", () => {
   it("give the p-values of SciPy", () => {
     const kendall = ranks.mannKendall(A);
     expectDigits([kendall.s, kendall.p], [6, 0.43300340262828]);
-    const welch = [welchP(A, B), welchP(A.slice(0, 2), B.slice(0, 2))];
-    expectDigits(welch, [0.0473044369519566, 0.157969970692306]);
     const smirnov = [ranks.ksDistance(A, B), ranks.ksDistanceMax(0.05, 7, 5)];
     expectDigits(smirnov, [0.514285714285714, 0.79522282096967]);
   });
@@ -87,7 +84,6 @@ describe("tests of samples", () => {
   it("give 1 where nothing differs", () => {
     const trends = [ranks.mannKendall([2, 2, 2]), ranks.mannKendall([1, 2, 1])];
     expect(trends.map(({ p }) => p)).toEqual([1, 1]);
-    expect(welchP([2, 3], [1])).toBe(1);
   });
 
   it("try all signs of 14 values, and sample 20,000 patterns of 15", () => {
@@ -191,35 +187,4 @@ it.each([
   for (const value of [2 ** 60, ns, 2 ** 60]) histogram.record(value);
   expect([0, 1 / 3].map((share) => histogram.percentile(share))).toEqual([middle, middle]);
   expect(histogram.percentile(0.34)).toBe(2 ** 52 - 2 ** 40 - 0.5);
-});
-
-describe("a change of level", () => {
-  const points = (...values: number[]) => values.map((value) => ({ value, weight: 1 }));
-
-  it("counts with three points on each side and the size of the floor", () => {
-    expect(changePoints(points(1, 1, 1, 3, 3, 3), 2)).toEqual([{ index: 3, size: 2, p: 0 }]);
-    expect(changePoints(points(1, 1, 1, 3, 3, 3), 2.01)).toEqual([]);
-    expect(changePoints(points(1, 1, 1, 1, 3, 3), 1)).toEqual([]);
-    // Of an even number of points the lower median is the level.
-    expect(changePoints(points(0, 2, 1, 3, 90, 92, 91, 93), 1)).toMatchObject([{ size: 90 }]);
-    expect(penalisedFit(points(0, 1), 1)).toEqual({ starts: [0], cost: 1 });
-  });
-
-  it("has a best fit and breaks that stay the same for random series", () => {
-    const random = lehmer();
-    const lines = Array.from({ length: 40 }, (_, index) => {
-      let level = 0;
-      const series = Array.from({ length: 12 + index }, () => {
-        if (random() < 0.15) level += Math.round(8 * random() - 4);
-        const noise = index % 4 === 0 ? 0 : random() ** 3 * (index % 4) ** 2;
-        return { value: level + noise, weight: 1 + Math.floor(3 * random()) };
-      });
-      const breaks = changePoints(series, 2.5).map(
-        ({ index, size }) => `${index}:${size.toFixed(2)}`,
-      );
-      const { starts } = chosenFit(series);
-      return `${series.length} points, ${starts.length} levels; ${breaks.join(" ")}`;
-    });
-    expect(lines.join("\n")).toMatchSnapshot();
-  });
 });

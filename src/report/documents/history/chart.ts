@@ -1,114 +1,143 @@
 /**
- * Charts one benchmark's trend: its time relative to a fixed reference build, as a point with error bars per commit.
- * Step changes (`breaks`) divide the points into stretches. The median of a stretch is its "level", drawn as a
- * horizontal line. Values are log ratios, which `Math.expm1` turns into relative changes.
+ * Charts one benchmark's trend: its time relative to a fixed reference build, as a point with error bars per commit,
+ * and a line for each level. Values are log ratios, which `Math.expm1` turns into relative changes.
  */
-import { SERIES_POINTS_MAX } from "../../../shared/statistics/change-points.js";
-import { median } from "../../../shared/statistics/quantile.js";
+import type { ChangeAxis } from "../../chart-axes.js";
 import type { Axis, ChartWithTable, ScatterLine, ScatterPoint } from "../../chart.js";
 import { formatValue, minuteText, plural, shortCommit } from "../../format.js";
 import { tableOf, wholeText, type CellText, type Table } from "../../table.js";
 import { changeText } from "../timing/rows.js";
-import type { TrendPoint, TrendSeries } from "./trend.js";
+import { briefCommit } from "./causes.js";
+import type { TrendPoint } from "./levels.js";
+import { timeAt } from "./times.js";
+import type { TrendSeries } from "./trend.js";
+
+/** The first line of a commit's message, if the repository knows the commit. */
+export type SubjectOf = (commit: string) => string | undefined;
 
 /** With more points than this, error bars would obscure them. */
 const ERROR_BARS_MAX = 60;
 /** The styles (numbered colours) of the first level's line, and of the lines that follow a step change. */
 const LEVEL_STYLES = { first: 6, afterBreak: 1 } as const;
 
+/** A longer line of a tooltip would not fit into a chart on a phone. */
+const LINE_CHARS_MAX = 40;
+
 /** @param id unique within the page */
-export function trendChart(series: TrendSeries, id: string, name: string): ChartWithTable {
-  const { points } = series;
+export function trendChart(
+  series: TrendSeries,
+  { id, name, subjectOf }: { id: string; name: string; subjectOf: SubjectOf },
+): ChartWithTable {
+  const { points, scale } = series;
   const isCrowded = points.length > ERROR_BARS_MAX;
-  const marks = points.map((point, index) => markOf(point, index + 1, !isCrowded));
+  const markOf = (point: TrendPoint, index: number): ScatterPoint => {
+    const { value, low, high } = point;
+    const interval = `95 % interval ${changeText(low)} to ${changeText(high)}`;
+    const figures = [timeAt(series, value), changeText(value)].filter(Boolean).join(", ");
+    const errorBar = isCrowded ? {} : { low: Math.expm1(low), high: Math.expm1(high) };
+    const words = [...commitWords(point, subjectOf), figures, interval];
+    return { x: index + 1, y: Math.expm1(value), ...errorBar, words };
+  };
+  const label = `${scale?.format === "bytes" ? "memory" : "time"} relative to the reference`;
+  const y: ChangeAxis = {
+    label,
+    format: "change",
+    scale: "linear",
+    ...(scale && { absolute: scale }),
+  };
   return {
     model: {
       id,
       title: name,
-      summary: trendSummary(series),
+      summary: trendSummary(series, subjectOf),
       kind: "scatter",
       // Draws smaller marks.
       isFine: isCrowded,
-      x: { ...commitAxis(points), min: 0, max: points.length + 1 },
-      y: { label: "time relative to the reference", format: "change", scale: "linear" },
-      series: [{ label: "measured commit", style: 0, points: marks }],
+      x: commitAxis(points),
+      y,
+      series: [{ label: "measured commit", style: 0, points: points.map(markOf) }],
       lines: levelLines(series),
     },
-    table: pointsTable(series, name),
+    table: pointsTable(series, `${name}: ${label}, by commit`, subjectOf),
   };
 }
 
-function markOf(point: TrendPoint, x: number, hasErrorBar: boolean): ScatterPoint {
-  const { commit, createdAt, value, low, high } = point;
-  const day = createdAt.slice(0, 10);
-  const description = [
-    `${shortCommit(commit)}, ${day}`,
-    `${changeText(value)}, 95 % interval ${changeText(low)} to ${changeText(high)}`,
-  ];
-  const errorBar = hasErrorBar ? { low: Math.expm1(low), high: Math.expm1(high) } : {};
-  return { x, y: Math.expm1(value), ...errorBar, words: description };
+/** The first lines of a point's tooltip. */
+export function commitWords(
+  { commit, createdAt }: Pick<TrendPoint, "commit" | "createdAt">,
+  subjectOf: SubjectOf,
+): string[] {
+  const subject = subjectOf(commit);
+  const title = `${shortCommit(commit)}, ${createdAt.slice(0, 10)}`;
+  if (subject === undefined) return [title];
+  // The tooltip does not wrap its lines.
+  return [title, ...subject.match(new RegExp(`\\S.{0,${LINE_CHARS_MAX}}(?= |$)|\\S+`, "gu"))!];
 }
 
 /** An x axis that labels the positions 1, 2, 3 and so on with the points' commits. */
 export function commitAxis(points: readonly { readonly commit: string }[]): Axis {
-  const names = points.map(({ commit }) => shortCommit(commit).slice(0, 7));
-  return { label: "measured commits, oldest first", format: "count", scale: "linear", names };
+  const names = points.map(({ commit }) => briefCommit(commit).slice(0, 7));
+  const label = "measured commits, oldest first";
+  return { label, format: "count", scale: "linear", names, min: 0, max: points.length + 1 };
 }
 
-/** One horizontal line per level, labelled with its change from the previous level. */
-function levelLines({ points, breaks }: TrendSeries): ScatterLine[] {
-  // Only the latest SERIES_POINTS_MAX points are searched for step changes, so draw no level through older ones.
-  const firstSearched = Math.max(0, points.length - SERIES_POINTS_MAX);
-  const stretches = [
-    { start: firstSearched, label: "", style: LEVEL_STYLES.first },
-    // A break's `index` is the first point after it, and its `size` is the log ratio of the two levels.
-    ...breaks.map(({ index, size }) => ({
-      start: index,
-      label: changeText(size),
-      style: LEVEL_STYLES.afterBreak,
-    })),
-  ];
-  return stretches.map(({ start, label, style }, position) => {
-    const end = stretches[position + 1]?.start ?? points.length;
-    const level = Math.expm1(levelOf(points.slice(start, end)));
+/** One line per level, labelled with the step that leads to it, or else with its slope. */
+function levelLines({ levels, breaks }: TrendSeries): ScatterLine[] {
+  return levels.map(({ first, last, from, to }) => {
+    const step = breaks.find(({ index }) => index === first);
+    const creep = from === to ? "" : `${changeText(to - from)} creep`;
+    // Point i is at x = i + 1. A flat line extends half a position beyond its first and last point.
+    const overhang = from === to ? 0.5 : 0;
     return {
-      label,
-      style,
-      // Point i is at x = i + 1, so the line extends half a position beyond its first and last point.
+      label: step === undefined ? creep : changeText(step.size),
+      style: step === undefined && from === to ? LEVEL_STYLES.first : LEVEL_STYLES.afterBreak,
       points: [
-        [start + 0.5, level],
-        [end + 0.5, level],
+        [Math.max(0, first + 1 - overhang), Math.expm1(from)],
+        [last + 1 + overhang, Math.expm1(to)],
       ],
     };
   });
 }
 
-/** A benchmark's current level: the median since its last break, over at most SERIES_POINTS_MAX points. */
-export function presentLevel({ points, breaks }: Pick<TrendSeries, "points" | "breaks">): number {
-  const first = Math.max(breaks.at(-1)?.index ?? 0, points.length - SERIES_POINTS_MAX);
-  return levelOf(points.slice(first));
-}
+/** A summary names only the latest steps. The table of step changes has all. */
+const SUMMARY_STEPS_MAX = 3;
 
-function levelOf(points: readonly TrendPoint[]): number {
-  return median(points.map(({ value }) => value));
-}
-
-/** Lists the step changes. `floor` is the threshold: the smallest change that is reported. */
-function trendSummary({ points, breaks, floor }: TrendSeries): string {
-  const count = `${plural(points.length, "point")} (threshold ±${formatValue(Math.expm1(floor), "percent")})`;
-  if (breaks.length === 0) return `No step change in ${count}.`;
-  const changes = breaks.map(
-    ({ size, lastGood, firstBad }) => `${changeText(size)} ${rangeText(lastGood, firstBad)}`,
-  );
-  return `Step changes: ${changes.join("; ")}. ${count}.`;
+/** The present state, then the steps and slopes. `floor` is the threshold: the smallest change that is reported. */
+function trendSummary(series: TrendSeries, subjectOf: SubjectOf): string {
+  const { points, levels, breaks, floor, current, hasEnded } = series;
+  const commitAt = (index: number): string => briefCommit(points[Math.max(0, index)]!.commit);
+  const state = [timeAt(series, current), changeText(current)].filter(Boolean).join(", ");
+  const steps = breaks
+    .slice(-SUMMARY_STEPS_MAX)
+    .map(
+      ({ size, lastGood, firstBad }) =>
+        `${changeText(size)} ${rangeText(lastGood, firstBad, subjectOf)}`,
+    );
+  const slopes = levels
+    .filter(({ from, to }) => Math.abs(to - from) >= floor)
+    .map(
+      ({ first, last, from, to }) =>
+        `Creep of ${changeText(to - from)} from ${commitAt(first)} to ${commitAt(last)}`,
+    );
+  const stepsTitle = breaks.length > steps.length ? "Latest step changes" : "Step changes";
+  const sentences = [
+    `${hasEnded ? "No longer measured; last" : "Now"} ${state}`,
+    steps.length === 0 ? "No step change" : `${stepsTitle}: ${steps.join("; ")}`,
+    ...slopes,
+    `${plural(points.length, "point")} (threshold ±${formatValue(Math.expm1(floor), "percent")})`,
+  ];
+  return `${sentences.join(". ")}.`;
 }
 
 /**
- * Says where a change happened, given the commits just before and just after it. If they are the same commit, the code
- * cannot be the cause.
+ * Says where a change happened, given the measured commits just before and just after it. If they are the same commit,
+ * the code cannot be the cause.
  */
-export function rangeText(lastGood: string, firstBad: string): string {
-  return wholeText(rangeCell(lastGood, firstBad));
+export function rangeText(lastGood: string, firstBad: string, subjectOf: SubjectOf): string {
+  if (lastGood === firstBad) return wholeText(rangeCell(lastGood, firstBad));
+  const subject = subjectOf(firstBad);
+  const range = `between ${briefCommit(lastGood)} and ${briefCommit(firstBad)}`;
+  return subject === undefined ? range : `${range} "${subject}"`;
 }
 
 /** The same as a table cell. The terminal leaves out its `detail`. */
@@ -121,14 +150,18 @@ export function rangeCell(lastGood: string, firstBad: string): CellText {
     : `since ${shortCommit(firstBad)} (unchanged until ${shortCommit(lastGood)})`;
 }
 
-function pointsTable({ points, breaks }: TrendSeries, name: string): Table {
+function pointsTable(series: TrendSeries, title: string, subjectOf: SubjectOf): Table {
+  const { points, breaks, scale } = series;
   const levelStarts = new Set(breaks.map(({ index }) => index));
-  return tableOf(`${name}: time relative to the reference, by commit`, points, [
+  const timeTitle = scale?.format === "bytes" ? "Memory" : "Time";
+  return tableOf(title, points, [
     ["Commit", ({ commit }) => shortCommit(commit)],
     ["Measured", ({ createdAt }) => minuteText(createdAt)],
+    scale !== undefined && [timeTitle, ({ value }) => timeAt(series, value)],
     ["Change", ({ value }) => changeText(value)],
     ["95 % from", ({ low }) => changeText(low)],
     ["95 % to", ({ high }) => changeText(high)],
     ["New level", (_, index) => (levelStarts.has(index) ? "yes" : "")],
+    ["Subject", ({ commit }) => subjectOf(commit) ?? "", "text"],
   ]);
 }

@@ -1,9 +1,11 @@
-/** Charts an exact figure, such as a file size. Its series has a name (`row`) and a point per commit. */
+/** Charts and describes an exact figure, such as a file size. Its series has a name (`row`) and a point per commit. */
 import type { ChartWithTable } from "../../chart.js";
 import type { FigurePoint, FigureSeries } from "./figures.js";
 import { formatValue, minuteText, plural, shortCommit } from "../../format.js";
 import { tableOf } from "../../table.js";
-import { commitAxis, rangeText } from "./chart.js";
+import { changeText } from "../timing/rows.js";
+import { briefCommit, causesText, sinceFirst, worstFirst } from "./causes.js";
+import { commitAxis, commitWords, rangeText, type SubjectOf } from "./chart.js";
 
 /** Whether the series holds the leading bits of a trial's digest, for which the size of a change is meaningless. */
 export function isDigest({ row }: FigureSeries): boolean {
@@ -14,39 +16,100 @@ export function figureText(series: FigureSeries, { value }: FigurePoint): string
   return isDigest(series) ? value.toString(16).padStart(8, "0") : formatValue(value, "count");
 }
 
+/** "+12 %", or "0 → 5" where a ratio would mean nothing. */
+function figureChange(series: FigureSeries, before: FigurePoint, after: FigurePoint): string {
+  if (before.value === after.value) return changeText(0);
+  return hasRatio(series, before, after)
+    ? changeText(Math.log(after.value / before.value))
+    : `${figureText(series, before)} → ${figureText(series, after)}`;
+}
+
+function hasRatio(series: FigureSeries, before: FigurePoint, after: FigurePoint): boolean {
+  return !isDigest(series) && before.value > 0 && after.value > 0;
+}
+
+/** The steps that lead from the first value to the present one. */
+export function figureCauses(series: FigureSeries): string {
+  const { points, changes } = series;
+  const steps = changes.map((index) => ({
+    size: points[index]!.value - points[index - 1]!.value,
+    text: figureChange(series, points[index - 1]!, points[index]!),
+    cause: { commit: points[index]!.commit },
+  }));
+  return causesText(steps, points.at(-1)!.value - points[0]!.value);
+}
+
+/** The figure that differs most from its first value, or that none does. Undefined if none ever changed. */
+export function figureAnswer(all: readonly FigureSeries[]): string | undefined {
+  const changed = all.filter(({ changes, hasEnded }) => changes.length > 0 && hasEnded !== true);
+  if (changed.length === 0) return undefined;
+  const differing = changed.filter(({ points }) => points[0]!.value !== points.at(-1)!.value);
+  const [worst] = worstFirst(differing, (series) =>
+    isDigest(series) ? 0 : series.points.at(-1)!.value / series.points[0]!.value - 1,
+  );
+  if (worst === undefined) return "Every exact figure is back at its first value.";
+  const first = worst.points[0]!;
+  const last = worst.points.at(-1)!;
+  if (isDigest(worst)) {
+    const latestChange = briefCommit(worst.points[worst.changes.at(-1)!]!.commit);
+    return `${worst.row} differs from that at ${briefCommit(first.commit)}, and last changed at ${latestChange}.`;
+  }
+  const amount = hasRatio(worst, first, last)
+    ? formatValue(Math.abs(last.value / first.value - 1), "percent")
+    : formatValue(Math.abs(last.value - first.value), "count");
+  const claim = `${worst.row} is ${amount} ${last.value > first.value ? "higher" : "lower"}`;
+  return sinceFirst(claim, first.commit, figureCauses(worst));
+}
+
 /** @param id unique within the page */
-export function figureChart(series: FigureSeries, id: string): ChartWithTable {
+export function figureChart(
+  series: FigureSeries,
+  id: string,
+  subjectOf: SubjectOf,
+): ChartWithTable {
   const { row, unit, points } = series;
   // The indices of the points that differ from the one before.
   const changedIndices = new Set(series.changes);
+  const sinceStart = (point: FigurePoint): string => figureChange(series, points[0]!, point);
+  const marks = points.map((point, index) => ({
+    x: index + 1,
+    y: point.value,
+    words: [
+      ...commitWords(point, subjectOf),
+      `${figureText(series, point)} ${unit}, ${sinceStart(point)}`,
+    ],
+  }));
   return {
     model: {
       id,
       title: row,
-      summary: figureSummary(series),
-      kind: "lines",
+      summary: figureSummary(series, subjectOf),
+      kind: "scatter",
+      isFine: true,
       x: commitAxis(points),
       y: { label: unit, format: "count", scale: "linear" },
-      series: [
-        { label: "", style: 0, points: points.map(({ value }, index) => [index + 1, value]) },
-      ],
+      series: [{ label: "measured commit", style: 0, points: marks }],
+      lines: [{ label: "", style: 0, points: marks.map(({ x, y }) => [x, y]) }],
     },
     table: tableOf(`${row}, by commit`, points, [
       ["Commit", ({ commit }) => shortCommit(commit)],
       ["Since", ({ createdAt }) => minuteText(createdAt)],
       [unit, (point) => figureText(series, point)],
+      ["Since the first", sinceStart],
       ["Changed", (_, index) => (changedIndices.has(index) ? "yes" : "")],
+      ["Subject", ({ commit }) => subjectOf(commit) ?? "", "text"],
     ]),
   };
 }
 
-function figureSummary(series: FigureSeries): string {
+function figureSummary(series: FigureSeries, subjectOf: SubjectOf): string {
   const { points, changes } = series;
   const lastChangedIndex = changes.at(-1);
   if (lastChangedIndex === undefined) return `Unchanged across ${plural(points.length, "commit")}.`;
   const before = points[lastChangedIndex - 1]!;
   const after = points[lastChangedIndex]!;
+  const state = `Now ${figureText(series, after)}, ${figureChange(series, points[0]!, after)} since the first commit`;
   const step = [before, after].map((point) => figureText(series, point)).join(" → ");
   const count = changes.length === 1 ? "One change" : `${changes.length} changes, the last`;
-  return `${count}: ${step} ${rangeText(before.commit, after.commit)}.`;
+  return `${state}. ${count}: ${step} ${rangeText(before.commit, after.commit, subjectOf)}.`;
 }

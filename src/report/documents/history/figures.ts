@@ -9,7 +9,7 @@
 import { rowName } from "../../../records/timing/record.js";
 import { WORK_UNIT } from "../../../records/timing/work.js";
 import type { HistoryEntry, HistoryFigure } from "../../../records/history/findings.js";
-import { inOrder, type OrderOf } from "./commit-order.js";
+import { inOrder, withEnds, type OrderOf } from "./commit-order.js";
 import { isPartOfFile } from "../timing/listings.js";
 
 export interface FigureSeries {
@@ -20,6 +20,8 @@ export interface FigureSeries {
   readonly points: readonly FigurePoint[];
   /** Indices of points that differ from the one before. */
   readonly changes: readonly number[];
+  /** Whether the figure is no longer measured. The headline then leaves it out. */
+  readonly hasEnded?: boolean;
 }
 
 export interface FigurePoint {
@@ -59,8 +61,10 @@ export function figureTrends(
       addBaseAndHead(draft, entry, figure);
     }
   }
-  return [...drafts.values()]
-    .map((draft) => finishSeries(draft, orderOf))
+  const all = [...drafts.values()].map((draft) => finishSeries(draft, orderOf));
+  // Work may be counted for other commits than those whose sizes were measured.
+  return [...Map.groupBy(all, ({ unit }) => unit === WORK_UNIT).values()]
+    .flatMap((ofKind) => withEnds(ofKind, orderOf))
     .sort((a, b) => a.row.localeCompare(b.row));
 }
 

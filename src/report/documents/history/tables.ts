@@ -3,9 +3,9 @@ import type { HistoryEntry } from "../../../records/history/findings.js";
 import { formatValue, minuteText, shortCommit } from "../../format.js";
 import { tableOf, type ColumnDefinition, type Table } from "../../table.js";
 import { changeText } from "../timing/rows.js";
-import { presentLevel } from "./chart.js";
 import { figureText } from "./figure-chart.js";
 import type { FigureSeries } from "./figures.js";
+import { timeAt } from "./times.js";
 import type { NamedSeries } from "./trend.js";
 
 const commitText = (commit: string | null): string =>
@@ -23,37 +23,42 @@ export const RECORD_CELLS: readonly ColumnDefinition<HistoryEntry>[] = [
 
 /**
  * Summarises each benchmark's series of times. Its `breaks` are the lasting changes, and `floor` is the smallest change
- * that is reported, as a log ratio. The current time is the median since the last change.
+ * that is reported, as a log ratio. The current time is the latest level.
  */
 export function rowsTable(named: readonly NamedSeries[]): Table {
   return tableOf("Current time of each benchmark, relative to the reference", named, [
-    ["Benchmark", ({ name }) => name],
-    ["Current", ({ series }) => changeText(presentLevel(series))],
-    ["Changes", ({ series }) => String(series.breaks.length)],
-    ["Threshold", ({ series }) => `±${formatValue(Math.expm1(series.floor), "percent")}`],
-    ["Points", ({ series }) => formatValue(series.points.length, "count")],
+    [
+      "Benchmark",
+      ({ name, series }) => (series.hasEnded ? `${name} (ended)` : name),
+      "text",
+      "Benchmark",
+    ],
+    ["Current", ({ series }) => changeText(series.current), "figure", "Current"],
+    ["Time", ({ series }) => timeAt(series, series.current), "figure", "Time"],
+    ["Changes", ({ series }) => String(series.breaks.length), "figure", "Changes"],
+    [
+      "Threshold",
+      ({ series }) => `±${formatValue(Math.expm1(series.floor), "percent")}`,
+      "figure",
+      "Threshold",
+    ],
+    ["Points", ({ series }) => formatValue(series.points.length, "count"), "figure", "Points"],
     ["Machine", ({ series }) => series.class],
   ]);
 }
 
-/** The points on both sides of a figure's last change. `changes` lists the indices of the points that changed. */
-function lastChange({ points, changes }: FigureSeries) {
-  const index = changes.at(-1);
-  return index === undefined ? undefined : { before: points[index - 1], after: points[index] };
-}
-
-/** The exact figures, such as file sizes: for each, the value before its last change, and the current one. */
+/** The exact figures, such as file sizes: for each, its first value if it ever changed, and the current one. */
 export function figuresTable(figures: readonly FigureSeries[]): Table {
   return tableOf("All figures, changed ones first", figures, [
     ["Exact figure", ({ row }) => row],
     [
-      "Before",
-      (series) => {
-        const point = lastChange(series)?.before;
-        return point === undefined ? "" : figureText(series, point);
-      },
+      "First",
+      (series) => (series.changes.length === 0 ? "" : figureText(series, series.points[0]!)),
     ],
     ["Now", (series) => figureText(series, series.points.at(-1)!)],
-    ["Last changed in", (series) => shortCommit(lastChange(series)?.after?.commit ?? "")],
+    [
+      "Last changed in",
+      ({ points, changes }) => shortCommit(points[changes.at(-1) ?? -1]?.commit ?? ""),
+    ],
   ]);
 }

@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import type { HistoryEntry, HistoryPoint } from "../../../records/history/findings.js";
-import { presentLevel } from "./chart.js";
+import { trendContent } from "./document.js";
 import { referencesOf, trendOf, type Findings } from "./trend.js";
 
 const NOISE = 0.004;
@@ -65,11 +65,11 @@ describe("trendOf", () => {
     expect(Math.expm1(found!.size)).toBeCloseTo(0.05, 2);
   });
 
-  it("reports the level of the points in which it looks for changes", () => {
+  it("reports the latest level of a long series", () => {
     const late = historyOf(measured(0, 1000, "ref"), (commit) =>
       Number(commit.slice(1)) >= 510 ? 0.2 : 0,
     );
-    expect(presentLevel(trendOf(late, unknown).series[0]!)).toBeCloseTo(0.2, 2);
+    expect(trendOf(late, unknown).series[0]!.current).toBeCloseTo(0.2, 2);
   });
 
   it("finds no change in noise", () => {
@@ -145,6 +145,82 @@ describe("trendOf", () => {
     const { floor } = trendOf({ ...printed, points: loud }, unknown).series[0]!;
     expect(floor).toBeGreaterThan(0.04);
     expect(trendOf(printed, unknown).series[0]!.floor).toBeCloseTo(Math.log(1.02), 6);
+  });
+});
+
+describe("the present state", () => {
+  /** @param percents how much slower than the reference each commit is */
+  function stateOf(
+    percents: readonly number[],
+    orderOf: (commit: string) => number | undefined = unknown,
+  ) {
+    const history = historyOf(measured(0, percents.length, "ref"), (commit) =>
+      Math.log1p((percents[Number(commit.slice(1))] ?? 0) / 100),
+    );
+    const trend = trendOf(history, orderOf);
+    const series = trend.series[0]!;
+    const { answer } = trendContent(trend, []);
+    const percent = (size: number): number => Math.round(100 * Math.expm1(size)) + 0;
+    const steps = series.breaks.map(({ firstBad }) => firstBad);
+    const named = answer.match(/\b(c\d+|ref|creep|Unconfirmed)\b/g) ?? [];
+    return { change: percent(series.change), current: percent(series.current), steps, named };
+  }
+  const level = (count: number, percent: number): number[] => Array<number>(count).fill(percent);
+
+  it.each([
+    ["three clear points", [...level(3, 0), ...level(3, -15)], -15, "ref c3"],
+    ["two steps", [...level(4, 0), ...level(4, 5), ...level(4, 20)], 20, "ref c8 c4"],
+    ["a revert", [...level(4, 0), ...level(4, 200), ...level(4, 0)], 0, ""],
+    ["a step inside a revert", [0, 0, 0, 200, 200, 200, 230, 230, 230, 10, 10, 10], 10, "ref c6"],
+    ["a spike", [0, 0, 0, 0, 50, 0, 0, 0], 0, ""],
+    ["a spike in a new level", [...level(7, 0), 10, 10, 60, 10], 10, "ref c7"],
+    ["a slow first commit", level(6, 20), 20, "ref c0"],
+    ["a slow second commit", [0, ...level(6, 20)], 20, "ref c1"],
+    ["creep", Array.from({ length: 40 }, (_, at) => 0.25 * (at + 1)), 10, "ref creep"],
+    ["steps below the floor", [0, 1.6, 3.2, 5].flatMap((each) => level(30, each)), 5, "ref creep"],
+    ["a step before hundreds of commits", [...level(5, 0), ...level(600, 10)], 10, "ref c5"],
+    ["a revert in the latest commit", [...level(4, 0), ...level(4, 20), 0], 20, "Unconfirmed ref"],
+  ])("after %s", (_, percents, change, named) => {
+    expect(stateOf(percents)).toMatchObject({
+      change,
+      current: change,
+      named: named.split(" ").filter(Boolean),
+    });
+  });
+
+  it("does not take a later reference for the first level", () => {
+    const orderOf = (commit: string): number => (commit === "ref" ? 99 : Number(commit.slice(1)));
+    const state = stateOf([...level(4, 25), ...level(4, 0)], orderOf);
+    expect(state).toMatchObject({ change: -20, current: 0, steps: ["c4"], named: ["c0", "c4"] });
+  });
+
+  it("leaves out a class of machine that is no longer measured", () => {
+    const steps = [...measured(0, 25, "ref"), ...measured(25, 40, "ref", "two")];
+    const truth = (commit: string): number => (/^c2[0-4]$/.test(commit) ? 0.2 : 0);
+    const trend = trendOf(historyOf(steps, truth), unknown);
+    expect(trend.series).toMatchObject([{ hasEnded: true }, { hasEnded: false, change: 0 }]);
+    expect(trendContent(trend, []).facts!.map(({ verdict }) => verdict)).not.toContain("worse");
+  });
+
+  it.each([
+    [
+      "steps/call",
+      "work",
+      [2000, 2030, 2060, 2090, 2120],
+      /^a does 6.% more work than at c0, in 4/,
+    ],
+    ["steps/call", "work", [2000, 6000, 2000], /is the same as at first/],
+    ["steps/call", "work", [2000, 6000, 6200, 2200], /10.% more work than at c0, since c2\.$/],
+    ["bytes", "raw", [100, 120, 150], /50.% higher than at c0: \+25.% at c2 and \+20.% at c1/],
+    ["bytes", "raw", [100, 300, 100], /back at its first value/],
+    ["messages", "lost", [0, 5], /is 5 higher than at c0, since c1/],
+  ])("of %s %s %j", (unit, metric, values, answer) => {
+    const { entries } = historyOf(measured(1, values.length, "c0"), () => 0);
+    const figures = entries.map(({ key }, at) => {
+      return { key, id: "a", metric, unit, base: values[0]!, head: values[at + 1]! };
+    });
+    const trend = trendOf({ entries, points: [], figures }, unknown);
+    expect(trendContent(trend, []).answer).toMatch(answer);
   });
 });
 

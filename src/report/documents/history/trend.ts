@@ -11,10 +11,10 @@ import type {
   HistoryFigure,
   HistoryPoint,
 } from "../../../records/history/findings.js";
-import { changePoints } from "../../../shared/statistics/change-points.js";
-import { shortCommit } from "../../format.js";
-import { inOrder, type OrderOf } from "./commit-order.js";
+import { shortCommit, type Format } from "../../format.js";
+import { inOrder, withEnds, type OrderOf } from "./commit-order.js";
 import { figureTrends, type FigureSeries } from "./figures.js";
+import { levelsOf, type SeriesLevels, type TrendPoint } from "./levels.js";
 
 /** What a history holds. */
 export interface Findings {
@@ -26,41 +26,17 @@ export interface Findings {
   readonly figures: readonly HistoryFigure[];
 }
 
-export interface TrendPoint {
-  /** Commit that was measured. */
-  readonly commit: string;
-  readonly createdAt: string;
-  /** The key of the record. */
-  readonly key: string;
-  /** ln(time / time of the first reference) and its 95 % interval. */
-  readonly value: number;
-  readonly low: number;
-  readonly high: number;
-}
-
-/** A step change in a benchmark's time. */
-export interface TrendBreak {
-  /** First point of the new level. */
-  readonly index: number;
-  /** ln(new level / old level). */
-  readonly size: number;
-  /** The p-value of Welch's test. */
-  readonly p: number;
-  /** The commits just before and just after the change, named as in a bisection even for a speed-up. */
-  readonly lastGood: string;
-  readonly firstBad: string;
-}
-
-export interface TrendSeries {
+export interface TrendSeries extends SeriesLevels {
   readonly row: string;
   /** The machine class. Each class has its own series. */
   readonly class: string;
   /** The reference at which this series restarts because it could not be linked to the previous reference. */
   readonly restartsAt?: string;
   readonly points: readonly TrendPoint[];
-  /** The smallest step change to report, as a log ratio: the benchmark's threshold, raised for a noisy series. */
-  readonly floor: number;
-  readonly breaks: readonly TrendBreak[];
+  /** Whether the series is no longer measured, or has restarted. The headline then leaves it out. */
+  readonly hasEnded: boolean;
+  /** The time itself at the value 0, as the latest records measured it. Rows of memory have bytes instead. */
+  readonly scale?: { readonly atZero: number; readonly format: Format };
 }
 
 export interface Reference {
@@ -98,9 +74,6 @@ export function namedSeries(all: readonly TrendSeries[]): readonly NamedSeries[]
   });
 }
 
-/** Step changes smaller than this many standard deviations of the noise come up by chance in long series. */
-const NOISE_FLOOR = 1.5;
-
 /**
  * The chain of pinned references. It starts with the base of the first record that was measured against a reference
  * (purpose "history" or "anchor"). Each anchor whose base is the last reference adds its head.
@@ -133,9 +106,11 @@ export function trendOf({ entries, points, figures }: Findings, orderOf: OrderOf
     for (const timing of timingsByRecord.get(entry.key) ?? [])
       addTiming(drafts, entry, timing, referenceCommits);
   }
-  const series = [...drafts.values()]
-    .flat()
-    .map((one) => finishSeries(one, orderOf))
+  const all = [...drafts.values()].flatMap((ofPair) =>
+    ofPair.map((draft) => ({ ...finishSeries(draft, orderOf), isLatest: draft === ofPair.at(-1) })),
+  );
+  const series = withEnds(all, orderOf)
+    .map(({ isLatest, ...each }) => ({ ...each, hasEnded: each.hasEnded || !isLatest }))
     .sort((a, b) => a.row.localeCompare(b.row) || a.class.localeCompare(b.class));
   return {
     references,
@@ -210,40 +185,15 @@ function isOutdated(
   return existing.some(({ offsets }) => sameOrNewer.some((commit) => offsets.has(commit)));
 }
 
-/** Sorts the points into commit order, and finds the step changes. */
+/** Sorts the points into commit order, and finds their levels. */
 function finishSeries(
-  { points, floor, offsets: _, ...identity }: SeriesDraft,
+  { points, floor, offsets, ...identity }: SeriesDraft,
   orderOf: OrderOf,
-): TrendSeries {
+): Omit<TrendSeries, "hasEnded"> {
   const ordered = inOrder(points, orderOf);
-  const raisedFloor = Math.max(floor, NOISE_FLOOR * noiseOf(ordered.map(({ value }) => value)));
-  // A point with a narrow interval gets more weight. The 1e-6 prevents a division by 0.
-  const weighted = ordered.map(({ value, low, high }) => ({
-    value,
-    weight: 1 / Math.max(high - low, 1e-6),
-  }));
-  const breaks = changePoints(weighted, raisedFloor).map(({ index, size, p }) => ({
-    index,
-    size,
-    p,
-    lastGood: ordered[index - 1]!.commit,
-    firstBad: ordered[index]!.commit,
-  }));
-  return { ...identity, points: ordered, floor: raisedFloor, breaks };
-}
-
-/**
- * Estimates the noise's standard deviation from the median difference between neighbours, which is robust to step
- * changes.
- */
-function noiseOf(values: readonly number[]): number {
-  if (values.length < 3) return 0;
-  const differences = values
-    .slice(1)
-    .map((value, index) => Math.abs(value - values[index]!))
-    .sort((a, b) => a - b);
-  const lowerMedian = differences[Math.floor((differences.length - 1) / 2)]!;
-  // 1.4826 turns a median absolute deviation into a standard deviation.
-  // A difference of two points has √2 times the noise.
-  return (1.4826 * lowerMedian) / Math.SQRT2;
+  const reference = [...offsets.keys()][0]!;
+  // Past commits may have been measured against a later reference, which is then not their first level.
+  const isReferenceLater = (orderOf(reference) ?? -1) > (orderOf(ordered[0]!.commit) ?? Infinity);
+  const levels = levelsOf(ordered, floor, isReferenceLater ? undefined : reference);
+  return { ...identity, points: ordered, ...levels };
 }

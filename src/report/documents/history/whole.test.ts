@@ -88,7 +88,11 @@ it("changes of times and of exact figures", () => {
   };
   expect(
     contentLines(
-      trendContent(whole, [...entries, ...others], { suiteFlags: (key) => ["--suite", key] }),
+      trendContent(whole, [...entries, ...others], {
+        suiteFlags: (key) => ["--suite", key],
+        subjectOf: (name) =>
+          name === commit(5) ? "parser: check every token of a long input twice" : undefined,
+      }),
     ),
   ).toMatchSnapshot();
   expect(
@@ -121,7 +125,7 @@ it("answers without a change report which rows could show one", () => {
   cases.push(
     history(6, { a: flat }),
     history(6, { a: flat, b: flat }),
-    history(6, { a: (at) => (at < 3 ? 1 : 0) }),
+    history(6, { a: (at) => (at < 3 ? 0 : -1) }),
     history(1, {}, { raw: flat }),
   );
   const contents = cases.map(({ entries, trend }) => trendContent(trend, entries));
@@ -133,17 +137,11 @@ it("answers without a change report which rows could show one", () => {
   ).toMatchSnapshot();
 });
 
-it("long series lose their whiskers, and have a level for their last 400 points", () => {
-  const { trend } = history(1, { a: () => 0 });
-  const [series] = trend.series;
-  const contents = [60, 61, 403].map((count) => {
-    const points = Array.from({ length: count }, (_, at) => ({
-      ...series!.points[0]!,
-      value: at / 1000,
-    }));
-    const breaks =
-      count === 60 ? [{ index: 9, size: 0.1, p: 1e-4, lastGood: "a", firstBad: "b" }] : [];
-    return trendContent({ ...trend, series: [{ ...series!, points, breaks }] }, []);
+it("long series lose their whiskers, and creep is a sloping level", () => {
+  const contents = [60, 61].map((count) => {
+    const { trend } = history(count, { a: (at) => at / 500 });
+    const series = { ...trend.series[0]!, scale: { atZero: 1e5, format: "nanoseconds" as const } };
+    return trendContent({ ...trend, series: [series] }, []);
   });
   expect(briefLines(contents)).toMatchSnapshot();
 });

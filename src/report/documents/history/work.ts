@@ -4,15 +4,17 @@
  */
 import { WORK_METRIC, WORK_UNIT } from "../../../records/timing/work.js";
 import { CHART_ROWS_MAX, type ChartWithTable } from "../../chart.js";
-import type { PageContent } from "../../content.js";
 import { changeWords, FACTS_MAX, type Fact } from "../../facts.js";
 import { formatValue, plural, shortCommit } from "../../format.js";
 import { tableOf, type Table } from "../../table.js";
 import { changeText } from "../timing/rows.js";
-import { figureChart } from "./figure-chart.js";
+import { causesText, sinceFirst, worstFirst } from "./causes.js";
+import type { SubjectOf } from "./chart.js";
+import { figureCauses, figureChart } from "./figure-chart.js";
 import type { FigurePoint, FigureSeries } from "./figures.js";
+import type { Summary } from "./times.js";
 
-/** How a benchmark changed from one commit to the next. */
+/** How a benchmark changed from one commit to a later one. */
 interface WorkChange {
   readonly name: string;
   readonly series: FigureSeries;
@@ -42,27 +44,44 @@ export function isWork({ unit }: FigureSeries): boolean {
   return unit === WORK_UNIT;
 }
 
-/** The commits that changed the step count or just the time, largest increase first. */
-function workChanges(
-  all: readonly FigureSeries[],
-  timingOf: TimingOf = () => undefined,
-): WorkChange[] {
-  const changes = all.flatMap((series) =>
-    series.points.flatMap((_, index) => changeAt(series, index, timingOf) ?? []),
-  );
-  return changes.sort((a, b) => growthOf(b) - growthOf(a));
+const UNTIMED: TimingOf = () => undefined;
+
+/** The commits that changed the step count or just the time, oldest first. */
+function stepsOf(series: FigureSeries, timingOf: TimingOf): WorkChange[] {
+  const { points } = series;
+  return points
+    .slice(1)
+    .flatMap((after, at) => changeOf(series, [points[at]!, after], timingOf) ?? []);
 }
 
-/** The change from the previous point to the one at `index`, or undefined if there is none to report. */
-function changeAt(series: FigureSeries, index: number, timingOf: TimingOf): WorkChange | undefined {
-  if (index === 0) return undefined;
-  const before = series.points[index - 1]!;
-  const after = series.points[index]!;
+/** The same for all benchmarks, largest increase first. */
+function workChanges(all: readonly FigureSeries[], timingOf = UNTIMED): WorkChange[] {
+  return all
+    .flatMap((series) => stepsOf(series, timingOf))
+    .sort((a, b) => growthOf(b) - growthOf(a));
+}
+
+/** The benchmarks that differ now from their first commit, worst first. */
+function presentChanges(all: readonly FigureSeries[], timingOf: TimingOf): WorkChange[] {
+  const changes = all
+    .filter(({ hasEnded }) => hasEnded !== true)
+    .flatMap(
+      (series) => changeOf(series, [series.points[0]!, series.points.at(-1)!], timingOf) ?? [],
+    );
+  return worstFirst(changes, growthOf);
+}
+
+/** The change between two points, or undefined if there is none to report. */
+function changeOf(
+  series: FigureSeries,
+  [before, after]: readonly [FigurePoint, FigurePoint],
+  timingOf: TimingOf,
+): WorkChange | undefined {
   const oldTiming = timingOf(series.row, before.commit);
   const newTiming = timingOf(series.row, after.commit);
   // Both timings are log ratios to the reference, so their difference is the log ratio of the two commits.
   const logTime = oldTiming && newTiming ? newTiming.change - oldTiming.change : null;
-  const haveStepsChanged = series.changes.includes(index);
+  const haveStepsChanged = before.value !== after.value;
   const hasTimeChanged =
     (oldTiming?.disagrees || newTiming?.disagrees) && Math.abs(logTime ?? 0) > TIME_CHANGE_MIN;
   if (!haveStepsChanged && !hasTimeChanged) return undefined;
@@ -91,25 +110,26 @@ function growthOf(change: WorkChange): number {
   return isUnexplained(change) ? change.logTime! : change.logSteps;
 }
 
-/** The headline (`answer`) and key figures (`facts`). They lead with the largest increase, or else decrease. */
-export function workAnswer(
-  all: readonly FigureSeries[],
-  timingOf?: TimingOf,
-): Pick<PageContent, "answer" | "facts" | "notes"> {
-  const changes = workChanges(all, timingOf);
-  const countFact: Fact = { name: "Changes in counted work", unit: "count", value: changes.length };
-  if (changes.length === 0) {
-    const commits = Math.max(...all.map(({ points }) => points.length));
-    return {
-      answer: `The counted work of ${plural(all.length, "benchmark")} has not changed in ${plural(commits, "commit")}.`,
-      facts: [countFact, { name: "Commits", unit: "count", value: commits }],
-      notes: [],
-    };
+/** The headline compares the latest commit with the first. It leads with the largest increase, or else decrease. */
+export function workAnswer(all: readonly FigureSeries[], timingOf = UNTIMED): Summary {
+  const stepCount = workChanges(all, timingOf).length;
+  const countFact: Fact = { name: "Changes in counted work", unit: "count", value: stepCount };
+  const changes = presentChanges(all, timingOf);
+  if (changes.length > 0) {
+    const facts = [...changes.slice(0, FACTS_MAX - 1).map(changeFact), countFact];
+    return { answer: changeSentence(changes[0]!, timingOf), facts, notes: [] };
   }
-  const hasIncrease = growthOf(changes[0]!) > 0;
-  const ranked = hasIncrease ? changes : changes.toReversed();
-  const facts = [...ranked.slice(0, FACTS_MAX - 1).map(changeFact), countFact];
-  return { answer: changeSentence(ranked[0]!), facts, notes: [] };
+  const commits = Math.max(...all.map(({ points }) => points.length));
+  const present = all.filter(({ hasEnded }) => hasEnded !== true);
+  const state =
+    stepCount === 0
+      ? `has not changed in ${plural(commits, "commit")}`
+      : `is the same as at first, after ${plural(stepCount, "change")}`;
+  return {
+    answer: `The counted work of ${plural(present.length, "benchmark")} ${state}.`,
+    facts: [countFact, { name: "Commits", unit: "count", value: commits }],
+    notes: [],
+  };
 }
 
 /** Shows the step counts after and before a change, each labelled with its commit (`of`). */
@@ -127,15 +147,21 @@ function changeFact(change: WorkChange): Fact {
   return { ...counts, verdict, note: `time ${changeText(logTime)}` };
 }
 
-function changeSentence(change: WorkChange): string {
-  const { name, after, logSteps, logTime } = change;
-  const since = `since ${shortCommit(after.commit)}`;
+function changeSentence(change: WorkChange, timingOf: TimingOf): string {
+  const { name, series, before, logSteps, logTime } = change;
   // Such as "45 % more".
   const amount = (logRatio: number): string => changeWords(Math.exp(logRatio));
-  if (!isUnexplained(change)) return `${name} does ${amount(logSteps)} work ${since}.`;
-  return Math.abs(logTime!) > TIME_CHANGE_MIN
-    ? `${name} takes ${amount(logTime!)} time ${since}, which its counted work does not explain.`
-    : `${name} does ${amount(logSteps)} work ${since}, in about the same time.`;
+  const sentence = (claim: string, causes: string): string =>
+    sinceFirst(claim, before.commit, causes);
+  const ofWork = (): string =>
+    sentence(`${name} does ${amount(logSteps)} work`, figureCauses(series));
+  if (!isUnexplained(change)) return ofWork();
+  if (Math.abs(logTime!) <= TIME_CHANGE_MIN) return `${ofWork()} It takes about the same time.`;
+  const steps = stepsOf(series, timingOf)
+    .filter((step) => Math.abs(step.logTime ?? 0) > TIME_CHANGE_MIN)
+    .map(({ logTime: size, after }) => ({ size: size!, text: changeText(size), cause: after }));
+  const ofTime = sentence(`${name} takes ${amount(logTime!)} time`, causesText(steps, logTime!));
+  return `${ofTime} Its counted work does not explain that.`;
 }
 
 export function workTable(all: readonly FigureSeries[], timingOf?: TimingOf): Table {
@@ -152,10 +178,15 @@ export function workTable(all: readonly FigureSeries[], timingOf?: TimingOf): Ta
   ]);
 }
 
-/** A chart of the step counts of each benchmark. Those that changed come first. */
-export function workCharts(all: readonly FigureSeries[]): readonly ChartWithTable[] {
-  return [...new Set([...workChanges(all).map(({ series }) => series), ...all])]
+/** A chart of the step counts of each benchmark, in the order of the headline. */
+export function workCharts(
+  all: readonly FigureSeries[],
+  subjectOf: SubjectOf,
+  timingOf = UNTIMED,
+): readonly ChartWithTable[] {
+  const changed = [...presentChanges(all, timingOf), ...workChanges(all)];
+  return [...new Set([...changed.map(({ series }) => series), ...all])]
     .filter(({ points }) => points.length > 1)
     .slice(0, CHART_ROWS_MAX)
-    .map((series, index) => figureChart(series, `work-${index + 1}`));
+    .map((series, index) => figureChart(series, `work-${index + 1}`, subjectOf));
 }

@@ -1,0 +1,29 @@
+/** Reads commit subjects from the repository. Records do not store them, so old histories get them too. */
+import { gitList } from "../../gate/commits/git.js";
+import type { HistoryEntry } from "../../records/history/findings.js";
+import { printable } from "../../report/escape.js";
+
+/** Keeps a command line below Windows' limit of 32,767 characters. */
+const COMMITS_PER_CALL = 400;
+const SUBJECT_CHARS_MAX = 100;
+
+/** @returns the subjects by commit, without the commits that the current folder's repository lacks */
+export async function readSubjects(entries: readonly HistoryEntry[]): Promise<Map<string, string>> {
+  const commits = [
+    ...new Set(entries.flatMap(({ base, head }) => [base ?? "", head ?? ""])),
+  ].filter((commit) => /^[0-9a-f]{40,64}$/.test(commit));
+  const subjects = new Map<string, string>();
+  const log = ["log", "--no-walk", "--ignore-missing", "--no-show-signature", "--format=%H %s"];
+  for (let at = 0; at < commits.length; at += COMMITS_PER_CALL) {
+    const args = [...log, ...commits.slice(at, at + COMMITS_PER_CALL), "--"];
+    // A trend can be drawn outside a repository too.
+    for (const line of await gitList(process.cwd(), args).catch(() => [])) {
+      const commit = line.slice(0, line.indexOf(" "));
+      const subject = printable(line.slice(commit.length).trim());
+      const isLong = subject.length > SUBJECT_CHARS_MAX;
+      if (subject !== "")
+        subjects.set(commit, isLong ? `${subject.slice(0, SUBJECT_CHARS_MAX)}…` : subject);
+    }
+  }
+  return subjects;
+}

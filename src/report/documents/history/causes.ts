@@ -1,0 +1,67 @@
+/** Names the steps that took a series from its first value to its present one. Times, counts and sizes share it. */
+import { shortCommit } from "../../format.js";
+
+export interface Step {
+  /** On a scale on which the steps of a series add up. */
+  readonly size: number;
+  /** The size for a reader: "+12 %". */
+  readonly text: string;
+  /** The first commit after the step, or the reason if no commit is to blame. */
+  readonly cause: { readonly commit: string } | "by slow creep" | "without any code change";
+}
+
+/** A sentence lists no more steps than this. */
+const NAMED_MAX = 3;
+/** Two opposite steps cancel if what they leave is less than this share of the whole change. */
+const REMAINDER_SHARE = 1 / 3;
+
+/** A commit as headlines and axes show it. */
+export function briefCommit(commit: string): string {
+  return shortCommit(commit) === commit ? commit : commit.slice(0, 7);
+}
+
+/**
+ * The steps that were not reverted, largest first.
+ * @param steps oldest first
+ * @param change from the first value to the present one, on the scale of the steps
+ */
+function lastingSteps(steps: readonly Step[], change: number): Step[] {
+  const lasting: Step[] = [];
+  for (const step of steps) {
+    const reverted = lasting.findLastIndex(({ size }) => {
+      const remainder = Math.abs(size + step.size);
+      return remainder < REMAINDER_SHARE * Math.min(...[change, size, step.size].map(Math.abs));
+    });
+    if (reverted < 0) lasting.push(step);
+    else lasting.splice(reverted, 1);
+  }
+  return lasting.sort((a, b) => Math.abs(b.size) - Math.abs(a.size));
+}
+
+/** "since 5ca42ed", "+9 % at 5ca42ed and +4 % by slow creep", or "in 11 steps, the largest +1.5 % at 8a91779". */
+export function causesText(steps: readonly Step[], change: number): string {
+  const lasting = lastingSteps(steps, change);
+  const whereOf = ({ cause }: Step, preposition: string): string =>
+    typeof cause === "string" ? cause : `${preposition} ${briefCommit(cause.commit)}`;
+  if (lasting.length === 0) return "by slow creep";
+  if (lasting.length === 1) return whereOf(lasting[0]!, "since");
+  const texts = lasting.map((step) => `${step.text} ${whereOf(step, "at")}`);
+  if (texts.length > NAMED_MAX) return `in ${texts.length} steps, the largest ${texts[0]!}`;
+  return `${texts.slice(0, -1).join(", ")} and ${texts.at(-1)!}`;
+}
+
+/** Ends a headline: "… more time" becomes "… more time than at 66aa358, since 5ca42ed." */
+export function sinceFirst(claim: string, firstCommit: string, causes: string): string {
+  // "3 times as much time as", but "12 % more time than".
+  const than = / as much \w+$/.test(claim) ? "as" : "than";
+  const isList = /^[^a-z]/.test(causes);
+  return `${claim} ${than} at ${briefCommit(firstCommit)}${isList ? ":" : ","} ${causes}.`;
+}
+
+/** Increases first, since they are what a reader looks for. Within each direction, the largest comes first. */
+export function worstFirst<T>(items: readonly T[], sizeOf: (item: T) => number): T[] {
+  const isIncrease = (item: T): number => Number(sizeOf(item) > 0);
+  return items.toSorted(
+    (a, b) => isIncrease(b) - isIncrease(a) || Math.abs(sizeOf(b)) - Math.abs(sizeOf(a)),
+  );
+}

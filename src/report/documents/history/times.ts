@@ -1,0 +1,147 @@
+/** The headline of timed benchmarks: how each one's present level compares with its first, and why. */
+import { POINTS_MIN } from "../../../shared/statistics/change-points.js";
+import { sum } from "../../../shared/statistics/sum.js";
+import type { PageContent } from "../../content.js";
+import { FACTS_MAX, type Fact } from "../../facts.js";
+import { formatValue, plural } from "../../format.js";
+import { changeText } from "../timing/rows.js";
+import { briefCommit, causesText, sinceFirst, worstFirst, type Step } from "./causes.js";
+import type { NamedSeries, TrendSeries } from "./trend.js";
+
+/** The headline (`answer`), the key figures below it (`facts`), and the notes. */
+export type Summary = Pick<PageContent, "answer" | "facts" | "notes">;
+
+/** A benchmark whose noise hides changes of this size gets a note. */
+const NOISY_FLOOR = Math.log(1.1);
+
+/** The time itself at a value of the series, or "" if it is unknown. */
+export function timeAt({ scale }: TrendSeries, value: number): string {
+  return scale === undefined ? "" : formatValue(scale.atZero * Math.exp(value), scale.format);
+}
+
+/** @param size ln(new time / old time) */
+function claimOf({ name, series }: NamedSeries, size: number): string {
+  const amount = formatValue(Math.abs(Math.expm1(size)), "percent");
+  const what = series.scale?.format === "bytes" ? "memory" : "time";
+  return `${name} takes ${amount} ${size > 0 ? "more" : "less"} ${what}`;
+}
+
+/** What the step changes leave unexplained is creep. */
+function causesOf({ breaks, change, floor }: TrendSeries): string {
+  const steps = breaks.map(({ size, lastGood, firstBad }): Step => ({
+    size,
+    text: changeText(size),
+    cause: lastGood === firstBad ? "without any code change" : { commit: firstBad },
+  }));
+  const creep = change - sum(breaks, ({ size }) => size);
+  if (Math.abs(creep) >= floor)
+    steps.push({ size: creep, text: changeText(creep), cause: "by slow creep" });
+  return causesText(steps, change);
+}
+
+/** The benchmarks that differ from their first level, unless their latest commit seems to take that back. */
+function changedSeries(all: readonly NamedSeries[]): NamedSeries[] {
+  const changed = all.filter(
+    ({ series: { change, unconfirmed } }) => change !== 0 && unconfirmed / change > -0.5,
+  );
+  return worstFirst(changed, ({ series }) => series.change);
+}
+
+function unconfirmedSeries(all: readonly NamedSeries[]): NamedSeries[] {
+  const found = all.filter(({ series }) => series.unconfirmed !== 0);
+  return worstFirst(found, ({ series }) => series.unconfirmed);
+}
+
+const stillMeasured = (all: readonly NamedSeries[]): NamedSeries[] =>
+  all.filter(({ series }) => !series.hasEnded);
+
+/** In the order of the headline. The others follow by their largest step. */
+export function inHeadlineOrder(all: readonly NamedSeries[]): NamedSeries[] {
+  const largestStep = ({ series }: NamedSeries): number =>
+    Math.max(0, ...series.breaks.map(({ size }) => Math.abs(size)));
+  const present = stillMeasured(all);
+  const byStep = (some: readonly NamedSeries[]): NamedSeries[] => worstFirst(some, largestStep);
+  const lists = [changedSeries(present), unconfirmedSeries(present), byStep(present), byStep(all)];
+  return [...new Set(lists.flat())];
+}
+
+/** The headline names the worst change since the first level, or else an unconfirmed one, or says that there is none. */
+export function timeSummary(all: readonly NamedSeries[]): Summary {
+  if (all.length === 0)
+    return { answer: "Nothing has been measured against a reference yet.", notes: [] };
+  const present = stillMeasured(all);
+  const changed = changedSeries(present);
+  const unconfirmed = unconfirmedSeries(present).slice(0, FACTS_MAX).map(unconfirmedSentence);
+  // A benchmark is "judged" if it has enough points to rule out a change, or has shown one.
+  const judged = present.filter(
+    ({ series }) => series.points.length >= POINTS_MIN || series.breaks.length > 0,
+  );
+  const hints: string[] = [];
+  if (judged.length < present.length)
+    hints.push(`A benchmark needs at least ${POINTS_MIN} points to rule out a change.`);
+  const [noisiest] = worstFirst(judged, ({ series }) => series.floor);
+  if (noisiest !== undefined && noisiest.series.floor > NOISY_FLOOR) {
+    const floor = formatValue(Math.expm1(noisiest.series.floor), "percent");
+    hints.push(`In ${noisiest.name}, changes below ${floor} cannot be found.`);
+  }
+  if (unconfirmed.length > 0)
+    hints.push(
+      "Measure more commits to confirm a change, or compare two commits with hearsay gate.",
+    );
+  const stepCount = sum(all, ({ series }) => series.breaks.length);
+  const stepCountFact: Fact = {
+    name: "Step changes",
+    unit: "count",
+    value: judged.length + stepCount === 0 ? null : stepCount,
+    missing: "cannot tell",
+  };
+  const [worst] = changed;
+  if (worst !== undefined) {
+    const { change, firstCommit } = worst.series;
+    return {
+      answer: sinceFirst(claimOf(worst, change), firstCommit, causesOf(worst.series)),
+      facts: [...changed.map(changeFact), stepCountFact].slice(0, FACTS_MAX),
+      notes: [...unconfirmed, ...hints],
+    };
+  }
+  const judgedFact: Fact = {
+    name: "Benchmarks with enough points",
+    unit: "count",
+    value: judged.length,
+    total: present.length,
+  };
+  return {
+    answer: unconfirmed[0] ?? noChangeSentence(judged, present.length),
+    facts: [stepCountFact, judgedFact],
+    notes: [...unconfirmed.slice(1), ...hints],
+  };
+}
+
+function changeFact({ name, series }: NamedSeries): Fact {
+  const { change, current, scale } = series;
+  const times = `${timeAt(series, current - change)} → ${timeAt(series, current)}; `;
+  return {
+    name,
+    unit: "change",
+    value: Math.expm1(change),
+    verdict: change > 0 ? "worse" : "better",
+    note: (scale === undefined ? "" : times) + causesOf(series),
+  };
+}
+
+function unconfirmedSentence(named: NamedSeries): string {
+  const { change, unconfirmed, firstCommit } = named.series;
+  const overall = `, which is ${changeText(change + unconfirmed)} against ${briefCommit(firstCommit)}`;
+  return `Unconfirmed: ${claimOf(named, unconfirmed)} in the latest commit${change === 0 ? "" : overall}.`;
+}
+
+function noChangeSentence(judged: readonly NamedSeries[], count: number): string {
+  if (judged.length === 0) return "There are too few points to detect a change.";
+  let scope = `${judged.length} benchmarks`;
+  if (judged.length < count) scope = `${judged.length} of ${count} benchmarks`;
+  else if (count === 1) scope = judged[0]!.name;
+  const stepCount = sum(judged, ({ series }) => series.breaks.length);
+  return stepCount === 0
+    ? `No change in time was found in ${scope}.`
+    : `No change in time remains in ${scope}, after ${plural(stepCount, "step change")}.`;
+}
