@@ -1,5 +1,5 @@
 /**
- * `node bench/false-goals.ts [--runs 100] [WORD]`: how often ten goals that are known to be false are called met. It exits
+ * `node bench/false-goals.ts [--runs 100] [WORD]`: how often goals that are known to be false are called met. It exits
  * with 1 if that happens for more than 5 % of the seeds of any goal. No result depends on the machine.
  */
 import { parseArgs } from "node:util";
@@ -10,6 +10,7 @@ import { loadBuilt, printRow, type Library } from "./built.ts";
 const ONE_PUSH = { protocol: "push", nodes: 100, parameters: { fanout: 6, activeRounds: 1 } };
 const PUSH = { protocol: "push", nodes: 1000, parameters: { fanout: 2 } };
 const DYING = { ...PUSH, parameters: { fanout: 3, activeRounds: 1 }, network: { lossRatio: 0.4 } };
+const SHARED_FILTER = { salt: "shared", fanout: 8, rumors: 50 };
 const SHORT = { trials: 5, stop: { maxRounds: 40 } };
 
 /** Most are only just false, and have enough trials to be met. */
@@ -29,6 +30,11 @@ const CASES: readonly (readonly [goal: string, truth: string, ShortScenario])[] 
     { ...DYING, trials: 30 },
   ],
   ["diedOut <= 9%", "q = (0.4 + 0.6 q)^3 gives 9.5 %", { ...DYING, trials: 50 }],
+  [
+    "deliveredShare >= 99.9%",
+    "it is 99.81 %, but 99.97 % in the trials in which the filter kills no rumor",
+    { protocol: "rumor-stream", nodes: 1000, trials: 5, parameters: SHARED_FILTER },
+  ],
   [
     "write <= 1 s",
     "after 10 s no write has a quorum",

@@ -68,6 +68,19 @@ describe("a goal", () => {
     expect(states).toEqual(["undecided", "met"]);
   });
 
+  it("on a share needs the trials that would show a rare bad one, if the good ones differ slightly", () => {
+    const good = (trials: number) => Array.from({ length: trials }, (_, at) => 1 - (at % 3) / 1e4);
+    const share = { unit: "share", comparison: ">=", limit: 0.999 } as const;
+    expect(judged(share, good(5))).toMatchObject({ state: "undecided", trialsNeeded: 30 });
+    expect(judged(share, good(29)).state).toBe("undecided");
+    expect(judged(share, good(30)).state).toBe("met");
+    const lost = good(5).map((value) => 1 - value);
+    expect(judged({ unit: "share", limit: 0.001 }, lost).state).toBe("undecided");
+    // After 5 trials, up to 45 % of all trials may be unlike them.
+    const states = [0.54, 0.56].map((limit) => judged({ ...share, limit }, good(5)).state);
+    expect(states).toEqual(["met", "undecided"]);
+  });
+
   it("has no value without trials, or where a trial has none", () => {
     const none = { value: null, ci95: [null, null] };
     expect(judged({}, [])).toMatchObject({ ...none, state: "undecided", trialsMissed: 0 });

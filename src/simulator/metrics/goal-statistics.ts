@@ -142,36 +142,29 @@ function decideMean(goal: Goal, observed: Observations, level: number): Decision
   const [low, high] = interval;
   const state = stateWithin(goal, interval);
   if (state === "missed") return { state };
-  // An interval without width may show a goal as met by luck, so it is examined before "met" is accepted.
-  if (low === high) return decideWithoutSpread(goal, values, state, level);
-  if (state === "met") return { state };
+  const mean = summarize(values).mean!;
+  // A rare trial may be unlike all that were seen. An interval without width ignores that. So does that of a share,
+  // whose good trials differ slightly, while a bad one can lose everything. Such a goal is met only after enough
+  // trials, or if outliers could not break it. `unseenChance` is how likely they may still be: about 3 / count.
+  const mayHideOutliers = low === high || goal.unit === "share";
+  const rulesOutOutliers = (count: number): boolean =>
+    !mayHideOutliers ||
+    count >= UNANIMOUS_TRIALS_MIN ||
+    holdsDespiteOutliers(goal, mean, unseenChance(count, level));
+  if (state === "met" && rulesOutOutliers(values.length)) return { state };
+  if (state === "met" || low === high) return undecided(values.length, rulesOutOutliers);
   // Without both ends of the interval, there is no estimate of the trials needed.
   if (low === null || high === null) return { state };
-  const mean = summarize(values).mean!;
   if (allowsNoException(goal, low, high) && !holds(goal, mean)) return { state: "missed" };
   // The goal is decided once the interval has shrunk so far that it excludes the limit.
   const marginTowardsLimit = goal.limit > mean ? high - mean : mean - low;
   const marginAfter = projectedMargin(values, marginTowardsLimit, level);
-  return undecided(values.length, (count) => marginAfter(count) < Math.abs(goal.limit - mean));
-}
-
-/**
- * Decides a goal when the interval has no width: all trials have one value, or there is only one trial. A rare trial
- * could still differ, so the goal is met only after enough trials, or if such outliers could not break it.
- */
-function decideWithoutSpread(
-  goal: Goal,
-  values: readonly number[],
-  state: Decision["state"],
-  level: number,
-): Decision {
-  const mean = summarize(values).mean!;
-  // `unseenChance` is how likely an outcome may still be that none of `count` trials had: about 3 / count.
-  const isProven = (count: number): boolean =>
-    count >= UNANIMOUS_TRIALS_MIN || holdsDespiteOutliers(goal, mean, unseenChance(count, level));
-  return state === "met" && isProven(values.length)
-    ? { state }
-    : undecided(values.length, isProven);
+  return undecided(
+    values.length,
+    (count) =>
+      marginAfter(count) < Math.abs(goal.limit - mean) &&
+      (!holds(goal, mean) || rulesOutOutliers(count)),
+  );
 }
 
 /** Whether the limit is the best possible value, as in "at most 0" or "at least 100 %". One trial can disprove it. */
