@@ -235,7 +235,7 @@ describe.each([
       read([0, 1], [600, 600]),
       read([0, 1, 2], [2000, 2000], { isFinal: true }),
     ]);
-    expect(measure(after(name, history), history).metrics).toMatchObject({
+    expect(measure(after(name, history), history, 5000).metrics).toMatchObject({
       stableMsP50: 80,
       stableMsMax: 100,
       operations: 7,
