@@ -37,6 +37,9 @@ const PARAMETERS = "require, __need, __loaded, globalThis, global, process, cons
 /** The size of the per-thread cache of compiled bundles. A mixed cluster needs several. */
 const COMPILED_MAX = 8;
 
+/** The view function of a node whose `start` returned none. */
+export const NO_VIEW = (): null => null;
+
 type RunBundle = (...values: unknown[]) => Promise<void>;
 const compiled = new Map<string, RunBundle>();
 
@@ -100,7 +103,7 @@ export class NodeProcess {
         throw new TypeError(
           "start() must return either nothing or a function that returns the node's view",
         );
-      this.view = (view as (() => unknown) | undefined) ?? (() => null);
+      this.view = (view as (() => unknown) | undefined) ?? NO_VIEW;
     });
   }
 

@@ -9,7 +9,7 @@ import { US_PER_MS } from "../../shared/units.js";
 import { idleWorld, loadAlone } from "../nodes/alone.js";
 import type { NodeDefinition } from "../nodes/definition.js";
 import { running } from "../nodes/loop.js";
-import type { NodeProcess } from "../nodes/node-process.js";
+import { NO_VIEW, type NodeProcess } from "../nodes/node-process.js";
 import { describeThrown } from "../nodes/stack.js";
 import type { World } from "../nodes/world.js";
 import { CALL } from "./deadline.js";
@@ -23,6 +23,9 @@ export class ScriptInspector {
   readonly #idleWorld: World;
   /** The nodes that have started at least once. */
   readonly #started = new Set<number>();
+  /** The nodes that were seen running without a view function, and whether any was seen with one. */
+  readonly #viewless = new Set<number>();
+  #hasSeenView = false;
   /** Cached views, shared by all properties in a step unless a node runs or ends in between. */
   #cached: { readonly tick: number; readonly views: readonly unknown[] } | undefined;
   /** A separate copy of the node's code, outside the cluster, in which properties are evaluated. */
@@ -64,7 +67,39 @@ export class ScriptInspector {
     if (this.#cached?.tick === tick) return this.#cached.views;
     const views = this.#processes.map((_, node) => this.readState(node, orNull));
     this.#cached = { tick, views };
+    if (!this.#hasSeenView) this.#noteViewFunctions();
     return views;
+  }
+
+  #noteViewFunctions(): void {
+    for (const [node, nodeProcess] of this.#processes.entries()) {
+      if (nodeProcess?.view === NO_VIEW) this.#viewless.add(node);
+      else if (nodeProcess?.view !== undefined) this.#hasSeenView = true;
+    }
+  }
+
+  /**
+   * Evaluates a property or a gauge on a copy of the views. Nodes need no view if it only counts them, or if they have
+   * different roles or versions, of which another has a view.
+   * @throws TrialFailure if it reads a view although no node has one, because it would then hold for any state
+   */
+  evaluateOn<T>(views: readonly unknown[], test: (views: unknown[]) => T, name: () => string): T {
+    const { plan, program } = this.#parts.engine;
+    const haveNoViews =
+      !this.#hasSeenView && this.#viewless.size === plan.nodes && program.mixed === undefined;
+    if (!haveNoViews) return this.evaluate(() => test([...views]), name);
+    let hasReadView = false;
+    const watched = new Proxy([...views], {
+      get(target, key) {
+        hasReadView ||= typeof key === "string" && /^\d+$/.test(key);
+        return Reflect.get(target, key) as unknown;
+      },
+    });
+    const result = this.evaluate(() => test(watched), name);
+    if (!hasReadView) return result;
+    throw new TrialFailure(
+      `${name()} reads the nodes' views, but start() returns none; return a function such as () => state`,
+    );
   }
 
   /** True while some node is up, but has no view function yet because its `start` has not returned. */
