@@ -19,6 +19,8 @@ type Values = Readonly<Record<string, number>>;
 
 /** The name of the cell that counts the live nodes. A cell is an accumulator that the steps fill from all nodes. */
 export const ASKED = "askedNodes";
+/** A state that has ended by itself before counts as lasting once it has held this many times as long. */
+export const OUTLASTS = 2;
 /** The keys that a condition may have. */
 const CONDITION_KEYS = [
   "meaning",

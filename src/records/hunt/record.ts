@@ -76,6 +76,8 @@ export interface Finding extends Omit<Breach, "at"> {
   readonly waitedUntil?: number;
   /** For `unstable`, the time from which the property had to stay true. */
   readonly due?: number;
+  /** For `throws`: a supervisor restarts the node, but it keeps dying after the faults are over. */
+  readonly isLoop?: true;
 }
 
 /** A distinct finding, with the cases that show it. */

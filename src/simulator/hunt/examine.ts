@@ -85,6 +85,7 @@ function isLivenessBeyondDoubt(
   staying: readonly string[],
   firstFaultAt: number,
 ): boolean {
+  if ((brief.output?.crashLoop?.untilMs ?? 0) > brief.laws!.end) return false;
   // A span is a period [from, until] in which the property held. `until` is null if the property still holds.
   return brief.laws!.eventually.every(({ law, spans }) => {
     const [since = Infinity, lostAt] = spans.at(-1) ?? [];

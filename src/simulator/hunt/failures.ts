@@ -235,8 +235,8 @@ export class Failures {
   /** The cheapest checks that still show this finding. */
   #cheapestDepth(finding: Finding): Depth {
     const { kind, at: failedAt } = finding;
-    // "unstable" means that a liveness property became false again.
-    const isLivenessFailure = isLate(finding) || kind === "unstable";
+    // "unstable" means that a liveness property became false again. A crash loop too shows only after the deadline.
+    const isLivenessFailure = isLate(finding) || kind === "unstable" || finding.isLoop === true;
     if (!isLivenessFailure && failedAt !== undefined) {
       // The trial can end soon after the failure: after the fraction BRIEF of the deadline.
       const until = failedAt + BRIEF * this.#setup.space.within;

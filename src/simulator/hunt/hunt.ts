@@ -15,6 +15,7 @@ import { CHAIN_LENGTH, isContinued, isWeighted, randomCase, withWeightedKinds } 
 import { checkWithinLimits } from "./examine.js";
 import type { Depth, Outcome } from "./examination.js";
 import { Failures, FULL } from "./failures.js";
+import { caseToRun } from "./kept-restarts.js";
 import { Lanes, type Examiner } from "./lanes.js";
 import type { HuntOptions } from "./options.js";
 import { Relapses } from "./relapses.js";
@@ -62,8 +63,13 @@ export async function huntIn(
   const space = await spaceOf(protocol, options);
   const bytes = memoryOfNodes(protocol.program, Math.max(...space.sizes));
   const local = options.examiner ?? new Lanes(options.workers ?? trialsAtOnce({ bytes }));
+  const first = options.first?.map((each) =>
+    options.isFirstFromFile === true ? caseToRun(each, protocol.program) : each,
+  );
   try {
-    return await new Hunt(subject, protocol.id, space, options, local).run(remote ?? local);
+    return await new Hunt(subject, protocol.id, space, { ...options, first }, local).run(
+      remote ?? local,
+    );
   } finally {
     await local.close();
   }

@@ -6,6 +6,7 @@ import { caseOf, keepFailures, readKept } from "../../records/hunt/kept.js";
 import type { Case, Doubt, Failure, HuntResult } from "../../records/hunt/record.js";
 import { InputError } from "../../shared/errors.js";
 import { parseSettings, pathText } from "../scenario/schema.js";
+import { caseToKeep } from "./kept-restarts.js";
 import { openKeptWorkloads, workloadToKeep } from "./kept-workloads.js";
 import type { HuntOptions } from "./options.js";
 
@@ -26,7 +27,10 @@ export async function withKeptFirst(
   subject: string,
   savesNewFailures: boolean,
   hunt: (
-    options: Pick<HuntOptions, "first" | "firstProtocols" | "otherSeeds" | "onEvent">,
+    options: Pick<
+      HuntOptions,
+      "first" | "isFirstFromFile" | "firstProtocols" | "otherSeeds" | "onEvent"
+    >,
   ) => Promise<HuntResult>,
   onEvent?: HuntOptions["onEvent"],
 ): Promise<HuntResult> {
@@ -46,6 +50,7 @@ export async function withKeptFirst(
   const keeper = new Keeper(current.file);
   const result = await hunt({
     first: failures.map(caseOf),
+    isFirstFromFile: true,
     firstProtocols: protocolIds,
     otherSeeds: OTHER_SEEDS,
     onEvent(event) {
@@ -117,8 +122,11 @@ class Keeper {
     const replacesOwnCase = replaces !== undefined && this.#added.has(replaces);
     // The file stores each case together with its workload, so the case to remove needs those fields to be found.
     const workload = workloadToKeep(failure, this.#file);
-    const toRemove = replacesOwnCase ? { ...replaces, ...workload } : undefined;
-    const addedCount = keepFailures(this.#file, [{ ...failure, ...workload }], toRemove);
+    const toRemove = replacesOwnCase
+      ? { ...caseToKeep(replaces, failure), ...workload }
+      : undefined;
+    const toAdd = { ...failure, ...workload, case: caseToKeep(failure.case, failure) };
+    const addedCount = keepFailures(this.#file, [toAdd], toRemove);
     if (addedCount > 0) this.#added.add(failure.case);
     if (replacesOwnCase) this.#added.delete(replaces);
   }

@@ -35,7 +35,7 @@ interface LivenessCheck {
   readonly staying: readonly string[];
 }
 
-/** Runs the case past its deadline. Reports any other failure first, then late properties, then relapses. */
+/** Runs the case past its deadline. Reports any other failure first, then late properties, relapses and crash loops. */
 export async function checkLiveness(check: LivenessCheck): Promise<Finding[]> {
   const { trials, within } = check;
   const { trial, findings } = await runPastDeadline(check);
@@ -48,7 +48,20 @@ export async function checkLiveness(check: LivenessCheck): Promise<Finding[]> {
   // `observed` holds the trial length that a replay uses, and lateFindings may have replaced it with that of a rerun.
   // Relapses are found in `trial`, so restore its length.
   trials.observed = observed;
-  return relapseFindings(check, trial, settled + within);
+  const relapses = relapseFindings(check, trial, settled + within);
+  return relapses.length > 0 ? relapses : crashLoopFindings(check, trial);
+}
+
+/** If a supervised process may still be in a crash loop at the end of `trial`, a longer trial shows whether it is. */
+async function crashLoopFindings(check: LivenessCheck, trial: FinishedTrial): Promise<Finding[]> {
+  const { end } = trial.laws!;
+  const untilMs = trial.output?.crashLoop?.untilMs ?? 0;
+  if (untilMs <= end) return [];
+  const exit = (await trialEndingAt(check, untilMs, trial)).output!.crashLoop!;
+  if (exit.ms < end) return [];
+  const { node, ms: at, cause, stack = [] } = exit;
+  const message = `node ${node} is in a crash loop, and dies again after ${at} ms: ${cause}`;
+  return [{ kind: "throws", law: cause, message, at, node, stack, isLoop: true }];
 }
 
 /**

@@ -26,6 +26,8 @@ export interface HuntOptions {
   readonly label?: ((field: string) => string) | undefined;
   /** Fixed cases that run before the random ones. They are not shrunk if they fail. */
   readonly first?: readonly Case[] | undefined;
+  /** Whether `first` comes from a file of kept failures, which has other defaults; see kept-restarts.ts. */
+  readonly isFirstFromFile?: boolean | undefined;
   /**
    * The protocol id with which each case of `first` runs, by index. Undefined stands for the hunt's own subject. A case
    * that was saved with its own client workload needs another id, because each pair of subject and workload has one.

@@ -70,9 +70,12 @@ export function buildEnvironment(
   if (userOutages.length > 0)
     description["outages"] = userOutages.map((each) => outageText(each, surroundings)).join("; ");
   if (churn !== undefined) description["churn"] = churnText(churn, spec.churn!);
+  const restartsTogether = reader.choice("restarts") === "together";
+  if (restartsTogether) description["restarts"] = "together";
   return {
     environment: {
       ...duplicates.settings,
+      ...(restartsTogether && { restartsTogether }),
       partitions,
       outages,
       ...(churn === undefined ? {} : { churn }),

@@ -220,6 +220,8 @@ export interface Environment {
   readonly duplicateRatio: number;
   /** If set, messages over connections are duplicated too. */
   readonly duplicatesAll?: true;
+  /** If set, programs that restart together start in the same tick. */
+  readonly restartsTogether?: true;
   readonly partitions: readonly Partition[];
   readonly outages: readonly Outage[];
   readonly churn?: Churn;

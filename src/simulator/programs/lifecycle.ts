@@ -4,7 +4,7 @@
  * at random). This class follows those decisions, and has the `Runner` execute the node's code.
  *
  * An alarm is a message that the engine delivers to a node after a delay. An alarm of the kind CHANGE marks the node's
- * next change under churn. One of the kind ALARM is a timer of the node's program, a supervisor restart or an upgrade.
+ * next change under churn. One of the kind ALARM is a timer of the node's program, a delayed start or an upgrade.
  */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import {
@@ -22,6 +22,7 @@ import type { NodeFaults } from "./faults.js";
 import { STREAM } from "./interface.js";
 import { restartsMs } from "./mix.js";
 import type { Crash } from "./output.js";
+import { CrashLoops, staggerMs } from "./restarts.js";
 import type { Ending, Runner, RunnerParts } from "./runner.js";
 import type { EngineState } from "./engine-state.js";
 
@@ -48,6 +49,7 @@ export class NodeLifecycle {
   readonly crashes: Crash[] = [];
   /** True once a fault has wiped a disk that held data. */
   hasLostDisk = false;
+  readonly crashLoops: CrashLoops;
   readonly #engine: EngineState;
   readonly #calls: Calls;
   /** Each node's generation: the count of its starts and stops. Timers of an earlier generation are ignored. */
@@ -60,6 +62,8 @@ export class NodeLifecycle {
   /** For each shard, bitmasks of the outages and pauses that were active at the last check. */
   readonly #lastOutageMasks: Uint32Array;
   readonly #lastPauseMasks: Uint32Array;
+  /** For each shard, the latest tick in which a node is known to restart. */
+  readonly #restartTicks: number[] = [];
 
   constructor(
     { engine, calls, lives }: RunnerParts,
@@ -73,6 +77,7 @@ export class NodeLifecycle {
     this.#runner = runner;
     this.#faults = faults;
     this.#beliefs = beliefs;
+    this.crashLoops = new CrashLoops(engine);
     this.#states = new Uint8Array(engine.plan.nodes);
     this.#lastOutageMasks = new Uint32Array(engine.plan.shards);
     this.#lastPauseMasks = new Uint32Array(engine.plan.shards);
@@ -115,8 +120,17 @@ export class NodeLifecycle {
     const outages = engine.at(CONTEXT.OUTAGES_NOW);
     if (outages === this.#lastOutageMasks[shard]) return;
     this.#lastOutageMasks[shard] = outages;
-    for (let node = engine.at(CONTEXT.FIRST); node < engine.at(CONTEXT.END); node++)
-      this.#followSchedule(node);
+    const first = engine.at(CONTEXT.FIRST);
+    const end = engine.at(CONTEXT.END);
+    const returning = this.#states
+      .subarray(first, end)
+      .filter(
+        (state, index) =>
+          state === STATE.down && engine.kernels.isUp(engine.context, first + index) === 1,
+      );
+    // Delay the first of a group too, or the lowest id would always start first.
+    if (returning.length > 1) this.#restartTicks[shard] = engine.tick;
+    for (let node = first; node < end; node++) this.#followSchedule(node);
   }
 
   /** Stops or starts a node under churn, and sets an alarm for its next change. */
@@ -166,7 +180,7 @@ export class NodeLifecycle {
   }
 
   /**
-   * Handles an ALARM: a node's timer, a supervisor restart or an upgrade.
+   * Handles an ALARM: a node's timer, a supervisor restart, a staggered start or an upgrade.
    * @param at the word index of the alarm's message
    */
   fireTimer(node: number, at: number): void {
@@ -182,6 +196,7 @@ export class NodeLifecycle {
     else if (isUpgrade) this.#upgrade(node);
     else if (this.isRunning(node)) this.call(node, CALL.timer, () => this.#runner.timer(node, id));
     else if (this.#states[node] === STATE.restarting) this.#restart(node);
+    else this.startIfWaiting(node);
   }
 
   /**
@@ -263,7 +278,20 @@ export class NodeLifecycle {
   /** Clears the state that the engine keeps for a node, and starts the node again. */
   #restart(node: number): void {
     this.#engine.kernels.forgetNode(this.#engine.context, node);
-    this.#start(node);
+    this.#startAgain(node);
+  }
+
+  /** Starts a node at once or, if another restarts in this tick, a little later: real processes never start as one. */
+  #startAgain(node: number): void {
+    const engine = this.#engine;
+    const { seed, tick, plan } = engine;
+    const shard = engine.at(CONTEXT.SHARD);
+    const isAlone = this.#restartTicks[shard] !== tick;
+    this.#restartTicks[shard] = tick;
+    if (isAlone || plan.environment.restartsTogether === true) return this.#start(node);
+    this.#states[node] = STATE.waiting;
+    const ticks = engine.ticksOf(staggerMs(seed, tick, node) * US_PER_MS);
+    engine.kernels.setAlarm(engine.context, node, ALARM, 0, ticks, this.#generations[node]!);
   }
 
   /** Stops or starts a node's process, to match whether the engine now has the node down or up. */
@@ -271,7 +299,7 @@ export class NodeLifecycle {
     const { kernels, context } = this.#engine;
     const state = this.#states[node];
     if (kernels.isUp(context, node) === 1) {
-      if (state === STATE.down) this.#start(node);
+      if (state === STATE.down) this.#startAgain(node);
       return;
     }
     const ending = this.#faults?.isKilled(node) === true ? "process" : "machine";
@@ -288,6 +316,7 @@ export class NodeLifecycle {
     }
     this.#states[node] = STATE.running;
     this.#generations[node]!++;
+    this.crashLoops.noteStart(node, this.#engine.tick * this.#engine.plan.clock.tickMs);
     this.call(node, CALL.start, () => this.#runner.start(node));
   }
 
@@ -305,13 +334,15 @@ export class NodeLifecycle {
     const engine = this.#engine;
     const death = this.#runner.deathOf(error, CALL_NAMES[kind]!);
     if (death === undefined) throw error;
+    const crash = { node, ms: engine.tick * engine.plan.clock.tickMs, ...death };
     if (death.restartMs !== undefined) {
+      this.crashLoops.noteExit(crash, death.restartMs);
       this.#end(node, STATE.restarting, "process");
       // `fireTimer` restarts the node on any timer in this state, so the id is arbitrary.
       this.#calls.setTimer(0, engine.ticksOf(death.restartMs * US_PER_MS));
       return;
     }
-    this.crashes.push({ node, ms: engine.tick * engine.plan.clock.tickMs, ...death });
+    this.crashes.push(crash);
     this.#end(node, STATE.dead, "process");
     if (this.#beliefs !== undefined) this.#markDownInEngine(node);
   }

@@ -37,6 +37,11 @@ export function restartsMs(program: Program, seed: number, node: number): number
   return rollingUpgrades(program).map((rollout) => rolloutMsOf(rollout, seed, node));
 }
 
+/** The time by which all rolling upgrades are over; 0 without one. */
+export function rolloutEndMs(program: Program): number {
+  return Math.max(0, ...rollingUpgrades(program).map(({ untilMs }) => untilMs!));
+}
+
 /** Whether the mix includes a rolling upgrade. */
 export function isRolling(program: Program): boolean {
   return rollingUpgrades(program).length > 0;

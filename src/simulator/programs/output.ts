@@ -11,9 +11,16 @@ export interface Crash extends Death {
   readonly ms: number;
 }
 
+/** The latest exit of a supervised process that no fault explains. */
+export interface CrashLoop extends Crash {
+  /** A trial that ends before this time has not shown that the exits are over. */
+  readonly untilMs: number;
+}
+
 /** What a trial of programs reports in addition to the engine's counts. */
 export interface ProgramOutput extends RunnerOutput, ScriptOutput, WatchedWork, FaultsOutput {
   readonly crashes: readonly Crash[];
+  readonly crashLoop?: CrashLoop;
   /** The default of each setting that a node read by calling `setting(name, default)`. */
   readonly settings: Readonly<Record<string, number>>;
   readonly log: readonly string[];

@@ -46,9 +46,14 @@ export function programNotes(
  */
 export function checkFaultsFit(
   { id, program }: Protocol,
-  { outages = [] }: EnvironmentSpec,
+  { outages = [], restarts }: EnvironmentSpec,
   names: FieldNames,
 ): void {
+  if (restarts !== undefined && program === undefined) {
+    throw new InputError(
+      `${fieldIn("environment", names)("restarts")} needs programs or TypeScript nodes, but ${id} is a model`,
+    );
+  }
   for (const [index, outage] of outages.entries()) {
     const field = fieldIn(`environment.outages[${index}]`, names);
     if (outage.state === "wiped" && !isTypeScriptNode(program)) {

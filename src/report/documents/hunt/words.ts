@@ -145,8 +145,10 @@ function failedCheckLines(failure: Failure): string[] {
       return [
         `${when}, the property becomes false again. It had to stay true from ${timeText(failure.due!, unit)} on.`,
       ];
-    case "throws":
-      return [`${when}, node ${node} dies.`, ...stack.map((place) => `at ${place}`)];
+    case "throws": {
+      const dies = failure.isLoop ? "dies again: it is in a crash loop" : "dies";
+      return [`${when}, node ${node} ${dies}.`, ...stack.map((place) => `at ${place}`)];
+    }
     case "hangs":
       return [`${when} or soon after: ${message}.`];
     case "counts":
