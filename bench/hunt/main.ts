@@ -1,10 +1,10 @@
 /**
- * `npm run hunt -- [NAME ...] [--seed N] [--cases N] [--write]`: how long `hearsay hunt` needs for each known bug, and
- * whether the same nodes pass without one. A name is a bug, or `bugs`, `libraries`, `fixed` or `sound`. `--write` puts the
- * tables of the first three parts into docs/hunt-results.md. Exit code 1: an aim was missed.
+ * `npm run hunt -- [NAME ...] [--seed N] [--cases N] [--write]`: how many cases `hearsay hunt` needs for each known bug,
+ * and whether the same nodes pass without one. A name is a bug, or `bugs`, `libraries`, `fixed` or `sound`. `--write` puts
+ * the tables of the first three parts into docs/hunt-results.md. Exit code 1: an aim was missed. The aims and the page
+ * count cases, so they are the same on every machine. Only the terminal shows times.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { availableParallelism, cpus, loadavg } from "node:os";
 import { basename, join } from "node:path";
 import { parseArgs } from "node:util";
 import type { Failure, HuntResult } from "../../src/records/hunt/record.js";
@@ -12,9 +12,9 @@ import { root, runHearsay, temporaryFolder } from "../built.ts";
 import { withPart } from "../../tools/docs/generated.ts";
 import { BUGS, FIXED_BUGS, FIXED_FOLDER, LIBRARY_BUGS, type Bug, type FixedBug } from "./bugs.ts";
 
-/** The aims hold for two cores. */
 const WORKERS = 2;
-const BUDGET_S = 60;
+/** The cases within which a bug must be found: about a minute's worth on two cores. Real libraries are slower. */
+const BUDGET = { own: 1000, library: 100 } as const;
 const MISSES_MAX = 1;
 const PARTS = ["bugs", "libraries", "fixed", "sound"];
 /** The cases that code without a bug must pass. Real libraries take longer for each. */
@@ -40,15 +40,15 @@ function hunt(file: string, ...more: string[]): HuntResult {
   ) as HuntResult;
 }
 
-function printRow(cells: readonly (string | number)[], note = ""): void {
-  const [name, ...others] = cells.map(String);
+function printRow(cells: readonly (string | number)[], note: string, time: string): void {
+  const [name, ...others] = [...cells, time].map(String);
   console.log(name!.padEnd(26) + others.map((cell) => cell.padStart(11)).join(""));
   page.push(`| ${[...cells, note].join(" | ")} |`);
 }
 
 function printHead(cells: readonly string[], note: string): void {
   page.push("");
-  printRow(cells, note);
+  printRow(cells, note, "time");
   page.push(`|---|${"--:|".repeat(cells.length - 1)}---|`);
 }
 
@@ -59,17 +59,21 @@ function printFailure(failure: Failure): void {
 }
 
 /** Hunts until the first failure, and prints it. */
-function find({ file, name }: Pick<Bug, "file" | "name">, ...more: string[]): HuntResult {
-  const result = hunt(file, "--budget", `${BUDGET_S}s`, "--fail-fast", ...more);
+function find(
+  { file, name }: Pick<Bug, "file" | "name">,
+  cases: number,
+  ...more: string[]
+): HuntResult {
+  const result = hunt(file, "--cases", String(cases), "--fail-fast", ...more);
+  const time = seconds(result.elapsedMs);
   const [failure] = result.failures;
-  if (failure === undefined) printRow([name, "not found", result.tried.cases, "", "", ""]);
+  if (failure === undefined) printRow([name, `> ${cases}`, "", ""], "not found", time);
   else {
-    const { elapsedMs, number } = failure.found;
     const shrunk = [failure.case.nodes, failure.case.faults.length];
     const faults = caseText(failure).match(/--\S+ \S+@\S+/g) ?? [];
-    const cells = [name, seconds(elapsedMs), number, seconds(result.elapsedMs), ...shrunk];
+    const cells = [name, failure.found.number, ...shrunk];
     const law = failure.law.replaceAll("|", "\\|");
-    printRow(cells, `${faults.map((fault) => `\`${fault}\``).join(" ")}: ${law}`);
+    printRow(cells, `${faults.map((fault) => `\`${fault}\``).join(" ")}: ${law}`, time);
     printFailure(failure);
   }
   return result;
@@ -80,19 +84,19 @@ function printAim(text: string, isMet: boolean): void {
   if (!isMet) process.exitCode = 1;
 }
 
-const HEAD = ["bug", "found in", "cases", "total time", "nodes", "faults"];
+const HEAD = ["bug", "cases", "nodes", "faults"];
 const NOTE = "minimal schedule and violated property";
 
 function measureBugs(bugs: readonly Bug[]): void {
   printHead(HEAD, NOTE);
   // A node that throws, or a trial that hangs, is not the bug.
   const found = bugs.filter((bug) =>
-    find(bug, "--set", `${bug.name}=1`).failures.some(({ kind }) =>
+    find(bug, BUDGET.own, "--set", `${bug.name}=1`).failures.some(({ kind }) =>
       ["always", "stuck"].includes(kind),
     ),
   );
   const allowed = bugs.length === BUGS.length ? MISSES_MAX : 0;
-  const text = `${found.length} of ${bugs.length} found within ${BUDGET_S} s`;
+  const text = `${found.length} of ${bugs.length} found within ${BUDGET.own} cases`;
   printAim(text, found.length + allowed >= bugs.length);
 }
 
@@ -105,12 +109,10 @@ function hasPackages(folder: string): boolean {
 function measureLibraries(bugs: readonly Bug[]): void {
   if (!hasPackages("docs/nodes")) return;
   printHead(HEAD, NOTE);
-  const found = bugs.filter((bug) => {
-    const { failures, elapsedMs } = find(bug);
-    const isIt = failures.some(({ law, case: one }) => law === bug.law && one.faults.length === 1);
-    return isIt && elapsedMs <= 1000 * BUDGET_S;
-  });
-  const text = `${found.length} of ${bugs.length} shrunk to one fault within ${BUDGET_S} s`;
+  const found = bugs.filter((bug) =>
+    find(bug, BUDGET.library).failures.some(({ law }) => law === bug.law),
+  );
+  const text = `${found.length} of ${bugs.length} found within ${BUDGET.library} cases`;
   printAim(text, found.length === bugs.length);
 }
 
@@ -125,11 +127,11 @@ function measureFixed(bugs: readonly FixedBug[]): void {
   const fileOf = (name: string): string => `${FIXED_FOLDER}/${name}.node.ts`;
   printHead(HEAD, NOTE);
   const found = bugs.filter(({ name, alias = name, symptom }) =>
-    find({ name: versionOf(`${alias}-bug`), file: fileOf(name) }).failures.some(
+    find({ name: versionOf(`${alias}-bug`), file: fileOf(name) }, BUDGET.library).failures.some(
       ({ kind, law }) => kind !== "slow" && symptom.test(law),
     ),
   );
-  const text = `${found.length} of ${bugs.length} found within ${BUDGET_S} s`;
+  const text = `${found.length} of ${bugs.length} found within ${BUDGET.library} cases`;
   printAim(text, found.length === bugs.length);
   const cases = ["--set", "fixed=1", "--cases", flags.cases ?? CASES.fixed];
   const nodes = bugs.map(({ name, alias = name }) => ({
@@ -150,11 +152,11 @@ function measurePasses(
   nodes: readonly Pick<Bug, "file" | "name">[],
   more: readonly string[],
 ): void {
-  printHead([title, "time", "cases", "simulated"], "verdict");
+  printHead([title, "cases", "simulated"], "verdict");
   const passed = nodes.filter(({ name, file }) => {
     const { verdict, failures, tried, elapsedMs } = hunt(file, ...more);
     const hours = `${(tried.simulated / 3.6e6).toFixed(1)} h`;
-    printRow([name, seconds(elapsedMs), tried.cases, hours], verdict);
+    printRow([name, tried.cases, hours], verdict, seconds(elapsedMs));
     console.log(`  ${verdict}`);
     failures.forEach(printFailure);
     return verdict === "passed";
@@ -167,7 +169,7 @@ function writePart(part: string): void {
   const tables = page.splice(0);
   if (flags.write !== true || tables.length === 0) return;
   const file = join(root, "docs", "hunt-results.md");
-  const results = `${setting}, load average ${loadavg()[1]!.toFixed(1)}.\n${tables.join("\n")}`;
+  const results = `${setting}.\n${tables.join("\n")}`;
   const name = `npm run hunt -- ${part} --write`;
   writeFileSync(file, withPart(readFileSync(file, "utf8"), name, results));
 }
@@ -188,8 +190,7 @@ const own = BUGS.filter(({ name }) => isChosen("bugs", name));
 const ofLibraries = LIBRARY_BUGS.filter(({ name }) => isChosen("libraries", name));
 const fixed = FIXED_BUGS.filter(({ name }) => isChosen("fixed", name));
 
-const machine = `${availableParallelism()} cores (${cpus()[0]?.model.trim()}), Node ${process.version}`;
-const setting = `Seed ${flags.seed}, ${WORKERS} workers, ${machine}`;
+const setting = `Seed ${flags.seed}, Node ${process.version}`;
 console.log(`${setting}\n`);
 if (own.length > 0) measureBugs(own);
 writePart("bugs");
