@@ -81,10 +81,7 @@ function withNodesOnly(sampled: Sampled): Sampled {
     const other = frames.find((frame) => frame === LOADING || frame.name === "(garbage collector)");
     return [phase!, ...(own.length > 0 ? own : [other ?? SIMULATOR])];
   };
-  return new Map(
-    [...sampled].map(([id, samples]) => [
-      id,
-      samples.map(({ frames, weight }) => ({ frames: shorten(frames), weight })),
-    ]),
+  return sampled.map((samples) =>
+    samples.map(({ frames, weight }) => ({ frames: shorten(frames), weight })),
   );
 }

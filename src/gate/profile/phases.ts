@@ -22,23 +22,28 @@ const MARKERS: readonly (readonly [PhaseName, readonly string[]])[] = [
 /** V8 keeps only the innermost 255 frames of a stack. */
 const CUT_STACK_FRAMES = 250;
 
+/** One sample, and the time at which it was taken. */
+export type Sample = Stack<Frame> & { readonly atUs: number };
+
 /**
  * The samples during trials, in their order, weighted in microseconds. A stack starts with its phase, and goes on with
  * the functions of the job. So it is the same on the leading thread as on a helper.
  */
-export function trialSamples(profile: Profiler.Profile, locate: Locate): Stack<Frame>[] {
+export function trialSamples(profile: Profiler.Profile, locate: Locate): Sample[] {
   const located = profile.nodes.map(({ callFrame }) => locate(callFrame));
   const paths = pathsOf(profile, located);
   const stacks = new Map<string, readonly Frame[]>();
   const phases = new Map([...paths].map(([id, path]) => [id, phaseOf(path)]));
   let phase: PhaseName | "idle" = "idle";
+  let atUs = profile.startTime;
   return (profile.samples ?? []).flatMap((id, at) => {
+    atUs += profile.timeDeltas![at]!;
     phase = phases.get(id) ?? phase;
     if (phase === "idle") return [];
     const key = `${phase} ${id}`;
     const root = { name: phase, file: "", line: null, url: "" };
     if (!stacks.has(key)) stacks.set(key, [root, ...withinJob(paths.get(id)!)]);
-    return { frames: stacks.get(key)!, weight: Math.max(0, profile.timeDeltas![at]!) };
+    return { frames: stacks.get(key)!, weight: Math.max(0, profile.timeDeltas![at]!), atUs };
   });
 }
 

@@ -54,10 +54,8 @@ describe("the profile of a trial", () => {
     ["serve@team help@team @ticks runShards@a merkleUpdate", 600],
     ["serve@team #waitForChange@team", 50],
   ]);
-  const threads = Object.entries({ helper, lead, unused: profileOf([["(idle)", 1]]) });
-  const profile = trialProfile([
-    new Map(threads.map(([id, each]) => [id, trialSamples(each, asGiven)])),
-  ]);
+  const threads = [helper, lead, profileOf([["(idle)", 1]])];
+  const profile = trialProfile([threads.map((each) => trialSamples(each, asGiven))]);
 
   it("has the shares of the rounds alone, and no time", () => {
     expect(profile.functions).toMatchObject([

@@ -4,7 +4,7 @@
  * timing code, are all charged to one entry.
  */
 import { globSync, readFileSync, statSync } from "node:fs";
-import { Session, type Profiler, type Runtime } from "node:inspector";
+import { console as inspectorConsole, Session, type Profiler, type Runtime } from "node:inspector";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { fileOf, SideFolder } from "../count/folder.js";
@@ -61,12 +61,13 @@ export async function profileVariant(
   post(session, "Profiler.setSamplingInterval", { interval: INTERVAL_US });
   const runFor = createRunner(variant);
   // Profile the warm-up too: V8 attributes samples to inlined functions only in code optimised during profiling.
-  post(session, "Profiler.start");
+  // This first profile goes on beside the second, because a new profiler would not know all of that code.
+  inspectorConsole.profile();
   await runFor(WARM_UP_MS);
-  post(session, "Profiler.stop");
   post(session, "Profiler.start");
   const callNs = await runFor(SAMPLED_MS);
   const { profile } = post<Profiler.StopReturnType>(session, "Profiler.stop");
+  inspectorConsole.profileEnd();
   const locations = isOwn ? locateOwnNodes(profile, root) : locateNodes(profile, session, root);
   session.disconnect();
   const repositoryTop = isOwn && root === packageRoot ? root : new SideFolder(repository).top;

@@ -4,6 +4,7 @@
  */
 import type { Profiler } from "node:inspector";
 import { Session } from "node:inspector/promises";
+import { US_PER_MS } from "../../shared/units.js";
 
 const INTERVAL_US = 500;
 /** A thread answers even while it is busy. The timer also keeps this process alive while all threads are idle. */
@@ -20,17 +21,23 @@ export class ThreadSampler {
   readonly #threads = new Set<string>();
   readonly #pending = new Map<number, { thread: string; resolve: (answer?: Answer) => void }>();
   #lastId = 0;
-  #isSampling = false;
+  /** V8's clock minus `performance.now`, in microseconds. On macOS they drift apart while the machine sleeps. */
+  #clockOffsetUs = 0;
 
-  /** Attaches to all threads, including those that start later. */
-  async open(): Promise<void> {
+  /** Starts to sample all threads, including those that start later. */
+  async start(): Promise<void> {
     const session = this.#session;
     session.connect();
+    // Only a profile shows V8's clock, so take an empty one of this thread.
+    await session.post("Profiler.enable");
+    const beforeUs = this.nowUs();
+    await session.post("Profiler.start");
+    this.#clockOffsetUs = (await session.post("Profiler.stop")).profile.startTime - beforeUs;
     session.on("NodeWorker.attachedToWorker", ({ params: { sessionId: thread } }) => {
       this.#threads.add(thread);
       this.#send(thread, "Profiler.enable");
       this.#send(thread, "Profiler.setSamplingInterval", { interval: INTERVAL_US });
-      if (this.#isSampling) this.#send(thread, "Profiler.start");
+      this.#send(thread, "Profiler.start");
     });
     session.on("NodeWorker.detachedFromWorker", ({ params: { sessionId } }) => {
       this.#threads.delete(sessionId);
@@ -43,19 +50,16 @@ export class ThreadSampler {
     await session.post("NodeWorker.enable", { waitForDebuggerOnStart: false });
   }
 
-  /** @returns the profile of each thread during `work`, by an id that the thread keeps */
-  async sample(work: () => Promise<void>): Promise<Map<string, Profiler.Profile>> {
-    this.#isSampling = true;
-    await Promise.all([...this.#threads].map((thread) => this.#ask(thread, "Profiler.start")));
-    await work();
-    this.#isSampling = false;
-    const profiles = new Map<string, Profiler.Profile>();
-    const stop = async (thread: string): Promise<void> => {
-      const profile = (await this.#ask(thread, "Profiler.stop"))?.result?.profile;
-      if (profile !== undefined) profiles.set(thread, profile);
-    };
-    await Promise.all([...this.#threads].map(stop));
-    return profiles;
+  /** The time on the clock of the samples. */
+  nowUs(): number {
+    return US_PER_MS * performance.now() + this.#clockOffsetUs;
+  }
+
+  /** @returns the profile of each thread that is still running */
+  async stop(): Promise<Profiler.Profile[]> {
+    const threads = [...this.#threads];
+    const answers = await Promise.all(threads.map((thread) => this.#ask(thread, "Profiler.stop")));
+    return answers.flatMap((answer) => answer?.result?.profile ?? []);
   }
 
   close(): void {

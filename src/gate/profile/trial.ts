@@ -3,6 +3,8 @@
  * Times go only into the .cpuprofile files; everything else gets shares.
  */
 import type { Profiler } from "node:inspector";
+import { setTimeout as sleep } from "node:timers/promises";
+import { US_PER_MS } from "../../shared/units.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { PHASES } from "../../shared/trial-phases.js";
 import { packageRoot } from "../../shared/artifacts.js";
@@ -13,8 +15,8 @@ import { trialSamples } from "./phases.js";
 import { selfShares, type Profile, type Stack } from "./stacks.js";
 import { ThreadSampler } from "./threads.js";
 
-/** The samples of each thread, by its id. */
-export type Sampled = ReadonlyMap<string, readonly Stack<Frame>[]>;
+/** The samples of each thread. */
+export type Sampled = readonly (readonly Stack<Frame>[])[];
 
 /** Short trials are repeated for this long. 2,000 samples give a share of 10 % to within 1.3 %. */
 const SAMPLED_MS = 1000;
@@ -22,6 +24,8 @@ const SAMPLED_MS = 1000;
 const WARM_UP_MS = 1000;
 /** A trial of this length is its own warm-up. */
 const LONG_TRIAL_MS = 10_000;
+/** The pause on each side of a cut between trials. It exceeds the error of the sampler's clock. */
+const MARGIN_MS = 5;
 
 /** Profiles the trial of a benchmark in the build at `source.root`. It keeps its threads, so use a new process. */
 export async function profileTrialSide(
@@ -41,22 +45,26 @@ export async function sampleTrials(
   locate: Locate,
 ): Promise<Sampled[]> {
   const sampler = new ThreadSampler();
-  const repeat = (trial: () => Promise<unknown>, ms: number) =>
-    sampler.sample(async () => {
-      const until = performance.now() + ms;
-      do await trial();
-      while (performance.now() < until);
-    });
+  /** Returns the span of time that the trials took. */
+  const repeat = async (trial: () => Promise<unknown>, ms: number) => {
+    const from = sampler.nowUs();
+    await sleep(MARGIN_MS);
+    do await trial();
+    while (sampler.nowUs() - from < ms * US_PER_MS);
+    await sleep(MARGIN_MS);
+    return { from, until: sampler.nowUs() };
+  };
   try {
-    await sampler.open();
-    // Sample the warm-up too: V8 attributes samples to inlined functions only in code optimised during profiling.
-    const start = performance.now();
+    // One profile covers everything, and is cut afterwards. V8 attributes samples to inlined functions and to optimised
+    // loops only if it has compiled them during the same profile.
+    await sampler.start();
     const warmUp = await repeat(trials[0]!, WARM_UP_MS);
-    const kept = performance.now() - start > LONG_TRIAL_MS ? [warmUp] : [];
-    for (const trial of trials.slice(kept.length))
-      kept.push(await repeat(trial, SAMPLED_MS / trials.length));
-    return kept.map(
-      (profiles) => new Map([...profiles].map(([id, each]) => [id, trialSamples(each, locate)])),
+    const spans = warmUp.until - warmUp.from > LONG_TRIAL_MS * US_PER_MS ? [warmUp] : [];
+    for (const trial of trials.slice(spans.length))
+      spans.push(await repeat(trial, SAMPLED_MS / trials.length));
+    const threads = (await sampler.stop()).map((profile) => trialSamples(profile, locate));
+    return spans.map(({ from, until }) =>
+      threads.map((samples) => samples.filter(({ atUs }) => atUs >= from && atUs < until)),
     );
   } finally {
     sampler.close();
@@ -67,9 +75,8 @@ export async function sampleTrials(
 export function trialProfile(trials: readonly Sampled[]): Profile {
   const inPhase = (samples: readonly Stack<Frame>[], phase: string) =>
     samples.filter(({ frames }) => frames[0]!.name === phase);
-  const ids = new Set(trials.flatMap((sampled) => [...sampled.keys()]));
-  const threads = [...ids]
-    .map((id) => trials.flatMap((sampled) => sampled.get(id) ?? []))
+  const threads = trials[0]!
+    .map((_, thread) => trials.flatMap((sampled) => sampled[thread]!))
     .filter((samples) => samples.length > 0)
     // The leading thread comes first. It is the one that computes the digest.
     .sort((a, b) => inPhase(b, PHASES.digest).length - inPhase(a, PHASES.digest).length);

@@ -35,11 +35,15 @@ const PROFILES_SHOWN = 8;
 /** The table of a task omits smaller functions, which are mostly stray samples of Node. */
 const SHARE_MIN = 0.005;
 
+/** With fewer samples, a share of 10 % is uncertain by more than three points. */
+const SAMPLES_MIN = 400;
+
 /** A decimal would be noise. */
 const percent = (share: number): string =>
   share > 0 && share < SHARE_MIN ? "< 1 %" : `${Math.round(100 * share)} %`;
 
-export function functionTable({ title, whole, functions, ns, isComparison }: ShownProfile): Table {
+export function functionTable(profile: ShownProfile): Table {
+  const { title, whole, functions, ns, isComparison, sampleCount } = profile;
   type Row = ShownProfile["functions"][number];
   const sides = isComparison ? ["Base", "Head"] : ["Time"];
   const columns = sides.flatMap((side, at): (ColumnDefinition<Row> | false)[] => [
@@ -50,7 +54,9 @@ export function functionTable({ title, whole, functions, ns, isComparison }: Sho
   const shown = functions.filter(
     ({ shares }) => whole !== "a call" || Math.max(...shares) >= SHARE_MIN,
   );
-  return tableOf(`${title}: self time in ${whole}`, shown.slice(0, FUNCTIONS_SHOWN), [
+  const isRough = sampleCount > 0 && sampleCount < SAMPLES_MIN;
+  const caution = isRough ? `, from only ${plural(sampleCount, "sample")}` : "";
+  return tableOf(`${title}: self time in ${whole}${caution}`, shown.slice(0, FUNCTIONS_SHOWN), [
     ["Function", placeText],
     ...columns,
   ]);
