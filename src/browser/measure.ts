@@ -3,7 +3,11 @@
  * "row" is one benchmark. Its raw samples are "quads": four timed blocks of base (A) and head (B), as ABBA or BAAB.
  */
 import type { TimingRow } from "../records/timing/record.js";
-import { distributionChart, differencesChart } from "../report/documents/timing/row-charts.js";
+import {
+  densityChart,
+  distributionChart,
+  differencesChart,
+} from "../report/documents/timing/row-charts.js";
 import { timeLineChart } from "../report/documents/timing/time-line.js";
 import {
   NO_ROUNDING,
@@ -45,9 +49,12 @@ async function mountRows(): Promise<void> {
     if (request !== latestRequest || row === null) return;
     for (const removeChart of chartRemovers) removeChart();
     chartContainer.replaceChildren();
-    chartRemovers = [distributionChart(row), differencesChart(row), timeLineChart(row)].map(
-      (chart) => showChart(chartContainer.appendChild(make("div")), chart),
-    );
+    chartRemovers = [
+      densityChart(row),
+      distributionChart(row),
+      differencesChart(row),
+      timeLineChart(row),
+    ].map((chart) => showChart(chartContainer.appendChild(make("div")), chart));
     note.textContent =
       packedRow.warmUps === null
         ? "The warm-up times for this benchmark are only in the record file."

@@ -5,12 +5,14 @@
  *
  * The floor is the smallest change that counts. A slowdown is rechecked in extra "confirmation" rounds.
  */
+import { blocksOfSide } from "../../../records/timing/estimate.js";
 import type { MeasuredRound, TimingRow } from "../../../records/timing/record.js";
 import { quantile } from "../../../shared/statistics/quantile.js";
 import { quadLogRatio, roundLogRatio } from "../../../shared/statistics/quads.js";
 import type { Axis, ChartWithTable, ScatterPoint } from "../../chart.js";
+import { densityOf } from "../../density.js";
 import { formatValue, plural } from "../../format.js";
-import { changeOf, changeText } from "./rows.js";
+import { changeOf, changeText, formatOf } from "./rows.js";
 import { tableOf, type ColumnDefinition, type Table } from "../../table.js";
 import { roundEnds, shareAxis } from "../../chart-axes.js";
 
@@ -22,6 +24,51 @@ const MEDIAN_STYLE = 1;
 const CONFIRMATION_STYLE = 2;
 const FLOOR_STYLE = 6;
 const SHOWN_QUANTILES = [0.05, 0.25, 0.5, 0.75, 0.95] as const;
+
+/** The least bandwidth of a density: a quarter of the usual floor, so that such a change stays visible. */
+const BANDWIDTH_MIN = 0.005;
+/** This share of the slowest blocks is left out of a density, because a few disturbed ones would stretch its axis. */
+const SLOWEST_SHARE = 0.02;
+
+/** The times of the base's and the head's blocks, as two overlaid densities. */
+export function densityChart(row: TimingRow): ChartWithTable {
+  const format = formatOf(row);
+  const sides = (["base", "head"] as const).map((label, style) => {
+    const times = ascending(blocksOfSide(row, label === "base" ? "A" : "B").flat());
+    const shown = times.slice(0, Math.ceil((1 - SLOWEST_SHARE) * times.length));
+    return { label, style, times, points: densityOf(shown, BANDWIDTH_MIN) };
+  });
+  const xs = sides.flatMap(({ points }) => points.map(([x]) => x));
+  const [min, max] = roundEnds(Math.min(...xs), Math.max(...xs));
+  const medians = sides.map(
+    ({ label, times }) => `${formatValue(quantile(times, 0.5), format)} in the ${label}`,
+  );
+  return {
+    model: {
+      id: "row-density",
+      title: "Distribution of blocks",
+      summary: `The median is ${medians.join(", and ")}`,
+      kind: "lines",
+      areas: "overlaid",
+      x: {
+        label: row.metric === "wall" ? "time per call" : row.metric,
+        format,
+        scale: "linear",
+        min,
+        max,
+      },
+      y: shareAxis("density, relative to its peak"),
+      series: sides.map(({ label, style, points }) => ({ label, style, points })),
+    },
+    table: tableOf("Quantiles of the blocks", sides, [
+      ["Side", ({ label }) => label],
+      ...SHOWN_QUANTILES.map((share): ColumnDefinition<(typeof sides)[number]> => [
+        formatValue(share, "percent"),
+        ({ times }) => formatValue(quantile(times, share), format),
+      ]),
+    ]),
+  };
+}
 
 /** The cumulative distributions of the per-quad changes and the per-round medians. */
 export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWithTable {
