@@ -36,7 +36,7 @@ jobs:
           resume="hearsay-$RANDOM-$RANDOM-$RANDOM"
           echo "::stop-commands::$resume"
           trap 'echo "::$resume::"' EXIT
-          npx --no-install hearsay gate --base="$BASE" --budget=10m --profile \
+          npx --no-install hearsay gate --base="$BASE" --budget=10m --profile --fail-on-suspect \
             --out=hearsay --markdown=hearsay/comment.md
       - uses: actions/upload-artifact@v6
         if: ${{ !cancelled() }}

@@ -16,6 +16,7 @@ import { textTooltip } from "./tooltip.js";
 const NAME_SHARE = 0.37;
 const NAME_MAX = 320;
 const NAME_GAP = 8;
+const LINE_HEIGHT = 10.5;
 /** Width of the value column to the right of the plot, in pixels. */
 const VALUE_WIDTH = 64;
 const ERROR_BAR_WIDTH = 1.25;
@@ -145,11 +146,9 @@ function rowTextPlugin({ rows, x: axis }: ForestModel, theme: Theme): Plugin {
         const at = y.getPixelForValue(rowIndex);
         ctx.fillStyle = theme.ink;
         ctx.textAlign = "left";
-        // Truncate at the start, because related names differ at the end.
-        ctx.fillText(
-          truncateToWidth(ctx, shown[rowIndex]!, nameWidth(chart) - NAME_GAP, "start"),
-          0,
-          at,
+        const lines = nameLines(ctx, shown[rowIndex]!, nameWidth(chart) - NAME_GAP);
+        lines.forEach((line, index) =>
+          ctx.fillText(line, 0, at + LINE_HEIGHT * (index - (lines.length - 1) / 2)),
         );
         const isOffScale = value > axis.max || value < axis.min;
         ctx.fillStyle = isOffScale ? theme.ink : theme.muted;
@@ -159,6 +158,18 @@ function rowTextPlugin({ rows, x: axis }: ForestModel, theme: Theme): Plugin {
       ctx.restore();
     },
   };
+}
+
+/** Breaks a name that is too wide, if possible after a slash. What still does not fit is cut at its start. */
+function nameLines(ctx: CanvasRenderingContext2D, name: string, width: number): string[] {
+  const fits = (text: string): boolean => ctx.measureText(text).width <= width;
+  const breaks = [/[/ ]/g, /-/g].flatMap((sign) =>
+    [...name.matchAll(sign)].map(({ index }) => index + 1),
+  );
+  const usable = fits(name) ? [] : breaks.filter((index) => fits(name.slice(index)));
+  const at = usable.find((index) => fits(name.slice(0, index))) ?? usable[0];
+  const lines = at === undefined ? [name] : [name.slice(0, at), name.slice(at)];
+  return lines.map((line) => truncateToWidth(ctx, line, width, "start"));
 }
 
 /** Removes a suffix that all names share, such as "/wasm-over-ts". */

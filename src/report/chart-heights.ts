@@ -5,7 +5,8 @@
 
 /**
  * Heights in rem for up to `rows` rows. `height` leaves room for a label above each row. `wide` (wide pages) and
- * `thin` (forest plots) apply when the labels are beside the rows.
+ * `thin` (forest plots) apply when the labels are beside the rows. On a narrow page, a forest plot gets room for labels of
+ * two lines.
  */
 const HEIGHTS = [
   { rows: 2, height: 12.75, wide: 8, thin: 12.5 },
@@ -34,6 +35,7 @@ export function heightStyles(): string {
     ({ rows, height, wide, thin }) =>
       rule(`.chart.rows-${rows}`, height) +
       rule(`.chart.thin-rows-${rows}`, thin) +
+      `@media (max-width:44rem){${rule(`.chart.thin-rows-${rows}`, Math.max(thin, wide + 2))}}\n` +
       `@media (min-width:44rem){${rule(`.wide .chart.rows-${rows}`, wide)}}\n`,
   ).join("");
 }

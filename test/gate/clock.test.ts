@@ -53,6 +53,7 @@ async function gate({
   };
   const world: SessionWorld = {
     now: () => 0,
+    backendsAgree: () => Promise.resolve(true),
     timeout: () => AbortSignal.abort(),
     probePair: () => expect.unreachable(),
     measureRound: (_, { seed }) => {
@@ -177,7 +178,7 @@ it("names the commits and colours the verdict, and offers quads only when there 
   expect(slower.facts).toMatchObject([{ name: "Steps of a", verdict: "worse" }]);
   expect(JSON.stringify(slower.sections)).toContain("download-quads");
   const same = await pageOf({ steps: 1, time: 1, work: { changedFileCount: 0 } });
-  expect(same.facts).toMatchObject([{ value: 1, total: 1, verdict: "met" }]);
+  expect(same).toMatchObject({ state: "fine", facts: [] });
   expect(JSON.stringify(same.sections)).not.toContain("download-quads");
 });
 

@@ -5,6 +5,8 @@ import { withRound, type Target } from "../../src/gate/timing/row.js";
 import { measureSession } from "../../src/gate/timing/session.js";
 import type { SessionPlan, SessionWorld } from "../../src/gate/timing/session-plan.js";
 import { clearLevelOf } from "../../src/gate/verdicts/clear.js";
+import type { TimingRow } from "../../src/records/timing/record.js";
+import { suspicionOf } from "../../src/records/timing/suspects.js";
 import type { RowWork } from "../../src/records/timing/work.js";
 import { hashOf, lineOf } from "../outcomes.js";
 import { randomRound, rowOf, workOf, type Distribution } from "./random-rows.js";
@@ -14,6 +16,7 @@ const world = {
   order: "",
   canaryChange: 0,
   log: [] as unknown[],
+  rows: [] as readonly TimingRow[],
   after: (_name: string): void => undefined,
 };
 
@@ -31,6 +34,10 @@ const ROWS: Readonly<Record<string, Distribution & { readonly ms: number }>> = {
   v: { ms: 40, change: 0.02, drift: 0.08 },
   x: { ms: 5000 },
   t: { ms: 5000 },
+  // A trial that is 8 % slower, and two rows whose results differ. The backends of "b" disagree too.
+  r: { ms: 5000, change: 0.08, drift: 0.06 },
+  c: { ms: 50, change: -0.1 },
+  b: { ms: 50 },
   y: { ms: 30_000 },
   z: { ms: 30_000 },
   l: { ms: 50, change: 0.035 },
@@ -64,6 +71,8 @@ function measured(name: string, plan: RoundPlan): RoundResult {
     allocated: null,
   };
   if (name === "m") return { ...found, status: "missing-base", round: null };
+  if ("cb".includes(name) && plan.allowsOtherResults !== true)
+    return { ...found, status: "incorrect", round: null };
   const figures = { cpu: { base: 100, head: name === "e" ? 110 + (plan.seed % 3) : 100 } };
   return {
     ...found,
@@ -77,6 +86,7 @@ const machine: SessionWorld = {
   now: () => world.ms,
   timeout: (ms) => ({ ms }) as unknown as AbortSignal,
   measureRound: ({ base }, plan) => Promise.resolve(measured(base.bench, plan)),
+  backendsAgree: ({ bench }) => Promise.resolve(bench !== "b"),
   probePair: ({ base }, calls) => {
     world.ms += calls.base;
     world.order += `<${base.bench}>`;
@@ -93,7 +103,13 @@ async function session(
 ): Promise<string> {
   Object.assign(world, { ms: 1e6, order: "", log: [] });
   const targets = [...names].map((id): Target => {
-    const source = { root: "", bench: id, variant: "ts", smallest: false, isTrial: id === "t" };
+    const source = {
+      root: "",
+      bench: id,
+      variant: "ts",
+      smallest: false,
+      isTrial: "tr".includes(id),
+    };
     const known = id in counts ? { known: { work: workOf(counts[id]) } } : {};
     return { id, scope: "call", floor: 0.02, base: source, head: source, ...known };
   });
@@ -109,6 +125,7 @@ async function session(
     },
     machine,
   );
+  world.rows = rows.slice(4);
   const states = rows.slice(4).map(({ verdict }) => verdict.state.slice(0, 3));
   const kept = rows.map(({ rounds, ...row }) => [row, rounds.length]);
   return `${world.order}\n  ${world.ms - 1e6} ms, ${states.join(" ")} ${hashOf(lineOf([world.log, kept]))}`;
@@ -237,4 +254,32 @@ it("times the skipped rows after all when the canaries void the regression", asy
   const text = await session("st", { failsFast: true }, { s: { head: 1100, isEqual: false } });
   world.canaryChange = 0;
   expect(text).toMatch(/S\.+t/);
+});
+
+const GATE = { clearLevel: clearLevelOf(4), failsFast: true };
+
+it("follows a slower trial at once, and then skips the other trials", async () => {
+  const text = await session("rty", { ...GATE, budgetMs: 600_000 }, { y: UNEDITED });
+  expect(text).toMatch(/^t?r{4}y?\n.* reg inc /);
+});
+
+it("decides the trials before the unedited rows", async () => {
+  expect(await session("qt", GATE, { q: UNEDITED })).toMatch(/^t<t>t{3}q/);
+});
+
+it("suspects a row that seems slower when the budget ends, and no other", async () => {
+  expect(await session("rt", { ...GATE, budgetMs: 27_000 })).toMatch(/ inc inc /);
+  expect(world.rows.map((row) => [row.isCutShort, suspicionOf(row) !== null])).toEqual([
+    [true, true],
+    [true, false],
+  ]);
+});
+
+it("times a row whose results differ only on request, and only if its backends agree", async () => {
+  const facts = () => world.rows.map((row) => [row.status, row.hasOtherResults, row.verdict.state]);
+  const untimed = ["incorrect", undefined, "inconclusive"];
+  await session("cb", { timesOtherResults: true });
+  expect(facts()).toEqual([["measured", true, "improved"], untimed]);
+  await session("cb");
+  expect(facts()).toEqual([untimed, untimed]);
 });

@@ -9,6 +9,7 @@ const probePair = vi.fn<SessionWorld["probePair"]>();
 const clock = { ms: 0 };
 const world: SessionWorld = {
   now: () => clock.ms,
+  backendsAgree: () => Promise.resolve(true),
   timeout: () => new AbortController().signal,
   measureRound,
   probePair,

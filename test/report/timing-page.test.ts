@@ -108,7 +108,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
   });
   afterAll(closeKept);
 
-  const CHARTS = { large: 9, small: 4, pair: 4, hostile: 4, empty: 0 } as const;
+  const CHARTS = { large: 10, small: 5, pair: 5, hostile: 5, empty: 0 } as const;
 
   it.each(Object.keys(CHARTS) as (keyof typeof CHARTS)[])(
     "the %s page draws every chart, without console errors",
@@ -212,7 +212,9 @@ describe.skipIf(executable === undefined)("in a browser", () => {
       (await plain.page.locator("canvas, button, select").all()).map((each) => each.isVisible()),
     );
     expect(visible).not.toContain(true);
-    expect(await plain.page.locator("#verdicts tbody tr").allTextContents()).toHaveLength(2);
+    expect(await plain.page.locator("#verdicts tbody tr:visible").allTextContents()).toHaveLength(
+      2,
+    );
     await plain.page.click("#row details > summary");
     expect(await plain.page.locator("#row details table").first().isVisible()).toBe(true);
     await plain.page.context().close();

@@ -2,12 +2,12 @@
  * Some benchmarks are judged by their work: a count of the steps that they execute. They also get a short timing, as a
  * cross-check. The history's index stores only the counts, so this module reads those timings from the full records.
  */
+import { clockChange } from "../../records/timing/estimate.js";
 import type { HistoryEntry, HistoryFigure } from "../../records/history/findings.js";
 import type { HistoryStore } from "../../records/history/store.js";
 import { rowName } from "../../records/timing/record.js";
 import { isSameWork, WORK_UNIT } from "../../records/timing/work.js";
 import type { ShortTiming, TimingOf } from "../../report/documents/history/work.js";
-import { clockChange } from "../../report/documents/timing/rows.js";
 
 /** Only this many of the newest records are read, so that a long history stays fast. */
 const RECORDS_MAX = 200;

@@ -22,6 +22,7 @@ export const mergeCommand: CommandDefinition = {
       )
       .option("--accept <file>", "file of accepted slowdowns (hearsay.accept.yaml)")
       .option("--strict", "exit 3 when a result is inconclusive")
+      .option("--fail-on-suspect", "exit 3 when an undecided benchmark looks slower")
       .option("--require-all", "exit 5 when a benchmark is missing from the head"),
   common: ["quiet"],
   help: "\nExamples:\n  hearsay merge shard-*.jsonl -o run.jsonl\n",

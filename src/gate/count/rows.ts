@@ -2,25 +2,38 @@
  * Derives verdicts from step counts, for benchmarks whose work is identical and for runs with `--count`. A row is one
  * benchmark on base and head. Its `kind` is "wall" if it is judged by time, and "count" with `--count`.
  */
-import type { TimingRow, Verdict } from "../../records/timing/record.js";
+import { isSameCode, type TimingRow, type Verdict } from "../../records/timing/record.js";
 import { isSameWork, workDelta } from "../../records/timing/work.js";
 
 /**
- * Whether timing can be skipped, because the work is identical or a flaw in the base rules out a verdict. A flaw is a
+ * Whether timing can be skipped, because the code or the work is identical, or a flaw in the base rules out a verdict. A flaw is a
  * sign that a benchmark does not measure what it claims, such as an input that the first call uses up.
  */
-export function isSettled({ kind, status, work, flaws = [] }: TimingRow): boolean {
+export function isSettled(row: TimingRow): boolean {
+  const { kind, status, work, flaws = [] } = row;
   // The flaw "slowing" (each call is slower than the last) is found by timing, so it is no reason to skip timing.
   const hasFlawedBase = flaws.some((flaw) => flaw.side === "base" && flaw.kind !== "slowing");
-  return kind === "wall" && status === "measured" && (isSameWork(work) || hasFlawedBase);
+  return (
+    kind === "wall" &&
+    status === "measured" &&
+    (isSameCode(row) || isSameWork(work) || hasFlawedBase)
+  );
 }
 
-/** @returns null if counts do not decide this row */
+/** @returns null if neither its code nor its counts decide this row */
 export function countVerdict(
   row: TimingRow,
 ): Pick<Verdict, "state" | "note" | "delta" | "reason"> | null {
   const { kind, status, work, verdict } = row;
-  if (work === undefined || status !== "measured") return null;
+  if (status !== "measured") return null;
+  if (isSameCode(row))
+    return {
+      state: "equivalent",
+      reason: "same-code",
+      note: "the same code and data",
+      delta: null,
+    };
+  if (work === undefined) return null;
   const delta = kind === "count" ? workDelta(work) : null;
   if (isSameWork(work)) {
     return { state: "equivalent", reason: "same-work", note: "the same work", delta };

@@ -1,5 +1,5 @@
-/** Compares JavaScript without its comments and layout. */
-import { parse, tokTypes, type Options } from "acorn";
+/** Parses JavaScript, and compares it without its comments and layout. */
+import { parse, tokTypes, type AnyNode, type Comment, type Options } from "acorn";
 import { shortDigest } from "./blocks.js";
 
 /** Comments that affect V8, such as `//# allFunctionsCalledOnLoad`. `sourceURL` and `sourceMappingURL` do not. */
@@ -13,6 +13,19 @@ const FOR_THE_ENGINE = /^[#@] (?!source(Mapping)?URL=)/;
 export function tokenDigest(text: string): string {
   const tokens = tokensOf(text, "module") ?? tokensOf(text, "script");
   return shortDigest(JSON.stringify(tokens ?? text));
+}
+
+export type SyntaxNode = AnyNode;
+
+/** The top-level statements of a module, and the offset of each comment. */
+export function parseModule(text: string): { statements: SyntaxNode[]; commentStarts: number[] } {
+  const comments: Comment[] = [];
+  const { body } = parse(text, {
+    ecmaVersion: "latest",
+    sourceType: "module",
+    onComment: comments,
+  });
+  return { statements: body, commentStarts: comments.map(({ start }) => start) };
 }
 
 function tokensOf(text: string, sourceType: "module" | "script"): string[] | null {

@@ -91,7 +91,7 @@ interface SideResults {
 interface ListOutput {
   readonly protocols?: readonly { readonly name: string }[];
 }
-interface RunOutput {
+export interface RunOutput {
   readonly scenario: { readonly name: string };
   readonly digestKind?: string;
   /** One entry per variant of the scenario. The scenarios of this file have a single variant. */
@@ -274,7 +274,7 @@ function scenarioOf(name: string, protocol: string, trials: number): object {
   };
 }
 
-async function runCommand(cliPath: string, args: readonly string[]): Promise<string> {
+export async function runCommand(cliPath: string, args: readonly string[]): Promise<string> {
   const { stdout } = await execFileAsync(process.execPath, [cliPath, ...args], {
     env: isolatedEnv(),
     maxBuffer: OUTPUT_BYTES_MAX,

@@ -23,11 +23,13 @@ export interface Compared extends Pick<TimingRow, "digests" | "size" | "tasks"> 
  * @param sources where each side finds its variant, which is the function to time
  * @param inDepth whether to compare more than one result: the results of many calls of a task (a function in a user's
  * benchmark file), or the state that one of hearsay's own kernels leaves in memory
+ * @param allowsOtherResults whether the results of one of hearsay's own kernels may differ
  */
 export async function prepareBoth(
   children: Children,
   sources: Pair,
   inDepth: boolean,
+  allowsOtherResults = false,
 ): Promise<Compared> {
   const replies = await loadVariants(children, sources, inDepth);
   const { base, head } = replies;
@@ -50,7 +52,7 @@ export async function prepareBoth(
   }
 
   // Any other variant has a single digest.
-  if (digests.base !== digests.head || base.size !== head.size)
+  if ((digests.base !== digests.head && !allowsOtherResults) || base.size !== head.size)
     return mismatched("incorrect", `results differ: ${digests.base} and ${digests.head}`);
   // Two backends of one build must leave the same bytes, but two commits may lay out their state differently.
   const isSameBuild = sources.base.root === sources.head.root;

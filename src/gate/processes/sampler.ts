@@ -1,9 +1,11 @@
 /** The functions that run base and head in child processes, in one object so that tests can replace them. */
 import { behaviourRows } from "../exact/behaviour.js";
+import { outcomeRows } from "../exact/outcome.js";
 import { alignBenches } from "../commits/bench-forms.js";
 import { checkTargets } from "../checks/pair.js";
 import { countTargets } from "../count/pair.js";
 import { profileVariants } from "../profile/files.js";
+import { digestPrograms } from "../same/pair.js";
 import { measureSession } from "../timing/session.js";
 import { timeCounted } from "../timing/short.js";
 import { declaredSuites } from "../suites/list.js";
@@ -15,7 +17,9 @@ export const SAMPLER = {
   checkTargets,
   countTargets,
   declaredSuites,
+  digestPrograms,
   measureSession,
+  outcomeRows,
   profileVariants,
   usageRows,
   timeCounted,

@@ -65,6 +65,8 @@ export interface RoundPlan {
   /** Aborting ends the round immediately, and its measurements are lost. */
   readonly signal?: AbortSignal;
   readonly effort?: Effort;
+  /** Set to time one of hearsay's own benchmarks although base and head give different results. */
+  readonly allowsOtherResults?: boolean;
   /** Starts the processes and reads the clock. Tests replace it. */
   readonly machine?: Machine;
   /** Called with every block as it ends, to log the order. */
@@ -132,6 +134,21 @@ export function measureRound(pair: Pair, plan: RoundPlan): Promise<RoundResult> 
   );
 }
 
+/** The size at which a trial's backends are compared. With a million nodes, TypeScript would need half a minute. */
+const AGREEMENT_NODES = 2 ** 15;
+
+/** Whether WASM and TypeScript give the same results in one side's version of a built-in benchmark. */
+export function backendsAgree(source: VariantSource): Promise<boolean> {
+  const scenario = source.scenario && { ...source.scenario, nodes: AGREEMENT_NODES };
+  const backend = (variant: string) => ({ ...source, variant, ...(scenario && { scenario }) });
+  const pair = { base: backend("wasm"), head: backend("ts") };
+  return withProcesses({ seed: 0 }, async (processes) => {
+    if (source.isTrial !== true) return (await processes.compare(pair)).mismatch === null;
+    const plan = { seed: 0, confirms: false, quads: 1, calls: null, probedBlocks: 0 };
+    return (await processes.round(pair, plan)).status === "measured";
+  });
+}
+
 /** Two processes. They may serve several rounds, if their benchmark can be loaded again. */
 export interface Processes {
   round(pair: Pair, plan: RoundPlan): Promise<RoundResult>;
@@ -188,7 +205,12 @@ async function runRound(
   const isFirst = plan.calls === null;
 
   // Load the benchmark. There is a mismatch if a side lacks it, or if the results differ.
-  const { mismatch, tasks, digests, size } = await prepareBoth(sides, pair, isFirst);
+  const { mismatch, tasks, digests, size } = await prepareBoth(
+    sides,
+    pair,
+    isFirst,
+    plan.allowsOtherResults,
+  );
   if (mismatch !== null) {
     const untimed = { blockCalls: 0, ...NOT_INSPECTED, round: null };
     return { ...mismatch, digests, size, ...untimed, ...annotatedTasks(tasks) };
@@ -266,9 +288,10 @@ const runTrialRound: typeof runRound = async (sides, pair, plan, random) => {
     quadsMax: plan.quads,
     random,
     now,
+    allowsOtherResults: plan.allowsOtherResults,
   });
   const fields = { digests, size: pair.head.scenario!.nodes, blockCalls: 1, ...NOT_INSPECTED };
-  if (digests.base !== digests.head) {
+  if (timed.quads.length === 0) {
     const note = `results differ: ${digests.base} and ${digests.head}`;
     return { ...fields, status: "incorrect", note, round: null };
   }

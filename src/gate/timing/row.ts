@@ -23,7 +23,7 @@ export interface Target extends Pair {
    * is not timed.
    */
   readonly known?: Partial<
-    Pick<TimingRow, "status" | "note" | "digests" | "size" | "work" | "bench" | "flaws">
+    Pick<TimingRow, "status" | "note" | "digests" | "size" | "work" | "bench" | "flaws" | "code">
   >;
 }
 
@@ -59,6 +59,7 @@ export function emptyRow({
   scope,
   floor,
   known,
+  head,
 }: Partial<Target> & Pick<Target, "id" | "scope" | "floor">): TimingRow {
   const row: Omit<TimingRow, "verdict"> = {
     id,
@@ -75,6 +76,7 @@ export function emptyRow({
     halving: null,
     rounds: [],
     exact: null,
+    ...(head?.isTrial === true && { isTrial: true }),
     ...known,
   };
   // `plainVerdict` builds the initial verdict, "inconclusive". It takes the floor from the row's previous verdict. A
@@ -98,6 +100,7 @@ export async function addRound(
     confirms,
     calls: row.rounds.length === 0 ? null : callsOfRow(row),
     probedBlocks: blocksUntilCompiled(row),
+    ...(row.hasOtherResults && { allowsOtherResults: true }),
   });
   return { row: withSlowingFlaw(withRound(row, found)), found };
 }

@@ -5,7 +5,7 @@
 import type { TimingRow } from "../../records/timing/record.js";
 import type { RowEvidence } from "../../records/timing/round-evidence.js";
 import type { FigureName } from "../figures/figures.js";
-import type { Block } from "../processes/messages.js";
+import type { Block, VariantSource } from "../processes/messages.js";
 import type { Pair } from "../processes/pair.js";
 import type { JudgeRule } from "../verdicts/judge.js";
 import type { SideCalls } from "./block-size.js";
@@ -34,6 +34,8 @@ export interface SessionPlan extends JudgeRule {
   readonly probes?: boolean;
   /** Set if any regression fails the run, which may then end soon after the first one. */
   readonly failsFast?: boolean;
+  /** Set to time hearsay's own benchmarks between two builds even if their results differ. */
+  readonly timesOtherResults?: boolean;
 }
 
 export interface SessionHooks {
@@ -55,6 +57,7 @@ export interface SessionWorld {
   readonly now: () => number;
   readonly timeout: (ms: number) => AbortSignal;
   readonly measureRound: (pair: Pair, plan: RoundPlan) => Promise<RoundResult>;
+  readonly backendsAgree: (source: VariantSource) => Promise<boolean>;
   /** Runs each side in an extra process, to learn which of V8's compiler tiers it reaches, and how soon. */
   readonly probePair: (pair: Pair, calls: SideCalls) => Promise<RowEvidence["tiers"]>;
 }

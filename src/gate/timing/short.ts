@@ -8,7 +8,8 @@ import { needsClock } from "../verdicts/clock.js";
 import { checkedCount } from "../verdicts/verdicts.js";
 import { QUADS_MIN } from "./quads.js";
 import { addRound, type Target } from "./row.js";
-import { MACHINE, SHORT_EFFORT } from "./session.js";
+import { MACHINE } from "./session.js";
+import { SHORT_EFFORT } from "./session-round.js";
 import type { SessionHooks, SessionPlan, SessionWorld } from "./session-plan.js";
 
 export interface ShortPlan extends Pick<SessionPlan, "targets" | "seed" | "budgetMs" | "signal"> {

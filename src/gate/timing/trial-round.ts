@@ -19,6 +19,7 @@ interface TrialRoundPlan {
   readonly quadsMax: number;
   readonly random: () => number;
   readonly now: () => number;
+  readonly allowsOtherResults?: boolean | undefined;
 }
 
 /** No further quad begins after this time. */
@@ -31,7 +32,7 @@ const WHOLE_QUADS_MIN = 2;
  */
 const PAUSED_CPU_SHARE_MAX = 0.25;
 
-/** @returns no quads when the digests of the sides differ */
+/** @returns no quads when the digests of the sides differ, and the plan does not allow that */
 export async function timeTrials(
   processes: Processes,
   sources: Sides<VariantSource>,
@@ -43,19 +44,20 @@ export async function timeTrials(
   const [base, head] = await Promise.all([open("base"), open("head")]);
   const digests = { base: base.trial!.digest, head: head.trial!.digest };
   const warmUp = { base: base.warmUp!, head: head.warmUp! };
-  if (digests.base !== digests.head) return { digests, warmUp, quads: [] };
+  if (digests.base !== digests.head && !plan.allowsOtherResults)
+    return { digests, warmUp, quads: [] };
 
   const canPause = base.supportsPacing === true && head.supportsPacing === true;
   // `turnLength` also gives undefined, and so rules out lockstep, if the trial is short.
   const roundsPerTurn = canPause ? turnLength(base.trial!) : undefined;
-  const quads = await timeQuads(processes, digests.base, roundsPerTurn, plan);
+  const quads = await timeQuads(processes, digests, roundsPerTurn, plan);
   return { digests, warmUp, quads };
 }
 
 /** @param roundsPerTurn undefined to run one whole trial after the other */
 async function timeQuads(
   processes: Processes,
-  digest: string,
+  digests: Sides<string>,
   roundsPerTurn: number | undefined,
   plan: TrialRoundPlan,
 ): Promise<Quad[]> {
@@ -72,11 +74,11 @@ async function timeQuads(
       ...(await runPair(processes, sides.toReversed(), roundsPerTurn)),
     ];
     const trials = replies.map(({ trial }) => trial!);
-    if (trials.some((trial) => trial.digest !== digest))
+    if (trials.some(({ digest }, at) => digest !== digests[order[at] === "A" ? "base" : "head"]))
       throw new Error("a repeated trial gave a different digest");
     // If a paused side kept using the CPU, discard the quads and start again without lockstep.
     if (replies.some(({ pausedCpuShare = 0 }) => pausedCpuShare > PAUSED_CPU_SHARE_MAX))
-      return timeQuads(processes, digest, undefined, plan);
+      return timeQuads(processes, digests, undefined, plan);
     quads.push({ order, ns: trials.map(({ elapsedMs }) => elapsedMs * NS_PER_MS) as Quad["ns"] });
   }
   return quads;

@@ -60,3 +60,36 @@ it.each<[string, (normal: () => number, random: () => number) => number]>([
   // Both directions count here. The rate allows one of each.
   expect(alarms).toBeLessThanOrEqual(2 * CLEAR_RATE * runs);
 });
+
+/** The share of runs that call a trial slower, and their mean number of rounds. Its rounds vary by 3.5 %. */
+function trialRuns(change: number, runs: number): { share: number; rounds: number } {
+  const random = uniform(11);
+  let regressed = 0;
+  let roundCount = 0;
+  for (let run = 0; run < runs; run++) {
+    const row = { id: "t", rounds: [] as number[], confirmRounds: [], floor: 0.05, isTrial: true };
+    while (judge([row], rule)[0]!.isOpen)
+      row.rounds.push(Math.log1p(change) + 0.035 * normalQuantile(Math.max(random(), 2 ** -33)));
+    if (judge([row], rule)[0]!.state === "regressed") regressed++;
+    roundCount += row.rounds.length;
+  }
+  return { share: regressed / runs, rounds: roundCount / runs };
+}
+
+it("a trial that is 7 % slower regresses within a few rounds, and an unchanged one hardly ever", () => {
+  const slower = trialRuns(0.07, 100);
+  expect(slower.share).toBeGreaterThan(0.9);
+  expect(slower.rounds).toBeLessThan(8);
+  expect(trialRuns(0, 300).share).toBeLessThan(0.01);
+});
+
+it("a trial of an older record, or with a fixed number of rounds, is judged like a kernel", () => {
+  const row = { id: "t", rounds: around(1.06), confirmRounds: [], floor: 0.05 };
+  const stateOf = (isTrial: boolean, looks = rule.looks) =>
+    judge([{ ...row, isTrial }], { ...rule, looks })[0]!.state;
+  expect([stateOf(true), stateOf(false), stateOf(true, [8])]).toEqual([
+    "regressed",
+    "inconclusive",
+    "inconclusive",
+  ]);
+});

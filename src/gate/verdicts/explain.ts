@@ -8,10 +8,10 @@
 import { rowName, type MeasuredRound, type TimingRow } from "../../records/timing/record.js";
 import type { VariantTiers } from "../../records/timing/round-evidence.js";
 import { CLOCK_TOLERANCE } from "../../records/timing/work.js";
-import { intervalOf, trimmedEstimate } from "../../shared/statistics/margin.js";
+import { intervalOf, pAbove, pBelow, trimmedEstimate } from "../../shared/statistics/margin.js";
 import { callsOfRow } from "../timing/block-size.js";
 import { growthLines, valuesOf } from "../../records/timing/figure-values.js";
-import { CLEAR_FACTORS } from "./clear.js";
+import { CLEAR_FACTORS, TRIAL_TEST } from "./clear.js";
 import {
   confirmLow,
   detectable,
@@ -35,7 +35,12 @@ export function explainLines(
   const judged = judgeRows(rows, rule);
   const judgedRow = judged.find((other) => other.row === row);
   if (judgedRow === undefined) {
-    return [untestedRowLine(row), ...stepCountLines(row), ...shortTimingLines(row)];
+    return [
+      untestedRowLine(row),
+      ...codeLines(row),
+      ...stepCountLines(row),
+      ...shortTimingLines(row),
+    ];
   }
   const { floor } = row.verdict;
   return [
@@ -55,6 +60,12 @@ function wallTimeLines(row: TimingRow, seed: number): string[] {
         roundLine(round, index, `${round.quads.length} quads`) +
         `; warm-up ${round.warmUp.base.state}, ${round.warmUp.head.state}`,
     ),
+    ...codeLines(row),
+    ...(row.hasOtherResults
+      ? [
+          `results ${row.digests.base} and ${row.digests.head}; on each side, WASM and TypeScript agree`,
+        ]
+      : []),
     ...stepCountLines(row),
     ...evidenceLines(row),
     ...noiseLines(row, seed),
@@ -95,8 +106,30 @@ function decisionLines(
     const tolerance = percent(Math.log1p(row.verdict.floor) + CLOCK_TOLERANCE);
     return [`a short timing run can miss a change of up to about ${tolerance}`];
   }
+  if (judgement.isOfTrial) return trialLines(judgement);
   if (judgement.isClear) return clearLines(judgement, rule);
   return lookLines(row, judgement, rule, testedRowCount);
+}
+
+/** The test of a trial of a million nodes. */
+function trialLines({ estimate, state }: Judgement): string[] {
+  const { mean, standardError, count } = estimate!;
+  const p = state === "regressed" ? pAbove(estimate!, 0) : pBelow(estimate!, 0);
+  return [
+    `a trial has ${state} when, after ${TRIAL_TEST.roundsMin} or more rounds, its mean is beyond the floor and certainly not 0`,
+    `Delta = ${fourDigits(mean)}, the mean of ${count} rounds; SE = ${fourDigits(standardError)}, df = ${count - 1}`,
+    `95 % interval ${intervalOf(estimate!).map(percent).join(" to ")}`,
+    `p = P(T >= |Delta| / SE) = ${fourDigits(p)}, needs at most ${TRIAL_TEST.level}`,
+  ];
+}
+
+/** What the comparison of the code has found. Only hearsay's own benchmarks have one. */
+function codeLines({ code }: TimingRow): string[] {
+  if (code === undefined) return [];
+  if (code.base !== code.head) return [`its code or data differ: ${code.base} and ${code.head}`];
+  return [
+    `both sides have the hash ${code.head}. It covers the scripts that the benchmark loads, the kernels that it can call, its packages and its data files, without comments and the names of variables`,
+  ];
 }
 
 /** The test of a change so large ("clear") that its first rounds decided it. */

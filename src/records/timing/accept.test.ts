@@ -39,6 +39,7 @@ describe("an accept file", () => {
     ["an unknown field", () => parsed({ limits: 3 }), /accept\.0: .*limits/],
     ["no owner", () => parsed({ owner: " " }), /accept\.0\.owner/],
     ["a limit of nothing", () => parsed({ limit: 0 }), /accept\.0\.limit/],
+    ["nothing to accept", () => parsed({ limit: undefined }), /accept\.0: needs a limit/],
     ["no date", () => parsed({ expires: "soon" }), /accept\.0\.expires/],
     ["a day that is none", () => parsed({ expires: "2026-02-30" }), /accept\.0\.expires/],
     ["no YAML", () => parseAccept("f", "accept: [", "2026-01-01"), /^f:1:10: /],
@@ -73,6 +74,45 @@ describe("what is accepted", () => {
     expect(await outcome({ limit: 4 }, "c2")).toBe("over its limit 1");
     expect(await outcome({ benchmark: "b/ts" }, "c2")).toBe("not slower 1");
     expect(await outcome({ benchmark: "a" }, "c2")).toBe("no such row 1");
+  });
+});
+
+describe("changed results and suspects", () => {
+  const { header, rows } = randomRecord([
+    { id: "a/ts", percent: 5 },
+    { id: "a/wasm", percent: 0 },
+  ]);
+  type Row = (typeof rows)[number];
+  const exit = async (change: (row: Row) => Row, entry: object | null, flags = {}) => {
+    const changed = rows.map((row) => (row.scope === "canary" ? row : change(row)));
+    const entries = entry === null ? [] : parsed(entry);
+    const accepted = await applyAccept(entries, changed, "c2", (a, b) => Promise.resolve(a <= b));
+    return outcomeOf({ header, rows: changed }, { accepted, ...flags });
+  };
+
+  it("other results fail unless an entry allows them, and a slowdown still needs its limit", async () => {
+    const other = (row: Row): Row => ({ ...row, hasOtherResults: true });
+    const allows = { benchmark: "a", results: "changed" };
+    expect(await exit(other, null)).toBe(4);
+    expect(await exit(other, {})).toBe(4);
+    expect(await exit(other, { ...allows, benchmark: "a/ts" })).toBe(4);
+    expect(await exit(other, { ...allows, commits: { from: "c3" } })).toBe(4);
+    expect(await exit(other, { ...allows, limit: undefined })).toBe(1);
+    expect(await exit(other, allows)).toBe(0);
+    expect(await exit((row) => ({ ...row, status: "incorrect" }), allows)).toBe(4);
+  });
+
+  it("a suspect fails only on request, and unless it is accepted", async () => {
+    const open = (row: Row): Row => ({
+      ...row,
+      isCutShort: true,
+      verdict: { ...row.verdict, state: "inconclusive" },
+    });
+    const flags = { failOnSuspect: true };
+    expect(await exit(open, null)).toBe(0);
+    expect(await exit(open, null, flags)).toBe(3);
+    expect(await exit(open, { limit: 3 }, flags)).toBe(3);
+    expect(await exit(open, {}, flags)).toBe(0);
   });
 });
 

@@ -3,8 +3,9 @@
  * outputs are all derived. A row is one metric of one benchmark. A "canary" is a row that compares identical code, to
  * detect a noisy machine.
  */
-import type { Accepted } from "./accept.js";
+import { allowsOtherResults, type Accepted } from "./accept.js";
 import type { TimingRecord, TimingRow } from "./record.js";
+import { suspicionOf } from "./suspects.js";
 
 /** The outcome. "wrong" means a wrong result or a failed measurement. Exit codes are in src/cli/gate/outcome.ts. */
 export type Ending = "passed" | "regressed" | "undecided" | "wrong" | "missing" | "interrupted";
@@ -12,6 +13,8 @@ export type Ending = "passed" | "regressed" | "undecided" | "wrong" | "missing" 
 export interface EndingFlags {
   /** If set, an inconclusive row, or a canary that changed, makes the outcome "undecided". */
   readonly strict?: true;
+  /** If set, an undecided row that looks slower makes the outcome "undecided". */
+  readonly failOnSuspect?: true;
   /** If set, a benchmark that the head lacks makes the outcome "missing". */
   readonly requireAll?: true;
 }
@@ -26,28 +29,27 @@ export interface TimingOptions extends EndingFlags {
 /** The worst outcome decides, so a fault of the harness never looks like a pass. */
 export function endingOf(
   { header, rows }: TimingRecord,
-  { accepted = [], strict, requireAll }: TimingOptions = {},
+  { accepted = [], strict, failOnSuspect, requireAll }: TimingOptions = {},
 ): Ending {
   const nonCanaries = rows.filter(({ scope }) => scope !== "canary");
   if (rows.some(({ status }) => status === "incorrect" || status === "failed")) return "wrong";
+  if (rows.some((row) => row.hasOtherResults && !allowsOtherResults(accepted, row))) return "wrong";
   if (header.status === "partial") return "interrupted";
   // Fewer rows than were planned, or none: the harness failed, whatever the other verdicts are.
   if (rows.length !== header.rows || nonCanaries.length === 0) return "wrong";
-  if (hasUnexcusedRegression(rows, accepted)) return "regressed";
+  const unexcused = rows.filter(
+    (row) => !accepted.some((one) => one.row === row && one.outcome === "accepted"),
+  );
+  if (unexcused.some(({ verdict }) => verdict.state === "regressed")) return "regressed";
   if (requireAll === true && rows.some(({ status }) => status === "missing-head")) return "missing";
   if (failedToMeasureSpeed(nonCanaries)) return "wrong";
+  if (failOnSuspect === true && unexcused.some((row) => suspicionOf(row) !== null))
+    return "undecided";
   const hasInconclusive = nonCanaries.some(
     (row) => row.verdict.state === "inconclusive" && !isNewInHead(row),
   );
   const isStable = header.canaries.every(({ stable }) => stable);
   return strict === true && (hasInconclusive || !isStable) ? "undecided" : "passed";
-}
-
-function hasUnexcusedRegression(rows: readonly TimingRow[], entries: readonly Accepted[]): boolean {
-  const excused = new Set(
-    entries.filter(({ outcome }) => outcome === "accepted").map(({ row }) => row),
-  );
-  return rows.some((row) => row.verdict.state === "regressed" && !excused.has(row));
 }
 
 /** Whether no benchmark's speed was measured, although at least one is not new. */

@@ -5,9 +5,11 @@
  * - A quad is four blocks, in the order ABBA or BAAB.
  * - A round is a series of quads in new processes.
  */
-import type { TimingRow } from "./record.js";
+import { voidingFlaw } from "./flaws.js";
+import type { TimingRow, Verdict } from "./record.js";
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
 import { meanInterval } from "../../shared/statistics/interval.js";
+import { intervalOf, trimmedEstimate } from "../../shared/statistics/margin.js";
 import { quadLogRatio, roundLogRatio } from "../../shared/statistics/quads.js";
 import { median, medianError } from "../../shared/statistics/quantile.js";
 
@@ -40,6 +42,36 @@ export function pairEstimate(row: TimingRow): PairEstimate | null {
   if (quadLogRatios.length < 2) return { ratio: Math.exp(centre), ci95: null };
   const reach = reachOfMedian(quadLogRatios);
   return { ratio: Math.exp(centre), ci95: [Math.exp(centre - reach), Math.exp(centre + reach)] };
+}
+
+/**
+ * Whether the verdict's change is one of executed steps rather than of time. A counted benchmark may be timed briefly
+ * as a cross-check, and the reason "clock" means that this timing determined its verdict.
+ */
+export function isOfSteps({ kind, verdict }: TimingRow): boolean {
+  return kind === "count" && verdict.reason !== "clock";
+}
+
+/** The log time ratio from a counted benchmark's cross-check, or null if there is no usable timing. */
+export function clockChange(row: TimingRow): number | null {
+  // A voiding flaw is a defect of the benchmark that makes its times meaningless.
+  if (voidingFlaw(row) !== undefined) return null;
+  if (row.verdict.reason === "clock") return row.verdict.delta;
+  return row.rounds.length === 0 ? null : median(row.rounds.map(roundLogRatio));
+}
+
+/** Change and interval of a row. Before its first verdict they come from the rounds so far. */
+export function estimateOf(row: TimingRow): Pick<Verdict, "delta" | "ci95"> {
+  const { verdict, kind, status, rounds } = row;
+  const isTimedAndUndecided =
+    kind === "wall" && status === "measured" && verdict.state === "inconclusive";
+  const lacksEstimate = isTimedAndUndecided && verdict.delta === null;
+  if (!lacksEstimate || voidingFlaw(row) !== undefined) return verdict;
+  // `quads` holds a round's timings.
+  const ratios = rounds.filter(({ quads }) => quads.length > 0).map(roundLogRatio);
+  if (ratios.length < 2) return { delta: ratios[0] ?? null, ci95: null };
+  const estimate = trimmedEstimate(ratios);
+  return { delta: estimate.mean, ci95: [...intervalOf(estimate)] };
 }
 
 /** For each round, the nanoseconds of one call in each block of a side. */

@@ -19,9 +19,10 @@ export function indented(spaces: number, text: string): string {
 export function gateCommand(project: Project, flagLines: readonly string[]): string {
   const [first, ...others] = flagLines;
   const mode = project.counts ? "--count" : "--profile";
-  // "--also usage" makes an increase in resource usage fail the gate. It is left out for hearsay's own kernels.
-  const usage = project.measuresKernels ? "" : " --also usage";
-  return measureCommand(project, [`gate ${first} ${mode}${usage}`, ...others]);
+  // "--also usage" makes an increase in resource usage fail the gate. hearsay's own benchmarks can outlast the budget
+  // instead, and a slowdown must not pass for that reason.
+  const failsOn = project.measuresKernels ? "--fail-on-suspect" : "--also usage";
+  return measureCommand(project, [`gate ${first} ${mode} ${failsOn}`, ...others]);
 }
 
 /**

@@ -4,6 +4,7 @@
  * A row is one metric of one benchmark. The "judged" rows are those that measure speed, either by time or by counting
  * executed steps (`--count`). The other rows measure such things as memory, file sizes and simulated clusters.
  */
+import { isOfSteps } from "../../../records/timing/estimate.js";
 import type { Flaw } from "../../../records/timing/flaw-schema.js";
 import { causeOfFlaw, resultFlaw, voidingFlaw } from "../../../records/timing/flaws.js";
 import type { TimingHeader, TimingRecord, TimingRow } from "../../../records/timing/record.js";
@@ -12,11 +13,12 @@ import { asSentence, plural, shortCommit } from "../../format.js";
 import { clusterWords, failedClusters } from "./clusters.js";
 import { decidingWords } from "./deciding.js";
 import { growthWords, listingsOf } from "./listings.js";
+import { isOutcome } from "./outcome.js";
 import {
   changeText,
   formatOf,
-  isOfSteps,
   isSteady,
+  isWrong,
   judgedRows,
   sidesText,
   stateOf,
@@ -56,17 +58,17 @@ export function wordsOf(
  */
 function noiseNotes(headers: readonly TimingHeader[], all: readonly Measured[]): string[] {
   const canaries = headers.flatMap((header) => header.canaries);
-  const isNeeded =
-    canaries.length > 0 || reliesOnTimesAlone(all) || timedRows(all).some(isSensitiveToNoise);
+  const timed = timedRows(all).filter(wasTimed);
+  const couldMatter =
+    timed.length > 0 && (reliesOnTimesAlone(all) || timed.some(isSensitiveToNoise));
+  const isNeeded = canaries.length > 0 || couldMatter;
   return isNeeded ? [canaryWords(canaries)] : [];
 }
 
 function reliesOnTimesAlone(all: readonly Measured[]): boolean {
-  // Clusters run in simulated time, which the machine's noise does not affect.
-  if (hasClustersButNoJudgedRows(all)) return false;
-  const hasStepCounts = ({ row }: Measured): boolean =>
-    row.kind === "count" || row.work !== undefined;
-  return !judgedRows(all).some(hasStepCounts);
+  const hasOtherEvidence = ({ row }: Measured): boolean =>
+    row.kind === "count" || (row.work ?? row.code) !== undefined;
+  return !judgedRows(all).some(hasOtherEvidence);
 }
 
 function hasClustersButNoJudgedRows(all: readonly Measured[]): boolean {
@@ -77,7 +79,7 @@ function isSensitiveToNoise(measured: Measured): boolean {
   const { reason, state } = measured.row.verdict;
   const isDecidedByCounts = reason === "counts";
   const isClearChange = state === "regressed" || state === "improved";
-  return wasTimed(measured) && !isDecidedByCounts && !isClearChange;
+  return !isDecidedByCounts && !isClearChange;
 }
 
 /** Timing is done in rounds, so a row without rounds was never timed. */
@@ -142,7 +144,7 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
   const areSlowdownsAccepted = slower.every((each) => each.isAccepted);
   const hasFailedCluster = failedClusters(rows).length > 0;
   const nonClusterRows = all.filter(({ row }) => row.kind !== "cluster");
-  const wrong = nonClusterRows.filter(({ row }) => stateOf(row) === "wrong");
+  const wrong = nonClusterRows.filter(isWrong);
   const unstableCanary = records
     .flatMap(({ header }) => header.canaries)
     .find(({ stable }) => !stable);
@@ -166,6 +168,8 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
   if (areSlowdownsAccepted) findings.push(changeWords(slower, "slower"));
   findings.push(usageRiseWords(rows));
   if (isTooNoisy) findings.push(tooNoisyWords(unstableCanary));
+  const allowed = judged.filter(({ mayHaveOtherResults }) => mayHaveOtherResults);
+  if (allowed.length > 0) findings.push(`${wrongResultWords(allowed)}, which is accepted`);
   findings.push(behaviourWords(rows), oneSidedWords(judged, "missing-head"));
   if (nonClusterRows.length > 0 && !hasBadResult && !isTooNoisy)
     findings.push(noRegressionWords(judged.filter(isOnBothSides)));
@@ -230,6 +234,8 @@ function noRegressionWords(rows: readonly Measured[]): string {
   if (rows.length === 0) return "no benchmark was timed";
   if (rows.every(({ row }) => row.verdict.reason === "same-work"))
     return `${rows.length === 1 ? "the benchmark does" : `all ${rows.length} benchmarks do`} the same work (counts are identical)`;
+  if (rows.every(({ row }) => row.verdict.reason === "same-code"))
+    return `${rows.length === 1 ? "the benchmark has" : `all ${rows.length} benchmarks have`} the same code and data, so nothing was timed`;
   const areAllOfSteps = rows.every(({ row }) => isOfSteps(row));
   const undecidedCount = rows.filter(
     ({ row }) => !["equivalent", "improved"].includes(stateOf(row)),
@@ -269,7 +275,9 @@ function changeWords(rows: readonly Measured[], direction: "slower" | "faster"):
 }
 
 function behaviourWords(rows: readonly TimingRow[]): string | null {
-  const changed = rows.filter(({ verdict }) => verdict.state === "behaviour-changed");
+  const changed = rows.filter(
+    (row) => row.verdict.state === "behaviour-changed" && !isOutcome(row),
+  );
   const [first, ...others] = new Set(changed.map(({ id }) => id));
   if (first === undefined) return null;
   const more = others.length === 0 ? "" : ` and ${others.length} more`;

@@ -3,14 +3,15 @@
  * crashes are errors; an undecided benchmark is skipped. At least one case fails if and only if the exit code is
  * non-zero.
  */
+import { isOfSteps } from "../../../records/timing/estimate.js";
 import type { JunitCase } from "../../formats/junit.js";
 import { formatValue } from "../../format.js";
-import { acceptedText } from "../../../records/timing/accept.js";
+import { acceptedText, allowsOtherResults } from "../../../records/timing/accept.js";
 import { endingOf, type Ending, type TimingOptions } from "../../../records/timing/ending.js";
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import { clusterText } from "./clusters.js";
 import { isPartOfFile } from "./listings.js";
-import { changeText, intervalText, isOfSteps } from "./rows.js";
+import { changeText, intervalText } from "./rows.js";
 import { usageText } from "./usage.js";
 import { causeWords } from "./work.js";
 import { sum } from "../../../shared/statistics/sum.js";
@@ -54,6 +55,8 @@ function resultOf(row: TimingRow, { accepted = [], requireAll }: TimingOptions):
     if (status === "missing-head" && requireAll === true) return ["failure", statusMessage];
     return ["skipped", statusMessage];
   }
+  if (row.hasOtherResults && !allowsOtherResults(accepted, row))
+    return ["error", `results differ: ${row.digests.base} and ${row.digests.head}`];
   switch (verdict.state) {
     case "improved":
     case "equivalent":
@@ -106,7 +109,10 @@ function reasonOf({ verdict, note }: TimingRow): string {
 const RUN_FAILURES: Readonly<Partial<Record<Ending, CaseResult>>> = {
   interrupted: ["error", "interrupted: some benchmarks or rounds are missing"],
   wrong: ["error", "benchmarks are missing, or nothing could be timed"],
-  undecided: ["failure", "a benchmark was inconclusive or the noise check failed (--strict)"],
+  undecided: [
+    "failure",
+    "a benchmark was inconclusive or the noise check failed (--strict, --fail-on-suspect)",
+  ],
   missing: ["failure", "the head lacks a benchmark (--require-all)"],
 };
 

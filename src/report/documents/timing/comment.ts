@@ -16,7 +16,17 @@ import type { TimingHeader, TimingRecord } from "../../../records/timing/record.
 import { countsOf, wordsOf } from "./answer.js";
 import { taskWarnings } from "../tasks/warnings.js";
 import { listingsOf } from "./listings.js";
-import { isNotable, isUndecided, judgedRows, measuredRows, rank, type Measured } from "./rows.js";
+import { outcomeTable } from "./outcome.js";
+import {
+  isNotable,
+  isUndecided,
+  isWrong,
+  judgedRows,
+  measuredRows,
+  rank,
+  stateOf,
+  type Measured,
+} from "./rows.js";
 import { suspectsOf } from "./suspects.js";
 import { cellsOf, countTable, isCounted } from "./tables.js";
 import { workFindings, workRemarks } from "./work.js";
@@ -63,12 +73,17 @@ export function renderTimingComment(
   const rows = judgedRows(all);
   const headers = records.map(({ header }) => header);
   const shortTableRows = mostChanged(rows.filter(isNotable));
+  const outcome = outcomeTable([
+    ...mostChanged(rows.filter(({ row }) => row.hasOtherResults)),
+    ...all.filter(({ row }) => row.kind === "exact"),
+  ]);
   const aboveFullTable = [
     COMMENT_MARKER,
     `### ${endingText(records, rows, options)} · ${safeLine(question)}`,
     [`**${safeLine(answer)}**`, ...findings.map(safeLine)].join("  \n"),
     // With a minimum count of 0, every verdict is listed.
     countsOf(rows, 0).join(" · "),
+    ...(outcome.rows.length === 0 ? [] : [renderMarkdownTable(withShortCells(outcome))]),
     ...(shortTableRows.length === 0 ? [] : [renderMarkdownTable(verdictTable(shortTableRows))]),
   ];
   const belowFullTable = [
@@ -119,11 +134,15 @@ function endingText(
 ): string {
   const endings = records.map((record) => endingOf(record, options));
   const worst = (Object.keys(ENDINGS) as Ending[]).find((ending) => endings.includes(ending));
-  // A suspect is an undecided benchmark that looks slower. It does not fail the run, so the heading must name it.
+  // A suspect is an undecided benchmark that looks slower. It may not fail the run, so the heading must name it.
   const [suspect] = suspectsOf(rows);
   if (suspect !== undefined && (worst === "passed" || worst === "undecided")) {
     return `? ${safeLine(truncate(suspect.name, CELL_CHARS_MAX))} may be slower`;
   }
+  const isOnlyChanged =
+    rows.some(isWrong) &&
+    records.every((record) => record.rows.every((row) => stateOf(row) !== "wrong"));
+  if (isOnlyChanged) return "✗ Results have changed";
   // A run also passes when no row was decided.
   if (worst === "passed" && isUndecided(rows)) return "? Nothing decided";
   return ENDINGS[worst ?? "wrong"];
@@ -157,7 +176,12 @@ function verdictTable(rows: readonly Measured[]): Table {
       "Verdict",
     ),
   );
-  const table = rows.some(({ row }) => row.kind === "count") ? countTable(rows) : timeTable;
+  return withShortCells(
+    rows.some(({ row }) => row.kind === "count") ? countTable(rows) : timeTable,
+  );
+}
+
+function withShortCells(table: Table): Table {
   const short = table.rows.map((cells) =>
     cells.map((cell) => truncate(wholeText(cell), CELL_CHARS_MAX)),
   );

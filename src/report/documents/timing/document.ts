@@ -25,11 +25,13 @@ import { factsOf } from "./facts.js";
 import { csvOf, familiesOf } from "./figures.js";
 import { forestCharts } from "./forest.js";
 import { listingsOf } from "./listings.js";
+import { isOutcome, outcomeTable } from "./outcome.js";
 import { packRaw, type PackedRaw } from "./pack.js";
 import { roundsTable } from "./row-charts.js";
 import {
   byWeight,
   isUndecided,
+  isWrong,
   judgedRows,
   measuredRows,
   stateOf,
@@ -43,6 +45,7 @@ import {
   differencesTable,
   exactTable,
   factsTable,
+  testTable,
   verdictTable,
 } from "./tables.js";
 import { remarkBlocks, terminalBlocks } from "./remarks.js";
@@ -75,18 +78,20 @@ export function pairedContent(
     facts: factsOf(all),
     notes: [...findings, ...notes],
     goals: [],
-    state: stateOfRun(all, isPartial),
+    state: stateOfRun(all, isPartial, options),
     status: statusOf(all, isPartial),
     origins: headers,
     chart: mainChart,
     get sections() {
       return [
         ...section("differences", "What differs", table(differencesTable(records))),
+        ...section("outcome", "Speed and outcome", table(outcomeTable(all))),
         ...workSection(all),
         ...profileSection(profilesOf(all)),
         ...section("changes", ["Changes", "More benchmarks"], charts("wide", otherCharts)),
         ...section("verdicts", "All benchmarks", [
           ...table(verdictTable(timed)),
+          ...table(testTable(timed)).map((block) => folded("p-values", [block])),
           ...table(countTable(counted)),
           ...workRemarks(all).map((line) => text(line)),
           ...remarkBlocks(judgedRows(all), accepted),
@@ -123,13 +128,16 @@ function environmentSection(records: readonly TimingRecord[], hasCountedRows: bo
   );
 }
 
-function stateOfRun(all: readonly Measured[], isPartial: boolean): ReportContent["state"] {
-  // A row is accepted if the user has listed its slowdown as intended.
-  const hasUnaccepted = (state: "wrong" | "regressed"): boolean =>
-    all.some(({ row, isAccepted }) => stateOf(row) === state && !isAccepted);
-  if (hasUnaccepted("wrong")) return "wrong";
-  // "missed" is a report's word for slower than allowed.
-  if (hasUnaccepted("regressed")) return "missed";
+function stateOfRun(
+  all: readonly Measured[],
+  isPartial: boolean,
+  { requireAll }: TimingOptions,
+): ReportContent["state"] {
+  if (all.some(isWrong)) return "wrong";
+  // "missed" is a report's word for a failed requirement. A row is accepted if the user has listed its slowdown as intended.
+  if (all.some(({ row, isAccepted }) => stateOf(row) === "regressed" && !isAccepted))
+    return "missed";
+  if (requireAll === true && all.some(({ row }) => row.status === "missing-head")) return "missed";
   if (isPartial) return "partial";
   const timedAndCountedRows = judgedRows(all);
   const isNothingDecided = isUndecided(timedAndCountedRows);
@@ -150,8 +158,9 @@ function rowSection(
   const optionTags = packed.rows.flatMap((packedRow, index) => {
     // A packed row refers to its original by two indices. Its `quads` are null if they did not fit in the page.
     const row = records[packedRow.record]!.rows[packedRow.place]!;
-    const isNoiseCheck = row.scope === "canary";
-    if (packedRow.quads === null || isNoiseCheck || !hasQuads(row)) return [];
+    // The rounds of an exact row are seeds, not times.
+    const isOfBenchmark = row.scope !== "canary" && row.kind !== "exact";
+    if (packedRow.quads === null || !isOfBenchmark || !hasQuads(row)) return [];
     return [`<option value="${index}">${escape(packedRow.name)}</option>`];
   });
   if (optionTags.length === 0) return [];
@@ -176,7 +185,8 @@ function rowSection(
 /** A section for each kind of result other than speed. `listingsOf` names and summarises the kinds that the run has. */
 function listingSections(all: readonly Measured[]): readonly Section[] {
   const allRows = all.map(({ row }) => row);
-  const ofKind = (kind: TimingRow["kind"]) => all.filter(({ row }) => row.kind === kind);
+  const ofKind = (kind: TimingRow["kind"]) =>
+    all.filter(({ row }) => row.kind === kind && !isOutcome(row));
   return listingsOf(allRows).flatMap(({ name, summary }) => {
     if (name === "Clusters") return clusterSection(allRows, summary);
     if (name === "Memory and loading") return usageSection(allRows, summary);
@@ -245,7 +255,7 @@ function timingMethod({
   return [
     text(`${includedText}, ${precision}.`),
     text(
-      "A round starts one fresh process each for the base and the head, warms both up, and times groups of four blocks (quads) in the order ABBA or BAAB. Each quad gives a log ratio of head time to base time, and the median over a round's quads is one sample. The reported change is the mean over rounds, with a Student's t confidence interval. A benchmark regresses when its slowdown exceeds its floor, at a false discovery rate of 5 % across all benchmarks, and new rounds confirm it. A large change that appears in every round needs fewer rounds. The head's time in the tables is the base's median times this ratio.",
+      "A round starts one fresh process each for the base and the head, warms both up, and times groups of four blocks (quads) in the order ABBA or BAAB. Each quad gives a log ratio of head time to base time, and the median over a round's quads is one sample. The reported change is the mean over rounds, with a Student's t confidence interval. A benchmark regresses when its slowdown exceeds its floor, at a false discovery rate of 5 % across all benchmarks, and new rounds confirm it. A large change that appears in every round needs fewer rounds, and so does a trial of a million nodes. The head's time in the tables is the base's median times this ratio.",
     ),
   ];
 }

@@ -283,7 +283,7 @@ describe("JUnit", () => {
 
 describe("CSV and OpenMetrics", () => {
   it("hold each row's figures, and nothing that was not measured", () => {
-    const [head, canary, slow] = csv([record]).split("\r\n");
+    const [head, slow, ...others] = csv([record]).trimEnd().split("\r\n");
     const columns = head!.split(",");
     const cells = slow!.split(",");
     expect(cells).toHaveLength(columns.length);
@@ -291,7 +291,7 @@ describe("CSV and OpenMetrics", () => {
     expect([of("row"), of("state"), of("floor")]).toEqual(["a/slow/ts", "regressed", "0.02"]);
     expect(Number(of("change"))).toBeCloseTo(0.05, 2);
     expect(Number(of("head")) / Number(of("base"))).toBeCloseTo(1.05, 2);
-    expect(canary).toContain(",canary,");
+    expect(others.at(-1)).toContain(",canary,");
     const metrics = openMetrics([record, changed]);
     expect(metrics).toContain('hearsay_measure_rows{record="a",state="regressed"} 1\n');
     expect(metrics).toMatch(

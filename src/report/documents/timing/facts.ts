@@ -3,6 +3,7 @@
  * one benchmark, compared between a base and a head commit. A row of the kind "count" compares the number of executed
  * "steps". Such a benchmark may also be timed briefly as a cross-check, so its change can be in steps or in time.
  */
+import { estimateOf, isOfSteps } from "../../../records/timing/estimate.js";
 import { resultFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRow, VerdictState } from "../../../records/timing/record.js";
 import { USAGE_METRICS, type UsageName } from "../../../records/timing/usage.js";
@@ -11,12 +12,10 @@ import { FACTS_MAX, type Fact, type Verdict } from "../../facts.js";
 import {
   byWeight,
   changeOf,
-  estimateOf,
   formatOf,
-  isOfSteps,
+  isWrong,
   judgedRows,
   sidesText,
-  stateOf,
   type Measured,
 } from "./rows.js";
 import { suspectsOf, type Suspect } from "./suspects.js";
@@ -28,47 +27,19 @@ const VERDICTS: Readonly<Partial<Record<VerdictState, Verdict>>> = {
   improved: "better",
 };
 
-/**
- * In order: regressions, suspected regressions, the largest rise in memory or load time, improvements, and a count
- * of the benchmarks that are not slower.
- */
+/** In order: regressions, suspected regressions, the largest rise in memory or load time, and improvements. */
 export function factsOf(all: readonly Measured[]): readonly Fact[] {
   const speedRows = judgedRows(all).filter(({ row }) => row.status === "measured");
-  if (speedRows.length === 0 || all.some(({ row }) => stateOf(row) === "wrong")) return [];
+  if (speedRows.length === 0 || all.some(isWrong)) return [];
   // `byWeight` puts the largest change first.
   const regressions = byWeight(inState(speedRows, "regressed")).map(changeFact);
   const suspects = suspectsOf(all).map(suspectFact);
   const improvements = byWeight(inState(speedRows, "improved")).map(changeFact);
-  const facts = [...regressions, ...suspects, ...usageRiseFacts(all), ...improvements];
-
-  const hasEveryRowAFact =
-    regressions.length + suspects.length + improvements.length === speedRows.length;
-  const count = hasEveryRowAFact ? null : notSlowerFact(speedRows);
-  if (count === null) return facts.slice(0, FACTS_MAX);
-  return [...facts.slice(0, FACTS_MAX - 1), count];
+  return [...regressions, ...suspects, ...usageRiseFacts(all), ...improvements].slice(0, FACTS_MAX);
 }
 
 function inState(rows: readonly Measured[], state: VerdictState): Measured[] {
   return rows.filter(({ row }) => row.verdict.state === state);
-}
-
-/** "138 of 140" benchmarks are not slower. Null if the count would mislead. */
-function notSlowerFact(rows: readonly Measured[]): Fact | null {
-  const notSlower = inState(rows, "equivalent").length + inState(rows, "improved").length;
-  const hasRegression = inState(rows, "regressed").length > 0;
-  // Next to a regression, "0 of 140" would read as if every row were slower, though most may only be undecided.
-  if (notSlower === 0 && hasRegression) return null;
-  // Next to a regression the count has no verdict, because the regression's own fact carries it.
-  let verdict: Verdict | undefined;
-  if (notSlower === rows.length) verdict = "met";
-  else if (!hasRegression) verdict = "undecided";
-  return {
-    name: "Benchmarks that are not slower",
-    unit: "count",
-    value: notSlower,
-    total: rows.length,
-    verdict,
-  };
 }
 
 /** A suspect is an undecided benchmark that looks slower, by its time or by its count of executed steps. */

@@ -79,7 +79,8 @@ const ROW_COLUMNS: Readonly<Record<string, (row: TimingRow) => Value>> = {
   size: ({ size }) => size,
   status: ({ status }) => status,
   state: ({ verdict }) => verdict.state,
-  note: ({ verdict, note }) => verdict.note ?? note,
+  note: ({ verdict, note, hasOtherResults }) =>
+    hasOtherResults ? "results differ" : (verdict.note ?? note),
   base: (row) => sideValue(row, "base"),
   head: (row) => sideValue(row, "head"),
   ...Object.fromEntries(
@@ -100,13 +101,16 @@ function sideValue(row: TimingRow, side: Side): number | null {
   return row.kind === "count" ? null : sideTime(row, side);
 }
 
-/** One line per row, including canaries. The individual timings are not exported. */
+/** One line per row, with the canaries last. The individual timings are not exported. */
 export function csvOf(records: readonly TimingRecord[]): Csv {
   return {
     columns: [...Object.keys(HEADER_COLUMNS), ...Object.keys(ROW_COLUMNS)],
     rows: records.flatMap(({ header, rows }) => {
       const shared = Object.values(HEADER_COLUMNS).map((read) => read(header));
-      return rows.map((row) => [...shared, ...Object.values(ROW_COLUMNS).map((read) => read(row))]);
+      const isCanary = ({ scope }: TimingRow): number => Number(scope === "canary");
+      return rows
+        .toSorted((a, b) => isCanary(a) - isCanary(b))
+        .map((row) => [...shared, ...Object.values(ROW_COLUMNS).map((read) => read(row))]);
     }),
   };
 }

@@ -5,20 +5,12 @@
  * A verdict stores its change (`delta`) and interval (`ci95`) as ln(head / base). `changeOf` converts these to the
  * fractions that are plotted: 0.03 is 3 % slower.
  */
+import { isOfSteps } from "../../../records/timing/estimate.js";
 import type { ChartWithTable, ForestRow } from "../../chart.js";
 import { formatValue, plural } from "../../format.js";
 import { wholeText, tableOf } from "../../table.js";
 import { quantile } from "../../../shared/statistics/quantile.js";
-import { countsOf } from "./answer.js";
-import {
-  byWeight,
-  changeOf,
-  intervalText,
-  isOfSteps,
-  rank,
-  stateOf,
-  type Measured,
-} from "./rows.js";
+import { byWeight, changeOf, intervalText, rank, stateOf, type Measured } from "./rows.js";
 import { cellsOf } from "./tables.js";
 
 /** Rows per chart: the first chart fits on the screen, and later ones on a printed page. */
@@ -77,7 +69,6 @@ function forestChart(
       id,
       title,
       summary: [
-        countsOf(rows).join(", "),
         "Changes within the band are ignored",
         ...(offScaleCount === 0
           ? []

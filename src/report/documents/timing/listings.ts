@@ -16,6 +16,7 @@ import type { TimingRow } from "../../../records/timing/record.js";
 import { formatCount } from "../../../shared/units.js";
 import { formatValue, plural } from "../../format.js";
 import { clusterListing } from "./clusters.js";
+import { isOutcome } from "./outcome.js";
 import { changeOf, changeText, intervalText, STATE_WORDS, stateOf, type Listing } from "./rows.js";
 import { usageListing } from "./usage.js";
 
@@ -41,7 +42,7 @@ export function listingsOf(rows: readonly TimingRow[]): readonly Listing[] {
 
 /** The behaviour of a protocol is a set of deterministic metrics, which are compared for equality (kind "exact"). */
 function behaviourListing(all: readonly TimingRow[]): Listing[] {
-  const rows = all.filter(({ kind }) => kind === "exact");
+  const rows = all.filter((row) => row.kind === "exact" && !isOutcome(row));
   if (rows.length === 0) return [];
   const measured = rows.filter(({ status }) => status === "measured");
   const missing = rows.filter(({ status }) => status !== "measured");

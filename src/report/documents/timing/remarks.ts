@@ -12,11 +12,13 @@ import { table, text, type Block } from "../../content.js";
 import { asSentence, plural } from "../../format.js";
 import { taskWarnings } from "../tasks/warnings.js";
 import { listingsOf } from "./listings.js";
+import { outcomeTable } from "./outcome.js";
 import { profileBlocks } from "../profile.js";
 import { profilesOf } from "./profiles.js";
 import {
   byWeight,
   isNotable,
+  isWrong,
   judgedRows,
   stateOf,
   timedRows,
@@ -41,6 +43,7 @@ export function terminalBlocks(
   const notable = mostImportantFirst.filter(isNotable);
   return [
     ...suspectBlocks(all),
+    ...table(outcomeTable(all)),
     ...table(verdictTable(timedRows(notable))),
     ...table(countTable(notable.filter(({ row }) => row.kind === "count"))),
     ...reasonLines(judged).map((line) => text(line)),
@@ -56,12 +59,12 @@ export function terminalBlocks(
 }
 
 /**
- * A warning about undecided benchmarks that look slower. They do not fail the run, so they are easy to overlook. A run
+ * A warning about undecided benchmarks that look slower. They may not fail the run, so they are easy to overlook. A run
  * that fails anyway needs no such warning.
  */
 function suspectBlocks(all: readonly Measured[]): Block[] {
   const hasRunFailed = all.some(
-    ({ row, isAccepted }) => !isAccepted && ["regressed", "wrong"].includes(stateOf(row)),
+    (one) => isWrong(one) || (!one.isAccepted && stateOf(one.row) === "regressed"),
   );
   if (hasRunFailed) return [];
   const warning = suspectWords(all);

@@ -6,17 +6,9 @@
  * number of executed steps instead. In both, the verdict's `delta` is the change as a log ratio, ln(head / base), and
  * `ci95` is its 95 % interval. The verdict's `floor` is the smallest relative change that counts: 0.02 is 2 %.
  */
-import type {
-  TimingRecord,
-  TimingRow,
-  Verdict,
-  VerdictState,
-} from "../../../records/timing/record.js";
+import type { TimingRecord, TimingRow, VerdictState } from "../../../records/timing/record.js";
 import type { Accepted } from "../../../records/timing/accept.js";
-import { blocksOfSide } from "../../../records/timing/estimate.js";
-import { voidingFlaw } from "../../../records/timing/flaws.js";
-import { intervalOf, trimmedEstimate } from "../../../shared/statistics/margin.js";
-import { roundLogRatio } from "../../../shared/statistics/quads.js";
+import { blocksOfSide, estimateOf, isOfSteps } from "../../../records/timing/estimate.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { formatValue, type Format } from "../../format.js";
 
@@ -28,6 +20,8 @@ export interface Measured {
   readonly name: string;
   /** Whether the user has listed this benchmark's slowdown as intended, in the accept file. */
   readonly isAccepted: boolean;
+  /** Whether that file allows its results to change. */
+  readonly mayHaveOtherResults: boolean;
 }
 
 export type RowState = VerdictState | "wrong";
@@ -49,6 +43,11 @@ export function stateOf({ status, verdict }: TimingRow): RowState {
   return status === "incorrect" || status === "failed" ? "wrong" : verdict.state;
 }
 
+/** Whether the row fails the run by its results, whatever its time. */
+export function isWrong({ row, mayHaveOtherResults }: Measured): boolean {
+  return stateOf(row) === "wrong" || (row.hasOtherResults === true && !mayHaveOtherResults);
+}
+
 /** All rows, the highest `rank` first. Canaries, which only check the machine's noise, are left out. */
 export function measuredRows(
   records: readonly TimingRecord[],
@@ -66,6 +65,7 @@ export function measuredRows(
     record,
     name: uniqueName({ row, record }, byId.get(row.id)!),
     isAccepted: acceptedRows.has(row),
+    mayHaveOtherResults: accepted.some((one) => one.row === row && one.allowsResults),
   }));
   return named.sort((a, b) => rank(b.row) - rank(a.row));
 }
@@ -114,6 +114,7 @@ export function judgedRows(rows: readonly Measured[]): readonly Measured[] {
 
 /** Whether short tables list this row. They omit it if its step counts are equal and nothing else is to be reported. */
 export function isNotable({ row }: Measured): boolean {
+  if (row.verdict.reason === "same-code") return false;
   const hasEqualStepCounts = row.work?.isEqual === true;
   const wasBenchmarkEdited = row.bench !== undefined;
   const hasDefects = row.flaws !== undefined;
@@ -122,36 +123,6 @@ export function isNotable({ row }: Measured): boolean {
   if (isJudgedByCounts) return row.verdict.state !== "equivalent";
   const wasTimed = row.rounds.length > 0;
   return wasTimed;
-}
-
-/**
- * Whether the verdict's change is one of executed steps rather than of time. A counted benchmark may be timed briefly
- * as a cross-check, and the reason "clock" means that this timing determined its verdict.
- */
-export function isOfSteps({ kind, verdict }: TimingRow): boolean {
-  return kind === "count" && verdict.reason !== "clock";
-}
-
-/** The log time ratio from a counted benchmark's cross-check, or null if there is no usable timing. */
-export function clockChange(row: TimingRow): number | null {
-  // A voiding flaw is a defect of the benchmark that makes its times meaningless.
-  if (voidingFlaw(row) !== undefined) return null;
-  if (row.verdict.reason === "clock") return row.verdict.delta;
-  return row.rounds.length === 0 ? null : median(row.rounds.map(roundLogRatio));
-}
-
-/** Change and interval of a row. Before its first verdict they come from the rounds so far. */
-export function estimateOf(row: TimingRow): Pick<Verdict, "delta" | "ci95"> {
-  const { verdict, kind, status, rounds } = row;
-  const isTimedAndUndecided =
-    kind === "wall" && status === "measured" && verdict.state === "inconclusive";
-  const lacksEstimate = isTimedAndUndecided && verdict.delta === null;
-  if (!lacksEstimate || voidingFlaw(row) !== undefined) return verdict;
-  // `quads` holds a round's timings.
-  const ratios = rounds.filter(({ quads }) => quads.length > 0).map(roundLogRatio);
-  if (ratios.length < 2) return { delta: ratios[0] ?? null, ci95: null };
-  const estimate = trimmedEstimate(ratios);
-  return { delta: estimate.mean, ci95: [...intervalOf(estimate)] };
 }
 
 /** Whether rows were timed and none of them got a verdict that compares base and head. */

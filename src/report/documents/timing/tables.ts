@@ -4,6 +4,7 @@
  * A `ColumnDefinition` defines a whole column: [title, function that formats a row's cell, alignment?, title in the terminal?].
  * The alignment is "text" (left) or "figure" (right). The terminal shows only columns that have a title for it.
  */
+import { clockChange, estimateOf } from "../../../records/timing/estimate.js";
 import type { TimingRecord, Verdict } from "../../../records/timing/record.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { environmentFacts } from "../../environment-facts.js";
@@ -22,8 +23,6 @@ import {
 import { fileName } from "./listings.js";
 import {
   changeText,
-  clockChange,
-  estimateOf,
   formatOf,
   intervalText,
   isSteady,
@@ -83,6 +82,7 @@ function verdictText({ row, isAccepted }: Measured): MarkedText {
   const reason = verdict.note ?? note;
   const word = status === "measured" ? STATE_WORDS[stateOf(row)] : `✗ ${status}`;
   const marks: string[] = [];
+  if (row.hasOtherResults) marks.push("other results");
   if (isAccepted) marks.push("accepted");
   // `bench` says how the benchmark's own definition differs between base and head.
   if (bench?.renamedFrom !== undefined) marks.push("renamed");
@@ -99,11 +99,22 @@ const FIGURES_WIDTH_MAX = 64;
 
 export function verdictTable(rows: readonly Measured[]): Table {
   const table: Table = tableOf(
-    "Time per call and its change, sorted by slowdown relative to the floor. The p-values are one-sided",
+    "Time per call and its change, sorted by slowdown relative to the floor",
     rows,
-    COLUMNS.filter(([title]) => title !== "Work" || isCounted(rows)),
+    COLUMNS.filter(([title]) => !P_TITLES.includes(title) && (title !== "Work" || isCounted(rows))),
   );
   return showingInTerminal(table, ["Benchmark", ...terminalFigures(rows)]);
+}
+
+const P_TITLES = ["p slower", "p faster", "p equal"];
+
+/** The p-values of the rows that were tested. */
+export function testTable(rows: readonly Measured[]): Table {
+  return tableOf(
+    "One-sided tests: slower or faster by more than the floor, and within the floor",
+    rows.filter(({ row }) => row.verdict.pRegressed !== null),
+    cellsOf("Benchmark", ...P_TITLES),
+  );
 }
 
 /** Selects the columns that the terminal shows. Each keeps the title that it has in the page. */

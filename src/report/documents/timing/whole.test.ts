@@ -21,7 +21,7 @@ import { COMMENT_CHARS_MAX, renderTimingComment } from "./comment.js";
 import { forestCharts } from "./forest.js";
 import { packRaw } from "./pack.js";
 import { decodeTimes, encodeTimes, wholeRow, type SlimRow, type WarmUpTimes } from "./raw.js";
-import { differencesChart, distributionChart } from "./row-charts.js";
+import { densityChart, differencesChart, distributionChart } from "./row-charts.js";
 import { intervalText, measuredRows } from "./rows.js";
 import { timeLineChart } from "./time-line.js";
 
@@ -366,4 +366,13 @@ describe("raw times in a page", () => {
       );
     }
   });
+});
+
+it("draws the densities of base and head with their peaks at their times", () => {
+  const { model } = densityChart(rowOf("a", 8, { change: 0.1 }));
+  const peaks =
+    model.kind === "lines"
+      ? model.series.map(({ points }) => points.find(([, y]) => y === 1)![0])
+      : [];
+  expect(peaks.map((ns) => Math.round(ns / 10))).toEqual([70, 77]);
 });

@@ -6,6 +6,7 @@
  * A row compares one metric of one benchmark between a base and a head commit. A row of the kind "count" is judged by
  * its steps, and one of the kind "wall" by its time. Either may have step counts (`row.work`) and rounds of timing.
  */
+import { isOfSteps } from "../../../records/timing/estimate.js";
 import { voidingFlaw } from "../../../records/timing/flaws.js";
 import {
   isSameWork,
@@ -19,7 +20,7 @@ import { section, table, text, type Section } from "../../content.js";
 import { formatValue, plural } from "../../format.js";
 import { placeText } from "../../place-text.js";
 import { tableOf, type Table } from "../../table.js";
-import { changeText, isOfSteps, type Measured } from "./rows.js";
+import { changeText, type Measured } from "./rows.js";
 
 /** A heading with detail lines. */
 export interface Finding {

@@ -1,0 +1,48 @@
+/** The rows of hearsay's own repository that come after the timing, because it decides whether they are needed. */
+import type { TimingRow } from "../../records/timing/record.js";
+import { printable } from "../../report/escape.js";
+import type { Context } from "../frame/context.js";
+import { showElapsed } from "./elapsed.js";
+import { protocolRows, type ExactFlags } from "./exact.js";
+import type { Sides } from "./sides.js";
+
+export interface LatePlan {
+  readonly sides: Sides;
+  /** Whether the protocols are still to be compared. */
+  readonly hasProtocols: boolean;
+  /** Whether they are skipped after a regression. */
+  readonly failsFast: boolean;
+}
+
+/** The outcome of the round if a benchmark's results have changed, and the behaviour of the protocols. */
+export async function lateRows(
+  measured: readonly TimingRow[],
+  { sides, hasProtocols, failsFast }: LatePlan,
+  flags: ExactFlags,
+  context: Context,
+): Promise<readonly TimingRow[]> {
+  const hasOtherResults = measured.some((row) => row.hasOtherResults);
+  const outcome = hasOtherResults ? await outcomeOf(sides, context) : [];
+  if (!hasProtocols) return outcome;
+  if (!failsFast || measured.every(({ verdict }) => verdict.state !== "regressed"))
+    return [...outcome, ...(await protocolRows(sides, flags, context))];
+  context.stderr.write(
+    "  skipping protocols because a regression was found; to compare them, use --only protocol/\n",
+  );
+  return outcome;
+}
+
+/** The times are worth keeping even if a side cannot run the round. */
+async function outcomeOf({ base, head }: Sides, context: Context): Promise<readonly TimingRow[]> {
+  const { outcomeRows } = await context.sampler();
+  const rows = showElapsed(
+    "comparing the round's outcome",
+    outcomeRows(base.root, head.root),
+    context,
+  );
+  return rows.catch(({ message }: Error) => {
+    const reason = printable(message.trim().split("\n").at(-1)!);
+    context.stderr.write(`  cannot compare the round's outcome: ${reason}\n`);
+    return [];
+  });
+}

@@ -1,0 +1,199 @@
+/**
+ * Digests the program of a benchmark: all code and data that can affect its time.
+ *
+ * - The scripts that it loads count as a whole, less the functions that nothing in them refers to.
+ * - Of a backend, in WebAssembly or TypeScript, only the kernels count that it can call.
+ * - Packages and data count by their bytes.
+ *
+ * A benchmark is observed at a small size, and may take other branches at its timed size. So whatever the code that ran
+ * can name counts too: functions, imports, kernels and files.
+ */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { shortDigest } from "../count/blocks.js";
+import { Bundle, type Meaning, type Unit } from "./bundles.js";
+import { ModuleParts } from "./module-part.js";
+
+/** What one run of a benchmark has shown. */
+export interface Observed {
+  /** The offsets of the functions that ran, for each built script. */
+  readonly ran: ReadonlyMap<string, readonly number[]>;
+  /** The built scripts that the process has loaded so far, also for earlier benchmarks. */
+  readonly scripts: readonly string[];
+  /** The other files that it has read so far, relative to the side's folder, with their digests. */
+  readonly files: readonly (readonly [name: string, digest: string])[];
+  /** The exports of WebAssembly modules that the benchmark has looked up or called. */
+  readonly kernels: ReadonlySet<string>;
+}
+
+/** What is known about a benchmark without running it. */
+export interface Subject {
+  /** The built scripts that its processes and threads start from. */
+  readonly entries: readonly string[];
+  /** The backend that it times. Of the other, only the kernels count that it was seen to use for its inputs. */
+  readonly backend: string;
+  readonly usesAllKernels: boolean;
+}
+
+/** Files of these types matter only through the build's output, or if they are seen to be read. */
+const SOURCES = /\.([cm]?[jt]s|[ch]|md|map|key)$|(^|\/)(package(-lock)?|tsconfig)\.json$/;
+/** The fields of the side's own package.json that Node reads. */
+const LOADER_FIELDS = ["name", "type", "imports", "exports"];
+
+export class Programs {
+  readonly #root: string;
+  readonly #dataByName: ReadonlyMap<string, readonly string[]>;
+  /** By hex text or by path. */
+  readonly #modules = new Map<string, ModuleParts>();
+  readonly #codes = new Map<string, ReturnType<typeof codeOf>>();
+
+  /** @param root the folder of a built commit */
+  constructor(root: string) {
+    this.#root = root;
+    const data = filesIn(root, "").filter((file) => !SOURCES.test(file));
+    this.#dataByName = Map.groupBy(data.sort(), (file) => basename(file));
+  }
+
+  digest(observed: Observed, subject: Subject): string {
+    const ran = [...observed.ran].flatMap(([file, offsets]) => Bundle.of(file).unitsAt(offsets));
+    // Many benchmarks are made by the same code.
+    const key = [subject.backend, observed.scripts.length, ...ran.map(({ id }) => id)].join();
+    if (!this.#codes.has(key)) this.#codes.set(key, codeOf(ran, observed.scripts, subject));
+    const { digest: codeDigest, words, packages, modules } = this.#codes.get(key)!;
+    const isUsed = (name: string): boolean =>
+      subject.usesAllKernels ||
+      observed.kernels.has(name) ||
+      (subject.backend === "wasm" && words.has(name));
+    const named = [...words].flatMap((word) => this.#dataByName.get(basename(word)) ?? []);
+    const manifests = [...packages].map((name) => `node_modules/${name}/package.json`);
+    const parts = [
+      ...observed.files.map(([file, digest]) => this.#fileDigest(file, isUsed, digest)),
+      ...[...named, ...manifests].map((file) => this.#fileDigest(file, isUsed)),
+      ...modules.map((hex) => this.#module(hex, () => Buffer.from(hex, "hex")).digest(isUsed)),
+    ];
+    return shortDigest([codeDigest, ...[...new Set(parts)].sort()].join("\n"));
+  }
+
+  /** @param logged its digest when it was read */
+  #fileDigest(file: string, isUsed: (kernel: string) => boolean, logged?: string): string | null {
+    const isModule = /^dist\/.*\.wasm$/.test(file);
+    if (logged !== undefined && !isModule && file !== "package.json") return `${file} ${logged}`;
+    const path = join(this.#root, file);
+    if (!existsSync(path)) return `${file} is missing`;
+    if (isModule) return this.#module(path, () => readFileSync(path)).digest(isUsed);
+    if (file !== "package.json") return `${file} ${shortDigest(readFileSync(path))}`;
+    const manifest = JSON.parse(readFileSync(path, "utf8")) as Record<string, unknown>;
+    return JSON.stringify(LOADER_FIELDS.map((field) => manifest[field]));
+  }
+
+  #module(key: string, read: () => Uint8Array): ModuleParts {
+    if (!this.#modules.has(key)) this.#modules.set(key, new ModuleParts(read()));
+    return this.#modules.get(key)!;
+  }
+}
+
+/** The paths of the files below a folder of the side, except for its packages and its repository. */
+function filesIn(root: string, folder: string): string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+    if (entry.name === "node_modules" || entry.name === ".git") return [];
+    return entry.isDirectory() ? filesIn(root, `${folder}${entry.name}/`) : [folder + entry.name];
+  });
+}
+
+/** The digest of a benchmark's scripts, and what they refer to besides other scripts. */
+function codeOf(ran: readonly Unit[], scripts: readonly string[], subject: Subject) {
+  const { units, bundles, words, packages } = reachOf(ran, scripts, subject);
+  // All top-level code runs when its script is loaded.
+  for (const bundle of bundles)
+    for (const unit of bundle.units) if (runsAtLoad(unit)) units.add(unit);
+  // This loop also visits the units that it adds.
+  for (const { meanings } of units) for (const unit of meanings.flatMap(unitsOf)) units.add(unit);
+  const modules = [...units].flatMap(({ shape }) => shape.modules);
+  return { digest: shortDigest(codeLines(units).join("\n")), words, packages, modules };
+}
+
+const runsAtLoad = ({ node }: Unit): boolean => node.type !== "FunctionDeclaration";
+/** A backend imports nothing. Others call its exports as properties: `kernels.merkleDiff(…)`. */
+const mayBeBackend = (bundle: Bundle): boolean => bundle.imports.length === 0;
+
+/** The units that ran, all that they can call, the bundles that are loaded for them, and the words and packages in them. */
+function reachOf(ran: readonly Unit[], scripts: readonly string[], { entries, backend }: Subject) {
+  const units = new Set(ran);
+  const bundles = new Set<Bundle>();
+  const words = new Set<string>();
+  const packages = new Set<string>();
+  const add = (meaning: Meaning): void => {
+    for (const unit of unitsOf(meaning)) units.add(unit);
+  };
+  const load = (bundle: Bundle): void => {
+    if (bundles.has(bundle)) return;
+    bundles.add(bundle);
+    for (const specifier of bundle.imports) loadImport(bundle, specifier);
+  };
+  const loadImport = (bundle: Bundle, specifier: string): Bundle | null => {
+    const found = bundle.find(specifier);
+    if (found === null) packages.add(/^(@[^/]+\/)?[^/]+/.exec(specifier)![0]);
+    else load(found);
+    return found;
+  };
+  for (const file of entries) load(Bundle.of(file));
+  const follow = ({ bundle, shape, meanings }: Unit): void => {
+    load(bundle);
+    meanings.forEach(add);
+    for (const word of shape.words) words.add(word);
+    for (const specifier of shape.imports)
+      for (const [, meaning] of loadImport(bundle, specifier)?.exports() ?? []) add(meaning);
+  };
+  // Each pass follows the new units, and then adds the kernels that they name.
+  for (let followed = 0; followed < units.size;) {
+    const fresh = [...units].slice(followed);
+    followed = units.size;
+    fresh.forEach(follow);
+    // A script that was loaded for an earlier benchmark counts if this one names it too.
+    for (const file of scripts) if (words.has(basename(file))) load(Bundle.of(file));
+    for (const bundle of bundles) {
+      if (!mayBeBackend(bundle) || (bundle.isEnclosed && backend !== "ts")) continue;
+      for (const [name, meaning] of bundle.exports()) if (words.has(name)) add(meaning);
+    }
+  }
+  return { units, bundles, words, packages };
+}
+
+function unitsOf(meaning: Meaning): Unit[] {
+  if (typeof meaning === "string") return [];
+  if (!(meaning instanceof Bundle)) return [meaning.unit];
+  return mayBeBackend(meaning) ? [] : [...meaning.exports().values()].flatMap(unitsOf);
+}
+
+/**
+ * One line for each unit: its shape, and what its names refer to. The order is by source file, because an unrelated
+ * import can make esbuild split the same code into other chunks.
+ */
+function codeLines(units: ReadonlySet<Unit>): string[] {
+  const ordered = [...Map.groupBy(units, ({ source }) => source).values()]
+    .map((group) => group.sort((a, b) => a.node.start - b.node.start))
+    .map((group) => ({ group, key: group.map(({ shape }) => shape.digest).join() }))
+    .sort((a, b) => Number(a.key > b.key) - Number(a.key < b.key))
+    .flatMap(({ group }) => group);
+  const numbers = new Map(ordered.map((unit, number) => [unit, number]));
+  const textOf = (meaning: Meaning): string => {
+    if (typeof meaning === "string") return meaning;
+    return meaning instanceof Bundle
+      ? exportsText(meaning)
+      : `${numbers.get(meaning.unit)}.${meaning.place}`;
+  };
+  // These exports are used by name.
+  const exportsText = (bundle: Bundle): string =>
+    [...bundle.exports()]
+      .filter(([, meaning]) => unitsOf(meaning).some((unit) => numbers.has(unit)))
+      .map(([name, meaning]) => `${name}=${textOf(meaning)}`)
+      .join();
+  const enclosed = new Set(ordered.map(({ bundle }) => bundle).filter((one) => one.isEnclosed));
+  return [
+    ...[...enclosed].map(exportsText),
+    ...ordered.map(({ shape, meanings, bundle }) => {
+      const imported = shape.imports.map((specifier) => bundle.find(specifier) ?? specifier);
+      return [shape.digest, bundle.isEnclosed, ...[...meanings, ...imported].map(textOf)].join(" ");
+    }),
+  ];
+}

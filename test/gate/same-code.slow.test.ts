@@ -1,0 +1,233 @@
+/** Which edits give one of hearsay's own benchmarks other code. A small repository is built like hearsay. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import binaryen from "assemblyscript/binaryen";
+import { build, type BuildOptions } from "esbuild";
+import { afterAll, expect, it } from "vitest";
+import { kernelBenches, trialBenches } from "../../bench/kernels/suite.js";
+import type { VariantSource } from "../../src/gate/processes/messages.js";
+import { digestPrograms } from "../../src/gate/same/pair.js";
+import { packageRoot } from "../../src/shared/artifacts.js";
+import { encloseBundle } from "../../src/simulator/compile/enclose.js";
+import { isFull, sample } from "../sample.js";
+
+const top = mkdtempSync(join(tmpdir(), "hearsay-same-"));
+afterAll(() => rmSync(top, { recursive: true }));
+const { signal } = new AbortController();
+
+/** No edit below changes a result, and all code under `size > 10` runs only at the timed size. */
+const FILES: Readonly<Record<string, string>> = {
+  "package.json": '{ "name": "toy", "version": "1.0.0", "type": "module" }',
+  "data/small.csv": "1,2",
+  "data/large.csv": "3,4",
+  "data/unused.csv": "5,6",
+  "node_modules/used/index.js": "exports.twice = (n) => 2 * n;",
+  "node_modules/late/package.json": '{ "version": "1.0.0" }',
+  "src/report.js": 'import { clamp } from "./shared.js"; console.log("Both are equal", clamp);',
+  "src/shared.js": `
+    export function clamp(value, most = 64) { /* a note */ const least = 0; return Math.max(least, Math.min(value, most)); }
+    export function onlyForReports() { return 7; }`,
+  "src/large.js": "export const spin = () => { for (let i = 0; i < 1000; i++); };",
+  "src/twins.js": `
+    function helper(n) { return n + 100; }
+    export function insert(n) { return n + 1; }
+    export function flush(n) { return helper(n); }
+    export function other(n) { return n + 3; }`,
+  "src/kernels.wat": `(module
+    (memory 1) (data (i32.const 0) "table") (global $limit (mut i32) (i32.const 500))
+    (func $helper (param i32) (result i32) (i32.add (local.get 0) (i32.const 100)))
+    (func (export "insert") (param i32) (result i32) (i32.add (local.get 0) (i32.const 1)))
+    (func (export "flush") (param i32) (result i32) (call $helper (global.get $limit)))
+    (func (export "pushAct") (result i32) (i32.const 200))
+    (func (export "other") (result i32) (i32.const 300)))`,
+  "src/suite.js": `
+    import { readFileSync } from "node:fs";
+    import { twice } from "used";
+    import * as twins from "../twins.js";
+    import { clamp } from "./shared.js";
+    const BATCH = 32;
+    const STRIDES = [1, 2, 4];
+    const read = (name) => readFileSync(new URL("../../" + name, import.meta.url));
+    let instance;
+    function kernelsOf(name) {
+      return name === "ts" ? twins : (instance ??= new WebAssembly.Instance(new WebAssembly.Module(read("dist/kernels.wasm")))).exports;
+    }
+    function repeatsFor(scale) { return 3 * scale; }
+    function benchOf(id, repeats) {
+      return { id, sizes: [1, 100], headlineSize: 100, prepare: async (size, name) => {
+        const kernels = kernelsOf(name);
+        const step = kernels[id + "Act"];
+        const seen = new Map();
+        read("data/" + "small" + ".csv");
+        return { arms: [{ name, digest: () => "same", run() {
+          kernels.insert(twice(clamp(BATCH)));
+          if (size > 10) {
+            kernels.flush(STRIDES[1], repeats, seen, step?.(), "a b", read("data/large.csv"));
+            import("./large.js");
+            import("late");
+          }
+        } }] };
+      } };
+    }
+    export const kernelBenches = [benchOf("push", repeatsFor(2))];`,
+};
+
+interface Edit {
+  readonly file?: string;
+  readonly from?: string | RegExp;
+  readonly to?: string;
+  readonly options?: BuildOptions;
+  readonly isEnclosed?: false;
+}
+
+async function built({ file, from = "", to = "", options, isEnclosed }: Edit): Promise<string> {
+  const root = mkdtempSync(join(top, "side-"));
+  const files = { ...FILES };
+  if (file !== undefined) {
+    files[file] = FILES[file]!.replace(from, to);
+    expect(files[file]).not.toBe(FILES[file]);
+  }
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, name)), { recursive: true });
+    writeFileSync(join(root, name), text);
+  }
+  const common = { absWorkingDir: root, bundle: true, format: "esm", platform: "node" } as const;
+  await build({ ...common, entryPoints: ["src/twins.js"], outdir: "dist" });
+  if (isEnclosed !== false) encloseBundle(join(root, "dist/twins.js"));
+  await build({
+    ...common,
+    entryPoints: { "bench/kernels": "src/suite.js", "cli/main": "src/report.js" },
+    outdir: "dist",
+    splitting: true,
+    chunkNames: "chunks/[name]-[hash]",
+    external: ["used", "late", "../twins.js"],
+    ...options,
+  });
+  const module = binaryen.parseText(files["src/kernels.wat"]!);
+  writeFileSync(join(root, "dist/kernels.wasm"), module.emitBinary());
+  return root;
+}
+
+let original: Promise<string> | undefined;
+
+/** The backends whose benchmark has other code after the edit. */
+async function changedBy(edit: Edit): Promise<string> {
+  const [base, head] = await Promise.all([(original ??= built({})), built(edit)]);
+  const variants = ["wasm", "ts"];
+  const pairs = variants.map((variant) => {
+    const source = { bench: "push", variant, smallest: true };
+    return { base: { ...source, root: base }, head: { ...source, root: head } };
+  });
+  const digests = await digestPrograms(pairs, signal);
+  if (digests.includes(undefined)) return "unknown";
+  return variants.filter((_, at) => digests[at]!.base !== digests[at]!.head).join(" ");
+}
+
+const edit = (file: string, from: string | RegExp, to: string): Edit => ({ file, from, to });
+const inSuite = (from: string, to: string): Edit => edit("src/suite.js", from, to);
+const inModule = (from: string | RegExp, to: string): Edit => edit("src/kernels.wat", from, to);
+const BOTH = "wasm ts";
+
+type Case = [edit: string, changed: string, change: Edit];
+
+const CASES: Case[] = [
+  ["a local name", "", edit("src/shared.js", /least/g, "lowest")],
+  ["a constant", BOTH, inSuite("= 32", "= 33")],
+  ["a table", BOTH, inSuite("2, 4]", "3, 4]")],
+  ["a default", BOTH, edit("src/shared.js", "= 64", "= 65")],
+  ["Map for WeakMap", BOTH, inSuite("new Map", "new WeakMap")],
+  ["a data file for large sizes", BOTH, edit("data/large.csv", "3", "4")],
+  ["a dependency", BOTH, edit("node_modules/used/index.js", "2 * n", "n + n")],
+  ["an option of the bundler", BOTH, { options: { minifySyntax: true } }],
+  ["a WASM data segment", "wasm", inModule('"table"', '"TABLE"')],
+];
+const RARER_CASES: Case[] = [
+  ["a top-level name", "", edit("src/suite.js", /BATCH/g, "CHUNK")],
+  [
+    "a report that takes one more import",
+    "",
+    edit("src/report.js", /clamp/g, "clamp, onlyForReports"),
+  ],
+  ["the version", "", edit("package.json", "1.0.0", "1.1.0")],
+  ["a file that it cannot read", "", edit("data/unused.csv", "5", "7")],
+  ["another twin", "", edit("src/twins.js", "n + 3", "n + 4")],
+  [
+    "a new WASM function before the others",
+    "",
+    inModule("(func $helper", '(func (export "a") (param f64)) (func $helper'),
+  ],
+  ["a string with a space", BOTH, inSuite('"a b"', '"a b c"')],
+  ["a function that runs only on loading", BOTH, inSuite("3 * scale", "4 * scale")],
+  ["a script for large sizes", BOTH, edit("src/large.js", "1000", "2000")],
+  ["a data file with a computed name", BOTH, edit("data/small.csv", "1", "2")],
+  ["a dependency for large sizes", BOTH, edit("node_modules/late/package.json", "1.0", "2.0")],
+  ["a backend that is no longer enclosed", BOTH, { isEnclosed: false }],
+  ["the callee of a twin for large sizes", "ts", edit("src/twins.js", "100", "101")],
+  ["the callee of a kernel for large sizes", "wasm", inModule("const 100", "const 101")],
+  ["a kernel with a computed name", "wasm", inModule("const 200", "const 201")],
+  ["a WASM global", "wasm", inModule("const 500", "const 501")],
+  [
+    "another process",
+    "unknown",
+    inSuite("const seen", 'process.getBuiltinModule("child_process").spawnSync("git"); const seen'),
+  ],
+  [
+    "another thread",
+    "unknown",
+    inSuite(
+      "const seen",
+      'new (process.getBuiltinModule("worker_threads").Worker)("", { eval: true }); const seen',
+    ),
+  ],
+];
+
+it.each([...CASES, ...sample(RARER_CASES, 3)])(
+  "%s changes the code of: %s",
+  async (_, changed, change) => {
+    expect(await changedBy(change)).toBe(changed);
+  },
+);
+
+it("compares a module with indirect calls as a whole", async () => {
+  const table =
+    "(table 1 funcref) (elem (i32.const 0) $target) (func $target (drop (i32.const 1)))";
+  const [base, head] = await Promise.all(
+    [table, table.replace("const 1", "const 2")].map(async (text) => {
+      const root = await built(inModule("(func $helper", `${text} (func $helper`));
+      return { root, bench: "push", variant: "wasm", smallest: true };
+    }),
+  );
+  const [digests] = await digestPrograms([{ base: base!, head: head! }], signal);
+  expect(digests!.base).not.toBe(digests!.head);
+});
+
+const own = { root: packageRoot, variant: "wasm", smallest: true };
+
+it("finds the same digests for hearsay's own trials in each process", async () => {
+  const sources = trialBenches
+    .slice(0, isFull ? undefined : 1)
+    .map(({ id, scenario }): VariantSource => ({ ...own, bench: id, isTrial: true, scenario }));
+  const digests = await digestPrograms(
+    sources.map((base) => ({ base, head: base })),
+    signal,
+  );
+  for (const pair of digests) expect(pair!.base).toBe(pair!.head);
+}, 120_000);
+
+// A benchmark could hide a kernel from this comparison, by passing its caller around while it is loaded.
+it("finds all that a benchmark of a kernel uses at its timed size", async () => {
+  const benches = isFull
+    ? kernelBenches
+    : kernelBenches.filter(({ id }) => id.startsWith("scopes/merkle"));
+  const pairs = benches.map(({ id: bench }) => ({
+    base: { ...own, bench },
+    head: { ...own, bench, smallest: false },
+  }));
+  const digests = await digestPrograms(pairs, signal);
+  const programOf = (digest: string): string => digest.split("-")[0]!;
+  const differing = benches.filter(
+    (_, at) => programOf(digests[at]!.base) !== programOf(digests[at]!.head),
+  );
+  expect(differing.map(({ id }) => id)).toEqual([]);
+}, 180_000);
