@@ -1,7 +1,7 @@
 # How much memory does deduplication need? 300 rumors, two in a round, each pushed once to 4 peers by every node
 # for which it seems new: an exact set, Bloom filters that fill up, and pairs of filters that take turns.
 title: How much memory does deduplication need?
-answer: [deliveredShare, filterBytesPerNode]
+answer: [deliveredShare, falsePositiveRate, filterBytesPerNode]
 scenarios:
   - name: exact
     title: Exact set of active rumors

@@ -140,6 +140,11 @@ export class Counters<const Counter extends string, SeriesName extends string = 
     return { text, atEnd };
   }
 
+  /** A measure whose value comes from `Measures.inspect`. */
+  inspected(text: Text): MeasureDefinition<Counter> {
+    return { text };
+  }
+
   /** Builds the model's `Measures`. `derive` computes the values of one step, and `summary` those of the trial. */
   measures(declared: Readonly<Record<string, MeasureDefinition<Counter>>>): Measures {
     const { stored = [], series: extraSeries } = this.#layout;

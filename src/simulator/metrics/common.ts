@@ -9,6 +9,7 @@ import type { Protocol } from "../../protocols/protocol.js";
 import type { MeasureText } from "../../protocols/measure-text.js";
 import { isRumorModel } from "../../protocols/shared/kinds.js";
 import { COVERAGE_PERCENTS, timeToName } from "./coverage.js";
+import { KERNEL_TIME_TEXTS } from "./kernel-times.js";
 import type { Effect } from "../settings/faults.js";
 
 export interface Measure extends MeasureText {
@@ -68,6 +69,10 @@ const needsViews: Absence = ({ network }) =>
   network.topology?.views === undefined
     ? "requires a network whose nodes exchange views (--network cyclon)"
     : undefined;
+const needsKernelTimes: Absence = ({ protocol }) =>
+  protocol.measures?.timesKernels === true
+    ? undefined
+    : "requires a model that times its kernels (replica-sync)";
 /** A rumor model is one that is not a program and declares no measures of its own. */
 const needsRumor: Absence = ({ protocol }) =>
   isRumorModel(protocol)
@@ -310,6 +315,9 @@ export const COMMON: readonly CommonMeasure[] = [
     better: "lower",
     meaning: "that this machine took per node per round",
   },
+  ...Object.entries(KERNEL_TIME_TEXTS).map(([name, text]) => {
+    return { name, ...text, absence: needsKernelTimes };
+  }),
 ];
 
 /**
@@ -330,4 +338,8 @@ function storedTimesOn(clock: "round" | "event", unit: "rounds" | "ms") {
 }
 
 /** The measures of how long the machine took. Only these differ between backends and between numbers of workers. */
-export const MACHINE_TIMES: readonly string[] = ["elapsedMs", "nsPerNodeRound"];
+export const MACHINE_TIMES: readonly string[] = [
+  "elapsedMs",
+  "nsPerNodeRound",
+  ...Object.keys(KERNEL_TIME_TEXTS),
+];

@@ -24,6 +24,7 @@ import {
   type MeasuredRun,
 } from "./common.js";
 import { faultTexts, hasFaults } from "./conditions.js";
+import { kernelTimesOf, type TimedTrial } from "./kernel-times.js";
 import { kindTexts } from "./kinds.js";
 
 /** Measures of every run, the most important first. */
@@ -210,14 +211,12 @@ export function whyAbsent(name: string, run: MeasuredRun): string | undefined {
 }
 
 /** Data of a finished or stored trial. */
-export interface MeasuredTrial {
+export interface MeasuredTrial extends TimedTrial {
   /**
    * To save memory, a failure detector's model follows only a sample of the nodes, the "tracked" nodes. This is true if
    * an alarm about one of them is weighted by the number of nodes that it represents. Old records have no weights.
    */
   readonly isWeighted?: boolean;
-  readonly rounds: number;
-  readonly elapsedMs: number;
   readonly nsPerNodeRound: number;
   readonly cpuMsPerNode?: number | undefined;
   readonly metrics: Metrics;
@@ -247,7 +246,7 @@ export function namedMetrics(
 /**
  * One measure of one trial; null where the trial does not have it. The value is the first of these that applies:
  * 1. a metric of the same name;
- * 2. a field of the trial itself, such as `rounds`;
+ * 2. a field of the trial itself, such as `rounds` or a kernel's time;
  * 3. a time that is stored under another name on each clock;
  * 4. the metric `from`, converted to the measure's unit.
  */
@@ -260,6 +259,8 @@ export function valueOf(
   if (Object.hasOwn(metrics, name)) return metrics[name]!;
   if (name === "rounds" || name === "elapsedMs" || name === "nsPerNodeRound") return trial[name];
   if (name === "cpuMsPerNode") return trial[name] ?? null;
+  const kernelTime = kernelTimesOf(trial)[name];
+  if (kernelTime !== undefined) return kernelTime;
   const storedName = storedTime(name, setting.clock.kind);
   if (storedName !== undefined) return metrics[storedName] ?? null;
   return convertMetric(from, unit, trial, setting);

@@ -1,6 +1,6 @@
 /**
- * Notes for results that depend on an engine limit: a truncated latency tail, or the length of a
- * trial.
+ * Notes for results that are easy to misread: they depend on a truncated latency tail or on the length of a trial, or
+ * the model has a note on one of its measures.
  */
 import { lettersOf } from "../../protocols/model.js";
 import { connectedKinds } from "../../protocols/protocol.js";
@@ -15,7 +15,17 @@ const CUT_SHARE_MAX = 1e-7;
 
 /** Returns one sentence per caveat. A run shows them with its headline, and a sweep prints them before it starts. */
 export function caveatsOf(scenario: Scenario): string[] {
-  return [...latencyCapNotes(scenario), ...changingCoverageNotes(scenario)];
+  return [
+    ...latencyCapNotes(scenario),
+    ...changingCoverageNotes(scenario),
+    ...measureNotes(scenario),
+  ];
+}
+
+/** The model's notes on its own measures. */
+export function measureNotes({ protocol, parameters, goals = [] }: Scenario): string[] {
+  const measures = goals.map(({ measure }) => measure);
+  return protocol.measures?.notes?.(parameters, measures) ?? [];
 }
 
 /**

@@ -4,6 +4,7 @@ import { MS_PER_HOUR } from "../../shared/units.js";
 import { isUpper, type Goal } from "../metrics/goal-statistics.js";
 import { judgeGoals, type GoalResult, type TrialEvidence } from "../metrics/goals.js";
 import { fatesOf } from "../metrics/intervals.js";
+import { kernelTimesOf } from "../metrics/kernel-times.js";
 import { measuresOf } from "../metrics/measures.js";
 import { fullRounds } from "../scenario/length.js";
 import type { Scenario } from "../scenario/scenario.js";
@@ -16,7 +17,7 @@ export function measured(trial: TrialRecord, name: string): number | null {
     name === "elapsedMs" ||
     name === "nsPerNodeRound" ||
     name === "cpuMsPerNode";
-  return (isTrialField ? trial[name] : trial.metrics[name]) ?? null;
+  return (isTrialField ? trial[name] : trial.metrics[name]) ?? kernelTimesOf(trial)[name] ?? null;
 }
 
 /** The simulated hours of a trial, during which a rare event could occur. */
@@ -50,7 +51,10 @@ function isUnfinished(scenario: Scenario, trial: TrialRecord, goal: Goal): boole
   const hasFaultAhead = faults.some((fault) => !isRepetition(fault) && fault.from >= trialEnd);
   if (hasFaultAhead) return true;
   const measure = measuresOf(scenario).find(({ name }) => name === goal.measure);
-  const growsWithTime = measure?.total === true || GROWING.includes(goal.measure);
+  const growsWithTime =
+    measure?.total === true ||
+    GROWING.includes(goal.measure) ||
+    goal.measure.startsWith("kernelMs");
   const mayGrowPastLimit = isUpper(goal) && growsWithTime;
   if (protocol.endless !== true) return mayGrowPastLimit;
 

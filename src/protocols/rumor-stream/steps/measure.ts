@@ -11,6 +11,7 @@
  */
 import { SHARDS, getU32 } from "../../../../assembly/internal";
 import { c, cells, count, now, period, popcount, shard, world } from "../model";
+import { lostDownstream } from "./downstream";
 import { bitOf, bornBefore, cellOf, retiredBefore, slotOf } from "./lives";
 
 /** The end of a rumor's lifetime: counts the nodes that it reached, and frees its slot. */
@@ -18,12 +19,13 @@ export function retire(rumor: u32): void {
   const bit = bitOf(rumor);
   let owed = 0;
   let delivered = 0;
+  let refused = 0;
   for (const node of shard.nodes) {
     const row = cellOf(node, rumor);
     if (node.isUp) {
       owed++;
       if ((row.given & bit) != 0) delivered++;
-      else if ((row.refused & bit) != 0) count.lostToFilter++;
+      else if ((row.refused & bit) != 0) refused++;
     }
     // Free the slot. That includes its counter of the turns left to forward, which has a word per binary digit.
     row.given &= ~bit;
@@ -32,10 +34,14 @@ export function retire(rumor: u32): void {
   }
   count.owed += owed;
   count.delivered += delivered;
+  count.lostToFilter += refused;
   // Publish this shard's result for the rumor, so that measureRetiredRumors can add up those of all shards.
   const reach = world.reached[shard.index][slotOf(rumor)];
   reach.delivered = delivered;
+  reach.refused = refused;
   reach.owed = owed;
+  reach.copies = shard.copies[slotOf(rumor)];
+  shard.copies[slotOf(rumor)] = 0;
 }
 
 /** Adds the shard's results to `cells`. The engine calls this after each step. */
@@ -68,6 +74,7 @@ export function measure(): void {
   measureRetiredRumors();
   cells.missedMost = Math.max(cells.missedMost, count.missedMost);
   cells.unreached += count.unreached;
+  cells.lostDownstream += count.lostDownstream;
 }
 
 /**
@@ -79,12 +86,18 @@ function measureRetiredRumors(): void {
   // `count.judged` is the number of rumors that earlier calls have measured. `Math.floor` makes this f64 an integer.
   for (let rumor = Math.floor(count.judged); rumor < end; rumor++) {
     let delivered = 0.0;
+    let refused = 0.0;
     let owed = 0.0;
     for (let index = 0; index < getU32(c, SHARDS); index++) {
       const reach = world.reached[index][slotOf(rumor)];
       delivered += reach.delivered;
+      refused += reach.refused;
       owed += reach.owed;
+      count.judgedCopies += reach.copies;
     }
+    count.judgedDelivered += delivered;
+    if (owed > 0) count.offeredMost = Math.max(count.offeredMost, (delivered + refused) / owed);
+    if (refused > 0) count.lostDownstream += lostDownstream(delivered, refused, owed);
     const missed = owed > 0 ? 1 - delivered / owed : 0.0;
     count.missedMost = Math.max(count.missedMost, missed);
     if (missed > 0.5) count.unreached++;

@@ -37,7 +37,7 @@ export const TRUST_LINES: ReadonlyMap<string, string> = new Map([
   ["quantile","The model quantile was not compared with any system. It leaves out ranges of values that are not known beforehand, and bins of unequal width."],
   ["raft-gossip","The model raft-gossip was compared with the running system (etcd 3.4.23, elections of 3 and 5 members, without gossip; stalls of etcd 3.4.16 and Consul 1.7.3). It follows Ongaro 2014 and etcd-io/raft of August 2026. It leaves out snapshots, membership changes, reads, and disk latency."],
   ["redis-cluster","The model redis-cluster was compared with the running system (Redis 7.0.15 with 60 nodes, and Redis 8.8.0 with 6). It follows Redis of October 2024, before 8.0. It leaves out joining and leaving, individual slots, manual failover, and replication offsets."],
-  ["replica-sync","The model replica-sync was not compared with any system. It leaves out expiry of filter entries."],
+  ["replica-sync","The model replica-sync was not compared with any system. It leaves out a lifetime of updates."],
   ["ring-kv","The model ring-kv was checked only against the system's source code. It follows Grafana dskit of August 2026. It leaves out zones, token moves, auto-forget, and memberlist's probes."],
   ["rumor-mongering","The model rumor-mongering was compared with published figures or formulas. It follows Demers et al. 1987, Epidemic Algorithms for Replicated Database Maintenance. It leaves out multiple rumors, and the paper's network."],
   ["rumor-stream","The model rumor-stream was not compared with any system. It leaves out the loss of whole packets, and filters that age at different times."],

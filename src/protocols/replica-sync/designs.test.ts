@@ -1,0 +1,164 @@
+/** The filters and trees that the settings select, against their formulas. */
+import { describe, expect, it } from "vitest";
+import { inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
+import { falsePositiveRate } from "../../library/filters/sizing.js";
+import { sum } from "../../shared/statistics/sum.js";
+import { completeNetwork } from "../../simulator/network/complete.js";
+import { buildEnvironment } from "../../simulator/network/environment.js";
+import { FILTERS } from "./state.js";
+import { defaultLeaves, treeRefusal } from "./tree.js";
+
+const [EXACT, SPLIT_BLOCK, ROTATING] = FILTERS.keys().toArray() as [number, number, number];
+
+type Options = Partial<InlineOptions>;
+
+async function run(
+  parameters: Options["parameters"] & {},
+  options: Options = {},
+  backend = "wasm",
+) {
+  const all = { protocol: "replica-sync", nodes: 400, parameters, ...options };
+  const result = (await inlineExecutor(backend as "wasm" | "ts", all)).runTrial(1);
+  const last = (name: string): number => result.series.measures[name]!.at(-1)!;
+  return { ...result, last, rate: result.inspected!["falsePositiveRate"]! };
+}
+
+const splitBlockRate = (bits: number, ids: number): number =>
+  falsePositiveRate({ kind: "split-block", bits, probes: 8, blockBits: 256 }, ids);
+
+describe("filters", () => {
+  // With 12 peers every update reaches every filter.
+  const flood = { updates: 64, updatesPerRound: 4, fanout: 12, compareEvery: 0 };
+
+  it.each([256, 512, 1024])("a full one of %i bits has the rate of its formula", async (bits) => {
+    const { rate, last } = await run({ ...flood, filterBits: bits });
+    expect(rate / splitBlockRate(bits, 64)).toBeCloseTo(1, 0.8);
+    expect(last("falsePositiveShare")).toBeLessThan(rate / 3);
+    expect(last("filterBytesPerNode")).toBe(bits / 8);
+  });
+
+  it("an exact set loses nothing, like a very large Bloom filter", async () => {
+    const exact = await run({ ...flood, filter: EXACT });
+    const large = await run({ ...flood, filter: SPLIT_BLOCK, filterBits: 16_384 });
+    expect([exact.rate, exact.last("falsePositiveShare")]).toEqual([0, 0]);
+    expect(exact.series.sent).toEqual(large.series.sent);
+    expect(exact.last("filterBytesPerNode")).toBe(16 * 64);
+  });
+
+  it("rotating ones err like two generations, however long the stream is", async () => {
+    const stream = { ...flood, updates: 160, filter: ROTATING, filterBits: 1024, rotateRounds: 8 };
+    const { rate, last } = await run(stream);
+    // A generation has the 32 updates of its rounds, and the duplicates of about a round before.
+    expect(rate).toBeGreaterThan(1.9 * splitBlockRate(512, 32));
+    expect(rate).toBeLessThan(2 * splitBlockRate(512, 40));
+    expect(last("acceptedAgain")).toBe(0);
+  });
+
+  it("that forget too early push an update again, and count it as no first copy", async () => {
+    const forgetful = { updates: 1, fanout: 2, filter: ROTATING, rotateRounds: 1, compareEvery: 0 };
+    const { last, series } = await run(forgetful, { maxRounds: 30 });
+    expect(last("acceptedAgain")).toBeGreaterThan(1);
+    const firstCopies = 400 * (1 - last("missingShare")) - 1;
+    const repeats = 400 * (last("acceptedAgain") + last("duplicatesStopped"));
+    expect(firstCopies + repeats).toBeCloseTo(sum(series.sent), 6);
+  });
+
+  it("were fullest before a crash emptied them, and nodes that are down do not count", async () => {
+    const outages = [
+      { from: 1, share: 0.3 },
+      { from: 22, until: 23, share: 1, state: "lost" } as const,
+    ];
+    const { environment } = buildEnvironment(
+      { outages },
+      { nodes: 400, zones: undefined, clock: "round" },
+    );
+    const network = { ...completeNetwork(400), environment };
+    const { rate } = await run(flood, { network, minRounds: 26 });
+    expect(rate / splitBlockRate(512, 64)).toBeCloseTo(1, 0.5);
+  });
+});
+
+describe("trees", () => {
+  /** A comparison sends the root, and the children of each node above a differing leaf. */
+  function hashesFor(differing: readonly number[], leaves: number, fanout: number): number {
+    let hashes = 1;
+    for (let span = 1; span < leaves; span *= fanout) {
+      const children = Math.min(fanout, leaves / span);
+      hashes +=
+        children * new Set(differing.map((leaf) => Math.floor(leaf / span / children))).size;
+    }
+    return hashes;
+  }
+
+  const shapes = [
+    { keys: 64, leaves: 64, treeFanout: 16, oneLeaf: 21, levels: 2, nodes: 69 },
+    { keys: 64, leaves: 64, treeFanout: 2, oneLeaf: 13, levels: 6, nodes: 127 },
+    { keys: 1000, leaves: 8, treeFanout: 16, oneLeaf: 9, levels: 1, nodes: 9 },
+    { keys: 1000, leaves: 1000, treeFanout: 16, oneLeaf: 37, levels: 3, nodes: 1093 },
+    { keys: 4096, leaves: 4096, treeFanout: 16, oneLeaf: 49, levels: 3, nodes: 4369 },
+    { keys: 4096, leaves: 2048, treeFanout: 2, oneLeaf: 23, levels: 11, nodes: 4095 },
+  ];
+
+  it.each(shapes)("of $leaves leaves and fan-out $treeFanout cost as computed", async (shape) => {
+    const { keys, leaves, treeFanout, oneLeaf, levels, nodes } = shape;
+    const tree = { keys, leaves, treeFanout, compareEvery: 1, fanout: 1 };
+    const { last } = await run({ ...tree, updates: 1 }, { nodes: 50 });
+    expect(last("hashesPerComparison")).toBe(oneLeaf);
+    expect(last("roundTripsPerComparison")).toBe(levels);
+    expect(last("treeBytesPerNode")).toBe(8 * nodes);
+    // 52 bytes of headers for the answer, and twice that for each level beyond the second. The root is in the request.
+    const answerBytes = 52 + 8 * (oneLeaf - 1) + 104 * Math.max(0, levels - 2);
+    expect(last("bytesHashes") / last("messagesHashes")).toBeCloseTo(answerBytes, 6);
+
+    // In the first round, two nodes that lose all pushes differ in the keys of all updates.
+    const apart = { nodes: 2, network: completeNetwork(2, 1), maxRounds: 1 };
+    const many = await run({ ...tree, updates: 30, updatesPerRound: 4096 }, apart);
+    const width = 2 ** Math.ceil(Math.log2(leaves));
+    const differing = Array.from({ length: 30 }, (_, update) =>
+      Math.floor(((update * 4133) % keys) / Math.ceil(keys / width)),
+    );
+    expect(many.last("hashesPerComparison")).toBe(hashesFor(differing, width, treeFanout));
+  });
+
+  it("with more leaves repair the same updates with less traffic, on both backends", async () => {
+    const load = { keys: 512, updates: 200, updatesPerRound: 50, compareEvery: 1, filter: EXACT };
+    const options = { nodes: 300, network: completeNetwork(300, 1) };
+    const small = await run({ ...load, leaves: 64 }, options);
+    const large = await run({ ...load, leaves: 512, treeFanout: 2 }, options);
+    expect(large.stopped).toBe("coverage");
+    expect(large.series.measures["missingShare"]).toEqual(small.series.measures["missingShare"]);
+    expect(large.last("bytesRepair")).toBeLessThan(0.8 * small.last("bytesRepair"));
+    const onTs = await run({ ...load, leaves: 512, treeFanout: 2 }, options, "ts");
+    expect(onTs.digest).toBe(large.digest);
+  });
+
+  it("take a round trip for each level on an event clock", async () => {
+    const clock = { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" } as const;
+    const network = { ...completeNetwork(400), latency: { kind: "constant", ms: 100 } as const };
+    /** The steps of 100 ms from the first answer until its repair arrives. */
+    const delayOf = async (treeFanout: number): Promise<number> => {
+      const tree = { keys: 256, leaves: 256, treeFanout, updates: 1, compareEvery: 1, fanout: 1 };
+      const { measures } = (await run(tree, { clock, network })).series;
+      const firstStepOf = (name: string): number => measures[name]!.findIndex((each) => each > 0);
+      return firstStepOf("repairedShare") - firstStepOf("messagesHashes");
+    };
+    expect([await delayOf(16), await delayOf(2)]).toEqual([2 * 2 + 1, 2 * 8 + 1]);
+  });
+
+  it("have at most a leaf for each key, and fan-out 2 or 16", () => {
+    expect([2, 37, 64, 4096].map(defaultLeaves)).toEqual([2, 32, 64, 64]);
+    expect(treeRefusal({ keys: 100, leaves: 128, treeFanout: 2 })).toBeUndefined();
+    expect(treeRefusal({ keys: 100, leaves: 129, treeFanout: 2 })).toMatch(/^leaves/);
+    expect(treeRefusal({ keys: 100, leaves: 64, treeFanout: 4 })).toMatch(/^treeFanout/);
+  });
+});
+
+it("a client finds the last node that is up", async () => {
+  const { environment } = buildEnvironment(
+    { outages: [{ from: 0, first: 0, count: 2999 }] },
+    { nodes: 3000, zones: undefined, clock: "round" },
+  );
+  const network = { ...completeNetwork(3000), environment };
+  const { series } = await run({ compareEvery: 0 }, { nodes: 3000, network });
+  expect(sum(series.sent)).toBe(8 * 3);
+});
