@@ -64,7 +64,7 @@ function customTicks(axis: Axis): object {
     const preferredEnd = format === "count" ? axis.max : undefined;
     return replaceTicks((built) => logTicks(built.min, built.max, preferredEnd));
   }
-  if (format === "bytes") return replaceTicks((built) => byteTicks(built.max));
+  if (format === "bytes") return replaceTicks((built) => byteTicks(built.min, built.max));
   return {};
 }
 
@@ -89,11 +89,12 @@ function ticksWithGutter(built: Scale, { scale, min, max }: Axis, gutterAt: numb
   return [...distantTicks, { value: gutterAt, major: true }];
 }
 
-/** Ticks from zero in power-of-two steps, so that labels read "2 KiB" rather than "1.95 KiB". */
-function byteTicks(max: number): { value: number }[] {
-  const step = 2 ** Math.ceil(Math.log2(Math.max(1, max / BYTE_TICKS_MAX)));
-  return Array.from({ length: Math.floor(max / step) + 1 }, (_, index) => ({
-    value: index * step,
+/** Ticks in power-of-two steps, so that labels read "2 KiB" rather than "1.95 KiB". */
+function byteTicks(min: number, max: number): { value: number }[] {
+  const step = 2 ** Math.ceil(Math.log2(Math.max(1, (max - min) / BYTE_TICKS_MAX)));
+  const first = Math.ceil(min / step);
+  return Array.from({ length: Math.floor(max / step) + 1 - first }, (_, index) => ({
+    value: (first + index) * step,
   }));
 }
 

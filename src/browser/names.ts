@@ -36,6 +36,8 @@ interface Plot {
 /** Possible distances from a mark's edge to its label. All but the first get a thin leader line. */
 const GAPS = [5, 16, 30, 48, 70] as const;
 const ATTEMPTS = 6;
+/** The pixels between two samples of an error bar. */
+const BAR_STEP = 4;
 /** Directions in the order in which readers expect a name: beside, above, below, then diagonal. */
 const DIRECTIONS = [
   [1, 0],
@@ -63,6 +65,7 @@ export function pointNames(
       const linePoints = model.lines.flatMap((_, index) =>
         linePixels(chart, model.series.length + index),
       );
+      linePoints.push(...horizontalBarPixels(chart, model));
       ctx.save();
       ctx.textBaseline = "middle";
       ctx.textAlign = "left";
@@ -82,6 +85,19 @@ export function pointNames(
       ctx.restore();
     },
   };
+}
+
+/** Pixels along the horizontal error bars, which would strike through a label beside their point. */
+function horizontalBarPixels({ scales }: Chart, model: ScatterModel): Point[] {
+  return model.series
+    .flatMap(({ points }) => points)
+    .flatMap(({ y, left, right }) => {
+      if (left === undefined || right === undefined) return [];
+      const start = scales["x"]!.getPixelForValue(left);
+      const length = Math.ceil((scales["x"]!.getPixelForValue(right) - start) / BAR_STEP);
+      const at = scales["y"]!.getPixelForValue(y);
+      return Array.from({ length }, (_, step) => ({ x: start + BAR_STEP * step, y: at }));
+    });
 }
 
 /** Fallback placement that allows overlaps. The list below the chart still names every point. */

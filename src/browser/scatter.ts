@@ -95,12 +95,13 @@ function pointDataset(
     label,
     // `isLarge` marks a summary series, which is drawn above the others.
     order: isLarge === true ? -1 : index,
-    // `words` is the text of the tooltip. `low` and `high` are the ends of the error bar.
-    data: points.map(({ x, y, low, high, words }) => ({
+    // `words` is the text of the tooltip. The other four values are the ends of the error bars.
+    data: points.map(({ x, y, low, high, left, right, words }) => ({
       x,
       y,
       words,
       ...(low === undefined || high === undefined ? {} : { yMin: low, yMax: high }),
+      ...(left === undefined || right === undefined ? {} : { xMin: left, xMax: right }),
     })),
     pointStyle: MARKERS[style % MARKERS.length],
     // Elements of the error bars plugin take their options without the prefix `point`.

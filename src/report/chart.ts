@@ -126,6 +126,9 @@ export interface ScatterPoint {
   /** The ends of the vertical error bar. */
   readonly low?: number;
   readonly high?: number;
+  /** The ends of the horizontal error bar. */
+  readonly left?: number;
+  readonly right?: number;
   /** Shown beside the point. If not all names fit, points get numbers, and the legend explains them. */
   readonly name?: string;
   /** From 0 to 1: draws a ring instead of a filled mark. A larger value gives a wider ring. */

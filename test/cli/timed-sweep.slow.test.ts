@@ -56,3 +56,51 @@ it.each([
   const { code, stderr } = await hearsay(line);
   expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
 });
+
+it("runs a suite's different sweeps, each with the time of its kernel beside the outcome", async () => {
+  const { code, stdout, stderr } = await hearsay(
+    "run kernel-designs --nodes 200 --trials 3 --json --no-report",
+  );
+  expect(code, stderr).toBe(0);
+  const records = (JSON.parse(stdout) as unknown[]).map((each) => sweepRecordSchema.parse(each));
+  expect(records.map(({ tradeOff }) => [tradeOff!.times, tradeOff!.outcomes[0]])).toEqual([
+    [["kernelMsDedup"], "falsePositiveRate"],
+    [["kernelMsMerkleDiff", "kernelMsMerkleUpdate"], "bytesPerNode"],
+    [["kernelMsSampling"], "timeToEqual"],
+  ]);
+  for (const record of records) {
+    const { times, outcomes } = record.tradeOff!;
+    const { facts = [], chart, csv } = sweepContent([record]);
+    expect(facts.slice(0, 2).map(({ measure }) => measure)).toEqual([outcomes[0], times[0]]);
+    expect(chart!.model).toMatchObject({ kind: "scatter", id: "answer" });
+    expect(csv().columns).toEqual(expect.arrayContaining(["elapsedMsPerRound", ...times]));
+    for (const { trialValues } of record.runs) {
+      expect(Math.min(...(trialValues![times[0]!] as number[]))).toBeGreaterThan(0);
+    }
+  }
+
+  const filters = records[0]!;
+  const verdictWith = (exactMs: number[], otherMs: number[]) => {
+    for (const { values, trialValues, summary } of filters.runs) {
+      trialValues!["kernelMsDedup"] = values[0] === "exact" ? exactMs : otherMs;
+      summary["kernelMsDedup"] = summarize(trialValues!["kernelMsDedup"]);
+    }
+    return sweepContent([filters]).facts![1]!.verdict;
+  };
+  // The machine slows down from pass to pass, so only pairs show a difference.
+  expect(verdictWith([5, 10.1, 20], [10, 20, 40])).toBe("better");
+  expect(verdictWith([10.1, 19, 40], [10, 20, 40])).toBe("undecided");
+});
+
+it("judges goals on kernel times, and tunes by them", async () => {
+  const goal = await hearsay(
+    "run replica-sync --nodes 100 --trials 3 --backend wasm --no-report --goal kernelMsDedup>10s",
+  );
+  expect(goal.code, goal.stderr).toBe(1);
+  const { code, stdout, stderr } = await hearsay(
+    "tune replica-sync --nodes 500 --set compareEvery=0,1 --least kernelMsMerkleDiff --trials 5 --json --no-report",
+  );
+  expect(code, stderr).toBe(0);
+  const { tune, runs } = sweepRecordSchema.parse(JSON.parse(stdout));
+  expect([tune!.choice, tune!.undecided]).toEqual([runs[0]!.key, []]);
+});

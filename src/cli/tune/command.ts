@@ -9,7 +9,9 @@ const HELP = `
 tune searches the settings that have a range (--set fanout=1..8). Without a
 range, it searches the parameters for which the protocol suggests values. The
 search ends when the choice is certain, or after --budget. When trials have a
-fixed length, a total such as bytesPerNode is compared by its rate.
+fixed length, a total such as bytesPerNode is compared by its rate. If --least
+names a time on this machine, such as elapsedMs or kernelMsDedup, the settings
+are warmed up and take turns.
 
 Exit codes:
   0  a setting was chosen

@@ -56,6 +56,8 @@ const timingSchema = z.strictObject({
   memoryBytes: z.number(),
   /** The time of a trial. */
   elapsedMs: z.strictObject({ wasm: summarySchema.optional(), ts: summarySchema.optional() }),
+  /** Set if the combinations took turns, so that their trials of one seed ran at about the same time. */
+  inTurns: z.literal(true).optional(),
   ...comparisonSchema.shape,
 });
 
@@ -103,13 +105,25 @@ const tuneSchema = z.strictObject({
   repeat: z.string().nullable(),
 });
 
+/** What to show of the designs that a sweep varies. It is taken from the model's `tradeOffs`. */
+const tradeOffSchema = z.strictObject({
+  /** The swept settings that select a design. */
+  fields: z.array(z.string()),
+  /** The measures of their kernels' time and memory. */
+  times: z.array(z.string()),
+  memory: z.array(z.string()),
+  /** The measures of the outcome, beginning with the user's `answer`, or else what the designs affect most directly. */
+  outcomes: z.array(z.string()).min(1),
+  notes: z.array(z.string()),
+});
+
 export const sweepRecordSchema = z.strictObject({
   schema: z.literal(SWEEP_SCHEMA),
   kind: z.literal("sweep"),
   /** Made from the keys of all runs: the same sweep has the same id. */
   id: z.string(),
   createdAt: z.string(),
-  /** A sweep is "partial" if it was interrupted. Running the same command again resumes it. */
+  /** A sweep is "partial" if it was interrupted. Running the same command again resumes it, unless it is timed. */
   status: z.enum(["complete", "partial"]),
   command: z.string(),
   title: z.string(),
@@ -124,6 +138,7 @@ export const sweepRecordSchema = z.strictObject({
   /** In the order of the values, the last setting varying fastest. */
   runs: z.array(sweptRunSchema),
   tune: tuneSchema.optional(),
+  tradeOff: tradeOffSchema.optional(),
 });
 
 export type SweptSetting = z.infer<typeof sweptSettingSchema>;

@@ -2,15 +2,16 @@
 import { describe, expect, it } from "vitest";
 import { planTrial } from "../engine/plan/plan.js";
 import { builtinNames, findSuite } from "./find.js";
-import { resolveScenario } from "./resolve.js";
+import { resolveScenario, resolveVariants } from "./resolve.js";
 
 describe("built-in scenarios", () => {
   it.each([50, 77])("fit %i nodes", async (nodes) => {
     const flags = { settings: { nodes }, label: (field: string) => `--${field}` };
     for (const name of builtinNames()) {
       const suite = await findSuite(name);
-      for (const layer of suite.scenarios) {
-        const scenario = await resolveScenario([layer, flags]).build();
+      const variants = suite.scenarios.flatMap((layer) => resolveVariants([layer, flags]).variants);
+      for (const variant of variants) {
+        const scenario = await variant.scenario.build();
         expect(scenario.nodes).toBe(nodes);
         expect(scenario.title).not.toMatch(/[{}]|\d,?000 (?:nodes|instances)|million/);
         planTrial(scenario);

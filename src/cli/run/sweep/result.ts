@@ -1,6 +1,7 @@
 /** The result of a sweep or a search: its record, and the page beside it. */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { storeSweep } from "../../../records/sweep/store.js";
+import { EXIT } from "../../terminal/exit.js";
 import type { Context } from "../../frame/context.js";
 import { type Result, jsonText } from "../../frame/result.js";
 import { renderTerminal } from "../../../report/formats/terminal.js";
@@ -25,4 +26,20 @@ export function sweepResult(record: SweepRecord, preferredFile: string, context:
   } catch (error) {
     return { ...printed, exit: error as Error };
   }
+}
+
+/** The results of several sweeps as one. --json prints an array, and the worst exit code counts. */
+export function joinedResults(results: readonly Result[]): Result {
+  const textsOf = (kind: "summary" | "json"): Promise<string[]> =>
+    Promise.all(results.map(async (each) => (await each[kind]!()) as string));
+  const exits = results.map(({ exit = EXIT.fine }) => exit);
+  const codesWorstFirst = [EXIT.interrupted, EXIT.failed, EXIT.undecided];
+  const error = exits.find((exit) => exit instanceof Error);
+  return {
+    written: results.flatMap(({ written = [] }) => written),
+    pages: results.flatMap(({ pages = [] }) => pages),
+    summary: async () => (await textsOf("summary")).join("\n\n"),
+    json: async () => `[\n${(await textsOf("json")).join(",")}]\n`,
+    exit: error ?? codesWorstFirst.find((code) => exits.includes(code)) ?? EXIT.fine,
+  };
 }

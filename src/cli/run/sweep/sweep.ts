@@ -1,6 +1,7 @@
 /**
  * `hearsay run` with ranges: every combination of the values runs, in parallel, and one record
- * keeps the summaries of all. An interrupted sweep continues when the same command is given again.
+ * keeps the summaries of all. An interrupted sweep continues when the same command is given again, unless it is timed:
+ * the times of two sessions cannot be compared.
  *
  * A combination takes three forms: a `variant` holds its settings, a `task` is ready to run, and a `run` is its result.
  * A task and its run have the same `key`.
@@ -14,10 +15,9 @@ import { plural } from "../../../report/format.js";
 import { checkSwept } from "../../../simulator/run/check-steps.js";
 import { asksForTime } from "../../../simulator/run/paired-trials.js";
 import { slotsFor } from "../../../simulator/run/side-by-side.js";
-import { sweepId, sweepRecord } from "../../../simulator/run/sweeps/sweep-record.js";
+import { sweepId, sweepRecord, tradeOffField } from "../../../simulator/run/sweeps/sweep-record.js";
 import { runSweepTasks, type SweepTask } from "../../../simulator/run/sweeps/sweep.js";
 import { runTimedTasks, timedTask } from "../../../simulator/run/sweeps/timed.js";
-import type { LoadedSuite } from "../../../simulator/scenario/load.js";
 import { EXIT } from "../../terminal/exit.js";
 import { checkFolderWritable } from "../../terminal/files.js";
 import { forecast } from "../forecast.js";
@@ -29,36 +29,70 @@ import {
   noteAll,
   rangesText,
   sweepsWorkers,
+  type SuiteSweep,
   type Sweep,
 } from "./tasks.js";
 import type { Context, Watched } from "../../frame/context.js";
 import type { Result } from "../../frame/result.js";
-import { sweepResult } from "./result.js";
+import { joinedResults, sweepResult } from "./result.js";
 import { withRunners } from "./runners.js";
 
-/** Runs a sweep. Throws InputError before it runs or writes anything. */
-export async function runSweep(
-  suite: LoadedSuite,
-  sweep: Sweep,
+/** A sweep whose tasks are built and fit into memory. */
+interface ReadySweep extends SuiteSweep {
+  readonly tasks: readonly SweepTask[];
+}
+
+/** Runs the sweeps of a suite in order. Throws InputError before it runs or writes anything. */
+export async function runSweeps(
+  sweeps: readonly SuiteSweep[],
   flags: RunFlags,
   context: Context,
 ): Promise<Result> {
-  const { ranges, variants } = sweep;
+  const ready: ReadySweep[] = [];
+  for (const each of sweeps)
+    ready.push({ ...each, tasks: await tasksOf(each.sweep, flags, context) });
+  if (flags.dryRun === true) return dryRun(ready.flatMap(({ tasks }) => tasks));
+  if (ready.length === 1) return runSweep(ready[0]!, flags, context);
+  const results: Result[] = [];
+  for (const each of ready) {
+    try {
+      results.push(await runSweep(each, flags, context));
+    } catch (error) {
+      // The finished sweeps are still printed.
+      if (results.length === 0) throw error;
+      return { ...joinedResults(results), exit: error as Error };
+    }
+    if (results.at(-1)!.exit === EXIT.interrupted) break;
+  }
+  return joinedResults(results);
+}
+
+async function tasksOf(sweep: Sweep, flags: RunFlags, context: Context): Promise<SweepTask[]> {
+  const { variants } = sweep;
   const { trials } = variants[0]!.scenario;
   // Unless the user chose the number of trials, a combination may get more.
   const atLeast = variants[0]!.settings.trials === undefined ? "at least " : "";
   context.note(rangesText(sweep, ` of ${atLeast}${plural(trials, "trial")}`));
   checkFolderWritable("--out", flags.out);
+  const { wasmHash } = await context.environment();
+  return withTiming(await buildTasks(variants, wasmHash), sweep, flags);
+}
+
+async function runSweep(
+  { suite, sweep, tasks }: ReadySweep,
+  flags: RunFlags,
+  context: Context,
+): Promise<Result> {
+  const { ranges, variants } = sweep;
   const environment = await context.environment();
-  const tasks = withTiming(await buildTasks(variants, environment.wasmHash), sweep, flags);
-  if (flags.dryRun === true) return dryRun(tasks);
   noteAll(suite, variants, tasks, context);
 
   const stem = join(flags.out, `${suite.name}-${sweepId(tasks)}`);
   // The journal stores each finished combination, so that an interrupted sweep can resume.
   const journal = openSweepJournal(`${stem}.part.jsonl`);
   const runs = new Map<string, SweptRun>();
-  for (const { key } of tasks) {
+  const canResume = !isTimed(tasks);
+  for (const { key } of canResume ? tasks : []) {
     const run = journal.done.get(key);
     if (run !== undefined) runs.set(key, run);
   }
@@ -75,14 +109,19 @@ export async function runSweep(
         queue: flags.queue,
         wasmHash: environment.wasmHash,
       }),
-    "stopping; run the same command again to resume",
+    canResume ? "stopping; run the same command again to resume" : undefined,
   );
   // If the protocol is a user's own, run it again with runtime checks in its steps.
   if (earlyExit !== EXIT.interrupted) await checkSwept(tasks, runs);
 
   const command = commandText(context.args);
   const { title } = suite;
-  const record = sweepRecord({ title, command, environment, ranges, tasks, runs });
+  const record = {
+    ...sweepRecord({ title, command, environment, ranges, tasks, runs }),
+    ...tradeOffField(ranges, tasks),
+    // A timed sweep that ends early may have some trials of every combination.
+    ...(!canResume && earlyExit !== undefined && { status: "partial" as const }),
+  };
   const result = sweepResult(record, `${stem}.json`, context);
   if (record.status === "complete" && result.written !== undefined) journal.remove();
   const verdictExit = reportVerdicts(record.runs, flags, context);
@@ -114,8 +153,8 @@ function reportVerdicts(runs: readonly SweptRun[], flags: RunFlags, context: Con
 }
 
 /**
- * Marks the tasks as timed if the sweep varies --workers or asks for run times. Timed tasks run one trial at a time, so
- * that trials do not slow each other down. With --queue, tasks are never timed, because the queue's runners are other
+ * Marks the tasks as timed if the sweep varies --workers, asks for run times, or runs a model that times its kernels.
+ * Timed tasks run one trial at a time, so that trials do not slow each other down. With --queue, tasks are never timed, because the queue's runners are other
  * machines and run several trials at once.
  */
 function withTiming(tasks: SweepTask[], sweep: Sweep, { queue }: RunFlags): SweepTask[] {
@@ -123,7 +162,10 @@ function withTiming(tasks: SweepTask[], sweep: Sweep, { queue }: RunFlags): Swee
     throw new InputError(
       "a sweep over --workers benchmarks this machine, so it cannot be used with --queue",
     );
-  const needsTiming = sweepsWorkers(sweep) || tasks.some(({ scenario }) => asksForTime(scenario));
+  const needsTiming =
+    sweepsWorkers(sweep) ||
+    tasks.some(({ scenario }) => asksForTime(scenario)) ||
+    tasks.every(({ scenario }) => scenario.protocol.measures?.timesKernels);
   return needsTiming && queue === undefined ? tasks.map(timedTask) : tasks;
 }
 
@@ -160,7 +202,11 @@ async function runRemaining(
   try {
     if (remainingTasks.length === 0) return undefined;
     if (isTimed(tasks)) {
-      await runTimedTasks(remainingTasks, onRun, signal);
+      await runTimedTasks(tasks, {
+        keep: (run) => runs.set(run.key, run),
+        onProgress: (text, done, all) => progress.step(text, done, all),
+        signal,
+      });
       return undefined;
     }
     await withRunners(

@@ -27,6 +27,7 @@ import {
   type Ranged,
 } from "./combinations.js";
 import { speedupNotes, timedCombinations, workersAnswer } from "./speed.js";
+import { designsOf, timeNotes, tradeOffAnswer } from "./trade-off.js";
 import { tuneAnswer } from "./tune-answer.js";
 
 type SweepAnswer = Answer<Combination>;
@@ -63,10 +64,13 @@ export function answerOf(
     names.findLast((name) => isCost(definitionOf(all[0]!.record, name))) ?? names.at(-1)!;
   const hasGoals = all.some(({ goals }) => goals.length > 0);
   const timed = timedCombinations(all);
-  // Without goals, a sweep over the number of worker threads has its own answer, which is about speed.
+  const designs = designsOf(record, all);
+  // Without goals, a sweep over the number of worker threads has its own answer, which is about speed. So has a sweep
+  // over the designs of a kernel.
   const answer = hasGoals
     ? goalAnswer(contestsOf(ranged, all), { all, names, cost, noun: "setting", nameOf })
-    : (workersAnswer(timed) ?? answerWithoutGoals({ ranged, all, names }));
+    : (workersAnswer(timed) ??
+      (designs ? tradeOffAnswer(designs) : answerWithoutGoals({ ranged, all, names })));
   // `lacking` lists the combinations that the headline reports as having no value, so no note repeats that.
   const roundLimitNotes = limitNotes(
     all,
@@ -86,6 +90,8 @@ export function answerOf(
     ...answer,
     notes: [
       ...answer.notes,
+      ...(designs ? timeNotes(designs) : []),
+      ...(record.tradeOff?.notes ?? []),
       ...speedupNotes(timed),
       ...lateFaultNotes,
       ...roundLimitNotes,

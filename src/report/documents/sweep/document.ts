@@ -38,6 +38,7 @@ import {
 import { parameterCharts } from "./parameter-chart.js";
 import { speedCharts, speedTable, timedCombinations } from "./speed.js";
 import { resultsTable, sweepCsv } from "./tables.js";
+import { designsOf, tableNames, tradeOffCharts } from "./trade-off.js";
 
 /** Row limits for the terminal. `hearsay tune` shows only its choice and the runners-up. */
 const ROWS_MAX = 40;
@@ -51,32 +52,35 @@ export function sweepContent(
   const all = combinationsOf(record);
   const names = namesOf(record, all);
   const { sentence, facts, notes, judged = [], chosen = [] } = finalAnswer(record, all, names);
-  const isPartial = record.status === "partial";
   const missed = missedCount(record, all);
   const timed = timedCombinations(all);
   const speedTables = timed.length === 0 ? [] : [speedTable(record, timed)];
+  const designs = designsOf(record, all);
   const { headlineChart, timingCharts, measureCharts } = pickHeadlineChart({
     timingCharts: speedCharts(timed),
-    measureCharts: names.flatMap((name) => parameterCharts(record, all, name, chosen)),
+    measureCharts: [
+      ...(designs ? tradeOffCharts(designs, chosen) : []),
+      ...names.flatMap((name) => parameterCharts(record, all, name, chosen)),
+    ],
     isAboutSpeed: facts[0]?.measure === "elapsedMs",
   });
   const rerunBlocks = rerunBlocksOf(record);
-  const results = resultsTable(record, all, names);
-  const status = statusOf(all.length, missed, isPartial);
-  const front = frontChart(contestsOf(rangedOf(record), all)[0], names, chosen);
+  const results = resultsTable(record, all, tableNames(record, all, names));
+  const status = statusOf(record, missed);
+  const contest = designs ? undefined : contestsOf(rangedOf(record), all)[0];
+  // The table of designs is the answer, and has their times. So the terminal needs the speed table only for backends.
+  const hasOnlyOneTable = designs !== undefined && record.backend !== "both";
+  const resultsSection = section(
+    "results",
+    ["Results", `All ${formatCount(all.length)} combinations`],
+    [...rerunBlocks, ...table(results)],
+  );
   const sections = [
-    ...section(
-      "speed",
-      ["Speed", "Time and memory on this machine"],
-      [...speedTables.flatMap(table), ...charts("wide", timingCharts)],
-    ),
+    ...(designs ? resultsSection : []),
+    ...speedSection(speedTables, timingCharts),
     ...courseSection([...courseCharts(all).values()].flat()),
-    ...chartSections(measureCharts, front),
-    ...section(
-      "results",
-      ["Results", `All ${formatCount(all.length)} combinations`],
-      [...rerunBlocks, ...table(results)],
-    ),
+    ...chartSections(measureCharts, frontChart(contest, names, chosen)),
+    ...(designs ? [] : resultsSection),
     ...section("data", "Data", [
       text(`Each combination uses seeds starting at ${record.scenario.seed}.`),
       { kind: "downloads" },
@@ -90,12 +94,12 @@ export function sweepContent(
     facts,
     notes: [...busyNotes(timed), ...notes],
     goals: labelledGoals(judged, all),
-    state: isPartial ? "partial" : missed > 0 ? "missed" : "fine",
+    state: record.status === "partial" ? "partial" : missed > 0 ? "missed" : "fine",
     status,
     chart: headlineChart && { ...headlineChart, model: { ...headlineChart.model, id: "answer" } },
     terminal: () => [
       ...firstRows(results, record.tune === undefined ? ROWS_MAX : TUNED_ROWS_MAX),
-      ...speedTables.flatMap((each) => firstRows(each, ROWS_MAX)),
+      ...(hasOnlyOneTable ? [] : speedTables.flatMap((each) => firstRows(each, ROWS_MAX))),
       ...rerunBlocks,
       text(status, "lead"),
     ],
@@ -143,10 +147,19 @@ function pickHeadlineChart(given: {
   };
 }
 
-function statusOf(combinations: number, missed: number, isPartial: boolean): string {
+function statusOf({ runs, status }: SweepRecord, missed: number): string {
   const missedText = missed > 0 ? `, ${formatCount(missed)} with a missed goal` : "";
-  const partialText = isPartial ? ". Interrupted: run the same command to resume" : "";
-  return `${plural(combinations, "combination")}${missedText}${partialText}.`;
+  const advice = runs.some(({ timing }) => timing) ? "" : ": run the same command to resume";
+  const partialText = status === "partial" ? `. Interrupted${advice}` : "";
+  return `${plural(runs.length, "combination")}${missedText}${partialText}.`;
+}
+
+function speedSection(
+  tables: readonly Table[],
+  timingCharts: readonly ChartWithTable[],
+): Section[] {
+  const blocks = [...tables.flatMap(table), ...charts("wide", timingCharts)];
+  return section("speed", ["Speed", "Time and memory on this machine"], blocks);
 }
 
 /** The command that reruns the setting that `hearsay tune` chose, if there is one. */
@@ -173,7 +186,8 @@ function frontChart(
 ): ChartWithTable | undefined {
   if (contest === undefined || contest.group.length < POINTS_MIN) return undefined;
   const condition = contest.condition === "" ? "" : `with ${contest.condition}`;
-  return costChart(contest.group, { id: "front-of-sweep", names, chosen, condition });
+  const plane = { id: "front-of-sweep", names, chosen, condition, hasIntervals: true };
+  return costChart(contest.group, plane);
 }
 
 /** The chart sections, which precede the results table. */

@@ -4,6 +4,7 @@
  */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import type { Measure } from "../../../simulator/metrics/common.js";
+import { possibleInterval } from "../../../simulator/metrics/summary.js";
 import {
   AXIS_MARGIN,
   LEVELS,
@@ -18,7 +19,7 @@ import {
 import { axisOf, headOf, unitText } from "../../measure-words.js";
 import { isDoubling, LINEAR_FACTOR_MAX, logBounds } from "../../chart-axes.js";
 import { figureColumns, type Table } from "../../table.js";
-import { groupedBy, pointsAlong, wordsOf } from "../results.js";
+import { groupedBy, inOrder, numberAt, pointsAlong, wordsOf } from "../results.js";
 import { measureKey } from "../run/questions/wording.js";
 import { meanOf, definitionOf, valueOf } from "../run/values.js";
 import { mainSetting, rangedOf, type Combination, type Ranged } from "./combinations.js";
@@ -95,6 +96,7 @@ function parameterChart(
   const series = drawn.map((line) => ({
     ...line,
     points: line.points.filter(([, y]) => !isLogY || y > 0),
+    band: line.band!.filter(([, low]) => !isLogY || low > 0),
   }));
   const notes: string[] = [];
   if (isLogY && positive.length < values.length)
@@ -198,10 +200,25 @@ function linesOf(
         ...lookOf(colour, line[0]!),
         ...(panelSettings.length > 0 && { panel: wordsOf(panelSettings, line[0]!).join(", ") }),
         points: pointsAlong(xSetting, line, (each) => meanOf(each, name)),
+        band: bandAlong(xSetting, line, name),
       }))
       .filter(({ points }) => points.length > 0)
       .sort((a, b) => a.style - b.style),
   );
+}
+
+/** The 95 % interval of each point that has one. */
+function bandAlong(
+  xSetting: Ranged,
+  line: readonly Combination[],
+  name: string,
+): [x: number, low: number, high: number][] {
+  return inOrder(xSetting, line).flatMap((each) => {
+    const summary = valueOf(each, name);
+    if (summary === undefined) return [];
+    const [low, high] = possibleInterval(summary, definitionOf(each.record, name).unit === "share");
+    return low === null || high === null ? [] : [[numberAt(xSetting, each), low, high]];
+  });
 }
 
 /** A horizontal line at each limit that a goal sets on the measure. A limit on coverage becomes one on the residue. */

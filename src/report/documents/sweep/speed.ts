@@ -135,9 +135,11 @@ export function workersAnswer(timed: readonly Timed[]): Answer<Combination> | un
         ? "the trials cannot tell whether more workers are faster"
         : `more workers are ${verdict === "better" ? "faster" : "slower"}: time per trial goes from ${times.join(" to ")}`,
     facts: [fact],
-    notes: [
-      "each worker count ran at a different time, so background load on the machine can distort the comparison",
-    ],
+    notes: most.inTurns
+      ? []
+      : [
+          "each worker count ran at a different time, so background load on the machine can distort the comparison",
+        ],
   };
 }
 

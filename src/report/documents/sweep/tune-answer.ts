@@ -5,7 +5,7 @@
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { plural } from "../../format.js";
 import { labelOf } from "../../measure-words.js";
-import type { Answer } from "../run/answer/certainty.js";
+import { someOf, type Answer } from "../run/answer/certainty.js";
 import { scoreOf, leastFaultyPool, superlative } from "../run/answer/choice.js";
 import { freeNames, goalWord, noneAnswer } from "../run/answer/goal-answer.js";
 import { factsOf } from "../run/answer/run-facts.js";
@@ -37,10 +37,19 @@ export function tuneAnswer(
   }
   // For example: "fanout 3 is the cheapest setting that meets the goal, but 5 % of the nodes are not reached".
   const [bestWord] = superlative(best, optimised);
-  const qualifier = qualifierOf(best, all, isSettled);
+  // A rival that meets the goals is one whose time the trials cannot tell from that of the choice.
+  const tied = all.filter(({ run, state }) => state === "met" && tune.undecided.includes(run.key));
+  const tiedNames = someOf(
+    [best, ...tied].map(({ label }) => `“${label}”`),
+    plural(tied.length + 1, "setting"),
+  );
+  const claim =
+    tied.length === 0
+      ? `${best.label} is the ${bestWord} setting${qualifierOf(best, all, isSettled)}`
+      : `the trials cannot tell which of ${tiedNames} is the ${bestWord}${qualifierOf(best, all, true)}`;
   const caveat = exceptionOf([best], [optimised, ...names]);
   return {
-    sentence: `${best.label} is the ${bestWord} setting${qualifier}${caveat}`,
+    sentence: `${claim}${caveat}`,
     facts: factsOf(best, [...new Set([optimised, ...names])], best.label),
     notes: [
       ...faultNote(best, all, names),

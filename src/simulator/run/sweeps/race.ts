@@ -74,7 +74,18 @@ export class Race {
   next(): { readonly setting: number; readonly trial: number } | undefined {
     const setting =
       this.#nextUntried < this.#options.settings ? this.#nextUntried++ : this.#nextSetting();
-    return setting === undefined ? undefined : { setting, trial: this.#trialsBegun[setting]!++ };
+    return setting === undefined ? undefined : this.begin(setting);
+  }
+
+  protected begin(setting: number): ReturnType<Race["next"]> {
+    return { setting, trial: this.#trialsBegun[setting]!++ };
+  }
+
+  protected mayRunAgain({ setting, goals }: Standing): boolean {
+    const { trialsMin, trialsMax } = this.#options;
+    // Some goals stay undecided however many trials run, as when their measure is only a lower bound.
+    const hasUndecidableGoal = goals.some(isBeyondTrials) || this.#hasOverflow(setting);
+    return this.#trialsBegun[setting]! < (hasUndecidableGoal ? trialsMin : trialsMax);
   }
 
   /** Records a finished trial, and judges its setting again. */
@@ -139,16 +150,12 @@ export class Race {
 
   /** The cheapest rival that may have another trial. Of two with the same cost, the one with fewer trials. */
   #nextRival(): Standing | undefined {
-    const { trialsMin, trialsMax } = this.#options;
-    const mayRunAgain = ({ setting, goals }: Standing): boolean => {
-      // Some goals stay undecided however many trials run, as when their measure is only a lower bound.
-      const hasUndecidableGoal = goals.some(isBeyondTrials) || this.#hasOverflow(setting);
-      return this.#trialsBegun[setting]! < (hasUndecidableGoal ? trialsMin : trialsMax);
-    };
     const byCostThenTrials = (a: Standing, b: Standing): number =>
       this.#signedCost(a) - this.#signedCost(b) ||
       this.#trialsBegun[a.setting]! - this.#trialsBegun[b.setting]!;
-    return this.rivals().filter(mayRunAgain).sort(byCostThenTrials)[0];
+    return this.rivals()
+      .filter((each) => this.mayRunAgain(each))
+      .sort(byCostThenTrials)[0];
   }
 
   /** The other settings that meet every goal, and whose cost is within noise of the choice's. */

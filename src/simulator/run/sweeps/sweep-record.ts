@@ -6,6 +6,7 @@ import { SWEEP_SCHEMA, type SweepRecord, type SweptRun } from "../../../records/
 import { sha256 } from "../../../shared/sha256.js";
 import { rangeTitle, type Range } from "../../scenario/ranges.js";
 import { sizedTitle } from "../../scenario/resolve.js";
+import { measureNotes } from "../caveats.js";
 import { measureTexts, scenarioRecord } from "../run-scenario.js";
 import type { SweepTask } from "./sweep.js";
 
@@ -61,6 +62,32 @@ export function sweepRecord(finished: FinishedSweep): SweepRecord {
     backend: scenario.backends.length > 1 ? "both" : scenario.backends[0]!,
     environment,
     runs,
+  };
+}
+
+/** The field `tradeOff`, for a sweep of one model that times its kernels or whose designs vary. */
+export function tradeOffField(
+  ranges: readonly Range[],
+  tasks: readonly SweepTask[],
+): Pick<SweepRecord, "tradeOff"> {
+  const { protocol, answer = [], goals = [] } = tasks[0]!.scenario;
+  const { tradeOffs, timesKernels } = protocol.measures ?? {};
+  if (!tradeOffs || tasks.some(({ scenario }) => scenario.protocol !== protocol)) return {};
+  const declared = tasks.map(({ scenario }) => tradeOffs(scenario.parameters));
+  const swept = ranges.filter(({ values }) => values.length > 1).map(({ field }) => field);
+  const varied = declared[0]!.kernels.filter(({ fields }) =>
+    fields.some((each) => swept.includes(each)),
+  );
+  if (varied.length === 0 && timesKernels !== true) return {};
+  const outcomes = [...varied, ...declared].flatMap((each) => each.outcomes);
+  return {
+    tradeOff: {
+      fields: swept.filter((field) => varied.some(({ fields }) => fields.includes(field))),
+      times: varied.flatMap(({ times }) => times),
+      memory: varied.flatMap(({ memory }) => memory),
+      outcomes: [...new Set([...answer, ...outcomes, ...goals.map(({ measure }) => measure)])],
+      notes: [...new Set(tasks.flatMap(({ scenario }) => measureNotes(scenario)))],
+    },
   };
 }
 

@@ -5,6 +5,7 @@ import { TRIALS_KEPT_MAX, type SweptRun } from "../../../records/sweep/record.js
 import { mergeNotes } from "../../../shared/node-notes.js";
 import { timeCurve } from "../../../records/curves.js";
 import { sha256 } from "../../../shared/sha256.js";
+import { kernelTimesOf } from "../../metrics/kernel-times.js";
 import { summariesOf } from "../trial-record.js";
 import { goalResults } from "../goals.js";
 import { trialsAtMost, trialsInAll } from "../more-trials.js";
@@ -140,6 +141,7 @@ function measureColumns(trials: readonly TrialRecord[]) {
     rounds: trial.rounds,
     elapsedMs: trial.elapsedMs,
     cpuMsPerNode: trial.cpuMsPerNode ?? null,
+    ...kernelTimesOf(trial),
   }));
   return Object.keys(metricsPerTrial[0] ?? {})
     .map((name) => [name, metricsPerTrial.map((metrics) => metrics[name] ?? null)] as const)

@@ -1,12 +1,17 @@
-/** Runs a sweep that measures real run time. Its combinations run one at a time, so they do not slow each other. */
-import type { RunRecord } from "../../../records/run/record.js";
+/**
+ * Runs a sweep that measures real run time. Its combinations take turns: each pass gives every one a trial with the
+ * same seed, so a machine that gets slower or faster affects all of them alike.
+ */
 import type { SweptRun, SweptTiming } from "../../../records/sweep/record.js";
-import { TrialFailure } from "../../../shared/errors.js";
 import { sha256 } from "../../../shared/sha256.js";
 import { sum } from "../../../shared/statistics/sum.js";
-import { trialsAtMost } from "../more-trials.js";
-import { runScenario } from "../run-scenario.js";
+import { summarize } from "../../metrics/summary.js";
+import type { BackendName } from "../../scenario/scenario.js";
+import { trialsAtMost, trialsInAll } from "../more-trials.js";
+import { withoutSeries } from "../side-by-side.js";
+import { compareTimes, type BackendTimes } from "../speedup.js";
 import { sweptRun, type SweepTask } from "./sweep.js";
+import { inPassOrder, Turns, type TurnResult } from "./turns.js";
 
 /** Marks a task as timed. It gets a different key, because times depend on the number of workers. */
 export function timedTask(task: SweepTask): SweepTask {
@@ -17,37 +22,81 @@ export function timedTask(task: SweepTask): SweepTask {
   return { ...task, key, scenario: { ...task.scenario, isTimed: true, observe: false } };
 }
 
+/** A task, its number of trials, and for each finished trial the results of its backends. */
+interface Cell {
+  readonly task: SweepTask;
+  planned: number;
+  readonly trials: TurnResult[][];
+}
+
+export interface TimedHooks {
+  /** Receives the summary of each task at the end. After an interrupt or a failure, that of its trials so far. */
+  readonly keep: (run: SweptRun) => void;
+  readonly onProgress: (text: string, done: number, all: number) => void;
+  readonly signal: AbortSignal;
+}
+
 /** @throws TrialFailure when a trial fails or the backends disagree; the signal's reason when it aborts */
 export async function runTimedTasks(
   tasks: readonly SweepTask[],
-  keep: (run: SweptRun) => void,
-  signal: AbortSignal,
+  { keep, onProgress, signal }: TimedHooks,
 ): Promise<void> {
-  const trialCount = sum(tasks, ({ scenario }) => scenario.trials);
-  const trialCountMax = sum(tasks, ({ scenario }) => trialsAtMost(scenario));
-  const onFailure = (cause: string, error: Error = new TrialFailure(cause)): never => {
-    throw error;
-  };
-  for (const task of tasks) {
-    const { scenario } = task;
-    const record = await runScenario(scenario, { signal, onFailure });
-    signal.throwIfAborted();
-    if (record.agreement.digestsEqual === false) {
-      const combination = `${scenario.name} (${task.values.join(", ")})`;
-      throw new TrialFailure(`the backends disagree: digests differ in ${combination}`);
+  const cells = tasks.map((task): Cell => ({ task, planned: task.scenario.trials, trials: [] }));
+  const scenarios = tasks.map(({ scenario }) => scenario);
+  const hasTrialsLeft = ({ trials, planned }: Cell): boolean => trials.length < planned;
+  const turns = new Turns(signal);
+  try {
+    await turns.warmUp(scenarios, (count) => onProgress("warmed up", count - 1, tasks.length));
+    for (let pass = 0; cells.some(hasTrialsLeft); pass++) {
+      const done = sum(cells, ({ trials }) => trials.length);
+      const planned = sum(cells, (cell) => cell.planned);
+      for (const [at, cell] of inPassOrder(cells.filter(hasTrialsLeft), pass).entries()) {
+        onProgress("trials, in turns", done + at, planned);
+        await takeTurn(turns, cell);
+      }
     }
-    const run = sweptRun(task, record.arms[0]!.trials, trialCount, trialCountMax);
-    keep({ ...run, timing: timingOf(record) });
+  } finally {
+    await turns.close();
+    const trialCount = sum(scenarios, ({ trials }) => trials);
+    const trialCountMax = sum(scenarios, trialsAtMost);
+    for (const cell of cells.filter(({ trials }) => trials.length > 0)) {
+      const run = sweptRun(cell.task, recordsOf(cell), trialCount, trialCountMax);
+      keep({ ...run, timing: timingOf(cell) });
+    }
   }
 }
 
-function timingOf({ arms, comparison }: RunRecord): SweptTiming {
-  const { workers, memoryBytes } = arms[0]!;
-  const times = arms.map(({ backend, summary }) => [backend, summary["elapsedMs"]!] as const);
+/** The trials of the first backend. */
+const recordsOf = ({ trials }: Cell) => trials.map(([first]) => first!.record);
+
+async function takeTurn(turns: Turns, cell: Cell): Promise<void> {
+  const { scenario } = cell.task;
+  const results = await turns.run({ scenario, trial: cell.trials.length });
+  // The trials of all tasks stay in memory until the end, and only curves need their series.
+  const hasCurves = Object.values(scenario.protocol.measures?.named ?? {}).some(
+    ({ hasCurve }) => hasCurve,
+  );
+  cell.trials.push(
+    hasCurves ? results : results.map((each) => ({ ...each, record: withoutSeries(each.record) })),
+  );
+  if (cell.trials.length === scenario.trials) cell.planned = trialsInAll(scenario, recordsOf(cell));
+}
+
+function timingOf({ task, trials }: Cell): SweptTiming {
+  const timesOf = (name: BackendName): BackendTimes => {
+    const own = trials.flat().filter(({ backend }) => backend === name);
+    const elapsedMs = own.map(({ record }) => record.elapsedMs);
+    return { elapsedMs, waitedMs: sum(own, ({ waitedMs }) => waitedMs) };
+  };
+  const { plan, isInLockstep } = trials[0]![0]!;
+  const times = task.scenario.backends.map(
+    (name) => [name, summarize(timesOf(name).elapsedMs)] as const,
+  );
   return {
-    workers,
-    memoryBytes,
+    workers: plan.workers,
+    memoryBytes: plan.memoryBytes,
     elapsedMs: Object.fromEntries(times),
-    ...comparison,
+    inTurns: true,
+    ...compareTimes(timesOf("wasm"), timesOf("ts"), isInLockstep),
   };
 }

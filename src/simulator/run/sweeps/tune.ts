@@ -4,13 +4,16 @@
  */
 import type { TrialRecord } from "../../../records/run/record.js";
 import type { SweptRun } from "../../../records/sweep/record.js";
-import type { Measure } from "../../metrics/common.js";
+import { MACHINE_TIMES, type Measure } from "../../metrics/common.js";
 import { withRate } from "../../metrics/rates.js";
 import { evidenceOf, goalRecord, measured } from "../goals.js";
+import { asksForTime } from "../paired-trials.js";
 import { RaceAhead, type RaceStep } from "./race-ahead.js";
 import { Race, type RaceTrial } from "./race.js";
 import { runSideBySide, type RunTrials, type WantedTrial } from "../side-by-side.js";
 import { sweptRun, type SweepTask } from "./sweep.js";
+import { TimedRace } from "./timed-race.js";
+import { inTurns } from "./turns.js";
 import type { Scenario } from "../../scenario/scenario.js";
 
 export interface TuneOptions {
@@ -45,18 +48,16 @@ interface SettingTrial extends WantedTrial {
 }
 
 export async function runSearch(options: TuneOptions): Promise<Tuned> {
-  const {
-    tasks,
-    least: costMeasure,
-    trialsMin,
-    trialsMax,
-    signal,
-    runTrials = runSideBySide,
-  } = options;
+  const { tasks, least: costMeasure, trialsMin, trialsMax, signal } = options;
   const scenarios = tasks.map(({ scenario }) => scenario);
+  const isCostTimed = [...MACHINE_TIMES, "cpuMsPerNode"].includes(costMeasure.name);
+  // Trials that run side by side would slow each other down.
+  const isTimed = isCostTimed || scenarios.some(asksForTime);
+  const { runTrials = isTimed ? inTurns(scenarios) : runSideBySide } = options;
   const { goals = [], workers } = scenarios[0]!;
   const direction = costMeasure.better === "higher" ? -1 : 1;
-  const race = new Race({ settings: tasks.length, goals, direction, trialsMin, trialsMax });
+  const rules = { settings: tasks.length, goals, direction, trialsMin, trialsMax } as const;
+  const race = isCostTimed ? new TimedRace(rules) : new Race(rules);
   const trialsBySetting: TrialRecord[][] = tasks.map(() => []);
   const passToRace = ({ setting }: RaceStep, result: TrialRecord): void => {
     const scenario = scenarios[setting]!;

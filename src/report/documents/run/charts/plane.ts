@@ -3,8 +3,9 @@
  * that counts faults such as false alarms. A point that an axis's scale cannot show is drawn in that axis's gutter, a
  * labelled position off the scale.
  */
-import type { Measure } from "../../../../simulator/metrics/common.js";
-import { fittingAxis, logAxis } from "../../../chart-axes.js";
+import { MACHINE_TIMES, type Measure } from "../../../../simulator/metrics/common.js";
+import { possibleInterval } from "../../../../simulator/metrics/summary.js";
+import { fittingAxis, logAxis, roundEnds } from "../../../chart-axes.js";
 import type { Axis, ChartWithTable, ScatterPoint } from "../../../chart.js";
 import { axisOf, headOf, labelOf } from "../../../measure-words.js";
 import { tableOf, type ColumnDefinition } from "../../../table.js";
@@ -46,6 +47,8 @@ export interface Plane {
   readonly condition?: string;
   /** The runs that the report's headline names as its answer. The chart circles them. */
   readonly chosen?: readonly Measured[];
+  /** Draws the 95 % intervals of both measures, on axes that are fitted to them. */
+  readonly hasIntervals?: boolean;
 }
 
 /** Plots the first measure against the first cost (traffic or energy) among the others; undefined without one. */
@@ -57,7 +60,7 @@ export function costChart(runs: readonly Measured[], plane: Plane): ChartWithTab
 }
 
 export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTable | undefined {
-  const { id, names, condition = "", chosen = [] } = plane;
+  const { id, names, condition = "", chosen = [], hasIntervals = false } = plane;
   const [xName, yName] = names as [string, string];
   // A plotted run reports the same x measure as the first, though perhaps without a value, and has a value for y.
   const reportsX = (run: Measured) => isSameMeasure(run, all[0]!, xName) && valueOf(run, xName);
@@ -67,8 +70,10 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
   const measure = (name: string): Measure => definitionOf(sample.record, name);
   const xMeasure = measure(xName);
   const yMeasure = measure(yName);
-  const x = xAxis(runs, xMeasure);
-  const y = yAxis(runs, yMeasure);
+  const fitted = (axis: Axis, name: string) =>
+    hasIntervals ? aroundIntervals(axis, runs, name) : axis;
+  const x = fitted(xAxis(runs, xMeasure), xName);
+  const y = fitted(yAxis(runs, yMeasure, hasIntervals), yName);
   const missingXAt = x.gutter?.at ?? 0;
   const zeroYAt = y.gutter?.at ?? 0;
   const positionOf = (run: Measured) =>
@@ -79,11 +84,14 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
   const points = runs.map((run, index): ScatterPoint => ({
     x: positionOf(run)[0],
     y: positionOf(run)[1],
+    ...(hasIntervals && errorBarsOf(barOf(run, xName, x), barOf(run, yName, y))),
     ...(hasSmallMarks ? {} : { name: run.label }),
     ...(rings[index] ? { ring: rings[index] } : {}),
     words: [run.label, ...names.map((name) => phraseOf(run, name))],
   }));
-  const front = frontOf(runs, xName, yName);
+  // The means of times on this machine may be in any order by chance.
+  const hasFront = !MACHINE_TIMES.includes(xName);
+  const front = hasFront ? frontOf(runs, xName, yName) : [];
   const frontLine = {
     label: "Pareto front",
     style: FRONT_STYLE,
@@ -98,7 +106,9 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
       id,
       kind: "scatter",
       title,
-      summary: readingGuide(xMeasure, ringMeasure, circled.length > 0),
+      summary:
+        readingGuide(xMeasure, ringMeasure, circled.length > 0) +
+        (hasIntervals ? " Bars are 95\u00a0% intervals." : ""),
       x,
       y,
       series: [{ label: "", style: 0, points }],
@@ -112,7 +122,7 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
         headOf(measure(name)),
         (run) => cellText(run, name),
       ]),
-      ["Pareto-optimal", (run) => (front.includes(run) ? "yes" : ""), "text"],
+      hasFront && ["Pareto-optimal", (run) => (front.includes(run) ? "yes" : ""), "text"],
     ]),
   };
 }
@@ -150,17 +160,52 @@ function xAxis(runs: readonly Measured[], measure: Measure): Axis {
 }
 
 /** The y axis. Fault rates span orders of magnitude, so they use a log scale with zeros drawn below it. */
-function yAxis(runs: readonly Measured[], measure: Measure): Axis {
+function yAxis(runs: readonly Measured[], measure: Measure, isInSweep: boolean): Axis {
   const values = meansOf(runs, measure);
   const { label, format } = axisOf(measure);
   const positive = values.filter((value) => value > 0);
   const mixesZerosAndRates = positive.length > 0 && positive.length < values.length;
   // Only a measure of faults has `none`, its phrase for a value without faults.
-  const countsFaults = measure.none !== undefined;
+  const isErrorRate = isInSweep && measure.unit === "share" && measure.better === "lower";
+  const countsFaults = measure.none !== undefined || isErrorRate;
   if (!countsFaults || !mixesZerosAndRates) return fittingAxis(label, format, values);
   const axis = logAxis(label, format, positive);
   const gutter = { at: axis.min / GUTTER_DIVISORS.at, label: "none" };
   return { ...axis, min: axis.min / GUTTER_DIVISORS.min, gutter };
+}
+
+type Bar = readonly [low: number, high: number];
+
+function intervalOf(run: Measured, name: string): Bar | undefined {
+  const summary = valueOf(run, name)!;
+  const [low, high] = possibleInterval(summary, definitionOf(run.record, name).unit === "share");
+  return low === null || high === null || low === high ? undefined : [low, high];
+}
+
+/** A linear axis that spans the means and their intervals, so that close points do not crowd into a corner. */
+function aroundIntervals(axis: Axis, runs: readonly Measured[], name: string): Axis {
+  if (axis.scale === "log" || axis.gutter !== undefined) return axis;
+  const values = runs.flatMap((run) => intervalOf(run, name) ?? meanOf(run, name) ?? []);
+  const least = Math.min(...values);
+  const most = Math.max(...values);
+  if (least === most) return axis;
+  const [min, max] = roundEnds(least, most);
+  return { ...axis, min: least < 0 ? min : Math.max(0, min), max };
+}
+
+/** A run's interval as far as the axis shows it. A point in a gutter has none. */
+function barOf(
+  run: Measured,
+  name: string,
+  { min = 0, max = Infinity, scale }: Axis,
+): Bar | undefined {
+  const bar = intervalOf(run, name);
+  if (bar === undefined || (scale === "log" && meanOf(run, name) === 0)) return undefined;
+  return [Math.max(min, bar[0]), Math.min(max, bar[1])];
+}
+
+function errorBarsOf(x: Bar | undefined, y: Bar | undefined): Partial<ScatterPoint> {
+  return { ...(x && { left: x[0], right: x[1] }), ...(y && { low: y[0], high: y[1] }) };
 }
 
 /** Each run's ring size, from 0 (free of this fault) to 1 (the worst run). */

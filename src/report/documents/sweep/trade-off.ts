@@ -1,0 +1,142 @@
+/**
+ * What a sweep over the designs of a kernel shows: the cost of each design in time and memory, beside its outcome. The
+ * record's `tradeOff` names the settings that select a design, and the measures.
+ */
+import type { SweepRecord } from "../../../records/sweep/record.js";
+import { isSurelyFaster } from "../../../shared/statistics/turns.js";
+import { trimmed } from "../../../shared/units.js";
+import { listInWords } from "../../../shared/words.js";
+import type { ChartWithTable } from "../../chart.js";
+import { FACTS_MAX, type Fact } from "../../facts.js";
+import { labelOf } from "../../measure-words.js";
+import { groupedBy, wordsOf } from "../results.js";
+import { areApart, someOf, type Answer } from "../run/answer/certainty.js";
+import { scoreOf } from "../run/answer/choice.js";
+import { comparedFacts } from "../run/answer/run-facts.js";
+import { planeChart } from "../run/charts/plane.js";
+import { definitionOf, meanOf, valueOf, valueText } from "../run/values.js";
+import { rangedOf, type Combination, type Ranged } from "./combinations.js";
+
+type TradeOff = NonNullable<SweepRecord["tradeOff"]>;
+
+/** Designs that ran under the same conditions. Their labels name only the design. */
+interface Designs {
+  readonly tradeOff: TradeOff;
+  /** "5 % loss"; empty if the sweep varies nothing else. */
+  readonly condition: string;
+  readonly group: readonly Combination[];
+}
+
+/** The measures of the results table: the costs, the outcomes, and the `names` of a report that is not about designs. */
+export function tableNames(
+  { tradeOff }: SweepRecord,
+  all: readonly Combination[],
+  names: readonly string[],
+): readonly string[] {
+  if (tradeOff === undefined) return names;
+  const { fields, times, memory, outcomes } = tradeOff;
+  const hasTimes = all.some(({ run }) => run.timing !== undefined);
+  const costs = hasTimes ? ["elapsedMsPerRound", ...times, ...memory] : memory;
+  return [...new Set([...costs, ...outcomes, ...(fields.length === 0 ? names : [])])].filter(
+    (name) => all.some((each) => valueOf(each, name) !== undefined),
+  );
+}
+
+/** The last conditions of the sweep, which are usually the largest or hardest. Undefined if no design varies. */
+export function designsOf(record: SweepRecord, all: readonly Combination[]): Designs | undefined {
+  const { tradeOff } = record;
+  if (tradeOff === undefined) return undefined;
+  const ranged = rangedOf(record);
+  const varied = ranged.filter(({ field }) => tradeOff.fields.includes(field));
+  const conditions = ranged.filter((setting) => !varied.includes(setting));
+  const group = groupedBy(conditions, all).findLast(({ length }) => length > 1);
+  if (group === undefined) return undefined;
+  return {
+    tradeOff,
+    condition: listInWords(wordsOf(conditions, group[0]!)),
+    group: group.map((each) => ({ ...each, label: designLabel(varied, each) })),
+  };
+}
+
+/** "rotating, filterBits 512". A named choice speaks for itself. */
+function designLabel(varied: readonly Ranged[], each: Combination): string {
+  const wordsFor = (setting: Ranged) => {
+    const value = each.settings.get(setting.field);
+    return typeof value === "string" ? [value] : wordsOf([setting], each);
+  };
+  return varied.flatMap(wordsFor).join(", ");
+}
+
+/** States how the first outcome differs between the designs. Its facts compare the best design with the worst. */
+export function tradeOffAnswer({ tradeOff, condition, group }: Designs): Answer<Combination> {
+  const [outcome, ...otherOutcomes] = tradeOff.outcomes as [string, ...string[]];
+  const ranked = group.toSorted((a, b) => scoreOf(a, outcome) - scoreOf(b, outcome) || 0);
+  const best = ranked[0]!;
+  const worst = ranked.at(-1)!;
+  const label = labelOf(definitionOf(best.record, outcome));
+  const sentence = areApart(best, worst, outcome)
+    ? `${label}: from ${valueText(worst, outcome)} (${worst.label}) to ${valueText(best, outcome)} (${best.label})`
+    : `the trials cannot tell the designs apart in ${label}`;
+  const times = timesOf(tradeOff, group);
+  // Times are judged in pairs, as the notes do.
+  const withTimeVerdict = (fact: Fact): Fact => {
+    const { measure = "" } = fact;
+    if (!times.includes(measure)) return fact;
+    if (isFaster(best, worst, measure, group)) return { ...fact, verdict: "better" };
+    return { ...fact, verdict: isFaster(worst, best, measure, group) ? "worse" : "undecided" };
+  };
+  const names = [outcome, ...times, ...tradeOff.memory, ...otherOutcomes];
+  return {
+    sentence: condition === "" ? sentence : `with ${condition}, ${sentence}`,
+    facts: comparedFacts(worst, best, names).slice(0, FACTS_MAX).map(withTimeVerdict),
+    notes: [],
+  };
+}
+
+/** For each kernel whose design varies: which designs are faster, as far as the trials show. */
+export function timeNotes({ tradeOff, group }: Designs): string[] {
+  return timesOf(tradeOff, group).map((name) => {
+    const label = labelOf(definitionOf(group[0]!.record, name));
+    const [fastest, ...others] = group.toSorted((a, b) => meanOf(a, name)! - meanOf(b, name)!);
+    const slowest = others.findLast((each) => isFaster(fastest!, each, name, group));
+    if (slowest === undefined) return `the trials cannot tell the designs apart in ${label}`;
+    const ratio = trimmed(
+      Number((meanOf(slowest, name)! / meanOf(fastest!, name)!).toPrecision(2)),
+    );
+    const gap = `${label} is ${ratio} times as long with ${slowest.label} as with ${fastest!.label}`;
+    const tied = others.filter((each) => !isFaster(fastest!, each, name, group));
+    if (tied.length === 0) return `${gap}, which is the fastest`;
+    const rivals = someOf(
+      tied.map((each) => `“${each.label}”`),
+      `${tied.length} other designs`,
+    );
+    return `${gap}; the trials cannot tell the latter from ${rivals}`;
+  });
+}
+
+/** Kernel times can be compared only if the combinations took turns, which those of a queue do not. */
+function timesOf({ times }: TradeOff, group: readonly Combination[]): readonly string[] {
+  return group.every(({ run }) => run.timing?.inTurns === true) ? times : [];
+}
+
+function isFaster(a: Combination, b: Combination, name: string, group: readonly unknown[]) {
+  const timesBy = ({ run }: Combination) => run.trialValues?.[name] ?? [];
+  return isSurelyFaster(timesBy(a), timesBy(b), group.length);
+}
+
+/** A chart of each cost against the first outcome. */
+export function tradeOffCharts(
+  { tradeOff, condition, group }: Designs,
+  chosen: readonly Combination[],
+): ChartWithTable[] {
+  return [...timesOf(tradeOff, group), ...tradeOff.memory].flatMap(
+    (cost) =>
+      planeChart(group, {
+        id: `trade-off-${cost}`,
+        names: [cost, tradeOff.outcomes[0]!],
+        condition: condition && `with ${condition}`,
+        chosen,
+        hasIntervals: true,
+      }) ?? [],
+  );
+}
