@@ -55,7 +55,10 @@ function defineJobs(run: TrialRun, protocol: Protocol): () => PackedResult {
   const steps =
     path === "contacts" ? contactSteps(protocol, backend) : backend.steps(symbolOf(protocol.id));
   const loop = tickLoop(run, steps, protocol);
-  return () => ({ ...loop(), ...kernelTimes(run), ...incidentsOf(run) });
+  return () => {
+    const result = loop();
+    return { ...result, ...kernelTimes(run, result), ...incidentsOf(run) };
+  };
 }
 
 /**
