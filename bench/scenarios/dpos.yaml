@@ -53,7 +53,7 @@ scenarios:
     nodes: 200
     trials: 3
     backend: wasm
-    parameters: { spread: on, slots: 504, finality: savanna }
+    parameters: { spread: on, slots: 504, finality: savanna, activeBlocks: 512 }
     network: *world
     environment:
       {

@@ -1,7 +1,7 @@
 # What do quorums, hints and repair gain for a replicated store? 300 nodes after the Dynamo paper,
 # three replicas per key: quorums that overlap and that do not; a tenth of the nodes, then a rack,
-# down for 40 s with and without hints; a partition; trees against whole lists; nodes that leave the
-# ring and join it. A node coordinates one operation per second.
+# down for 40 s with and without hints; a partition; trees against whole lists; a node that leaves the
+# ring, and one that joins it. A node coordinates one operation per second.
 title: How much do quorums, hints and repair help a replicated store?
 answer: [staleShare, failedWriteShare]
 scenarios:
@@ -94,32 +94,32 @@ scenarios:
     environment: { partitions: [{ from: "20 s", until: "60 s", share: 0.33 }] }
 
   - name: removals
-    title: Ten nodes are removed from the ring
+    title: A node is removed from the ring
     protocol: dynamo-kv
     preset: dynamo
     nodes: 300
     trials: 3
     stop: { maxRounds: 180 }
-    parameters: { removals: 10, syncInterval: 5000 }
+    parameters: { removals: 1, syncInterval: 5000 }
 
   - name: joins
-    title: Ten nodes join the ring
+    title: A node joins the ring
     protocol: dynamo-kv
     preset: dynamo
     nodes: 300
     trials: 3
     stop: { maxRounds: 180 }
-    parameters: { joins: 10, syncInterval: 5000 }
+    parameters: { joins: 1, syncInterval: 5000 }
 
   - name: joins-quorum-1-1
     against: joins
-    title: Ten nodes join the ring, R = W = 1
+    title: A node joins the ring, R = W = 1
     protocol: dynamo-kv
     preset: dynamo
     nodes: 300
     trials: 3
     stop: { maxRounds: 180 }
-    parameters: { joins: 10, syncInterval: 5000, readQuorum: 1, writeQuorum: 1 }
+    parameters: { joins: 1, syncInterval: 5000, readQuorum: 1, writeQuorum: 1 }
 
   - name: rolling
     title: All nodes restart in 20 batches, each down for 5 s

@@ -80,8 +80,6 @@ it.each<[string, string, Given, Given, string]>([
     crashed(9, 2, SPARE),
     "another shard",
   ],
-  ["alertmanager-ha", "many crashes", crashed(70, 64), crashed(70, 65), "first 64"],
-  ["alertmanager-ha", "a cut", { nodes: 65, cutMs: 1 }, { nodes: 66, cutMs: 1 }, "first 64"],
   [
     "cassandra-gossip",
     "a restart",

@@ -14,6 +14,9 @@ import type { JunitCase } from "./formats/junit.js";
 import type { Family } from "./formats/openmetrics.js";
 import type { Table } from "./table.js";
 
+/** The start of a headline that warns that all figures of the report may be wrong. */
+export const MODEL_LIMITATION = "Model limitation";
+
 /** What a page shows. */
 export interface PageContent {
   /** The kind of report, such as "run" or "sweep", as the index page of all reports shows it. */

@@ -200,13 +200,10 @@ export default defineProtocol({
     ...evenWork("alerts", "alertInterval"),
   },
   systems,
-  // Warns where real peers would behave differently. `cutMs` is the longest partition, and `nodesHit` counts the peers
-  // that crash or pause.
-  outsideDomain: ({ nodes, parameters: given, pauseMs = 0, cutMs = 0, nodesHit = 0, hasChurn }) => {
+  // Warns where real peers would behave differently.
+  outsideDomain: ({ parameters: given, pauseMs = 0, hasChurn }) => {
     if (given.receiverFailsFor > GROUP_INTERVAL_MS)
       return "real peers stop retrying after group_interval (5 min) and wait for their turn again; the model keeps retrying";
-    if (nodes > WATCHED_MAX + 1 && (cutMs > 0 || nodesHit > WATCHED_MAX))
-      return `the model detects failures of only the first ${WATCHED_MAX} peers, so the remaining peers may notify sooner in a real cluster`;
     if (pauseMs > 0 || hasChurn)
       return "real peers move up in the notification order a few seconds after a peer ahead of them pauses or leaves; in the model this happens only after a crash or a partition";
     return undefined;
@@ -221,6 +218,12 @@ export default defineProtocol({
   ],
   // In a type, `bits[n]` is a set of numbers below n, `?` allows null, and `ahead` prefetches the memory.
   model: {
+    caps: {
+      watched: {
+        meaning: `the model detects failures of only the first ${WATCHED_MAX} peers, so later peers waited too long to notify`,
+        remedy: `use at most ${WATCHED_MAX + 1} peers`,
+      },
+    },
     sizes: {
       // How often a peer gossips each new entry of its log, and how many binary digits that number has.
       transmits: retransmitLimit,

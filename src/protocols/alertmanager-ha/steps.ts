@@ -12,7 +12,8 @@ import { hasTurn, ticksPerMs } from "../../../assembly/internal";
 import { countDown, countingDown, setCountdown } from "../shared/steps/countdown";
 import { isFullyConnected, isGone } from "../shared/steps/reach";
 import {
-  Alerts, Entries, Node, addTallies, c, cells, count, countRedundant, now, period, scratch, settings, shard, sizes,
+  Alerts, Cap, Entries, Node, addTallies, c, cells, count, countOverflow, countRedundant, now, period, scratch, settings, shard,
+  sizes,
 } from "./model";
 
 /** A peer that misses this many gossip intervals was down or paused, and is treated as restarted. */
@@ -64,6 +65,8 @@ function watchPeers(node: Node, isStarting: bool): void {
   let silent = 0;
   if (!isFullyConnected(c)) {
     for (let other = 0; other < node && other < WATCHED_MAX; other++) if (isGone(c, node, other)) silent++;
+    // With all watched peers gone, the first later peer that is up must notify. It has unwatched gone peers ahead.
+    if (silent == WATCHED_MAX && node > WATCHED_MAX && isGone(c, node, node - 1)) countOverflow(Cap.watched);
   }
   if (silent > node.departed && !isStarting) {
     if (node.silentSince == null) node.silentSince = now;

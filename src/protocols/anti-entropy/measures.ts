@@ -24,8 +24,8 @@ const SUMS = [
   "exchanges", // Comparisons of two nodes' databases.
   "trips", // Round trips of those comparisons.
   "differences", // Differing updates that they found.
-  "leafSent", // Ids listed from differing leaves of Merkle trees.
-  "leafEqual", // Those of the listed ids that the receiver already had.
+  "leafSent", // Ids listed, or rows streamed, from differing leaves of Merkle trees.
+  "leafEqual", // Those of them that the receiver already had.
   "sentAll", // Checksum comparisons that fell back to listing all ids.
   "comparingBytes",
   "updateBytes",
@@ -46,13 +46,15 @@ const DELIVERIES = ["byExchange", "byRumor"] as const;
 const UNREACHED = ["overdueShare", "residue"];
 
 const counters = new Counters({
-  names: [...STATE, ...SUMS],
+  // `complete` counts the nodes that have every update created so far. It comes last, because it is not digested.
+  names: [...STATE, ...SUMS, "complete"],
   // All shards have the same value for these, so they are combined by their maximum and not added up.
   maxima: ["elapsed", "born"],
   series: (counter, { nodes }) => ({
     elapsedRounds: counter("elapsed"),
     updatesBorn: counter("born"),
     inSyncShare: ratio(counter("inSync"), counter("liveNodes")),
+    completeShare: ratio(counter("complete"), counter("liveNodes")),
     missingPerNode: ratio(counter("lacking"), counter("liveNodes")),
     comparingBytesPerNode: counter("comparingBytes") / nodes,
     updateBytesPerNode: counter("updateBytes") / nodes,
@@ -136,7 +138,7 @@ const declared = counters.measures({
     meaning: "per delivered update",
     population: "deliveries",
   }),
-  inSyncShareMean: counters.overTrial(({ inSyncShare }) => meanOf(inSyncShare), {
+  inSyncShareMean: counters.overTrial(({ completeShare }) => meanOf(completeShare), {
     unit: "share",
     better: "higher",
     meaning: "nodes with all updates, mean over the trial",
@@ -174,8 +176,8 @@ const declared = counters.measures({
   }),
   overStreamedShare: counters.share("leafEqual", "leafSent", {
     better: "lower",
-    meaning: "updates sent that the receiver already had",
-    population: "streamed leaves",
+    meaning: "ids of differing leaves (rows with leafCost=rows) that the receiver already had",
+    population: "differing leaves",
   }),
   sentAllShare: counters.share("sentAll", "exchanges", {
     better: "lower",
@@ -188,4 +190,4 @@ const declared = counters.measures({
 });
 
 /** The one histogram holds the delay of each delivery, in rounds. The `learnRounds` measures are its percentiles. */
-export const measures: Measures = { ...declared, histograms: 1 };
+export const measures: Measures = { ...declared, histograms: 1, undigested: 1 };

@@ -43,6 +43,12 @@ const TALLIES = [
 /** The body of a message about one block. `@4` stores the record from the message's 32-bit word 4 on. */
 const withBlock = { found: "Found @4" };
 const model: Model<keyof typeof parameters> = {
+  caps: {
+    blocks: {
+      meaning: "the model dropped messages about blocks older than the latest 32",
+      remedy: "use a longer interval",
+    },
+  },
   types: {
     // A subset of the last 32 blocks, one bit each.
     Blocks: "bits[32]",

@@ -14,8 +14,8 @@
  */
 import { keepRunning } from "../../../assembly/internal";
 import {
-  Block, Blocktxn, Checked, Cmpctblock, Found, Getblocktxn, Getdata, Headers, Kind, Link, Message, Node, c, deliver, now,
-  scratch, seeded, settings, shard, ticks,
+  Block, Blocktxn, Cap, Checked, Cmpctblock, Found, Getblocktxn, Getdata, Headers, Kind, Link, Message, Node, c, countOverflow,
+  deliver, now, scratch, seeded, settings, shard, ticks,
 } from "./model";
 import { askFirstPeers, promoteToFastPeer } from "./steps/fast-peers";
 import { SLOTS, countDelivery, countHolder, countMiner, findBlock, slotOf } from "./steps/mining";
@@ -157,6 +157,7 @@ function askAnother(node: Node, failed: Link | null, block: Found): void {
  */
 export function onMessage(node: Node, m: Message): void {
   if (m.kind == Kind.sendcmpct || (m as Headers).found.number + SLOTS > shard.blocksFound) deliver(node, m);
+  else countOverflow(Cap.blocks);
 }
 /** Chooses the first fast peers at the start, and mines each block when its time comes. */
 export function eachTick(): void {

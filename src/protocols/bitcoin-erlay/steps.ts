@@ -25,13 +25,14 @@
 import { openItems, retireItems, retiredItems } from "../../../assembly/internal";
 import { fireCallersClock, firedLink, restartDialledClocks, takeQueue } from "../shared/steps/inv-clocks";
 import {
-  countMessage, createTransactions, measureTransactions, sendInv, startTransactions,
+  countMessage, countUnannounced, createTransactions, measureTransactions, sendInv, startTransactions,
 } from "../shared/steps/transactions";
 import {
-  DialledClock, Inv, Items, Kind, Link, Message, Node, Reconcildiff, Reqrecon, Reqsketchext, Sketch, Variant, c, deliver,
-  now, scratch, settings, shard, ticks,
+  Cap, DialledClock, Inv, Items, Kind, Link, Message, Node, Reconcildiff, Reqrecon, Reqsketchext, Sketch, Variant, c,
+  countOverflow, deliver, now, scratch, settings, shard, ticks,
 } from "./model";
 import { keepFlooded, reconciles, supportsErlay } from "./steps/fanout";
+import { isAway } from "../shared/steps/presence";
 import { nextShare, sketchCapacity } from "./steps/sketch";
 
 export { onChecked, onDue, onGetdata, onInv, onTx } from "../shared/steps/transactions";
@@ -164,6 +165,11 @@ export function onSketch(node: Node, m: Sketch): void {
   const bytes = DIFF_FIXED_BYTES + (isDecoded ? toRequest.count() * SHORT_BYTES : 0);
   node.send.reconcildiff(link, { retired: retiredItems(c), items: toRequest }, { bytes });
 }
+/** Counts an overflow for each set that would still reconcile one of the `retiring` transactions with a live peer. */
+function countUnreconciled(node: Node, retiring: Items): void {
+  for (const link of node.links) if (link.set.intersects(retiring) && !isAway(link.peer)) countOverflow(Cap.activeItems);
+}
+
 /** The responder announces the ids that the initiator lacks. */
 export function onReconcildiff(node: Node, m: Reconcildiff): void {
   countMessage(node);
@@ -186,6 +192,7 @@ export function eachTick(): void {
   }
 }
 export function beforeMessages(): void {
+  if (countUnannounced()) for (const node of shard.upNodes) countUnreconciled(node, scratch.items);
   // Frees the slots that this tick's new transactions reuse. Each link has 2 sets to clear: `known` and `set`.
   retireItems(c, 2);
 }

@@ -11,7 +11,9 @@
  */
 import { birthNode, bornBefore, bornNow, openItems, retireItems } from "../../../assembly/internal";
 import { fireCallersClock, firedLink, restartDialledClocks, runClocks, takeQueue } from "../shared/steps/inv-clocks";
-import { createTransactions, measureTransactions, sendInv, startTransactions } from "../shared/steps/transactions";
+import {
+  countUnannounced, createTransactions, measureTransactions, sendInv, startTransactions,
+} from "../shared/steps/transactions";
 import { DialledClock, Kind, Link, Message, Node, c, deliver, scratch, shard } from "./model";
 import { forgetReleased, holdBack } from "./steps/limit";
 
@@ -48,6 +50,7 @@ export function start(): void {
   startTransactions();
 }
 export function beforeMessages(): void {
+  countUnannounced();
   // Clears the slots that this tick's new transactions reuse, in all nodes and links. The 1 is the number of item sets
   // to clear in each link: only `known`, the ids that its peer knows.
   retireItems(c, 1);

@@ -10,6 +10,7 @@ import type { Measures } from "../protocol.js";
 import type { Model, SizeSettings } from "../model.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { Counters } from "../shared/counters.js";
+import { lookupTimePercentile } from "../shared/lookups.js";
 import { f64s, ratio } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 import { modelField } from "../shared/fields.js";
@@ -121,18 +122,6 @@ const counters = new Counters({
     Object.fromEntries(hopCells.map((name) => [`${name}Share`, ratio(at(name), at("found"))])),
 });
 
-const lookupTimePercentile = (percent: number) =>
-  counters.percentile(percent, {
-    unit: "ms",
-    better: "lower",
-    meaning: `within which ${percent} % of the successful lookups find their target`,
-    population: "successful lookups",
-    unfinished: ["success"],
-    label: `p${percent} time of successful lookups`,
-    says: `${percent} % of the successful lookups take at most #`,
-    never: "no lookup succeeds",
-  });
-
 const declared = counters.measures({
   success: counters.share("found", "begun", {
     better: "higher",
@@ -148,9 +137,9 @@ const declared = counters.measures({
     population: "successful lookups",
     says: "a successful lookup takes # hops on average",
   }),
-  foundMsTo50: lookupTimePercentile(50),
-  foundMsTo90: lookupTimePercentile(90),
-  foundMsTo99: lookupTimePercentile(99),
+  foundMsTo50: lookupTimePercentile(counters, 50),
+  foundMsTo90: lookupTimePercentile(counters, 90),
+  foundMsTo99: lookupTimePercentile(counters, 99),
   staleShare: counters.share("stale", "absent", {
     better: "lower",
     meaning: "lookups that still found a node that is gone",

@@ -65,6 +65,11 @@ const parameters = {
     "on: producers are spread evenly over the first 1024 ids, and therefore across the map; off: they are the first nodes",
     0,
   ),
+  activeBlocks: whole(
+    "number of recent blocks that the model tracks at each node, rounded up to a power of two; it keeps the votes for a quarter of them",
+    [64, 64, 4096],
+    "blocks",
+  ),
 };
 type Name = keyof typeof parameters;
 
@@ -165,16 +170,34 @@ const candidatesOf = (nodes: number, { producers, elections }: Parameters<Name>)
 
 /** The index of "savanna" among the choices of `finality`. */
 const SAVANNA = 1;
-/** With Savanna, a node keeps the votes for this many recent blocks. */
-const VOTED_BLOCKS = 16;
+/** A node remembers which of this many recent blocks it has received. */
+const seenBlocks = ({ activeBlocks }: Parameters<Name>): number =>
+  2 ** Math.ceil(Math.log2(activeBlocks));
 
 const model: Model<Name> = {
+  caps: {
+    seen: {
+      meaning:
+        "nodes took blocks of another fork for known, because the model remembers only the latest ones",
+      remedy: "raise activeBlocks",
+    },
+    votes: {
+      meaning: "the model dropped votes that arrived after it had forgotten their block",
+      remedy: "raise activeBlocks",
+    },
+    chain: {
+      meaning: "forks produced more than two blocks per slot, and the model left out the rest",
+      remedy: "use fewer elections or partitions",
+    },
+  },
   sizes: {
     seats: ({ nodes, parameters: given }) => Math.min(nodes, given.producers),
     candidates: ({ nodes, parameters: given }) => candidatesOf(nodes, given),
     offsetMs: checkedOffset,
     spacing: spacingOf,
-    votedBlocks: ({ parameters: given }) => (given.finality === SAVANNA ? VOTED_BLOCKS : 0),
+    seenBlocks: ({ parameters: given }) => seenBlocks(given),
+    votedBlocks: ({ parameters: given }) =>
+      given.finality === SAVANNA ? seenBlocks(given) / 4 : 0,
     // The capacity of `chain`. Two producers that know different schedules may make blocks for the same slot.
     blocks: ({ parameters: given }) => 2 * given.slots + 2,
   },
@@ -224,7 +247,7 @@ const model: Model<Name> = {
       head: "u32 durable",
       // The highest block number received, and which of the 64 numbers up to it were received.
       highest: "u32 durable",
-      seen: "bits[64] durable",
+      seen: "bits[seenBlocks] durable",
     },
     memory: {
       // The elections whose transaction has reached the node.

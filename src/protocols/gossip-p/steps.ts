@@ -5,7 +5,9 @@
  *   that the node received while it waited, and the node's degree.
  * - A node that kept silent still passes the rumor on when it has received too few copies.
  */
-import { type Node, type Rumor, Fate, hasRounds, now, period, round, seeded, settings, stayActive } from "./model.js";
+import {
+  Cap, Fate, countOverflow, hasRounds, now, period, round, seeded, settings, stayActive, type Node, type Rumor,
+} from "./model.js";
 
 /** The duplicate counter saturates at this value. */
 const REPEATS_MAX = 255;
@@ -19,7 +21,9 @@ export function onRumor(node: Node, m: Rumor): void {
   const isFirstCopy = node.inform(m.hops);
   if (isFirstCopy) return;
   const countsDuplicates = settings.copiesMax > 0 || settings.repairCopies > 0 || settings.copyPower != 0;
-  if (countsDuplicates && !isDone(node) && node.repeats < REPEATS_MAX) node.repeats++;
+  if (!countsDuplicates || isDone(node)) return;
+  if (node.repeats < REPEATS_MAX) node.repeats++;
+  else if (settings.copyPower != 0) countOverflow(Cap.repeats);
 }
 
 /**

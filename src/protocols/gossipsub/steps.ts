@@ -20,12 +20,12 @@
  * no message is in flight. Nodes call it as long as they have cached items to offer.
  */
 import {
-  bornBefore, bornNow, bornUntil, giveBirth, isChosen, keepRunning, measureItems, openItems, retireItems, retiredItems,
-  startItems, takeItems,
+  bornBefore, bornNow, bornUntil, findRetiring, giveBirth, isChosen, keepRunning, measureItems, openItems, retireItems,
+  retiredItems, startItems, takeItems,
 } from "../../../assembly/internal";
 import {
-  Checked, Followup, Idontwant, Ihave, Items, Iwant, Link, Message, Node, Publish, Version, addTallies, c, cells, count,
-  deliver, now, period, scratch, settings, shard,
+  Cap, Checked, Followup, Idontwant, Ihave, Items, Iwant, Link, Message, Node, Publish, Version, addTallies, c, cells, count,
+  countOverflow, deliver, now, period, scratch, settings, shard,
 } from "./model";
 import { delayLinks, greetPeers, isPicked, meshSize, tendMesh } from "./steps/mesh";
 import { checkTicks, countHonest, isListener, isWithholding, measurePeers } from "./steps/peers";
@@ -154,6 +154,11 @@ function offer(node: Node, items: Items): void {
     candidatesLeft--;
   }
 }
+/** Counts an overflow if the node would still offer one of the `retiring` items, which are about to lose their slots. */
+function countUnoffered(node: Node, retiring: Items): void {
+  for (const window of node.cache) if (window.intersects(retiring)) countOverflow(Cap.activeItems);
+}
+
 function mayGetIhave(link: Link): bool {
   return !link.inMesh && !isBelow(link, settings.gossipThreshold);
 }
@@ -194,6 +199,7 @@ export function start(): void {
 }
 
 export function beforeMessages(): void {
+  if (findRetiring(c, scratch.items)) for (const node of shard.upNodes) countUnoffered(node, scratch.items);
   // A link has one set from which retired items must be cleared: `known`.
   const setsPerLink = 1;
   retireItems(c, setsPerLink);

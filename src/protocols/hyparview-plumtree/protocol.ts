@@ -76,6 +76,17 @@ const shardCounts = {
   mostHopsOf: "f64[4]",
 };
 const model: Model = {
+  caps: {
+    interval: {
+      meaning:
+        "broadcasts were still spreading when the next one began, so the model measured their reach too soon",
+      remedy: "use a longer interval",
+    },
+    hops: {
+      meaning: "broadcasts took more than the 255 hops that the model counts",
+      remedy: "raise active",
+    },
+  },
   types: {
     // An entry of a view. A lazy link is outside the broadcast tree, and carries only announcements.
     Slot: { peer: "Node?:31", isLazy: "bool:1" },

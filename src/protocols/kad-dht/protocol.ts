@@ -8,6 +8,7 @@ import type { Measures, ParameterSpec } from "../protocol.js";
 import { choice, onOff, real, whole } from "../shared/parameters.js";
 import { HOPS, SUMS, isStored, model } from "./state.js";
 import { Counters } from "../shared/counters.js";
+import { lookupTimePercentile } from "../shared/lookups.js";
 import { ratio } from "../shared/measure.js";
 import { modelField } from "../shared/fields.js";
 import { growingWork } from "../shared/work.js";
@@ -85,6 +86,11 @@ const parameters = {
     "ms",
   ),
   expiryMs: whole("how long a node keeps a record", [2_700_000, 10_000, 1_000_000_000], "ms"),
+  listSize: whole(
+    "nodes that the model remembers per lookup, if that is more than alpha + 2 k + 8",
+    [0, 0, 1000],
+    "nodes",
+  ),
 } satisfies Record<string, ParameterSpec>;
 
 /** Names of the counters of the lookups that succeeded after 1, 2, … hops. */
@@ -103,18 +109,6 @@ const counters = new Counters({
     ...Object.fromEntries(hopCells.map((name) => [`${name}Share`, ratio(at(name), at("found"))])),
   }),
 });
-
-const lookupTimePercentile = (percent: number) =>
-  counters.percentile(percent, {
-    unit: "ms",
-    better: "lower",
-    meaning: `within which ${percent} % of the successful lookups find their target`,
-    population: "successful lookups",
-    unfinished: ["success"],
-    label: `p${percent} time of successful lookups`,
-    says: `${percent} % of the successful lookups take at most #`,
-    never: "no lookup succeeds",
-  });
 
 const declared = counters.measures({
   success: counters.share("found", "finished", {
@@ -140,9 +134,9 @@ const declared = counters.measures({
     meaning: "rounds of queries per lookup",
     population: "finished lookups",
   }),
-  foundMsTo50: lookupTimePercentile(50),
-  foundMsTo90: lookupTimePercentile(90),
-  foundMsTo99: lookupTimePercentile(99),
+  foundMsTo50: lookupTimePercentile(counters, 50),
+  foundMsTo90: lookupTimePercentile(counters, 90),
+  foundMsTo99: lookupTimePercentile(counters, 99),
   lookupMs: counters.mean("endMs", "finished", {
     unit: "ms",
     better: "lower",

@@ -21,6 +21,9 @@ type ParameterName =
   | "tables"
   | "upkeep"
   | "lookups"
+  | "start"
+  | "joinMs"
+  | "listSize"
   | "refreshMs"
   | "slowMs"
   | "timeoutMs";
@@ -39,8 +42,9 @@ export const SUMS = [
   "silent", // unanswered queries
   "endMs", // durations
 ] as const;
-/** Indexes of the choices `tables=lazy` and `upkeep=cycle`. */
+/** Indexes of the choices `tables=lazy`, `start=joins` and `upkeep=cycle`. */
 const LAZY = 1;
+const JOINS = 1;
 const CYCLE = 4;
 
 /** Whether nodes store their routing tables. Lazy tables are computed on demand instead. */
@@ -73,7 +77,11 @@ function lookupSlots(settings: Settings): number {
   if (!isStored(settings)) return spare + forMeasured;
   // Stored tables are maintained by further lookups.
   const nodesPerUpkeepSlot = parameters.upkeep === CYCLE ? 2 : 4;
-  return spare + forMeasured + Math.floor(shardNodes / nodesPerUpkeepSlot);
+  const forUpkeep = Math.floor(shardNodes / nodesPerUpkeepSlot);
+  // A joining node holds a slot for about one query timeout. Half as much again allows for chance.
+  const joiningShare =
+    parameters.start === JOINS ? Math.min(1, (1.5 * parameters.timeoutMs) / parameters.joinMs) : 0;
+  return spare + Math.max(forMeasured + forUpkeep, Math.ceil(shardNodes * joiningShare));
 }
 
 /** A node's stored routing table; see steps/table.ts. */
@@ -126,6 +134,18 @@ const markAt = (word: number) => ({
 });
 
 export const model: Model<ParameterName> = {
+  caps: {
+    lookups: {
+      meaning:
+        "more lookups ran at once than the model has room for, so some waited or were skipped",
+      remedy: "use a longer interval, joinMs or refreshMs",
+    },
+    entries: {
+      meaning:
+        "lookups ran out of live nodes, because the model had dropped the farther ones from their lists",
+      remedy: "set listSize, for example to 200",
+    },
+  },
   sizes: {
     buckets,
     binBits,
@@ -136,7 +156,8 @@ export const model: Model<ParameterName> = {
     stampCapacity: (settings) => (settings.nodes < FEW_NODES ? 0 : places(settings)),
     lookupSlots,
     // A lookup knows more than the K nearest nodes, because some will not answer.
-    entryCapacity: ({ parameters: { k, alpha } }) => alpha + 2 * k + 8,
+    entryCapacity: ({ parameters: { k, alpha, listSize } }) =>
+      Math.max(alpha + 2 * k + 8, listSize),
     refreshTicks: inTicks("refreshMs"),
     slowTicks: inTicks("slowMs"),
     lostTicks: inTicks("timeoutMs"),

@@ -148,6 +148,22 @@ const infoCount = ({ ranges, capacities }: Parameters<Name>): number => ranges +
 const IN_GROUP = { sender: "u8", receiver: "u8", range: "u16", term: "u32" };
 
 const model: Model<Name> = {
+  caps: {
+    terms: {
+      meaning: "the model stopped all elections after 16,383 terms",
+      remedy: "use a shorter trial or a longer election timeout",
+    },
+    pending: {
+      meaning:
+        "leaders dropped writes, because the model lets only 1,024 of them wait for a majority",
+      remedy: "use a longer writeInterval or retryInterval, or more ranges",
+    },
+    tries: {
+      meaning:
+        "clients tried a write more than 254 times, after which the model asks only one store",
+      remedy: "use a longer retryInterval",
+    },
+  },
   sizes: {
     keys: ({ parameters: given }) => infoCount(given),
     storeCount: ({ nodes, parameters: given }) => Math.min(nodes, given.stores),

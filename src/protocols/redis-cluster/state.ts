@@ -137,6 +137,17 @@ const row = {
 };
 
 export const model: Model<ParameterName> = {
+  caps: {
+    epochs: {
+      meaning: "the model ignored failovers after epoch 4,095",
+      remedy: "use more trials instead of longer ones",
+    },
+    pings: {
+      meaning:
+        "the model dropped pings, because all nodes together may send only 262,144 messages in 100 ms",
+      remedy: "use fewer nodes or a longer nodeTimeout",
+    },
+  },
   sizes: {
     columns: columnsOf,
     columnWords,

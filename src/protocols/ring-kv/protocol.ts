@@ -234,6 +234,13 @@ export default defineProtocol({
     modelField("tallies", { shared: true }),
   ],
   model: {
+    caps: {
+      splits: {
+        meaning:
+          "the model follows at most 8 ranges of nodes that partitions cut off, and ignored further ones",
+        remedy: "use fewer different partitions",
+      },
+    },
     sizes: {
       transmits: retransmitLimit,
       // Shuffles the evenly spaced heartbeat times among the tracked instances.

@@ -18,6 +18,7 @@ import { choice, onOff, whole } from "../shared/parameters.js";
 import { bitNumbers } from "../shared/knows.js";
 import { Counters } from "../shared/counters.js";
 import { f64s, finiteOrNull, measure, mostOf, numbered, parameterIn } from "../shared/measure.js";
+import { windowFor } from "../shared/windows.js";
 import { TRANSMITS_MAX, periodsOf, pushPullScale, retransmitLimit } from "../shared/swim-model.js";
 import { evenWork } from "../shared/work.js";
 
@@ -62,7 +63,7 @@ const parameters = {
     "times",
   ),
   activeEvents: whole(
-    "number of recent events that the model tracks; older ones are measured and forgotten",
+    "number of recent events that the model tracks; by default it grows with the number of events",
     [64, 32, SLOTS_MAX],
     "events",
   ),
@@ -284,6 +285,13 @@ const memberRow = { latestTime: "u32", depth: "u32", cells: "Cell[cells]" };
  * for one step. `sizes` are numbers that follow from the settings, and can be lengths in types, as in "u32[slots]".
  */
 const model: Model<Name> = {
+  caps: {
+    activeEvents: {
+      meaning:
+        "the model forgot events that members still had to send, by gossip or in a full state sync",
+      remedy: `raise activeEvents (at most ${SLOTS_MAX}), or send fewer events`,
+    },
+  },
   sizes: {
     slots: ({ parameters: given }) => slotCount(given),
     // `world.times` has two entries per slot, so that no shard reads an entry while another writes it.
@@ -423,6 +431,8 @@ export default defineProtocol({
   choosesPeers: false,
   periodMs: ({ gossipInterval }) => gossipInterval,
   measures,
+  // Members keep old events in their buffers and send them in every full state sync, so each event needs a slot.
+  defaultsAt: (_, { events }) => ({ activeEvents: windowFor(events, parameters.activeEvents) }),
   refuses: tooManyLeaves,
   // Warns the user if the full state is too large for memberlist to exchange.
   outsideDomain: refusedState,

@@ -9,6 +9,7 @@ import {
   itemCells,
   itemFields,
   itemMeasures,
+  itemDefaults,
   itemModel,
   itemParameters,
   itemRelay,
@@ -85,6 +86,7 @@ const measures: Measures = {
 /** Declaration entries shared by all protocols in this family. */
 export const ethRelay = {
   ...itemRelay,
+  defaultsAt: itemDefaults,
   kinds: ethKinds,
   // An unanswered request returns to its sender after this timeout:
   // txFetchTimeout of eth/fetcher/tx_fetcher.go, fetchTimeout of the former block_fetcher.go.

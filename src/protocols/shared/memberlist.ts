@@ -13,14 +13,7 @@ import {
   memberBytes,
   refusedMiB,
 } from "./swim.js";
-import {
-  TRANSMITS_MAX,
-  periodsOf,
-  pushPullScale,
-  retransmitLimit,
-  swimModel,
-  ticksOf,
-} from "./swim-model.js";
+import { CONFIRMATIONS_MAX, periodsOf, pushPullScale, swimModel, ticksOf } from "./swim-model.js";
 import { onOff, whole } from "./parameters.js";
 import { ALARM_IS_RAISED, BELIEFS_ARE_TRUE, DEAD_ARE_DOWN, groupsAgree } from "./laws.js";
 
@@ -89,7 +82,8 @@ type Name = keyof typeof memberlistParameters;
 /** A compound message has its type and count once, and a length for each part (net.go). */
 const COMPOUND_BYTES = 2;
 const PART_BYTES = 2;
-const CONFIRMATIONS_MAX = 7;
+/** With these a helper keeps 16 requests. Even if every probe of a cluster fails, it has 1.5 on average. */
+const SPARE_RELAYS = 13;
 
 type Sized = Pick<TimedRun<Name>, "nodes" | "parameters">;
 /**
@@ -98,7 +92,7 @@ type Sized = Pick<TimedRun<Name>, "nodes" | "parameters">;
  */
 function confirmations({ nodes, parameters }: Sized): number {
   const wanted = Math.max(0, parameters.suspicionMult - 2);
-  return nodes < wanted + 2 ? 0 : Math.min(wanted, CONFIRMATIONS_MAX);
+  return nodes < wanted + 2 ? 0 : wanted;
 }
 // The sizes of an "alarm" (a suspect or dead update) and of an alive update. The constants here, and in `pingBytes` and
 // `requestBytes` below, follow from the names of the fields, which MessagePack writes out.
@@ -119,7 +113,9 @@ export const memberlistState: Model<Name> = {
     hasBuddy: ({ parameters }) => parameters.buddy,
     hasTcpPings: ({ parameters }) => parameters.tcpPings,
     healthMax: ({ parameters }) => parameters.awarenessMaxMultiplier - 1,
-    confirmations,
+    confirmations: (settings) => Math.min(confirmations(settings), CONFIRMATIONS_MAX),
+    lacksConfirmations: (settings) => Number(confirmations(settings) > CONFIRMATIONS_MAX),
+    spareRelays: ({ parameters }) => parameters.nacks * SPARE_RELAYS,
     // The bits kept of each accuser's id, to recognise a repeated accusation. The ids share one 32-bit word, which must
     // hold one for each confirmation: 2 of 16 bits, 4 of 8 bits, or 8 of 4 bits.
     markBits(settings) {
@@ -178,16 +174,6 @@ export function memberlistSettles({ nodes, parameters, hasReturns }: TimedRun<Na
   return PROBED_PERIODS + suspicionPeriods + waitMs / parameters.probeInterval;
 }
 
-/** A warning when the model sends an update less often than memberlist would. */
-function transmitLimitWarning({
-  nodes,
-  parameters,
-}: Pick<TimedRun<Name>, "nodes" | "parameters">): string | undefined {
-  const transmits = retransmitLimit({ nodes, parameters });
-  if (transmits <= TRANSMITS_MAX) return undefined;
-  return `memberlist sends each update ${transmits} times (retransmitMult), but the model sends it only ${TRANSMITS_MAX} times`;
-}
-
 /** A warning when the sides of a long partition stay apart, because they have declared each other dead. */
 function lastingSplitWarning({
   parameters,
@@ -219,7 +205,6 @@ export const memberlistModel = {
   outsideDomain: (settings) =>
     probeTimeoutWarning(settings) ??
     refusedState(settings) ??
-    transmitLimitWarning(settings) ??
     lastingSplitWarning(settings) ??
     pauseWarning(settings),
   // Without reconnects or joins, groups that have declared each other dead never merge again.

@@ -13,6 +13,7 @@ import {
   ITEM_COUNTERS,
   itemFields,
   itemMeasures,
+  itemDefaults,
   itemModel,
   itemSets,
   withItems,
@@ -167,6 +168,7 @@ export const transactionMeasures: Measures = {
 /** Declaration entries shared by all protocols in this family. */
 export const transactionRelay = {
   ...itemRelay,
+  defaultsAt: itemDefaults,
   // The engine hands an unanswered getdata back to its sender, which then asks another peer. The timeout is
   // GETDATA_TX_INTERVAL of node/txdownloadman.h.
   returns: { kind: "getdata", ms: 60_000 },

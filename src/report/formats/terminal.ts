@@ -3,7 +3,7 @@
  * figures), the notes and the status. It computes no figure, so it cannot differ from the HTML page.
  */
 import { styleText } from "node:util";
-import { tablesOf, type Block, type PageContent } from "../content.js";
+import { MODEL_LIMITATION, tablesOf, type Block, type PageContent } from "../content.js";
 import type { DiffLine } from "../diff.js";
 import { printable } from "../escape.js";
 import { factParts, runLabelsText, sharedRunLabels, withOwnNames, type Fact } from "../facts.js";
@@ -40,12 +40,15 @@ export function renderTerminal(content: TerminalContent, screen: Screen): string
   const blocks = content.terminal?.() ?? tablesForTerminal(content);
   const needsPrinting = (line: string): boolean =>
     line !== "" && !blocks.some((block) => block.kind === "text" && block.text === line);
+  const headline = styleText("bold", wrapped(answer), { stream: screen });
   const ending = [
-    styleText("bold", wrapped(answer), { stream: screen }),
+    headline,
     ...(content.areFactsInTable === true ? [] : factLines(facts)),
     ...notes.concat(status).filter(needsPrinting).map(wrapped),
   ];
   return [
+    // The reader must see this warning before any figure.
+    answer.startsWith(MODEL_LIMITATION) ? headline : "",
     goals.map((goal) => wrapped(goalText(goal, factOfGoal(goal, facts)))).join("\n"),
     renderBlocks(blocks, screen),
     ending.join("\n"),

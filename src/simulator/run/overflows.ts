@@ -1,13 +1,13 @@
 /** Describes a trial's overflows: the times that a cap of its model dropped something that the real system would keep. */
 import { capsOf } from "../../protocols/model.js";
 import type { Protocol } from "../../protocols/protocol.js";
-import type { OverflowsField } from "../../records/run/overflows.js";
+import { connectionOverflows, type OverflowsField } from "../../records/run/overflows.js";
 import type { Incidents } from "../engine/trial-run.js";
 
 /** The field `overflows` of a trial's record. It is absent if nothing was dropped. */
 export function overflowsOf(
   { model }: Protocol,
-  { overflowCounts = [] }: Incidents,
+  { overflowCounts = [], busyClosed }: Incidents,
 ): OverflowsField {
   const overflows = Object.entries(capsOf(model))
     .map(([cap, { meaning, remedy }], index) => ({
@@ -16,6 +16,7 @@ export function overflowsOf(
       meaning,
       remedy,
     }))
-    .filter(({ count }) => count > 0);
+    .filter(({ count }) => count > 0)
+    .concat(connectionOverflows(busyClosed));
   return overflows.length === 0 ? {} : { overflows };
 }

@@ -154,11 +154,11 @@ export function mostFor(spec: ParameterSpec, nodes: number): number {
 export function fitToNodes(
   protocol: Protocol,
   { parameters, asked }: ParameterDraft,
-  nodes: number,
+  { nodes, isFaultless }: { readonly nodes: number; readonly isFaultless?: boolean },
   label: Label,
 ): string[] {
   const notes: string[] = [];
-  const defaultsForSize = protocol.defaultsAt?.(nodes, parameters) ?? {};
+  const defaultsForSize = protocol.defaultsAt?.(nodes, parameters, isFaultless) ?? {};
   for (const [name, value] of Object.entries(defaultsForSize)) {
     if (asked[name] === undefined) parameters[name] = value;
   }

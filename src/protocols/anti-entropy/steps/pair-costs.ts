@@ -8,7 +8,7 @@
  * with one prefix. So the cost of those two methods follows from `distinctPrefixes(n)`: the number of n-bit prefixes
  * that contain a differing key.
  */
-import { Method, Pair, Updates, count, settings, shard, world } from "../model";
+import { Direction, LeafCost, Method, Pair, Updates, count, settings, shard, world } from "../model";
 import {
   BUCKETS_BITS, FORM, HASH, HEADER, ID, LIST_BELOW, roundBytes, skipBytes, splitBytes,
   summaryBytes, varintBytes,
@@ -18,10 +18,12 @@ import {
 export function comparePair(a: Updates, b: Updates): Pair {
   const pair = shard.pair;
   const common = a.countCommon(b);
-  pair.held = b.count(); // All updates of B.
-  pair.extra = a.count() - common; // Those that only A has.
-  pair.missing = pair.held - common; // Those that only B has.
+  pair.extra = a.count() - common; // The updates that only A has.
+  pair.missing = b.count() - common; // Those that only B has.
+  // All updates of B. Those that have lost their slots are still in every database.
+  pair.held = common + pair.missing + shard.born - Math.min(shard.born, settings.slots);
   pair.trips = 1;
+  pair.knownRows = 0;
   const difference = pair.extra + pair.missing;
   if (settings.method == Method.full) pair.bytes = HEADER + 1 + HEADER + 1 + listBytes(settings.keys + pair.held);
   else if (settings.method == Method.merkle || settings.method == Method.range) {
@@ -81,7 +83,7 @@ function leafBits(pair: Pair): u32 {
   return bits;
 }
 
-/** The cost of a Merkle comparison: the hashes down to the differing leaves, then B's ids in those leaves. */
+/** The cost of a Merkle comparison: the hashes down to the differing leaves, then the ids or rows in those leaves. */
 function treeCosts(pair: Pair, difference: u32): void {
   const bitsOfLeaf = leafBits(pair);
   // Each level adds `childBits` to the prefix, except that level 1 adds what is left over. With 2^10 leaves and a
@@ -108,11 +110,26 @@ function treeCosts(pair: Pair, difference: u32): void {
     if (comparedLevel == depth) break;
   }
   if (difference == 0) return;
-  // The differing nodes are now leaves. B lists all ids in them, including the initial keys there, which A has too.
+  // The differing nodes are now leaves. They also hold initial keys, which both sides have.
   const equalKeys = roundBytes((differingNodes * settings.keys) / (1 << bitsOfLeaf));
+  if (settings.leafCost == LeafCost.rows) streamRows(pair, equalKeys);
+  else listIds(pair, equalKeys);
+}
+
+/** B lists all ids in the differing leaves, so that only the missing updates need to be sent. */
+function listIds(pair: Pair, equalKeys: f64): void {
   pair.bytes += HEADER + listBytes(equalKeys + pair.missing);
   count.leafEqual += equalKeys;
   count.leafSent += equalKeys + pair.missing;
+}
+
+/** No ids are listed. In each direction of the exchange, the sender streams all its rows in the differing leaves. */
+function streamRows(pair: Pair, equalKeys: f64): void {
+  const pulls = settings.direction != Direction.push;
+  const pushes = settings.direction != Direction.pull;
+  pair.knownRows = pulls && pushes ? 2 * equalKeys : equalKeys;
+  count.leafEqual += pair.knownRows;
+  count.leafSent += pair.knownRows + (pulls ? pair.missing : 0) + (pushes ? pair.extra : 0);
 }
 
 /**

@@ -13,12 +13,14 @@
  * loops (blocks.ts, votes.ts) send them. `c` is the engine's context, which low-level helpers take first.
  */
 import { noteBroken, noteValue } from "../../../../assembly/internal";
-import { Node, Step, Timeout, VoteSet, Voters, c, count, now, settings, sizes, world } from "../model";
+import { Cap, Node, Step, Timeout, VoteSet, Voters, c, count, countOverflow, now, settings, sizes, world } from "../model";
 import { announce } from "./peers";
 
 /** Identifies the invariant `twoBlocks`: its 1-based position under `never` in protocol.ts. */
 const TWO_BLOCKS = 1;
 const DECISION_TIME_HISTOGRAM = 0;
+/** The timer `timeout` stores its round in 14 bits. */
+const TIMED_ROUND_MAX = 0x3fff;
 /**
  * A block is identified by a positive number, its "content". `node.proposal`, `node.locked` and `node.valid` (the last
  * block with a quorum of prevotes) hold such a number, or this.
@@ -58,6 +60,7 @@ function clearRound(node: Node): void {
 function startTimeout(node: Node, step: Step, ms: u32): void {
   if (node.timeouts.has(step)) return;
   node.timeouts.add(step);
+  if (node.round > TIMED_ROUND_MAX) countOverflow(Cap.rounds);
   node.later.timeout(ms + node.round * settings.timeoutDelta, { step, round: node.round, height: node.height });
 }
 /** Ends the step that has timed out, unless the node has already left it. */

@@ -3,13 +3,15 @@
  * their production, across all forks, and block 0 is the start of the chain. The first shard writes each block before
  * any other shard can read it.
  */
-import { Block, Node, count, now, period, settings, world } from "../model";
+import { Block, Cap, Node, count, countOverflow, now, period, settings, sizes, world } from "../model";
 
 /**
- * The length of `node.seen`, a ring of bits for the block numbers up to `node.highest`, the highest one received.
- * Bit `block % REMEMBERED` tells whether the node has that block. Blocks too old for the ring count as received.
+ * A block's bit in `node.seen`, which tells whether the node has it. That is a ring of `sizes.seenBlocks` bits for the
+ * block numbers up to `node.highest`, the highest one received. Blocks too old for the ring count as received.
  */
-const REMEMBERED = 64;
+function bitOf(block: u32): u32 {
+  return block & (sizes.seenBlocks - 1);
+}
 
 export function blockOf(number: u32): Block {
   return world.chain[number];
@@ -24,9 +26,15 @@ export function extendsBlock(block: u32, ancestor: u32): bool {
   return ancestorAt(block, blockOf(ancestor).height) == ancestor;
 }
 
+/** Whether the node has received a block. For one that is too old for the ring, that is sure only on its own chain. */
 export function hasBlock(node: Node, block: u32): bool {
+  if (block + sizes.seenBlocks <= node.highest && !extendsBlock(node.head, block)) countOverflow(Cap.seen);
+  return countsAsSeen(node, block);
+}
+
+function countsAsSeen(node: Node, block: u32): bool {
   if (block > node.highest) return false;
-  return block == 0 || node.highest - block >= REMEMBERED || node.seen.has(block % REMEMBERED);
+  return block == 0 || node.highest - block >= sizes.seenBlocks || node.seen.has(bitOf(block));
 }
 export function hasParent(node: Node, block: u32): bool {
   return hasBlock(node, blockOf(block).parent);
@@ -39,10 +47,10 @@ export function hasParent(node: Node, block: u32): bool {
 export function keepBlock(node: Node, block: u32): void {
   // The bits for the numbers between `node.highest` and `block` still describe older blocks. Clear them, but go around
   // the ring at most once.
-  const clearAfter = node.highest + REMEMBERED < block ? block - REMEMBERED : node.highest;
-  for (let skipped = clearAfter + 1; skipped < block; skipped++) node.seen.delete(skipped % REMEMBERED);
+  const clearAfter = node.highest + sizes.seenBlocks < block ? block - sizes.seenBlocks : node.highest;
+  for (let skipped = clearAfter + 1; skipped < block; skipped++) node.seen.delete(bitOf(skipped));
   node.highest = Math.max(node.highest, block);
-  node.seen.add(block % REMEMBERED);
+  node.seen.add(bitOf(block));
   const received = blockOf(block);
   const head = blockOf(node.head);
   // A block's `final` is the greatest height that can no longer be reverted, as of that block.
@@ -66,12 +74,12 @@ export function keepChain(node: Node, block: u32): void {
   // Walk back from the block twice. First count it and its missing ancestors. This must precede keepBlock, which
   // advances the ring, so that old blocks count as received.
   let missing = 0;
-  for (let each = block; !hasBlock(node, each) && missing < REMEMBERED; each = blockOf(each).parent) missing++;
+  for (let each = block; !countsAsSeen(node, each) && missing < sizes.seenBlocks; each = blockOf(each).parent) missing++;
   keepBlock(node, block);
   // Then mark those ancestors as received, as far back as the ring reaches.
   let ancestor = blockOf(block).parent;
-  for (let i = 1; i < missing && block - ancestor < REMEMBERED; i++) {
-    node.seen.add(ancestor % REMEMBERED);
+  for (let i = 1; i < missing && block - ancestor < sizes.seenBlocks; i++) {
+    node.seen.add(bitOf(ancestor));
     ancestor = blockOf(ancestor).parent;
   }
 }

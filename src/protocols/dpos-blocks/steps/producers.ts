@@ -10,7 +10,7 @@
  * A producer's own `made` is not a block number, but the greatest height that it has produced.
  */
 import { TICKS_PER_MS, getF64, noteBroken } from "../../../../assembly/internal";
-import { Finality, c, count, now, period, settings, sizes, world } from "../model";
+import { Cap, Finality, c, count, countOverflow, now, period, settings, sizes, world } from "../model";
 import { blockOf, keepBlock } from "./chain";
 import { countElections, nodeOf, producerOf } from "./elections";
 import { noteFinal, settleLegacy, settleSavanna } from "./finality";
@@ -61,8 +61,13 @@ function finishBlock(candidate: u32, slot: u32): void {
   const producer = world.producerRows[candidate];
   const parent = producer.buildsOn;
   producer.buildsOn = null;
-  // A null parent means that no build was started. The block store has room for two blocks per slot.
-  if (parent == null || !node.isAwake || world.made >= 2 * settings.slots) return;
+  // A null parent means that no build was started.
+  if (parent == null || !node.isAwake) return;
+  // The block store has room for two blocks per slot.
+  if (world.made >= 2 * settings.slots) {
+    countOverflow(Cap.chain);
+    return;
+  }
   world.made++;
   const number = world.made;
   writeBlock(number, parent, candidate, slot);

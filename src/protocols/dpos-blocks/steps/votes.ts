@@ -6,7 +6,7 @@
  * The producers are the candidates that hold a seat in a block's schedule. Blocks and candidates are passed by number.
  */
 import {
-  BlockVotes, Candidate, DirectVote, Link, Node, Strength, Vote, VoteRelay, count, settings, sizes, world,
+  BlockVotes, Candidate, Cap, DirectVote, Link, Node, Strength, Vote, VoteRelay, count, countOverflow, settings, sizes, world,
 } from "../model";
 import { blockOf, extendsBlock } from "./chain";
 import { candidateAt, needsDirect, nodeOf, producerOf } from "./elections";
@@ -71,7 +71,10 @@ export function onDirectVote(node: Node, m: DirectVote): void {
 /** Counts a vote once, and passes it on. */
 function recordAndRelayVote(node: Node, block: u32, voter: u32, strength: Strength, source: Link | null): void {
   if (settings.voteRelay == VoteRelay.producers && candidateAt(node) == null) return;
-  if (!keepsVotes(node, block)) return;
+  if (!keepsVotes(node, block)) {
+    countOverflow(Cap.votes);
+    return;
+  }
   const votes = votesFor(node, block);
   if (votes.all.has(voter)) return;
   votes.all.add(voter);

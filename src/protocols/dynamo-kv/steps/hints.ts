@@ -4,7 +4,7 @@
  * `node.held` is the set of indexes in use in `node.hints`. A hint names its key by the range's `slot` at the home and
  * the `key` in that range. Its vector `clock` stands for the written value.
  */
-import { Hint, Node, PutHint, count, now, settings, sizes } from "../model";
+import { Cap, Hint, Node, PutHint, count, countOverflow, now, settings, sizes } from "../model";
 import { siblingBytes, takeWrite } from "./ranges";
 import { mergeClocks } from "./vector-clock";
 
@@ -47,6 +47,7 @@ function allocateIndex(node: Node): u32 {
     if (node.hints[index].storedAt < node.hints[oldest].storedAt) oldest = index;
   }
   count.hintsLost++;
+  countOverflow(Cap.hints);
   return oldest;
 }
 

@@ -7,7 +7,7 @@
  */
 import { trackedNode } from "../../../../assembly/internal";
 import { wireSize } from "../../shared/steps/wire-bytes";
-import { Handover, Members, Node, c, count, nodes, now, popcount, settings, shard, sizes } from "../model";
+import { Cap, Handover, Members, Node, c, count, countOverflow, nodes, now, popcount, settings, shard, sizes } from "../model";
 import { candidateNode, candidateOf, candidateSlot, contains, hasNotJoined, homesOf, placeOf, takeClocks } from "./ranges";
 
 /** A change in a message has a node, a version and a kind. */
@@ -62,6 +62,9 @@ function learnChanges(node: Node, changes: u32): void {
     const oldHomes = homesOf(place, oldChanges);
     const homes = homesOf(place, node.changes);
     if (oldHomes == homes) continue;
+    // A real ring would go on to further nodes, as long as it has enough members.
+    const lacksHome = Math.min(popcount(oldHomes), popcount(homes)) < sizes.homes;
+    if (lacksHome && nodes.length >= sizes.homes + sizes.changes) countOverflow(Cap.candidates);
     count.treesRebuilt++;
     node.rebuildsUntil = now + sizes.rebuildTicks;
     const isNoLongerHome = contains(oldHomes & ~homes, candidateOf(slot));

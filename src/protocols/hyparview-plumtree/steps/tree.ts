@@ -6,7 +6,9 @@
  * For comparison, `settings.spread` has two other modes: flood never makes a link lazy, and gossip sends to the node's
  * backup peers (the passive view) instead of its connections.
  */
-import { Copy, Graft, Have, Missing, Node, Prune, Spread, count, now, settings, ticks } from "../model";
+import { bornTick } from "../../../../assembly/internal";
+import { exactTicks } from "../../shared/steps/milliseconds";
+import { Cap, Copy, Graft, Have, Missing, Node, Prune, Spread, count, countOverflow, now, settings, ticks } from "../model";
 import { MESSAGE_BYTES, repair, resetUnknown } from "./membership";
 import { activeSlot, disconnect, randomBelow, reaches } from "./views";
 
@@ -26,6 +28,9 @@ const GOSSIP_PEER: u32 = 10;
  */
 export function spread(node: Node, broadcast: u32, hops: u32, from: Node | null): void {
   const index = broadcast % LATEST;
+  // A broadcast is measured at the end of the tick in which the next one is due.
+  if (now > bornTick(broadcast + 1, exactTicks(settings.interval))) countOverflow(Cap.interval);
+  if (hops > HOPS_MAX) countOverflow(Cap.hops);
   node.received.add(broadcast);
   node.hopsOf[index] = Math.min(hops, HOPS_MAX);
   count.hopsOf[index] += hops;

@@ -12,7 +12,7 @@
  */
 import { MORTAL, getU32, isDownNow, isGone, isPaused, pushPullFactor, trackedNode } from "../../../../assembly/internal";
 import { LN_10 } from "../../shared/steps/phi";
-import { Mode, Pattern, c, nodes, now, period, seeded, settings, shard, sizes } from "../model";
+import { Cap, Mode, Pattern, c, countOverflow, nodes, now, period, seeded, settings, shard, sizes } from "../model";
 
 /** A rolling update makes its changes in four batches, each spread over one second. */
 const BATCHES = 4;
@@ -132,6 +132,7 @@ export function noteTruth(): void {
     const isGoneNow = isGone(c, node) == 1;
     const wasGone = gone.since != null;
     if (isGoneNow == wasGone) continue;
+    if (shard.isFirst && shard.happened.has(returnOf(subject))) countOverflow(Cap.deaths);
     gone.since = isGoneNow ? now : null;
     gone.isDrained = isGoneNow && isDownNow(c, node) == 0;
     shard.happened.add(isGoneNow ? deathOf(subject) : returnOf(subject));

@@ -16,7 +16,8 @@
 import { connect, noteValue } from "../../../../assembly/internal";
 import { msOf } from "../../shared/steps/milliseconds";
 import {
-  Entry, Fate, FindNode, Kind, Lookup, LookupDue, Node, Nodes, Purpose, c, count, now, scratch, settings, shard, sizes,
+  Cap, Entry, Fate, FindNode, Kind, Lookup, LookupDue, Node, Nodes, Purpose, c, count, countOverflow, now, scratch, settings,
+  shard, sizes,
 } from "../model";
 import { hear, addUnverifiedContact, noteSilence } from "./contacts";
 import { idOf, nearestDistance } from "./ids";
@@ -49,7 +50,10 @@ const PROTECTED_BUCKETS: u32 = 2;
  */
 export function lookUp(node: Node, target: u32, purpose: Purpose, record: u32 | null, contact: Node | null, began: u32): bool {
   const slot = findFreeSlot();
-  if (slot == null) return false;
+  if (slot == null) {
+    countOverflow(Cap.lookups);
+    return false;
+  }
   const lookup = shard.lookups[slot];
   shard.lastSerial = shard.lastSerial == SERIAL_MAX ? 1 : shard.lastSerial + 1;
   lookup.slot = slot;
@@ -174,6 +178,7 @@ function haveAnswered(lookup: Lookup, wanted: u32): bool {
     if (fate != Fate.answered) return false;
     remaining--;
   }
+  if (remaining > 0 && lookup.size == lookup.entries.length) countOverflow(Cap.entries);
   return true;
 }
 /** The nearest node that was not asked yet, among the K nearest nodes that are not silent. */

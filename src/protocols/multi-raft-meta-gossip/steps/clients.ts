@@ -4,7 +4,7 @@
  * leader. Without an answer it tries the next store.
  */
 import { TICKS_PER_MS, bornBy, bornTick, getF64, noteValue } from "../../../../assembly/internal";
-import { Done, Node, Refused, Retry, c, count, now, settings, shard, sizes, world } from "../model";
+import { Cap, Done, Node, Refused, Retry, c, count, countOverflow, now, settings, shard, sizes, world } from "../model";
 import { setInfo } from "./infos";
 import { clientOf, storeOf } from "./stores";
 
@@ -39,6 +39,7 @@ function tryNext(client: Node, write: u32): void {
 /** Sends the write to the store at position `place` in the range's group, and starts the retry timer. */
 function tryAt(client: Node, write: u32, place: u32): void {
   if (world.tries[write] < TRIES_MAX) world.tries[write]++;
+  else countOverflow(Cap.tries);
   client.send.write(storeOf(write % settings.ranges, place), { write, place }, { bytes: settings.valueBytes });
   client.later.retry(settings.retryInterval, { write, tries: world.tries[write] });
 }

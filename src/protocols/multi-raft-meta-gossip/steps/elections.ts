@@ -9,7 +9,9 @@
  * entry. Its `due` is the tick of its next heartbeat if it leads, and otherwise that of its election timeout.
  */
 import { MORTAL, getU32 } from "../../../../assembly/internal";
-import { Ask, Node, Replica, Role, Vote, c, count, nodes, now, settings, sizes, ticks, world } from "../model";
+import {
+  Ask, Cap, Node, Replica, Role, Vote, c, count, countOverflow, nodes, now, settings, sizes, ticks, world,
+} from "../model";
 import { isRenewalDue, publish } from "./infos";
 import { isMajority, storeOf } from "./stores";
 import { noteLeader, openTerm } from "./terms";
@@ -90,7 +92,10 @@ function campaign(replica: Replica): void {
   waitForLeader(replica);
   const range = replica.range;
   // `world.terms` has a fixed number of rows, one per term. Elections stop once it is full.
-  if (replica.term + 1 >= world.terms[range].length) return;
+  if (replica.term + 1 >= world.terms[range].length) {
+    countOverflow(Cap.terms);
+    return;
+  }
   replica.term++;
   replica.leader = null;
   replica.vote = replica.place;

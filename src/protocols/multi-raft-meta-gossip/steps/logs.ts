@@ -8,7 +8,7 @@
  * The model keeps no entries. A log is just the index and term of its last entry (`last`, `lastTerm`), because these
  * determine all earlier entries.
  */
-import { Append, Appended, Node, Replica, Role, Write, count, settings, sizes, world } from "../model";
+import { Append, Appended, Cap, Node, Replica, Role, Write, count, countOverflow, settings, sizes, world } from "../model";
 import { enterTerm, waitForLeader } from "./elections";
 import { clientOf, isMajority, storeOf } from "./stores";
 import { agreesAt, noteFinished, termAt } from "./terms";
@@ -27,7 +27,10 @@ export function onWrite(store: Node, m: Write): void {
   // A ring buffer with the write of each unfinished entry, so that the leader can answer its client later.
   const pending = world.pending[range][m.place];
   // Too many pending writes: drop this one, and let the client retry.
-  if (replica.last - replica.finished >= pending.length) return;
+  if (replica.last - replica.finished >= pending.length) {
+    countOverflow(Cap.pending);
+    return;
+  }
   replica.last++;
   replica.lastTerm = replica.term;
   pending[replica.last % pending.length] = m.write;

@@ -5,7 +5,7 @@
  * With `settings.preVote`, a voter first holds a trial election, in the role `asking`, which raises no term. It becomes
  * a candidate only if a majority grants it a "pre-vote". Pre-votes and leases follow etcd's raft.go.
  */
-import { AskPreVote, PreVote, Role, Voter, count, now, settings, voters, world } from "../model";
+import { AskPreVote, Cap, PreVote, Role, Voter, count, countOverflow, now, settings, voters, world } from "../model";
 import { lead } from "./leader";
 import { noteCandidate } from "./truth";
 import { follow, isPolled, majority, restartTimeout } from "./voters";
@@ -24,7 +24,10 @@ export function onElectionTimeout(voter: Voter): void {
     voter.leaseEnd = 0;
   }
   // The model has a table with a row for each term. Elections stop once it is full.
-  if (voter.term + 1 >= world.terms.length) return;
+  if (voter.term + 1 >= world.terms.length) {
+    countOverflow(Cap.terms);
+    return;
+  }
   if (settings.preVote) askForVotes(voter, Role.asking);
   else campaign(voter);
 }

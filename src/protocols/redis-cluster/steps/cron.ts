@@ -11,7 +11,7 @@
 import { isDownNow } from "../../../../assembly/internal";
 import { pick, pickOther } from "../../shared/steps/coin";
 import { isGone } from "../../shared/steps/reach";
-import { Node, c, lowestBit, nodes, settings, sizes } from "../model";
+import { Cap, Node, c, countOverflow, lowestBit, nodes, settings, sizes } from "../model";
 import { failIfMajority, ping } from "./bus";
 import { ageOf, columnNode, columnOf, isMaster, isReduced, stampOf, suspect } from "./table";
 
@@ -135,6 +135,7 @@ function pingRepresented(node: Node, column: u32, budget: u32): u32 {
     const peer = nodes[first + ((offset + i) % size)];
     if (peer != node && isDownNow(c, peer) == 0) ping(node, peer);
   }
+  if (node.owedPings + size - pings > nodes.length) countOverflow(Cap.pings);
   node.owedPings = Math.min(node.owedPings + size - pings, nodes.length);
   return pings;
 }

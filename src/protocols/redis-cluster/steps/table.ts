@@ -8,7 +8,7 @@
 import {
   SEED, TRACKED_AT, acquit, convict, getU32, isDownNow, placeIn, trackedNode, trackedIndex,
 } from "../../../../assembly/internal";
-import { Node, Owner, c, count, nodes, now, period, settings, sizes, world } from "../model";
+import { Cap, Node, Owner, c, count, countOverflow, nodes, now, period, settings, sizes, world } from "../model";
 import { mateOf, memberOf } from "./seats";
 
 // --- Time. It is counted in tenths of a second, and stored in a table as a 16-bit "stamp".
@@ -168,6 +168,7 @@ export function configEpochOf(node: Node): u32 {
 }
 /** Records `member` as the owner of a group's slots, if its epoch is higher than the known owner's. */
 export function adopt(owner: Owner, epoch: u32, member: u32): void {
+  if (epoch > EPOCH_MAX) countOverflow(Cap.epochs);
   if (epoch <= owner.epoch || epoch > EPOCH_MAX) return;
   owner.epoch = epoch;
   owner.member = member;

@@ -8,7 +8,7 @@
  * forgotten. A node keeps the record until the partition has healed and the other side is known.
  */
 import { SEED, cutRanges, drawBelow, getU32, isDue, rangeEnd, rangeFirst } from "../../../../assembly/internal";
-import { Node, Split, c, nodes, now, settings, sizes } from "../model";
+import { Cap, Node, Split, c, countOverflow, nodes, now, settings, sizes } from "../model";
 
 /** Random streams: the phase of a node's rejoin timer, the member that it contacts, and the first split to try. */
 const REJOIN_PHASE = 2;
@@ -44,9 +44,13 @@ export function watchPartitions(node: Node): void {
 }
 /** Records a range, unless it separates no nodes, the node's list is full, or the range is already in it. */
 function addSplit(node: Node, first: u32, end: u32): void {
-  if (first == end || end - first == nodes.length || node.splitCount == node.splits.length) return;
+  if (first == end || end - first == nodes.length) return;
   for (let index = 0; index < node.splitCount; index++) {
     if (node.splits[index].first == first && node.splits[index].end == end) return;
+  }
+  if (node.splitCount == node.splits.length) {
+    countOverflow(Cap.splits);
+    return;
   }
   const split = node.splits[node.splitCount];
   split.first = first;

@@ -11,7 +11,7 @@
  */
 import { LAST_TICK, countLatest } from "../../../../assembly/internal";
 import {
-  Events, Node, Source, c, count, nodes, now, origin, popcount, seeded, settings, shard, sizes,
+  Cap, Events, Node, Source, c, count, countOverflow, nodes, now, origin, popcount, seeded, settings, shard, sizes,
 } from "../model";
 import { enqueue, holds, hold, isQueued, release } from "./queue";
 import { bornBefore, eventInSlot, setTime, slotOf, timeOf } from "./spread";
@@ -74,8 +74,10 @@ export function receiveEvents(node: Node, oldestAtSend: u32, events: Events, isE
       const bit = 31 - Math.clz32(unread);
       unread ^= 1 << bit;
       const event = eventInSlot((word << 5) + bit, oldestAtSend);
-      if (event < shard.over) count.expired++;
-      else if (!holds(node, slotOf(event)) && deliverIfAcceptable(node, event, isExchange)) hasNewEvent = true;
+      if (event < shard.over) {
+        count.expired++;
+        countOverflow(Cap.activeEvents);
+      } else if (!holds(node, slotOf(event)) && deliverIfAcceptable(node, event, isExchange)) hasNewEvent = true;
     }
   }
   return hasNewEvent;
@@ -119,6 +121,8 @@ function deliverEvent(node: Node, event: u32): void {
 /** Writes the member's events that are still in its buffer into `events`. */
 export function bufferedEvents(node: Node, events: Events): void {
   for (let word = 0; word < sizes.cells; word++) events.words[word] = node.cells[word].held;
+  // A real buffer would still have an event that has lost its slot.
+  if (shard.over > 0 && !isTooOld(node, shard.over - 1)) countOverflow(Cap.activeEvents);
   // No event can be too old until the clock exceeds the length of the buffer.
   if (clockOf(node) <= settings.eventBuffer) return;
   for (const slot of events) if (isTooOld(node, eventInSlot(slot, shard.over))) events.delete(slot);
@@ -137,6 +141,9 @@ export function retire(event: u32): void {
   for (const node of shard.nodes) {
     const isHeld = holds(node, slot);
     if (isHeld && isQueued(node, slot)) queued++;
+    // The member has yet to gossip the event, or could still get it in a full state sync.
+    const isPending = isHeld ? isQueued(node, slot) : wasSent && sizes.exchangePeriods > 0 && !isTooOld(node, event);
+    if (isPending && node.isUp) countOverflow(Cap.activeEvents);
     if (isHeld) release(node, slot);
     if (!wasSent || !node.isUp) continue;
     owed++;

@@ -15,7 +15,7 @@ import { isAnySilent } from "../../../../assembly/kernels/versions";
 import {
   NONE, acquit, bitsNext, convict, countBeliever, forgetBelievers, measureBeliefs, noteValue, trackedNode, trackedIndex,
 } from "../../../../assembly/internal";
-import { Node, c, count, now, period, shard, sizes, world } from "./arrival.model";
+import { Cap, Node, c, count, countOverflow, now, period, shard, sizes, world } from "./arrival.model";
 import { withSample } from "./windows";
 
 /** Times are counted in 256ths of a period, modulo 2^22: they repeat after 16,384 periods. */
@@ -66,10 +66,12 @@ export function hear(node: Node, s: u32, version: u32, time: u32): void {
 /** The next heartbeat of a node that is tracked node `s`. The first one after a restart starts a new generation. */
 export function beat(node: Node, s: u32, time: u32): void {
   const before = node.heard[s].version;
+  if (generationOf(before + 1) != generationOf(before)) countOverflow(Cap.heartbeats);
   hear(node, s, before == 0 ? boot(s) : before + 1, time);
 }
 /** Starts a new generation for a tracked node, and returns its first version. `world.boots` survives crashes. */
 export function boot(s: u32): u32 {
+  if (world.boots[s] == GENERATION_MAX) countOverflow(Cap.generations);
   world.boots[s] = Math.min(world.boots[s] + 1, GENERATION_MAX);
   return (world.boots[s] << BEAT_BITS) | 1;
 }

@@ -10,7 +10,7 @@
 import { coin } from "./coin";
 import { ACCUSER_MASK, applyUpdate } from "./swim-news";
 import { isHitByOutage, newsWeight } from "./swim-tracked";
-import { Gossip, Member, Message, Node, Packet, Status, c, count, scratch, sizes } from "./swim.model";
+import { Cap, Gossip, Member, Message, Node, Packet, Status, c, count, countOverflow, scratch, sizes } from "./swim.model";
 
 /** Random stream that decides whether an update fits into a packet. */
 const FIT_STREAM = 0xeb000000;
@@ -55,7 +55,10 @@ export function packQueue(node: Node, ownBytes: u32, packetId: u32): u32 {
       addPiece(s, member.status, member.incarnation, member.accuser);
       packedBytes += Math.floor(Math.min(representedBytes, freeBytes));
       member.transmits--;
-      if (member.transmits == 0) node.queued.delete(s);
+      if (member.transmits == 0) {
+        node.queued.delete(s);
+        if (sizes.lacksTransmits == 1) countOverflow(Cap.transmits);
+      }
     } else count.newsCrowdedOut++;
     freeBytes = Math.max(freeBytes - representedBytes, 0.0);
   }

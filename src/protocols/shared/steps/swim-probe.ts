@@ -24,8 +24,8 @@ import { accuse, beliefOf, worsenHealth } from "./swim-news";
 import { attach, hearPacket, pack, packSuspicion } from "./swim-packets";
 import { trackedOfNode } from "./swim-tracked";
 import {
-  Ack, Nack, NoAck, Node, Ping, PingRequest, Relay, RelayEnds, Status, TcpAck, TcpPing, TurnBatch, c, count, nodes, now,
-  period, scratch, settings, sizes,
+  Ack, Cap, Nack, NoAck, Node, Ping, PingRequest, Relay, RelayEnds, Status, TcpAck, TcpPing, TurnBatch, c, count, countOverflow,
+  nodes, now, period, scratch, settings, sizes,
 } from "./swim.model";
 
 /** Ids of independent random streams. */
@@ -183,7 +183,7 @@ export function onPingRequest(node: Node, m: PingRequest): void {
     relay.asker = m.from & ASKER_MASK;
     relay.sequence = m.sequence;
     node.inTicks.relayEnds(sizes.timeout, { asker: m.from, sequence: m.sequence });
-  }
+  } else if (sizes.hasNacks == 1) countOverflow(Cap.relays);
   const bytes = pack(node, sizes.pingBytes, RELAYED_PING_PACKET);
   attach(node.send.ping(m.target, { asker: m.from, sequence: m.sequence, isKept: relay != null }, { bytes }));
 }
@@ -199,6 +199,7 @@ function freeRelay(node: Node, asker: Node, sequence: u32): bool {
 }
 function findRelay(node: Node, asker: u32, sequence: u32): Relay | null {
   for (const relay of node.relays) if (relay.asker == asker && relay.sequence == sequence) return relay;
+  for (const relay of node.spareRelays) if (relay.asker == asker && relay.sequence == sequence) return relay;
   return null;
 }
 

@@ -10,7 +10,7 @@
 import {
   OUTAGES_NOW, OUTAGE_HITS_AT, TRACKED_WEIGHTS_AT, cutRanges, getF64, getU32, rangeEnd, rangeFirst, trackedNode, trackedIndex,
 } from "../../../../assembly/internal";
-import { Node, c, lowestBit, nodes, settings, shard, sizes } from "./swim.model";
+import { Cap, Node, c, countOverflow, lowestBit, nodes, settings, shard, sizes } from "./swim.model";
 
 /**
  * Nodes are grouped by outage in `shard.groups`. Group i, from 0 to 31, has the nodes whose lowest-numbered outage is
@@ -79,8 +79,12 @@ export function notePartition(): void {
 }
 /** Appends a cut, unless it is empty or already listed, or the list is full. */
 function noteCut(first: u32, end: u32): void {
-  if (first == end || shard.cutCount == shard.cuts.length) return;
+  if (first == end) return;
   for (let i = 0; i < shard.cutCount; i++) if (shard.cuts[i].first == first && shard.cuts[i].end == end) return;
+  if (shard.cutCount == shard.cuts.length) {
+    if (shard.isFirst) countOverflow(Cap.cuts);
+    return;
+  }
   shard.cuts[shard.cutCount].first = first;
   shard.cuts[shard.cutCount].end = end;
   shard.cutCount++;

@@ -15,12 +15,14 @@
  * It adds the remaining ones to `set`, and returns their number.
  */
 import {
-  bornBefore, bornNow, giveBirth, isHostile, keepRunning, leaveUnanswered, measureItems, retiredItems, startItems, takeItems, toMs,
+  bornBefore, bornNow, findRetiring, giveBirth, isHostile, keepRunning, leaveUnanswered, measureItems, retiredItems, startItems,
+  takeItems, toMs,
 } from "../../../../assembly/internal";
 import { runClocks } from "./inv-clocks";
 import { cancelRequest, claim } from "./items";
 import {
-  Checked, Due, Getdata, Inv, Items, Link, Node, Traffic, Tx, c, cells, now, scratch, settings, shard, ticks,
+  Cap, Checked, Due, Getdata, Inv, Items, Link, Node, Traffic, Tx, c, cells, countOverflow, now, scratch, settings, shard,
+  ticks,
 } from "./transaction.model";
 
 const ID_BYTES: u32 = 36;
@@ -124,6 +126,25 @@ export function startTransactions(): void {
   }
   shard.firstInvMs = NO_INV_YET;
 }
+/**
+ * Counts an overflow for each live node that has yet to announce a transaction which loses its slot in this tick.
+ * @returns whether any transaction loses its slot; they are then in `scratch.items`
+ */
+export function countUnannounced(): bool {
+  if (!findRetiring(c, scratch.items)) return false;
+  const held = scratch.rest;
+  for (const node of shard.upNodes) {
+    held.copy(scratch.items);
+    held.keepOnly(node.have);
+    for (const link of node.links) {
+      if (held.countCommon(link.known) == held.count()) continue;
+      countOverflow(Cap.activeItems);
+      break;
+    }
+  }
+  return true;
+}
+
 /** Creates the transactions that are due ("born") in this tick, and keeps the trial running while more are to come. */
 export function createTransactions(): void {
   const born = bornNow(c);

@@ -254,3 +254,14 @@ it("refuses a name in whileDown that is no timer", () => {
     "whileDown: vote is not a timer",
   );
 });
+
+it("refuses caps that the engine cannot count or the report cannot explain", () => {
+  const cap = { meaning: "it dropped something", remedy: "raise size" };
+  const withCaps = (length: number, each: object) => () => {
+    const caps = Object.fromEntries(Array.from({ length }, (_, index) => [`cap${index}`, each]));
+    return wordsOf({ ...MODEL, caps } as Model);
+  };
+  expect(withCaps(8, cap)).not.toThrow();
+  expect(withCaps(9, cap)).toThrow("at most 8");
+  expect(withCaps(1, { meaning: cap.meaning })).toThrow("caps.cap0");
+});

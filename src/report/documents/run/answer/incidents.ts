@@ -48,12 +48,6 @@ function dropsText({ trials }: Run): string {
   return `full queues dropped ${formatCount(dropsPerTrial)} ${dropsPerTrial === 1 ? "message" : "messages"} per trial. environment.queueMs sets how long a message may wait for a link`;
 }
 
-function closedConnectionsText({ trials }: Run): string {
-  const closed = Math.ceil(sum(trials.map(({ busyClosed = 0 }) => busyClosed)) / trials.length);
-  if (closed === 0) return "";
-  return `nodes closed ${formatCount(closed)} busy ${closed === 1 ? "connection" : "connections"} per trial, so some messages may arrive too early or too late. Increase environment.keptConnections`;
-}
-
 /** The warnings about settings, such as those without effect. One that only some trials have says how many. */
 function idleText({ trials }: Run): string {
   const warnings = trials.flatMap(({ idleSettings = [] }, trial) =>
@@ -71,14 +65,7 @@ function idleText({ trials }: Run): string {
 
 /** The notes for all runs. Each function in the list describes one kind of incident in a run, or returns "". */
 export function incidentNotes(runs: readonly Run[]): string[] {
-  return [
-    unsureText,
-    vacancyText,
-    untrackedText,
-    dropsText,
-    closedConnectionsText,
-    idleText,
-  ].flatMap((textOf) => {
+  return [unsureText, vacancyText, untrackedText, dropsText, idleText].flatMap((textOf) => {
     const affected = runs.filter((run) => textOf(run) !== "");
     const texts = new Set(runs.map(textOf));
     // If all runs have the same text, one note without a run label is enough.

@@ -1,5 +1,6 @@
 /** Puts an overflow of a model's cap at the top of an answer, because every figure below it may be wrong. */
 import { mergeOverflows, type OverflowsField } from "../../../../records/run/overflows.js";
+import { MODEL_LIMITATION } from "../../../content.js";
 import { plural } from "../../../format.js";
 import type { Measured } from "../values.js";
 import { someOf, type Answer } from "./certainty.js";
@@ -13,7 +14,7 @@ export function withOverflows<T extends Measured>(
   allRuns: readonly T[],
   partsOf: (run: T) => readonly OverflowsField[],
 ): Answer<T> {
-  const affected = allRuns.filter((run) => partsOf(run).some(({ overflows }) => overflows));
+  const affected = allRuns.filter((run) => mergeOverflows(partsOf(run)).overflows);
   const { overflows = [] } = mergeOverflows(affected.flatMap(partsOf));
   const [first] = overflows;
   if (first === undefined) return answer;
@@ -23,12 +24,12 @@ export function withOverflows<T extends Measured>(
     ? ""
     : ` (${someOf(labels, `${labels.length} of ${allRuns.length} runs`)})`;
   const details = overflows.map(({ count, meaning, remedy }, index) => {
-    const what = index === 0 ? "the model reached that limit" : `also, ${meaning}`;
+    const what = index === 0 ? "that limit was reached" : `also, ${meaning}`;
     return `${what} ${plural(count, "time")} in all trials. To avoid it, ${remedy}`;
   });
   return {
     ...answer,
-    sentence: `Model limitation${where}: ${first.meaning}, so the figures may be wrong`,
+    sentence: `${MODEL_LIMITATION}${where}: ${first.meaning}, so the figures may be wrong`,
     notes: [...details, answer.sentence, ...answer.notes],
   };
 }
