@@ -9,7 +9,7 @@ import * as halves from "./xxhash-halves.js";
 
 /** The functions of one form, and the memory in which they may use 4 KiB from `at` on. */
 interface Form {
-  readonly kernels: Omit<typeof bigint, "hashCells" | "addItemHash">;
+  readonly kernels: Omit<typeof bigint, "hashCells" | "addItemHash" | "removeItemHash">;
   readonly u8: Uint8Array;
   readonly at: number;
 }
@@ -153,9 +153,9 @@ describe.each([
   test.prop([words])("add an item to a leaf, and remove it", (input) => {
     new Uint32Array(memory.buffer).set(input);
     const before = cells[2]!;
-    form.addItemHash(2, 0, 1, false);
+    form.addItemHash(2, 0, 1);
     expect(cells[2]).toBe((before + inWasmOf(2)) & MASK);
-    form.addItemHash(2, 0, 1, true);
+    form.removeItemHash(2, 0, 1);
     expect(cells[2]).toBe(before);
   });
 });
