@@ -13,13 +13,18 @@ import type { Environment } from "./head.js";
 
 export function readEnvironment(): Environment {
   const cpu = os.cpus()[0]?.model.trim() ?? "unknown";
-  const [major = "", minor = ""] = process.versions.node.split(".");
+  // Bun also reports versions of Node and V8: those that it imitates.
+  const { bun } = process.versions;
+  const { node, v8 } = bun === undefined ? process.versions : { node: "", v8: "" };
+  const [major = "", minor = ""] = node.split(".");
+  const runtime = bun === undefined ? [`${major}.${minor}`, v8] : [`Bun ${bun}`];
   const flags = [...process.execArgv];
-  const identity = [cpu, `${major}.${minor}`, process.versions.v8, ...flags].join("|");
+  const identity = [cpu, ...runtime, ...flags].join("|");
   const status = git("status", "--porcelain");
   return {
-    node: process.versions.node,
-    v8: process.versions.v8,
+    node,
+    v8,
+    ...(bun !== undefined && { bun }),
     os: `${os.type()} ${os.release()}`,
     arch: process.arch,
     cpu,

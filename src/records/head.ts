@@ -7,8 +7,11 @@ export const RECORD_SCHEMA = "hearsay.record/2";
 export const RECORD_SCHEMAS = ["hearsay.record/1", RECORD_SCHEMA] as const;
 
 export const environmentSchema = z.strictObject({
+  /** The versions of Node and V8. Both are empty if Bun ran hearsay. */
   node: z.string(),
   v8: z.string(),
+  /** The version of Bun, if that ran hearsay. */
+  bun: z.string().optional(),
   os: z.string(),
   arch: z.string(),
   cpu: z.string(),
@@ -20,7 +23,7 @@ export const environmentSchema = z.strictObject({
   wasmHash: z.string(),
   /** The flags that Node itself was started with. */
   flags: z.array(z.string()),
-  /** Hash of CPU model, Node major.minor, V8 and flags: times compare only within a class. */
+  /** Hash of CPU model, Node major.minor, V8 (or Bun) and flags: times compare only within a class. */
   class: z.string(),
   /** Absent in old records. */
   machine: machineSchema.optional(),

@@ -18,9 +18,9 @@ const COMMANDS_SHOWN = 3;
 
 /** "Node 26.10.0 (V8 14.6) · Linux x64 · AMD EPYC, 2 cores, 8 GiB memory · commit 1a2b3c". */
 export function machineLine(environment: Environment): string {
-  const { node, v8, os, arch, cpu, cores, memoryBytes, commit, dirty } = environment;
+  const { node, v8, bun, os, arch, cpu, cores, memoryBytes, commit, dirty } = environment;
   const parts = [
-    `Node ${node} (V8 ${v8})`,
+    bun === undefined ? `Node ${node} (V8 ${v8})` : `Bun ${bun}`,
     `${os} ${arch}`,
     `${cpu}, ${plural(cores, "core")}, ${formatBytes(memoryBytes)} memory`,
   ];
