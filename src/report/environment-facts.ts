@@ -6,12 +6,13 @@ export type Facts = ReadonlyMap<string, string | number | boolean>;
 
 export function environmentFacts(environment: Environment): Facts {
   const { memoryBytes, commit, dirty, flags, wasmHash, machine, ...named } = environment;
-  const { class: kind, ...rest } = named;
+  const { class: kind, node, v8, bun, ...rest } = named;
+  const runtime: Record<string, string> = bun === undefined ? { node, v8 } : { bun };
   // Load and CPU steal are transient, so they do not describe the machine.
   const { load: _load, steal: _steal, ...stableFacts } = machine ?? {};
   const changes = dirty === null ? "unknown" : dirty ? "uncommitted changes" : "none";
   return new Map<string, string | number | boolean>([
-    ...Object.entries(rest),
+    ...Object.entries({ ...runtime, ...rest }),
     ["memory", formatValue(memoryBytes, "bytes")],
     ["commit", commit ?? "unknown"],
     ["changes", changes],

@@ -1,14 +1,19 @@
 /** `hearsay wasm --engine` in real engines. No time is asserted. */
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { globSync, readdirSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { sweepKilled } from "../../src/gate/commits/checkout.js";
 import { bundleFunction } from "../../src/gate/wasm/engines/bundle.js";
 import { isBrowser } from "../../src/gate/wasm/engines/find.js";
 import { runInEngine } from "../../src/gate/wasm/engines/process.js";
+import type { Environment } from "../../src/records/head.js";
 import { wasmRecordSchema } from "../../src/records/wasm/record.js";
+import { machineLine } from "../../src/report/heading.js";
+import { artifact } from "../../src/shared/artifacts.js";
 import { emptyFolder, hearsay, leftProcesses, pressCtrlC, startHearsay } from "../cli/hearsay.js";
 import { sample } from "../sample.js";
 import { ENGINES } from "./engines.js";
@@ -17,28 +22,28 @@ import { FORMS, functionProject } from "./wasm-forms.js";
 
 const ONCE = "--quick --rounds 1 --no-report --quiet --json".split(" ");
 const BROWSERS = ENGINES.filter(({ engine }) => isBrowser(engine));
-const JOB = { seed: 1, comparesAll: true };
+const WORK = { bundles: ["a.mjs"], job: { seed: 1, comparesAll: true } };
 
-function measured(cwd: string, engines = ENGINES, folder = "f") {
+function measured(cwd: string, engines = ENGINES, folder = "f", env = {}) {
   const list = engines.map(({ program }) => program).join();
-  const { code, stdout, stderr } = hearsay(["wasm", folder, "--engine", list, ...ONCE], { cwd });
+  const { code, stdout, stderr } = hearsay(["wasm", folder, "--engine", list, ...ONCE], {
+    cwd,
+    env,
+  });
   expect(stdout, stderr).not.toBe("");
-  const { rows } = wasmRecordSchema.parse(JSON.parse(stdout)).engines![0]!;
+  const record = wasmRecordSchema.parse(JSON.parse(stdout));
+  const { rows } = record.engines![0]!;
   expect(rows.map(({ version }) => version)).toEqual(engines.map(({ version }) => version));
-  return { code, rows };
+  return { code, rows, record };
 }
 
-it.each(sample(["bloom-dedup", "merkle-diff"], 1))(
-  "times %s, and marks the ratios that measure BigInts",
-  (kernel) => {
-    const { code, rows } = measured(emptyFolder(), ENGINES, kernel);
-    for (const row of rows) {
-      expect(row, row.reason).toMatchObject({ status: "timed", inputs: 64 });
-      expect("caveat" in row).toBe(["bun", "firefox"].includes(row.engine));
-    }
-    expect(code).toBe(0);
-  },
-);
+it.each(sample(["bloom-dedup", "merkle-diff"], 1))("times %s", (kernel) => {
+  const { code, rows } = measured(emptyFolder(), ENGINES, kernel);
+  for (const row of rows) {
+    expect(row, row.reason).toMatchObject({ status: "timed", inputs: 64 });
+  }
+  expect(code).toBe(0);
+});
 
 it.skipIf(BROWSERS.length === 0).each(sample(FORMS.slice(0, 3), 1))(
   "takes %s in browsers, and restores a modified argument for each call",
@@ -71,6 +76,49 @@ it("compares results in each engine, modified arguments included", () => {
     expect(row.reason).toContain("changedArguments[0][5]: ts gives 0, wasm gives 3");
   }
   expect(code).toBe(4);
+});
+
+it("names the likely cause of a difference, and the error of an import", () => {
+  const inputs = `export const name = "f", sizes = [1], input = (size: number, seed: number) => [seed];
+    export const ts = () => 0.3`;
+  const cwd = projectWith([], {
+    "digits/wasm-inputs.ts": `${inputs}, wasm = () => 0.1 + 0.2;`,
+    "throws/wasm-inputs.ts": `${inputs}, wasm = "./glue.js";`,
+    "throws/glue.js": 'await null; throw new Error("no module"); export const f = () => 0.3;',
+  });
+  const [digits] = measured(cwd, ENGINES.slice(0, 1), "digits").rows;
+  expect(digits!.reason).toMatch(/64 of 64 inputs.*round the result in digest/);
+  for (const row of measured(cwd, ENGINES, "throws").rows)
+    expect(row).toMatchObject({ status: "failed", reason: "it cannot be loaded: no module" });
+});
+
+it.each(sample([undefined, "production"], 1))("gives all engines NODE_ENV=%s", (NODE_ENV) => {
+  const cwd = projectWith([], {
+    ".env": "NODE_ENV=dotenv",
+    "f/wasm-inputs.ts": `export const name = "f", sizes = [1], input = () => [];
+      export const ts = () => String(process.env.NODE_ENV), wasm = () => "";`,
+  });
+  const { rows, record } = measured(cwd, ENGINES, "f", { NODE_ENV });
+  for (const { reason } of rows) expect(reason).toContain(`ts gives "${NODE_ENV}"`);
+  expect(record.nodeEnv).toBe(NODE_ENV ?? null);
+});
+
+it("keeps the outcomes of the bundles before a crash", async ({ signal }) => {
+  const files = {
+    "a.mjs": 'export const measure = async () => ({ status: "skipped", reason: "a" });',
+    "b.mjs": 'throw new Error("b");',
+    "c.mjs": "process.exit(3);",
+    "d.mjs": "",
+  };
+  const work = { bundles: Object.keys(files), job: {} };
+  const outcomes = await runInEngine(ENGINES[0]!, files, work, { cwd: ".", signal });
+  const ended = { reason: "its process ended (exit 3)" };
+  expect(outcomes).toMatchObject([
+    { reason: "a" },
+    { reason: "it cannot be loaded: b" },
+    ended,
+    ended,
+  ]);
 });
 
 it("finds an element that WASM does not write to a buffer that both sides share", () => {
@@ -107,12 +155,12 @@ it.each(["node", "chromium"] as const)(
 );
 
 it("ends an engine that hangs", async ({ signal }) => {
-  const outcome = await runInEngine(ENGINES[0]!, "for (;;);", JOB, {
+  const outcome = await runInEngine(ENGINES[0]!, { "a.mjs": "for (;;);" }, WORK, {
     cwd: ".",
     signal,
     silenceMs: 300,
   });
-  expect(outcome).toEqual({ status: "failed", reason: "it did not respond for 0.3 s" });
+  expect(outcome).toEqual([{ status: "failed", reason: "it did not respond for 0.3 s" }]);
 });
 
 it.for(BROWSERS)("keeps $engine from reaching another server", async (browser, { signal }) => {
@@ -120,10 +168,12 @@ it.for(BROWSERS)("keeps $engine from reaching another server", async (browser, {
   const other = createServer((_, response) => response.end()).on("connection", () => connections++);
   onTestFinished(() => other.close().closeAllConnections());
   await once(other.listen(0, "127.0.0.1"), "listening");
-  const bundle = `fetch("http://127.0.0.1:${(other.address() as AddressInfo).port}/").catch(() => {})
+  const bundle = `await fetch("http://127.0.0.1:${(other.address() as AddressInfo).port}/").catch(() => {})
     .then(() => fetch("/bundle.js"))
     .then(({ status }) => fetch("message", { method: "POST", body: JSON.stringify({ status }) }));`;
-  expect(await runInEngine(browser, bundle, JOB, { cwd: ".", signal })).toEqual({ status: 404 });
+  expect(await runInEngine(browser, { "a.mjs": bundle }, WORK, { cwd: ".", signal })).toEqual([
+    { status: 404 },
+  ]);
   expect(connections).toBe(0);
 });
 
@@ -136,6 +186,31 @@ it.each(BROWSERS)("leaves no process or folder of $engine after Ctrl-C", async (
   expect(await once(child, "exit")).toEqual([130, null]);
   await expect.poll(leftProcesses).toEqual([]);
   expect(readdirSync(TMPDIR)).toEqual([]);
+});
+
+it.each(BROWSERS)("ends $engine after kill -9, and sweeps its folder later", async (browser) => {
+  const TMPDIR = emptyFolder();
+  const cwd = functionProject("./first.wasm", { ts: "for (;;);" });
+  const child = startHearsay(["wasm", "f", "--engine", browser.program], cwd, { TMPDIR });
+  await expect.poll(() => globSync("hearsay-engine-*/*/*", { cwd: TMPDIR })).not.toEqual([]);
+  child.kill("SIGKILL");
+  await once(child, "exit");
+  await expect.poll(leftProcesses).toEqual([]);
+  vi.stubEnv("TMPDIR", TMPDIR);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await sweepKilled();
+  expect(readdirSync(TMPDIR)).toEqual([]);
+});
+
+it.for(ENGINES.filter(({ engine }) => engine === "bun"))("records Bun as the runtime", (bun) => {
+  const args = [
+    artifact("cli/main.js"),
+    ..."run push --nodes 99 --trials 1 --no-report --json".split(" "),
+  ];
+  const printed = execFileSync(bun.program, args, { cwd: emptyFolder(), stdio: "pipe" });
+  const { environment } = JSON.parse(String(printed)) as { environment: Environment };
+  expect(environment).toMatchObject({ node: "", v8: "", bun: bun.version });
+  expect(machineLine(environment)).toMatch(/^Bun \d/);
 });
 
 it.each([

@@ -17,6 +17,8 @@ proved faster, their trade-offs, and where the time goes.
 
 --engine times both sides in installed engines: node, bun, chromium, firefox,
 the path of such a program, or all. It needs esbuild, and downloads nothing.
+Without FOLDER it begins with the gossip round of a million nodes (100,000 with
+--quick). With replica-sync as FOLDER it times only that round.
 
 --only chooses one part:
   phases    start-up phases, on every V8 tier
@@ -35,6 +37,7 @@ Examples:
   hearsay wasm ./my-function
   hearsay wasm ./my-function --quick --why
   hearsay wasm ./my-function --engine all
+  hearsay wasm --engine all
   hearsay wasm
   hearsay wasm --only boundary --quick
   hearsay wasm --only size --against old.wasm --no-report

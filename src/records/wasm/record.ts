@@ -307,7 +307,7 @@ const engineRowSchema = z.strictObject({
   status: z.enum(["timed", "skipped", "failed", "differs"]),
   /** Why it was not timed. */
   reason: z.string().optional(),
-  /** Anything other than the gain from WASM that affects the ratios. */
+  /** Only in records of 1.3.0: something other than the gain from WASM that affects the ratios. */
   caveat: z.string().optional(),
   /** The number of inputs for which the results were equal, at the size that had the fewest inputs. */
   inputs: z.int().min(0),
@@ -328,6 +328,23 @@ const enginesSchema = z.strictObject({
   unit: z.string(),
   sizes: z.array(z.int().min(0)).min(1),
   rows: z.array(engineRowSchema),
+});
+
+/**
+ * The gossip round of `npm start` in all engines. Its only size is the number of nodes that was asked for. A timed row
+ * has one point, with the nodes that the engine ran. A sample is one trial's mean time per round.
+ */
+const wholeRoundSchema = enginesSchema.extend({
+  rows: z.array(
+    engineRowSchema.extend({
+      /** The threads of each backend. */
+      workers: z.int().min(1).optional(),
+      /** The digest of all its trials, which equals that of `hearsay run`. */
+      digest: digest.optional(),
+      /** Why it ran fewer nodes than were asked for. */
+      shrunkBecause: z.string().optional(),
+    }),
+  ),
 });
 
 export const wasmRecordSchema = z.strictObject({
@@ -353,6 +370,9 @@ export const wasmRecordSchema = z.strictObject({
   function: functionSchema.optional(),
   /** The result of --engine: one entry per function. */
   engines: z.array(enginesSchema).optional(),
+  wholeRound: wholeRoundSchema.optional(),
+  /** With --engine: NODE_ENV in all engines, or null if it was not set. */
+  nodeEnv: z.string().nullable().optional(),
 });
 
 export type WasmPart = (typeof WASM_PARTS)[number];
@@ -373,8 +393,14 @@ export type WasmRecord = z.infer<typeof wasmRecordSchema>;
 export type EngineKind = (typeof ENGINE_KINDS)[number];
 export type EngineRow = z.infer<typeof engineRowSchema>;
 export type FunctionInEngines = z.infer<typeof enginesSchema>;
+export type RoundInEngines = z.infer<typeof wholeRoundSchema>;
 export type Why = z.infer<typeof whySchema>;
 export type TriedChange = z.infer<typeof triedSchema>;
 export type WhyStep = z.infer<typeof stepSchema>;
 export type SideProfile = z.infer<typeof sideProfileSchema>;
 export type TimePart = (typeof TIME_PARTS)[number];
+
+/** All that a record has timed in several engines, the whole round first. */
+export function subjectsInEngines({ wholeRound, engines = [] }: WasmRecord): FunctionInEngines[] {
+  return wholeRound === undefined ? engines : [wholeRound, ...engines];
+}

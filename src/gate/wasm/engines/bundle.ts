@@ -1,5 +1,5 @@
 /**
- * Bundles a user's function with the script that measures it, for one engine (Node, Bun or a browser). The function has
+ * Bundles a user's function for the script that measures it, and for one engine (Node, Bun or a browser). The function has
  * two sides: a WASM and a TypeScript version. Glue code is the JavaScript that loads and calls a WASM module.
  */
 import { existsSync, readFileSync } from "node:fs";
@@ -8,7 +8,7 @@ import { dirname, extname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Esbuild from "esbuild";
 import type { EngineKind } from "../../../records/wasm/record.js";
-import { artifact, testedVersion } from "../../../shared/artifacts.js";
+import { testedVersion } from "../../../shared/artifacts.js";
 import { InputError } from "../../../shared/errors.js";
 import type { FunctionSources } from "../messages.js";
 import { withConstants } from "./constants.js";
@@ -31,12 +31,15 @@ export function loadBundler(): Promise<typeof Esbuild> {
 /** @throws Error with the bundler's first message */
 export async function bundleFunction(sources: FunctionSources, kind: EngineKind): Promise<string> {
   const { build } = await loadBundler();
+  // Node and Bun inherit the variable. For a browser, esbuild would otherwise choose "development".
+  const nodeEnv = process.env["NODE_ENV"];
+  const define = { "process.env.NODE_ENV": nodeEnv === undefined ? "undefined" : quoted(nodeEnv) };
   const forEngine: Esbuild.BuildOptions = isBrowser(kind)
-    ? { platform: "browser", plugins: [withoutNode, embeddedModules] }
+    ? { platform: "browser", define, plugins: [withoutNode, embeddedModules] }
     : { platform: "node", conditions: [kind], plugins: [onlyTypeScript] };
   const { outputFiles, metafile } = await build({
     ...forEngine,
-    stdin: { contents: entryText(sources, kind), resolveDir: dirname(sources.file) },
+    stdin: { contents: entryText(sources), resolveDir: dirname(sources.file) },
     absWorkingDir: sources.cwd,
     bundle: true,
     format: "esm",
@@ -66,15 +69,14 @@ export function neededOfNode(failure: string): string | undefined {
 
 /**
  * The source of the bundle's entry point. It imports the JavaScript of both sides, embeds their WASM modules as hex,
- * and passes all this to the measuring script's `start`, as a `Bundled` (script.ts). With shortened paths:
+ * and exports all this as a `Bundled` (script.ts). With shortened paths:
  *
- *     import { start } from "/engine-process.js";
- *     import * as inputs from "/wasm-inputs.ts";
+ *     export * as inputs from "/wasm-inputs.ts";
  *     import * as script0 from "/sum.ts";
- *     const scripts = { "/sum.ts": script0 };
- *     start({ inputs, scripts, ...{"sizes":[64],"sides":{…},"modules":{"/sum.wasm":"0061736d…"}} });
+ *     export const scripts = { "/sum.ts": script0 };
+ *     export const { sizes, sides, modules } = {"sizes":[64],"sides":{…},"modules":{"/sum.wasm":"0061736d…"}};
  */
-function entryText({ file, sizes, sides }: FunctionSources, kind: EngineKind): string {
+function entryText({ file, sizes, sides }: FunctionSources): string {
   const bothSides = Object.values(sides);
   const scripts = bothSides.flatMap((source) => {
     if (source.kind === "AssemblyScript")
@@ -84,20 +86,15 @@ function entryText({ file, sizes, sides }: FunctionSources, kind: EngineKind): s
   const modules = bothSides.flatMap((source) =>
     "module" in source ? [[source.module, readFileSync(source.module, "hex")] as const] : [],
   );
-  const measuringScript = artifact(
-    "measure",
-    isBrowser(kind) ? "engine-browser.js" : "engine-process.js",
-  );
   const importLines = scripts.map(
     ({ specifier }, at) => `import * as script${at} from ${quoted(specifier)};`,
   );
   const scriptEntries = scripts.map((script, at) => `${quoted(script.file)}: script${at}`);
   const data = { sizes, sides, modules: Object.fromEntries(modules) };
-  return `import { start } from ${quoted(measuringScript)};
-import * as inputs from ${quoted(file)};
+  return `export * as inputs from ${quoted(file)};
 ${importLines.join("\n")}
-const scripts = { ${scriptEntries.join()} };
-start({ inputs, scripts, ...${quoted(data)} });`;
+export const scripts = { ${scriptEntries.join()} };
+export const { sizes, sides, modules } = ${quoted(data)};`;
 }
 
 function resolveAsUsual(

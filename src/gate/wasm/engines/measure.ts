@@ -1,12 +1,15 @@
-/** Measures one function in several engines. In each round every engine gets a new process, which gives one sample. */
+/**
+ * Measures functions in several engines. In each round every engine gets a new process, which gives one sample of each
+ * function. They share it, because a browser takes longer to start than to measure one.
+ */
 import type { EngineRow, FunctionInEngines } from "../../../records/wasm/record.js";
 import { withOriginalPaths } from "../../copies/origins.js";
-import { childSeed } from "../../timing/random.js";
+import { childSeed, shuffled, uniform } from "../../timing/random.js";
 import type { FunctionSources } from "../messages.js";
 import { meanRatio, sampled } from "../sampled.js";
 import { bundleFunction, neededOfNode } from "./bundle.js";
 import { isBrowser, type Engine } from "./find.js";
-import type { Outcome } from "./messages.js";
+import type { Job, Outcome } from "./messages.js";
 import { runInEngine } from "./process.js";
 
 export interface EnginesPlan {
@@ -18,49 +21,77 @@ export interface EnginesPlan {
   onStep(name: string): void;
 }
 
-/** One engine's outcome in each round so far, and the bundle that its rounds share. */
+/** One function in one engine: its outcome in each round so far, and the bundle that its rounds share. */
 interface Runs {
-  readonly engine: Engine;
+  readonly sources: FunctionSources;
   readonly outcomes: Outcome[];
-  bundle?: Promise<string>;
+  bundle?: string;
 }
 
-const REASON_CHARS_MAX = 400;
+const REASON_CHARS_MAX = 600;
 
+/** @param functions must all have the same working directory */
 export async function measureInEngines(
-  sources: FunctionSources,
+  functions: readonly FunctionSources[],
   plan: EnginesPlan,
-): Promise<FunctionInEngines> {
-  const { name, unit, sizes } = sources;
-  const { rounds, seed, signal } = plan;
-  const runsByEngine = plan.engines.map((engine): Runs => ({ engine, outcomes: [] }));
+): Promise<FunctionInEngines[]> {
+  const { engines, rounds, seed, signal } = plan;
+  const runsByEngine = engines.map(() =>
+    functions.map((sources): Runs => ({ sources, outcomes: [] })),
+  );
+  const topic = functions.length === 1 ? functions[0]!.name : "the kernels";
   for (let round = 1; round <= rounds; round++) {
     // Only the first round compares the results of WASM and TypeScript for all inputs.
     const job = { seed: childSeed(seed, `engines ${round}`), comparesAll: round === 1 };
-    for (const runs of runsByEngine) {
+    for (const [at, engine] of engines.entries()) {
       if (signal.aborted) break;
-      const { engine, outcomes } = runs;
-      plan.onStep(`${name} in ${engine.label}, round ${round} of ${rounds}`);
-      const hasFailedBefore = outcomes.some(({ status }) => status !== "timed");
-      if (hasFailedBefore) continue;
-      runs.bundle ??= bundleFunction(sources, engine.engine);
-      const outcome = await runs.bundle.then(
-        (bundle) => runInEngine(engine, bundle, job, { signal, cwd: sources.cwd }),
-        ({ message }: Error): Outcome => ({ status: "failed", reason: message }),
-      );
-      if (!signal.aborted) outcomes.push(outcome);
+      plan.onStep(`${topic} in ${engine.label}, round ${round} of ${rounds}`);
+      await runRound(engine, runsByEngine[at]!, job, signal);
     }
   }
-  const rows = runsByEngine
-    .filter(({ outcomes }) => outcomes.length > 0)
-    .map((runs) => rowOf(runs, sizes, seed));
-  return { name, unit, sizes: [...sizes], rows };
+  return functions.map(({ name, unit, sizes }, index) => {
+    const rows = engines.flatMap((engine, at) => {
+      const { outcomes } = runsByEngine[at]![index]!;
+      return outcomes.length === 0 ? [] : rowOf(engine, outcomes, sizes, seed);
+    });
+    return { name, unit, sizes: [...sizes], rows };
+  });
 }
 
-function rowOf(runs: Runs, sizes: readonly number[], seed: number): EngineRow {
-  const { engine, version, label } = runs.engine;
+/** Adds an outcome to each function that has not failed in this engine before. */
+async function runRound(
+  engine: Engine,
+  all: readonly Runs[],
+  job: Job,
+  signal: AbortSignal,
+): Promise<void> {
+  const hasNotFailed = ({ outcomes }: Runs): boolean =>
+    outcomes.every(({ status }) => status === "timed");
+  for (const runs of all.filter(hasNotFailed)) {
+    try {
+      runs.bundle ??= await bundleFunction(runs.sources, engine.engine);
+    } catch (error) {
+      runs.outcomes.push({ status: "failed", reason: (error as Error).message });
+    }
+  }
+  // Earlier functions affect how code is optimised. A random order makes the confidence interval cover that.
+  const due = shuffled(all.filter(hasNotFailed), uniform(job.seed));
+  if (due.length === 0) return;
+  const files = Object.fromEntries(due.map(({ bundle }, at) => [`bundle${at}.mjs`, bundle!]));
+  const work = { bundles: Object.keys(files), job };
+  const outcomes = await runInEngine(engine, files, work, { signal, cwd: due[0]!.sources.cwd });
+  if (!signal.aborted) due.forEach((runs, at) => runs.outcomes.push(outcomes[at]!));
+}
+
+/** Sums up an engine's outcomes. Each of their `times` is one sample. */
+export function rowOf(
+  { engine, version, label }: Engine,
+  outcomes: readonly Outcome[],
+  sizes: readonly number[],
+  seed: number,
+): EngineRow {
   const rowWithoutResults = { engine, version, label, inputs: 0, points: [] };
-  const failure = runs.outcomes.find((outcome) => outcome.status !== "timed");
+  const failure = outcomes.find((outcome) => outcome.status !== "timed");
   if (failure !== undefined) {
     const missingNodeApi =
       isBrowser(engine) && failure.status === "failed" && neededOfNode(failure.reason);
@@ -69,7 +100,7 @@ function rowOf(runs: Runs, sizes: readonly number[], seed: number): EngineRow {
     const reason = withOriginalPaths(failure.reason).split("\n")[0]!.slice(0, REASON_CHARS_MAX);
     return { ...rowWithoutResults, status: failure.status, reason };
   }
-  const timed = runs.outcomes.filter((outcome) => outcome.status === "timed");
+  const timed = outcomes.filter((outcome) => outcome.status === "timed");
   const points = sizes.flatMap((size) => {
     const samples = timed.flatMap(({ times }) => times.filter((each) => each.size === size));
     if (samples.length === 0) return [];

@@ -1,7 +1,24 @@
 /** The messages between hearsay and the script that it runs in an engine. */
 import type { EngineRow } from "../../../records/wasm/record.js";
 
-/** The work of one process. */
+/** What the measuring script does in one process. */
+export interface Work {
+  /** The files to import and measure, one after the other. Each gives an outcome. */
+  readonly bundles: readonly string[];
+  /** A `Job`, unless the bundles time themselves. It travels as JSON. */
+  readonly job: object;
+}
+
+/** The text of each ES module by its file name: the bundles, and the files that they load. */
+export type Files = Readonly<Record<string, string>>;
+
+/** A bundle that compares and times its two sides itself, instead of declaring a function. */
+export interface SelfTimed {
+  /** @param sendHeartbeat must be called every few seconds, and outside the timing */
+  measure(job: object, sendHeartbeat: () => Promise<void>): Promise<Outcome>;
+}
+
+/** How a function is measured in one process. */
 export interface Job {
   readonly seed: number;
   /** Whether the results of WASM and TypeScript are compared for all inputs, or for only one input per size. */
@@ -28,8 +45,11 @@ export type Outcome =
     }
   | { readonly status: Exclude<EngineRow["status"], "timed">; readonly reason: string };
 
-/** The script sends "alive" as a heartbeat until it has its outcome. If it is silent for long, it counts as hung. */
-export type Message = Outcome | { readonly status: "alive" };
+/**
+ * The script sends "alive" as a heartbeat, and counts as hung if it is silent for long. An outcome that names no bundle
+ * is a failure of the whole process.
+ */
+export type Message = (Outcome & { readonly bundle?: string }) | { readonly status: "alive" };
 
 /** Precedes a message on the stdout of Node or Bun, where the user's code may print too. */
 export const MESSAGE_PREFIX = "\u001ehearsay ";

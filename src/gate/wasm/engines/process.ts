@@ -1,13 +1,18 @@
-/** Runs a bundle in a new process of an engine. However it ends, no process, server or folder remains. */
+/**
+ * Runs bundles in a new process of an engine. However that ends, no process, server or folder remains. If hearsay
+ * itself is killed, the engine ends too, and a later run removes the folder (`sweepKilled`).
+ */
 import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
+import { artifact } from "../../../shared/artifacts.js";
 import { browserLaunch, type Launch } from "./browsers.js";
 import { isBrowser, type Engine } from "./find.js";
-import { MESSAGE_PREFIX, type Job, type Message, type Outcome } from "./messages.js";
+import { MESSAGE_PREFIX, type Files, type Message, type Outcome, type Work } from "./messages.js";
 import { serveBundle, type BundleServer } from "./server.js";
 
 /** A process that is silent for this long counts as hung. Its start, and each single call, must take less. */
@@ -15,6 +20,13 @@ const SILENCE_MS_MAX = 60_000;
 /** The wait for killed processes to close their pipes. Until then they may still write to their folder. */
 const CLOSE_MS_MAX = 3000;
 const STDERR_CHARS_MAX = 4000;
+/**
+ * A shell script that becomes the engine ("$@"), and leaves a guard in its process group. The guard reads a pipe from
+ * hearsay. The system closes that however hearsay ends, and the guard then kills the group.
+ */
+const GUARDED = `exec 3<&0 </dev/null
+(read -r line <&3; kill -s KILL 0) >/dev/null 2>&1 &
+exec "$@" 3<&-`;
 
 interface RunOptions {
   readonly cwd: string;
@@ -22,26 +34,31 @@ interface RunOptions {
   readonly silenceMs?: number;
 }
 
+/** @returns the outcome of each of `work.bundles` */
 export async function runInEngine(
   { engine, program }: Engine,
-  bundle: string,
-  job: Job,
+  files: Files,
+  work: Work,
   { cwd, signal, silenceMs = SILENCE_MS_MAX }: RunOptions,
-): Promise<Outcome> {
-  // The first event settles the outcome: a result, a failure, a timeout or an interruption. Later ones are ignored.
-  const { promise: outcome, resolve } = Promise.withResolvers<Outcome>();
-  const fail = (reason: string): void => resolve({ status: "failed", reason });
+): Promise<Outcome[]> {
+  // A bundle's first event settles it: a result, a failure, a timeout or an interruption. Later ones are ignored.
+  const outcomes = work.bundles.map(() => Promise.withResolvers<Outcome>());
+  const settle = (outcome: Outcome, bundle?: string): void =>
+    work.bundles.forEach((name, at) => (bundle ?? name) === name && outcomes[at]!.resolve(outcome));
+  const fail = (reason: string): void => settle({ status: "failed", reason });
   const watchdog = setTimeout(
     fail,
     silenceMs,
     `it did not respond for ${silenceMs / 1000} s`,
   ).unref();
   const onMessage = (message: Message): void => {
-    if (message.status === "alive") watchdog.refresh();
-    else resolve(message);
+    if (message.status === "alive") return void watchdog.refresh();
+    const { bundle, ...outcome } = message;
+    if (bundle !== undefined) watchdog.refresh();
+    settle(outcome, bundle);
   };
   const interrupt = (): void => fail("interrupted");
-  const folder = mkdtempSync(join(tmpdir(), "hearsay-engine-"));
+  const folder = mkdtempSync(join(tmpdir(), `hearsay-engine-${process.pid}-`));
   const removeFolder = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
   let server: BundleServer | undefined;
   signal.addEventListener("abort", interrupt);
@@ -49,12 +66,12 @@ export async function runInEngine(
   // A second Ctrl-C exits at once, without running the `finally` block.
   process.on("exit", removeFolder);
   try {
-    if (isBrowser(engine)) server = await serveBundle(bundle, job, onMessage);
+    if (isBrowser(engine)) server = await serveBundle(files, work, onMessage);
     const launch = server
       ? browserLaunch(engine, server.url, folder)
-      : scriptLaunch(bundle, job, folder);
+      : scriptLaunch(files, work, folder);
     const stop = startEngine(program, { ...launch, cwd }, onMessage);
-    const settled = await outcome;
+    const settled = await Promise.all(outcomes.map(({ promise }) => promise));
     await stop();
     return settled;
   } finally {
@@ -66,18 +83,18 @@ export async function runInEngine(
   }
 }
 
-function scriptLaunch(bundle: string, job: Job, folder: string): Launch {
-  const script = join(folder, "bundle.mjs");
-  writeFileSync(script, bundle);
-  // Bun would install a missing package, cache the bundle and upload a crash report.
+function scriptLaunch(files: Files, work: Work, folder: string): Launch {
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  const folderUrl = `${pathToFileURL(folder).href}/`;
+  // Bun would install a missing package, take NODE_ENV from a .env file, cache the bundle and upload a crash report.
   const forBun = {
-    BUN_OPTIONS: "--no-install",
+    BUN_OPTIONS: "--no-install --no-env-file",
     BUN_RUNTIME_TRANSPILER_CACHE_PATH: "0",
     DO_NOT_TRACK: "1",
   };
   return {
-    args: [script],
-    env: { ...forBun, NO_COLOR: "1", HEARSAY_ENGINE_JOB: JSON.stringify(job) },
+    args: [artifact("measure", "engine-process.js")],
+    env: { ...forBun, NO_COLOR: "1", HEARSAY_ENGINE_WORK: JSON.stringify({ ...work, folderUrl }) },
   };
 }
 
@@ -87,12 +104,15 @@ export function startEngine(
   { args, env, cwd }: Launch,
   onMessage: (message: Message) => void,
 ): () => Promise<void> {
-  const child = spawn(program, args, {
+  // Windows has no process groups. There, libuv puts the child into a job object that ends with this process.
+  const hasGroups = process.platform !== "win32";
+  const guard = hasGroups ? ["/bin/sh", "-c", GUARDED, "hearsay-engine"] : [];
+  const [command, ...words] = [...guard, program, ...args];
+  const child = spawn(command!, words, {
     cwd,
     env: { ...process.env, ...env },
-    stdio: ["ignore", "pipe", "pipe"],
     // Its own group can be killed as a whole, and does not get the terminal's Ctrl-C.
-    detached: process.platform !== "win32",
+    detached: hasGroups,
   });
   const kill = (): void => killGroup(child);
   const closed = new Promise((resolve) => child.on("close", resolve));
@@ -119,8 +139,7 @@ export function startEngine(
     process.off("exit", kill);
     kill();
     await Promise.race([closed, sleep(CLOSE_MS_MAX, undefined, { ref: false })]);
-    child.stdout.destroy();
-    child.stderr.destroy();
+    for (const pipe of [child.stdin, child.stdout, child.stderr]) pipe.destroy();
   };
 }
 

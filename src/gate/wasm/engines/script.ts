@@ -6,6 +6,7 @@ import { fromHex } from "../../../shared/bytes.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { firstDifference, shapeOf, type Shape } from "../../suites/shape.js";
 import { prepareTask } from "../../suites/task.js";
+import { usualDifference } from "../../suites/usual-differences.js";
 import { timePaired, type TimeBlock } from "../../timing/paired.js";
 import { shuffled, uniform } from "../../timing/random.js";
 import {
@@ -19,10 +20,10 @@ import {
 import type { TimedBackend, WasmInputs } from "../declaration.js";
 import type { FunctionSources } from "../messages.js";
 import { openSide, type SideFiles } from "../open-side.js";
-import type { Job, Message, Outcome, SizeTimes } from "./messages.js";
+import type { Job, Message, Outcome, SelfTimed, SizeTimes, Work } from "./messages.js";
 
-/** The user's part of a bundle. */
-export interface Bundled extends Pick<FunctionSources, "sizes" | "sides"> {
+/** The exports of a function's bundle. */
+interface Bundled extends Pick<FunctionSources, "sizes" | "sides"> {
   /** The exports of the user's wasm-inputs file. */
   readonly inputs: WasmInputs;
   /** The exports of each script, by its path. */
@@ -31,7 +32,7 @@ export interface Bundled extends Pick<FunctionSources, "sizes" | "sides"> {
   readonly modules: Readonly<Record<string, string>>;
 }
 
-export interface EngineHost {
+interface EngineHost {
   /** The clock, in milliseconds. */
   readonly now: () => number;
   readonly send: (message: Message) => Promise<unknown>;
@@ -52,27 +53,51 @@ const ROUNDS = { rounds: 5, passes: 2 };
 const BLOCK = { msMin: 2, ticksMin: 100 };
 const HEARTBEAT_MS = 2000;
 
-export async function runJob(bundled: Bundled, job: Job, host: EngineHost): Promise<void> {
-  const outcome = await measure(bundled, job, host).catch((error: unknown): Outcome => {
-    return { status: "failed", reason: error instanceof Error ? error.message : String(error) };
-  });
-  await host.send(outcome);
+/** @param baseUrl the URL to which the names of the bundles are relative */
+export async function runWork(
+  { bundles, job }: Work,
+  baseUrl: string,
+  host: EngineHost,
+): Promise<void> {
+  for (const bundle of bundles) {
+    const outcome = await measureBundle(new URL(bundle, baseUrl).href, job, host).catch(
+      (error: unknown): Outcome => ({ status: "failed", reason: messageOf(error) }),
+    );
+    await host.send({ ...outcome, bundle });
+  }
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+async function measureBundle(bundleUrl: string, job: object, host: EngineHost): Promise<Outcome> {
+  // The user's code runs while it is imported, so its errors must arrive here.
+  const bundle = (await import(bundleUrl).catch(cannotLoad)) as Bundled | SelfTimed;
+  if ("measure" in bundle) return bundle.measure(job, heartbeat(host));
+  return measureFunction(await loadPairs(bundle, host).catch(cannotLoad), job as Job, host);
+}
+
+function cannotLoad(error: unknown): never {
+  throw new Error(`it cannot be loaded: ${messageOf(error)}`);
 }
 
 /** Compares the sides' results at each size, on all inputs or on one (`comparesAll`). If they agree, times them. */
-async function measure(bundled: Bundled, job: Job, host: EngineHost): Promise<Outcome> {
+async function measureFunction(pairs: Pair[], job: Job, host: EngineHost): Promise<Outcome> {
   const sendHeartbeat = heartbeat(host);
-  const pairs = await loadPairs(bundled, host);
   let fewestInputsCompared = Infinity;
   for (const pair of pairs) {
-    let comparedCount = 0;
+    const differences: (string | null)[] = [];
     for (const inputNumber of comparedInputs(job.comparesAll)) {
-      const reason = await differenceAt(pair, inputNumber);
-      if (reason !== null) return { status: "differs", reason };
-      comparedCount++;
+      differences.push(await differenceAt(pair, inputNumber));
       await sendHeartbeat();
     }
-    fewestInputsCompared = Math.min(fewestInputsCompared, comparedCount);
+    const found = differences.filter((difference) => difference !== null);
+    if (found.length > 0) {
+      const reason = `results differ for ${found.length} of ${differences.length} inputs, first in ${found[0]}`;
+      return { status: "differs", reason };
+    }
+    fewestInputsCompared = Math.min(fewestInputsCompared, differences.length);
   }
   const times = await timePairs(pairs, job.seed, host.now, sendHeartbeat);
   return { status: "timed", inputs: fewestInputsCompared, times };
@@ -122,7 +147,7 @@ async function loadPairs(bundled: Bundled, host: EngineHost): Promise<Pair[]> {
   }));
 }
 
-/** @returns null when both sides give the same result for this input */
+/** @returns the call, how its results differ and the likely cause; null when both sides give the same result */
 async function differenceAt({ ts, wasm }: Pair, inputNumber: number): Promise<string | null> {
   const shapes: Partial<Record<TimedBackend, Shape>> = {};
   // Alternate the order: with a shared output buffer, the first side would mask missing writes by the second.
@@ -137,7 +162,9 @@ async function differenceAt({ ts, wasm }: Pair, inputNumber: number): Promise<st
   const found = firstDifference(shapes.ts, shapes.wasm);
   if (found === null) return null;
   const place = found.path === "" ? "" : `, at result${found.path}`;
-  return `results differ in ${callText(ts, inputNumber)}${place}: ts gives ${found.values[0]}, wasm gives ${found.values[1]}`;
+  const values = `ts gives ${found.values[0]}, wasm gives ${found.values[1]}`;
+  const likelyCause = usualDifference(shapes.ts!, shapes.wasm!);
+  return `${callText(ts, inputNumber)}${place}: ${values}${likelyCause ? `. ${likelyCause}` : ""}`;
 }
 
 /**

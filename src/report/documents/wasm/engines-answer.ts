@@ -3,9 +3,10 @@
  * Firefox. It says whether the engines agree on the faster side, WASM or TypeScript. The functions are either one of a
  * user's, or hearsay's kernels. Each has one row per engine, and a row has one point per input size.
  */
-import type { EngineRow, FunctionInEngines } from "../../../records/wasm/record.js";
+import type { EngineRow, FunctionInEngines, RoundInEngines } from "../../../records/wasm/record.js";
 import { listInWords } from "../../../shared/words.js";
 import { factorRangeText } from "../../format.js";
+import { roundAnswer } from "./engines-round.js";
 import { fasterSide, sizeText } from "./function-answer.js";
 
 /** The outcome for one function in one engine at one size. */
@@ -18,11 +19,17 @@ interface Verdict {
   readonly ratio: number;
 }
 
-export function enginesAnswer(functions: readonly FunctionInEngines[]): string {
+/** A wrong result comes first, then the whole round if it was timed, and then the functions. */
+export function enginesAnswer(
+  functions: readonly FunctionInEngines[],
+  round: RoundInEngines | undefined,
+): string {
   const rows = functions.flatMap((each) => each.rows);
   const differing = rows.filter(({ status }) => status === "differs");
   if (differing.length > 0)
     return `WASM and TypeScript give different results in ${engineNames(differing)}.`;
+  const ofRound = round && roundAnswer(round);
+  if (ofRound !== undefined) return ofRound;
   const timed = rows.filter(({ status }) => status === "timed");
   if (timed.length === 0) return "Nothing was timed in any engine.";
   const isComplete = timed.length === rows.length;
@@ -65,10 +72,7 @@ function answerWithoutDisagreement(
       functions.length > 1 ? `${decided.length} of ${verdicts.length} cases` : engineNames(decided);
     return `${side} is faster ${atLargestSize} in ${cases}; undecided in ${enginesWith(verdicts, null)}.`;
   }
-  // A caveat says that something besides WASM affects a row's ratios. The headline has no room for it, so it then
-  // quotes no number.
-  const hasCaveat = timed.some(({ caveat }) => caveat !== undefined);
-  const gain = hasCaveat ? "faster" : `${gainText(verdicts)} times as fast`;
+  const gain = `${gainText(verdicts)} times as fast`;
   const isOneEngine = timed.every(({ label }) => label === timed[0]!.label);
   if (isOneEngine) return `In ${engineNames(timed)}, ${side} is ${gain} ${atLargestSize}.`;
   return `${isComplete ? "The engines" : engineNames(timed)} agree: ${side} is ${gain} ${atLargestSize}.`;

@@ -2,12 +2,13 @@
 import type { Csv } from "../../formats/csv.js";
 import type { JunitCase } from "../../formats/junit.js";
 import type { Family } from "../../formats/openmetrics.js";
-import type {
-  MemoryRow,
-  ModuleSize,
-  Sampled,
-  WasmRecord,
-  WasmStart,
+import {
+  subjectsInEngines,
+  type MemoryRow,
+  type ModuleSize,
+  type Sampled,
+  type WasmRecord,
+  type WasmStart,
 } from "../../../records/wasm/record.js";
 import { BACKENDS } from "../../speedups.js";
 
@@ -43,7 +44,8 @@ interface TimedBatch {
  * The batches of three parts of a record. `scopes` varies what a time includes (compute, call or end to end),
  * `boundary` varies the size of the batch, and `engines` varies the JavaScript engine.
  */
-function batchesOf({ scopes, boundary, engines = [] }: WasmRecord): TimedBatch[] {
+function batchesOf(record: WasmRecord): TimedBatch[] {
+  const { scopes, boundary } = record;
   const batches: TimedBatch[] = [];
   for (const { kernel, scope, bytes, arms } of scopes) {
     const [wasm, ts] = arms;
@@ -55,7 +57,7 @@ function batchesOf({ scopes, boundary, engines = [] }: WasmRecord): TimedBatch[]
       batches.push({ part: "boundary", kernel, condition: "", batchBytes: bytes, wasm, ts });
     }
   }
-  for (const { name: kernel, rows } of engines) {
+  for (const { name: kernel, rows } of subjectsInEngines(record)) {
     for (const { label: engine, points } of rows) {
       for (const { size, wasm, ts } of points) {
         batches.push({ part: "engines", kernel, condition: engine, batchBytes: size, wasm, ts });
@@ -74,8 +76,8 @@ const OUTCOMES = {
 } as const;
 
 /** One JUnit case per function and engine. */
-export function engineCases({ engines = [] }: WasmRecord): JunitCase[] {
-  return engines.flatMap(({ name: suite, rows }) =>
+export function engineCases(record: WasmRecord): JunitCase[] {
+  return subjectsInEngines(record).flatMap(({ name: suite, rows }) =>
     rows.map(({ label, status, reason = "" }) => {
       return { suite, name: label, seconds: 0, outcome: OUTCOMES[status], message: reason };
     }),

@@ -1,0 +1,127 @@
+/**
+ * Times the gossip round of `npm start` in several engines, with one process for each (script.ts). hearsay first runs
+ * the trial itself, and every trial in every engine must give that digest.
+ */
+import { readFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import type { Engine } from "../../../gate/wasm/engines/find.js";
+import { rowOf, type EnginesPlan } from "../../../gate/wasm/engines/measure.js";
+import type { Files, Outcome } from "../../../gate/wasm/engines/messages.js";
+import { runInEngine } from "../../../gate/wasm/engines/process.js";
+import type { RoundInEngines } from "../../../records/wasm/record.js";
+import { artifact } from "../../../shared/artifacts.js";
+import { freeBytes } from "../../../shared/free-memory.js";
+import { turnLength } from "../../../shared/lockstep.js";
+import { formatBytes } from "../../../shared/units.js";
+import { planTrial } from "../../../simulator/engine/plan/plan.js";
+import { usefulWorkers } from "../../../simulator/engine/plan/prepare.js";
+import { TrialExecutor } from "../../../simulator/run/trials.js";
+import { loadBuiltin } from "../../../simulator/scenario/find.js";
+import { resolveScenario } from "../../../simulator/scenario/resolve.js";
+import type { Scenario } from "../../../simulator/scenario/scenario.js";
+import { WorkerPool } from "../../../simulator/workers/pool.js";
+import { ROUND_FILES, ROUND_NAME, type RoundJob } from "./job.js";
+
+type Row = RoundInEngines["rows"][number];
+
+/** The node counts to fall back on, largest first. */
+const FEWER_NODES = [3e5, 1e5, 3e4];
+/** A million nodes have 16 shards, so more threads have no work. */
+const WORKERS_MAX = 16;
+/** From this size on, the first third of a trial is enough to warm up, and a whole one would take too long. */
+const LONG_TRIAL_NODES = 1e6;
+/** Each backend has a memory, and that of hearsay's own trial may not have been freed yet. */
+const MEMORIES = 3;
+/** What a browser needs for itself. */
+const ENGINE_BYTES = 500e6;
+
+/** @param free the bytes of memory that may be used */
+export async function measureRound(
+  nodes: number,
+  plan: EnginesPlan,
+  free = freeBytes(),
+): Promise<RoundInEngines> {
+  const files = roundFiles();
+  const sizes = [nodes, ...FEWER_NODES.filter((fewer) => fewer < nodes)];
+  const jobs = new Map<number, RoundJob>();
+  const attempt = async (engine: Engine, size: number): Promise<Row> => {
+    const rowFrom = (outcome: Outcome): Row => rowOf(engine, [outcome], [size], plan.seed);
+    const scenario = await scenarioWith(size);
+    const needed = MEMORIES * planTrial(scenario).memoryBytes + ENGINE_BYTES;
+    if (needed > free) {
+      const reason = `it needs ${formatBytes(needed)} of memory, but only ${formatBytes(free)} is free`;
+      return rowFrom({ status: "failed", reason });
+    }
+    const job = jobs.get(size) ?? (await jobOf(scenario, plan));
+    jobs.set(size, job);
+    const work = { bundles: [ROUND_FILES.script], job };
+    const [outcome] = await runInEngine(engine, files, work, { cwd: ".", signal: plan.signal });
+    const row = rowFrom(outcome!);
+    return row.status === "timed" ? { ...row, workers: scenario.workers, digest: job.digest } : row;
+  };
+  const rows: Row[] = [];
+  for (const engine of plan.engines) {
+    plan.onStep(`the whole round in ${engine.label}`);
+    const row = await firstThatRuns(sizes, (size) => attempt(engine, size), plan.signal);
+    if (plan.signal.aborted) break;
+    rows.push(row);
+  }
+  return { name: ROUND_NAME, unit: "nodes", sizes: [nodes], rows };
+}
+
+/** An engine that lacks memory may throw, crash or stall, so any failure leads to the next size. */
+async function firstThatRuns(
+  [wanted, ...fewer]: readonly number[],
+  attempt: (size: number) => Promise<Row>,
+  signal: AbortSignal,
+): Promise<Row> {
+  const first = await attempt(wanted!);
+  if (first.status !== "failed") return first;
+  for (const size of fewer) {
+    if (signal.aborted) break;
+    const row = await attempt(size);
+    if (row.status !== "failed") return { ...row, shrunkBecause: first.reason! };
+  }
+  return first;
+}
+
+export function roundFiles(): Files {
+  return {
+    [ROUND_FILES.script]: readFileSync(artifact("measure", "engine-round.js"), "utf8"),
+    [ROUND_FILES.thread]: `import { serve } from "./${ROUND_FILES.script}"; serve();`,
+    [ROUND_FILES.wasm]: `export const hex = "${readFileSync(artifact("hearsay.wasm"), "hex")}";`,
+    [ROUND_FILES.ts]: readFileSync(artifact("backend-ts.js"), "utf8"),
+  };
+}
+
+/** The first scenario of the demo, with a worker for each core that it can use. */
+export async function scenarioWith(nodes: number): Promise<Scenario> {
+  const [demo] = (await loadBuiltin("demo")).scenarios;
+  const built = await resolveScenario([demo!, { ...demo!, settings: { nodes } }]).build();
+  const scenario = {
+    ...built,
+    observe: false,
+    workers: Math.min(availableParallelism(), WORKERS_MAX),
+  };
+  return { ...scenario, workers: usefulWorkers(scenario) };
+}
+
+/** Runs the trial here, for its digest and for the length of a turn. */
+export async function jobOf(
+  scenario: Scenario,
+  { rounds: pairs, signal }: Pick<EnginesPlan, "rounds" | "signal">,
+): Promise<RoundJob> {
+  const { parameters, nodes, network, clock, stop, workers, observe, seed } = scenario;
+  const pool = new WorkerPool(workers);
+  try {
+    const executor = new TrialExecutor(scenario, pool, { workers });
+    const trial = await executor.runTrial("wasm", seed, () => undefined, signal);
+    const settings = { parameters, nodes, network, clock, stop, workers, observe };
+    // A trial that is too short for lockstep is one turn.
+    const roundsPerTurn = turnLength(trial) ?? Number.MAX_SAFE_INTEGER;
+    const job = { settings, seed, digest: trial.digest, pairs, roundsPerTurn };
+    return nodes < LONG_TRIAL_NODES ? job : { ...job, warmUpRounds: Math.ceil(trial.rounds / 3) };
+  } finally {
+    await pool.close();
+  }
+}
