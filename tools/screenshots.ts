@@ -1,6 +1,7 @@
 /**
  * Screenshots for docs/, by the system's Chromium: node tools/screenshots.ts takes them of reports/sample.html, with a name
- * of reports/NAME.html. The name `playground` takes those of the playground.
+ * of reports/NAME.html. The name `playground` takes those of the playground, and `flame-graph` profiles a million-node
+ * round for its picture, which needs a quiet machine.
  */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
@@ -8,7 +9,7 @@ import { root } from "../bench/built.ts";
 import { launchChromium } from "./chromium.ts";
 
 const name = process.argv[2] ?? "sample";
-const report = join(root, "reports", `${name}.html`);
+const report = join(root, "reports", `${name === "flame-graph" ? "replica-sync" : name}.html`);
 
 interface Shot {
   readonly file: string;
@@ -63,6 +64,13 @@ const GOSSIP: readonly Shot[] = [
 
 const TREND: readonly Shot[] = [{ file: "trend.png", width: 1440, height: 824, scheme: "light" }];
 
+const FLAME_GRAPH: readonly Shot[] = [
+  { file: "flame-graph.png", width: 1240, height: 900, scheme: "light", part: "figure.flame" },
+];
+/** The command of docs/profiling.md. */
+const PROFILED =
+  "run replica-sync --nodes 1e6 --workers 2 --set updates=4 --loss 0.1 --backend wasm --profile";
+
 const PLAYGROUND: readonly Shot[] = [
   { file: "playground-start.png", width: 1440, height: 824, scheme: "dark", address: "" },
   {
@@ -74,11 +82,14 @@ const PLAYGROUND: readonly Shot[] = [
   },
 ];
 
-if (name === "playground") {
+const commands = { playground: ["playground", "-o", report], "flame-graph": PROFILED.split(" ") };
+if (name === "playground" || name === "flame-graph") {
   const main = join(root, "dist", "cli", "main.js");
-  execFileSync(process.execPath, [main, "playground", "-o", report], { stdio: "inherit" });
+  execFileSync(process.execPath, [main, ...commands[name]], { cwd: root, stdio: "inherit" });
 }
-const shots = { gossip: GOSSIP, playground: PLAYGROUND, trend: TREND }[name] ?? SAMPLE;
+const shots =
+  { "flame-graph": FLAME_GRAPH, gossip: GOSSIP, playground: PLAYGROUND, trend: TREND }[name] ??
+  SAMPLE;
 const browser = await launchChromium();
 for (const { file, width, height, scheme, part, address, choose, step } of shots) {
   const context = await browser.newContext({
@@ -90,6 +101,7 @@ for (const { file, width, height, scheme, part, address, choose, step } of shots
   const page = await context.newPage();
   await page.goto(`file://${report}#${address ?? ""}`);
   await page.waitForSelector("html.ready");
+  if (name === "flame-graph") await page.waitForSelector(".d3-flame-graph-label:not(:empty)");
   const done = '[data-state="done"]:not([hidden])';
   if (address !== undefined) await page.waitForSelector(done, { timeout: 180_000 });
   for (const [id, value] of Object.entries(choose ?? {})) {

@@ -27,6 +27,7 @@ Examples:
   hearsay run push-pull --nodes 1e5 --network k-out --degree 8
   hearsay run push-pull --nodes 1e5 --latency cities
   hearsay run flood --nodes 1e4 --network small-world --json --quiet
+  hearsay run replica-sync --nodes 1e6 --profile
   hearsay run swim-basic --nodes 8 --crash 5@2.4s --microscope
 `;
 
@@ -54,7 +55,7 @@ export const runCommand: CommandDefinition = {
         appendFlag,
       )
       .option("--log", "print the nodes' log output, even if the trial fails")
-      .option("--profile", "show time per function for TypeScript nodes")
+      .option("--profile", "show time per function; write .cpuprofile files")
       .option("--count", "count the code blocks that TypeScript nodes execute"),
   common: RECORD_FLAGS,
   help: HELP,

@@ -1,4 +1,4 @@
-/** The flags of `run` that measure the code of TypeScript nodes: --profile and --count. */
+/** Checks the flags of `run` that measure code, --profile and --count. profile.ts does the work of the first. */
 import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import { InputError } from "../../shared/errors.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
@@ -22,26 +22,32 @@ export function refuseCodeMeasurement(flags: RunFlags, other: string): void {
 }
 
 /**
- * Applies --profile or --count to each scenario that runs TypeScript nodes, by setting its program's `watch` field.
- * @throws InputError if a flag is given and no scenario runs such nodes
+ * Applies --count to each scenario that runs TypeScript nodes, by setting its program's `watch` field.
+ * @throws InputError if --count or --profile cannot measure these scenarios
  */
 export function withCodeMeasurement(
   scenarios: readonly Scenario[],
   flags: RunFlags,
 ): readonly Scenario[] {
   const measurement = codeMeasurementOf(flags);
-  if (measurement === undefined) return scenarios;
+  if (measurement === "profile") checkProfilable(scenarios, flags);
+  if (measurement !== "count") return scenarios;
   if (scenarios.every(({ protocol }) => !isTypeScriptNode(protocol.program)))
     throw new InputError(
-      `--${measurement} needs a TypeScript node (NAME.node.ts; docs/typescript-nodes.md)`,
+      "--count needs a TypeScript node (NAME.node.ts; docs/typescript-nodes.md)",
     );
   return scenarios.map((scenario) => {
     const { protocol } = scenario;
     const { program } = protocol;
     if (program === undefined || !isTypeScriptNode(program)) return scenario;
-    // --mix runs several node files. Their bundles all have one name in V8, so a sample cannot be traced to its file.
-    if (measurement === "profile" && program.mixed !== undefined)
-      refuseCodeMeasurement(flags, "--mix");
     return { ...scenario, protocol: { ...protocol, program: { ...program, watch: measurement } } };
   });
+}
+
+function checkProfilable(scenarios: readonly Scenario[], flags: RunFlags): void {
+  if ("bun" in process.versions) throw new InputError("--profile needs the inspector of Node");
+  // --mix runs several node files. Their bundles all have one name in V8, so a sample cannot be traced to its file.
+  const isMixed = ({ protocol: { program } }: Scenario): boolean =>
+    isTypeScriptNode(program) && program?.mixed !== undefined;
+  if (scenarios.some(isMixed)) refuseCodeMeasurement(flags, "--mix");
 }

@@ -63,7 +63,7 @@ async function probedCopy(
     return { reason: "probeReads is off" };
   if (liveNodes.length === 0) return { reason: "no node is up at the end" };
   if (!canAffordProbes(liveNodes.length, values)) return { reason: TOO_COSTLY };
-  // The copy runs the same program, but without profiling or block counting (`watch`).
+  // The copy runs the same program, but without block counting (`watch`).
   const { watch: _, ...program } = protocol.program!;
   try {
     const copy = await repeat({ ...program, probedNodes: liveNodes });
