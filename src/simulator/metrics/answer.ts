@@ -10,6 +10,7 @@ import { checkChoice, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { EFFECTS } from "../settings/faults.js";
 import { spreadMeasures, type Measure, type MeasuredRun } from "./common.js";
+import { hasEndingPartition, heals } from "./healing.js";
 import { COMMON_MEASURES, modelMeasures, whyAbsent } from "./measures.js";
 
 /** The kinds of fault in a run, which may have several or none. */
@@ -124,7 +125,9 @@ export function answerOfRun(run: AnsweredRun): string[] {
   // nodes, except under a workload, where a node's death fails the run anyway.
   const { program } = run.protocol;
   const deathMeasures = program === undefined || program.declared?.workload ? [] : ["diedNodes"];
-  return [...declared, ...deathMeasures].filter((name) => hasMeasure(run, name));
+  const healing = heals(run) && hasEndingPartition(run) ? ["rejoin"] : [];
+  const names = new Set([...declared, ...healing, ...deathMeasures]);
+  return [...names].filter((name) => hasMeasure(run, name));
 }
 
 const hasMeasure = (run: AnsweredRun, name: string): boolean => whyAbsent(name, run) === undefined;
@@ -142,9 +145,11 @@ export function hiddenMeasures(run: AnsweredRun): string[] {
   const requested = [...answerOfRun(run), ...(run.goals ?? []).map(({ measure }) => measure)];
   const unrelated = unrelatedMeasures(run, answers, ownMeasures);
   const faults = faultsOf(run);
+  const showsHealing = heals(run) && requested.includes("rejoin");
   const impossible = ownMeasures
     .filter((measure) => !isPossible(measure, faults))
-    .map(({ name }) => name);
+    .map(({ name }) => name)
+    .filter((name) => name !== "rejoin" || !showsHealing);
   return [...unrelated.filter((name) => !requested.includes(name)), ...impossible];
 }
 

@@ -12,6 +12,7 @@
 import { countBefore } from "../../shared/bisect.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import type { MeasureText } from "../../protocols/measure-text.js";
+import { OUTLASTS } from "../../protocols/shared/conditions.js";
 import { conditionNames } from "../../shared/condition-names.js";
 import { formatDuration } from "../../shared/units.js";
 import { numberInOwnUnit, inUnitOf, inClockUnit } from "../network/duration.js";
@@ -100,32 +101,77 @@ function describeFault({ from, until }: Span): string {
 }
 
 /** All steps of a trial. Index 0 is the start. */
-interface Series {
+export interface Series {
   readonly time: readonly number[];
   readonly measures: Readonly<Record<string, readonly number[]>>;
 }
 
-/** The measures of all conditions in one trial, in the unit of its series. */
-export function conditionMetrics(run: MeasuredRun, { time, measures }: Series): Metrics {
+/**
+ * The measures of all conditions in one trial, in the unit of its series.
+ * @param crashLoopUntil a trial that ends before this time ends in a crash loop, in which no condition lasts
+ */
+export function conditionMetrics(
+  run: MeasuredRun,
+  { time, measures }: Series,
+  crashLoopUntil = 0,
+): Metrics {
   const metrics: Metrics = {};
+  const endsInCrashLoop = time.at(-1)! < crashLoopUntil;
   for (const { measure, name } of conditionsOf(run.protocol)) {
     const names = conditionNames(name);
     // For each step: 1 if the condition holds, 0 if not.
     const holds = measures[names.holds] ?? [];
     const firstHeldStep = holds.indexOf(1);
-    const holdsAtEnd = holds.at(-1) === 1;
+    const holdsAtEnd = holds.at(-1) === 1 && !endsInCrashLoop;
     const lastFalseStep = holds.lastIndexOf(0);
     const becomesFalse = (value: number, step: number): boolean => value < (holds[step - 1] ?? 0);
     metrics[measure] = time[firstHeldStep] ?? null;
     metrics[names.lasting] = holdsAtEnd ? time[lastFalseStep + 1]! : null;
     metrics[names.lost] = holds.filter(becomesFalse).length;
-    const times = recoveries(run, time, holds);
+    const times = recoveries(run, time, holdsAtEnd ? holds : [...holds.slice(0, -1), 0]);
     if (times.length === 0) continue;
     metrics[names.afterFault] = longest(times);
     if (times.length === 1 || times.length > NUMBERED_MAX) continue;
     for (const [index, each] of times.entries()) metrics[`${names.afterFault}${index + 1}`] = each;
   }
   return metrics;
+}
+
+/**
+ * The `…Lasting` measures of the conditions that keep turning false after the last fault, and whose final stretch is no
+ * longer than usual. They hold at the end only by chance, so those times are lower bounds.
+ */
+export function flappingMeasures(run: MeasuredRun, { time, measures }: Series): string[] {
+  // Any other trial ends as soon as its conditions hold.
+  if (run.protocol.endless !== true) return [];
+  const conditions = conditionsOf(run.protocol).filter(({ isAlias }) => !isAlias);
+  return conditions.flatMap(({ name }) => {
+    const names = conditionNames(name);
+    const holds = measures[names.holds] ?? [];
+    const since = heldSince(holds);
+    const ends = spansOf(run).map(({ from, until }) => inClockUnit(until ?? from, run.clock));
+    const calmFrom = Math.max(0, ...ends);
+    // The length of each stretch of 1s that began after the last fault.
+    const stretches = holds.flatMap((value, step) =>
+      value === 1 && holds[step + 1] !== 1 && time[since[step]!]! >= calmFrom
+        ? step + 1 - since[step]!
+        : [],
+    );
+    const final = stretches.pop()!;
+    // A single loss may be a one-off event, such as a write.
+    const flaps = stretches.length > 1 && stretches.some((lost) => final < OUTLASTS * lost);
+    return holds.at(-1) === 1 && flaps ? names.lasting : [];
+  });
+}
+
+/** The longest time from the end of a fault until `holds`, a series of 0s and 1s, is 1; null if it never is. */
+export function timeAfterFaults(
+  run: MeasuredRun,
+  time: readonly number[],
+  holds: readonly number[],
+): number | null {
+  const spans = spansOf(run);
+  return longest(recoveries(run, time, holds).filter((_, fault) => spans[fault]!.until !== null));
 }
 
 /** The longest of the times; null if any is null, because then that recovery never happened. */

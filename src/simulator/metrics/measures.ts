@@ -24,6 +24,7 @@ import {
   type MeasuredRun,
 } from "./common.js";
 import { faultTexts, hasFaults } from "./conditions.js";
+import { healingTexts } from "./healing.js";
 import { kernelTimesOf, type TimedTrial } from "./kernel-times.js";
 import { kindTexts } from "./kinds.js";
 
@@ -161,7 +162,7 @@ export function recordedMeasures(run: MeasuredRun): Measure[] {
   // A model may say that covered nodes "have all entries", for example, instead of "know".
   const reached = run.protocol.measures?.reached;
   return [
-    ...modelMeasures(run.protocol),
+    ...toMeasures({ ...ownTexts(run.protocol), ...healingTexts(run) }),
     ...toMeasures(faultTexts(run)),
     ...(reached === undefined ? [] : spreadMeasures(reached)),
   ].filter(({ name }) => whyAbsent(name, run) === undefined);
@@ -193,7 +194,7 @@ export function measuresOf(run: MeasuredRun): Measure[] {
  */
 export function whyAbsent(name: string, run: MeasuredRun): string | undefined {
   const { protocol, clock, network } = run;
-  const own = ownTexts(protocol)[name] ?? faultTexts(run)[name];
+  const own = healingTexts(run)[name] ?? ownTexts(protocol)[name] ?? faultTexts(run)[name];
   if (own === undefined) {
     // A common measure has its own rule, `absence`, which returns the reason.
     const common = COMMON.find((measure) => measure.name === name);
@@ -207,7 +208,10 @@ export function whyAbsent(name: string, run: MeasuredRun): string | undefined {
   const hasNoCrashes = outages.length === 0 && churn === undefined;
   // `needs` is "crash" or "return", and a node must crash for either.
   const needsCrash = own.needs !== undefined;
-  return needsCrash && hasNoCrashes ? "requires a node that crashes (--crash)" : undefined;
+  if (!needsCrash || !hasNoCrashes) return undefined;
+  return name === "rejoin"
+    ? "requires a fault that ends (--crash 1@10s..20s, --partition 0..1@10s..60s)"
+    : "requires a node that crashes (--crash)";
 }
 
 /** Data of a finished or stored trial. */

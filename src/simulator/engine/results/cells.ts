@@ -48,7 +48,7 @@ export class Cells implements Question {
   readonly #run: TrialRun;
   readonly #measures: Measures;
   readonly #settings: MeasureSettings;
-  /** hasReturns: some node is stopped and later restarts. */
+  /** hasReturns: some node is stopped and later restarts, or a partition ends. */
   readonly #faults: { readonly hasReturns: boolean };
   /** Besides cells, a protocol can fill histograms, which `derive` reads too. */
   readonly #histograms: readonly ShardedHistogram[];
@@ -84,10 +84,9 @@ export class Cells implements Question {
     this.#histograms = histogramsOf(run, measures.histograms ?? 0);
     this.#settings = { ...settings, histograms: this.#histograms };
     this.endsWhenAnswered = measures.endsWhenAnswered === true;
-    const { outages } = plan.environment;
-    this.#faults = {
-      hasReturns: outages.some((outage) => has(outage, "endsProcess") && outage.until < NEVER),
-    };
+    const { outages, partitions } = plan.environment;
+    const absences = [...outages.filter((outage) => has(outage, "endsProcess")), ...partitions];
+    this.#faults = { hasReturns: absences.some(({ until }) => until < NEVER) };
 
     this.#cellCount = measures.cells.length;
     const { neutralRow, allIndexes, usedIndexes, kept } = listsOf(plan, measures, settings);
