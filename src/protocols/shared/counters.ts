@@ -49,7 +49,7 @@ type Summary<Name extends string> = (
 ) => number | null;
 
 /** A measure is either computed at every step, keeping the last value, or once from the stored series. */
-interface MeasureDefinition<Counter> {
+export interface MeasureDefinition<Counter> {
   readonly text: Text;
   readonly atStep?: Formula<Counter>;
   readonly atEnd?: Summary<string>;
