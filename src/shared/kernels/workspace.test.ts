@@ -42,7 +42,8 @@ it.each([2 ** 32 - 64 * KIB + 1, NaN])("refuses %d bytes", (bytes) => {
 });
 
 it("names dispose() at the limit, and still uses a freed range below it", () => {
-  const space = new Workspace("ts", loadLibrary);
+  // Not "ts": a thread has one copy of the twins, and a second workspace would bind them to its own memory.
+  const space = new Workspace("wasm", loadLibrary);
   // Zeroing would touch 4 GiB.
   const fill = vi.spyOn(Uint8Array.prototype, "fill").mockReturnThis();
   onTestFinished(() => fill.mockRestore());
