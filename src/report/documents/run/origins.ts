@@ -14,8 +14,10 @@ const ENVIRONMENT: readonly Property[] = [
     commit === null
       ? ""
       : `commit ${commit.slice(0, COMMIT_CHARS)}${dirty === true ? " with changes" : ""}`,
-  ({ environment: { node } }) => `Node ${node}`,
-  ({ environment: { flags } }) => flags.join(" ") || "no flags",
+  ({ environment: { node, bun } }) => (bun === undefined ? `Node ${node}` : `Bun ${bun}`),
+  // Without their dashes, because in a headline they would read as advice on hearsay's own flags.
+  ({ environment: { flags } }) =>
+    flags.length === 0 ? "no flags" : `flags ${flags.join(" ").replaceAll(/(?<=^| )-+/g, "")}`,
   ({ environment: { cpu } }) => cpu,
 ];
 
