@@ -103,7 +103,9 @@ describe("a goal in trials that the round limit ends", () => {
   it.each(["timeTo50 <= 13 rounds", "coverage >= 50%", "messagesPerNode >= 1"])(
     "is met if no later round can change that: %s",
     async (goal) =>
-      expect(await stateOf({ ...push, goals: [goal], stop: { maxRounds: 13 } })).toBe("met"),
+      expect(await stateOf({ ...push, trials: 8, goals: [goal], stop: { maxRounds: 13 } })).toBe(
+        "met",
+      ),
   );
 });
 

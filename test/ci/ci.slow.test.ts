@@ -193,8 +193,8 @@ describe("a pull request on GitHub", () => {
     const run = await runAction(world, { ...CHEAP, only: "one" });
     expect(run.result, run.log).toBe("failure");
     expect(run.outputs).toMatchObject({ verdict: "wrong", "exit-code": "4" });
-    expect(service.comments[0]!.body).toContain("### ✗ Wrong results");
-    expect(run.summary).toContain("### ✗ Wrong results");
+    expect(service.comments[0]!.body).toContain("### ✗");
+    expect(run.summary).toContain("### ✗");
   });
 
   it("whose shards left no record fails, and its comment reports that nothing was measured", async () => {

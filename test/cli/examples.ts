@@ -37,7 +37,9 @@ export function commandsOf(page: string): string[] {
   const text = readFileSync(join(packageRoot, page), "utf8");
   const blocks = [...text.matchAll(/^ *```(\w*)\n(.*?)^ *```$|^ {4}((?:npx|hearsay) [^\n]*)/gms)];
   const lines = blocks.flatMap(([, language = "", fenced, indented]) =>
-    ["", "sh", "bash"].includes(language) ? (fenced ?? indented!).split("\n") : [],
+    ["", "sh", "bash"].includes(language)
+      ? (fenced ?? indented!).replaceAll("\\\n", "").split("\n")
+      : [],
   );
   return lines.flatMap((line) => {
     const found = /^ *(?:npx )?hearsay (.*?)(?: > \S+)?(?: +#.*)?$/.exec(line)?.[1];

@@ -34,7 +34,7 @@ describe("merge", () => {
     expect(read("ci/comment.md").startsWith(`${COMMENT_MARKER}\n\n### ▲ Regression`)).toBe(true);
     expect(read("ci/junit.xml")).toMatch(/<testsuites .*failures="1" errors="0"/);
     expect(read("ci/metrics.txt").endsWith("# EOF\n")).toBe(true);
-    expect(read("ci/rows.csv").split("\r\n")[2]).toContain(",a/ts,wall,");
+    expect(read("ci/rows.csv").split("\r\n")[1]).toContain(",a/ts,wall,");
     for (const file of Object.values(FILES)) expect(stdout).toContain(`wrote ${file}\n`);
     for (const [flag, name] of [
       ["--md", "ci/comment.md"],

@@ -128,7 +128,9 @@ function consistent(
   if (given["leaderLease"] !== undefined) result["leaderLease"] = valueOf("electionTimeoutMin");
   // A Merkle tree has fan-out 2 or 16, and at most a leaf for each key.
   if (given["treeFanout"] !== undefined) result["treeFanout"] = 2;
-  if (given["leaves"] !== undefined) result["leaves"] = Math.min(given["leaves"], valueOf("keys"));
+  if (given["leaves"] !== undefined && "treeFanout" in parameters) {
+    result["leaves"] = Math.min(given["leaves"], valueOf("keys"));
+  }
   return result;
 }
 
