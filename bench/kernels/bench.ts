@@ -51,6 +51,8 @@ export interface KernelBench {
   readonly sizes: readonly number[];
   /** Size whose ratios are judged against the goals. */
   readonly headlineSize: number;
+  /** Set if the benchmark runs in the simulator's module, which must then be built too. Others use the library's. */
+  readonly usesSimulator?: true;
   /**
    * The C version: bench/native/SOURCE run as `program KERNEL SIZE`, which prints "ns-per-operation digest"; its
    * digest must equal ours. Built with gcc -O3 -march=native.

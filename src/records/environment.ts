@@ -32,11 +32,16 @@ export function readEnvironment(): Environment {
     memoryBytes: os.totalmem(),
     commit: git("rev-parse", "HEAD"),
     dirty: status === null ? null : status !== "",
-    wasmHash: sha256(readFileSync(artifact("hearsay.wasm")), 16),
+    wasmHash: moduleHash("hearsay.wasm"),
     flags,
     class: sha256(identity, 12),
     machine: readMachine(packageRoot),
   };
+}
+
+/** @param file in dist/ */
+export function moduleHash(file: string): string {
+  return sha256(readFileSync(artifact(file)), 16);
 }
 
 /** Output of a git command in the package's checkout; null where there is no git or no checkout. */

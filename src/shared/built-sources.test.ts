@@ -17,9 +17,15 @@ it("names an edited or deleted source, but not a touched one", () => {
   for (const folder of ["dist/.built", "tools/build"])
     mkdirSync(join(root, folder), { recursive: true });
   expect(reasonAfter("a", 100)).toBeUndefined();
-  storeSourceStates(root, readSourceStates(root, ["kernel.ts"]));
+  storeSourceStates(root, "simulator", readSourceStates(root, ["kernel.ts"]));
   expect(reasonAfter("b", 50)).toMatch(/^kernel.ts has changed .* npm run build/);
   expect(reasonAfter("a", 200)).toBeUndefined();
+  // A build of the library alone leaves the simulator stale.
+  writeFileSync(file, "c");
+  storeSourceStates(root, "library", readSourceStates(root, ["kernel.ts"]));
+  expect(staleBuildReason(root, "library")).toBeUndefined();
+  expect(staleBuildReason(root, "simulator")).toContain("kernel.ts");
   rmSync(file);
+  expect(staleBuildReason(root, "library")).toContain("kernel.ts");
   expect(staleBuildReason(root)).toContain("kernel.ts");
 });

@@ -6,7 +6,17 @@ import { hash } from "node:crypto";
 import { existsSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-export const SOURCE_LIST = "dist/.built/sources.json";
+/**
+ * What a measurement runs on. The library's module has only kernels, and can be built alone. "simulator" stands for
+ * both modules.
+ */
+export type BuiltModule = "library" | "simulator";
+
+/** For each module, the sources of the last build that included it. */
+export const SOURCE_LISTS: Readonly<Record<BuiltModule, string>> = {
+  library: "dist/.built/library-sources.json",
+  simulator: "dist/.built/sources.json",
+};
 
 type SourceState = readonly [path: string, modifiedMs: number, hash: string];
 
@@ -17,24 +27,33 @@ export function readSourceStates(root: string, paths: readonly string[]): Source
   return paths.map((path) => [path, statSync(join(root, path)).mtimeMs, hashOf(join(root, path))]);
 }
 
-export function storeSourceStates(root: string, states: readonly SourceState[]): void {
+export function storeSourceStates(
+  root: string,
+  module: BuiltModule,
+  states: readonly SourceState[],
+): void {
   // Write atomically, because a running command may read the list.
-  const draft = join(root, `${SOURCE_LIST}.${process.pid}`);
+  const list = join(root, SOURCE_LISTS[module]);
+  const draft = `${list}.${process.pid}`;
   writeFileSync(draft, JSON.stringify(states));
-  renameSync(draft, join(root, SOURCE_LIST));
+  renameSync(draft, list);
 }
 
 /** Why the build cannot be used, with the remedy; undefined if it is current. Touching a file is not a change. */
-export function staleBuildReason(root: string): string | undefined {
-  if (!existsSync(join(root, SOURCE_LIST))) return undefined;
-  const states = JSON.parse(readFileSync(join(root, SOURCE_LIST), "utf8")) as SourceState[];
+export function staleBuildReason(
+  root: string,
+  module: BuiltModule = "simulator",
+): string | undefined {
+  const list = join(root, SOURCE_LISTS[module]);
+  if (!existsSync(list)) return undefined;
+  const states = JSON.parse(readFileSync(list, "utf8")) as SourceState[];
   // A copy of dist/ alone has no sources to compare with.
   if (!existsSync(join(root, "tools/build"))) return undefined;
   const changed = states.find((state) => hasChanged(root, state));
   const where = root === process.cwd() ? "" : ` in ${root}`;
   if (changed === undefined) return undefined;
   const [changedPath] = changed;
-  return `${changedPath} has changed since the last build: run npm run build${where}`;
+  return `${changedPath} has changed since the ${module}'s module was built: run npm run build${where}`;
 }
 
 /** Whether a source is deleted or has new contents. Its hash is computed only if its modification time differs. */

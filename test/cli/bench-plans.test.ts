@@ -6,6 +6,7 @@ import { afterAll, expect, it } from "vitest";
 import type { Host } from "../../src/cli/frame/host.js";
 import type { KernelSuite } from "../../src/cli/frame/kernel-suite.js";
 import type { BenchRecord, BenchRow, ReconcileRow } from "../../src/records/bench/record.js";
+import { moduleHash } from "../../src/records/environment.js";
 import { hearsayHere } from "./in-process.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-plans-"));
@@ -63,4 +64,31 @@ it.each([
     outcome.stderr.replace("hearsay: ", "").trimEnd() ||
     planOf(JSON.parse(outcome.stdout) as BenchRecord);
   expect([outcome.code, output]).toEqual([code, text]);
+});
+
+it.each([
+  ["bloom", 0],
+  ["rounds", 2],
+  ["batch", 2],
+  ["kernels", 2],
+  ["overview", 2],
+  ["parse.bench.js", 2],
+])("bench %s exits with %i when only the library's module is current", async (filter, code) => {
+  const rounds = { id: "rounds/replica-sync", sizes: [1], usesSimulator: true } as const;
+  const kernelBenches = [...suite.kernelBenches, rounds];
+  const outcome = await hearsayHere(
+    ["bench", filter, "--json", "--quiet", "--no-report"],
+    folder,
+    {},
+    undefined,
+    {
+      ...host,
+      kernelSuite: () => Promise.resolve({ ...suite, kernelBenches }),
+      staleBuildReason: (_, module) => (module === "library" ? undefined : "stale"),
+    },
+  );
+  expect([outcome.code, outcome.stderr]).toEqual([code, code === 0 ? "" : "hearsay: stale\n"]);
+  if (code !== 0) return;
+  const { environment } = JSON.parse(outcome.stdout) as BenchRecord;
+  expect(environment.wasmHash).toBe(moduleHash("library-wasm.js"));
 });

@@ -59,6 +59,16 @@ it("finds the steps of every protocol among the sources of the module", () => {
   expect(steps.filter((file) => !imported.has(file.replace("src/", "lowered/")))).toEqual([]);
 });
 
+it("has no generated source in the library's module, which is compiled while they are written", () => {
+  process.chdir(home);
+  const isGenerated = (file: string): boolean =>
+    file.startsWith("lowered/") || readFileSync(file, "utf8").includes("do not edit");
+  expect([...importedFiles("assembly/index.ts")].filter(isGenerated)).toContain(
+    "assembly/runtime/names.ts",
+  );
+  expect([...importedFiles("assembly/library.ts")].filter(isGenerated)).toEqual([]);
+});
+
 it("does not build bundles again for tests, snapshots and documents", () => {
   write({ "s/a.ts": "", "s/a.test.ts": "", "s/__snapshots__/a.snap": "", "s/b/README.md": "" });
   expect(listSources("s")).toEqual(["s/a.ts"]);

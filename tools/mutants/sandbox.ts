@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { SOURCE_LIST } from "../../src/shared/built-sources.ts";
+import { SOURCE_LISTS } from "../../src/shared/built-sources.ts";
 import { promisify } from "node:util";
 import { moduleScript } from "../build/library.ts";
 
@@ -155,16 +155,8 @@ export class Sandbox {
   async build(withWasm = false): Promise<void> {
     cpSync("dist/hearsay.wasm", join(this.#root, "dist/hearsay.wasm"));
     // Without optimising it takes a third of the time.
-    if (withWasm)
-      await this.#node(
-        ASC,
-        "--config",
-        "asconfig.json",
-        "--target",
-        "release",
-        "--optimizeLevel",
-        "0",
-      );
+    const flags = "--config asconfig.json --target release --optimizeLevel 0 -o dist/hearsay.wasm";
+    if (withWasm) await this.#node(ASC, "assembly/index.ts", ...flags.split(" "));
     // The whole module stands in for the library's, which is a subset of it.
     const script = moduleScript(readFileSync(join(this.#root, "dist/hearsay.wasm")));
     writeFileSync(join(this.#root, "dist/library-wasm.js"), script);
@@ -174,7 +166,7 @@ export class Sandbox {
 
   /** A command that refused the build would count as a test that found the mutant. */
   #allowStaleBuild(): void {
-    rmSync(join(this.#root, SOURCE_LIST), { force: true });
+    for (const list of Object.values(SOURCE_LISTS)) rmSync(join(this.#root, list), { force: true });
   }
 
   /** Whether the type checker accepts the sources of a project with these texts. */

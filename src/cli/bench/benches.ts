@@ -9,13 +9,15 @@ import { plural } from "../../report/format.js";
 import { meantName, shown } from "../../shared/check.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import type { BenchRecord, BenchRow } from "../../records/bench/record.js";
+import { moduleHash } from "../../records/environment.js";
 import { recordHead, recordTargets, recordResult } from "../frame/record.js";
-import type { RecordFlags } from "../frame/command.js";
+import { requireCurrentBuild, type RecordFlags } from "../frame/command.js";
 import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { effortOf } from "../frame/flags.js";
 import { benchContent } from "../../report/documents/bench/document.js";
 import { PART_OF_BENCH } from "../../report/documents/bench/kernels-chart.js";
+import { moduleFor, nameIn, OVERVIEW, selects } from "./filter.js";
 import { withPrevious } from "./previous.js";
 
 /** The parsed flags. */
@@ -43,27 +45,8 @@ const EFFORTS = {
   full: { rounds: 9, blockMs: 40, sizes: "all" },
 } as const;
 
-/** This filter selects the kernels of a gossip round (PART_OF_BENCH), and also times whole gossip rounds. */
-const OVERVIEW = "overview";
 /** The overview runs long enough to estimate each kernel's p99. */
 const OVERVIEW_EFFORT = { rounds: 9, blockMs: 80, sizes: "headline" } as const;
-
-/** Maps a kernel's name to the id prefixes of its benchmarks, where the ids do not contain the name. */
-const KERNEL_BENCHES = new Map([
-  // Only the engine can call these two kernels, so they are timed as part of gossip rounds.
-  ["batch", ["rounds/"]],
-  ["clock", ["rounds/replica-sync"]],
-  ["iblt-rateless", ["reconcile/rateless/"]],
-  ["peer-sampling", ["peers/uniform", "peers/distinct", "peers/neighbours"]],
-  ["peer-sampling-weighted", ["peers/weighted", "peers/group"]],
-  ["permutation", ["peers/round-robin"]],
-  ["rumor-buckets", ["rumor/buckets"]],
-  ["rumor-marks", ["rumor/marks"]],
-  ["rumor-words", ["rumor/words"]],
-  ["view-rows", ["views/"]],
-  ["view-swaps", ["views/cyclon"]],
-  ["weighted-strips", ["peers/weighted", "peers/group"]],
-]);
 
 export async function runKernelBenches(
   filter: string,
@@ -74,6 +57,8 @@ export async function runKernelBenches(
   const level = effortOf(flags);
   const effort = isOverview && level === "normal" ? OVERVIEW_EFFORT : EFFORTS[level];
   const suite = await context.kernelSuite();
+  const module = moduleFor(filter, suite.kernelBenches);
+  requireCurrentBuild(context, module);
   const ids = chosenIds(
     filter,
     suite.kernelBenches.map(({ id }) => id),
@@ -101,8 +86,15 @@ export async function runKernelBenches(
   });
   // The set reconciliation benchmarks get an extra table: each method's cost of finding the difference of two sets.
   const hasReconciliation = isComplete && ids.some((id) => id.startsWith("reconcile/"));
+  const head = await recordHead("bench", isComplete, context);
+  // The record names the module that was measured. The simulator's may be older than the library's.
+  const environment =
+    module === "library"
+      ? { ...head.environment, wasmHash: moduleHash("library-wasm.js") }
+      : head.environment;
   const measured: BenchRecord = {
-    ...(await recordHead("bench", isComplete, context)),
+    ...head,
+    environment,
     rounds,
     blockMs,
     seed,
@@ -147,16 +139,11 @@ async function measureGossipRounds(
 
 /** The benchmark ids that a filter selects. It is "kernels" (all), "overview", a kernel's name, or part of an id. */
 export function chosenIds(filter: string, ids: readonly string[]): readonly string[] {
-  const wanted = filter.replace(/^kernels\/?/, "");
-  if (wanted === "") return ids;
   if (filter === OVERVIEW) return [...PART_OF_BENCH.keys()];
-  const prefixes = KERNEL_BENCHES.get(wanted) ?? [];
-  const found = ids.filter(
-    (id) => id.includes(wanted) || prefixes.some((prefix) => id.startsWith(prefix)),
-  );
+  const found = ids.filter((id) => selects(filter, id));
   if (found.length > 0) return found;
   const families = [...new Set(ids.map((id) => id.split("/")[0]!))];
-  const hint = meantName(wanted, [...families, OVERVIEW]);
+  const hint = meantName(nameIn(filter), [...families, OVERVIEW]);
   throw new InputError(
     `FILTER must be kernels, one of ${families.join(", ")}, or part of a benchmark name, ` +
       `got ${shown(filter)}${hint}`,

@@ -5,6 +5,7 @@
 import type { Command } from "commander";
 import { packageRoot } from "../../shared/artifacts.js";
 import { checkChoice } from "../../shared/check.js";
+import type { BuiltModule } from "../../shared/built-sources.js";
 import { InputError } from "../../shared/errors.js";
 import { withWarnings } from "../../shared/step-findings.js";
 import { withWaits } from "../../shared/waits.js";
@@ -20,10 +21,12 @@ const COMMON_FLAGS = {
   quiet: ["--quiet", "suppress progress and summary"],
 } as const satisfies Record<string, readonly [flag: string, help: string, byDefault?: string]>;
 
-/** Commands that refuse to run if the sources are newer than the build. `gate` is absent: it makes its own builds. */
+/**
+ * Commands that refuse to run if the sources are newer than the build. `gate` makes its own builds, and `bench` checks
+ * the module that its benchmarks need.
+ */
 const NEED_CURRENT_BUILD = [
   "advise",
-  "bench",
   "calibrate",
   "check",
   "compare",
@@ -96,9 +99,7 @@ export function addCommand(
     return;
   }
   command.action(async (...given: unknown[]) => {
-    const staleReason =
-      NEED_CURRENT_BUILD.includes(name) && invocation.host.staleBuildReason?.(packageRoot);
-    if (staleReason) throw new InputError(staleReason);
+    if (NEED_CURRENT_BUILD.includes(name)) requireCurrentBuild(invocation.host, "simulator");
     const flags = command.opts<OutputFlags>();
     const context = createContext(invocation.host, invocation.args, flags.quiet === true);
     // While it runs, a command may announce that it is waiting, or warn. Both are printed through a progress display,
@@ -115,6 +116,12 @@ export function addCommand(
     );
     invocation.setExitCode(await deliver(result, flags, context));
   });
+}
+
+/** @throws InputError if the sources have changed since the module was built */
+export function requireCurrentBuild(host: Host, module: BuiltModule): void {
+  const reason = host.staleBuildReason?.(packageRoot, module);
+  if (reason !== undefined) throw new InputError(reason);
 }
 
 /** Makes a command print its help if no subcommand is given, and reject an unknown one. */

@@ -13,6 +13,11 @@ export function compileWasm(): WebAssembly.Module {
   return (compiled ??= new WebAssembly.Module(readFileSync(artifact("hearsay.wasm"))));
 }
 
+/** Whether this thread has loaded the built module. */
+export function isWasmCompiled(): boolean {
+  return compiled !== undefined;
+}
+
 /** Compiled user protocols, cached by build folder because a thread runs many trials of each. */
 const compiledSteps = new Map<string, WebAssembly.Module>();
 

@@ -42,6 +42,7 @@ export function withInlineDecorators(source: string): string {
 /**
  * @param bytes a module that asc has not optimised. Function names are preserved
  * @param afterStage may change the module
+ * @param level the number of stages to run, 0 to 3
  * @returns the module after stage 2 (`small`, for web pages) and after stage 3 (`fast`), which runs up to a fifth
  * faster
  */
@@ -49,6 +50,7 @@ export function optimise(
   binaryen: typeof Binaryen,
   bytes: Uint8Array,
   afterStage?: (module: Binaryen.Module) => void,
+  level = STAGES.length,
 ): { small: Uint8Array; fast: Uint8Array } {
   const module = binaryen.readBinary(bytes);
   module.setFeatures(featuresOf(binaryen));
@@ -61,7 +63,7 @@ export function optimise(
   binaryen.setShrinkLevel(0);
   binaryen.setLowMemoryUnused(true);
   binaryen.setTrapsNeverHappen(true);
-  const [, small, fast] = STAGES.map(({ size, oneCallerSize, passes }) => {
+  const results = STAGES.slice(0, level).map(({ size, oneCallerSize, passes }) => {
     binaryen.setAlwaysInlineMaxSize(size);
     binaryen.setOneCallerInlineMaxSize(oneCallerSize);
     module.runPasses(passes.split(" "));
@@ -70,11 +72,12 @@ export function optimise(
   });
   binaryen.setTrapsNeverHappen(false);
   module.dispose();
-  return { small: small!, fast: fast! };
+  const fast = results.at(-1) ?? bytes;
+  return { small: results[1] ?? fast, fast };
 }
 
 /** The WebAssembly proposals that the modules may use. */
-export function featuresOf({ Features }: typeof Binaryen): number {
+function featuresOf({ Features }: typeof Binaryen): number {
   const { SIMD128, Atomics, BulkMemory, BulkMemoryOpt } = Features;
   const { SignExt, NontrappingFPToInt, MutableGlobals } = Features;
   return (
