@@ -31,7 +31,8 @@ interface LongFunction {
 
 export interface Module {
   readonly path: string;
-  readonly lines: number;
+  /** The lines that are neither blank nor only a comment. */
+  readonly codeLines: number;
   readonly imports: readonly Import[];
   readonly functions: readonly ExportedFunction[];
   /** Lines on which something of another module is exported again. */
@@ -42,6 +43,9 @@ export interface Module {
 
 /** The budget of a function, from its first line to its last. */
 const FUNCTION_LINES_MAX = 70;
+
+/** A blank line, or one of a comment as the formatter writes it. A generator method begins with `*` too, but no space. */
+const NO_CODE = /^\s*(\/\/.*|\/\*((?!\*\/).)*(\*\/)?|\*( .*|\/)?)?\s*$/;
 
 /** The project's own modules, tests included; `root` is the repository. */
 export function readSources(root: string, folders: readonly string[]): Sources {
@@ -83,7 +87,7 @@ function readModule(path: string, text: string, sources: Sources): Module {
   visit(file);
   return {
     path,
-    lines: text.split("\n").length - (text.endsWith("\n") ? 1 : 0),
+    codeLines: text.split("\n").filter((line) => !NO_CODE.test(line)).length,
     imports,
     functions: exportedFunctions(file),
     reexportLines: reexports(file).map((node) => lineOf(node.getStart())),

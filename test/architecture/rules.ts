@@ -5,7 +5,8 @@ import type { Module } from "./modules.js";
 /** Which files a third-party package may be imported from. */
 export type PackagePlaces = Readonly<Record<string, readonly string[]>>;
 
-const FILE_LINES_MAX = 500;
+/** Comments and blank lines do not count, so that an explanation never forces a split. */
+const CODE_LINES_MAX = 500;
 
 /** @param pattern a path in which `*` stands for any rest */
 function matches(pattern: string, path: string): boolean {
@@ -43,7 +44,7 @@ const GENERATED_LOOPS = "assembly/protocols.ts";
 /** Named exports only, re-exports only in `indexes`, no file over its budget (tests are exempt). */
 export function shapeViolations(modules: readonly Module[], indexes: readonly string[]): string[] {
   return modules.flatMap((module) => {
-    const { path, lines } = module;
+    const { path, codeLines } = module;
     const defaults = WITH_DEFAULT.test(path) ? [] : module.defaultExportLines;
     const found = defaults.map((line) => `${path}:${line}: default export`);
     if (!indexes.includes(path) && !HANDLERS.test(path)) {
@@ -51,11 +52,11 @@ export function shapeViolations(modules: readonly Module[], indexes: readonly st
     }
     if (
       isProduct(module) &&
-      lines > FILE_LINES_MAX &&
+      codeLines > CODE_LINES_MAX &&
       !MODEL_TYPES.test(path) &&
       path !== GENERATED_LOOPS
     ) {
-      found.push(`${path}: ${lines} lines, the limit is ${FILE_LINES_MAX}`);
+      found.push(`${path}: ${codeLines} lines of code, the limit is ${CODE_LINES_MAX}`);
     }
     return found;
   });
