@@ -1,10 +1,10 @@
 /** The check of the layers finds each kind of wrong import, and fails when it reads nothing. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { layerViolations } from "../../tools/build/check-layers.ts";
-import { LAYERS } from "../../tools/build/layers.ts";
+import { LAYERS, OPTIONAL_PARTS } from "../../tools/build/layers.ts";
 
 type Import = readonly [from: string, to: string, code?: string];
 
@@ -64,6 +64,39 @@ it("finds imports that point up or sideways, and no others", async () => {
   expect(found.map((line) => line.replace(/ \(rule: .*/, "")).sort()).toEqual(
     FORBIDDEN.map(([from, to]) => `${from} -> ${to}`).sort(),
   );
+});
+
+it("lets the core reach an optional part only by types and import()", async () => {
+  const host = "src/simulator/programs/host.ts";
+  const allowed: readonly Import[] = [
+    ["src/simulator/workers/pool.ts", host, 'import type { A } from "TARGET";'],
+    ["src/simulator/workers/jobs.ts", host, 'const a = await import("TARGET");'],
+    ["src/simulator/hunt/hunt.ts", host],
+    ["src/simulator/workers/pool.test.ts", host],
+    ["src/cli/program.ts", "src/cli/advise/command.ts"],
+  ];
+  const forbidden: readonly Import[] = [
+    ["src/simulator/workers/worker.ts", host, 'import { a } from "TARGET";'],
+    ["src/simulator/run/trials.ts", "src/simulator/run/own-node.ts", 'export { a } from "TARGET";'],
+    ["src/cli/run/command.ts", "src/simulator/hunt/hunt.ts"],
+    ["src/cli/run/command.ts", "src/simulator/microscope/recorder.ts"],
+    ["src/cli/run/command.ts", "src/simulator/queue/sender.ts"],
+    ["src/cli/run/command.ts", "src/advice/advise.ts"],
+    ["src/browser/charts.ts", "src/browser/playground/screen.ts"],
+    // Neither a type nor an import() in the same file excuses a static import.
+    ["src/simulator/run/suite.ts", host, 'import type { A } from "TARGET";'],
+    ["src/simulator/run/suite.ts", host, 'const a = await import("TARGET");'],
+    ["src/simulator/run/suite.ts", host, 'import { b } from "TARGET";'],
+  ];
+  const found = (await check([...allowed, ...forbidden])).filter((line) => line.includes(" -> "));
+  expect(new Set(found.map((line) => line.replace(/ \(rule: .*/, "")))).toEqual(
+    new Set(forbidden.map(([from, to]) => `${from} -> ${to}`)),
+  );
+});
+
+it("names only optional parts that exist", () => {
+  const paths = Object.values(OPTIONAL_PARTS).flat();
+  expect(paths.filter((path) => globSync(`${path}*`).length === 0)).toEqual([]);
 });
 
 it("finds cycles of types, missing files and new folders", async () => {

@@ -3,7 +3,7 @@ import type { Chart, ChartConfiguration } from "chart.js";
 import { expect, it, vi } from "vitest";
 import { heightClass, heightStyles } from "../../src/report/chart-heights.js";
 import { renderChart } from "../../src/report/chart-markup.js";
-import { type Axis, type ChartModel } from "../../src/report/chart.js";
+import type { Axis, ChartModel } from "../../src/report/chart.js";
 import { rowAxis, valueAxis } from "../../src/browser/axes.js";
 // It registers the parts of the chart library.
 import "../../src/browser/charts.js";

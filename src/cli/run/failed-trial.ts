@@ -3,7 +3,7 @@ import { commandText } from "../../report/command-text.js";
 import { printable } from "../../report/escape.js";
 import { inLines, TrialFailure } from "../../shared/errors.js";
 import { nodeNoteLines } from "../../shared/node-notes.js";
-import { trialArguments } from "../../simulator/hunt/repeat.js";
+import { trialArguments } from "../../simulator/run/replay-command.js";
 import { failedTrialOf } from "../../simulator/run/trials.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";

@@ -15,7 +15,7 @@ import { recordingLines } from "../../report/documents/microscope/lines.js";
 import { renderMicroscope } from "../../report/documents/microscope/page.js";
 import { factLines } from "../../report/formats/terminal.js";
 import { storyOf } from "../../report/documents/microscope/words.js";
-import { trialArguments } from "../../simulator/hunt/repeat.js";
+import { trialArguments } from "../../simulator/run/replay-command.js";
 import { runWithWatchdog } from "../../simulator/run/endless.js";
 import { openSuite } from "../../simulator/run/suite.js";
 import { TrialExecutor } from "../../simulator/run/trials.js";

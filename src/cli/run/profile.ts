@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { storeProfile } from "../../gate/profile/files.js";
 import { callTree, selfShares, type SelfShare } from "../../gate/profile/stacks.js";
 import { trialProfile } from "../../gate/profile/trial.js";
+import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import type { RunRecord, RunVariant } from "../../records/run/record.js";
 import { printable } from "../../report/escape.js";
-import { isBundle } from "../../simulator/programs/interface.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 import type { Watched } from "../frame/context.js";
 import { sampleScenario } from "./sample-scenario.js";
@@ -46,8 +46,7 @@ async function withProfile(
 ): Promise<RunVariant> {
   const { backend, trials } = variant;
   // A model does much the same for every seed. Nodes may not, and each of their trials has a profile in the record.
-  const { program } = scenario.protocol;
-  const hasNodes = program !== undefined && isBundle(program.module);
+  const hasNodes = isTypeScriptNode(scenario.protocol.program);
   const seeds = trials.slice(0, hasNodes ? undefined : 1).map(({ seed }) => seed);
   const sampled = await sampleScenario(scenario, backend, seeds, signal);
   const { threads, functions, files, sampleCount } = storeProfile(

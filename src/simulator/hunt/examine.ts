@@ -6,11 +6,8 @@
 import type { Finding } from "../../records/hunt/record.js";
 import { BrokenLaw, Hangs, InputError, LimitReached, TrialFailure } from "../../shared/errors.js";
 import { mergeNotes } from "../../shared/node-notes.js";
-import { lastSpan } from "../network/batches.js";
-import { inClockUnit } from "../network/duration.js";
-import { lawsOf } from "../scenario/laws.js";
+import { lastFault, lawsOf } from "../scenario/laws.js";
 import { scenarioOf } from "../scenario/resolve.js";
-import type { Scenario } from "../scenario/scenario.js";
 import type { FinishedTrial } from "../workers/jobs.js";
 import { CaseTrials, type Station } from "./case-trials.js";
 import type { Examination, Outcome } from "./examination.js";
@@ -109,11 +106,4 @@ function findingOf(error: TrialFailure, timeReached: number): Finding {
 /** @throws LimitReached for a case that hearsay could not finish */
 export function checkWithinLimits({ limit }: Outcome): void {
   if (limit !== undefined) throw new LimitReached(limit);
-}
-
-/** The time at which the last fault starts or ends, including faults from the user's settings. */
-export function lastFault(scenario: Scenario): number {
-  const { outages = [], partitions = [] } = scenario.network.environment ?? {};
-  const times = [...outages, ...partitions].map(lastSpan).map(({ from, until }) => until ?? from);
-  return Math.max(0, ...times.map((time) => inClockUnit(time, scenario.clock)));
 }

@@ -26,7 +26,7 @@ import { checkWithinLimits } from "./examine.js";
 import type { Outcome } from "./examination.js";
 import { Lanes } from "./lanes.js";
 import { fewerSettings, randomSettings } from "./mild-cases.js";
-import { needsComparison, replayArguments, trialArguments } from "./repeat.js";
+import { needsComparison, replayArguments, trialArguments } from "../run/replay-command.js";
 import { search } from "./search.js";
 import { keyOf, shrink, type Broken } from "./shrink.js";
 

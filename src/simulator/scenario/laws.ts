@@ -5,7 +5,8 @@
  * A protocol consists either of steps or of a `program`, which is a WebAssembly module or a TypeScript node.
  */
 import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
-import { roundLength } from "../network/duration.js";
+import { lastSpan } from "../network/batches.js";
+import { inClockUnit, roundLength } from "../network/duration.js";
 import type { LawKind } from "../../protocols/laws.js";
 import { connectedKinds } from "../../protocols/protocol.js";
 import { declaredLaws } from "../../protocols/shared/declared-laws.js";
@@ -122,4 +123,11 @@ export function lackedBy(
     "an event clock": clock.kind === "event",
   };
   return needs === undefined || isMet[needs] ? undefined : needs;
+}
+
+/** The time at which the last fault starts or ends, including faults from the user's settings. */
+export function lastFault(scenario: Scenario): number {
+  const { outages = [], partitions = [] } = scenario.network.environment ?? {};
+  const times = [...outages, ...partitions].map(lastSpan).map(({ from, until }) => until ?? from);
+  return Math.max(0, ...times.map((time) => inClockUnit(time, scenario.clock)));
 }

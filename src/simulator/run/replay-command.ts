@@ -1,17 +1,15 @@
-/** Builds the `hearsay replay` command that reproduces a case. */
+/** Builds the `hearsay replay` command that reproduces a trial of a run, or a case of a hunt. */
 import { findProtocol } from "../../protocols/registry.js";
 import type { Finding } from "../../records/hunt/record.js";
 import { isOneRandomGraph } from "../../shared/random-graphs.js";
 import { roundLength } from "../network/duration.js";
-import { subjectOf } from "../run/own-protocol.js";
-import { flagsOf } from "../run/own-workload.js";
-import { lawsOf } from "../scenario/laws.js";
+import { subjectOf } from "./own-protocol.js";
+import { lastFault, lawsOf } from "../scenario/laws.js";
 import type { Scenario } from "../scenario/scenario.js";
 import type { PlainSettings } from "../scenario/schema.js";
 import { FAULT_FLAGS } from "../settings/faults.js";
 import { settingsOfChoice, type Settings } from "../settings/setting.js";
 import { CLOCK, NETWORK, type NetworkValues } from "../settings/table.js";
-import { lastFault } from "./examine.js";
 
 type Values = Readonly<Record<string, unknown>>;
 
@@ -64,7 +62,10 @@ export function replayArguments(
   const chosenWorkload = findProtocol(String(plainSettings.protocol))?.program?.choice;
 
   const args = ["replay", subject.startsWith("-") ? `./${subject}` : subject];
-  if (chosenWorkload !== undefined) args.push(...flagsOf(chosenWorkload));
+  if (chosenWorkload !== undefined) {
+    const { name, args: programArgs = [] } = chosenWorkload;
+    args.push("--workload", name, ...programArgs.map((each) => `--arg=${each}`));
+  }
   args.push("--nodes", String(nodes), "--seed", String(seed), ...faultFlags(plainSettings));
   if (preset !== undefined) args.push("--preset", preset);
   for (const [name, value] of Object.entries(parameters)) args.push("--set", `${name}=${value}`);
