@@ -1,7 +1,7 @@
 /** `hearsay wasm --engine` in real engines. No time is asserted. */
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { globSync, readdirSync } from "node:fs";
+import { globSync, readdirSync, statSync, truncateSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -90,6 +90,19 @@ it("names the likely cause of a difference, and the error of an import", () => {
   expect(digits!.reason).toMatch(/64 of 64 inputs.*round the result in digest/);
   for (const row of measured(cwd, ENGINES, "throws").rows)
     expect(row).toMatchObject({ status: "failed", reason: "it cannot be loaded: no module" });
+});
+
+it("keeps a function's writes away from the project's large data", () => {
+  const cwd = projectWith([], {
+    "data/large": "",
+    "f/wasm-inputs.ts": `import { writeFileSync } from "node:fs";
+      export const name = "f", sizes = [1], input = () => [];
+      export const ts = () => (writeFileSync("data/large", ""), 1), wasm = () => 2;`,
+  });
+  const bytes = 33 * 2 ** 20;
+  truncateSync(join(cwd, "data/large"), bytes);
+  expect(measured(cwd, ENGINES.slice(0, 1)).rows).toMatchObject([{ status: "differs" }]);
+  expect(statSync(join(cwd, "data/large")).size).toBe(bytes);
 });
 
 it.each(sample([undefined, "production"], 1))("gives all engines NODE_ENV=%s", (NODE_ENV) => {

@@ -7,7 +7,7 @@ import { scriptsIn, selectBenchFiles } from "../../src/gate/suites/find.js";
 import { listedBenches } from "../../src/gate/suites/list.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { projectWith } from "./project.js";
+import { projectWith, type Files } from "./project.js";
 
 const IMPORTS = 'import fs from "node:fs"; import { Bench } from "tinybench";';
 const RUN = 'await new Bench().add("a", () => 1).run();';
@@ -83,8 +83,9 @@ it("a project of any size runs: files too large to copy can be read, but not cha
 });
 
 /** A project whose `data` is too large to be copied in advance. */
-function projectWithBulk(script: string): { cwd: string; state: () => unknown } {
-  const cwd = projectWith(["tinybench"], {
+function projectWithBulk(script: string, files: Files = {}): { cwd: string; state: () => unknown } {
+  const cwd = projectWith(["tinybench", "vite"], {
+    ...files,
     "data/saved": "mine",
     "data/deep/later": "mine",
     "data/large": "",
@@ -127,6 +128,23 @@ it.each([
   const { cwd, state } = projectWithBulk(`${script} ${RUN}`);
   const before = state();
   expect(await notesOf(cwd, "a.bench.js")).toBe("");
+  expect(state()).toEqual(before);
+});
+
+it.each([
+  'fs.writeFileSync("data/saved", "new")',
+  `execFileSync(process.execPath, ["-e", "${WRITE}"])`,
+])("a Vite plugin writes to the copy of linked data: %s", async (write) => {
+  const { cwd, state } = projectWithBulk(
+    `assert.equal(fs.readFileSync("data/saved", "utf8"), "new"); ${RUN}`,
+    {
+      "b.bench.ts": 'import "./a.bench.js";',
+      "vite.config.js": `import fs from "node:fs"; import { execFileSync } from "node:child_process";
+        export default { plugins: [{ name: "generate", buildStart() { ${write}; } }] };`,
+    },
+  );
+  const before = state();
+  expect(await notesOf(cwd, "b.bench.ts")).toBe("");
   expect(state()).toEqual(before);
 });
 

@@ -30,28 +30,43 @@ const LINKS_MAX = 40;
 const REMEMBERED_FOLDERS_MAX = 10_000;
 /** Built-in modules that open files without node:fs. */
 const NATIVE_WRITERS = ["node:sqlite", "node:wasi"];
+/** Vite's own compilers, which run as a process, a thread or an add-on. They return their output, and write no file. */
+const VITE_COMPILER =
+  /[\\/]node_modules[\\/](@?esbuild|@?rolldown|@rollup|lightningcss[\w-]*|fsevents)[\\/]/;
 /** These node:fs functions leave the target of a link as it is, unless the path ends with a slash. */
 const SPARES_TARGET = /^(mkdir|mkdtemp|rm|unlink)$/;
 
 /** Runs work that neither the write guard nor the log of a benchmark's reads may see. */
 const unobserved = <T>(work: () => T): T => asOwnWork(() => inspection.unnoted(work));
 
+/** Copies the bulk of these copies now, for a process that runs in them without `copyOnWrite`. */
+export function copyAllBulk(trees: readonly CopiedTree[]): void {
+  const links = new BulkLinks(trees);
+  for (const { copy, hasBulk } of trees) if (hasBulk) unobserved(() => links.copyBelow(copy));
+}
+
 /** @returns what must run before a node:fs function writes to the paths at these positions of its arguments */
 export function copyOnWrite(
   trees: readonly CopiedTree[],
+  isViteServer: boolean,
 ): (call: string, args: readonly unknown[], positions: readonly number[]) => void {
   const links = new BulkLinks(trees);
   let isAllCopied = false;
   const copyAll = (): void => {
     if (isAllCopied || ownWork.isRunning) return;
-    for (const { copy } of trees) unobserved(() => links.copyBelow(copy));
+    copyAllBulk(trees);
     isAllCopied = true;
   };
-  intercept(childProcess.ChildProcess.prototype, "spawn", copyAll);
+  const beforeStart = (file: unknown): void => {
+    if (!isViteServer || !VITE_COMPILER.test(String(file))) copyAll();
+  };
+  intercept(childProcess.ChildProcess.prototype, "spawn", ([options]) =>
+    beforeStart((options as { file?: string }).file),
+  );
   for (const name of ["spawnSync", "execSync", "execFileSync"])
     intercept(childProcess, name, copyAll);
-  intercept(threads, "Worker", copyAll);
-  intercept(process, "dlopen", copyAll);
+  intercept(threads, "Worker", ([file]) => beforeStart(file));
+  intercept(process, "dlopen", ([, file]) => beforeStart(file));
   const beforeModule = (name: unknown): void => {
     if (NATIVE_WRITERS.includes(String(name))) copyAll();
   };

@@ -1,6 +1,7 @@
 /**
- * Keeps a benchmark's process inside its copy of the project. A write to the original, through an absolute path or a
- * link, throws. Writes elsewhere are recorded. Only this thread's calls of node:fs are seen, so this is not a sandbox.
+ * Keeps a benchmark's process, and the one that runs its Vite plugins, inside their copy of the project. A write to the
+ * original, through an absolute path or a link, throws. Writes elsewhere are recorded. Only this thread's calls of
+ * node:fs are seen, so this is not a sandbox.
  */
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
@@ -51,7 +52,11 @@ export const writes = {
 let isGuarding = false;
 
 /** Makes `root` the working directory and installs the write guard. Call it before any user code is loaded. */
-export function enterSide(root: string, trees: readonly CopiedTree[] = []): void {
+export function enterSide(
+  root: string,
+  trees: readonly CopiedTree[] = [],
+  { isViteServer = false } = {},
+): void {
   process.chdir(root);
   if (isGuarding || trees.length === 0) return;
   isGuarding = true;
@@ -59,7 +64,9 @@ export function enterSide(root: string, trees: readonly CopiedTree[] = []): void
   inspection.unnoted(() => redirectVariables(trees));
   process.env["PWD"] = root;
   const check = writeChecker(trees);
-  const beforeWrite = trees.some(({ hasBulk }) => hasBulk) ? copyOnWrite(trees) : undefined;
+  const beforeWrite = trees.some(({ hasBulk }) => hasBulk)
+    ? copyOnWrite(trees, isViteServer)
+    : undefined;
   for (const [name, positions] of Object.entries(WRITERS)) {
     const checkCall = (args: readonly unknown[]): void => {
       if (name === "open" && !isWriteMode(args[1])) return;

@@ -4,13 +4,15 @@
  */
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { copiedTrees, type CopiedTree } from "../../copies/origins.js";
 import { AskedProcess, forkChild } from "../../processes/asked-process.js";
 import type { BenchSearch, FoundBenches } from "./messages.js";
 import { viteProjectOf } from "./project.js";
 
-/** Tells the server to listen on this socket path. */
-interface Listen {
+/** Tells the server to listen on this socket path, and to keep the writes of plugins inside these copies. */
+export interface Listen {
   readonly listen: string;
+  readonly trees: readonly CopiedTree[];
 }
 /** A server's IPC channel: `ask` sends a request and awaits the reply. */
 class ViteProcess extends AskedProcess<Listen, { readonly failure?: string }> {}
@@ -52,7 +54,9 @@ function start(root: string, index: number): void {
   // The child ends with this process, and must not keep it alive.
   child.unref();
   child.channel?.unref();
-  const socket = new ViteProcess(child).ask({ listen: socketPath }).then(() => socketPath);
+  const socket = new ViteProcess(child)
+    .ask({ listen: socketPath, trees: copiedTrees(root) })
+    .then(() => socketPath);
   // The server exits when its IPC channel closes.
   const stop = (): void => {
     if (child.connected) child.disconnect();

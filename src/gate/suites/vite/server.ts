@@ -8,6 +8,7 @@
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import { enterSide } from "../../copies/writes.js";
 import { ModuleGraph, searchBenches } from "./graph.js";
 import type {
   BenchSearch,
@@ -17,6 +18,7 @@ import type {
   ViteReply,
   ViteRequest,
 } from "./messages.js";
+import type { Listen } from "./process.js";
 import { viteProjectOf } from "./project.js";
 
 // vitest sets these variables before it reads a configuration.
@@ -94,11 +96,12 @@ const listener = createServer((socket) => {
   });
 });
 
-process.on("message", (request: { readonly listen: string } | BenchSearch) => {
+process.on("message", (request: Listen | BenchSearch) => {
   const fail = (error: Error) =>
     process.send!({ failure: stripVTControlCharacters(String(error.message)) });
-  if ("listen" in request)
+  if ("listen" in request) {
+    enterSide(process.cwd(), request.trees, { isViteServer: true });
     listener.once("error", fail).listen(request.listen, () => process.send!({}));
-  else searchBenches(request).then((found) => process.send!(found), fail);
+  } else searchBenches(request).then((found) => process.send!(found), fail);
 });
 process.on("disconnect", () => listener.close(() => process.exit(0)));
