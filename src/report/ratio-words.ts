@@ -3,7 +3,7 @@ import type { Interval } from "../shared/statistics/interval.js";
 import { logAxis } from "./chart-axes.js";
 import type { DotsModel } from "./chart.js";
 import type { Fact } from "./facts.js";
-import { formatRange, formatValue } from "./format.js";
+import { factorRangeText, formatRange, formatValue } from "./format.js";
 import type { ColumnDefinition } from "./table.js";
 
 /** The sentence with which a report explains when it counts a run as faster or slower. */
@@ -21,6 +21,31 @@ export function isSure({ ci95: [low, high] }: Pick<NamedRatio, "ci95">): boolean
 }
 
 export type Ratio = Omit<NamedRatio, "name">;
+
+/** An interval is wide when its upper end is more than this factor from the ratio. */
+const WIDE_INTERVAL_FACTOR = 1.25;
+
+export function isWide({ ratio, ci95: [, high] }: Ratio): boolean {
+  return high !== null && high > WIDE_INTERVAL_FACTOR * ratio;
+}
+
+/** The mark after a ratio whose interval includes 1, or is wide. */
+export const CHANCE_MARK = "?";
+export const CHANCE_MEANING = "cannot tell: the 95 % interval includes 1 or is wider than ±25 %";
+
+export function mayBeChance(found: Ratio): boolean {
+  return !isSure(found) || isWide(found);
+}
+
+/** What a headline may quote of a significant ratio: the ratio, or else the ends of its wide interval. */
+export function quotable(found: Ratio): number[] {
+  return isWide(found) ? found.ci95.filter((end) => end !== null) : [found.ratio];
+}
+
+/** By what factors the faster side wins in these significant ratios: "2.1", or "1.5 to 3". */
+export function gainText(ratios: readonly Ratio[]): string {
+  return factorRangeText(ratios.flatMap(quotable).map((ratio) => Math.max(ratio, 1 / ratio)));
+}
 
 /** A ratio as one of the key figures below a headline. It is rounded as in headlines: "1.04×", "2.1×", "35×". */
 export function ratioFact(name: string, found: Ratio, note?: string): Fact {

@@ -1,11 +1,8 @@
-/**
- * Presents WASM's speed-up over TypeScript: the charts, the labels of backends and kernels, the text of a ratio, and
- * the warning about a busy machine.
- */
+/** Presents WASM's speed-up over TypeScript: the charts, the labels of backends and kernels, and the text of a ratio. */
 import { capitalised } from "../shared/capital.js";
 import { withTable } from "./chart-table.js";
 import type { DotsModel } from "./chart.js";
-import { dotOf, ratioDots, type NamedRatio } from "./ratio-words.js";
+import { dotOf, quotable, ratioDots, type NamedRatio, type Ratio } from "./ratio-words.js";
 
 export const BACKENDS = ["wasm", "ts"] as const;
 
@@ -36,6 +33,13 @@ export function speedupText({ ratio }: Pick<NamedRatio, "ratio">): string {
   return `${twoDigits(ratio)}×`;
 }
 
+/** For a headline: "2.4×", "2.1× to 3.5×" for several speed-ups, and the same for one whose interval is wide. */
+export function speedupRangeText(speedups: readonly Ratio[]): string {
+  const ratios = speedups.flatMap(quotable);
+  const ends = [Math.min(...ratios), Math.max(...ratios)].map((ratio) => speedupText({ ratio }));
+  return [...new Set(ends)].join(" to ");
+}
+
 /** @param method describes what was timed */
 export function speedupsChart(
   ratios: readonly NamedRatio[],
@@ -60,16 +64,4 @@ export function speedupDots(
   const series = [{ ...BACKEND_LOOKS.wasm, values: ratios.map(dotOf) }];
   const look = ratios.length <= BARS_MAX ? ({ look: "race" } as const) : {};
   return ratioDots({ ...texts, ...look, rows, series }, SPEEDUP_AXIS, BACKEND_LOOKS.ts.label);
-}
-
-/** A warning if any of these timed runs had to wait for a core. */
-export function busyNotes(
-  runs: readonly { readonly waitedShare?: number | undefined }[],
-): string[] {
-  const shares = runs.flatMap(({ waitedShare }) => waitedShare ?? []);
-  if (shares.length === 0) return [];
-  const percent = Math.round(100 * Math.max(...shares));
-  return [
-    `The machine was busy: trials spent up to ${percent}\u00a0% of their time waiting for a core, so times and speed-ups are unreliable.`,
-  ];
 }

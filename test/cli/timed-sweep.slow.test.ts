@@ -39,7 +39,7 @@ it("times each number of workers on both backends, and reports what it measured"
   contentWith([75, 75], [100, 100]);
   record.runs[1]!.timing!.waitedShare = 0.4;
   const busy = terminalText(sweepContent([record]));
-  expect(busy).toMatch(/cannot tell.*The machine was busy: trials spent up to 40\s%/s);
+  expect(busy).toMatch(/cannot tell.*The machine was busy.* 40\s%/s);
 });
 
 it.each([

@@ -135,7 +135,7 @@ describe("a claim needs evidence", () => {
       () => terminalText(benchContent([sureBench])),
     ],
     [
-      /WASM is \S+ times as fast as TypeScript in [\w ]+, end to end/,
+      /WASM is \S+( to \S+)? times as fast as TypeScript in [\w ]+, end to end/,
       () => pageOf(wasmContent([wasm])),
       () => pageOf(wasmContent([sureWasm])),
     ],

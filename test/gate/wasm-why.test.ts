@@ -85,7 +85,13 @@ async function explained({ gains, wrong, copying = 0.1, asksWhy, hasPlain = fals
     own,
     { ...flags, ...(asksWhy ?? { why: true }) },
     createContext(SYSTEM, ["wasm"], true),
-    { ...SAMPLER, machine, withWorkingCopies: inPlace, profile: () => Promise.resolve(null) },
+    {
+      ...SAMPLER,
+      newBusyProbe: () => ({ sample: () => undefined, waitedShare: () => 0 }),
+      machine,
+      withWorkingCopies: inPlace,
+      profile: () => Promise.resolve(null),
+    },
   );
   const record = wasmRecordSchema.parse(JSON.parse([...(await json!())].join("")));
   const kept = record.function!.why?.steps.filter(({ isKept }) => isKept) ?? [];

@@ -63,11 +63,12 @@ interface World {
   /** The number of requests before Ctrl-C, and before TypeScript gives different results. */
   readonly stopsAt?: number;
   readonly wrongAt?: number;
+  readonly waitedShare?: number;
 }
 
 /** Processes that answer at once. WASM has a larger cost for a call, and a smaller one for a byte. */
 function simulated(
-  { stopsAt = Infinity, wrongAt = Infinity }: World,
+  { stopsAt = Infinity, wrongAt = Infinity, waitedShare = 0 }: World,
   stop: AbortController,
 ): Sampler {
   let count = 0;
@@ -105,6 +106,7 @@ function simulated(
     machine: { ...new Simulation().machine, start },
     readVariants: () => variantsOf("  --wasm-tier-up\n  --wasm-dynamic-tiering\n  --no-liftoff"),
     withWorkingCopies: inPlace,
+    newBusyProbe: () => ({ sample: () => undefined, waitedShare: () => waitedShare }),
     profile: () => Promise.resolve(null),
     moduleSize: (file) => sizeOf(file, Number(!file.startsWith("--"))),
     ask(_, flags, { source }) {
@@ -181,6 +183,14 @@ it("measures all parts, and opens with the three kernels", async () => {
   }
   expect(summaryOf(record)).toMatchSnapshot();
   expect(contentLines(wasmContent([record]))).toMatchSnapshot();
+});
+
+it("stores how busy the machine was, and warns above a tenth", async () => {
+  for (const waitedShare of [0.1, 0.4]) {
+    const record = await measured({ only: "boundary", quick: true }, { waitedShare });
+    expect(record.waitedShare).toBe(waitedShare);
+    expect(/was busy.*\s40\s%/s.test(summaryOf(record))).toBe(waitedShare > 0.1);
+  }
 });
 
 it("answers for the boundary with the kernels, not with the row that does no work", async () => {

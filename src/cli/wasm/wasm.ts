@@ -33,6 +33,7 @@ import {
   scopesSteps,
   type RowsPlan,
 } from "../../gate/wasm/rows.js";
+import { newBusyProbe } from "../../gate/wasm/busy-probe.js";
 import { measureStarts, startsSteps } from "../../gate/wasm/starts.js";
 import { readVariants } from "../../gate/wasm/variants.js";
 import { profileTask } from "../../gate/wasm/why/experiments.js";
@@ -67,6 +68,7 @@ export const SAMPLER = {
   moduleSize,
   profile: profileTask,
   withWorkingCopies,
+  newBusyProbe,
 };
 export type Sampler = typeof SAMPLER;
 
@@ -146,7 +148,7 @@ export async function runWasm(
 
 type Measured = Pick<
   WasmRecord,
-  "status" | "variants" | "starts" | "scopes" | "boundary" | "memory"
+  "status" | "variants" | "starts" | "scopes" | "boundary" | "memory" | "waitedShare"
 >;
 
 /** Measures the chosen parts, except for "size". A part stays empty if it is not chosen, or is skipped after Ctrl-C. */
@@ -154,8 +156,9 @@ async function measure(
   parts: readonly WasmPart[],
   effort: Effort,
   { progress, signal }: Watched,
-  { machine, ask, readVariants }: Sampler,
+  sampler: Sampler,
 ): Promise<Measured> {
+  const { machine, ask } = sampler;
   const { samples, rounds, seed, startMs, quads } = effort;
   const memoryRounds = Math.min(rounds, MEMORY_ROUNDS_MAX);
   const totalSteps =
@@ -164,12 +167,16 @@ async function measure(
     (parts.includes("boundary") ? boundarySteps({ rounds }) : 0) +
     (parts.includes("memory") ? memoryRounds : 0);
   let done = 0;
-  const onStep = (name: string): void => progress.step(name, done++, totalSteps);
+  const probe = sampler.newBusyProbe();
+  const onStep = (name: string): void => {
+    probe.sample();
+    progress.step(name, done++, totalSteps);
+  };
   const plan = { seed, signal, onStep, ask };
   const timingPlan = { ...plan, rounds, quads, machine, ...warmUpPlans(effort) };
   const measurePart = async <T>(part: WasmPart, work: () => Promise<T[]>): Promise<T[]> =>
     parts.includes(part) && !signal.aborted ? work() : [];
-  const variants = parts.includes("phases") ? readVariants() : [];
+  const variants = parts.includes("phases") ? sampler.readVariants() : [];
   const starts = await measurePart("phases", () =>
     measureStarts({ ...plan, variants, samples, warmUpMs: startMs }),
   );
@@ -179,7 +186,7 @@ async function measure(
     measureMemory({ ...plan, rounds: memoryRounds }),
   );
   const status = signal.aborted ? "partial" : "complete";
-  return { status, variants, starts, scopes, boundary, memory };
+  return { status, variants, starts, scopes, boundary, memory, waitedShare: probe.waitedShare() };
 }
 
 /** How to prepare for timing in a new process (`cold`), and in one that has already run a benchmark (`warm`). */

@@ -8,6 +8,7 @@
  */
 import type { Quad } from "../../records/timing/record.js";
 import { runInLockstep, turnLength, type Step } from "../../shared/lockstep.js";
+import { mean } from "../../shared/statistics/sum.js";
 import { NS_PER_MS } from "../../shared/units.js";
 import type { Sides, TrialReply, VariantSource } from "../processes/messages.js";
 import type { VariantProcess } from "../processes/variant-process.js";
@@ -50,8 +51,7 @@ export async function timeTrials(
   const canPause = base.supportsPacing === true && head.supportsPacing === true;
   // `turnLength` also gives undefined, and so rules out lockstep, if the trial is short.
   const roundsPerTurn = canPause ? turnLength(base.trial!) : undefined;
-  const quads = await timeQuads(processes, digests, roundsPerTurn, plan);
-  return { digests, warmUp, quads };
+  return { digests, warmUp, ...(await timeQuads(processes, digests, roundsPerTurn, plan)) };
 }
 
 /** @param roundsPerTurn undefined to run one whole trial after the other */
@@ -60,10 +60,11 @@ async function timeQuads(
   digests: Sides<string>,
   roundsPerTurn: number | undefined,
   plan: TrialRoundPlan,
-): Promise<Quad[]> {
+): Promise<{ quads: Quad[]; waited?: number }> {
   const { quadsMax, random, now } = plan;
   const quadsMin = roundsPerTurn === undefined ? WHOLE_QUADS_MIN : 1;
   const quads: Quad[] = [];
+  const waitedShares: number[] = [];
   const start = now();
   const hasTimeLeft = (): boolean => now() - start < QUADS_MS;
   while (quads.length < quadsMax && (quads.length < quadsMin || hasTimeLeft())) {
@@ -80,8 +81,9 @@ async function timeQuads(
     if (replies.some(({ pausedCpuShare = 0 }) => pausedCpuShare > PAUSED_CPU_SHARE_MAX))
       return timeQuads(processes, digests, undefined, plan);
     quads.push({ order, ns: trials.map(({ elapsedMs }) => elapsedMs * NS_PER_MS) as Quad["ns"] });
+    waitedShares.push(...replies.flatMap(({ waitedShare }) => waitedShare ?? []));
   }
-  return quads;
+  return { quads, ...(waitedShares.length > 0 && { waited: mean(waitedShares) }) };
 }
 
 /**

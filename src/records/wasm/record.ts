@@ -371,6 +371,8 @@ export const wasmRecordSchema = z.strictObject({
   /** The result of --engine: one entry per function. */
   engines: z.array(enginesSchema).optional(),
   wholeRound: wholeRoundSchema.optional(),
+  /** The share of its time in which a probe between the measurements waited for a core. Absent in old records. */
+  waitedShare: z.number().min(0).max(1).optional(),
   /** With --engine: NODE_ENV in all engines, or null if it was not set. */
   nodeEnv: z.string().nullable().optional(),
 });

@@ -1,10 +1,8 @@
 /** WASM's speed-up over TypeScript, from the wall times of trials with the same seeds. */
 import type { RunRecord } from "../../records/run/record.js";
+import { isBusy } from "../../shared/busy.js";
 import { pairedRatio, type Interval } from "../../shared/statistics/interval.js";
 import { sum } from "../../shared/statistics/sum.js";
-
-/** On an idle machine, a trial waits for a core for a few percent of its time at most. */
-const WAITED_SHARE_MAX = 0.1;
 
 export interface BackendTimes {
   /** One value per trial, in the order of the seeds. Empty if the backend did not run. */
@@ -27,7 +25,7 @@ export function compareTimes(
   const paired = pairedRatio(ts.elapsedMs.slice(0, pairs), wasm.elapsedMs.slice(0, pairs));
   const speedup = paired && { ...paired, ...(isInLockstep && { inLockstep: true as const }) };
   const waitedShare = Math.max(waitedShareOf(wasm), waitedShareOf(ts));
-  if (waitedShare <= WAITED_SHARE_MAX) return { speedup };
+  if (!isBusy(waitedShare)) return { speedup };
   if (speedup === null) return { speedup, waitedShare };
   return { speedup: { ...speedup, ci95: widen(speedup.ci95, wasm, ts) }, waitedShare };
 }

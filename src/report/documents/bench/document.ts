@@ -28,7 +28,14 @@ import { intervalText, speedupsChart } from "../../speedups.js";
 import type { BenchRecord, BenchRow } from "../../../records/bench/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import { median } from "../../../shared/statistics/quantile.js";
-import { isSure, ratioFact, type NamedRatio } from "../../ratio-words.js";
+import {
+  CHANCE_MARK,
+  CHANCE_MEANING,
+  isSure,
+  isWide,
+  ratioFact,
+  type NamedRatio,
+} from "../../ratio-words.js";
 import { accountChart } from "../round/account.js";
 import { busiestNotes, byRoundBlocks } from "../round/by-round.js";
 import { winnerText } from "../wasm/function-answer.js";
@@ -52,8 +59,6 @@ import {
   isUnsettled,
   overviewTable,
   overviewVariants,
-  CHANCE_MARK,
-  CHANCE_MEANING,
 } from "./tables.js";
 import { changeBlocks, throughputTable, timingNotes } from "./throughput.js";
 import { roundAnswer, roundsCharts, roundsTable, wholeRounds } from "./whole-round.js";
@@ -279,8 +284,8 @@ function allSpeedupsHeadline(rows: readonly BenchRow[]): Headline {
   }
   if (ratios.length === 1) {
     const found = kernelsAnswer(ratios, "");
-    // Only the headline of a win has the ratio.
-    if (!isSure(ratios[0]!) || ratios[0]!.ratio < 1) return found;
+    // Only the headline of a win has the ratio. If the interval is wide, it has that already.
+    if (!isSure(ratios[0]!) || ratios[0]!.ratio < 1 || isWide(ratios[0]!)) return found;
     const answer = `${found.answer.slice(0, -1)} (${intervalText(ratios[0]!)}).`;
     return { ...found, answer, areFactsInTable: true };
   }
@@ -292,7 +297,7 @@ function allSpeedupsHeadline(rows: readonly BenchRow[]): Headline {
     answer:
       clearCount === 0
         ? `Too few rounds to decide whether WASM is faster in ${ratios.length} benchmarks.`
-        : `${winnerText({ ratio })} (median of ${ratios.length} benchmarks).`,
+        : `${winnerText({ ratio, ci95: [null, null] })} (median of ${ratios.length} benchmarks).`,
     facts: [
       ratioFact("Highest WASM speed-up", ratios.at(-1)!, ratios.at(-1)!.name),
       ratioFact("Lowest WASM speed-up", ratios[0]!, ratios[0]!.name),

@@ -8,7 +8,8 @@ import { speedupText } from "../../speedups.js";
 import { tableOf, type Table } from "../../table.js";
 import { accountTable, type TimedRound } from "../round/account.js";
 import { kernelName, PART_OF_BENCH } from "./kernels-chart.js";
-import { CHANCE_MARK, findVariant, isChance } from "./tables.js";
+import { CHANCE_MARK } from "../../ratio-words.js";
+import { findVariant, isChance } from "./tables.js";
 import { TIME_COLUMNS } from "./throughput.js";
 
 /** Undefined if the backends' results differ, and for an old record, which lacks the parts. */

@@ -8,7 +8,7 @@ import type { BenchVariant, BenchRow, ReconcileRow } from "../../../records/benc
 import { formatBytes, formatCount, formatNodes, trimmed } from "../../../shared/units.js";
 import { formatRange, formatValue } from "../../format.js";
 import { type Table, tableOf } from "../../table.js";
-import { INTERVAL_SPAN_MAX, isSure } from "../../ratio-words.js";
+import { CHANCE_MARK, CHANCE_MEANING, INTERVAL_SPAN_MAX, mayBeChance } from "../../ratio-words.js";
 
 /** Display names of variants. A package keeps its own name. */
 export function variantLabel(name: string): string {
@@ -24,12 +24,6 @@ export function isCompared({ arms: variants }: BenchRow): boolean {
 export function isUnsettled({ status, note }: BenchVariant): boolean {
   return status === "timed" && note !== null;
 }
-
-/** The mark after a ratio whose interval includes 1, or is wide. */
-export const CHANCE_MARK = "?";
-/** An interval is wide when its upper end is more than this factor from the ratio. */
-const WIDE_INTERVAL_FACTOR = 1.25;
-export const CHANCE_MEANING = "cannot tell: the 95 % interval includes 1 or is wider than ±25 %";
 
 /** In place of the time of a variant whose result differs from the others, or from what its own check expects. */
 const DIFFERS = "DIFFERS";
@@ -56,11 +50,7 @@ export function overviewVariants(row: BenchRow): BenchVariant[] {
 
 /** Whether a variant's ratio may be due to chance, and so is followed by CHANCE_MARK. */
 export function isChance({ status, overWasm }: BenchVariant): boolean {
-  if (status === "wrong" || overWasm === null) return false;
-  const excludesOne = isSure(overWasm);
-  const [, high] = overWasm.ci95;
-  const isWide = high! > WIDE_INTERVAL_FACTOR * overWasm.ratio;
-  return !excludesOne || isWide;
+  return status !== "wrong" && overWasm !== null && mayBeChance(overWasm);
 }
 
 /**

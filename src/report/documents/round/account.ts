@@ -15,6 +15,7 @@ import {
   BACKENDS,
   intervalText,
   speedupsChart,
+  speedupRangeText,
   speedupText,
 } from "../../speedups.js";
 import { NO_VALUE, tableOf, type ColumnDefinition, type Table } from "../../table.js";
@@ -85,7 +86,7 @@ function wholePercents(values: readonly number[]): number[] {
 
 export function speedupSentence({ speedup }: TimedRound): string {
   return speedup !== undefined && isSure(speedup)
-    ? `WASM runs a gossip round ${speedupText(speedup)} as fast as TypeScript.`
+    ? `WASM runs a gossip round ${speedupRangeText([speedup])} as fast as TypeScript.`
     : "The trials cannot tell whether WASM or TypeScript runs a gossip round faster.";
 }
 

@@ -19,7 +19,7 @@ import {
 import { plural } from "../../format.js";
 import type { JunitCase } from "../../formats/junit.js";
 import type { Family } from "../../formats/openmetrics.js";
-import { busyNotes } from "../../speedups.js";
+import { busyNotes } from "../../busy.js";
 import type { Table } from "../../table.js";
 import { inSentences } from "../run/answer/answer.js";
 import { withNodeIncidents } from "../run/answer/node-incidents.js";
@@ -92,7 +92,13 @@ export function sweepContent(
     question: title ?? questionOf(record),
     answer: sentence,
     facts,
-    notes: [...busyNotes(timed), ...notes],
+    notes: [
+      ...busyNotes(
+        timed.map(({ waitedShare }) => waitedShare),
+        "combination",
+      ),
+      ...notes,
+    ],
     goals: labelledGoals(judged, all),
     state: record.status === "partial" ? "partial" : missed > 0 ? "missed" : "fine",
     status,

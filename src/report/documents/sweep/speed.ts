@@ -7,7 +7,14 @@ import type { ChartWithTable, DotsModel } from "../../chart.js";
 import type { Fact } from "../../facts.js";
 import { formatMean } from "../../format.js";
 import { isSure } from "../../ratio-words.js";
-import { BACKEND_LOOKS, BACKENDS, intervalText, speedupDots, speedupText } from "../../speedups.js";
+import {
+  BACKEND_LOOKS,
+  BACKENDS,
+  intervalText,
+  speedupDots,
+  speedupRangeText,
+  speedupText,
+} from "../../speedups.js";
 import { tableOf, withoutEmpty, type ColumnDefinition, type Table } from "../../table.js";
 import { bareValue } from "../results.js";
 import type { Answer } from "../run/answer/certainty.js";
@@ -96,15 +103,14 @@ function timeDots(timed: readonly Timed[]): DotsModel {
 export function speedupNotes(timed: readonly Timed[]): string[] {
   const compared = timed.flatMap(({ speedup }) => speedup ?? []);
   if (compared.length === 0) return [];
-  const sure = compared.filter(isSure).toSorted((a, b) => a.ratio - b.ratio);
+  const sure = compared.filter(isSure);
   if (sure.length === 0) return ["the trials cannot tell whether WASM or TypeScript is faster"];
-  const range = [...new Set([sure[0]!, sure.at(-1)!].map(speedupText))].join(" to ");
   const undecidedCount = compared.length - sure.length;
   const rest =
     undecidedCount === 0
       ? ""
       : `; undecided in ${undecidedCount} of ${compared.length} combinations`;
-  return [`WASM is ${range} as fast as TypeScript${rest}`];
+  return [`WASM is ${speedupRangeText(sure)} as fast as TypeScript${rest}`];
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Sentences that compare the tasks of a group: "typed is 2.1 times as fast as copy (2.0 to 2.2)". */
 import type { Fact } from "../../facts.js";
 import { factorText } from "../../format.js";
+import { gainText } from "../../ratio-words.js";
 import type { SizedTask } from "./sizes.js";
 import { isCredible, type TimedTask } from "./times.js";
 
@@ -38,12 +39,13 @@ function comparisonOf(best: TimedTask, other: TimedTask): Comparison {
   const errorFactor = Math.exp(Math.hypot(best.time.ratioReach, other.time.ratioReach));
   const interval = `${factorText(ratio / errorFactor)} to ${factorText(ratio * errorFactor)}`;
   const isClear = ratio / errorFactor > 1;
-  const claim = `${best.name} is ${factorText(ratio)} times as fast as ${other.name}`;
+  const claim = (factor: string): string =>
+    `${best.name} is ${factor} times as fast as ${other.name}`;
   return {
     title: other.title,
-    sentence: `${claim} (${interval}${isClear ? "" : ": no clear difference"})`,
+    sentence: `${claim(factorText(ratio))} (${interval}${isClear ? "" : ": no clear difference"})`,
     headline: isClear
-      ? claim
+      ? claim(gainText([{ ratio, ci95: [ratio / errorFactor, ratio * errorFactor] }]))
       : `There is no clear difference between ${best.name} and ${other.name}`,
     fact: {
       name: "Time ratio",

@@ -20,6 +20,7 @@ import { pairedContent } from "../timing/document.js";
 import { csvOf, familiesOf } from "../timing/figures.js";
 import { digestLines } from "../timing/remarks.js";
 import { factsTable } from "../timing/tables.js";
+import { busyRowNotes } from "../../busy.js";
 import { comparisonsOf, type Comparison } from "./comparisons.js";
 import { conditionTexts } from "./conditions.js";
 import { rateCells } from "./rates.js";
@@ -80,7 +81,7 @@ export function tasksContent(
     question: options.title ?? `How fast are the tasks in ${header.commits.head}?`,
     answer: answerOf(tasks, comparisons),
     facts: factsOf(timed, comparisons),
-    notes: [...problems, ...warnings.map((line) => `Warning: ${line}`)],
+    notes: [...problems, ...busyRowNotes(rows), ...warnings.map((line) => `Warning: ${line}`)],
     // After a single round, show the status prominently: it warns that the intervals are too narrow.
     aside: rows.some(({ rounds }) => rounds.length > 1) ? [] : statusOf(records[0]!),
     goals: [],

@@ -8,6 +8,7 @@ import { isOfSteps } from "../../../records/timing/estimate.js";
 import type { Flaw } from "../../../records/timing/flaw-schema.js";
 import { causeOfFlaw, resultFlaw, voidingFlaw } from "../../../records/timing/flaws.js";
 import type { TimingHeader, TimingRecord, TimingRow } from "../../../records/timing/record.js";
+import { busyRowNotes } from "../../busy.js";
 import type { PageContent } from "../../content.js";
 import { asSentence, plural, shortCommit } from "../../format.js";
 import { clusterWords, failedClusters } from "./clusters.js";
@@ -16,6 +17,7 @@ import { growthWords, listingsOf } from "./listings.js";
 import { isOutcome } from "./outcome.js";
 import {
   changeText,
+  quotedChangeText,
   formatOf,
   isSteady,
   isWrong,
@@ -48,7 +50,12 @@ export function wordsOf(
     question: title ?? questionOf(headers),
     answer: answer!,
     findings,
-    notes: [...decidingWords(timedRows(all)), ...noiseNotes(headers, all), ...countNotes(all)],
+    notes: [
+      ...busyRowNotes(all.map(({ row }) => row)),
+      ...decidingWords(timedRows(all)),
+      ...noiseNotes(headers, all),
+      ...countNotes(all),
+    ],
   };
 }
 
@@ -267,7 +274,7 @@ function changeWords(rows: readonly Measured[], direction: "slower" | "faster"):
   const { name, row } = largest;
   const quantity = isOfSteps(row) ? "steps" : "time";
   const times = sidesText(row);
-  const amount = `${changeText(row.verdict.delta)} ${quantity}${times === null ? "" : ` (${times})`}`;
+  const amount = `${quotedChangeText(row.verdict)} ${quantity}${times === null ? "" : ` (${times})`}`;
   const { one, many } = CHANGE_PHRASES[quantity][direction];
   if (rows.length === 1) return `benchmark ${name} ${one}: ${amount}`;
   const extreme = direction === "slower" ? "worst" : "best";

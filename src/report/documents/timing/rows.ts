@@ -11,6 +11,7 @@ import type { Accepted } from "../../../records/timing/accept.js";
 import { blocksOfSide, estimateOf, isOfSteps } from "../../../records/timing/estimate.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { formatValue, type Format } from "../../format.js";
+import { quotable } from "../../ratio-words.js";
 
 /** A row with the record that it is in. */
 export interface Measured {
@@ -196,6 +197,13 @@ export function changeOf(logRatio: number): number {
 /** @param logRatio null where nothing was compared */
 export function changeText(logRatio: number | null): string {
   return formatValue(logRatio === null ? null : changeOf(logRatio), "change");
+}
+
+/** A change for a headline: "+20 %", or "+118 % to +323 %" if its interval is wide. */
+export function quotedChangeText({ delta, ci95 }: TimingRow["verdict"]): string {
+  if (delta === null || ci95 === null) return changeText(delta);
+  const ratios = quotable({ ratio: Math.exp(delta), ci95: [Math.exp(ci95[0]), Math.exp(ci95[1])] });
+  return ratios.map((ratio) => changeText(Math.log(ratio))).join(" to ");
 }
 
 /** Omits extreme bounds: two rounds on a busy machine can give an interval spanning twenty orders of magnitude. */

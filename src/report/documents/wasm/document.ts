@@ -45,6 +45,7 @@ import {
   sizeTable,
   tiersTable,
 } from "./tables.js";
+import { busyNotes } from "../../busy.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
 /** @param records one or more records. Each part is taken from the latest record that has it. */
@@ -59,7 +60,8 @@ export function wasmContent(
   const engines = records.filter((record) => record.engines !== undefined);
   if (functions.length > 0) content = withFirst(functionsContent(functions, title), content);
   if (engines.length > 0) content = withFirst(enginesContent(engines, title), content);
-  return content;
+  const waitedShares = records.map(({ waitedShare }) => waitedShare);
+  return { ...content, notes: [...busyNotes(waitedShares, "run"), ...content.notes] };
 }
 
 /** Merges two reports. The fields of `first`, such as its answer, replace those of `rest`. The sections are joined. */

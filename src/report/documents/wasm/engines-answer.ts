@@ -5,7 +5,7 @@
  */
 import type { EngineRow, FunctionInEngines, RoundInEngines } from "../../../records/wasm/record.js";
 import { listInWords } from "../../../shared/words.js";
-import { factorRangeText } from "../../format.js";
+import { gainText, type Ratio } from "../../ratio-words.js";
 import { roundAnswer } from "./engines-round.js";
 import { fasterSide, sizeText } from "./function-answer.js";
 
@@ -15,8 +15,8 @@ interface Verdict {
   readonly label: string;
   /** The faster side. It is null, or undecided, unless the confidence interval of the ratio excludes 1. */
   readonly side: ReturnType<typeof fasterSide>;
-  /** TypeScript time divided by WASM time. */
-  readonly ratio: number;
+  /** TypeScript time divided by WASM time. Absent if the times never settled. */
+  readonly speedup?: Ratio;
 }
 
 /** A wrong result comes first, then the whole round if it was timed, and then the functions. */
@@ -72,16 +72,10 @@ function answerWithoutDisagreement(
       functions.length > 1 ? `${decided.length} of ${verdicts.length} cases` : engineNames(decided);
     return `${side} is faster ${atLargestSize} in ${cases}; undecided in ${enginesWith(verdicts, null)}.`;
   }
-  const gain = `${gainText(verdicts)} times as fast`;
+  const gain = `${gainText(verdicts.map(({ speedup }) => speedup!))} times as fast`;
   const isOneEngine = timed.every(({ label }) => label === timed[0]!.label);
   if (isOneEngine) return `In ${engineNames(timed)}, ${side} is ${gain} ${atLargestSize}.`;
   return `${isComplete ? "The engines" : engineNames(timed)} agree: ${side} is ${gain} ${atLargestSize}.`;
-}
-
-/** By what factors the faster side wins: "1.5 to 3", or one number if both ends round to the same. */
-function gainText(verdicts: readonly Verdict[]): string {
-  const factors = verdicts.map(({ ratio }) => Math.max(ratio, 1 / ratio));
-  return factorRangeText(factors);
 }
 
 /** One verdict per engine in which the function was timed. */
@@ -90,8 +84,8 @@ function verdictsAt({ rows }: FunctionInEngines, size: number): Verdict[] {
     .filter(({ status }) => status === "timed")
     .map((row) => {
       const point = pointAt(row, size);
-      if (point === undefined) return { label: row.label, side: null, ratio: 1 };
-      return { label: row.label, side: fasterSide(point), ratio: point.tsOverWasm.ratio };
+      if (point === undefined) return { label: row.label, side: null };
+      return { label: row.label, side: fasterSide(point), speedup: point.tsOverWasm };
     });
 }
 

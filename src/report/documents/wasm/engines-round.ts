@@ -5,8 +5,8 @@ import { listInWords } from "../../../shared/words.js";
 import { withTable } from "../../chart-table.js";
 import type { ChartWithTable } from "../../chart.js";
 import { folded, section, table, text, type Block, type Section } from "../../content.js";
-import { factorText, plural } from "../../format.js";
-import { DECIDED_BY, dotOf, ratioCells, ratioDots } from "../../ratio-words.js";
+import { plural } from "../../format.js";
+import { DECIDED_BY, dotOf, gainText, ratioCells, ratioDots } from "../../ratio-words.js";
 import { SPEEDUP_AXIS } from "../../speedups.js";
 import { NO_VALUE, tableOf, type Table } from "../../table.js";
 import { timeText } from "../tasks/times.js";
@@ -43,7 +43,7 @@ export function roundAnswer(round: RoundInEngines): string | undefined {
     if (rows.length === 0) return [];
     if (side === null) return `neither side is clearly faster in ${listInWords(rows.map(nameOf))}`;
     const gains = rows.map((row, index) => {
-      const factor = factorText(Math.max(row.tsOverWasm.ratio, 1 / row.tsOverWasm.ratio));
+      const factor = gainText([row.tsOverWasm]);
       return `${factor}${index === 0 ? " times as fast" : ""} in ${nameOf(row)}`;
     });
     return `${side} is ${listInWords(gains)}`;

@@ -2,12 +2,11 @@
  * The headline and the key figures (facts) for a user's function: which side, WASM or TypeScript, is faster, by how
  * much, and at which sizes. The speed-up, `tsOverWasm`, is the TypeScript time divided by the WASM time.
  */
-import type { Boundary, Ratio, WasmFunction } from "../../../records/wasm/record.js";
+import type { Boundary, WasmFunction } from "../../../records/wasm/record.js";
 import { formatCount } from "../../../shared/units.js";
 import { listInWords } from "../../../shared/words.js";
 import type { Fact } from "../../facts.js";
-import { factorText } from "../../format.js";
-import { isSure } from "../../ratio-words.js";
+import { gainText, isSure, type Ratio } from "../../ratio-words.js";
 
 /** One measured size. `bytes` is the input size in the function's own unit. Lists of points ascend by size. */
 type Point = Pick<Boundary["points"][number], "bytes" | "tsOverWasm">;
@@ -23,9 +22,9 @@ export function fasterSide({
 export const sizeText = (size: number, unit: string): string => `${formatCount(size)} ${unit}`;
 
 /** "WASM is 2.1 times as fast as TypeScript", for a ratio that is decided. */
-export function winnerText({ ratio }: Pick<Ratio, "ratio">): string {
-  const [side, other] = ratio > 1 ? ["WASM", "TypeScript"] : ["TypeScript", "WASM"];
-  return `${side} is ${factorText(Math.max(ratio, 1 / ratio))} times as fast as ${other}`;
+export function winnerText(speedup: Ratio): string {
+  const [side, other] = speedup.ratio > 1 ? ["WASM", "TypeScript"] : ["TypeScript", "WASM"];
+  return `${side} is ${gainText([speedup])} times as fast as ${other}`;
 }
 
 /** The headline. It uses measured ratios, not a fitted line, because a function's time need not be linear in size. */

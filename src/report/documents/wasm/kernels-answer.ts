@@ -1,7 +1,7 @@
 /** The headline and key figures that summarise WASM's speed-up across several kernels. */
 import { FACTS_MAX, type Fact } from "../../facts.js";
-import { factorRangeText, plural } from "../../format.js";
-import { isSure, ratioFact, type NamedRatio } from "../../ratio-words.js";
+import { plural } from "../../format.js";
+import { gainText, isSure, ratioFact, type NamedRatio } from "../../ratio-words.js";
 
 /**
  * @param ratios for each kernel, the TypeScript time divided by the WASM time. A ratio is "sure" if its confidence
@@ -22,11 +22,9 @@ export function kernelsAnswer(
 function findingOf(ratios: readonly NamedRatio[]): string {
   const kernels = ratios.length === 1 ? ratios[0]!.name : plural(ratios.length, "kernel");
   if (!ratios.some(isSure)) return `Too few rounds to decide whether WASM is faster in ${kernels}`;
-  const wins = ratios.filter((each) => isSure(each) && each.ratio > 1).map(({ ratio }) => ratio);
-  if (wins.length === ratios.length) {
-    const range = factorRangeText(wins);
-    return `WASM is ${range} times as fast as TypeScript in ${kernels}`;
-  }
+  const wins = ratios.filter((each) => isSure(each) && each.ratio > 1);
+  if (wins.length === ratios.length)
+    return `WASM is ${gainText(wins)} times as fast as TypeScript in ${kernels}`;
   if (ratios.length === 1) return `WASM is clearly slower than TypeScript in ${kernels}`;
   return `WASM is clearly faster than TypeScript in ${wins.length} of ${kernels}`;
 }
