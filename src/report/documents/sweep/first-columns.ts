@@ -1,15 +1,8 @@
-/**
- * Keeps the measure columns that a sweep's CSV had in version 0.1.0, because scripts look them up by title.
- * first-titles.json holds that version's wording, keyed by "measure" or "protocol measure", and must never change.
- */
+/** Keeps the measure columns that a sweep's CSV had in version 0.1.0, because scripts look them up by title. */
 import type { SweepRecord } from "../../../records/sweep/record.js";
-import { capitalised } from "../../../shared/capital.js";
-import { measurePhrase } from "../../../simulator/metrics/measures.js";
 import { definitionOf, valueOf } from "../run/values.js";
 import type { Combination } from "./combinations.js";
-import titles from "./first-titles.json" with { type: "json" };
-
-const PHRASES = new Map(Object.entries(titles));
+import { titlesOf } from "./titles.js";
 
 /**
  * The columns that version 0.1.0 would have written for this sweep: each measure's name and its title at the time.
@@ -25,8 +18,9 @@ export function firstVersionColumns(
   const cost = sweep.scenario.clock.kind === "event" ? "bytesPerNodeSecond" : "bytesPerNode";
   const names = new Set([...oldMainNames(sweep, all), ...optimised, cost, ...shown]);
   return [...names].flatMap((name) => {
-    const withMeasure = all.find((each) => valueOf(each, name) !== undefined);
-    return withMeasure === undefined ? [] : [{ name, title: oldTitle(withMeasure, name) }];
+    const record = all.find((each) => valueOf(each, name) !== undefined)?.record;
+    if (record === undefined) return [];
+    return [{ name, title: titlesOf(record, definitionOf(record, name)).longTitle }];
   });
 }
 
@@ -42,15 +36,4 @@ function oldMainNames(
     all.some((each) => typeof valueOf(each, name)?.mean === "number"),
   );
   return firstWithValue === undefined ? [] : [firstWithValue];
-}
-
-/** A measure's title in version 0.1.0, or else one made from its current description. */
-function oldTitle({ record }: Combination, name: string): string {
-  const { protocol, steps } = record.scenario;
-  // Only a user's protocol has `steps`. It may give the name of a built-in measure another meaning.
-  const isUserDefined = steps !== undefined && Object.hasOwn(record.measures ?? {}, name);
-  const oldPhrase = isUserDefined
-    ? undefined
-    : (PHRASES.get(`${protocol} ${name}`) ?? PHRASES.get(name));
-  return capitalised(oldPhrase ?? measurePhrase(definitionOf(record, name)));
 }
