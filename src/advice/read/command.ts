@@ -1,13 +1,4 @@
-/**
- * Finds the settings on one command line, such as `ETCD_NAME=a etcd --config-file etcd.yaml`. Results go to a `Sink`:
- * - `add` records an "entry", a name (`path`) with its value, for each variable, flag and known program;
- * - `refer` records something else that may hold settings, such as the file etcd.yaml;
- * - `embedded` parses nested text, such as the script of `sh -c`.
- *
- * Each word is a `Text`, a string that knows its position in the file. A word may contain "placeholders", which a
- * template or shell fills in later, such as `{{ port }}`. `word.text` has \ue000 in place of each of their characters,
- * and `word.plain` has them as written.
- */
+/** Finds the settings on one command line, such as `ETCD_NAME=a etcd --config-file etcd.yaml`. */
 import { isStatement } from "./templates.js";
 import { Path, type RawEntry, type Sink, type Text } from "./text.js";
 

@@ -1,7 +1,6 @@
 /**
  * Works out the effective settings of a system (Consul, Redis, etcd or Cassandra) from its parsed files, and validates
- * them. An "entry" is a name with its value, as a parser found it in a file, flag or variable. A "key" is a setting of
- * the real system, and a "parameter" is its counterpart in the simulator's model.
+ * them.
  */
 import { findProtocol } from "../../protocols/registry.js";
 import { refusalOf, type System, type SystemKey } from "../../protocols/system.js";

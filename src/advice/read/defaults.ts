@@ -1,8 +1,7 @@
 /**
  * Checks that defaults can be assumed: the input must include the place where a key would be set.
  *
- * An `Entry` is a name and value from a file, flag or variable, or the name of a program; its `origin` says which. A
- * "mark" is an entry whose key only this system has, such as Consul's retry_join.
+ * A "mark" is an entry whose key only this system has, such as Consul's retry_join.
  */
 import type { Reading } from "./files.js";
 import { spellings } from "./guard.js";

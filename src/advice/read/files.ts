@@ -1,12 +1,6 @@
 /**
- * Parses the user's files and folders into "entries": names with their values, from files, flags and variables. It
- * follows references to other files, and records whatever it cannot read as a `Gap`. To "load" a file is to fetch its
- * text; to "read" it is to parse that text.
- *
- * Each entry has a `Scope` of three ids, each of which is 0 if it does not apply:
- * - `member`: the entry's container;
- * - `document`: its YAML document, such as a Kubernetes manifest;
- * - `unit`: its command or file. Within a unit, later entries override earlier ones.
+ * Parses the user's files and folders into entries. It follows references to other files, and records whatever it
+ * cannot read as a `Gap`. To "load" a file is to fetch its text; to "read" it is to parse that text.
  */
 import { dirname, isAbsolute, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";

@@ -1,7 +1,6 @@
 /**
- * Decides whether a gap in an operator's configuration of a system, such as Redis, may hide a key (a setting).
- * A "server" is a process of that system. A gap is something that could not be read. Its `name` is the piece of the
- * input that refers to it, with its position (`file`, `line`) and its characters (`plain`). Its `kind` is one of:
+ * Decides whether a gap in an operator's configuration may hide a key. A gap's `name` is the piece of the input that
+ * refers to it, with its position (`file`, `line`) and its characters (`plain`). Its `kind` is one of:
  * - "config", "mounted", "include": a configuration file that a command names, a container mounts or Redis includes;
  * - "variables", "script": an env file or a shell script;
  * - "object": a Kubernetes ConfigMap or Secret;

@@ -1,8 +1,7 @@
 /**
  * A safety net that is independent of the parsers. It searches the raw text for key names, and stops the run unless
  * every mention outside a comment is accounted for: resolved to a value, known to have no effect (an `Excuse`), or
- * skipped with --ignore. A `Text` is a part of a file that knows its position. A `Reading` holds the input files and
- * all that was parsed from them.
+ * skipped with --ignore.
  */
 import { statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";

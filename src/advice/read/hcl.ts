@@ -2,8 +2,8 @@
  * Parses HCL 1 as Consul does: attributes, labelled blocks, lists, heredocs and three comment styles. In a Nomad job,
  * it also finds the tasks with their commands, variables and templates.
  *
- * Each attribute and block goes to a `Sink` as an "entry" with a `Path`. In `task "db" { env { A = 1 } }`, the path of
- * the attribute is task.db.env.A. The source may be a template: each character of its tags is replaced by `MASK`.
+ * Each attribute and block becomes an entry with a `Path`. In `task "db" { env { A = 1 } }`, the path of the attribute
+ * is task.db.env.A.
  */
 import { readCommand, readImage } from "./command.js";
 import { FREE_FIELD, UNINTERPRETED } from "./recognize.js";

@@ -1,7 +1,4 @@
-/**
- * Parses systemd units and Dockerfiles for their commands, variables and files, and reports them to a `Sink`. A `Text`
- * is a part of a file that knows its position. `sink.embedded` reads a text that may be a configuration of its own.
- */
+/** Parses systemd units and Dockerfiles for their commands, variables and files. */
 import { readImage, readVariable } from "./command.js";
 import { isInstalled } from "./locate.js";
 import { readShell } from "./shell.js";

@@ -1,9 +1,8 @@
 /**
  * Works out which Kubernetes ConfigMaps and Secrets reach a server, by following the references in its workload.
  *
- * The manifests arrive as a flat list of entries, one per YAML field. An entry's `name` is the end of its dotted path,
- * such as "spec.volumes.name", and `value.plain` is its text. Three ids say where the field is: `document` is its
- * Kubernetes object, `member` its container, and `unit` its list item.
+ * The manifests arrive as a flat list of entries, one per YAML field. An entry's `document` is its Kubernetes object,
+ * `member` its container, and `unit` its list item.
  */
 import { countBefore } from "../../shared/bisect.js";
 import type { Servers } from "./servers.js";

@@ -1,8 +1,4 @@
-/**
- * Decides which of the entries that set one key are in effect. An entry is one parsed name and value, such as a line of
- * a file, a flag or a variable. Its `member` is the id of its container (0 outside containers), and its `unit` is the
- * id of its command or file.
- */
+/** Decides which of the entries that set one key are in effect. */
 import type { Server, Servers } from "./servers.js";
 import { NO_CONTAINER, type Entry } from "./text.js";
 

@@ -1,8 +1,4 @@
-/**
- * Checks that a server actually reads each line that sets a key. An entry is one parsed name and value, such as a line
- * of a file or a flag. `entry.key` is the text of that name with its position: `place` prints the position, and
- * `failure` makes an error there. A setting's `key` is a plain string. A server's `at` is the entry that revealed it.
- */
+/** Checks that a server actually reads each line that sets a key. A server's `at` is the entry that revealed it. */
 import { FILE } from "./command.js";
 import type { Gap } from "./files.js";
 import { ignoreText } from "./guard.js";

@@ -1,7 +1,4 @@
-/**
- * Detects which system a configuration belongs to, from its entries. An entry is one parsed name and value. Its
- * `origin` says whether it is a key in a file, a flag, a variable, or a "program": the name of a command or an image.
- */
+/** Detects which system a configuration belongs to, from its entries. */
 import { InputError } from "../../shared/errors.js";
 import { pathLabel } from "../../shared/text/file.js";
 import { listInWords } from "../../shared/words.js";

@@ -1,10 +1,5 @@
 /**
- * Parses redis.conf, valkey.conf and pasted redis-cli output (CONFIG GET, CLUSTER INFO and CLUSTER NODES) into entries,
- * which are names with values. The parsers read a `Text`, a string that knows its position in the file, and report to
- * a `Sink`.
- *
- * A later check rejects any mention of a key in the file that no entry explains. `sink.excuse` exempts a text from it.
- * `sink.refer` reports a place that brings in settings from elsewhere, such as an include.
+ * Parses redis.conf, valkey.conf and pasted redis-cli output (CONFIG GET, CLUSTER INFO and CLUSTER NODES) into entries.
  */
 import { posix } from "node:path";
 import { printsNoKey } from "./templates.js";

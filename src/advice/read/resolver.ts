@@ -1,11 +1,4 @@
-/**
- * Resolves the value of a key: finds the entries that set it, applies precedence, and notes the overridden ones.
- *
- * An entry is one parsed name and value. It has:
- * - `origin`: a key in a "file", a "flag", an "env" variable, a script's "local" variable, or the name of a "program";
- * - `path.name`: its own name, and `name`: up to two enclosing names and its own, joined by dots;
- * - `key`: the text of the name with its position, where notes and errors are reported.
- */
+/** Resolves the value of a key: finds the entries that set it, applies precedence, and notes the overridden ones. */
 import type { System } from "../../protocols/system.js";
 import { InputError } from "../../shared/errors.js";
 import { ignoreText, type Ledger } from "./guard.js";

@@ -1,9 +1,4 @@
-/**
- * System-specific rules: which entries take effect, and how to derive the cluster size.
- *
- * An entry is one parsed name and value. Its `origin` says whether it is a key in a file, a flag, a variable ("env") or
- * the name of a program. An `at` is a text with its position in a file, where a note or an error is reported.
- */
+/** System-specific rules: which entries take effect, and how to derive the cluster size. */
 import { consul } from "../../protocols/shared/consul.js";
 import { memberlistParameters } from "../../protocols/shared/memberlist.js";
 import { InputError } from "../../shared/errors.js";

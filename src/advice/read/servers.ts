@@ -1,10 +1,4 @@
-/**
- * Identifies the servers that a configuration starts, and which entries apply to each. "The system" is the product that
- * is being configured (its `Family`): Consul, Redis, etcd or Cassandra.
- *
- * An entry is one parsed name and value: a key in a file, a flag, a variable, or the name of a program or image. Its
- * `member` is the id of its container, and its `unit` is the id of its command, or of its file with any includes.
- */
+/** Identifies the servers that a configuration starts, and which entries apply to each. */
 import { FILE, START } from "./command.js";
 import { isMark, isProgram, type Family } from "./recognize.js";
 import { NO_CONTAINER, type Branch, type Entry, type Scope, type SourceFile } from "./text.js";

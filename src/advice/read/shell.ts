@@ -1,6 +1,6 @@
 /**
- * Parses shell scripts and env files into commands, here-documents and conditional branches, and reports them to a
- * `Sink`. Nothing is executed or expanded. A `Text` is a string that knows the file position of each character.
+ * Parses shell scripts and env files into commands, here-documents and conditional branches. Nothing is executed or
+ * expanded.
  */
 import { readCommand } from "./command.js";
 import type { Branch, Sink, Text } from "./text.js";

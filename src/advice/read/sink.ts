@@ -1,9 +1,4 @@
-/**
- * Collects the parsers' output for one file, as a list of items. Each item has a scope, which says where it is in
- * effect: in which container (`member`), YAML document, command or file (`unit`), and conditional branch. It also
- * says whether the item is applied after others and so overrides them (`isLate`), or is in an init container
- * (`isHelper`).
- */
+/** Collects the parsers' output for one file, as a list of items, each with its scope. */
 import { InputError } from "../../shared/errors.js";
 import { readHcl } from "./hcl.js";
 import { MENTION } from "./recognize.js";

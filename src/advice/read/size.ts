@@ -1,9 +1,6 @@
 /**
  * Determines the cluster size from two sources: member lists, and the containers that run the system. If they disagree,
  * or it is unclear whether a container is a node, the user must give the size.
- *
- * The input is a flat list of entries, one per parsed name and value. An entry's `name` is the end of its dotted path.
- * Its `member` is the id of its container, and its `document` is the id of its Kubernetes object or Nomad task group.
  */
 import { sum } from "../../shared/statistics/sum.js";
 import { rankOf } from "./precedence.js";

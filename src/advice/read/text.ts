@@ -1,7 +1,4 @@
-/**
- * The types that all configuration parsers share. A parser (`Reader`) takes a `Text`, a string that knows its position
- * in a file, and reports each name and value that it finds to a `Sink`, as an `Entry`.
- */
+/** The types that all configuration parsers share. README.md defines the terms. */
 import { countBefore } from "../../shared/bisect.js";
 import { InputError } from "../../shared/errors.js";
 import { pathLabel } from "../../shared/text/file.js";

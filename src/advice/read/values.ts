@@ -1,6 +1,6 @@
 /**
- * Parses the value of an entry (a key in a file, a flag or a variable). `Variables` first fills in placeholders, such
- * as ${TIMEOUT} or {{ timeout }}. `FORMS` then converts the text to a number.
+ * Parses the value of an entry. `Variables` first fills in placeholders, such as ${TIMEOUT} or {{ timeout }}. `FORMS`
+ * then converts the text to a number.
  */
 import { quantityIn } from "../../shared/units.js";
 import type { SystemKey } from "../../protocols/system.js";
