@@ -92,13 +92,7 @@ export function sweepContent(
     question: title ?? questionOf(record),
     answer: sentence,
     facts,
-    notes: [
-      ...busyNotes(
-        timed.map(({ waitedShare }) => waitedShare),
-        "combination",
-      ),
-      ...notes,
-    ],
+    notes: [...busyNotes(timed, "combination"), ...notes],
     goals: labelledGoals(judged, all),
     state: record.status === "partial" ? "partial" : missed > 0 ? "missed" : "fine",
     status,

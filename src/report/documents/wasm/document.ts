@@ -60,8 +60,7 @@ export function wasmContent(
   const engines = records.filter((record) => record.engines !== undefined);
   if (functions.length > 0) content = withFirst(functionsContent(functions, title), content);
   if (engines.length > 0) content = withFirst(enginesContent(engines, title), content);
-  const waitedShares = records.map(({ waitedShare }) => waitedShare);
-  return { ...content, notes: [...busyNotes(waitedShares, "run"), ...content.notes] };
+  return { ...content, notes: [...busyNotes(records, "run"), ...content.notes] };
 }
 
 /** Merges two reports. The fields of `first`, such as its answer, replace those of `rest`. The sections are joined. */
