@@ -124,3 +124,17 @@ export function checked<T>(
   const { path, message } = found.error.issues[0]!;
   throw new InputError(`${place}: ${path.map(String).join(".") || whole}: ${message}`);
 }
+
+/** A line of JSON Lines, with its number in the file. */
+export interface JsonLine {
+  readonly text: string;
+  readonly number: number;
+}
+
+/** The lines that are not blank. */
+export function jsonLinesOf(text: string): JsonLine[] {
+  return text
+    .split("\n")
+    .map((line, index) => ({ text: line, number: index + 1 }))
+    .filter((line) => line.text.trim() !== "");
+}

@@ -180,6 +180,11 @@ describe("a file of messages", () => {
     }
   });
 
+  it.each([7, { ...sent, message: 2 }])("counts blank lines in the place of %j", (event) => {
+    const text = `\n${JSON.stringify(heading)}\n\n${JSON.stringify(event)}\n`;
+    expect(() => parseRecording("f", text)).toThrow("f: line 4");
+  });
+
   it("may reach each limit", () => {
     const events = [{ at: 0, node: 99, is: "up" }];
     expect(read(events, { nodes: 100, title: "t".repeat(200), seed: 0 }).events).toEqual(events);

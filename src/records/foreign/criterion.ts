@@ -7,7 +7,7 @@
  */
 import * as z from "zod";
 import { InputError } from "../../shared/errors.js";
-import { checked } from "../json-text.js";
+import { checked, jsonLinesOf, parseJson } from "../json-text.js";
 import {
   fromSamples,
   nsOf,
@@ -24,11 +24,11 @@ const message = z.object({
   unit: z.string().optional(),
 });
 
-/** @param messages the parsed messages, one per line */
-export function readCriterionMessages(name: string, messages: readonly unknown[]): ToolResults {
-  const benches = messages.flatMap((each, index) => {
-    const place = `${name} line ${index + 1}`;
-    const found = checked(place, message, each);
+/** @param text one JSON message per line */
+export function readCriterionMessages(name: string, text: string): ToolResults {
+  const benches = jsonLinesOf(text).flatMap((line) => {
+    const place = `${name} line ${line.number}`;
+    const found = checked(place, message, parseJson(place, line.text));
     if (found.reason !== "benchmark-complete") return [];
     const { id, iteration_count: calls, measured_values: values, unit } = found;
     if (id === undefined || calls === undefined || values === undefined || unit === undefined) {

@@ -49,3 +49,9 @@ it("reads the times of a coarse clock, and names a bench that has only zeros", (
   });
   expect(lines).toEqual(["f (pytest-benchmark) has no result for zeros (all times are 0)"]);
 });
+
+it("counts blank lines in the place of a wrong message of cargo-criterion", () => {
+  expect(() => readForeign("f", '{"reason":"group-complete"}\n\n{"reason":7}\n')).toThrow(
+    "f line 3",
+  );
+});

@@ -1,7 +1,7 @@
 /** Reads another tool's results. The tool is detected from the file's content, not its name. */
 import { InputError } from "../../shared/errors.js";
 import { normalName } from "../../shared/text/decode.js";
-import { checked, JSON_CHARS_MAX, parseJson, parseToolJson } from "../json-text.js";
+import { checked, JSON_CHARS_MAX, parseToolJson } from "../json-text.js";
 import { RECORD_SCHEMA } from "../head.js";
 import { foreignRunSchema, type ForeignRun, type ToolResults } from "./record.js";
 import { readCriterionFolder, readCriterionMessages, type CriterionFiles } from "./criterion.js";
@@ -47,7 +47,8 @@ export function readForeign(
   const firstLine = text.trim().split("\n", 2)[0]!;
   // cargo-criterion prints one JSON message per line, and each starts with the field "reason".
   if (firstLine.startsWith('{"reason"') || /^\{\s*"reason"/.test(text)) {
-    return checkedRun(name, readCriterionMessages(name, parseJsonLines(name, text)), report);
+    if (text.length > JSON_CHARS_MAX) throw new InputError(`${name} is too large to read`);
+    return checkedRun(name, readCriterionMessages(name, text), report);
   }
   if (firstLine.includes('"kind":"measure"')) {
     throw new InputError(
@@ -87,12 +88,6 @@ function readList(name: string, value: readonly unknown[]): ToolResults {
 
 export function readForeignFolder(name: string, files: readonly CriterionFiles[]): ForeignRun {
   return checkedRun(name, readCriterionFolder(files));
-}
-
-function parseJsonLines(name: string, text: string): unknown[] {
-  if (text.length > JSON_CHARS_MAX) throw new InputError(`${name} is too large to read`);
-  const lines = text.split("\n").filter((line) => line.trim() !== "");
-  return lines.map((line, index) => parseJson(`${name} line ${index + 1}`, line));
 }
 
 /** Builds the imported run. Reports and drops benchmarks without a result, and rejects duplicate names. */

@@ -8,7 +8,7 @@ import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { mappingIn } from "../../shared/json.js";
 import { RECORD_SCHEMA } from "../head.js";
-import { checked } from "../json-text.js";
+import { checked, jsonLinesOf, type JsonLine } from "../json-text.js";
 
 /** With more nodes, the lines of the diagram would be too close together. */
 export const RECORDED_NODES_MAX = 100;
@@ -147,17 +147,17 @@ const eventSchema = (event: object): z.ZodType<SeenEvent> => {
 
 /** @throws InputError, one line, that names the line of the file */
 export function parseRecording(file: string, text: string): Recording {
-  const lines = text.split("\n").filter((line) => line.trim() !== "");
-  const read = <T>(index: number, schemaOf: (value: object) => z.ZodType<T>): T => {
-    const where = `${file}: line ${index + 1}`;
-    const content = mappingIn(lines[index]!);
+  const [headingLine = { text: "", number: 1 }, ...eventLines] = jsonLinesOf(text);
+  const read = <T>(line: JsonLine, schemaOf: (value: object) => z.ZodType<T>): T => {
+    const where = `${file}: line ${line.number}`;
+    const content = mappingIn(line.text);
     if (content === undefined)
-      throw new InputError(`${where} must be a JSON object, got ${shown(lines[index])}`);
+      throw new InputError(`${where} must be a JSON object, got ${shown(line.text)}`);
     return checked(where, schemaOf(content), content, "it");
   };
-  const heading = read(0, () => headingSchema);
-  const events = lines.slice(1).map((_, index) => read(index + 1, eventSchema));
-  checkEvents(file, heading, events);
+  const heading = read(headingLine, () => headingSchema);
+  const events = eventLines.map((line) => read(line, eventSchema));
+  checkEvents(heading, events, (index) => `${file}: line ${eventLines[index]!.number}`);
   return { heading, events };
 }
 
@@ -169,14 +169,14 @@ function nodesIn(event: SeenEvent): readonly number[] {
 
 /** Checks that events are in order of time, and refer to existing nodes and messages. */
 function checkEvents(
-  file: string,
   { nodes }: RecordingHeading,
   events: readonly SeenEvent[],
+  placeOf: (index: number) => string,
 ): void {
   let messageCount = 0;
   let previousTime = 0;
   for (const [index, event] of events.entries()) {
-    const where = `${file}: line ${index + 2}`;
+    const where = placeOf(index);
     const unknown = nodesIn(event).find((each) => each >= nodes);
     if (unknown !== undefined) throw new InputError(`${where}: there is no node ${unknown}`);
     if (event.at < previousTime)

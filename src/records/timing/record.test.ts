@@ -27,6 +27,7 @@ describe("measure record", () => {
     ["a cut file", text.split("\n")[0]!, "is partial: it has 0 of 1 rows"],
     ["a newer schema", text.replace('"schema":1', '"schema":2'), "line 1: schema"],
     ["an endless number", text.replace('"floor":0.02', '"floor":1e999'), "line 2: verdict.floor"],
+    ["a wrong row after a blank line", text.replace("\n", "\n\n{}\n"), "line 3"],
     ["an unknown field", text.replace('"size":1', '"size":1,"x":1'), "line 2"],
     ["a row twice", `${text.replace('"rows":1', '"rows":2')}${text.split("\n")[1]}`, "twice"],
     ["deep nesting", `${"[".repeat(1e5)}`, "line 1 is not valid JSON"],
