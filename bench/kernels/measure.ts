@@ -37,6 +37,8 @@ interface Contest {
 /** What a variant gave in its first run, which is not timed. */
 interface FirstResult {
   readonly name: string;
+  /** Absent for C, and for a variant that is rejected at once. */
+  readonly variant?: KernelVariant;
   readonly digest: string | null;
   readonly state?: string | null;
   /** Why the variant cannot be timed. */
@@ -85,12 +87,11 @@ function admit(variants: readonly KernelVariant[], timeNative?: () => NativeTime
   const rejected = judged.flatMap(({ name, digest, rejection }) =>
     rejection ? [untimedVariant(name, rejection.status, rejection.note, digest)] : [],
   );
-  const admitted = variants
-    .map((variant, index) => ({ variant, digest: results[index]!.digest }))
-    .filter((_, index) => judged[index]!.rejection === undefined);
-  const c = judged[variants.length];
-  if (timeNative === undefined || c?.rejection !== undefined) return { admitted, rejected };
-  return { admitted, rejected, native: { time: timeNative, digest: c!.digest! } };
+  const passed = judged.filter(({ rejection }) => rejection === undefined);
+  const admitted = passed.flatMap(({ variant, digest }) => (variant ? [{ variant, digest }] : []));
+  const c = passed.find(({ variant }) => variant === undefined);
+  if (timeNative === undefined || c === undefined) return { admitted, rejected };
+  return { admitted, rejected, native: { time: timeNative, digest: c.digest! } };
 }
 
 function firstResult(variant: KernelVariant): FirstResult {
@@ -100,7 +101,7 @@ function firstResult(variant: KernelVariant): FirstResult {
   const digest = variant.digest?.() ?? null;
   const note = variant.check?.();
   if (note !== undefined) return { name, digest, rejection: { status: "wrong", note } };
-  return { name, digest, state: variant.state?.() ?? null };
+  return { name, variant, digest, state: variant.state?.() ?? null };
 }
 
 function nativeResult(timeNative: () => NativeTime): FirstResult {

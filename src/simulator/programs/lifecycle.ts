@@ -168,15 +168,15 @@ export class NodeLifecycle {
       const wasPaused = (engine.words[outageMasksAt + node]! & endedPauses) !== 0;
       if (!wasPaused || engine.kernels.isUp(engine.context, node) === 0) continue;
       this.startIfWaiting(node);
-      if (this.isRunning(node) && !this.isPaused(node)) this.#runner.hold?.(node);
+      if (this.isRunning(node) && !this.isPaused(node)) this.#runner.backlog?.hold(node);
     }
   }
 
   /** Lets each node for which `hold` has buffered a backlog handle all of it in one call. */
   wakeHeld(): void {
-    const runner = this.#runner;
-    if (!runner.held?.size) return;
-    for (const node of runner.held.keys()) this.call(node, CALL.wake, () => runner.wake!(node));
+    const { backlog } = this.#runner;
+    if (!backlog?.held.size) return;
+    for (const node of backlog.held.keys()) this.call(node, CALL.wake, () => backlog.wake(node));
   }
 
   /**

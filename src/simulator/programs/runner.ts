@@ -79,11 +79,8 @@ export interface Runner {
   end(node: number, ending: Ending): void;
   /** Empties the node's disk, and returns true if it held any data. */
   wipe?(node: number): boolean;
-  /** Buffers the node's packets and timers until `wake`, so that it handles a backlog in one turn. */
-  hold?(node: number): void;
-  /** Its keys are the nodes that need `wake`. */
-  readonly held?: ReadonlyMap<number, unknown>;
-  wake?(node: number): void;
+  /** Present if a node can handle all input that has waited for it in one turn. */
+  readonly backlog?: Backlog;
   /** Runs after each call into a node, even one in which the node crashed. */
   afterCall?(node: number): void;
   /** false when a running node has no socket for this packet. */
@@ -207,4 +204,12 @@ function instancesOf(
   return state === undefined
     ? new SeparateInstances(makeInstance, nodes)
     : new SharedInstance(makeInstance, nodes, state);
+}
+
+export interface Backlog {
+  /** Buffers the node's packets and timers until `wake`. */
+  hold(node: number): void;
+  /** Its keys are the nodes that need `wake`. */
+  readonly held: ReadonlyMap<number, unknown>;
+  wake(node: number): void;
 }

@@ -23,7 +23,15 @@ import { NodeFault } from "./fault.js";
 import { HeldMemory } from "./memory-limit.js";
 import { moduleOf } from "./mix.js";
 import { loadPacket } from "./packet-header.js";
-import type { Death, Ending, Runner, RunnerOutput, RunnerParts, SentPacket } from "./runner.js";
+import type {
+  Backlog,
+  Death,
+  Ending,
+  Runner,
+  RunnerOutput,
+  RunnerParts,
+  SentPacket,
+} from "./runner.js";
 import { ScriptInspector } from "./script-inspector.js";
 import { Streams, type StreamOutput } from "./streams.js";
 
@@ -67,6 +75,7 @@ export class ScriptHost implements Runner {
   readonly inspector: ScriptInspector;
   /** The nodes that buffer their input between `hold` and `wake`, each with the ids of the timers that have fired. */
   readonly held = new Map<number, number[]>();
+  readonly backlog: Backlog = this;
   /** The delay that a slow disk currently adds to a node's file operations. */
   diskDelayMs: (node: number) => number = () => 0;
   /** Gets what a node passes to `context.serve`. */
