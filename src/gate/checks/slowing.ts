@@ -1,7 +1,6 @@
 /**
  * Finds a benchmark task whose calls get slower and slower. It looks at times rather than counted steps, because the
- * work may grow inside a built-in function. A block is one timed batch of calls, and a round is a series of blocks in a
- * new process.
+ * work may grow inside a built-in function.
  */
 import type { Flaw } from "../../records/timing/flaw-schema.js";
 import type { MeasuredRound } from "../../records/timing/record.js";

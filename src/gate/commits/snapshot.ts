@@ -1,6 +1,6 @@
 /**
- * Lists the files in the folder of one side (base or head), each with a digest. Folders are compared instead of
- * commits, so that built files, submodules and uncommitted edits count too.
+ * Lists the files in the folder of one side, each with a digest. Folders are compared instead of commits, so that built
+ * files, submodules and uncommitted edits count too.
  */
 import { createHash } from "node:crypto";
 import { createReadStream, existsSync, lstatSync, readFileSync, readlinkSync } from "node:fs";

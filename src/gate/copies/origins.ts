@@ -1,6 +1,6 @@
 /**
- * Maps the temporary folder in which a side (base or head) runs back to the user's original folders. That folder is
- * either a checked-out commit or a working copy, which is a copy of the user's files as they are on disk.
+ * Maps the temporary folder in which a side runs back to the user's original folders. That folder is either a
+ * checked-out commit or a working copy, which is a copy of the user's files as they are on disk.
  */
 import { pathToFileURL } from "node:url";
 import { topOf } from "../count/folder.js";

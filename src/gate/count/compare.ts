@@ -1,6 +1,6 @@
 /**
- * Compares a benchmark's step counts between base and head, function by function. A step is one executed JavaScript
- * token or WebAssembly instruction. A function's `code` is a digest of its instructions, not their text.
+ * Compares a benchmark's step counts between base and head, function by function. A function's `code` is a digest of
+ * its instructions, not their text.
  */
 import type { FunctionWork, RowWork } from "../../records/timing/work.js";
 import type { Sides } from "../processes/messages.js";

@@ -1,6 +1,6 @@
 /**
- * The requests to a counting process (child.ts), and its replies. Each request concerns one variant, which is the
- * version of a benchmark on one side (base or head). The process calls the variant repeatedly and counts its work.
+ * The requests to a counting process (child.ts), and its replies. Each request concerns one variant. The process calls
+ * the variant repeatedly and counts its work.
  */
 import type { VariantSource, SuiteLoader } from "../processes/messages.js";
 import type { UsageRequest } from "../usage/messages.js";

@@ -1,6 +1,6 @@
 /**
- * Derives verdicts from step counts, for benchmarks whose work is identical and for runs with `--count`. A row is one
- * benchmark on base and head. Its `kind` is "wall" if it is judged by time, and "count" with `--count`.
+ * Derives verdicts from step counts, for benchmarks whose work is identical and for runs with `--count`. A row's `kind`
+ * is "wall" if it is judged by time, and "count" with `--count`.
  */
 import { isSameCode, type TimingRow, type Verdict } from "../../records/timing/record.js";
 import { isSameWork, workDelta } from "../../records/timing/work.js";

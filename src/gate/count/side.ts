@@ -1,7 +1,5 @@
 /**
- * Counts the work of benchmarks inside a child process, which handles all those of one file in turn. Work is counted in
- * steps: executed JavaScript tokens and WebAssembly instructions. The process counts one "side" of a comparison, base
- * or head. A variant is that side's version of a benchmark.
+ * Counts the work of benchmarks inside a child process, which handles all those of one file in turn.
  *
  * Five phases are counted separately. For a benchmark that is called 16 times:
  *

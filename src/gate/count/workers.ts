@@ -1,7 +1,7 @@
 /**
- * Counts steps (executed tokens and instructions) in worker threads. Each worker starts a counter before its own code
- * runs. It sends its counts to the main thread, over a broadcast channel, when it exits or is polled. The main thread
- * polls through the inspector, which can reach a worker even in Atomics.wait.
+ * Counts steps in worker threads. Each worker starts a counter before its own code runs. It sends its counts to the
+ * main thread, over a broadcast channel, when it exits or is polled. The main thread polls through the inspector, which
+ * can reach a worker even in Atomics.wait.
  */
 import { syncBuiltinESMExports } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,8 +1,8 @@
 /**
- * Compares the behaviour of protocols, apart from their speed, between two sides: the base and the head. Each protocol
- * runs one small trial with a fixed seed, which gives its rounds, messages, bytes and digest (a hash of the trial).
- * These values are exact, so any difference is a change of behaviour. Changed protocols are then run with many seeds,
- * to estimate the size of the change.
+ * Compares the behaviour of protocols, apart from their speed, between base and head. Each protocol runs one small
+ * trial with a fixed seed, which gives its rounds, messages, bytes and digest (a hash of the trial). These values are
+ * exact, so any difference is a change of behaviour. Changed protocols are then run with many seeds, to estimate the
+ * size of the change.
  */
 import { execFile } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";

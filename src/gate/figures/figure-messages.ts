@@ -1,7 +1,4 @@
-/**
- * The requests and replies with which a child process measures a figure: a property of a benchmark other than the time
- * of one call. The child holds the benchmark's function for one side, the base or the head.
- */
+/** The requests and replies with which a child process measures a figure. */
 import type { Stream } from "./open-loop.js";
 
 export type FigureRequest =

@@ -1,6 +1,6 @@
 /**
- * Runs in a child process that holds one variant: one side's version of a benchmarked function. It measures the
- * variant's CPU and heap usage, its latency under load, and how its time grows with the input size.
+ * Runs in a child process that holds one variant. It measures the variant's CPU and heap usage, its latency under load,
+ * and how its time grows with the input size.
  */
 import { LatencyHistogram } from "../../shared/statistics/latency-histogram.js";
 import { median } from "../../shared/statistics/quantile.js";

@@ -1,7 +1,6 @@
 /**
- * Runs in a timing process, and answers the requests of its parent. The process holds one variant at a time: one timed
- * function of a benchmark. "prepare" loads it, and most other requests then run it in blocks, which are batches of
- * calls that are timed together. The `Request` type describes each request.
+ * Runs in a timing process, and answers the requests of its parent. The process holds one variant at a time. "prepare"
+ * loads it, and most other requests then run it in blocks. The `Request` type describes each request.
  */
 import { openVariant, type OpenVariant } from "./variants.js";
 import { BlockTimer, generatedLoop, PROCESS_CLOCK, type Clock } from "../timing/block-timer.js";

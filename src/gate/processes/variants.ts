@@ -1,7 +1,6 @@
 /**
- * Loads a variant (one timed function of a benchmark) in a child process. It may come from one of hearsay's kernels, a
- * canary (a noise check), a WASM node program, or a user's benchmark file (a suite). The variants of a suite are
- * called tasks.
+ * Loads a variant in a child process. It may come from one of hearsay's kernels, a canary, a WASM node program, or a
+ * suite.
  */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";

@@ -1,7 +1,7 @@
 /**
- * Profiles a variant (the timed function of a benchmark) in a child process. V8 samples the main thread while it runs
- * the usual timing loop, and the samples are then mapped to source files. Samples in the harness, which is hearsay's
- * timing code, are all charged to one entry.
+ * Profiles a variant in a child process. V8 samples the main thread while it runs the usual timing loop, and the
+ * samples are then mapped to source files. Samples in the harness, which is hearsay's timing code, are all charged to
+ * one entry.
  */
 import { globSync, readFileSync, statSync } from "node:fs";
 import { console as inspectorConsole, Session, type Profiler, type Runtime } from "node:inspector";

@@ -1,7 +1,7 @@
 /**
- * Counts how often a task (a user's benchmarked function) calls expensive built-in functions. hearsay estimates the
- * work of a task by counting the steps of its own code, which misses the work inside built-ins. The built-ins below are
- * always slow, so if a task calls them and still takes almost no time, V8 has removed those calls.
+ * Counts how often a task calls expensive built-in functions. hearsay estimates the work of a task by counting the
+ * steps of its own code, which misses the work inside built-ins. The built-ins below are always slow, so if a task
+ * calls them and still takes almost no time, V8 has removed those calls.
  */
 import type { ReadyVariant } from "../count/side.js";
 

@@ -1,7 +1,7 @@
 /**
  * A user's benchmark file is written for a tool such as tinybench, mitata or Vitest. hearsay runs the file with an
- * adapter for that tool. Instead of timing the file's tasks (its benchmarked functions), the adapter reports them to a
- * `Collector`, which lists them or has hearsay time them.
+ * adapter for that tool. Instead of timing the file's tasks, the adapter reports them to a `Collector`, which lists
+ * them or has hearsay time them.
  */
 import type { SuiteTask } from "./task.js";
 

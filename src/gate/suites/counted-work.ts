@@ -1,5 +1,5 @@
 /**
- * Runs checks that reveal a misleading time, after the tasks (the functions in a user's benchmark files) were timed:
+ * Runs checks that reveal a misleading time, after the tasks were timed:
  * - It counts the work of a call with V8's optimiser off: the steps of executed code, and the calls of slow built-in
  *   functions. Much work in very little time suggests that V8 has optimised the work away.
  * - It looks for flaws in the way a task is called, such as an input that the first call uses up.

@@ -1,7 +1,6 @@
 /**
- * Compares the results of two tasks (benchmarked functions) call by call, and describes the first difference. Each task
- * may run in its own process, so results are compared by their digests (hashes). Only the first two that differ are
- * fetched in full.
+ * Compares the results of two tasks call by call, and describes the first difference. Each task may run in its own
+ * process, so results are compared by their digests (hashes). Only the first two that differ are fetched in full.
  */
 import { deserialize, serialize } from "node:v8";
 import { usualDifference } from "./usual-differences.js";

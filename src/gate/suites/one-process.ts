@@ -1,8 +1,8 @@
 /**
- * Times several tasks (a user's benchmark functions) in one process, as a test runner requires.
+ * Times several tasks in one process, as a test runner requires.
  *
- * A block is a batch of calls that is timed as a whole. A pass times one block per task in random order, and then one
- * more in reverse order, such as B A C C A B. This cancels linear drift for every pair of tasks.
+ * A pass times one block per task in random order, and then one more in reverse order, such as B A C C A B. This
+ * cancels linear drift for every pair of tasks.
  *
  * One process is only a single sample of V8's JIT decisions and code placement, so it counts as one round and gives no
  * verdict.

@@ -1,7 +1,6 @@
 /**
- * Limits for timing a user's benchmarks, and the rules that pair their tasks and give them ids. A suite is a user's
- * benchmark file. Each benchmark in it has one or more tasks: named functions that are timed and compared.
- * The file also recognises one special kind of suite by its name, wasm-inputs.
+ * Limits for timing a user's benchmarks, and the rules that pair their tasks and give them ids. The file also
+ * recognises one special kind of suite by its name, wasm-inputs.
  */
 import { posix } from "node:path";
 

@@ -1,10 +1,10 @@
 /**
- * A `benchmark.provider` that runs Vitest's benchmarks with hearsay's sampler. Vitest hands over a group of tasks
- * (named functions). Each task is compared with the first, and each such pair gives one row of a timing record.
+ * A `benchmark.provider` that runs Vitest's benchmarks with hearsay's sampler. Vitest hands over a group of tasks. Each
+ * task is compared with the first, and each such pair gives one row of a timing record.
  *
  * Pairs are timed in rounds, each with fresh processes. If the file cannot be loaded outside Vitest, they are timed in
  * Vitest's process instead, with a warning. A group with a single task always runs in Vitest's process. A round has at
- * most QUADS "quads": four timed blocks of calls to the two tasks, in the order ABBA or BAAB.
+ * most QUADS quads.
  */
 import { randomUUID } from "node:crypto";
 import { join, relative } from "node:path";

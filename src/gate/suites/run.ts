@@ -1,6 +1,6 @@
 /**
- * Times a user's benchmarks in one folder. A benchmark has one or more tasks (named functions). Each task is compared
- * with the first task that does not fail, and each such pair gives one row of the timing record.
+ * Times a user's benchmarks in one folder. Each task is compared with the first task that does not fail, and each such
+ * pair gives one row of the timing record.
  */
 import type { TimingRow } from "../../records/timing/record.js";
 import type { TaskFacts } from "../../records/timing/task-facts.js";

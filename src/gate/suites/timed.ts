@@ -1,6 +1,6 @@
 /**
- * The result of timing a task (a user's benchmark function) together with others in one process. A block is a batch of
- * calls that is timed as a whole. A pass times one block per task, and then one more in reverse order: ABCCBA.
+ * The result of timing a task together with others in one process. A pass times one block per task, and then one more
+ * in reverse order: ABCCBA.
  */
 import type { WarmUp } from "../../records/timing/record.js";
 import type { RareCalls, TaskFacts } from "../../records/timing/task-facts.js";

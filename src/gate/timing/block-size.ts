@@ -1,8 +1,7 @@
 /**
- * Chooses how many calls make up a block, which is a batch of calls that is timed as a whole. Calibration finds a
- * number for each of the two sides of a comparison, base and head. The sides then share the larger number, unless their
- * speeds differ widely: the first calls of a block are slower, which would put a side with fewer calls at a
- * disadvantage.
+ * Chooses how many calls make up a block. Calibration finds a number for each of the two sides of a comparison, base
+ * and head. The sides then share the larger number, unless their speeds differ widely: the first calls of a block are
+ * slower, which would put a side with fewer calls at a disadvantage.
  */
 import type { TimingRow } from "../../records/timing/record.js";
 

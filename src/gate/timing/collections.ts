@@ -1,6 +1,6 @@
 /**
- * Finds the garbage collections that fall into timed "blocks". A block is a batch of calls of a benchmark that is timed
- * as a whole. Its time includes the collections, and the record reports them.
+ * Finds the garbage collections that fall into timed blocks. A block's time includes the collections, and the record
+ * reports them.
  */
 import { constants, PerformanceObserver } from "node:perf_hooks";
 import type { Collections } from "../../records/timing/round-evidence.js";

@@ -1,8 +1,7 @@
 /**
  * V8's optimisation and deoptimisation log, used to detect when compilation has settled. Unlike V8's intrinsics, which
- * inspect a single function, it also covers that function's callees. The parent opens the log for a "probe", a child
- * process that runs a benchmark only to watch V8 compile it. The probe reads the log's size: while that grows, V8 is
- * still compiling.
+ * inspect a single function, it also covers that function's callees. The parent opens the log for a probe, which reads
+ * the log's size: while that grows, V8 is still compiling.
  */
 import { closeSync, fstatSync, mkdtempSync, openSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,6 +1,6 @@
 /**
  * Detects benchmarks whose work the compiler has removed. To "inspect" a benchmark is to compare the time of a full
- * block (a batch of calls) with that of half a block and of a block of empty calls, and to count its allocations.
+ * block with that of half a block and of a block of empty calls, and to count its allocations.
  */
 import type { TimingRow } from "../../records/timing/record.js";
 import type { RowEvidence } from "../../records/timing/round-evidence.js";

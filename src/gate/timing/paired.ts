@@ -1,7 +1,7 @@
 /**
- * Times several implementations ("sides") in one thread, by the same method as hearsay's regression gate. A block is a
- * timed batch of calls. A round consists of passes, and a pass runs two blocks of each side, as in ABBA.
- * It imports no Node module and takes its clock as an argument, so it also runs in browsers.
+ * Times several implementations ("sides") in one thread, by the same method as hearsay's regression gate. A round
+ * consists of passes, and a pass runs two blocks of each side, as in ABBA. It imports no Node module and takes its
+ * clock as an argument, so it also runs in browsers.
  */
 import { median } from "../../shared/statistics/quantile.js";
 import { callsOfBlock, USUAL_LENGTH } from "./block-size.js";

@@ -1,7 +1,4 @@
-/**
- * Times quads until their median ratio is precise enough. A block is a timed batch of calls. A quad is four blocks in
- * ABBA or BAAB order, where A is the base and B the head. The quads of one call of `runQuads` make up a round.
- */
+/** Times quads until their median ratio is precise enough. The quads of one call of `runQuads` make up a round. */
 import type { Quad } from "../../records/timing/record.js";
 import { quadLogRatio } from "../../shared/statistics/quads.js";
 import { medianError } from "../../shared/statistics/quantile.js";

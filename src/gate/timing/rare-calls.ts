@@ -1,7 +1,6 @@
 /**
- * Finds rare long calls, such as a flush or a rehash. A benchmark's time is the median over blocks (timed batches of
- * calls), so it leaves out a call that most blocks lack. Blocks are therefore enlarged until each has about the same
- * number of long calls.
+ * Finds rare long calls, such as a flush or a rehash. A benchmark's time is the median over blocks, so it leaves out a
+ * call that most blocks lack. Blocks are therefore enlarged until each has about the same number of long calls.
  *
  * The search times "parts", which are small fractions of a block. Consecutive long parts count as one long call.
  */

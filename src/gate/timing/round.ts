@@ -1,11 +1,9 @@
 /**
- * Runs one round of a benchmark in two new processes, one for each side (base and head). A round compares their
- * results, warms them up, and times quads. A block is a timed batch of calls, and a quad is four blocks in ABBA or BAAB
- * order, run one at a time.
+ * Runs one round of a benchmark in two new processes, one for each side. A round compares their results, warms them up,
+ * and times quads.
  *
  * The first round also calibrates (finds the calls per block) and inspects (checks for dead-code elimination and counts
- * allocations). A benchmark is either built in, or a "task" from a user's suite.
- * Benchmarks whose call is a whole simulation trial take a simpler path, `runTrialRound`.
+ * allocations). Benchmarks whose call is a whole simulation trial take a simpler path, `runTrialRound`.
  */
 import type { MeasuredRound, TimingRow, Quad } from "../../records/timing/record.js";
 import type { RowEvidence } from "../../records/timing/round-evidence.js";

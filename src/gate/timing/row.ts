@@ -1,7 +1,4 @@
-/**
- * Builds a benchmark's row, which is its entry in the results of comparing base with head. The row grows one round at a
- * time. A round times both sides in alternating blocks (batches of calls).
- */
+/** Builds a benchmark's row, which grows one round at a time. */
 import type { TimingRow } from "../../records/timing/record.js";
 import type { VariantTiers } from "../../records/timing/round-evidence.js";
 import { slowingFlaws } from "../checks/slowing.js";

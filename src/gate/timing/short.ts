@@ -1,7 +1,6 @@
 /**
- * The timing cross-check of `--count`. That option judges benchmarks by their step counts: how many JavaScript tokens
- * or WASM instructions a call executes. Each benchmark that may have changed is then timed in short rounds, until the
- * timing supports or contradicts its counts.
+ * The timing cross-check of `--count`. That option judges benchmarks by their step counts. Each benchmark that may have
+ * changed is then timed in short rounds, until the timing supports or contradicts its counts.
  */
 import type { TimingRow } from "../../records/timing/record.js";
 import { needsClock } from "../verdicts/clock.js";

@@ -1,7 +1,7 @@
 /**
- * Tracks which of V8's compiler tiers a benchmark's function (its "variant") reaches. It runs in a "probe": a separate
- * process with --allow-natives-syntax, which calls the variant in blocks (batches of calls) and reads the tiers after
- * each. JavaScript goes from the interpreter through Maglev to the top tier, and WASM from Liftoff to the top tier.
+ * Tracks which of V8's compiler tiers a variant reaches. It runs in a probe with --allow-natives-syntax, which calls
+ * the variant in blocks and reads the tiers after each. JavaScript goes from the interpreter through Maglev to the top
+ * tier, and WASM from Liftoff to the top tier.
  */
 import type { VariantTiers } from "../../records/timing/round-evidence.js";
 import { compileLogBytes } from "./compile-log.js";

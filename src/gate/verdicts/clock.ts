@@ -1,10 +1,9 @@
 /**
- * Checks a verdict from step counts against a few rounds of timing ("the clock"). A step is an executed JavaScript
- * token or WASM instruction. Counts alone miss the cost of built-in functions, bulk instructions, garbage collection
- * and deoptimisation.
+ * Checks a verdict from step counts against a few rounds of timing ("the clock"). Counts alone miss the cost of
+ * built-in functions, bulk instructions, garbage collection and deoptimisation.
  *
- * A row holds one benchmark's results: its counts in `work`, and its timing in `rounds`. Every change in this file is a
- * log ratio, ln(head / base), except a verdict's `floor`: the smallest change that counts, where 0.02 is 2 %.
+ * A row has its counts in `work`, and its timing in `rounds`. Every change in this file is a log ratio, except a
+ * verdict's `floor`.
  */
 import type { TimingRow, Verdict } from "../../records/timing/record.js";
 import { CLOCK_TOLERANCE, isSameWork } from "../../records/timing/work.js";

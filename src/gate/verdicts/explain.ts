@@ -1,9 +1,8 @@
 /**
- * Explains how the verdict of one row (a benchmark and metric) was computed from the record.
+ * Explains how the verdict of one row was computed from the record.
  *
- * A is the base and B the head. A block is a timed batch of calls, a quad is four blocks in ABBA or BAAB order, and a
- * round is a series of quads in fresh processes. Changes are log ratios, ln(B / A). The text calls the change of a quad
- * d, that of a round D, and the estimate from all K rounds Delta. The floor is the smallest change that matters.
+ * Changes are log ratios. The text calls the change of a quad d, that of a round D, and the estimate from all K rounds
+ * Delta.
  */
 import { rowName, type MeasuredRound, type TimingRow } from "../../records/timing/record.js";
 import type { VariantTiers } from "../../records/timing/round-evidence.js";

@@ -1,6 +1,6 @@
 /**
- * Judges a record merged from shards. The multiple-testing correction spans all benchmarks, but each canary (a control
- * benchmark that detects machine noise) applies only to its own shard.
+ * Judges a record merged from shards. The multiple-testing correction spans all benchmarks, but each canary applies
+ * only to its own shard.
  */
 import type { TimingRecord, TimingRow } from "../../records/timing/record.js";
 import { canariesOf, withVerdicts } from "./verdicts.js";

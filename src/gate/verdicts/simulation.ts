@@ -1,6 +1,5 @@
 /**
- * Estimates the gate's false alarm and detection rates by judging many made-up runs. A run has several rows
- * (benchmarks). Each row has several rounds of measurement, and each round gives one log ratio, ln(head / base).
+ * Estimates the gate's false alarm and detection rates by judging many made-up runs.
  * - `simulate` draws rounds from a noise model. For comparison, a naive gate applies a t-test to the first ten rounds.
  * - `simulateRuns` resamples real rounds, which `recordRounds` measures.
  */

@@ -1,8 +1,6 @@
 /**
- * Finds where a benchmark's noise comes from, and estimates the time of each side: A is the base, and B the head.
- *
- * A block is a timed batch of calls. A quad is four blocks in ABBA or BAAB order, and gives one log ratio, ln(B / A).
- * A round is a series of quads in fresh processes, and its log ratio is the median of theirs.
+ * Finds where a benchmark's noise comes from, and estimates the time of each side. A round's log ratio is the median of
+ * those of its quads.
  */
 import type { TimingRow, MeasuredRound, Quad } from "../../records/timing/record.js";
 import { median } from "../../shared/statistics/quantile.js";

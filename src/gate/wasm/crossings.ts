@@ -1,6 +1,6 @@
 /**
  * Counts and times "crossings": calls from JavaScript into WebAssembly. It wraps the exports of every new instance, so
- * it works with any glue code (the JavaScript that copies arguments for a module). The wrappers slow the process down.
+ * it works with any glue code. The wrappers slow the process down.
  */
 
 /** An instrumented instance. */

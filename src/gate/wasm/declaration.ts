@@ -1,7 +1,4 @@
-/**
- * Types for a user's wasm-inputs.ts, and for the glue code that calls its function. That file names one function that
- * exists both in WASM and in TypeScript, and makes the arguments with which `hearsay wasm` compares the two.
- */
+/** Types for a user's wasm-inputs.ts, and for the glue code that calls its function. */
 
 export type TimedBackend = "wasm" | "ts";
 

@@ -1,6 +1,6 @@
 /**
- * Reads a wasm-inputs.ts. That file names one function that exists in TypeScript and in WebAssembly, and makes its
- * arguments. Each size becomes a benchmark with the tasks "ts" and "wasm", so any command that runs suites can time it.
+ * Reads a wasm-inputs.ts. Each size becomes a benchmark with the tasks "ts" and "wasm", so any command that runs suites
+ * can time it.
  */
 import type { Batch } from "../suites/collector.js";
 import type { SuiteTask } from "../suites/task.js";

@@ -1,7 +1,7 @@
 /**
  * Loads one side of a comparison: the TypeScript or the WASM version of the function that a wasm-inputs.ts names. A
- * WASM function needs glue, which is JavaScript that copies arguments into the module's memory. The user's compiler may
- * have written that glue. Otherwise hearsay supplies it. This file runs in any JavaScript engine.
+ * WASM function needs glue. The user's compiler may have written that glue. Otherwise hearsay supplies it. This file
+ * runs in any JavaScript engine.
  */
 import type { Compiled } from "./assemblyscript.js";
 import { hookedBindings, withBindings } from "./bindings.js";

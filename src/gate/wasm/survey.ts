@@ -2,9 +2,7 @@
  * Runs in a child process of `hearsay wasm`, and answers questions about a user's function: what its wasm-inputs file
  * declares, how long it takes to start, and how its time divides into computing, copying and calling.
  *
- * The function has two sides, a WASM and a TypeScript version. Glue is the JavaScript that passes arguments to a side.
- * A crossing is a call from JavaScript to a WASM export. Instrumented exports add up their calls and their time in the
- * shared `crossings` object.
+ * Instrumented exports add up their calls and their time in the shared `crossings` object.
  */
 import { join } from "node:path";
 import type { Shares } from "../../records/wasm/record.js";

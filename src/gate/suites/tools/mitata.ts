@@ -1,7 +1,7 @@
 /**
  * Adapter for the user's mitata. It replaces `bench`, the group functions and `run`, so that mitata measures nothing.
- * Each benchmark becomes a task that hearsay can time. Tasks are reported to the collector in batches: the tasks that
- * are to be compared with each other, and the `path` of group names that leads to them.
+ * Each benchmark becomes a task that hearsay can time. Tasks are reported to the collector in batches, each with the
+ * `path` of group names that leads to them.
  */
 import { inspection } from "../../processes/inspection.js";
 import type { Batch, Collector } from "../collector.js";

@@ -1,7 +1,7 @@
 /**
- * Lets Node load a suite (a user's benchmark file) as native ES modules, while Vite resolves and transforms them in
- * another process. Vite's module runner is avoided because it turns every use of an import into a getter call, which
- * would slow JavaScript but not WASM.
+ * Lets Node load a suite as native ES modules, while Vite resolves and transforms them in another process. Vite's
+ * module runner is avoided because it turns every use of an import into a getter call, which would slow JavaScript but
+ * not WASM.
  *
  * Each request to that process is about a `Link`: one import, as [specifier, id of the importing module]. The answer,
  * `Linked`, has the import's URL, and also the module's source if Vite has transformed it.

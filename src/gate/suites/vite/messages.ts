@@ -1,6 +1,6 @@
 /**
  * Messages to and from the server: the child process that runs the user's Vite. hearsay's main process asks it to find
- * benchmark files. A process that runs a suite (one such file) asks it for settings and for transformed modules.
+ * benchmark files. A process that runs a suite asks it for settings and for transformed modules.
  */
 import type { ViteProject } from "./project.js";
 

@@ -1,6 +1,6 @@
 /**
  * Starts and stops the servers: child processes that run the user's Vite, one per project folder. A process that times
- * a suite (a user's benchmark file) gets its transformed modules from the server, through a local socket.
+ * a suite gets its transformed modules from the server, through a local socket.
  */
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,9 +1,8 @@
 /**
- * Entry point of the process that runs Vite for one folder's suites (a user's benchmark files), keeping Vite out of the
- * timed processes. The parent sends one IPC message: either a search for benchmark files, or a socket to listen on.
+ * Entry point of the process that runs Vite for one folder's suites, keeping Vite out of the timed processes. The
+ * parent sends one IPC message: either a search for benchmark files, or a socket to listen on.
  *
- * Through that socket, a timed process first asks for its suite's settings. It then asks about each `link`: one import,
- * as [specifier, importer]. The answer, `Linked`, has the import's URL, and its module if Vite has transformed it.
+ * Through that socket, a timed process first asks for its suite's settings. It then asks about each link.
  */
 import { createServer } from "node:net";
 import { resolve } from "node:path";

@@ -1,7 +1,4 @@
-/**
- * Bundles a user's function for the script that measures it, and for one engine (Node, Bun or a browser). The function has
- * two sides: a WASM and a TypeScript version. Glue code is the JavaScript that loads and calls a WASM module.
- */
+/** Bundles a user's function for the script that measures it, and for one engine (Node, Bun or a browser). */
 import { existsSync, readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, extname, resolve } from "node:path";

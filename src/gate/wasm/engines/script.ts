@@ -1,6 +1,6 @@
 /**
- * The work inside an engine (Node, Bun or a browser). It loads both sides of a user's function, which are its WASM and
- * its TypeScript version, compares their results, and times them at each input size.
+ * The work inside an engine (Node, Bun or a browser). It loads both sides of a user's function, compares their results,
+ * and times them at each input size.
  */
 import { fromHex } from "../../../shared/bytes.js";
 import { median } from "../../../shared/statistics/quantile.js";
