@@ -10,7 +10,7 @@ scenarios:
       filter: [split-block, rotating, exact]
       filterBits: [512, 1024]
       rotateRounds: 12
-    nodes: 5e4
+    nodes: 3e4
     network: { lossRatio: 0.1 }
     trials: 5
 
@@ -19,7 +19,7 @@ scenarios:
     protocol: replica-sync
     parameters:
       { keys: 128, updates: 16, updatesPerRound: 2, treeFanout: [2, 16], leaves: [8, 128] }
-    nodes: 5e4
+    nodes: 3e4
     network: { lossRatio: 0.1 }
     trials: 5
 
@@ -27,5 +27,5 @@ scenarios:
     title: Peer sampling
     protocol: replica-sync
     network: { lossRatio: 0.1, topology: [complete, k-out, small-world, cyclon] }
-    nodes: 5e4
+    nodes: 3e4
     trials: 5
