@@ -16,16 +16,7 @@ import { isBlank, lossMask } from "./rumor-words";
 import { addF64 } from "../memory";
 import { LOSS_OF_PUSH, LOSS_OF_REPLY } from "../runtime/peers/peer-words";
 import { LOST, PUSHED, REPLIED } from "../runtime/layout/round-counts";
-import { BLOCK_BYTES_SHIFT, NODE_TO_BLOCK_SHIFT } from "../runtime/layout/values";
-
-/**
- * The parameter `pull` of a round has three values:
- * - 0 (NO_PULL): nodes send no requests.
- * - 1: every node sends requests. One can be lost only if it travels with a push.
- * - 2 (LOSSY_PULL): every node sends requests, and any of them can be lost.
- */
-const NO_PULL: u32 = 0;
-const LOSSY_PULL: u32 = 2;
+import { BLOCK_BYTES_SHIFT, LOSSY_PULL, NO_PULL, NODE_TO_BLOCK_SHIFT } from "../runtime/layout/values";
 
 /** Passed as the address of an optional structure that is not in use. */
 const ABSENT: u32 = 0;

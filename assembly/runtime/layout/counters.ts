@@ -1,9 +1,7 @@
 /**
  * Indexes into a table of f64 counters, which covers one worker and one step of simulated time. A worker has one table
  * for what is sent and one for what arrives (SENT_COUNTS_AT and ARRIVED_COUNTS_AT in context.ts). The engine sums each
- * counter over the workers, except LAST_TICK. Lines such as `// @offsets` let a test check the layout.
- *
- * A "copy" is a message that carries the rumor, or whatever else the protocol spreads. All others are "requests".
+ * counter over the workers, except LAST_TICK.
  */
 // @values
 export const COUNTERS: u32 = 56;

@@ -1,8 +1,4 @@
-/**
- * Memory layout of partitions, link rates, connections and geographic positions. Each `@offsets` section lists the
- * indexes of one record, a `@bits` section the masks within a word, and `@values` the sizes of the records.
- * A comment that names several things describes the constants below it, in order.
- */
+/** Memory layout of partitions, link rates, connections and geographic positions. */
 // @values
 export const CUT_WORDS: u32 = 6;
 export const PLANNED_CUT_WORDS: u32 = 8;

@@ -1,7 +1,4 @@
-/**
- * Memory layout of small records about nodes. Each `@offsets` section lists the word indexes of one record, and
- * `@values` the sizes of records.
- */
+/** Memory layout of small records about nodes. */
 // @values
 export const LOAD_BYTES: u32 = 12;
 export const TURN_WORDS: u32 = 3;

@@ -1,7 +1,6 @@
 /**
- * Memory layout of a worker's outbox (stages/outbox.ts). The outbox collects sent messages, its "entries", and moves
- * them in batches into the timing wheel, where they wait until they are due. A few other tables of the worker share
- * its block of memory. The POST_ constants are byte offsets into that block, and `// length` gives a table's bytes.
+ * Memory layout of a worker's outbox (stages/outbox.ts). A few other tables of the worker share its block of memory.
+ * The POST_ constants are byte offsets into that block, and `// length` gives a table's bytes.
  */
 // @values
 /** The outbox is flushed once it has this many entries. */

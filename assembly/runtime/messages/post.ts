@@ -10,8 +10,6 @@
  * detects both a full outbox and a disabled path.
  *
  * postOne bypasses the outbox. It needs the "whole" kind: the kind's number with all its flags, such as OVER_TCP.
- *
- * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32 } from "../../memory";
 import { LATENCY, OUTBOX_COUNT, PEER_STAGING, REPLY_STAGING, STAGING, TARGETS_AT } from "../layout/context";

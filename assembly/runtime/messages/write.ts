@@ -1,9 +1,8 @@
 /**
- * Writes one message or timer into the timing wheel (wheel.ts), where it waits until it is due. Callers must first
- * flush the outbox, which buffers earlier messages, to preserve the send order.
+ * Writes one message or timer into the timing wheel (wheel.ts). Callers must first flush the outbox, which buffers
+ * earlier messages, to preserve the send order.
  *
  * The context word WAITING_BYTES counts the bytes in the wheel. Bytes that are counted there keep the trial running.
- * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, setU32 } from "../../memory";
 import {

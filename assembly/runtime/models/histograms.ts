@@ -1,7 +1,6 @@
 /**
  * The histograms from which all models take their percentiles. src/simulator/engine/results/histograms.ts reads them.
  * The bins are logarithmic: each power of two is a "group" of 64 equally wide bins.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { addF64, getU32, leadingZeros, mul32, toU32 } from "../../memory";
 import { HISTOGRAMS_AT, SHARD, SHARDS } from "../layout/context";

@@ -1,8 +1,7 @@
 /**
  * Collects the standard measures that a model can select with `measuredAs`: those of an estimate, an election or a
  * failure detector. At each measurement, generated code calls the matching `note` function for the nodes. It updates
- * "cells", the f64 counters from which src/protocols/shared/offered.ts computes the measures.
- * `c` is the address of the worker's context (layout/context.ts).
+ * the cells from which src/protocols/shared/offered.ts computes the measures.
  */
 import { clearBit, getBit, setBit, toF64 } from "../../memory";
 import { countBeliever, countRetraction, countVerdict, trackedNode, trackedIndex } from "./tracked";

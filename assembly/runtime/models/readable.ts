@@ -1,7 +1,6 @@
 /**
  * Helpers that the compiler (src/simulator/compile/lower) calls from the code that it generates for a protocol's steps:
  * sizes, `Math`, `seeded` and some node members.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { div32, getU32, setU32, toF64, toU32 } from "../../memory";
 import { permute, permuteInverse } from "../../kernels/permutation";

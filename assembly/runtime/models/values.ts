@@ -1,8 +1,4 @@
-/**
- * Initial node values for aggregation protocols, and access to "cells". A cell is an f64 in which a model accumulates
- * a sum, minimum or maximum over the nodes at each measurement. The engine computes the model's measures from them.
- * `c` is the address of the worker's context (layout/context.ts).
- */
+/** Initial node values for aggregation protocols, and access to cells. */
 import { addF64, getF64, getU32, setF64, toF64 } from "../../memory";
 import { threefry } from "../../kernels/random";
 import { CELLS_AT, FIRST_CELLS_AT, LAST_CELLS_AT, NODES, ORIGIN, SEED } from "../layout/context";

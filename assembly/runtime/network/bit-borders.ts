@@ -2,9 +2,8 @@
  * Applies partitions and counts cross-zone traffic for the fast path that keeps one bit per node (bit-calls.ts).
  * In a round, each node "calls" a peer: it sends a request or a copy of the rumor, and the peer may answer.
  *
- * The functions handle the 32 callers from `node` on at once. `calls` is the address of the ids of their 32 peers.
- * Bit i of a mask stands for the call from `node + i` to `calls[i]`.
- * `c` is the address of the worker's context (layout/context.ts).
+ * The functions handle the 32 callers from `node` on at once. `calls` is the address of the ids of their 32 peers. Bit
+ * i of a mask stands for the call from `node + i` to `calls[i]`.
  */
 import { addF64, getU32, popcount, toF64 } from "../../memory";
 import { lossMask } from "../../kernels/rumor-words";

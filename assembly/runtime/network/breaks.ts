@@ -11,8 +11,6 @@
  * Two context words describe the message that is being sent:
  * - LEAVING_HELD is 0 if it is not held, 1 if it is, and ABANDONED if it is held until its connection breaks.
  * - LEAVING_BREAK is the number of ticks until the sender learns of a break.
- *
- * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, setU32 } from "../../memory";
 import {

@@ -2,11 +2,8 @@
  * Handles the control messages that open and close links between peers, and returns unanswered requests to their
  * senders. HELLO asks a peer to accept a new link, and NO_SUCH_LINK tells a node to close its end of one.
  *
- * A link has a record at each of its two nodes, called an "end" (peers/redial.ts). A variable `link` is the index of an
- * end, and NOWHERE_TO means no end or no peer. A message's payload names the receiver's end. That is only a guess,
- * because ends are reused for other peers when links break.
- *
- * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
+ * NOWHERE_TO means no end or no peer. A message's payload names the receiver's end. That is only a guess, because ends
+ * are reused for other peers when links break.
  */
 import { getU32, setU32 } from "../../memory";
 import { END, FIRST, MESSAGE_BYTES, OUTBOX_COUNT, RETURN_TICKS, STRETCH_TICKS } from "../layout/context";

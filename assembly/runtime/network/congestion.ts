@@ -1,7 +1,6 @@
 /**
  * TCP congestion control for large messages, which have two segments or more. A connection sends one window of bytes
  * per round trip. A lost segment shrinks the window, which also slows later large messages.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, setU32, toF64, toU32 } from "../../memory";
 import { LARGEST_UNDER_LOSS, LOSS_WINDOW } from "../layout/context";

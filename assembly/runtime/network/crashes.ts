@@ -4,7 +4,6 @@
  *
  * LAST_SENT_AT is the address of an array with the tick at which each node last sent a message. It is 0 in a trial in
  * which no crash can abort a transfer, and these functions must not be called then.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getF64, getU32, setF64, setU32, toF64 } from "../../memory";
 import { LAST_SENT_AT, TICK, UPLINK_AT } from "../layout/context";

@@ -10,7 +10,6 @@
  *
  * In a small network each peer has its own cell. In a large one each peer hashes to two cells that it shares with other
  * peers, as in a count-min sketch. A cell keeps the latest tick of all its peers.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, mul32, mulHigh, setU32 } from "../../memory";
 import { BUSY_CLOSED, FORGOTTEN_AT, FORGOTTEN_WORDS, HAS_TAILS, NODES } from "../layout/context";

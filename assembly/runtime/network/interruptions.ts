@@ -1,14 +1,12 @@
 /**
- * Handles a partition ("cut") that begins while a message is still being sent. The rest of the message follows
- * once a retransmission is acknowledged, or is lost if the connection breaks first. The first bytes keep their
- * arrival time, so a cut never affects earlier ticks.
+ * Handles a partition that begins while a message is still being sent. The rest of the message follows once a
+ * retransmission is acknowledged, or is lost if the connection breaks first. The first bytes keep their arrival time,
+ * so a cut never affects earlier ticks.
  *
  * An "outcome" is a word that holds a tick (the bits DUE_TICK) and the flag NEVER_COMPLETE (the top bit):
  *
  *     500                    the transfer succeeds, and 500 is the tick at which it resumes or ends
  *     NEVER_COMPLETE + 500   the connection breaks at tick 500, and the message is lost
- *
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, setU32 } from "../../memory";
 import { BREAK_TICKS, DOWNLINK_AT, TICK } from "../layout/context";

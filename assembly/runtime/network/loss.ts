@@ -1,12 +1,11 @@
 /**
- * Decides whether a message will be lost, before it is sent. Each decision compares a random u32 (a "word") with the
- * context's LOSS_BELOW, which is the probability of loss times 2^32.
+ * Decides whether a message will be lost, before it is sent. Each decision compares a random word with the context's
+ * LOSS_BELOW, which is the probability of loss times 2^32.
  *
  * When a node acts, it chooses some peers and sends each a "push", to which the peer may send a reply. The "slot" of a
  * push is its peer's position among those chosen. The words of a push and its reply depend on the node and the slot,
- * not on the peer. The fast path in bit-calls.ts draws the same words, so both lose the same messages.
- * carry.ts decides the loss of the datagrams that nobody asks about in advance.
- * `c` is the address of the worker's context (layout/context.ts).
+ * not on the peer. The fast path in bit-calls.ts draws the same words, so both lose the same messages. carry.ts decides
+ * the loss of the datagrams that nobody asks about in advance.
  */
 import { getU32, mul32, setU32 } from "../../memory";
 import { BLOCK_WORDS, rawBlock, threefry } from "../../kernels/random";

@@ -1,5 +1,5 @@
 /**
- * Decides which messages a network partition (a "cut" in names) drops, and which nodes it isolates.
+ * Decides which messages a network partition drops, and which nodes it isolates.
  *
  * A partition separates the nodes inside it from all others. It is stored as a record with these words:
  *
@@ -14,7 +14,6 @@
  *     CUT_FIRST, CUT_END               does the same and also stops connections, so the nodes inside are "cut off"
  *
  * All active partitions but the one in BLOCK_FIRST are in a list of records, the "further" cuts.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, mul32 } from "../../memory";
 import {

@@ -1,6 +1,6 @@
 /**
- * How TCP recovers a segment that was lost, or whose acknowledgement was lost. Random loss and partitions ("cuts") drop
- * both alike. As in Linux, the sender has three ways to notice, from the fastest to the slowest:
+ * How TCP recovers a segment that was lost, or whose acknowledgement was lost. Random loss and partitions drop both
+ * alike. As in Linux, the sender has three ways to notice, from the fastest to the slowest:
  * 1. The acknowledgement of a later segment reveals the gap (RACK, RFC 8985).
  * 2. If no acknowledgement comes, the sender asks for one with a probe segment (RFC 8985).
  * 3. If that fails too, it resends the segment after a timeout, which doubles each time (RFC 6298).
@@ -8,7 +8,6 @@
  *
  * The whole recovery is computed when the segment first leaves. The times of later messages are not known then. So they
  * are assumed to follow at the same interval as the last two.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { div32, getF64, getU32, setU32, toU32 } from "../../memory";
 import {

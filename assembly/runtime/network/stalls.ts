@@ -13,13 +13,12 @@
  * - RESUME is 0 until a segment has needed recovery.
  * - BREAKS_AT is the tick at which the stall breaks the connection, or 0 if it does not.
  * - FLUSH is the tick at which the queue begins to drain, and WAITING_SIZE is the queue's length in bytes.
- * - INTERRUPTED_UNTIL is set if a partition (a "cut") stops a message halfway. It has the tick at which that resumes.
+ * - INTERRUPTED_UNTIL is set if a partition stops a message halfway. It has the tick at which that resumes.
  *
  * The connection itself has USED, the last tick in which it carried data, and REACH, the latest tick at which the first
  * byte of a delayed message arrives.
  *
  * Connections have stall records only if the context's RECOVERS is set: when loss or cuts affect them.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { div32, getU32, setU32, toF64, toU32 } from "../../memory";
 import { BREAK_TICKS, CONNECTION_BYTES, LEAVING_BREAK, LOSS_WINDOW, RECOVERS, TICK, UPLINK_AT } from "../layout/context";

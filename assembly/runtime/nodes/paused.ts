@@ -10,7 +10,6 @@
  *
  * The engine may "preview" an inbox: read it once in advance without consuming it. While the context's INBOX_PREVIEW is
  * set, the list is therefore neither cleared nor freed.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, setU32 } from "../../memory";
 import {

@@ -11,7 +11,6 @@
  *
  * The caller holds the index, so such loops can be nested. They also prefetch the nodes' state, in groups of
  * NODES_AHEAD, unless the protocol has no fields to prefetch (the context's ROWS is 0).
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32 } from "../../memory";
 import { EVENT_CLOCK, MORTAL, PAUSES_NOW, PERIOD, PHASE_NODES_AT, ROWS, TIMER_KIND } from "../layout/context";

@@ -3,7 +3,6 @@
  * the contents of their messages. The engine only carries a "packet", which has the contents' length and a numeric
  * handle for them. The handle stays the same if the packet returns undelivered. The flag COPY makes a packet count as
  * data, rather than as control traffic.
- * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { addF64, getF64, getU32, setU32, toF64 } from "../../memory";
 import { BANDWIDTH_AT, BYTES_LEFT, DC_SIZE, DOWNLINK_AT, SLOW_NOW, UPLINK_AT } from "../layout/context";

@@ -1,7 +1,4 @@
-/**
- * Samples the waiting times of random timers (timers.ts), for one node or for a whole batch.
- * `c` is the address of the worker's context (layout/context.ts).
- */
+/** Samples the waiting times of random timers (timers.ts), for one node or for a whole batch. */
 import { clear, div32, getU32, loadU32, mul32, storeU32, toF64, toU32 } from "../../memory";
 import { roundExponentials } from "../../kernels/batch";
 import { drawBelow, threefry, threefryOfNodes } from "../../kernels/random";

@@ -2,7 +2,6 @@
  * Random numbers for the protocol's own use. A draw keeps no state: it is a hash of the trial's seed, the node, the
  * time and a stream. The time (drawTick) is the round on a round clock, and the tick on an event clock. `number` is the
  * number of the stream, from 0 to 255. A node needs a different one for each independent draw at one time.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, toF64 } from "../../memory";
 import { drawBelow, threefry } from "../../kernels/random";

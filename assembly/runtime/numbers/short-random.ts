@@ -2,7 +2,6 @@
  * A cheap source of random words (uniform u32 values) for the messages of an event clock. A word costs a third as much
  * as one from Threefry, the engine's main generator. There is no state: a word is a hash of two keys, which are fixed
  * for a trial and tick, and of two inputs that the caller chooses. The hex constants are common hash multipliers.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, mul32, mulHigh } from "../../memory";
 import { rejectBelow } from "../../kernels/random";

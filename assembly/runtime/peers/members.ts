@@ -1,7 +1,6 @@
 /**
  * Helpers for protocols such as SWIM, in which every member knows all others. They choose random partners, schedule
  * events that happen only once in several periods, and scale settings with the size of the cluster.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { div32, getU32, mul32, mulHigh, setU32, toF64, toU32 } from "../../memory";
 import { drawBelow } from "../../kernels/random";

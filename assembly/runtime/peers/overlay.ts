@@ -9,7 +9,6 @@
  *   ^ firstLink                   ^ firstCaller                                ^ endLink
  *
  * The table at ENDS_AT holds these bounds, as one pair (firstLink, firstCaller) for each node.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { div32, getU32, mul32, setU32 } from "../../memory";
 import { END, ENDS_AT, FIRST, FIRST_LINKS_AT, LINKS_AT, LINK_WORDS, TICK } from "../layout/context";

@@ -1,8 +1,7 @@
 /**
  * Replaces the links between nodes that break when a node goes down.
  *
- * A link has a record at each of its two nodes, called an "end" (a half-link in overlay.ts). An end holds the peer and
- * the "mirror", the index of the peer's end. A variable `link` is the index of an end. Each node has a fixed range:
+ * Each node has a fixed range of ends:
  *
  *   | ends of links that the node dialled | ends for nodes that dial it ("callers") |
  *   ^ firstLink                           ^ firstCaller                             ^ endLink
@@ -15,8 +14,6 @@
  * 3. The peer gives the caller a free end (welcome), or else answers NO_SUCH_LINK.
  * 4. A node that receives NO_SUCH_LINK closes its end (closeEnd), and dials again. This also happens after a node was
  *    down: if its peer has given the end to another caller, the peer answers the node's messages with NO_SUCH_LINK.
- *
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32 } from "../../memory";
 import { drawBelow } from "../../kernels/random";

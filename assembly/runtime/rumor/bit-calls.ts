@@ -9,9 +9,8 @@
  *
  *   | peers of slot 0 | … | peers of the last slot | loss of calls | loss of answers | callers |
  *
- * `callers` has a bit for each node, and the others a u32. The two loss arrays hold random words.
- * In a bit set, node n is in byte `n >>> 3` and in word `n >>> 5`. In a u32 array, entry i is at byte `i << 2`.
- * `c` is the address of the worker's context (layout/context.ts).
+ * `callers` has a bit for each node, and the others a u32. The two loss arrays hold random words. In a bit set, node n
+ * is in byte `n >>> 3` and in word `n >>> 5`. In a u32 array, entry i is at byte `i << 2`.
  */
 import { addF64, getBit, getU32, loadU32, lowestBit, mul32, popcount, setU32, toF64 } from "../../memory";
 import { BLOCK_WORDS, drawBelow, peerBlock, rawBlock } from "../../kernels/random";
@@ -19,7 +18,7 @@ import { isBlank, lossMask, peersInBoth, pickNeighbours } from "../../kernels/ru
 import { listViews } from "../../views/neighbours";
 import { AWAKE_AT, DC_SIZE, LIVES_AT, TICK } from "../layout/context";
 import { LIVE, LIVE_INFORMED, LOST, PUSHED, REPLIED, REQUESTS } from "../layout/round-counts";
-import { BLOCK_BYTES_SHIFT, NODE_TO_BLOCK_SHIFT, RETRY_SHIFT } from "../layout/values";
+import { BLOCK_BYTES_SHIFT, LOSSY_PULL, NO_PULL, NODE_TO_BLOCK_SHIFT, RETRY_SHIFT } from "../layout/values";
 import { blockedCalls, countCrossings, hasCuts } from "../network/bit-borders";
 import { churnUp } from "../nodes/lives";
 import { LOSS_OF_PUSH, LOSS_OF_REPLY, NEIGHBOUR, REPEAT } from "../peers/peer-words";
@@ -27,12 +26,6 @@ import { LOSS_OF_PUSH, LOSS_OF_REPLY, NEIGHBOUR, REPEAT } from "../peers/peer-wo
 /** The size of one u32 array in the scratch. */
 const ARRAY_BYTES: u32 = 4096;
 const LOSS_ARRAYS_BYTES: u32 = 8192;
-// The values of `pull`:
-// - NO_PULL: only informed nodes call.
-// - 1: every node calls. Random loss spares the calls that do not carry the rumor.
-// - LOSSY_PULL: every node calls, and any call can be lost.
-const NO_PULL: u32 = 0;
-const LOSSY_PULL: u32 = 2;
 
 /**
  * Runs one round for the callers among the nodes [from, to).

@@ -13,7 +13,6 @@
  * Time is divided into "stretches" of a few ticks. `post` puts a contact into the list for the first tick of the
  * stretch in which it is due, so that it writes to few lists at a time. When that stretch begins, dueContacts sorts its
  * contacts into one list for each tick, in the receiving worker's scratch memory.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { clear, div32, getU32, getU8, leadingZeros, loadU32, mul32, setU32, storeU32, toF64 } from "../../memory";
 import { mixWords } from "../../kernels/random";

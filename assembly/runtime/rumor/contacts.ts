@@ -3,10 +3,7 @@
  * src/simulator/engine/plan/plan.ts). Calls are answered from the state at the start of the tick, so their order within
  * a tick does not matter and any worker may run any shard.
  *
- * A "contact" is a call or an answer, packed into two u32 words:
- *
- *   CONTACT_TO     the receiver
- *   CONTACT_INFO   | sender (from bit senderShift) | … | bit 1: CARRIES the rumor | bit 0: ASKS for it |
+ * contact-lists.ts has the layout of a contact, which is a call or an answer.
  *
  * Outgoing contacts are first listed as "drafts" in the worker's scratch memory, and `post` then sends the whole list.
  * Drafts are stored as columns of u32. A draft is the address of its cell in the first column, and each DRAFT_ constant
@@ -14,7 +11,6 @@
  *
  * The CPU cannot predict whether a node is informed, so the loops never branch on it. They append to a list by always
  * writing the element, and then advancing the list's end by `keep << 2` bytes, where `keep` is 0 or 1.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getBit, getU32, loadU32, mul32, mulHigh, setBit, setU32, storeU32, toF64 } from "../../memory";
 import { mixWords } from "../../kernels/random";

@@ -4,7 +4,6 @@
  * which src/protocols/shared/rumor.ts declares. `field` returns its address, or 0 if the trial does not record it.
  *
  * On a round clock, ROUND is the round of the messages that are sent now, and ARRIVAL_ROUND that of those arriving now.
- * `c` is the address of the worker's context (layout/context.ts).
  */
 import { clear, getBit, getU16, getU32, mul32, setBit, setU16, setU32 } from "../../memory";
 import { ARRIVAL_ROUND, EVENT_CLOCK, FRESH_TICK, ORIGIN, OUTBOX_AT, PERIOD, ROUND, TICK } from "../layout/context";

@@ -7,9 +7,7 @@
  * they must be neither counted nor lost. Nor can they go into the timing wheel at once, because they would overtake
  * earlier entries. So they wait as "items" in a second table, and enter the wheel with the batch, in the right order.
  *
- * Both tables have the same columns of u32. An entry or item is the address of its cell in the first column, and a
- * column is named by its byte offset: `item + POST_DELAY` holds the item's delay, and `item + 4` is the next item.
- * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
+ * That table has the same columns as the outbox.
  */
 import { getU32, loadU32, mul32, setU32, storeU32 } from "../../memory";
 import { writeColumns, writeHeaders } from "../../kernels/batch";

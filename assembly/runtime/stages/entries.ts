@@ -1,11 +1,8 @@
 /**
- * Reads and writes the outbox, which collects messages so that they can be sent as a batch. A message in the outbox is
- * an "entry", or in function names a "post". It is stored in two parts:
- * - Its receiver, sender, kind and so on are in columns of u32. A variable `entry` is the address of its cell in the
- *   first column, and each column's constant is a byte offset: `entry + POST_KIND` holds its kind and flags.
+ * Reads and writes the outbox. An entry is stored in two parts:
+ * - Its receiver, sender, kind and so on are in the columns.
  * - What the protocol writes is in a "row", whose address `wordsOfPost` returns: one word of payload, then any further
  *   words that the protocol declares for its messages (its "own words").
- * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, loadU32, mul32, setU32, storeU32 } from "../../memory";
 import { writeColumns } from "../../kernels/batch";

@@ -1,11 +1,7 @@
 /**
- * Flushes the outbox, which collects the messages that nodes send ("post") before they enter the timing wheel.
- * While STAGING is not 0, they are sent as a batch, in one loop ("stage") for each part of the work. Otherwise they are
- * sent one by one. The results are identical, so the engine can switch between the two at any time.
- *
- * The outbox is stored as columns of u32. An "entry" is the address of a message's cell in the first column, and each
- * POST_ constant is a column's byte offset.
- * `c` is the address of the worker's context (layout/context.ts).
+ * Flushes the outbox. While STAGING is not 0, its messages are sent as a batch, in one loop ("stage") for each part of
+ * the work. Otherwise they are sent one by one. The results are identical, so the engine can switch between the two at
+ * any time.
  */
 import { getU32, loadU32, setU32 } from "../../memory";
 import {

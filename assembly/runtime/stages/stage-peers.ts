@@ -2,13 +2,10 @@
  * Chooses random receivers for a batch of outgoing messages: for those whose kind has the flag ANY_PEER. The results
  * are the same as if each sender had called choosePeers (peers/peers.ts).
  *
- * The batch is stored as columns of u32. An "entry" is the address of a message's cell in the first column, and each
- * POST_ constant is a column's byte offset: `entry + POST_TO` holds the receiver, and `entry + 4` is the next entry.
  * A node that sends to SLOTS distinct peers has that many adjacent entries. An entry's "slot" is its index among them.
  *
- * A random u32 ("word") gives a number below n as the high half of word * n (Lemire's method). If the low half is below
- * n, the result may be biased, and a slow path decides. A round clock draws for a "block" of 1024 nodes at once.
- * `c` is the address of the worker's context (layout/context.ts).
+ * A random word gives a number below n as the high half of word * n (Lemire's method). If the low half is below n, the
+ * result may be biased, and a slow path decides. A round clock draws for a "block" of 1024 nodes at once.
  */
 import { getU32, loadU32, mul32, mulHigh, storeU32 } from "../../memory";
 import { hasRepeats, readEdgeRows, readTargets, takeAnyEdges, takeAnyPeers, takeWordsOfBlock } from "../../kernels/batch";
