@@ -21,7 +21,17 @@ const FILES: Readonly<Record<string, string>> = {
   "package.json": '{ "name": "toy", "version": "1.0.0", "type": "module" }',
   "data/small.csv": "1,2",
   "data/large.csv": "3,4",
-  "data/unused.csv": "5,6",
+  "data/keys-100.csv": "5,6",
+  "docs/unused.csv": "5,6",
+  "dist/.built/wasm": "a hash of the sources",
+  "dist/threads/sort.js": 'import "node:fs"; export function sortAll() { return 1000; }',
+  "package-lock.json": JSON.stringify({
+    packages: {
+      "node_modules/late": { integrity: "first", dependencies: { inner: "1" } },
+      "node_modules/inner": { integrity: "second" },
+      "node_modules/linter": { integrity: "third" },
+    },
+  }),
   "node_modules/used/index.js": "exports.twice = (n) => 2 * n;",
   "node_modules/late/package.json": '{ "version": "1.0.0" }',
   "src/report.js": 'import { clamp } from "./shared.js"; console.log("Both are equal", clamp);',
@@ -66,6 +76,8 @@ const FILES: Readonly<Record<string, string>> = {
             kernels.flush(STRIDES[1], repeats, seen, step?.(), "a b", read("data/large.csv"));
             import("./large.js");
             import("late");
+            read("data/keys-" + size + ".csv");
+            import(inDist("threads", "sort.js")).then((script) => script.sortAll("wasm"));
           }
         } }] };
       } };
@@ -79,9 +91,12 @@ interface Edit {
   readonly to?: string;
   readonly options?: BuildOptions;
   readonly isEnclosed?: false;
+  /** The name of a custom section to add to the module. */
+  readonly section?: string;
 }
 
-async function built({ file, from = "", to = "", options, isEnclosed }: Edit): Promise<string> {
+async function built(change: Edit): Promise<string> {
+  const { file, from = "", to = "", options, isEnclosed, section } = change;
   const root = mkdtempSync(join(top, "side-"));
   const files = { ...FILES };
   if (file !== undefined) {
@@ -105,6 +120,7 @@ async function built({ file, from = "", to = "", options, isEnclosed }: Edit): P
     ...options,
   });
   const module = binaryen.parseText(files["src/kernels.wat"]!);
+  if (section !== undefined) module.addCustomSection(section, Uint8Array.of(0));
   writeFileSync(join(root, "dist/kernels.wasm"), module.emitBinary());
   return root;
 }
@@ -133,6 +149,7 @@ type Case = [edit: string, changed: string, change: Edit];
 
 const CASES: Case[] = [
   ["a local name", "", edit("src/shared.js", /least/g, "lowest")],
+  ["a build stamp that is named like a backend", "", edit("dist/.built/wasm", "a hash", "another")],
   ["a constant", BOTH, inSuite("= 32", "= 33")],
   ["a table", BOTH, inSuite("2, 4]", "3, 4]")],
   ["a default", BOTH, edit("src/shared.js", "= 64", "= 65")],
@@ -150,7 +167,7 @@ const RARER_CASES: Case[] = [
     edit("src/report.js", /clamp/g, "clamp, onlyForReports"),
   ],
   ["the version", "", edit("package.json", "1.0.0", "1.1.0")],
-  ["a file that it cannot read", "", edit("data/unused.csv", "5", "7")],
+  ["a file that it cannot read", "", edit("docs/unused.csv", "5", "7")],
   ["another twin", "", edit("src/twins.js", "n + 3", "n + 4")],
   [
     "a new WASM function before the others",
@@ -162,6 +179,12 @@ const RARER_CASES: Case[] = [
   ["a script for large sizes", BOTH, edit("src/large.js", "1000", "2000")],
   ["a data file with a computed name", BOTH, edit("data/small.csv", "1", "2")],
   ["a dependency for large sizes", BOTH, edit("node_modules/late/package.json", "1.0", "2.0")],
+  ["a data file that is named after the size", BOTH, edit("data/keys-100.csv", "5", "7")],
+  ["a script that is loaded by its path", BOTH, edit("dist/threads/sort.js", "1000", "2000")],
+  ["a dependency's other build", BOTH, edit("package-lock.json", "first", "other")],
+  ["a dependency's dependency", BOTH, edit("package-lock.json", "second", "other")],
+  ["a package that it cannot import", "", edit("package-lock.json", "third", "other")],
+  ["hints for the compiler", "wasm", { section: "metadata.code.branch_hint" }],
   ["a backend that is no longer enclosed", BOTH, { isEnclosed: false }],
   ["the callee of a twin for large sizes", "ts", edit("src/twins.js", "100", "101")],
   ["the callee of a kernel for large sizes", "wasm", inModule("const 100", "const 101")],

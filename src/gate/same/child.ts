@@ -113,7 +113,6 @@ class Observer {
   readonly #folder: SideFolder;
   readonly #files: FileLog;
   readonly #session = new Session();
-  readonly #scripts = new Set<string>();
   #kernels = new Set<string>();
 
   constructor(root: string) {
@@ -143,7 +142,6 @@ class Observer {
         this.#files.note(file);
         continue;
       }
-      this.#scripts.add(file);
       // The range at offset 0 is the script itself.
       const ranges = functions.map(({ ranges: [whole] }) => whole!);
       const called = ranges.filter(({ count, startOffset }) => count > 0 && startOffset > 0);
@@ -157,7 +155,7 @@ class Observer {
     const { files, unseen } = this.#files.take();
     if (unseen !== null || ran.size === 0) return null;
     const data = files.filter(([name]) => !BUILT_SCRIPT.test(name));
-    return { ran, scripts: [...this.#scripts], files: data, kernels };
+    return { ran, files: data, kernels };
   }
 
   stop(): void {

@@ -3,15 +3,8 @@ import { callsOf } from "../binary/instructions.js";
 import { KINDS, WasmModule, type SectionKind } from "../binary/module.js";
 import { shortDigest } from "../count/blocks.js";
 
-/** These sections are compared function by function. All others, such as globals and data, are compared whole. */
-const OF_FUNCTIONS: readonly SectionKind[] = [
-  "custom",
-  "type",
-  "function",
-  "export",
-  "start",
-  "code",
-];
+/** These sections are compared function by function. All others, such as data and hints, are compared whole. */
+const OF_FUNCTIONS: readonly SectionKind[] = ["type", "function", "export", "start", "code"];
 
 export class ModuleParts {
   readonly #module: WasmModule;
@@ -67,7 +60,7 @@ export class ModuleParts {
           return found ? [found.digest, found.callees.map((callee) => numbers.get(callee))] : index;
         }),
         sections
-          .filter(({ kind }) => !OF_FUNCTIONS.includes(kind))
+          .filter(({ kind, name }) => !OF_FUNCTIONS.includes(kind) && name !== "name")
           .map(({ start, end }) => shortDigest(bytes.subarray(start, end))),
       ]),
     );

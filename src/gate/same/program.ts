@@ -3,24 +3,23 @@
  *
  * - The scripts that it loads count as a whole, less the functions that nothing in them refers to.
  * - Of a backend, in WebAssembly or TypeScript, only the kernels count that it can call.
- * - Packages and data count by their bytes.
+ * - Data counts by its bytes, and a package by its loaded files, its manifest and its entries in the lockfile.
  *
  * A benchmark is observed at a small size, and may take other branches at its timed size. So whatever the code that ran
  * can name counts too: functions, imports, kernels and files.
  */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { shortDigest } from "../count/blocks.js";
 import { Bundle, type Meaning, type Unit } from "./bundles.js";
+import { SideFiles } from "./files.js";
 import { ModuleParts } from "./module-part.js";
 
 /** What one run of a benchmark has shown. */
 export interface Observed {
   /** The offsets of the functions that ran, for each built script. */
   readonly ran: ReadonlyMap<string, readonly number[]>;
-  /** The built scripts that the process has loaded so far, also for earlier benchmarks. */
-  readonly scripts: readonly string[];
-  /** The other files that it has read so far, relative to the side's folder, with their digests. */
+  /** The other files that the process has read so far, relative to the side's folder, with their digests. */
   readonly files: readonly (readonly [name: string, digest: string])[];
   /** The exports of WebAssembly modules that the benchmark has looked up or called. */
   readonly kernels: ReadonlySet<string>;
@@ -35,14 +34,12 @@ export interface Subject {
   readonly usesAllKernels: boolean;
 }
 
-/** Files of these types matter only through the build's output, or if they are seen to be read. */
-const SOURCES = /\.([cm]?[jt]s|[ch]|md|map|key)$|(^|\/)(package(-lock)?|tsconfig)\.json$/;
 /** The fields of the side's own package.json that Node reads. */
 const LOADER_FIELDS = ["name", "type", "imports", "exports"];
 
 export class Programs {
   readonly #root: string;
-  readonly #dataByName: ReadonlyMap<string, readonly string[]>;
+  readonly #files: SideFiles;
   /** By hex text or by path. */
   readonly #modules = new Map<string, ModuleParts>();
   readonly #codes = new Map<string, ReturnType<typeof codeOf>>();
@@ -50,25 +47,28 @@ export class Programs {
   /** @param root the folder of a built commit */
   constructor(root: string) {
     this.#root = root;
-    const data = filesIn(root, "").filter((file) => !SOURCES.test(file));
-    this.#dataByName = Map.groupBy(data.sort(), (file) => basename(file));
+    this.#files = new SideFiles(root);
   }
 
   digest(observed: Observed, subject: Subject): string {
     const ran = [...observed.ran].flatMap(([file, offsets]) => Bundle.of(file).unitsAt(offsets));
     // Many benchmarks are made by the same code.
-    const key = [subject.backend, observed.scripts.length, ...ran.map(({ id }) => id)].join();
-    if (!this.#codes.has(key)) this.#codes.set(key, codeOf(ran, observed.scripts, subject));
+    const key = [subject.backend, ...ran.map(({ id }) => id)].join();
+    if (!this.#codes.has(key)) this.#codes.set(key, codeOf(ran, this.#files, subject));
     const { digest: codeDigest, words, packages, modules } = this.#codes.get(key)!;
     const isUsed = (name: string): boolean =>
       subject.usesAllKernels ||
       observed.kernels.has(name) ||
       (subject.backend === "wasm" && words.has(name));
-    const named = [...words].flatMap((word) => this.#dataByName.get(basename(word)) ?? []);
+    const data = [
+      ...[...words].flatMap((word) => this.#files.dataNamed(word)),
+      ...observed.files.flatMap(([file]) => this.#files.dataBeside(file)),
+    ];
     const manifests = [...packages].map((name) => `node_modules/${name}/package.json`);
     const parts = [
       ...observed.files.map(([file, digest]) => this.#fileDigest(file, isUsed, digest)),
-      ...[...named, ...manifests].map((file) => this.#fileDigest(file, isUsed)),
+      ...[...new Set([...data, ...manifests])].map((file) => this.#fileDigest(file, isUsed)),
+      ...this.#files.lockEntries(packages),
       ...modules.map((hex) => this.#module(hex, () => Buffer.from(hex, "hex")).digest(isUsed)),
     ];
     return shortDigest([codeDigest, ...[...new Set(parts)].sort()].join("\n"));
@@ -92,17 +92,9 @@ export class Programs {
   }
 }
 
-/** The paths of the files below a folder of the side, except for its packages and its repository. */
-function filesIn(root: string, folder: string): string[] {
-  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
-    if (entry.name === "node_modules" || entry.name === ".git") return [];
-    return entry.isDirectory() ? filesIn(root, `${folder}${entry.name}/`) : [folder + entry.name];
-  });
-}
-
 /** The digest of a benchmark's scripts, and what they refer to besides other scripts. */
-function codeOf(ran: readonly Unit[], scripts: readonly string[], subject: Subject) {
-  const { units, bundles, words, packages } = reachOf(ran, scripts, subject);
+function codeOf(ran: readonly Unit[], files: SideFiles, subject: Subject) {
+  const { units, bundles, words, packages } = reachOf(ran, files, subject);
   // All top-level code runs when its script is loaded.
   for (const bundle of bundles)
     for (const unit of bundle.units) if (runsAtLoad(unit)) units.add(unit);
@@ -117,7 +109,7 @@ const runsAtLoad = ({ node }: Unit): boolean => node.type !== "FunctionDeclarati
 const mayBeBackend = (bundle: Bundle): boolean => bundle.imports.length === 0;
 
 /** The units that ran, all that they can call, the bundles that are loaded for them, and the words and packages in them. */
-function reachOf(ran: readonly Unit[], scripts: readonly string[], { entries, backend }: Subject) {
+function reachOf(ran: readonly Unit[], files: SideFiles, { entries, backend }: Subject) {
   const units = new Set(ran);
   const bundles = new Set<Bundle>();
   const words = new Set<string>();
@@ -136,11 +128,15 @@ function reachOf(ran: readonly Unit[], scripts: readonly string[], { entries, ba
     else load(found);
     return found;
   };
-  for (const file of entries) load(Bundle.of(file));
+  // The exports of a script that is loaded by its path are used by name.
+  const byPath = new Set(entries.map((file) => Bundle.of(file)));
   const follow = ({ bundle, shape, meanings }: Unit): void => {
     load(bundle);
     meanings.forEach(add);
-    for (const word of shape.words) words.add(word);
+    for (const word of shape.words) {
+      words.add(word);
+      for (const file of files.scriptsNamed(word, backend)) byPath.add(Bundle.of(file));
+    }
     for (const specifier of shape.imports)
       for (const [, meaning] of loadImport(bundle, specifier)?.exports() ?? []) add(meaning);
   };
@@ -149,10 +145,10 @@ function reachOf(ran: readonly Unit[], scripts: readonly string[], { entries, ba
     const fresh = [...units].slice(followed);
     followed = units.size;
     fresh.forEach(follow);
-    // A script that was loaded for an earlier benchmark counts if this one names it too.
-    for (const file of scripts) if (words.has(basename(file))) load(Bundle.of(file));
+    byPath.forEach(load);
     for (const bundle of bundles) {
-      if (!mayBeBackend(bundle) || (bundle.isEnclosed && backend !== "ts")) continue;
+      const isUsedByName = byPath.has(bundle) || mayBeBackend(bundle);
+      if (!isUsedByName || (bundle.isEnclosed && backend !== "ts")) continue;
       for (const [name, meaning] of bundle.exports()) if (words.has(name)) add(meaning);
     }
   }
