@@ -263,6 +263,24 @@ it("follows a slower trial at once, and then skips the other trials", async () =
   expect(text).toMatch(/^t?r{4}y?\n.* reg inc /);
 });
 
+const countLater: SessionPlan["countLater"] = (targets) => {
+  world.order += "#";
+  return Promise.resolve(
+    targets.map((one) => (one.id === "q" ? { ...one, known: { work: workOf(UNEDITED) } } : one)),
+  );
+};
+
+it("neither counts nor times other rows after a slower trial", async () => {
+  expect(await session("rq", { ...GATE, countLater })).toMatch(/^[r.]+\n.* reg inc /);
+  expect(world.rows[1]!.note).toContain("skipped");
+});
+
+it("counts after the first round of the trials, and keeps that round", async () => {
+  const text = await session("qt", { ...GATE, countLater });
+  expect(text.replaceAll(".", "")).toMatch(/^t#<t>t{3}q\n/);
+  expect(world.rows.map(({ verdict }) => verdict.state)).toEqual(["equivalent", "equivalent"]);
+});
+
 it("decides the trials before the unedited rows", async () => {
   expect(await session("qt", GATE, { q: UNEDITED })).toMatch(/^t<t>t{3}q/);
 });

@@ -34,6 +34,11 @@ export interface SessionPlan extends JudgeRule {
   readonly probes?: boolean;
   /** Set if any regression fails the run, which may then end soon after the first one. */
   readonly failsFast?: boolean;
+  /**
+   * Adds step counts to the targets. If it is set, the trials get their first rounds before it is called: they need no
+   * counts, and after a regression in one of them nothing else is counted or timed.
+   */
+  readonly countLater?: (targets: readonly Target[]) => Promise<readonly Target[]>;
   /** Set to time hearsay's own benchmarks between two builds even if their results differ. */
   readonly timesOtherResults?: boolean;
 }
