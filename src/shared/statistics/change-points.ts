@@ -89,7 +89,34 @@ export function fitLevels(series: readonly Estimate[], isFirstKnown = false): Le
     freedom = Math.max(1, left) + OWN_FREEDOM * points.length * explained ** 2;
   }
   const levels = segments.map((segment) => lineOf(segment, between).level);
-  return { levels, noise: Math.hypot(typicalError, between), freedom };
+  const critical = criticalT(FALSE_CUT_CHANCE / points.length, freedom);
+  const moving = movingLevel(points, levels.at(-1), between, critical);
+  return { levels: [...levels, ...moving], noise: Math.hypot(typicalError, between), freedom };
+}
+
+/**
+ * The latest points may all have left the last level on one side, and still not agree, as when each commit adds 10 %.
+ * They then form a level at the median of the last three.
+ * @returns that level, or nothing
+ */
+function movingLevel(
+  points: readonly Point[],
+  level: Level | undefined,
+  between: number,
+  critical: number,
+): Level[] {
+  if (level === undefined) return [];
+  const errorOf = (point: Point): number => Math.hypot(point.error, between);
+  const side = Math.sign(points.at(-1)!.value - level.to.value);
+  const hasLeft = (point: Point): boolean =>
+    point.index > level.last &&
+    side * (point.value - level.to.value) > critical * Math.hypot(errorOf(point), level.to.error);
+  const first = points.findLastIndex((point) => !hasLeft(point)) + 1;
+  if (points.length - first < LEVEL_POINTS_MIN) return [];
+  const middle = points.slice(-3).sort((a, b) => a.value - b.value)[1]!;
+  const value = { value: middle.value, error: errorOf(middle) };
+  // Unless it is the median, the latest point stays outside, as a further change that is not confirmed.
+  return [{ first, last: Math.max(middle.index, points.length - 2), from: value, to: value }];
 }
 
 /** The difference of two estimates, and its two-sided p-value. */

@@ -72,6 +72,17 @@ describe("trendOf", () => {
     expect(trendOf(late, unknown).series[0]!.current).toBeCloseTo(0.2, 2);
   });
 
+  it("adds up a run of slower commits that reaches the present", () => {
+    const climbing = historyOf(
+      measured(0, 15, "ref"),
+      (commit) => Math.max(0, (Number(commit.slice(1)) || 0) - 9) * Math.log(1.1),
+    );
+    const { change, unconfirmed, breaks } = trendOf(climbing, unknown).series[0]!;
+    expect(Math.exp(change)).toBeCloseTo(1.1 ** 4, 1);
+    expect(Math.exp(unconfirmed)).toBeCloseTo(1.1, 1);
+    expect(breaks).toMatchObject([{ lastGood: "c9", firstBad: "c10" }]);
+  });
+
   it("finds no change in noise", () => {
     const printed = historyOf(measured(0, 200, "ref"), () => 0);
     expect(trendOf(printed, unknown).series[0]!.breaks).toEqual([]);
