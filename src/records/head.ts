@@ -23,7 +23,9 @@ export const environmentSchema = z.strictObject({
   wasmHash: z.string(),
   /** The flags that Node itself was started with. */
   flags: z.array(z.string()),
-  /** Hash of CPU model, Node major.minor, V8 (or Bun) and flags: times compare only within a class. */
+  /** Whether the memory of a trial of 32 MiB or more gets huge pages. Absent in old records. */
+  hugePages: z.boolean().optional(),
+  /** Hash of CPU model, Node major.minor, V8 (or Bun), flags, and denied huge pages: times compare only within a class. */
   class: z.string(),
   /** Absent in old records. */
   machine: machineSchema.optional(),

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { jiffiesOf, readMachine } from "./machine.js";
+import { getsHugePages, jiffiesOf, readMachine } from "./machine.js";
 
 describe("a machine", () => {
   const ROOT = "no such folder";
@@ -56,4 +56,16 @@ describe("a machine", () => {
   ])("with %s is a container", (file, name) => {
     expect(machineOf({ [file]: "" }).container).toBe(name);
   });
+});
+
+it.each([
+  ["[always] madvise never", 1, { unasked: true, asked: true }],
+  ["always [madvise] never", 1, { unasked: false, asked: true }],
+  ["always madvise [never]", 1, { unasked: false, asked: false }],
+  ["[always] madvise never", 0, { unasked: false, asked: false }],
+  [null, 1, { unasked: false, asked: false }],
+])("tells who gets huge pages in the mode %s, with THP_enabled %i", (modes, isEnabled, gets) => {
+  const read = (file: string) =>
+    file === "/proc/self/status" ? `Name:\tnode\nTHP_enabled:\t${isEnabled}\n` : modes;
+  expect({ unasked: getsHugePages(false, read), asked: getsHugePages(true, read) }).toEqual(gets);
 });

@@ -57,6 +57,16 @@ export function readMachine(root: string, read: Read = readText): Machine {
   };
 }
 
+/**
+ * Whether Linux gives transparent huge pages to this process, as far as it has free ones.
+ * @param asks whether the process asks for them with `madvise`
+ */
+export function getsHugePages(asks: boolean, read: Read = readText): boolean {
+  if (/^THP_enabled:\s*0/m.test(read("/proc/self/status") ?? "")) return false;
+  const modes = read("/sys/kernel/mm/transparent_hugepage/enabled") ?? "";
+  return modes.includes("[always]") || (asks && modes.includes("[madvise]"));
+}
+
 function trimmed(value: string | null): string | null {
   return value?.trim() || null;
 }
