@@ -1,4 +1,4 @@
-// The rule of src/protocols/replica-sync as one plain loop: what the hardware allows. One thread.
+// The rule of src/protocols/replica-sync as one plain loop on one thread. replica-sync-tuned.c shows what the hardware allows.
 // Every node stores 64 keys, a Merkle tree over them (64 leaves, fanout 16) and a Bloom filter of 64 bytes.
 // 8 updates are born in the first 8 rounds. A node pushes a new update once, to 3 peers; 10 % of the messages are lost.
 // The filter decides whether an update is new. Each round a quarter of the nodes compares its tree with a peer's and pulls what differs.

@@ -1,6 +1,7 @@
 /** A measured table of `npm run bench`: its cells, its text in a terminal, and its place in docs/speed.md. */
 import { availableParallelism, cpus } from "node:os";
-import { median } from "../built.ts";
+import type * as Intervals from "../../src/shared/statistics/interval.js";
+import { loadBuilt, median } from "../built.ts";
 
 export interface Sizes {
   /** Each table has its own default. */
@@ -55,6 +56,19 @@ export function ratio(a: readonly number[], b: readonly number[]): string {
   if (values.length === 0 || !values.every(Number.isFinite)) return NONE;
   const show = (value: number): string => value.toFixed(median(values) < 2 ? 2 : 1);
   return `${show(median(values))} (${show(Math.min(...values))} to ${show(Math.max(...values))})`;
+}
+
+/** Loads a function like `ratio`, which gives the geometric mean of the quotients and its 95 % interval. */
+export async function loadRatioWithInterval(): Promise<typeof ratio> {
+  const { pairedRatio } = await loadBuilt<typeof Intervals>("statistics/interval.js");
+  return (a, b) => {
+    const found = pairedRatio(a, b);
+    if (found === null) return NONE;
+    const show = (value: number): string => value.toFixed(found.ratio < 2 ? 2 : 1);
+    const [low, high] = found.ci95;
+    const interval = low === null || high === null ? "" : ` (${show(low)} to ${show(high)})`;
+    return show(found.ratio) + interval;
+  };
 }
 
 function processor(): string {
