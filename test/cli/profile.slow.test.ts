@@ -63,6 +63,11 @@ it("names a function of a user's protocol that the optimisers would inline", asy
   const { arms } = await recordOf(cwd, "./mine --nodes 1000 --backend both --profile --no-report");
   const largest = { name: "mix", place: `mine/steps.ts:${line}` };
   expect(arms.map(({ trials }) => trials[0]!.profile![0])).toMatchObject([largest, largest]);
+  // What lowering adds does not pass for a function of the user's.
+  const own = arms.flatMap(({ profile }) =>
+    profile!.calls.filter(({ file }) => file === "mine/steps.ts"),
+  );
+  expect(own.filter(({ name }) => !name.startsWith("(") && !steps.includes(name))).toEqual([]);
 });
 
 it("profiles the trial of a gate's row in a process of its own", async () => {

@@ -52,7 +52,8 @@ async function withProfile(
   const { threads, functions, files, sampleCount } = storeProfile(
     trialProfile(sampled),
     folder,
-    backend,
+    // Nodes run the same code on both backends.
+    hasNodes ? "nodes" : backend,
   );
   const ofSeeds = hasNodes ? sampled.map((each) => selfShares(each.flat())) : [functions];
   return {

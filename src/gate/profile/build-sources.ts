@@ -41,6 +41,12 @@ const GENERATED: Readonly<Record<string, string>> = {
   Never: "(invariants)",
   NextWork: "(next work)",
 };
+/** The functions that lowering adds to steps that lack them; see src/simulator/compile/lower/lower.ts. */
+const ADDED_TO_STEPS = new Map([
+  ["measure", "(measures)"],
+  ["onMessage", "(message loop)"],
+  ["onTurn", "(turn loop)"],
+]);
 const ENTRY_MODULES = ["assembly/protocols.ts", "own/entry.ts"];
 const FILE_COMMENT = /^(?:const enclosed .*)?\/\/ (.+\.[cm]?[jt]s|<stdin>)$/;
 /** A file of hearsay in a bundle of a user's protocol. */
@@ -125,8 +131,9 @@ export class BuildSources {
     const [line, ambiguous] = declarationsOf(name ?? "", source);
     // The helpers that lowering adds to steps, such as `modulo$`, stand for an operator or a call of the model.
     const isHidden = /\$\d*$/.test(builtName);
+    const isAdded = usersFile !== undefined && line === undefined;
     return {
-      name: name ?? builtName,
+      name: (isAdded ? ADDED_TO_STEPS.get(builtName) : undefined) ?? name ?? builtName,
       file,
       line: ambiguous ? null : (line ?? null),
       url,

@@ -12,7 +12,8 @@ const TEAM = `${ENGINE}team.ts`;
 
 /** The first phase that has a function on the stack applies. The rest of a trial is set-up. */
 const MARKERS: readonly (readonly [PhaseName, readonly string[]])[] = [
-  [PHASES.waiting, ["#waitForChange"]],
+  // A thread that wakes another often loses its core to it.
+  [PHASES.waiting, ["#waitForChange", "#addAndWake"]],
   [PHASES.digest, ["digest"]],
   [PHASES.setUp, ["prepareMemory", "startNodes", "finishTrial", "open"]],
   // A helper thread has only the function of its job on the stack.

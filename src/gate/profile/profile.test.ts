@@ -1,11 +1,14 @@
 /** From V8's samples to phases, call trees and places in the source. */
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import type { Profiler } from "node:inspector";
+import { Session } from "node:inspector/promises";
 import { SourceMap, type SourceMapPayload, type SourceMapping } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { Worker } from "node:worker_threads";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { sample } from "../../../test/sample.js";
 import { artifact, packageRoot } from "../../shared/artifacts.js";
 import { WasmModule } from "../binary/module.js";
@@ -13,6 +16,7 @@ import { BuildSources, type Locate } from "./build-sources.js";
 import { sideBySide } from "./files.js";
 import { trialSamples } from "./phases.js";
 import { selfShares } from "./stacks.js";
+import { ThreadSampler } from "./threads.js";
 import { trialProfile } from "./trial.js";
 
 const frameAt = (functionName: string, url: string, lineNumber = 0, columnNumber = 0) => ({
@@ -93,6 +97,31 @@ describe("the profile of a trial", () => {
     expect(names).toEqual(["clear", "merkleUpdate", "#waitForChange"]);
     expect([timeDeltas, endTime]).toEqual([[0, 100, 600], 750]);
   });
+});
+
+it("counts the waking of other threads as waiting", () => {
+  const [woke] = trialSamples(profileOf([["runTicks@ticks #addAndWake@team", 1]]), asGiven);
+  expect(woke!.frames[0]!.name).toBe("(waiting)");
+});
+
+it("gets a thread's profile also if it arrives while the request is still being sent", async () => {
+  const worker = new Worker("setInterval(() => {}, 1000)", { eval: true });
+  const sampler = new ThreadSampler();
+  onTestFinished(async () => {
+    vi.restoreAllMocks();
+    sampler.close();
+    await worker.terminate();
+  });
+  await once(worker, "online");
+  await sampler.start();
+  const post = Reflect.get(Session.prototype, "post") as (...args: unknown[]) => Promise<never>;
+  // This thread loses its core after each request.
+  vi.spyOn(Session.prototype, "post").mockImplementation(function (this: Session, ...args) {
+    const posted = post.apply(this, args);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+    return posted;
+  });
+  expect(await sampler.stop()).not.toEqual([]);
 });
 
 it("joins base and head by file and name, in the times that were measured", () => {

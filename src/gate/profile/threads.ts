@@ -1,6 +1,7 @@
 /**
  * Samples the worker threads of this process from outside, through the inspector. The threads need no code for it, so
- * this also works for the build of an older commit.
+ * this also works for the build of an older commit. The inspector's events interrupt running code, so an answer can
+ * arrive before the call that sent its question has returned.
  */
 import type { Profiler } from "node:inspector";
 import { Session } from "node:inspector/promises";
@@ -66,18 +67,19 @@ export class ThreadSampler {
     this.#session.disconnect();
   }
 
-  #send(sessionId: string, method: string, params: object = {}): number {
-    const message = JSON.stringify({ id: ++this.#lastId, method, params });
+  #send(sessionId: string, method: string, params: object = {}, id = ++this.#lastId): void {
+    const message = JSON.stringify({ id, method, params });
     // This fails only if the session is closed, when no answer is wanted any more.
     this.#session.post("NodeWorker.sendMessageToWorker", { sessionId, message }).catch(() => {});
-    return this.#lastId;
   }
 
   /** @returns undefined if the thread has exited */
   #ask(thread: string, method: string): Promise<Answer | undefined> {
     const { promise, resolve, reject } = Promise.withResolvers<Answer | undefined>();
-    const id = this.#send(thread, method);
+    const id = ++this.#lastId;
     this.#pending.set(id, { thread, resolve });
+    if (this.#threads.has(thread)) this.#send(thread, method, {}, id);
+    else resolve(undefined);
     const timer = setTimeout(reject, ANSWER_MS_MAX, new Error(`${method} got no answer`));
     return promise.finally(() => {
       clearTimeout(timer);
