@@ -28,6 +28,8 @@ export interface TimedRound {
   readonly workers: number;
   /** The speed-up of the whole round. Absent if one backend ran, or if the backends disagree. */
   readonly speedup?: Ratio | undefined;
+  /** On a busy machine, the factors by which the ends of that interval were moved. The parts waited too. */
+  readonly widening?: Ratio["ci95"];
 }
 
 export interface AccountRow {
@@ -41,7 +43,7 @@ export interface AccountRow {
 }
 
 /** The five parts, then the whole round. */
-export function accountOf({ parts, speedup }: TimedRound): AccountRow[] {
+export function accountOf({ parts, speedup, widening = [1, 1] }: TimedRound): AccountRow[] {
   const times = parts.backends.map(({ byTrial }) => partMeans(byTrial));
   const percents = wholePercents(times[0]!);
   const rows = PARTS.map((part, index) => ({
@@ -49,10 +51,22 @@ export function accountOf({ parts, speedup }: TimedRound): AccountRow[] {
     name: PART_NAMES[part],
     ms: times.map((ms) => ms[index]!),
     percent: percents[index]!,
-    speedup: speedup && speedupIn(parts, (byTrial) => byTrial[part]),
+    speedup:
+      speedup &&
+      widened(
+        speedupIn(parts, (byTrial) => byTrial[part]),
+        widening,
+      ),
   }));
   const ms = times.map((each) => sum(each));
   return [...rows, { part: "whole", name: "the whole round", ms, percent: 100, speedup }];
+}
+
+function widened(ratio: Ratio | undefined, factors: Ratio["ci95"]): Ratio | undefined {
+  if (ratio === undefined) return undefined;
+  const endAt = (at: 0 | 1): number | null =>
+    ratio.ci95[at] === null || factors[at] === null ? null : ratio.ci95[at] * factors[at];
+  return { ...ratio, ci95: [endAt(0), endAt(1)] };
 }
 
 /** TypeScript's time divided by WASM's, paired by seed. Undefined if either has no time. */

@@ -65,6 +65,16 @@ it.each([7.3, 0])("adds up to the whole if one trial has %s times the sampling",
   expect(parts[0]!.ms[0]).toBeGreaterThan(0);
 });
 
+it("widens the interval of every part on a busy machine, as the record does for the whole", () => {
+  const calm = accountIn(lead).map(({ speedup }) => speedup!.ci95 as [number, number]);
+  const [low, high] = calm.at(-1)!;
+  const speedup = { ...lead.comparison.speedup!, ci95: [low / 4, 2 * high] as [number, number] };
+  const busy = { ...lead, comparison: { speedup, waitedShare: 0.75 } };
+  expect(accountIn(busy).map((row) => row.speedup!.ci95)).toEqual(
+    calm.map(([from, to]) => [from / 4, 2 * to]),
+  );
+});
+
 it("pairs trials by seed if an interrupted run lacks one", () => {
   const [wasm, ts] = variants;
   const record = { ...lead, arms: [wasm!, { ...ts!, trials: ts!.trials.slice(1) }] };

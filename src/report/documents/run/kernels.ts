@@ -15,8 +15,17 @@ export function timedRoundOf(run: Run): TimedRound | undefined {
   const parts = roundPartsOf(run.record);
   if (parts === undefined) return undefined;
   const { nodes } = run.record.scenario;
-  const speedup = speedupOf(run) === null ? undefined : speedupIn(parts, wholeTimes);
-  return { parts, nodes, workers: run.variant!.workers, speedup };
+  const round = { parts, nodes, workers: run.variant!.workers };
+  const recorded = speedupOf(run);
+  if (recorded === null) return round;
+  const speedup = speedupIn(parts, wholeTimes);
+  const isWidened = run.record.comparison.waitedShare !== undefined;
+  if (!isWidened || speedup === undefined) return { ...round, speedup };
+  const [low, high] = speedup.ci95.map((end, at) => {
+    const widened = recorded.ci95[at] ?? null;
+    return end === null || widened === null ? null : widened / end;
+  });
+  return { ...round, speedup: { ...speedup, ci95: recorded.ci95 }, widening: [low!, high!] };
 }
 
 export function hasKernelTimes(run: Run): boolean {
