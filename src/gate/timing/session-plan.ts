@@ -1,7 +1,4 @@
-/**
- * The inputs of a session, which is a whole timing run that compares base with head. Each benchmark has a "row" of
- * results, and is measured in rounds. A round times blocks (batches of calls) of both sides in turn.
- */
+/** The inputs of a session, which is a whole timing run that compares base with head. */
 import type { TimingRow } from "../../records/timing/record.js";
 import type { RowEvidence } from "../../records/timing/round-evidence.js";
 import type { FigureName } from "../figures/figures.js";
