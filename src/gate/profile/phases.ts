@@ -57,6 +57,8 @@ function phaseOf(path: readonly Frame[]): PhaseName | "idle" | undefined {
   // Before Node 26, V8 may charge the inlined waiting to its caller.
   if (leaf?.file === TEAM && leaf.name === "serve") return PHASES.waiting;
   if (has("clear", `${ENGINE}trial-run.ts`) || has("sortPhases", ".ts")) return PHASES.setUp;
+  // The stopwatch is paused while the host reads the nodes' state for a measure.
+  if (path.some(({ file }) => file === `${ENGINE}results/inspection.ts`)) return PHASES.setUp;
   const marked = MARKERS.find(([, markers]) => markers.some((name) => names.includes(name)));
   if (marked !== undefined) return marked[0];
   if (path.length >= CUT_STACK_FRAMES) return undefined;

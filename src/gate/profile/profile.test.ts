@@ -99,9 +99,12 @@ describe("the profile of a trial", () => {
   });
 });
 
-it("counts the waking of other threads as waiting", () => {
-  const [woke] = trialSamples(profileOf([["runTicks@ticks #addAndWake@team", 1]]), asGiven);
-  expect(woke!.frames[0]!.name).toBe("(waiting)");
+it.each([
+  ["#addAndWake@team", "(waiting)"],
+  ["read@results/inspection meanRate", "(set-up)"],
+])("keeps %s out of the rounds", (stack, phase) => {
+  const [taken] = trialSamples(profileOf([[`runTicks@ticks ${stack}`, 1]]), asGiven);
+  expect(taken!.frames[0]!.name).toBe(phase);
 });
 
 it("gets a thread's profile also if it arrives while the request is still being sent", async () => {
