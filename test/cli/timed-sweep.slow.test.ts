@@ -1,4 +1,6 @@
 /** Sweeps over backends and workers, which keep time, speed-up and memory. */
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, it } from "vitest";
 import { sweepRecordSchema } from "../../src/records/sweep/record.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
@@ -40,6 +42,49 @@ it("times each number of workers on both backends, and reports what it measured"
   record.runs[1]!.timing!.waitedShare = 0.4;
   const busy = terminalText(sweepContent([record]));
   expect(busy).toMatch(/cannot tell.*The machine was busy.* 40\s%/s);
+});
+
+it("resumes within a pass, and ends with the results of an uninterrupted sweep", async () => {
+  const line = "run replica-sync --nodes 100 --set fanout=2,3 --trials 3 --json --no-report -o o";
+  const cwd = emptyFolder();
+  const journals = () =>
+    readdirSync(cwd, { recursive: true, encoding: "utf8" })
+      .filter((name) => name.endsWith(".part.jsonl"))
+      .map((name) => join(cwd, name));
+  const journalText = () =>
+    journals()
+      .map((file) => readFileSync(file, "utf8"))
+      .join("");
+  const run = async (stopAfterTurns = Infinity) => {
+    const controller = new AbortController();
+    const { signal } = controller;
+    // Each turn begins with this call.
+    signal.throwIfAborted = () => {
+      if (journalText().split("\n").length > stopAfterTurns) controller.abort();
+      AbortSignal.prototype.throwIfAborted.call(signal);
+    };
+    const catchInterrupt = () => ({ signal, release: () => undefined });
+    const ran = await hearsayHere(line.split(" "), cwd, {}, undefined, { catchInterrupt });
+    const { runs, status } = sweepRecordSchema.parse(JSON.parse(ran.stdout));
+    const times = runs.map(({ trialValues }) => trialValues!["elapsedMs"]!);
+    return { code: ran.code, status, times, digests: runs.map(({ digest }) => digest) };
+  };
+
+  const stopped = await run(3);
+  expect(stopped).toMatchObject({ code: 130, status: "partial" });
+  expect(stopped.times.map(({ length }) => length)).toEqual([1, 2]);
+  const [journal] = journals();
+  const turns = journalText();
+  // Every turn twice, and a line that was cut off.
+  writeFileSync(journal!, `${turns}${turns}{"key":"ab`);
+  const resumed = await run();
+  expect([resumed.code, resumed.status, journals()]).toEqual([0, "complete", []]);
+  expect([resumed.times[0]!.slice(0, 1), resumed.times[1]!.slice(0, 2)]).toEqual(stopped.times);
+
+  writeFileSync(journal!, turns.replaceAll('"machineClass":"', "$&other"));
+  const fresh = await run();
+  expect(fresh.times[0]![0]).not.toBe(stopped.times[0]![0]);
+  expect(resumed.digests).toEqual(fresh.digests);
 });
 
 it.each([

@@ -123,7 +123,7 @@ export const sweepRecordSchema = z.strictObject({
   /** Made from the keys of all runs: the same sweep has the same id. */
   id: z.string(),
   createdAt: z.string(),
-  /** A sweep is "partial" if it was interrupted. Running the same command again resumes it, unless it is timed. */
+  /** A sweep is "partial" if it was interrupted. Running the same command again resumes it. */
   status: z.enum(["complete", "partial"]),
   command: z.string(),
   title: z.string(),

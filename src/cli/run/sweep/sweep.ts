@@ -1,14 +1,13 @@
 /**
  * `hearsay run` with ranges: every combination of the values runs, in parallel, and one record
- * keeps the summaries of all. An interrupted sweep continues when the same command is given again, unless it is timed:
- * the times of two sessions cannot be compared.
+ * keeps the summaries of all. An interrupted sweep continues when the same command is given again.
  *
  * A combination takes three forms: a `variant` holds its settings, a `task` is ready to run, and a `run` is its result.
  * A task and its run have the same `key`.
  */
 import { join } from "node:path";
 import { InputError, Interrupted } from "../../../shared/errors.js";
-import { openSweepJournal } from "../../../records/sweep/journal.js";
+import { openSweepJournal, type SweepJournal } from "../../../records/sweep/journal.js";
 import type { SweptRun } from "../../../records/sweep/record.js";
 import { commandText } from "../../../report/command-text.js";
 import { plural } from "../../../report/format.js";
@@ -88,28 +87,29 @@ async function runSweep(
   noteAll(suite, variants, tasks, context);
 
   const stem = join(flags.out, `${suite.name}-${sweepId(tasks)}`);
-  // The journal stores each finished combination, so that an interrupted sweep can resume.
-  const journal = openSweepJournal(`${stem}.part.jsonl`);
+  // The journal stores what is finished, so that an interrupted sweep can resume.
+  const journal = openSweepJournal(`${stem}.part.jsonl`, environment.class);
   const runs = new Map<string, SweptRun>();
-  const canResume = !isTimed(tasks);
-  for (const { key } of canResume ? tasks : []) {
+  for (const { key } of tasks) {
     const run = journal.done.get(key);
     if (run !== undefined) runs.set(key, run);
   }
   if (runs.size > 0) {
     context.note(`continuing: ${runs.size} of ${tasks.length} combinations are already done`);
   }
+  if (journal.turns.length > 0) {
+    const trials = plural(journal.turns.length, "trial");
+    context.note(`continuing: the results and times of ${trials} are from the interrupted run`);
+  }
   const earlyExit = await context.watch(
     (watched) =>
       runRemaining(sweep, tasks, runs, {
         ...watched,
-        keep: (run) => {
-          journal.append(run);
-        },
+        journal,
         queue: flags.queue,
         wasmHash: environment.wasmHash,
       }),
-    canResume ? "stopping; run the same command again to resume" : undefined,
+    "stopping; run the same command again to resume",
   );
   // If the protocol is a user's own, run it again with runtime checks in its steps.
   if (earlyExit !== EXIT.interrupted) await checkSwept(tasks, runs);
@@ -120,7 +120,7 @@ async function runSweep(
     ...sweepRecord({ title, command, environment, ranges, tasks, runs }),
     ...tradeOffField(ranges, tasks),
     // A timed sweep that ends early may have some trials of every combination.
-    ...(!canResume && earlyExit !== undefined && { status: "partial" as const }),
+    ...(isTimed(tasks) && earlyExit !== undefined && { status: "partial" as const }),
   };
   const result = sweepResult(record, `${stem}.json`, context);
   if (record.status === "complete" && result.written !== undefined) journal.remove();
@@ -154,8 +154,8 @@ function reportVerdicts(runs: readonly SweptRun[], flags: RunFlags, context: Con
 
 /**
  * Marks the tasks as timed if the sweep varies --workers, asks for run times, or runs a model that times its kernels.
- * Timed tasks run one trial at a time, so that trials do not slow each other down. With --queue, tasks are never timed, because the queue's runners are other
- * machines and run several trials at once.
+ * Timed tasks run one trial at a time, so that trials do not slow each other down. With --queue, tasks are never timed,
+ * because the queue's runners are other machines and run several trials at once.
  */
 function withTiming(tasks: SweepTask[], sweep: Sweep, { queue }: RunFlags): SweepTask[] {
   if (queue !== undefined && sweepsWorkers(sweep))
@@ -174,8 +174,7 @@ function isTimed(tasks: readonly SweepTask[]): boolean {
 }
 
 interface Running extends Watched {
-  /** Saves a finished combination to the journal. */
-  readonly keep: (run: SweptRun) => void;
+  readonly journal: SweepJournal;
   /** The URL of a queue, or undefined to use the cores of this machine. */
   readonly queue: string | undefined;
   readonly wasmHash: string;
@@ -189,20 +188,21 @@ async function runRemaining(
   sweep: Sweep,
   tasks: readonly SweepTask[],
   runs: Map<string, SweptRun>,
-  { progress, signal, keep, queue, wasmHash }: Running,
+  { progress, signal, journal, queue, wasmHash }: Running,
 ): Promise<number | Error | undefined> {
   const remainingTasks = tasks.filter(({ key }) => !runs.has(key));
   const titleOf = ({ values }: Pick<SweepTask, "values">): string => combinationText(sweep, values);
   const note = (line: string): void => progress.note(line);
   const onRun = (run: SweptRun): void => {
     runs.set(run.key, run);
-    keep(run);
+    journal.append(run);
     progress.step(titleOf(run), runs.size - 1, tasks.length);
   };
   try {
     if (remainingTasks.length === 0) return undefined;
     if (isTimed(tasks)) {
       await runTimedTasks(tasks, {
+        journal,
         keep: (run) => runs.set(run.key, run),
         onProgress: (text, done, all) => progress.step(text, done, all),
         signal,

@@ -149,8 +149,7 @@ function pickHeadlineChart(given: {
 
 function statusOf({ runs, status }: SweepRecord, missed: number): string {
   const missedText = missed > 0 ? `, ${formatCount(missed)} with a missed goal` : "";
-  const advice = runs.some(({ timing }) => timing) ? "" : ": run the same command to resume";
-  const partialText = status === "partial" ? `. Interrupted${advice}` : "";
+  const partialText = status === "partial" ? ". Interrupted: run the same command to resume" : "";
   return `${plural(runs.length, "combination")}${missedText}${partialText}.`;
 }
 

@@ -2,6 +2,7 @@
  * Runs a sweep that measures real run time. Its combinations take turns: each pass gives every one a trial with the
  * same seed, so a machine that gets slower or faster affects all of them alike.
  */
+import type { SweepJournal, Turn, TurnResult } from "../../../records/sweep/journal.js";
 import type { SweptRun, SweptTiming } from "../../../records/sweep/record.js";
 import { sha256 } from "../../../shared/sha256.js";
 import { sum } from "../../../shared/statistics/sum.js";
@@ -11,7 +12,7 @@ import { trialsAtMost, trialsInAll } from "../more-trials.js";
 import { withoutSeries } from "../side-by-side.js";
 import { compareTimes, type BackendTimes } from "../speedup.js";
 import { sweptRun, type SweepTask } from "./sweep.js";
-import { inPassOrder, Turns, type TurnResult } from "./turns.js";
+import { inPassOrder, Turns } from "./turns.js";
 
 /** Marks a task as timed. It gets a different key, because times depend on the number of workers. */
 export function timedTask(task: SweepTask): SweepTask {
@@ -30,6 +31,8 @@ interface Cell {
 }
 
 export interface TimedHooks {
+  /** Has the turns of an interrupted sweep, and receives the new ones. */
+  readonly journal: Pick<SweepJournal, "turns" | "append">;
   /** Receives the summary of each task at the end. After an interrupt or a failure, that of its trials so far. */
   readonly keep: (run: SweptRun) => void;
   readonly onProgress: (text: string, done: number, all: number) => void;
@@ -39,20 +42,32 @@ export interface TimedHooks {
 /** @throws TrialFailure when a trial fails or the backends disagree; the signal's reason when it aborts */
 export async function runTimedTasks(
   tasks: readonly SweepTask[],
-  { keep, onProgress, signal }: TimedHooks,
+  { journal, keep, onProgress, signal }: TimedHooks,
 ): Promise<void> {
   const cells = tasks.map((task): Cell => ({ task, planned: task.scenario.trials, trials: [] }));
   const scenarios = tasks.map(({ scenario }) => scenario);
   const hasTrialsLeft = ({ trials, planned }: Cell): boolean => trials.length < planned;
+  const cellsByKey = Map.groupBy(cells, ({ task }) => task.key);
+  for (const turn of journal.turns) {
+    for (const cell of cellsByKey.get(turn.key) ?? []) addTurn(cell, turn);
+  }
+  const unfinished = cells.filter(hasTrialsLeft).map(({ task }) => task.scenario);
   const turns = new Turns(signal);
   try {
-    await turns.warmUp(scenarios, (count) => onProgress("warmed up", count - 1, tasks.length));
+    await turns.warmUp(unfinished, (count) =>
+      onProgress("warmed up", count - 1, unfinished.length),
+    );
     for (let pass = 0; cells.some(hasTrialsLeft); pass++) {
+      // A resumed sweep first completes the pass in which it was interrupted.
+      const due = cells.filter((cell) => hasTrialsLeft(cell) && cell.trials.length === pass);
+      if (due.length === 0) continue;
       const done = sum(cells, ({ trials }) => trials.length);
       const planned = sum(cells, (cell) => cell.planned);
-      for (const [at, cell] of inPassOrder(cells.filter(hasTrialsLeft), pass).entries()) {
+      for (const [at, cell] of inPassOrder(due, pass).entries()) {
         onProgress("trials, in turns", done + at, planned);
-        await takeTurn(turns, cell);
+        const turn = await takeTurn(turns, cell.task, pass);
+        addTurn(cell, turn);
+        journal.append(turn);
       }
     }
   } finally {
@@ -69,16 +84,24 @@ export async function runTimedTasks(
 /** The trials of the first backend. */
 const recordsOf = ({ trials }: Cell) => trials.map(([first]) => first!.record);
 
-async function takeTurn(turns: Turns, cell: Cell): Promise<void> {
-  const { scenario } = cell.task;
-  const results = await turns.run({ scenario, trial: cell.trials.length });
-  // The trials of all tasks stay in memory until the end, and only curves need their series.
+async function takeTurn(turns: Turns, { key, scenario }: SweepTask, trial: number): Promise<Turn> {
+  const results = await turns.run({ scenario, trial });
+  // The trials of all tasks stay in memory until the end, so they lose what a sweep does not show of each round.
   const hasCurves = Object.values(scenario.protocol.measures?.named ?? {}).some(
     ({ hasCurve }) => hasCurve,
   );
-  cell.trials.push(
-    hasCurves ? results : results.map((each) => ({ ...each, record: withoutSeries(each.record) })),
-  );
+  const shortened = ({ record: { partMsByRound: _, ...record }, ...rest }: TurnResult) => ({
+    ...rest,
+    record: hasCurves ? record : withoutSeries(record),
+  });
+  return { key, trial, results: results.map(shortened) };
+}
+
+/** Ignores a turn that is not the cell's next. A journal has such turns if the same sweep ran twice at once. */
+function addTurn(cell: Cell, { trial, results }: Turn): void {
+  if (trial !== cell.trials.length) return;
+  const { scenario } = cell.task;
+  cell.trials.push(results);
   if (cell.trials.length === scenario.trials) cell.planned = trialsInAll(scenario, recordsOf(cell));
 }
 
@@ -88,13 +111,13 @@ function timingOf({ task, trials }: Cell): SweptTiming {
     const elapsedMs = own.map(({ record }) => record.elapsedMs);
     return { elapsedMs, waitedMs: sum(own, ({ waitedMs }) => waitedMs) };
   };
-  const { plan, isInLockstep } = trials[0]![0]!;
+  const { workers, memoryBytes, isInLockstep } = trials[0]![0]!;
   const times = task.scenario.backends.map(
     (name) => [name, summarize(timesOf(name).elapsedMs)] as const,
   );
   return {
-    workers: plan.workers,
-    memoryBytes: plan.memoryBytes,
+    workers,
+    memoryBytes,
     elapsedMs: Object.fromEntries(times),
     inTurns: true,
     ...compareTimes(timesOf("wasm"), timesOf("ts"), isInLockstep),

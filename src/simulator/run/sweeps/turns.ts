@@ -3,10 +3,10 @@
  * share their threads and their memory, so each runs the same compiled code on pages that are already mapped, and a
  * sweep needs only the memory of its largest scenario.
  */
-import type { TrialRecord } from "../../../records/run/record.js";
+import type { TurnResult } from "../../../records/sweep/journal.js";
 import { TrialFailure } from "../../../shared/errors.js";
-import { planTrial, type TrialPlan } from "../../engine/plan/plan.js";
-import type { BackendName, Scenario } from "../../scenario/scenario.js";
+import { planTrial } from "../../engine/plan/plan.js";
+import type { Scenario } from "../../scenario/scenario.js";
 import { WorkerPool } from "../../workers/pool.js";
 import { PairedTrials } from "../paired-trials.js";
 import type { RunTrials, WantedTrial } from "../side-by-side.js";
@@ -15,16 +15,6 @@ import { TrialExecutor } from "../trials.js";
 
 /** A full warm-up takes about a second. After this many, the code is compiled, and the others get one trial each. */
 const FULL_WARM_UPS_MAX = 16;
-
-/** The trial of one seed on one backend. */
-export interface TurnResult {
-  readonly backend: BackendName;
-  readonly record: TrialRecord;
-  /** The time for which it waited for a core. */
-  readonly waitedMs: number;
-  readonly plan: TrialPlan;
-  readonly isInLockstep: boolean;
-}
 
 /** The threads and the memory in which one backend runs its trials. Backends in lockstep need one each. */
 class Lane {
@@ -80,10 +70,14 @@ export class Turns {
     const pair = this.#pairs.get(scenario)!;
     const results: TurnResult[] = [];
     await pair.run(trial, (backend, result, { plan }) => {
-      const record = trialRecord(scenario, result);
-      const { isInLockstep } = pair;
-      const turn = { backend, record, waitedMs: result.waitedMs ?? 0, plan, isInLockstep };
-      results[scenario.backends.indexOf(backend)] = turn;
+      results[scenario.backends.indexOf(backend)] = {
+        backend,
+        record: trialRecord(scenario, result),
+        waitedMs: result.waitedMs ?? 0,
+        workers: plan.workers,
+        memoryBytes: plan.memoryBytes,
+        isInLockstep: pair.isInLockstep,
+      };
     });
     const { digest, seed } = results[0]!.record;
     if (results.every(({ record }) => record.digest === digest)) return results;
