@@ -181,15 +181,17 @@ function hiddenConditionsOf(pair: Pair): string[] {
 
 /**
  * If two runs differ in just one setting, labels each by its value: "0 % loss" and "20 % loss". Runs with equal
- * settings and titles are labelled by how they were made, or else by position. Undefined where the runs' own labels are to be used.
+ * settings and titles are labelled by how they were made, or else by position. Undefined where the runs' own labels are
+ * to be used.
  */
 function valueLabelsOf(pair: Pair): string[] | undefined {
   const [a, b] = pair.map(settingsOf) as [Settings, Settings];
   const differing = Object.keys({ ...a, ...b }).filter((name) => a[name] !== b[name]);
-  // When the protocols differ, ignore the parameters that only one of them has.
+  // When the protocols differ, ignore the parameters that only one of them has. Do so too when the results are the
+  // same: a later version of the protocol added these parameters, and they had no effect.
+  const areAllRelevant = a["protocol"] === b["protocol"] && !haveSameResults(pair);
   const relevant = differing.filter(
-    (name) =>
-      a["protocol"] === b["protocol"] || CONDITIONS.includes(name) || (name in a && name in b),
+    (name) => areAllRelevant || CONDITIONS.includes(name) || (name in a && name in b),
   );
   const [name, ...otherChanges] = relevant;
   if (name === undefined) return haveSameTitle(pair) ? originLabelsOf(pair) : undefined;

@@ -48,6 +48,18 @@ it("names runs by commit, and leaves equal times undecided", () => {
   expect(facts![1]!.verdict).toBe("undecided");
 });
 
+it("names runs by commit if a later version added a parameter, unless the results differ", () => {
+  const before = repeated(push, { commit: "a".repeat(40), dirty: false }, taking(50));
+  const parameters = { ...push.scenario.parameters, added: 1 };
+  const after = { ...push, scenario: { ...push.scenario, parameters } };
+  const later = { commit: "b".repeat(40), dirty: false };
+  const { answer, facts } = runContent([before, repeated(after, later, taking(50))]);
+  expect(answer).toMatch(/ aaaaaaa and commit bbbbbbb .*same results/);
+  expect(facts![1]!.note).toBe("unpaired");
+  const changed = repeated(after, later, (trial) => ({ ...trial, digest: "0".repeat(16) }));
+  expect(runContent([before, changed]).answer).toContain("added 1");
+});
+
 it("needs equal digests and equal measures in every shared trial", () => {
   const { seed } = push.arms[0]!.trials[2]!;
   const inOne = (change: (trial: TrialRecord) => Partial<TrialRecord>): RunRecord =>

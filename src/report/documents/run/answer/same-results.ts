@@ -6,7 +6,7 @@ import type { Fact } from "../../../facts.js";
 import { plural } from "../../../format.js";
 import { isSure } from "../../../ratio-words.js";
 import { BACKEND_LOOKS } from "../../../speedups.js";
-import { settingsOf, type Run } from "../runs.js";
+import type { Run } from "../runs.js";
 import { asksForSpeed } from "../speed.js";
 import type { Pair } from "../tables/comparison.js";
 import type { Answer } from "./certainty.js";
@@ -54,10 +54,7 @@ export function sameResultsAnswer(
     .slice(0, 1)
     .map((fact): Fact => ({ ...fact, verdict: "same" }));
   // Runs of different settings are compared for their results, unless the user asks about speed.
-  const [settings, others] = pair.map(({ record }) =>
-    JSON.stringify([...settingsOf(record.scenario)]),
-  );
-  const times = settings === others || asksForSpeed(pair) ? timeFacts(pair, fewer) : [];
+  const times = haveSameSettings(pair) || asksForSpeed(pair) ? timeFacts(pair, fewer) : [];
   if (times.length === 0) return { sentence, facts: outcome, notes: [] };
   const notes = [
     "The times are unpaired: the runs did not take turns, so a change in the machine's speed may explain a difference. To compare two commits in turns, use hearsay gate",
@@ -65,6 +62,11 @@ export function sameResultsAnswer(
   if (!pair.every(({ record }) => hasBothBackends(record)))
     notes.push("With --backend both, trials are warmed up and run one at a time");
   return { sentence, facts: [...outcome, ...times], notes };
+}
+
+/** A setting that only one run has does not count, because a later version of a protocol may have more parameters. */
+function haveSameSettings([{ settings }, { settings: others }]: Pair): boolean {
+  return [...settings].every(([field, value]) => !others.has(field) || others.get(field) === value);
 }
 
 /** The time of the shared trials on each backend that both runs used, or else on the one that each used. */
