@@ -34,7 +34,7 @@ it("times each number of workers on both backends, and reports what it measured"
   const text = terminalText(contentWith([100, 100], [75, 75]));
   expect(text).toMatch(/2 +75 ms +300 ms +4\.0× \(2\.0 to 5\.0\) +1 MiB/);
   expect(text).toContain("More workers are faster");
-  expect(text).toContain("WASM is 3.0× to 4.0× as fast as TypeScript.");
+  expect(text).toContain("WASM is 2.0× to 5.0× as fast as TypeScript.");
   expect(contentWith([75, 75], [100, 100]).answer).toContain("More workers are slower");
   expect(contentWith([80, 120], [75, 75]).answer).toContain("cannot tell");
 
