@@ -9,7 +9,7 @@ export const READY_MADE_MEASURES: readonly Measure[] = [
     ...ESTIMATE_MEASURES.named,
     ...ELECTION_MEASURES.named,
   }).map(([name, text]) => ({ name, ...text })),
-  ...spreadMeasures(ESTIMATE_MEASURES.reached!),
+  ...spreadMeasures(ESTIMATE_MEASURES.reached),
 ];
 
 /** The name alone does not tell, because a user's protocol may give it another meaning. */
