@@ -49,20 +49,18 @@ it("the README's speed-ups by engine are those of the measured table", () => {
     const row = read(page)
       .split("\n")
       .findLast((line) => line.startsWith(`| ${firstCell}`))!;
-    return row.split("|").slice(2, -1).map(parseFloat);
+    return row.replaceAll("*", "").split("|").slice(2, -1).map(parseFloat);
   };
-  for (const kernel of ["peer sampling", "Bloom dedup", "Merkle diffing"]) {
-    const id = kernel.toLowerCase().replace(" ", "-").replace("diffing", "diff");
-    const [node, bun, chromium, firefox] = figuresOf("docs/wasm.md", `\`${id}\`, `);
-    expect(figuresOf("README.md", kernel)).toEqual([node, chromium, bun, firefox]);
-  }
+  const measured = figuresOf("docs/wasm.md", "the whole round, ");
+  expect(measured).toHaveLength(4);
+  expect(figuresOf("README.md", "speed-up")).toEqual(measured);
 });
 
-it("the hunt of the README repeats with the lines that the README shows", async () => {
-  const shown = codeBlocks("README.md", "text").find((text) => text.includes("repeat: "))!;
+it("the first hunt of the manual repeats with the lines that it shows", async () => {
+  const shown = codeBlocks("docs/hunt.md", "text").find((text) => text.includes("repeat: "))!;
   const folder = emptyFolder();
   await hearsayHere(
-    words(commandsOf("README.md").findLast((line) => line.startsWith("new node"))!),
+    words(commandsOf("docs/hunt.md").find((line) => line.startsWith("new node"))!),
     folder,
   );
   const repeat = words(/repeat: hearsay (.*)/.exec(shown)![1]!);
