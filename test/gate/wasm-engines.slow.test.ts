@@ -1,5 +1,5 @@
 /** `hearsay wasm --engine` in real engines. No time is asserted. */
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { globSync, readdirSync, statSync, truncateSync } from "node:fs";
 import { createServer } from "node:http";
@@ -224,6 +224,11 @@ it.for(ENGINES.filter(({ engine }) => engine === "bun"))("records Bun as the run
   const { environment } = JSON.parse(String(printed)) as { environment: Environment };
   expect(environment).toMatchObject({ node: "", v8: "", bun: bun.version });
   expect(machineLine(environment)).toMatch(/^Bun \d/);
+  // Bun lacks module hooks, which the commands that time a user's code need.
+  const options = { cwd: emptyFolder(), encoding: "utf8" } as const;
+  const refused = spawnSync(bun.program, [args[0]!, "bench", "nothing"], options);
+  expect(refused.stderr).toMatch(/^hearsay: this command needs Node.*\n$/);
+  expect(refused.status).toBe(2);
 });
 
 it.each([

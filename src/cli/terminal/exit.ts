@@ -24,7 +24,7 @@ export const EXIT = {
 
 export function exitCodeOf(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.fine : EXIT.input;
-  if (error instanceof InputError || systemText(error) !== undefined) return EXIT.input;
+  if (error instanceof InputError || outsideCause(error) !== undefined) return EXIT.input;
   if (error instanceof LimitReached) return EXIT.undecided;
   if (error instanceof TrialFailure) return EXIT.wrong;
   if (error instanceof Interrupted) return EXIT.interrupted;
@@ -43,16 +43,28 @@ export function errorLine(error: unknown): string {
     const { message, lines = [message] } = error as Error & { lines?: readonly string[] };
     return `hearsay: ${lines.map(oneLine).join("\n  ")}`;
   }
-  const systemMessage = systemText(error);
-  if (systemMessage !== undefined) return `hearsay: ${oneLine(systemMessage)}`;
+  const cause = outsideCause(error);
+  if (cause !== undefined) return `hearsay: ${oneLine(cause)}`;
   const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   return `hearsay: unexpected: ${oneLine(text)} (set HEARSAY_DEBUG=1 for a stack trace)`;
 }
 
-/**
- * The message for an error of the operating system, such as a full disk. That is not a bug.
- * Undefined for other errors.
- */
+/** The message for an error whose cause lies outside hearsay. That is not a bug. Undefined for other errors. */
+function outsideCause(error: unknown): string | undefined {
+  return systemText(error) ?? bunText(error);
+}
+
+/** Bun can run the simulator, but lacks parts of Node's modules that other commands import. */
+function bunText(error: unknown): string | undefined {
+  if (process.versions["bun"] === undefined || !(error instanceof SyntaxError)) return undefined;
+  const [, name, module] = /'(\w+)' not found in module '(node:.+)'/.exec(error.message) ?? [];
+  return (
+    name &&
+    `this command needs Node, because Bun lacks ${name} of ${module}: start it with npx hearsay`
+  );
+}
+
+/** The message for an error of the operating system, such as a full disk. */
 function systemText(error: unknown): string | undefined {
   const { code, errno, syscall, path } = (error ?? {}) as NodeJS.ErrnoException;
   if (syscall === undefined || errno === undefined) return undefined;
