@@ -6,7 +6,7 @@ import type { Collections } from "../records/timing/round-evidence.js";
 import { CollectionLog, collectionsIn } from "./timing/collections.js";
 import { coresOf, disturbedShares } from "./timing/cores.js";
 import { diagnose, type Observed } from "./doctor/doctor.js";
-import { overlapsOf } from "./timing/order.js";
+import { overlapsOf, waitedShareOf } from "./timing/order.js";
 import { uniform } from "./timing/random.js";
 import { variantTime, varianceSplit } from "./verdicts/variance.js";
 import { emptyRow } from "./timing/row.js";
@@ -36,6 +36,13 @@ describe("the order log", () => {
       { ns: 1, waited: 0, from: String(late - 1n), to: String(late + 1n) },
     ];
     expect(overlapsOf(tight)).toBe(1);
+  });
+
+  it("gives the share of the time spent waiting, also if one block of ten has all of it", () => {
+    const undisturbed = { ns: 1, waited: 0, from: "0", to: "1" };
+    const interrupted = { ns: 1, waited: 10 / 11, from: "1", to: "12" };
+    const log = [...Array.from({ length: 9 }, () => undisturbed), interrupted];
+    expect([waitedShareOf(log), waitedShareOf([])]).toEqual([expect.closeTo(0.5), 0]);
   });
 });
 

@@ -35,12 +35,11 @@ import {
 import { prepareBoth, type Compared } from "../processes/prepare.js";
 import { deadReason, inspectBoth, inspectionOf } from "./dead-code.js";
 import { QUADS_MS_MAX, runQuads } from "./quads.js";
-import { overlapsOf } from "./order.js";
+import { overlapsOf, waitedShareOf } from "./order.js";
 import { uniform } from "./random.js";
 import { HOLD_MS, USUAL_WARM_UP, type WarmUpPlan } from "../../shared/statistics/steady.js";
 import { timeTrials } from "./trial-round.js";
 import type { Inspected } from "../suites/timed.js";
-import { mean } from "../../shared/statistics/sum.js";
 
 export interface RoundPlan {
   readonly seed: number;
@@ -242,7 +241,7 @@ async function runRound(
     order: { blocks: blockLog.length, overlaps: overlapsOf(blockLog) },
     collections: { base: baseGc.collections!, head: headGc.collections! },
     isPinned,
-    waited: mean(blockLog, ({ waited }) => waited),
+    waited: waitedShareOf(blockLog),
     ...disturbedShares(disturbanceAtStart, machine.readDisturbance(), costMs),
   };
   return {
