@@ -4,6 +4,7 @@ import { sampleTrials, type Sampled } from "../../gate/profile/trial.js";
 import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import { packageRoot } from "../../shared/artifacts.js";
 import { collectGarbage } from "../../shared/free-memory.js";
+import { USUAL_WARM_UP } from "../../shared/statistics/steady.js";
 import { compileForProfile } from "../../simulator/compile/folder.js";
 import { usefulWorkers } from "../../simulator/engine/plan/prepare.js";
 import { sourceFolderOf } from "../../simulator/run/own-protocol.js";
@@ -42,6 +43,8 @@ export async function sampleScenario(
     const sampled = await sampleTrials(
       seeds.map((seed) => () => executor.runTrial(backend, seed, () => undefined, signal)),
       (frame) => nodes?.locateInNodes(protocol.program!, frame) ?? sources.locate(frame),
+      // V8 optimises by calls, not by time. Until it has, the TypeScript backend's hashes take most of a round.
+      backend === "ts" && nodes === undefined ? USUAL_WARM_UP.blocksMin : 1,
     );
     return nodes === undefined ? sampled : sampled.map(nodes.withNodesOnly);
   } finally {

@@ -17,7 +17,7 @@ import { sideBySide } from "./files.js";
 import { trialSamples } from "./phases.js";
 import { selfShares } from "./stacks.js";
 import { ThreadSampler } from "./threads.js";
-import { trialProfile } from "./trial.js";
+import { sampleTrials, trialProfile } from "./trial.js";
 
 const frameAt = (functionName: string, url: string, lineNumber = 0, columnNumber = 0) => ({
   functionName,
@@ -201,3 +201,20 @@ describe("the functions of a build", () => {
     expect(find("/pushAct")).toMatchObject({ name: "(tick)", file: "src/protocols/pull/steps.ts" });
   });
 });
+
+it.each([
+  [100, 1, 10 + 10],
+  [100, 16, 16 + 10],
+  [1000, 16, 4 + 1],
+])(
+  "repeats a trial of %d ms that needs %d to warm up, %d times in all",
+  async (ms, needed, all) => {
+    let count = 0;
+    const clock = vi
+      .spyOn(ThreadSampler.prototype, "nowUs")
+      .mockImplementation(() => 1000 * ms * count);
+    onTestFinished(() => clock.mockRestore());
+    await sampleTrials([() => Promise.resolve(count++)], () => expect.unreachable(), needed);
+    expect(count).toBe(all);
+  },
+);

@@ -20,8 +20,8 @@ export type Sampled = readonly (readonly Stack<Frame>[])[];
 
 /** Short trials are repeated for this long. 2,000 samples give a share of 10 % to within 1.3 %. */
 const SAMPLED_MS = 1000;
-/** V8 needs about this long to optimise the TypeScript backend. */
-const WARM_UP_MS = 1000;
+/** A warm-up lasts at least `min`. Until `max`, it also goes on until it has had enough trials. */
+const WARM_UP_MS = { min: 1000, max: 4000 };
 /** A trial of this length is its own warm-up. */
 const LONG_TRIAL_MS = 10_000;
 /** The pause on each side of a cut between trials. It exceeds the error of the sampler's clock. */
@@ -39,18 +39,23 @@ export async function profileTrialSide(
   return trialProfile(await sampleTrials([runTrial], new BuildSources(build).locate));
 }
 
-/** @param trials each runs one trial on worker threads, and may be called several times */
+/**
+ * @param trials each runs one trial on worker threads, and may be called several times
+ * @param warmUpTrials the trials that V8 needs to optimise their code
+ */
 export async function sampleTrials(
   trials: readonly (() => Promise<unknown>)[],
   locate: Locate,
+  warmUpTrials = 1,
 ): Promise<Sampled[]> {
   const sampler = new ThreadSampler();
-  /** Returns the span of time that the trials took. */
-  const repeat = async (trial: () => Promise<unknown>, ms: number) => {
+  /** Repeats for `msAfter(count)`, where `count` is the number of trials so far. Returns the span of time that they took. */
+  const repeat = async (trial: () => Promise<unknown>, msAfter: (count: number) => number) => {
     const from = sampler.nowUs();
+    let count = 0;
     await sleep(MARGIN_MS);
     do await trial();
-    while (sampler.nowUs() - from < ms * US_PER_MS);
+    while (sampler.nowUs() - from < msAfter(++count) * US_PER_MS);
     await sleep(MARGIN_MS);
     return { from, until: sampler.nowUs() };
   };
@@ -58,10 +63,12 @@ export async function sampleTrials(
     // One profile covers everything, and is cut afterwards. V8 attributes samples to inlined functions and to optimised
     // loops only if it has compiled them during the same profile.
     await sampler.start();
-    const warmUp = await repeat(trials[0]!, WARM_UP_MS);
+    const warmUp = await repeat(trials[0]!, (count) =>
+      count < warmUpTrials ? WARM_UP_MS.max : WARM_UP_MS.min,
+    );
     const spans = warmUp.until - warmUp.from > LONG_TRIAL_MS * US_PER_MS ? [warmUp] : [];
     for (const trial of trials.slice(spans.length))
-      spans.push(await repeat(trial, SAMPLED_MS / trials.length));
+      spans.push(await repeat(trial, () => SAMPLED_MS / trials.length));
     const threads = (await sampler.stop()).map((profile) => trialSamples(profile, locate));
     return spans.map(({ from, until }) =>
       threads.map((samples) => samples.filter(({ atUs }) => atUs >= from && atUs < until)),
