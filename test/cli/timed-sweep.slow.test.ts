@@ -1,10 +1,11 @@
 /** Sweeps over backends and workers, which keep time, speed-up and memory. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { sweepRecordSchema } from "../../src/records/sweep/record.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import { summarize } from "../../src/simulator/metrics/summary.js";
+import { Turns } from "../../src/simulator/run/sweeps/turns.js";
 import { terminalText } from "../terminal.js";
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
@@ -148,4 +149,23 @@ it("judges goals on kernel times, and tunes by them", async () => {
   expect(code, stderr).toBe(0);
   const { tune, runs } = sweepRecordSchema.parse(JSON.parse(stdout));
   expect([tune!.choice, tune!.undecided]).toEqual([runs[0]!.key, []]);
+});
+
+it.each([0.05, 0.4])("tune reports a busy machine above a tenth of waiting: %d", async (share) => {
+  // oxlint-disable-next-line typescript/unbound-method -- it is called with its `this` below
+  const { run } = Turns.prototype;
+  const spy = vi.spyOn(Turns.prototype, "run").mockImplementation(async function (
+    this: Turns,
+    wanted,
+  ) {
+    const results = await run.call(this, wanted);
+    return results.map((each) => ({ ...each, waitedMs: share * each.record.elapsedMs }));
+  });
+  onTestFinished(() => spy.mockRestore());
+  const { stdout } = await hearsay(
+    "tune push --nodes 100 --set fanout=1,8 --least elapsedMs --trials 5 --json --no-report",
+  );
+  const record = sweepRecordSchema.parse(JSON.parse(stdout));
+  expect(record.tune!.waitedShare).toEqual(share > 0.1 ? expect.closeTo(share) : undefined);
+  expect(/was busy.* 40\s%/s.test(terminalText(sweepContent([record])))).toBe(share > 0.1);
 });

@@ -6,6 +6,7 @@
  * `sweep.variants[i]`, and is ready to run in `tasks[i]`. The race and the messages call it "setting" i.
  */
 import { join } from "node:path";
+import { isBusy } from "../../shared/busy.js";
 import { firstNames, meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { SweepRecord } from "../../records/sweep/record.js";
@@ -73,7 +74,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
   noteAll(suite, sweep.variants, tasks, context);
 
   const trialsMax = Math.max(trialsMin, trialLimit(tasks[0]!.scenario));
-  const { race, runs, interrupted } = await context.watch((watched) =>
+  const { race, runs, waitedShare, interrupted } = await context.watch((watched) =>
     search({ tasks, least: objective, trialsMin, trialsMax }, flags, {
       ...watched,
       wasmHash: environment.wasmHash,
@@ -97,7 +98,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
     ...sweepFields,
     status: interrupted ? "partial" : "complete",
     measures: withRateText(sweepFields.measures, objective),
-    tune,
+    tune: { ...tune, ...(isBusy(waitedShare) && { waitedShare }) },
   };
   const file = join(flags.out, `tune-${suite.name}-${sweepId(tasks)}.json`);
   const result = sweepResult(record, file, context);

@@ -103,6 +103,8 @@ const tuneSchema = z.strictObject({
   unseen: z.strictObject({ goal: z.string(), trials: z.number() }).optional(),
   /** The command that repeats the choice. */
   repeat: z.string().nullable(),
+  /** Set if the machine was busy during timed trials: the share of their time in which they waited for a core. */
+  waitedShare: z.number().optional(),
 });
 
 /** What to show of the designs that a sweep varies. It is taken from the model's `tradeOffs`. */

@@ -26,8 +26,8 @@ export interface SideBySide<W extends WantedTrial> {
    * @param last the slot's previous trial. Another trial of the same scenario needs no new memory
    */
   readonly next: (last: W | undefined) => W | undefined;
-  /** Receives each finished trial, in any order. */
-  readonly keep: (wanted: W, trial: TrialRecord) => void;
+  /** Receives each finished trial, in any order. A timed one comes with the time in which it waited for a core. */
+  readonly keep: (wanted: W, trial: TrialRecord, waitedMs?: number) => void;
   readonly signal?: AbortSignal | undefined;
   /** The most trials that may wait for their results on runners. On this machine, the slots are the only limit. */
   readonly ahead?: number;

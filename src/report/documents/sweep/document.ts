@@ -92,7 +92,7 @@ export function sweepContent(
     question: title ?? questionOf(record),
     answer: sentence,
     facts,
-    notes: [...busyNotes(timed, "combination"), ...notes],
+    notes: [...busyNotes(record.tune ? [record.tune] : timed, "combination"), ...notes],
     goals: labelledGoals(judged, all),
     state: record.status === "partial" ? "partial" : missed > 0 ? "missed" : "fine",
     status,

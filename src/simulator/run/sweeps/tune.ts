@@ -40,6 +40,8 @@ export interface Tuned {
   readonly race: Race;
   /** The run of each setting that finished a trial, by task key. */
   readonly runs: ReadonlyMap<string, SweptRun>;
+  /** The share of the trials' time that went to waiting for a core. It is 0 unless they were timed on this machine. */
+  readonly waitedShare: number;
 }
 
 interface SettingTrial extends WantedTrial {
@@ -69,6 +71,7 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
   };
   // `RaceAhead` hands out trials before earlier results are known, and passes on only those that the race asks for.
   const speculativeRace = new RaceAhead(race, { settings: tasks.length, trialsMax }, passToRace);
+  const total = { elapsedMs: 0, waitedMs: 0 };
   const raceFinished = new AbortController();
   const stopSignal = AbortSignal.any([signal, raceFinished.signal]);
   try {
@@ -80,7 +83,9 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
         const trial = speculativeRace.next();
         return trial && { ...trial, scenario: scenarios[trial.setting]! };
       },
-      keep(trial, record) {
+      keep(trial, record, waitedMs = 0) {
+        total.elapsedMs += record.elapsedMs;
+        total.waitedMs += waitedMs;
         speculativeRace.keep(trial, record);
         if (speculativeRace.isOver) raceFinished.abort();
       },
@@ -90,7 +95,8 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
     // The race has finished or its time is over, so the result uses the trials so far.
     if (!stopSignal.aborted) throw error;
   }
-  return { race, runs: runsByKey(tasks, trialsBySetting, race) };
+  const waitedShare = total.waitedMs / total.elapsedMs || 0;
+  return { race, runs: runsByKey(tasks, trialsBySetting, race), waitedShare };
 }
 
 /** Summarises the trials of each setting that has any. */

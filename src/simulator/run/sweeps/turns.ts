@@ -99,7 +99,7 @@ export function inTurns(scenarios: readonly Scenario[]): RunTrials {
       await turns.warmUp(scenarios);
       for (let wanted = next(undefined); wanted !== undefined; wanted = next(wanted)) {
         const [first] = await turns.run(wanted);
-        keep(wanted, first!.record);
+        keep(wanted, first!.record, first!.waitedMs);
       }
     } finally {
       await turns.close();
