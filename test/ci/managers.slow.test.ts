@@ -155,7 +155,9 @@ function shellOf({ name, program }: Manager, modules: string, { folder }: Reposi
   if (program) writeProgram(home, name, `exec node "${join(modules, program)}" "$@"`);
   const PATH = [home, dirname(process.execPath), process.env["PATH"]].join(":");
   const { NODE_COMPILE_CACHE = "" } = process.env;
-  const env = { PATH, HOME: home, NODE_COMPILE_CACHE, npm_config_offline: "true" };
+  // As root, Yarn 1 ignores HOME, and its shared cache would supply the vendor/hearsay.tgz of another checkout.
+  const XDG_CACHE_HOME = join(home, ".cache");
+  const env = { PATH, HOME: home, XDG_CACHE_HOME, NODE_COMPILE_CACHE, npm_config_offline: "true" };
   return (line: string, place = ".", more = {}) =>
     execute(["-ec", line], join(folder, place), { ...env, ...more });
 }
