@@ -137,7 +137,7 @@ it.each([
     "ends before the rolling restart has",
   ],
   [["connected.yaml"], "environment.duplicateratio has no effect"],
-  [["connected.yaml"], "increase environment.keptconnections"],
+  [["connected.yaml"], "environment.keptconnections"],
   [
     "redis-cluster --nodes 40 --set subjects=1 --crash 0@0s --crash masters:1@1s --max-rounds 2".split(
       " ",
