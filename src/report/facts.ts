@@ -8,7 +8,7 @@
 import type { Measure } from "../simulator/metrics/common.js";
 import { trimmed } from "../shared/units.js";
 import { escape } from "./escape.js";
-import { formatValue, unbroken } from "./format.js";
+import { formatValue, isTinyShare, tinyShareInterval, unbroken } from "./format.js";
 import { meanWords } from "./measure-words.js";
 
 /** ratio: 2.9 is "2.9×". change: 0.03 is "+3 %". count: a whole number. */
@@ -96,6 +96,7 @@ function intervalText({
   if (total !== undefined) return `of ${formatValue(total, "count")}`;
   if (typeof value !== "number" || low === null || high === null || low === high) return "";
   if (isUnseen(unit, { value, ci95: [low, high] })) return `(up to ${trimmed(high)} possible)`;
+  if (unit === "share" && isTinyShare(value, "percent")) return tinyShareInterval(low, high);
   const isSymmetric = Math.abs(low + high - 2 * value) <= 0.01 * (high - low);
   if (isMeasureUnit(unit) && isSymmetric) {
     const [, halfWidth] = meanWords({ unit }, { mean: value, ci95: [low, high] });

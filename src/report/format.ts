@@ -37,7 +37,7 @@ export function formatValue(value: number | null | undefined, format: Format): s
     case "number":
       return trimmed(value);
     case "percent":
-      return formatShare(value);
+      return isTinyShare(value, format) ? oneIn(value) : formatShare(value);
     case "duration":
       return formatDuration(value);
     case "bytes":
@@ -52,6 +52,40 @@ export function formatValue(value: number | null | undefined, format: Format): s
     case "change":
       return formatChange(value);
   }
+}
+
+/** Below 0.0001 %, a reader would have to count zeros. */
+const PERCENT_SHARE_MIN = 1e-6;
+const LARGE_NUMBERS = ["million", "billion", "trillion"];
+
+/** Whether a value is shown as "1 in 120 million". That has no unit for a "±", so its interval is shown by its ends. */
+export function isTinyShare(value: number, format: Format): boolean {
+  return format === "percent" && value > 0 && value < PERCENT_SHARE_MIN;
+}
+
+function oneIn(share: number): string {
+  const [count, word] = inverseOf(share);
+  return word === undefined ? "below 1 in 1,000 trillion" : `1 in ${count}\u00a0${word}`;
+}
+
+/** [120, "million"] for 8.4e-9. A share of 0, or nearly 0, has no word. */
+function inverseOf(share: number): [count: number, word: string | undefined] {
+  const count = Number((1 / share).toPrecision(2));
+  const at = LARGE_NUMBERS.findIndex((_, index) => count < 1000 ** (index + 3));
+  return [count / 1000 ** (at + 2), LARGE_NUMBERS[at]];
+}
+
+/**
+ * The interval that follows a tiny share: "(110 to 130 million)", or "(0 % to 1 in 10 million)" if it is wide. Empty if
+ * its ends look the same.
+ */
+export function tinyShareInterval(low: number, high: number): string {
+  const ends = [Math.max(0, low), high] as const;
+  const [most, word] = inverseOf(ends[0]);
+  const [least, otherWord] = inverseOf(high);
+  const isNarrow = isTinyShare(high, "percent") && word !== undefined && word === otherWord;
+  if (isNarrow && least === most) return "";
+  return `(${isNarrow ? `${least} to ${most}\u00a0${word}` : formatRange(ends, "percent")})`;
 }
 
 /** "+3.1 %": two decimals below 10 %, with a minus that lines up with the plus. */
@@ -75,7 +109,10 @@ export function formatRange(ends: readonly (number | null)[] | undefined, format
  */
 export function formatMean(mean: number, half: number, format: Format): string {
   const text = formatValue(mean, format);
-  return half <= 0 ? text : `${text} ± ${halfText(mean, half, format)}`;
+  if (half <= 0) return text;
+  return isTinyShare(mean, format)
+    ? `${text} ${tinyShareInterval(mean - half, mean + half)}`.trim()
+    : `${text} ± ${halfText(mean, half, format)}`;
 }
 
 /** An interval's half-width as a bare number, in the unit in which the mean is shown. Below 100 it has two digits. */

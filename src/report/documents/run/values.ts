@@ -18,7 +18,7 @@ import { measureValues, storedTime } from "../../../simulator/metrics/measures.j
 import { measureIn } from "../../../simulator/metrics/stored.js";
 import { isCentred, possibleInterval, summarize } from "../../../simulator/metrics/summary.js";
 import { TOLERATED_SHARE, unfinishedShare } from "../../../simulator/metrics/unfinished.js";
-import { formatRounded, formatValue } from "../../format.js";
+import { formatRounded, formatValue, isTinyShare, tinyShareInterval } from "../../format.js";
 import { formatOf, labelOf, meanWords, unitText } from "../../measure-words.js";
 
 /** Anything with summaries of measures: a run, or one combination of a sweep. */
@@ -302,13 +302,15 @@ export function cellText(run: Measured, name: string): string {
 function meanWithInterval(measure: Measure, value: Summary): string {
   const [meanText, halfWidthText] = meanWords(measure, value);
   const [low, high] = value.ci95;
+  const format = formatOf(measure);
+  if (isTinyShare(value.mean!, format) && low !== null && high !== null && low < high)
+    return `${meanText} ${tinyShareInterval(low, high)}`.trim();
   // Clip the interval to the possible values. A share, for example, cannot exceed 100 %.
   const [clippedLow, clippedHigh] = possibleInterval(value, measure.unit === "share");
   const isUnclipped = clippedLow === low && clippedHigh === high;
   if (isUnclipped && isCentred(value.mean!, value.ci95))
     return halfWidthText === "" ? meanText : `${meanText} ± ${halfWidthText}`;
 
-  const format = formatOf(measure);
   const halfWidth = (high! - low!) / 2;
   const endText = (end: number | null): string => {
     // An end that was clipped to 0 or 1 is exact. Any other is rounded to the precision of the interval.
