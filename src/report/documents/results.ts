@@ -1,4 +1,5 @@
 /** Groups, labels and orders results by their settings. A result is a run, or one combination of a sweep. */
+import type { ScenarioRecord } from "../../records/run/record.js";
 import type { SweptSetting } from "../../records/sweep/record.js";
 import { formatCount, formatDuration, MS_PER_MINUTE } from "../../shared/units.js";
 import { formatValue } from "../format.js";
@@ -14,6 +15,11 @@ type Named = Pick<Setting, "field" | "name"> & { readonly unit?: string };
 export interface Result extends Measured {
   /** The value of each setting, keyed by its field, such as "network.lossRatio". */
   readonly settings: ReadonlyMap<string, Value>;
+}
+
+/** The name of the choice that a setting selects: "rotating" for "parameters.filter". Undefined for other settings. */
+export function choiceAt(field: string, { choices = {} }: ScenarioRecord): string | undefined {
+  return Object.entries(choices).find(([name]) => field === `parameters.${name}`)?.[1];
 }
 
 /** Groups results that share the values of these settings, in order of first occurrence. */

@@ -1,23 +1,24 @@
 /**
- * Fills in what stored records lack, from the built-in model's declaration: the headline measures of old records, the
- * measure descriptions of old sweeps, and the causes of missing failovers, which no record stores.
+ * Fills in what stored records lack, from the built-in model's declaration: the headline measures and named choices of
+ * old records, the measure descriptions of old sweeps, and the causes of missing failovers, which no record stores.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import { findProtocol } from "../../protocols/registry.js";
 import type { RunRecord } from "../../records/run/record.js";
 import { answerOfRun, hiddenMeasures, workloadOf, type AnsweredRun } from "./answer.js";
 import { causesOf, type CountedCause } from "./causes.js";
+import { choicesField } from "./choices.js";
 import { recordedMeasures } from "./measures.js";
 
 type Declared = Pick<RunRecord, "scenario" | "measures">;
 
 /** Fills in an old record from the model's current declaration. New records and custom protocols are unchanged. */
 export function withDeclarations<T extends Declared>(record: T): T {
-  const { scenario } = record;
-  const protocol = builtInModelOf(scenario);
-  // `omitted` lists the measures that tables hide. Every new record has it.
-  const isNewRecord = scenario.omitted !== undefined;
-  if (isNewRecord || protocol === undefined) return record;
+  const protocol = builtInModelOf(record.scenario);
+  if (protocol === undefined) return record;
+  const scenario = { ...choicesField(protocol, record.scenario.parameters), ...record.scenario };
+  // `omitted` lists the measures that tables hide. A record that has it describes its measures too.
+  if (scenario.omitted !== undefined) return { ...record, scenario };
   const parameters = Object.fromEntries(
     Object.entries(protocol.parameters).map(([name, spec]) => {
       const value = scenario.parameters[name];

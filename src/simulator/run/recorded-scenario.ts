@@ -45,6 +45,7 @@ function settingsOf(recorded: ScenarioRecord, networkFields: readonly string[]) 
     steps: _,
     omitted: _o,
     workload: _w,
+    choices: _c,
     endless: _e,
     events: _v,
     ...recordedSettings

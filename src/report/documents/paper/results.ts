@@ -11,6 +11,7 @@ import { measureValues, storedTime } from "../../../simulator/metrics/measures.j
 import { withDeclarations } from "../../../simulator/metrics/old-records.js";
 import {
   bareValue,
+  choiceAt,
   groupedBy,
   wordsOf,
   type Result as BaseResult,
@@ -161,12 +162,16 @@ export function distinguishingSettings(
 export function settingText(setting: Setting, result: Result): string {
   const value = result.settings.get(setting.field);
   if (value === undefined) return "–";
-  return bareValue(setting, value);
+  return choiceAt(setting.field, result.record.scenario) ?? bareValue(setting, value);
 }
 
 /** "push, 5 % loss". */
-export const labelOf = (settings: readonly Setting[], result: Result): string =>
-  wordsOf(settings, result).join(", ");
+export function labelOf(settings: readonly Setting[], result: Result): string {
+  const named = [...result.settings].map(
+    ([field, value]) => [field, choiceAt(field, result.record.scenario) ?? value] as const,
+  );
+  return wordsOf(settings, { settings: new Map(named) }).join(", ");
+}
 
 /** Every measure that applies to at least one result. The main measures (`answerNames`) come first. */
 export function measureNames({ all }: Results): string[] {

@@ -14,7 +14,7 @@ import { GRAPH_PER_TRIAL } from "../../../shared/random-graphs.js";
 import { formatCount, trimmed } from "../../../shared/units.js";
 import { printable } from "../../escape.js";
 import { formatValue } from "../../format.js";
-import type { Result, Value } from "../results.js";
+import { choiceAt, type Result, type Value } from "../results.js";
 import { environmentText, originText } from "./origins.js";
 import { limitOf, meanOf, valueOf } from "./values.js";
 
@@ -163,7 +163,7 @@ function detailedLabel(scenario: ScenarioRecord, all: readonly ScenarioRecord[])
   const details = [...settingsOf(scenario)]
     .filter(([field]) => !field.startsWith("clock."))
     .filter(([field, value]) => namesakes.some((other) => settingsOf(other).get(field) !== value))
-    .map(([field, value]) => settingText(field, value));
+    .map(([field, value]) => settingText(field, choiceAt(field, scenario) ?? value));
   return truncateLabel(printable([title, ...details].join(", ")));
 }
 

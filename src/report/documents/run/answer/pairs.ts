@@ -1,5 +1,6 @@
 /** Compares runs in pairs of [baseline, run]: what was changed, and its effect on the main measures. */
 import { formatValue } from "../../../format.js";
+import { choiceAt } from "../../results.js";
 import { environmentText, originText } from "../origins.js";
 import { networkSettings, quoted, type Run } from "../runs.js";
 import type { Pair } from "../tables/comparison.js";
@@ -210,7 +211,7 @@ function originLabelsOf(pair: Pair): string[] {
 
 /** A run's value of one setting, in words: "20 % loss", "fanout 3". */
 function settingText(run: Run, name: string): string {
-  const value = settingsOf(run)[name];
+  const value = choiceAt(`parameters.${name}`, run.record.scenario) ?? settingsOf(run)[name];
   if (name === "protocol") return isPreset(run) ? run.record.scenario.title : String(value);
   if (name === "nodes") return `${formatValue(Number(value), "count")} nodes`;
   if (name === "lossRatio") return `${formatValue(Number(value), "percent")} loss`;

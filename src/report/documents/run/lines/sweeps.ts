@@ -1,7 +1,7 @@
 /** Detects sweeps: groups of runs that differ in a single numeric setting, such as size or loss rate. */
 import type { ScenarioRecord } from "../../../../records/run/record.js";
 import { printable } from "../../../escape.js";
-import { groupedBy, inOrder } from "../../results.js";
+import { choiceAt, groupedBy, inOrder } from "../../results.js";
 import type { Run } from "../runs.js";
 
 /** The fewest distinct values of a setting that make a sweep, enough to draw a curve. */
@@ -23,7 +23,10 @@ export function sweepsOf(runs: readonly Run[], valuesMin = SWEEP_VALUES_MIN): Sw
   const allFields = new Set(runsWithTrials.flatMap(({ settings }) => [...settings.keys()]));
   const fields = [...allFields].filter((field) => field !== "seed");
   const sweeps = fields.flatMap((field) => {
-    const numericRuns = runsWithTrials.filter((run) => typeof run.settings.get(field) === "number");
+    const numericRuns = runsWithTrials.filter(
+      ({ settings, record }) =>
+        typeof settings.get(field) === "number" && choiceAt(field, record.scenario) === undefined,
+    );
     const otherFields = fields.filter((other) => other !== field);
     const valueCount = (group: readonly Run[]): number => groupsWithEqual([field], group).length;
     return groupsWithEqual(otherFields, numericRuns)

@@ -23,9 +23,10 @@ export function settingsOf({ record: { id, createdAt, status, scenario } }: Run)
 }
 
 /** A parameter and a setting of the network may have the same name, so their labels begin with their group. */
-export function groupedSettings({ parameters, network }: Run["record"]["scenario"]) {
-  return Object.entries({ parameter: parameters, network }).flatMap(([group, values]) =>
-    Object.entries(values).map(([name, value]) => ({ label: `${group} ${name}`, name, value })),
+export function groupedSettings({ parameters, choices, network }: Run["record"]["scenario"]) {
+  return Object.entries({ parameter: { ...parameters, ...choices }, network }).flatMap(
+    ([group, values]) =>
+      Object.entries(values).map(([name, value]) => ({ label: `${group} ${name}`, name, value })),
   );
 }
 
