@@ -87,7 +87,7 @@ async function explained({ gains, wrong, copying = 0.1, asksWhy, hasPlain = fals
     createContext(SYSTEM, ["wasm"], true),
     {
       ...SAMPLER,
-      newBusyProbe: () => ({ sample: () => undefined, waitedShare: () => 0 }),
+      newBusyProbe: () => ({ before: (onStep) => onStep, waitedShare: () => 0 }),
       machine,
       withWorkingCopies: inPlace,
       profile: () => Promise.resolve(null),

@@ -106,7 +106,7 @@ function simulated(
     machine: { ...new Simulation().machine, start },
     readVariants: () => variantsOf("  --wasm-tier-up\n  --wasm-dynamic-tiering\n  --no-liftoff"),
     withWorkingCopies: inPlace,
-    newBusyProbe: () => ({ sample: () => undefined, waitedShare: () => waitedShare }),
+    newBusyProbe: () => ({ before: (onStep) => onStep, waitedShare: () => waitedShare }),
     profile: () => Promise.resolve(null),
     moduleSize: (file) => sizeOf(file, Number(!file.startsWith("--"))),
     ask(_, flags, { source }) {

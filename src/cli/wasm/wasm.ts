@@ -168,10 +168,7 @@ async function measure(
     (parts.includes("memory") ? memoryRounds : 0);
   let done = 0;
   const probe = sampler.newBusyProbe();
-  const onStep = (name: string): void => {
-    probe.sample();
-    progress.step(name, done++, totalSteps);
-  };
+  const onStep = probe.before((name: string) => progress.step(name, done++, totalSteps));
   const plan = { seed, signal, onStep, ask };
   const timingPlan = { ...plan, rounds, quads, machine, ...warmUpPlans(effort) };
   const measurePart = async <T>(part: WasmPart, work: () => Promise<T[]>): Promise<T[]> =>

@@ -11,8 +11,8 @@ const SPIN_MS = 40;
 const PAUSE_MS = 2000;
 
 export interface BusyProbe {
-  /** Call this before each measurement, while nothing else of hearsay runs. */
-  readonly sample: () => void;
+  /** Wraps the function that announces each measurement. While that is called, nothing else of hearsay runs. */
+  readonly before: <Args extends unknown[]>(onStep: (...args: Args) => void) => typeof onStep;
   /** The mean over the samples, or undefined without any. */
   readonly waitedShare: () => number | undefined;
 }
@@ -20,14 +20,20 @@ export interface BusyProbe {
 export function newBusyProbe(): BusyProbe {
   const shares: number[] = [];
   let dueMs = 0;
+  const sample = (): void => {
+    const from = moment();
+    if (from.ms < dueMs) return;
+    while (performance.now() < from.ms + SPIN_MS);
+    shares.push(1 - ranShare(from, moment()));
+    dueMs = performance.now() + PAUSE_MS;
+  };
   return {
-    sample() {
-      const from = moment();
-      if (from.ms < dueMs) return;
-      while (performance.now() < from.ms + SPIN_MS);
-      shares.push(1 - ranShare(from, moment()));
-      dueMs = performance.now() + PAUSE_MS;
-    },
+    before:
+      (onStep) =>
+      (...args) => {
+        sample();
+        onStep(...args);
+      },
     waitedShare: () => (shares.length === 0 ? undefined : mean(shares)),
   };
 }
