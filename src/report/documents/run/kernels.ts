@@ -10,8 +10,16 @@ import { roundPartsOf, wholeTimes } from "../round/parts.js";
 import { haveSameResults } from "./answer/same-results.js";
 import { speedupOf, variantOf, type Run } from "./runs.js";
 
+/** A report asks for a run's round many times, and computing it reads every round of every trial. */
+const timedRounds = new WeakMap<Run, TimedRound | undefined>();
+
 /** Undefined unless the run's trials recorded their time per kernel. */
 export function timedRoundOf(run: Run): TimedRound | undefined {
+  if (!timedRounds.has(run)) timedRounds.set(run, computeRound(run));
+  return timedRounds.get(run);
+}
+
+function computeRound(run: Run): TimedRound | undefined {
   const parts = roundPartsOf(run.record);
   if (parts === undefined) return undefined;
   const { nodes } = run.record.scenario;
