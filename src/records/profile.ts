@@ -2,12 +2,12 @@
 import * as z from "zod";
 
 /** The fields that identify a function. */
-const placeSchema = z.strictObject({
+export const placeSchema = z.strictObject({
   /** Empty for an anonymous function. */
   name: z.string(),
   /** The source file. Empty for a built-in function. */
   file: z.string(),
-  /** Null when unknown. */
+  /** Null when unknown. In a comparison it is the line in the head, if the head has the function. */
   line: z.int().min(1).nullable(),
 });
 

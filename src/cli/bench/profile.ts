@@ -13,12 +13,14 @@ import { trialProfile } from "../../gate/profile/trial.js";
 import { profileContent, type ShownProfile } from "../../report/documents/profile.js";
 import { printable } from "../../report/escape.js";
 import { renderBlocks } from "../../report/formats/terminal.js";
+import { BACKEND_LOOKS, BACKENDS } from "../../report/speedups.js";
 import { freeBytes } from "../../shared/free-memory.js";
 import { formatCount } from "../../shared/units.js";
 import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { EXIT } from "../terminal/exit.js";
 import { chosenIds, type BenchFlags } from "./benches.js";
+import { OVERVIEW } from "./filter.js";
 import { wantedBenches, type Wanted, type CopiedFiles } from "./wanted.js";
 
 /** A name with its profile, or with the reason why it has none. */
@@ -39,7 +41,7 @@ export async function withProfiles(
   const variants = sources.map((source) => ({ name: `${source.bench}/${source.variant}`, source }));
   const { profileVariants } = await context.sampler();
   const folder = join(flags.out, `profile-${context.newId()}`);
-  const isOverview = "filter" in wanted && wanted.filter === "overview";
+  const isOverview = "filter" in wanted && wanted.filter === OVERVIEW;
   const { outcomes, isInterrupted } = await context.watch(async (watched) => {
     const { progress, signal } = watched;
     const onVariant = (name: string, done: number): void =>
@@ -85,7 +87,7 @@ async function profileRound(
   const scenario = await roundScenario(cell);
   const outcomes: Outcome[] = [];
   for (const [at, backend] of scenario.backends.entries()) {
-    const name = `Whole round of ${formatCount(cell.nodes)} nodes, ${backend === "wasm" ? "WASM" : "TypeScript"}`;
+    const name = `Whole round of ${formatCount(cell.nodes)} nodes, ${BACKEND_LOOKS[backend].label}`;
     progress.step(`profiling ${name}`, at, scenario.backends.length);
     const outcome = await sampleScenario(scenario, backend, [scenario.seed], signal)
       .then((sampled) => storeProfile(trialProfile(sampled), folder, `whole-round-${backend}`))
@@ -128,7 +130,7 @@ async function kernelVariants(filter: string, { quick }: BenchFlags): Promise<Va
   const { kernelBenches } = (await import(url)) as { kernelBenches: readonly { id: string }[] };
   const ids = kernelBenches.map(({ id }) => id);
   return chosenIds(filter, ids).flatMap((bench) =>
-    ["wasm", "ts"].map((variant) => ({
+    BACKENDS.map((variant) => ({
       root: packageRoot,
       bench,
       variant,

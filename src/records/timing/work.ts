@@ -4,19 +4,11 @@
  * cross-checks the counts.
  */
 import * as z from "zod";
-import { callSchema } from "../profile.js";
+import { callSchema, placeSchema } from "../profile.js";
 
 const amount = z.number().min(0);
 
-/** The fields that identify a function. */
-const place = {
-  /** Empty for an anonymous function. */
-  name: z.string(),
-  /** The path, relative to the root of the repository. */
-  file: z.string(),
-  /** The line in the head, if the head has the function. Null when unknown. */
-  line: z.int().min(1).nullable(),
-};
+const place = placeSchema.shape;
 
 /**
  * The work counted for a row, in steps. A step is a JavaScript token in an executed block, or a WebAssembly

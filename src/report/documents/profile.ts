@@ -1,5 +1,5 @@
 /** Shows the CPU profiles of `run`, `bench` and `gate`: a flame graph, the largest functions, and the files. */
-import type { Place } from "../../records/profile.js";
+import type { Call, Place } from "../../records/profile.js";
 import { capitalised } from "../../shared/capital.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { PHASES } from "../../shared/trial-phases.js";
@@ -41,6 +41,18 @@ const SAMPLES_MIN = 400;
 /** A decimal would be noise. */
 const percent = (share: number): string =>
   share > 0 && share < SHARE_MIN ? "< 1 %" : `${Math.round(100 * share)} %`;
+
+/** Stands in for the call tree that an old record lacks: each function is a root. */
+export function flatCalls(
+  functions: ShownProfile["functions"],
+  ns: readonly number[] = [],
+): Call[] {
+  return functions.map(({ shares, ...place }) => ({
+    ...place,
+    parent: -1,
+    totals: shares.map((share, at) => share * (ns[at] ?? 1)),
+  }));
+}
 
 export function functionTable(profile: ShownProfile): Table {
   const { title, whole, functions, ns, isComparison, sampleCount } = profile;

@@ -1,7 +1,7 @@
 /** The profiles of a gate's benchmarks, each with base and head in one flame graph. */
 import { sum } from "../../../shared/statistics/sum.js";
 import { isOfTrial } from "../../flame-graph.js";
-import type { ShownProfile } from "../profile.js";
+import { flatCalls, type ShownProfile } from "../profile.js";
 import { pairedTime, type Measured } from "./rows.js";
 
 /** The samples of a profile whose record does not say. */
@@ -20,13 +20,7 @@ export function profilesOf(all: readonly Measured[]): readonly ShownProfile[] {
       ...place,
       shares: [base, head].map((time, at) => time / (storedNs[at] || 1)),
     }));
-    const calls =
-      row.profile.calls ??
-      functions.map(({ shares, ...place }) => ({
-        ...place,
-        parent: -1,
-        totals: shares.map((share, at) => share * ns[at]!),
-      }));
+    const calls = row.profile.calls ?? flatCalls(functions, ns);
     return [
       {
         title: name,

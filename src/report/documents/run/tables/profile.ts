@@ -1,26 +1,24 @@
 /** The profiles of runs with --profile, one for each backend. */
 import type { RunVariant } from "../../../../records/run/record.js";
 import { sum } from "../../../../shared/statistics/sum.js";
-import type { ShownProfile } from "../../profile.js";
+import { BACKEND_LOOKS } from "../../../speedups.js";
+import { flatCalls, type ShownProfile } from "../../profile.js";
 import type { Run } from "../runs.js";
-
-const BACKENDS = { wasm: "WASM", ts: "TypeScript" };
 
 export function runProfiles(runs: readonly Run[]): ShownProfile[] {
   return runs.flatMap(({ label, record }) =>
     record.arms.flatMap((variant): ShownProfile[] => {
       const functions = meanShares(variant);
       if (functions.length === 0) return [];
-      // An old record has only the functions of TypeScript nodes.
-      const flat = functions.map(({ shares, ...place }) => ({
-        ...place,
-        parent: -1,
-        totals: shares,
-      }));
-      const { calls = flat, files = [], sampleCount = 0, of = "trial" } = variant.profile ?? {};
+      const {
+        calls = flatCalls(functions),
+        files = [],
+        sampleCount = 0,
+        of = "trial",
+      } = variant.profile ?? {};
       // TypeScript nodes are the same code on either backend.
       const namesBackend = of === "rounds" || record.arms.length > 1;
-      const title = namesBackend ? `${label}, ${BACKENDS[variant.backend]}` : label;
+      const title = namesBackend ? `${label}, ${BACKEND_LOOKS[variant.backend].label}` : label;
       const whole = of === "rounds" ? "the rounds" : "a trial";
       return [{ title, whole, isComparison: false, functions, calls, sampleCount, files }];
     }),
