@@ -60,6 +60,11 @@ export function clockChange(row: TimingRow): number | null {
   return row.rounds.length === 0 ? null : median(row.rounds.map(roundLogRatio));
 }
 
+/** One log ratio for each round that has timings (`quads`). */
+export function timedRatios(rounds: TimingRow["rounds"]): number[] {
+  return rounds.filter(({ quads }) => quads.length > 0).map(roundLogRatio);
+}
+
 /** Change and interval of a row. Before its first verdict they come from the rounds so far. */
 export function estimateOf(row: TimingRow): Pick<Verdict, "delta" | "ci95"> {
   const { verdict, kind, status, rounds } = row;
@@ -67,8 +72,7 @@ export function estimateOf(row: TimingRow): Pick<Verdict, "delta" | "ci95"> {
     kind === "wall" && status === "measured" && verdict.state === "inconclusive";
   const lacksEstimate = isTimedAndUndecided && verdict.delta === null;
   if (!lacksEstimate || voidingFlaw(row) !== undefined) return verdict;
-  // `quads` holds a round's timings.
-  const ratios = rounds.filter(({ quads }) => quads.length > 0).map(roundLogRatio);
+  const ratios = timedRatios(rounds);
   if (ratios.length < 2) return { delta: ratios[0] ?? null, ci95: null };
   const estimate = trimmedEstimate(ratios);
   return { delta: estimate.mean, ci95: [...intervalOf(estimate)] };

@@ -5,8 +5,7 @@
  * judged by steps (the kind "count") may also be timed briefly, as a cross-check.
  */
 import { intervalOf, trimmedEstimate } from "../../shared/statistics/margin.js";
-import { roundLogRatio } from "../../shared/statistics/quads.js";
-import { clockChange, estimateOf, isOfSteps } from "./estimate.js";
+import { clockChange, estimateOf, isOfSteps, timedRatios } from "./estimate.js";
 import { voidingFlaw } from "./flaws.js";
 import type { TimingRow, Verdict } from "./record.js";
 import { CLOCK_TOLERANCE, workDelta } from "./work.js";
@@ -72,8 +71,7 @@ const EVERY_ROUND_FACTOR = 1.3;
 function hasEvidence({ work, rounds, verdict, isCutShort }: TimingRow): boolean {
   const takesMoreSteps = (stepChange(work) ?? 0) > Math.log1p(verdict.floor);
   if (takesMoreSteps || isCutShort) return true;
-  // One log ratio for each round that has timings (`quads`).
-  const ratios = rounds.filter(({ quads }) => quads.length > 0).map(roundLogRatio);
+  const ratios = timedRatios(rounds);
   if (ratios.length < 2) return ratios.some((ratio) => ratio > Math.log(SINGLE_ROUND_FACTOR));
   const [intervalLow] = intervalOf(trimmedEstimate(ratios));
   return intervalLow > 0 || ratios.every((ratio) => ratio > Math.log(EVERY_ROUND_FACTOR));

@@ -1,4 +1,5 @@
 /** Names the steps that took a series from its first value to its present one. Times, counts and sizes share it. */
+import { listInWords } from "../../../shared/words.js";
 import { shortCommit } from "../../format.js";
 
 export interface Step {
@@ -47,7 +48,7 @@ export function causesText(steps: readonly Step[], change: number): string {
   if (lasting.length === 1) return whereOf(lasting[0]!, "since");
   const texts = lasting.map((step) => `${step.text} ${whereOf(step, "at")}`);
   if (texts.length > NAMED_MAX) return `in ${texts.length} steps, the largest ${texts[0]!}`;
-  return `${texts.slice(0, -1).join(", ")} and ${texts.at(-1)!}`;
+  return listInWords(texts);
 }
 
 /** Ends a headline: "… more time" becomes "… more time than at 66aa358, since 5ca42ed." */

@@ -9,7 +9,7 @@ import { withTable } from "../../chart-table.js";
 import { AXIS_MARGIN, type Axis, type ChartWithTable, type LineSeries } from "../../chart.js";
 import { charts, type Block } from "../../content.js";
 import { isSure } from "../../ratio-words.js";
-import { BACKEND_LOOKS, speedupText } from "../../speedups.js";
+import { BACKEND_LOOKS, BACKENDS, speedupText } from "../../speedups.js";
 import type { TimedRound } from "./account.js";
 import { PART_NAMES, PARTS, wholeTimes } from "./parts.js";
 
@@ -99,10 +99,8 @@ function timeSummary({ parts, speedup }: TimedRound): string {
   const range = `On ${BACKEND_LOOKS[parts.backends[0]!.backend].label}, the median round takes ${formatDuration(median(times))} and the slowest ${formatDuration(slowest)}.`;
   const { from, to } = busiest(times);
   if (speedup === undefined || !isSure(speedup) || to - from === times.length) return range;
-  const [wasm = [], ts = []] = ["wasm", "ts"].flatMap((name) =>
-    parts.backends.flatMap(({ backend, byRound }) =>
-      backend === name ? [wholeTimes(byRound)] : [],
-    ),
+  const [wasm = [], ts = []] = BACKENDS.map((name) =>
+    wholeTimes(parts.backends.find(({ backend }) => backend === name)!.byRound),
   );
   const within = (ms: readonly number[]): number => sum(ms.slice(from, to));
   const inside = speedupText({ ratio: within(ts) / within(wasm) });
