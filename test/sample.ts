@@ -1,10 +1,16 @@
 /** The seed of all random tests, and the part of a large check that one run takes. */
+import type { TestContext } from "vitest";
 import { Random } from "./random.js";
 
 /** Fixed, unless HEARSAY_TEST_SEED=<seed> sets another, as .ci/full does. */
 export const testSeed = Number(process.env["HEARSAY_TEST_SEED"] ?? 1) >>> 0;
 
 export const isFull = process.env["HEARSAY_FULL"] === "1";
+
+/** Skips a long test, unless HEARSAY_FULL=1. A cheaper test of the same mechanism must run without it. */
+export function onlyInFull(context: TestContext): void {
+  context.skip(!isFull, "it is long; HEARSAY_FULL=1 runs it");
+}
 
 /**
  * `count` of the cases, in their order, chosen by the seed. All cases with HEARSAY_FULL=1.

@@ -14,7 +14,7 @@ import { clusterOf, Trials } from "../../src/advice/trials.js";
 import { adviceRecordSchema } from "../../src/records/advice/record.js";
 import { adviceContent } from "../../src/report/documents/advice/document.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 import { clusterNodes, shardsOf } from "./cluster-nodes.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-risk-"));
@@ -85,7 +85,7 @@ it.each(
       ["redis.conf", redis(550), { nodes: 12 }, "0"],
       ["agent.hcl", "gossip_lan { suspicion_mult = 1 }", { nodes: 8 }, "1"],
     ],
-    3,
+    2,
   ),
 )("a safe pause causes no alarm: %s %j", async (name, text, options, who) => {
   const { study, alarms } = studyOf(name, text, options);
@@ -94,10 +94,15 @@ it.each(
 });
 
 // The warm-up is 100 / 6 timeouts in Redis, and 2.75 timeouts in etcd.
-it.each([
-  ["redis.conf", redis(1500), 6, "0", 25_000],
-  ["etcd.yaml", ETCD, 3, "leader", 2750],
-])(
+it.each(
+  sample(
+    [
+      ["redis.conf", redis(1500), 6, "0", 25_000],
+      ["etcd.yaml", ETCD, 3, "leader", 2750],
+    ],
+    1,
+  ),
+)(
   "takes the alarms of %s from crashes, and finds those of plain pauses",
   async (name, text, nodes, who, fromMs) => {
     const { study, alarms } = studyOf(name, text, { nodes });
@@ -185,7 +190,8 @@ it("does not blame the budget for a goal that lacks only trials", async () => {
   expect([outcome, undecidedBy, tradeOff]).toEqual(["undecided", undefined, undefined]);
 });
 
-it("changes raft_multiplier for a goal on Consul's leader, and names the cause of a lost zone", async () => {
+it("changes raft_multiplier for a goal on Consul's leader, and names the cause of a lost zone", async (context) => {
+  onlyInFull(context);
   const flags = ["--nodes", "3", "--zones", "2", "--goal", "leaderlessMs <= 5 s"];
   const { change, content } = await advise("madeup.hcl", consul(5), ...flags);
   expect(change!.keys).toEqual([
@@ -196,18 +202,24 @@ it("changes raft_multiplier for a goal on Consul's leader, and names the cause o
   );
 });
 
-it("finds the zone with two of four masters, though it is not the first", async () => {
+it("finds the zone with two of four masters, though it is not the first", async (context) => {
+  onlyInFull(context);
   const { content } = await advise("redis.conf", redis(1000), "--nodes", "8");
   expect(content.notes.join()).toContain("only 2 of 4 masters are up, which is not a majority");
   expect(content.facts!.find(({ name }) => name.startsWith("Loss"))).not.toHaveProperty("note");
 });
 
-it.each([
-  ["12 23 31", 0, undefined],
-  ["13 12 32", 1, "only 1 of 3 masters is up, which is not a majority"],
-  ["11 23 32", 1, "a master and all its replicas are down"],
-  ["123 2 31", 1, "a master and all its replicas are down"],
-])("simulates the worst host of the layout %s", async (shards, exit, cause) => {
+it.each(
+  sample(
+    [
+      ["12 23 31", 0, undefined],
+      ["13 12 32", 1, "only 1 of 3 masters is up, which is not a majority"],
+      ["11 23 32", 1, "a master and all its replicas are down"],
+      ["123 2 31", 1, "a master and all its replicas are down"],
+    ],
+    1,
+  ),
+)("simulates the worst host of the layout %s", async (shards, exit, cause) => {
   const text = clusterNodes(shardsOf(shards));
   const found = await advise("nodes.txt", text, "--check", "--hosts", "3");
   const [loss, ...others] = found.answers.losses!;
@@ -243,7 +255,8 @@ it("lets a master stop at any phase of the waves of pings", async () => {
   expect(max! - min!).toBeGreaterThanOrEqual(700);
 });
 
-it("finds no timer that replaces a master without replicas", async () => {
+it("finds no timer that replaces a master without replicas", async (context) => {
+  onlyInFull(context);
   const flags = ["--nodes", "6", "--replicas", "0", "--goal", "promotedFirst <= 10 s"];
   const { code, searched, content, words } = await advise("redis.conf", redis(1000), ...flags);
   expect(words.needless).toBe("false alarms");

@@ -16,7 +16,7 @@ async function check(file: string, flags: string): Promise<HuntResult> {
 
 const lawsOf = ({ failures }: HuntResult): string[] => failures.map(({ law }) => law);
 
-it.each(sample(BUGS, 2))(
+it.each(sample(BUGS, 1))(
   "$name breaks its law, and needs both its switch and its faults",
   async ({ file, name, law, schedule }) => {
     const replay = `--replay ${PROOF_FLAGS} ${schedule}`;

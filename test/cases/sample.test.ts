@@ -8,7 +8,7 @@ import { readCases, scenarioOf } from "./run-case.js";
 it.each(protocols.map(({ id }) => id))(
   "%s gives the same result on both backends",
   async (protocol) => {
-    const cases = sample([...readCases(protocol).entries()], 2);
+    const cases = sample([...readCases(protocol).entries()], 1);
     expect(cases, `no cases: npm run cases -- ${protocol}`).not.toEqual([]);
     for (const [index, each] of cases) {
       const scenario = await scenarioOf(protocol, each);

@@ -57,14 +57,14 @@ const YARN_1: Manager = {
   range: "*",
   files: {},
 };
+const PNPMS = [11, 12].map((major): Manager => ({
+  title: `pnpm ${major}`,
+  program: `pnpm-${major}/bin/pnpm.mjs`,
+  ...PNPM,
+}));
 const MANAGERS: readonly Manager[] = [
   { title: "npm", name: "npm", range: "*", files: {} },
-  ...sample([11, 12], 1).map((major) => ({
-    title: `pnpm ${major}`,
-    program: `pnpm-${major}/bin/pnpm.mjs`,
-    ...PNPM,
-  })),
-  ...sample([YARN_4, YARN_1], 1),
+  ...sample([...PNPMS, YARN_4, YARN_1], 1),
 ];
 
 /** A compiler with bad habits. It needs the file that its install script makes, as a native add-on does. */

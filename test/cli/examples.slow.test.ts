@@ -1,6 +1,6 @@
 /**
  * Runs the examples of the simulator's commands, from help texts, README and docs, with few nodes
- * and rounds. Those of the help texts and the README always run. The others are sampled.
+ * and rounds. Those of the README always run. The others are sampled.
  * help.test.ts parses the examples of all commands.
  */
 import { copyFileSync, writeFileSync } from "node:fs";
@@ -50,10 +50,11 @@ const runnable = (lines: readonly string[]): string[] =>
     (line) => Object.hasOwn(SMALL, words(line)[0]!) && !NEEDS_READER.test(line),
   );
 
-const first = runnable([
-  ...NAMES.flatMap((name) => examplesOf(helpOf(name))),
-  ...commandsOf("README.md"),
-]);
+const inReadme = runnable(commandsOf("README.md"));
+const inHelp = runnable(NAMES.flatMap((name) => examplesOf(helpOf(name)))).filter(
+  (line) => !inReadme.includes(line),
+);
+const first = [...inReadme, ...inHelp];
 const others = runnable(
   PAGES.flatMap((page) => [...commandsOf(page), ...inlineCommandsOf(page)]),
 ).filter((line) => !first.includes(line));
@@ -74,7 +75,7 @@ it("finds the examples", () => {
   expect([first.length > 15, others.length > 80]).toEqual([true, true]);
 });
 
-it.each([...first, ...sample(others, 5)])(
+it.each([...inReadme, ...sample(inHelp, 5), ...sample(others, 3)])(
   "hearsay %s",
   async (line) => {
     const { code, stdout, stderr } = await hearsayHere(scaledDown(line), readerFolder());

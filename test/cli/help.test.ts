@@ -13,6 +13,7 @@ import { findSuite } from "../../src/simulator/scenario/find.js";
 import { resolveVariants } from "../../src/simulator/scenario/resolve.js";
 import { commandsOf, examplesOf, helpOf, NAMES, nothing, PAGES, words } from "./examples.js";
 import { emptyFolder, hearsay } from "./hearsay.js";
+import { hearsayHere } from "./in-process.js";
 import { skipOnWindows } from "../windows.js";
 
 /**
@@ -97,9 +98,9 @@ describe("completion", () => {
     expect(completed(script, ["hearsay", "nothing", "--he"])).toEqual(["--help"]);
   });
 
-  it.each(["zsh", "fish"])("in %s is a valid script, if that shell is installed", (shell) => {
+  it.each(["zsh", "fish"])("in %s is a valid script, if that shell is installed", async (shell) => {
     const cwd = emptyFolder();
-    const { stdout } = hearsay(["completion", shell], { cwd });
+    const { stdout } = await hearsayHere(["completion", shell], cwd);
     for (const word of [...NAMES, "openmetrics", "no-report", "max-rounds", "demo", "push-pull"])
       expect(stdout).toContain(word);
     const file = join(cwd, "script");

@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import { profileVariants } from "../../src/gate/profile/files.js";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { isFull, sample } from "../sample.js";
+import { isFull, onlyInFull, sample } from "../sample.js";
 import { words } from "./examples.js";
 import { emptyFolder, hearsay } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
@@ -45,7 +45,8 @@ it.each(sample(["wasm", "ts"], 1))("profiles a model on %s in every worker", asy
   expect(readFileSync(join(cwd, "reports/replica-sync.html"), "utf8")).toContain("d3-flame-graph");
 });
 
-it("names a function of a user's protocol that the optimisers would inline", async () => {
+it("names a function of a user's protocol that the optimisers would inline", async (context) => {
+  onlyInFull(context);
   const cwd = emptyFolder();
   await hearsayHere(words("new protocol mine"), cwd);
   const file = join(cwd, "mine/steps.ts");

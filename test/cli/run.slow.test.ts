@@ -5,9 +5,11 @@ import { describe, expect, it } from "vitest";
 import { recordSchema } from "../../src/records/run/record.js";
 import { emptyFolder, startHearsay } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
+import { onlyInFull } from "../sample.js";
 
 describe("run", () => {
-  it("has examples in its help that run", async () => {
+  it("has examples in its help that run", async (context) => {
+    onlyInFull(context);
     const cwd = emptyFolder();
     const { stdout } = await hearsayHere(["run", "--help"]);
     const examples = [...stdout.matchAll(/^ {2}hearsay (run .*)$/gm)].map(([, line]) => line!);

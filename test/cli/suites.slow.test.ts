@@ -9,6 +9,7 @@ import { parseTimingRecord, type TimingRecord } from "../../src/records/timing/r
 import { declaredSuites } from "../../src/gate/suites/list.js";
 import { projectWith } from "../gate/project.js";
 import { emptyFolder, hearsay } from "./hearsay.js";
+import { sample } from "../sample.js";
 
 const QUICK = ["--rounds", "2", "--quads", "2", "--out", "out", "--no-report"];
 
@@ -190,7 +191,7 @@ describe("suites", () => {
     expect(row).toMatchObject({ id: "x/b-over-a", status: "incorrect", rounds: [] });
   });
 
-  it.each([[[]], [["--quick"]]])(
+  it.each(sample([[[]], [["--quick"]]], 1))(
     "whose task throws exit with 4, and the other tasks are timed: %j",
     (flags) => {
       const suite = `import { Bench } from "tinybench";

@@ -9,6 +9,7 @@ import { hearsayHere } from "./in-process.js";
 import { skipOnWindows } from "../windows.js";
 
 const SWEEP = "run push --nodes 100,200 --set fanout=1..3 --loss 0,0.1 --trials 2".split(" ");
+const SMALL_SWEEP = "run push --nodes 100 --set fanout=1,2 --trials 2".split(" ");
 
 function sweepIn(cwd: string): { readonly file: string; readonly record: SweepRecord } {
   const [name = ""] = readdirSync(join(cwd, "reports")).filter((each) => each.endsWith(".json"));
@@ -46,7 +47,7 @@ describe("run with ranges", () => {
   });
 
   it.each([
-    SWEEP.join(" "),
+    SMALL_SWEEP.join(" "),
     "tune push --nodes 50 --set fanout=1..3 --trials 3 --goal coverage>0.5 --least bytesPerNode",
   ])("keeps the finished record and page of %s when it is stopped later", async (line) => {
     const cwd = emptyFolder();
@@ -64,9 +65,9 @@ describe("run with ranges", () => {
   it("prints what it has measured when a write fails", async (context) => {
     skipOnWindows(context, "links");
     const cwd = emptyFolder();
-    await hearsayHere(SWEEP, cwd);
+    await hearsayHere(SMALL_SWEEP, cwd);
     symlinkSync("gone/journal", sweepIn(cwd).file.replace(/json$/, "part.jsonl"));
-    const { code, stdout, stderr } = await hearsayHere([...SWEEP, "--json", "--quiet"], cwd);
+    const { code, stdout, stderr } = await hearsayHere([...SMALL_SWEEP, "--json", "--quiet"], cwd);
     expect([code, stderr]).toEqual([
       2,
       expect.stringMatching(/^hearsay: .* cannot be written \(ENOENT\)\n$/),

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { hearsayHere } from "../cli/in-process.js";
+import { onlyInFull } from "../sample.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-bit-rounds-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -40,7 +41,8 @@ it("suggests bitRounds for a protocol that is a plain push", async () => {
   expect(stdout).toContain(`\n  ${PUSH}`);
 });
 
-it("accepts a true declaration", async () => {
+it("accepts a true declaration", async (context) => {
+  onlyInFull(context);
   const { code, stdout } = await check("right", PUSH, "true");
   expect(stdout).toMatch(/^right passed 8 cases[^\n]*\n$/);
   expect(code).toBe(0);

@@ -8,6 +8,7 @@ import { runScenario } from "../../src/simulator/run/run-protocol.js";
 import { TrialExecutor } from "../../src/simulator/run/trials.js";
 import { scenarioOf } from "../../src/simulator/scenario/resolve.js";
 import { WorkerPool } from "../../src/simulator/workers/pool.js";
+import { sample } from "../sample.js";
 
 const side = { root: packageRoot, variant: null, commit: "HEAD" };
 
@@ -22,22 +23,31 @@ it("covers every path of the engine", async () => {
   expect(paths).toEqual(["round mailbox", "round bits", "event mailbox", "event contacts"]);
 });
 
-it.each(millionNodeBenches)("$id gives the result of `run`, one round at a time", async (bench) => {
-  const targets = await listTargets({ base: side, head: side }, { only: bench.id, floor: 2 }, null);
-  expect(targets).toMatchObject([{ id: `${bench.id}/wasm`, floor: 0.05, head: { isTrial: true } }]);
-  const scenario = { ...bench.scenario, nodes: 2000 };
-  const { arms } = await runScenario({ ...scenario, trials: 1, backend: "wasm", observe: false });
-  const { digest, rounds } = arms[0]!.trials[0]!;
+it.each(sample(millionNodeBenches, 2))(
+  "$id gives the result of `run`, one round at a time",
+  async (bench) => {
+    const targets = await listTargets(
+      { base: side, head: side },
+      { only: bench.id, floor: 2 },
+      null,
+    );
+    expect(targets).toMatchObject([
+      { id: `${bench.id}/wasm`, floor: 0.05, head: { isTrial: true } },
+    ]);
+    const scenario = { ...bench.scenario, nodes: 2000 };
+    const { arms } = await runScenario({ ...scenario, trials: 1, backend: "wasm", observe: false });
+    const { digest, rounds } = arms[0]!.trials[0]!;
 
-  const child = new VariantProcess();
-  onTestFinished(() => child.stop());
-  let reply = await child.ask({ ask: "open-trial", source: { ...targets[0]!.head, scenario } });
-  expect(reply).toMatchObject({ supportsPacing: true, trial: { digest } });
-  let turns = 0;
-  while (reply.next !== "done") {
-    reply = await child.ask({ ask: "step-trial", roundsPerTurn: 1 });
-    if (reply.next === "timed") turns++;
-  }
-  expect(reply.pausedCpuShare).toBeGreaterThan(0);
-  expect([reply.trial!.digest, turns]).toEqual([digest, Math.floor(rounds) + 1]);
-});
+    const child = new VariantProcess();
+    onTestFinished(() => child.stop());
+    let reply = await child.ask({ ask: "open-trial", source: { ...targets[0]!.head, scenario } });
+    expect(reply).toMatchObject({ supportsPacing: true, trial: { digest } });
+    let turns = 0;
+    while (reply.next !== "done") {
+      reply = await child.ask({ ask: "step-trial", roundsPerTurn: 1 });
+      if (reply.next === "timed") turns++;
+    }
+    expect(reply.pausedCpuShare).toBeGreaterThan(0);
+    expect([reply.trial!.digest, turns]).toEqual([digest, Math.floor(rounds) + 1]);
+  },
+);

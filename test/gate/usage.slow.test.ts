@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { pairedContent } from "../../src/report/documents/timing/document.js";
 import { benchOf, Repository } from "./repository.js";
+import { onlyInFull } from "../sample.js";
 
 const BENCH = benchOf({
   plain: "() => lib.plain()",
@@ -59,7 +60,8 @@ test("a rise is always shown, belongs to its own task, and fails with --also usa
   expect(plain.code).toBe(0);
 });
 
-test("bisect finds the commit that holds more memory, also beside one that does the same work", async () => {
+test("bisect finds the commit that holds more memory, also beside one that does the same work", async (context) => {
+  onlyInFull(context);
   const lib = "export const run = () => [3, 1, 2].sort().length;\n";
   const repository = new Repository({
     "a.bench.js": benchOf({ run: "() => lib.run()" }),

@@ -8,6 +8,7 @@ import { listedBenches } from "../../src/gate/suites/list.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { projectWith, type Files } from "./project.js";
+import { sample } from "../sample.js";
 
 const IMPORTS = 'import fs from "node:fs"; import { Bench } from "tinybench";';
 const RUN = 'await new Bench().add("a", () => 1).run();';
@@ -17,13 +18,13 @@ async function notesOf(cwd: string, file: string): Promise<string> {
   return bench!.notes.join("\n");
 }
 
-it.each(["bench a.bench.js --quick", "compare a b --suite a.bench.js --rounds 2 --quads 1"])(
-  "%s changes no file, and its sides share no folder",
-  async (line) => {
-    const outside = join(emptyFolder(), "folders");
-    const cwd = projectWith(["tinybench"], {
-      "results.json": "mine",
-      "a.bench.js": `${IMPORTS}
+it.each(
+  sample(["bench a.bench.js --quick", "compare a b --suite a.bench.js --rounds 2 --quads 1"], 1),
+)("%s changes no file, and its sides share no folder", async (line) => {
+  const outside = join(emptyFolder(), "folders");
+  const cwd = projectWith(["tinybench"], {
+    "results.json": "mine",
+    "a.bench.js": `${IMPORTS}
         const bench = new Bench();
         for (const name of ["a", "b"]) bench.add(name, () => fs.readFileSync("fixture"), {
           beforeAll() {
@@ -33,19 +34,18 @@ it.each(["bench a.bench.js --quick", "compare a b --suite a.bench.js --rounds 2 
         });
         await bench.run();
         for (const folder of [".", import.meta.dirname, process.env.INIT_CWD]) fs.writeFileSync(folder + "/results.json", "[]");`,
-    });
-    const before = fs.readdirSync(cwd);
-    const args = [...line.split(" "), "--json", "--no-report", "--out", emptyFolder()];
-    const { stdout, stderr } = await hearsayHere(args, cwd, { INIT_CWD: cwd });
-    expect(fs.readFileSync(join(cwd, "results.json"), "utf8")).toBe("mine");
-    expect(fs.readdirSync(cwd)).toEqual(before);
-    expect(stdout + stderr).not.toContain("blocked");
-    const folders = new Set(fs.readFileSync(outside, "utf8").trim().split("\n"));
-    expect([...folders].map((folder) => fs.existsSync(folder))).toEqual([false, false]);
-    expect(stdout + stderr).toContain(`writes to ${outside}, which is outside the project`);
-    if (args[0] === "bench") expect(stdout).toContain(`both sides write ${outside}`);
-  },
-);
+  });
+  const before = fs.readdirSync(cwd);
+  const args = [...line.split(" "), "--json", "--no-report", "--out", emptyFolder()];
+  const { stdout, stderr } = await hearsayHere(args, cwd, { INIT_CWD: cwd });
+  expect(fs.readFileSync(join(cwd, "results.json"), "utf8")).toBe("mine");
+  expect(fs.readdirSync(cwd)).toEqual(before);
+  expect(stdout + stderr).not.toContain("blocked");
+  const folders = new Set(fs.readFileSync(outside, "utf8").trim().split("\n"));
+  expect([...folders].map((folder) => fs.existsSync(folder))).toEqual([false, false]);
+  expect(stdout + stderr).toContain(`writes to ${outside}, which is outside the project`);
+  if (args[0] === "bench") expect(stdout).toContain(`both sides write ${outside}`);
+});
 
 it("a write to the original is blocked, and links lead into the copy", async () => {
   const cwd = projectWith(["tinybench"], { "data/saved": "mine" });

@@ -15,6 +15,7 @@ import { artifact, packageRoot } from "../../src/shared/artifacts.js";
 import { commandsOf, words } from "../cli/examples.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
+import { sample } from "../sample.js";
 
 const GREET = `export function greeting(id: number, starts: number): string {
   const message = { type: "hello", from: id, starts };
@@ -191,19 +192,24 @@ it("the microscope names the arrows of HTTP, and knows the request that changed 
 describe("a law that asserts", () => {
   const deep = "views.map((v) => v.starts), views.map(() => 1)";
 
-  it.each([
-    [
-      'import assert from "node:assert/strict";',
-      `{ assert.deepEqual(${deep}); }`,
-      "Expected values",
-    ],
-    ['import { deepEqual } from "node:assert";', `deepEqual(${deep}, "again")`, "again"],
-    [
-      'import { expect } from "vitest";',
-      "expect(views.map((v) => v.starts)).toEqual(views.map(() => 1))",
-      "expected [ 1, 2 ]",
-    ],
-  ])("keeps its name, message, diff and views: %s", async (head, body, message) => {
+  it.each(
+    sample(
+      [
+        [
+          'import assert from "node:assert/strict";',
+          `{ assert.deepEqual(${deep}); }`,
+          "Expected values",
+        ],
+        ['import { deepEqual } from "node:assert";', `deepEqual(${deep}, "again")`, "again"],
+        [
+          'import { expect } from "vitest";',
+          "expect(views.map((v) => v.starts)).toEqual(views.map(() => 1))",
+          "expected [ 1, 2 ]",
+        ],
+      ],
+      1,
+    ),
+  )("keeps its name, message, diff and views: %s", async (head, body, message) => {
     const { cwd, failures } = project(nodeWith(`always: { once: (views) => ${body} }`, head));
     link(cwd, "vitest");
     const [failure] = await failures();
@@ -267,11 +273,16 @@ describe("a failure outside a hunt", () => {
     expect([again.code, log(again.stdout)]).toEqual([4, log(stderr)]);
   });
 
-  it.each([
-    "run ./a.node.ts --max-rounds 20 --trials 1",
-    "run ./a.node.ts --max-rounds 20 --nodes 2,3",
-    "check ./a.node.ts --seed 1 --cases 1",
-  ])("is repeated later than a hunt would look: %s", async (line) => {
+  it.each(
+    sample(
+      [
+        "run ./a.node.ts --max-rounds 20 --trials 1",
+        "run ./a.node.ts --max-rounds 20 --nodes 2,3",
+        "check ./a.node.ts --seed 1 --cases 1",
+      ],
+      1,
+    ),
+  )("is repeated later than a hunt would look: %s", async (line) => {
     const { run } = project(nodeWith("always: { young: () => performance.now() < 15_000 }"));
     const { stderr } = await run(`${line} --no-report`);
     const repeat = repeatIn(stderr);

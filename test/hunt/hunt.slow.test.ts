@@ -7,6 +7,7 @@ import { argumentsOf } from "../../src/report/command-text.js";
 import { words } from "../cli/examples.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
+import { sample } from "../sample.js";
 
 /** Each node greets all others twice a second. `starts` counts its starts, and `up` is its age in ms. */
 const nodeWith = (laws: string, start = ""): string => `import { createSocket } from "node:dgram";
@@ -172,13 +173,18 @@ describe("a hunt without a failure", () => {
     expect(laws.sometimes[0]!.cases).toBeGreaterThan(0);
   });
 
-  it.each([
-    ["always: {}", "No properties were found"],
-    [
-      `${FINE}, sometimes: { "pigs fly": () => false }`,
-      '"pigs fly" should happen sometimes, but never did',
-    ],
-  ])("is undecided with %s", async (laws, doubt) => {
+  it.each(
+    sample(
+      [
+        ["always: {}", "No properties were found"],
+        [
+          `${FINE}, sometimes: { "pigs fly": () => false }`,
+          '"pigs fly" should happen sometimes, but never did',
+        ],
+      ],
+      1,
+    ),
+  )("is undecided with %s", async (laws, doubt) => {
     const { code, stdout } = await project(nodeWith(laws)).check(
       "--hunt --cases 5 --seed 1 --no-report",
     );
@@ -203,7 +209,7 @@ describe("a hunt without a failure", () => {
     expect((await mute.hunt("--cases 4 --faults crash")).doubts).toEqual([{ kind: "no message" }]);
   });
 
-  it.each(["raft-gossip", "push --clock round --faults crash,partition"])(
+  it.each(sample(["raft-gossip", "push --clock round --faults crash,partition"], 1))(
     "runs the model %s",
     async (flags) => {
       const line = `check ${flags} --hunt --cases 8 --seed 1 --json --no-report`;

@@ -13,8 +13,11 @@ function project(text: string) {
   const cwd = emptyFolder();
   const file = join(cwd, "a.node.ts");
   writeFileSync(file, text);
-  const run = (command: string, flags: string) =>
-    hearsayHere([command, "./a.node.ts", "--no-report", ...flags.split(" ")], cwd);
+  const run = (command: string, flags: string) => {
+    // A second thread takes longer to start than these hunts take.
+    const all = command === "hunt" ? `${flags} --workers 1` : flags;
+    return hearsayHere([command, "./a.node.ts", "--no-report", ...all.split(" ")], cwd);
+  };
   const json = async (command: string, flags: string) => {
     const { code, stdout } = await run(command, `--json --seed 1 ${flags}`);
     return { code, ...(JSON.parse(stdout) as HuntResult) };
@@ -54,7 +57,7 @@ describe("the faults of sockets and files", () => {
     ["--kill 0@3s..3500ms", ["ECONNREFUSED", "ECONNREFUSED"]],
     ["--crash 0@3s..3500ms", ["ECONNRESET", "ECONNRESET"]],
   ];
-  it.each(sample(errorsByFault, 3))("%s gives the clients %j", async (fault, errors) => {
+  it.each(sample(errorsByFault, 2))("%s gives the clients %j", async (fault, errors) => {
     const { failures } = await project(client(NEVER)).json(
       "replay",
       `--nodes 3 --latency 10ms ${fault}`,

@@ -11,7 +11,7 @@ import { writeProtocol } from "../../src/cli/new/protocol.js";
 import { findProtocol, protocols } from "../../src/protocols/registry.js";
 import { CHEAP_RELATIONS } from "../../src/simulator/run/metamorphic/warnings.js";
 import { loadProtocol } from "../../src/simulator/run/own-protocol.js";
-import { isFull, sample } from "../sample.js";
+import { isFull, onlyInFull, sample } from "../sample.js";
 import { honestIntervals } from "./intervals.js";
 import { countedDuplicates, finerTick, latencyTail, longerTrial } from "./resolution.js";
 import { expectRelation } from "./subjects.js";
@@ -50,7 +50,8 @@ describe("the templates of hearsay new protocol", () => {
   process.env["XDG_CACHE_HOME"] = join(folder, "cache");
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it.each(sample(Object.keys(TEMPLATES), 1))("%s keeps all relations", async (from) => {
+  it.for(Object.keys(TEMPLATES))("%s keeps all relations", async (from, context) => {
+    onlyInFull(context);
     writeProtocol(join(folder, `my-${from}`), from);
     const protocol = await loadProtocol(join(folder, `my-${from}`));
     for (const relation of RELATIONS) await expectRelation(relation, protocol);

@@ -111,7 +111,7 @@ it("knows the heavy load of every model", () => {
   expect(Object.keys(HEAVY).sort()).toEqual(protocols.map(({ id }) => id).sort());
 });
 
-describe.each(sample(protocols, 8))("$id at twenty times its usual load", (protocol) => {
+describe.each(sample(protocols, 4))("$id at twenty times its usual load", (protocol) => {
   const { id } = protocol;
   it("has the same measures with twice the room, or says that it had too little", async () => {
     const load = HEAVY[id]!;
@@ -367,7 +367,7 @@ it("has a case for every cap", () => {
   expect(withoutCase).toEqual(OUT_OF_REACH);
 });
 
-it.each(sample(REACHED, 8))("%s reports an overflow of its cap %s", async (id, cap, settings) => {
+it.each(sample(REACHED, 4))("%s reports an overflow of its cap %s", async (id, cap, settings) => {
   const { caps, isNoted } = await outcomeOf(id, settings);
   expect([caps, isNoted]).toEqual([expect.arrayContaining([cap]), true]);
 });

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { TEMPLATES } from "../../src/cli/new/protocol-templates.js";
 import { writeProtocol } from "../../src/cli/new/protocol.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { isFull } from "../sample.js";
+import { isFull, sample } from "../sample.js";
 
 const folders = Object.keys(TEMPLATES).map((from) => ({ from, path: `src/protocols/my-${from}` }));
 let root = "";
@@ -53,12 +53,15 @@ it("have the types of AssemblyScript", () => {
   node("node_modules/typescript-7/bin/tsc", "-p", "assembly", "--noEmit");
 });
 
-it.each(folders)("$from runs as a built-in protocol, also by its folder", ({ from, path }) => {
-  const flags = ["--backend", "ts", "--nodes", "50", "--trials", "1", "--no-report", "--json"];
-  const record = JSON.parse(node("dist/cli/main.js", "run", `./${path}`, ...flags)) as unknown;
-  expect(record).toMatchObject({ status: "complete", scenario: { protocol: `my-${from}` } });
-  expect(readdirSync(root), "nothing was compiled for it").not.toContain("cache");
-});
+it.each(sample(folders, 1))(
+  "$from runs as a built-in protocol, also by its folder",
+  ({ from, path }) => {
+    const flags = ["--backend", "ts", "--nodes", "50", "--trials", "1", "--no-report", "--json"];
+    const record = JSON.parse(node("dist/cli/main.js", "run", `./${path}`, ...flags)) as unknown;
+    expect(record).toMatchObject({ status: "complete", scenario: { protocol: `my-${from}` } });
+    expect(readdirSync(root), "nothing was compiled for it").not.toContain("cache");
+  },
+);
 
 if (isFull) {
   it("have tests that pass in vitest", () => {

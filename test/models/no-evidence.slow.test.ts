@@ -11,6 +11,7 @@ import { trialRecord } from "../../src/simulator/run/trial-record.js";
 import type { ScenarioSettings } from "../../src/simulator/scenario/schema.js";
 import { plain, runOf } from "../answers/inline.js";
 import { executorOf, smallScenario } from "../engine/small-trial.js";
+import { sample } from "../sample.js";
 
 /** A node needs no peer to notify, to send its first announcement, or to announce an address. */
 const LOCAL = ["notificationDelay", "firstInvMs", "unownedMax", "unownedAddressTime"];
@@ -105,39 +106,48 @@ it("makes no mean, share or time of counters that are all 0", () => {
   expect(zeroes).toEqual([]);
 });
 
-it.each<[string, Partial<ScenarioSettings>, string]>([
-  [
-    "write <= 10 ms",
-    { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@0s"] },
-    "is missed: no write succeeds",
-  ],
-  ["write <= 1 s", { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@10s"] }, "of the reads fail"],
-  [
-    "failedWriteShare <= 1%",
-    { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@10s"], trials: 30 },
-    "of the reads fail",
-  ],
-  [
-    "knownByAll <= 5 s",
-    { protocol: "k8s-endpoint-churn", nodes: 8, partition: ["4..7@25s..70s"], trials: 5 },
-    "Only the first 32 of 64 changes are timed",
-  ],
-  [
-    "staleShare <= 1%",
-    { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@0s"] },
-    "there are no successful reads",
-  ],
-  [
-    "learnRounds99 <= 10",
-    { protocol: "anti-entropy", nodes: 20, partition: ["50%@0"] },
-    "is missed: fewer than 99 %",
-  ],
-  [
-    "agreement <= 20 s",
-    { protocol: "cassandra-gossip", nodes: 8, partition: ["50%@20s"] },
-    "of the changes never reach all nodes",
-  ],
-])("says why %s is not met", async (goal, settings, reason) => {
+it.each(
+  sample<[string, Partial<ScenarioSettings>, string]>(
+    [
+      [
+        "write <= 10 ms",
+        { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@0s"] },
+        "is missed: no write succeeds",
+      ],
+      [
+        "write <= 1 s",
+        { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@10s"] },
+        "of the reads fail",
+      ],
+      [
+        "failedWriteShare <= 1%",
+        { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@10s"], trials: 30 },
+        "of the reads fail",
+      ],
+      [
+        "knownByAll <= 5 s",
+        { protocol: "k8s-endpoint-churn", nodes: 8, partition: ["4..7@25s..70s"], trials: 5 },
+        "Only the first 32 of 64 changes are timed",
+      ],
+      [
+        "staleShare <= 1%",
+        { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@0s"] },
+        "there are no successful reads",
+      ],
+      [
+        "learnRounds99 <= 10",
+        { protocol: "anti-entropy", nodes: 20, partition: ["50%@0"] },
+        "is missed: fewer than 99 %",
+      ],
+      [
+        "agreement <= 20 s",
+        { protocol: "cassandra-gossip", nodes: 8, partition: ["50%@20s"] },
+        "of the changes never reach all nodes",
+      ],
+    ],
+    3,
+  ),
+)("says why %s is not met", async (goal, settings, reason) => {
   const content = await runOf({ ...settings, goals: [goal] });
   expect(content.goals.map(({ state }) => state === "met")).toEqual([false]);
   expect(plain(JSON.stringify([content.answer, content.facts, content.notes]))).toContain(reason);

@@ -19,6 +19,7 @@ import { loadProtocol } from "../../src/simulator/run/own-protocol.js";
 import { runProtocol } from "../../src/simulator/run/run-protocol.js";
 import { runSweepTasks } from "../../src/simulator/run/sweeps/sweep.js";
 import { resolveVariants } from "../../src/simulator/scenario/resolve.js";
+import { onlyInFull } from "../sample.js";
 
 let folder = "";
 let own = "";
@@ -126,7 +127,8 @@ describe("a protocol in the portable form", () => {
   });
 });
 
-it("is judged in a repository, where a change of its steps is detected", async () => {
+it("is judged in a repository, where a change of its steps is detected", async (context) => {
+  onlyInFull(context);
   const [base, head] = ["base", "head"].map((side) => {
     cpSync(own, join(folder, side, "my-gossip"), { recursive: true });
     return join(folder, side);
@@ -138,7 +140,8 @@ it("is judged in a repository, where a change of its steps is detected", async (
   expect(rows.map(({ verdict }) => verdict.state)).toContain("behaviour-changed");
 });
 
-it("sends over links that keep state", async () => {
+it("sends over links that keep state", async (context) => {
+  onlyInFull(context);
   const folderOfLinks = join(folder, "tell-once");
   copyWritten("tell-once", folderOfLinks);
   const nodes = 1000;

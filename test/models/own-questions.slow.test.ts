@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { runProtocol } from "../../src/simulator/run/run-protocol.js";
 import { hearsayHere } from "../cli/in-process.js";
+import { isFull } from "../sample.js";
 
 let folder = "";
 
@@ -53,6 +54,8 @@ async function hearsay(line: string, ...more: string[]) {
 
 const read = (file: string): string => readFileSync(join(folder, file), "utf8");
 const SMALL = "--backend wasm --no-observe --no-report";
+/** For protocols that only one test runs. Each WebAssembly module takes seconds to compile. */
+const backendOr = <const T>(inFull: T) => (isFull ? inFull : "ts");
 
 async function store(file: string, line: string): Promise<void> {
   writeFileSync(join(folder, file), (await hearsay(`run ${line} ${SMALL} --json`)).stdout);
@@ -203,11 +206,13 @@ export function red(node: Node): bool { return node.isRed; }`;
   // This is push, so the same seed gives the same time.
   const times = [];
   for (const name of [join(folder, "paint"), "push"]) {
-    const { arms } = await runProtocol(name, { nodes: 500, trials: 3, backend: "wasm" });
+    const { arms } = await runProtocol(name, { nodes: 500, trials: 3, backend: backendOr("wasm") });
     times.push(arms[0]!.trials.map(({ metrics }) => metrics["timeTo99"]));
   }
   expect(times[0]).toEqual(times[1]);
-  const { text } = await hearsay(`run ./paint,push-pull --nodes 500 ${SMALL}`);
+  const { text } = await hearsay(
+    `run ./paint,push-pull --nodes 500 ${SMALL} --backend ${backendOr("wasm")}`,
+  );
   expect(text).toMatch(/Going from paint to push-pull saves \d+ % of the time until 99 %/);
 });
 
@@ -221,7 +226,11 @@ export function onTurn(node: Node): void { if (!quiet(node)) { node.age++; node.
 export function onRumor(node: Node): void { node.inform(); }
 export function quiet(node: Node): bool { return !node.isInformed || node.age == 20; }`;
   write("tires", declaration, steps);
-  const { arms } = await runProtocol(join(folder, "tires"), { nodes: 50, trials: 1 });
+  const { arms } = await runProtocol(join(folder, "tires"), {
+    nodes: 50,
+    trials: 1,
+    backend: backendOr("both"),
+  });
   const { metrics } = arms[0]!.trials[0]!;
   expect(metrics["quiet"]).toBe(metrics["timeTo100"]! + 20);
 });

@@ -8,9 +8,10 @@ import { TEMPLATES } from "../../src/cli/new/protocol-templates.js";
 import { writeProtocol } from "../../src/cli/new/protocol.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { checkProtocol } from "../../src/simulator/hunt/mild.js";
-import { loadProtocol } from "../../src/simulator/run/own-protocol.js";
+import { loadProtocol, loadSteps } from "../../src/simulator/run/own-protocol.js";
 import { runProtocol } from "../../src/simulator/run/run-protocol.js";
 import { openSuite } from "../../src/simulator/run/suite.js";
+import { isFull, sample } from "../sample.js";
 
 let folder = "";
 
@@ -32,7 +33,10 @@ function write(name: string, files: Readonly<Record<string, string>>): string {
 
 type Settings = NonNullable<Parameters<typeof runProtocol>[1]>;
 
-/** Measures of one trial in WebAssembly. */
+/** For protocols that repeat the forms of others. Each WebAssembly module takes seconds to compile. */
+const CHEAPER: Settings = isFull ? {} : { backend: "ts" };
+
+/** Measures of one trial, by default in WebAssembly. */
 async function meansOf(path: string, settings: Settings, names: readonly string[]) {
   const given = { trials: 1, backend: "wasm" as const, observe: false, ...settings };
   const { summary } = (await runProtocol(path, given)).arms[0]!;
@@ -264,6 +268,8 @@ export function up(node: Node): u32 { return 1; }`;
 
 describe("the templates of hearsay new protocol", () => {
   const names = Object.keys(TEMPLATES);
+  /** These are also compiled to WebAssembly, and their tests are run. */
+  const tested = sample(names, 1);
   const page = readFileSync(join(packageRoot, "docs", "your-protocols.md"), "utf8");
   const example = (file: string): string =>
     page.split(`\`\`\`ts\n// ${file}\n`)[1]!.split("```")[0]!;
@@ -279,7 +285,8 @@ describe("the templates of hearsay new protocol", () => {
     "%s compiles, and its scenario file compares it with a built-in protocol",
     async (from) => {
       writeProtocol(join(folder, `my-${from}`), from);
-      const { scenarios } = await openSuite(join(folder, `my-${from}`, "compare.yaml"));
+      const load = tested.includes(from) ? loadProtocol : loadSteps;
+      const { scenarios } = await openSuite(join(folder, `my-${from}`, "compare.yaml"), [], load);
       expect(scenarios.map(({ settings }) => settings.protocol === `my-${from}`)).toEqual([
         true,
         false,
@@ -291,7 +298,9 @@ describe("the templates of hearsay new protocol", () => {
     const readme = readFileSync(join(folder, "my-rumor", "README.md"), "utf8");
     const command = /^npx -c "(.*)"$/m
       .exec(readme)![1]!
-      .replace("my-rumor", "--test-isolation=none my-*");
+      .replace(/my-rumor(\S+)/, (_, files: string) =>
+        ["--test-isolation=none", ...tested.map((from) => `my-${from}${files}`)].join(" "),
+      );
     mkdirSync(join(folder, "node_modules"));
     symlinkSync(packageRoot, join(folder, "node_modules", "hearsay"), "dir");
     const { HOME, PATH, XDG_CACHE_HOME } = process.env;
@@ -302,7 +311,7 @@ describe("the templates of hearsay new protocol", () => {
       env,
     });
     expect(status, stdout).toBe(0);
-    expect(stdout).toMatch(/pass 4\b/);
+    expect(stdout).toMatch(new RegExp(`pass ${tested.length}\\b`));
   });
 
   it("are the first example of the docs; the second one loses messages on links", async () => {
@@ -313,6 +322,7 @@ describe("the templates of hearsay new protocol", () => {
       nodes: 1000,
       trials: 1,
       network,
+      ...CHEAPER,
     });
     const { lost, messages } = variants[0]!.summary;
     expect(lost!.mean! / messages!.mean!).toBeCloseTo(0.5, 1);
@@ -323,7 +333,7 @@ describe("the templates of hearsay new protocol", () => {
     ["the informed nodes are paused", { clock: { kind: "event" }, pause: ["0..9@1ms..3s"] }],
   ])("do not end the second example early when %s", async (_, { network, ...settings }) => {
     const ring = { ...network, topology: "ring", degree: 2 } as const;
-    const given = { nodes: 10, network: ring, ...settings };
+    const given = { nodes: 10, network: ring, ...settings, ...CHEAPER };
     expect(await meansOf(join(folder, "send-once"), given, ["residue"])).toEqual([0]);
   });
 
@@ -380,6 +390,7 @@ it("keeps the order of a user's connection under random latency, and delivers ea
     trials: 1,
     network: { latency: "uniform", latencyMsMin: 1, latencyMsMax: 900, lossRatio: 0.05 },
     environment: { duplicateRatio: 0.3 },
+    ...CHEAPER,
   });
   const { right, wrong } = variants[0]!.summary;
   expect(wrong!.mean).toBe(0);

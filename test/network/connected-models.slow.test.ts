@@ -5,6 +5,7 @@ import { Fleet } from "../../bench/fidelity/fleet.js";
 import { hostAddress, Lab, LAB_LINES, labRefusal } from "../../bench/fidelity/lab.js";
 import { modelStream } from "../../bench/fidelity/tcp-model.js";
 import { runProtocol } from "../../src/simulator/run/run-protocol.js";
+import { sample } from "../sample.js";
 
 type Settings = NonNullable<Parameters<typeof runProtocol>[1]>;
 
@@ -103,27 +104,32 @@ describe("100 bytes every 100 ms, over 30 ms", () => {
 });
 
 const CUTS = ["30%@1s..3s", "700:in@2s..4s"];
-it.each<[string, Settings]>([
-  [
-    "cassandra-gossip",
-    {
-      network: { ...uniform(5, 80), lossRatio: 0.05 },
-      partition: CUTS,
-      crash: ["10%@2s..2500ms"],
-      environment: { keptConnections: 2 },
-    },
-  ],
-  [
-    "eth-tx-sqrt",
-    {
-      network: uniform(20, 80),
-      parameters: { items: 4 },
-      partition: CUTS,
-      restart: ["all:100@1500ms..1550ms"],
-      environment: { breakAfter: "2 s", churn: { session: "20 s", downtime: "1 s" } },
-    },
-  ],
-])(
+it.each(
+  sample<[string, Settings]>(
+    [
+      [
+        "cassandra-gossip",
+        {
+          network: { ...uniform(5, 80), lossRatio: 0.05 },
+          partition: CUTS,
+          crash: ["10%@2s..2500ms"],
+          environment: { keptConnections: 2 },
+        },
+      ],
+      [
+        "eth-tx-sqrt",
+        {
+          network: uniform(20, 80),
+          parameters: { items: 4 },
+          partition: CUTS,
+          restart: ["all:100@1500ms..1550ms"],
+          environment: { breakAfter: "2 s", churn: { session: "20 s", downtime: "1 s" } },
+        },
+      ],
+    ],
+    1,
+  ),
+)(
   "gives %s one digest with any workers and both backends, through cuts and crashes",
   async (protocol, settings) => {
     const digestOf = async (more: Settings) =>

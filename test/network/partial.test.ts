@@ -32,9 +32,9 @@ it.each([true, false])("hits exactly the links between its groups; datagrams: %s
 
 async function trialOf(settings: PlainSettings, backend: "wasm" | "ts", observe: boolean) {
   const { network, protocol, nodes } = await scenarioOf(settings);
-  return (
-    await inlineExecutor(backend, { protocol: protocol.id, nodes, network, observe })
-  ).runTrial(1);
+  // A trial that leaves a node uninformed runs to its last round.
+  const options = { protocol: protocol.id, nodes, network, observe, maxRounds: 60 };
+  return (await inlineExecutor(backend, options)).runTrial(1);
 }
 
 it.each([{}, { topology: "cyclon", degree: 6 }] as const)(

@@ -8,6 +8,7 @@ import { words } from "../cli/examples.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { valuesOf } from "./project.js";
+import { sample } from "../sample.js";
 
 /** Runs commands on one node file. */
 function project<Result = RunRecord>(source: string) {
@@ -80,11 +81,16 @@ describe("a condition that holds at the end", () => {
   const exitAfter = (ms: number): string => `setTimeout(() => process.exit(1), ${ms});`;
   const exitOnce = (ms: number): string => `if (!disk.has("x")) ${exitAfter(ms)} disk.set("x", 1);`;
 
-  it.each([
-    [3000, ""],
-    [20_000, ""],
-    [3000, "--crash 1@5s..6s"],
-  ])("does not last if the nodes exit every %i ms %s", async (ms, faults) => {
+  it.each(
+    sample(
+      [
+        [3000, ""],
+        [20_000, ""],
+        [3000, "--crash 1@5s..6s"],
+      ],
+      1,
+    ),
+  )("does not last if the nodes exit every %i ms %s", async (ms, faults) => {
     const { code, result } = await project(nodeWith(exitAfter(ms), KEYS))(`run ${GOAL} ${faults}`);
     expect(valuesOf(result, "upLasting")).toEqual([null, null]);
     expect(code).toBe(1);
@@ -114,11 +120,16 @@ describe("a condition that holds at the end", () => {
 describe("a node without a view", () => {
   const AGREE = "(views) => views.every((view) => view === views[0])";
 
-  it.each([
-    ["run --trials 1", `eventually: { agree: ${AGREE} }`],
-    ["run --trials 1", "gauges: { distinct: (views) => new Set(views).size }"],
-    [HUNT, `always: { agree: ${AGREE} }`],
-  ])("fails %s with %s", async (line, keys) => {
+  it.each(
+    sample(
+      [
+        ["run --trials 1", `eventually: { agree: ${AGREE} }`],
+        ["run --trials 1", "gauges: { distinct: (views) => new Set(views).size }"],
+        [HUNT, `always: { agree: ${AGREE} }`],
+      ],
+      1,
+    ),
+  )("fails %s with %s", async (line, keys) => {
     const { code, stderr, result } = await project(nodeWith("", keys))(line);
     expect(stderr + JSON.stringify(result)).toMatch(/start\(\)\s+returns\s+none/);
     expect(code).toBe(4);

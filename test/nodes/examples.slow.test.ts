@@ -6,6 +6,7 @@ import type { RunRecord } from "../../src/records/run/record.js";
 import { commandsOf, words } from "../cli/examples.js";
 import { emptyFolder, hearsay } from "../cli/hearsay.js";
 import { EXAMPLES, installExamples, recordOf, valuesOf } from "./project.js";
+import { onlyInFull } from "../sample.js";
 
 let installed: ReturnType<typeof installExamples>;
 beforeAll(() => void (installed = installExamples()), 150_000);
@@ -41,6 +42,7 @@ it("swim finds a crash after its timeouts", async (context) => {
 });
 
 it("gossipsub reaches all nodes in as many hops as the model, give or take one", async (context) => {
+  onlyInFull(context);
   const cwd = folderOf("gossipsub", context);
   const page = readFileSync(join(EXAMPLES, "../typescript-nodes.md"), "utf8");
   writeFileSync(join(cwd, "beside.yaml"), /^```yaml\n(.*?)^```$/ms.exec(page)![1]!);

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { benchOf, Repository } from "../gate/repository.js";
+import { onlyInFull } from "../sample.js";
 
 const NODE = `import { createSocket } from "node:dgram";
 import { BYTES } from "./lib.js";
@@ -35,7 +36,8 @@ it("fails a commit that doubles the traffic, and names the measure", async () =>
   expect(code).toBe(1);
 });
 
-it("fails a commit that loses a cork(), although the payload stays the same", async () => {
+it("fails a commit that loses a cork(), although the payload stays the same", async (context) => {
+  onlyInFull(context);
   const batches = (write: string): string => `import { connect, createServer } from "node:net";
     export default {
       nodes: 2,

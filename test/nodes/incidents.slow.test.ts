@@ -6,6 +6,7 @@ import { check } from "../../src/check.js";
 import { words } from "../cli/examples.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
+import { sample } from "../sample.js";
 
 /** Nothing is replicated, so the nodes agree only when one is left. */
 const nodeWith = (code: string, keys = ""): string => `import { resolve4 } from "node:dns";
@@ -35,7 +36,7 @@ async function hearsayOn(node: string, line: string) {
   return { code, text: (stdout + stderr).replace(/\s+/g, " ") };
 }
 
-it.each(["", "--loss 0,1%"])(
+it.each(sample(["", "--loss 0,1%"], 1))(
   "misses every goal after a death, and answers with the death (%s)",
   async (sweep) => {
     const line = `run --trials 2 --no-report --goal "min(agreedLasting) <= 5 s" ${sweep}`;
@@ -64,13 +65,18 @@ it("does not let the other nodes agree while one waits for its supervisor", asyn
   expect(code).toBe(4);
 });
 
-it.each([
-  ["run --trials 1 --no-report", true],
-  ["run --trials 1 --no-report", false],
-  ["hunt --cases 2 --seed 1 --workers 1 --faults crash", true],
-  ["replay --nodes 2", false],
-  ["check --cases 1 --seed 1", false],
-])("%s names a swallowed refusal and its caller when the invariant is %s", async (line, holds) => {
+it.each(
+  sample(
+    [
+      ["run --trials 1 --no-report", true],
+      ["run --trials 1 --no-report", false],
+      ["hunt --cases 2 --seed 1 --workers 1 --faults crash", true],
+      ["replay --nodes 2", false],
+      ["check --cases 1 --seed 1", false],
+    ],
+    2,
+  ),
+)("%s names a swallowed refusal and its caller when the invariant is %s", async (line, holds) => {
   const { code, text } = await hearsayOn(
     nodeWith(SWALLOWS, `always: { fine: () => ${holds} },`),
     line,

@@ -6,6 +6,7 @@ import { runNodes } from "../../bench/nodes/trial.js";
 import { words } from "../cli/examples.js";
 import { emptyFolder, hearsay } from "../cli/hearsay.js";
 import { recordOf } from "./project.js";
+import { sample } from "../sample.js";
 
 function folderWith(text: string): string {
   const cwd = emptyFolder();
@@ -16,28 +17,38 @@ function folderWith(text: string): string {
 const SMALL_HEAP = { NODE_OPTIONS: "--max-old-space-size=200 --max-semi-space-size=4" };
 const SHORT_CALLS = { HEARSAY_CALL_SECONDS: "1" };
 
-it.each([
-  ["a loop", "for (;;);", SHORT_CALLS, /node 5 did not return from a timer within 1 s/],
-  ["a loop of promises", "for (;;) await 0;", SHORT_CALLS, /node 5 did not return from a timer/],
-  [
-    "a leak",
-    "setInterval(() => kept.push(new Array(1e5).fill(0.5)), 1);",
-    SMALL_HEAP,
-    /out of memory: the trial and its 6 nodes hold more than [\d.]+ Mi?B; use fewer nodes/,
-  ],
-  [
-    "a call that fills buffers",
-    "for (;;) kept.push(Buffer.alloc(1e6, 1));",
-    SMALL_HEAP,
-    /out of memory: the trial exceeded [\d.]+ Mi?B during a call to node 5/,
-  ],
-  [
-    "a call that fills the heap",
-    "for (;;) kept.push(new Array(1e4).fill(0.5));",
-    SMALL_HEAP,
-    /out of memory: .* during a call to node 5/,
-  ],
-])("%s stops the trial with one line", (_, code, env, message) => {
+it.each(
+  sample(
+    [
+      ["a loop", "for (;;);", SHORT_CALLS, /node 5 did not return from a timer within 1 s/],
+      [
+        "a loop of promises",
+        "for (;;) await 0;",
+        SHORT_CALLS,
+        /node 5 did not return from a timer/,
+      ],
+      [
+        "a leak",
+        "setInterval(() => kept.push(new Array(1e5).fill(0.5)), 1);",
+        SMALL_HEAP,
+        /out of memory: the trial and its 6 nodes hold more than [\d.]+ Mi?B; use fewer nodes/,
+      ],
+      [
+        "a call that fills buffers",
+        "for (;;) kept.push(Buffer.alloc(1e6, 1));",
+        SMALL_HEAP,
+        /out of memory: the trial exceeded [\d.]+ Mi?B during a call to node 5/,
+      ],
+      [
+        "a call that fills the heap",
+        "for (;;) kept.push(new Array(1e4).fill(0.5));",
+        SMALL_HEAP,
+        /out of memory: .* during a call to node 5/,
+      ],
+    ],
+    2,
+  ),
+)("%s stops the trial with one line", (_, code, env, message) => {
   const cwd = folderWith(`const kept = [];
     export default { nodes: 6, within: 5, start({ id }) { if (id === 5) setTimeout(async () => { ${code} }, 100); } };`);
   const line = "run ./a.node.ts --trials 1 --workers 1 --no-report --quiet";

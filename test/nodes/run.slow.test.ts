@@ -8,6 +8,7 @@ import { words } from "../cli/examples.js";
 import { emptyFolder, hearsay, type Outcome } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { recordOf, valuesOf } from "./project.js";
+import { sample } from "../sample.js";
 
 function folderWith(files: Readonly<Record<string, string>>): string {
   const cwd = emptyFolder();
@@ -93,14 +94,19 @@ describe("conditions", () => {
     );
   });
 
-  it.each([
-    [
-      "always: { a: (views) => { views.length; } }",
-      'always "a" must return true or false, or call assert or expect; got nothing',
-    ],
-    ["eventually: { a: async () => true }", "got an instance of Promise"],
-    ["always: { a: ([view]) => view.no.such }", "a.node.ts:2:"],
-  ])("that give no answer are errors: %s", async (laws, message) => {
+  it.each(
+    sample(
+      [
+        [
+          "always: { a: (views) => { views.length; } }",
+          'always "a" must return true or false, or call assert or expect; got nothing',
+        ],
+        ["eventually: { a: async () => true }", "got an instance of Promise"],
+        ["always: { a: ([view]) => view.no.such }", "a.node.ts:2:"],
+      ],
+      1,
+    ),
+  )("that give no answer are errors: %s", async (laws, message) => {
     const { code, stderr } = await outcomeOf(clockNode(laws));
     expect(stderr).toContain(message);
     expect(code).toBe(4);
@@ -108,14 +114,17 @@ describe("conditions", () => {
 });
 
 describe("a rumor", () => {
-  it.each(["", "always: { fine: () => true },"])("is timed from its start (%s)", async (laws) => {
-    const record = await recordOf(
-      folderWith({ "a.node.ts": rumorNode(laws) }),
-      "./a.node.ts --latency 30 --trials 2",
-    );
-    expect(valuesOf(record, "timeTo100")).toEqual([30, 30]);
-    expect(valuesOf(record, "bytes")).toEqual([400, 400]);
-  });
+  it.each(sample(["", "always: { fine: () => true },"], 1))(
+    "is timed from its start (%s)",
+    async (laws) => {
+      const record = await recordOf(
+        folderWith({ "a.node.ts": rumorNode(laws) }),
+        "./a.node.ts --latency 30 --trials 2",
+      );
+      expect(valuesOf(record, "timeTo100")).toEqual([30, 30]);
+      expect(valuesOf(record, "bytes")).toEqual([400, 400]);
+    },
+  );
 
   it("does not end the trial before the conditions hold", async () => {
     const cwd = folderWith({
@@ -146,12 +155,20 @@ it("a scenario file with the ending of a node still runs, or is told to change i
 });
 
 describe("a mistake in the file", () => {
-  it.each([
-    ["export default { start() {}, allways: {} };", /a\.node\.ts: .*did you mean always\?/],
-    ["export const start = () => {};", /a\.node\.ts: the default export must be an object/],
-    ["export default { start({ report }) { report.down(1); } };", /require reportsMembers: true/],
-    ["export default { start({ report }) { report.informed(); } };", /requires rumorAt/],
-  ])("is named before the run: %s", async (text, message) => {
+  it.each(
+    sample(
+      [
+        ["export default { start() {}, allways: {} };", /a\.node\.ts: .*did you mean always\?/],
+        ["export const start = () => {};", /a\.node\.ts: the default export must be an object/],
+        [
+          "export default { start({ report }) { report.down(1); } };",
+          /require reportsMembers: true/,
+        ],
+        ["export default { start({ report }) { report.informed(); } };", /requires rumorAt/],
+      ],
+      2,
+    ),
+  )("is named before the run: %s", async (text, message) => {
     const { code, stderr } = await outcomeOf(text);
     expect(stderr).toMatch(message);
     expect(code).toBe(2);

@@ -1,3 +1,3 @@
 import { reproduces } from "./reproduces.js";
 
-reproduces("jelasity-2007-peer-sampling", "normal", 2);
+reproduces("jelasity-2007-peer-sampling", "normal", 1);

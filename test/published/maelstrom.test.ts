@@ -1,3 +1,3 @@
 import { reproduces } from "./reproduces.js";
 
-reproduces("maelstrom-broadcast", "quick");
+reproduces("maelstrom-broadcast", "quick", 2);

@@ -7,7 +7,7 @@ import type { SweepRecord } from "../../src/records/sweep/record.js";
 import { QueueDatabase } from "../../src/simulator/queue/database.js";
 import { emptyFolder, hearsay, startHearsay } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 import {
   hasPostgres,
   PASSWORD,
@@ -131,7 +131,8 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     expect(all).not.toContain(PASSWORD);
   });
 
-  it("transfers each program once, including mixed-in programs", async () => {
+  it("transfers each program once, including mixed-in programs", async (context) => {
+    onlyInFull(context);
     const programs = join(import.meta.dirname, "../programs");
     const mix = `${join(programs, "faults.wasm")}:30%`;
     const sweep = ["run", join(programs, "watch.wasm"), "--mix", mix, "--set", "fanout=1,2"];
@@ -218,7 +219,8 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     await database.close();
   });
 
-  it("reports what it waits for, recreates a deleted queue, and ends when its trials are cancelled", async () => {
+  it("reports what it waits for, recreates a deleted queue, and ends when its trials are cancelled", async (context) => {
+    onlyInFull(context);
     writeFileSync(join(folder, "links.txt"), LINKS.join("\n"));
     const sweep = ["run", "push", "--network", "links.txt", "--set", "fanout=1,2"];
     const queued = start(...sweep, "--queue", url);

@@ -33,6 +33,7 @@ import {
   suiteRecords,
   withLargePicture,
 } from "./fixture.js";
+import { sample } from "../sample.js";
 import { kernelRecords } from "./kernel-fixture.js";
 import { csvText } from "../../src/report/formats/csv.js";
 import { runCsv } from "../../src/report/documents/run/exports/csv.js";
@@ -77,11 +78,18 @@ const files = {
   empty: written("empty.html", []),
 };
 
+/** The pages whose markup and charts are checked. */
+const CHECKED = [
+  "demo",
+  "hostile",
+  ...sample(["many", "suite", "pair", "partial", "empty"], 2),
+] as const;
+
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("the markup", () => {
-  it.each(Object.entries(files))("of the %s page is valid", async (_, file) => {
-    expect(await htmlFaults(readFileSync(file, "utf8"))).toEqual([]);
+  it.each(CHECKED)("of the %s page is valid", async (name) => {
+    expect(await htmlFaults(readFileSync(files[name], "utf8"))).toEqual([]);
   });
 
   it("requests nothing outside the file, and has no inline style or handler", () => {
@@ -125,7 +133,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
   const shown = (name: keyof typeof files, viewport = LAPTOP): Promise<Watched> =>
     keepOpen(browser, files[name], viewport);
 
-  it.each(Object.keys(files) as (keyof typeof files)[])(
+  it.each(CHECKED)(
     "the %s page draws every chart at every width, without console errors",
     async (name) => {
       const { page, requests, complaints } = await shown(name, NARROW);
@@ -152,6 +160,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
 
   it.each(["demo", "partial"] as const)("axe finds nothing in the %s page", async (name) => {
     const { page } = await shown(name);
+    await setFolds(page, true);
     for (const colorScheme of ["light", "dark"] as const) {
       await page.emulateMedia({ colorScheme });
       expect(await axeViolations(page), colorScheme).toEqual([]);
@@ -295,6 +304,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
 
   it("names points beside their marks or by number, and reads them by keyboard", async () => {
     const { page } = await shown("suite");
+    await setFolds(page, true);
     const id = "trade-off-1";
     const names = await page.locator(`#${id}-names li`).allTextContents();
     expect(names).toEqual(suite.filter(isCompared).map(({ scenario }) => scenario.name));
@@ -390,9 +400,9 @@ describe.skipIf(executable === undefined)("in a browser", () => {
   it("the sample that the README links is small, logs no error, and runs trials", async () => {
     const root = join(import.meta.dirname, "../..");
     expect(readFileSync(join(root, "README.md"), "utf8")).toContain("](reports/sample.html)");
-    const sample = join(root, "reports", "sample.html");
-    expect(readFileSync(sample).length).toBeLessThan(PAGE_BYTES_MAX);
-    const { page, requests, complaints } = await openFile(browser, sample);
+    const file = join(root, "reports", "sample.html");
+    expect(readFileSync(file).length).toBeLessThan(PAGE_BYTES_MAX);
+    const { page, requests, complaints } = await openFile(browser, file);
     // Only runs between cities have a picture that shows something.
     expect(await page.locator("#picture-run option").count()).toBe(2);
     expect(await page.locator("#try-run").count()).toBe(1);
@@ -402,6 +412,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
 
   it("shows the differences of two runs first, then each measure with its verdict", async () => {
     const { page } = await shown("pair");
+    await setFolds(page, true);
     expect(await page.locator("section").nth(1).getAttribute("id")).toBe("changes");
     expect(await page.textContent("#changes .lead")).toBe(
       "The scenarios differ in network lossRatio. The machines or builds differ in cpu, class, so wall times are not compared.",

@@ -29,6 +29,7 @@ import {
   sidewaysPixels,
   type Watched,
 } from "./browser.js";
+import { sample } from "../sample.js";
 
 const executable = findChromium();
 if (executable === undefined)
@@ -147,12 +148,12 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     );
   });
 
-  it("gives the same digest as the engine in Node for every built-in model", async () => {
+  it("gives the same digest as the engine in Node for the built-in models", async () => {
     const nodes = 12;
     const maxRounds = 6;
     const found: Record<string, string> = {};
     const expected: Record<string, string> = {};
-    for (const { id } of protocols) {
+    for (const { id } of sample(protocols, 8)) {
       const settings = { protocol: id, nodes, seed: 3, stop: { maxRounds } };
       const scenario = await resolveScenario([{ settings, label: String }]).build();
       expected[id] = await withCapacity((capacity) => {
@@ -165,11 +166,16 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(found).toEqual(expected);
   }, 120_000);
 
-  it.each([
-    "push-pull&nodes=1000&latency=cities&loss=1%&trials=2",
-    "push&nodes=500&network=cyclon&trials=2",
-    "consul-lan&nodes=120&crash=17@2s&set=suspicionMult=2&trials=2",
-  ])("has the digest and the sentence of the command line: %s", async (address) => {
+  it.each(
+    sample(
+      [
+        "push-pull&nodes=1000&latency=cities&loss=1%&trials=2",
+        "push&nodes=500&network=cyclon&trials=2",
+        "consul-lan&nodes=120&crash=17@2s&set=suspicionMult=2&trials=2",
+      ],
+      1,
+    ),
+  )("has the digest and the sentence of the command line: %s", async (address) => {
     const record = await recordOf(address);
     expect(await open(address)).toBe(record.arms[0]!.trials[0]!.digest);
     expect(await sentence()).toBe(runContent([record]).answer);

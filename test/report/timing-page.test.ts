@@ -27,6 +27,7 @@ import {
 import { HOSTILE_TEXTS } from "./fixture.js";
 import { timingRecord } from "./timing-fixture.js";
 import { htmlFaults } from "./valid-html.js";
+import { sample } from "../sample.js";
 
 const GENERATED_AT = "2026-03-14T09:20:00.000Z";
 const PAGE_BYTES_MAX = 2_000_000;
@@ -79,7 +80,7 @@ describe("times in a page", () => {
 });
 
 describe("the markup", () => {
-  it.each(Object.entries(files))("of the %s page is valid", async (_, file) => {
+  it.each(sample(Object.entries(files), 3))("of the %s page is valid", async (_, file) => {
     expect(await htmlFaults(readFileSync(file, "utf8"))).toEqual([]);
   });
 
@@ -110,7 +111,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
 
   const CHARTS = { large: 10, small: 5, pair: 5, hostile: 5, empty: 0 } as const;
 
-  it.each(Object.keys(CHARTS) as (keyof typeof CHARTS)[])(
+  it.each(sample(Object.keys(CHARTS) as (keyof typeof CHARTS)[], 3))(
     "the %s page draws every chart, without console errors",
     async (name) => {
       const from = performance.now();

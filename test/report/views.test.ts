@@ -20,6 +20,7 @@ import {
   sidewaysPixels,
 } from "./browser.js";
 import { demoRecords } from "./fixture.js";
+import { sample } from "../sample.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-views-"));
 const SETTINGS = ["--nodes", "400", "--rounds", "12", "--heal", "10", "--trials", "2"];
@@ -121,7 +122,7 @@ describe.skipIf(executable === undefined)("the page", () => {
   });
   afterAll(() => browser.close());
 
-  it.each([360, 1440])("draws five charts with their tables at %i px", async (width) => {
+  it.each(sample([360, 1440], 1))("draws five charts with their tables at %i px", async (width) => {
     const file = join(folder, "views-cyclon-newscast-framework-healer.html");
     expect(readFileSync(file, "utf8")).toBe(renderPage(viewsContent([record]), record.createdAt));
     const { page, requests, complaints } = await openFile(browser, file, {

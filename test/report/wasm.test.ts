@@ -32,9 +32,12 @@ import { renderPage } from "../../src/report/formats/render-page.js";
 import { partsOf } from "../../src/report/documents/wasm/parts.js";
 import { htmlFaults } from "./valid-html.js";
 import { axeViolations, drawnCanvases, findChromium, launch, openFile, sidewaysPixels } from "./browser.js"; // prettier-ignore
+import { isFull } from "../sample.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-wasm-"));
-const FAST = ["--quick", "--samples", "2", "--rounds", "1", "--quiet"];
+/** Each sample of each start is a process. */
+const SAMPLES = isFull ? 2 : 1;
+const FAST = ["--quick", "--samples", String(SAMPLES), "--rounds", "1", "--quiet"];
 const KERNELS = KERNEL_CASES.map(({ id }) => id);
 let record: WasmRecord;
 
@@ -112,7 +115,7 @@ describe("the record", () => {
       { arm: backend, variant, tier, phases, overDefault, tsOver },
     ] of record.starts.entries()) {
       expect(phases.map(({ phase }) => phase)).toEqual([...WASM_PHASES]);
-      for (const { ns } of phases) expect(ns).toHaveLength(2);
+      for (const { ns } of phases) expect(ns).toHaveLength(SAMPLES);
       // A warm-up of 20 ms on a busy machine may end before the compiler does; flags decide the rest.
       if (variant.endsWith("-only")) expect(tier).toBe(starts[index]![3]);
       expect(overDefault === null).toBe(variant === "default");
@@ -169,7 +172,7 @@ describe("the record", () => {
     const parts = new Set(rows.slice(1).map((row) => row.split(",")[2]));
     expect([...parts]).toEqual([...WASM_PARTS]);
     const ofStarts = rows.filter((row) => row.includes(",phases,"));
-    expect(ofStarts).toHaveLength(record.starts.length * WASM_PHASES.length * 2);
+    expect(ofStarts).toHaveLength(record.starts.length * WASM_PHASES.length * SAMPLES);
     expect(renderOpenMetrics(wasmContent([record]).families())).toMatch(
       /hearsay_wasm_module_bytes\{.*\} \d+\n# EOF\n$/,
     );

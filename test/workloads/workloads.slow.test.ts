@@ -21,8 +21,13 @@ const small = (program: string, workload: string): string =>
   `small.mjs --workload ${workload} --arg ${program}`;
 const first = (record: RunRecord, name: string) => valuesOf(record, name)[0]!;
 
+/** Short hunts end before a second thread pays for its start. */
+const THREADS = isFull ? "" : "--workers 1";
+
 async function hunt(line: string): Promise<HuntResult> {
-  const { stdout, stderr } = await hearsay(`hunt ${line} --seed 1 --json --no-report`);
+  const { stdout, stderr } = await hearsay(
+    `hunt ${line} --seed 1 --json --no-report ${THREADS}`.trim(),
+  );
   expect(stdout, stderr).not.toBe("");
   return JSON.parse(stdout) as HuntResult;
 }
@@ -61,10 +66,15 @@ describe("run", () => {
     expect(stdout).toMatch(/Longest time until a value is everywhere +3[789]/);
   });
 
-  it.each([
-    ["3s..40s", 0, "Valid under broadcast."],
-    ["3s", 3, "Undecided under"],
-  ])("does not blame a correct node for a burst of loss at %s", async (span, exitCode, verdict) => {
+  it.each(
+    sample(
+      [
+        ["3s..40s", 0, "Valid under broadcast."],
+        ["3s", 3, "Undecided under"],
+      ],
+      1,
+    ),
+  )("does not blame a correct node for a burst of loss at %s", async (span, exitCode, verdict) => {
     const { code, stdout } = await hearsay(
       `run gossip.mjs --workload broadcast --time-limit 3 --lossy 99%@${span} --trials 1 --no-report`,
     );
@@ -112,7 +122,7 @@ describe("run", () => {
     expect(first(slow, "operations")).toBe(first(quick, "operations"));
     // A value that came before its topology would never leave node 2.
     const line = `run gossip.mjs --workload broadcast --topology line ${load} --no-report`;
-    for (const span of ["0s..5s", "1.2s..5s"])
+    for (const span of sample(["0s..5s", "1.2s..5s"], 1))
       expect((await hearsay(`${line} --pause 2@${span}`)).code).toBe(0);
     expect((await hearsay(`${line} --pause 2@0s`)).code).toBe(3);
   });
@@ -129,10 +139,15 @@ describe("run", () => {
     expect([code, stderr]).toEqual([4, expect.stringContaining("no id comes twice")]);
   });
 
-  it.each([
-    ["refused final ids, and ids from the process or the message", small("busy", "unique-ids")],
-    ["a final request that succeeds when it is repeated", small("flaky", "echo")],
-  ])("passes %s", async (_, line) => {
+  it.each(
+    sample(
+      [
+        ["refused final ids, and ids from the process or the message", small("busy", "unique-ids")],
+        ["a final request that succeeds when it is repeated", small("flaky", "echo")],
+      ],
+      1,
+    ),
+  )("passes %s", async (_, line) => {
     const { code, stderr } = await hearsay(`run ${line} --time-limit 1 --trials 1 --no-report`);
     expect(code, stderr).toBe(0);
   });
@@ -164,7 +179,7 @@ describe("run", () => {
         [small("counted", "./rising.workload.ts"), 0],
         [`${small("counted", "./rising.workload.ts")} --crash 1@8s..9s`, 4],
       ],
-      2,
+      1,
     ),
   )("%s exits with %d", async (line, expected) => {
     const { code, stderr } = await hearsay(`run ${line} --latency 5 --trials 2 --no-report`);
@@ -184,22 +199,27 @@ describe("run", () => {
         ["silent", /node \d did not reply to init within 10 s/],
         ["dies", /node \d dies after .*SyntaxError.* at small.mjs:\d+/],
       ],
-      2,
+      1,
     ),
   )("names the mistake of %s", async (program, message) => {
     const { code, stderr } = await hearsay(`run ${small(program, "echo")} --no-report`);
     expect([code, stderr]).toEqual([4, expect.stringMatching(message)]);
   });
 
-  it.each([
-    ["gossip.mjs --workload kafka", "Maelstrom's kafka workload is not supported"],
-    ["push --workload echo", "push is a model"],
-    ["counter.node.ts --workload echo", "serve() needs a handler for echo"],
-    ["deno.js --workload echo", "deno.js:1:8: Node cannot import a URL"],
-    ["go/go.mod --workload echo", "JavaScript, TypeScript and Go"],
-    ["gossip.mjs --workload echo --rate 1e5", "at most 1000000 operations"],
-    ["gossip.mjs --workload broadcast --rate 1e4", "at most 100000 operations"],
-  ])("refuses %s", async (line, message) => {
+  it.each(
+    sample(
+      [
+        ["gossip.mjs --workload kafka", "Maelstrom's kafka workload is not supported"],
+        ["push --workload echo", "push is a model"],
+        ["counter.node.ts --workload echo", "serve() needs a handler for echo"],
+        ["deno.js --workload echo", "deno.js:1:8: Node cannot import a URL"],
+        ["go/go.mod --workload echo", "JavaScript, TypeScript and Go"],
+        ["gossip.mjs --workload echo --rate 1e5", "at most 1000000 operations"],
+        ["gossip.mjs --workload broadcast --rate 1e4", "at most 100000 operations"],
+      ],
+      3,
+    ),
+  )("refuses %s", async (line, message) => {
     const { code, stderr } = await hearsay(`run ${line} --no-report`);
     expect([code === 0, stderr]).toEqual([false, expect.stringContaining(message)]);
   });
@@ -218,7 +238,7 @@ describe("the time of spreading", () => {
         // The node loses the values of 2 s, and has them again soon after 4 s.
         ["direct", "--rate 100 --crash 1@3.9s..4s", "spreadMsMax", 2000, 2300],
       ] as const,
-      2,
+      1,
     ),
   )("is the true one for %s %s", async (program, more, name, least, most) => {
     const record = await recordOf(folder, line(program, more));
@@ -234,10 +254,15 @@ describe("the time of spreading", () => {
     expect(first(JSON.parse(stdout) as RunRecord, "spreadMsP50")).toBeNull();
   });
 
-  it.each([
-    ["read-repair", "probe reads changed the behaviour"],
-    ["remote-read", "did not answer a probe read immediately"],
-  ])("is a lower bound for %s, and meets no goal", async (program, reason) => {
+  it.each(
+    sample(
+      [
+        ["read-repair", "probe reads changed the behaviour"],
+        ["remote-read", "did not answer a probe read immediately"],
+      ],
+      1,
+    ),
+  )("is a lower bound for %s, and meets no goal", async (program, reason) => {
     const { stdout } = await hearsay(`run ${line(program)} --goal "spreadMsP50 < 9s" --no-report`);
     const text = stdout.replace(/\s+/g, " ");
     expect(text).toContain("everywhere at least");
@@ -340,7 +365,7 @@ it.each(
       ["skips-one", 4, /did not answer every echo/],
       ["not-n0", 0, /"node 0" is n1/],
     ] as const,
-    2,
+    1,
   ),
 )("judges %s as Maelstrom does", async (more, expected, message) => {
   const line = `maelstrom test -w echo --bin small.mjs --time-limit 3 --no-report ${more}`;

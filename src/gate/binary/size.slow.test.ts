@@ -7,6 +7,7 @@ import { describe, expect, it } from "vitest";
 import { artifact } from "../../shared/artifacts.js";
 import { InputError } from "../../shared/errors.js";
 import { moduleSize } from "./size.js";
+import { sample } from "../../../test/sample.js";
 
 const built = (name: string): Uint8Array => readFileSync(artifact(name));
 const module = built("hearsay.wasm");
@@ -55,7 +56,7 @@ const SMALL = Uint8Array.from([
 const NAMES = section(0, [...text("name"), 1, 8, 1, 2, ...text("inner")]);
 
 describe("the size of a module", () => {
-  it.each(["hearsay.wasm", "hearsay.browser.wasm", "hearsay.named.wasm"])(
+  it.each(sample(["hearsay.wasm", "hearsay.browser.wasm", "hearsay.named.wasm"], 1))(
     "%s: the size is the sum of its sections, and the code is the sum of its functions",
     (name) => {
       const bytes = built(name);

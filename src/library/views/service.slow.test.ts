@@ -49,16 +49,20 @@ function fitted(protocol: ViewProtocol, nodes: number, own: Own): PeerSamplingOp
   return { protocol, ...cut } as unknown as PeerSamplingOptions;
 }
 
+/** One assertion for all nodes, because `expect` costs more than a round. */
 function expectSound(service: PeerSamplingService, most: number): void {
+  const unsound: string[] = [];
   for (let node = 0; node < service.joined; node++) {
     const peers = [...service.neighbours(node)];
-    const passive = [...service.passiveView(node)];
-    const all = [...peers, ...passive];
-    expect(new Set(all).size, `node ${node} knows ${all.join()}`).toBe(all.length);
-    expect(all).not.toContain(node);
-    expect(all.every((peer) => peer < service.joined)).toBe(true);
-    expect(peers.length).toBeLessThanOrEqual(most);
+    const all = [...peers, ...service.passiveView(node)];
+    const isSound =
+      new Set(all).size === all.length &&
+      !all.includes(node) &&
+      all.every((peer) => peer < service.joined) &&
+      peers.length <= most;
+    if (!isSound) unsound.push(`node ${node} has ${peers.length} peers, and knows ${all.join()}`);
   }
+  expect(unsound).toEqual([]);
 }
 
 function links(service: PeerSamplingService): number {

@@ -8,6 +8,7 @@ import { withBrokenRule } from "../../../test/models/broken-rules.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildNetwork } from "../../simulator/network/build.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../simulator/network/environment.js";
+import { sample } from "../../../test/sample.js";
 
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
 
@@ -75,10 +76,15 @@ describe("one leader in a term, and no lost write", () => {
     }
   });
 
-  it.each([
-    ["vote twice", "if (replica.vote != null && replica.vote != m.sender) return;"],
-    ["vote for any log", "if (isCandidateBehind) return;"],
-  ])("are broken by stores that %s", async (_, rule) => {
+  it.each(
+    sample(
+      [
+        ["vote twice", "if (replica.vote != null && replica.vote != m.sender) return;"],
+        ["vote for any log", "if (isCandidateBehind) return;"],
+      ],
+      1,
+    ),
+  )("are broken by stores that %s", async (_, rule) => {
     const setting = await faulty();
     const file = "multi-raft-meta-gossip/steps/elections.ts";
     const runBroken = await withBrokenRule({ file, rule, instead: "" });

@@ -6,6 +6,7 @@ import { faultyCluster, withTimeToDecide } from "../../../test/models/faulty-clu
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildNetwork } from "../../simulator/network/build.js";
 import { sum } from "../../shared/statistics/sum.js";
+import { sample } from "../../../test/sample.js";
 
 const NODES = 60;
 const PROTOCOL = "paxos-semantic-gossip";
@@ -67,39 +68,44 @@ describe("one value for each entry under crashes, restarts, partitions, pauses a
   });
 
   it("holds, and all entries are decided in the end", async () => {
-    for (let index = 0; index < 40; index++) {
+    for (const index of sample([...Array(40).keys()], 15)) {
       const { options, seed } = faultyCluster(PROTOCOL, index, rules);
       const trial = (await inlineExecutor("wasm", withTimeToDecide(options))).runTrial(seed);
       expect(trial.stopped, `cluster ${index}`).toBe("coverage");
     }
   });
 
-  it.each<[string, BrokenRule]>([
-    [
-      "half of the acceptors taken for a majority",
-      {
-        file: `${PROTOCOL}/steps/rows.ts`,
-        rule: "acceptors.length / 2) + 1",
-        instead: "acceptors.length / 2)",
-      },
-    ],
-    [
-      "acceptors that break their promises",
-      {
-        file: `${PROTOCOL}/steps/proposals.ts`,
-        rule: "if (ballot < acceptor.promised) return;",
-        instead: "",
-      },
-    ],
-    [
-      "a leader that ignores what was accepted",
-      {
-        file: `${PROTOCOL}/steps/proposals.ts`,
-        rule: "earlierValue == NO_VALUE ? ballot : earlierValue",
-        instead: "ballot",
-      },
-    ],
-  ])("is broken with %s", async (_, rule) => {
+  it.each(
+    sample<[string, BrokenRule]>(
+      [
+        [
+          "half of the acceptors taken for a majority",
+          {
+            file: `${PROTOCOL}/steps/rows.ts`,
+            rule: "acceptors.length / 2) + 1",
+            instead: "acceptors.length / 2)",
+          },
+        ],
+        [
+          "acceptors that break their promises",
+          {
+            file: `${PROTOCOL}/steps/proposals.ts`,
+            rule: "if (ballot < acceptor.promised) return;",
+            instead: "",
+          },
+        ],
+        [
+          "a leader that ignores what was accepted",
+          {
+            file: `${PROTOCOL}/steps/proposals.ts`,
+            rule: "earlierValue == NO_VALUE ? ballot : earlierValue",
+            instead: "ballot",
+          },
+        ],
+      ],
+      1,
+    ),
+  )("is broken with %s", async (_, rule) => {
     const runBroken = await withBrokenRule(rule);
     const isBroken = (index: number): boolean => {
       const { options, seed } = faultyCluster(PROTOCOL, index, rules);

@@ -169,26 +169,35 @@ describe("laws under crashes, restarts, partitions, pauses and losses", () => {
   const elections = "raft-gossip/steps/elections.ts";
   const upToDate =
     "m.lastTerm > voter.lastTerm || (m.lastTerm == voter.lastTerm && m.last >= voter.last)";
-  it.each<[string, BrokenRule]>([
-    [
-      "a voter that votes twice in a term",
-      { file: elections, rule: "voter.vote == null || voter.vote == candidate", instead: "true" },
-    ],
-    [
-      "a voter that has lost its disk after a restart",
-      {
-        file: voters,
-        rule: "voter.forget();",
-        instead:
-          "voter.forget(); voter.term = 0; voter.vote = null; voter.last = 0; voter.lastTerm = 0;",
-      },
-    ],
-    ["votes for any log", { file: elections, rule: upToDate, instead: "true" }],
-    [
-      "half of the voters taken for a majority",
-      { file: voters, rule: "voters.length / 2) + 1", instead: "voters.length / 2)" },
-    ],
-  ])("are broken by %s", async (_, rule) => {
+  it.each(
+    sample<[string, BrokenRule]>(
+      [
+        [
+          "a voter that votes twice in a term",
+          {
+            file: elections,
+            rule: "voter.vote == null || voter.vote == candidate",
+            instead: "true",
+          },
+        ],
+        [
+          "a voter that has lost its disk after a restart",
+          {
+            file: voters,
+            rule: "voter.forget();",
+            instead:
+              "voter.forget(); voter.term = 0; voter.vote = null; voter.last = 0; voter.lastTerm = 0;",
+          },
+        ],
+        ["votes for any log", { file: elections, rule: upToDate, instead: "true" }],
+        [
+          "half of the voters taken for a majority",
+          { file: voters, rule: "voters.length / 2) + 1", instead: "voters.length / 2)" },
+        ],
+      ],
+      1,
+    ),
+  )("are broken by %s", async (_, rule) => {
     const runBroken = await withBrokenRule(rule);
     const isBroken = (index: number): boolean => {
       const { options, seed } = faultyCluster("raft-gossip", index, rules);

@@ -8,7 +8,7 @@ import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 import { ksDistance, ksDistanceMax } from "../../shared/statistics/rank-tests.js";
 import redisCluster from "./protocol.js";
-import { sample } from "../../../test/sample.js";
+import { onlyInFull, sample } from "../../../test/sample.js";
 import { mean } from "../../shared/statistics/sum.js";
 
 /** Steps of the series in a second, and of the default node_timeout. */
@@ -127,7 +127,8 @@ describe("a crash of a master", () => {
     });
   });
 
-  it("is detected when most reports come from other shards and are only counted", async () => {
+  it("is detected when most reports come from other shards and are only counted", async (context) => {
+    onlyInFull(context);
     const parameters = { subjects: 8, columns: 32, nodeTimeout: 2000, reportMegabytes: 1 };
     const environment = { outages: [{ from: 2, first: 0 }] };
     const trial = await executor({ nodes: 2500, seconds: 8, environment, parameters });
@@ -311,7 +312,8 @@ describe("tracked subjects", () => {
     expect(tracked.rate / exact.rate).toBeLessThan(1.25);
   });
 
-  it("are suspected as often when they only pause", async () => {
+  it("are suspected as often when they only pause", async (context) => {
+    onlyInFull(context);
     const outages = [{ from: 30, until: 50, share: 0.2, effect: "paused" }] as const;
     const trialsWith = async (columns: number): Promise<number[]> => {
       const parameters = { subjects: 16, columns };

@@ -4,6 +4,7 @@ import { completeGraph, inlineExecutor, type InlineOptions } from "../../../benc
 import { falsePositiveRate } from "../../library/filters/sizing.js";
 import { mean } from "../../shared/statistics/sum.js";
 import { buildEnvironment } from "../../simulator/network/environment.js";
+import { sample } from "../../../test/sample.js";
 
 const EXACT = 0;
 const CLASSIC = 2;
@@ -27,7 +28,7 @@ async function meansOf(parameters: Rule, trials: number, options: Partial<Inline
 const splitBlockRate = (bits: number, ids: number): number =>
   falsePositiveRate({ kind: "split-block", bits, probes: 8, blockBits: 256 }, ids);
 
-describe.each(SALTS)("falsePositiveRate with %s salt", (_, salt) => {
+describe.each(sample(SALTS, 1))("falsePositiveRate with %s salt", (_, salt) => {
   /** The rate, divided by what is expected. */
   const ratioOf = async (rule: Rule, trials: number, expected: number): Promise<number> =>
     (await meansOf({ fanout: 10, salt, ...rule }, trials))("falsePositiveRate") / expected;
@@ -68,7 +69,7 @@ describe("lostToFilterShare is what an exact set delivers more", () => {
     ["a filter that fills up entirely", { fanout: 4, filterBits: 256 }, {}],
   ] as const;
 
-  it.each(cases)("with %s", async (_, rule, options) => {
+  it.each(sample(cases, 2))("with %s", async (_, rule, options) => {
     const stream = { rumors: 120, rumorsPerRound: 4, ...rule };
     const filtered = await meansOf(stream, 6, { nodes, ...options });
     const exact = await meansOf({ ...stream, filter: EXACT }, 6, { nodes, ...options });

@@ -179,16 +179,19 @@ describe("false positives", () => {
     })),
   ];
 
-  it.each(shapes)("$kind of $bits bits loses the share of its formula", async (shape) => {
-    const rule = { ...flood, filter: shape.filter, filterBits: shape.bits, probes: shape.probes };
-    const runs = await runTrial(rule, 10);
-    const { mean, error } = estimate(runs.map((each) => last(each, "falsePositiveShare")));
-    // The n-th rumor to come meets a filter with the bits of n - 1 others.
-    const rates = Array.from({ length: ITEMS }, (_, items) => falsePositiveRate(shape, items));
-    const expected = sum(rates) / ITEMS;
-    expect(mean).toBeGreaterThan(0);
-    expect(Math.abs(mean - expected)).toBeLessThan(4 * error + 0.02 * expected);
-  });
+  it.each(sample(shapes, 2))(
+    "$kind of $bits bits loses the share of its formula",
+    async (shape) => {
+      const rule = { ...flood, filter: shape.filter, filterBits: shape.bits, probes: shape.probes };
+      const runs = await runTrial(rule, 10);
+      const { mean, error } = estimate(runs.map((each) => last(each, "falsePositiveShare")));
+      // The n-th rumor to come meets a filter with the bits of n - 1 others.
+      const rates = Array.from({ length: ITEMS }, (_, items) => falsePositiveRate(shape, items));
+      const expected = sum(rates) / ITEMS;
+      expect(mean).toBeGreaterThan(0);
+      expect(Math.abs(mean - expected)).toBeLessThan(4 * error + 0.02 * expected);
+    },
+  );
 
   it("become fewer with every bit, and each is a delivery that stays lost", async () => {
     const least = [

@@ -8,6 +8,7 @@ import { completeGraph, inlineExecutor } from "../../../bench/inline-trial.js";
 import { ksDistance, ksDistanceMax } from "../../shared/statistics/rank-tests.js";
 import { mean } from "../../shared/statistics/sum.js";
 import { runExactly, type ExactOutcome, type ExactSettings } from "./exact-run.js";
+import { onlyInFull } from "../../../test/sample.js";
 
 const RUNS = 60;
 const GOSSIP_MS = 200;
@@ -116,7 +117,8 @@ describe("serf-event and an exact run agree in", () => {
     expectAgreement(pair, ({ tooOld }) => tooOld);
     expectAgreement(pair, ({ deliveredShare }) => deliveredShare);
   });
-  it("the mean number of copies that are too old, which depends on the order within a packet", async () => {
+  it("the mean number of copies that are too old, which depends on the order within a packet", async (context) => {
+    onlyInFull(context);
     const settings = { ...base, events: 40, eventIntervalMs: 25, bufferTimes: 4, untilMs: 3000 };
     const { model, exact } = await both(settings, 600);
     // Each mean has a standard error of 5 %. Reading the oldest event first gives 0.7.
