@@ -13,7 +13,8 @@ import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { runCommits } from "../gate/commits.js";
 import { withBenches } from "../gate/find-benches.js";
-import { type TimingFlags, reportOutcome } from "../gate/timing.js";
+import { reportOutcome } from "../gate/timing.js";
+import type { TimingFlags } from "../gate/timing-flags.js";
 
 /** A report can excuse slowdowns that the user has accepted. A commit compared with itself has none. */
 const NO_ACCEPTED_CHANGES = [] as const;

@@ -1,7 +1,7 @@
 /** `hearsay calibrate`: flags and help. The work is in calibrate.ts. */
 import { RECORD_FLAGS, type CommandDefinition } from "../frame/command.js";
 import { judgeFlags, buildFlag } from "../gate/flags.js";
-import type { TimingFlags } from "../gate/timing.js";
+import type { TimingFlags } from "../gate/timing-flags.js";
 
 const HELP = `
 Changes below a benchmark's noise floor are ignored. Measured floors take effect

@@ -2,7 +2,7 @@
 import { RECORD_FLAGS, type CommandDefinition } from "../frame/command.js";
 import { VERDICT_HELP, judgeFlags } from "../gate/flags.js";
 import { refuseExports } from "../gate/exports.js";
-import type { TimingFlags } from "../gate/timing.js";
+import type { TimingFlags } from "../gate/timing-flags.js";
 
 const EXAMPLES = `
 Extra measurements with --also:

@@ -7,7 +7,8 @@ import { loadAccept } from "../gate/outcome.js";
 import { sideOf, suiteSides } from "../gate/sides.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
-import { type TimingFlags, reportOutcome, measureSides, checkTimingFlags } from "../gate/timing.js";
+import { reportOutcome, measureSides } from "../gate/timing.js";
+import { type TimingFlags, checkTimingFlags } from "../gate/timing-flags.js";
 
 export async function runCompare(
   a: string,

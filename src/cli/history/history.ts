@@ -25,7 +25,7 @@ import { loadWholeTiming } from "../gate/files.js";
 import { renderTimingSummary } from "../gate/summary.js";
 import { runCommits } from "../gate/commits.js";
 import { withBenches } from "../gate/find-benches.js";
-import type { TimingFlags } from "../gate/timing.js";
+import type { TimingFlags } from "../gate/timing-flags.js";
 import { commitsIn, measurePast, type PastPlan } from "./past.js";
 import type { Context } from "../frame/context.js";
 import { type Result, jsonText } from "../frame/result.js";

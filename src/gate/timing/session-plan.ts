@@ -35,7 +35,7 @@ export interface SessionPlan extends JudgeRule {
    * Adds step counts to the targets. If it is set, the trials get their first rounds before it is called: they need no
    * counts, and after a regression in one of them nothing else is counted or timed.
    */
-  readonly countLater?: (targets: readonly Target[]) => Promise<readonly Target[]>;
+  readonly countLater?: ((targets: readonly Target[]) => Promise<readonly Target[]>) | undefined;
   /** Set to time hearsay's own benchmarks between two builds even if their results differ. */
   readonly timesOtherResults?: boolean;
 }

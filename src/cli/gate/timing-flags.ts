@@ -1,0 +1,83 @@
+/** The flags of the commands that measure two sides, and the combinations that they refuse. */
+import type { FigureName } from "../../gate/figures/figures.js";
+import type { ShardChoice } from "../../gate/timing/shards.js";
+import type { TimingHeader } from "../../records/timing/record.js";
+import { InputError } from "../../shared/errors.js";
+import type { RecordFlags } from "../frame/command.js";
+import { checkFolderWritable } from "../terminal/files.js";
+import type { ExactFlags } from "./exact.js";
+import type { ExportFlags } from "./exports.js";
+import type { TargetFlags } from "./sides.js";
+
+export interface TimingFlags extends ExportFlags, ExactFlags, TargetFlags, RecordFlags {
+  readonly budget?: number;
+  readonly rounds?: number;
+  /** The number of quads in each round of timing. A quad times each side twice. */
+  readonly quads: number;
+  /** The extra measurements ("figures") to take besides times. */
+  readonly also?: readonly FigureName[];
+  readonly seed: number;
+  readonly strict?: true;
+  readonly failOnSuspect?: true;
+  readonly requireAll?: true;
+  readonly shard?: ShardChoice;
+  /** Records of earlier runs, used to balance the shards. */
+  readonly past?: readonly string[];
+  readonly accept?: string;
+  /** The shell command that builds a commit of a user's repository. */
+  readonly build?: string;
+  /**
+   * If true, benchmarks are judged by their work: a count of the steps that they execute. If false, they are only
+   * timed. By default, `gate` and `bisect` count first, then time.
+   */
+  readonly count?: boolean;
+  readonly profile?: true;
+  /** Set to let each side run its own version of a bench file that changed. */
+  readonly ownBenches?: true;
+  /** Set internally when only memory use and load time are wanted, so that no row is timed. */
+  readonly onlyUsage?: true;
+  /** Set internally if the gate may skip work after its first regression. */
+  readonly failsFast?: boolean;
+  /** Set if `--base` has commits that HEAD lacks. */
+  readonly baseAhead?: TimingHeader["baseAhead"];
+}
+
+/** Refuses flags early that would otherwise fail after minutes of building and measuring. */
+export function checkTimingFlags({
+  out,
+  past,
+  shard,
+  suite,
+  also,
+  count,
+  rounds,
+  nodeFlag,
+}: TimingFlags): void {
+  if (nodeFlag !== undefined && suite === undefined) {
+    throw new InputError("--node-flag only applies to your own benchmarks: pass them with --suite");
+  }
+  checkFolderWritable("--out", out);
+  const figures = timedFigures({ also, suite });
+  if (suite !== undefined && figures.length > 0) {
+    throw new InputError(
+      `--also ${figures[0]} only applies to the built-in kernels; your benchmarks support --also usage`,
+    );
+  }
+  if (count === true && (figures.length > 0 || rounds !== undefined)) {
+    const flag = figures.length === 0 ? "--rounds" : "--also";
+    throw new InputError(
+      `${flag} cannot be used with --count, which times benchmarks only briefly`,
+    );
+  }
+  if (past !== undefined && shard === undefined) {
+    throw new InputError("--past requires --shard I/N: it is only used to balance shards");
+  }
+}
+
+/** The figures that are measured during timing. For a user's benchmarks, "usage" is measured separately (usage.ts). */
+export function timedFigures({
+  also = [],
+  suite,
+}: { readonly [Name in "also" | "suite"]?: TimingFlags[Name] | undefined }): readonly FigureName[] {
+  return also.filter((name) => suite === undefined || name !== "usage");
+}

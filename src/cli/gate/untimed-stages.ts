@@ -1,0 +1,123 @@
+/** What a measurement of two sides finds out before it times anything. */
+import type { Target } from "../../gate/timing/row.js";
+import type { Floors } from "../../records/timing/floors.js";
+import type { TimingHeader } from "../../records/timing/record.js";
+import type { Context, Watched } from "../frame/context.js";
+import { withChecks } from "./checking.js";
+import { withCounts, withCountsDuring } from "./counting.js";
+import { exactRows } from "./exact.js";
+import { compareCode, NOT_COMPARED } from "./same-code.js";
+import { isExactName, type BenchTarget, type Sides } from "./sides.js";
+import type { TimingFlags } from "./timing-flags.js";
+import { isKnown, usageOf } from "./usage.js";
+
+/** These commands compare code and work first, and need not time a benchmark that is the same on both sides. */
+const COUNTS_FIRST: readonly TimingHeader["purpose"][] = ["gate", "bisect"];
+/** These commands may meet new benchmarks, so they check them for flaws. The others rely on a gate's earlier check. */
+const CHECKS_BENCHES: readonly TimingHeader["purpose"][] = ["gate", "compare"];
+/** The share of the remaining budget for simulating clusters of a user's nodes, if there are benchmarks too. */
+const CLUSTER_SHARE = 0.5;
+
+export interface Run {
+  readonly purpose: TimingHeader["purpose"];
+  readonly sides: Sides;
+  readonly titles: TimingHeader["titles"];
+  readonly environment: TimingHeader["environment"];
+  readonly floors: Floors | null;
+  /** The targets of all shards. */
+  readonly allTargets: readonly BenchTarget[];
+  readonly start: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Adds step counts to the targets, from within the timing session. */
+export type CountLater = (
+  session: Watched,
+  uncounted: readonly Target[],
+) => Promise<readonly Target[]>;
+
+/** The rest of --budget, or null if there is no limit. */
+export function budgetLeftMs(
+  { start }: Run,
+  { budget }: TimingFlags,
+  context: Context,
+): number | null {
+  return budget === undefined ? null : Math.max(0, budget - (context.clock() - start));
+}
+
+/**
+ * Runs these stages in order:
+ * 1. Compares the code of hearsay's own benchmarks and protocols.
+ * 2. Compares what has no noise: file sizes, and the simulated behaviour of protocols and clusters (the `exact` rows).
+ * 3. Counts each benchmark's work, unless the session does so later.
+ * 4. Measures memory use and load time (the `usage` rows).
+ * 5. Checks the benchmarks for flaws.
+ *
+ * The returned `targets` carry the counts and flaws.
+ */
+export async function runUntimedStages(
+  shardTargets: readonly BenchTarget[],
+  run: Run,
+  flags: TimingFlags,
+  context: Context,
+) {
+  const { purpose, sides } = run;
+  const leftMs = (): number | null => budgetLeftMs(run, flags, context);
+
+  const isOwn = flags.suite === undefined;
+  // A run that asks for the protocols or the sizes by name gets them in any case.
+  const maySkip =
+    isOwn && COUNTS_FIRST.includes(purpose) && flags.count !== false && !isExactName(flags.only);
+  // All shards must agree on the protocols, so they all compare the same code.
+  const { codeById, hasSameProtocols } = maySkip
+    ? await compareCode(flags.count === true ? [] : run.allTargets, sides, context)
+    : NOT_COMPARED;
+  const compared = shardTargets.map((target) => {
+    const code = codeById.get(target.id);
+    return code === undefined ? target : { ...target, known: { ...target.known, code } };
+  });
+  if (hasSameProtocols && flags.only === "")
+    context.note("  skipping protocols: their code and data are the same");
+  // A slowdown matters more, so hearsay's own protocols wait for the timing. Shards must know all their rows before it.
+  const areProtocolsLate = maySkip && purpose === "gate" && flags.shard === undefined;
+
+  let clusterMs = leftMs();
+  if (clusterMs !== null && shardTargets.length > 0) clusterMs *= CLUSTER_SHARE;
+  const exact = await exactRows(
+    purpose,
+    sides,
+    flags,
+    context,
+    clusterMs,
+    !hasSameProtocols && !areProtocolsLate,
+  );
+  run.signal?.throwIfAborted();
+
+  const countsWork = flags.count ?? COUNTS_FIRST.includes(purpose);
+  const isCountOnly = flags.count === true;
+  // Counting takes up to a minute, which is wasted if a trial fails the run. Only hearsay's own benchmarks fail fast,
+  // and the stages below, which need the counts, skip those.
+  const countsLater = countsWork && flags.failsFast === true;
+  const counted =
+    countsWork && !countsLater
+      ? await withCounts(compared, { isCountOnly, budgetMs: leftMs() }, context)
+      : compared;
+
+  // A gate always measures memory use, but an increase is judged as a regression only with --also usage.
+  const onlyUsage = flags.onlyUsage === true;
+  const isJudged = flags.also?.includes("usage") === true;
+  const usage =
+    isJudged || purpose === "gate"
+      ? await usageOf(counted, { isJudged, isOnly: onlyUsage, budgetMs: leftMs() }, context)
+      : [];
+
+  const checked = CHECKS_BENCHES.includes(purpose)
+    ? await withChecks(counted, leftMs(), context)
+    : counted;
+  // With `onlyUsage`, keep only the targets whose result is known without timing: equal work, or not comparable.
+  const targets = onlyUsage ? checked.filter(isKnown) : checked;
+  const countLater: CountLater = (watched, uncounted) =>
+    withCountsDuring(watched, uncounted, leftMs(), context);
+  const hasLateProtocols = areProtocolsLate && !hasSameProtocols;
+  return { targets, exact, usage, hasLateProtocols, ...(countsLater && { countLater }) };
+}
