@@ -25,6 +25,7 @@ export class Simulation {
     allocatedBytes: () => this.bytes,
     heapBytes: () => this.bytes,
     collectGarbage: () => undefined,
+    promoteSurvivors: () => undefined,
   };
 
   readonly machine: Machine = {

@@ -20,6 +20,7 @@ const clock: Clock = {
   allocatedBytes: () => world.bytes,
   heapBytes: () => world.bytes,
   collectGarbage: () => void world.collections++,
+  promoteSurvivors: () => undefined,
 };
 
 const bench = {
