@@ -51,6 +51,11 @@ export interface KernelBench {
   readonly sizes: readonly number[];
   /** Size whose ratios are judged against the goals. */
   readonly headlineSize: number;
+  /**
+   * The size at which the gate times it, if a call at `headlineSize` is much longer than a block of 2 ms. A machine's
+   * speed varies within such a call, so the gate would need minutes to prove that two builds are equally fast.
+   */
+  readonly gateSize?: number;
   /** Set if the benchmark runs in the simulator's module, which must then be built too. Others use the library's. */
   readonly usesSimulator?: true;
   /**

@@ -51,3 +51,19 @@ it.each(sample(millionNodeBenches, 2))(
     expect([reply.trial!.digest, turns]).toEqual([digest, Math.floor(rounds) + 1]);
   },
 );
+
+it.each([
+  [{ usesGateSizes: true }, 1024],
+  [{ usesGateSizes: true, smallest: true }, 256],
+  [{}, 4096],
+] as const)("with %o the small round has %i nodes", async (flags, nodes) => {
+  const only = "rounds/replica-sync/wasm";
+  const [target] = await listTargets(
+    { base: side, head: side },
+    { only, floor: 2, ...flags },
+    null,
+  );
+  const child = new VariantProcess();
+  onTestFinished(() => child.stop());
+  expect((await child.ask({ ask: "prepare", source: target!.base })).size).toBe(nodes);
+});

@@ -69,7 +69,7 @@ export async function openVariant(
   const bench = (await loadDeclared(source)).find(({ id }) => id === source.bench);
   if (bench === undefined) return null;
   const { sizes, headlineSize } = bench;
-  const size = source.smallest ? sizes[0]! : headlineSize;
+  const size = source.smallest ? sizes[0]! : (source.size ?? headlineSize);
   const variant = await prepareVariant(bench, source.variant, size);
   if (variant === undefined) return null;
   const at = async (otherSize: number): Promise<DeclaredVariant> =>
