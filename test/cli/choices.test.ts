@@ -20,6 +20,8 @@ it("names the choices of a scenario file, also in stored and old records", async
   }));
   writeFileSync(join(folder, "two.json"), JSON.stringify({ title: "Two", scenarios }));
   const ofRun = await hearsay("run two.json --no-report --out out");
+  // Only the second run changes the filter, and so puts its errors first.
+  expect(ofRun).not.toContain("not compared");
   const files = readdirSync(join(folder, "out")).map((name) => `out/${name}`);
   const record = JSON.parse(readFileSync(join(folder, files[1]!), "utf8")) as RunRecord;
   const { choices, ...old } = record.scenario;

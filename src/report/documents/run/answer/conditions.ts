@@ -29,10 +29,18 @@ function whyIncomparable(a: Measured, b: Measured): string | undefined {
   return hasSameFaults ? undefined : "faults";
 }
 
-/** A run's main measure is the first in its headline. Reports call it the "question" that the run answers. */
+/**
+ * A run's main measure is the first in its headline. Reports call it the "question" that the run answers. A model may
+ * order its measures by its settings, so between two of its runs it is enough that the other headline has it too.
+ */
 function haveSameMainMeasure(a: Measured, b: Measured): boolean {
-  const name = answerNames(a)[0];
-  return name === answerNames(b)[0] && isSameMeasure(a, b, name ?? "");
+  const isSameModel = a.record.scenario.protocol === b.record.scenario.protocol;
+  const isAnsweredBy = (run: Measured, other: Measured): boolean => {
+    const name = answerNames(run)[0];
+    const isListed = isSameModel && name !== undefined && answerNames(other).includes(name);
+    return (isListed || name === answerNames(other)[0]) && isSameMeasure(a, b, name ?? "");
+  };
+  return isAnsweredBy(a, b) || isAnsweredBy(b, a);
 }
 
 /**
