@@ -26,7 +26,7 @@ import { runGitlab, runGitlabPipeline } from "./gitlab.js";
 import { execute, runAction, runWorkflow, type JobRun, type World } from "./runner.js";
 import { BOT, startService, TOKEN, type Service } from "./services.js";
 import { makeWorld, pullRequestEvent } from "./worlds.js";
-import { isFull, onlyInFull, sample } from "../sample.js";
+import { isFull, sample } from "../sample.js";
 
 const action = readYaml("action.yml") as Action;
 const workflow = readYaml("test/ci/shards.yml") as Workflow;
@@ -187,8 +187,7 @@ describe("a pull request on GitHub", () => {
     ]);
   });
 
-  it("fails where results differ, and reports it", async (context) => {
-    onlyInFull(context);
+  it("fails where results differ, and reports it", async () => {
     const service = await startService();
     const { world } = makeWorld(service, { head: { digest: "other" } });
     const run = await runAction(world, { ...CHEAP, only: "one" });
