@@ -56,16 +56,18 @@ export function formatValue(value: number | null | undefined, format: Format): s
 
 /** Below 0.0001 %, a reader would have to count zeros. */
 const PERCENT_SHARE_MIN = 1e-6;
+/** A smaller share is usually a rounding error. It keeps its exponent, which is shorter than the words. */
+const WORDED_SHARE_MIN = 1e-12;
 const LARGE_NUMBERS = ["million", "billion", "trillion"];
 
 /** Whether a value is shown as "1 in 120 million". That has no unit for a "±", so its interval is shown by its ends. */
 export function isTinyShare(value: number, format: Format): boolean {
-  return format === "percent" && value > 0 && value < PERCENT_SHARE_MIN;
+  return format === "percent" && value >= WORDED_SHARE_MIN && value < PERCENT_SHARE_MIN;
 }
 
 function oneIn(share: number): string {
   const [count, word] = inverseOf(share);
-  return word === undefined ? "below 1 in 1,000 trillion" : `1 in ${count}\u00a0${word}`;
+  return `1 in ${count}\u00a0${word}`;
 }
 
 /** [120, "million"] for 8.4e-9. A share of 0, or nearly 0, has no word. */

@@ -22,8 +22,8 @@ it.each<[number, Format, string]>([
   [9.99e-7, "percent", "1 in 1 million"],
   [8.44e-9, "percent", "1 in 120 million"],
   [1.001e-9, "percent", "1 in 1 billion"],
-  [2.77e-13, "percent", "1 in 3.6 trillion"],
-  [1e-30, "percent", "below 1 in 1,000 trillion"],
+  [1e-12, "percent", "1 in 1 trillion"],
+  [2.77e-13, "percent", "2.77e-11 %"],
 ])("writes %d as %s", (value, format, text) => {
   expect(plain(formatValue(value, format))).toBe(text);
 });
