@@ -286,7 +286,8 @@ const REACHED: readonly [string, string, Settings][] = [
       environment: {
         churn: { session: "600 ms", downtime: "400 ms", state: "lost" },
       },
-      ...rounds(2000),
+      // About 800 sessions for each node. Only those that last until a heartbeat count, which is about 60 %.
+      ...rounds(4000),
     },
   ],
   [
