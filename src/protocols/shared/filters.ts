@@ -103,8 +103,23 @@ export const FILTER_TEXTS = {
   },
 } as const satisfies Record<string, MeasureText>;
 
+/** Notes on a filter that is larger than requested, and on a goal that cannot size one. */
+export function filterNotes(
+  kinds: readonly FilterKind[],
+  parameters: Parameters,
+  goals: readonly string[],
+): string[] {
+  return [...roundingNotes(filterOf(kinds, parameters), parameters), ...goalNotes(goals)];
+}
+
+function roundingNotes(filter: Filter, { filterBits }: Parameters): string[] {
+  const bits = 8 * filterBytes(filter, 0);
+  if (filter.kind === "exact" || bits === filterBits) return [];
+  return [`filterBits ${filterBits} is rounded up to ${bits}, because a filter has whole blocks`];
+}
+
 /** @param goals the measures that have a goal */
-export function filterGoalNotes(goals: readonly string[]): string[] {
+function goalNotes(goals: readonly string[]): string[] {
   if (!goals.includes("falsePositiveShare")) return [];
   return [
     "a goal on falsePositiveShare limits only the mean over the trial, while the filter fills; to size a filter, set the goal on falsePositiveRate, its error when full",
