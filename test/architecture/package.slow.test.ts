@@ -97,6 +97,14 @@ describe("the packed file", () => {
     expect(readFileSync(join(project, "reports", "push-pull.html"), "utf8")).toContain("<canvas");
   });
 
+  it("has every file that its README links to", () => {
+    const installed = join(project, "node_modules", "hearsay");
+    const links = readFileSync(join(installed, "README.md"), "utf8").matchAll(/\]\(([^)#:]+)[)#]/g);
+    const paths = [...links].map(([, path]) => path!);
+    expect(paths).toContain("docs/README.md");
+    expect(paths.filter((path) => !existsSync(join(installed, path)))).toEqual([]);
+  });
+
   it("finds a commit that does more work", () => {
     const git = (...args: string[]): void =>
       expect(run("git", "-c", "user.name=t", "-c", "user.email=t@t", ...args).code).toBe(0);
