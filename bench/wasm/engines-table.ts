@@ -85,7 +85,7 @@ function ownTables(): void {
   const hasPart = partsOf(readFileSync(join(root, "README.md"), "utf8")).some(
     ([name]) => name === "round-by-engine",
   );
-  const text = `${times}\n\nMeasured on ${MACHINE}. Every cell has the digest ${rows[0]!.digest}.`;
+  const text = `${times}\n\nMedian times and the mean of paired ratios, on ${MACHINE}. Every cell has the digest ${rows[0]!.digest}.`;
   if (hasPart) publish("README.md", "round-by-engine", text);
   else console.log(`${text}\n`);
 }
