@@ -83,7 +83,12 @@ function ownVariant(
   };
 }
 
-async function strings(size: number): Promise<Prepared> {
+/** The package bloom-filters has many files, so it is loaded only when its variant can run. */
+function runsSlowPeer(size: number, only = "bloom-filters"): boolean {
+  return only === "bloom-filters" && size <= SLOW_PEER_KEYS_MAX;
+}
+
+async function strings(size: number, only?: string): Promise<Prepared> {
   const keys = Array.from(inputWords(size, 1), (word) => word.toString(16).padStart(8, "0"));
   const half = size / 2;
   const bits = half * BITS_PER_KEY;
@@ -98,7 +103,7 @@ async function strings(size: number): Promise<Prepared> {
       return { add: (key) => filter.add(key), has: (key) => filter.test(key) };
     }),
   );
-  if (size <= SLOW_PEER_KEYS_MAX) {
+  if (runsSlowPeer(size, only)) {
     const { BloomFilter: SlowFilter } = await packageOf(
       "bloom-filters",
       () => import("bloom-filters"),
@@ -212,7 +217,7 @@ function calls(size: number): Promise<Prepared> {
 }
 
 /** The set is built, then all of its keys and as many others are asked for. */
-async function fixedSet(size: number): Promise<Prepared> {
+async function fixedSet(size: number, only?: string): Promise<Prepared> {
   const all = inputWords(size, 1);
   const half = size / 2;
   const keys = all.subarray(0, half);
@@ -228,7 +233,7 @@ async function fixedSet(size: number): Promise<Prepared> {
       digest: () => digestOfBytes(answers),
     };
   });
-  if (size <= SLOW_PEER_KEYS_MAX) {
+  if (runsSlowPeer(size, only)) {
     const { XorFilter } = await packageOf("bloom-filters", () => import("bloom-filters"));
     const text = Array.from(all, String);
     variants.push(

@@ -104,6 +104,9 @@ function codeOf(ran: readonly Unit[], files: SideFiles, subject: Subject) {
   return { digest: shortDigest(codeLines(units).join("\n")), words, packages, modules };
 }
 
+/** The TypeScript backend runs this whenever its memory grows, which depends on the size and on earlier benchmarks. */
+const ON_GROWTH = "bindMemory";
+
 const runsAtLoad = ({ node }: Unit): boolean => node.type !== "FunctionDeclaration";
 /** A backend imports nothing. Others call its exports as properties: `kernels.merkleDiff(…)`. */
 const mayBeBackend = (bundle: Bundle): boolean => bundle.imports.length === 0;
@@ -148,8 +151,10 @@ function reachOf(ran: readonly Unit[], files: SideFiles, { entries, backend }: S
     byPath.forEach(load);
     for (const bundle of bundles) {
       const isUsedByName = byPath.has(bundle) || mayBeBackend(bundle);
-      if (!isUsedByName || (bundle.isEnclosed && backend !== "ts")) continue;
-      for (const [name, meaning] of bundle.exports()) if (words.has(name)) add(meaning);
+      if (!isUsedByName) continue;
+      const isOtherBackend = bundle.isEnclosed && backend !== "ts";
+      for (const [name, meaning] of bundle.exports())
+        if (words.has(name) && (!isOtherBackend || name === ON_GROWTH)) add(meaning);
     }
   }
   return { units, bundles, words, packages };
