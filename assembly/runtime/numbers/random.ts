@@ -7,7 +7,7 @@ import { getU32, toF64 } from "../../memory";
 import { drawBelow, threefry } from "../../kernels/random";
 import { SEED } from "../layout/context";
 import { drawTick } from "../access";
-import { mixed } from "./short-random";
+import { mixed, seedKey } from "./short-random";
 
 /** Added to a protocol's stream numbers, to keep them apart from the engine's. */
 const PROTOCOL_STREAMS: u32 = 0x80000000;
@@ -25,7 +25,7 @@ export function draw(c: u32, number: u32, node: u32): f64 {
  */
 export function isChosen(c: u32, index: u32, subsetId: u32, share: f64): bool {
   // `mixed` hashes two keys and two inputs. The subset's id serves as the second of each.
-  const hash: u32 = mixed(getU32(c, SEED), subsetId, index, subsetId) >>> 0;
+  const hash: u32 = mixed(seedKey(c), subsetId, index, subsetId) >>> 0;
   return toF64(hash) < share * U32_VALUES;
 }
 /** Returns a random whole number from 0 to `bound` - 1. */

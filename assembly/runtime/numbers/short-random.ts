@@ -5,7 +5,7 @@
  */
 import { getU32, mul32, mulHigh } from "../../memory";
 import { rejectBelow } from "../../kernels/random";
-import { FIRST_KEY, POSTED, SECOND_KEY, TICK } from "../layout/context";
+import { FIRST_KEY, POSTED, SECOND_KEY, SEED, TICK } from "../layout/context";
 import { POST_NUMBERS } from "../layout/values";
 
 /** The two keys of this tick: the trial's random keys, mixed with the tick. A caller may compute them before a loop. */
@@ -14,6 +14,14 @@ export function firstKey(c: u32): u32 {
 }
 export function secondKey(c: u32): u32 {
   return mul32(getU32(c, TICK), 0x85ebca6b) ^ getU32(c, SECOND_KEY);
+}
+
+/**
+ * The trial's seed as the key `first`. `mixed` combines that key with an input by XOR, so consecutive seeds themselves
+ * would only swap the words of the nodes, and their trials would not be independent. Seed 1 has the key 1.
+ */
+export function seedKey(c: u32): u32 {
+  return mul32(getU32(c, SEED) ^ 1, 0xc2b2ae35) ^ 1;
 }
 
 /** Hashes the keys `first` and `second` and the inputs `a` and `b`, such as two node ids, into a random word. */
