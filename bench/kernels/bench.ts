@@ -70,6 +70,11 @@ export interface KernelBench {
   prepare(size: number, only?: string): Promise<Prepared>;
 }
 
+/** Whether `prepare` must make the variant with this name. */
+export function isWanted(name: string, only: string | undefined): boolean {
+  return only === undefined || only === name;
+}
+
 /** XXH64 with seed 0 over `bytes` bytes of a workspace, as 16 hex digits. */
 export function digestOf({ kernels }: Workspace, at: number, bytes: number): string {
   const low = kernels.xxh64(at, bytes, 0, 0) >>> 0;

@@ -10,6 +10,7 @@ import {
   digestOf,
   digestOfBytes,
   inputWords,
+  isWanted,
   type KernelVariant,
   type KernelBench,
   type Prepared,
@@ -17,7 +18,9 @@ import {
 import { packageOf } from "./absent.js";
 
 const BITS_PER_KEY = 16;
-/** bloom-filters takes about 20 microseconds per key, so it is left out of larger sizes. */
+/** This package has many files, so it is loaded only when its variant runs. */
+const SLOW_PEER = "bloom-filters";
+/** It takes about 20 microseconds per key, so it is left out of larger sizes. */
 const SLOW_PEER_KEYS_MAX = 1000;
 
 interface PeerFilter<K> {
@@ -83,11 +86,6 @@ function ownVariant(
   };
 }
 
-/** The package bloom-filters has many files, so it is loaded only when its variant can run. */
-function runsSlowPeer(size: number, only = "bloom-filters"): boolean {
-  return only === "bloom-filters" && size <= SLOW_PEER_KEYS_MAX;
-}
-
 async function strings(size: number, only?: string): Promise<Prepared> {
   const keys = Array.from(inputWords(size, 1), (word) => word.toString(16).padStart(8, "0"));
   const half = size / 2;
@@ -103,12 +101,12 @@ async function strings(size: number, only?: string): Promise<Prepared> {
       return { add: (key) => filter.add(key), has: (key) => filter.test(key) };
     }),
   );
-  if (runsSlowPeer(size, only)) {
+  if (size <= SLOW_PEER_KEYS_MAX && isWanted(SLOW_PEER, only)) {
     const { BloomFilter: SlowFilter } = await packageOf(
       "bloom-filters",
       () => import("bloom-filters"),
     );
-    variants.push(peerVariant("bloom-filters", keys, () => SlowFilter.create(half, 0.0015)));
+    variants.push(peerVariant(SLOW_PEER, keys, () => SlowFilter.create(half, 0.0015)));
   }
   // Half of the keys are added, then all are asked for.
   return { arms: variants, operations: half * 3, workingSetBytes: bits / 8 + size * 8 };
@@ -233,11 +231,11 @@ async function fixedSet(size: number, only?: string): Promise<Prepared> {
       digest: () => digestOfBytes(answers),
     };
   });
-  if (runsSlowPeer(size, only)) {
+  if (size <= SLOW_PEER_KEYS_MAX && isWanted(SLOW_PEER, only)) {
     const { XorFilter } = await packageOf("bloom-filters", () => import("bloom-filters"));
     const text = Array.from(all, String);
     variants.push(
-      builtVariant("bloom-filters", text, () => {
+      builtVariant(SLOW_PEER, text, () => {
         const filter = new XorFilter(half);
         filter.add(text.slice(0, half));
         return filter;

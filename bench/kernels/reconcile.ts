@@ -10,6 +10,7 @@ import { bigintOf } from "../../src/library/reconcile/message.js";
 import {
   digestOf,
   digestOfBytes,
+  isWanted,
   type KernelVariant,
   type KernelBench,
   type Prepared,
@@ -18,11 +19,6 @@ import { packageOf } from "./absent.js";
 
 const BACKENDS = ["wasm", "ts"] as const;
 const PEER = "bloom-filters";
-
-/** Whether the package's variant is asked for. */
-function wants(only: string | undefined): boolean {
-  return only === undefined || only === PEER;
-}
 const HASHES = 4;
 const CELL_BYTES = 16;
 const SOURCE_BYTES = 24;
@@ -91,7 +87,7 @@ const insertBench: KernelBench = {
         dispose: () => fixture.dispose(),
       };
     });
-    if (size <= PEER_SIZE_MAX && wants(only)) {
+    if (size <= PEER_SIZE_MAX && isWanted(PEER, only)) {
       variants.push(await peerInsert(ids, partCells * HASHES));
     }
     return prepared(variants, size, bytes + size * 8);
@@ -219,7 +215,7 @@ const reconcileBench: KernelBench = {
         dispose: () => tables.forEach((table) => table.dispose()),
       };
     });
-    if (size <= PEER_SIZE_MAX / 10 && wants(only)) {
+    if (size <= PEER_SIZE_MAX / 10 && isWanted(PEER, only)) {
       variants.push(await peerDecode(own, theirs, cells, size));
     }
     return prepared(variants, size, 3 * cells * CELL_BYTES);

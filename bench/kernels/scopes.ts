@@ -17,7 +17,7 @@ import { MerkleTree } from "../../src/library/merkle/merkle-tree.js";
 import { packTree } from "../../src/library/merkle/packed-tree.js";
 import { merkleShape, writeForm } from "../../src/library/merkle/shape.js";
 import { PeerSampler } from "../../src/library/peers/peer-sampler.js";
-import type { KernelVariant, KernelBench } from "./bench.js";
+import { isWanted, type KernelVariant, type KernelBench } from "./bench.js";
 
 /** Kernels and a memory that they work on; a Workspace is one. */
 export interface KernelMemory {
@@ -305,7 +305,7 @@ export const scopesBenches: readonly KernelBench[] = KERNEL_CASES.flatMap(({ id,
     prepare: (bytes, only) =>
       Promise.resolve({
         arms: (["wasm", "ts"] as const)
-          .filter((name) => only === undefined || only === name)
+          .filter((name) => isWanted(name, only))
           .map((name) => scopeVariant(id, scope, name, bytes)),
         operations: 1,
         workingSetBytes: 2 * bytes,

@@ -5,7 +5,7 @@
 import type { BackendName } from "../../src/shared/kernels/backend.js";
 import type { PeerSamplingOptions } from "../../src/library/views/options.js";
 import { PeerSamplingService } from "../../src/library/views/service.js";
-import type { KernelVariant, KernelBench, Prepared } from "./bench.js";
+import { isWanted, type KernelVariant, type KernelBench, type Prepared } from "./bench.js";
 import { PlainViews, type PlainProtocol, type PlainShape } from "./views-plain.js";
 
 /** A round of a million nodes is too long for one run. */
@@ -67,7 +67,7 @@ function bench(
         ts: () => variant(setting, "ts", nodes, turns),
         plain: () => plainVariant(protocol, shape, nodes, turns),
       };
-      const chosen = Object.entries(makers).filter(([name]) => only === undefined || name === only);
+      const chosen = Object.entries(makers).filter(([name]) => isWanted(name, only));
       return Promise.resolve({
         arms: chosen.map(([, make]) => make()),
         operations: turns,
