@@ -75,7 +75,8 @@ export default defineConfig({
     execArgv: FEWER_COLLECTIONS,
     // Commands that tests start take a sixth less time with it.
     env: { NODE_COMPILE_CACHE: resolve("node_modules/.cache/node-compile") },
-    testTimeout: 180_000,
+    // The limit only ends a test that hangs. The longest full test takes half an hour on a shared core.
+    testTimeout: process.env["HEARSAY_FULL"] === "1" ? 3_600_000 : 180_000,
     hookTimeout: 60_000,
     // A page is as quick as its machine is quiet.
     expect: { poll: { timeout: 30_000 } },

@@ -494,5 +494,5 @@ describe.skipIf(!isFull)("this repository itself", () => {
       "POST /repos/o/r/issues/1/comments",
       "PUT /projects/42/merge_requests/1/notes/100",
     ]);
-  }, 1_800_000);
+  });
 });

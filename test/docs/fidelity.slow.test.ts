@@ -95,5 +95,4 @@ it.each(isFull ? [...FAST, ...SLOW] : sample(FAST, 1))(
     const results = await figures();
     expectGenerated(PAGE, (page) => filled(page, heading, results));
   },
-  900_000,
 );

@@ -37,5 +37,4 @@ it.each(isFull ? commands : ["run aggregation"])(
     const text = `\n    npx hearsay ${command}\n\n> ${answer}${code === 1 ? `\n\n${MISSED}` : ""}`;
     expectGenerated(PAGE, (old) => withPart(old, command, text));
   },
-  900_000,
 );

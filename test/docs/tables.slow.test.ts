@@ -37,5 +37,4 @@ it.each(isFull ? cases : sample(fast, 1))(
     const records = await readRecords(join(folder, "all.json"));
     expectGenerated(page, (old) => fillTables(old, command, records));
   },
-  900_000,
 );

@@ -7,9 +7,6 @@ import { measureCase, publishedSources } from "../../bench/published/suite.js";
 import { caseLabel, judge, readPublished, type Effort } from "../../bench/published/source.js";
 import { isFull, sample } from "../sample.js";
 
-/** With full effort, the largest cases take 3 to 4 minutes on a shared core: longer than other tests may. */
-const LIMITS = isFull ? { timeout: 900_000 } : {};
-
 /**
  * One test per case; a case that is for reference only has none, unless its source shows them.
  * @param count size of the sample, for a source whose cases take seconds each
@@ -31,7 +28,7 @@ export function reproduces(
   describe(id, () => {
     sample(cases, count).forEach(([index, published]) => {
       const { acceptance } = published;
-      it(`${index}: ${caseLabel(file.cases, published)}`, LIMITS, async ({ skip }) => {
+      it(`${index}: ${caseLabel(file.cases, published)}`, async ({ skip }) => {
         const outcome = await measureCase(source, published, effort);
         const { verdict, measures, note } = judge(id, file, index, outcome, 0);
         expect(note ?? "").not.toContain("does not know");

@@ -323,7 +323,7 @@ describe("hunt", () => {
       ],
       1,
     ),
-  )("passes %s", { timeout: 900_000 }, async (line, cases) => {
+  )("passes %s", async (line, cases) => {
     const result = await hunt(`${line} --cases ${cases}`);
     expect(result).toMatchObject({ verdict: "passed", tried: { cases }, failures: [], doubts: [] });
   });
