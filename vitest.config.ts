@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import { defineConfig } from "vitest/config";
+import { isFull } from "./test/sample.js";
 
 // A fixed seed: a change fails only for what it changes. .ci/full tries a new one each night.
 process.env["HEARSAY_TEST_SEED"] ||= "1";
@@ -76,7 +77,7 @@ export default defineConfig({
     // Commands that tests start take a sixth less time with it.
     env: { NODE_COMPILE_CACHE: resolve("node_modules/.cache/node-compile") },
     // The limit only ends a test that hangs. The longest full test takes half an hour on a shared core.
-    testTimeout: process.env["HEARSAY_FULL"] === "1" ? 3_600_000 : 180_000,
+    testTimeout: isFull ? 3_600_000 : 180_000,
     hookTimeout: 60_000,
     // A page is as quick as its machine is quiet.
     expect: { poll: { timeout: 30_000 } },

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { emptyFolder } from "../cli/hearsay.js";
 import { installLocked } from "../install.js";
+import { isFull } from "../sample.js";
 import { EXAMPLES, recordOf, valuesOf } from "./project.js";
 
 const FOLDER = join(import.meta.dirname, "libraries");
@@ -20,7 +21,7 @@ it("the table has the versions that are tested", () => {
 });
 
 it.for(FILES)("%s brings all edits to all nodes, and repeats", async (file, { skip }) => {
-  skip(process.env["HEARSAY_FULL"] !== "1", "it installs 250 packages; set HEARSAY_FULL=1");
+  skip(!isFull, "it installs 250 packages; set HEARSAY_FULL=1");
   const installed = installLocked(FOLDER);
   if ("failure" in installed) return skip(`npm ci failed: ${installed.failure}`);
   const cwd = emptyFolder();

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { runNodes } from "../../bench/nodes/trial.js";
 import { bundleNode } from "../../src/simulator/compile/node-bundle.js";
+import { isFull } from "../sample.js";
 
 const FOLDER = join(import.meta.dirname, "probes");
 const linesOf = (text: string): string[] => text.trimEnd().split("\n");
@@ -32,10 +33,7 @@ it("simulated nodes log what real Node does, but for the listed differences", as
 });
 
 it("the record is what real Node logs today", ({ skip }) => {
-  skip(
-    process.env["HEARSAY_FULL"] !== "1",
-    "it waits a minute on a quiet machine; set HEARSAY_FULL=1",
-  );
+  skip(!isFull, "it waits a minute on a quiet machine; set HEARSAY_FULL=1");
   const printed = execFileSync(process.execPath, [join(FOLDER, "real.mjs")], { encoding: "utf8" });
   expect(linesOf(printed)).toEqual(RECORDED);
 });
