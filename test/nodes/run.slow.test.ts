@@ -5,9 +5,9 @@ import { describe, expect, it } from "vitest";
 import type { RunRecord } from "../../src/records/run/record.js";
 import type { SweepRecord } from "../../src/records/sweep/record.js";
 import { words } from "../cli/examples.js";
-import { emptyFolder, hearsay, type Outcome } from "../cli/hearsay.js";
+import { emptyFolder, type Outcome } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { recordOf, valuesOf } from "./project.js";
+import { countedRecordOf, recordOf, valuesOf } from "./project.js";
 import { sample } from "../sample.js";
 
 function folderWith(files: Readonly<Record<string, string>>): string {
@@ -193,11 +193,9 @@ describe("the work of the code", () => {
 
   it("is counted exactly, in each trial of a thread", () => {
     const cwd = folderWith({ "a.node.ts": busy(100_000), "b.node.ts": busy(300_000) });
-    const [few, many] = ["a", "b"].map((name) => {
-      // Counting turns V8's optimisers off for its whole process.
-      const line = `run ./${name}.node.ts --count --trials 3 --json --no-report`;
-      return valuesOf(JSON.parse(hearsay(words(line), { cwd }).stdout) as RunRecord, "workPerNode");
-    });
+    const [few, many] = ["a", "b"].map((name) =>
+      valuesOf(countedRecordOf(cwd, `./${name}.node.ts --trials 3`), "workPerNode"),
+    );
     expect(new Set(few).size).toBe(1);
     expect(many).toEqual(few!.map((count) => count! + 200_000));
   });

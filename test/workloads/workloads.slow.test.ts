@@ -8,9 +8,8 @@ import type { HuntResult } from "../../src/records/hunt/record.js";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { isolatedEnv } from "../../src/shared/git-env.js";
 import { words } from "../cli/examples.js";
-import { hearsay as hearsayApart } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { recordOf, valuesOf } from "../nodes/project.js";
+import { countedRecordOf, recordOf, valuesOf } from "../nodes/project.js";
 import { isFull, sample } from "../sample.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-workloads-"));
@@ -273,11 +272,7 @@ describe("the time of spreading", () => {
 
   it.each(sample(["read-repair", "direct"], 1))("changes no count of %s", (program) => {
     const counts = (more: string) => {
-      // Counting turns V8's optimisers off for its whole process, which would slow down all later tests.
-      const command = `run ${line(program, more)} --count --json --no-report`;
-      const { code, stdout, stderr } = hearsayApart(words(command), { cwd: folder });
-      expect(code, stderr).toBe(0);
-      const record = JSON.parse(stdout) as RunRecord;
+      const record = countedRecordOf(folder, line(program, more));
       const names = ["operations", "bytesPerOperation", "workPerNode"];
       return [record.arms[0]!.trials[0]!.digest, ...names.map((name) => first(record, name))];
     };
