@@ -273,6 +273,7 @@ describe("the time of spreading", () => {
   it.each(sample(["read-repair", "direct"], 1))("changes no count of %s", (program) => {
     const counts = (more: string) => {
       const record = countedRecordOf(folder, line(program, more));
+      expect(first(record, "workPerNode")).toBeGreaterThan(0);
       const names = ["operations", "bytesPerOperation", "workPerNode"];
       return [record.arms[0]!.trials[0]!.digest, ...names.map((name) => first(record, name))];
     };
