@@ -26,12 +26,15 @@ interface Tally {
   warned: number;
 }
 
+/** For each measure, the values of each run's trials. */
+type Measures = ReadonlyMap<string, number[][]>;
+
 const { values: flags, positionals } = parseArgs({
   options: { runs: { type: "string" }, trials: { type: "string" } },
   allowPositionals: true,
 });
 const { runScenario } = await loadBuilt<Library>("index.js");
-const { isUnanimous, restsOnFew } = await loadBuilt<typeof Ties>("statistics/ties.js");
+const { hasOwnBound, isUnanimous, restsOnFew } = await loadBuilt<typeof Ties>("statistics/ties.js");
 // To start threads would take longer than the trials do.
 (await loadBuilt<typeof Pool>("workers/pool.js")).reuseThreads();
 
@@ -54,8 +57,8 @@ async function recordsOf({ scenario }: Case, firstRun: number, runs: number): Pr
   return records;
 }
 
-/** The values of each run's trials, for the measures that vary and that every trial has. */
-function varyingMeasures(records: readonly RunRecord[]): Map<string, number[][]> {
+/** The measures that vary and that every trial has. */
+function varyingMeasures(records: readonly RunRecord[]): Measures {
   const names = Object.keys(records[0]!.arms[0]!.summary).filter((name) => !TIMED.test(name));
   const measures = names.map((name) => {
     const runs = records.map(({ arms }) =>
@@ -72,9 +75,9 @@ function varyingMeasures(records: readonly RunRecord[]): Map<string, number[][]>
 }
 
 /** The measures that seem to depend on consecutive seeds, each with the variance between runs over that within them. */
-function dependentMeasures(records: readonly RunRecord[]): Map<string, number> {
+function dependentMeasures(measures: Measures): Map<string, number> {
   const ratios = new Map<string, number>();
-  for (const [name, runs] of varyingMeasures(records)) {
+  for (const [name, runs] of measures) {
     const trials = Math.min(...runs.map((run) => run.length));
     const { ratio, isDependent } = dependenceOf(runs.map((run) => run.slice(0, trials)));
     if (isDependent) ratios.set(name, ratio);
@@ -83,11 +86,11 @@ function dependentMeasures(records: readonly RunRecord[]): Map<string, number> {
 }
 
 /** Among some thousand measures, chance alone flags one now and then. So more runs with new seeds must confirm it. */
-async function judgeDependence(each: Case, records: readonly RunRecord[]): Promise<void> {
-  const suspects = dependentMeasures(records);
+async function judgeDependence(each: Case, measures: Measures, runs: number): Promise<void> {
+  const suspects = dependentMeasures(measures);
   if (suspects.size === 0) return;
-  const more = await recordsOf(each, records.length, CONFIRMING_FACTOR * records.length);
-  const confirmed = dependentMeasures(more);
+  const more = await recordsOf(each, runs, CONFIRMING_FACTOR * runs);
+  const confirmed = dependentMeasures(varyingMeasures(more));
   for (const [name, ratio] of new Map([...suspects, ...confirmed])) {
     const verdict = confirmed.has(name) ? "depends on the seeds" : "was flagged by chance";
     console.log(`  ${name} ${verdict}: runs vary ${ratio.toFixed(2)} times as much as trials`);
@@ -99,7 +102,10 @@ function tallyOf(records: readonly RunRecord[], name: string, values: readonly n
   const mean = values.reduce((sum, value) => sum + value) / values.length;
   const summaries = records.map(({ arms }) => arms[0]!.summary[name]!);
   const missed = summaries.filter(({ ci95: [low, high] }) => mean < low! || mean > high!);
-  const warned = missed.filter((summary) => isUnanimous(summary) || restsOnFew(summary));
+  const measure = { name, unit: records[0]!.measures?.[name]?.unit };
+  const warned = missed
+    .filter((summary) => isUnanimous(summary) || restsOnFew(summary))
+    .filter((summary) => !hasOwnBound(measure, summary));
   return {
     intervals: summaries.length,
     held: summaries.length - missed.length,
@@ -133,7 +139,7 @@ for (const each of CASES.filter(({ title }) => title.includes(positionals[0] ?? 
   console.log(
     `${each.title}: ${records.length} runs of ${trials} trials or more, ${measures.size} measures vary`,
   );
-  await judgeDependence(each, records);
+  await judgeDependence(each, measures, records.length);
   for (const [name, runs] of measures) {
     const tally = tallyOf(records, name, runs.flat());
     if (each.measures?.includes(name) === true) judge(name, tally);

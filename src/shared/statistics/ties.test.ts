@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { meanInterval } from "./interval.js";
 import { quantile } from "./quantile.js";
-import { isUnanimous, restsOnFew, type TiedSample } from "./ties.js";
+import { hasOwnBound, isUnanimous, restsOnFew, type TiedSample } from "./ties.js";
 
 /** `count` values, which are 7 apart from the exceptions. */
 function sampleOf(count: number, exceptions: readonly number[]): TiedSample {
@@ -38,3 +38,9 @@ it.each([0.005, 0.02, 0.05, 0.1, 0.2])(
     expect(silentMisses).toBeLessThan(0.1);
   },
 );
+
+it("leaves the note on ties to an hourly rate that is not zero", () => {
+  const rate = { name: "falseAlarms", unit: "per hour" };
+  expect(hasOwnBound(rate, sampleOf(2, [0, 0]))).toBe(true);
+  expect(hasOwnBound(rate, sampleOf(2, []))).toBe(false);
+});

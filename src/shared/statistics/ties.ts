@@ -29,3 +29,11 @@ export function restsOnFew({ count, mean, stddev, min, p50, max }: TiedSample): 
   const squares = (count - 1) * stddev ** 2 + sum ** 2 / count;
   return Math.round(sum ** 2 / squares) <= Math.min(FEW.count, FEW.share * count);
 }
+
+/** Whether a note on ties is needless: `diedOut` has an exact interval, and an hourly rate of zero an upper bound. */
+export function hasOwnBound(
+  { name, unit }: { readonly name: string; readonly unit: string | undefined },
+  sample: TiedSample,
+): boolean {
+  return name === "diedOut" || (unit === "per hour" && sample.max === 0);
+}

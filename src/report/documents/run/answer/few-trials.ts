@@ -1,6 +1,11 @@
 /** Warns about rare outcomes that a few trials can miss: a rumor dying out, or a value unlike the one they all had. */
 import { unseenChance } from "../../../../simulator/metrics/intervals.js";
-import { isUnanimous, restsOnFew, type TiedSample } from "../../../../shared/statistics/ties.js";
+import {
+  hasOwnBound,
+  isUnanimous,
+  restsOnFew,
+  type TiedSample,
+} from "../../../../shared/statistics/ties.js";
 import { listInWords } from "../../../../shared/words.js";
 import { formatValue } from "../../../format.js";
 import { labelOf } from "../../../measure-words.js";
@@ -38,9 +43,7 @@ function labelsWhere(
     const sample = valueOf(run, name);
     if (sample?.count !== run.trials.length || !test(sample)) return [];
     const definition = definitionOf(run.record, name);
-    // Hourly rates of zero are reported with an upper bound, and `diedOut` has an exact interval.
-    const isBounded = name === "diedOut" || (definition.unit === "per hour" && isUnanimous(sample));
-    return isBounded ? [] : [labelOf(definition)];
+    return hasOwnBound(definition, sample) ? [] : [labelOf(definition)];
   });
 }
 
