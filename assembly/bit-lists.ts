@@ -17,3 +17,14 @@ export function appendBits(next: u32, base: u32, bits: u32): u32 {
   } while (bits != 0);
   return end;
 }
+
+/** The same without a loop, for a mask whose `width` is 2 or 4 bits. It may write one entry past the new end. @inline */
+export function appendFewBits(next: u32, base: u32, bits: u32, width: u32): u32 {
+  store<u32>(next, base);
+  store<u32>(next + ((bits & 1) << 2), base + 1);
+  if (width == 4) {
+    store<u32>(next + (popcnt(bits & 3) << 2), base + 2);
+    store<u32>(next + (popcnt(bits & 7) << 2), base + 3);
+  }
+  return next + (popcnt(bits) << 2);
+}

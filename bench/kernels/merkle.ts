@@ -292,13 +292,14 @@ function populationBench(what: "update" | "diff"): KernelBench {
         };
       }
       update(versionsAt, laterAt);
+      const masksAt = space.allocate(fixture, nodes * 8);
       return {
         run: () => forest.diff(firstAt!, secondAt!, nodes, comparedAt!),
-        // The kernels list the leaves, and the C version marks them in a mask for each pair.
+        // The round lists the leaves, and the C version marks them in a mask for each pair.
         digest: () => {
-          const masks = new Uint32Array(2 * nodes);
-          forest.diff(firstAt!, secondAt!, nodes, comparedAt!, masks);
-          return digestOfBytes(new Uint8Array(masks.buffer));
+          space.u8.fill(0, masksAt, masksAt + nodes * 8);
+          forest.diff(firstAt!, secondAt!, nodes, comparedAt!, masksAt);
+          return digestOf(space, masksAt, nodes * 8);
         },
         state: digestOfTrees,
         operations: nodes,

@@ -64,15 +64,9 @@ export class Forest {
   /**
    * Compares the trees `first[i]` and `second[i]`. The three lists are u32[count].
    * @param comparedAt receives the hashes compared, only for the pairs that differ
-   * @param masks for trees of up to 64 leaves: two words for each pair, in which the differing leaves' bits are set
+   * @param masksAt for trees of up to 64 leaves: a zeroed u64 for each pair, in which the differing leaves' bits are set
    */
-  diff(
-    firstAt: number,
-    secondAt: number,
-    count: number,
-    comparedAt: number,
-    masks?: Uint32Array,
-  ): void {
+  diff(firstAt: number, secondAt: number, count: number, comparedAt: number, masksAt = 0): void {
     const { pairsAt, leavesAt, scratchAt } = this.#scratch();
     const { kernels } = this.#space;
     for (let from = 0; from < count; from += PAIRS_MAX) {
@@ -80,7 +74,7 @@ export class Forest {
       const b = secondAt + 4 * from;
       const length = Math.min(PAIRS_MAX, count - from);
       const differing = kernels.merkleDiffRoots(this.at, a, b, length, pairsAt);
-      const leaves = kernels.merkleDiffPairs(
+      kernels.merkleDiffPairs(
         this.at,
         this.formAt,
         a,
@@ -90,18 +84,8 @@ export class Forest {
         comparedAt + 4 * from,
         leavesAt,
         scratchAt,
+        masksAt === 0 ? 0 : masksAt + 8 * from,
       );
-      if (masks !== undefined) this.#markLeaves(masks, from, leavesAt, leaves);
-    }
-  }
-
-  #markLeaves(masks: Uint32Array, firstPair: number, leavesAt: number, count: number): void {
-    const words = this.#space.u32;
-    const leafBits = Math.log2(this.#shape.leaves);
-    for (let i = 0; i < count; i++) {
-      const entry = words[(leavesAt >>> 2) + i]!;
-      const leaf = entry & ((1 << leafBits) - 1);
-      masks[2 * (firstPair + (entry >>> leafBits)) + (leaf >>> 5)]! |= 1 << leaf;
     }
   }
 

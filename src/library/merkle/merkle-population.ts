@@ -131,18 +131,20 @@ export class MerklePopulation {
     const firsts = snapshotList(first);
     const seconds = snapshotList(second);
     const masks = new BigUint64Array(first.length);
-    const maskWords = new Uint32Array(masks.buffer);
+    const maskBytes = new Uint8Array(masks.buffer);
     const hashesCompared = new Uint32Array(first.length);
     const space = this.#space;
-    // A diff needs no versions, so their buffer receives its counts.
-    const { nodesAt, othersAt, oldAt: comparedAt } = itemBuffer(space);
+    // A diff needs no versions, so their buffers receive its results.
+    const { nodesAt, othersAt, oldAt: comparedAt, newAt: masksAt } = itemBuffer(space);
     const compared = comparedAt >>> 2;
     for (let from = 0; from < first.length; from += ITEMS_MAX) {
       const count = Math.min(ITEMS_MAX, first.length - from);
       this.#setNodes("first", nodesAt, firsts, from, count);
       this.#setNodes("second", othersAt, seconds, from, count);
       space.u32.fill(1, compared, compared + count);
-      this.#forest.diff(nodesAt, othersAt, count, comparedAt, maskWords.subarray(2 * from));
+      space.u8.fill(0, masksAt, masksAt + 8 * count);
+      this.#forest.diff(nodesAt, othersAt, count, comparedAt, masksAt);
+      maskBytes.set(space.u8.subarray(masksAt, masksAt + 8 * count), 8 * from);
       hashesCompared.set(space.u32.subarray(compared, compared + count), from);
     }
     return { masks, hashesCompared };
