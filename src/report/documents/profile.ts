@@ -72,21 +72,17 @@ export function functionTable(profile: ShownProfile): Table {
     // Two more columns would not fit beside the paths in a terminal.
     !isComparison && ["Share", ({ shares }) => percent(shares[at]!)],
   ]);
-  const shown = functions.filter(
-    ({ shares }) => whole !== "a call" || Math.max(...shares) >= SHARE_MIN,
-  );
-  return tableOf(
-    `${title}: self time in ${whole}${cautionOf(profile)}`,
-    shown.slice(0, FUNCTIONS_SHOWN),
-    [
-      ["Function", placeText],
-      ...columns,
-      shown.slice(0, FUNCTIONS_SHOWN).some(({ wasmIndex }) => wasmIndex !== undefined) && [
-        "Index",
-        ({ wasmIndex }) => String(wasmIndex ?? ""),
-      ],
+  const shown = functions
+    .filter(({ shares }) => whole !== "a call" || Math.max(...shares) >= SHARE_MIN)
+    .slice(0, FUNCTIONS_SHOWN);
+  return tableOf(`${title}: self time in ${whole}${cautionOf(profile)}`, shown, [
+    ["Function", placeText],
+    ...columns,
+    shown.some(({ wasmIndex }) => wasmIndex !== undefined) && [
+      "Index",
+      ({ wasmIndex }) => String(wasmIndex ?? ""),
     ],
-  );
+  ]);
 }
 
 /** The share of each phase of a trial in the time of one worker, or of all. */

@@ -91,7 +91,7 @@ export function baselineTable(rows: readonly BenchRow[]): Table {
     ["Benchmark", ({ id }) => id, "text", "benchmark"],
     ["Size", ({ size }) => formatNodes(size), "figure", "size"],
     ["Fastest baseline", (row) => fastestBaseline(row)!.name, "text", "fastest baseline"],
-    ["Baseline ÷ WASM", (row) => ratioText(fastestBaseline(row)), "figure", "baseline/WASM"],
+    ["Baseline ÷ WASM", (row) => ratioText(fastestBaseline(row)), "deciding", "baseline/WASM"],
   ]);
 }
 
@@ -129,6 +129,7 @@ export function benchTable(family: string, rows: readonly BenchRow[]): Table {
     [
       "Relative to WASM",
       ({ name, overWasm }) => formatValue(name === "wasm" ? 1 : overWasm?.ratio, "ratio"),
+      "deciding",
     ],
     ["95 % interval", intervalText],
     ["One operation", ({ row }) => `${row.operation} (${row.scope})`, "text"],
@@ -145,6 +146,7 @@ export function reconcileTable(rows: readonly ReconcileRow[]): Table {
     [
       "Bytes per difference",
       (row) => (row.differences ? trimmed(row.bytes / row.differences) : "–"),
+      "deciding",
     ],
     ["Round trips", ({ roundTrips }) => trimmed(roundTrips)],
   ]);

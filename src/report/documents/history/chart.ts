@@ -158,7 +158,7 @@ function pointsTable(series: TrendSeries, title: string, subjectOf: SubjectOf): 
     ["Commit", ({ commit }) => shortCommit(commit)],
     ["Measured", ({ createdAt }) => minuteText(createdAt)],
     scale !== undefined && [timeTitle, ({ value }) => timeAt(series, value)],
-    ["Change", ({ value }) => changeText(value)],
+    ["Change", ({ value }) => changeText(value), "deciding"],
     ["95 % from", ({ low }) => changeText(low)],
     ["95 % to", ({ high }) => changeText(high)],
     ["New level", (_, index) => (levelStarts.has(index) ? "yes" : "")],

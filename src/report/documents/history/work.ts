@@ -172,7 +172,7 @@ export function workTable(all: readonly FigureSeries[], timingOf?: TimingOf): Ta
     ["Benchmark", ({ name }) => name, "text", "Benchmark"],
     ["Steps before", ({ before }) => formatValue(before.value, "count")],
     ["Steps after", ({ after }) => formatValue(after.value, "count"), "figure", "Steps"],
-    ["Work", ({ logSteps }) => changeText(logSteps), "figure", "Work"],
+    ["Work", ({ logSteps }) => changeText(logSteps), "deciding", "Work"],
     isTimed && ["Time", ({ logTime }) => changeText(logTime), "figure", "Time"],
     ["Commit", ({ after }) => shortCommit(after.commit), "text", "Commit"],
   ]);

@@ -286,6 +286,7 @@ function functionsTable(rows: readonly Measured[]): Table {
       "Effect on total",
       ({ base, head, measured }) =>
         formatValue((head - base) / (measured.row.work!.base || 1), "change"),
+      "deciding",
     ],
     ["Code", ({ isEdited }) => (isEdited ? "edited" : ""), "text"],
   ]);

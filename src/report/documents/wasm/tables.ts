@@ -237,7 +237,7 @@ export function sizeTable(size: ModuleSize, against: ModuleSize | null): Table {
       ["Part", ({ name }) => name, "text", "part"],
       against !== null && ["Before", ({ was }) => formatCount(was), "figure", "before"],
       ["Bytes", ({ is }) => formatCount(is), "figure", "bytes"],
-      against !== null && ["Change", ({ is, was }) => signed(is - was), "figure", "change"],
+      against !== null && ["Change", ({ is, was }) => signed(is - was), "deciding", "change"],
       ["Share", ({ is }) => formatValue(is / size.rawBytes, "percent")],
     ],
   );
@@ -265,7 +265,7 @@ export function moversTable(before: ModuleSize, after: ModuleSize): Table {
     ["Function", ({ name }) => name, "text", "function"],
     ["Before", (row) => formatCount(row.before), "figure", "before"],
     ["After", (row) => formatCount(row.after), "figure", "after"],
-    ["Change", (row) => signed(row.after - row.before), "figure", "change"],
+    ["Change", (row) => signed(row.after - row.before), "deciding", "change"],
   ]);
 }
 

@@ -256,7 +256,7 @@ function hottestFunctionsTable(sides: readonly LabelledProfile[], isPage: boolea
   return tableOf(title, hottest, [
     ["Side", ({ label }) => label, "text", { title: "", isHeading: true }],
     ["Function", ({ name }) => (isPage ? name : truncateStart(name)), "text", "hottest functions"],
-    ["Share", ({ share }) => percent(share), "figure", "share"],
+    ["Share", ({ share }) => percent(share), "deciding", "share"],
     ["Work", ({ part }) => PART_NAMES[part], "text"],
     ["Location", ({ place }) => (isPage ? place : place.split("/").at(-1)!), "text", ""],
   ]);
