@@ -62,3 +62,10 @@ export function affectedBy(
   for (const file of affected) for (const user of users.get(file) ?? []) affected.add(user);
   return affected;
 }
+
+/** The tests, and their helpers, that name a Markdown file. */
+export function pageReaders(users: Map<string, Set<string>>): string[] {
+  return [...users.keys()]
+    .filter((file) => !file.startsWith("src/") || file.endsWith(".test.ts"))
+    .filter((file) => existsSync(file) && /\.md["`$]/.test(readFileSync(file, "utf8")));
+}
