@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { runInNewContext } from "node:vm";
 import { expect, it } from "vitest";
 import { pageFiles } from "./pages.ts";
-import { MOVED_HEADINGS, MOVED_PAGES, redirectPages } from "./redirects.ts";
+import { MOVED_HEADINGS, MOVED_PAGES, redirectPages, sectionRedirect } from "./redirects.ts";
 
 const SITE = "https://example.org/base/";
 
@@ -29,4 +29,16 @@ it.each([
   const replace = (url: string): number => visited.push(new URL(url, SITE + page).href);
   runInNewContext(script, { location: { search: "", hash, replace } });
   expect(visited).toEqual([SITE + expected]);
+});
+
+it.each([
+  ["docs/running.md", "#limits-of-a-model", ["trials-and-goals.html#limits-of-a-model"]],
+  ["docs/wasm.md", "#your-own-function", ["your-function.html#your-own-function"]],
+  ["docs/speed.md", "#on-your-machine", []],
+  ["docs/speed.md", "", []],
+])("forwards %s%s to %j", (page, hash, expected) => {
+  const visited: string[] = [];
+  const replace = (url: string): number => visited.push(url);
+  runInNewContext(sectionRedirect(page)!, { location: { hash, replace } });
+  expect(visited).toEqual(expected);
 });

@@ -1,4 +1,5 @@
 /** Redirects from the old addresses of renamed pages. A static host cannot redirect, so each is an HTML page. */
+import { readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { anchorOf, stagedName } from "./pages.ts";
 
@@ -57,6 +58,16 @@ export const MOVED_HEADINGS: Readonly<Record<string, Readonly<Record<string, str
   },
 };
 
+/** For a page that was split, the page that has its other sections. */
+const SPLIT_PAGES: Readonly<Record<string, string>> = {
+  "docs/regression-gate.md": "docs/gate-reference.md",
+  "docs/report.md": "docs/report-reference.md",
+  "docs/running.md": "docs/trials-and-goals.md",
+  "docs/speed.md": "docs/speed-results.md",
+  "docs/upgrading.md": "docs/upgrading-archive.md",
+  "docs/wasm.md": "docs/your-function.md",
+};
+
 const htmlName = (file: string): string => stagedName(file).replace(/\.md$/, ".html");
 
 /** The script keeps or translates the anchor. The refresh cannot, so it is only a fallback. */
@@ -83,4 +94,19 @@ export function redirectPages(): Map<string, string> {
     pages.set(htmlName(oldFile), redirectTo(url, MOVED_HEADINGS[oldFile]));
   }
   return pages;
+}
+
+function anchorsIn(file: string): string[] {
+  const headings = readFileSync(file, "utf8").match(/(?<=^#+ ).*/gm) ?? [];
+  return headings.map((heading) => `#${anchorOf(heading)}`);
+}
+
+/** For a page that was split, a script that forwards links to the sections that it has lost. */
+export function sectionRedirect(file: string): string | undefined {
+  const other = SPLIT_PAGES[file];
+  if (other === undefined) return undefined;
+  const kept = anchorsIn(file);
+  const moved = anchorsIn(other).filter((anchor) => !kept.includes(anchor));
+  const url = posix.relative(posix.dirname(file), htmlName(other));
+  return `if (${JSON.stringify(moved)}.includes(location.hash)) location.replace("${url}" + location.hash);`;
 }
