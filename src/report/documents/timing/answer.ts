@@ -161,7 +161,7 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
   // A suspect is an undecided benchmark that looks slower.
   const hasBadResult = slower.length + wrong.length + suspectsOf(all).length > 0;
 
-  // Two findings have two possible places. Clusters come first if one has failed, and otherwise last. Slowdowns move
+  // Some findings have two possible places. Clusters come first if one has failed, and otherwise last. Slowdowns move
   // down the list if all are accepted. An entry is null or undefined where there is nothing to report.
   const findings: (string | null | undefined)[] = [];
   if (hasFailedCluster) findings.push(clusterWords(rows));
@@ -179,10 +179,16 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
   const allowed = judged.filter(({ mayHaveOtherResults }) => mayHaveOtherResults);
   if (allowed.length > 0) findings.push(`${wrongResultWords(allowed)}, which is accepted`);
   findings.push(behaviourWords(rows), oneSidedWords(judged, "missing-head"));
+  // The gate asks whether anything is slower, but `compare` asks how the sides differ.
+  const isGainTheAnswer =
+    records.every(({ header }) => header.purpose === "compare") &&
+    faster.length + inState("equivalent").length === judged.length;
+  if (isGainTheAnswer) findings.push(changeWords(faster, "faster"));
   if (nonClusterRows.length > 0 && !hasBadResult && !isTooNoisy)
     findings.push(noRegressionWords(judged.filter(isOnBothSides)));
   findings.push(unloadedWords(judged), oneSidedWords(judged, "missing-base"));
-  findings.push(...growthWords(rows, "advisory"), changeWords(faster, "faster"));
+  findings.push(...growthWords(rows, "advisory"));
+  if (!isGainTheAnswer) findings.push(changeWords(faster, "faster"));
   if (!hasFailedCluster) findings.push(clusterWords(rows));
   return findings.filter((finding) => typeof finding === "string");
 }
