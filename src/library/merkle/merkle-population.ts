@@ -175,15 +175,17 @@ export class MerklePopulation {
     count: number,
   ): void {
     const words = this.#space.u32;
+    const first = at >>> 2;
+    const limit = this.nodes;
     for (let i = 0; i < count; i++) {
       const node = nodes[from + i]!;
-      if (!(node >= 0 && node < this.nodes && Number.isInteger(node))) {
+      if (!(node >= 0 && node < limit && Number.isInteger(node))) {
         throw new InputError(
-          `${field}[${from + i}] must be a whole number from 0 to ${this.nodes - 1}, ` +
+          `${field}[${from + i}] must be a whole number from 0 to ${limit - 1}, ` +
             `got ${shown(node)}`,
         );
       }
-      words[(at >>> 2) + i] = node;
+      words[first + i] = node;
     }
   }
 }
