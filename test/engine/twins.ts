@@ -9,6 +9,7 @@ import { workspace, type Workspace } from "./workspace.js";
 import { Random } from "../random.js";
 
 const ARENA_BYTES = 2 ** 19;
+const SHIFT_BYTES = 128;
 /** Between two arrays: at least two vectors. */
 const GAP_BYTES = 32;
 const NOISE = new Uint8Array(new Random(1).words(ARENA_BYTES / 4).buffer);
@@ -99,7 +100,9 @@ export function onTwins<T>(cases: readonly T[], script: (arena: Arena, each: T) 
   const [wasm, ts] = (["wasm", "ts"] as const).map((backend) => {
     const space = workspace(backend);
     const lines: string[] = [];
-    const start = space.allocate(lines, ARENA_BYTES);
+    // Earlier tests may shift either arena. With this shift, a script that stores addresses also fails on its own.
+    const shift = backend === "ts" ? SHIFT_BYTES : 0;
+    const start = space.allocate(lines, shift + ARENA_BYTES) + shift;
     cases.forEach((each, index) => {
       const log = (line: string): number => lines.push(`case ${index}: ${line}`);
       script(new Arena(space, start, index + 2, log), each);

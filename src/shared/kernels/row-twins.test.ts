@@ -162,6 +162,8 @@ it("long lists that are read ahead", () => {
   onTwins([7, 8, 9, 16, 19], (a, count) => {
     const rows = a.noise(64 * 32);
     a.kernels.readRows(rows, 64, a.put(a.words(count, () => a.below(32))), 4, count);
-    a.kernels.readAddresses(a.put(a.words(count, () => rows + a.below(64 * 32))), count);
+    const addresses = a.scratch(4 * count);
+    a.u32(addresses, count).set(a.words(count, () => rows + a.below(64 * 32)));
+    a.kernels.readAddresses(addresses, count);
   });
 });
