@@ -26,7 +26,6 @@ export function readEnvironment(): Environment {
   const hugePages = getsHugePages(asksForHugePages());
   // Only the exception is named, so that a machine with the usual settings keeps the class of its older records.
   const isDenied = !hugePages && process.platform === "linux" && Number(major) >= NODE_WITH_FFI;
-  const status = git("status", "--porcelain");
   return {
     node,
     v8,
@@ -36,8 +35,7 @@ export function readEnvironment(): Environment {
     cpu,
     cores: os.availableParallelism(),
     memoryBytes: os.totalmem(),
-    commit: git("rev-parse", "HEAD"),
-    dirty: status === null ? null : status !== "",
+    ...readCheckout(packageRoot),
     wasmHash: moduleHash("hearsay.wasm"),
     flags,
     hugePages,
@@ -51,11 +49,21 @@ export function moduleHash(file: string): string {
   return sha256(readFileSync(artifact(file)), 16);
 }
 
-/** Output of a git command in the package's checkout; null where there is no git or no checkout. */
-function git(...args: string[]): string | null {
+/** Both are null where there is no git or no checkout. Before the first commit, only `commit` is. */
+export function readCheckout(folder: string): Pick<Environment, "commit" | "dirty"> {
+  // The lines of the header start with "#". Each other line is a changed or untracked file.
+  const status = git(folder, "status", "--porcelain=v2", "--branch", "--no-ahead-behind");
+  // `status` also fails when it lists too many files. The commit is then still known.
+  if (status === null) return { commit: git(folder, "rev-parse", "HEAD"), dirty: null };
+  const commit = /^# branch\.oid ([\da-f]+)$/m.exec(status)?.[1] ?? null;
+  return { commit, dirty: status.split("\n").some((line) => !line.startsWith("#")) };
+}
+
+/** Output of a git command; null if it fails. */
+function git(cwd: string, ...args: string[]): string | null {
   try {
     return execFileSync("git", args, {
-      cwd: packageRoot,
+      cwd,
       env: { ...isolatedEnv(), GIT_OPTIONAL_LOCKS: "0" },
       encoding: "utf8",
       stdio: ["ignore", "pipe", "ignore"],
