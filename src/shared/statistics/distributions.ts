@@ -15,6 +15,10 @@ const FREEDOM_EXACT_MAX = 200;
 /** For the normal tail: below this z the series converges fast, and above it the continued fraction does. */
 const NORMAL_SERIES_MAX = 2.5;
 
+/** A bisection evaluates about 55 tails, and the intervals of a report all ask for the same few quantiles. */
+const knownQuantiles = new Map<string, number>();
+const KNOWN_QUANTILES_MAX = 1000;
+
 /** P(Z <= z) of the standard normal; z may be infinite. */
 export function normalCdf(z: number): number {
   if (Number.isNaN(z)) return NaN;
@@ -58,16 +62,25 @@ export function studentTQuantile(probability: number, freedom: number): number {
   const sign = probability < 0.5 ? -1 : 1;
   const tail = Math.min(probability, 1 - probability);
   if (tail === 0) return sign * Infinity;
+  const key = `${tail} ${freedom}`;
+  if (knownQuantiles.size > KNOWN_QUANTILES_MAX) knownQuantiles.clear();
+  const t = knownQuantiles.get(key) ?? bisectStudentT(tail, freedom);
+  knownQuantiles.set(key, t);
+  return sign * t;
+}
+
+/** t with P(T > t) = `tail`, which is between 0 and 1/2. */
+function bisectStudentT(tail: number, freedom: number): number {
   let low = 0;
   let high = 1;
   while (studentTUpperTail(high, freedom) > tail) {
     low = high;
     high *= 2;
   }
-  if (high === Infinity) return sign * Infinity;
+  if (high === Infinity) return Infinity;
   for (;;) {
     const middle = low + (high - low) / 2;
-    if (middle <= low || middle >= high) return sign * middle;
+    if (middle <= low || middle >= high) return middle;
     if (studentTUpperTail(middle, freedom) > tail) low = middle;
     else high = middle;
   }
