@@ -35,7 +35,8 @@ function bytesAfter(
   const answer = run(space, at, items, count, out);
   const state = [
     answer,
-    [...space.u8.slice(at, at + FILTER_BYTES)],
+    // As text, because toEqual is slow on long arrays.
+    space.u8.subarray(at, at + FILTER_BYTES).join(),
     [...space.u8.slice(out, out + count)],
   ];
   space.release(owner);
