@@ -3,7 +3,7 @@ import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, it } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { anchorOf } from "../../tools/site/pages.js";
+import { anchorsIn } from "../../tools/site/pages.js";
 
 const find = (...patterns: string[]): string[] =>
   globSync(patterns, { cwd: packageRoot, exclude: ["**/node_modules/**"] }).sort();
@@ -13,11 +13,6 @@ const withoutCode = (file: string): string => read(file).replace(/^ *```.*?^ *``
 
 const MANUAL = find("*.md", "docs/**/*.md");
 
-/** The anchors that GitHub makes from headings. */
-function anchorsOf(page: string): string[] {
-  return [...withoutCode(page).matchAll(/^#+ (.*)$/gm)].map(([, heading]) => anchorOf(heading!));
-}
-
 it("has no broken link", () => {
   const links = [...MANUAL, ...find("{src,bench,assembly}/**/README.md")].flatMap((page) =>
     [...withoutCode(page).matchAll(/\]\((?!https?:)([^)#\s]*)(?:#([^)]*))?\)/g)].map(
@@ -26,7 +21,8 @@ it("has no broken link", () => {
   );
   expect(links.length).toBeGreaterThan(300);
   const broken = links.filter(
-    ({ file, anchor }) => !exists(file) || (anchor && !anchorsOf(file).includes(anchor)),
+    ({ file, anchor }) =>
+      !exists(file) || (anchor && !anchorsIn(join(packageRoot, file)).includes(`#${anchor}`)),
   );
   expect(broken).toEqual([]);
 });

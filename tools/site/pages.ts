@@ -25,9 +25,10 @@ export const anchorOf = (heading: string): string =>
     .replace(/[^\p{L}\d _-]/gu, "")
     .replaceAll(" ", "-");
 
-function hasAnchor(file: string, anchor: string): boolean {
-  const headings = readFileSync(file, "utf8").match(/(?<=^#+ ).*/gm) ?? [];
-  return headings.some((heading) => `#${anchorOf(heading)}` === anchor);
+/** The anchors of a page's headings, each with its "#". A comment in a code block is not a heading. */
+export function anchorsIn(file: string): string[] {
+  const text = readFileSync(file, "utf8").replace(/^ *```.*?^ *```/gms, "");
+  return (text.match(/(?<=^#+ ).*/gm) ?? []).map((heading) => `#${anchorOf(heading)}`);
 }
 
 const CODE_OR_LINK =
@@ -47,7 +48,10 @@ export function stagedPage(
   const relink = (all: string, mark: string, words: string, path?: string, anchor = ""): string => {
     if (path === undefined) return all;
     const target = path === "" ? file : posix.join(posix.dirname(file), path);
-    if (!existsSync(target) || (anchor && pages.includes(target) && !hasAnchor(target, anchor)))
+    if (
+      !existsSync(target) ||
+      (anchor && pages.includes(target) && !anchorsIn(target).includes(anchor))
+    )
       throw new Error(`${file}: the link to ${path}${anchor} is dead`);
     if (mark === "!") pictures.push(target);
     if (mark === "!") return `![${words}](./${path})`;

@@ -1,7 +1,6 @@
 /** Redirects from the old addresses of renamed pages. A static host cannot redirect, so each is an HTML page. */
-import { readFileSync } from "node:fs";
 import { posix } from "node:path";
-import { anchorOf, stagedName } from "./pages.ts";
+import { anchorOf, anchorsIn, stagedName } from "./pages.ts";
 
 /** The current file for each old one. Never reuse an old name, because released versions link to it. */
 export const MOVED_PAGES: Readonly<Record<string, string>> = {
@@ -94,11 +93,6 @@ export function redirectPages(): Map<string, string> {
     pages.set(htmlName(oldFile), redirectTo(url, MOVED_HEADINGS[oldFile]));
   }
   return pages;
-}
-
-function anchorsIn(file: string): string[] {
-  const headings = readFileSync(file, "utf8").match(/(?<=^#+ ).*/gm) ?? [];
-  return headings.map((heading) => `#${anchorOf(heading)}`);
 }
 
 /** For a page that was split, a script that forwards links to the sections that it has lost. */
