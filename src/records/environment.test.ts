@@ -24,4 +24,10 @@ it("reads the commit of a checkout, and whether it has changes", () => {
 
   writeFileSync(join(cwd, "# notes"), "another");
   expect(readCheckout(cwd)).toEqual({ commit, dirty: true });
+
+  // The status of these exceeds Node's default buffer of 1 MiB.
+  const blob = git("rev-parse", "HEAD:# notes");
+  const input = Array.from({ length: 10_000 }, (_, i) => `100644 ${blob}\tfile-${i}\n`).join("");
+  execFileSync("git", ["update-index", "--index-info"], { cwd, env: isolatedEnv(), input });
+  expect(readCheckout(cwd)).toEqual({ commit, dirty: true });
 });

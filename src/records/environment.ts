@@ -53,8 +53,8 @@ export function moduleHash(file: string): string {
 export function readCheckout(folder: string): Pick<Environment, "commit" | "dirty"> {
   // The lines of the header start with "#". Each other line is a changed or untracked file.
   const status = git(folder, "status", "--porcelain=v2", "--branch", "--no-ahead-behind");
-  // `status` also fails when it lists too many files. The commit is then still known.
-  if (status === null) return { commit: git(folder, "rev-parse", "HEAD"), dirty: null };
+  // `status` also fails on a damaged index. The commit is then still known.
+  if (status === null) return { commit: git(folder, "rev-parse", "--verify", "HEAD"), dirty: null };
   const commit = /^# branch\.oid ([\da-f]+)$/m.exec(status)?.[1] ?? null;
   return { commit, dirty: status.split("\n").some((line) => !line.startsWith("#")) };
 }
@@ -66,6 +66,7 @@ function git(cwd: string, ...args: string[]): string | null {
       cwd,
       env: { ...isolatedEnv(), GIT_OPTIONAL_LOCKS: "0" },
       encoding: "utf8",
+      maxBuffer: Infinity,
       stdio: ["ignore", "pipe", "ignore"],
     }).trim();
   } catch {
