@@ -63,10 +63,11 @@ export function studentTQuantile(probability: number, freedom: number): number {
   const tail = Math.min(probability, 1 - probability);
   if (tail === 0) return sign * Infinity;
   const key = `${tail} ${freedom}`;
-  if (knownQuantiles.size > KNOWN_QUANTILES_MAX) knownQuantiles.clear();
-  const t = knownQuantiles.get(key) ?? bisectStudentT(tail, freedom);
-  knownQuantiles.set(key, t);
-  return sign * t;
+  if (!knownQuantiles.has(key)) {
+    if (knownQuantiles.size === KNOWN_QUANTILES_MAX) knownQuantiles.clear();
+    knownQuantiles.set(key, bisectStudentT(tail, freedom));
+  }
+  return sign * knownQuantiles.get(key)!;
 }
 
 /** t with P(T > t) = `tail`, which is between 0 and 1/2. */
