@@ -18,11 +18,11 @@ export function digestRange(at: number, bytes: number, stateAt: number): void {
   let c = words[state + 2]! | 0;
   let d = words[state + 3]! | 0;
   const end = ((at >>> 2) + (bytes >>> 2)) | 0;
-  for (let p = (at >>> 2) | 0; p < end; p = (p + 4) | 0) {
+  for (let p = at >>> 2; p < end; p += 4) {
     a = mixIntoLane(a, words[p]!);
-    b = mixIntoLane(b, words[(p + 1) | 0]!);
-    c = mixIntoLane(c, words[(p + 2) | 0]!);
-    d = mixIntoLane(d, words[(p + 3) | 0]!);
+    b = mixIntoLane(b, words[p + 1]!);
+    c = mixIntoLane(c, words[p + 2]!);
+    d = mixIntoLane(d, words[p + 3]!);
   }
   words[state] = a;
   words[state + 1] = b;
