@@ -7,6 +7,14 @@ import { vi } from "vitest";
 import { main } from "../../src/cli/program.js";
 import type { Outcome } from "./hearsay.js";
 import type { Host } from "../../src/cli/frame/host.js";
+import { readEnvironment } from "../../src/records/environment.js";
+import type { Environment } from "../../src/records/head.js";
+
+let usual: Environment | undefined;
+/** Reading the environment starts git. It is the same for all commands that set no variable. */
+const READ_ONCE: Partial<Host> = {
+  environment: () => Promise.resolve(structuredClone((usual ??= readEnvironment()))),
+};
 
 /**
  * Runs one command in `cwd`; nothing else may run or print meanwhile.
@@ -36,7 +44,7 @@ export async function hearsayHere(
   if (cwd !== undefined) process.chdir(cwd);
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
   try {
-    const code = await main(args, host);
+    const code = await main(args, { ...(Object.keys(env).length === 0 && READ_ONCE), ...host });
     return { code, ...texts };
   } finally {
     Object.assign(process.stdout, { isTTY, columns: width });
