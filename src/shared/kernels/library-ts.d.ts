@@ -1,2 +1,2 @@
 /** Types of dist/library-ts.js: the TypeScript form of assembly/library.ts. */
-export function bindMemory(buffer: ArrayBufferLike): void;
+export declare const kernels: { bindMemory(buffer: ArrayBufferLike): void };
