@@ -14,10 +14,9 @@ afterAll(() => pool.close());
 const release = compileWasm();
 let checked: Promise<RunChecked> | undefined;
 
-/** The parts of a result that must be equal. Wall times are left out. */
+/** The parts of a result that must be equal: all but the wall times. */
 export function facts(result: TrialResult): unknown {
-  const { digest, digests, rounds, stopped, series, lastInformedTick, spread } = result;
-  return { digest, digests, rounds, stopped, series, lastInformedTick, spread };
+  return { ...result, elapsedMs: undefined, kernelMs: undefined };
 }
 
 export async function runWithWorkers(

@@ -15,10 +15,10 @@ import { isFixed, rangesOf } from "../../network/id-sets.js";
 /** The node ids [first, end). */
 type IdRange = Readonly<Record<"first" | "end", number>>;
 
-/** In place of an expiry tick: the trial keeps no awake bits. Bits that never expire have the finite tick NEVER. */
-const NO_AWAKE_BITS = Infinity;
-
-/** Each thread has its own instances, so it may recompute bits that another thread already has. That is harmless. */
+/**
+ * Each thread has its own instances, and may take over a shard in any tick. The ticks at which bits are computed must
+ * not depend on that, because a later computation marks more nodes, and the inspection samples the marked ones.
+ */
 export class AwakeMarks {
   readonly #run: TrialRun;
   /**
@@ -26,29 +26,36 @@ export class AwakeMarks {
    * the nodes from its word FIRST to its word END, which are normally the current shard.
    */
   readonly #context: number;
-  /** Per shard: the tick at which all its awake bits must be recomputed. */
-  readonly #expiresAt: Float64Array;
+  readonly #hasBits: boolean;
+  /** All bits expire at the multiples of this tick: after each period under churn, and otherwise never. */
+  readonly #lifetime: number;
+  /** A single shard may skip such a tick. It stays in one thread, which can therefore remember `#expiresAt`. */
+  readonly #isSingleShard: boolean;
+  #expiresAt = 0;
   /** The result of `changedRanges` for the tick #cachedTick, which all shards reuse. */
   #cachedRanges: readonly IdRange[] = [];
   #cachedTick = -1;
 
   constructor(run: TrialRun, context: number) {
-    const { shards, fields } = run.task.plan;
+    const { shards, fields, environment, clock } = run.task.plan;
     this.#run = run;
     this.#context = context;
-    const firstExpiry = fields.awakeBits === undefined ? NO_AWAKE_BITS : 0;
-    this.#expiresAt = new Float64Array(shards).fill(firstExpiry);
+    this.#hasBits = fields.awakeBits !== undefined;
+    this.#lifetime = environment.churn === 0 ? NEVER : clock.periodTicks;
+    this.#isSingleShard = shards === 1;
   }
 
   /**
-   * Updates a shard's awake bits. The tick's active faults must already be in the context.
+   * Updates the current shard's awake bits. The tick's active faults must already be in the context.
    * @param mayChange false if no outage begins or ends now
    */
-  update(shard: number, tick: number, mayChange: boolean): void {
-    const expiresAt = this.#expiresAt[shard]!;
-    if (expiresAt === NO_AWAKE_BITS) return;
-    if (tick >= expiresAt) this.#recomputeShard(shard, tick);
-    else if (mayChange) this.#recomputeChanged(tick, expiresAt);
+  update(tick: number, mayChange: boolean): void {
+    if (!this.#hasBits) return;
+    const haveExpired = this.#isSingleShard ? tick >= this.#expiresAt : tick % this.#lifetime === 0;
+    if (!haveExpired && !mayChange) return;
+    this.#expiresAt = Math.min(NEVER, tick - (tick % this.#lifetime) + this.#lifetime);
+    if (haveExpired) this.#recompute();
+    else this.#eachChanged(tick, this.#recompute);
   }
 
   /**
@@ -60,20 +67,10 @@ export class AwakeMarks {
     this.#eachChanged(tick, () => kernels.forgetHit(this.#context, outages));
   }
 
-  #recomputeShard(shard: number, tick: number): void {
-    const { environment, clock } = this.#run.task.plan;
-    // Under churn the bits expire when the next period begins, a tick on which all threads agree.
-    const nextPeriod = tick + clock.periodTicks - (tick % clock.periodTicks);
-    const expiresAt = environment.churn === 0 ? NEVER : Math.min(NEVER, nextPeriod);
-    // `markLives` computes the bits that hold for all ticks before `expiresAt`.
-    this.#run.backend.kernels.markLives(this.#context, expiresAt);
-    this.#expiresAt[shard] = expiresAt;
-  }
-
-  #recomputeChanged(tick: number, expiresAt: number): void {
-    const { kernels } = this.#run.backend;
-    this.#eachChanged(tick, () => kernels.markLives(this.#context, expiresAt));
-  }
+  /** Computes the bits of the context's nodes that hold for all ticks before `#expiresAt`. */
+  readonly #recompute = (): void => {
+    this.#run.backend.kernels.markLives(this.#context, this.#expiresAt);
+  };
 
   /**
    * For each range of the shard whose outage begins or ends at `tick`, narrows the context to that range and calls
