@@ -95,7 +95,7 @@ interface Edit {
   readonly section?: string;
 }
 
-async function built(change: Edit): Promise<string> {
+async function built(change: Edit, asObject = false): Promise<string> {
   const { file, from = "", to = "", options, isEnclosed, section } = change;
   const root = mkdtempSync(join(top, "side-"));
   const files = { ...FILES };
@@ -103,13 +103,15 @@ async function built(change: Edit): Promise<string> {
     files[file] = FILES[file]!.replace(from, to);
     expect(files[file]).not.toBe(FILES[file]);
   }
+  if (asObject)
+    files["src/suite.js"] = files["src/suite.js"]!.replace("* as twins", "{ kernels as twins }");
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
     writeFileSync(join(root, name), text);
   }
   const common = { absWorkingDir: root, bundle: true, format: "esm", platform: "node" } as const;
   await build({ ...common, entryPoints: ["src/twins.js"], outdir: "dist" });
-  if (isEnclosed !== false) encloseBundle(join(root, "dist/twins.js"));
+  if (isEnclosed !== false) encloseBundle(join(root, "dist/twins.js"), asObject);
   await build({
     ...common,
     entryPoints: { "bench/kernels": "src/suite.js", "cli/main": "src/report.js" },
@@ -128,8 +130,9 @@ async function built(change: Edit): Promise<string> {
 let original: Promise<string> | undefined;
 
 /** The backends whose benchmark has other code after the edit. */
-async function changedBy(edit: Edit): Promise<string> {
-  const [base, head] = await Promise.all([(original ??= built({})), built(edit)]);
+async function changedBy(edit: Edit, asObject = false): Promise<string> {
+  const before = asObject ? built({}, true) : (original ??= built({}));
+  const [base, head] = await Promise.all([before, built(edit, asObject)]);
   const variants = ["wasm", "ts"];
   const pairs = variants.map((variant) => {
     const source = { bench: "push", variant, smallest: true };
@@ -211,6 +214,11 @@ it.each([...CASES, ...sample(RARER_CASES, 3)])(
     expect(await changedBy(change)).toBe(changed);
   },
 );
+
+it("tells the twins apart when they are exported as one object", async () => {
+  expect(await changedBy(edit("src/twins.js", "100", "101"), true)).toBe("ts");
+  expect(await changedBy(edit("src/twins.js", "n + 3", "n + 4"), true)).toBe("");
+});
 
 it("compares a module with indirect calls as a whole", async () => {
   const table =

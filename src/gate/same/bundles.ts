@@ -106,7 +106,9 @@ export class Bundle {
     if (from === undefined || imported === undefined) return this.#declared.get(name) ?? name;
     const other = this.find(from);
     if (other === null) return `${from} ${imported}`;
-    return imported === "*" ? other : other.resolve(other.#exported.get(imported)!);
+    // `encloseBundle` may export all kernels as one object, which is then used like a namespace.
+    const isWhole = imported === "*" || (other.isEnclosed && !other.#exported.has(imported));
+    return isWhole ? other : other.resolve(other.#exported.get(imported)!);
   }
 
   exports(): ReadonlyMap<string, Meaning> {

@@ -1,6 +1,5 @@
 /** Loads the library's kernels without reading a file, so that they work in any engine and in any bundle. */
-// Not `{ kernels }`: the gate takes the enclosed functions for the exports, and would not find that name.
-import * as twins from "#library-ts";
+import { kernels as twins } from "#library-ts";
 import { MODULE_HEX } from "#library-wasm";
 import { fromHex } from "../bytes.js";
 import type { BackendName } from "./backend.js";
@@ -11,7 +10,7 @@ import { moduleImports } from "./instance.js";
 export type LoadedKernels = LibraryKernels & { bindMemory?(buffer: ArrayBufferLike): void };
 
 export function loadLibrary(backend: BackendName, memory: WebAssembly.Memory): LoadedKernels {
-  if (backend === "ts") return twins.kernels as LoadedKernels;
+  if (backend === "ts") return twins as LoadedKernels;
   const module = new WebAssembly.Module(fromHex(MODULE_HEX));
   const { exports } = new WebAssembly.Instance(module, moduleImports(memory));
   return exports as unknown as LoadedKernels;
