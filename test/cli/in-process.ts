@@ -10,11 +10,14 @@ import type { Host } from "../../src/cli/frame/host.js";
 import { readEnvironment } from "../../src/records/environment.js";
 import type { Environment } from "../../src/records/head.js";
 
-let usual: Environment | undefined;
-/** Reading the environment starts git. It is the same for all commands that set no variable. */
-const READ_ONCE: Partial<Host> = {
-  environment: () => Promise.resolve(structuredClone((usual ??= readEnvironment()))),
-};
+const environments = new Map<string, Environment>();
+
+/** Reading the environment starts git. Commands with the same variables share one reading. */
+function environment(): Promise<Environment> {
+  const variables = JSON.stringify(process.env);
+  if (!environments.has(variables)) environments.set(variables, readEnvironment());
+  return Promise.resolve(structuredClone(environments.get(variables)!));
+}
 
 /**
  * Runs one command in `cwd`; nothing else may run or print meanwhile.
@@ -44,7 +47,7 @@ export async function hearsayHere(
   if (cwd !== undefined) process.chdir(cwd);
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
   try {
-    const code = await main(args, { ...(Object.keys(env).length === 0 && READ_ONCE), ...host });
+    const code = await main(args, { environment, ...host });
     return { code, ...texts };
   } finally {
     Object.assign(process.stdout, { isTTY, columns: width });
