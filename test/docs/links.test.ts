@@ -3,13 +3,13 @@ import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, it } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { anchorsIn } from "../../tools/site/pages.js";
+import { anchorsIn, withoutCodeBlocks } from "../../tools/site/pages.js";
 
 const find = (...patterns: string[]): string[] =>
   globSync(patterns, { cwd: packageRoot, exclude: ["**/node_modules/**"] }).sort();
 const read = (file: string): string => readFileSync(join(packageRoot, file), "utf8");
 const exists = (file: string): boolean => existsSync(join(packageRoot, file));
-const withoutCode = (file: string): string => read(file).replace(/^ *```.*?^ *```/gms, "");
+const withoutCode = (file: string): string => withoutCodeBlocks(read(file));
 
 const MANUAL = find("*.md", "docs/**/*.md");
 

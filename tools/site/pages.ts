@@ -25,9 +25,11 @@ export const anchorOf = (heading: string): string =>
     .replace(/[^\p{L}\d _-]/gu, "")
     .replaceAll(" ", "-");
 
+export const withoutCodeBlocks = (page: string): string => page.replace(/^ *```.*?^ *```/gms, "");
+
 /** The anchors of a page's headings, each with its "#". A comment in a code block is not a heading. */
 export function anchorsIn(file: string): string[] {
-  const text = readFileSync(file, "utf8").replace(/^ *```.*?^ *```/gms, "");
+  const text = withoutCodeBlocks(readFileSync(file, "utf8"));
   return (text.match(/(?<=^#+ ).*/gm) ?? []).map((heading) => `#${anchorOf(heading)}`);
 }
 
