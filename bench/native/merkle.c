@@ -1,5 +1,6 @@
 /*
- * C versions of assembly/kernels/merkle.ts: the same trees, inputs and results. A population is stored tree by tree.
+ * C versions of assembly/kernels/merkle.ts and merkle-diff.ts: the same trees, inputs and results.
+ * A population is stored tree by tree.
  * program KERNEL SIZE: build-2, build-16, levels-2, levels-16, update-2, update-16, few-2, few-16, many-2,
  * many-16 over SIZE leaves; population-update, population-diff over SIZE nodes of 64 leaves, fanout 16.
  */

@@ -14,6 +14,7 @@ const KERNEL_BENCHES = new Map([
   ["batch", ["rounds/"]],
   ["clock", ["rounds/replica-sync"]],
   ["iblt-rateless", ["reconcile/rateless/"]],
+  ["merkle-diff", ["merkle/diff", "merkle/population-diff"]],
   ["peer-sampling", ["peers/uniform", "peers/distinct", "peers/neighbours"]],
   ["peer-sampling-weighted", ["peers/weighted", "peers/group"]],
   ["permutation", ["peers/round-robin"]],

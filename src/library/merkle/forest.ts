@@ -4,7 +4,7 @@
  */
 import { MERKLE_BLOCK } from "../../shared/kernels/merkle.js";
 import type { Workspace } from "../../shared/kernels/workspace.js";
-import { itemBuffer, type ItemBuffer } from "./items.js";
+import { itemBuffer } from "./items.js";
 import { writeForm, type KeyPlacement, type MerkleShape } from "./shape.js";
 
 const HASH_BYTES = 8;
@@ -22,7 +22,6 @@ export class Forest {
   readonly at: number;
   readonly formAt: number;
   readonly #space: Workspace;
-  readonly #buffer: ItemBuffer;
   readonly #shape: MerkleShape;
   readonly #slots: number;
 
@@ -38,7 +37,6 @@ export class Forest {
     placement: KeyPlacement,
   ) {
     this.#space = space;
-    this.#buffer = itemBuffer(space);
     this.#shape = shape;
     this.#slots = TREES_STEP * Math.ceil(trees / TREES_STEP);
     // The scratch memory outlives the trees. It comes first, so that freeing them leaves one contiguous block.
@@ -94,7 +92,7 @@ export class Forest {
   /** The lists of merkleDiffRoots and merkleDiffPairs, in memory that all trees of the workspace share. */
   #scratch(): { pairsAt: number; leavesAt: number; scratchAt: number } {
     const listWords = PAIRS_MAX * this.#shape.leaves + PADDING_WORDS;
-    const pairsAt = this.#buffer.list(PAIRS_MAX + 2 * listWords + 2 * MERKLE_BLOCK);
+    const pairsAt = itemBuffer(this.#space).list(PAIRS_MAX + 2 * listWords + 2 * MERKLE_BLOCK);
     const leavesAt = pairsAt + 4 * PAIRS_MAX;
     return { pairsAt, leavesAt, scratchAt: leavesAt + 4 * listWords };
   }
