@@ -236,7 +236,6 @@ it.each([
       .spyOn(ThreadSampler.prototype, "nowUs")
       .mockImplementation(() => 1000 * ms * count);
     onTestFinished(() => clock.mockRestore());
-    // The process may still have idle threads of other test files, which are sampled too.
     const { locate } = new BuildSources({ root: packageRoot, model: "pull" });
     await sampleTrials([() => Promise.resolve(count++)], locate, needed);
     expect(count).toBe(all);
