@@ -17,9 +17,10 @@ function computations({ shards, churn, threads }: Case, ticks: readonly number[]
   const environment = { churn, outages: [] };
   const plan = { shards, environment, fields: { awakeBits: {} }, clock: { periodTicks: 4 } };
   const kernels = { markLives: (_: number, until: number) => found.push(`${now}-${until}`) };
-  const run = { task: { plan }, backend: { kernels } } as unknown as TrialRun;
+  const run = { task: { plan }, backend: { kernels }, words: [] } as unknown as TrialRun;
   const marks = Array.from({ length: threads }, () => new AwakeMarks(run, 0));
-  for (now of ticks) marks[now % threads]!.update(now, false);
+  // In its first tick, a thread cannot rule out that an outage changes.
+  for (now of ticks) marks[now % threads]!.update(now, now < threads);
   return found.join(" ");
 }
 

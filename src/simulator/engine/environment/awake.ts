@@ -47,7 +47,7 @@ export class AwakeMarks {
 
   /**
    * Updates the current shard's awake bits. The tick's active faults must already be in the context.
-   * @param mayChange false if no outage begins or ends now
+   * @param mayChange false if no outage begins or ends now. It depends on the thread, so `changedRanges` decides
    */
   update(tick: number, mayChange: boolean): void {
     if (!this.#hasBits) return;
