@@ -1,5 +1,9 @@
 /** Rows of memory and loading, against sizes that can be calculated. */
-import { expect, test } from "vitest";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { USAGE_FLAGS } from "../../src/gate/usage/messages.js";
 import { pairedContent } from "../../src/report/documents/timing/document.js";
 import { benchOf, Repository } from "./repository.js";
 import { onlyInFull } from "../sample.js";
@@ -88,4 +92,33 @@ test("random inputs are equal on both sides", async () => {
   const { record } = await repository.gate("--base", "HEAD~1", "--count", "--also", "usage");
   const { exact } = record.rows.find(({ metric }) => metric === "allocated")!;
   expect(exact!.head / exact!.base).toBeCloseTo(1, 1);
+});
+
+test("base and head take turns to start first", async (context) => {
+  context.skip(process.platform !== "linux", "needs process ids that rise");
+  const folder = mkdtempSync(join(tmpdir(), "hearsay-starts-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const log = join(folder, "log");
+  // The slow import of head takes at least three rounds to prove.
+  const lib = (side: string, ms: number): string => `import { appendFileSync } from "node:fs";
+    if (process.execArgv.join().endsWith("${USAGE_FLAGS.join()}")) {
+      appendFileSync(${JSON.stringify(log)}, "${side} " + process.pid + " ");
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${ms});
+    }
+    export const run = () => [3, ${ms}, 2].sort().length;`;
+  const repository = new Repository({
+    "a.bench.js": benchOf({ run: "() => lib.run()" }),
+    "lib.js": lib("base", 0),
+  });
+  repository.commit({ "lib.js": lib("head", 600) });
+  await repository.gate("--base", "HEAD~1", "--count", "--also", "usage");
+  const [bases, heads] = [/(?<=base )\d+/g, /(?<=head )\d+/g].map((pids) =>
+    readFileSync(log, "utf8").match(pids)!.map(Number),
+  );
+  const firsts = bases!.map((pid, round) => {
+    const gap = heads![round]! - pid;
+    const hasWrapped = Math.abs(gap) > 2 ** 14;
+    return (hasWrapped ? -gap : gap) > 0 ? "base" : "head";
+  });
+  expect(firsts.slice(0, 3)).toEqual(["base", "head", "base"]);
 });
