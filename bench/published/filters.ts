@@ -29,7 +29,9 @@ const EFFORTS: Readonly<Record<Effort, { readonly wanted: number; readonly asked
 
 /** The distinct keys from `from` to `from + count - 1`. */
 function keysFrom(from: number, count: number): Uint32Array {
-  return Uint32Array.from({ length: count }, (_, index) => from + index);
+  const keys = new Uint32Array(count);
+  for (let index = 0; index < count; index++) keys[index] = from + index;
+  return keys;
 }
 
 /** Queries keys that were never added, until enough false positives are found. */
