@@ -12,6 +12,9 @@ import { backendOf, lowering, rebuiltBundle } from "./rebuilt.js";
 /** @throws Error for an access outside a list or a field */
 export type RunChecked = (options: InlineOptions, seed: number) => TrialResult;
 
+/** Lowering all models takes seconds, so the backends of a process share the result. */
+const checkedSteps = new Map<string, string>();
+
 /** @param textOf replaces files of the runtime, as for `rebuiltBundle` */
 export async function checkedBackend(
   textOf: (file: string) => string | undefined = () => undefined,
@@ -19,7 +22,9 @@ export async function checkedBackend(
   const lower = lowering();
   const bundle = (await rebuiltBundle(
     (file) =>
-      file.startsWith(LOWERED) ? lower(file.slice(LOWERED.length + 1), true) : textOf(file),
+      file.startsWith(LOWERED)
+        ? checkedSteps.getOrInsertComputed(file, () => lower(file.slice(LOWERED.length + 1), true))
+        : textOf(file),
     join(import.meta.dirname, "checked-memory.ts"),
   )) as Bundle & typeof Memory;
   return (options, seed) => {
