@@ -81,6 +81,22 @@ test("bisect finds the commit that holds more memory, also beside one that does 
   expect(code).toBe(0);
 });
 
+test("allocated bytes leave out the unused ends of V8's pages", async () => {
+  // A page of 256 KiB holds three arrays of 10,800 elements, and two of 11,000 or 16,000.
+  const lib = (slight: number, large: number): string => `
+    export const slight = () => new Array(${slight}).fill(1).indexOf(2);
+    export const large = () => new Array(${large}).fill(1).indexOf(2);`;
+  const repository = new Repository({
+    "a.bench.js": benchOf({ slight: "() => lib.slight()", large: "() => lib.large()" }),
+    "lib.js": lib(10_800, 11_000),
+  });
+  repository.commit({ "lib.js": lib(11_000, 16_000) });
+  const { record } = await repository.gate("--base", "HEAD~1", "--count", "--also", "usage");
+  const [slight, large] = record.rows.filter(({ metric }) => metric === "allocated");
+  expect(slight!.exact!.head / (8 * 11_000)).toBeCloseTo(1, 1);
+  expect([slight!.verdict.state, large!.verdict.state]).toEqual(["equivalent", "regressed"]);
+});
+
 test("random inputs are equal on both sides", async () => {
   const lib = (name: string): string => `const size = 1000 + Math.floor(Math.random() * 100_000);
     export const run = (${name} = size) => new Uint8Array(${name}).indexOf(1);`;

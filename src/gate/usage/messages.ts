@@ -13,6 +13,8 @@ export const USAGE_FLAGS: readonly string[] = [
   "--no-concurrent-recompilation",
   "--no-concurrent-osr",
   "--single-threaded-gc",
+  // The default collector for young objects counts the unused end of each page as used, which adds up to half.
+  "--minor-ms",
   "--no-flush-bytecode",
   "--random-seed=1",
 ];
