@@ -13,7 +13,7 @@ export const USAGE_FLAGS: readonly string[] = [
   "--no-concurrent-recompilation",
   "--no-concurrent-osr",
   "--single-threaded-gc",
-  // The default collector for young objects counts the unused end of each page as used, which adds up to half.
+  // The default collector for young objects counts the unused ends of pages, and overstates allocations by up to 50 %.
   "--minor-ms",
   "--no-flush-bytecode",
   "--random-seed=1",
