@@ -2,6 +2,7 @@
 import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { factsTable } from "../../src/report/documents/timing/tables.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { onlyInFull } from "../sample.js";
 import { benchOf, Repository } from "./repository.js";
@@ -162,4 +163,78 @@ it("suggests a command with every file that looks like a benchmark", async () =>
   const { code, stderr } = await repository.hearsay("gate", "--base", "HEAD");
   expect(code).toBe(2);
   expect(stderr).toContain(`${files.map((file) => `--suite ${file}`).join(" ")} --build`);
+});
+
+it("keeps the project's build beside the script's step, and knows what a build did not write", async () => {
+  const scripts = {
+    build: "node -e \"fs.copyFileSync('src/index.js', 'dist/index.js')\"",
+    bench: "node data.js && node a.bench.js",
+  };
+  const repository = new Repository({
+    "package.json": manifest({ scripts }),
+    "data.js": "",
+    "src/index.js": spin(100),
+    "dist/index.js": spin(100),
+    "index.js": 'export * from "./dist/index.js";',
+    "a.bench.js": benchOf({ run: "lib.run" }, "./index.js"),
+  });
+  const build = "npm run build && node data.js";
+  repository.commit({ "package.json": manifest({ scripts, description: "harmless" }) });
+  expect((await repository.gate(...COUNT)).code).toBe(0);
+  // The build writes the same bytes again.
+  repository.commit({ "src/other.js": spin(1) });
+  expect((await repository.gate(...COUNT, "--build", build)).rows["run"]!.verdict.reason).toBe(
+    "same-work",
+  );
+  repository.commit({ "src/index.js": spin(2000) });
+  const { code, stderr } = await repository.hearsay(
+    "gate",
+    "--base=HEAD~1",
+    "--no-count",
+    "--build=node data.js",
+  );
+  expect([code, stderr]).toEqual([2, expect.stringContaining(build)]);
+  const built = await repository.gate(...COUNT, "--build", build);
+  expect([built.code, built.rows["run"]!.flaws]).toMatchObject([1, [{ kind: "result" }]]);
+  await repository.hearsay("new", "ci", "github", "--script", "bench");
+  const workflow = readFileSync(join(repository.folder, ".github/workflows/hearsay.yml"), "utf8");
+  for (const flag of [`--build='${build}'`, "--script=bench"]) expect(workflow).toContain(flag);
+});
+
+it("does not pass a row whose embedded module was not built again", async () => {
+  const repository = new Repository({
+    "assembly/a.ts": spin(100),
+    "lib.js": `new WebAssembly.Instance(new WebAssembly.Module(Buffer.from("0061736d01000000", "hex")));\n${spin(100)}`,
+    "a.bench.js": benchOf({ run: "lib.run" }),
+  });
+  repository.commit({ "assembly/a.ts": spin(200) });
+  expect((await repository.gate(...COUNT)).rows["run"]!.flaws).toMatchObject([{ kind: "stale" }]);
+});
+
+it("takes a variant's ignored env file only with --script, and names that on the page", async () => {
+  const repository = new Repository({
+    "package.json": manifest({
+      scripts: {
+        "bench:local": "node a.bench.js",
+        "bench:prod": "node --env-file=a.env a.bench.js",
+      },
+    }),
+    ".gitignore": "node_modules\na.env",
+    "a.env": "PASSES=200\nKEY=hunter2",
+    "lib.js": `${spin("passes")}const passes = Number(process.env.PASSES ?? 100);`,
+    "a.bench.js": benchOf({ run: "lib.run" }),
+  });
+  repository.commit({});
+  const plain = await repository.gate(...COUNT);
+  expect([plain.rows["run"]!.work!.head, plain.record.header.scripts]).toEqual([
+    8 * 100 + 13,
+    undefined,
+  ]);
+  const { rows, record } = await repository.gate(...COUNT, "--script", "bench:prod");
+  expect(rows["run"]!.work!.head).toBe(8 * 200 + 13);
+  expect(factsTable([record]).rows).toContainEqual([
+    "script of a.bench.js",
+    '"bench:prod" --env-file=a.env',
+  ]);
+  expect(JSON.stringify(record)).not.toContain("hunter2");
 });

@@ -29,6 +29,8 @@ export interface BenchFlags extends RecordFlags {
   readonly pin?: boolean;
   readonly only?: string;
   readonly nodeFlag?: readonly string[];
+  /** False with --no-script. */
+  readonly script?: string | false;
   readonly rounds?: number;
   readonly seed: number;
 }

@@ -52,9 +52,11 @@ export function checkTimingFlags({
   count,
   rounds,
   nodeFlag,
+  script,
 }: TimingFlags): void {
-  if (nodeFlag !== undefined && suite === undefined) {
-    throw new InputError("--node-flag only applies to your own benchmarks: pass them with --suite");
+  if ((nodeFlag !== undefined || script) && suite === undefined) {
+    const flag = script ? "--script" : "--node-flag";
+    throw new InputError(`${flag} only applies to your own benchmarks: pass them with --suite`);
   }
   checkFolderWritable("--out", out);
   const figures = timedFigures({ also, suite });

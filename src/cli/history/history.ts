@@ -167,7 +167,7 @@ async function trendResult(
   };
 }
 
-/** The --suite and --build flags of each record at which a benchmark's time shifts (a "break"), by the record's key. */
+/** The flags for files, build and script of each record at which a benchmark's time shifts (a "break"), by the record's key. */
 async function readSuiteFlags(
   history: HistoryStore,
   { series }: Trend,
@@ -178,7 +178,9 @@ async function readSuiteFlags(
   const flags = new Map<string, readonly string[]>();
   for (const key of new Set(keys)) {
     const command = (await history.readUnlessNewer(key))?.header.command ?? "";
-    flags.set(key, flagsOf(argumentsOf(command), ["--suite", "--build"]));
+    const args = argumentsOf(command);
+    const noScript = args.filter((arg) => arg === "--no-script");
+    flags.set(key, [...flagsOf(args, ["--suite", "--build", "--script"]), ...noScript]);
   }
   return flags;
 }

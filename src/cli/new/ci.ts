@@ -20,6 +20,8 @@ export interface CiFlags {
   readonly action?: string;
   /** Benchmark files or globs. */
   readonly suite?: readonly string[];
+  /** The script of package.json that the jobs apply. False with --no-script. */
+  readonly script?: string | false;
   /** Also comment on pull requests from forks. */
   readonly forks?: true;
   /** Also keep a history of the default branch. */
@@ -46,7 +48,7 @@ export function writeCi(service: Service, flags: CiFlags, cwd = process.cwd()): 
   if (flags.action !== undefined && !/^[\w.-]+\/[\w./-]+@[\w./-]+$/.test(flags.action)) {
     throw new InputError(`--action must be OWNER/REPO@REF, got ${shown(flags.action)}`);
   }
-  const project = readProject(cwd, flags.suite ?? [], flags.count, flags.hunt);
+  const project = readProject(cwd, flags.suite ?? [], flags.count, flags.hunt, flags.script);
   const repositoryRoot = project.top;
   const packageFolder = join(repositoryRoot, project.folder);
   const files = filesOf(service, project, flags).map((file) => {

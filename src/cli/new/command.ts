@@ -56,6 +56,8 @@ export const newCommand: CommandDefinition = {
       .option("--from <start>", "template: a protocol type, a language or a library")
       .option("--action <owner/repo@ref>", "ci github: measure with this action")
       .option("--suite <file>", "ci: a benchmark file or a quoted glob", appendFlag)
+      .option("--script <name>", "ci: apply this script of package.json")
+      .option("--no-script", "ci: apply no script of package.json")
       .option("--hunt <file>", "ci: hunt for bugs in this node or protocol", appendFlag)
       .option("--count", "ci: compare work counts instead of timings")
       .option("--history", "ci github: also keep a history of the default branch")
@@ -77,11 +79,11 @@ async function writeTemplate(
       `--from can only be used for a protocol, a node or a program, not for ${chosen}`,
     );
   }
-  const ciFlag = (["action", "suite", "history", "forks", "count", "hunt"] as const).find(
+  const ciFlag = (["action", "suite", "script", "history", "forks", "count", "hunt"] as const).find(
     (flag) => flag in flags,
   );
   if (ciFlag !== undefined && chosen !== "ci") {
-    const isForAnyService = ["suite", "count", "hunt"].includes(ciFlag);
+    const isForAnyService = ["suite", "script", "count", "hunt"].includes(ciFlag);
     throw new InputError(`--${ciFlag} can only be used with ci${isForAnyService ? "" : " github"}`);
   }
   if (chosen === "gate-example") {

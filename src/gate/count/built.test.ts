@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { staleOutput } from "./built.js";
+import { isLikelierOutput, staleOutput } from "./built.js";
 
 function isStale(
   input: string,
@@ -60,4 +60,20 @@ it("with a build step, trusts a rebuilt module only if a benchmark loads it", ()
   const facts = { hasBuildStep: true, mixesAssemblyScript: false };
   expect(staleOutput("a.wat", files, facts)).toBe("release.wasm");
   expect(staleOutput("a.wat", files, { ...facts, loadsRebuiltBinary: true })).toBeUndefined();
+});
+
+it("does not trust output because another output folder changed", () => {
+  expect(isStale("src/a.js", "esm/a.js", ["cjs/a.js"])).toBe(true);
+});
+
+it.each([
+  ["src/index.ts", "index.js", "dist/main.js", false],
+  ["src/a.ts", "vendor/b.min.js", "lib/index.js", false],
+  ["src/a.rs", "(WebAssembly)", "pkg/a.js", false],
+  ["src/a.ts", "dist/index.js", "data/fixture.js", true],
+  ["src/a.ts", "dist/a.js", "dist/fixture.js", true],
+  ["b/src/a.ts", "b/dist/index.js", "a/dist/index.js", true],
+  ["assembly/a.ts", "b.wasm", "dist/a.js", true],
+])("whether %s belongs in %s, though the build wrote %s: %s", (input, file, written, is) => {
+  expect(isLikelierOutput(file, input, [written])).toBe(is);
 });

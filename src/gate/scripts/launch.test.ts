@@ -1,9 +1,12 @@
+import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { emptyFolder } from "../../../test/cli/hearsay.js";
-import { appliedLaunch, applyScripts } from "./applied.js";
-import { usualBuild } from "./runs.js";
+import { appliedLaunch, appliedScripts, applyScripts } from "./applied.js";
+import { buildInputs, projectBuild } from "./build.js";
+import { chosenRuns } from "./choice.js";
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -60,6 +63,8 @@ it.each([
   ["sh bench.sh", "not applied: sh bench.sh"],
   ["node gen.js && make bench", "not applied: node gen.js && make bench"],
   ["tsc && hearsay bench", ""],
+  ["hearsay bench bench/a.js", ""],
+  ["A=1 pnpm hearsay bench bench/a.js --quick", "applied A=1"],
   ["bun bench/a.js", "not applied: bun bench/a.js"],
 ])("reads %s", (bench, line) => {
   expect(lineOf({ bench })).toBe(line && `script "bench": ${line}`);
@@ -134,7 +139,7 @@ it("gives a side without a script that of the other, and shows scripts that diff
 
 it("guesses a build from the names of scripts", () => {
   const scripts = [{}, { asbuild: "a", build: "b" }, { asbuild: "a", build: "npm run asbuild" }];
-  expect(scripts.map((each) => usualBuild(project(each as Texts)))).toEqual([
+  expect(scripts.map((each) => projectBuild(project(each as Texts), []))).toEqual([
     null,
     "npm run asbuild && npm run build",
     "npm run build",
@@ -179,4 +184,97 @@ it("takes node-options from the root, past a member's .npmrc without them", () =
   const root = project({}, files);
   applyScripts([root, root], ["bench/a.js"], {});
   expect(appliedLaunch({ root, suite: "bench/a.js" }).flags).toEqual(["--no-opt"]);
+});
+
+const RUN = "node bench/a.js";
+const VARIANTS = { "bench:local": RUN, "bench:prod": `A=prod ${RUN}` };
+
+function envOf(root: string, script?: string | false, base = root) {
+  applyScripts([base, root], ["bench/a.js"], { script });
+  return appliedLaunch({ root: base, suite: "bench/a.js" }).env;
+}
+
+it.each<[Texts, string | undefined]>([
+  [VARIANTS, undefined],
+  [{ bench: "make bench", "bench:prod": `A=prod ${RUN}` }, undefined],
+  [{ debug: `A=1 ${RUN}` }, undefined],
+  [{ bench: `A=1 ${RUN}`, benchmark: `A=2 ${RUN}` }, undefined],
+  [{ "bench:a": `A=1 ${RUN}`, "bench:b": "A=1 node --jitless bench/a.js" }, undefined],
+  [{ "bench:a": `A=1 ${RUN}`, "bench:b": "A=2 hearsay bench bench/a.js" }, undefined],
+  [{ ...VARIANTS, benchmark: `A=1 ${RUN}` }, "1"],
+  [{ "bench:prod": `A=prod ${RUN}`, bench: "A=1 node bench/all.js" }, "1"],
+  [{ debug: `A=2 ${RUN}`, perf: `A=1 B=1 ${RUN}`, "bench:json": `B=1 A=1 ${RUN} --json` }, "1"],
+])("never guesses between %j", (scripts, value) => {
+  expect(envOf(project(scripts))["A"]).toBe(value);
+  expect(lineOf(scripts).includes("--no-script")).toBe(value === undefined);
+});
+
+it("applies the chosen script or none, and refuses one that runs no file", () => {
+  const root = project({ ...VARIANTS, bench: `A=1 ${RUN}`, lint: "eslint ." });
+  expect([envOf(root, "bench:prod"), envOf(root, false)]).toEqual([{ A: "prod" }, {}]);
+  expect(() => envOf(root, "lint")).toThrow('"bench:local", "bench:prod", "bench"');
+});
+
+it("does not let the base apply a script that the head did not choose", () => {
+  const base = project({ "bench:prod": VARIANTS["bench:prod"] });
+  for (const head of [VARIANTS, { ...VARIANTS, bench: RUN }])
+    expect(envOf(project(head), undefined, base)).toEqual({});
+});
+
+it("gives a script that nobody chose only committed env files, and keeps the shell's variables", () => {
+  vi.stubEnv("SIZE", "1000");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const perf = "SIZE=10 node --env-file=a.env --env-file=b.env bench/a.js";
+  const root = project({ perf }, { "a.env": "A=1", "b.env": "B=1" });
+  expect(envOf(root)).toEqual({});
+  for (const args of [
+    ["init", "-q"],
+    ["add", "a.env"],
+  ])
+    execFileSync("git", args, { cwd: root });
+  expect(envOf(root)).toEqual({ A: "1" });
+  expect(envOf(root, "perf")).toEqual({ A: "1", B: "1", SIZE: "10" });
+  expect(lineOf({ perf: "node -r dotenv/config bench/a.js" })).toContain("without --script perf");
+});
+
+it("keeps a password out of the record", () => {
+  const root = project({ bench: `DB=mysql://a:secret@db.invalid A=1 ${RUN}` });
+  envOf(root);
+  expect(appliedScripts([root, root]).scripts![1]!.applied).toEqual(["DB=…", "A=1"]);
+});
+
+it.each<[Texts, string]>([
+  [{ bench: `node data.js && ${RUN}` }, "npm run build && node data.js"],
+  [{ bench: `yarn build && node data.js && ${RUN}` }, "yarn build && node data.js"],
+  [{ bench: `tsc && ${RUN}` }, "npx tsc"],
+  [{ bench: RUN, prebench: "npm run build" }, "npm run prebench"],
+  [{ bench: RUN, prebench: "make data" }, "npm run build && npm run prebench"],
+  [{ bench: `npm run asbuild && ${RUN}`, asbuild: "asc" }, "npm run asbuild && npm run build"],
+  [{ "bench:prod": `node seed.js && ${RUN}`, "bench:local": RUN }, "npm run build"],
+  [{ bench: "make && node out/a.js" }, "npm run build && make"],
+])("keeps the project's build for %j", (scripts, line) => {
+  const root = project({ build: "tsc", ...scripts });
+  const runs = chosenRuns(root, [], undefined);
+  expect(projectBuild(root, runs)).toBe(line);
+  expect(projectBuild(root, runs, { given: line })).toBe(line);
+});
+
+it.each<[object, Texts, boolean]>([
+  [{ description: "a", files: ["a"] }, {}, false],
+  [{ devDependencies: { hearsay: "1", "@eslint/js": "1" } }, {}, false],
+  [{}, { lint: "eslint .", "build:docs": "typedoc" }, false],
+  [{ devDependencies: { assemblyscript: "1" } }, {}, true],
+  [{ browserslist: "ie 11" }, {}, true],
+  [{}, { "wasm:a": "asc -O0" }, true],
+  [{}, { postbuild: "wasm-opt" }, true],
+  [{}, { bench: `DEBUG=1 npm run build && ${RUN}` }, true],
+])("whether %j and the scripts %j can affect a build: %s", (fields, edits, affects) => {
+  const scripts = { bench: `npm run build && ${RUN}`, build: "run-p wasm:*", "wasm:a": "asc" };
+  const [before, after] = [{ scripts }, { ...fields, scripts: { ...scripts, ...edits } }].map(
+    (manifest) => {
+      const root = project({}, { "package.json": JSON.stringify(manifest) });
+      return buildInputs(root, root, chosenRuns(root, [], undefined));
+    },
+  );
+  expect(!isDeepStrictEqual(before, after)).toBe(affects);
 });

@@ -2,8 +2,6 @@
 import { globSync } from "node:fs";
 import { join, posix } from "node:path";
 import { dependenciesOf, manifestIn, projectOf } from "../../../gate/commits/manifests.js";
-import { benchRuns, buildOfAll, runOf, usualBuild } from "../../../gate/scripts/runs.js";
-import { suiteFiles } from "../../../gate/suites/list.js";
 import { shellWord } from "../../../shared/shell.js";
 
 /**
@@ -28,13 +26,14 @@ export function buildLine(
     .filter(([, packageFolder]) => hasBuild(packageFolder))
     .map(([name]) => name);
   const commands = dependencyBuildCommands(manager, namesToBuild);
+  // Some workspaces have one script for all packages.
+  if (commands.length === 0 && !hasBuild(folder) && needed.size > 0 && hasBuild(workspace)) {
+    const pathToWorkspace = posix.relative(`/${folder}`, `/${workspace}`);
+    commands.push(`(cd ${pathToWorkspace} && ${manager} run build)`);
+  }
   if (ownBuild !== null) commands.push(ownBuild);
   else if (hasBuild(folder)) commands.push(`${manager} run build`);
-  if (commands.length > 0) return commands.join(" && ");
-  // Some workspaces have one script for all packages.
-  const hasWorkspaceBuild = needed.size > 0 && hasBuild(workspace);
-  const pathToWorkspace = posix.relative(`/${folder}`, `/${workspace}`);
-  return hasWorkspaceBuild ? `(cd ${pathToWorkspace} && ${manager} run build)` : undefined;
+  return commands.join(" && ") || undefined;
 }
 
 function dependencyBuildCommands(manager: string, names: readonly string[]): string[] {
@@ -78,23 +77,4 @@ function neededPackages(top: string, workspace: string, folder: string): Map<str
   };
   addDependenciesOf(folder);
   return needed;
-}
-
-/**
- * The build step of the scripts that run a package's benchmarks, or else what its scripts suggest.
- * @param suites the values of --suite
- * @param hunts whether the job also hunts, which needs the package's usual build
- */
-export function benchBuild(
-  manager: string,
-  cwd: string,
-  suites: readonly string[],
-  hunts: boolean,
-): string | null {
-  const named = suiteFiles(cwd, suites).map((suite) => runOf(cwd, suite, manager));
-  const step = buildOfAll(cwd, named.length > 0 ? named : benchRuns(cwd, manager));
-  const usual = usualBuild(cwd, manager);
-  return hunts && step !== null && usual !== null && usual !== step
-    ? `${usual} && ${step}`
-    : (step ?? usual);
 }

@@ -36,13 +36,16 @@ export function gateCommand(project: Project, flagLines: readonly string[]): str
  * @param lines the subcommand and its flags as shell text, with one item for each line
  */
 export function measureCommand(
-  { build, suites, hearsay, measuresKernels }: Project,
+  { build, suites, script, hearsay, measuresKernels }: Project,
   lines: readonly string[],
 ): string {
   const [first, ...others] = lines;
   const projectFlags = [
     ...(build === undefined || measuresKernels ? [] : [`--build=${word(build)}`]),
     ...suites.map((suite) => `--suite=${word(suite)}`),
+    ...(script === undefined
+      ? []
+      : [script === false ? "--no-script" : `--script=${word(script)}`]),
   ];
   return [`${hearsay} ${first}`, ...projectFlags, ...others].join(" \\\n  ");
 }

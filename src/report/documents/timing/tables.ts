@@ -225,7 +225,7 @@ export function factsTable(records: readonly TimingRecord[]): Table {
   const facts = records.map(({ header }) => factsOf(header));
   return tableOf(
     "What was measured, and where",
-    [...(facts[0]?.keys() ?? [])],
+    [...new Set(facts.flatMap((each) => [...each.keys()]))],
     [
       ["Setting", (key) => key],
       ...records.map(({ header }, index): ColumnDefinition<string> => [
@@ -248,6 +248,7 @@ function factsOf(header: TimingRecord["header"]): ReadonlyMap<string, string> {
     ["purpose", purpose],
     ["base", titled("base")],
     ["head", titled("head")],
+    ...scriptFacts(header),
     ["verdicts checked after rounds", looks.join(", ")],
     ["quads per round", String(quads)],
     ["seed", String(seed)],
@@ -258,6 +259,14 @@ function factsOf(header: TimingRecord["header"]): ReadonlyMap<string, string> {
       String(value),
     ]),
   ]);
+}
+
+function scriptFacts({ scripts = [] }: TimingRecord["header"]): [string, string][] {
+  return [...Map.groupBy(scripts, ({ file }) => file)].map(([file, sides]) => {
+    const texts = sides.map(({ name, applied }) => `"${name}" ${applied.join(" ")}`.trimEnd());
+    const bySide = sides.map(({ side }, at) => `${side}: ${texts[at]}`).join("; ");
+    return [`script of ${file}`, new Set(texts).size === 1 ? texts[0]! : bySide];
+  });
 }
 
 /** Facts whose difference says nothing: the ID, the date, and "class", a hash of other facts about the machine. */
