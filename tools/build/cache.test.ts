@@ -1,5 +1,6 @@
 /** The cache of modules, and what its keys depend on. */
 import {
+  globSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -74,23 +75,40 @@ it("does not build bundles again for tests, snapshots and documents", () => {
   expect(listSources("s")).toEqual(["s/a.ts"]);
 });
 
+const storedKeys = (): string[] => readdirSync("cache").map((name) => name.split(".")[0]!);
+const entryOf = (key: string): string => globSync(`cache/${key}.*`)[0]!;
+
+it.each<[string, (file: string) => void]>([
+  ["emptied", (file) => writeFileSync(file, "")],
+  ["changed", (file) => writeFileSync(file, "x")],
+  ["deleted", (file) => rmSync(file)],
+])("replaces an entry in which a file was %s", (_, damage) => {
+  const files = { "a.wasm": Buffer.from("a"), "b.wasm": Buffer.from("b") };
+  store("key", files, "cache");
+  damage(join(entryOf("key"), "a.wasm"));
+  expect(restore("key", "cache", "dist")).toBe(false);
+  store("key", files, "cache");
+  expect(restore("key", "cache", "dist")).toBe(true);
+  expect(readFileSync("dist/a.wasm", "utf8")).toBe("a");
+});
+
 it("restores what was stored first under a key, and leaves no draft", () => {
   expect(restore("key", "cache", "dist")).toBe(false);
   store("key", { "a.wasm": Buffer.from("first") }, "cache");
   store("key", { "a.wasm": Buffer.from("second") }, "cache");
   expect(restore("key", "cache", "dist")).toBe(true);
   expect(readFileSync("dist/a.wasm", "utf8")).toBe("first");
-  expect(readdirSync("cache")).toEqual(["key"]);
+  expect(storedKeys()).toEqual(["key"]);
 });
 
 it("removes the entry that was unused for longest", () => {
   for (let age = 64; age > 0; age--) {
     store(`age-${age}`, { a: Buffer.from("a") }, "cache");
-    utimesSync(`cache/age-${age}`, 1000 - age, 1000 - age);
+    utimesSync(entryOf(`age-${age}`), 1000 - age, 1000 - age);
   }
   restore("age-64", "cache", "dist");
   store("new", { a: Buffer.from("a") }, "cache");
-  const kept = readdirSync("cache");
+  const kept = storedKeys();
   expect([kept.length, kept.includes("age-64"), kept.includes("age-63")]).toEqual([
     64,
     true,
