@@ -131,8 +131,8 @@ export function checked<T>(
 export class NewerRecord extends InputError {}
 
 /**
- * Releases only add to a record's format. So a record that fails only for unknown fields, or for a later number of its
- * schema, comes from a newer one.
+ * Releases only add to a record's format. So a record that fails only for unknown fields or choices, or for a later
+ * number of its schema, comes from a newer one.
  * @throws NewerRecord
  */
 export function refuseNewer(place: string, value: unknown, { issues }: ZodError): void {
@@ -144,14 +144,32 @@ export function refuseNewer(place: string, value: unknown, { issues }: ZodError)
       issue.path.join() === "schema" &&
       issue.values.every((known) => versionIn(known) < versionIn(schema)),
   );
-  const unknown = issues.filter((issue) => issue.code === "unrecognized_keys");
-  if (!hasLaterSchema && unknown.length < issues.length) return;
-  const novelty = hasLaterSchema
-    ? `schema ${shown(schema)}`
-    : `field ${shown([...unknown[0]!.path, unknown[0]!.keys[0]].join("."))}`;
+  const novelties = hasLaterSchema
+    ? [`schema ${shown(schema)}`]
+    : issues.map((issue) => noveltyOf(issue, value));
+  if (novelties.includes(undefined)) return;
   throw new NewerRecord(
-    `${place} was written by a newer hearsay (unknown ${novelty}): update hearsay`,
+    `${place} was written by a newer hearsay (unknown ${novelties[0]}): update hearsay`,
   );
+}
+
+/** Names the field or the choice that a later release may have added. Returns undefined for any other problem. */
+function noveltyOf(issue: ZodError["issues"][number], record: unknown): string | undefined {
+  if (issue.code === "unrecognized_keys")
+    return `field ${shown([...issue.path, issue.keys[0]].join("."))}`;
+  const field = issue.path.join(".");
+  const found = issue.path.reduce(
+    (parent, key) => (parent as Record<PropertyKey, unknown> | undefined)?.[key],
+    record,
+  );
+  const isNew = expectsName(issue) && typeof found === "string" && field !== "schema";
+  return isNew ? `value ${shown(found)} of ${shown(field)}` : undefined;
+}
+
+/** Whether the problem is that a value is none of the names that its field allows. */
+function expectsName(issue: ZodError["issues"][number]): boolean {
+  if (issue.code === "invalid_union") return issue.errors.flat().some(expectsName);
+  return issue.code === "invalid_value" && issue.values.some((known) => typeof known === "string");
 }
 
 /** A line of JSON Lines, with its number in the file. */

@@ -68,12 +68,17 @@ it.each([
   expect((await hearsayHere(["compare", "b.jsonl", "c.jsonl"], cwd)).code).toBe(exit);
 });
 
-it.each([true, false])(
-  "a newer record is named, and the trend goes on (indexed: %s)",
-  async (isIndexed) => {
+const NOVELTIES = [
+  { known: '"arch"', added: '"future":1,"arch"', named: 'field "environment.future"' },
+  { known: '"ABBA"', added: '"future"', named: 'value "future" of "rounds.0.quads.0.order"' },
+];
+
+it.each(NOVELTIES.flatMap((each) => [true, false].map((isIndexed) => ({ ...each, isIndexed }))))(
+  "a newer record is named, and the trend goes on ($named, indexed: $isIndexed)",
+  async ({ known, added, named, isIndexed }) => {
     const records = [measured("b", PLAIN), measured("c", PLAIN)];
     const oldKey = keyOf(renderTimingRecord(records[1]!));
-    const text = renderTimingRecord(records[1]!).replace('"arch"', '"future":1,"arch"');
+    const text = renderTimingRecord(records[1]!).replace(known, added);
     const rekey = (table: string) =>
       `UPDATE ${table} SET key = '${keyOf(text)}' WHERE key = '${oldKey}';`;
     const folder = await historyOf(records, isIndexed ? rekey("records") + rekey("points") : "");
@@ -83,7 +88,7 @@ it.each([true, false])(
     const cwd = emptyFolder();
     const trend = await hearsayHere(["history", "trend", "--store", folder, "--json"], cwd);
     expect(trend.code).toBe(0);
-    expect(trend.stderr).toContain('newer hearsay (unknown field "environment.future")');
+    expect(trend.stderr).toContain(`newer hearsay (unknown ${named})`);
     const { series } = JSON.parse(trend.stdout) as { series: { points: unknown[] }[] };
     expect(series[0]!.points).toHaveLength(isIndexed ? 2 : 1);
     const report = await hearsayHere(["report", file], cwd);

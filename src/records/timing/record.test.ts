@@ -42,6 +42,13 @@ describe("measure record", () => {
       text.replace('"size":1', '"size":-1,"x":1'),
       "line 2: size",
     ],
+    [
+      "an unknown choice",
+      text.replace('"call"', '"x"'),
+      'newer hearsay (unknown value "x" of "scope")',
+    ],
+    ["a number for a choice", text.replace('"call"', "1"), "line 2: scope"],
+    ["a missing choice", text.replace('"scope":"call",', ""), "line 2: scope"],
     ["a row twice", `${text.replace('"rows":1', '"rows":2')}${text.split("\n")[1]}`, "twice"],
     ["deep nesting", `${"[".repeat(1e5)}`, "line 1 is not valid JSON"],
   ])("refuses %s in one line", (_, damaged, message) => {
