@@ -9,6 +9,7 @@ import { sha256 } from "../../src/shared/sha256.js";
 import { runScenario } from "../../src/simulator/run/run-protocol.js";
 import { read } from "../docs/generated.js";
 import { digestsOf, EXACT, hearsay, meanIn, projectWith, recordOf } from "./project.js";
+import { loadFilter } from "../../src/simulator/filters/load.js";
 
 /** With 12 peers, nearly every filter gets all 64 ids. */
 const FULL = "--set updates=64 --set updatesPerRound=16 --set fanout=12 --set compareEvery=0";
@@ -308,4 +309,26 @@ it("a record names the file and its hash, and never runs it", async () => {
   writeFileSync(join(folder, "record.json"), JSON.stringify(record));
   expect(await hearsay(folder, "report record.json")).toMatchObject({ code: 0 });
   await expect(runScenario(record.scenario)).rejects.toThrow(/needs the file/);
+});
+
+it.each([
+  ["mjs", 'import "./NAME.mjs";', "export function addUnseen() {}"],
+  ["cjs", 'require("./NAME.cjs");', "exports.addUnseen = () => {};"],
+  ["as.ts", 'import "./NAME.as";', "export function addUnseen(): void {}"],
+])("the hash of a .%s filter covers its indirect imports", async (ending, imports, body) => {
+  const filter = `${imports.replace("NAME", "near")}\n${body}`;
+  const project = (far: string): string =>
+    projectWith({
+      [`a.${ending}`]: filter,
+      [`b.${ending}`]: filter,
+      [`near.${ending}`]: imports.replace("NAME", "far"),
+      [`far.${ending}`]: far,
+    });
+  const hashOf = async (folder: string, name = "a"): Promise<string> =>
+    (await loadFilter(join(folder, `${name}.${ending}`))).sha256;
+  const folder = project("const size = 1;");
+  const hash = await hashOf(folder);
+  expect(await hashOf(folder, "b"), "its imports are already loaded").toBe(hash);
+  expect(await hashOf(project("const size = 1;")), "in another folder").toBe(hash);
+  expect(await hashOf(project("const size = 2;"))).not.toBe(hash);
 });

@@ -82,6 +82,8 @@ const CASES: readonly (readonly [
     inPlace("rows[nodes[i] * words + (ids[i] % 17)] |= 2; unseen[i] = 1;"),
     /outside the node's row of 64 bytes/,
   ],
+  ["changes-ids.mjs", inPlace("ids[i] ^= 1; unseen[i] = 1;"), /changes its lists/],
+  ["changes-nodes.mjs", inPlace("nodes[i] ^= 1; unseen[i] = 1;"), /changes its lists/],
   ["silent.mjs", inPlace("if (ids[i] & 1) unseen[i] = 1;"), /an answer for each id/],
   [
     "state.mjs",
