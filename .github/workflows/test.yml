@@ -83,7 +83,7 @@ jobs:
           node-version: 24
           cache: npm
       - id: pages
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
       - run: npm ci && npm run site
         env:
           HEARSAY_SITE_BASE: ${{ steps.pages.outputs.base_path }}/
@@ -92,7 +92,7 @@ jobs:
         with:
           path: reports/site
       - id: deploy
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5
 
   # Publishes the package for a tag such as v1.1.0. npm must know this workflow as a trusted publisher of the package.
   # That needs a published version, so the first one needs a token in the secret NPM_TOKEN.
