@@ -4,8 +4,7 @@ import { createHash } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { packageRoot } from "../src/shared/artifacts.js";
-
-const INSTALL_MS_MAX = 120_000;
+import { HANG_MS } from "./time-limits.js";
 
 /**
  * @param project a folder with a lockfile
@@ -33,7 +32,7 @@ export function installLocked(
       cwd: target,
       shell: true,
       encoding: "utf8",
-      timeout: INSTALL_MS_MAX,
+      timeout: HANG_MS,
       // npm passes its own project to the scripts that it runs.
       env: { ...process.env, npm_config_local_prefix: undefined },
     },

@@ -29,3 +29,20 @@ jobs:
       - run: .ci/full
         env:
           HEARSAY_SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
+
+  # Finds tests that depend on the machine's speed or cores. Each night takes the next quarter of the test files.
+  other-machine:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          cache: npm
+      - run: HEARSAY_SHARD=$((GITHUB_RUN_NUMBER % 4 + 1))/4 .ci/run
+        env:
+          HEARSAY_OTHER_MACHINE: 1

@@ -7,6 +7,7 @@ import { execFileSync, execSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { root } from "../built.ts";
+import { isolatedEnv } from "../../src/shared/git-env.ts";
 
 const FOLDER = join(import.meta.dirname, "pairs");
 const TRUTHS = ["slower", "faster", "same", "any"] as const;
@@ -60,16 +61,17 @@ const COMMON_FILES = {
 
 /** Makes an empty folder a repository with the base as its first commit, and the head as its second if `side` is that. */
 export function writeRepository(pair: Pair, folder: string, side: "base" | "head"): void {
+  const options = { cwd: folder, env: isolatedEnv(), stdio: "pipe" } as const;
   const git = (...args: string[]): void => {
     const user = ["-c", "user.name=corpus", "-c", "user.email=corpus@example.invalid"];
-    execFileSync("git", [...user, ...args], { cwd: folder, stdio: "pipe" });
+    execFileSync("git", [...user, ...args], options);
   };
   const commit = (files: Readonly<Record<string, string>>, title: string): void => {
     for (const [name, text] of Object.entries(files)) {
       mkdirSync(dirname(join(folder, name)), { recursive: true });
       writeFileSync(join(folder, name), text);
     }
-    if (pair.install !== undefined) execSync(pair.install, { cwd: folder, stdio: "pipe" });
+    if (pair.install !== undefined) execSync(pair.install, options);
     git("add", "--all");
     git("commit", "--quiet", "--no-gpg-sign", "--no-verify", "-m", title);
   };

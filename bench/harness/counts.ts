@@ -12,6 +12,7 @@ import { cpus, loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import type { TimingRow } from "../../src/records/timing/record.js";
+import { isolatedEnv } from "../../src/shared/git-env.ts";
 
 const PACKAGE = join(import.meta.dirname, "../..");
 const { values, positionals } = parseArgs({
@@ -75,7 +76,7 @@ for (const [name, run] of Object.entries(library)) bench.add(name, run);
 
 function git(folder: string, ...args: string[]): void {
   const author = ["-c", "user.name=study", "-c", "user.email=study@example.invalid"];
-  execFileSync("git", [...author, ...args], { cwd: folder, stdio: "ignore" });
+  execFileSync("git", [...author, ...args], { cwd: folder, env: isolatedEnv(), stdio: "ignore" });
 }
 
 function commit(folder: string, files: Readonly<Record<string, string>>): void {

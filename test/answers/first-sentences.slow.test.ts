@@ -178,7 +178,6 @@ it.each(sample(protocols, 5).map((protocol) => [protocol.id, protocol] as const)
       expect(text).toBe(stored.find((each) => each.startsWith(`${id}\n`)));
     }
   },
-  120_000,
 );
 
 it("has the sentences of all models in one file", async () => {

@@ -20,6 +20,7 @@ import { readYaml, type Workflow } from "../ci/documents.js";
 import { writeProgram } from "../ci/worlds.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { copyWritten } from "../promises/written.js";
+import { gitVariables } from "../git-environment.js";
 
 interface Entry {
   readonly dependencies?: Readonly<Record<string, string>>;
@@ -61,7 +62,13 @@ describe("the packed file", () => {
 
   function run(program: string, ...args: string[]): { code: number | null; text: string } {
     const { PATH, HOME, NODE_COMPILE_CACHE } = process.env;
-    const env = { PATH, HOME, NODE_COMPILE_CACHE, XDG_CACHE_HOME: join(project, ".cache") };
+    const env = {
+      ...gitVariables(),
+      PATH,
+      HOME,
+      NODE_COMPILE_CACHE,
+      XDG_CACHE_HOME: join(project, ".cache"),
+    };
     const result = spawnSync(program, args, { cwd: project, env, encoding: "utf8" });
     return { code: result.status, text: result.stdout + result.stderr };
   }
@@ -87,7 +94,7 @@ describe("the packed file", () => {
     rmSync(file);
     dependencies.forEach(link);
     write("package.json", '{ "type": "module" }');
-  }, 180_000);
+  });
 
   afterAll(() => rmSync(project, { recursive: true, force: true }));
 

@@ -5,6 +5,7 @@ import { cpSync, existsSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import type { GitlabJob } from "./documents.js";
 import { execute, type World } from "./runner.js";
+import { gitVariables } from "../git-environment.js";
 
 export interface GitlabRun {
   readonly code: number | null;
@@ -26,6 +27,7 @@ export async function runGitlab(
   const env: Record<string, string> = {
     PATH,
     HOME,
+    ...gitVariables(),
     NODE_COMPILE_CACHE,
     CI: "true",
     GITLAB_CI: "true",

@@ -17,6 +17,7 @@ import { sample } from "../sample.js";
 import type { Workflow } from "./documents.js";
 import { execute } from "./runner.js";
 import { writeProgram } from "./worlds.js";
+import { gitVariables } from "../git-environment.js";
 
 const json = JSON.stringify;
 const installed = installLocked(join(import.meta.dirname, "managers"));
@@ -157,7 +158,14 @@ function shellOf({ name, program }: Manager, modules: string, { folder }: Reposi
   const { NODE_COMPILE_CACHE = "" } = process.env;
   // As root, Yarn 1 ignores HOME, and its shared cache would supply the vendor/hearsay.tgz of another checkout.
   const XDG_CACHE_HOME = join(home, ".cache");
-  const env = { PATH, HOME: home, XDG_CACHE_HOME, NODE_COMPILE_CACHE, npm_config_offline: "true" };
+  const env = {
+    ...gitVariables(),
+    PATH,
+    HOME: home,
+    XDG_CACHE_HOME,
+    NODE_COMPILE_CACHE,
+    npm_config_offline: "true",
+  };
   return (line: string, place = ".", more = {}) =>
     execute(["-ec", line], join(folder, place), { ...env, ...more });
 }

@@ -24,6 +24,7 @@ import {
   type Workflow,
 } from "./documents.js";
 import { holds, interpolate, type Scope, type Value } from "./expressions.js";
+import { gitVariables } from "../git-environment.js";
 
 export interface Event {
   readonly name: string;
@@ -244,6 +245,7 @@ async function runShell(
     {
       PATH,
       HOME,
+      ...gitVariables(),
       NODE_COMPILE_CACHE,
       CI: "true",
       GITHUB_ACTIONS: "true",
@@ -330,7 +332,14 @@ async function checkout(machine: Machine, depth: string): Promise<boolean> {
     if [ -z "${limit}" ]; then git fetch --quiet --tags origin '+refs/heads/*:refs/remotes/origin/*'; fi
     git checkout --quiet --detach refs/remotes/origin/checked-out`;
   const { PATH = "", HOME = "" } = process.env;
-  const env = { PATH, HOME, WORKSPACE: workspace, ORIGIN: world.origin, REF: world.event.ref };
+  const env = {
+    ...gitVariables(),
+    PATH,
+    HOME,
+    WORKSPACE: workspace,
+    ORIGIN: world.origin,
+    REF: world.event.ref,
+  };
   const { code, text } = await execute(["-ec", script], machine.temp, env);
   machine.log += text;
   if (code === 0) world.prepare?.(workspace);

@@ -75,14 +75,10 @@ it("finds the examples", () => {
   expect([first.length > 15, others.length > 80]).toEqual([true, true]);
 });
 
-it.each([...inReadme, ...sample(inHelp, 5), ...sample(others, 3)])(
-  "hearsay %s",
-  async (line) => {
-    const { code, stdout, stderr } = await hearsayHere(scaledDown(line), readerFolder());
-    // Such a short trial may miss a goal, or leave it undecided.
-    expect(line.includes("--goal") ? [0, 1, 3] : [0], stderr).toContain(code);
-    expect(stdout).not.toMatch(/\bNaN\b|\bundefined\b|\[object /);
-    if (!line.includes("--quiet")) expect(stdout).not.toBe("");
-  },
-  120_000,
-);
+it.each([...inReadme, ...sample(inHelp, 5), ...sample(others, 3)])("hearsay %s", async (line) => {
+  const { code, stdout, stderr } = await hearsayHere(scaledDown(line), readerFolder());
+  // Such a short trial may miss a goal, or leave it undecided.
+  expect(line.includes("--goal") ? [0, 1, 3] : [0], stderr).toContain(code);
+  expect(stdout).not.toMatch(/\bNaN\b|\bundefined\b|\[object /);
+  if (!line.includes("--quiet")) expect(stdout).not.toBe("");
+});

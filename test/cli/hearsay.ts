@@ -6,6 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { artifact } from "../../src/shared/artifacts.js";
+import { gitVariables } from "../git-environment.js";
+import { HANG_MS } from "../time-limits.js";
 
 export interface Outcome {
   readonly code: number | null;
@@ -15,15 +17,11 @@ export interface Outcome {
 
 const MAIN = artifact("cli", "main.js");
 
-/** The time to remove a folder with the packages of several clones, on a busy disk. */
-const REMOVE_MS_MAX = 120_000;
-
 /** An empty folder that is removed when the test is over. */
 export function emptyFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), "hearsay-cli-"));
-  onTestFinished(
-    () => rmSync(folder, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 }),
-    REMOVE_MS_MAX,
+  onTestFinished(() =>
+    rmSync(folder, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 }),
   );
   return folder;
 }
@@ -38,7 +36,7 @@ export function hearsay(
     env: { ...plainEnvironment(), ...options.env, ...MARK },
     encoding: "utf8",
     maxBuffer: 1 << 28,
-    timeout: 150_000,
+    timeout: HANG_MS,
     ...(options.input === undefined ? {} : { input: options.input }),
   });
   const isLate = (error as NodeJS.ErrnoException | undefined)?.code === "ETIMEDOUT";
@@ -116,5 +114,5 @@ export function pressCtrlC(child: ChildProcess): void {
  */
 function plainEnvironment(): NodeJS.ProcessEnv {
   const { PATH, HOME, NODE_COMPILE_CACHE } = process.env;
-  return { PATH, HOME, NODE_COMPILE_CACHE };
+  return { PATH, HOME, NODE_COMPILE_CACHE, ...gitVariables() };
 }

@@ -18,7 +18,7 @@ const COMMANDS = {
 } as const;
 
 describe.each(Object.entries(COMMANDS))("Ctrl-C in %s", (_, args) => {
-  it("leaves a partial record, prints a note and exits with 130", { timeout: 60_000 }, async () => {
+  it("leaves a partial record, prints a note and exits with 130", async () => {
     const cwd = emptyFolder();
     builtFolder(cwd, "a", "same");
     const child = startHearsay([...args, "--out", "out"], cwd);

@@ -10,6 +10,7 @@ import { declaredSuites } from "../../src/gate/suites/list.js";
 import { projectWith } from "../gate/project.js";
 import { emptyFolder, hearsay } from "./hearsay.js";
 import { sample } from "../sample.js";
+import { gitVariables } from "../git-environment.js";
 
 const QUICK = ["--rounds", "2", "--quads", "2", "--out", "out", "--no-report"];
 
@@ -276,7 +277,7 @@ describe("hearsay/vitest", () => {
     const options = {
       cwd,
       encoding: "utf8",
-      env: { PATH, HOME, NODE_COMPILE_CACHE, NO_COLOR: "1" },
+      env: { ...gitVariables(), PATH, HOME, NODE_COMPILE_CACHE, NO_COLOR: "1" },
     } as const;
     const { status, stdout, stderr } = spawnSync(
       process.execPath,

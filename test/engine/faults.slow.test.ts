@@ -6,9 +6,10 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { artifact } from "../../src/shared/artifacts.js";
 import { recordSchema } from "../../src/records/run/record.js";
+import { HANG_MS } from "../time-limits.js";
 
 describe("a step that never ends", () => {
-  it("still ends on SIGTERM, with a valid partial record", { timeout: 60_000 }, async () => {
+  it("still ends on SIGTERM, with a valid partial record", async () => {
     const out = mkdtempSync(join(tmpdir(), "hearsay-fault-"));
     onTestFinished(() => rmSync(out, { recursive: true }));
     const args = ["run", "push", "--nodes", "1000", "--backend", "wasm", "--no-report", "-o", out];
@@ -40,7 +41,7 @@ describe("a worker dies during a trial", () => {
           [artifact("cli", "main.js"), ...args, "--trials", "1", "--no-report", "-o", out],
           {
             env: { ...process.env, HEARSAY_FAULT: `exit:${victim}` },
-            timeout: 20_000,
+            timeout: HANG_MS,
             encoding: "utf8",
           },
         );

@@ -11,7 +11,7 @@ it("the round's load gives false positives to compare, the same in equal builds"
     ...Array.from({ length: 4 }, () => ["ns", "advisory", 6]),
     ...["share", "rounds", "bytes"].map((unit) => [unit, "same", 30]),
   ]);
-}, 120_000);
+});
 
 it("a round times two kernels with different results only if its plan allows that", async () => {
   const { base } = pairOf({ root: packageRoot, bench: "bloom/split-insert" }, "wasm", "wasm");
@@ -27,4 +27,4 @@ it("a round times two kernels with different results only if its plan allows tha
   const { round, digests } = await measureRound(pair, { ...plan, allowsOtherResults: true });
   expect(round!.quads).toHaveLength(1);
   expect(digests.base).not.toBe(digests.head);
-}, 60_000);
+});

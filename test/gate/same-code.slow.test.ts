@@ -244,7 +244,7 @@ it("finds the same digests for hearsay's own trials in each process", async () =
     signal,
   );
   for (const pair of digests) expect(pair!.base).toBe(pair!.head);
-}, 120_000);
+});
 
 // A benchmark could hide a kernel from this comparison, by passing its caller around while it is loaded.
 it("finds all that a benchmark of a kernel uses at its timed size", async () => {
@@ -261,4 +261,4 @@ it("finds all that a benchmark of a kernel uses at its timed size", async () => 
     (_, at) => programOf(digests[at]!.base) !== programOf(digests[at]!.head),
   );
   expect(differing.map(({ id }) => id)).toEqual([]);
-}, 180_000);
+});

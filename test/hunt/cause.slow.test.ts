@@ -415,9 +415,7 @@ it("the test of `new node` runs again in watch mode after an edit of a file that
     [join(packageRoot, "node_modules/vitest/vitest.mjs"), "--watch"],
     cwd,
   );
-  await expect.poll(printed, { timeout: 90_000 }).toMatch(/1 passed[^]*Waiting for file changes/);
+  await expect.poll(printed).toMatch(/1 passed[^]*Waiting for file changes/);
   writeFileSync(join(cwd, "limit.ts"), "export const limit = 1;");
-  await expect
-    .poll(printed, { timeout: 90_000 })
-    .toMatch(/RERUN[^]*invariant "small" was violated/);
+  await expect.poll(printed).toMatch(/RERUN[^]*invariant "small" was violated/);
 });

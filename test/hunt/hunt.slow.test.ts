@@ -158,7 +158,7 @@ describe("a failure", () => {
       4,
       [{ kind: "hangs", repeats: true, case: { faults: [{ kind: "crash" }] } }],
     ]);
-  }, 120_000);
+  });
 });
 
 describe("a hunt without a failure", () => {

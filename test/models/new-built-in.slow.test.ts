@@ -45,7 +45,7 @@ beforeAll(() => {
   symlinkSync(join(packageRoot, "node_modules"), join(root, "node_modules"), "junction");
   for (const { from, path } of folders) writeProtocol(join(root, path), from);
   node("tools/build/build.mjs", "bundles", ...(isFull ? ["wasm", "library"] : []));
-}, 600_000);
+});
 
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 

@@ -29,7 +29,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
 
   beforeAll(async () => {
     server = await postgresServer();
-  }, 60_000);
+  });
   afterAll(() => server.remove());
   beforeEach(async () => {
     url = await server.database();
@@ -73,7 +73,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     runner.child.kill();
     expect((await runner.end).text).toContain("ran 12 trials");
     expect([queued.code, withoutTimes(queued.text)]).toEqual([4, withoutTimes(alone.stdout)]);
-  }, 120_000);
+  });
 
   it("gives the results of one machine, even if a runner is killed and the database stops", async () => {
     writeFileSync(join(folder, "links.txt"), LINKS.join("\n"));

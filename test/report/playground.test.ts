@@ -164,7 +164,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
       found[id] = await open(`${id}&nodes=${nodes}&seed=3&max-rounds=${maxRounds}&trials=1`);
     }
     expect(found).toEqual(expected);
-  }, 120_000);
+  });
 
   it.each(
     sample(

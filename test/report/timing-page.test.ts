@@ -169,7 +169,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await page.textContent("#row-distribution-summary")).toContain("family-1/bench-1/ts");
     await page.click("#row-next");
     await expect
-      .poll(() => page.textContent("#row-distribution-summary"), { timeout: 15_000 })
+      .poll(() => page.textContent("#row-distribution-summary"))
       .toContain("family-3/bench-3/ts");
     // The key is visible, because no line has the names of the marks.
     expect(await page.isVisible("#row-blocks-key")).toBe(true);

@@ -49,7 +49,7 @@ function recordIn(place: string): WasmRecord {
 beforeAll(async () => {
   expect(await main(["wasm", ...FAST, "-o", folder])).toBe(0);
   record = recordIn(folder);
-}, 180_000);
+});
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("the work", () => {

@@ -16,6 +16,7 @@ import { join, resolve } from "node:path";
 import { SOURCE_LISTS } from "../../src/shared/built-sources.ts";
 import { promisify } from "node:util";
 import { moduleScript } from "../build/library.ts";
+import { isolatedEnv } from "../../src/shared/git-env.ts";
 
 const ASC = "node_modules/assemblyscript/bin/asc.js";
 const TSC = "node_modules/typescript-7/bin/tsc";
@@ -128,8 +129,9 @@ export class Sandbox {
     // Sources that the build writes are in no list of git's.
     execFileSync(process.execPath, ["tools/build/build.mjs", "--quick"], { cwd: this.#root });
     // Some tests ask git for the files or the commit of the project.
-    const git = "git init -q && git add -A && git -c user.name=- -c user.email=- commit -qm copy";
-    execFileSync("sh", ["-c", git], { cwd: this.#root });
+    const git =
+      "git init -q && git add -A && git -c user.name=- -c user.email=- commit --no-gpg-sign -qm copy";
+    execFileSync("sh", ["-c", git], { cwd: this.#root, env: isolatedEnv() });
     this.put(new Map());
   }
 

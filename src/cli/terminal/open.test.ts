@@ -23,7 +23,7 @@ describe.skipIf(process.platform !== "linux")("opening a page", () => {
     );
     chmodSync(opener, 0o755);
     expect(await openFile("reports/a b.html")).toBe(true);
-    await vi.waitFor(() => expect(existsSync(got)).toBe(true), { timeout: 5000 });
+    await expect.poll(() => existsSync(got)).toBe(true);
     expect(readFileSync(got, "utf8")).toBe(resolve("reports/a b.html"));
   });
 });
