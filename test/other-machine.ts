@@ -4,6 +4,7 @@
  */
 import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
+import { Random } from "./random.ts";
 import { OTHER_MACHINE_SLOWDOWN as SLOWDOWN } from "./time-limits.ts";
 
 const CORES = 16;
@@ -13,14 +14,16 @@ const STEADY_MS_MAX = 30;
 function distortWallClock(): void {
   const prototype = Object.getPrototypeOf(performance) as typeof performance;
   const realNow = prototype.now.bind(performance);
-  // Simulated nodes and filters replace Math.random.
-  const { random } = Math;
-  let [lastMs, shownMs, speed, changeMs] = [0, 0, SLOWDOWN, 0];
+  const random = new Random("other machine");
+  let lastMs = 0;
+  let shownMs = 0;
+  let speed = SLOWDOWN;
+  let changeMs = 0;
   prototype.now = () => {
     const realMs = realNow();
     if (realMs > changeMs) {
-      speed = 1 + 2 * (SLOWDOWN - 1) * random();
-      changeMs = realMs + STEADY_MS_MAX * random();
+      speed = 1 + random.below(2 * SLOWDOWN - 1);
+      changeMs = realMs + random.below(STEADY_MS_MAX);
     }
     shownMs += (realMs - lastMs) * speed;
     lastMs = realMs;
