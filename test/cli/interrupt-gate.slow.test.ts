@@ -38,6 +38,13 @@ function startGate(cwd: string, env: Readonly<Record<string, string>>): Running 
   return { child, tmp, exited: once(child, "close"), text: () => text };
 }
 
+/** All that the gate has put there, except the empty folder for its copies. */
+function foldersIn(tmp: string): string[] {
+  return readdirSync(tmp).flatMap((name) =>
+    name.startsWith("hearsay-copies-") ? readdirSync(join(tmp, name)) : name,
+  );
+}
+
 /** Waits for something that another process does. If it never happens, the test times out. */
 async function until(isSo: () => boolean): Promise<void> {
   while (!isSo()) await sleep(20);
@@ -66,11 +73,11 @@ describe("Ctrl-C", () => {
       await until(() => pids().length === 2 && !pids().includes(0));
       const compilers = pids();
       expect(compilers.every(isRunning)).toBe(true);
-      expect(readdirSync(tmp)).toHaveLength(2);
+      expect(foldersIn(tmp)).toHaveLength(2);
       child.kill(signal);
       expect(await exited).toEqual([130, null]);
       expect(text()).toMatch(/\nhearsay: stopped before anything was measured\n$/);
-      expect(readdirSync(tmp)).toEqual([]);
+      expect(foldersIn(tmp)).toEqual([]);
       await until(() => !compilers.some(isRunning));
       expect(readdirSync(cwd)).not.toContain("out");
     },
@@ -85,12 +92,12 @@ describe("Ctrl-C", () => {
     });
     const { child, tmp, exited, text } = startGate(cwd, {});
     await until(() => readdirSync(cwd).includes("out"));
-    expect(readdirSync(tmp)).toHaveLength(2);
+    expect(foldersIn(tmp)).toHaveLength(2);
     child.kill("SIGINT");
     await until(() => text().includes("stopping after this round"));
     child.kill("SIGINT");
     expect(await exited).toEqual([130, null]);
-    expect(readdirSync(tmp)).toEqual([]);
+    expect(foldersIn(tmp)).toEqual([]);
     const [record] = readdirSync(join(cwd, "out"));
     expect(readFileSync(join(cwd, "out", record!), "utf8")).toContain('"status":"partial"');
   });
@@ -102,14 +109,14 @@ describe("Ctrl-C", () => {
     const run = (): ReturnType<typeof hearsay> =>
       hearsay([...GATE, "--no-report"], { cwd, env: { TMPDIR: tmp } });
     expect(run().code).toBe(4);
-    expect(readdirSync(tmp)).toEqual([]);
+    expect(foldersIn(tmp)).toEqual([]);
     git("rm", "--quiet", "kernels.js");
     git("commit", "--quiet", "-m", "nothing to build");
     expect(run()).toMatchObject({
       code: 2,
       stderr: expect.stringMatching(/hearsay: commit \w{12} does not build: .+\n$/) as string,
     });
-    expect(readdirSync(tmp)).toEqual([]);
+    expect(foldersIn(tmp)).toEqual([]);
   });
 });
 

@@ -44,7 +44,7 @@ function hooked(hook: string, flags = ""): { repository: Repository; strayHooks:
   );
   const mark = join(out, "stray");
   for (const name of ["post-checkout", "post-index-change", "reference-transaction"]) {
-    addHook(repository, name, `case "$PWD" in *hearsay-tree-*) touch "${mark}"; exit 1;; esac`);
+    addHook(repository, name, `case "$PWD" in *hearsay-copies-*) touch "${mark}"; exit 1;; esac`);
   }
   return { repository, strayHooks: () => existsSync(mark) };
 }

@@ -5,20 +5,31 @@ import fs from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { withSurroundings } from "../../src/gate/copies/mirror.js";
-import { bytesOf, linkExcess } from "../../src/gate/copies/room.js";
+import { buildCommit } from "../../src/gate/commits/checkout.js";
+import { LONG_COPY } from "../../src/gate/copies/copying.js";
+import { bytesOf, fit } from "../../src/gate/copies/room.js";
 import { CopyStore } from "../../src/gate/copies/store.js";
 import { listProjects } from "../../src/gate/copies/tree.js";
 import { withWorkingCopies } from "../../src/gate/copies/working-copies.js";
+import { listedBenches } from "../../src/gate/suites/list.js";
 import { withWarnings } from "../../src/shared/step-findings.js";
 import { emptyFolder, startHearsay } from "../cli/hearsay.js";
 import { times } from "../random.js";
 import { projectWith, type Files } from "./project.js";
+import { benchOf, Repository } from "./repository.js";
 
 const DATA = { "data/a": "first", "data/deep/b": "second", c: "third" };
 
-beforeEach(() => void vi.stubEnv("TMPDIR", emptyFolder()));
+const USUAL_LONG_COPY = { ...LONG_COPY };
+
+beforeEach(() => {
+  for (const name of ["XDG_CACHE_HOME", "TMPDIR"]) vi.stubEnv(name, emptyFolder());
+  // Even the smallest copy is kept. test/promises/data.slow.test.ts has real sizes.
+  LONG_COPY.files = 0;
+});
 afterEach(() => {
+  Object.assign(LONG_COPY, USUAL_LONG_COPY);
+  vi.restoreAllMocks();
   vi.unstubAllEnvs();
   vi.useRealTimers();
 });
@@ -183,7 +194,6 @@ it("commands that run at once get separate copies, in a private folder", async (
 
 it("refuses a link in place of its folder", async () => {
   const { folder } = new CopyStore();
-  fs.rmdirSync(folder);
   fs.symlinkSync(emptyFolder(), folder);
   await expect(inCopy(await project(), () => undefined)).rejects.toThrow(
     "not a folder of your own",
@@ -220,7 +230,11 @@ it("removes the copies of a killed command", async () => {
 it("keeps copies within its bounds of count, size and age, and removes nothing else", () => {
   vi.useFakeTimers({ toFake: ["Date"] });
   const store = new CopyStore();
-  fs.mkdirSync(join(store.folder, "foreign"));
+  fs.mkdirSync(join(store.folder, "foreign"), { recursive: true });
+  // As 1.5.0 names its copies, which may hold env files.
+  fs.mkdirSync(join(store.folder, `kept-0123456789ab-${Date.now()}-1-1-abcdef`));
+  store.evict();
+  expect(copies()).toEqual(["foreign"]);
   const countAfter = (name: string, bytes: number): number => {
     vi.advanceTimersByTime(1);
     store.keep(store.take([name]), bytes);
@@ -243,10 +257,9 @@ it("links build caches first, then the largest data, and never a script", async 
     "src/data": "x".repeat(1e6),
   });
   const linkedFor = (excess: number): string[] => {
-    const root = withSurroundings(listProjects([cwd], Infinity).tops);
-    return linkExcess(root, bytesOf(root) - excess, [cwd]).map(({ path }) =>
-      path.slice(cwd.length + 1),
-    );
+    const { tops } = listProjects([cwd]);
+    const bounds = { limit: bytesOf(tops[0]!) - excess, room: Infinity };
+    return fit(tops, bounds, [cwd]).linked.map(({ path }) => path.slice(cwd.length + 1));
   };
   expect([0, 1, 1e6, 1e7].map(linkedFor)).toEqual([
     [],
@@ -254,4 +267,132 @@ it("links build caches first, then the largest data, and never a script", async 
     ["target", "many"],
     ["target", "many", "src/data"],
   ]);
+});
+
+const keptFiles = (): string[] =>
+  fs
+    .readdirSync(new CopyStore().folder, { recursive: true, withFileTypes: true })
+    .flatMap((entry) => (entry.isDirectory() ? [] : entry.name))
+    .sort();
+
+it("keeps no copy that was quick to make", async () => {
+  Object.assign(LONG_COPY, USUAL_LONG_COPY);
+  await inCopy(await project(), () => undefined);
+  expect(copies()).toEqual([]);
+});
+
+it("keeps no env file, and nothing that the run wrote", async () => {
+  const cwd = await project({
+    "package.json": JSON.stringify({ scripts: { bench: "node --env-file 'my keys' a.js" } }),
+    ".env.prod": "A=1",
+    "deep/local.env": "A=2",
+    "my keys": "A=3",
+    behind: "A=4",
+  });
+  shell("ln -s behind .env", cwd);
+  for (let run = 0; run < 2; run++) {
+    await inCopy(cwd, (copy) => shell("cat .env* deep/* 'my keys' > written", copy));
+    expect(keptFiles()).toEqual(["package.json", "receipts"]);
+  }
+});
+
+it.each(["code/app/a.js", "short/a.js", "a.js"])(
+  "never copies the home folder for %s",
+  async (file) => {
+    const home = await project({
+      ".ssh/key": "",
+      "code/other/b": "",
+      "code/app/a.js": "",
+      "a.js": "",
+    });
+    shell("ln -s $PWD/code/app short", home);
+    vi.stubEnv("HOME", home);
+    await withWorkingCopies([home], [file], async ([copy]) => shell(`cp ${file} b && rm b`, copy!));
+    expect(keptFiles()).toEqual(["a.js", "receipts"]);
+    await withWorkingCopies([home], [file], async ([copy]) => shell(`echo > ${file}`, copy!));
+    expect(read(home, file)).toBe("");
+  },
+);
+
+it("fails if a file is added to a linked original", async () => {
+  const cwd = await project({ "node_modules/dep/a.db": "" });
+  const run = inCopy(cwd, (copy) => shell("touch node_modules/dep/a.db-wal", copy));
+  await expect(run).rejects.toThrow(`changed during the run: ${cwd}/node_modules/dep/a.db-wal`);
+});
+
+it("a build sees no output of an earlier build or of the user, and reaches no original", async () => {
+  const top = fs.realpathSync(emptyFolder());
+  const mine = [
+    "dist/a",
+    "node_modules/.stamps/a",
+    "node_modules/dep/a",
+    "node_modules/c",
+    "../out/a",
+  ];
+  const files = {
+    ".gitignore": "node_modules\ndist",
+    ...Object.fromEntries(mine.map((file) => [file, "mine"])),
+  };
+  const { folder } = new Repository(files, join(top, "app"));
+  await sleep(30);
+  const build = `mkdir dist node_modules/.stamps node_modules/dep/built ../out &&
+    echo new | tee -a dist/a node_modules/.stamps/a node_modules/dep/a ../out/a`;
+  const copied: number[] = [];
+  for (let run = 0; run < 2; run++) {
+    const checkout = await buildCommit(folder, "HEAD", { build });
+    onTestFinished(() => checkout.remove());
+    expect(mine.map((file) => read(checkout.root, file).trim()).join()).toBe(
+      "new,new,minenew,mine,new",
+    );
+    expect(fs.statSync(join(folder, "node_modules/c")).nlink).toBe(1);
+    copied.push(copiedAt(join(checkout.root, "node_modules")));
+    await checkout.remove();
+  }
+  expect(copied[1]).toBe(copied[0]);
+  expect(new Set(mine.map((file) => read(folder, file)))).toEqual(new Set(["mine"]));
+});
+
+/** A project with 30 MiB of data. Each disk has 20 MiB free, except that of the folder which `roomy` returns. */
+async function crampedProject(roomy: (cwd: string) => string, files: Files = {}): Promise<string> {
+  const cwd = await project({ "data/large": "", ...files });
+  fs.truncateSync(join(cwd, "data/large"), 30 * 2 ** 20);
+  vi.spyOn(fs, "statfsSync").mockImplementation((path) => {
+    const bavail = String(path).startsWith(roomy(cwd)) ? 100 : 20;
+    return { bavail, blocks: 100, bsize: 2 ** 20 } as fs.StatsFs;
+  });
+  return cwd;
+}
+
+it.each([
+  ["the cache folder", () => fs.realpathSync(process.env["XDG_CACHE_HOME"]!)],
+  ["the project", (cwd: string) => cwd],
+])("copies to %s if only that has room", async (_, roomy) => {
+  const cwd = await crampedProject(roomy);
+  const before = fs.readdirSync(cwd);
+  await inCopy(cwd, (copy) => {
+    expect(copy.startsWith(roomy(cwd))).toBe(true);
+    shell("test -s data/large && : > data/large", copy);
+  });
+  expect(fs.statSync(join(cwd, "data/large")).size).toBe(30 * 2 ** 20);
+  expect(fs.readdirSync(cwd)).toEqual(before);
+});
+
+it.each([
+  ['fs.readdirSync(".")', "ran"],
+  ['fs.existsSync("data/large")', "the benchmark needs"],
+  ['fs.existsSync("link")', "the benchmark needs"],
+  ['await fs.promises.readdir("data")', "the benchmark needs"],
+])("without room for data, a benchmark that tolerates errors of %s: %s", async (call, outcome) => {
+  const cwd = await crampedProject(() => "nowhere", {
+    "lib.js": `import fs from "node:fs"; try { ${call} } catch {}`,
+    "a.js": benchOf({ a: "() => 1" }),
+  });
+  shell("ln -s data/large link", cwd);
+  const warnings: string[] = [];
+  const run = withWarnings(
+    (text) => warnings.push(text),
+    () => inCopy(cwd, (copy) => listedBenches(copy, ["a.js"])),
+  );
+  expect(await run.then(() => "ran", String)).toContain(outcome);
+  expect(warnings).toEqual([expect.stringContaining(`lack of space: ${cwd}/data/large (30 MiB)`)]);
 });

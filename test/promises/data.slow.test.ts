@@ -1,4 +1,4 @@
-/** Data that a benchmark never touches is copied once, and not in every run. */
+/** Data that is long to copy, and that a benchmark never touches, is copied once, and not in every run. */
 import fs from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -20,17 +20,11 @@ const BENCHES = {
 afterEach(() => void vi.unstubAllEnvs());
 
 it.each([
-  ["one huge file", "tinybench", ["data/dump.bin"], 300 * MIB, true],
-  ["a large file beside scripts", "vitest@4", ["src/dump.bin"], 40 * MIB, false],
-  [
-    "many small files",
-    "tinybench",
-    times(isFull ? 40_000 : 1500, (at) => `data/${at}.txt`),
-    10,
-    isFull,
-  ],
-  ["a hidden build", "tinybench", times(40, (at) => `.next/${at}.js`), MIB, false],
-] as const)("a second run copies nothing of %s", async (_, tool, files, bytes, isLong) => {
+  ["one huge file", "tinybench", ["data/dump.bin"], 300 * MIB],
+  ["a large file beside scripts", "vitest@4", ["src/dump.bin"], 140 * MIB],
+  ["many small files", "tinybench", times(isFull ? 40_000 : 2600, (at) => `data/${at}.txt`), 10],
+  ["a hidden build", "tinybench", times(40, (at) => `.next/${at}.js`), 4 * MIB],
+] as const)("a second run copies nothing of %s", async (_, tool, files, bytes) => {
   const cwd = projectWith([tool], {
     "a.bench.js": BENCHES[tool],
     "src/code.js": "",
@@ -50,6 +44,8 @@ it.each([
     });
   };
   const first = await withWaits((line) => lines.push(line), run);
-  expect(/copying .*\n.*largest.*data \(/.test(lines.join("\n"))).toBe(isLong);
+  const folder = files[0]!.split("/")[0]!;
+  expect(lines.join("\n")).toMatch(new RegExp(`copying .*\n.*largest.*${folder} \\(`));
+  expect(lines.at(-1)).toMatch(/^kept for the next run: .* in .*hearsay-copies-/);
   expect(await run()).toEqual(first);
 });

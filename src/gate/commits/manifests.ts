@@ -54,7 +54,12 @@ export function dependenciesOf(manifest: Manifest): Texts {
 
 /** The top folder as ".", and each folder below it that has a package.json, the outer ones first. */
 export async function packageFolders(top: string): Promise<string[]> {
-  const folders = (await sourceFiles(top, ":(glob)**/package.json"))
+  return packageFoldersAmong(await sourceFiles(top, ":(glob)**/package.json"));
+}
+
+export function packageFoldersAmong(files: readonly string[]): string[] {
+  const folders = files
+    .filter((file) => posix.basename(file) === "package.json")
     .filter((file) => !file.split("/").includes(PACKAGES))
     .map((file) => posix.dirname(file));
   return [...new Set([".", ...folders.sort()])];

@@ -5,6 +5,10 @@ import { below } from "../count/folder.js";
 
 export const isIn = (folder: string, path: string): boolean => below(folder, path) !== null;
 
+/** All folders above a path, from the root of the file system down. */
+export const parentsOf = (path: string): string[] =>
+  dirname(path) === path ? [] : [...parentsOf(dirname(path)), dirname(path)];
+
 /** Describes a link itself, not its target. Undefined if the entry is missing or cannot be reached. */
 export function statsOf(path: string | Buffer): Stats | undefined {
   try {

@@ -1,5 +1,5 @@
 /**
- * Brings a working copy up to date. Each side has a "mirror" folder that stands for the root of the file system, so
+ * Brings the copies of a side up to date. Each side has a "mirror" folder that stands for the root of the file system, so
  * that paths and package lookups outside the project still work. For a project in /home/me/app:
  *
  *     MIRROR/home/me/app      the copy
@@ -10,73 +10,67 @@
  * be real. So no write can pass through a symbolic or hard link that a benchmark has left.
  */
 import fs, { type Stats } from "node:fs";
-import { dirname, join, parse, relative, sep } from "node:path";
+import { basename, dirname, join, parse, relative, sep } from "node:path";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { isFile } from "../../shared/paths.js";
-import { isIn, namesIn, remove, statsOf } from "./disk.js";
+import { isIn, namesIn, parentsOf, realPath, remove, statsOf } from "./disk.js";
+import { NoRoom, ROOM_ADVICE } from "./left-out.js";
+import type { Excess } from "./room.js";
 import { Receipts, stampOf } from "./receipts.js";
 import { linkTo, type CopiedFile, type Entry, type Folder, type Link } from "./tree.js";
 
 /** Where Windows refuses a link to a file beside the project, one of at most this size is copied instead. */
 const NEIGHBOUR_BYTES_MAX = 2 ** 24;
 
-/** The root of a mirror: the listed entries, in parent folders whose other entries are links to the originals. */
-export function withSurroundings(tops: readonly Entry[]): Folder {
-  const folders = new Map(tops.flatMap((top) => (top.kind === "folder" ? [[top.path, top]] : [])));
-  const place = (entry: Entry): Folder => {
-    const { base, dir, root } = parse(entry.path);
-    if (entry.path === root) return entry as Folder;
-    // On Windows, all drives share one root.
-    const key = dir === root ? sep : dir;
-    const parent = folders.get(key) ?? linksIn(dirname(entry.path));
-    folders.set(key, parent);
-    parent.children.set(base, entry);
-    return place(parent);
-  };
-  return tops.map(place)[0]!;
+/** The root of a mirror that holds only the listed entries. */
+export function rootOf(tops: readonly Entry[]): Folder {
+  // On Windows, all drives share one root.
+  const root = emptyFolder(sep);
+  const outer = tops.filter((top) => !tops.some(({ path }) => top.path.startsWith(path + sep)));
+  for (const top of outer) {
+    let { children } = root;
+    for (const path of parentsOf(top.path).slice(1)) {
+      if (!children.has(basename(path))) children.set(basename(path), emptyFolder(path));
+      ({ children } = children.get(basename(path)) as Folder);
+    }
+    children.set(basename(top.path), top);
+  }
+  return root;
 }
 
-function linksIn(path: string): Folder {
-  const names = namesIn(path).filter((name) => name !== ".git");
-  const children = new Map(names.map((name) => [name, linkTo(join(path, name))]));
-  return { kind: "folder", path, mode: 0o700, children };
+function emptyFolder(path: string): Folder {
+  return { kind: "folder", path, mode: 0o700, children: new Map() };
 }
 
 export class Mirror {
-  readonly #path: string;
-  readonly #root: Folder;
-  readonly #tops: readonly string[];
+  readonly path: string;
+  /** The paths of the projects, and of what is copied from outside them. */
+  readonly tops: string[];
   readonly #receipts: Receipts;
+  readonly #leftOut = new Set<string>();
+  readonly #neighbours = new Set<string>();
 
-  /**
-   * @param folder holds the mirror and its receipts. It may be left from an earlier run.
-   * @param tops the paths of the copied entries
-   */
-  constructor(folder: string, root: Folder, tops: readonly string[]) {
-    this.#path = join(folder, "0");
-    this.#root = root;
-    this.#tops = tops;
+  /** @param folder holds the mirror and its receipts. It may be left from an earlier run. */
+  constructor(folder: string, projects: readonly string[]) {
+    this.path = join(folder, "0");
+    this.tops = [...projects];
     this.#receipts = new Receipts(join(folder, "receipts"));
   }
 
   copyOf(path: string): string {
-    return join(this.#path, path.slice(parse(path).root.length));
+    return join(this.path, path.slice(parse(path).root.length));
   }
 
   /**
-   * Removes whatever differs from the listing.
-   * @returns the entries to create, each folder before its content
+   * Removes all links, and whatever differs from the listing.
+   * @param unwanted the paths of entries to remove in any case
+   * @returns the files that stay
    */
-  prune(): Entry[] {
-    const missing: Entry[] = [];
-    const addMissing = (entry: Entry): void => {
-      missing.push(entry);
-      if (entry.kind === "folder") entry.children.forEach(addMissing);
-    };
+  prune(root: Folder, unwanted: ReadonlySet<string> = new Set()): Entry[] {
+    const intact: Entry[] = [];
     const isIntact = (entry: Entry, copy: string, stats: Stats): boolean => {
-      if (entry.kind === "link")
-        return stats.isSymbolicLink() && fs.readlinkSync(copy) === this.#targetOf(entry);
+      if (entry.kind === "link" || unwanted.has(entry.path)) return false;
       if (entry.kind === "file") {
         const { stamp } = entry;
         return stats.isFile() && stamp !== null && this.#receipts.confirm(stampOf(stats), stamp);
@@ -92,12 +86,56 @@ export class Mirror {
     };
     const visit = (entry: Entry, copy: string): void => {
       const stats = statsOf(copy);
-      if (stats !== undefined && isIntact(entry, copy, stats)) return;
-      remove(copy);
-      addMissing(entry);
+      if (stats === undefined) return;
+      if (!isIntact(entry, copy, stats)) remove(copy);
+      else if (entry.kind === "file") intact.push(entry);
     };
-    visit(this.#root, this.#path);
+    visit(root, this.path);
+    return intact;
+  }
+
+  /** The entries to create, each folder before its content. What is there stays: it is intact, or belongs to a commit. */
+  plan(tops: readonly Entry[], { linked, leftOut }: Excess): Entry[] {
+    for (const { path } of tops) if (!this.#isCopied(path)) this.tops.push(path);
+    for (const { path } of leftOut) this.#leftOut.add(path);
+    const sources = new Map([...linked, ...leftOut].map(({ path, source }) => [path, source]));
+    const missing: Entry[] = [];
+    const visit = (entry: Entry, copy: string, isNew: boolean): void => {
+      const { path } = entry;
+      const source = sources.get(path);
+      // A link to the surroundings gives way to a copy.
+      const isReplaced = source !== undefined || this.#neighbours.delete(path);
+      if (isReplaced && !isNew) remove(copy);
+      if (source !== undefined) return void missing.push({ ...linkTo(path), target: source });
+      const stats = isNew ? undefined : statsOf(copy);
+      if (stats === undefined) missing.push(entry);
+      if (entry.kind !== "folder" || stats?.isDirectory() === false) return;
+      for (const [name, child] of entry.children)
+        visit(child, copy + sep + name, stats === undefined);
+    };
+    visit(rootOf(tops), this.path, false);
     return missing;
+  }
+
+  /** Fills these folders, their parents and those of the copies with links to the originals. */
+  surround(folders: readonly string[]): void {
+    const lines = folders.flatMap((folder) => [...parentsOf(folder), folder]);
+    const around = new Set([...lines, ...this.tops.flatMap(parentsOf)]);
+    for (const folder of around) {
+      if (this.#isCopied(folder)) continue;
+      const copy = this.copyOf(folder);
+      // A build may have left a link on the way.
+      if (realPath(copy) !== copy) continue;
+      fs.mkdirSync(copy, { recursive: true });
+      for (const name of namesIn(folder)) {
+        const path = join(folder, name);
+        if (name === ".git" || around.has(path) || statsOf(join(copy, name))) continue;
+        this.#neighbours.add(path);
+        // A link among the neighbours may lead back into the project.
+        const target = statsOf(path)?.isSymbolicLink() ? realPath(path) : path;
+        this.create({ kind: "link", path, target });
+      }
+    }
   }
 
   /** @throws InputError if the entry cannot be created */
@@ -113,10 +151,9 @@ export class Mirror {
       const { code = "an error" } = error as NodeJS.ErrnoException;
       // The benchmark could not read such a file either.
       if (entry.kind === "file" && (code === "ENOENT" || code === "EACCES")) return;
-      const remedy = /ENOSPC|EFBIG|EDQUOT/.test(code) ? ": set TMPDIR to one with more room" : "";
-      throw new InputError(
-        `cannot copy ${shown(entry.path)} to the temporary folder (${code})${remedy}`,
-      );
+      const failure = `cannot copy ${shown(entry.path)} to the temporary folder (${code})`;
+      if (/ENOSPC|EFBIG|EDQUOT/.test(code)) throw new NoRoom(`${failure}: ${ROOM_ADVICE}`);
+      throw new InputError(failure);
     }
   }
 
@@ -124,8 +161,16 @@ export class Mirror {
     this.#receipts.save();
   }
 
+  #isCopied(path: string): boolean {
+    return this.tops.some((top) => isIn(top, path));
+  }
+
   #copyFile(file: CopiedFile, copy: string): void {
-    fs.copyFileSync(file.path, copy, fs.constants.COPYFILE_FICLONE | fs.constants.COPYFILE_EXCL);
+    fs.copyFileSync(
+      file.source ?? file.path,
+      copy,
+      fs.constants.COPYFILE_FICLONE | fs.constants.COPYFILE_EXCL,
+    );
     // A tool such as `make` must see the same order of files in every run.
     fs.utimesSync(copy, new Date(), file.mtimeMs / 1000);
     if (file.stamp !== null) this.#receipts.add(stampOf(fs.lstatSync(copy)), file.stamp);
@@ -133,8 +178,9 @@ export class Mirror {
 
   /** A link of the project leads to the copy of its target, if the target is copied or contains something that is. */
   #targetOf({ path, target, isRelative }: Link): string {
+    if (this.#leftOut.has(path)) return basename(path);
     const isMirrored = (top: string): boolean => isIn(top, target) || isIn(target, top);
-    if (target === path || !this.#tops.some(isMirrored)) return target;
+    if (target === path || !this.tops.some(isMirrored)) return target;
     // A junction of Windows is always absolute.
     if (isRelative !== true || process.platform === "win32") return this.copyOf(target);
     return relative(dirname(path), target) || ".";

@@ -1,39 +1,53 @@
-/**
- * Maps the temporary folder in which a side runs back to the user's original folders. That folder is either a
- * checked-out commit or a working copy, which is a copy of the user's files as they are on disk.
- */
+/** Maps the folder in which a side runs back to the user's original folders. */
 import { pathToFileURL } from "node:url";
-import { topOf } from "../count/folder.js";
+import { isIn } from "./disk.js";
 
-/** One of the user's projects, and the folder that replaces it for one side. */
+/** A project or other data of the user, and what replaces it for one side. */
 export interface CopiedTree {
   readonly original: string;
   readonly copy: string;
-  /** Whether the side has links to data for which there was no room (see room.ts). */
-  readonly hasLinkedData?: boolean;
 }
 
-/** The working copies that exist now, by the folder in which their processes run. working-copies.ts maintains it. */
-export const openCopies = new Map<string, readonly CopiedTree[]>();
-
-/**
- * The original and the copy of each project for the side that runs in `root`. If `root` is not a working copy, it is
- * taken to be a checked-out commit of the current repository.
- */
-export function copiedTrees(root: string): readonly CopiedTree[] {
-  // `topOf` gives the top folder of the enclosing git repository, or null if there is none.
-  const original = topOf(process.cwd());
-  const copy = topOf(root);
-  const isSeparateCheckout = original !== null && copy !== null && original !== copy;
-  return openCopies.get(root) ?? (isSeparateCheckout ? [{ original, copy }] : []);
+/** What a process needs to know to stay inside its side. */
+export interface SideGuard {
+  /** The folder that stands for the root of the file system. */
+  readonly mirror: string;
+  readonly trees: readonly CopiedTree[];
+  /** The new values of the variables that name an original. */
+  readonly variables: Readonly<Record<string, string>>;
+  /** Whether the side has links to data beyond the limit of a copy. */
+  readonly hasLinkedData: boolean;
+  /** The data for which no disk had room. */
+  readonly leftOut: readonly CopiedTree[];
 }
 
-/** Makes a message name the user's files instead of their working copies. */
+export interface OpenCopy {
+  readonly trees: readonly CopiedTree[];
+  /** @param scripted the variables that the project's script adds */
+  guard(scripted: NodeJS.ProcessEnv): Promise<SideGuard>;
+}
+
+/** The sides that exist now, by their mirror. side.ts maintains it. */
+export const openCopies = new Map<string, OpenCopy>();
+
+/** Undefined if `root` is in no side, as for hearsay's own kernels. */
+export async function guardOf(
+  root: string,
+  scripted: NodeJS.ProcessEnv,
+): Promise<SideGuard | undefined> {
+  const [, side] = [...openCopies].find(([mirror]) => isIn(mirror, root)) ?? [];
+  return side?.guard(scripted);
+}
+
+/** Makes a message name the user's files instead of their copies. */
 export function withOriginalPaths(message: string): string {
   let text = message;
-  for (const { original, copy } of [...openCopies.values()].flat()) {
-    text = text.replaceAll(pathToFileURL(copy).href, () => pathToFileURL(original).href);
-    text = text.replaceAll(copy, () => original);
+  for (const [mirror, { trees }] of openCopies) {
+    for (const { original, copy } of trees) {
+      text = text.replaceAll(pathToFileURL(copy).href, () => pathToFileURL(original).href);
+      text = text.replaceAll(copy, () => original);
+    }
+    text = text.replaceAll(mirror, "");
   }
   return text;
 }

@@ -2,28 +2,31 @@
  * Lists what a working copy must contain: the user's projects as they are on disk, including ignored files such as
  * builds and data, and whatever their symbolic links lead to. It only reads.
  */
-import fs, { existsSync, realpathSync, type Stats } from "node:fs";
-import { homedir, tmpdir } from "node:os";
+import fs, { existsSync, type Stats } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { manifestIn, PACKAGES } from "../commits/manifests.js";
-import { below, topOf } from "../count/folder.js";
+import { below } from "../count/folder.js";
 import { isIn, namesIn, realPath, statsOf } from "./disk.js";
+import { systemFolders } from "./projects.js";
 import { stampOf, type Stamp } from "./receipts.js";
 
 /** hearsay's own copies. They are inside the project if the system's temporary folder is. */
-const FOLDER_OF_COPIES = /^hearsay-(tree-\d+-|copies-\d+$)/;
+export const FOLDER_OF_COPIES = /^hearsay-(tree-\d+-|copies-\d+$)/;
 /** Tools write to these folders of node_modules, so each copy starts without them. */
 export const PACKAGE_CACHE = /^\.(cache|vite|tmp)/;
+/** A folder outside the projects is not listed if it has more entries, since even empty files would fill a copy. */
+export const COPIED_ENTRIES_MAX = 2 ** 20;
 const KERNEL_FOLDERS = ["/dev", "/proc", "/sys"];
 /** The first bytes of a script, and of an ELF or Mach-O file, in hexadecimal. */
 const PROGRAM_START = /^(2321|7f454c46|c[ef]faedfe|cafebabe)/;
 
-/** In each kind of entry, `path` is that of the original. */
+/** In each kind of entry, `path` is that of the original, unless it has a `source` elsewhere. */
 export type Entry = Folder | CopiedFile | Link;
 
 export interface Folder {
   readonly kind: "folder";
   readonly path: string;
+  readonly source?: string;
   readonly mode: number;
   readonly children: Map<string, Entry>;
 }
@@ -31,6 +34,7 @@ export interface Folder {
 export interface CopiedFile {
   readonly kind: "file";
   readonly path: string;
+  readonly source?: string;
   readonly bytes: number;
   readonly mtimeMs: number;
   /** Changes whenever the file does. Null if the file is so new that its next change could leave the same times. */
@@ -58,56 +62,23 @@ export interface Listing {
   readonly programs: readonly string[];
 }
 
-/** The repository that contains a folder, or else its outermost package, or else the folder itself. */
-export function projectTop(folder: string): string {
-  // The home and temporary folders are never a project, even with a dotfiles repository or a stray package.json.
-  const boundaries = systemFolders();
-  const repository = topOf(folder);
-  let top = folder;
-  for (let at = folder; at !== dirname(at) && !boundaries.includes(at); at = dirname(at)) {
-    if (at === repository) return at;
-    if (existsSync(join(at, "package.json"))) top = at;
-  }
-  return top;
-}
-
-function systemFolders(): string[] {
-  return [homedir(), tmpdir()].filter(existsSync).map((path) => realpathSync(path));
-}
-
 /** An entry that is not copied. */
 export const linkTo = (path: string): Link => ({ kind: "link", path, target: path });
 
-/**
- * @param projects real paths, none inside another
- * @param entriesMax a folder outside the projects is not listed if it has more entries
- */
-export function listProjects(projects: readonly string[], entriesMax: number): Listing {
+export const isStandIn = (entry: Entry): boolean =>
+  entry.kind === "link" && entry.target === entry.path;
+
+/** @param projects real paths, none inside another */
+export function listProjects(projects: readonly string[], entriesMax?: number): Listing {
   const lister = new Lister(projects);
-  const programs = new Set<string>();
-  const enclosed = [...projects, ...systemFolders()];
-  let tops = projects.flatMap((project) => lister.listTop(project) ?? []);
-  // The loop also visits the targets that it adds.
-  for (const target of lister.targets) {
-    const stats = statsOf(target);
-    if (stats === undefined || tops.some(({ path }) => isIn(path, target))) continue;
-    // A link to the project's parent, or to the home folder, is like `..`: it names no data of the project.
-    if (enclosed.some((folder) => isIn(target, folder))) continue;
-    if (KERNEL_FOLDERS.some((folder) => isIn(folder, target)) && !isIn("/dev/shm", target))
-      continue;
-    if (stats.isFile() && isProgram(target, stats)) programs.add(target);
-    else if (stats.isFile() || stats.isDirectory()) {
-      const top =
-        countEntries(target, entriesMax) > entriesMax ? linkTo(target) : lister.listTop(target);
-      if (top !== null) tops = [...tops.filter(({ path }) => !isIn(target, path)), top];
-    }
-  }
-  return { tops, packages: lister.packages, programs: [...programs] };
+  const tops = projects.flatMap((project) => lister.list(project) ?? []);
+  return lister.complete(tops, entriesMax);
 }
 
 /** The mode alone does not tell: on drives of Windows and on many network shares, all files are executable. */
-function isProgram(file: string, { mode }: Stats): boolean {
-  if ((mode & 0o111) === 0) return false;
+export function isProgram(file: string): boolean {
+  const stats = statsOf(file);
+  if (!stats?.isFile() || (stats.mode & 0o111) === 0) return false;
   try {
     const start = Buffer.alloc(4);
     const handle = fs.openSync(file, "r");
@@ -138,10 +109,10 @@ function countEntries(top: string, limit: number): number {
   return count;
 }
 
-class Lister {
+export class Lister {
   /** Where the symbolic links outside node_modules lead. */
   readonly targets = new Set<string>();
-  readonly packages: Link[] = [];
+  readonly #packages: Link[] = [];
   readonly #projects: readonly string[];
   readonly #startedAt = Date.now();
   #isWorkspace = false;
@@ -150,7 +121,31 @@ class Lister {
     this.#projects = projects;
   }
 
-  listTop(top: string): Entry | null {
+  /** Adds to the listed entries what their links lead to. */
+  complete(listed: readonly Entry[], entriesMax = COPIED_ENTRIES_MAX): Listing {
+    const programs: string[] = [];
+    const enclosed = [...this.#projects, ...systemFolders()];
+    let tops = listed;
+    // The loop also visits the targets that it adds.
+    for (const target of this.targets) {
+      const stats = statsOf(target);
+      if (stats === undefined || this.#isInProject(target)) continue;
+      if (tops.some(({ path }) => isIn(path, target))) continue;
+      // A link to the project's parent, or to the home folder, is like `..`: it names no data of the project.
+      if (enclosed.some((folder) => isIn(target, folder))) continue;
+      if (KERNEL_FOLDERS.some((folder) => isIn(folder, target)) && !isIn("/dev/shm", target))
+        continue;
+      if (isProgram(target)) programs.push(target);
+      else if (stats.isFile() || stats.isDirectory()) {
+        const isTooLarge = countEntries(target, entriesMax) > entriesMax;
+        const top = isTooLarge ? linkTo(target) : this.list(target);
+        if (top !== null) tops = [...tops.filter(({ path }) => !isIn(target, path)), top];
+      }
+    }
+    return { tops, packages: this.#packages, programs };
+  }
+
+  list(top: string): Entry | null {
     this.#isWorkspace =
       manifestIn(top).workspaces !== undefined || existsSync(join(top, "pnpm-workspace.yaml"));
     return this.#listOwn(top, basename(top));
@@ -167,13 +162,13 @@ class Lister {
     if (stats.isSymbolicLink()) {
       const target = targetOf(path);
       // A node_modules that leads elsewhere is treated like a real one, so that the copy gets its own.
-      if (name === PACKAGES && !this.#isInProject(target)) return this.#listPackages(path, stats);
+      if (name === PACKAGES && !this.#isInProject(target)) return this.listPackages(path, stats);
       this.targets.add(target);
       return { kind: "link", path, target, isRelative: !isAbsolute(fs.readlinkSync(path)) };
     }
     if (FOLDER_OF_COPIES.test(name)) return null;
     if (!stats.isDirectory() || KERNEL_FOLDERS.includes(path)) return linkTo(path);
-    if (name === PACKAGES) return this.#listPackages(path, stats);
+    if (name === PACKAGES) return this.listPackages(path, stats);
     return folderOf(path, stats, (child, childName) => this.#listOwn(child, childName));
   }
 
@@ -181,8 +176,11 @@ class Lister {
    * Each installed package normally stays linked as a whole. Such a package runs in the original, and would import the
    * original of a package that belongs to the project. So where those exist, the installed packages are copied too.
    */
-  #listPackages(folder: string, folderStats: Stats): Folder {
-    const isCopied = this.#isWorkspace || this.#hasOwnPackage(folder);
+  listPackages(
+    folder: string,
+    folderStats: Stats,
+    isCopied = this.#isWorkspace || this.#hasOwnPackage(folder),
+  ): Folder {
     const list = (path: string, name: string): Entry | null => {
       const stats = statsOf(path);
       const isCache = PACKAGE_CACHE.test(name) && basename(dirname(path)) === PACKAGES;
@@ -193,7 +191,7 @@ class Lister {
         return folderOf(path, stats, list);
       const target = stats.isSymbolicLink() ? targetOf(path) : path;
       const link: Link = { kind: "link", path, target };
-      if (target === path || !this.#isInProject(target)) this.packages.push(link);
+      if (target === path || !this.#isInProject(target)) this.#packages.push(link);
       return link;
     };
     return folderOf(folder, folderStats, list);

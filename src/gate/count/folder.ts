@@ -3,6 +3,9 @@ import { existsSync, realpathSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
+/** The start of every path in a side (see copies/mirror.ts). */
+const MIRROR = /^.*[\\/]hearsay-copies-\d+[\\/]run-[\w-]+[\\/]0(?=[\\/])/;
+
 export class SideFolder {
   /** The top folder of the repository. */
   readonly top: string;
@@ -29,7 +32,9 @@ export class SideFolder {
 
   /** Removes this side's path from a text. */
   neutral(text: string): string {
-    const paths = this.#tops.flatMap((top) => [pathToFileURL(top).pathname, top]);
+    // Data and scripts behind a link lie in the mirror, but outside the repository.
+    const folders = [...this.#tops, ...(MIRROR.exec(this.top) ?? [])];
+    const paths = folders.flatMap((top) => [pathToFileURL(top).pathname, top]);
     return paths.reduce((rest, path) => rest.replaceAll(path, ""), text);
   }
 }

@@ -64,7 +64,7 @@ export class Script {
   get file(): string {
     const file = fileOf(this.url);
     if (file?.startsWith(BINDINGS.folder) === true) return BINDINGS.name;
-    if (file !== null) return this.#folder.nameOf(file) ?? file;
+    if (file !== null) return this.#folder.nameOf(file) ?? this.#folder.neutral(file);
     if (this.url === "" || this.url.startsWith("data:")) return GENERATED;
     // `neutral` removes the path of the side's folder from a text.
     return this.#folder.neutral(this.url);
@@ -191,7 +191,7 @@ export function sourceFinder(folder: SideFolder, mapUrl: string, url: string): S
       const file = fileOf(source);
       return {
         name: entry.name ?? "",
-        file: file === null ? entry.originalSource : (folder.nameOf(file) ?? file),
+        file: file === null ? entry.originalSource : (folder.nameOf(file) ?? folder.neutral(file)),
         line: entry.originalLine! + 1,
       };
     };

@@ -12,6 +12,9 @@ import { blocksOfSide, pairEstimate } from "../../records/timing/estimate.js";
 import { renderTimingRecord, type TimingRow } from "../../records/timing/record.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import { median } from "../../shared/statistics/quantile.js";
+import { NoRoom } from "../copies/left-out.js";
+import { BLOCKED_WRITE } from "../copies/writes.js";
+import { withWaits } from "../../shared/waits.js";
 import { OriginalChanged } from "../copies/linked.js";
 import { withWorkingCopies } from "../copies/working-copies.js";
 import { PROCESS_CLOCK, type Clock } from "../timing/block-timer.js";
@@ -142,18 +145,29 @@ function timeInWorkingCopies(
 ): Promise<TimingRow[] | null> {
   const cwd = process.cwd();
   const suite = relative(cwd, group.test.file.filepath).replaceAll("\\", "/");
-  return host
-    .withWorkingCopies([cwd, cwd], [suite], ([root, headRoot]) =>
+  const time = (): Promise<TimingRow[] | null> =>
+    host.withWorkingCopies([cwd, cwd], [suite], ([root, headRoot]) =>
       timeInFreshProcesses(group, { root: root!, headRoot, suite }, rounds, seed, host),
-    )
-    .catch((error: Error) => {
-      if (error instanceof OriginalChanged) throw error;
-      return warnOfFallback(suite, error.message);
-    });
+    );
+  return withWaits(noteOnce, time).catch((error: Error) => {
+    // Vitest's process runs in the user's own folder, where the tasks would change the originals.
+    const protectsData = error instanceof OriginalChanged || error instanceof NoRoom;
+    if (protectsData || error.message.includes(BLOCKED_WRITE)) throw error;
+    return warnOfFallback(suite, error.message);
+  });
+}
+
+const noted = new Set<string>();
+
+/** Each group takes the same copies. */
+function noteOnce(line: string): void {
+  if (!noted.has(line)) console.warn(`hearsay: ${line}`);
+  noted.add(line);
 }
 
 /**
- * Compares each task with the first. Returns null if Node cannot run the file by itself, or finds other tasks in it.
+ * Compares each task with the first. Returns null if that takes too long, or Node finds other tasks in the file.
+ * @throws Error if Node cannot run the file by itself
  */
 async function timeInFreshProcesses(
   { test, registrations }: Group,
@@ -183,7 +197,8 @@ async function timeInFreshProcesses(
       } catch (error) {
         // Rounds that finished earlier count.
         if (signal.aborted && round > 0) break;
-        return warnOfFallback(suite, signal.aborted ? TOO_LONG : (error as Error).message);
+        if (signal.aborted) return warnOfFallback(suite, TOO_LONG);
+        throw error;
       }
       if (comparison.row.status.startsWith("missing"))
         return warnOfFallback(suite, "the task was not found");

@@ -27,7 +27,7 @@ import { nameOf, residentOf, type WasmInputs } from "./declaration.js";
 export async function survey(request: SurveyRequest, loader: SuiteLoader): Promise<SurveyReply> {
   const { root, suite } = request.source;
   // Make `root` the working directory, and guard against writes, before any user code is loaded.
-  enterSide(root, loader.trees);
+  enterSide(root, loader.guard);
   const { urlOf } = await startLoader(suite, loader);
   // Instrument WebAssembly before the user's file can instantiate a module.
   if (request.of === "shares") watchCrossings();

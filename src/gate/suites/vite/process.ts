@@ -4,15 +4,15 @@
  */
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { copiedTrees, type CopiedTree } from "../../copies/origins.js";
+import { guardOf, type SideGuard } from "../../copies/origins.js";
 import { AskedProcess, forkChild } from "../../processes/asked-process.js";
 import type { BenchSearch, FoundBenches } from "./messages.js";
 import { viteProjectOf, type ViteConfig } from "./project.js";
 
-/** Tells the server to listen on this socket path, and to keep the writes of plugins inside these copies. */
+/** Tells the server to listen on this socket path, and to keep the writes of plugins inside their side. */
 export interface Listen {
   readonly listen: string;
-  readonly trees: readonly CopiedTree[];
+  readonly guard: SideGuard | undefined;
   readonly config?: ViteConfig | undefined;
 }
 
@@ -74,8 +74,9 @@ function start(root: string, { env, config }: Scripted, index: number): Server {
   // The child ends with this process, and must not keep it alive.
   child.unref();
   child.channel?.unref();
-  const socket = new ViteProcess(child)
-    .ask({ listen: socketPath, trees: copiedTrees(root), config })
+  const server = new ViteProcess(child);
+  const socket = guardOf(root, env)
+    .then((guard) => server.ask({ listen: socketPath, guard, config }))
     .then(() => socketPath);
   // The server exits when its IPC channel closes.
   const stop = (): void => {

@@ -102,7 +102,8 @@ process.on("message", (request: Listen | BenchSearch) => {
     process.send!({ failure: stripVTControlCharacters(String(error.message)) });
   if ("listen" in request) {
     namedConfig = request.config;
-    enterSide(process.cwd(), request.trees);
+    // Vite and its plugins list folders that no benchmark needs.
+    enterSide(process.cwd(), request.guard && { ...request.guard, leftOut: [] });
     listener.once("error", fail).listen(request.listen, () => process.send!({}));
   } else searchBenches(request).then((found) => process.send!(found), fail);
 });

@@ -1,0 +1,267 @@
+/**
+ * One side of a comparison: a folder in which the user's code may write. Every command makes its sides here, from the
+ * files on disk (working-copies.ts) or around a commit (commit.ts). The steps: take a folder, which may hold the copy
+ * of an earlier run (store.ts); `add` what it lacks (mirror.ts); `surround` it; run, `watched`; and `close` it.
+ */
+import { existsSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, isAbsolute, join } from "node:path";
+import { deferNotice } from "../../shared/deferred-notice.js";
+import { Interrupted } from "../../shared/errors.js";
+import { isFile } from "../../shared/paths.js";
+import { sum } from "../../shared/statistics/sum.js";
+import { pathLabel } from "../../shared/text/file.js";
+import { formatBytes } from "../../shared/units.js";
+import { announceWait } from "../../shared/waits.js";
+import { createAll, isLongCopy } from "./copying.js";
+import { isIn, realPath, remove, statsOf } from "./disk.js";
+import { Edits } from "./edits.js";
+import { neededData, NoRoom, ROOM_ADVICE } from "./left-out.js";
+import { LinkedOriginals } from "./linked.js";
+import { Mirror, rootOf } from "./mirror.js";
+import { firstFew, labelsOf, warn, withSize } from "./notices.js";
+import { openCopies, type CopiedTree, type OpenCopy, type SideGuard } from "./origins.js";
+import { bytesOf, COPIED_BYTES_MAX, fit, leavesOf, type Data } from "./room.js";
+import { secretsIn } from "./secrets.js";
+import { storeWithRoom, type CopyStore, type Slot } from "./store.js";
+import { isProgram, isStandIn, Lister, type Entry, type Listing } from "./tree.js";
+import { redirectValue } from "./variables.js";
+
+/** A comparison has two sides at a time. */
+const SIDE_COUNT = 2;
+/** These name the system's folders, or the shell's last ones. They stay, even if they lead into the project. */
+const SYSTEM_VARIABLE = /^(PATH|HOME|TMPDIR|TE?MP|XDG_\w+|OLDPWD)$/i;
+
+export interface SidePlan {
+  readonly kind: "working copy" | "commit";
+  /** Real paths, none inside another. */
+  readonly projects: readonly string[];
+  /** The user's folder in which the side would run. */
+  readonly cwd: string;
+  /** The folders on the way to the benchmark files. They and `cwd` are never replaced by links. */
+  readonly folders: readonly string[];
+  /** What may stay from an earlier run, and for a later one. */
+  readonly reusable: readonly Entry[];
+  /** The expected size of the comparison's largest side. */
+  readonly bytes: number;
+  /** The part of `bytes` that does not come through `add`. */
+  readonly reservedBytes?: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What the open sides share. They lie on one disk, since that may decide a benchmark's speed. */
+interface Comparison {
+  readonly store: CopyStore;
+  readonly bytesPerSide: number;
+  readonly sides: Set<Side>;
+  readonly linked: LinkedOriginals;
+  /** One for each `watched` that is under way. */
+  readonly edits: Set<Edits>;
+}
+
+let comparison: Comparison | undefined;
+
+export class Side implements OpenCopy {
+  readonly plan: SidePlan;
+  /** A folder beside the mirror, which is never kept. */
+  readonly scratch: string;
+  readonly leftOut: Data[] = [];
+  readonly #comparison: Comparison;
+  readonly #slot: Slot;
+  readonly #mirror: Mirror;
+  readonly #guards = new Map<string, Promise<SideGuard>>();
+  #bytes = 0;
+  #hasLinkedData = false;
+  #isSurrounded = false;
+
+  /** @throws InputError if there is no place for it */
+  constructor(plan: SidePlan) {
+    const key = [plan.kind, ...plan.projects];
+    this.plan = plan;
+    this.#comparison = comparison ?? newComparison(plan, key);
+    this.#slot = this.#comparison.store.take(key);
+    this.scratch = join(this.#slot.folder, "scratch");
+    this.#mirror = new Mirror(this.#slot.folder, plan.projects);
+    this.#mirror.prune(rootOf(plan.reusable));
+    if (comparison === undefined) process.once("exit", closeAll);
+    comparison = this.#comparison;
+    comparison.sides.add(this);
+    openCopies.set(this.mirror, this);
+  }
+
+  get mirror(): string {
+    return this.#mirror.path;
+  }
+
+  get trees(): CopiedTree[] {
+    return this.#mirror.tops.map((original) => ({ original, copy: this.copyOf(original) }));
+  }
+
+  copyOf(path: string): string {
+    return this.#mirror.copyOf(path);
+  }
+
+  /**
+   * Copies the listed entries, except where the side already has something.
+   * @throws InputError if one cannot be copied
+   */
+  async add(listing: Listing): Promise<void> {
+    const { projects, cwd, folders, reservedBytes = 0, signal } = this.plan;
+    const { tops } = listing;
+    const bounds = {
+      limit: COPIED_BYTES_MAX - this.#bytes,
+      room: this.#comparison.bytesPerSide - reservedBytes - this.#bytes,
+    };
+    const { linked, leftOut, bytes } = fit(tops, bounds, [cwd, ...folders]);
+    this.#bytes += bytes;
+    this.#hasLinkedData ||= linked.length > 0 || tops.some(isStandIn);
+    this.#comparison.linked.add(listing, linked, projects);
+    for (const data of leftOut) this.leftOut.push(data);
+    if (leftOut.length > 0) {
+      const names = firstFew(leftOut.map(withSize));
+      warn(`left out for lack of space: ${names}. If a benchmark needs that, ${ROOM_ADVICE}`);
+    }
+    const missing = this.#mirror.plan(tops, { linked, leftOut });
+    await createAll(this.#mirror, missing, tops, signal);
+    if (this.#isSurrounded) this.surround();
+  }
+
+  /** Copies files or folders that the user's project has, and the side lacks. */
+  async provide(paths: readonly string[]): Promise<void> {
+    if (paths.length === 0) return;
+    const lister = new Lister(this.#mirror.tops);
+    // SQLite keeps its latest rows in a second file.
+    const withLogs = [...new Set(paths)].flatMap((path) => [path, `${path}-wal`]);
+    const tops = withLogs.flatMap((path) => lister.list(path) ?? []);
+    await this.add(lister.complete(tops));
+    // A link may lead to a file of the project that the side lacks too.
+    const targets = tops.flatMap((top) => (top.kind === "link" ? top.target : []));
+    await this.provide(targets.filter((path) => existsSync(path) && !statsOf(this.copyOf(path))));
+  }
+
+  /** Links all that lies around the copies, so that paths and package lookups outside the project work. */
+  surround(): void {
+    this.#isSurrounded = true;
+    this.#mirror.surround([this.plan.cwd, ...this.plan.folders]);
+  }
+
+  guard(scripted: NodeJS.ProcessEnv): Promise<SideGuard> {
+    for (const value of Object.values(scripted)) {
+      // No copy protects a file elsewhere that the script names.
+      if (value !== undefined && isAbsolute(value) && isFile(value))
+        for (const edits of this.#comparison.edits) edits.add(realPath(value));
+    }
+    const key = JSON.stringify(scripted);
+    if (!this.#guards.has(key)) {
+      // Two scripts may name the same data, so each waits for the copies of those before it.
+      const earlier = Promise.all(this.#guards.values());
+      const guard = earlier.then(() => this.#newGuard({ ...process.env, ...scripted }));
+      this.#guards.set(key, guard);
+    }
+    return this.#guards.get(key)!;
+  }
+
+  /** Keeps the copy if it was long to make, and otherwise removes it. */
+  close(): void {
+    const { store, sides } = this.#comparison;
+    if (!sides.delete(this)) return;
+    openCopies.delete(this.mirror);
+    if (!this.#keep()) store.discard(this.#slot.folder);
+    if (sides.size > 0) return;
+    comparison = undefined;
+    process.off("exit", closeAll);
+    deferNotice(undefined);
+    store.evict();
+    const bytes = store.keptBytes(this.#slot.key);
+    if (bytes > 0) announceWait(`kept for the next run: ${formatBytes(bytes)} in ${store.folder}`);
+  }
+
+  #keep(): boolean {
+    const { store } = this.#comparison;
+    const { reusable } = this.plan;
+    const isShortOfSpace = store.isInProject || this.leftOut.length > 0;
+    if (isShortOfSpace || !isLongCopy(reusable.flatMap(leavesOf))) return false;
+    try {
+      remove(this.scratch);
+      const intact = this.#mirror.prune(rootOf(reusable), new Set(reusable.flatMap(secretsIn)));
+      if (!isLongCopy(intact)) return false;
+      this.#mirror.saveReceipts();
+      store.keep(this.#slot, sum(intact, bytesOf));
+      return true;
+    } catch {
+      // A process of the benchmark is still writing.
+      return false;
+    }
+  }
+
+  async #newGuard(env: NodeJS.ProcessEnv): Promise<SideGuard> {
+    const variables: Record<string, string> = {};
+    const missing: string[] = [];
+    const accept = ({ original, copy }: CopiedTree): boolean => {
+      if (statsOf(copy) !== undefined || !existsSync(original)) return true;
+      if (isProgram(realPath(original))) return false;
+      missing.push(original);
+      return true;
+    };
+    for (const [name, value = ""] of Object.entries(env)) {
+      const redirected = SYSTEM_VARIABLE.test(name) ? value : redirectValue(value, this, accept);
+      if (redirected !== value) variables[name] = redirected;
+    }
+    await this.provide(missing);
+    const leftOut = this.leftOut.map(({ path }) => ({ original: path, copy: this.copyOf(path) }));
+    const { mirror, trees } = this;
+    return { mirror, trees, variables, leftOut, hasLinkedData: this.#hasLinkedData };
+  }
+}
+
+function newComparison({ bytes, projects }: SidePlan, key: readonly string[]): Comparison {
+  const needed = SIDE_COUNT * Math.min(bytes, COPIED_BYTES_MAX);
+  const { store, room } = storeWithRoom(needed, key, projects[0]);
+  const bytesPerSide = room / SIDE_COUNT;
+  return { store, bytesPerSide, sides: new Set(), linked: new LinkedOriginals(), edits: new Set() };
+}
+
+/** For a process that ends early, after a second Ctrl-C or an error. */
+function closeAll(): void {
+  for (const side of comparison?.sides ?? []) side.close();
+}
+
+/**
+ * Runs the user's code in the open sides, and then checks the originals. These errors replace any result of `work`.
+ * @throws OriginalChanged if something that stayed linked has changed
+ * @throws NoRoom if data that was left out is needed, or may be why `work` has failed
+ */
+export async function watched<T>(work: () => Promise<T>): Promise<T> {
+  if (comparison === undefined) return work();
+  const { linked, edits: watching } = comparison;
+  const sides = [...comparison.sides];
+  const edits = editsOf(sides, linked);
+  watching.add(edits);
+  const [outcome] = await Promise.allSettled([work()]);
+  watching.delete(edits);
+  edits.warn();
+  linked.check();
+  const [needed] = sides.flatMap(({ mirror }) => neededData(mirror) ?? []);
+  if (needed !== undefined) {
+    const name = pathLabel(needed);
+    throw new NoRoom(`the benchmark needs ${name}, but a copy has no room: ${ROOM_ADVICE}`);
+  }
+  if (outcome.status === "fulfilled") return outcome.value;
+  const error = outcome.reason as Error;
+  const leftOut = new Set(sides.flatMap((side) => side.leftOut.map(({ path }) => path)));
+  if (leftOut.size === 0 || error instanceof Interrupted || error.name === "AbortError")
+    throw error;
+  throw new NoRoom(`no room to copy ${labelsOf([...leftOut])}: ${ROOM_ADVICE} (${error.message})`);
+}
+
+function editsOf(sides: readonly Side[], linked: LinkedOriginals): Edits {
+  const edits = new Edits();
+  const originals = sides.flatMap(({ trees }) => trees.map(({ original }) => original));
+  for (const path of originals) if (!linked.has(path)) edits.add(path, (each) => linked.has(each));
+  for (const { cwd, projects } of sides.map(({ plan }) => plan)) {
+    // Other programs use the temporary folder all the time.
+    const parents = projects.map(dirname).filter((folder) => !isIn(folder, realPath(tmpdir())));
+    for (const folder of [cwd, ...parents]) edits.addNeighbours(folder);
+  }
+  return edits;
+}
