@@ -1,6 +1,6 @@
 /**
  * Each way to reach an original, by each command that runs users' benchmarks. Every cell compares a checksum.
- * The table in docs/copies.md promises what this one shows. One run of a command tries all ways of a group.
+ * The table in docs/gate-reference.md promises what this one shows. One run of a command tries all ways of a group.
  */
 import { createHash } from "node:crypto";
 import fs from "node:fs";
@@ -194,7 +194,7 @@ describe.each(Object.entries(COMMANDS))("%s", (command, line) => {
     const { code, stderr, cells } = await tryWays(line, ways, `fs.writeFileSync("${end}", "");`);
     expect(cells).toEqual(all(ways, "kept"));
     // bisect finds no slowdown.
-    expect([fs.existsSync(end), code], stderr).toEqual([true, command === "bisect" ? 3 : 0]);
+    expect([fs.existsSync(end), code], stderr).toEqual([true, command === "bisect" ? 1 : 0]);
     expect(stderr).toMatch(/has no room for .*huge\.db \(5 GiB\)/);
     if (buildsCommits(command)) expect(stderr).toContain(`writes to ${end}, which is outside`);
     expect(stderr).not.toContain("changed during the run");

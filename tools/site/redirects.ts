@@ -65,6 +65,7 @@ const SPLIT_PAGES: Readonly<Record<string, string>> = {
   "docs/speed.md": "docs/speed-results.md",
   "docs/upgrading.md": "docs/upgrading-archive.md",
   "docs/wasm.md": "docs/your-function.md",
+  "docs/your-benchmarks.md": "docs/gate-reference.md",
 };
 
 const htmlName = (file: string): string => stagedName(file).replace(/\.md$/, ".html");
