@@ -41,8 +41,12 @@ async function project(files: Files = DATA): Promise<string> {
   return cwd;
 }
 
-const inCopy = <T>(cwd: string, work: (copy: string) => T): Promise<Awaited<T>> =>
-  withWorkingCopies([cwd], [], async ([copy]): Promise<Awaited<T>> => await work(copy!));
+const inCopy = <T>(
+  cwd: string,
+  work: (copy: string) => T,
+  files: string[] = [],
+): Promise<Awaited<T>> =>
+  withWorkingCopies([cwd], files, async ([copy]): Promise<Awaited<T>> => await work(copy!));
 const shell = (line: string, cwd: string): void => void execSync(line, { cwd });
 const read = (...path: string[]): string => fs.readFileSync(join(...path), "utf8");
 const copies = (): string[] => fs.readdirSync(new CopyStore().folder);
@@ -307,9 +311,9 @@ it.each(["code/app/a.js", "short/a.js", "a.js"])(
     });
     shell("ln -s $PWD/code/app short", home);
     vi.stubEnv("HOME", home);
-    await withWorkingCopies([home], [file], async ([copy]) => shell(`cp ${file} b && rm b`, copy!));
+    await inCopy(home, (copy) => read(copy, file), [file]);
     expect(keptFiles()).toEqual(["a.js", "receipts"]);
-    await withWorkingCopies([home], [file], async ([copy]) => shell(`echo > ${file}`, copy!));
+    await inCopy(home, (copy) => shell(`echo > ${file}`, copy), [file]);
     expect(read(home, file)).toBe("");
   },
 );

@@ -44,7 +44,7 @@ it.each([
     });
   };
   const first = await withWaits((line) => lines.push(line), run);
-  const folder = files[0]!.split("/")[0]!;
+  const folder = files[0].split("/")[0]!;
   expect(lines.join("\n")).toMatch(new RegExp(`copying .*\n.*largest.*${folder} \\(`));
   expect(lines.at(-1)).toMatch(/^kept for the next run: .* in .*hearsay-copies-/);
   expect(await run()).toEqual(first);

@@ -1,7 +1,7 @@
 /** Measures a listing, and chooses the data that is not copied if there is too much. */
 import { sum } from "../../shared/statistics/sum.js";
 import { isIn } from "./disk.js";
-import { type Entry, type Folder } from "./tree.js";
+import type { Entry, Folder } from "./tree.js";
 
 /** The limit for one copy. */
 export const COPIED_BYTES_MAX = 4 * 2 ** 30;
