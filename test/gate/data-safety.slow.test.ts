@@ -39,10 +39,13 @@ const TO_A_COPY: Ways = {
   "a relative link out of the project": ["near/a.db", 'empty("near/a.db")'],
   "a link behind a link": ["far/a.db", 'empty("data/far/a.db")'],
   "a variable": ["app/ignored/a.db", "empty(process.env.DB)"],
+  "a folder in a variable": ["app/ignored/corpus/a.db", 'empty(process.env.CORPUS + "/a.db")'],
+  "a path with .. in the benchmark file": ["named/a.db", 'empty("../named/a.db")'],
   "a URL in a variable": ["app/ignored/b.db", "empty(new URL(process.env.DB_URL).pathname)"],
 };
 const BY_SCRIPT: Ways = {
   "a file in an env file": ["app/ignored/c.db", "empty(process.env.FILE)"],
+  "an ignored link's target in an env file": ["main/a.db", "empty(process.env.MAIN)"],
   "a folder in an env file": ["app/ignored/set/a.db", 'empty(process.env.FOLDER + "/a.db")'],
 };
 const BLOCKED: Ways = {
@@ -71,14 +74,16 @@ const FILES = {
     type: "module",
     scripts: { bench: "node --env-file=.env a.bench.js" },
   }),
-  ".gitignore": "node_modules\nignored\n.env",
+  ".gitignore": "node_modules\nignored*\n.env",
   "node_modules/.client/index.cjs": "",
   "a.bench.js": `import { Bench } from "tinybench"; import "./ways.js";
+    const named = "../named/a.db";
     const bench = new Bench();
     for (const name of ["a", "b"]) bench.add(name, () => JSON.stringify([1, 2, 3]));
     await bench.run();`,
   "f/f.wasm": MODULE,
   "f/wasm-inputs.ts": `import "../ways.js";
+    const named = "../named/a.db";
     export const name = "first", sizes = [8], wasm = "./f.wasm";
     export const ts = (bytes) => { bytes[0] = 7; return Math.floor(bytes.length / bytes[1]); };
     export const input = (size, seed) => [new Uint8Array(size).fill(1 + (seed % 3))];`,
@@ -109,7 +114,7 @@ function makeProject(top: string, ways: Ways, lastLine: string): Repository {
   const code = Object.values(ways).map(([, line]) => `${line};\n`);
   const files = {
     ...FILES,
-    ".env": `FILE=${top}/app/ignored/c.db\nFOLDER=${top}/app/ignored/set`,
+    ".env": `FILE=${top}/app/ignored/c.db\nFOLDER=${top}/app/ignored/set\nMAIN=${top}/main/a.db`,
     "ways.js": scriptOf(top, code.join("") + lastLine),
   };
   const repository = new Repository(files, join(top, "app"));
@@ -123,6 +128,7 @@ function makeProject(top: string, ways: Ways, lastLine: string): Repository {
   const links = {
     "app/to-inner": `${top}/app/inner.db`,
     "app/data": `${top}/disk`,
+    "app/ignored-link": "../main",
     "app/near": "../near",
     "app/node_modules/linked": `${top}/package`,
     "disk/far": `${top}/far`,
@@ -166,7 +172,8 @@ async function tryWays(line: string, ways: Ways, lastLine: string) {
     return { way, file: join(top, name), before: checksumOf(join(top, name)) };
   });
   vi.stubEnv("DB", `${top}/app/ignored/a.db`);
-  vi.stubEnv("DB_URL", `file://${top}/app/ignored/b.db`);
+  vi.stubEnv("DB_URL", `file://${top}/app/ignored/b.db?timeout=1`);
+  vi.stubEnv("CORPUS", `${top}/app/ignored/corpus`);
   for (const name of ["TMPDIR", "XDG_CACHE_HOME"]) vi.stubEnv(name, emptyFolder());
   const { code, stderr } = await (line === ""
     ? runProvider(repository.folder)

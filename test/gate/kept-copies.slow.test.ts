@@ -139,7 +139,7 @@ it("copies executable data behind a link, but not a program or a folder of too m
   });
   const cwd = await project();
   shell(`chmod 777 db tool && ln -s $PWD/db $PWD/tool $PWD/few $PWD/many ${cwd}`, elsewhere);
-  const { tops, programs } = listProjects([cwd], 2);
+  const { tops, programs } = listProjects([cwd], [], 2);
   expect(programs).toEqual([join(elsewhere, "tool")]);
   expect(tops.slice(1).map(({ kind }) => kind)).toEqual(["file", "folder", "link"]);
 });
@@ -385,7 +385,8 @@ it.each([
   ['fs.readdirSync(".")', "ran"],
   ['fs.existsSync("data/large")', "the benchmark needs"],
   ['fs.existsSync("link")', "the benchmark needs"],
-  ['await fs.promises.readdir("data")', "the benchmark needs"],
+  ['fs.readdirSync("data")', "ran"],
+  ['await fs.promises.readdir("data", { withFileTypes: true })', "the benchmark needs"],
 ])("without room for data, a benchmark that tolerates errors of %s: %s", async (call, outcome) => {
   const cwd = await crampedProject(() => "nowhere", {
     "lib.js": `import fs from "node:fs"; try { ${call} } catch {}`,
@@ -399,4 +400,24 @@ it.each([
   );
   expect(await run.then(() => "ran", String)).toContain(outcome);
   expect(warnings).toEqual([expect.stringContaining(`lack of space: ${cwd}/data/large (30 MiB)`)]);
+});
+
+it("a commit goes where the ignored data that a variable may name has room too", async () => {
+  const cache = fs.realpathSync(process.env["XDG_CACHE_HOME"]!);
+  const cwd = await crampedProject(() => cache);
+  shell("rm -r node_modules", cwd);
+  const { folder } = new Repository({ ".gitignore": "node_modules\ndata" }, cwd);
+  const checkout = await buildCommit(folder, "HEAD", { build: null });
+  await checkout.remove();
+  expect(checkout.root.startsWith(cache)).toBe(true);
+});
+
+it("warns of a change several folders above the project", async () => {
+  const top = await project({ "tmp/a.db": "mine", "packages/lib/.git/HEAD": "" });
+  const warnings: string[] = [];
+  await withWarnings(
+    (text) => warnings.push(text),
+    () => inCopy(join(top, "packages/lib"), (copy) => shell("echo > ../../tmp/a.db", copy)),
+  );
+  expect(warnings).toEqual([expect.stringContaining(`run: ${top}/tmp/a.db. Unless`)]);
 });

@@ -7,9 +7,12 @@ import type { CommitSide } from "../copies/commit.js";
 import { realPath, statsOf } from "../copies/disk.js";
 import type { CopiedTree } from "../copies/origins.js";
 import { isProgram } from "../copies/tree.js";
-import { redirectValue } from "../copies/variables.js";
+import { redirectValue, SYSTEM_VARIABLE } from "../copies/variables.js";
 import { below } from "../count/folder.js";
 import { PACKAGES } from "./manifests.js";
+
+/** CI jobs keep the package manager's cache in the checkout. No benchmark needs a copy of it. */
+const MANAGER_SETTING = /^(npm|pnpm|yarn|bun)_/i;
 
 export interface StepEnv {
   readonly env: NodeJS.ProcessEnv;
@@ -26,12 +29,14 @@ export interface StepEnv {
 export async function stepEnv(side: CommitSide): Promise<StepEnv> {
   const emptied = new Set<string>();
   const files: string[] = [];
+  const folders: string[] = [];
   const prepare = (name: string, { original, copy }: CopiedTree): boolean => {
     if (below(side.repository, original)?.split(sep).includes(PACKAGES)) return !isFile(original);
     if (statsOf(copy) !== undefined || !existsSync(original)) return true;
     if (isFolder(original)) {
       fs.mkdirSync(copy, { recursive: true });
       emptied.add(name);
+      if (!SYSTEM_VARIABLE.test(name) && !MANAGER_SETTING.test(name)) folders.push(original);
       return true;
     }
     if (!isFile(original) || isProgram(realPath(original))) return false;
@@ -45,6 +50,7 @@ export async function stepEnv(side: CommitSide): Promise<StepEnv> {
     else env[name] = redirectValue(value, side, (path) => prepare(name, path));
   }
   await side.provide(files);
+  for (const folder of folders) side.withhold(folder);
   // pnpm and Yarn must copy packages, because hard links would share files with the user's node_modules.
   const pnpm = {
     // pnpm 11 ignores the value "clone-or-copy" in this variable.

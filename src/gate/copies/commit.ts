@@ -8,10 +8,20 @@ import { sum } from "../../shared/statistics/sum.js";
 import { gitList, sourceFiles } from "../commits/git.js";
 import { packageFoldersAmong, PACKAGES } from "../commits/manifests.js";
 import { below } from "../count/folder.js";
-import { isIn, realPath, statsOf } from "./disk.js";
+import { isIn, namesIn, realPath, statsOf } from "./disk.js";
+import { namedNeighbours, type Neighbours } from "./neighbours.js";
+import { isSystemFolder } from "./projects.js";
 import { bytesOf, wholeBlocks } from "./room.js";
 import { Side } from "./side.js";
-import { Lister, type Entry, type Folder, type Link, type Listing } from "./tree.js";
+import {
+  isStandIn,
+  Lister,
+  listProjects,
+  type Entry,
+  type Folder,
+  type Link,
+  type Listing,
+} from "./tree.js";
 
 /** The hidden folders in node_modules that an install makes. Any other may be a cache, with which a build skips its work. */
 const INSTALLED_FOLDERS = [".bin", ".bun", ".pnpm", ".prisma", ".store"];
@@ -33,12 +43,16 @@ export class CommitSide extends Side {
   readonly root: string;
   readonly installations: readonly Installation[];
   readonly #generated: Entry[] = [];
+  /** The data beside the project that the benchmark files name. */
+  readonly #named: readonly string[];
+  /** The ignored folders that variables name, each with the number of entries that it had for the build. */
+  readonly #withheld = new Map<string, number>();
 
   /** Takes a side in which the repository's folder holds at most unchanged packages. */
   static async open(
     repository: string,
     cwd: string,
-    commit: string,
+    { commit, benches }: { commit: string; benches: readonly string[] },
     signal?: AbortSignal,
   ): Promise<CommitSide> {
     const files = await sourceFiles(repository);
@@ -47,7 +61,8 @@ export class CommitSide extends Side {
       repository,
       packageFoldersAmong([...files, ...committed]),
     );
-    return new CommitSide(repository, cwd, files, installations, signal);
+    const named = namedNeighbours(cwd, benches);
+    return new CommitSide(repository, cwd, files, installations, named, signal);
   }
 
   /** @param files the user's source files, from which the commit's size and links are estimated */
@@ -56,6 +71,7 @@ export class CommitSide extends Side {
     cwd: string,
     files: readonly string[],
     installations: readonly Installation[],
+    named: Neighbours,
     signal: AbortSignal | undefined,
   ) {
     const lister = new Lister([repository]);
@@ -66,12 +82,18 @@ export class CommitSide extends Side {
     const packages = installations.map((each) => placed(each.folder, each, repository));
     const reusable = lister.complete(packages).tops;
     const reservedBytes = sum(sources, (file) => wholeBlocks(statsOf(file)?.size ?? 0));
-    const bytes = reservedBytes + sum(reusable, bytesOf);
-    const place = { projects: [repository], cwd, folders: [] };
+    // A variable may name anything that a working copy would hold.
+    const onDisk = isSystemFolder(repository) ? [] : listProjects([repository], named.data).tops;
+    const bytes = sum([...packages, ...onDisk], bytesOf);
+    const reachable = onDisk.filter((top) => !isStandIn(top)).map(({ path }) => path);
+    const place = { projects: [repository], cwd, folders: named.folders, reachable };
     super({ kind: "commit", ...place, reusable, bytes, reservedBytes, signal });
     this.repository = repository;
     this.root = this.copyOf(repository);
     this.installations = installations;
+    this.#named = named.data.filter(
+      (path) => !isIn(repository, path) && reachable.some((top) => isIn(top, path)),
+    );
   }
 
   /** Copies packages, and points the commit's links at copies of their targets. Call it right after the checkout. */
@@ -90,10 +112,19 @@ export class CommitSide extends Side {
     return this.add(this.#listPackages(installations, destination));
   }
 
+  /** The build gets this folder without the user's content. If it adds nothing there, the benchmarks get that content. */
+  withhold(folder: string): void {
+    this.#withheld.set(folder, namesIn(this.copyOf(folder)).length);
+  }
+
   /** Adds what only the benchmarks may see, since nothing guards the writes of an install or a build. */
   async endBuild(): Promise<void> {
     const tops = this.#generated.filter(({ path }) => statsOf(this.copyOf(path)) === undefined);
     await this.add({ tops, packages: [], programs: [] });
+    const unused = [...this.#withheld].flatMap(([folder, count]) =>
+      namesIn(this.copyOf(folder)).length === count ? folder : [],
+    );
+    await this.provide([...this.#named, ...unused]);
     this.surround();
   }
 

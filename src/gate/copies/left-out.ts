@@ -26,13 +26,13 @@ export function neededData(mirror: string): string | undefined {
 export function guardLeftOut({ mirror, leftOut }: SideGuard): void {
   if (leftOut.length === 0) return;
   const cwd = process.cwd();
-  const check = (name: string, given: string): void => {
+  const check = (given: string, listsTypes: boolean): void => {
     const reached = realPath(given);
     // A link to the data cannot be resolved either.
     const isLink = statsOf(reached)?.isSymbolicLink();
     const path = isLink ? resolve(dirname(reached), fs.readlinkSync(reached)) : reached;
-    // A listing shows the data as a link, which a loop over the folder's files would skip.
-    const listsData = name.endsWith("dir") && path !== cwd;
+    // A listing with types shows the data as a link, which a loop over the folder's files would skip.
+    const listsData = listsTypes && path !== cwd;
     const needed = leftOut.find(
       ({ copy }) => isIn(copy, path) || (listsData && dirname(copy) === path),
     );
@@ -41,9 +41,12 @@ export function guardLeftOut({ mirror, leftOut }: SideGuard): void {
     throw new Error(`no disk had room for a copy of ${needed.original}`);
   };
   for (const name of READERS) {
-    interceptFs(name, ([target]) => {
+    interceptFs(name, ([target, options]) => {
       const given = pathOf(target);
-      if (given !== null) inspection.unnoted(() => check(name, given));
+      const listsTypes =
+        name === "opendir" ||
+        (options as { withFileTypes?: boolean } | null)?.withFileTypes === true;
+      if (given !== null) inspection.unnoted(() => check(given, listsTypes));
     });
   }
 }

@@ -5,32 +5,32 @@
  */
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, isAbsolute, join } from "node:path";
+import { join } from "node:path";
 import { deferNotice } from "../../shared/deferred-notice.js";
 import { Interrupted } from "../../shared/errors.js";
-import { isFile } from "../../shared/paths.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { pathLabel } from "../../shared/text/file.js";
 import { formatBytes } from "../../shared/units.js";
 import { announceWait } from "../../shared/waits.js";
+import { errorLineOf } from "../commits/step.js";
 import { createAll, isLongCopy } from "./copying.js";
-import { isIn, realPath, remove, statsOf } from "./disk.js";
+import { isIn, parentsOf, realPath, remove, statsOf } from "./disk.js";
 import { Edits } from "./edits.js";
 import { neededData, NoRoom, ROOM_ADVICE } from "./left-out.js";
 import { LinkedOriginals } from "./linked.js";
 import { Mirror, rootOf } from "./mirror.js";
+import { withLog } from "./neighbours.js";
 import { firstFew, labelsOf, warn, withSize } from "./notices.js";
 import { openCopies, type CopiedTree, type OpenCopy, type SideGuard } from "./origins.js";
+import { isSystemFolder } from "./projects.js";
 import { bytesOf, COPIED_BYTES_MAX, fit, leavesOf, type Data } from "./room.js";
 import { secretsIn } from "./secrets.js";
 import { storeWithRoom, type CopyStore, type Slot } from "./store.js";
 import { isProgram, isStandIn, Lister, type Entry, type Listing } from "./tree.js";
-import { redirectValue } from "./variables.js";
+import { pathsIn, redirectValue, SYSTEM_VARIABLE } from "./variables.js";
 
 /** A comparison has two sides at a time. */
 const SIDE_COUNT = 2;
-/** These name the system's folders, or the shell's last ones. They stay, even if they lead into the project. */
-const SYSTEM_VARIABLE = /^(PATH|HOME|TMPDIR|TE?MP|XDG_\w+|OLDPWD)$/i;
 
 export interface SidePlan {
   readonly kind: "working copy" | "commit";
@@ -40,6 +40,8 @@ export interface SidePlan {
   readonly cwd: string;
   /** The folders on the way to the benchmark files. They and `cwd` are never replaced by links. */
   readonly folders: readonly string[];
+  /** Data outside the projects that is copied only if something names it. */
+  readonly reachable?: readonly string[];
   /** What may stay from an earlier run, and for a later one. */
   readonly reusable: readonly Entry[];
   /** The expected size of the comparison's largest side. */
@@ -94,7 +96,8 @@ export class Side implements OpenCopy {
   }
 
   get trees(): CopiedTree[] {
-    return this.#mirror.tops.map((original) => ({ original, copy: this.copyOf(original) }));
+    const originals = new Set([...this.#mirror.tops, ...(this.plan.reachable ?? [])]);
+    return [...originals].map((original) => ({ original, copy: this.copyOf(original) }));
   }
 
   copyOf(path: string): string {
@@ -130,13 +133,10 @@ export class Side implements OpenCopy {
   async provide(paths: readonly string[]): Promise<void> {
     if (paths.length === 0) return;
     const lister = new Lister(this.#mirror.tops);
-    // SQLite keeps its latest rows in a second file.
-    const withLogs = [...new Set(paths)].flatMap((path) => [path, `${path}-wal`]);
-    const tops = withLogs.flatMap((path) => lister.list(path) ?? []);
+    const tops = [...new Set(paths.flatMap(withLog))].flatMap(
+      (path) => lister.list(path, true) ?? [],
+    );
     await this.add(lister.complete(tops));
-    // A link may lead to a file of the project that the side lacks too.
-    const targets = tops.flatMap((top) => (top.kind === "link" ? top.target : []));
-    await this.provide(targets.filter((path) => existsSync(path) && !statsOf(this.copyOf(path))));
   }
 
   /** Links all that lies around the copies, so that paths and package lookups outside the project work. */
@@ -146,11 +146,10 @@ export class Side implements OpenCopy {
   }
 
   guard(scripted: NodeJS.ProcessEnv): Promise<SideGuard> {
-    for (const value of Object.values(scripted)) {
-      // No copy protects a file elsewhere that the script names.
-      if (value !== undefined && isAbsolute(value) && isFile(value))
-        for (const edits of this.#comparison.edits) edits.add(realPath(value));
-    }
+    // No copy protects data elsewhere that the script names.
+    const named = Object.values(scripted).flatMap((value = "") => pathsIn(value).map(realPath));
+    for (const path of named.filter((each) => !isSystemFolder(each)))
+      for (const edits of this.#comparison.edits) edits.addNeighbours(path);
     const key = JSON.stringify(scripted);
     if (!this.#guards.has(key)) {
       // Two scripts may name the same data, so each waits for the copies of those before it.
@@ -198,7 +197,8 @@ export class Side implements OpenCopy {
     const variables: Record<string, string> = {};
     const missing: string[] = [];
     const accept = ({ original, copy }: CopiedTree): boolean => {
-      if (statsOf(copy) !== undefined || !existsSync(original)) return true;
+      const isCopied = this.#mirror.tops.some((top) => isIn(top, original)) && statsOf(copy);
+      if (isCopied || !existsSync(original)) return true;
       if (isProgram(realPath(original))) return false;
       missing.push(original);
       return true;
@@ -249,9 +249,12 @@ export async function watched<T>(work: () => Promise<T>): Promise<T> {
   if (outcome.status === "fulfilled") return outcome.value;
   const error = outcome.reason as Error;
   const leftOut = new Set(sides.flatMap((side) => side.leftOut.map(({ path }) => path)));
-  if (leftOut.size === 0 || error instanceof Interrupted || error.name === "AbortError")
-    throw error;
-  throw new NoRoom(`no room to copy ${labelsOf([...leftOut])}: ${ROOM_ADVICE} (${error.message})`);
+  const isStopped = error instanceof Interrupted || error.name === "AbortError";
+  // Scripts are never left out.
+  const lacksScript = /Cannot find (module|package)/.test(error.message);
+  if (leftOut.size === 0 || isStopped || lacksScript) throw error;
+  const reason = errorLineOf(error.message);
+  throw new NoRoom(`no room to copy ${labelsOf([...leftOut])}: ${ROOM_ADVICE} (${reason})`);
 }
 
 function editsOf(sides: readonly Side[], linked: LinkedOriginals): Edits {
@@ -260,7 +263,10 @@ function editsOf(sides: readonly Side[], linked: LinkedOriginals): Edits {
   for (const path of originals) if (!linked.has(path)) edits.add(path, (each) => linked.has(each));
   for (const { cwd, projects } of sides.map(({ plan }) => plan)) {
     // Other programs use the temporary folder all the time.
-    const parents = projects.map(dirname).filter((folder) => !isIn(folder, realPath(tmpdir())));
+    const parents = projects
+      .flatMap(parentsOf)
+      .reverse()
+      .filter((folder) => !isIn(folder, realPath(tmpdir())));
     for (const folder of [cwd, ...parents]) edits.addNeighbours(folder);
   }
   return edits;

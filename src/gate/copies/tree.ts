@@ -68,9 +68,17 @@ export const linkTo = (path: string): Link => ({ kind: "link", path, target: pat
 export const isStandIn = (entry: Entry): boolean =>
   entry.kind === "link" && entry.target === entry.path;
 
-/** @param projects real paths, none inside another */
-export function listProjects(projects: readonly string[], entriesMax?: number): Listing {
+/**
+ * @param projects real paths, none inside another
+ * @param named further data, which is treated like the target of a link
+ */
+export function listProjects(
+  projects: readonly string[],
+  named: readonly string[] = [],
+  entriesMax?: number,
+): Listing {
   const lister = new Lister(projects);
+  for (const path of named) lister.targets.add(path);
   const tops = projects.flatMap((project) => lister.list(project) ?? []);
   return lister.complete(tops, entriesMax);
 }
@@ -145,15 +153,15 @@ export class Lister {
     return { tops, packages: this.#packages, programs };
   }
 
-  list(top: string): Entry | null {
+  /** @param followsLink lists a link as if its target were in its place */
+  list(top: string, followsLink = false): Entry | null {
     this.#isWorkspace =
       manifestIn(top).workspaces !== undefined || existsSync(join(top, "pnpm-workspace.yaml"));
-    return this.#listOwn(top, basename(top));
+    return this.#listOwn(top, basename(top), statsOf(followsLink ? realPath(top) : top));
   }
 
   /** An entry outside node_modules; null if it is left out. */
-  #listOwn(path: string, name: string): Entry | null {
-    const stats = statsOf(path);
+  #listOwn(path: string, name: string, stats = statsOf(path)): Entry | null {
     if (stats === undefined) return null;
     // A project's copy gets a .git of its own. One that is no folder would lead git to the original.
     if (name === ".git" && (!stats.isDirectory() || this.#projects.includes(dirname(path))))

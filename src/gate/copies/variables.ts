@@ -4,6 +4,11 @@ import { below } from "../count/folder.js";
 import { isIn, realPath } from "./disk.js";
 import type { CopiedTree, SideGuard } from "./origins.js";
 
+/** These name the system's folders, or the shell's last one. A benchmark gets them unchanged. */
+export const SYSTEM_VARIABLE = /^(PATH|HOME|TMPDIR|TE?MP|XDG_\w+|OLDPWD)$/i;
+/** What follows the path in a URL or a connection string: "?mode=ro", ";Cache=Shared". */
+const OPTIONS = /[?;].*/;
+
 type Copies = Pick<SideGuard, "mirror" | "trees">;
 
 /**
@@ -17,17 +22,27 @@ export function redirectValue(
   accept: (path: CopiedTree) => boolean = () => true,
 ): string {
   const redirect = (text: string): string => {
-    // Splitting at ":" turns "file:///app" into "file" and "///app", and "https://host" into "https" and "//host".
-    if (!isAbsolute(text) || /^\/\/[^/]/.test(text)) return text;
-    const path = locate(text, copies);
+    const given = text.replace(OPTIONS, "");
+    const path = isPath(given) ? locate(given, copies) : null;
     if (path === null || !accept(path)) return text;
     const slashes = /^\/+(?=\/)/.exec(text)?.[0] ?? "";
-    return slashes + path.copy + (text.endsWith(sep) ? sep : "");
+    return slashes + path.copy + (given.endsWith(sep) ? sep : "") + text.slice(given.length);
   };
   const embeddedPath = embeddedPathPattern(copies.trees);
   const parts = value.split(delimiter);
   return parts.map((part) => redirect(part).replace(embeddedPath, redirect)).join(delimiter);
 }
+
+/** The absolute paths in a path, a list or a URL. */
+export function pathsIn(value: string): string[] {
+  return value
+    .split(delimiter)
+    .map((part) => part.replace(OPTIONS, ""))
+    .filter(isPath);
+}
+
+/** Splitting at ":" turns "file:///app" into "file" and "///app", and "https://host" into "https" and "//host". */
+const isPath = (text: string): boolean => isAbsolute(text) && !/^\/\/[^/]/.test(text);
 
 /** Matches each path into an original that follows a separator or a short flag such as `-I`. */
 function embeddedPathPattern(trees: readonly CopiedTree[]): RegExp {

@@ -10,6 +10,7 @@ import { topOf } from "../count/folder.js";
 import { forgetModules } from "../processes/variant-process.js";
 import { suiteFiles } from "../suites/list.js";
 import { parentsOf, realPath, realPathExceptLastPart } from "./disk.js";
+import { namedNeighbours } from "./neighbours.js";
 import { withOriginalPaths } from "./origins.js";
 import { projectsOf } from "./projects.js";
 import { bytesOf } from "./room.js";
@@ -58,8 +59,9 @@ function planOf(root: string, suites: readonly string[]) {
   const cwd = realpathSync(root);
   const files = suiteFiles(cwd, suites).map((file) => join(cwd, file));
   const projects = projectsOf(cwd, files.map(realPathExceptLastPart));
-  const folders = [...new Set(files.flatMap(parentsOf))].map(realPath);
-  return { cwd, folders, projects, listing: listProjects(projects) };
+  const named = namedNeighbours(cwd, files);
+  const folders = [...new Set(files.flatMap(parentsOf)), ...named.folders].map(realPath);
+  return { cwd, folders, projects, listing: listProjects(projects, named.data) };
 }
 
 /** Gives the copy a `.git`, because benchmarks often label their results with the output of `git rev-parse`. */

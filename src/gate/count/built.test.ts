@@ -72,6 +72,7 @@ it.each([
   ["src/a.rs", "(WebAssembly)", "pkg/a.js", false],
   ["src/a.ts", "dist/index.js", "data/fixture.js", true],
   ["src/a.ts", "dist/a.js", "dist/fixture.js", true],
+  ["src/a.ts", "dist/core.js", "dist/index.js", true],
   ["b/src/a.ts", "b/dist/index.js", "a/dist/index.js", true],
   ["assembly/a.ts", "b.wasm", "dist/a.js", true],
 ])("whether %s belongs in %s, though the build wrote %s: %s", (input, file, written, is) => {

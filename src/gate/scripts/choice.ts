@@ -32,9 +32,14 @@ export function chooseScript(
 ): Choice {
   const candidates = flag === false ? [] : runsOf(root, suite, manager);
   const run = chooseAmong(candidates, flag);
-  // A "bench" script that cannot be followed may disagree with its variant.
-  const isGuess = run?.isInferred && opaqueScripts(root, suite).length > 0;
+  // A script that cannot be followed may disagree with its variant.
+  const isGuess = run?.isInferred && opaqueScripts(root, suite, maySelectData(run)).length > 0;
   return { run: isGuess ? null : run, candidates };
+}
+
+function maySelectData({ variables, words }: Run): boolean {
+  const loadsSettings = /^(--env-file|--import|--require|-r$)/;
+  return variables.length > 0 || words.some(({ text }) => loadsSettings.test(text));
 }
 
 /** The chosen runs of these files. Without files, those of all that the package's scripts run, even if not yet built. */

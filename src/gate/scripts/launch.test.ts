@@ -197,6 +197,8 @@ function envOf(root: string, script?: string | false, base = root) {
 it.each<[Texts, string | undefined]>([
   [VARIANTS, undefined],
   [{ bench: "make bench", "bench:prod": `A=prod ${RUN}` }, undefined],
+  [{ ...VARIANTS, "bench:local": "sh local.sh" }, undefined],
+  [{ bench: "hearsay gate", "bench:prod": `A=prod ${RUN}` }, undefined],
   [{ debug: `A=1 ${RUN}` }, undefined],
   [{ bench: `A=1 ${RUN}`, benchmark: `A=2 ${RUN}` }, undefined],
   [{ "bench:a": `A=1 ${RUN}`, "bench:b": "A=1 node --jitless bench/a.js" }, undefined],
