@@ -262,10 +262,12 @@ function digestOf(file: string, readKind: ReadKind): string | null {
   }
 }
 
+/** Taken before the side's guard is installed, which would take this log's listings for the benchmark's. */
+const { readdirSync } = fs;
+
 /** The names in a folder and its subfolders, because a listing may be recursive. */
 function namesIn(folder: string): string[] {
-  return fs
-    .readdirSync(folder, { withFileTypes: true })
+  return readdirSync(folder, { withFileTypes: true })
     .flatMap((entry) => {
       const isSearchedFolder =
         entry.isDirectory() && !["node_modules", ".git"].includes(entry.name);
