@@ -41,11 +41,18 @@ const TO_A_COPY: Ways = {
   "a variable": ["app/ignored/a.db", "empty(process.env.DB)"],
   "a folder in a variable": ["app/ignored/corpus/a.db", 'empty(process.env.CORPUS + "/a.db")'],
   "a path with .. in the benchmark file": ["named/a.db", 'empty("../named/a.db")'],
-  "a URL in a variable": ["app/ignored/b.db", "empty(new URL(process.env.DB_URL).pathname)"],
+  "a URL in a variable": [
+    "app/ignored/b b.db",
+    "empty(decodeURI(new URL(process.env.DB_URL).pathname))",
+  ],
 };
 const BY_SCRIPT: Ways = {
   "a file in an env file": ["app/ignored/c.db", "empty(process.env.FILE)"],
   "an ignored link's target in an env file": ["main/a.db", "empty(process.env.MAIN)"],
+  "a partly committed folder in an env file": [
+    "app/f/ignored.db",
+    'empty(process.env.XDG_DATA_HOME + "/ignored.db")',
+  ],
   "a folder in an env file": ["app/ignored/set/a.db", 'empty(process.env.FOLDER + "/a.db")'],
 };
 const BLOCKED: Ways = {
@@ -114,7 +121,7 @@ function makeProject(top: string, ways: Ways, lastLine: string): Repository {
   const code = Object.values(ways).map(([, line]) => `${line};\n`);
   const files = {
     ...FILES,
-    ".env": `FILE=${top}/app/ignored/c.db\nFOLDER=${top}/app/ignored/set\nMAIN=${top}/main/a.db`,
+    ".env": `FILE=${top}/app/ignored/c.db\nFOLDER=${top}/app/ignored/set\nMAIN=${top}/main/a.db\nXDG_DATA_HOME=${top}/app/f`,
     "ways.js": scriptOf(top, code.join("") + lastLine),
   };
   const repository = new Repository(files, join(top, "app"));
@@ -171,8 +178,9 @@ async function tryWays(line: string, ways: Ways, lastLine: string) {
   const originals = Object.entries(ways).map(([way, [name]]) => {
     return { way, file: join(top, name), before: checksumOf(join(top, name)) };
   });
+  vi.stubEnv("XDG_DATA_HOME", undefined);
   vi.stubEnv("DB", `${top}/app/ignored/a.db`);
-  vi.stubEnv("DB_URL", `file://${top}/app/ignored/b.db?timeout=1`);
+  vi.stubEnv("DB_URL", `file://${top}/app/ignored/b%20b.db?timeout=1`);
   vi.stubEnv("CORPUS", `${top}/app/ignored/corpus`);
   for (const name of ["TMPDIR", "XDG_CACHE_HOME"]) vi.stubEnv(name, emptyFolder());
   const { code, stderr } = await (line === ""

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { buildCommit } from "../../src/gate/commits/checkout.js";
 import { LONG_COPY } from "../../src/gate/copies/copying.js";
+import { guardOf } from "../../src/gate/copies/origins.js";
 import { bytesOf, fit } from "../../src/gate/copies/room.js";
 import { CopyStore } from "../../src/gate/copies/store.js";
 import { listProjects } from "../../src/gate/copies/tree.js";
@@ -420,4 +421,14 @@ it("warns of a change several folders above the project", async () => {
     () => inCopy(join(top, "packages/lib"), (copy) => shell("echo > ../../tmp/a.db", copy)),
   );
   expect(warnings).toEqual([expect.stringContaining(`run: ${top}/tmp/a.db. Unless`)]);
+});
+
+it("a variable that names the other folder's database leads to a copy of all its files", async () => {
+  const [base, head] = [await project(), await project({ db: "mine", "db-shm": "mine" })];
+  await withWorkingCopies([base, head], [], async ([copy]) => {
+    const { variables } = (await guardOf(copy!, { DB: join(head, "db") }))!;
+    expect(read(variables["DB"]!)).toBe("mine");
+    for (const ending of ["", "-shm"]) fs.writeFileSync(variables["DB"] + ending, "");
+  });
+  expect(read(head, "db") + read(head, "db-shm")).toBe("minemine");
 });

@@ -11,6 +11,16 @@ const run = promisify(execFile);
 /** Passed as arguments, because git before version 2.31 reads no settings from the environment. */
 const NO_HOOKS = ["-c", `core.hooksPath=${devNull}`];
 
+/** Lists a folder that is ignored as a whole with a trailing slash. */
+export const LIST_IGNORED = [
+  "ls-files",
+  "-z",
+  "--others",
+  "--ignored",
+  "--exclude-standard",
+  "--directory",
+];
+
 /**
  * Runs git in a folder.
  * @param env additional environment variables

@@ -7,7 +7,7 @@ import { createReadStream, existsSync, lstatSync, readFileSync, readlinkSync } f
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { SideFolder } from "../count/folder.js";
-import { gitList } from "./git.js";
+import { gitList, LIST_IGNORED } from "./git.js";
 import { PACKAGES } from "./manifests.js";
 
 interface Entry {
@@ -46,10 +46,8 @@ export async function snapshotOf(top: string): Promise<Snapshot> {
 async function takeSnapshot(top: string): Promise<Snapshot> {
   const side = new SideFolder(top);
   const withoutSidePath = (text: string): string => side.neutral(text);
-  // A folder that git ignores counts as build output. Git lists it with a trailing slash.
-  const listing = ["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"];
-  // Without git, every file counts as source.
-  const ignored = new Set(await gitList(top, listing).catch(() => []));
+  // A folder that git ignores counts as build output. Without git, every file counts as source.
+  const ignored = new Set(await gitList(top, LIST_IGNORED).catch(() => []));
   const entries = new Map<string, Entry>();
   // `folder` is relative to `top`. It is "" or ends with a slash.
   const visit = async (folder: string, isInBuildOutput: boolean): Promise<void> => {

@@ -5,7 +5,7 @@
 import fs, { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { sum } from "../../shared/statistics/sum.js";
-import { gitList, sourceFiles } from "../commits/git.js";
+import { gitList, LIST_IGNORED, sourceFiles } from "../commits/git.js";
 import { packageFoldersAmong, PACKAGES } from "../commits/manifests.js";
 import { below } from "../count/folder.js";
 import { isIn, namesIn, realPath, statsOf } from "./disk.js";
@@ -61,15 +61,18 @@ export class CommitSide extends Side {
       repository,
       packageFoldersAmong([...files, ...committed]),
     );
+    const ignored = (await gitList(repository, LIST_IGNORED))
+      .filter((path) => !path.split("/").includes(PACKAGES))
+      .map((path) => resolve(repository, path));
     const named = namedNeighbours(cwd, benches);
-    return new CommitSide(repository, cwd, files, installations, named, signal);
+    return new CommitSide(repository, cwd, { files, ignored }, installations, named, signal);
   }
 
   /** @param files the user's source files, from which the commit's size and links are estimated */
   private constructor(
     repository: string,
     cwd: string,
-    files: readonly string[],
+    { files, ignored }: Readonly<Record<"files" | "ignored", readonly string[]>>,
     installations: readonly Installation[],
     named: Neighbours,
     signal: AbortSignal | undefined,
@@ -86,7 +89,7 @@ export class CommitSide extends Side {
     const onDisk = isSystemFolder(repository) ? [] : listProjects([repository], named.data).tops;
     const bytes = sum([...packages, ...onDisk], bytesOf);
     const reachable = onDisk.filter((top) => !isStandIn(top)).map(({ path }) => path);
-    const place = { projects: [repository], cwd, folders: named.folders, reachable };
+    const place = { projects: [repository], cwd, folders: named.folders, reachable, ignored };
     super({ kind: "commit", ...place, reusable, bytes, reservedBytes, signal });
     this.repository = repository;
     this.root = this.copyOf(repository);

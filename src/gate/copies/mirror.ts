@@ -27,7 +27,8 @@ const NEIGHBOUR_BYTES_MAX = 2 ** 24;
 export function rootOf(tops: readonly Entry[]): Folder {
   // On Windows, all drives share one root.
   const root = emptyFolder(sep);
-  const outer = tops.filter((top) => !tops.some(({ path }) => top.path.startsWith(path + sep)));
+  const paths = new Set(tops.map(({ path }) => path));
+  const outer = tops.filter(({ path }) => !parentsOf(path).some((parent) => paths.has(parent)));
   for (const top of outer) {
     let { children } = root;
     for (const path of parentsOf(top.path).slice(1)) {

@@ -34,5 +34,6 @@ export function namedNeighbours(cwd: string, files: readonly string[]): Neighbou
   };
 }
 
-/** SQLite keeps its latest rows in a second file. */
-export const withLog = (path: string): string[] => [path, `${path}-wal`];
+/** SQLite keeps its latest rows in further files, and refuses links to them. */
+export const withLog = (path: string): string[] =>
+  ["", "-wal", "-shm", "-journal"].map((ending) => path + ending);

@@ -3,11 +3,12 @@
  * files on disk (working-copies.ts) or around a commit (commit.ts). The steps: take a folder, which may hold the copy
  * of an earlier run (store.ts); `add` what it lacks (mirror.ts); `surround` it; run, `watched`; and `close` it.
  */
-import { existsSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { deferNotice } from "../../shared/deferred-notice.js";
 import { Interrupted } from "../../shared/errors.js";
+import { isFolder } from "../../shared/paths.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { pathLabel } from "../../shared/text/file.js";
 import { formatBytes } from "../../shared/units.js";
@@ -22,7 +23,7 @@ import { Mirror, rootOf } from "./mirror.js";
 import { withLog } from "./neighbours.js";
 import { firstFew, labelsOf, warn, withSize } from "./notices.js";
 import { openCopies, type CopiedTree, type OpenCopy, type SideGuard } from "./origins.js";
-import { isSystemFolder } from "./projects.js";
+import { isProject, isSystemFolder } from "./projects.js";
 import { bytesOf, COPIED_BYTES_MAX, fit, leavesOf, type Data } from "./room.js";
 import { secretsIn } from "./secrets.js";
 import { storeWithRoom, type CopyStore, type Slot } from "./store.js";
@@ -42,6 +43,8 @@ export interface SidePlan {
   readonly folders: readonly string[];
   /** Data outside the projects that is copied only if something names it. */
   readonly reachable?: readonly string[];
+  /** The user's files and folders that a commit lacks. They are copied if a variable names a folder around them. */
+  readonly ignored?: readonly string[];
   /** What may stay from an earlier run, and for a later one. */
   readonly reusable: readonly Entry[];
   /** The expected size of the comparison's largest side. */
@@ -154,7 +157,7 @@ export class Side implements OpenCopy {
     if (!this.#guards.has(key)) {
       // Two scripts may name the same data, so each waits for the copies of those before it.
       const earlier = Promise.all(this.#guards.values());
-      const guard = earlier.then(() => this.#newGuard({ ...process.env, ...scripted }));
+      const guard = earlier.then(() => this.#newGuard(scripted));
       this.#guards.set(key, guard);
     }
     return this.#guards.get(key)!;
@@ -193,21 +196,36 @@ export class Side implements OpenCopy {
     }
   }
 
-  async #newGuard(env: NodeJS.ProcessEnv): Promise<SideGuard> {
+  /** What must be copied before a variable can name this path in the side. Null if the variable stays as it is. */
+  #lacking({ original, copy }: CopiedTree): string[] | null {
+    const isInCopy = this.#mirror.tops.some((top) => isIn(top, original));
+    if (!existsSync(original)) {
+      if (isInCopy && isFolder(dirname(original)) && !statsOf(dirname(copy)))
+        mkdirSync(dirname(copy), { recursive: true });
+      return [];
+    }
+    // Variables such as INIT_CWD name a whole project, and not data.
+    const isWhole = isProject(original) || isIn(original, this.plan.cwd);
+    if (!isInCopy && isWhole) return null;
+    if (!isInCopy || !statsOf(copy)) return isProgram(realPath(original)) ? null : [original];
+    const ignored = isWhole ? [] : (this.plan.ignored ?? []);
+    return ignored.filter((path) => isIn(original, path) && !statsOf(this.copyOf(path)));
+  }
+
+  async #newGuard(scripted: NodeJS.ProcessEnv): Promise<SideGuard> {
     const variables: Record<string, string> = {};
-    const missing: string[] = [];
-    const accept = ({ original, copy }: CopiedTree): boolean => {
-      const isCopied = this.#mirror.tops.some((top) => isIn(top, original)) && statsOf(copy);
-      if (isCopied || !existsSync(original)) return true;
-      if (isProgram(realPath(original))) return false;
-      missing.push(original);
-      return true;
+    const missing: string[][] = [];
+    const accept = (path: CopiedTree): boolean => {
+      const lacking = this.#lacking(path);
+      missing.push(lacking ?? []);
+      return lacking !== null;
     };
-    for (const [name, value = ""] of Object.entries(env)) {
-      const redirected = SYSTEM_VARIABLE.test(name) ? value : redirectValue(value, this, accept);
+    for (const [name, value = ""] of Object.entries({ ...process.env, ...scripted })) {
+      if (SYSTEM_VARIABLE.test(name) && !(name in scripted)) continue;
+      const redirected = redirectValue(value, this, accept);
       if (redirected !== value) variables[name] = redirected;
     }
-    await this.provide(missing);
+    await this.provide(missing.flat());
     const leftOut = this.leftOut.map(({ path }) => ({ original: path, copy: this.copyOf(path) }));
     const { mirror, trees } = this;
     return { mirror, trees, variables, leftOut, hasLinkedData: this.#hasLinkedData };

@@ -1,11 +1,12 @@
 /** Redirects the paths in environment variables from the user's folders to their copies. */
 import { delimiter, dirname, isAbsolute, join, sep } from "node:path";
+import { unescape } from "node:querystring";
 import { below } from "../count/folder.js";
 import { isIn, realPath } from "./disk.js";
 import type { CopiedTree, SideGuard } from "./origins.js";
 
-/** These name the system's folders, or the shell's last one. A benchmark gets them unchanged. */
-export const SYSTEM_VARIABLE = /^(PATH|HOME|TMPDIR|TE?MP|XDG_\w+|OLDPWD)$/i;
+/** These name the system's folders, or the shell's. A benchmark gets them unchanged, unless its script sets them. */
+export const SYSTEM_VARIABLE = /^(PATH|HOME|TMPDIR|TE?MP|XDG_\w+|(OLD)?PWD)$/i;
 /** What follows the path in a URL or a connection string: "?mode=ro", ";Cache=Shared". */
 const OPTIONS = /[?;].*/;
 
@@ -21,12 +22,18 @@ export function redirectValue(
   copies: Copies,
   accept: (path: CopiedTree) => boolean = () => true,
 ): string {
+  const isUrl = /^[\w+]+:\//.test(value);
   const redirect = (text: string): string => {
     const given = text.replace(OPTIONS, "");
-    const path = isPath(given) ? locate(given, copies) : null;
+    const path = isPath(given) ? locate(isUrl ? unescape(given) : given, copies) : null;
     if (path === null || !accept(path)) return text;
     const slashes = /^\/+(?=\/)/.exec(text)?.[0] ?? "";
-    return slashes + path.copy + (given.endsWith(sep) ? sep : "") + text.slice(given.length);
+    return (
+      slashes +
+      (isUrl && given.includes("%") ? encodeURI(path.copy) : path.copy) +
+      (given.endsWith(sep) ? sep : "") +
+      text.slice(given.length)
+    );
   };
   const embeddedPath = embeddedPathPattern(copies.trees);
   const parts = value.split(delimiter);

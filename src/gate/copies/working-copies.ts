@@ -33,12 +33,22 @@ export async function withWorkingCopies<T>(
   await sweepKilled();
   const plans = new Map([...new Set(roots)].map((root) => [root, planOf(root, suites)]));
   const bytes = Math.max(...plans.values().map(({ listing }) => sum(listing.tops, bytesOf)));
+  // One side's variables may name the other side's data.
+  const reachable = [...plans.values()].flatMap(({ listing }) =>
+    listing.tops.map(({ path }) => path),
+  );
   const sides: Side[] = [];
   const copies = (): string[] => sides.map((side) => side.copyOf(side.plan.cwd));
   try {
     for (const root of roots) {
       const { listing, ...place } = plans.get(root)!;
-      const side = new Side({ kind: "working copy", ...place, reusable: listing.tops, bytes });
+      const side = new Side({
+        kind: "working copy",
+        ...place,
+        reusable: listing.tops,
+        reachable,
+        bytes,
+      });
       sides.push(side);
       await side.add(listing);
       side.surround();
