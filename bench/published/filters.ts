@@ -1,6 +1,6 @@
 /** Rates of false positives: the Bloom family, filters for fixed sets, stable filters (Deng 2006). */
 import { BloomFilter } from "../../src/library/filters/bloom-filter.js";
-import { CuckooFilter } from "../../src/library/filters/cuckoo-filter.js";
+import { cuckooCapacity, CuckooFilter } from "../../src/library/filters/cuckoo-filter.js";
 import { FixedFilter } from "../../src/library/filters/fixed-filter.js";
 import { RotatingBloomFilter } from "../../src/library/filters/rotating-bloom-filter.js";
 import { StableBloomFilter } from "../../src/library/filters/stable-bloom-filter.js";
@@ -110,7 +110,11 @@ function fixed(
 function cuckoo({ fingerprint_bits: bits, load }: Parameters, effort: Effort): Outcome {
   const places = 2 ** 17;
   const items = Math.floor(places * Number(load));
-  const filter = new CuckooFilter({ items, fingerprintBits: Number(bits) as 8 | 16 });
+  // The published load is above the one that the filter is sized for.
+  const filter = new CuckooFilter({
+    items: cuckooCapacity(places),
+    fingerprintBits: Number(bits) as 8 | 16,
+  });
   for (let key = 0; key < items; key++) {
     if (!filter.add(key)) throw new Error(`the cuckoo filter was full at a load of ${filter.load}`);
   }

@@ -11,11 +11,13 @@
 import { checkChoice, checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
+import { formatBytes } from "../../shared/units.js";
 import { warnOfUnknown } from "../misuse.js";
 import { Filter } from "./filter.js";
 import { checkBody, pack, unpack } from "./packed.js";
 import {
   cardinalityOf,
+  CLASSIC_BLOCK_BITS,
   falsePositiveRate,
   RATE,
   shapeFor,
@@ -42,8 +44,6 @@ export interface BloomFilterOptions {
 
 const KINDS = ["split-block", "blocked", "classic"] as const;
 const SPLIT_BLOCK_BITS = 256;
-/** A classic filter has no real blocks, but its size is rounded up to a multiple of this. */
-const CLASSIC_BLOCK_BITS = 64;
 // The valid ranges of the options. The imported RATE is that of `falsePositiveRate`.
 const ITEMS = { min: 1, max: 2 ** 32, integer: true };
 /** The maximum is 512 MiB, because the classic layout uses 32-bit bit indexes. */
@@ -193,14 +193,23 @@ function checkedShape(options: BloomFilterOptions): BloomShape {
     bits === undefined
       ? shapeFor(kind, blockBits, items, checkNumber("falsePositiveRate", rate, RATE))
       : shapeOf(kind, blockBits, checkNumber("bits", bits, BITS), items);
-  // A size that was derived from the rate may be too large.
-  checkNumber("bits", shape.bits, BITS);
+  if (shape.bits > BITS.max) throw tooLarge(shape, items, rate);
   if (probes === undefined) return shape;
   const wanted = checkNumber("probes", probes, PROBES);
   if (kind === "split-block" && wanted !== 8) {
     throw new InputError(`probes must be 8 in a split-block filter, got ${wanted}`);
   }
   return { ...shape, probes: wanted };
+}
+
+function tooLarge({ bits }: BloomShape, items: number, rate: number): InputError {
+  const classic = shapeFor("classic", CLASSIC_BLOCK_BITS, items, rate);
+  const remedy =
+    classic.bits > BITS.max ? "" : `; kind "classic" needs ${formatBytes(classic.bits / 8)}`;
+  return new InputError(
+    `${items} items at a falsePositiveRate of ${rate} need ${formatBytes(bits / 8)}, ` +
+      `but the limit is ${formatBytes(BITS.max / 8)}${remedy}`,
+  );
 }
 
 function checkedBlockBits(kind: BloomKind, blockBits: number | undefined): number {

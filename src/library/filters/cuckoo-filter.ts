@@ -15,7 +15,7 @@ import { keyBuffer, type FilterKey, type FilterKeys } from "./keys.js";
 import { checkBody, pack, unpack } from "./packed.js";
 
 export interface CuckooFilterOptions {
-  /** The capacity in keys, at a load of 0.95. */
+  /** The capacity in distinct keys. */
   readonly items: number;
   /** 8 (default) or 16. */
   readonly fingerprintBits?: 8 | 16;
@@ -24,10 +24,26 @@ export interface CuckooFilterOptions {
 
 const ITEMS = { min: 1, max: 2 ** 28, integer: true };
 const BUCKET_SLOTS = 4;
-/** The load factor that insertions reach without failing (Fan et al., section 4). */
-const LOAD = 0.95;
+/**
+ * The load factor at capacity. Most large tables fill to 0.95 (Fan et al., section 4). With 8-bit fingerprints, some
+ * sizes fail earlier: 0.935 was the lowest of 50 fillings of 6,765 buckets.
+ */
+const LOAD = 0.92;
+/** Small tables vary more: one of 16 buckets can be full at a load of 0.75. */
+const SPARE_KEYS = 64;
+/** A filter that was stored before version 1.6 lacks its number of buckets. It was sized for this load. */
+const OLD_LOAD = 0.95;
 /** An insertion lists the up to 500 slots that it overwrites (its path) as u32s, to restore them if it fails. */
 const PATH_BYTES = 500 * 4;
+
+/** The option by which `load` keeps the size of a stored table. */
+const STORED_BUCKETS = Symbol("buckets");
+type StoredOptions = CuckooFilterOptions & { readonly [STORED_BUCKETS]?: number };
+
+/** The option `items` that gives a table of this many slots, a multiple of 4. */
+export function cuckooCapacity(slots: number): number {
+  return Math.floor(slots * LOAD) - SPARE_KEYS;
+}
 
 export class CuckooFilter extends Filter {
   /** The capacity in keys, set by the option `items`. The property `items` counts the keys that are stored. */
@@ -47,7 +63,9 @@ export class CuckooFilter extends Filter {
     if (this.fingerprintBits !== 8 && this.fingerprintBits !== 16) {
       throw new InputError(`fingerprintBits must be 8 or 16, got ${String(this.fingerprintBits)}`);
     }
-    this.#buckets = Math.ceil(this.room / (LOAD * BUCKET_SLOTS));
+    this.#buckets =
+      (options as StoredOptions)[STORED_BUCKETS] ??
+      Math.ceil((this.room + SPARE_KEYS) / (LOAD * BUCKET_SLOTS));
     this.#bucketsAt = this.space.allocate(this, this.bytes);
     this.#pathAt = this.space.allocate(this, PATH_BYTES);
   }
@@ -117,11 +135,10 @@ export class CuckooFilter extends Filter {
   /** Bytes for `CuckooFilter.load`. */
   serialise(): Uint8Array {
     const body = this.space.u8.slice(this.#bucketsAt, this.#bucketsAt + this.bytes);
-    // The format has room for four numbers. The last is unused.
     return pack(
       {
         kind: "cuckoo",
-        numbers: [this.room, this.fingerprintBits, this.#storedKeys, 0],
+        numbers: [this.room, this.fingerprintBits, this.#storedKeys, this.#buckets],
         body,
       },
       this.backend,
@@ -131,8 +148,22 @@ export class CuckooFilter extends Filter {
   /** @throws InputError for bytes that are truncated, altered, or of another kind */
   static load(bytes: Uint8Array, options: { readonly backend?: BackendName } = {}): CuckooFilter {
     const { numbers, body } = unpack(bytes, ["cuckoo"], options.backend ?? "wasm");
-    const [items, bits, storedKeys] = numbers;
-    const filter = new CuckooFilter({ ...options, items, fingerprintBits: bits as 8 | 16 });
+    const [items, bits, storedKeys, storedBuckets] = numbers;
+    const buckets =
+      storedBuckets === 0
+        ? Math.ceil(items / (OLD_LOAD * BUCKET_SLOTS))
+        : checkNumber("filter: buckets", storedBuckets, {
+            min: 1,
+            max: body.length,
+            integer: true,
+          });
+    const stored: StoredOptions = {
+      ...options,
+      items,
+      fingerprintBits: bits as 8 | 16,
+      [STORED_BUCKETS]: buckets,
+    };
+    const filter = new CuckooFilter(stored);
     checkBody(body, filter.bytes);
     filter.space.u8.set(body, filter.#bucketsAt);
     filter.#storedKeys = storedKeys;

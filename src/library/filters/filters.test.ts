@@ -314,7 +314,7 @@ describe("bad input", () => {
       () => new BloomFilter({ items: 10, backend: "js" as never }),
       "backend must be one of wasm, ts",
     ],
-    [() => new BloomFilter({ items: 2 ** 32, falsePositiveRate: 1e-9 }), "bits must be"],
+    [() => new BloomFilter({ items: 2 ** 32, falsePositiveRate: 1e-9 }), "the limit is 512 MiB"],
     [() => BloomFilter.load(new Uint8Array(100)), "not a stored filter"],
     [
       () => BloomFilter.load(new StableBloomFilter({ cells: 100 }).serialise()),

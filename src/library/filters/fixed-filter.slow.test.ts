@@ -80,7 +80,7 @@ describe.each(BACKENDS)("on %s", (backend) => {
       const filter = new CuckooFilter({ items: 100_000, fingerprintBits, backend });
       const added = numbers(0, 100_000);
       filter.addMany(added);
-      expect(filter.load).toBeGreaterThan(0.949);
+      expect(filter.load).toBeGreaterThan(0.919);
       expectRate(
         filter,
         filter.expectedFalsePositiveRate(),
@@ -89,6 +89,7 @@ describe.each(BACKENDS)("on %s", (backend) => {
       let more = 100_000;
       while (filter.add(more)) more++;
       expect(filter.items).toBe(more);
+      expect(filter.load).toBeGreaterThan(0.949);
       const before = filter.serialise();
       expect(() => filter.addMany([more])).toThrow(
         /the cuckoo filter is full: it holds \d+ keys, at a load factor of 0\.9/,

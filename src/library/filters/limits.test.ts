@@ -75,18 +75,15 @@ it("keys and pairs", () => {
     () => population.turn(),
     () => new SeenSet().hasMany(two, one),
     () => new FixedFilter([]),
-    () => new CuckooFilter({ items: 7 }).addMany(span(1, 9)),
+    () => new CuckooFilter({ items: 7 }).addMany(span(1, 99)),
   );
   expect(text).toMatchSnapshot();
 });
 
-it("a scalable filter refuses more keys when the rate of its next slice would be below 1e-9", () => {
-  const filter = new ScalableBloomFilter({ items: 1, falsePositiveRate: 1.024e-6 });
-  filter.addMany(span(1, 1022));
-  expect(() => filter.add(0)).toThrow(
-    "the scalable filter is full after 10 slices: set the items option higher than 1",
-  );
-  filter.dispose();
+it("a Bloom filter that is too large names the given options, and a kind that fits", () => {
+  const sized = (items: number) => () => new BloomFilter({ items, falsePositiveRate: 1e-9 });
+  expect(sized(42e6)).toThrow(/^42000000 items at a falsePositiveRate .* "classic" needs 216 MiB$/);
+  expect(sized(42e7)).toThrow(/the limit is 512 MiB$/);
 });
 
 function packed(kind: PackedKind, numbers: PackedFilter["numbers"], bytes: number): Uint8Array {

@@ -3,11 +3,11 @@
  * capacity and half the false-positive rate of the previous one, so the rates sum to at most the requested rate.
  */
 import { checkNumber } from "../../shared/check.js";
-import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { BloomFilter } from "./bloom-filter.js";
 import type { FilterKey, FilterKeys } from "./keys.js";
+import { BLOCK_BITS, CLASSIC_BLOCK_BITS, shapeFor, type BloomShape } from "./sizing.js";
 
 export interface ScalableBloomFilterOptions {
   /** The capacity of the first slice. Default: 1024. */
@@ -21,8 +21,12 @@ export interface ScalableBloomFilterOptions {
 const GROWTH = 2;
 const TIGHTENING = 0.5;
 const RATE = { min: 1e-6, max: 0.5 };
-/** The lowest false-positive rate for which a BloomFilter can be sized. */
-const SLICE_RATE_MIN = 1e-9;
+/** Slices stop doubling here, so that each stays below the 2^32 bits of a BloomFilter until memory is full. */
+const SLICE_ITEMS_MAX = 2 ** 25;
+/** Below this rate, split blocks need over 1.7 times the memory of the slower classic layout. */
+const SPLIT_RATE_MIN = 1e-5;
+/** For fewer keys, the formula of a classic filter understates its rate. */
+const CLASSIC_ITEMS_MIN = 1024;
 const ITEMS = { min: 1, max: 2 ** 24, integer: true };
 
 export class ScalableBloomFilter {
@@ -99,17 +103,26 @@ export class ScalableBloomFilter {
     return this.#slicesUntilDisposed ?? throwDisposed("filter");
   }
 
-  /** Appends a slice. The slices get 1/2, 1/4, 1/8, ... of the requested rate, so their sum stays below it. */
   #grow(): void {
-    const index = this.#liveSlices.length;
-    const items = this.#firstSliceItems * GROWTH ** index;
-    const falsePositiveRate = this.#rate * (1 - TIGHTENING) * TIGHTENING ** index;
-    if (falsePositiveRate < SLICE_RATE_MIN) {
-      throw new InputError(
-        `the scalable filter is full after ${index} slices: set the items option higher than ${this.#firstSliceItems}`,
-      );
-    }
-    this.#liveSlices.push(new BloomFilter({ items, falsePositiveRate, backend: this.#backend }));
+    const { items, kind, bits } = sliceShape(this.#liveSlices.length, {
+      items: this.#firstSliceItems,
+      falsePositiveRate: this.#rate,
+    });
+    this.#liveSlices.push(new BloomFilter({ items, kind, bits, backend: this.#backend }));
     this.#keysInLastSlice = 0;
   }
+}
+
+/** The slices get 1/2, 1/4, 1/8, ... of the requested rate, so their sum stays below it. */
+export function sliceShape(
+  index: number,
+  options: { readonly items: number; readonly falsePositiveRate: number },
+): BloomShape & { readonly items: number } {
+  const items = Math.min(options.items * GROWTH ** index, SLICE_ITEMS_MAX);
+  const rate = options.falsePositiveRate * (1 - TIGHTENING) * TIGHTENING ** index;
+  const shape =
+    rate < SPLIT_RATE_MIN && items >= CLASSIC_ITEMS_MIN
+      ? shapeFor("classic", CLASSIC_BLOCK_BITS, items, rate)
+      : shapeFor("split-block", BLOCK_BITS, items, rate);
+  return { ...shape, items };
 }
