@@ -53,7 +53,7 @@ it("runs Vitest's benchmarks with the script's configuration and variables", asy
   expect(exact!.head - exact!.base).toBe(8 * 100);
 });
 
-it("refuses output that the script would have built again, and runs no build itself", async () => {
+it("refuses output that the script would have built again, and does not run that step", async () => {
   const build = "node -e \"fs.copyFileSync('src/a.js', 'lib/a.js')\"";
   const repository = new Repository({
     "package.json": manifest({
@@ -152,17 +152,6 @@ export const fresh = async (worker = start()) => (await ask(worker), worker.term
   expect(profiled.stdout).toContain("run (job.js:2)");
   const fresh = await repository.hearsay("bench", "b.bench.js", "--quick", "--json", "--no-report");
   expect(fresh.stdout).toContain('"isPinned":false');
-});
-
-it("suggests a command with every file that looks like a benchmark", async () => {
-  const files = ["a", "b", "c", "d"].map((name) => `perf/${name}.js`);
-  const repository = new Repository({
-    "package.json": manifest({ scripts: { asbuild: "asc" } }),
-    ...Object.fromEntries(files.map((file) => [file, benchOf({})])),
-  });
-  const { code, stderr } = await repository.hearsay("gate", "--base", "HEAD");
-  expect(code).toBe(2);
-  expect(stderr).toContain(`${files.map((file) => `--suite ${file}`).join(" ")} --build`);
 });
 
 it("keeps the project's build beside the script's step, and knows what a build did not write", async () => {

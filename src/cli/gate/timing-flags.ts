@@ -24,8 +24,10 @@ export interface TimingFlags extends ExportFlags, ExactFlags, TargetFlags, Recor
   /** Records of earlier runs, used to balance the shards. */
   readonly past?: readonly string[];
   readonly accept?: string;
-  /** The shell command that builds a commit of a user's repository. */
-  readonly build?: string;
+  /** The shell command that builds a commit of a user's repository. False with --no-build. */
+  readonly build?: string | false;
+  /** Set internally: what hearsay has chosen in place of --suite and --build. */
+  readonly chosen?: TimingHeader["chosen"];
   /**
    * If true, benchmarks are judged by their work: a count of the steps that they execute. If false, they are only
    * timed. By default, `gate` and `bisect` count first, then time.

@@ -179,8 +179,8 @@ async function readSuiteFlags(
   for (const key of new Set(keys)) {
     const command = (await history.readUnlessNewer(key))?.header.command ?? "";
     const args = argumentsOf(command);
-    const noScript = args.filter((arg) => arg === "--no-script");
-    flags.set(key, [...flagsOf(args, ["--suite", "--build", "--script"]), ...noScript]);
+    const refusals = args.filter((arg) => arg === "--no-script" || arg === "--no-build");
+    flags.set(key, [...flagsOf(args, ["--suite", "--build", "--script"]), ...refusals]);
   }
   return flags;
 }

@@ -1,8 +1,9 @@
 /** Writes the files of `hearsay new ci`: jobs that measure changes with the project's own `hearsay gate`, or hunt for bugs. */
 import { lstatSync } from "node:fs";
 import { join, relative } from "node:path";
+import { sourceFiles } from "../../gate/commits/git.js";
 import { ownProtocols } from "../../gate/exact/behaviour.js";
-import { filesOfScripts } from "../../gate/scripts/runs.js";
+import { findFiles, otherToolRefusal } from "../../gate/scripts/files.js";
 import { isOwnRepository, scriptsIn, selectBenchFiles } from "../../gate/suites/find.js";
 import { printable } from "../../report/escape.js";
 import { replaceWhole } from "../../records/whole-file.js";
@@ -74,8 +75,13 @@ export function writeCi(service: Service, flags: CiFlags, cwd = process.cwd()): 
 export async function benchWarnings(flags: CiFlags, cwd = process.cwd()): Promise<string> {
   if (!wantsGate(flags) || flags.suite !== undefined || isOwnRepository(cwd)) return "";
   const warnings: string[] = [];
-  const found = await selectBenchFiles(cwd, scriptsIn(cwd), (line) => warnings.push(line));
-  if (found.length + filesOfScripts(cwd).length + ownProtocols(cwd).length === 0) {
+  const named = await selectBenchFiles(cwd, scriptsIn(cwd), (line) => warnings.push(line));
+  const listed = await sourceFiles(cwd).catch(() => scriptsIn(cwd));
+  const search = { root: cwd, listed, named, script: flags.script, isBuilt: true };
+  const found = findFiles(search);
+  const refusal = otherToolRefusal(search, found);
+  if (refusal !== null) warnings.push(`${refusal}.`);
+  else if (found.suite.length + ownProtocols(cwd).length === 0) {
     warnings.push(
       "The job will find no benchmarks. Give your benchmark files names like parse.bench.ts, or delete the job and generate it again with --suite FILE.",
     );

@@ -1,5 +1,5 @@
 /** The package.json files of a commit's folder, and which of them are installed together. */
-import { existsSync } from "node:fs";
+import { existsSync, globSync } from "node:fs";
 import { join, posix } from "node:path";
 import { mappingIn } from "../../shared/json.js";
 import { readTextFile } from "../../shared/text/file.js";
@@ -97,4 +97,39 @@ export function plugAndPlayAdvice(folder: string): string | null {
 /** @param folder "." contains every path */
 export function contains(folder: string, path: string): boolean {
   return folder === "." || `${path}/`.startsWith(`${folder}/`);
+}
+
+/**
+ * The workspace's packages that the package in `folder` depends on, directly or indirectly.
+ * @returns the folder of each package by its name. A package comes after those that it depends on.
+ */
+export function neededPackages(
+  top: string,
+  workspace: string,
+  folder: string,
+): Map<string, string> {
+  const cwd = join(top, workspace);
+  const memberFolders = globSync("**/package.json", { cwd, exclude: ["**/node_modules/**"] })
+    .map((file) => posix.join(workspace, posix.dirname(file.replaceAll("\\", "/"))))
+    .filter((packageFolder) => projectOf(top, packageFolder) === workspace);
+  const folderByName = new Map(
+    memberFolders.map((packageFolder) => [
+      manifestIn(join(top, packageFolder)).name,
+      packageFolder,
+    ]),
+  );
+  const needed = new Map<string, string>();
+  const seen = new Set([folder]);
+  const addDependenciesOf = (from: string): void => {
+    const manifest = manifestIn(join(top, from));
+    for (const name of Object.keys({ ...manifest.peerDependencies, ...dependenciesOf(manifest) })) {
+      const packageFolder = folderByName.get(name);
+      if (packageFolder === undefined || seen.has(packageFolder)) continue;
+      seen.add(packageFolder);
+      addDependenciesOf(packageFolder);
+      needed.set(name, packageFolder);
+    }
+  };
+  addDependenciesOf(folder);
+  return needed;
 }

@@ -15,6 +15,7 @@ import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { isFile } from "../../shared/paths.js";
 import { isIn, namesIn, parentsOf, realPath, remove, statsOf } from "./disk.js";
+import { takeInventory } from "./inventory.js";
 import { NoRoom, ROOM_ADVICE } from "./left-out.js";
 import type { Excess } from "./room.js";
 import { Receipts, stampOf } from "./receipts.js";
@@ -156,6 +157,17 @@ export class Mirror {
       if (/ENOSPC|EFBIG|EDQUOT/.test(code)) throw new NoRoom(`${failure}: ${ROOM_ADVICE}`);
       throw new InputError(failure);
     }
+  }
+
+  /** As `Side.checkpoint`. */
+  checkpoint(): () => boolean {
+    const topCount = this.tops.length;
+    const restore = takeInventory(this.path);
+    return () => {
+      this.tops.length = topCount;
+      this.#neighbours.clear();
+      return restore();
+    };
   }
 
   saveReceipts(): void {

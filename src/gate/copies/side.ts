@@ -148,6 +148,22 @@ export class Side implements OpenCopy {
     this.#mirror.surround([this.plan.cwd, ...this.plan.folders]);
   }
 
+  /**
+   * Call it before `surround`.
+   * @returns a function that removes every link and file added since. If it returns false, something else has changed
+   * too, and the side can only be closed.
+   */
+  checkpoint(): () => boolean {
+    const bytes = this.#bytes;
+    const restore = this.#mirror.checkpoint();
+    return () => {
+      this.#bytes = bytes;
+      this.#isSurrounded = false;
+      this.#guards.clear();
+      return restore();
+    };
+  }
+
   guard(scripted: NodeJS.ProcessEnv): Promise<SideGuard> {
     // No copy protects data elsewhere that the script names.
     const named = Object.values(scripted).flatMap((value = "") => pathsIn(value).map(realPath));

@@ -1,8 +1,11 @@
 /** Derives a project's build command from its scripts, and tells which parts of package.json can affect it. */
+import { join } from "node:path";
 import { relativePath } from "../../shared/paths.js";
 import { shellWord } from "../../shared/shell.js";
-import { dependenciesOf, manifestIn } from "../commits/manifests.js";
-import { expandedCommands, type Run } from "./runs.js";
+import { dependenciesOf, manifestIn, neededPackages, projectOf } from "../commits/manifests.js";
+import { topOf } from "../count/folder.js";
+import { expandedCommands, foldersAbove, packageOf, runsBenchmark, type Run } from "./runs.js";
+import { isAssignment, wordsOf } from "./words.js";
 
 /** Fields of package.json for people, the registry, linters and tests. A compiler may read any other field. */
 const HARMLESS_FIELD =
@@ -18,12 +21,12 @@ const HARMLESS_PACKAGE =
 export function projectBuild(
   root: string,
   runs: readonly Run[],
-  { manager = "npm", given }: { manager?: string; given?: string | undefined } = {},
+  { manager = "npm", given }: { manager?: string; given?: string | false | undefined } = {},
 ): string | null {
   const covers = (line: string, other: string): boolean =>
     expandedCommands(root, line).isSupersetOf(expandedCommands(root, other));
   const steps = new Set(runs.flatMap((run) => stepFrom(root, run) ?? []));
-  const lines = [usualBuild(root, manager), [...steps].join(" && "), given];
+  const lines = [callsOf(usualScripts(root), manager), [...steps].join(" && "), given];
   return lines.reduce<string | null>((earlier, line) => {
     if (!line) return earlier;
     if (earlier === null || covers(line, earlier)) return line;
@@ -31,22 +34,60 @@ export function projectBuild(
   }, null);
 }
 
+/**
+ * The build that hearsay may run unasked, as one line for `root`. It has only scripts named build, asbuild or compile:
+ * those of `root`, or else of the benchmarks' packages, after those of their workspace dependencies. Failing that, it is
+ * the nearest one above.
+ */
+export function automaticBuild(root: string, suites: readonly string[]): string | null {
+  const top = topOf(root) ?? root;
+  const lineIn = (folder: string): string | null => {
+    const names = usualScripts(folder)
+      .filter((name) => ["build", "asbuild", "compile"].includes(name))
+      // What follows a benchmark may publish its results.
+      .filter((name) => !runsBenchmark(folder, name) && !runsBenchmark(folder, `post${name}`));
+    return stepFrom(root, { folder, build: callsOf(names, "npm") });
+  };
+  const packages = new Set(lineIn(root) ? [root] : suites.map((suite) => packageOf(root, suite)));
+  const lines = [...packages].flatMap((folder) => {
+    const path = relativePath(top, folder) || ".";
+    const workspace = projectOf(top, path);
+    const needed =
+      workspace === path && lineIn(folder) ? [] : neededPackages(top, workspace, path).values();
+    const own = [...needed, path].flatMap((each) => lineIn(join(top, each)) ?? []);
+    return own.length > 0 ? own : (foldersAbove(folder, root).map(lineIn).find(Boolean) ?? []);
+  });
+  return [...new Set(lines)].join(" && ") || null;
+}
+
+/** Whether the automatic build of the run's package does all that the run's build step does. */
+export function isAutomaticStep({ folder, build }: Run): boolean {
+  if (build === null) return true;
+  const automatic = expandedCommands(folder, automaticBuild(folder, []) ?? "");
+  return (
+    automatic.isSupersetOf(expandedCommands(folder, build)) && !wordsOf(build).some(isAssignment)
+  );
+}
+
+function callsOf(scripts: readonly string[], manager: string): string | null {
+  return scripts.map((name) => `${manager} run ${name}`).join(" && ") || null;
+}
+
 /** The run's build step, as a line to run in `root`. */
-function stepFrom(root: string, { folder, build }: Run): string | null {
+function stepFrom(root: string, { folder, build }: Pick<Run, "folder" | "build">): string | null {
   const path = relativePath(root, folder);
   return build === null || path === "" ? build : `(cd ${shellWord(path, "linux")} && ${build})`;
 }
 
 /** Guesses a package's build from the names of its scripts. WebAssembly often has a script of its own. */
-function usualBuild(folder: string, manager = "npm"): string | null {
+function usualScripts(folder: string): string[] {
   const { scripts = {} } = manifestIn(folder);
   const main = ["build", "compile"].find((name) => name in scripts);
   const mainLines = main === undefined ? "" : `${scripts[`pre${main}`]} ${scripts[main]}`;
   const wasm = ["asbuild", "build:wasm", "build-wasm", "wasm:build"].find(
     (name) => name in scripts && !mainLines.includes(name) && !mainLines.includes("build:*"),
   );
-  const names = [wasm, main].filter((name) => name !== undefined);
-  return names.map((name) => `${manager} run ${name}`).join(" && ") || null;
+  return [wasm, main].filter((name) => name !== undefined);
 }
 
 /** What can affect the build of these runs in the package.json of `folder`, for a comparison between commits. */

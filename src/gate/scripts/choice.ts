@@ -3,7 +3,7 @@
  * different data, so scripts that disagree are never ranked.
  */
 import { isFile } from "../../shared/paths.js";
-import { settingsOf } from "./launch.js";
+import { argumentsOf, settingsOf } from "./launch.js";
 import {
   BENCH_SCRIPT,
   benchRuns,
@@ -68,5 +68,8 @@ function chooseAmong(runs: readonly Run[], flag: ScriptFlag): Run | null {
   const others = rest.filter(({ script }) => script !== first.script);
   if (others.some((run) => settingsOf(run) !== settingsOf(first))) return null;
   const build = others.every((run) => run.build === first.build) ? first.build : null;
-  return { ...first, build, isInferred: main.length === 0 };
+  const isDisputed = others.some(
+    (run) => run.cwd !== first.cwd || argumentsOf(run) !== argumentsOf(first),
+  );
+  return { ...first, build, isDisputed, isInferred: main.length === 0 };
 }

@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { emptyFolder } from "../../../test/cli/hearsay.js";
 import { appliedLaunch, appliedScripts, applyScripts } from "./applied.js";
-import { buildInputs, projectBuild } from "./build.js";
+import { automaticBuild, buildInputs, projectBuild } from "./build.js";
 import { chosenRuns } from "./choice.js";
 
 type Texts = Readonly<Record<string, string>>;
@@ -43,10 +43,10 @@ it.each([
   ["node bench/b.js && echo next && node bench/a.js && node report.js", ""],
   ["tsc -p . && make && node bench/a.js", "not run: npx tsc -p . && make"],
   ["(cd c && make) && node bench/a.js", "not run: (cd c && make)"],
-  ["cd bench && npm i && node a.js", "not applied: cd bench"],
+  ["cd bench && npm i && node a.js", "applied cd bench"],
   [
     "A=$B node --prof --nonsense bench/a.js -n 5 | tee x",
-    "not applied: -n 5 | tee x, A=$B, --prof, --nonsense",
+    "not applied: | tee x, A=$B, --prof, --nonsense; not applied without --script bench: -n 5",
   ],
   ["node --env-file=missing.env bench/a.js", "not applied: --env-file=missing.env"],
   [
@@ -279,4 +279,72 @@ it.each<[object, Texts, boolean]>([
     },
   );
   expect(!isDeepStrictEqual(before, after)).toBe(affects);
+});
+
+function launchIn(scripts: Texts, script?: string | false, files: Texts = {}) {
+  const root = project(scripts, files);
+  const suite = scripts["bench"]?.includes("vitest") ? "v.bench.ts" : "bench/a.js";
+  applyScripts([root, root], [suite], { script });
+  return appliedLaunch({ root, suite });
+}
+
+it.each<[Texts, string[], string | null]>([
+  [{ bench: `${RUN} wide 0.5 100 > out.txt` }, ["wide", "0.5", "100"], null],
+  [{ bench: `taskset -c 0 ts-node bench/a.js wide 2>&1 | tee log` }, ["wide"], null],
+  [{ bench: "vitest bench --reporter verbose --outputJson=a.json --no-watch" }, [], null],
+  [{ "bench:a": `${RUN} wide`, "bench:b": `${RUN} wide` }, ["wide"], null],
+  [{ debug: RUN }, [], null],
+  [{ bench: `${RUN} wide --upload` }, [], "--script bench "],
+  [{ bench: `${RUN} out/results.json` }, [], "--script bench "],
+  [{ "bench:a": `${RUN} wide`, "bench:b": RUN }, [], "--script bench:b"],
+  [{ "bench:a": RUN, "bench:b": `${RUN} wide` }, [], "--script bench:b"],
+  [VARIANTS, [], "--script bench:prod"],
+  [{ bench: "node bench/all.js wide" }, [], "--no-script"],
+  [{ bench: `${RUN} $SIZE` }, [], "--no-script"],
+  [{ bench: `${RUN} && A=1 ${RUN}` }, [], "--no-script"],
+  [{ bench: `for a in 1 2; do A=$a ${RUN}; done` }, [], "--no-script"],
+  [{ bench: "sh run.sh" }, [], "--no-script"],
+  [{ bench: "vitest bench --reporter=dot --mode wide" }, [], "--no-script"],
+])("gives the file of %j the arguments %j, and asks for %s", (scripts, args, flag) => {
+  const launch = launchIn(scripts);
+  expect([launch.args ?? [], launch.doubt]).toEqual([args, flag && expect.stringContaining(flag)]);
+  expect(launchIn(scripts, false).doubt).toBeUndefined();
+});
+
+it("passes options with --script, and still misses the variables of a workspace's root", () => {
+  expect(launchIn({ bench: `${RUN} --save` }, "bench")).toMatchObject({
+    args: ["--save"],
+    doubt: null,
+  });
+  const files = { "bench/package.json": JSON.stringify({ scripts: { bench: "node a.js" } }) };
+  expect(launchIn({ bench: "pnpm -r bench" }, "bench", files)).toMatchObject({
+    folder: "bench",
+    doubt: null,
+  });
+  expect(launchIn({ bench: "WIDE=1 pnpm -r bench" }, "bench", files).doubt).not.toBeNull();
+});
+
+it("does not follow a cd out of the project", () => {
+  const root = project({});
+  writeFileSync(
+    join(root, "package.json"),
+    JSON.stringify({ scripts: { bench: `cd .. && node ${basename(root)}/bench/a.js` } }),
+  );
+  applyScripts([root, root], ["bench/a.js"], {});
+  expect(appliedLaunch({ root, suite: "bench/a.js" })).toMatchObject({
+    folder: "",
+    unfollowed: ["cd .."],
+  });
+});
+
+it.each<[Texts, string | null]>([
+  [
+    { asbuild: "asc", compile: "tsc", prebench: "make", bench: RUN },
+    "npm run asbuild && npm run compile",
+  ],
+  [{ "build:wasm": "asc", bench: `docker compose up && ${RUN}` }, null],
+  [{ build: `tsc && ${RUN} && upload` }, null],
+  [{ build: "tsc", postbuild: "npm run bench && upload", bench: "sh run.sh" }, null],
+])("may build %j with %s", (scripts, line) => {
+  expect(automaticBuild(project(scripts), ["bench/a.js"])).toBe(line);
 });

@@ -13,9 +13,10 @@ export const flawSchema = z.strictObject({
    * - "open": the task leaves promises, callbacks or requests pending.
    * - "foreign": the source changed, but no row loads code from the repository.
    * - "stale": the source changed, but the row loads output that was not built again.
+   * - "script": the code changed, and the row's script could not be followed or was not chosen.
    * - "result": the head returns a different value from the base.
    */
-  kind: z.enum(["used-up", "slowing", "iterator", "open", "foreign", "stale", "result"]),
+  kind: z.enum(["used-up", "slowing", "iterator", "open", "foreign", "stale", "script", "result"]),
   /** The evidence, in a few words. */
   detail: z.string(),
 });

@@ -20,6 +20,7 @@ const CAUSES: Readonly<Record<Flaw["kind"], string>> = {
   open: "its work is unfinished",
   foreign: "it loads no code from the repository",
   stale: "it loads built files that may be out of date",
+  script: "its script may run it differently",
   result: "its return value differs from the base's",
 };
 

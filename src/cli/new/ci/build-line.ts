@@ -1,7 +1,6 @@
 /** The command that builds a package in a fresh clone, with the packages of its workspace that it depends on. */
-import { globSync } from "node:fs";
 import { join, posix } from "node:path";
-import { dependenciesOf, manifestIn, projectOf } from "../../../gate/commits/manifests.js";
+import { manifestIn, neededPackages, projectOf } from "../../../gate/commits/manifests.js";
 import { shellWord } from "../../../shared/shell.js";
 
 /**
@@ -46,35 +45,4 @@ function dependencyBuildCommands(manager: string, names: readonly string[]): str
       ? `bun run --filter ${word} build`
       : `npm run build --workspace ${word}`;
   });
-}
-
-/**
- * The workspace's packages that the package in `folder` depends on, directly or indirectly.
- * @returns the folder of each package by its name. A package comes after those that it depends on.
- */
-function neededPackages(top: string, workspace: string, folder: string): Map<string, string> {
-  const cwd = join(top, workspace);
-  const memberFolders = globSync("**/package.json", { cwd, exclude: ["**/node_modules/**"] })
-    .map((file) => posix.join(workspace, posix.dirname(file.replaceAll("\\", "/"))))
-    .filter((packageFolder) => projectOf(top, packageFolder) === workspace);
-  const folderByName = new Map(
-    memberFolders.map((packageFolder) => [
-      manifestIn(join(top, packageFolder)).name,
-      packageFolder,
-    ]),
-  );
-  const needed = new Map<string, string>();
-  const seen = new Set([folder]);
-  const addDependenciesOf = (from: string): void => {
-    const manifest = manifestIn(join(top, from));
-    for (const name of Object.keys({ ...manifest.peerDependencies, ...dependenciesOf(manifest) })) {
-      const packageFolder = folderByName.get(name);
-      if (packageFolder === undefined || seen.has(packageFolder)) continue;
-      seen.add(packageFolder);
-      addDependenciesOf(packageFolder);
-      needed.set(name, packageFolder);
-    }
-  };
-  addDependenciesOf(folder);
-  return needed;
 }

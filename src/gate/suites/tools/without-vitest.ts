@@ -2,6 +2,8 @@
 import type { VitestRuntime, VitestTask } from "./vitest-types.js";
 
 type Body = (context?: object) => unknown;
+/** The `after` hooks of one group run last to first, or as listed. */
+type HookOrder = "stack" | "list";
 const HOOKS = ["beforeAll", "afterAll", "beforeEach", "afterEach"] as const;
 
 /**
@@ -42,7 +44,7 @@ function taskOf(name: string, mode: string, body: Body | undefined, isGroup: boo
  * 2. `collect` runs the body of each group, which adds that group's children.
  * 3. `runTask` runs the tests.
  */
-export function withoutVitest(): VitestRuntime {
+export function withoutVitest(order: HookOrder = "stack"): VitestRuntime {
   const top = taskOf("", "run", undefined, true);
   /** The group whose body is running, to which new tasks and hooks are added. */
   let currentGroup = top;
@@ -90,7 +92,7 @@ export function withoutVitest(): VitestRuntime {
       for (const file of [...runner.config.setupFiles, ...files]) await runner.importFile(file);
       await collect(top);
       runner.onCollected([top]);
-      await runTask(top, []);
+      await runTask(top, [], order);
       return [top];
     },
   };
@@ -127,15 +129,15 @@ function withModifiers(
  * hooks and cleanups run even if the task throws.
  * @param groups the groups around the task, outermost first
  */
-async function runTask(task: Task, groups: readonly Task[]): Promise<void> {
+async function runTask(task: Task, groups: readonly Task[], order: HookOrder): Promise<void> {
   if (task.mode !== "run") return;
   const { tasks, hooks, context } = task;
-  const groupHooks = (name: "beforeEach" | "afterEach"): Body[] =>
-    groups.flatMap((one) => one.hooks[name]);
   const isTest = tasks === undefined;
-  const beforeHooks = isTest ? groupHooks("beforeEach") : hooks.beforeAll;
+  const beforeHooks = isTest ? groups.flatMap((one) => one.hooks.beforeEach) : hooks.beforeAll;
   // This list is a copy, so a hook that is added while the task runs is not in it.
-  const afterHooks = isTest ? groupHooks("afterEach") : [...hooks.afterAll];
+  const afterHooks = (isTest ? groups.map((one) => one.hooks.afterEach) : [hooks.afterAll])
+    .toReversed()
+    .flatMap((list) => (order === "stack" ? list.toReversed() : list));
   const cleanups: Body[] = [];
   const recordError = (error: unknown): void => {
     (task.result ??= { errors: [] }).errors.push(error as Error);
@@ -146,12 +148,12 @@ async function runTask(task: Task, groups: readonly Task[]): Promise<void> {
       if (typeof cleanup === "function") cleanups.push(cleanup as Body);
     }
     if (isTest) await task.body?.(context);
-    for (const inner of tasks ?? []) await runTask(inner, [...groups, task]);
+    for (const inner of tasks ?? []) await runTask(inner, [...groups, task], order);
   } catch (error) {
     recordError(error);
   }
   try {
-    for (const hook of [...afterHooks.toReversed(), ...cleanups.toReversed()]) await hook(context);
+    for (const hook of [...afterHooks, ...cleanups.toReversed()]) await hook(context);
   } catch (error) {
     recordError(error);
   }

@@ -59,6 +59,19 @@ interface TestConfig extends Partial<Pick<TestSettings, "env" | "environmentOpti
 /** Options below `test` that would change a run in Vitest, but have no effect here. */
 const IGNORED = ["globalSetup", "workspace", "execArgv", "provide", "runner"];
 
+/**
+ * Takes back the options of CodSpeed's plugin, which only serve its own measurement. That plugin comes after the
+ * ordinary ones, so its `config` hook can still be replaced here.
+ */
+const withoutCodspeed = {
+  name: "hearsay:codspeed",
+  async config({ plugins = [] }: { plugins?: unknown[] }): Promise<void> {
+    const all = (await Promise.all(plugins.flat(Infinity))) as ({ name?: string } | null)[];
+    for (const plugin of all)
+      if (plugin?.name === "codspeed:vitest") Object.assign(plugin, { config: () => undefined });
+  },
+};
+
 async function importVite(folder: string): Promise<Vite> {
   return (await import(pathToFileURL(join(folder, "dist/node/index.js")).href)) as Vite;
 }
@@ -129,7 +142,7 @@ export class ModuleGraph {
         optimizeDeps: { noDiscovery: true, include: [] },
         // Keeps Vite from rewriting imports and exports for its own module runner.
         environments: { ssr: { dev: { moduleRunnerTransform: false } } },
-        plugins: [asVitest],
+        plugins: [asVitest, withoutCodspeed],
       }),
     );
     return new ModuleGraph(vite, server, options.root);

@@ -13,6 +13,7 @@ const WARNINGS: Readonly<Record<Flaw["kind"], (detail: string) => string>> = {
   foreign: (detail) =>
     `no benchmark loads any of the repository's source code, although ${detail}. Does an import resolve to an installed copy?`,
   stale: (detail) => `${detail}.`,
+  script: (detail) => `${detail}.`,
   result: (detail) =>
     `the head returns a different value from the base: ${detail}. Broken code is often fast.`,
 };
@@ -37,7 +38,10 @@ export function flawWarnings(
     const name = tasks === undefined ? id : [...tasks[side].group, tasks[side].name].join(" > ");
     // The side is named only if it tells two builds apart. The warning for "result" names both sides itself.
     const namesSide =
-      hasSides && !comparesTwoTasks && !affectsBothSides && kind !== "result" && kind !== "stale";
+      hasSides &&
+      !comparesTwoTasks &&
+      !affectsBothSides &&
+      !["result", "stale", "script"].includes(kind);
     return [[namesSide ? `${name} in the ${side}` : name, WARNINGS[kind](detail)] as const];
   });
 }

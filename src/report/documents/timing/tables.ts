@@ -261,12 +261,15 @@ function factsOf(header: TimingRecord["header"]): ReadonlyMap<string, string> {
   ]);
 }
 
-function scriptFacts({ scripts = [] }: TimingRecord["header"]): [string, string][] {
-  return [...Map.groupBy(scripts, ({ file }) => file)].map(([file, sides]) => {
-    const texts = sides.map(({ name, applied }) => `"${name}" ${applied.join(" ")}`.trimEnd());
-    const bySide = sides.map(({ side }, at) => `${side}: ${texts[at]}`).join("; ");
-    return [`script of ${file}`, new Set(texts).size === 1 ? texts[0]! : bySide];
-  });
+function scriptFacts({ scripts = [], chosen }: TimingRecord["header"]): [string, string][] {
+  const facts = [...Map.groupBy(scripts, ({ file }) => file)].map(
+    ([file, sides]): [string, string] => {
+      const texts = sides.map(({ name, applied }) => `"${name}" ${applied.join(" ")}`.trimEnd());
+      const bySide = sides.map(({ side }, at) => `${side}: ${texts[at]}`).join("; ");
+      return [`script of ${file}`, new Set(texts).size === 1 ? texts[0]! : bySide];
+    },
+  );
+  return chosen?.build === undefined ? facts : [["build", chosen.build], ...facts];
 }
 
 /** Facts whose difference says nothing: the ID, the date, and "class", a hash of other facts about the machine. */

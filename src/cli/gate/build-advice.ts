@@ -1,0 +1,44 @@
+/** Tells the user how to supply a file that a benchmark misses. */
+import { existsSync } from "node:fs";
+import { isAbsolute, join } from "node:path";
+import { below } from "../../gate/count/folder.js";
+import { automaticBuild, projectBuild } from "../../gate/scripts/build.js";
+import { chosenRuns } from "../../gate/scripts/choice.js";
+import { LoadFailure, suiteFiles } from "../../gate/suites/list.js";
+import { printable } from "../../report/escape.js";
+import { shown } from "../../shared/check.js";
+import type { Context } from "../frame/context.js";
+import { commandWith } from "./find-benches.js";
+import type { TimingFlags } from "./timing-flags.js";
+
+/** For a run without --build. `flags.build` is set if hearsay has chosen a build, which did not help. */
+export function withBuildAdvice(
+  error: Error,
+  headRoot: string,
+  { suite = [], script, build }: TimingFlags,
+  context: Context,
+): LoadFailure {
+  const runs = chosenRuns(headRoot, suiteFiles(headRoot, suite), script);
+  const needed = projectBuild(headRoot, runs, { given: build }) ?? automaticBuild(headRoot, suite);
+  const command =
+    needed === null || needed === build ? null : commandWith(["--build", needed], context);
+  const orBuild = command === null ? null : printable(`build each commit: ${command}`);
+  const untracked = untrackedIn(error.message, headRoot);
+  if (untracked !== null) {
+    const advice = `commit it, or ${orBuild ?? "create it with --build COMMAND"}`;
+    return new LoadFailure(
+      `${error.message}; your folder has ${shown(untracked)}, but the commit does not: ${advice}`,
+    );
+  }
+  // Matches Node's error. The missing package may also be an unbuilt workspace package.
+  const isPackage = /Cannot find (package|module) '[^./]/.test(error.message);
+  const advice = `${isPackage ? "install the package, or " : ""}if your code must be built first, ${orBuild ?? "add --build COMMAND"}`;
+  return new LoadFailure(`${error.message}; ${advice}`);
+}
+
+/** @returns the file that Node reports as missing, if it exists only in the user's folder */
+function untrackedIn(message: string, root: string): string | null {
+  const path = /'([^']+)'/.exec(message)?.[1];
+  const file = path !== undefined && isAbsolute(path) ? below(process.cwd(), path) : null;
+  return file !== null && existsSync(file) && !existsSync(join(root, file)) ? file : null;
+}
