@@ -122,7 +122,7 @@ describe("suites", () => {
       ["required/r", "q"],
     ]);
     const none = declaredSuites(cwd, cwd, ["none.js"], () => undefined);
-    await expect(none).rejects.toThrow("declares no bench");
+    await expect(none).rejects.toThrow("no benchmark for");
   });
 
   it("load as vitest loads them, also when Node cannot", async () => {

@@ -30,8 +30,8 @@ it("adds the scripts' files with their arguments, repeats no row, and only warns
   const repository = slowed(
     {
       "package.json": manifest({
-        bench: "node bench/main.js 100",
-        "bench:old": "node bench/old.js",
+        bench: "node bench/main.js 100 && node bench/old.js",
+        "bench:prod": "node bench/prod.js",
         build: "exit 1",
       }),
       "bench/keys.bench.js": benchOf({ keys: "() => Object.keys(lib)" }, "../src/a.js").replace(
@@ -39,6 +39,7 @@ it("adds the scripts' files with their arguments, repeats no row, and only warns
         "Bench({ name: 'k' })",
       ),
       "bench/main.js": `import "./keys.bench.js";\n${benchOf({ run: "() => lib.run(+process.argv[2])" }, "../src/a.js")}`,
+      "bench/prod.js": benchOf({ prod: "lib.run" }, "../src/a.js"),
       "bench/old.js": benchOf({}, "./gone.js"),
     },
     "src/a.js",
@@ -128,7 +129,13 @@ it("makes the same choices in bisect and history", async (context) => {
   const repository = slowed(UNBUILT);
   const slow = repository.git("rev-parse", "HEAD");
   repository.commit({ "README.md": "" });
-  const bisect = await repository.hearsay("bisect", "perf/a/run", "--good=HEAD~2", "--count");
+  const bisect = await repository.hearsay(
+    "bisect",
+    "perf/a/run",
+    "--good=HEAD~2",
+    "--bad=HEAD",
+    "--count",
+  );
   expect(bisect.stdout, bisect.stderr).toContain(slow.slice(0, 7));
   const history = await repository.hearsay("history", "measure", "HEAD~2..HEAD", "--count");
   expect([history.code, history.stderr]).toEqual([0, expect.not.stringContaining("skipped")]);
@@ -211,4 +218,15 @@ export default { plugins: [{ name: "codspeed:vitest", enforce: "post", config }]
   symlinkSync(join(packageRoot, vitest), join(repository.folder, vitest), "junction");
   repository.commit({ "README.md": "" });
   expect((await repository.gate(...COUNT)).rows["run"]!.verdict.reason).toBe("same-work");
+});
+
+it("keeps the current folder for a package's benchmark that needs it", async (context) => {
+  onlyInFull(context);
+  const repository = slowed({
+    "core/package.json": manifest({ bench: "node a.bench.js" }),
+    "core/a.bench.js": `import fs from "node:fs";\nfs.readFileSync("src/a.js");\n${benchOf({ run: "lib.run", again: "lib.run" }, "../src/a.js")}`,
+  });
+  expect((await repository.gate(...COUNT, "--only=run")).code).toBe(1);
+  const bench = await repository.hearsay("bench", "core/a.bench.js", "--quick", "--no-report");
+  expect(bench.code, bench.stderr).toBe(0);
 });

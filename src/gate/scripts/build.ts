@@ -4,7 +4,14 @@ import { relativePath } from "../../shared/paths.js";
 import { shellWord } from "../../shared/shell.js";
 import { dependenciesOf, manifestIn, neededPackages, projectOf } from "../commits/manifests.js";
 import { topOf } from "../count/folder.js";
-import { expandedCommands, foldersAbove, packageOf, runsBenchmark, type Run } from "./runs.js";
+import {
+  expandedCommands,
+  foldersAbove,
+  packageOf,
+  PREPARING,
+  runsBenchmark,
+  type Run,
+} from "./runs.js";
 import { isAssignment, wordsOf } from "./words.js";
 
 /** Fields of package.json for people, the registry, linters and tests. A compiler may read any other field. */
@@ -64,9 +71,10 @@ export function automaticBuild(root: string, suites: readonly string[]): string 
 export function isAutomaticStep({ folder, build }: Run): boolean {
   if (build === null) return true;
   const automatic = expandedCommands(folder, automaticBuild(folder, []) ?? "");
-  return (
-    automatic.isSupersetOf(expandedCommands(folder, build)) && !wordsOf(build).some(isAssignment)
-  );
+  const rest = [...expandedCommands(folder, build).difference(automatic)];
+  // Each command comes after its folder.
+  const onlyPrepares = rest.every((command) => PREPARING.test(command.replace(/^\S* /, "")));
+  return onlyPrepares && !wordsOf(build).some(isAssignment);
 }
 
 function callsOf(scripts: readonly string[], manager: string): string | null {

@@ -17,7 +17,16 @@ import {
 } from "../suites/tools/others.js";
 import { BENCH_FILE } from "../suites/vite/project.js";
 import { chooseScript, chosenRuns, type ScriptFlag } from "./choice.js";
-import { BENCH_SCRIPT, filesOfScripts, namedFiles, namesTool, runsOf, withEnding } from "./runs.js";
+import {
+  BENCH_SCRIPT,
+  filesOfScripts,
+  MAIN_SCRIPT,
+  namedFiles,
+  namesTool,
+  runsOf,
+  withEnding,
+  type Run,
+} from "./runs.js";
 
 /** All paths are relative to `root`. */
 export interface FileSearch {
@@ -51,13 +60,21 @@ export function findFiles({ root, listed, named, script, isBuilt }: FileSearch):
   const likely = [...new Set([...started, ...ofScripts, ...likeBenchmarks(root, listed)])].filter(
     (file) => known.has(file) && usesTool(join(root, file)),
   );
+  const isTrusted = (run: Run): boolean => {
+    if (script !== undefined) return run.script === script;
+    if (MAIN_SCRIPT.test(run.script)) return true;
+    // A variant such as "bench:prod" may lead to real data, so it is not lightly added to other benchmarks.
+    const names = Object.keys(manifestIn(run.folder).scripts ?? {});
+    const isVariant =
+      run.variables.length > 0 ||
+      run.line.includes("--env-file") ||
+      names.some((name) => MAIN_SCRIPT.test(name));
+    return BENCH_SCRIPT.test(run.script) && (certain.length === 0 || !isVariant);
+  };
   const isRunByScript = (file: string): boolean =>
-    runsOf(root, file, "npm").some(
-      (run) =>
-        !run.isIndirect &&
-        (script === undefined ? BENCH_SCRIPT.test(run.script) : run.script === script),
-    );
-  const toBeBuilt = started.filter(
+    runsOf(root, file, "npm").some((run) => !run.isIndirect && isTrusted(run));
+  // The sources of such a file must show a supported tool.
+  const toBeBuilt = (likely.length > 0 ? started : []).filter(
     (file) => !known.has(file) && !/^\.\.|node_modules|\*/.test(file),
   );
   const ofRunner = (): string[] => likely.filter((file) => chooseScript(root, file, script).run);

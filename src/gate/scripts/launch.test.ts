@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { emptyFolder } from "../../../test/cli/hearsay.js";
 import { appliedLaunch, appliedScripts, applyScripts } from "./applied.js";
-import { automaticBuild, buildInputs, projectBuild } from "./build.js";
+import { automaticBuild, buildInputs, isAutomaticStep, projectBuild } from "./build.js";
 import { chosenRuns } from "./choice.js";
 
 type Texts = Readonly<Record<string, string>>;
@@ -347,4 +347,18 @@ it.each<[Texts, string | null]>([
   [{ build: "tsc", postbuild: "npm run bench && upload", bench: "sh run.sh" }, null],
 ])("may build %j with %s", (scripts, line) => {
   expect(automaticBuild(project(scripts), ["bench/a.js"])).toBe(line);
+});
+
+it.each([
+  ["npm i && yarn build", true],
+  ["tsc", true],
+  ["npm run build && make", false],
+  ["FAST=1 npm run build", false],
+])("whether the automatic build covers %s: %s", (step, isCovered) => {
+  const root = project(
+    { build: "tsc", bench: `${step} && cd bench && node ./` },
+    { "bench/index.js": 'import "tinybench"' },
+  );
+  const [run] = chosenRuns(root, ["bench/index.js"], undefined);
+  expect([run!.line, isAutomaticStep(run!)]).toEqual(["node ./", isCovered]);
 });
