@@ -120,6 +120,8 @@ it("records its choices, and replaces no option", async () => {
   await expect(repository.gate(...COUNT, "--build", "exit 0")).rejects.toThrow(
     "Cannot find module",
   );
+  repository.commit({ "package.json": manifest({ build: "exit 0" }) });
+  await expect(repository.gate(...COUNT)).rejects.toThrow("npm run build did not create it");
   repository.commit({ "perf/a.js": 'import "tinybench"; throw new Error("broken");' });
   await expect(repository.gate(...COUNT)).rejects.toThrow(/broken\n$/);
 });

@@ -20,8 +20,13 @@ export function withBuildAdvice(
 ): LoadFailure {
   const runs = chosenRuns(headRoot, suiteFiles(headRoot, suite), script);
   const needed = projectBuild(headRoot, runs, { given: build }) ?? automaticBuild(headRoot, suite);
-  const command =
-    needed === null || needed === build ? null : commandWith(["--build", needed], context);
+  if (needed === build)
+    return new LoadFailure(
+      printable(
+        `${error.message}; ${build} did not create it: pass a command that does with --build`,
+      ),
+    );
+  const command = needed && commandWith(["--build", needed], context);
   const orBuild = command === null ? null : printable(`build each commit: ${command}`);
   const untracked = untrackedIn(error.message, headRoot);
   if (untracked !== null) {
