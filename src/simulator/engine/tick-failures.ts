@@ -3,8 +3,9 @@
  * a block of u32 words in the trial's memory. ticks.ts checks each context here, and passes its byte address.
  */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
-import { BrokenLaw, MailboxesFull, TrialFailure } from "../../shared/errors.js";
+import { BrokenLaw, LimitReached, MailboxesFull, TrialFailure } from "../../shared/errors.js";
 import type { TrialRun } from "./trial-run.js";
+import { MEMORY_LIMIT_BYTES } from "../../shared/memory/layout.js";
 
 /**
  * A "law" is an invariant that the protocol declares under `never`.
@@ -34,7 +35,8 @@ export function checkLaws(
 const REFUSAL = { none: 0, delayTooLong: 2, delayTooShort: 3 } as const;
 
 /** @throws TrialFailure when a message of this worker could not be queued */
-export function checkMessages({ task, words }: TrialRun, context: number, worker: number): void {
+export function checkMessages(run: TrialRun, context: number, worker: number): void {
+  const { task, words, memory } = run;
   const reason = words[(context >>> 2) + CONTEXT.OVERFLOW]!;
   if (reason === REFUSAL.none) return;
   const { plan, seed } = task;
@@ -54,6 +56,13 @@ export function checkMessages({ task, words }: TrialRun, context: number, worker
     throw new MailboxesFull(
       `the nodes of ${plan.protocolId} have too many messages and timers pending (${where}): ` +
         "check whether each message or timer triggers several more",
+    );
+  }
+  // No retry can get more room than this.
+  if (memory.buffer.byteLength >= MEMORY_LIMIT_BYTES) {
+    const remedy = plan.queuedBytes > 0 ? "faster links or a lower queueMs" : "a smaller fanout";
+    throw new LimitReached(
+      `the messages in flight of ${plan.protocolId} fill the 4 GiB of WebAssembly memory (${where}); use fewer nodes, or ${remedy}`,
     );
   }
   throw new MailboxesFull(
