@@ -13,6 +13,9 @@ import { TrialExecutor } from "../../simulator/run/trials.js";
 import type { BackendName, Scenario } from "../../simulator/scenario/scenario.js";
 import { WorkerPool } from "../../simulator/workers/pool.js";
 
+/** A built-in model's loops are optimised within its first rounds, so a trial of this length needs no other warm-up. */
+const LONG_MODEL_TRIAL_MS = 2000;
+
 /** Runs the seeds under the profiler, in threads of their own. */
 export async function sampleScenario(
   scenario: Scenario,
@@ -47,6 +50,7 @@ export async function sampleScenario(
       (frame) => nodes?.locateInNodes(protocol.program!, frame) ?? sources.locate(frame),
       // V8 optimises by calls, not by time. Until it has, the TypeScript backend's hashes take most of a round.
       backend === "ts" && nodes === undefined ? USUAL_WARM_UP.blocksMin : 1,
+      isBuiltIn ? LONG_MODEL_TRIAL_MS : undefined,
     );
     return nodes === undefined ? sampled : sampled.map(nodes.withNodesOnly);
   } finally {

@@ -42,11 +42,13 @@ export async function profileTrialSide(
 /**
  * @param trials each runs one trial on worker threads, and may be called several times
  * @param warmUpTrials the trials that V8 needs to optimise their code
+ * @param longTrialMs a first trial of this length is its own warm-up
  */
 export async function sampleTrials(
   trials: readonly (() => Promise<unknown>)[],
   locate: Locate,
   warmUpTrials = 1,
+  longTrialMs = LONG_TRIAL_MS,
 ): Promise<Sampled[]> {
   const sampler = new ThreadSampler();
   /** Repeats for `msAfter(count)`, where `count` is the number of trials so far. Returns the span of time that they took. */
@@ -57,7 +59,7 @@ export async function sampleTrials(
     do await trial();
     while (sampler.nowUs() - from < msAfter(++count) * US_PER_MS);
     await sleep(MARGIN_MS);
-    return { from, until: sampler.nowUs() };
+    return { from, until: sampler.nowUs(), count };
   };
   try {
     // One profile covers everything, and is cut afterwards. V8 attributes samples to inlined functions and to optimised
@@ -66,7 +68,8 @@ export async function sampleTrials(
     const warmUp = await repeat(trials[0]!, (count) =>
       count < warmUpTrials ? WARM_UP_MS.max : WARM_UP_MS.min,
     );
-    const spans = warmUp.until - warmUp.from > LONG_TRIAL_MS * US_PER_MS ? [warmUp] : [];
+    const isLong = warmUp.count === 1 && warmUp.until - warmUp.from > longTrialMs * US_PER_MS;
+    const spans = isLong ? [warmUp] : [];
     for (const trial of trials.slice(spans.length))
       spans.push(await repeat(trial, () => SAMPLED_MS / trials.length));
     const threads = (await sampler.stop()).map((profile) => trialSamples(profile, locate));
