@@ -59,6 +59,7 @@ function inspect(ids: number, isChanged: boolean) {
       seed: 1,
       parameters: [],
       canNodesFail: false,
+      isFaultAhead: () => false,
       kernels,
       ownFilter: undefined,
       words: (name) => (name === "filters" ? rows : scratch),
