@@ -75,7 +75,11 @@ export function refuse(c: u32): u32 {
 export function markHeld(c: u32, m: u32): void {
   if (getU32(c, LEAVING_HELD) == ABANDONED) setU32(m, MESSAGE_FROM, messageFrom(m) | ABANDONED);
   setU32(c, LEAVING_HELD, 0);
-  if (getU32(c, CHECKS_HELD) != 0) setU32(m, MESSAGE_INFO, (getU32(m, MESSAGE_INFO) & ~WAITED) | MARKED);
+  setU32(m, MESSAGE_INFO, withHeldMark(c, getU32(m, MESSAGE_INFO)));
+}
+/** The info word, or the kind word, of a message once it is held. */
+export function withHeldMark(c: u32, word: u32): u32 {
+  return getU32(c, CHECKS_HELD) == 0 ? word : (word & ~WAITED) | MARKED;
 }
 /** true for a message that markHeld marked. Call it only while CHECKS_HELD is set. */
 export function isHeldMessage(m: u32): bool {

@@ -12,8 +12,11 @@
  * peers, as in a count-min sketch. A cell keeps the latest tick of all its peers.
  */
 import { getU32, mul32, mulHigh, setU32 } from "../../memory";
-import { BUSY_CLOSED, FORGOTTEN_AT, FORGOTTEN_WORDS, HAS_TAILS, NODES } from "../layout/context";
+import {
+  BUSY_CLOSED, CONNECTION_STATE, FORGOTTEN_AT, FORGOTTEN_WORDS, FULL_TABLE_MESSAGES, HAS_TAILS, NODES,
+} from "../layout/context";
 import { FORGOTTEN_CELLS, FORGOTTEN_UNTIL } from "../layout/network";
+import { WARM_CONNECTIONS } from "../layout/values";
 import { clearShort } from "../numbers/short-copies";
 import { mixed } from "../numbers/short-random";
 
@@ -21,6 +24,8 @@ import { mixed } from "../numbers/short-random";
 export function noteForgotten(c: u32, node: u32, peer: u32, last: u32): void {
   // BUSY_CLOSED counts the connections that the worker's nodes forgot while messages were under way.
   setU32(c, BUSY_CLOSED, getU32(c, BUSY_CLOSED) + 1);
+  // Unless connections are warm, the next message to that peer starts slowly again, however late it comes.
+  if (getU32(c, CONNECTION_STATE) != WARM_CONNECTIONS) countFullTable(c);
   const row = rowOf(c, node);
   // HAS_TAILS is 1 if receivers can hold messages back, for example in a downlink's queue, and otherwise 0.
   // A held message is delivered after the other arrivals of its tick, so later messages must wait one more tick.
@@ -29,6 +34,11 @@ export function noteForgotten(c: u32, node: u32, peer: u32, last: u32): void {
   raiseTo(row, FORGOTTEN_UNTIL, until);
   raiseTo(row, cellOf(c, node, peer, 0), until);
   raiseTo(row, cellOf(c, node, peer, 1), until);
+}
+
+/** Counts a message whose timing a full table may have changed. */
+export function countFullTable(c: u32): void {
+  setU32(c, FULL_TABLE_MESSAGES, getU32(c, FULL_TABLE_MESSAGES) + 1);
 }
 
 /** Postpones the arrival `tick`, if needed, to stay behind the messages of a forgotten connection to `peer`. @inline */

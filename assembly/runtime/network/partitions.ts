@@ -26,6 +26,11 @@ import {
 } from "../layout/network";
 import { NO_TICK } from "../layout/values";
 
+/** true while any partition is active. */
+export function isPartitioned(c: u32): bool {
+  return getU32(c, BLOCK_END) != getU32(c, BLOCK_FIRST) || getU32(c, FURTHER_CUTS) != 0;
+}
+
 /** true when a partition drops this message now. */
 export function isBlocked(c: u32, from: u32, to: u32, isOverConnection: bool): bool {
   const transportFlag: u32 = isOverConnection ? PASSES_CONNECTIONS : 0;

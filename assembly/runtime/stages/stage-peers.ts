@@ -7,18 +7,27 @@
  * A random word gives a number below n as the high half of word * n (Lemire's method). If the low half is below n, the
  * result may be biased, and a slow path decides. A round clock draws for a "block" of 1024 nodes at once.
  */
-import { getU32, loadU32, mul32, mulHigh, storeU32 } from "../../memory";
-import { hasRepeats, readEdgeRows, readTargets, takeAnyEdges, takeAnyPeers, takeWordsOfBlock } from "../../kernels/batch";
+import { getU32, loadU32, mul32, mulHigh, setU32, storeU32 } from "../../memory";
+import {
+  hasRepeats, readEdgeRows, readTargets, takeAnyEdges, takeAnyPeers, takeWordsOfBlock, writeColumns,
+} from "../../kernels/batch";
 import { mixWords } from "../../kernels/random";
-import { EVENT_CLOCK, GRAPH, LOSS_BY_SLOT, NODES, OFFSETS_AT, SCRATCH_AT, SLOTS, TARGETS_AT } from "../layout/context";
+import {
+  EVENT_CLOCK, GRAPH, LOSS_BY_SLOT, NODES, OFFSETS_AT, OUTBOX_AT, SCRATCH_AT, SLOTS, STAGED_SLOTS, TARGETS_AT,
+} from "../layout/context";
 import { ANY_PEER, KIND_SLOT, SLOT_SHIFT } from "../layout/message";
-import { POST_DELAY, POST_EDGE, POST_FROM, POST_KIND, POST_RANDOM, POST_ROW, POST_TO } from "../layout/outbox";
+import {
+  BATCH, POST_DELAY, POST_EDGE, POST_FROM, POST_KIND, POST_RANDOM, POST_ROW, POST_SINK, POST_TO,
+} from "../layout/outbox";
 import { EVENT_PEER, NODE_TO_BLOCK_SHIFT, RETRY_SHIFT } from "../layout/values";
+import { forgetDraws } from "../access";
 import { slotFates } from "../network/loss";
+import { positionOf } from "../network/zones";
 import { otherThan } from "../numbers/ranges";
+import { copyShort } from "../numbers/short-copies";
 import { firstKey, mixedBelow, secondKey } from "../numbers/short-random";
-import { pickEdge, pickSlots } from "../peers/peers";
-import { isListed } from "../peers/selection";
+import { choosePeers, chosenPeer, pickEdge, pickSlots } from "../peers/peers";
+import { NOBODY, draftZonePeers, isListed, isSelecting, pickAnyone } from "../peers/selection";
 import { firstDeferred, moveDeferred } from "./deferred";
 import { copyOwnWords, wordsOfPost } from "./entries";
 
@@ -27,7 +36,7 @@ const FIRST_EDGE_COLUMN: u32 = POST_ROW;
 const DEGREE_COLUMN: u32 = POST_DELAY;
 /** The distance between two columns. POST_TO is the first, at offset 0, and POST_FROM the second. */
 const COLUMN_BYTES: u32 = POST_FROM;
-/** The kind that marks an entry for removal, because its sender has no neighbour left for its slot. */
+/** The kind that marks an entry for removal, because its sender has no peer left for its slot. */
 const SURPLUS: u32 = 0;
 
 /**
@@ -39,11 +48,50 @@ const SURPLUS: u32 = 0;
  *     complete graph   event   a word, hashed               the word scaled to a peer
  *     other graph      round   a word, drawn by block       the word scaled to an edge, and then its neighbour
  *     other graph      event   a word, hashed               the same
+ *     peers by zone    either  three words, from Threefry   a zone, and then a peer in it
  *
  * @param allNeedPeers whether all entries have ANY_PEER
  * @returns the new end of the entries
  */
 export function stagePeers(c: u32, first: u32, end: u32, allNeedPeers: bool): u32 {
+  const hasNoSurplus = chooseReceivers(c, first, end, allNeedPeers);
+  if (getU32(c, LOSS_BY_SLOT) != 0 && isSelecting(c)) addLossFlags(c, first, end);
+  return hasNoSurplus ? end : dropSurplus(c, first, end);
+}
+
+/**
+ * choosePeers for each of `count` listed nodes. Writes SLOTS peers for each at `out`, or NOBODY where it has fewer.
+ * The scratch memory serves as a table with the outbox's columns, unless it holds a block's draws.
+ */
+export function choosePeersOf(c: u32, nodes: u32, count: u32, out: u32): void {
+  const slots = getU32(c, SLOTS);
+  if (getU32(c, STAGED_SLOTS) == 0 || (getU32(c, EVENT_CLOCK) == 0 && !isSelecting(c))) {
+    for (let i: u32 = 0; i < count; i++) {
+      const chosen = choosePeers(c, getU32(nodes, i));
+      for (let slot: u32 = 0; slot < slots; slot++) setU32(out, mul32(i, slots) + slot, slot < chosen ? chosenPeer(c, slot) : NOBODY);
+    }
+    return;
+  }
+  forgetDraws(c);
+  const first = getU32(c, SCRATCH_AT);
+  for (let i: u32 = 0; i < count;) {
+    const peers = out + (mul32(i, slots) << 2);
+    let end = first;
+    for (; i < count && end < first + (BATCH << 2); i++) {
+      for (let slot: u32 = 0; slot < slots; slot++) {
+        writeColumns(end, getU32(nodes, i), EVENT_PEER | slot, ANY_PEER | (slot << SLOT_SHIFT));
+        end += 4;
+      }
+    }
+    chooseReceivers(c, first, end, true);
+    copyShort(peers, first + POST_TO, end - first);
+  }
+}
+
+/** @returns true when there is no SURPLUS entry */
+function chooseReceivers(c: u32, first: u32, end: u32, allNeedPeers: bool): bool {
+  // Of the other ways to select peers, none is staged.
+  if (isSelecting(c)) return chooseByZone(c, first, end);
   const isGraph = getU32(c, GRAPH) == 1;
   if (getU32(c, EVENT_CLOCK) == 1) {
     // Hash each sender and stream to a word.
@@ -51,7 +99,7 @@ export function stagePeers(c: u32, first: u32, end: u32, allNeedPeers: bool): u3
   } else {
     // On the complete graph the block's draws are peers, so they go straight to POST_TO.
     takeBlockWords(c, first, end, isGraph ? POST_RANDOM : POST_TO);
-    if (!isGraph) return end;
+    if (!isGraph) return true;
   }
   // On a graph: turn each word into an edge (POST_EDGE), an index into the array of neighbours at TARGETS_AT.
   if (isGraph) {
@@ -59,11 +107,10 @@ export function stagePeers(c: u32, first: u32, end: u32, allNeedPeers: bool): u3
     // If each sender needs one peer, SIMD code chooses edges for as long as it can. chooseEdges does the rest.
     const firstUnchosen = allNeedPeers && getU32(c, SLOTS) == 1 ? takeAnyEdges(first, end) : first;
     const hasNoSurplus: bool = chooseEdges(c, firstUnchosen, end);
-    const newEnd = hasNoSurplus ? end : dropSurplus(c, first, end);
     // Look up the neighbour at each edge, and store it as the receiver.
-    if (allNeedPeers) readTargets(first, newEnd, getU32(c, TARGETS_AT));
-    else readSomeTargets(getU32(c, TARGETS_AT), first, newEnd);
-    return newEnd;
+    if (allNeedPeers && hasNoSurplus) readTargets(first, end, getU32(c, TARGETS_AT));
+    else readSomeTargets(getU32(c, TARGETS_AT), first, end);
+    return hasNoSurplus;
   }
   // What remains is the complete graph on an event clock: turn each word into a peer.
   const otherNodes = getU32(c, NODES) - 1;
@@ -74,7 +121,52 @@ export function stagePeers(c: u32, first: u32, end: u32, allNeedPeers: bool): u3
   for (let entry = wordsToPeers(firstSlow, end, otherNodes); entry < end; entry = wordsToPeers(entry + 4, end, otherNodes)) {
     choosePeerSlowly(c, entry, otherNodes);
   }
-  return end;
+  return true;
+}
+
+/** Drafts the peers of all senders, slot by slot, and then redraws those that were biased or repeated. */
+function chooseByZone(c: u32, first: u32, end: u32): bool {
+  const slots = getU32(c, SLOTS);
+  // Two free columns list each sender's first entry and its position. The outbox's sink takes the drafts.
+  const rows = first + POST_ROW;
+  const positions = first + POST_RANDOM;
+  const drafts = getU32(c, OUTBOX_AT) + POST_SINK;
+  let count: u32 = 0;
+  for (let entry = first; entry < end; entry += 4) {
+    if ((loadU32(entry + POST_KIND) & ANY_PEER) == 0) continue;
+    setU32(rows, count, entry);
+    setU32(positions, count, positionOf(c, loadU32(entry + POST_FROM)));
+    count++;
+    entry += (slots - 1) << 2;
+  }
+  // Only NOBODY has the top bit.
+  let allBits: u32 = 0;
+  for (let slot: u32 = 0; slot < slots; slot++) {
+    draftZonePeers(c, positions, count, slot, drafts);
+    for (let i: u32 = 0; i < count; i++) {
+      setU32(getU32(rows, i) + POST_TO, slot, getU32(drafts, i));
+      allBits |= getU32(drafts, i);
+    }
+  }
+  return (allBits >>> 31 == 0 && !hasRepeats(first, end, slots)) || redrawByZone(c, first, end);
+}
+
+/** @returns true when there is no SURPLUS entry */
+function redrawByZone(c: u32, first: u32, end: u32): bool {
+  let hasNoSurplus = true;
+  for (let entry = first; entry < end; entry += 4) {
+    if ((loadU32(entry + POST_KIND) & ANY_PEER) == 0) continue;
+    const slot = slotOf(entry);
+    const earlierPeers: u32 = entry - (slot << 2) + POST_TO;
+    let peer = loadU32(entry + POST_TO);
+    if (slot > 0 && getU32(earlierPeers, slot - 1) == NOBODY) peer = NOBODY;
+    else if (peer == NOBODY || isListed(earlierPeers, slot, peer)) peer = pickAnyone(c, loadU32(entry + POST_FROM), earlierPeers, slot);
+    storeU32(entry + POST_TO, peer);
+    if (peer != NOBODY) continue;
+    storeU32(entry + POST_KIND, SURPLUS);
+    hasNoSurplus = false;
+  }
+  return hasNoSurplus;
 }
 
 function slotOf(entry: u32): u32 {
@@ -153,6 +245,7 @@ function chooseEdges(c: u32, first: u32, end: u32): bool {
     let edge = loadU32(entry + FIRST_EDGE_COLUMN) + (degree <= slots ? slot : mulHigh(word, degree));
     if (slot >= degree) {
       storeU32(entry + POST_KIND, SURPLUS);
+      storeU32(entry + POST_TO, NOBODY);
       hasNoSurplus = false;
     } else if (degree > slots && (mul32(word, degree) < degree || isListed(entry - (slot << 2) + POST_EDGE, slot, edge))) {
       // The word may give a biased edge, or one of the sender's `slot` entries before this one has the same edge.
