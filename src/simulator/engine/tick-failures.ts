@@ -4,8 +4,9 @@
  */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import { BrokenLaw, LimitReached, MailboxesFull, TrialFailure } from "../../shared/errors.js";
-import type { TrialRun } from "./trial-run.js";
 import { MEMORY_LIMIT_BYTES } from "../../shared/memory/layout.js";
+import { pauseTicksMax, queueTicksMax, type EnvironmentPlan } from "./environment/environment.js";
+import type { TrialRun } from "./trial-run.js";
 
 /**
  * A "law" is an invariant that the protocol declares under `never`.
@@ -60,13 +61,21 @@ export function checkMessages(run: TrialRun, context: number, worker: number): v
   }
   // No retry can get more room than this.
   if (memory.buffer.byteLength >= MEMORY_LIMIT_BYTES) {
-    const remedy = plan.queuedBytes > 0 ? "faster links or a lower queueMs" : "a smaller fanout";
     throw new LimitReached(
-      `the messages in flight of ${plan.protocolId} fill the 4 GiB of WebAssembly memory (${where}); use fewer nodes, or ${remedy}`,
+      `the messages in flight of ${plan.protocolId} fill the 4 GiB of WebAssembly memory (${where}); ${remedyForMemory(plan.environment)}`,
     );
   }
   throw new MailboxesFull(
     `mailboxes full (${plan.fields.messagePool?.bytes ?? 0} bytes, ${where}): ${plan.protocolId} has ` +
       `too many messages in flight for ${plan.nodes} nodes; use fewer nodes or a smaller fanout`,
   );
+}
+
+function remedyForMemory(environment: EnvironmentPlan): string {
+  const remedies = [
+    "fewer nodes",
+    ...(queueTicksMax(environment) > 0 ? ["faster links", "a lower environment.queueMs"] : []),
+    ...(pauseTicksMax(environment) > 0 ? ["shorter pauses"] : []),
+  ];
+  return `use ${remedies.join(", ")} or a smaller fanout`;
 }

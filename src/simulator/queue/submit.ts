@@ -3,7 +3,7 @@
  * database. Adds one job per trial to the queue, and polls for the results.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { planTrial } from "../engine/plan/plan.js";
+import { peakBytesOf, planTrial } from "../engine/plan/plan.js";
 import { InputError, Interrupted, LimitReached, TrialFailure } from "../../shared/errors.js";
 import { trialSchema, type TrialRecord } from "../../records/run/record.js";
 import { memoryOfNodes } from "../programs/instances.js";
@@ -130,7 +130,7 @@ export function queueAndParcelsOf(
 ): { readonly queue: string; readonly parcels: Parcels } {
   const { program, built: compiledFolder } = scenario.protocol;
   const plan = planTrial({ ...scenario, workers: 1, observe: false });
-  const memoryBytes = plan.memoryBytes + memoryOfNodes(program, scenario.nodes);
+  const memoryBytes = peakBytesOf(plan) + memoryOfNodes(program, scenario.nodes);
   const queueSizeMib = sizeOf(memoryBytes);
   if (queueSizeMib === undefined) {
     throw new InputError(

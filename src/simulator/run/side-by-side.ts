@@ -21,6 +21,8 @@ export interface WantedTrial {
 export interface SideBySide<W extends WantedTrial> {
   /** Nodes of the largest scenario, which limits how many trials fit into memory at the same time. */
   readonly nodesMax: number;
+  /** The most memory that one of the trials may write, which does so too. */
+  readonly bytesMax?: number;
   /**
    * Returns the next trial of a free slot; undefined ends the slot.
    * @param last the slot's previous trial. Another trial of the same scenario needs no new memory
@@ -48,10 +50,11 @@ export const SLOT_NODES_MAX = 10_000_000;
 /**
  * The number of trials that this machine runs in parallel, each on `workers` threads.
  * @param nodesMax the nodes of the largest trial
+ * @param bytes the most memory that a trial may write
  */
-export function slotsFor(workers: number, nodesMax: number): number {
+export function slotsFor(workers: number, nodesMax: number, bytes = 0): number {
   if (nodesMax > SLOT_NODES_MAX) return 1;
-  return trialsAtOnce({ workers });
+  return trialsAtOnce({ workers, bytes });
 }
 
 type Slot = { scenario?: Scenario; executor?: TrialExecutor };
@@ -112,7 +115,7 @@ export class TrialPool {
  * @throws TrialFailure when a worker dies or the backends disagree; the signal's reason when it aborts
  */
 export const runSideBySide: RunTrials = async (workers, source) => {
-  const pool = new TrialPool(workers, slotsFor(workers, source.nodesMax));
+  const pool = new TrialPool(workers, slotsFor(workers, source.nodesMax, source.bytesMax));
   await pool.drain(source).finally(() => pool.close());
 };
 

@@ -14,6 +14,7 @@ import { plural } from "../../../report/format.js";
 import { checkSwept } from "../../../simulator/run/check-steps.js";
 import { asksForTime } from "../../../simulator/run/paired-trials.js";
 import { slotsFor } from "../../../simulator/run/side-by-side.js";
+import { peakBytes } from "../../../simulator/run/threads.js";
 import { sweepId, sweepRecord, tradeOffField } from "../../../simulator/run/sweeps/sweep-record.js";
 import { runSweepTasks, type SweepTask } from "../../../simulator/run/sweeps/sweep.js";
 import { runTimedTasks, timedTask } from "../../../simulator/run/sweeps/timed.js";
@@ -132,7 +133,10 @@ async function runSweep(
 /** Forecasts the cost of the tasks instead of running them. */
 async function dryRun(tasks: readonly SweepTask[]): Promise<Result> {
   const nodesMax = Math.max(...tasks.map(({ scenario }) => scenario.nodes));
-  const parallelTrials = isTimed(tasks) ? 1 : slotsFor(tasks[0]!.scenario.workers, nodesMax);
+  const bytesMax = peakBytes(tasks.map(({ scenario }) => scenario));
+  const parallelTrials = isTimed(tasks)
+    ? 1
+    : slotsFor(tasks[0]!.scenario.workers, nodesMax, bytesMax);
   return { output: `${await forecast(tasks, parallelTrials)}\n` };
 }
 

@@ -60,6 +60,17 @@ export function delayTables(
   return { ...delays, tail, tailTicks: largest(tail) - delays.longest };
 }
 
+/**
+ * The mean latency in ticks, if all entries of the table are equally likely. With zones, it is the larger of the means
+ * within and between data centres.
+ */
+export function meanDelay({ kind, constant, table, inflation }: DelayTables): number {
+  if (table.length === 0) return constant;
+  if (kind === LATENCY_KINDS.zones)
+    return Math.max(meanOf(table.subarray(0, QUANTILES)), meanOf(table.subarray(QUANTILES)));
+  return meanOf(table) * (inflation.length === 0 ? 1 : meanOf(inflation) / INFLATION_SCALE);
+}
+
 function constantDelay(ticks: number): DelayTables {
   return {
     kind: LATENCY_KINDS.constant,
@@ -171,6 +182,11 @@ function edgeLatencies(network: Network): Float32Array {
   return values;
 }
 
+function meanOf(values: Uint16Array): number {
+  let total = 0;
+  for (let index = 0; index < values.length; index++) total += values[index]!;
+  return total / values.length;
+}
 function largest(values: Uint16Array): number {
   let max = 1;
   for (let index = 0; index < values.length; index++) max = Math.max(max, values[index]!);

@@ -10,6 +10,7 @@ import {
   CHECKS_DEPARTURES,
   CONNECTED_LEFT,
   DATAGRAMS_LEFT,
+  FULL_TABLE_MESSAGES,
   LARGEST_UNDER_LOSS,
   QUEUE_DROPS,
   SCARCE_ROLES,
@@ -56,6 +57,8 @@ export function incidentsOf(run: TrialRun): Incidents {
   // Connections that a full table closed while they still had messages in flight.
   const busyClosed = sum(wordPerWorker(BUSY_CLOSED));
   if (busyClosed > 0) incidents.busyClosed = busyClosed;
+  const fullTableMessages = sum(wordPerWorker(FULL_TABLE_MESSAGES));
+  if (fullTableMessages > 0) incidents.fullTableMessages = fullTableMessages;
   // The bytes of the largest message over a lossy connection; 0 if no message was large.
   const largestUnderLoss = Math.max(...wordPerWorker(LARGEST_UNDER_LOSS));
   if (largestUnderLoss > 0) incidents.largestUnderLoss = largestUnderLoss;

@@ -13,6 +13,7 @@ import { runSideBySide, type RunTrials } from "../side-by-side.js";
 import type { PlainSettings } from "../../scenario/schema.js";
 import type { Scenario } from "../../scenario/scenario.js";
 import { sum } from "../../../shared/statistics/sum.js";
+import { peakBytes } from "../threads.js";
 
 /** A sweep with more trials keeps no curves, because they would fill its record. */
 const CURVE_TRIALS_MAX = 2000;
@@ -74,6 +75,7 @@ export async function runSweepTasks(
   };
   await runTrials<TaskTrial>(tasks[0]?.scenario.workers ?? 1, {
     nodesMax: Math.max(...tasks.map(({ scenario }) => scenario.nodes)),
+    bytesMax: peakBytes(tasks.map(({ scenario }) => scenario)),
     next(previousTrial) {
       const progress = chooseTask(previousTrial?.progress);
       if (progress === undefined) return undefined;

@@ -17,6 +17,7 @@ import { sweptRun, type SweepTask } from "./sweep.js";
 import { TimedRace } from "./timed-race.js";
 import { inTurns } from "./turns.js";
 import type { Scenario } from "../../scenario/scenario.js";
+import { peakBytes } from "../threads.js";
 
 export interface TuneOptions {
   /** For each setting, its scenario and the key that identifies it. */
@@ -81,6 +82,7 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
     await runTrials<SettingTrial>(workers, {
       ahead: TRIALS_AHEAD_MAX,
       nodesMax: Math.max(...scenarios.map(({ nodes }) => nodes)),
+      bytesMax: peakBytes(scenarios),
       next() {
         if (stopSignal.aborted) return undefined;
         const trial = speculativeRace.next();
@@ -136,6 +138,6 @@ function runsByKey(
 
 /** @param costName the name of the measure that is the trial's cost */
 export function raceTrial(scenario: Scenario, costName: string, trial: TrialRecord): RaceTrial {
-  const hasOverflow = trial.overflows !== undefined;
+  const hasOverflow = (trial.overflows ?? []).length > 0;
   return { cost: measured(trial, costName), hasOverflow, ...evidenceOf(scenario, trial) };
 }
