@@ -8,6 +8,7 @@ import { planTrial } from "../../src/simulator/engine/plan/plan.js";
 import { prepareAfter, prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
 import { buildNetwork, type NetworkSpec } from "../../src/simulator/network/build.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../src/simulator/network/environment.js";
+import { smallerForCheck } from "../../src/simulator/run/check-size.js";
 import { Session, runScenario } from "../../src/simulator/run/run-scenario.js";
 import { TrialExecutor } from "../../src/simulator/run/trials.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
@@ -55,6 +56,29 @@ describe.each(["replica-sync", "rumor-stream"])("%s", (protocol) => {
     ["a graph", { network: { topology: "k-out", degree: 4 } }],
     ["zones", { network: { dcs: 3, racks: 2 } }],
     ["a crash", { environment: { outages: [{ ...SPAN, share: 0.3, state: "lost" }] } }],
+    [
+      "a rolling restart",
+      { environment: { outages: [{ from: 2, until: 5, first: 0, share: 1, batches: 40 }] } },
+    ],
+    [
+      "a partition, and peers by zone",
+      {
+        network: { dcs: 3, selection: "zones" },
+        environment: { partitions: [{ ...SPAN, share: 0.3 }] },
+      },
+    ],
+    [
+      "partitions that overlap, and a crash",
+      {
+        environment: {
+          partitions: [
+            { ...SPAN, share: 0.3, direction: "in" },
+            { from: 5, until: 11, share: 0.6 },
+          ],
+          outages: [{ from: 4, until: 9, share: 0.2, state: "lost" }],
+        },
+      },
+    ],
     ["churn", { environment: { churn: { law: "exponential", session: 9, downtime: 3 } } }],
     ["a lossy period", { environment: { outages: [{ ...SPAN, effect: "lossy", ratio: 0.6 }] } }],
   ])("has the general path's result with %s", async (_, each) => {
@@ -72,7 +96,6 @@ describe.each(["replica-sync", "rumor-stream"])("%s", (protocol) => {
   });
 
   it.each<[string, EnvironmentSpec]>([
-    ["a partition", { partitions: [{ ...SPAN, share: 0.3 }] }],
     ["duplicates", { duplicateRatio: 0.1 }],
     ["a period of duplicates", { outages: [{ ...SPAN, effect: "duplicate", ratio: 0.5 }] }],
   ])("sends whole messages with %s", async (_, environment) => {
@@ -119,18 +142,51 @@ describe("a run", () => {
     expect(record).toMatchObject({ observed: null, agreement: { digestsEqual: null } });
   });
 
-  it("records a disagreement if the general path has another result", async () => {
-    const scenario = await scenarioOf({});
-    const other = await scenarioOf({ network: { lossRatio: 0.1 } });
-    const pool = new WorkerPool(1);
-    const session = new Session(scenario, {});
-    const executor = new TrialExecutor(scenario, pool);
-    try {
-      await session.runTrials([executor]);
-      await session.checkFastPath(new TrialExecutor(other, pool, { observe: true }));
-    } finally {
-      await pool.close();
-    }
-    expect(session.record(executor).agreement.digestsEqual).toBe(false);
+  it("checks a million nodes in a smaller cluster with the same faults, and several buckets in a shard", async () => {
+    const large = await scenarioOf({
+      nodes: 1e6,
+      crash: ["999999@3"],
+      environment: { partitions: [{ ...SPAN, first: 5e5, count: 1e5 }] },
+    });
+    const plan = planTrial({ ...(await smallerForCheck(large))!, observe: false });
+    expect(plan).toMatchObject({ nodes: 70_000, shards: 9, shardShift: 13, packedShift: 12 });
+    expect(plan.environment).toMatchObject({
+      partitions: [{ first: 35_000, end: 42_000 }],
+      outages: [{ nodes: { ranges: [{ first: 69_999, end: 70_000 }] } }],
+    });
   });
+
+  it("agrees with itself in the smaller cluster", async () => {
+    const scenario = await scenarioOf({
+      nodes: 20_000,
+      trials: 1,
+      restart: ["all:500@2..3"],
+      stop: { maxRounds: 10 },
+    });
+    expect(await smallerForCheck(scenario)).toMatchObject({ nodes: 2500 });
+    expect(await runScenario(scenario)).toMatchObject({
+      status: "complete",
+      agreement: { digestsEqual: null },
+    });
+  });
+
+  it.each([300, 100])(
+    "records a disagreement if the general path has another result with %i nodes",
+    async (nodes) => {
+      const scenario = await scenarioOf({});
+      const other = await scenarioOf({ nodes, network: { lossRatio: 0.1 } });
+      const pool = new WorkerPool(1);
+      const session = new Session(scenario, {});
+      const executor = new TrialExecutor(scenario, pool);
+      try {
+        await session.runTrials([executor]);
+        if (nodes !== scenario.nodes)
+          await session.checkFastPath(new TrialExecutor(await scenarioOf({ nodes }), pool));
+        await session.checkFastPath(new TrialExecutor(other, pool, { observe: true }));
+      } finally {
+        await pool.close();
+      }
+      expect(session.record(executor).agreement.digestsEqual).toBe(false);
+    },
+  );
 });

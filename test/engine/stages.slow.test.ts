@@ -31,11 +31,12 @@ async function run(settings: Scenario, way: "wasm" | "ts" | "plain"): Promise<Tr
   return runInline({ ...prepared, plan: way === "plain" ? plainly(plan) : plan, backend }, 7);
 }
 
-const outcome = ({ digest, series, departures, queueDrops }: TrialResult) => [
+const outcome = ({ digest, series, departures, queueDrops, fullTableMessages }: TrialResult) => [
   digest,
   series.inFlight,
   departures,
   queueDrops,
+  fullTableMessages,
 ];
 const UNIFORM = { latency: "uniform", latencyMsMin: 10, latencyMsMax: 100 } as const;
 const CRASH = { outages: [{ from: 2, until: 5, share: 0.3 }] };
@@ -60,6 +61,18 @@ const LINKS: [name: string, environment: object, parameters: object][] = [
   ],
   ["with partitions that overlap", { partitions: CUTS }, {}],
 ];
+const CONNECTIONS: [name: string, lossRatio: number, environment: object, parameters: object][] = [
+  ["with loss and full tables", 0.2, { keptConnections: 2 }, {}],
+  [
+    "with rates and crashes",
+    0.05,
+    { uplinkKbps: 300, downlinkKbps: 400, queueMs: 30, ...CRASH },
+    {},
+  ],
+  ["with some large messages", 0, RATES, { payloadBytes: 4000 }],
+  ["with handshakes and slow nodes", 0.05, { connections: "new", outages: [SLOW] }, {}],
+];
+const BY_ZONE = { dcs: 3, racks: 100, selection: "zones", lossRatio: 0.1 };
 
 describe("batches of hundreds of messages give what single messages give", () => {
   it.each<[string, string, object]>([
@@ -120,6 +133,30 @@ describe("batches of hundreds of messages give what single messages give", () =>
       "push-pull",
       { network: { ...UNIFORM, dcs: 2, lossRatio: 0.1 }, environment, parameters },
     ]),
+    ...CONNECTIONS.map(([name, lossRatio, environment, parameters]): [string, string, object] => [
+      `over connections ${name}`,
+      "replica-sync",
+      {
+        network: { ...UNIFORM, latencyMsMax: 30, lossRatio },
+        environment,
+        parameters: { compareEvery: 1, ...parameters },
+      },
+    ]),
+    [
+      "with peers by zone",
+      "push-pull",
+      { network: { ...UNIFORM, ...BY_ZONE }, parameters: { fanout: 3 } },
+    ],
+    ["in rounds with peers by zone", "push-pull", { clock: { kind: "round" }, network: BY_ZONE }],
+    [
+      "with a rack of fewer nodes than peers",
+      "pull",
+      {
+        nodes: 2102,
+        network: { ...UNIFORM, ...BY_ZONE, dcs: 1, racks: 301, outsideDc: 0, outsideRack: 0 },
+        parameters: { fanout: 3 },
+      },
+    ],
     ["with Poisson timers", "push-pull", { network: UNIFORM, clock: POISSON }],
     [
       "with Poisson timers, few neighbours and a slow downlink",

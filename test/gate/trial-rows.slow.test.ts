@@ -1,9 +1,11 @@
 /** The gate's trials in real processes and worker pools, with fewer nodes. */
 import { expect, it, onTestFinished } from "vitest";
-import { millionNodeBenches } from "../../bench/kernels/rounds.js";
+import { conditionBenches, millionNodeBenches } from "../../bench/kernels/rounds.js";
 import { listTargets } from "../../src/cli/gate/sides.js";
 import { VariantProcess } from "../../src/gate/processes/variant-process.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
+import { isPacked } from "../../src/simulator/engine/memory/packed.js";
+import { planTrial } from "../../src/simulator/engine/plan/plan.js";
 import { runScenario } from "../../src/simulator/run/run-protocol.js";
 import { TrialExecutor } from "../../src/simulator/run/trials.js";
 import { scenarioOf } from "../../src/simulator/scenario/resolve.js";
@@ -23,7 +25,20 @@ it("covers every path of the engine", async () => {
   expect(paths).toEqual(["round mailbox", "round bits", "event mailbox", "event contacts"]);
 });
 
-it.each(sample(millionNodeBenches, 2))(
+it("covers batches over connections, a fault with packed messages, and whole messages in rounds", async () => {
+  const scenarios = conditionBenches.map(({ scenario }) =>
+    scenarioOf({ ...scenario, observe: false }),
+  );
+  const plans = (await Promise.all(scenarios)).map(planTrial);
+  expect(plans.map(isPacked)).toEqual([false, true, false]);
+  expect(plans).toMatchObject([
+    { posts: { isStaged: true }, environment: { connections: { recovers: true } } },
+    { environment: { mortal: true } },
+    { path: "mailbox", clock: { kind: "round" } },
+  ]);
+});
+
+it.each(sample([...millionNodeBenches, ...conditionBenches], 2))(
   "$id gives the result of `run`, one round at a time",
   async (bench) => {
     const targets = await listTargets(

@@ -10,12 +10,12 @@ import {
 } from "../layout/context";
 import { DOOMED, OVER_TCP, OVER_TCP_SHIFT, SIZE_MAX, TAIL_LATENCY, TAIL_SENT, WAITED } from "../layout/message";
 import {
-  OUTBOX_ENTRIES, POST_DELAY, POST_EDGE, POST_FROM, POST_KIND, POST_LATENCY, POST_ROW, POST_SINK, POST_TO,
+  OUTBOX_ENTRIES, POST_DELAY, POST_EDGE, POST_FROM, POST_KIND, POST_LATENCY, POST_RANDOM, POST_ROW, POST_SINK, POST_TO,
 } from "../layout/outbox";
 import { NO_LINK, WARM_CONNECTIONS } from "../layout/values";
 import { LINE_BYTES, readTableAhead } from "../nodes/ahead";
 import { isOutside } from "../numbers/ranges";
-import { postWord } from "../numbers/short-random";
+import { postWords } from "../numbers/short-random";
 import { WHEEL_ADDRESS_COLUMN } from "../stages/deferred";
 import { withHeldMark } from "./breaks";
 import { readConnectionsAhead } from "./connections";
@@ -27,6 +27,7 @@ const LIST_BYTES: u32 = OUTBOX_ENTRIES << 2;
 const ENTRIES: u32 = POST_SINK;
 const SENDERS: u32 = ENTRIES + LIST_BYTES;
 const RECEIVERS: u32 = SENDERS + LIST_BYTES;
+const NO_NODE: u32 = 0xffffffff;
 
 /** Whether messages over connections need this stage, or else the rules for single messages. */
 export function hasConnectionRules(c: u32): bool {
@@ -73,15 +74,27 @@ export function stageConnections(c: u32, first: u32, end: u32, count: u32): void
   const posted = getU32(c, POSTED);
   const hasShortcut = getU32(c, CONNECTION_STATE) == WARM_CONNECTIONS
     && (getU32(c, HANDSHAKE_RTTS) | getU32(c, WINDOW_BYTES) | getU32(c, SLOW_NOW)) == 0;
+  const postedBefore = posted - ((end - first) >>> 2);
+  postWords(c, first + POST_RANDOM, first + POST_FROM, (end - first) >>> 2, postedBefore, LOSS_WORD_NUMBER);
+  // If the last message took the shortcut, the next one over the same connection needs no look at it.
+  let clearFrom = NO_NODE;
+  let clearTo = NO_NODE;
   for (let i: u32 = 0; i < count; i++) {
     const entry = getU32(first + ENTRIES, i);
     if ((loadU32(entry + POST_KIND) & DOOMED) != 0) continue;
     const from = loadU32(entry + POST_FROM);
+    const to = loadU32(entry + POST_TO);
+    const isPlain = hasShortcut && loadU32(entry + POST_ROW) == 0 && loadU32(entry + POST_RANDOM) >= getU32(c, UNACKED_BELOW);
+    if (isPlain && ((from == clearFrom && to == clearTo) || leavesAtOnce(c, from, to))) {
+      storeU32(entry + POST_ROW, getU32(c, TICK) + loadU32(entry + POST_DELAY));
+      clearFrom = from;
+      clearTo = to;
+      continue;
+    }
+    clearFrom = NO_NODE;
     // The entry's own sequence number selects its random words.
-    setU32(c, POSTED, posted + 1 - ((end - entry) >>> 2));
-    const isPlain = hasShortcut && loadU32(entry + POST_ROW) == 0 && postWord(c, from, LOSS_WORD_NUMBER) >= getU32(c, UNACKED_BELOW);
-    if (isPlain && leavesAtOnce(c, from, loadU32(entry + POST_TO))) storeU32(entry + POST_ROW, getU32(c, TICK) + loadU32(entry + POST_DELAY));
-    else departEntry(c, entry);
+    setU32(c, POSTED, postedBefore + 1 + ((entry - first) >>> 2));
+    departEntry(c, entry);
   }
   setU32(c, POSTED, posted);
 }

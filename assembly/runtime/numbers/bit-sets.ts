@@ -2,7 +2,7 @@
  * Bit sets, which implement the `bits[n]` type in a protocol's code. `set` and `other` are addresses of u32 arrays of
  * length `words`. Element i is bit i % 32 of word i / 32. Only `set` is ever changed.
  */
-import { getU32, lowestBit, popcount, setU32 } from "../../memory";
+import { getBit, getU32, lowestBit, popcount, setU32 } from "../../memory";
 
 const NO_ELEMENT: u32 = 0xffffffff;
 
@@ -49,4 +49,14 @@ export function bitsNext(set: u32, from: u32, words: u32): u32 {
     if (getU32(set, wordIndex) != 0) return (wordIndex << 5) + lowestBit(getU32(set, wordIndex));
   }
   return NO_ELEMENT;
+}
+
+/**
+ * Bit i of the result is the set's bit for entry i of a list of up to 32 numbers. Filtering a list by this word is
+ * faster than in one pass, where the address of each store would depend on the load before it.
+ */
+export function gatherBits(set: u32, list: u32, count: u32): u32 {
+  let bits: u32 = 0;
+  for (let i: u32 = 0; i < count; i++) bits |= getBit(set, getU32(list, i)) << i;
+  return bits;
 }

@@ -9,8 +9,3 @@ export function isOutside(offset: u32, size: u32): u32 {
 export function otherThan(node: u32, number: u32): u32 {
   return number + ((node - 1 - number) >>> 31);
 }
-
-/** `ifSet` for a mask of all ones, and `otherwise` for 0. Both must be below 2^31. */
-export function selectBits(mask: u32, ifSet: u32, otherwise: u32): u32 {
-  return otherwise ^ ((ifSet ^ otherwise) & mask);
-}

@@ -4,7 +4,8 @@
  * for a trial and tick, and of two inputs that the caller chooses. The hex constants are common hash multipliers.
  */
 import { getU32, mul32, mulHigh } from "../../memory";
-import { rejectBelow } from "../../kernels/random";
+import { fillWords } from "../../kernels/batch";
+import { mixWords, rejectBelow } from "../../kernels/random";
 import { FIRST_KEY, POSTED, SECOND_KEY, SEED, TICK } from "../layout/context";
 import { POST_NUMBERS } from "../layout/values";
 
@@ -45,7 +46,15 @@ export function shortWord(c: u32, a: u32, b: u32): u32 {
 export function postWord(c: u32, from: u32, purpose: u32): u32 {
   // POSTED counts the messages that the shard has sent in this tick, so it identifies this one. POST_NUMBERS is a
   // high bit that keeps these counts apart from other callers' inputs.
-  return mixed(firstKey(c), secondKey(c) ^ mul32(purpose, 0xc2b2ae35), from, POST_NUMBERS | getU32(c, POSTED)) >>> 0;
+  return mixed(firstKey(c), purposeKey(c, purpose), from, POST_NUMBERS | getU32(c, POSTED)) >>> 0;
+}
+/** postWord for `count` messages that follow the message number `posted`. Both lists have room for a multiple of 4. */
+export function postWords(c: u32, out: u32, senders: u32, count: u32, posted: u32, purpose: u32): void {
+  fillWords(out, count, (POST_NUMBERS | (posted + 1)) >>> 0, 1);
+  mixWords(out, senders, out, count, firstKey(c), purposeKey(c, purpose));
+}
+function purposeKey(c: u32, purpose: u32): u32 {
+  return secondKey(c) ^ mul32(purpose, 0xc2b2ae35);
 }
 
 /**

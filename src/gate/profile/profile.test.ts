@@ -241,3 +241,12 @@ it.each([
     expect(count).toBe(all);
   },
 );
+
+it("samples a long first trial instead of repeating it", async () => {
+  let count = 0;
+  const clock = vi.spyOn(ThreadSampler.prototype, "nowUs").mockImplementation(() => 3e6 * count);
+  onTestFinished(() => clock.mockRestore());
+  const { locate } = new BuildSources({ root: packageRoot, model: "pull" });
+  await sampleTrials([() => Promise.resolve(count++)], locate, 1, 2000);
+  expect(count).toBe(1);
+});

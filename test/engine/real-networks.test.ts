@@ -1,0 +1,83 @@
+/** Large trials in real networks: their plans, their failure when memory is full, and full tables of connections. */
+import { describe, expect, it } from "vitest";
+import { OVERFLOW } from "../../assembly/runtime/layout/context.js";
+import { mergeOverflows } from "../../src/records/run/overflows.js";
+import { InputError, LimitReached, MailboxesFull } from "../../src/shared/errors.js";
+import { planTrial } from "../../src/simulator/engine/plan/plan.js";
+import { reserveBytes, reserveOf } from "../../src/simulator/engine/plan/reserve.js";
+import { checkMessages } from "../../src/simulator/engine/tick-failures.js";
+import type { TrialRun } from "../../src/simulator/engine/trial-run.js";
+import { runScenario } from "../../src/simulator/run/run-scenario.js";
+import { peakBytes } from "../../src/simulator/run/threads.js";
+import { scenarioOf } from "../../src/simulator/scenario/resolve.js";
+
+const GIB = 2 ** 30;
+const PRESETS = ["lan-dc", "multi-dc", "public-p2p", "blockchain", "5g-mmtc", "edge-vehicles"];
+const LAN = { protocol: "replica-sync", nodes: 1e6, preset: "lan-dc", observe: false };
+const planOf = async (settings: object) => planTrial(await scenarioOf({ ...LAN, ...settings }));
+
+describe("a million nodes", () => {
+  it.each(PRESETS)("are planned in %s", async (preset) => {
+    expect((await planOf({ preset })).memoryBytes).toBeLessThan(1.75 * GIB);
+    for (const protocol of ["rumor-stream", "redis-cluster"])
+      expect((await planOf({ protocol, preset })).memoryBytes).toBeLessThanOrEqual(4 * GIB);
+  });
+
+  it("are refused for their state or a long pause, but not for an estimate of traffic", async () => {
+    const parameters = { fanout: 60, updates: 64, updatesPerRound: 64 };
+    await expect(planOf({ preset: "multi-dc", parameters })).resolves.toBeDefined();
+    await expect(planOf({ parameters: { keys: 4096, leaves: 4096 } })).rejects.toThrow(InputError);
+    await expect(planOf({ preset: "edge-vehicles", pause: ["50%@1s..9s"] })).rejects.toThrow(
+      "shorter pauses",
+    );
+  });
+
+  it("keep room for full queues, which trials side by side must count", async () => {
+    const plan = await planOf({});
+    expect(plan.memoryBytes + reserveBytes(plan)).toBe(4 * GIB);
+    expect(peakBytes([await scenarioOf(LAN)])).toBe(4 * GIB);
+  });
+
+  it("give a worker with more shards more of the reserve", async () => {
+    const plan = await planOf({ preset: "multi-dc", workers: 3 });
+    const [one, two] = [reserveOf(plan, 4 * GIB, 1), reserveOf(plan, 4 * GIB, 2)];
+    expect(two[0]).toBe(one[1]);
+    expect(two[1] - two[0]).toBeGreaterThan(1.4 * (one[1] - one[0]));
+  });
+
+  it("are not repeated once their messages fill the largest memory", async () => {
+    const run = { task: { plan: await planOf({}), seed: 1 }, words: { [OVERFLOW]: 1 } };
+    const fill = (byteLength: number) => () =>
+      checkMessages({ ...run, memory: { buffer: { byteLength } } } as unknown as TrialRun, 0, 0);
+    expect(fill(2 * GIB)).toThrow(MailboxesFull);
+    expect(fill(4 * GIB)).toThrow(LimitReached);
+    expect(fill(4 * GIB)).toThrow("queueMs");
+  });
+});
+
+describe("a table of connections", () => {
+  const lossy = { latency: "constant", latencyMs: 50, lossRatio: 0.1 } as const;
+  const graph = { ...lossy, topology: "k-out", degree: 4 } as const;
+  const trialOf = async (network: object, keptConnections: number) => {
+    const settings = { protocol: "replica-sync", nodes: 1000, trials: 1, backend: "wasm" } as const;
+    const { arms } = await runScenario(
+      await scenarioOf({ ...settings, network, environment: { keptConnections } }),
+    );
+    return arms[0]!.trials[0]!;
+  };
+
+  it.each([
+    ["no overflow if no message meets a closed connection", lossy, 2, false],
+    ["an overflow if pairs meet again", graph, 1, true],
+  ])("has %s", async (_, network, slots, matters) => {
+    const [small, large] = [await trialOf(network, slots), await trialOf(network, 1000)];
+    expect(small.busyClosed).toBeGreaterThan(0);
+    expect(small.digest !== large.digest).toBe(matters);
+    expect("overflows" in mergeOverflows([small])).toBe(matters);
+  });
+
+  it("has room for a node's neighbours in any model", async () => {
+    const scenario = await scenarioOf({ protocol: "replica-sync", nodes: 40_000, network: graph });
+    expect(planTrial(scenario).environment.connections!.slots).toBeGreaterThanOrEqual(8);
+  });
+});
