@@ -5,6 +5,8 @@ export const PLANNED_CUT_WORDS: u32 = 8;
 export const STALL_WORDS: u32 = 8;
 /** @public Only the check of offsets reads it. */
 export const RECOVERY_WORDS: u32 = 4;
+/** @public Only the check of offsets reads it. */
+export const RACK_CHOICE_WORDS: u32 = 24;
 export const TRAFFIC_WORDS: u32 = 16;
 /** Words of a connection, without and with shared downlinks. */
 export const CONNECTION_WORDS: u32 = 4;
@@ -149,3 +151,20 @@ export const LEAST_QUANTILE: u32 = 0;
 export const PLACE_X: u32 = 0;
 export const PLACE_Y: u32 = 1;
 export const PLACE_Z: u32 = 2;
+
+// Where the nodes of one rack find peers by zone. A draw may ask to leave the rack (1), the data centre (2), both or
+// neither, and each list has an entry for these four cases. The peer is in an outer zone, but not in an inner one.
+// @offsets rack choices u32[RACK_CHOICE_WORDS]
+export const OUTER_FIRST: u32 = 0; // length 4
+/** An inner zone of one node is the node that draws. */
+export const INNER_FIRST: u32 = 4; // length 4
+export const INNER_NODES: u32 = 8; // length 4
+/** The number of possible peers, and its rejectBelow. */
+export const PEER_CHOICES: u32 = 12; // length 4
+export const BIASED_BELOW: u32 = 16; // length 4
+/** The positions of the rack. */
+export const RACK_FIRST: u32 = 20;
+export const RACK_NODES: u32 = 21;
+/** A draw asks to leave a zone if its random word for that zone is below this threshold. */
+export const ASKS_DC_BELOW: u32 = 22;
+export const ASKS_RACK_BELOW: u32 = 23;

@@ -13,12 +13,10 @@ import {
 } from "../../kernels/batch";
 import { mixWords } from "../../kernels/random";
 import {
-  EVENT_CLOCK, GRAPH, LOSS_BY_SLOT, NODES, OFFSETS_AT, OUTBOX_AT, SCRATCH_AT, SLOTS, STAGED_SLOTS, TARGETS_AT,
+  EVENT_CLOCK, GRAPH, LOSS_BY_SLOT, NODES, OFFSETS_AT, SCRATCH_AT, SLOTS, STAGED_SLOTS, TARGETS_AT,
 } from "../layout/context";
 import { ANY_PEER, KIND_SLOT, SLOT_SHIFT } from "../layout/message";
-import {
-  BATCH, POST_DELAY, POST_EDGE, POST_FROM, POST_KIND, POST_RANDOM, POST_ROW, POST_SINK, POST_TO,
-} from "../layout/outbox";
+import { BATCH, POST_DELAY, POST_EDGE, POST_FROM, POST_KIND, POST_RANDOM, POST_ROW, POST_TO } from "../layout/outbox";
 import { EVENT_PEER, NODE_TO_BLOCK_SHIFT, RETRY_SHIFT } from "../layout/values";
 import { forgetDraws } from "../access";
 import { slotFates } from "../network/loss";
@@ -26,8 +24,10 @@ import { positionOf } from "../network/zones";
 import { otherThan } from "../numbers/ranges";
 import { copyShort } from "../numbers/short-copies";
 import { firstKey, mixedBelow, secondKey } from "../numbers/short-random";
+import { NOBODY } from "../peers/peer-words";
 import { choosePeers, chosenPeer, pickEdge, pickSlots } from "../peers/peers";
-import { NOBODY, draftZonePeers, isListed, isSelecting, pickAnyone } from "../peers/selection";
+import { isListed, isSelecting, pickAnyone } from "../peers/selection";
+import { draftZonePeers, zonePickers } from "../peers/zone-peers";
 import { firstDeferred, moveDeferred } from "./deferred";
 import { copyOwnWords, wordsOfPost } from "./entries";
 
@@ -127,10 +127,9 @@ function chooseReceivers(c: u32, first: u32, end: u32, allNeedPeers: bool): bool
 /** Drafts the peers of all senders, slot by slot, and then redraws those that were biased or repeated. */
 function chooseByZone(c: u32, first: u32, end: u32): bool {
   const slots = getU32(c, SLOTS);
-  // Two free columns list each sender's first entry and its position. The outbox's sink takes the drafts.
+  // A free column lists each sender's first entry.
   const rows = first + POST_ROW;
-  const positions = first + POST_RANDOM;
-  const drafts = getU32(c, OUTBOX_AT) + POST_SINK;
+  const positions = zonePickers(c);
   let count: u32 = 0;
   for (let entry = first; entry < end; entry += 4) {
     if ((loadU32(entry + POST_KIND) & ANY_PEER) == 0) continue;
@@ -142,7 +141,7 @@ function chooseByZone(c: u32, first: u32, end: u32): bool {
   // Only NOBODY has the top bit.
   let allBits: u32 = 0;
   for (let slot: u32 = 0; slot < slots; slot++) {
-    draftZonePeers(c, positions, count, slot, drafts);
+    const drafts = draftZonePeers(c, count, slot);
     for (let i: u32 = 0; i < count; i++) {
       setU32(getU32(rows, i) + POST_TO, slot, getU32(drafts, i));
       allBits |= getU32(drafts, i);
