@@ -17,7 +17,12 @@ import * as twin from "./batch.js";
 import { bindMemory } from "./memory.js";
 
 type Loop = (first: number, end: number, bound: number) => number;
-let kernels: { memory: WebAssembly.Memory; takeAnyPeers: Loop; roundExponentials: Loop };
+let kernels: {
+  memory: WebAssembly.Memory;
+  takeAnyPeers: Loop;
+  roundExponentials: Loop;
+  takeZonePeers: typeof twin.takeZonePeers;
+};
 
 beforeAll(() => {
   const cwd = mkdtempSync(join(tmpdir(), "hearsay-batch-"));
@@ -54,6 +59,33 @@ it("takes peers up to the first group of four that has a biased word", () => {
     const peers = [100, 101, 103, 104, 105, 106, 107, 108, 109, 110, 111, 112];
     expect([...column(POST_TO).subarray(0, taken)]).toEqual(peers.slice(0, taken));
   }
+});
+
+it.each(["wasm", "ts"])("takes peers by zone up to the end of a rack in %s", (backend) => {
+  const { buffer } = kernels.memory;
+  bindMemory(buffer);
+  const [choices, first, apart] = [65_536, 66_560, 64];
+  // The rack 30 to 39, in the data centre 20 to 59, of 100 nodes: the five lists, the rack, and the two thresholds.
+  const record = [
+    [30, 20, 0, 0],
+    [0, 30, 20, 20],
+    [1, 10, 40, 40],
+    [9, 30, 60, 60],
+    [4, 16, 16, 16],
+    [30, 10, 1, 1],
+  ];
+  new Uint32Array(buffer, choices).set(record.flat());
+  const list = (index: number) => new Uint32Array(buffer, first + index * apart, 6);
+  list(0).set([31, 38, 31, 31, 31, 40]);
+  list(1).set([1, 1, 1, 0, 1, 1]);
+  list(2).set([1, 1, 0, 1, 1, 1]);
+  // The word 0 is biased.
+  list(3)
+    .fill(0.51 * 2 ** 32)
+    .fill(0, 4);
+  const { takeZonePeers } = backend === "ts" ? twin : kernels;
+  expect(takeZonePeers(first, first + 24, apart, choices)).toBe(first + 20);
+  expect([...list(4).subarray(0, 5)]).toEqual([35, 34, 45, 70, 2 ** 32 - 1]);
 });
 
 describe.each(["wasm", "ts"])("roundExponentials in %s", (backend) => {

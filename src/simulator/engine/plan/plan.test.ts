@@ -239,7 +239,7 @@ describe("a plan", () => {
     );
   });
 
-  it("halves the capacity of a model over links until the trial fits, down to a sixteenth", () => {
+  it("halves the pool for estimated traffic until the trial fits", () => {
     const given = { protocol: "gossipsub", nodes: 100, clock: EVENTS };
     const settings = settingsOf({ ...given, network: network({ topology: graph(100, 6) }) });
     const messagesOf = (inFlight: number, capacity = 1, needsLinks = true): number | string => {
@@ -251,8 +251,8 @@ describe("a plan", () => {
     };
     // A message has 28 bytes, so 1.5e8 messages fit.
     const stated = [1.2e8, 2.4e8, 3.2e8, 19.2e8, 32e8].map((count) => messagesOf(count));
-    expect(stated).toEqual([1.2e8, 1.2e8, 0.8e8, 1.2e8, "refused"]);
-    expect([messagesOf(1.2e8, 2), messagesOf(2.4e8, 1, false)]).toEqual(["refused", "refused"]);
+    expect(stated).toEqual([1.2e8, 1.2e8, 0.8e8, 1.2e8, 1e8]);
+    expect([messagesOf(1.2e8, 2), messagesOf(2.4e8, 1, false)]).toEqual([1.2e8, 1.2e8]);
   });
 });
 

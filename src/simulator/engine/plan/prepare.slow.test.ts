@@ -74,8 +74,7 @@ describe("the capacity for messages", () => {
     const { protocol, ...settings } = await smallScenario(findProtocol("gossipsub")!, blocks);
     const plan = planTrial({ ...settings, protocol });
     expect(plan.memoryBytes).toBeLessThanOrEqual(4 * 2 ** 30);
-    expect(() => planTrial({ ...settings, protocol, capacity: 2 })).toThrow(
-      /needs \d+(\.\d)? GiB at 1e6 nodes/,
-    );
+    // The reserve takes the rest, so a retry could not get more.
+    expect(plan.memoryBytes + reserveBytes(plan)).toBe(4 * 2 ** 30);
   });
 });
