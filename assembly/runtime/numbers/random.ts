@@ -3,8 +3,8 @@
  * time and a stream. The time (drawTick) is the round on a round clock, and the tick on an event clock. `number` is the
  * number of the stream, from 0 to 255. A node needs a different one for each independent draw at one time.
  */
-import { getU32, toF64 } from "../../memory";
-import { drawBelow, threefry } from "../../kernels/random";
+import { getU32, mul32, mulHigh, setU32, toF64 } from "../../memory";
+import { drawBelow, threefry, threefryOfNodes } from "../../kernels/random";
 import { SEED } from "../layout/context";
 import { drawTick } from "../access";
 import { mixed, seedKey } from "./short-random";
@@ -31,4 +31,13 @@ export function isChosen(c: u32, index: u32, subsetId: u32, share: f64): bool {
 /** Returns a random whole number from 0 to `bound` - 1. */
 export function drawWhole(c: u32, number: u32, node: u32, bound: u32): u32 {
   return drawBelow(getU32(c, SEED), PROTOCOL_STREAMS | number, drawTick(c), node, bound);
+}
+/** drawWhole for each of `count` listed nodes. The list, `out` and `spare` have room for a multiple of 4. */
+export function drawWholes(c: u32, number: u32, nodes: u32, count: u32, bound: u32, out: u32, spare: u32): void {
+  threefryOfNodes(out, spare, nodes, (count + 3) & ~3, getU32(c, SEED), PROTOCOL_STREAMS | number, drawTick(c));
+  for (let i: u32 = 0; i < count; i++) {
+    const word = getU32(out, i);
+    const mayBeBiased = mul32(word, bound) < bound;
+    setU32(out, i, mayBeBiased ? drawWhole(c, number, getU32(nodes, i), bound) : mulHigh(word, bound));
+  }
 }
