@@ -156,11 +156,14 @@ describe("a run", () => {
     });
   });
 
-  it("agrees with itself in the smaller cluster", async () => {
+  it.each([
+    ["in the smaller cluster", { restart: ["all:500@2..3"] }],
+    ["if that would have no node up", { crash: ["1..19999@0..3"] }],
+  ])("agrees with itself %s", async (_, faults) => {
     const scenario = await scenarioOf({
       nodes: 20_000,
       trials: 1,
-      restart: ["all:500@2..3"],
+      ...faults,
       stop: { maxRounds: 10 },
     });
     expect(await smallerForCheck(scenario)).toMatchObject({ nodes: 2500 });

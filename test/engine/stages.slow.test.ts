@@ -153,7 +153,7 @@ describe("batches of hundreds of messages give what single messages give", () =>
       "pull",
       {
         nodes: 2102,
-        network: { ...UNIFORM, ...BY_ZONE, dcs: 1, racks: 301, outsideDc: 0, outsideRack: 0 },
+        network: { ...UNIFORM, ...BY_ZONE, dcs: 1, racks: 301, outsideRack: 0 },
         parameters: { fanout: 3 },
       },
     ],

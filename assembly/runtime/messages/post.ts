@@ -20,7 +20,7 @@ import { latencyOf, pairDelay } from "../network/delay";
 import { mirrorOf, peerOf } from "../peers/overlay";
 import { addPost } from "../stages/entries";
 import { messageFrom, messageTo } from "./message";
-import { postOne, postSlowly, postToSlots, postWaiting, replySlowly } from "./post-slowly";
+import { postOne, postSlowly, postToSlots, postWaiting, replySlowly, stageWaiting } from "./post-slowly";
 
 /**
  * Sends a message.
@@ -46,6 +46,11 @@ export function postNow(c: u32, from: u32, to: u32, kind: u32, payload: u32, byt
 /** Sends a message that first waits `ticks` at its sender. */
 export function postAfter(c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes: u32, ticks: u32): u32 {
   return ticks == 0 ? post(c, from, to, kind, payload, bytes) : postWaiting(c, from, to, kind, payload, bytes, ticks);
+}
+
+/** postAfter for compiled steps, which never ask whether a message was lost, so that it can join the batch. */
+export function postDelayed(c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes: u32, ticks: u32): u32 {
+  return ticks == 0 ? post(c, from, to, kind, payload, bytes) : stageWaiting(c, from, to, kind, payload, bytes, ticks);
 }
 
 /** Sends over an edge of the network's graph. `edge` is an index into TARGETS_AT, the list of where edges lead. */

@@ -183,7 +183,7 @@ function postCode(sending: Sending, payload: string, options: readonly string[])
   if (route === "gossip") return `$postToPeers(c$, from, ${kind}, ${payload}, ${bytes})`;
   if (route === "reply") return `$postReply(c$, from, ${kind}, ${payload}, ${bytes})`;
   const postArguments = `c$, from, to, ${kind}, ${payload}, ${bytes}`;
-  return after === "0" ? `$post(${postArguments})` : `$postAfter(${postArguments}, after)`;
+  return after === "0" ? `$post(${postArguments})` : `$postDelayed(${postArguments}, after)`;
 }
 
 /** Code for the word in which the engine takes the number of the message's kind, together with its flags. */
