@@ -9,12 +9,8 @@ import type { TrialResult } from "../engine/trial-run.js";
 const FULL_TABLE_SHARE_MAX = 1e-5;
 
 /** The field `overflows` of a trial's record. It is absent if nothing was dropped, and empty if that did no harm. */
-export function overflowsOf(
-  { model }: Protocol,
-  { overflowCounts = [], busyClosed, fullTableMessages = 0, series }: TrialResult,
-): OverflowsField {
-  const hasTableMattered =
-    fullTableMessages > FULL_TABLE_SHARE_MAX * (sum(series.sent) + sum(series.requests));
+export function overflowsOf({ model }: Protocol, result: TrialResult): OverflowsField {
+  const { overflowCounts = [], busyClosed } = result;
   const overflows = Object.entries(capsOf(model))
     .map(([cap, { meaning, remedy }], index) => ({
       cap,
@@ -23,6 +19,18 @@ export function overflowsOf(
       remedy,
     }))
     .filter(({ count }) => count > 0)
-    .concat(hasTableMattered ? connectionOverflows(busyClosed) : []);
+    .concat(hasTableMattered(result) ? connectionOverflows(busyClosed) : []);
   return overflows.length === 0 && busyClosed === undefined ? {} : { overflows };
+}
+
+/** A note if a full table has affected messages, but too few to count as an overflow. */
+export function fullTableNotes(result: TrialResult): string[] {
+  if (result.fullTableMessages === undefined || hasTableMattered(result)) return [];
+  return [
+    "a full table of connections may have delayed up to 1 in 100,000 messages; a higher environment.keptConnections avoids that",
+  ];
+}
+
+function hasTableMattered({ fullTableMessages = 0, series }: TrialResult): boolean {
+  return fullTableMessages > FULL_TABLE_SHARE_MAX * (sum(series.sent) + sum(series.requests));
 }
