@@ -40,7 +40,8 @@ describe("a million nodes", () => {
 
   it("give a worker with more shards more of the reserve", async () => {
     const plan = await planOf({ preset: "multi-dc", workers: 3 });
-    const [one, two] = [reserveOf(plan, 4 * GIB, 1), reserveOf(plan, 4 * GIB, 2)];
+    const one = reserveOf(plan, 4 * GIB, 1);
+    const two = reserveOf(plan, 4 * GIB, 2);
     expect(two[0]).toBe(one[1]);
     expect(two[1] - two[0]).toBeGreaterThan(1.4 * (one[1] - one[0]));
   });
@@ -70,7 +71,8 @@ describe("a table of connections", () => {
     ["no overflow if no message meets a closed connection", lossy, 2, false],
     ["an overflow if pairs meet again", graph, 1, true],
   ])("has %s", async (_, network, slots, matters) => {
-    const [small, large] = [await trialOf(network, slots), await trialOf(network, 1000)];
+    const small = await trialOf(network, slots);
+    const large = await trialOf(network, 1000);
     expect(small.busyClosed).toBeGreaterThan(0);
     expect(small.digest !== large.digest).toBe(matters);
     expect("overflows" in mergeOverflows([small])).toBe(matters);

@@ -64,7 +64,9 @@ it("takes peers up to the first group of four that has a biased word", () => {
 it.each(["wasm", "ts"])("takes peers by zone up to the end of a rack in %s", (backend) => {
   const { buffer } = kernels.memory;
   bindMemory(buffer);
-  const [choices, first, apart] = [65_536, 66_560, 64];
+  const choices = 65_536;
+  const first = 66_560;
+  const apart = 64;
   // The rack 30 to 39, in the data centre 20 to 59, of 100 nodes: the five lists, the rack, and the two thresholds.
   const record = [
     [30, 20, 0, 0],
