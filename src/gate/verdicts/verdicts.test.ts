@@ -1,0 +1,28 @@
+import { expect, it } from "vitest";
+import { rowOf } from "../../../test/gate/random-rows.js";
+import type { TimingRow } from "../../records/timing/record.js";
+import { RULE_REVISION, type JudgeRule } from "./judge.js";
+import { withVerdicts } from "./verdicts.js";
+
+const STORED: JudgeRule = { looks: [4, 8, 14, 20], seed: 1, clearLevel: 0.001 };
+const RULE: JudgeRule = { ...STORED, revision: RULE_REVISION };
+
+const verdictOf = (row: TimingRow, rule = RULE) => withVerdicts([row], rule)[0]!.verdict;
+
+function withStolenTime(row: TimingRow): TimingRow {
+  const none = { ms: 0, majorBlocks: [] };
+  const evidence = {
+    order: { blocks: 12, overlaps: 0 },
+    collections: { base: none, head: none },
+    steal: 0.018,
+    throttled: 0,
+  };
+  return { ...row, rounds: row.rounds.map((round) => ({ ...round, evidence })) };
+}
+
+it("stolen time cancels a small change, but equivalence only in older records", () => {
+  const equal = withStolenTime(rowOf("a", 8));
+  expect(verdictOf(equal).state).toBe("equivalent");
+  expect(verdictOf(equal, STORED).obstacle).toBe("unstable");
+  expect(verdictOf(withStolenTime(rowOf("a", 8, { change: -0.04 }))).obstacle).toBe("unstable");
+});
