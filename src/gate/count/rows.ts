@@ -2,21 +2,17 @@
  * Derives verdicts from step counts, for benchmarks whose work is identical and for runs with `--count`. A row's `kind`
  * is "wall" if it is judged by time, and "count" with `--count`.
  */
+import { baseFlaw } from "../../records/timing/flaws.js";
 import { isSameCode, type TimingRow, type Verdict } from "../../records/timing/record.js";
 import { isSameWork, workDelta } from "../../records/timing/work.js";
 
-/**
- * Whether timing can be skipped, because the code or the work is identical, or a flaw in the base rules out a verdict. A flaw is a
- * sign that a benchmark does not measure what it claims, such as an input that the first call uses up.
- */
+/** Whether the row is judged without timing: the code or the work is identical, or its base is flawed and it has no round. */
 export function isSettled(row: TimingRow): boolean {
-  const { kind, status, work, flaws = [] } = row;
-  // The flaw "slowing" (each call is slower than the last) is found by timing, so it is no reason to skip timing.
-  const hasFlawedBase = flaws.some((flaw) => flaw.side === "base" && flaw.kind !== "slowing");
+  const { kind, status, work, rounds } = row;
   return (
     kind === "wall" &&
     status === "measured" &&
-    (isSameCode(row) || isSameWork(work) || hasFlawedBase)
+    (isSameCode(row) || isSameWork(work) || (baseFlaw(row) !== undefined && rounds.length === 0))
   );
 }
 

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { BlockTimer, PROCESS_CLOCK } from "../timing/block-timer.js";
 import { prepareTask } from "./task.js";
 
 it("makes all calls from one call site", async () => {
@@ -8,3 +9,19 @@ it("makes all calls from one call site", async () => {
   sites.clear();
   expect(variant.loop()(run, 7)).toBe(7);
 });
+
+it.each(["call", "hook"])(
+  "subtracts the clock's cost, and a wait for a CPU in a %s",
+  async (place) => {
+    let ns = 0;
+    let waitedNs = 0;
+    const spend = (name: string, ownNs: number) => (): void => {
+      ns += ownNs;
+      if (name === place && waitedNs === 0 && ns > 1e4) ns += waitedNs = 3e6;
+    };
+    const task = { name: "x", run: spend("call", 85), options: { beforeEach: spend("hook", 50) } };
+    const clock = { ...PROCESS_CLOCK, moment: () => ({ ms: ns / 1e6, waitedNs }) };
+    const timer = new BlockTimer(await prepareTask(task, false, () => (ns += 134) / 1e6), clock);
+    expect((await timer.block(1000)).ns).toBeCloseTo(85);
+  },
+);

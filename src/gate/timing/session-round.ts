@@ -1,4 +1,7 @@
-/** One round of a row in a session: its settings, and what follows if base and head give different results. */
+/** One round of a row in a session: its settings, and what follows if its base is flawed or its results differ. */
+import { baseFlaw } from "../../records/timing/flaws.js";
+import type { TimingRow } from "../../records/timing/record.js";
+import { isClearlySlower } from "../verdicts/verdicts.js";
 import { WARM_UP_MS_MIN, type RoundPlan } from "./round.js";
 import type { RowState } from "./row-state.js";
 import { addRound, type NextRound } from "./row.js";
@@ -31,8 +34,34 @@ export function planRound(
   };
 }
 
-/** If the results of base and head differ, the plan may still have the row timed, provided its backends agree. */
+/**
+ * A row whose base is flawed keeps its first round only if the head is clearly slower. Otherwise its times mean nothing,
+ * and so does a failure: work that the calls leave unfinished may pile up.
+ * @returns null if the round is dropped
+ */
 export async function addSessionRound(
+  state: RowState,
+  next: NextRound,
+  plan: SessionPlan,
+  world: SessionWorld,
+): Promise<Awaited<ReturnType<typeof addRound>> | null> {
+  const adding = addDespiteOtherResults(state, next, plan, world).then(({ row, found }) => ({
+    row: despiteEmptyBase(row),
+    found,
+  }));
+  if (state.row.rounds.length > 0 || baseFlaw(state.row) === undefined) return adding;
+  const added = await adding.catch(() => null);
+  return added?.row.status === "measured" && isClearlySlower(added.row) ? added : null;
+}
+
+/** A base that is too fast to measure takes at most its measured time, so a clearly slower head can be judged. */
+function despiteEmptyBase(row: TimingRow): TimingRow {
+  const isOnlyBaseEmpty = row.status === "dead-code" && row.tasks?.head.isEmpty === false;
+  return isOnlyBaseEmpty && isClearlySlower(row) ? { ...row, status: "measured", note: null } : row;
+}
+
+/** If the results of base and head differ, the plan may still have the row timed, provided its backends agree. */
+async function addDespiteOtherResults(
   { row, target }: RowState,
   next: NextRound,
   { timesOtherResults }: SessionPlan,

@@ -26,3 +26,17 @@ it("stolen time cancels a small change, but equivalence only in older records", 
   expect(verdictOf(equal, STORED).obstacle).toBe("unstable");
   expect(verdictOf(withStolenTime(rowOf("a", 8, { change: -0.04 }))).obstacle).toBe("unstable");
 });
+
+it("a flaw of the base excuses a small slowdown, but a clear one only in older records", () => {
+  const flawed = (change: number): TimingRow => ({
+    ...rowOf("a", 8, { change, confirms: 8 }),
+    flaws: [{ side: "base", kind: "slowing", detail: "" }],
+  });
+  expect(verdictOf(flawed(4)).state).toBe("regressed");
+  for (const verdict of [
+    verdictOf(flawed(4), STORED),
+    verdictOf(flawed(0.1)),
+    verdictOf(flawed(-0.5)),
+  ])
+    expect(verdict).toMatchObject({ state: "inconclusive", delta: null });
+});

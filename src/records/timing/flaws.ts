@@ -31,11 +31,11 @@ export function resultFlaw({ flaws }: JudgedRow): Flaw | undefined {
   return flaws?.find(({ kind }) => kind === "result");
 }
 
-/**
- * Finds a flaw that voids the comparison of the two times. For a regression, only the base's flaws count, so that a
- * head cannot escape the verdict by adding one.
- */
+/** Finds a flaw that voids the comparison of the two times. A regression that the gate has let stand has none. */
 export function voidingFlaw({ flaws = [], verdict }: JudgedRow): Flaw | undefined {
-  const voiding = flaws.filter(({ kind }) => kind !== "result");
-  return verdict.state === "regressed" ? voiding.find(({ side }) => side === "base") : voiding[0];
+  return verdict.state === "regressed" ? undefined : flaws.find(({ kind }) => kind !== "result");
+}
+
+export function baseFlaw({ flaws }: JudgedRow): Flaw | undefined {
+  return flaws?.find(({ side, kind }) => side === "base" && kind !== "result");
 }
