@@ -10,8 +10,11 @@ import { loadFile } from "../built.ts";
 
 const BLOCK_US = 15_000;
 const BLOCKS = 15;
-/** Without this, equal code runs four times as slowly in some processes, for seconds. */
-const execArgv = ["--no-maglev-inlining"];
+const execArgv = [
+  // Without this, equal code runs four times as slowly in some processes, for seconds.
+  "--no-maglev-inlining",
+  `--random-seed=${process.pid}`,
+];
 
 /** Times one block for each message. */
 async function serve(): Promise<void> {

@@ -11,6 +11,8 @@ import { withOriginalPaths } from "../copies/origins.js";
  */
 const REPLY_MS_MAX = 180_000;
 
+export class NoReply extends Error {}
+
 /** How to start a child process. */
 export interface ChildSource {
   /** The segments of the entry file's path, below dist/. */
@@ -73,7 +75,7 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
   async ask(request: Request): Promise<Reply> {
     if (this.#endReason !== undefined) throw this.#endReason;
     const waiting = (this.#waiting = Promise.withResolvers<Reply>());
-    const timer = setTimeout(() => this.#end(new Error("it did not respond")), REPLY_MS_MAX);
+    const timer = setTimeout(() => this.#end(new NoReply("it did not respond")), REPLY_MS_MAX);
     try {
       // If sending fails, the child has exited. Its exit event reports the reason.
       this.#child.send(request, () => undefined);

@@ -4,7 +4,13 @@
  */
 import type { TimingRow } from "../../records/timing/record.js";
 import { findDifference, type SideResults } from "../suites/difference.js";
-import { preparedTasks, withPortAdvice, type Reply, type Sides } from "./messages.js";
+import {
+  preparedTasks,
+  withPortAdvice,
+  writtenByBoth,
+  type Reply,
+  type Sides,
+} from "./messages.js";
 import { onBoth, type Children, type Pair } from "./pair.js";
 
 interface Mismatch {
@@ -17,6 +23,8 @@ export interface Compared extends Pick<TimingRow, "digests" | "size" | "tasks"> 
   readonly mismatch: Mismatch | null;
   /** Number of calls whose results were compared. */
   readonly calls: number;
+  /** A path that both sides have written. */
+  readonly sharedPath: string | undefined;
 }
 
 /**
@@ -37,7 +45,14 @@ export async function prepareBoth(
   const tasks = preparedTasks(base, head);
   const calls = Math.min(base.digests?.length ?? 0, head.digests?.length ?? 0);
   const size = head.size ?? base.size ?? 0;
-  const matched: Compared = { digests, tasks, calls, size, mismatch: null };
+  const matched: Compared = {
+    digests,
+    tasks,
+    calls,
+    size,
+    mismatch: null,
+    sharedPath: writtenByBoth(base, head),
+  };
   const mismatched = (status: Mismatch["status"], note: string): Compared => {
     return { ...matched, mismatch: { status, note } };
   };

@@ -39,6 +39,7 @@ import { countsWaits, probedWaitShare } from "../../shared/core-wait.js";
 import { overlapsOf, waitedShareOf } from "./order.js";
 import { uniform } from "./random.js";
 import { HOLD_MS, USUAL_WARM_UP, type WarmUpPlan } from "../../shared/statistics/steady.js";
+import { withSameInputs } from "./same-inputs.js";
 import { timeTrials } from "./trial-round.js";
 import type { Inspected } from "../suites/timed.js";
 
@@ -108,6 +109,10 @@ export interface RoundResult {
   readonly figures?: FigureValues;
   /** Facts about each side's task. Present only for a user's suite. */
   readonly tasks?: TimingRow["tasks"];
+  /** A path outside the project that both sides have written. */
+  readonly sharedPath?: string;
+  /** Why the sides did not get the same random numbers. */
+  readonly seedNote?: string;
 }
 
 export const WARM_UP_MS_MIN = USUAL_WARM_UP.msMin;
@@ -127,7 +132,9 @@ const NOT_INSPECTED = inspectionOf();
 
 /** Rejects when a process fails, ends or hangs. */
 export function measureRound(pair: Pair, plan: RoundPlan): Promise<RoundResult> {
-  return withProcesses({ ...plan, pair }, (processes) => processes.round(pair, plan));
+  const measure = (inputSeed?: number): Promise<RoundResult> =>
+    withProcesses({ ...plan, pair, inputSeed }, (processes) => processes.round(pair, plan));
+  return typeof pair.head.suite === "string" ? withSameInputs(pair, plan, measure) : measure();
 }
 
 /** The size at which a trial's backends are compared. With a million nodes, TypeScript would need half a minute. */
@@ -159,13 +166,17 @@ export async function withProcesses<T>(
     signal,
     machine = THIS_MACHINE,
     pair: launched,
-  }: Pick<RoundPlan, "seed" | "signal" | "machine"> & { readonly pair?: Pair },
+    inputSeed,
+  }: Pick<RoundPlan, "seed" | "signal" | "machine"> & {
+    readonly pair?: Pair;
+    readonly inputSeed?: number | undefined;
+  },
   work: (processes: Processes) => Promise<T>,
 ): Promise<T> {
   const random = uniform(seed);
   // When the current round began. The first round's cost includes starting the processes.
   let start = machine.now();
-  const sides = startBoth(random, machine, launched);
+  const sides = startBoth(random, machine, launched, inputSeed);
   const stop = (): void => {
     sides.base.stop();
     sides.head.stop();
@@ -201,7 +212,7 @@ async function runRound(
   const isFirst = plan.calls === null;
 
   // Load the benchmark. There is a mismatch if a side lacks it, or if the results differ.
-  const { mismatch, tasks, digests, size } = await prepareBoth(
+  const { mismatch, tasks, digests, size, sharedPath } = await prepareBoth(
     sides,
     pair,
     isFirst,
@@ -253,6 +264,7 @@ async function runRound(
     ...storedCalls(laterCalls),
     ...pairInspection,
     ...annotatedTasks(tasks, calibrations, sideInspections),
+    ...(sharedPath !== undefined && { sharedPath }),
     figures,
     round: { seed: plan.seed, confirms: plan.confirms, quads, warmUp, costMs, evidence },
   };

@@ -101,7 +101,13 @@ export async function addRound(
     probedBlocks: blocksUntilCompiled(row),
     ...(row.hasOtherResults && { allowsOtherResults: true }),
   });
-  return { row: withSlowingFlaw(withRound(row, found)), found };
+  return { row: withNote(withSlowingFlaw(withRound(row, found)), found.seedNote), found };
+}
+
+function withNote(row: TimingRow, note: string | undefined): TimingRow {
+  if (note === undefined || row.tasks === undefined) return row;
+  const { base, head } = row.tasks;
+  return { ...row, tasks: { base, head: { ...head, notes: [...new Set([...head.notes, note])] } } };
 }
 
 /** Updates the row's "slowing" flaw: the warning that the calls of a user's task keep getting slower. */
@@ -128,7 +134,7 @@ function blocksUntilCompiled({ evidence }: TimingRow): number {
  */
 export function withRound(
   row: TimingRow,
-  { round, allocated, figures: _, ...rowFields }: RoundResult,
+  { round, allocated, figures: _, sharedPath: _path, seedNote: _note, ...rowFields }: RoundResult,
 ): TimingRow {
   // Nothing was timed, because a side is missing or the results differ.
   if (round === null) return { ...row, ...rowFields };

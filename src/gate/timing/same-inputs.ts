@@ -1,0 +1,39 @@
+/**
+ * Gives both sides of a round the same Math.random, so that they make the same inputs. But they then also draw the same
+ * port or file name. A file that works only without the seed goes without it, and gets a warning.
+ */
+import { TrialFailure } from "../../shared/errors.js";
+import { NoReply } from "../processes/asked-process.js";
+import type { Pair } from "../processes/pair.js";
+import type { RoundPlan, RoundResult } from "./round.js";
+
+/** The warning for each such file, by its path. */
+const unseededFiles = new Map<string, string>();
+
+export async function withSameInputs(
+  { head }: Pair,
+  { seed, signal, calls }: Pick<RoundPlan, "seed" | "signal" | "calls">,
+  measure: (seed?: number) => Promise<RoundResult>,
+): Promise<RoundResult> {
+  const file = `${head.root}/${head.suite}`;
+  const known = unseededFiles.get(file);
+  if (known !== undefined) return { ...(await measure()), seedNote: known };
+  let problem: string;
+  let sharedPath: string | undefined;
+  try {
+    const seeded = await measure(seed);
+    sharedPath = seeded.sharedPath;
+    if (sharedPath === undefined || calls !== null) return seeded;
+    problem = `both wrote ${sharedPath}`;
+  } catch (error) {
+    const wasStopped = signal?.aborted === true || error instanceof TrialFailure;
+    if (wasStopped || error instanceof NoReply) throw error;
+    problem = `a round failed (${(error as Error).message.split("\n")[0]})`;
+  }
+  const unseeded = await measure();
+  const isPathFixed = sharedPath !== undefined && sharedPath === unseeded.sharedPath;
+  if (isPathFixed) return unseeded;
+  const seedNote = `random inputs may differ between the sides. With the same Math.random, ${problem}.`;
+  unseededFiles.set(file, seedNote);
+  return { ...unseeded, seedNote };
+}
