@@ -4,13 +4,13 @@ import { findingOf, type UsageRound } from "./verdict.js";
 
 const MS = 1e6;
 
-function round(base: number, head: number, headCalls = 4096): UsageRound {
+function round(base: number, head: number, headCalls = 4096, baseCalls = 4096): UsageRound {
   const side = (value: number, calls: number) => ({
     values: { allocated: value, retained: value, held: value, load: value },
     calls,
     ms: 1,
   });
-  return { base: side(base, 4096), head: side(head, headCalls) };
+  return { base: side(base, baseCalls), head: side(head, headCalls) };
 }
 const times = (count: number, one: UsageRound): UsageRound[] => Array<UsageRound>(count).fill(one);
 
@@ -27,7 +27,13 @@ test.each<[string, UsageName, UsageRound[], string]>([
   ["they are apart", "allocated", [round(1000, 3000), ...times(4, round(2000, 4000))], "more"],
   ["other calls prove nothing", "held", times(9, round(1e6, 9e6, 8192)), "open"],
   ["equal calls overrule them", "held", [round(1e6, 9e6, 8192), round(9e6, 9e6)], "same"],
-  ["a drift of 60 KiB", "retained", times(2, round(0, 15)), "same"],
+  ["60 KiB may be a drift", "retained", times(2, round(0, 15)), "open"],
+  ["it does not grow with the calls", "retained", [round(0, 120, 512, 512), round(0, 15)], "same"],
+  ["both sides drift", "retained", [round(748, 800, 2, 2)], "same"],
+  ["a drift over fewer calls", "retained", [round(400, 1600, 1, 4)], "same"],
+  ["a leak in two calls", "retained", [round(748, 3056, 2, 2)], "open"],
+  ["it grows with the calls", "retained", [round(0, 900, 2, 2), round(0, 900, 16, 16)], "open"],
+  ["more calls prove it", "retained", [round(0, 900, 16, 16), ...times(2, round(0, 900))], "more"],
   ["a leak of 68 KiB", "retained", times(2, round(0, 17)), "more"],
   ["four slower loads", "load", times(4, round(100 * MS, 150 * MS)), "open"],
   ["five slower loads", "load", times(5, round(100 * MS, 150 * MS, 8)), "more"],
