@@ -22,6 +22,7 @@ import {
   type Branch,
   type Trend,
 } from "../../report/documents/history/trend.js";
+import { readInputChanges } from "./input-changes.js";
 import { withScales } from "./scales.js";
 import { knownCommits, readSubjects } from "./subjects.js";
 import { readShortTimings } from "./short-timings.js";
@@ -145,14 +146,20 @@ async function trendResult(
   }
   const branch = await readBranch(ref, entries, context);
   const ratios = trendOf({ entries, points, figures }, branch.orderOf, branch);
-  const trend = { ...ratios, series: await withScales(history, ratios.series) };
+  const timingOf = await readShortTimings(history, entries, figures);
+  const inputChanges = await readInputChanges(history, ratios, entries, timingOf);
+  const trend = {
+    ...ratios,
+    series: await withScales(history, ratios.series),
+    ...(inputChanges.length > 0 && { inputChanges }),
+  };
   // Only the page shows subjects.
   const subjects = output === undefined ? undefined : await readSubjects(entries);
   const suiteFlagsByKey = output === undefined ? undefined : await readSuiteFlags(history, trend);
   const content = trendContent(trend, entries, {
     isChosen: isChosenByName,
     subjectOf: (commit) => subjects?.get(commit),
-    timingOf: await readShortTimings(history, entries, figures),
+    timingOf,
     suiteFlags: (key) => suiteFlagsByKey?.get(key) ?? [],
   });
   const page = async (): Promise<string> =>

@@ -22,7 +22,8 @@ import { changeText } from "../timing/rows.js";
 import { rangeCell, trendChart, type SubjectOf } from "./chart.js";
 import { figureAnswer, figureChart, isDigest } from "./figure-chart.js";
 import { figuresTable, RECORD_CELLS, rowsTable } from "./tables.js";
-import { namedSeries, type NamedSeries, type Trend } from "./trend.js";
+import { inputNotes, withoutInputChanges } from "./inputs.js";
+import { inputText, namedSeries, type NamedSeries, type Trend } from "./trend.js";
 import type { TrendBreak } from "./levels.js";
 import { inHeadlineOrder, timeSummary, type Summary } from "./times.js";
 import { isWork, workAnswer, workCharts, workTable, type TimingOf } from "./work.js";
@@ -48,7 +49,7 @@ export function trendContent(
 ): PageContent {
   // Each is the series of one benchmark's times, with its name for display.
   const timedBenchmarks = namedSeries(trend.series);
-  const { subjectOf = () => undefined, timingOf } = options;
+  const { subjectOf = () => undefined, timingOf = () => undefined } = options;
   const timeCharts = inHeadlineOrder(timedBenchmarks)
     .filter(({ series }) => series.points.length > 1)
     .slice(0, CHART_ROWS_MAX)
@@ -58,12 +59,12 @@ export function trendContent(
   const topChart = timeCharts[0] ?? countedWorkCharts[0];
   const hasOnlyWork = timedBenchmarks.length === 0 && work.length > 0;
   const sections = [
-    ...section("changes", ["Changes", "Step changes"], changeBlocks(timedBenchmarks, options)),
+    ...section("changes", ["Changes", "Step changes"], changeBlocks(trend, options)),
     ...section("trends", "Trends", charts("narrow", timeCharts.slice(1))),
     ...section("rows", "All benchmarks", table(rowsTable(timedBenchmarks))),
     ...section("work", "Counted work", [
       ...(hasOnlyWork ? [] : [text(COUNT_LIMITS, "lead")]),
-      ...table(workTable(work, options.timingOf)),
+      ...table(workTable(work, timingOf, trend.inputChanges)),
       ...charts(
         "narrow",
         countedWorkCharts.filter((chart) => chart !== topChart),
@@ -77,7 +78,7 @@ export function trendContent(
   return {
     kind: "history",
     question: options.title ?? "Where do the benchmarks stand now, and which commits caused it?",
-    ...withLeftOut(summaryOf(trend, timingOf), trend),
+    ...withLeftOut(summaryOf(...withoutInputChanges(trend, timingOf)), trend),
     goals: [],
     state: "fine",
     status: statusOf(trend, entries),
@@ -91,7 +92,7 @@ export function trendContent(
 }
 
 /** Times have the headline, or else counted work, or else the other figures. The rest get a note each. */
-function summaryOf(trend: Trend, timingOf: TimingOf | undefined): Summary {
+function summaryOf(trend: Trend, timingOf: TimingOf): Summary {
   const times = timeSummary(namedSeries(trend.series));
   const work = trend.figures.filter(isWork);
   const counted = work.length === 0 ? undefined : workAnswer(work, timingOf);
@@ -108,10 +109,14 @@ function summaryOf(trend: Trend, timingOf: TimingOf | undefined): Summary {
   return { answer: figures ?? "No exact figure has changed.", notes: [] };
 }
 
-function withLeftOut(summary: Summary, { leftOut }: Trend): Summary {
-  if (leftOut === undefined) return summary;
-  const note = `Left out ${plural(leftOut.points, "point")} of commits that are not ancestors of ${leftOut.ref}. --ref follows another branch.`;
-  return { ...summary, notes: [...summary.notes, note] };
+function withLeftOut(summary: Summary, trend: Trend): Summary {
+  const { leftOut } = trend;
+  const notes = [...inputNotes(trend), ...summary.notes];
+  if (leftOut !== undefined)
+    notes.push(
+      `Left out ${plural(leftOut.points, "point")} of commits that are not ancestors of ${leftOut.ref}. --ref follows another branch.`,
+    );
+  return { ...summary, notes };
 }
 
 const SAME_COMMIT_NOTE =
@@ -128,7 +133,7 @@ function terminalBlocks(trend: Trend, options: TrendOptions): Block[] {
   const unchangedCount = figures.length - changed.length;
   return [
     ...table(rowsTable(timedBenchmarks)),
-    ...changeBlocks(timedBenchmarks, options),
+    ...changeBlocks(trend, options),
     ...(hasChangeWithinCommit ? [text(SAME_COMMIT_NOTE)] : []),
     ...table(workTable(trend.figures.filter(isWork), options.timingOf)),
     ...table(figuresTable(options.isChosen === true ? figures : changed)),
@@ -162,15 +167,20 @@ function statusOf({ references, ...trend }: Trend, entries: readonly HistoryEntr
 }
 
 function changeBlocks(
-  timedBenchmarks: readonly NamedSeries[],
+  { series: all, inputChanges = [] }: Trend,
   { suiteFlags = () => [], subjectOf }: TrendOptions,
 ): readonly Block[] {
-  const changes = tableOf("Step changes, largest slowdown first", changesOf(timedBenchmarks), [
+  const changes = tableOf("Step changes, largest slowdown first", changesOf(namedSeries(all)), [
     ["Benchmark", ({ name }) => name],
     ["Change", ({ change }) => changeText(change.size)],
     ["p", ({ change }) => (change.p < 1e-4 ? "< 0.0001" : change.p.toFixed(4))],
     ["Where", ({ change }) => rangeCell(change.lastGood, change.firstBad), "text"],
     ["Subject", ({ change }) => subjectOf?.(change.firstBad) ?? "", "text"],
+    inputChanges.length > 0 && [
+      "Changed input",
+      ({ series, change }) => inputText(inputChanges, series.row, change.firstBad),
+      "text",
+    ],
     [
       "Find the commit",
       ({ series, change }) => {

@@ -57,6 +57,20 @@ export interface Trend {
   readonly others: number;
   /** Present if points were left out, because their commits are not ancestors of `ref`. */
   readonly leftOut?: { readonly points: number; readonly ref: string };
+  readonly inputChanges?: readonly InputChange[];
+}
+
+/** A step of a row between two commits, at which the benchmark's own helpers or input `files` changed. */
+export interface InputChange {
+  readonly row: string;
+  readonly from: string;
+  readonly to: string;
+  readonly files: readonly string[];
+}
+
+/** The files that changed at a row's step, for a table. */
+export function inputText(all: readonly InputChange[], name: string, commit: string): string {
+  return all.find(({ row, to }) => row === name && to === commit)?.files.join(", ") ?? "";
 }
 
 export interface NamedSeries {

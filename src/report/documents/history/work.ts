@@ -13,6 +13,7 @@ import type { SubjectOf } from "./chart.js";
 import { figureCauses, figureChart } from "./figure-chart.js";
 import type { FigurePoint, FigureSeries } from "./figures.js";
 import type { Summary } from "./times.js";
+import { inputText, type InputChange } from "./trend.js";
 
 /** How a benchmark changed from one commit to a later one. */
 interface WorkChange {
@@ -55,7 +56,7 @@ function stepsOf(series: FigureSeries, timingOf: TimingOf): WorkChange[] {
 }
 
 /** The same for all benchmarks, largest increase first. */
-function workChanges(all: readonly FigureSeries[], timingOf = UNTIMED): WorkChange[] {
+export function workChanges(all: readonly FigureSeries[], timingOf = UNTIMED): WorkChange[] {
   return all
     .flatMap((series) => stepsOf(series, timingOf))
     .sort((a, b) => growthOf(b) - growthOf(a));
@@ -164,7 +165,11 @@ function changeSentence(change: WorkChange, timingOf: TimingOf): string {
   return `${ofTime} Its counted work does not explain that.`;
 }
 
-export function workTable(all: readonly FigureSeries[], timingOf?: TimingOf): Table {
+export function workTable(
+  all: readonly FigureSeries[],
+  timingOf?: TimingOf,
+  inputs: readonly InputChange[] = [],
+): Table {
   const changes = workChanges(all, timingOf);
   const isTimed = changes.some(({ logTime }) => logTime !== null);
   // A column is [title, cell text, "text" or "figure" (the alignment), title in the terminal].
@@ -175,6 +180,11 @@ export function workTable(all: readonly FigureSeries[], timingOf?: TimingOf): Ta
     ["Work", ({ logSteps }) => changeText(logSteps), "deciding", "Work"],
     isTimed && ["Time", ({ logTime }) => changeText(logTime), "figure", "Time"],
     ["Commit", ({ after }) => shortCommit(after.commit), "text", "Commit"],
+    inputs.length > 0 && [
+      "Changed input",
+      ({ series, after }) => inputText(inputs, series.row, after.commit),
+      "text",
+    ],
   ]);
 }
 
