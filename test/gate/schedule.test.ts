@@ -1,7 +1,7 @@
 /** The whole order of rounds of a session, with and without a budget. Rounds and the clock are simulated. */
 import { expect, it } from "vitest";
 import type { RoundPlan, RoundResult } from "../../src/gate/timing/round.js";
-import { withRound, type Target } from "../../src/gate/timing/row.js";
+import { pairOf, withRound, type Target } from "../../src/gate/timing/row.js";
 import { measureSession } from "../../src/gate/timing/session.js";
 import type { SessionPlan, SessionWorld } from "../../src/gate/timing/session-plan.js";
 import { clearLevelOf } from "../../src/gate/verdicts/clear.js";
@@ -25,6 +25,7 @@ const ROWS: Readonly<Record<string, Distribution & { readonly ms: number }>> = {
   e: { ms: 100 },
   q: { ms: 35 },
   s: { ms: 130, change: 0.1 },
+  g: { ms: 130, change: 0.08 },
   f: { ms: 70, change: -0.1 },
   n: { ms: 50, change: 0.004, drift: 0.15 },
   o: { ms: 90, change: 0.018, drift: 0.03 },
@@ -300,4 +301,35 @@ it("times a row whose results differ only on request, and only if its backends a
   expect(facts()).toEqual([["measured", true, "improved"], untimed]);
   await session("cb");
   expect(facts()).toEqual([untimed, untimed]);
+});
+
+const EDITED = { changedFileCount: 1, changedFiles: ["a.js"] };
+const QUICK = { revision: 2, tolerance: 0.05, confirmsOne: true, probes: false };
+
+it("passes an edited row after three rounds, and runs canaries only for a change", async () => {
+  expect(await session("e", QUICK, { e: EDITED })).toMatch(/^eee\n.* equ /);
+  expect(await session("f", QUICK, { f: EDITED })).toMatch(/^f{8}\.{16}\n.* imp /);
+  expect(await session("l", QUICK, { l: EDITED })).toMatch(/ reg /);
+});
+
+it("confirms only the slowest row, unless every row is needed or the canaries void it", async () => {
+  expect(await session("gs", QUICK, { s: EDITED })).toMatch(/^(gs|sg)s{7}S{8}gg\.+\n.* inc reg /);
+  expect(world.rows[0]).toMatchObject({ isLeftOpen: true, verdict: { obstacle: "unconfirmed" } });
+  expect(await session("gs", { ...QUICK, confirmsOne: false }, { s: EDITED })).toMatch(/ reg reg /);
+  world.canaryChange = 0.08;
+  const voided = await session("gs", QUICK, { s: EDITED });
+  world.canaryChange = 0;
+  expect(voided).toContain("G".repeat(8));
+});
+
+it("times a row with a flawed base further only if its head is clearly slower", async () => {
+  const targets = ["d", "s"].map((id): Target => ({
+    id,
+    scope: "call",
+    floor: 0.02,
+    ...pairOf({ root: "", bench: id }, "ts", "ts"),
+    known: { flaws: [{ side: "base", kind: "used-up", detail: "" }] },
+  }));
+  expect(await session("", { ...QUICK, targets })).toMatch(/^ds[^s]+\n.* reg inc /);
+  expect(world.rows[1]!.rounds).toEqual([]);
 });

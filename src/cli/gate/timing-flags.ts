@@ -40,6 +40,10 @@ export interface TimingFlags extends ExportFlags, ExactFlags, TargetFlags, Recor
   readonly onlyUsage?: true;
   /** Set internally if the gate may skip work after its first regression. */
   readonly failsFast?: boolean;
+  /** Set internally if one confirmed regression is enough. */
+  readonly confirmsOne?: boolean;
+  /** Set internally if a row may pass as soon as a change of this size is ruled out. */
+  readonly tolerance?: number | undefined;
   /** Set if `--base` has commits that HEAD lacks. */
   readonly baseAhead?: TimingHeader["baseAhead"];
 }

@@ -2,6 +2,7 @@
 import type { TimingRow } from "../../records/timing/record.js";
 import { mean } from "../../shared/statistics/sum.js";
 import { figureRows } from "../figures/figures.js";
+import { fullLookRoundCounts } from "../verdicts/judge.js";
 import { emptyRow, type Target } from "./row.js";
 import type { SessionPlan } from "./session-plan.js";
 
@@ -40,4 +41,14 @@ export function roundCount({ rounds }: TimingRow): number {
 /** The mean duration of a row's rounds. The first round does extra setup, so it counts only while there is no other. */
 export function nextCostMs({ rounds }: TimingRow): number {
   return mean(rounds.length > 1 ? rounds.slice(1) : rounds, ({ costMs }) => costMs);
+}
+
+/** The number of rounds at the row's next look, or 0 if no look is left. */
+export function nextLook({ row }: RowState, { looks }: SessionPlan): number {
+  return looks.find((look) => look > roundCount(row)) ?? 0;
+}
+
+/** The number of rounds at the first look that can prove a change. A row with fewer rounds is "unjudged". */
+export function firstFullLook(plan: SessionPlan): number {
+  return fullLookRoundCounts(plan)[0]!;
 }

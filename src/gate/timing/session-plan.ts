@@ -31,6 +31,8 @@ export interface SessionPlan extends JudgeRule {
   readonly probes?: boolean;
   /** Set if any regression fails the run, which may then end soon after the first one. */
   readonly failsFast?: boolean;
+  /** Set if, after one confirmed regression, the other rows need only an estimate. */
+  readonly confirmsOne?: boolean;
   /**
    * Adds step counts to the targets. If it is set, the trials get their first rounds before it is called: they need no
    * counts, and after a regression in one of them nothing else is counted or timed.

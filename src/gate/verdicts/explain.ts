@@ -7,7 +7,13 @@
 import { rowName, type MeasuredRound, type TimingRow } from "../../records/timing/record.js";
 import type { VariantTiers } from "../../records/timing/round-evidence.js";
 import { CLOCK_TOLERANCE } from "../../records/timing/work.js";
-import { intervalOf, pAbove, pBelow, trimmedEstimate } from "../../shared/statistics/margin.js";
+import {
+  intervalOf,
+  pAbove,
+  pBelow,
+  pWithin,
+  trimmedEstimate,
+} from "../../shared/statistics/margin.js";
 import { callsOfRow } from "../timing/block-size.js";
 import { growthLines, valuesOf } from "../../records/timing/figure-values.js";
 import { CLEAR_FACTORS, TRIAL_TEST } from "./clear.js";
@@ -16,10 +22,10 @@ import {
   detectable,
   fullLookRoundCounts,
   rateOfLooks,
-  SETTLED_P,
   type JudgeRule,
   type Judgement,
 } from "./judge.js";
+import { SETTLED_P, TOLERANCE_TEST } from "./next-step.js";
 import { roundLogRatio } from "../../shared/statistics/quads.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { variantTime, varianceSplit } from "./variance.js";
@@ -105,9 +111,21 @@ function decisionLines(
     const tolerance = percent(Math.log1p(row.verdict.floor) + CLOCK_TOLERANCE);
     return [`a short timing run can miss a change of up to about ${tolerance}`];
   }
+  if (judgement.within !== undefined) return toleranceLines(judgement);
   if (judgement.isOfTrial) return trialLines(judgement);
   if (judgement.isClear) return clearLines(judgement, rule);
   return lookLines(row, judgement, rule, testedRowCount);
+}
+
+function toleranceLines({ estimate, within }: Judgement): string[] {
+  const { mean, standardError, count } = estimate!;
+  const bound = Math.log1p(within!);
+  return [
+    `within ${100 * within!} %: the estimate is within the floor, but only a change of ${100 * within!} % is ruled out; --strict proves the floor`,
+    `Delta = ${fourDigits(mean)}, the mean of the middle ${count} rounds; SE = ${fourDigits(standardError)}, df = ${count - 1}`,
+    `95 % interval ${intervalOf(estimate!).map(percent).join(" to ")}`,
+    `p = P(T >= (${fourDigits(bound)} - |Delta|) / SE) = ${fourDigits(pWithin(estimate!, bound))}, needs at most ${TOLERANCE_TEST.level}`,
+  ];
 }
 
 /** The test of a trial of a million nodes. */

@@ -40,3 +40,14 @@ it("a flaw of the base excuses a small slowdown, but a clear one only in older r
   ])
     expect(verdict).toMatchObject({ state: "inconclusive", delta: null });
 });
+
+it("an early pass records the bound that it has shown", () => {
+  const quick = { ...RULE, tolerance: 0.05 };
+  expect(verdictOf(rowOf("a", 3), quick)).toMatchObject({
+    state: "equivalent",
+    floor: 0.02,
+    within: 0.05,
+  });
+  expect(verdictOf(rowOf("a", 4), quick)).not.toHaveProperty("within");
+  expect(verdictOf(rowOf("a", 3)).state).toBe("inconclusive");
+});

@@ -21,11 +21,13 @@ import {
   quotedChangeText,
   formatOf,
   isSteady,
+  isUnconfirmed,
   isWrong,
   judgedRows,
   sidesText,
   stateOf,
   timedRows,
+  withinText,
   type Measured,
   type RowState,
 } from "./rows.js";
@@ -85,6 +87,8 @@ function hasClustersButNoJudgedRows(all: readonly Measured[]): boolean {
 
 function isSensitiveToNoise(measured: Measured): boolean {
   const { reason, state } = measured.row.verdict;
+  // With a tolerance, the canaries run only to check a change.
+  if (measured.record.header.tolerance !== undefined) return false;
   const isDecidedByCounts = reason === "counts";
   const isClearChange = state === "regressed" || state === "improved";
   return !isDecidedByCounts && !isClearChange;
@@ -256,6 +260,8 @@ function noRegressionWords(rows: readonly Measured[]): string {
   ).length;
   if (undecidedCount > 0)
     return `${undecidedCount} of ${plural(rows.length, "benchmark")} stayed undecided`;
+  const within = withinText(rows.map(({ row }) => row));
+  if (within !== null) return `no benchmark became slower, to ${within} (${rows.length} compared)`;
   return `no benchmark ${areAllOfSteps ? "does more work than its floor allows" : "became slower"} (${rows.length} compared)`;
 }
 
@@ -321,8 +327,15 @@ export function countsOf(rows: readonly Measured[], least = 1): readonly string[
   byStatus.delete("measured");
   return [
     ...VERDICTS.flatMap((state) => {
-      const { length } = measured.filter(({ row }) => row.verdict.state === state);
-      return length < least ? [] : [`${length} ${state}`];
+      const inState = measured
+        .map(({ row }) => row)
+        .filter(({ verdict }) => verdict.state === state);
+      if (inState.length === 0) return least > 0 ? [] : [`0 ${state}`];
+      const byWord = Map.groupBy(inState, (row) => {
+        if (row.verdict.within !== undefined) return withinText(inState)!;
+        return isUnconfirmed(row) ? "unconfirmed" : state;
+      });
+      return [...byWord].map(([word, { length }]) => `${length} ${word}`);
     }),
     ...[...byStatus].map(([status, { length }]) => `${length} ${status}`),
   ];

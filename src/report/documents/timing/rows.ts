@@ -39,6 +39,24 @@ export const STATE_WORDS: Readonly<Record<RowState, string>> = {
   same: "= the same",
 };
 
+/** "within 5 %" if any of these rows has passed without a proof of its floor, and otherwise null. */
+export function withinText(rows: readonly TimingRow[]): string | null {
+  const bounds = rows.flatMap(({ verdict }) => verdict.within ?? []);
+  return bounds.length === 0 ? null : `within ${formatValue(Math.max(...bounds), "percent")}`;
+}
+
+/** Whether the row looks slower, but was left open because another one had failed the run. */
+export function isUnconfirmed({ isLeftOpen, verdict }: TimingRow): boolean {
+  return isLeftOpen === true && verdict.obstacle === "unconfirmed";
+}
+
+/** A row's state in words that claim no more than was shown. */
+export function stateText(row: TimingRow): string {
+  if (isUnconfirmed(row)) return "? unconfirmed";
+  const within = withinText([row]);
+  return within === null ? STATE_WORDS[stateOf(row)] : `= ${within}`;
+}
+
 /** A row whose results differ, or that crashed, has no verdict by time. */
 export function stateOf({ status, verdict }: TimingRow): RowState {
   return status === "incorrect" || status === "failed" ? "wrong" : verdict.state;

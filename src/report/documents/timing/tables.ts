@@ -29,6 +29,7 @@ import {
   pairedTime,
   STATE_WORDS,
   stateOf,
+  stateText,
   type Measured,
   type RowState,
 } from "./rows.js";
@@ -80,7 +81,7 @@ const COLOUR_BY_STATE: Readonly<Partial<Record<RowState, MarkedText["verdict"]>>
 function verdictText({ row, isAccepted }: Measured): MarkedText {
   const { status, note, verdict, bench } = row;
   const reason = verdict.note ?? note;
-  const word = status === "measured" ? STATE_WORDS[stateOf(row)] : `✗ ${status}`;
+  const word = status === "measured" ? stateText(row) : `✗ ${status}`;
   const marks: string[] = [];
   if (row.hasOtherResults) marks.push("other results");
   if (isAccepted) marks.push("accepted");
