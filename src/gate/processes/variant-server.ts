@@ -10,6 +10,7 @@ import { writes } from "../copies/writes.js";
 import { FigureSide, type HeldVariant } from "../figures/figure-side.js";
 import type { VariantSource, Reply, Request, SuiteLoader } from "./messages.js";
 import { probeTiers } from "../timing/tiers.js";
+import { endQuickStart } from "./quick-start.js";
 import { TrialSide } from "./trial-side.js";
 
 interface ActiveVariant extends OpenVariant {
@@ -34,6 +35,8 @@ export class VariantServer {
   async answer(request: Request & SuiteLoader): Promise<Reply> {
     // Besides its own fields, a request carries those that tell how to load a user's benchmark file (a suite).
     const loader: SuiteLoader = request;
+    // A suite ends the quick start itself, once its tool has loaded.
+    if (request.ask !== "benches" && request.ask !== "prepare") endQuickStart();
     if (request.ask === "benches") {
       const { listSuite } = await import("../suites/file.js");
       return { listing: await listSuite(request, loader) };

@@ -9,6 +9,7 @@ import { artifact } from "../../shared/artifacts.js";
 import type { TimedVariant } from "../timing/block-timer.js";
 import { canaries } from "../timing/canaries.js";
 import { isProgram, type VariantSource, type SuiteLoader } from "./messages.js";
+import { endQuickStart } from "./quick-start.js";
 import type { SideResults } from "../suites/difference.js";
 import { prepareTask } from "../suites/task.js";
 import { warmUpAsAsked } from "../suites/warm-up.js";
@@ -69,6 +70,7 @@ export async function openVariant(
   if (isSuiteTask) {
     return openTask({ ...source, root, suite }, loader, comparesMany);
   }
+  endQuickStart();
   const bench = (await loadDeclared(source)).find(({ id }) => id === source.bench);
   if (bench === undefined) return null;
   const { sizes, headlineSize } = bench;

@@ -1,0 +1,65 @@
+/**
+ * Shortens the start of timing processes, of which a run has hundreds. Until a process loads a benchmark:
+ * - It shares a cache of bytecode for hearsay and Vitest. Node cannot turn a cache off, and saves it at exit. So each
+ *   process reaches it through its own link, which it then removes.
+ * - It lacks --expose-gc, because Node compiles its own modules from source while a flag of V8 is changed.
+ */
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, unlinkSync } from "node:fs";
+import { enableCompileCache, flushCompileCache, getCompileCacheDir } from "node:module";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+
+/** The original function. Its import is later wrapped to watch the benchmark's writes. */
+const unlink = unlinkSync;
+
+let commandFolder: string | undefined;
+let link: string | undefined;
+let isStarting = false;
+
+/** In the parent: the variable that tells a child where the cache is. The cache ends with the command. */
+export function quickStartEnv(): NodeJS.ProcessEnv {
+  if (commandFolder === undefined) {
+    try {
+      const folder = mkdtempSync(join(tmpdir(), "hearsay-bytecode-"));
+      process.once("exit", () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }));
+      mkdirSync(join(folder, "cache"));
+      commandFolder = folder;
+    } catch {
+      // Without a temporary folder, the starts are only slower.
+    }
+  }
+  return { HEARSAY_BYTECODE: commandFolder };
+}
+
+export function beginQuickStart(): void {
+  isStarting = true;
+  const folder = process.env["HEARSAY_BYTECODE"];
+  delete process.env["HEARSAY_BYTECODE"];
+  // The user may have turned on a cache of their own.
+  if (folder === undefined || getCompileCacheDir()) return;
+  const path = join(folder, String(process.pid));
+  try {
+    symlinkSync(join(folder, "cache"), path, "junction");
+  } catch {
+    // Some file systems have no links.
+    return;
+  }
+  link = path;
+  enableCompileCache(path);
+}
+
+/** Must be called before any code of a benchmark loads. It does nothing in other kinds of process. */
+export function endQuickStart(): void {
+  if (!isStarting) return;
+  isStarting = false;
+  if (link !== undefined) {
+    flushCompileCache();
+    unlink(link);
+  }
+  // The flag stays on, for the workers and processes that the benchmark starts.
+  setFlagsFromString("--expose-gc");
+  process.execArgv.push("--expose-gc");
+  globalThis.gc ??= runInNewContext("gc") as NodeJS.GCFunction;
+}
