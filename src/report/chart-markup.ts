@@ -116,7 +116,10 @@ function forestKey({ rows }: ForestModel): string {
     const { style, marker, isFull } = FOREST_LOOKS[state]!;
     const shape = MARKER_PATHS[marker as (typeof MARKERS)[number]];
     const markup = isFull ? shape : shape.replace('fill="currentColor"', HOLLOW);
-    return item(svgSwatch({ style }, MARKER_BOX, markup), state);
+    const labels = rows
+      .filter((row) => row.state === state)
+      .map(({ stateLabel = state }) => stateLabel);
+    return item(svgSwatch({ style }, MARKER_BOX, markup), [...new Set(labels)].join(" or "));
   });
   return [
     ...marks,

@@ -162,6 +162,8 @@ export interface ForestRow {
   readonly name: string;
   /** The verdict, such as "regressed": a key of FOREST_LOOKS. */
   readonly state: string;
+  /** What the key calls that state, if not by its name. */
+  readonly stateLabel?: string;
   readonly value: number;
   readonly low: number;
   readonly high: number;

@@ -7,6 +7,7 @@ it.each<[string, number[], Partial<Progress>, quick: Step, exact: Step]>([
   ["two rounds", [0, 0.1], {}, "measure", "measure"],
   ["an unedited row", [1], { agreesWithCounts: true }, "pass-unedited", "pass-unedited"],
   ["three close rounds", [-1, 0, 1], {}, "pass-within-tolerance", "measure"],
+  ["a tenth more steps", [-1, 0, 1], { workGrowth: 0.1 }, "measure", "measure"],
   ["a trial", [-1, 0, 1], { isTrial: true }, "measure", "measure"],
   ["5 % is not ruled out", [-3, 0, 3], {}, "measure", "measure"],
   ["a steady 3 %", [2.9, 3, 3.1], {}, "measure", "measure"],

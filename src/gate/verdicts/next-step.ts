@@ -25,6 +25,8 @@ export interface Progress {
   readonly isTrial?: boolean;
   /** Whether the row ran no edited code, and its rounds agree with its equal counts. */
   readonly agreesWithCounts?: boolean;
+  /** ln(head / base) of its counted steps. A row that has grown by more than the tolerance gets none. */
+  readonly workGrowth?: number;
 }
 
 export interface StoppingRule {
@@ -54,7 +56,8 @@ export function nextStep(row: Progress, { looks, tolerance = 0 }: StoppingRule):
   const isEarly = count < FULL_LOOK_ROUNDS_MIN;
   if (isLook && isEarly && pWithin(estimate, floor) <= SETTLED_P) return "pass-within-floor";
 
-  const isTolerant = tolerance > row.floor && row.isTrial !== true;
+  const hasGrown = (row.workGrowth ?? 0) > Math.log1p(tolerance);
+  const isTolerant = tolerance > row.floor && row.isTrial !== true && !hasGrown;
   const bound = isTolerant ? Math.log1p(tolerance) : floor;
   const { roundsMin, level } = TOLERANCE_TEST;
   // Before the first full look, an estimate just below the floor may still become a regression.

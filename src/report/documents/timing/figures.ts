@@ -12,7 +12,7 @@ import {
 import type { Csv } from "../../formats/csv.js";
 import type { Family, Sample } from "../../formats/openmetrics.js";
 import { isPartOfFile } from "./listings.js";
-import { changeOf, sideTime } from "./rows.js";
+import { changeOf, sideTime, withinText } from "./rows.js";
 
 type Value = string | number | null;
 type Side = "base" | "head";
@@ -79,8 +79,8 @@ const ROW_COLUMNS: Readonly<Record<string, (row: TimingRow) => Value>> = {
   size: ({ size }) => size,
   status: ({ status }) => status,
   state: ({ verdict }) => verdict.state,
-  note: ({ verdict, note, hasOtherResults }) =>
-    hasOtherResults ? "results differ" : (verdict.note ?? note),
+  note: (row) =>
+    row.hasOtherResults ? "results differ" : (row.verdict.note ?? row.note ?? withinText([row])),
   base: (row) => sideValue(row, "base"),
   head: (row) => sideValue(row, "head"),
   ...Object.fromEntries(

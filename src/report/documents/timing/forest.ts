@@ -10,7 +10,15 @@ import type { ChartWithTable, ForestRow } from "../../chart.js";
 import { formatValue, plural } from "../../format.js";
 import { wholeText, tableOf } from "../../table.js";
 import { quantile } from "../../../shared/statistics/quantile.js";
-import { byWeight, changeOf, intervalText, rank, stateOf, type Measured } from "./rows.js";
+import {
+  byWeight,
+  changeOf,
+  intervalText,
+  rank,
+  stateOf,
+  withinText,
+  type Measured,
+} from "./rows.js";
 import { cellsOf } from "./tables.js";
 
 /** Rows per chart: the first chart fits on the screen, and later ones on a printed page. */
@@ -104,11 +112,13 @@ function axisLabel(rows: readonly Measured[]): string {
 
 function forestRow(measured: Measured): ForestRow {
   const { delta, ci95, floor, state } = measured.row.verdict;
+  const stateLabel = withinText([measured.row]);
   const value = changeOf(delta!);
   const changeSuffix = isOfSteps(measured.row) ? " steps" : `, 95 % interval ${intervalText(ci95)}`;
   return {
     name: measured.name,
     state,
+    ...(stateLabel !== null && { stateLabel }),
     value,
     low: ci95 === null ? value : changeOf(ci95[0]),
     high: ci95 === null ? value : changeOf(ci95[1]),
