@@ -55,6 +55,8 @@ const TASKS: Readonly<Record<string, readonly [kind: string | false, run: string
   "sort without steps": ["used-up", "() => lib.numbers.sort()"],
   "library's sort": ["used-up", "() => { lib.insertionSort(lib.numbers); }"],
   "sort in turns": ["used-up", "() => lib.parts[lib.state.part++ % 3].sort(lib.byValue)"],
+  "make a list": [false, "() => (lib.state.made ??= Float64Array.from(lib.keys)).length"],
+  "sort that list": ["used-up", "() => lib.state.made.sort()"],
   "delete keys": ["used-up", "() => { for (const key of lib.keys) lib.full.delete(key); }"],
   "add and delete": [
     false,

@@ -82,7 +82,10 @@ export function changedResult(
 }
 
 /** @param withoutCheckoutPath removes the checkout's path from a string, since it differs between base and head */
-function summarise(result: unknown, withoutCheckoutPath: (text: string) => string): ResultSummary {
+export function summarise(
+  result: unknown,
+  withoutCheckoutPath: (text: string) => string,
+): ResultSummary {
   const queue = [{ path: "result", value: result }];
   const summary: [path: string, text: string][] = [];
   // Breadth first: the loop also visits the entries that it appends.

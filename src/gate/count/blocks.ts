@@ -35,6 +35,7 @@ const ANY_NAME = "";
 const WEIGHTLESS = new Set(["(", ")", "{", "}", "]", ";", ","]);
 /** Replaces the count of a token that belongs to a nested function. */
 const IN_INNER_FUNCTION = -1;
+const IN_UNUSED_THROW = -2;
 
 /** The tokens of one function. */
 export class FunctionText {
@@ -66,6 +67,9 @@ export class FunctionText {
     for (const { start, bodyStart } of this.#loopHeads) {
       counts.fill(counts[bodyStart] ?? 0, start, bodyStart);
     }
+    // A branch that only throws hides no work that more calls would find.
+    for (const range of ranges)
+      if (range.count === 0 && this.#beginsWithThrow(range)) fill(IN_UNUSED_THROW, range);
     for (const span of inner) fill(IN_INNER_FUNCTION, span);
     let steps = 0;
     let skipped = 0;
@@ -73,11 +77,16 @@ export class FunctionText {
     for (const [index, { text }] of this.#tokens.entries()) {
       const count = counts[index]!;
       if (count === IN_INNER_FUNCTION || WEIGHTLESS.has(text)) continue;
-      steps += count;
+      if (count > 0) steps += count;
       if (count === 0) skipped++;
       code += `${text} `;
     }
     return { steps, skipped, code: shortDigest(code) };
+  }
+
+  #beginsWithThrow({ startOffset }: Span): boolean {
+    const at = this.#indexAt(startOffset);
+    return this.#tokens[this.#tokens[at]?.text === "{" ? at + 1 : at]?.text === "throw";
   }
 
   /** The first token at or after an offset. */

@@ -34,7 +34,7 @@ const MATCHING_KEYS: readonly ((one: FunctionCount) => string)[] = [
  * Summarises the counts of one row (a benchmark on both sides) for the stored record.
  * @param first the counts from the first process of each side
  * @param again the counts from a second process of each side, which show whether the counts are repeatable. It is null
- * if base and head were equal, so that no second count was made. One side is null if its second count failed.
+ * if no second count was made. One side is null if its second count failed.
  * @param changedFiles the changed files that may affect the row
  */
 export function workOf(
@@ -43,6 +43,8 @@ export function workOf(
   changedFiles: readonly string[],
 ): RowWork {
   const { base, head } = first;
+  const isEqual = haveEqualCounts(first);
+  const isCountedOnce = again === null && !isEqual;
   const hasFailedAgain = again !== null && (again.base === null || again.head === null);
   const unrepeatableKeys = new Set([
     ...(again?.base ? keysWithDifferentSteps(base, again.base) : []),
@@ -70,9 +72,10 @@ export function workOf(
     calls: head.calls,
     base: stepsOf(base) / base.calls,
     head: stepsOf(head) / head.calls,
-    isEqual: haveEqualCounts(first),
+    isEqual,
     ...(isUnedited && { isUnedited }),
-    isRepeatable: !hasFailedAgain && unrepeatableKeys.size === 0,
+    isRepeatable: !isCountedOnce && !hasFailedAgain && unrepeatableKeys.size === 0,
+    ...(isCountedOnce && { isCountedOnce }),
     changedFileCount: changedFiles.length,
     changedFiles: changedFiles.slice(0, FILES_MAX),
     unseen: fileListGap,

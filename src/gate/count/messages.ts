@@ -56,7 +56,7 @@ export interface CountRequest {
  * - "usage": measure its memory use and load time.
  * - "built-ins": count its calls of built-in functions.
  * - "results": collect the results of its calls, so that the two sides can be compared.
- * - "check": look for signs that its calls do not measure what they seem to.
+ * - "check": look for signs that its calls do not measure what they seem to, and collect the results of `calls`.
  * - "try": run it once, to learn whether the side has it and whether it works there.
  * - "profile": record a CPU profile.
  */
@@ -65,7 +65,7 @@ export type VariantRequest =
   | UsageRequest
   | { readonly ask: "built-ins"; readonly source: VariantSource; readonly calls: number }
   | { readonly ask: "results"; readonly source: VariantSource; readonly calls: number }
-  | { readonly ask: "check"; readonly source: VariantSource }
+  | { readonly ask: "check"; readonly source: VariantSource; readonly calls: number }
   | { readonly ask: "try"; readonly source: VariantSource }
   | { readonly ask: "profile"; readonly source: VariantSource; readonly repository: string };
 

@@ -33,6 +33,8 @@ export const rowWorkSchema = z.strictObject({
   isUnedited: z.literal(true).optional(),
   /** Whether two processes of the same side gave the same counts. */
   isRepeatable: z.boolean(),
+  /** Set if that was not tried, because the counts differ by less than the floor and the row is timed anyway. */
+  isCountedOnce: z.literal(true).optional(),
   /** The number of changed files that may affect the row. `changedFiles` lists the first few. */
   changedFileCount: z.int().min(0),
   changedFiles: z.array(z.string()),

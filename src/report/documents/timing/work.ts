@@ -251,8 +251,12 @@ function idleRemarks(measured: Measured): string[] {
 }
 
 /** Says that the counts vary or miss some work. Null if they do neither. */
-function unreliableCountsRemark({ isRepeatable, uncounted }: RowWork): string | null {
-  if (!isRepeatable) return NOT_REPEATABLE;
+function unreliableCountsRemark({
+  isRepeatable,
+  isCountedOnce,
+  uncounted,
+}: RowWork): string | null {
+  if (!isRepeatable && !isCountedOnce) return NOT_REPEATABLE;
   // `uncounted` is a verb phrase that names the work that the counts miss.
   return uncounted === null ? null : `some work is not counted: the benchmark ${uncounted}`;
 }
