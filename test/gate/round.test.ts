@@ -176,6 +176,15 @@ it("each side's blocks hold a whole number of its rare long calls", async () => 
   ]);
 });
 
+it("enlarged blocks stay only if the rare calls recur in the second round", async () => {
+  const plan = { calls: { base: 9000, head: 9000 }, rechecksRareCalls: true };
+  expect(await round(plan)).toMatchObject({ blockCalls: 512, dropsRareCalls: true });
+  const rare = { everyCalls: 300, meanNs: 8000, medianNs: 4000, isIncluded: true };
+  world.reply = (side) => (side === "B" ? { rare } : {});
+  const again = await round(plan);
+  expect([again.blockCalls, again.dropsRareCalls]).toEqual([9000, undefined]);
+});
+
 it("forces no garbage collection for a task of a user", async () => {
   const task = { file: "a", group: [], name: "t", notes: [], rare: null };
   const facts = { ...task, loader: "node" as const, returnsNothing: false, isEmpty: false };

@@ -58,7 +58,7 @@ export class VariantServer {
       case "state":
         return { digest: variant.state?.() ?? null };
       case "calibrate":
-        return timer.calibrate(request.length);
+        return timer.calibrate(request.length, request.isRecheck);
       case "warm-up": {
         let workerCount = 0;
         const countWorker = (): void => void workerCount++;

@@ -49,6 +49,7 @@ interface Summary {
  * Searches for long calls, and enlarges the block if it would miss them.
  * @param timeCalls runs this number of calls and returns the nanoseconds of one call
  * @param calls the current calls per block
+ * @param isRecheck whether another process has found long calls. Half the share then confirms them, in twice the time.
  * @returns the new calls per block. `rare` is set if the current size would miss long calls: one occurs every
  * `everyCalls` calls, and `isIncluded` tells whether the block could be enlarged to include them.
  */
@@ -56,6 +57,7 @@ export async function withRareCalls(
   timeCalls: (calls: number) => Promise<number>,
   calls: number,
   now: () => number,
+  isRecheck = false,
 ): Promise<{ readonly calls: number; readonly rare?: RareCalls }> {
   const partCalls = Math.ceil(calls / PARTS);
   const start = now();
@@ -64,7 +66,8 @@ export async function withRareCalls(
   for (let stageEndMs = STAGE_MS; stageEndMs <= SEARCH_MS_MAX; stageEndMs += STAGE_MS) {
     while (now() - start < stageEndMs) partsNs.push(await timeCalls(partCalls));
     summary = summarize(partsNs);
-    const longCallsMatter = summary.share >= SHARE_MIN;
+    const longCallsMatter = summary.share >= (isRecheck ? SHARE_MIN / 2 : SHARE_MIN);
+    if (!longCallsMatter && isRecheck && stageEndMs === STAGE_MS) continue;
     if (!longCallsMatter) return { calls };
     if (summary.firstParts.length >= LONG_CALLS_WANTED) break;
   }

@@ -59,6 +59,8 @@ export interface RoundPlan {
    * It sets the minimum length of the warm-up.
    */
   readonly probedBlocks: number;
+  /** Set if the first round found rare long calls. They may have been pauses of the machine, so they must recur. */
+  readonly rechecksRareCalls?: boolean;
   /** The quantities to measure besides the time per call. */
   readonly figures?: readonly FigureName[];
   /** Aborting ends the round immediately, and its measurements are lost. */
@@ -111,6 +113,8 @@ export interface RoundResult {
   readonly tasks?: TimingRow["tasks"];
   /** A path outside the project that both sides have written. */
   readonly sharedPath?: string;
+  /** Set if the rare long calls did not recur, so that the blocks have a new size. */
+  readonly dropsRareCalls?: true;
   /** Why the sides did not get the same random numbers. */
   readonly seedNote?: string;
 }
@@ -224,8 +228,11 @@ async function runRound(
   }
 
   // Size the blocks, warm up and inspect, in both processes at once.
-  const calibrations = isFirst ? await calibrateBoth(sides, effort) : undefined;
-  const calls = plan.calls ?? chooseCalls(calibrations!, pair.base.variant === pair.head.variant);
+  const calibrations = await calibrateBoth(sides, plan, effort);
+  const calls =
+    calibrations === undefined
+      ? plan.calls!
+      : chooseCalls(calibrations, pair.base.variant === pair.head.variant);
   const { warmUp, startsWorkers } = await warmBoth(sides, calls, plan.probedBlocks, effort);
   const sideInspections = isFirst && effort.inspects ? await inspectBoth(sides, calls) : [];
   const pairInspection = inspectionOf(...sideInspections);
@@ -264,6 +271,7 @@ async function runRound(
     ...storedCalls(laterCalls),
     ...pairInspection,
     ...annotatedTasks(tasks, calibrations, sideInspections),
+    ...(!isFirst && calibrations !== undefined && { dropsRareCalls: true }),
     ...(sharedPath !== undefined && { sharedPath }),
     figures,
     round: { seed: plan.seed, confirms: plan.confirms, quads, warmUp, costMs, evidence },
@@ -278,7 +286,7 @@ function defaultEffort({ base, head }: Pair): Effort {
 
 /**
  * The times of the first round may show that both sides can use the same calls per block from now on.
- * @param calibrations undefined after the first round
+ * @param calibrations undefined if the size was known
  */
 function callsForLaterRounds(
   calls: SideCalls,
@@ -323,8 +331,17 @@ function annotatedTasks(
   return { tasks: { base: annotated(tasks.base, 0), head: annotated(tasks.head, 1) } };
 }
 
-function calibrateBoth(sides: Children, { length }: Effort): Promise<[Reply, Reply]> {
-  return onBoth(sides, (side) => side.ask({ ask: "calibrate", ...(length && { length }) }));
+/** @returns undefined if the blocks keep the size that an earlier round has found */
+async function calibrateBoth(
+  sides: Children,
+  { calls, rechecksRareCalls }: RoundPlan,
+  { length }: Effort,
+): Promise<[Reply, Reply] | undefined> {
+  if (calls === null)
+    return onBoth(sides, (side) => side.ask({ ask: "calibrate", ...(length && { length }) }));
+  if (rechecksRareCalls !== true) return undefined;
+  const again = await onBoth(sides, (side) => side.ask({ ask: "calibrate", isRecheck: true }));
+  return again.some(({ rare }) => rare !== undefined) ? undefined : again;
 }
 
 /**

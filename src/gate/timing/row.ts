@@ -93,12 +93,14 @@ export async function addRound(
   { confirms = false, ...next }: NextRound,
   measure: (plan: RoundPlan) => Promise<RoundResult>,
 ): Promise<{ readonly row: TimingRow; readonly found: RoundResult }> {
+  const hasRareCalls = Boolean(row.tasks?.base.rare ?? row.tasks?.head.rare);
   const found = await measure({
     ...next,
     seed: childSeed(next.seed, `${row.id} ${confirms ? "confirm" : "round"} ${row.rounds.length}`),
     confirms,
     calls: row.rounds.length === 0 ? null : callsOfRow(row),
     probedBlocks: blocksUntilCompiled(row),
+    ...(hasRareCalls && row.rounds.length === 1 && { rechecksRareCalls: true }),
     ...(row.hasOtherResults && { allowsOtherResults: true }),
   });
   return { row: withNote(withSlowingFlaw(withRound(row, found)), found.seedNote), found };
@@ -134,7 +136,15 @@ function blocksUntilCompiled({ evidence }: TimingRow): number {
  */
 export function withRound(
   row: TimingRow,
-  { round, allocated, figures: _, sharedPath: _path, seedNote: _note, ...rowFields }: RoundResult,
+  {
+    round,
+    allocated,
+    figures: _,
+    sharedPath: _path,
+    seedNote: _note,
+    dropsRareCalls,
+    ...rowFields
+  }: RoundResult,
 ): TimingRow {
   // Nothing was timed, because a side is missing or the results differ.
   if (round === null) return { ...row, ...rowFields };
@@ -144,6 +154,11 @@ export function withRound(
     const evidence = { allocated, tiers: { base: null, head: null } };
     return { ...row, ...rowFields, rounds, evidence };
   }
-  const { status, note } = rowFields;
+  const { status, note, blockCalls, blockCallsHead } = rowFields;
+  if (dropsRareCalls) {
+    const { base, head } = row.tasks!;
+    const tasks = { base: { ...base, rare: null }, head: { ...head, rare: null } };
+    return { ...row, rounds, blockCalls, blockCallsHead, tasks };
+  }
   return status === "measured" ? { ...row, rounds } : { ...row, rounds, status, note };
 }
