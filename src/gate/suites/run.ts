@@ -2,15 +2,18 @@
  * Times a user's benchmarks in one folder. Each task is compared with the first task that does not fail, and each such
  * pair gives one row of the timing record.
  */
+import { baseFlaw } from "../../records/timing/flaws.js";
 import type { TimingRow } from "../../records/timing/record.js";
 import type { TaskFacts } from "../../records/timing/task-facts.js";
 import type { VariantSource } from "../processes/messages.js";
 import type { Machine } from "../processes/pair.js";
+import { childSeed } from "../timing/random.js";
 import { measureRound } from "../timing/round.js";
 import { addRound, pairOf } from "../timing/row.js";
 import type { ListedBench } from "./list.js";
 import { pairId, pairsOfTasks, QUADS } from "./plan.js";
 import { emptyTaskRow } from "./quick.js";
+import { withSharedFirst } from "./shared-first.js";
 import { viteProjectOf } from "./vite/project.js";
 import { sum } from "../../shared/statistics/sum.js";
 
@@ -31,7 +34,7 @@ export interface BenchesPlan {
 }
 
 /** `step` counts one step and reports it to `onStep`. */
-type Plan = BenchesPlan & { readonly step: (name: string) => void };
+type Plan = BenchesPlan & { readonly step: (name: string) => void; readonly sharesBase?: boolean };
 
 export async function timeBenches(
   benches: readonly ListedBench[],
@@ -63,15 +66,23 @@ async function timeInRounds(
 ): Promise<TimingRow[]> {
   const pairs = pairsOfTasks(names);
   const rows: TimingRow[] = [];
-  for (let round = 0; round < plan.rounds; round++) {
+  const timePairs = async (machine: Machine, sharesBase = false): Promise<void> => {
     for (const [at, pair] of pairs.entries()) {
       const row = rows[at];
       // A row is "incorrect" if its two tasks return different results.
       const needsNoMoreRounds = row?.status === "failed" || row?.status === "incorrect";
       if (plan.signal.aborted || needsNoMoreRounds) continue;
-      const next = await nextRound(bench, pair, row, plan);
+      const next = await nextRound(bench, pair, row, { ...plan, machine, sharesBase });
       if (next !== undefined) rows[at] = next;
     }
+  };
+  for (let round = 0; round < plan.rounds; round++) {
+    // The first round compares results from the first call on. A task whose calls get slower must always start anew.
+    const isShared =
+      round > 0 && pairs.length > 1 && rows.every((row) => baseFlaw(row) === undefined);
+    const first = { name: names[0]!, seed: childSeed(plan.seed, `${bench.id} ${round}`) };
+    if (isShared) await withSharedFirst(plan.machine, first, (machine) => timePairs(machine, true));
+    else await timePairs(plan.machine);
     const allFailedInFirstRound = round === 0 && rows.every(({ status }) => status === "failed");
     if (allFailedInFirstRound && names.length !== 1)
       return timeWorkingTasks(bench, plan, names, rows);
@@ -126,7 +137,16 @@ async function nextRound(
       return { ...task, notes: [...new Set([...bench.notes, ...task.notes])] };
     };
     const { base, head } = added.row.tasks!;
-    return { ...added.row, tasks: { base: withFileNotes(base), head: withFileNotes(head) } };
+    const rounds = added.row.rounds.map((round) =>
+      plan.sharesBase === true && round === added.found.round
+        ? { ...round, sharesBase: true as const }
+        : round,
+    );
+    return {
+      ...added.row,
+      rounds,
+      tasks: { base: withFileNotes(base), head: withFileNotes(head) },
+    };
   } catch (error) {
     // An error after an interrupt is not the task's fault: Ctrl-C also ends a child process that has only just started.
     return plan.signal.aborted ? row : failedRow(plan, bench, names, reasonOf(error));

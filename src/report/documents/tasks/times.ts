@@ -117,7 +117,16 @@ function flawsByTaskName(rows: readonly TimingRow[]): Map<string, Flaw> {
 function baseTime(timedRows: readonly TimingRow[]): TaskTime {
   // In a single process, every row holds the same blocks of the first task, so count them once.
   const independentRows = isOneProcess(timedRows) ? timedRows.slice(0, 1) : timedRows;
-  const { ns, reach } = timeEstimate(independentRows.flatMap((row) => blocksOfSide(row, "A")));
+  const rounds = independentRows.flatMap((row) =>
+    blocksOfSide(row, "A").map((blocks, at) => ({
+      blocks,
+      process: row.rounds[at]!.sharesBase ? at : blocks,
+    })),
+  );
+  const byProcess = [...Map.groupBy(rounds, ({ process }) => process).values()];
+  const { ns, reach } = timeEstimate(
+    byProcess.map((parts) => parts.flatMap(({ blocks }) => blocks)),
+  );
   const allocated = timedRows[0]!.evidence?.allocated?.base ?? null;
   return { ns, reach, ratioReach: 0, allocated };
 }
