@@ -28,10 +28,26 @@ export async function loadVitest(file: string, config: object): Promise<VitestRu
     throw new OtherTool(
       "is written for vitest 0, which hearsay does not run: use vitest 1 or newer",
     );
-  const { startTests } = await importRunner(folder, major);
+  const { startTests } = await withWeakTimers(() => importRunner(folder, major));
   if (startTests === undefined) throw new Error(`hearsay cannot use the runner of vitest ${major}`);
   const url = pathToFileURL(join(folder, "dist", "index.js")).href;
   return { major, url, startTests, exports: await importFromDist(folder, "index.js") };
+}
+
+/**
+ * Vitest's runner keeps the `setTimeout` that it finds while it loads, and throttles its progress reports with it. That
+ * timer would delay the end of every process by 100 or 200 ms.
+ */
+async function withWeakTimers<T>(load: () => Promise<T>): Promise<T> {
+  const original = setTimeout;
+  globalThis.setTimeout = new Proxy(original, {
+    apply: (_, self, args) => (Reflect.apply(original, self, args) as NodeJS.Timeout).unref(),
+  });
+  try {
+    return await load();
+  } finally {
+    globalThis.setTimeout = original;
+  }
 }
 
 /** Sets the globals that Vitest's functions expect to find in one of its workers. */
