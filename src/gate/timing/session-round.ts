@@ -4,7 +4,7 @@ import type { TimingRow } from "../../records/timing/record.js";
 import { isClearlySlower } from "../verdicts/verdicts.js";
 import { WARM_UP_MS_MIN, type RoundPlan } from "./round.js";
 import type { RowState } from "./row-state.js";
-import { addRound, type NextRound } from "./row.js";
+import { addRound, type NextRound, type Target } from "./row.js";
 import type { SessionHooks, SessionPlan, SessionWorld } from "./session-plan.js";
 import { isUnedited } from "./urgency.js";
 
@@ -46,12 +46,17 @@ export async function addSessionRound(
   world: SessionWorld,
 ): Promise<Awaited<ReturnType<typeof addRound>> | null> {
   const adding = addDespiteOtherResults(state, next, plan, world).then(({ row, found }) => ({
-    row: despiteEmptyBase(row),
+    row: isOneTask(state.target) ? despiteEmptyBase(row) : row,
     found,
   }));
   if (state.row.rounds.length > 0 || baseFlaw(state.row) === undefined) return adding;
   const added = await adding.catch(() => null);
   return added?.row.status === "measured" && isClearlySlower(added.row) ? added : null;
+}
+
+/** False if two different tasks are compared. A flaw in the first then leaves nothing to compare with. */
+export function isOneTask({ base, head, known }: Target): boolean {
+  return base.variant === head.variant || known?.bench?.renamedFrom !== undefined;
 }
 
 /** A base that is too fast to measure takes at most its measured time, so a clearly slower head can be judged. */
