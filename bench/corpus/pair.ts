@@ -14,7 +14,7 @@ const TRUTHS = ["slower", "faster", "same", "any"] as const;
 
 export interface Pair {
   readonly name: string;
-  /** The head's warm call, in a plain loop. any: the pair is about memory or loading, and its time is not clear. */
+  /** The head's warm call, in a plain loop. any: its time is not clear, or the pair is about memory or loading. */
   readonly time: (typeof TRUTHS)[number];
   /** The head's time divided by the base's, as `--truth` printed it. */
   readonly plain: number;
@@ -60,7 +60,11 @@ const COMMON_FILES = {
 };
 
 /** Makes an empty folder a repository with the base as its first commit, and the head as its second if `side` is that. */
-export function writeRepository(pair: Pair, folder: string, side: "base" | "head"): void {
+export function writeRepository(
+  pair: Pick<Pair, "name" | "install" | "files">,
+  folder: string,
+  side: "base" | "head",
+): void {
   const options = { cwd: folder, env: isolatedEnv(), stdio: "pipe" } as const;
   const git = (...args: string[]): void => {
     const user = ["-c", "user.name=corpus", "-c", "user.email=corpus@example.invalid"];

@@ -23,25 +23,31 @@ const WRONG: Readonly<Record<Pair["time"], readonly string[]>> = {
   any: [],
 };
 
-/** @param folder a repository with both commits of the pair */
-export function runGate(pair: Pair, folder: string, flags: readonly string[]): Outcome {
-  const build = pair.build === undefined ? [] : ["--build", pair.build];
-  const args = ["gate", "--base", "HEAD~1", "--json", "--no-report", ...build, ...flags];
-  const start = performance.now();
+/** Runs the gate on the last commit of a repository, and gives its rows without the canaries. */
+export function gateRows(folder: string, flags: readonly string[]) {
+  const args = ["gate", "--base", "HEAD~1", "--json", "--no-report", ...flags];
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
     [join(root, "dist/cli/main.js"), ...args],
     { cwd: folder, encoding: "utf8", env: { ...process.env, GITHUB_STEP_SUMMARY: "" } },
   );
-  const seconds = (performance.now() - start) / 1000;
-  if (stdout === "")
-    return { verdict: `exit ${status}`, rises: [], seconds, faults: [stderr.trim()] };
   const rows = stdout
     .trimEnd()
     .split("\n")
     .slice(1)
     .map((line) => JSON.parse(line) as TimingRow)
     .filter(({ scope }) => scope !== "canary");
+  return { rows, status, stderr };
+}
+
+/** @param folder a repository with both commits of the pair */
+export function runGate(pair: Pair, folder: string, flags: readonly string[]): Outcome {
+  const build = pair.build === undefined ? [] : ["--build", pair.build];
+  const start = performance.now();
+  const { rows, status, stderr } = gateRows(folder, [...build, ...flags]);
+  const seconds = (performance.now() - start) / 1000;
+  if (rows.length === 0)
+    return { verdict: `exit ${status}`, rises: [], seconds, faults: [stderr.trim()] };
   const row = rows.find(({ kind }) => kind !== "usage")!;
   const verdict = row.status === "measured" ? row.verdict.state : row.status;
   const rises = rows

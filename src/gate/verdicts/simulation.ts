@@ -1,17 +1,18 @@
 /**
  * Estimates the gate's false alarm and detection rates by judging many made-up runs.
  * - `simulate` draws rounds from a noise model. For comparison, a naive gate applies a t-test to the first ten rounds.
- * - `simulateRuns` resamples real rounds, which `recordRounds` measures.
+ * - `simulateRuns` resamples real rounds, which bench/harness/verdicts.ts measures.
  */
 import type { MeasuredRound } from "../../records/timing/record.js";
 import { normalQuantile } from "../../shared/statistics/distributions.js";
 import { meanEstimate, pAbove, type MeanEstimate } from "../../shared/statistics/margin.js";
 import { roundLogRatio } from "../../shared/statistics/quads.js";
-import { callsOfRow } from "../timing/block-size.js";
 import { clearLevelOf } from "./clear.js";
 import { CONFIRM_ROUNDS, judge, type Evidence, type Judgement, type JudgeRule } from "./judge.js";
 import { childSeed, uniform } from "../timing/random.js";
-import { measureRound } from "../timing/round.js";
+import { nextStep } from "./next-step.js";
+
+export { TOLERANCE } from "./next-step.js";
 
 /** The smallest change that counts: 2 %. */
 const FLOOR = 0.02;
@@ -111,43 +112,13 @@ export interface RecordedRounds {
   readonly rounds: readonly MeasuredRound[];
 }
 
-/**
- * Measures rounds as the gate does.
- * @param suites the base and head files, relative to `root`, each with a Bench named "work"
- */
-export async function recordRounds(
-  root: string,
-  suites: readonly [string, string],
-  task: string,
-  count: number,
-  seed: number,
-): Promise<RecordedRounds["rounds"]> {
-  const [base, head] = suites.map((suite) => {
-    const bench = `${suite.replace(".bench.mjs", "")}/work`;
-    // The gate calls a task a `variant`. It runs at its usual size, not its smallest.
-    return { root, suite, bench, variant: task, smallest: false };
-  });
-  const rounds: MeasuredRound[] = [];
-  // The first round finds out how many calls to time as one block. Later rounds reuse that number.
-  let calls = null;
-  for (let index = 0; index < count; index++) {
-    // An ordinary round, not one that confirms a slowdown. A quad is four blocks, two of each side. No probe has
-    // measured how many blocks V8 needs to warm up.
-    const plan = { confirms: false, quads: 20, calls, probedBlocks: 0 };
-    const roundSeed = childSeed(seed, `${task} ${suites.join()} ${index}`);
-    const measured = await measureRound({ base: base!, head: head! }, { ...plan, seed: roundSeed });
-    if (measured.round === null) throw new Error(measured.note ?? measured.status);
-    calls = callsOfRow(measured);
-    rounds.push(measured.round);
-  }
-  return rounds;
-}
-
 export interface SimulatedShares {
   /** Share of runs in which a row of equal code was called slower. */
   readonly falseRed: number;
   /** Share of runs in which the row with more work was called slower. */
   readonly found: number;
+  /** Share of runs in which it was called equivalent. */
+  readonly passed: number;
   /** Share of rows whose interval contains the true change, for equal code and for more work. */
   readonly covered: readonly [equal: number, slower: number];
   /** Mean log ratio of all rounds of equal code. It would not be 0 if the two sides were treated differently. */
@@ -171,22 +142,28 @@ interface Coverage {
   hits: number;
 }
 
-/** Judges runs resampled from recorded rounds. The first row does more work, and the rest compare equal code. */
+/** Judges runs resampled from recorded rounds. Only the first row does more work, if any recording does. */
 export function simulateRuns(
   recorded: readonly RecordedRounds[],
   { runs, rows, seed }: Record<"runs" | "rows" | "seed", number>,
+  tolerance?: number,
 ): SimulatedShares {
   const equalPools = poolsByTask(recorded.filter(({ change }) => change <= 0));
   const slowerPools = poolsByTask(recorded.filter(({ change }) => change > 0));
-  const counts = { falseRed: 0, found: 0 };
+  const counts = { falseRed: 0, found: 0, passed: 0 };
+  const rule = { ...ruleOf(rows, seed), tolerance };
   const equal: Coverage = { intervals: 0, hits: 0 };
   const slower: Coverage = { intervals: 0, hits: 0 };
   for (let run = 0; run < runs; run++) {
     const random = uniform(childSeed(seed, `drawn ${run}`));
     const simulated = Array.from({ length: rows }, (_, row) =>
-      resampledRow(row, row === 0 ? slowerPools : equalPools, random),
+      untilPassed(
+        resampledRow(row, row === 0 && slowerPools.length > 0 ? slowerPools : equalPools, random),
+        rule,
+      ),
     );
-    const judged = judge(simulated, ruleOf(rows, seed));
+    const judged = judge(simulated, rule);
+    if (judged[0]!.state === "equivalent") counts.passed++;
     if (judged[0]!.state === "regressed") counts.found++;
     if (judged.slice(1).some(({ state }) => state === "regressed")) counts.falseRed++;
     for (const [row, judgement] of judged.entries()) {
@@ -196,9 +173,17 @@ export function simulateRuns(
   return {
     falseRed: counts.falseRed / runs,
     found: counts.found / runs,
+    passed: counts.passed / runs,
     covered: [equal.hits / equal.intervals, slower.hits / slower.intervals],
     off: meanEstimate(equalPools.flatMap(({ logRatios }) => logRatios)),
   };
+}
+
+/** Drops the rounds that a session would not have run, because the row passed or gave up before. */
+function untilPassed(row: ResampledRow, rule: JudgeRule): ResampledRow {
+  if (rule.tolerance === undefined) return row;
+  const starts = row.rounds.map((_, at) => ({ ...row, rounds: row.rounds.slice(0, at + 1) }));
+  return starts.find((start) => nextStep(start, rule) !== "measure") ?? row;
 }
 
 function poolsByTask(recorded: readonly RecordedRounds[]): Pool[] {
