@@ -62,21 +62,18 @@ while (performance.now() < 60_000 * Number(values.minutes)) {
   appendFileSync(file, `${JSON.stringify(runs.at(-1))}\n`);
 }
 
-const { simulateRuns, TOLERANCE } = await loadBuilt<typeof Simulation>("measure/simulation.js");
+const { simulateRuns } = await loadBuilt<typeof Simulation>("measure/simulation.js");
 const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
 for (const [change, real] of Map.groupBy(runs, (run) => run.change)) {
   const byState = Map.groupBy(real, ({ verdict }) => verdict.state);
   const counts = [...byState].map(([state, { length }]) => `${length} ${state}`);
   console.log(`${percent(change)} more work, ${real.length} real runs: ${counts.join(", ")}`);
   const recorded = runs.filter((run) => run.change === 0 || run.change === change);
-  for (const [rule, tolerance] of [
-    ["default", TOLERANCE],
-    ["--strict", undefined],
-  ] as const) {
+  for (const rule of ["default", "--strict"]) {
     const { found, passed, falseRed, covered } = simulateRuns(
       recorded,
       { runs: 1000, rows: 20, seed: 11 },
-      tolerance,
+      rule === "default",
     );
     console.log(
       `  simulated, ${rule}: ${percent(found)} regressed, ${percent(passed)} equivalent, ` +

@@ -50,3 +50,8 @@ it.each(["(a) => a.sort(2)", "(a) => a.at(3)", "(a) => a?.at(2)"])(
 it("weighs syntax that the tokenizer does not know", () => {
   expect(weighed("() => a @ b + c").steps).toBe(6);
 });
+
+it.each(["throw new Error(a);", "{ throw a; }"])("an unused %s hides no work", (branch) => {
+  const source = `(a) => { if (a) ${branch} return a; }`;
+  expect(weighed(source, { [branch]: 0 })).toMatchObject({ steps: 6, skipped: 0 });
+});

@@ -39,7 +39,7 @@ import { countsWaits, probedWaitShare } from "../../shared/core-wait.js";
 import { overlapsOf, waitedShareOf } from "./order.js";
 import { uniform } from "./random.js";
 import { HOLD_MS, USUAL_WARM_UP, type WarmUpPlan } from "../../shared/statistics/steady.js";
-import { withSameInputs } from "./same-inputs.js";
+import { withSameInputs, type Seeding } from "./same-inputs.js";
 import { timeTrials } from "./trial-round.js";
 import type { Inspected } from "../suites/timed.js";
 
@@ -91,7 +91,7 @@ export interface Effort {
   readonly inspects: boolean;
 }
 
-export interface RoundResult {
+export interface RoundResult extends Seeding {
   readonly status: "measured" | "incorrect" | "dead-code" | "missing-base" | "missing-head";
   readonly note: string | null;
   /** A fingerprint of each side's results. */
@@ -111,12 +111,8 @@ export interface RoundResult {
   readonly figures?: FigureValues;
   /** Facts about each side's task. Present only for a user's suite. */
   readonly tasks?: TimingRow["tasks"];
-  /** A path outside the project that both sides have written. */
-  readonly sharedPath?: string;
   /** Set if the rare long calls did not recur, so that the blocks have a new size. */
   readonly dropsRareCalls?: true;
-  /** Why the sides did not get the same random numbers. */
-  readonly seedNote?: string;
 }
 
 export const WARM_UP_MS_MIN = USUAL_WARM_UP.msMin;

@@ -5,16 +5,23 @@
 import { TrialFailure } from "../../shared/errors.js";
 import { NoReply } from "../processes/asked-process.js";
 import type { Pair } from "../processes/pair.js";
-import type { RoundPlan, RoundResult } from "./round.js";
+
+export interface Seeding {
+  /** A path outside the project that both sides have written. */
+  readonly sharedPath?: string;
+  /** Why the sides did not get the same random numbers. */
+  readonly seedNote?: string;
+}
 
 /** The warning for each such file, by its path. */
 const unseededFiles = new Map<string, string>();
 
-export async function withSameInputs(
+/** @param plan its `calls` are null in a row's first round */
+export async function withSameInputs<Result extends Seeding>(
   { head }: Pair,
-  { seed, signal, calls }: Pick<RoundPlan, "seed" | "signal" | "calls">,
-  measure: (seed?: number) => Promise<RoundResult>,
-): Promise<RoundResult> {
+  { seed, signal, calls }: { seed: number; signal?: AbortSignal; calls: object | null },
+  measure: (seed?: number) => Promise<Result>,
+): Promise<Result> {
   const file = `${head.root}/${head.suite}`;
   const known = unseededFiles.get(file);
   if (known !== undefined) return { ...(await measure()), seedNote: known };

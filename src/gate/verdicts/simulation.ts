@@ -10,9 +10,7 @@ import { roundLogRatio } from "../../shared/statistics/quads.js";
 import { clearLevelOf } from "./clear.js";
 import { CONFIRM_ROUNDS, judge, type Evidence, type Judgement, type JudgeRule } from "./judge.js";
 import { childSeed, uniform } from "../timing/random.js";
-import { nextStep } from "./next-step.js";
-
-export { TOLERANCE } from "./next-step.js";
+import { nextStep, TOLERANCE } from "./next-step.js";
 
 /** The smallest change that counts: 2 %. */
 const FLOOR = 0.02;
@@ -146,12 +144,12 @@ interface Coverage {
 export function simulateRuns(
   recorded: readonly RecordedRounds[],
   { runs, rows, seed }: Record<"runs" | "rows" | "seed", number>,
-  tolerance?: number,
+  passesEarly = false,
 ): SimulatedShares {
   const equalPools = poolsByTask(recorded.filter(({ change }) => change <= 0));
   const slowerPools = poolsByTask(recorded.filter(({ change }) => change > 0));
   const counts = { falseRed: 0, found: 0, passed: 0 };
-  const rule = { ...ruleOf(rows, seed), tolerance };
+  const rule = { ...ruleOf(rows, seed), tolerance: passesEarly ? TOLERANCE : undefined };
   const equal: Coverage = { intervals: 0, hits: 0 };
   const slower: Coverage = { intervals: 0, hits: 0 };
   for (let run = 0; run < runs; run++) {
