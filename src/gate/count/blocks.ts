@@ -57,7 +57,12 @@ export class FunctionText {
   weigh(
     ranges: readonly (Span & { readonly count: number })[],
     inner: readonly Span[],
-  ): { readonly steps: number; readonly skipped: number; readonly code: string } {
+  ): {
+    readonly steps: number;
+    readonly skipped: number;
+    readonly code: string;
+    readonly assignsLazily?: true;
+  } {
     // How often each token ran. The count of an inner block overwrites that of the block around it.
     const counts = new Float64Array(this.#tokens.length);
     const fill = (count: number, { startOffset, endOffset }: Span): unknown =>
@@ -81,7 +86,8 @@ export class FunctionText {
       if (count === 0) skipped++;
       code += `${text} `;
     }
-    return { steps, skipped, code: shortDigest(code) };
+    const assignsLazily = / (\?\?|\|\|)= /.test(code);
+    return { steps, skipped, code: shortDigest(code), ...(assignsLazily && { assignsLazily }) };
   }
 
   #beginsWithThrow({ startOffset }: Span): boolean {

@@ -27,6 +27,8 @@ export interface FunctionCount extends SourceLocation {
   readonly steps: number;
   /** How many of the function's tokens never ran. Always 0 for WebAssembly. */
   readonly skipped: number;
+  /** Set if it has `??=` or `||=`. V8 counts their right side even when it does not run. */
+  readonly assignsLazily?: true;
 }
 
 export interface Counts {
