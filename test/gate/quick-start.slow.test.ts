@@ -1,5 +1,5 @@
 import { readdirSync } from "node:fs";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { quickStartEnv } from "../../src/gate/processes/quick-start.js";
 import { VariantProcess } from "../../src/gate/processes/variant-process.js";
 import { projectWith } from "./project.js";
@@ -15,6 +15,8 @@ const input = Math.random();
 test("t", ({ bench }) => bench("x", { digest: (result) => result }, () => input).run());`;
 
 test("a timing process has gc and its seed, and cannot add a benchmark to the cache of bytecode", async () => {
+  vi.stubEnv("NODE_COMPILE_CACHE", undefined);
+  onTestFinished(() => void vi.unstubAllEnvs());
   const root = projectWith(["vitest"], {
     "a.bench.js": BENCH,
     "b.bench.js": BENCH,
