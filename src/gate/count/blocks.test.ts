@@ -51,7 +51,11 @@ it("weighs syntax that the tokenizer does not know", () => {
   expect(weighed("() => a @ b + c").steps).toBe(6);
 });
 
-it.each(["throw new Error(a);", "{ throw a; }"])("an unused %s hides no work", (branch) => {
-  const source = `(a) => { if (a) ${branch} return a; }`;
-  expect(weighed(source, { [branch]: 0 })).toMatchObject({ steps: 6, skipped: 0 });
-});
+it.each(["throw new Error(a);", "{ throw a; }"])(
+  "an unused %s is told from other unused code",
+  (branch) => {
+    const source = `(a) => { if (a) ${branch} return a; }`;
+    const { steps, skipped, skippedThrows } = weighed(source, { [branch]: 0 });
+    expect([steps, skipped > 0, skippedThrows]).toEqual([6, true, skipped]);
+  },
+);

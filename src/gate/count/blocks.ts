@@ -60,6 +60,7 @@ export class FunctionText {
   ): {
     readonly steps: number;
     readonly skipped: number;
+    readonly skippedThrows: number;
     readonly code: string;
     readonly assignsLazily?: true;
   } {
@@ -72,22 +73,29 @@ export class FunctionText {
     for (const { start, bodyStart } of this.#loopHeads) {
       counts.fill(counts[bodyStart] ?? 0, start, bodyStart);
     }
-    // A branch that only throws hides no work that more calls would find.
     for (const range of ranges)
       if (range.count === 0 && this.#beginsWithThrow(range)) fill(IN_UNUSED_THROW, range);
     for (const span of inner) fill(IN_INNER_FUNCTION, span);
     let steps = 0;
     let skipped = 0;
+    let skippedThrows = 0;
     let code = "";
     for (const [index, { text }] of this.#tokens.entries()) {
       const count = counts[index]!;
       if (count === IN_INNER_FUNCTION || WEIGHTLESS.has(text)) continue;
       if (count > 0) steps += count;
-      if (count === 0) skipped++;
+      else skipped++;
+      if (count === IN_UNUSED_THROW) skippedThrows++;
       code += `${text} `;
     }
     const assignsLazily = / (\?\?|\|\|)= /.test(code);
-    return { steps, skipped, code: shortDigest(code), ...(assignsLazily && { assignsLazily }) };
+    return {
+      steps,
+      skipped,
+      skippedThrows,
+      code: shortDigest(code),
+      ...(assignsLazily && { assignsLazily }),
+    };
   }
 
   #beginsWithThrow({ startOffset }: Span): boolean {

@@ -89,6 +89,13 @@ export function haveEqualCounts(sides: Sides<Counts>): boolean {
   return matchFunctions(sides).every(({ base, head }) => base?.steps === head?.steps);
 }
 
+/** Whether all new code that did not run is in branches that only throw, as after a new check of an argument. */
+export function hasOnlyIdleThrows(sides: Sides<Counts>): boolean {
+  const otherIdle = (one?: FunctionCount): number =>
+    (one?.skipped ?? 0) - (one?.skippedThrows ?? 0);
+  return matchFunctions(sides).every(({ base, head }) => otherIdle(head) <= otherIdle(base));
+}
+
 /** The files of the new, edited and removed functions that ran. */
 export function editedFiles(sides: Sides<RowCounts>): Set<string> {
   const edited = matchFunctions(sides).filter(({ base, head }) => base?.code !== head?.code);

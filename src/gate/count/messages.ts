@@ -27,6 +27,8 @@ export interface FunctionCount extends SourceLocation {
   readonly steps: number;
   /** How many of the function's tokens never ran. Always 0 for WebAssembly. */
   readonly skipped: number;
+  /** Those of them in branches that only throw. */
+  readonly skippedThrows?: number;
   /** Set if it has `??=` or `||=`. V8 counts their right side even when it does not run. */
   readonly assignsLazily?: true;
 }
@@ -118,11 +120,11 @@ export function functionKey({ file, line, offset, name, code }: FunctionCount): 
 export function sumCounts(parts: readonly Counts[]): Counts {
   const functions = new Map<string, FunctionCount>();
   for (const count of parts.flatMap((part) => part.functions)) {
-    const { steps, skipped } = functions.get(functionKey(count)) ?? { steps: 0, skipped: Infinity };
+    const earlier = functions.get(functionKey(count));
+    const leastSkipped = earlier !== undefined && earlier.skipped < count.skipped ? earlier : count;
     functions.set(functionKey(count), {
-      ...count,
-      steps: steps + count.steps,
-      skipped: Math.min(skipped, count.skipped),
+      ...leastSkipped,
+      steps: (earlier?.steps ?? 0) + count.steps,
     });
   }
   const fileDigests = parts.flatMap((part) => part.files);

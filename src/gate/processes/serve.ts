@@ -5,6 +5,9 @@ import type { Request, SuiteLoader } from "./messages.js";
 import { exit } from "../suites/script.js";
 import { watchInstances } from "../timing/tiers.js";
 
+// Processes that a benchmark forks must not all draw the same numbers.
+process.execArgv = process.execArgv.filter((flag) => !flag.startsWith("--random-seed="));
+
 const server = new VariantServer();
 if (process.env["HEARSAY_PROBE"] === "1") {
   watchInstances();

@@ -25,3 +25,12 @@ it.each(["call", "hook"])(
     expect((await timer.block(1000)).ns).toBeCloseTo(85);
   },
 );
+
+it("does not take a long call for a wait that fell into a hook", async () => {
+  let [ns, waitedNs, calls] = [0, 0, 0];
+  const beforeEach = () => (ns += ++calls === 50 ? (waitedNs = 3e6) : 0);
+  const task = { name: "x", run: () => (ns += calls === 70 ? 1e6 : 0), options: { beforeEach } };
+  const clock = { ...PROCESS_CLOCK, moment: () => ({ ms: ns / 1e6, waitedNs }) };
+  const timer = new BlockTimer(await prepareTask(task, false, () => ns / 1e6), clock);
+  expect((await timer.block(1000)).ns).toBeCloseTo(1000);
+});

@@ -94,13 +94,16 @@ export async function addRound(
   measure: (plan: RoundPlan) => Promise<RoundResult>,
 ): Promise<{ readonly row: TimingRow; readonly found: RoundResult }> {
   const hasRareCalls = Boolean(row.tasks?.base.rare ?? row.tasks?.head.rare);
+  // More counted work is evidence enough that they are real.
+  const hasGrown =
+    row.work !== undefined && row.work.head > row.work.base * (1 + row.verdict.floor);
   const found = await measure({
     ...next,
     seed: childSeed(next.seed, `${row.id} ${confirms ? "confirm" : "round"} ${row.rounds.length}`),
     confirms,
     calls: row.rounds.length === 0 ? null : callsOfRow(row),
     probedBlocks: blocksUntilCompiled(row),
-    ...(hasRareCalls && row.rounds.length === 1 && { rechecksRareCalls: true }),
+    ...(hasRareCalls && !hasGrown && row.rounds.length === 1 && { rechecksRareCalls: true }),
     ...(row.hasOtherResults && { allowsOtherResults: true }),
   });
   return { row: withNote(withSlowingFlaw(withRound(row, found)), found.seedNote), found };

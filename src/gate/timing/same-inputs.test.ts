@@ -37,3 +37,8 @@ it.each<[string, Outcome, (number | undefined)[], boolean]>([
 it("a file that also fails without the seed has failed", async () => {
   await expect(twoRounds("broken", fail)).rejects.toThrow("EADDRINUSE");
 });
+
+it("a crash in a later round is not retried", async () => {
+  const outcome: Outcome = (seed) => (seed === 2 ? expect.unreachable("a crash") : {});
+  await expect(twoRounds("flaky", outcome)).rejects.toThrow("a crash");
+});

@@ -13,6 +13,9 @@ export interface Seeding {
   readonly seedNote?: string;
 }
 
+/** After the first round, only these errors may come from the seed. Any other is a failure of the benchmark. */
+const COLLISION = /\b(EADDRINUSE|EEXIST|ENOENT|ENOTEMPTY|EBUSY)\b/;
+
 /** The warning for each such file, by its path. */
 const unseededFiles = new Map<string, string>();
 
@@ -35,6 +38,7 @@ export async function withSameInputs<Result extends Seeding>(
   } catch (error) {
     const wasStopped = signal?.aborted === true || error instanceof TrialFailure;
     if (wasStopped || error instanceof NoReply) throw error;
+    if (calls !== null && !COLLISION.test((error as Error).message)) throw error;
     problem = `a round failed (${(error as Error).message.split("\n")[0]})`;
   }
   const unseeded = await measure();

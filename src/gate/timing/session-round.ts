@@ -10,6 +10,8 @@ import { isUnedited } from "./urgency.js";
 
 /** The maximum length of a canary's round. A quad is four timed batches of calls. */
 const CANARY_QUADS = 8;
+/** Half of a clear slowdown, because one round is noisy. */
+const FIRST_ROUND_FACTOR = 1.15;
 /** Skips the dead-code check, because step counts already show that the benchmark does work. */
 export const SHORT_EFFORT = { warmUpMs: WARM_UP_MS_MIN, inspects: false } as const;
 
@@ -35,7 +37,7 @@ export function planRound(
 }
 
 /**
- * A row whose base is flawed keeps its first round only if the head is clearly slower. Otherwise its times mean nothing,
+ * A row whose base is flawed keeps its first round only if the head may be clearly slower. Otherwise its times mean nothing,
  * and so does a failure: work that the calls leave unfinished may pile up.
  * @returns null if the round is dropped
  */
@@ -51,7 +53,9 @@ export async function addSessionRound(
   }));
   if (state.row.rounds.length > 0 || baseFlaw(state.row) === undefined) return adding;
   const added = await adding.catch(() => null);
-  return added?.row.status === "measured" && isClearlySlower(added.row) ? added : null;
+  return added?.row.status === "measured" && isClearlySlower(added.row, FIRST_ROUND_FACTOR)
+    ? added
+    : null;
 }
 
 /** False if two different tasks are compared. A flaw in the first then leaves nothing to compare with. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { rowOf } from "../../../test/gate/random-rows.js";
+import { randomRound, rowOf, workOf } from "../../../test/gate/random-rows.js";
 import type { TimingRow } from "../../records/timing/record.js";
 import { RULE_REVISION, type JudgeRule } from "./judge.js";
 import { withVerdicts } from "./verdicts.js";
@@ -50,4 +50,13 @@ it("an early pass records the bound that it has shown", () => {
   });
   expect(verdictOf(rowOf("a", 4), quick)).not.toHaveProperty("within");
   expect(verdictOf(rowOf("a", 3)).state).toBe("inconclusive");
+});
+
+it("an unedited row whose estimate is above the floor passes only in older records", () => {
+  const rounds = [0.01, 0.045].map((change) => randomRound(1, false, { change }));
+  const row = { ...rowOf("a", 0), rounds, work: workOf({ isUnedited: true, changedFileCount: 1 }) };
+  expect([verdictOf(row).state, verdictOf(row, STORED).state]).toEqual([
+    "inconclusive",
+    "equivalent",
+  ]);
 });
