@@ -27,7 +27,9 @@ it.each(["call", "hook"])(
 );
 
 it("does not take a long call for a wait that fell into a hook", async () => {
-  let [ns, waitedNs, calls] = [0, 0, 0];
+  let ns = 0;
+  let waitedNs = 0;
+  let calls = 0;
   const beforeEach = () => (ns += ++calls === 50 ? (waitedNs = 3e6) : 0);
   const task = { name: "x", run: () => (ns += calls === 70 ? 1e6 : 0), options: { beforeEach } };
   const clock = { ...PROCESS_CLOCK, moment: () => ({ ms: ns / 1e6, waitedNs }) };

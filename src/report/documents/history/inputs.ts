@@ -84,7 +84,7 @@ export function inputNotes({ inputChanges = [] }: Trend): string[] {
   const notes = [...Map.groupBy(inputChanges, ({ to }) => to)].map(([commit, steps]) => {
     const files = firstInWords([...new Set(steps.flatMap((step) => step.files))]);
     const rows = firstInWords([...new Set(steps.map(({ row }) => row))]);
-    return `This leaves out the step of ${rows} at ${briefCommit(commit)}: ${files} changed, so the benchmark itself differs.`;
+    return `This leaves out the step of ${rows} from ${briefCommit(steps[0]!.from)} to ${briefCommit(commit)}: ${files} changed, so the benchmark itself differs.`;
   });
   if (notes.length <= NOTES_MAX) return notes;
   return [...notes.slice(-NOTES_MAX), `Benchmarks changed at ${notes.length} commits in all.`];
