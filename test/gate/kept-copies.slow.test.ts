@@ -424,7 +424,8 @@ it("warns of a change several folders above the project", async () => {
 });
 
 it("a variable that names the other folder's database leads to a copy of all its files", async () => {
-  const [base, head] = [await project(), await project({ db: "mine", "db-shm": "mine" })];
+  const base = await project();
+  const head = await project({ db: "mine", "db-shm": "mine" });
   await withWorkingCopies([base, head], [], async ([copy]) => {
     const { variables } = (await guardOf(copy!, { DB: join(head, "db") }))!;
     expect(read(variables["DB"]!)).toBe("mine");

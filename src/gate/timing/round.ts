@@ -212,12 +212,8 @@ async function runRound(
   const isFirst = plan.calls === null;
 
   // Load the benchmark. There is a mismatch if a side lacks it, or if the results differ.
-  const { mismatch, tasks, digests, size, sharedPath } = await prepareBoth(
-    sides,
-    pair,
-    isFirst,
-    plan.allowsOtherResults,
-  );
+  const prepared = await prepareBoth(sides, pair, isFirst, plan.allowsOtherResults);
+  const { mismatch, tasks, digests, size, sharedPath } = prepared;
   if (mismatch !== null) {
     const untimed = { blockCalls: 0, ...NOT_INSPECTED, round: null };
     return { ...mismatch, digests, size, ...untimed, ...annotatedTasks(tasks) };
@@ -245,8 +241,7 @@ async function runRound(
   const msMax = Math.max(QUADS_MS_MAX, machine.now() - start);
   const blockLog: Block[] = []; // Filled by `runQuads`.
   const quads = await runQuads(sides, calls, { ...plan, msMax, collects }, random, blockLog);
-  const baseGc = await base.ask({ ask: "collections" });
-  const headGc = await head.ask({ ask: "collections" });
+  const collections = await collectionsOf(sides);
   const figures = await figuresOf(sides, calls, plan, quads, random);
   const costMs = machine.now() - start;
 
@@ -254,7 +249,7 @@ async function runRound(
   const laterCalls = callsForLaterRounds(calls, calibrations, quads);
   const evidence = {
     order: { blocks: blockLog.length, overlaps: overlapsOf(blockLog) },
-    collections: { base: baseGc.collections!, head: headGc.collections! },
+    collections,
     isPinned,
     waited: countsWaits ? waitedShareOf(blockLog) : probedWaitShare(() => performance.now()),
     ...disturbedShares(disturbanceAtStart, machine.readDisturbance(), costMs),
@@ -272,6 +267,12 @@ async function runRound(
     figures,
     round: { seed: plan.seed, confirms: plan.confirms, quads, warmUp, costMs, evidence },
   };
+}
+
+async function collectionsOf({ base, head }: Children) {
+  const baseGc = await base.ask({ ask: "collections" });
+  const headGc = await head.ask({ ask: "collections" });
+  return { base: baseGc.collections!, head: headGc.collections! };
 }
 
 /** Two different variants of a built-in benchmark are its WASM and TypeScript backends. */
