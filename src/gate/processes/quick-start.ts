@@ -22,7 +22,7 @@ let isStarting = false;
 export function quickStartEnv(): NodeJS.ProcessEnv {
   if (commandFolder === undefined) {
     try {
-      const folder = mkdtempSync(join(tmpdir(), "hearsay-bytecode-"));
+      const folder = mkdtempSync(join(tmpdir(), `hearsay-bytecode-${process.pid}-`));
       process.once("exit", () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }));
       mkdirSync(join(folder, "cache"));
       commandFolder = folder;
