@@ -5,8 +5,8 @@
 import { getU32, loadU32, setU32, storeU32, toF64 } from "../../memory";
 import {
   ALL_CUTS, BREAK_KIND, BURSTS, BUSY_CLOSED, CONNECTION_STATE, FORGOTTEN_AT, FORGOTTEN_WORDS, HANDSHAKE_RTTS, LEAVING_BREAK,
-  LEAVING_DUE, LEAVING_HELD, LEAVING_SIZE, NODE_TRAFFIC_AT, POSTED, RESEND_TICKS, RESENT_TO, SLOW_NOW, TICK, UNACKED_BELOW,
-  WINDOW_BYTES,
+  LEAVING_DUE, LEAVING_HELD, LEAVING_SIZE, LOST_AT, NODE_TRAFFIC_AT, POSTED, RESEND_TICKS, RESENT_TO, SLOW_NOW, TICK,
+  UNACKED_BELOW, WINDOW_BYTES,
 } from "../layout/context";
 import { DOOMED, OVER_TCP, OVER_TCP_SHIFT, SIZE_MAX, TAIL_LATENCY, TAIL_SENT, WAITED } from "../layout/message";
 import {
@@ -36,6 +36,8 @@ export function hasConnectionRules(c: u32): bool {
 
 /** false with cuts, open bursts and reports of breaks, which all need a message's place in the wheel as it leaves. */
 export function canStageConnections(c: u32): bool {
+  // Only the rules for single messages count the losses of each node.
+  if (getU32(c, LOST_AT) != 0) return false;
   return (getU32(c, ALL_CUTS) | getU32(c, BURSTS) | getU32(c, BREAK_KIND) | getU32(c, RESENT_TO)) == 0;
 }
 
