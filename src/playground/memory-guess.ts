@@ -7,8 +7,8 @@ import type { Scenario } from "../simulator/scenario/scenario.js";
 import { FAULT_FLAGS } from "../simulator/settings/faults.js";
 import { readCommand } from "./read.js";
 
-/** Node counts to sample. Using two separates the per-node cost from the fixed overhead. */
-const SAMPLES = [2000, 4000] as const;
+/** Node counts to sample. Using two separates the per-node cost from the fixed overhead, which with cities still grows below them. */
+const SAMPLES = [4000, 8000] as const;
 
 /** The memory of a trial, and of the graph that is copied into it. */
 export function bytesOf(scenario: Scenario): number {
