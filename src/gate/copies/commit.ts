@@ -11,7 +11,7 @@ import { below } from "../count/folder.js";
 import { isIn, namesIn, realPath, statsOf } from "./disk.js";
 import { namedNeighbours, type Neighbours } from "./neighbours.js";
 import { isSystemFolder } from "./projects.js";
-import { bytesOf, wholeBlocks } from "./room.js";
+import { bytesOf, leavesOf, wholeBlocks } from "./room.js";
 import { Side } from "./side.js";
 import {
   isStandIn,
@@ -137,12 +137,11 @@ export class CommitSide extends Side {
       this.#generated.push(...each.generated.map(place));
       return place(each.folder);
     });
-    const linkedIn = (entry: Entry): Link[] => {
-      if (entry.kind === "folder") return [...entry.children.values()].flatMap(linkedIn);
-      if (entry.kind === "file") return [];
-      return [this.repository, destination].some((top) => isIn(top, entry.target)) ? [] : [entry];
-    };
-    return { tops, packages: tops.flatMap(linkedIn), programs: [] };
+    const packages = tops
+      .flatMap(leavesOf)
+      .filter((entry) => entry.kind === "link")
+      .filter(({ target }) => !isIn(this.repository, target) && !isIn(destination, target));
+    return { tops, packages, programs: [] };
   }
 
   /** Removes the links that are absolute or leave the repository, and returns where they lead in the user's checkout. */

@@ -3,12 +3,12 @@
  * project. The user may just as well have saved the file, so this is no failure.
  */
 import { fstatSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, join } from "node:path";
 import { PACKAGES } from "../commits/manifests.js";
 import { namesIn, statsOf } from "./disk.js";
 import { labelsOf, warn } from "./notices.js";
 import { isProject, isSystemFolder } from "./projects.js";
-import { COPIED_ENTRIES_MAX, FOLDER_OF_COPIES, PACKAGE_CACHE } from "./tree.js";
+import { COPIED_ENTRIES_MAX, FOLDER_OF_COPIES, isPackageCache } from "./tree.js";
 
 /** A project may lie beside any amount of unrelated files. Those in the fewest subfolders come first. */
 const NEIGHBOURS_MAX = 10_000;
@@ -79,6 +79,5 @@ export class Edits {
 
 function isScratch(path: string): boolean {
   const name = basename(path);
-  const isCache = PACKAGE_CACHE.test(name) && basename(dirname(path)) === PACKAGES;
-  return isCache || name === ".git" || FOLDER_OF_COPIES.test(name);
+  return isPackageCache(path) || name === ".git" || FOLDER_OF_COPIES.test(name);
 }

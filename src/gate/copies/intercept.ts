@@ -1,20 +1,26 @@
-/** Observes this thread's calls of node:fs. Named imports follow after `syncBuiltinESMExports`. */
+/** Observes this thread's calls of Node's functions. Named imports follow after `syncBuiltinESMExports`. */
 import fs from "node:fs";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** Runs `before` ahead of each call of a function, in all its forms. Properties such as `promisify.custom` stay. */
-export function interceptFs(name: string, before: (args: readonly unknown[]) => void): void {
+type Observer = (...args: unknown[]) => void;
+
+/** Runs `before` ahead of each call of a method, where it exists. Properties such as `promisify.custom` stay. */
+export function interceptCalls(owner: object, name: string, before: Observer): void {
+  const methods = owner as Record<string, (...args: unknown[]) => unknown>;
+  if (typeof methods[name] !== "function") return;
+  methods[name] = new Proxy(methods[name], {
+    apply(method, self, args: unknown[]) {
+      before(...args);
+      return Reflect.apply(method, self, args);
+    },
+  });
+}
+
+/** The same for a function of node:fs, in all its forms. */
+export function interceptFs(name: string, before: Observer): void {
   for (const owner of [fs, fs.promises]) {
-    for (const form of [name, `${name}Sync`].filter((each) => each in owner)) {
-      const observed = new Proxy(Reflect.get(owner, form) as (...args: unknown[]) => unknown, {
-        apply(original, self, args) {
-          before(args);
-          return Reflect.apply(original, self, args);
-        },
-      });
-      Reflect.set(owner, form, observed);
-    }
+    for (const form of [name, `${name}Sync`]) interceptCalls(owner, form, before);
   }
 }
 

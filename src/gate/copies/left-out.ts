@@ -41,7 +41,7 @@ export function guardLeftOut({ mirror, leftOut }: SideGuard): void {
     throw new Error(`no disk had room for a copy of ${needed.original}`);
   };
   for (const name of READERS) {
-    interceptFs(name, ([target, options]) => {
+    interceptFs(name, (target, options) => {
       const given = pathOf(target);
       const listsTypes =
         name === "opendir" ||

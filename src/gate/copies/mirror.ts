@@ -98,7 +98,7 @@ export class Mirror {
 
   /** The entries to create, each folder before its content. What is there stays: it is intact, or belongs to a commit. */
   plan(tops: readonly Entry[], { linked, leftOut }: Excess): Entry[] {
-    for (const { path } of tops) if (!this.#isCopied(path)) this.tops.push(path);
+    for (const { path } of tops) if (!this.isCopied(path)) this.tops.push(path);
     for (const { path } of leftOut) this.#leftOut.add(path);
     const sources = new Map([...linked, ...leftOut].map(({ path, source }) => [path, source]));
     const missing: Entry[] = [];
@@ -124,7 +124,7 @@ export class Mirror {
     const lines = folders.flatMap((folder) => [...parentsOf(folder), folder]);
     const around = new Set([...lines, ...this.tops.flatMap(parentsOf)]);
     for (const folder of around) {
-      if (this.#isCopied(folder)) continue;
+      if (this.isCopied(folder)) continue;
       const copy = this.copyOf(folder);
       // A build may have left a link on the way.
       if (realPath(copy) !== copy) continue;
@@ -174,7 +174,7 @@ export class Mirror {
     this.#receipts.save();
   }
 
-  #isCopied(path: string): boolean {
+  isCopied(path: string): boolean {
     return this.tops.some((top) => isIn(top, path));
   }
 

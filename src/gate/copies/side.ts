@@ -214,7 +214,7 @@ export class Side implements OpenCopy {
 
   /** What must be copied before a variable can name this path in the side. Null if the variable stays as it is. */
   #lacking({ original, copy }: CopiedTree): string[] | null {
-    const isInCopy = this.#mirror.tops.some((top) => isIn(top, original));
+    const isInCopy = this.#mirror.isCopied(original);
     if (!existsSync(original)) {
       if (isInCopy && isFolder(dirname(original)) && !statsOf(dirname(copy)))
         mkdirSync(dirname(copy), { recursive: true });

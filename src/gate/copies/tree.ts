@@ -13,7 +13,7 @@ import { stampOf, type Stamp } from "./receipts.js";
 /** hearsay's own copies. They are inside the project if the system's temporary folder is. */
 export const FOLDER_OF_COPIES = /^hearsay-(tree-\d+-|copies-\d+$)/;
 /** Tools write to these folders of node_modules, so each copy starts without them. */
-export const PACKAGE_CACHE = /^\.(cache|vite|tmp)/;
+const PACKAGE_CACHE = /^\.(cache|vite|tmp)/;
 /** A folder outside the projects is not listed if it has more entries, since even empty files would fill a copy. */
 export const COPIED_ENTRIES_MAX = 2 ** 20;
 const KERNEL_FOLDERS = ["/dev", "/proc", "/sys"];
@@ -64,6 +64,9 @@ export interface Listing {
 
 /** An entry that is not copied. */
 export const linkTo = (path: string): Link => ({ kind: "link", path, target: path });
+
+export const isPackageCache = (path: string): boolean =>
+  PACKAGE_CACHE.test(basename(path)) && basename(dirname(path)) === PACKAGES;
 
 export const isStandIn = (entry: Entry): boolean =>
   entry.kind === "link" && entry.target === entry.path;
@@ -191,8 +194,7 @@ export class Lister {
   ): Folder {
     const list = (path: string, name: string): Entry | null => {
       const stats = statsOf(path);
-      const isCache = PACKAGE_CACHE.test(name) && basename(dirname(path)) === PACKAGES;
-      if (stats === undefined || isCache) return null;
+      if (stats === undefined || isPackageCache(path)) return null;
       if (stats.isFile()) return this.#file(path, stats);
       // A scope folder, such as @types, is not a package itself but contains packages.
       if (stats.isDirectory() && (isCopied || name.startsWith("@")))

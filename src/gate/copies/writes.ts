@@ -78,7 +78,7 @@ export function enterSide(root: string, guard?: SideGuard): void {
     return originals.some(isBelow) && !copies.some(isBelow);
   };
   for (const [name, positions] of Object.entries(WRITERS)) {
-    interceptFs(name, (args) => {
+    interceptFs(name, (...args) => {
       if (name === "open" && !isWriteMode(args[1])) return;
       for (const position of positions) {
         if (writes.isPaused && canPause && !mayReachOriginal(args[position])) continue;

@@ -8,6 +8,7 @@ import fs from "node:fs";
 import { registerHooks, syncBuiltinESMExports } from "node:module";
 import { join, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { interceptCalls, interceptFs } from "../copies/intercept.js";
 import { shortDigest } from "./blocks.js";
 import { fileOf, type SideFolder } from "./folder.js";
 import type { Counts } from "./messages.js";
@@ -77,11 +78,6 @@ export class FileLog {
   }
 
   #watchFileReads(): void {
-    const interceptFs = (name: string, note: (path: unknown) => void): void => {
-      for (const owner of [fs, fs.promises]) {
-        for (const form of [name, `${name}Sync`]) interceptCalls(owner, form, note);
-      }
-    };
     for (const [readKind, names] of Object.entries(READERS)) {
       for (const name of names) interceptFs(name, (path) => this.note(path, readKind as ReadKind));
     }
@@ -275,16 +271,4 @@ function namesIn(folder: string): string[] {
       return [entry.name, ...inner.map((name) => `${entry.name}/${name}`)];
     })
     .sort();
-}
-
-/** Calls `note` before each call of a method, where the method exists. */
-function interceptCalls(owner: object, name: string, note: (...args: unknown[]) => void): void {
-  const methods = owner as Record<string, (...args: unknown[]) => unknown>;
-  if (typeof methods[name] !== "function") return;
-  methods[name] = new Proxy(methods[name], {
-    apply(method, self, args: unknown[]) {
-      note(...args);
-      return Reflect.apply(method, self, args);
-    },
-  });
 }

@@ -272,12 +272,12 @@ it.each<[object, Texts, boolean]>([
   [{}, { bench: `DEBUG=1 npm run build && ${RUN}` }, true],
 ])("whether %j and the scripts %j can affect a build: %s", (fields, edits, affects) => {
   const scripts = { bench: `npm run build && ${RUN}`, build: "run-p wasm:*", "wasm:a": "asc" };
-  const [before, after] = [{ scripts }, { ...fields, scripts: { ...scripts, ...edits } }].map(
-    (manifest) => {
-      const root = project({}, { "package.json": JSON.stringify(manifest) });
-      return buildInputs(root, root, chosenRuns(root, [], undefined));
-    },
-  );
+  const inputsOf = (manifest: object) => {
+    const root = project({}, { "package.json": JSON.stringify(manifest) });
+    return buildInputs(root, root, chosenRuns(root, [], undefined));
+  };
+  const before = inputsOf({ scripts });
+  const after = inputsOf({ ...fields, scripts: { ...scripts, ...edits } });
   expect(!isDeepStrictEqual(before, after)).toBe(affects);
 });
 
