@@ -71,7 +71,7 @@ function traffic(settings: ProtocolSettings): TrafficBounds {
 }
 
 /**
- * Without epochs, a node's estimate is its current `value`, and the other two fields take no memory. With epochs, its
+ * Without epochs, a node's estimate is its current `value`, and `epoch` and `result` take no memory. With epochs, its
  * estimate is `result`: the value at the end of the previous epoch, or its input during the first epoch.
  */
 function fields({ parameters }: ProtocolSettings<"epochRounds">): ReturnType<Protocol["fields"]> {
@@ -80,6 +80,7 @@ function fields({ parameters }: ProtocolSettings<"epochRounds">): ReturnType<Pro
     modelField("value"),
     modelField("epoch", { digest: false, ...sizeOverride }),
     modelField("result", sizeOverride),
+    modelField("hasInput", { digest: false }),
   ];
 }
 
@@ -159,9 +160,14 @@ const named: Measures["named"] = {
   ),
   varianceFactor: measure("number", "factor by which a round shrinks the variance", "lower"),
   variance: measure("number", "variance of the estimates at the end", "lower"),
-  sumDrift: measure("share", "drift in the sum of all values, caused by lost messages", undefined, {
-    signed: true,
-  }),
+  sumDrift: measure(
+    "share",
+    "drift in the sum of all values, caused by lost messages or state",
+    undefined,
+    {
+      signed: true,
+    },
+  ),
   sizeMean: measure("number", "estimated number of nodes, with initial=peak"),
 };
 
@@ -177,7 +183,7 @@ export default defineProtocol({
   fields,
   traffic,
   model: {
-    node: { value: "f64", epoch: "u32", result: "f64" },
+    node: { value: "f64", epoch: "u32", result: "f64", hasInput: "bool" },
     // A call carries the caller's value. The answer carries the callee's value or, when averaging, half the difference.
     messages: { call: { fails: "bool:1", epoch: "u32:31", value: "f64" }, answer: "call" },
     copies: ["call", "answer"],

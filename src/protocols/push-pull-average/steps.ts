@@ -19,10 +19,15 @@ const MATCHING = 0x39100000;
 const WORD_RANGE: f64 = 4294967296.0;
 
 export function start(): void {
-  for (const node of shard.nodes) {
-    node.value = inputOf(node);
-    if (settings.epochRounds > 0) node.result = node.value;
-  }
+  for (const node of shard.nodes) readInput(node);
+}
+
+/** Starts a node that is new, or has lost its state. Only a value of 0 needs a look at the flag. */
+function readInput(node: Node): void {
+  if (node.value != 0 || node.hasInput) return;
+  node.hasInput = true;
+  node.value = inputOf(node);
+  if (settings.epochRounds > 0) node.result = node.value;
 }
 
 /** A node's input: 1 at the node `origin` and 0 elsewhere (peak), evenly spaced (linear), or random in (0, 1). */
@@ -98,6 +103,7 @@ function epochOf(number: u32): u32 {
 
 /** In a new epoch a node keeps the result of the last one, and starts again. */
 function enterEpoch(node: Node, epoch: u32): void {
+  readInput(node);
   if (settings.epochRounds == 0 || node.epoch == epoch) return;
   node.result = node.value;
   node.value = inputOf(node) + driftBy(epoch);
@@ -125,13 +131,16 @@ export function measure(): void {
   const previousMeanOrZero = Number.isNaN(previousMean) ? 0.0 : previousMean;
   const hasEpochs = settings.epochRounds > 0;
   for (const node of shard.nodes) {
+    // Under churn, this is what makes a node that has returned lose its state.
+    const isUp = node.isUp;
+    readInput(node);
     const value = node.value;
     const estimate = hasEpochs ? node.result : value;
     cells.sums += value;
     cells.offsets += value - previousMeanOrZero;
     cells.squares += (value - previousMeanOrZero) * (value - previousMeanOrZero);
     if (hasEpochs) cells.due += driftBy(node.epoch);
-    if (!node.isUp) continue;
+    if (!isUp) continue;
     cells.living++;
     cells.least = Math.min(cells.least, estimate);
     cells.most = Math.max(cells.most, estimate);

@@ -11,6 +11,7 @@ import {
   fanout,
   initial,
   measure,
+  modelField,
   tolerance,
   vectorBytes,
   type Measures,
@@ -124,9 +125,13 @@ export default defineProtocol({
     tolerance,
   },
   roundTicks: 1,
-  fields: () => [],
+  fields: () => [
+    modelField("sum"),
+    modelField("weight"),
+    modelField("hasInput", { digest: false }),
+  ],
   model: {
-    node: { sum: "f64", weight: "f64" },
+    node: { sum: "f64", weight: "f64", hasInput: "bool" },
     messages: { share: { sum: "f64", weight: "f64" } },
     copies: ["share"],
   },

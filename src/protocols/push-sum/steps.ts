@@ -13,15 +13,19 @@ const INPUT = 0x38000000;
 /** 2^32, which scales a random 32-bit word to a fraction. */
 const WORD_RANGE: f64 = 4294967296.0;
 
-/**
- * Estimates converge to the total sum divided by the total weight. For the average, every node starts with weight 1.
- * For the sum or the count, only one node does, the `origin`.
- */
 export function start(): void {
-  for (const node of shard.nodes) {
-    node.sum = settings.aggregate == Aggregate.count ? 1 : inputOf(node);
-    node.weight = settings.aggregate == Aggregate.average || node == origin ? 1 : 0;
-  }
+  for (const node of shard.nodes) readInput(node);
+}
+
+/**
+ * Starts a node that is new, or has lost its state. Estimates converge to the total sum divided by the total weight. For
+ * the average, every node starts with weight 1. For the sum or the count, only one node does, the `origin`.
+ */
+function readInput(node: Node): void {
+  if (node.sum != 0 || node.hasInput) return;
+  node.hasInput = true;
+  node.sum = settings.aggregate == Aggregate.count ? 1 : inputOf(node);
+  node.weight = settings.aggregate == Aggregate.average || node == origin ? 1 : 0;
 }
 
 /** A node's input: 1 at the origin and 0 elsewhere (peak), evenly spaced (linear), or random in (0, 1). */
@@ -32,6 +36,7 @@ function inputOf(node: Node): f64 {
 }
 
 export function onTurn(node: Node): void {
+  readInput(node);
   const parts = node.choosePeers().length + 1;
   const sum = node.sum / parts;
   const weight = node.weight / parts;
@@ -41,6 +46,7 @@ export function onTurn(node: Node): void {
 }
 
 export function onShare(node: Node, m: Share): void {
+  readInput(node);
   node.sum += m.sum;
   node.weight += m.weight;
 }
@@ -55,6 +61,7 @@ export function measure(): void {
   const truthOrZero = Number.isNaN(truth) ? 0 : truth;
   const tolerance = settings.tolerance;
   for (const node of shard.upNodes) {
+    readInput(node);
     const sum = node.sum;
     const weight = node.weight;
     cells.sums += sum;

@@ -8,6 +8,7 @@ import {
   defineProtocol,
   initial,
   measure,
+  modelField,
   real,
   sums,
   tolerance,
@@ -88,11 +89,11 @@ export default defineProtocol({
   workload: ["initial", "level", "skew", "tolerance"],
   source: "push-pull averaging (Jelasity, Montresor, Babaoglu 2005), once for each bin",
   parameters,
-  fields: () => [],
+  fields: () => [modelField("shares"), modelField("hasInput", { digest: false })],
   model: {
     types: { Histogram: "f64[bins]" },
     // A node's estimate of the share of all nodes in each bin. "ahead" only asks the engine to prefetch it.
-    node: { shares: "Histogram ahead" },
+    node: { shares: "Histogram ahead", hasInput: "bool" },
     // Working space in which the steps hold the histogram of all values.
     scratch: { all: "Histogram" },
     messages: { call: { shares: "Histogram" }, answer: { changes: "Histogram" } },

@@ -14,12 +14,19 @@ const INPUT = 0x38000000;
 /** 2^32, which scales a random 32-bit word to a fraction. */
 const WORD_RANGE: f64 = 4294967296.0;
 
-/** `node.shares` is a node's histogram. Its bins divide the range from 0 to 1 evenly, and the last one includes 1. */
 export function start(): void {
-  for (const node of shard.nodes) {
-    const bin: u32 = Math.min(Math.floor(valueOf(node) * settings.bins), settings.bins - 1);
-    node.shares[bin] = 1;
-  }
+  for (const node of shard.nodes) readInput(node);
+}
+
+/**
+ * Starts a node that is new, or has lost its state. `node.shares` is its histogram. The bins divide the range from 0 to
+ * 1 evenly, and the last one includes 1.
+ */
+function readInput(node: Node): void {
+  if (node.hasInput) return;
+  node.hasInput = true;
+  const bin: u32 = Math.min(Math.floor(valueOf(node) * settings.bins), settings.bins - 1);
+  node.shares[bin] = 1;
 }
 
 /** A node's input: 1 at the node `origin` and 0 elsewhere (peak), evenly spaced (linear), or random in (0, 1). */
@@ -38,11 +45,13 @@ function valueOf(node: Node): f64 {
 }
 
 export function onTurn(node: Node): void {
+  readInput(node);
   for (const peer of node.choosePeers()) node.send.call(peer, { shares: node.shares });
 }
 
 /** The called node changes its bins at once, and sends the changes to the caller. */
 export function onCall(node: Node, m: Call): void {
+  readInput(node);
   // The reply is filled in place below. It is null if the message is lost.
   const answer = m.reply.answer({});
   const own = node.shares;
@@ -54,6 +63,7 @@ export function onCall(node: Node, m: Call): void {
 }
 
 export function onAnswer(node: Node, m: Answer): void {
+  readInput(node);
   const own = node.shares;
   for (let bin = 0; bin < settings.bins; bin++) own[bin] += m.changes[bin];
 }
@@ -68,10 +78,13 @@ export function measure(): void {
   for (let bin = 0; bin < settings.bins; bin++) scratch.all[bin] = firstCells.bin[bin];
   const truth = isFirstSample ? 0.0 : quantileOf(scratch.all);
   for (const node of shard.nodes) {
+    // Under churn, this is what makes a node that has returned lose its state.
+    const isUp = node.isUp;
+    readInput(node);
     const own = node.shares;
     for (let bin = 0; bin < settings.bins; bin++) cells.bin[bin] += own[bin];
     const estimate = quantileOf(own);
-    if (Number.isNaN(estimate) || !node.isUp) continue;
+    if (Number.isNaN(estimate) || !isUp) continue;
     // `defined` counts the live nodes that have an estimate, and `within` those whose error is within the tolerance.
     cells.defined++;
     cells.estimates += estimate;

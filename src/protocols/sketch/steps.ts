@@ -20,12 +20,17 @@ const INPUT = 0x38000000;
 const VARIATE = 0x38100000;
 
 export function start(): void {
-  for (const node of shard.nodes) {
-    const value = valueOf(node);
-    // `seeded.exponential` has the rate 1. Divided by `value`, it is a variate, so this is that variate's inverse.
-    for (let i = 0; i < settings.variates; i++) node.inverses[i] = value / seeded.exponential(VARIATE, i, node);
-    node.total = totalOf(node);
-  }
+  for (const node of shard.nodes) readInput(node);
+}
+
+/** Starts a node that is new, or has lost its state. A node with the value 0 has no variates. */
+function readInput(node: Node): void {
+  if (node.total > 0) return;
+  const value = valueOf(node);
+  if (value == 0) return;
+  // `seeded.exponential` has the rate 1. Divided by `value`, it is a variate, so this is that variate's inverse.
+  for (let i = 0; i < settings.variates; i++) node.inverses[i] = value / seeded.exponential(VARIATE, i, node);
+  node.total = totalOf(node);
 }
 
 /** A node's input: random in (0, 1) (uniform), 1 at the origin and 0 elsewhere (peak), or evenly spaced (linear). */
@@ -40,15 +45,18 @@ function valueOf(node: Node): f64 {
 }
 
 export function onTurn(node: Node): void {
+  readInput(node);
   for (const peer of node.choosePeers()) node.send.call(peer, { inverses: node.inverses });
 }
 
 export function onCall(node: Node, m: Call): void {
+  readInput(node);
   m.reply.answer({ inverses: node.inverses });
   onAnswer(node, m);
 }
 
 export function onAnswer(node: Node, m: Call): void {
+  readInput(node);
   // keepLarger takes the maximum at each position.
   const hasChanged = node.inverses.keepLarger(m.inverses);
   if (hasChanged) node.total = totalOf(node);
@@ -76,6 +84,7 @@ export function measure(): void {
   // The first measurement does not know the true sum yet. It uses 0, and protocol.ts corrects `squares` afterwards.
   const truth = isFirstMeasurement ? 0.0 : firstCells.values;
   for (const node of shard.upNodes) {
+    readInput(node);
     const estimate = node.total > 0 ? (settings.variates - 1) / node.total : 0.0;
     if (node.total == convergedTotal) cells.converged++;
     cells.living++;

@@ -9,8 +9,7 @@ import { siblingBytes, takeWrite } from "./ranges";
 import { mergeClocks } from "./vector-clock";
 
 export function onPutHint(node: Node, m: PutHint): void {
-  if (settings.hints == 0) count.hintsLost++;
-  else keepHint(node, m);
+  keepHint(node, m);
   m.reply.putDone({ candidate: m.candidate, sequence: m.sequence, isSubstitute: true });
 }
 
