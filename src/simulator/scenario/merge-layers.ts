@@ -7,12 +7,13 @@ import type { Protocol } from "../../protocols/protocol.js";
 import { findProtocol } from "../../protocols/registry.js";
 import { checkChoice } from "../../shared/check.js";
 import { byFault } from "../settings/faults.js";
+import type { Preset } from "../settings/preset.js";
 import { dependentsOf } from "../settings/setting.js";
 import { NETWORK } from "../settings/table.js";
 import { fitToCluster, looseFields } from "./fitting.js";
 import type { Label, SettingsLayer } from "./layer.js";
 import { withoutUnits } from "./parameters.js";
-import { PRESET_NAMES, PRESETS } from "./presets.js";
+import { networkFor, PRESET_NAMES, PRESETS, SYSTEM_PRESETS } from "./presets.js";
 import type { NetworkSettings, PlainSettings, ScenarioSettings } from "./schema.js";
 import { impliedParameters, withoutKeys } from "./system-keys.js";
 
@@ -40,7 +41,7 @@ export interface Origin {
 
 /** Merges the given layers on top of the preset that they name, if any. */
 export function mergeLayers(given: readonly SettingsLayer[]): Merged {
-  const rawLayers = [...presetLayer(given), ...given];
+  const rawLayers = withPresets(given);
   const protocol = protocolOf(rawLayers);
   // A layer may set a parameter by the real system's configuration key, such as Redis's cluster-node-timeout.
   // Each such key is replaced with the parameter's own name.
@@ -68,22 +69,29 @@ export function layerWithPreset(given: readonly SettingsLayer[]): SettingsLayer 
   return given.findLast(({ settings }) => settings.preset !== undefined);
 }
 
-/** Returns one layer with the settings of the preset, or no layer if no preset is named. */
-function presetLayer(given: readonly SettingsLayer[]): SettingsLayer[] {
-  const presetSource = layerWithPreset(given);
-  if (presetSource === undefined) return [];
-  const name = checkChoice(
-    presetSource.label("preset"),
-    String(presetSource.settings.preset),
-    PRESET_NAMES,
-  );
+/** Puts the last named preset below the given layers. That of a network leaves an earlier one of a system in force. */
+function withPresets(given: readonly SettingsLayer[]): readonly SettingsLayer[] {
+  const source = layerWithPreset(given);
+  if (source === undefined) return given;
+  const name = checkChoice(source.label("preset"), String(source.settings.preset), PRESET_NAMES);
+  const names = given.map(({ settings }) => String(settings.preset));
+  const system = names.findLast((each) => SYSTEM_PRESETS.includes(each)) ?? name;
+  const lowest = presetLayer(system, PRESETS[system]!, given);
+  if (system === name) return [lowest, ...given];
+  const network = presetLayer(`${name} for ${system}`, networkFor(system, name), given);
+  // The merged settings name the system, whose rules apply to the parameters.
+  const named = { settings: { preset: system }, label: given.at(-1)!.label };
+  return [lowest, network, ...given, named];
+}
+
+function presetLayer(name: string, preset: Preset, given: readonly SettingsLayer[]): SettingsLayer {
   const label = (field: string): string => `preset ${name}: ${field}`;
-  const { summary: _summary, usualNodes: _usualNodes, ...settings } = PRESETS[name]!;
+  const { summary: _summary, usualNodes: _usualNodes, ...settings } = preset;
   const runsUserProgram = protocolOf(given)?.program !== undefined;
-  if (!runsUserProgram) return [{ settings, label, isShipped: true }];
+  if (!runsUserProgram) return { settings, label, isShipped: true };
   // The preset's parameters belong to a built-in model, so a user's program takes only the other settings.
   const { parameters: _parameters, ...otherSettings } = settings;
-  return [{ settings: otherSettings, label, isShipped: true }];
+  return { settings: otherSettings, label, isShipped: true };
 }
 
 /** The protocol that the layers select. Undefined if they name none, an unknown one, or a list. */

@@ -17,3 +17,15 @@ export const PRESETS: Readonly<Record<string, Preset & { readonly protocol?: str
 /** Presets with the protocol of their system. They can be run directly. */
 export const SYSTEM_PRESETS = SYSTEMS.map(([name]) => name);
 export const PRESET_NAMES = [...Object.keys(PLACES), ...SYSTEM_PRESETS];
+
+/** A network's preset, to go on top of a system's. It replaces the latency, loss and rates, but none of the timers. */
+export function networkFor(system: string, place: string): Preset {
+  const { summary, network, environment = {}, clock: { tickMs } = {} } = PLACES[place]!;
+  const reachableKbps = PRESETS[system]!.environment?.reachableKbps && environment.uplinkKbps;
+  return {
+    summary,
+    network: { lossRatio: 0, ...network },
+    environment: { ...environment, ...(reachableKbps && { reachableKbps }) },
+    ...(tickMs && { clock: { tickMs } }),
+  };
+}
