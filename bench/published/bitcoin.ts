@@ -368,7 +368,7 @@ async function sharesSaved(effort: Effort): Promise<Outcome> {
   const times = async ({ latencyMs, uplinkKbps }: { latencyMs: number; uplinkKbps: number }) => {
     const spec = { topology: "k-out", degree, lossRatio: 0, latency: "pareto", latencyMs } as const;
     const place = { nodes, zones: undefined, clock: "event" } as const;
-    const { environment } = buildEnvironment({ uplinkKbps, queueMs: 60_000 }, place);
+    const { environment } = buildEnvironment({ uplinkKbps }, place);
     const network = { ...(await buildNetwork(spec, nodes, 1)), environment };
     const clock = { kind: "event", tickMs: 10, periodTicks: 6000, timer: "periodic" } as const;
     const parameters = { blocks: 1, compact: 0, transactions: 890 };

@@ -201,7 +201,7 @@ async function beaconBlocks(given: Parameters, effort: Effort): Promise<Outcome>
   const nodeRates = Array.from({ length: LISTENER.every }, (_, node) => ({
     uplinkKbps: isListener && node === 0 ? LISTENER.uplinkKbps : 100_000,
   }));
-  const { environment } = buildEnvironment({ nodeRates, queueMs: 60_000 }, place);
+  const { environment } = buildEnvironment({ nodeRates }, place);
   const spread = await spreadOf(
     {
       nodes: place.nodes,
@@ -264,7 +264,7 @@ function inClasses(network: Network, [slowest, fastest]: readonly [number, numbe
     const kbps = 1000 * (slowest + (index * (fastest - slowest)) / (CLASSES - 1));
     return { uplinkKbps: kbps, downlinkKbps: kbps };
   });
-  const spec = { nodeRates, ...YAMUX, queueMs: 60_000 };
+  const spec = { nodeRates, ...YAMUX };
   const { environment } = buildEnvironment(spec, { nodes, zones: undefined, clock: "event" });
   return {
     ...network,

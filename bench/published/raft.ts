@@ -219,7 +219,7 @@ async function decidedInTime(
       electionTimeoutMin: 60_000,
       electionTimeoutMax: 61_000,
     },
-    environment: { uplinkKbps: UPLINK_BYTES * 8, queueMs: 10_000 },
+    environment: { uplinkKbps: UPLINK_BYTES * 8 },
   });
   return runTrial(1).series.measures.decided!.at(-1)!;
 }

@@ -22,7 +22,7 @@ scenarios:
         entryBytes: 100000,
       }
     network: &world { latency: cities }
-    environment: &links { uplinkKbps: 20000, downlinkKbps: 20000, queueMs: 30000 }
+    environment: &links { uplinkKbps: 20000, downlinkKbps: 20000 }
   - name: raft-relayed
     against: raft-to-all
     title: "Raft relays 100 kB"

@@ -12,7 +12,7 @@ scenarios:
     backend: wasm
     parameters: { spread: on, slots: 504 }
     network: &world { topology: k-out, degree: 4, latency: cities }
-    environment: &links { uplinkKbps: 50000, downlinkKbps: 50000, queueMs: 5000 }
+    environment: &links { uplinkKbps: 50000, downlinkKbps: 50000 }
   - name: dpos-savanna
     against: dpos-legacy
     title: "Producers vote for every block"
@@ -59,6 +59,5 @@ scenarios:
       {
         uplinkKbps: 50000,
         downlinkKbps: 50000,
-        queueMs: 5000,
         partitions: [{ from: "12 s", until: "72 s", share: 0.3 }],
       }

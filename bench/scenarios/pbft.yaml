@@ -19,7 +19,7 @@ scenarios:
         entryBytes: 100000,
       }
     network: &world { latency: cities }
-    environment: &links { uplinkKbps: 50000, downlinkKbps: 50000, queueMs: 60000 }
+    environment: &links { uplinkKbps: 50000, downlinkKbps: 50000 }
   - name: pbft-50
     against: pbft-25
     title: "Sent to all, {nodes} validators"

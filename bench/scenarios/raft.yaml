@@ -45,7 +45,7 @@ scenarios:
     backend: wasm
     parameters: *off
     network: *lan
-    environment: &slow { uplinkKbps: 20000, queueMs: 60000 }
+    environment: &slow { uplinkKbps: 20000 }
   - name: raft-gossip-slow
     against: raft-plain-slow
     title: "{nodes} nodes with 20 Mbit/s, relaying"

@@ -16,6 +16,6 @@ export const presets: Presets = {
       latencyMs: 60,
       latencySigma: 0.6,
     },
-    environment: { uplinkKbps: 20_000, reachableKbps: 100_000, queueMs: 60_000 },
+    environment: { uplinkKbps: 20_000, reachableKbps: 100_000 },
   },
 };

@@ -71,6 +71,6 @@ export const presets: Presets = {
       penaltyDecayMs: 3_840_000,
     },
     network: { ...GOSSIPSUB_NETWORK, degree: 25 },
-    environment: { uplinkKbps: 100_000, queueMs: 60_000 },
+    environment: { uplinkKbps: 100_000 },
   },
 };

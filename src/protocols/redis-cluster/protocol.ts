@@ -27,6 +27,7 @@ import {
   subjects,
 } from "../shared/detector.js";
 import { choice, onOff, real, whole } from "../shared/parameters.js";
+import { listInWords } from "../../shared/words.js";
 import { areaOf, stepsBetween } from "../shared/leads.js";
 import { Counters, type Read } from "../shared/counters.js";
 import { lastOf, measure, mostOf, parametersByName } from "../shared/measure.js";
@@ -196,13 +197,31 @@ const detector = detectorMeasures({
   },
 });
 
-/** Suspicions are counted over all tracked nodes together, so those of overlapping outages cannot be told apart. */
-const unsure: NonNullable<Measures["unsure"]> = ({ pfailMean }, { series }) => {
-  const down = series?.["subjectsDown"] ?? [];
+/** Suspicions and promotions are counted over all tracked nodes together, so their outages cannot be told apart. */
+const unsure: NonNullable<Measures["unsure"]> = (metrics, { series = {} }) => {
+  const { subjectsDown: down = [], shardsWithoutMaster: unserved = [] } = series;
+  const { suspectedShare = [], promotions = [], adoptions = [] } = series;
+  const firstPromotion = promotions.findIndex((count) => count > 0);
+  const firstSuspicion = suspectedShare.findIndex((share) => share > 0);
+  const masterLoss = onsetBefore(unserved, firstPromotion);
+  const risesIn = (counts: readonly number[], from: number, to: number): boolean =>
+    from >= 0 && counts.some((count, at) => at > from && at <= to && count > counts[at - 1]!);
+  const losesAnotherMaster = (until: number): boolean =>
+    risesIn(unserved, masterLoss, until) && risesIn(down, masterLoss, until);
   const sinceCalm = down.slice(down.lastIndexOf(0) + 1);
-  const hasReturn = sinceCalm.some((count, step) => count < (sinceCalm[step - 1] ?? 0));
-  if (!hasReturn || typeof pfailMean !== "number") return undefined;
-  return { measures: ["pfailMean"], why: "pfailMean includes an outage that overlapped the crash" };
+  const isMixed = {
+    pfailFirst: risesIn(down, crashBefore(down, firstSuspicion), firstSuspicion),
+    pfailMean: sinceCalm.some((count, step) => count < (sinceCalm[step - 1] ?? 0)),
+    promotedFirst: losesAnotherMaster(firstPromotion),
+    promotedAll: losesAnotherMaster(promotions.indexOf(lastOf(promotions))),
+    adoptedAll: losesAnotherMaster(adoptions.indexOf(lastOf(adoptions))),
+  };
+  const names = Object.entries(isMixed).flatMap(([name, mixed]) =>
+    mixed && typeof metrics[name] === "number" ? name : [],
+  );
+  if (names.length === 0) return undefined;
+  const why = `the model cannot tell these outages apart, so ${listInWords(names)} may be too long; simulate each crash alone`;
+  return { measures: names, why };
 };
 
 const measures: Measures = {

@@ -148,7 +148,8 @@ export function hiddenMeasures(run: AnsweredRun): string[] {
   const faults = faultsOf(run);
   const showsHealing = heals(run) && requested.includes("rejoin");
   const impossible = ownMeasures
-    .filter((measure) => !isPossible(measure, faults))
+    // The crash before a restart is timed too.
+    .filter((measure) => !isPossible(measure, { ...faults, crash: faults.crash || faults.restart }))
     .map(({ name }) => name)
     .filter((name) => name !== "rejoin" || !showsHealing);
   return [...unrelated.filter((name) => !requested.includes(name)), ...impossible];

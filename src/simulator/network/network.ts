@@ -230,8 +230,10 @@ export interface Bandwidth extends Rates {
   readonly reachableKbps?: number;
   /** If set, large messages over connections use a link one after the other. By default they share it equally. */
   readonly sharing?: "queue";
-  /** A message that would wait longer than this is lost. */
+  /** A datagram that would wait longer than this is lost. */
   readonly queueMs: number;
+  /** If set, so is a message over a connection. */
+  readonly queueLimits?: "all messages";
 }
 
 /** Events at nodes and links during a trial, for any protocol. */

@@ -26,7 +26,7 @@ const NODE_RATES_MAX = 255;
 /** The value of a rate or a window size that is not limited. */
 const NO_LIMIT = 0;
 const RATE_SETTINGS = ["uplinkKbps", "downlinkKbps", "nodeRates", "reachableKbps"] as const;
-const QUEUE_SETTINGS = ["queueMs", "sharing"] as const;
+const QUEUE_SETTINGS = ["queueMs", "datagramQueueMs", "sharing"] as const;
 /** Settings that act only on messages over connections. */
 const CONNECTION_SETTINGS = [
   "connections",
@@ -103,7 +103,11 @@ function bandwidthOf(spec: TransportSpec, names: FieldNames): Bandwidth {
   );
   return {
     ...defaults,
-    queueMs: reader.number("queueMs"),
+    queueMs: reader.number("datagramQueueMs"),
+    ...(spec.queueMs !== undefined && {
+      queueMs: reader.number("queueMs"),
+      queueLimits: "all messages",
+    }),
     ...(nodeRates && { nodeRates }),
     ...(spec.reachableKbps === undefined ? {} : { reachableKbps: reader.number("reachableKbps") }),
     ...(reader.choice("sharing") === "queue" ? { sharing: "queue" } : {}),

@@ -52,7 +52,7 @@ export const PLACES: Presets = {
     environment: {
       uplinkKbps: 10,
       downlinkKbps: 10,
-      queueMs: 30_000,
+      datagramQueueMs: 30_000,
       churn: { law: "exponential", session: "2 min", downtime: "18 min" },
     },
     clock: { tickMs: 50, periodMs: 60_000 },

@@ -3,6 +3,7 @@
  * that hit no node, and the traffic that links carried.
  */
 import {
+  BACKLOG_MAX,
   BUSY_CLOSED,
   BYTES_LEFT,
   CAP_OVERFLOWS,
@@ -26,7 +27,7 @@ import type { Incidents, TrialRun } from "../trial-run.js";
  * The imported constants are indexes into a context. An incident that did not occur is left out.
  */
 export function incidentsOf(run: TrialRun): Incidents {
-  const { workers } = run.task.plan;
+  const { workers, clock } = run.task.plan;
   const contextAddresses = Array.from({ length: workers }, (_, worker) => contextOf(run, worker));
   const wordPerWorker = (index: number): number[] =>
     contextAddresses.map((address) => run.words[address / Uint32Array.BYTES_PER_ELEMENT + index]!);
@@ -50,6 +51,8 @@ export function incidentsOf(run: TrialRun): Incidents {
   }
   const queueDrops = sum(wordPerWorker(QUEUE_DROPS));
   if (queueDrops > 0) incidents.queueDrops = queueDrops;
+  const backlogTicks = Math.max(...wordPerWorker(BACKLOG_MAX));
+  if (backlogTicks > 0) incidents.backlogMsMax = backlogTicks * clock.tickMs;
   const overflowCounts = Array.from({ length: CAPS_MAX }, (_, cap) =>
     sumOfDoubles(CAP_OVERFLOWS + cap),
   );
