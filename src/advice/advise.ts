@@ -8,6 +8,8 @@
 import { findProtocol } from "../protocols/registry.js";
 import type { AdviceRecord } from "../records/advice/record.js";
 import type { GoalRecord } from "../records/run/record.js";
+import { oneOfEachKind } from "../records/run/warnings.js";
+import { capitalised } from "../shared/capital.js";
 import { InputError, Interrupted } from "../shared/errors.js";
 import { sum } from "../shared/statistics/sum.js";
 import { formatCount } from "../shared/units.js";
@@ -77,6 +79,8 @@ class Adviser {
   readonly #pool = new TrialPool();
   readonly #studies: Studies;
   readonly #maySearch: boolean;
+  /** The studies whose results are shown, each with the words that introduce its warnings. */
+  readonly #shown: [study: Study, where: string][] = [];
   #step = 0;
 
   constructor(question: Question, nodes: number, options: AdviseOptions) {
@@ -97,8 +101,9 @@ class Adviser {
     try {
       this.#pool.signal = signal;
       const base = this.#studies.of(valuesOf(this.#question.configuration), "answer");
-      const findings = await this.#examine(base);
-      return await this.#withAlternatives(findings, base);
+      this.#show(base, "");
+      const findings = await this.#withAlternatives(await this.#examine(base), base);
+      return { ...findings, notes: [...findings.notes, ...this.#warningNotes()] };
     } catch (error) {
       throw signal.aborted
         ? new Interrupted("interrupted before the results were complete")
@@ -106,6 +111,18 @@ class Adviser {
     } finally {
       await this.#pool.close();
     }
+  }
+
+  #show(study: Study, where: string): Study {
+    this.#shown.push([study, where]);
+    return study;
+  }
+
+  #warningNotes(): Findings["notes"] {
+    const all = this.#shown.flatMap(([study, where]) =>
+      study.warnings().map(({ kind, text }) => ({ kind, text: capitalised(`${where}${text}.`) })),
+    );
+    return oneOfEachKind(all).map(({ text }) => ({ text, ...placeOf(undefined) }));
   }
 
   #lastStep(): number {
@@ -121,7 +138,8 @@ class Adviser {
     await base.goals(0);
     const answers = await base.answers();
     this.#step = GROWTH_STEP;
-    const studyAt = (size: number): Study => this.#studies.of(base.values, "row", size);
+    const studyAt = (size: number): Study =>
+      this.#show(this.#studies.of(base.values, "row", size), `with ${formatCount(size)} nodes, `);
     return {
       status: "complete",
       read: readOf(configuration, this.#nodes),
@@ -156,9 +174,11 @@ class Adviser {
     let result: SearchResult | undefined;
     try {
       result = needsSearch ? await searchForChange(findings, this.#question, search) : { findings };
+      if (result.advised) this.#show(result.advised, "with the change, ");
       if (this.#question.stalls === undefined) return result.findings;
       this.#step = TRADE_OFF_STEP;
-      const rowStudy = (values: Values): Study => studies.of(values, "row");
+      const rowStudy = (values: Values): Study =>
+        this.#show(studies.of(values, "row"), "with other values, ");
       const tradeOff = await tradeOffOf(search, { base, advised: result.advised }, rowStudy);
       return { ...result.findings, tradeOff };
     } catch (error) {

@@ -8,6 +8,7 @@
  */
 import type { Answers, Hosts, Needless, PauseCurve, PausePoint } from "../records/advice/record.js";
 import type { GoalRecord, TrialRecord } from "../records/run/record.js";
+import type { Warning } from "../records/run/warnings.js";
 import { formatDuration } from "../shared/units.js";
 import { causesOf } from "../simulator/metrics/causes.js";
 import { goalResults, hoursOf, measured } from "../simulator/run/goals.js";
@@ -377,6 +378,10 @@ export class Study {
       hours,
       ...(nodeRateMeasure && { nodeHours: hours * this.cluster.nodes }),
     };
+  }
+
+  warnings(): Warning[] {
+    return this.#trials.warnings();
   }
 
   /** The hosts whose outage would take the cluster down, and the manual failovers that would reduce their number. */

@@ -2,8 +2,10 @@
 import { findProtocol } from "../protocols/registry.js";
 import type { Loss } from "../records/advice/record.js";
 import type { TrialRecord } from "../records/run/record.js";
+import { allWarningsOf, type Warning } from "../records/run/warnings.js";
 import { shellWord } from "../shared/shell.js";
 import { summarize } from "../simulator/metrics/summary.js";
+import { outsideDomain } from "../simulator/scenario/domain.js";
 import { PRESETS } from "../simulator/scenario/presets.js";
 import { resolveScenario } from "../simulator/scenario/resolve.js";
 import type { Scenario } from "../simulator/scenario/scenario.js";
@@ -62,6 +64,8 @@ export class Trials {
   readonly #pool: TrialPool;
   readonly #configuration: Configuration;
   readonly #once = new Once();
+  /** The finished trials of each setup, by their index. */
+  readonly #finished = new Map<string, { scenario: Scenario; trials: TrialRecord[] }>();
 
   constructor(pool: TrialPool, configuration: Configuration, cluster: Cluster, seed: number) {
     this.#pool = pool;
@@ -104,9 +108,22 @@ export class Trials {
    * @param trial the zero-based trial index
    */
   one(setup: Setup, trial: number): Promise<TrialRecord> {
-    return this.#once.of(`${trial} ${JSON.stringify(setup)}`, async () =>
-      withoutSeries(await this.#pool.run(await this.scenario(setup), trial)),
-    );
+    const key = JSON.stringify(setup);
+    return this.#once.of(`${trial} ${key}`, async () => {
+      const scenario = await this.scenario(setup);
+      const record = withoutSeries(await this.#pool.run(scenario, trial));
+      if (!this.#finished.has(key)) this.#finished.set(key, { scenario, trials: [] });
+      this.#finished.get(key)!.trials[trial] = record;
+      return record;
+    });
+  }
+
+  /** The warnings of the trials so far, in an order that does not depend on when they finished. */
+  warnings(): Warning[] {
+    return [...this.#finished.keys()].sort().flatMap((key) => {
+      const { scenario, trials } = this.#finished.get(key)!;
+      return allWarningsOf(Object.values(trials), outsideDomain(scenario));
+    });
   }
 
   /** Runs trials 0 to `count - 1`. */

@@ -78,6 +78,8 @@ export const sweptRunSchema = z.strictObject({
   overflows: z.array(overflowSchema).optional(),
   /** Why the model could not determine a measure, from the first trial with such a reason. */
   unsure: z.string().optional(),
+  /** The warnings of its trials; see run/warnings.ts. Absent when there were none, and in old records. */
+  warnings: z.array(z.strictObject({ kind: z.string(), text: z.string() })).optional(),
   /** The hash of the digests of all trials. Absent in old records. */
   digest: z.string().optional(),
   /** The summary of each measure, by name. A measure that no trial has is left out. */

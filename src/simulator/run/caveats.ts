@@ -15,7 +15,7 @@ import { pathLabel } from "../../shared/text/file.js";
 /** Truncating a smaller share of latencies needs no note, because few trials send enough messages to notice. */
 const CUT_SHARE_MAX = 1e-7;
 
-/** Returns one sentence per caveat. A run shows them with its headline, and a sweep prints them before it starts. */
+/** Returns one sentence per caveat. They become warnings of each trial. */
 export function caveatsOf(scenario: Scenario): string[] {
   return [
     ...latencyCapNotes(scenario),
@@ -51,7 +51,7 @@ function samplerNotes({ samplerFile, filterFile, network }: Scenario): string[] 
 }
 
 /** The model's notes on its own measures, and those on a user's kernel files. */
-export function measureNotes(scenario: Scenario): string[] {
+function measureNotes(scenario: Scenario): string[] {
   const { protocol, parameters, network, goals = [] } = scenario;
   const measures = goals.map(({ measure }) => measure);
   const ofModel = protocol.measures?.notes?.(parameters, measures, losesState(network)) ?? [];

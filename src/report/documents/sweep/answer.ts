@@ -3,6 +3,7 @@
  * the values of its settings. With goals, the headline names the cheapest combination that meets them. Without goals,
  * it ranks combinations ("X is the fastest") or states an effect ("going from fanout 1 to 8 saves ...").
  */
+import { worded, type Warning } from "../../../records/run/warnings.js";
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { firstInWords, listInWords } from "../../../shared/words.js";
 import { groupedBy, inOrder, numberAt, valueWords, wordsOf } from "../results.js";
@@ -13,6 +14,7 @@ import { apartNote, isSameMeasure } from "../run/answer/conditions.js";
 import { tieNotes } from "../run/answer/few-trials.js";
 import { forgettingNotes } from "../run/answer/forgetting.js";
 import { goalAnswer } from "../run/answer/goal-answer.js";
+import { warningNotes } from "../run/answer/incidents.js";
 import { oneGraphNotes } from "../run/answer/one-graph.js";
 import { withOverloads } from "../run/answer/peer-load.js";
 import { limitNotes } from "../run/answer/round-limit.js";
@@ -58,13 +60,43 @@ export function answerOf(
   if (all.length === 0) return { sentence: "no combination finished", facts: [], notes: [] };
   const ranged = rangedOf(record);
   const nameOf = (some: readonly Combination[]): string => nameOfSome(ranged, some, all);
-  // These notes warn if all trials of a combination ran on the same random graph.
-  const oneGraph = oneGraphNotes(all, nameOf);
-  const caveats = [...forgettingNotes(all, nameOf), ...unsureNotes(all, nameOf)];
-  if (record.tune !== undefined) {
-    const tuned = withOverloads(tuneAnswer(record.tune, all, names), all, nameOf);
-    return { ...tuned, notes: [...tuned.notes, ...caveats, ...oneGraph] };
-  }
+  const found = record.tune
+    ? tuneAnswer(record.tune, all, names)
+    : sweptAnswer(record, { ranged, all, names }, nameOf);
+  const answer = withOverloads(found, all, nameOf);
+  // A combination is "late" if its trials end before a scheduled fault begins. LATE is the note that says so.
+  const late = all.filter(({ isLate }) => isLate);
+  const where = late.length === all.length ? "" : `with ${nameOf(late)}, `;
+  const isSingleTrial = all.every(({ run }) => run.trials === 1);
+  return {
+    ...answer,
+    notes: [
+      ...answer.notes,
+      ...forgettingNotes(all, nameOf),
+      ...warningNotes(all, storedWarnings, nameOf, found.chosen),
+      ...(late.length === 0 ? [] : [where + LATE]),
+      // `lacking` lists the combinations that the headline reports as having no value, so no note repeats that.
+      ...limitNotes(all, (each) => availableNames(each, names), nameOf, answer.lacking),
+      ...questionNotes(all),
+      ...(isSingleTrial
+        ? ["One trial gives no confidence interval, so any difference may be due to chance"]
+        : []),
+      ...oneGraphNotes(all, nameOf),
+      ...(record.tune ? [] : tieNotes(all, () => names, nameOf)),
+    ],
+  };
+}
+
+/** Old records have only `unsure`. */
+function storedWarnings({ run: { warnings, unsure } }: Combination): Warning[] {
+  return warnings ?? (unsure === undefined ? [] : [worded(unsure)]);
+}
+
+function sweptAnswer(
+  record: SweepRecord,
+  { ranged, all, names }: Sweep,
+  nameOf: (some: readonly Combination[]) => string,
+): SweepAnswer {
   // The name of the measure by which "cheapest" is judged: the last one of traffic or energy, or else the last of all.
   const cost =
     names.findLast((name) => isCost(definitionOf(all[0]!.record, name))) ?? names.at(-1)!;
@@ -83,50 +115,16 @@ export function answerOf(
       onlySpeed ??
       (files && filesAnswer(files)) ??
       (designs ? tradeOffAnswer(designs) : answerWithoutGoals({ ranged, all, names })));
-  const answer = withOverloads(found, all, nameOf);
-  // `lacking` lists the combinations that the headline reports as having no value, so no note repeats that.
-  const roundLimitNotes = limitNotes(
-    all,
-    (each) => availableNames(each, names),
-    nameOf,
-    answer.lacking,
-  );
-  // A combination is "late" if its trials end before a scheduled fault begins. LATE is the note that says so.
-  const late = all.filter(({ isLate }) => isLate);
-  const where = late.length === all.length ? "" : `with ${nameOf(late)}, `;
-  const lateFaultNotes = late.length === 0 ? [] : [where + LATE];
-  const isSingleTrial = all.every(({ run }) => run.trials === 1);
-  const singleTrialNotes = isSingleTrial
-    ? ["One trial gives no confidence interval, so any difference may be due to chance"]
-    : [];
   return {
-    ...answer,
+    ...found,
     notes: [
       ...languages.map(({ sentence }) => sentence),
-      ...answer.notes,
-      ...caveats,
+      ...found.notes,
       ...(designs && !files ? timeNotes(designs) : []),
       ...(record.tradeOff?.notes ?? []),
       ...speedupNotes(timed),
-      ...lateFaultNotes,
-      ...roundLimitNotes,
-      ...questionNotes(all),
-      ...singleTrialNotes,
-      ...oneGraph,
-      ...tieNotes(all, () => names, nameOf),
     ],
   };
-}
-
-/** The model's reason for a value that it could not determine. Reasons may quote figures, so only the first is given. */
-function unsureNotes(
-  all: readonly Combination[],
-  nameOf: (some: readonly Combination[]) => string,
-): string[] {
-  const why = all.find(({ run }) => run.unsure !== undefined)?.run.unsure;
-  if (why === undefined) return [];
-  const some = all.filter(({ run }) => run.unsure === why);
-  return [some.length === all.length ? why : `with ${nameOf(some)}, ${why}`];
 }
 
 const availableNames = (each: Combination, names: readonly string[]): string[] =>

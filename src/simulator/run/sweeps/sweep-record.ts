@@ -6,7 +6,6 @@ import { SWEEP_SCHEMA, type SweepRecord, type SweptRun } from "../../../records/
 import { sha256 } from "../../../shared/sha256.js";
 import { rangeTitle, type Range } from "../../scenario/ranges.js";
 import { sizedTitle } from "../../scenario/resolve.js";
-import { measureNotes } from "../caveats.js";
 import { measureTexts, scenarioRecord } from "../run-scenario.js";
 import type { SweepTask } from "./sweep.js";
 
@@ -86,12 +85,7 @@ export function tradeOffField(
       times: varied.flatMap(({ times }) => times),
       memory: varied.flatMap(({ memory }) => memory),
       outcomes: [...new Set([...answer, ...outcomes, ...goals.map(({ measure }) => measure)])],
-      notes: [
-        ...new Set([
-          ...varied.flatMap(({ timeNote }) => timeNote ?? []),
-          ...tasks.flatMap(({ scenario }) => measureNotes(scenario)),
-        ]),
-      ],
+      notes: [...new Set(varied.flatMap(({ timeNote }) => timeNote ?? []))],
     },
   };
 }

@@ -1,6 +1,7 @@
 /** Runs the combinations of a sweep in parallel, and keeps a summary of each. */
 import { mergeOverflows } from "../../../records/run/overflows.js";
 import type { TrialRecord } from "../../../records/run/record.js";
+import { warningsOf } from "../../../records/run/warnings.js";
 import { TRIALS_KEPT_MAX, type SweptRun } from "../../../records/sweep/record.js";
 import { mergeNotes } from "../../../shared/node-notes.js";
 import { timeCurve } from "../../../records/curves.js";
@@ -10,6 +11,7 @@ import { summariesOf } from "../trial-record.js";
 import { goalResults } from "../goals.js";
 import { trialsAtMost, trialsInAll } from "../more-trials.js";
 import { runSideBySide, type RunTrials } from "../side-by-side.js";
+import { outsideDomain } from "../../scenario/domain.js";
 import type { PlainSettings } from "../../scenario/schema.js";
 import type { Scenario } from "../../scenario/scenario.js";
 import { sum } from "../../../shared/statistics/sum.js";
@@ -116,6 +118,7 @@ export function sweptRun(
   // The first unexpected crash of a node's own code, if any.
   const death = trials.find((trial) => trial.death !== undefined)?.death;
   const unsure = trials.find((trial) => trial.unsure !== undefined)?.unsure?.why;
+  const warnings = warningsOf(trials, outsideDomain(scenario));
   // The limit on values must hold even if trials are added, because the record has to fit into one file.
   const keepsTrialValues = trialCountMax <= TRIALS_KEPT_MAX;
   const keepsCurves = trialCount <= CURVE_TRIALS_MAX;
@@ -130,6 +133,7 @@ export function sweptRun(
     ...mergeNotes(trials),
     ...mergeOverflows(trials),
     ...(unsure !== undefined && { unsure }),
+    ...(warnings.length > 0 && { warnings }),
     digest: digestOf(trials),
     summary: Object.fromEntries(columns.map(([name, column]) => [name, summaryOf(name, column)])),
     ...(keepsTrialValues && { trialValues: Object.fromEntries(columns) }),

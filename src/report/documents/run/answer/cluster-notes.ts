@@ -1,4 +1,4 @@
-/** Notes for operators: why a failover was late or missing, and the model's limitations. */
+/** Notes for operators: why a failover was late or missing. */
 import { storedCauses } from "../../../../simulator/metrics/old-records.js";
 import { causeText } from "../../../causes.js";
 import type { Run } from "../runs.js";
@@ -12,15 +12,5 @@ export function clusterNotes(runs: readonly Run[]): string[] {
       (cause) => `${runs.length > 1 ? `${label}: ` : ""}${causeText(cause, trials.length)}`,
     ),
   );
-  const limitations = [...Map.groupBy(runs, ({ record }) => record.outsideDomain)].flatMap(
-    ([text, affected]) => {
-      if (text === undefined) return [];
-      const where =
-        affected.length === runs.length
-          ? ""
-          : ` (${affected.map(({ label }) => label).join("; ")})`;
-      return [`Model limitation${where}: ${text}.`];
-    },
-  );
-  return [...causes.slice(0, CAUSES_MAX), ...limitations];
+  return causes.slice(0, CAUSES_MAX);
 }
