@@ -3,16 +3,19 @@ import { channel } from "node:diagnostics_channel";
 
 const WAITS = channel("hearsay:wait");
 
-export function announceWait(line: string): void {
-  WAITS.publish(line);
+/** The method of the progress display that shows a notice. */
+type Kind = "note" | "phase" | "status";
+
+export function announceWait(line: string, kind: Kind = "note"): void {
+  WAITS.publish([line, kind]);
 }
 
 /** Runs `work`, and prints each notice that is announced meanwhile. */
 export async function withWaits<T>(
-  print: (line: string) => void,
+  print: (line: string, kind: Kind) => void,
   work: () => T,
 ): Promise<Awaited<T>> {
-  const listener = (line: unknown): void => print(line as string);
+  const listener = (notice: unknown): void => print(...(notice as [string, Kind]));
   WAITS.subscribe(listener);
   try {
     return await work();

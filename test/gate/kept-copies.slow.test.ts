@@ -9,12 +9,14 @@ import { buildCommit } from "../../src/gate/commits/checkout.js";
 import { LONG_COPY } from "../../src/gate/copies/copying.js";
 import { guardOf } from "../../src/gate/copies/origins.js";
 import { bytesOf, fit } from "../../src/gate/copies/room.js";
+import { watched } from "../../src/gate/copies/side.js";
 import { CopyStore } from "../../src/gate/copies/store.js";
 import { listProjects } from "../../src/gate/copies/tree.js";
 import { withWorkingCopies } from "../../src/gate/copies/working-copies.js";
 import { listedBenches } from "../../src/gate/suites/list.js";
 import { withWarnings } from "../../src/shared/step-findings.js";
 import { emptyFolder, startHearsay } from "../cli/hearsay.js";
+import { hearsayHere } from "../cli/in-process.js";
 import { times } from "../random.js";
 import { projectWith, type Files } from "./project.js";
 import { benchOf, Repository } from "./repository.js";
@@ -184,6 +186,35 @@ it.each([
     () => inCopy(cwd, () => shell(line, cwd)),
   );
   expect(warnings).toEqual([expect.stringContaining(`run: ${cwd}/${file}. Unless`)]);
+});
+
+it("names files beside the project once, and not as its originals", async () => {
+  const around = fs.realpathSync(emptyFolder());
+  const cwd = join(around, "project");
+  fs.renameSync(await project(), cwd);
+  const warnings: string[] = [];
+  await withWarnings(
+    (text) => warnings.push(text),
+    () =>
+      inCopy(cwd, async () => {
+        for (const name of ["a", "b"])
+          await watched(() => fs.promises.writeFile(join(around, name), "of another program"));
+      }),
+  );
+  expect(warnings).toEqual([expect.stringContaining(`run: ${around}/a, ${around}/b`)]);
+  expect(warnings[0]).not.toContain("original");
+});
+
+it("prints an error before it removes the copies", async () => {
+  const cwd = await project({ "a.bench.js": 'throw new Error("broken");' });
+  const inUse = () =>
+    fs.readdirSync(new CopyStore().folder).filter((name) => name.startsWith("run-"));
+  let atError: string[] = [];
+  const write = (text: string): void => {
+    if (text.startsWith("hearsay:")) atError = inUse();
+  };
+  await hearsayHere(["bench", "a.bench.js"], cwd, {}, undefined, { stderr: { write } as never });
+  expect([atError.length, inUse().length]).toEqual([2, 0]);
 });
 
 it("commands that run at once get separate copies, in a private folder", async () => {
@@ -420,7 +451,7 @@ it("warns of a change several folders above the project", async () => {
     (text) => warnings.push(text),
     () => inCopy(join(top, "packages/lib"), (copy) => shell("echo > ../../tmp/a.db", copy)),
   );
-  expect(warnings).toEqual([expect.stringContaining(`run: ${top}/tmp/a.db. Unless`)]);
+  expect(warnings).toEqual([expect.stringContaining(`run: ${top}/tmp/a.db`)]);
 });
 
 it("a variable that names the other folder's database leads to a copy of all its files", async () => {

@@ -3,8 +3,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Command } from "commander";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { TrialFailure } from "../../shared/errors.js";
+import { announceWait } from "../../shared/waits.js";
 import { addCommand, RECORD_FLAGS, type RecordFlags } from "./command.js";
 import type { Context } from "./context.js";
 import { SYSTEM, type Host } from "./host.js";
@@ -106,4 +107,24 @@ it("passes Ctrl-C to the work, and stops listening also when the work fails", as
     exit: { message: "aborted: true" },
   });
   expect(events).toEqual(["released"]);
+});
+
+it("leaves only whole notes in a terminal, and no progress", async () => {
+  vi.stubEnv("TERM", "xterm");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  let text = "";
+  const terminal = { isTTY: true, write: (more: string) => (text += more) } as never;
+  const work: Work = (context) => {
+    const progress = context.progress();
+    progress.status("loading: 9 s");
+    context.stderr.write("a warning\n");
+    progress.step("counting", 0, 1);
+    context.note("a note");
+    progress.end();
+    announceWait("copying\nlargest", "phase");
+    return { summary: () => "the answer" };
+  };
+  await run([], work, { stdout: terminal, stderr: terminal });
+  const visible = text.split("\n").map((line) => line.split("\r\x1b[K").at(-1));
+  expect(visible).toEqual(["a warning", "a note", "the answer", ""]);
 });

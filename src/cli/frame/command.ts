@@ -9,7 +9,7 @@ import type { BuiltModule } from "../../shared/built-sources.js";
 import { InputError } from "../../shared/errors.js";
 import { withWarnings } from "../../shared/step-findings.js";
 import { withWaits } from "../../shared/waits.js";
-import { createProgress } from "../terminal/progress.js";
+import { clearProgress, createProgress } from "../terminal/progress.js";
 import { createContext, type Context } from "./context.js";
 import type { Host } from "./host.js";
 import { deliver, type OutputFlags, type Result } from "./result.js";
@@ -105,21 +105,24 @@ export function addCommand(
     // While it runs, a command may announce that it is waiting, or warn. Both are printed through a progress display,
     // because a progress line may be on screen. Warnings are printed even with --quiet.
     const waitNotices = context.progress();
-    const warnings = createProgress(context.stderr, /* isQuiet */ false, context.clock);
+    const warnings = createProgress(invocation.host.stderr, /* isQuiet */ false, context.clock);
     const result = await withWaits(
-      (line) => waitNotices.note(line),
+      (line, kind) => waitNotices[kind](line),
       () =>
         withWarnings(
           (text) => warnings.note(`warning: ${text}`),
           () => run(context, ...(given as never[])),
         ),
-    );
+    ).finally(() => clearProgress(invocation.host.stderr));
     invocation.setExitCode(await deliver(result, flags, context));
   });
 }
 
 /** @throws InputError if the sources have changed since the module was built */
-export function requireCurrentBuild(host: Host, module: BuiltModule): void {
+export function requireCurrentBuild(
+  host: Pick<Host, "staleBuildReason">,
+  module: BuiltModule,
+): void {
   const reason = host.staleBuildReason?.(packageRoot, module);
   if (reason !== undefined) throw new InputError(reason);
 }

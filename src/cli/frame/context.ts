@@ -1,8 +1,10 @@
 /** The context that every command receives: system services, the command line, progress display and Ctrl-C handling. */
-import { createProgress, type Progress } from "../terminal/progress.js";
+import { createProgress, writeOverProgress, type Progress } from "../terminal/progress.js";
 import type { Host } from "./host.js";
 
-export interface Context extends Host {
+export interface Context extends Omit<Host, "stderr"> {
+  /** Prints whole lines, even with --quiet. */
+  readonly stderr: { readonly write: (text: string) => void };
   /** The command line, without node and script. Records store it. */
   readonly args: readonly string[];
   /** Prints a line on stderr, unless --quiet is given. */
@@ -24,11 +26,13 @@ export interface Watched {
 
 export function createContext(host: Host, args: readonly string[], isQuiet: boolean): Context {
   const newProgress = (): Progress => createProgress(host.stderr, isQuiet, host.clock);
+  const stderr = { write: (text: string) => writeOverProgress(text, host.stderr) };
   return {
     ...host,
+    stderr,
     args,
     note: (line) => {
-      if (!isQuiet) host.stderr.write(`${line}\n`);
+      if (!isQuiet) stderr.write(`${line}\n`);
     },
     progress: newProgress,
     watch: async (work, stopping = "stopping") => {

@@ -134,7 +134,7 @@ describe("progress of a run", () => {
 });
 
 it.each([
-  [true, "xterm", "^  3/9 a^  4/9 b^  5/9 c^  6/9 NAME^note\n^  ended after 9 s\n"],
+  [true, "xterm", "^  3/9 a^  4/9 b^  5/9 c^  6/9 NAME^note\n"],
   [true, "dumb", "  3/9 a\n  5/9 c\nnote\n  ended after 9 s\n"],
   [false, "xterm", "  3/9 a\n  5/9 c\nnote\n  ended after 9 s\n"],
 ])("shows steps that continue from the third, terminal %s %s", (isTTY, name, text) => {

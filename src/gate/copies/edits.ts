@@ -5,7 +5,7 @@
 import { fstatSync } from "node:fs";
 import { basename, join } from "node:path";
 import { PACKAGES } from "../commits/manifests.js";
-import { namesIn, statsOf } from "./disk.js";
+import { isIn, namesIn, statsOf } from "./disk.js";
 import { labelsOf, warn } from "./notices.js";
 import { isProject, isSystemFolder } from "./projects.js";
 import { COPIED_ENTRIES_MAX, FOLDER_OF_COPIES, isPackageCache } from "./tree.js";
@@ -21,8 +21,22 @@ export class Edits {
   /** The inodes of the files that this command prints to. */
   readonly #outputs = [1, 2].map((descriptor) => fstatSync(descriptor).ino);
 
-  /** Starts to watch a file or folder. */
-  add(top: string, isSkipped = (_path: string) => false, entriesMax = COPIED_ENTRIES_MAX): void {
+  /** The files and folders that belong to the project. */
+  readonly #own = new Set<string>();
+
+  /** Starts to watch a file or folder of the project. */
+  add(top: string, isSkipped = (_path: string) => false): void {
+    this.#own.add(top);
+    this.#watch(top, isSkipped, COPIED_ENTRIES_MAX);
+  }
+
+  /** Starts to watch data elsewhere that a script names. */
+  addNamed(path: string): void {
+    this.#own.add(path);
+    this.addNeighbours(path);
+  }
+
+  #watch(top: string, isSkipped: (path: string) => boolean, entriesMax: number): void {
     const paths = [top];
     const skipsSubfolders = isSystemFolder(top);
     // The loop also visits the paths that it adds.
@@ -45,15 +59,15 @@ export class Edits {
   addNeighbours(folder: string): void {
     const isSkipped = (path: string): boolean =>
       basename(path).startsWith(".") || basename(path) === PACKAGES || isProject(path);
-    this.add(folder, isSkipped, NEIGHBOURS_MAX);
+    this.#watch(folder, isSkipped, NEIGHBOURS_MAX);
   }
 
-  warn(): void {
-    const edited = [...this.#changedFiles(), ...this.#addedFiles()];
-    if (edited.length === 0) return;
-    warn(
-      `your original files changed during the run: ${labelsOf(edited)}. Unless you changed them, the benchmark or its build has written to them, by an absolute path or one that leaves the project`,
+  changed(): { own: string[]; beside: string[] } {
+    const { own = [], beside = [] } = Object.groupBy(
+      [...this.#changedFiles(), ...this.#addedFiles()],
+      (path) => (this.#own.values().some((top) => isIn(top, path)) ? "own" : "beside"),
     );
+    return { own, beside };
   }
 
   #changedFiles(): string[] {
@@ -75,6 +89,18 @@ export class Edits {
         .filter((added) => statsOf(added)?.isFile()),
     );
   }
+}
+
+export function warnOfOriginals(paths: readonly string[]): void {
+  if (paths.length === 0) return;
+  warn(
+    `your original files changed during the run: ${labelsOf(paths)}. Unless you changed them, the benchmark or its build has written to them, by an absolute path or one that leaves the project`,
+  );
+}
+
+/** Any program may have written there, so this blames none. */
+export function warnOfNeighbours(paths: readonly string[]): void {
+  if (paths.length > 0) warn(`files beside the project changed during the run: ${labelsOf(paths)}`);
 }
 
 function isScratch(path: string): boolean {

@@ -6,6 +6,7 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { cleanUp, flushCleanup } from "../../shared/cleanup.js";
 import { deferNotice } from "../../shared/deferred-notice.js";
 import { Interrupted } from "../../shared/errors.js";
 import { isFolder } from "../../shared/paths.js";
@@ -16,7 +17,7 @@ import { announceWait } from "../../shared/waits.js";
 import { errorLineOf } from "../commits/step.js";
 import { createAll, isLongCopy } from "./copying.js";
 import { isIn, parentsOf, realPath, remove, statsOf } from "./disk.js";
-import { Edits } from "./edits.js";
+import { Edits, warnOfNeighbours, warnOfOriginals } from "./edits.js";
 import { neededData, NoRoom, ROOM_ADVICE } from "./left-out.js";
 import { LinkedOriginals } from "./linked.js";
 import { Mirror, rootOf } from "./mirror.js";
@@ -62,6 +63,8 @@ interface Comparison {
   readonly linked: LinkedOriginals;
   /** One for each `watched` that is under way. */
   readonly edits: Set<Edits>;
+  /** The files beside the projects that have changed so far. */
+  readonly changedNeighbours: Set<string>;
 }
 
 let comparison: Comparison | undefined;
@@ -81,6 +84,7 @@ export class Side implements OpenCopy {
 
   /** @throws InputError if there is no place for it */
   constructor(plan: SidePlan) {
+    flushCleanup();
     const key = [plan.kind, ...plan.projects];
     this.plan = plan;
     this.#comparison = comparison ?? newComparison(plan, key);
@@ -168,7 +172,7 @@ export class Side implements OpenCopy {
     // No copy protects data elsewhere that the script names.
     const named = Object.values(scripted).flatMap((value = "") => pathsIn(value).map(realPath));
     for (const path of named.filter((each) => !isSystemFolder(each)))
-      for (const edits of this.#comparison.edits) edits.addNeighbours(path);
+      for (const edits of this.#comparison.edits) edits.addNamed(path);
     const key = JSON.stringify(scripted);
     if (!this.#guards.has(key)) {
       // Two scripts may name the same data, so each waits for the copies of those before it.
@@ -181,17 +185,23 @@ export class Side implements OpenCopy {
 
   /** Keeps the copy if it was long to make, and otherwise removes it. */
   close(): void {
-    const { store, sides } = this.#comparison;
+    const { store, sides, changedNeighbours } = this.#comparison;
     if (!sides.delete(this)) return;
     openCopies.delete(this.mirror);
-    if (!this.#keep()) store.discard(this.#slot.folder);
+    cleanUp(() => {
+      if (!this.#keep()) store.discard(this.#slot.folder);
+    });
     if (sides.size > 0) return;
     comparison = undefined;
     process.off("exit", closeAll);
     deferNotice(undefined);
-    store.evict();
-    const bytes = store.keptBytes(this.#slot.key);
-    if (bytes > 0) announceWait(`kept for the next run: ${formatBytes(bytes)} in ${store.folder}`);
+    warnOfNeighbours([...changedNeighbours]);
+    cleanUp(() => {
+      store.evict();
+      const bytes = store.keptBytes(this.#slot.key);
+      if (bytes > 0)
+        announceWait(`kept for the next run: ${formatBytes(bytes)} in ${store.folder}`);
+    });
   }
 
   #keep(): boolean {
@@ -252,7 +262,14 @@ function newComparison({ bytes, projects }: SidePlan, key: readonly string[]): C
   const needed = SIDE_COUNT * Math.min(bytes, COPIED_BYTES_MAX);
   const { store, room } = storeWithRoom(needed, key, projects[0]);
   const bytesPerSide = room / SIDE_COUNT;
-  return { store, bytesPerSide, sides: new Set(), linked: new LinkedOriginals(), edits: new Set() };
+  return {
+    store,
+    bytesPerSide,
+    sides: new Set(),
+    linked: new LinkedOriginals(),
+    edits: new Set(),
+    changedNeighbours: new Set(),
+  };
 }
 
 /** For a process that ends early, after a second Ctrl-C or an error. */
@@ -267,13 +284,15 @@ function closeAll(): void {
  */
 export async function watched<T>(work: () => Promise<T>): Promise<T> {
   if (comparison === undefined) return work();
-  const { linked, edits: watching } = comparison;
+  const { linked, edits: watching, changedNeighbours } = comparison;
   const sides = [...comparison.sides];
   const edits = editsOf(sides, linked);
   watching.add(edits);
   const [outcome] = await Promise.allSettled([work()]);
   watching.delete(edits);
-  edits.warn();
+  const { own, beside } = edits.changed();
+  warnOfOriginals(own);
+  for (const path of beside) changedNeighbours.add(path);
   linked.check();
   const [needed] = sides.flatMap(({ mirror }) => neededData(mirror) ?? []);
   if (needed !== undefined) {

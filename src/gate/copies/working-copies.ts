@@ -3,6 +3,7 @@ import { mkdirSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isFolder } from "../../shared/paths.js";
 import { sum } from "../../shared/statistics/sum.js";
+import { announceWait } from "../../shared/waits.js";
 import { sweepKilled } from "../commits/checkout.js";
 import { borrowRepository } from "../commits/clone.js";
 import { git } from "../commits/git.js";
@@ -39,6 +40,7 @@ export async function withWorkingCopies<T>(
   );
   const sides: Side[] = [];
   const copies = (): string[] => sides.map((side) => side.copyOf(side.plan.cwd));
+  const start = performance.now();
   try {
     for (const root of roots) {
       const { listing, ...place } = plans.get(root)!;
@@ -50,7 +52,7 @@ export async function withWorkingCopies<T>(
         bytes,
       });
       sides.push(side);
-      await side.add(listing);
+      await showCopying(side.add(listing), start);
       side.surround();
       for (const project of place.projects.filter(isFolder))
         await addGitFolder(project, side.copyOf(project));
@@ -63,6 +65,12 @@ export async function withWorkingCopies<T>(
     for (const copy of copies()) forgetModules(copy);
     for (const side of sides) side.close();
   }
+}
+
+function showCopying(copying: Promise<void>, start: number): Promise<void> {
+  const seconds = (): number => Math.floor((performance.now() - start) / 1000);
+  const timer = setInterval(() => announceWait(`copying: ${seconds()} s`, "status"), 2000);
+  return copying.finally(() => clearInterval(timer));
 }
 
 function planOf(root: string, suites: readonly string[]) {
