@@ -60,7 +60,7 @@ describe("merge", () => {
     expect(unknown.code).toBe(1);
     expect(unknown.stdout).toContain("entry by ana not applied: other commits");
     const late = await merged(second, "2020-01-01");
-    expect(late).toMatchObject({ code: 2, stdout: "" });
-    expect(late.stderr).toMatch(/"hearsay.accept.yaml": .*expired on 2020-01-01.*\n$/);
+    expect(late.code).toBe(1);
+    expect(late.stdout).toContain("expired on 2020-01-01");
   });
 });

@@ -18,7 +18,8 @@ export async function runCompare(
 ): Promise<Result> {
   checkExports(flags);
   checkTimingFlags(flags);
-  const accept = loadAccept(flags.accept);
+  // Other entries belong to a change, which only the gate knows.
+  const accept = loadAccept(flags.accept).filter(({ commits }) => commits !== undefined);
   const sides = flags.suite === undefined ? { base: sideOf(a), head: sideOf(b) } : suiteSides(a, b);
   // A side without a variant is a folder.
   if ((sides.base.variant === null) !== (sides.head.variant === null)) {

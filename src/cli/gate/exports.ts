@@ -9,7 +9,7 @@ import { replaceWhole } from "../../records/whole-file.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { Accepted } from "../../records/timing/accept.js";
-import type { EndingFlags } from "../../records/timing/ending.js";
+import type { EndingFlags, TimingOptions } from "../../records/timing/ending.js";
 import type { TimingRecord } from "../../records/timing/record.js";
 import { rendererOf } from "../records/kinds.js";
 import { checkFileWritable } from "../terminal/files.js";
@@ -74,7 +74,7 @@ export function refuseExports(flags: ExportFlags, what: string): void {
   if (key !== undefined) throw new InputError(`--${key} needs a record, but ${what} writes none`);
 }
 
-export interface ExportPlan {
+export interface ExportPlan extends Pick<TimingOptions, "advice"> {
   /** The slowdowns that the accept file allows. */
   readonly accepted: readonly Accepted[];
   readonly flags: ExportFlags & EndingFlags;
@@ -85,9 +85,9 @@ export interface ExportPlan {
 /** @returns files that were written, in the order of the flags */
 export async function writeExports(
   record: TimingRecord,
-  { accepted, flags, toSummary }: ExportPlan,
+  { accepted, advice, flags, toSummary }: ExportPlan,
 ): Promise<string[]> {
-  const options = { ...flags, accepted, generatedAt: record.header.createdAt };
+  const options = { ...flags, accepted, advice, generatedAt: record.header.createdAt };
   // "measure" is the kind of a timing record.
   const textOf = async (key: keyof ExportFlags): Promise<string> =>
     (await rendererOf("measure", FORMATS[key])!([{ kind: "measure", record }], options)) as string;

@@ -25,6 +25,8 @@ export interface Manifest {
   readonly devDependencies?: Texts;
   readonly optionalDependencies?: Texts;
   readonly peerDependencies?: Texts;
+  readonly bundleDependencies?: unknown;
+  readonly bundledDependencies?: unknown;
   readonly overrides?: unknown;
   readonly resolutions?: unknown;
   readonly pnpm?: unknown;

@@ -6,13 +6,16 @@ import { baseFlaw } from "../../records/timing/flaws.js";
 import { isSameCode, type TimingRow, type Verdict } from "../../records/timing/record.js";
 import { isSameWork, workDelta } from "../../records/timing/work.js";
 
-/** Whether the row is judged without timing: the code or the work is identical, or its base is flawed and it has no round. */
+/** Whether the row is judged without timing: the code or the work is identical, it is a rival's, or its base is flawed and it has no round. */
 export function isSettled(row: TimingRow): boolean {
   const { kind, status, work, rounds } = row;
   return (
     kind === "wall" &&
     status === "measured" &&
-    (isSameCode(row) || isSameWork(work) || (baseFlaw(row) !== undefined && rounds.length === 0))
+    (isSameCode(row) ||
+      row.rival !== undefined ||
+      isSameWork(work) ||
+      (baseFlaw(row) !== undefined && rounds.length === 0))
   );
 }
 
@@ -33,6 +36,10 @@ export function countVerdict(
   const delta = kind === "count" ? workDelta(work) : null;
   if (isSameWork(work)) {
     return { state: "equivalent", reason: "same-work", note: "the same work", delta };
+  }
+  if (row.rival !== undefined) {
+    const note = `not judged: it runs only ${row.rival}, a development dependency`;
+    return { state: "advisory", note, delta };
   }
   if (kind !== "count") return null;
   const inconclusive = (note: string) => ({ state: "inconclusive", note, delta }) as const;

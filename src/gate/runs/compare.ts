@@ -76,8 +76,8 @@ export async function compareFile(
     if (plan.signal.aborted) return rows;
     const { message } = error as Error;
     if (!(error instanceof BaseFailure)) return [noteRow(plan, "failed", message)];
-    const note = hasFile(plan, "base") ? message : "only the head has it";
-    return [noteRow(plan, "missing-base", note)];
+    if (!hasFile(plan, "base")) return [noteRow(plan, "missing-base", "only the head has it")];
+    return [{ ...noteRow(plan, "missing-base", message), failsInBase: true }];
   }
 }
 

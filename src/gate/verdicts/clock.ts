@@ -31,8 +31,14 @@ export interface Checked {
 type Range = readonly [low: number, high: number];
 
 /** true for a counted row whose code or inputs may have changed. */
-export function needsClock({ kind, status, work }: TimingRow): boolean {
-  return kind === "count" && status === "measured" && work !== undefined && !isSameWork(work);
+export function needsClock({ kind, status, work, rival }: TimingRow): boolean {
+  return (
+    kind === "count" &&
+    status === "measured" &&
+    work !== undefined &&
+    !isSameWork(work) &&
+    rival === undefined
+  );
 }
 
 /**

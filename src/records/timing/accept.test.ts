@@ -35,7 +35,6 @@ describe("an accept file", () => {
   });
 
   it.each([
-    ["the day after", () => parseAccept("f", text({}), "2026-07-01"), /expired on 2026-06-30.*ana/],
     ["an unknown field", () => parsed({ limits: 3 }), /accept\.0: .*limits/],
     ["no owner", () => parsed({ owner: " " }), /accept\.0\.owner/],
     ["a limit of nothing", () => parsed({ limit: 0 }), /accept\.0\.limit/],

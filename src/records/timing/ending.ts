@@ -3,7 +3,8 @@
  * outputs are all derived. A row is one metric of one benchmark. A "canary" is a row that compares identical code, to
  * detect a noisy machine.
  */
-import { allowsOtherResults, type Accepted } from "./accept.js";
+import type { AcceptAdvice } from "./accept-advice.js";
+import { allowsOtherResults, isExcused, type Accepted } from "./accept.js";
 import type { TimingRecord, TimingRow } from "./record.js";
 import { suspicionOf } from "./suspects.js";
 
@@ -24,6 +25,7 @@ export interface TimingOptions extends EndingFlags {
   readonly title?: string;
   /** The entries of the accept file, which lists slowdowns that are allowed. Each says whether it excuses its row. */
   readonly accepted?: readonly Accepted[];
+  readonly advice?: AcceptAdvice | undefined;
 }
 
 /** The worst outcome decides, so a fault of the harness never looks like a pass. */
@@ -37,9 +39,7 @@ export function endingOf(
   if (header.status === "partial") return "interrupted";
   // Fewer rows than were planned, or none: the harness failed, whatever the other verdicts are.
   if (rows.length !== header.rows || nonCanaries.length === 0) return "wrong";
-  const unexcused = rows.filter(
-    (row) => !accepted.some((one) => one.row === row && one.outcome === "accepted"),
-  );
+  const unexcused = rows.filter((row) => !isExcused(accepted, row));
   if (unexcused.some(({ verdict }) => verdict.state === "regressed")) return "regressed";
   if (requireAll === true && rows.some(({ status }) => status === "missing-head")) return "missing";
   if (failedToMeasureSpeed(nonCanaries)) return "wrong";
@@ -55,14 +55,14 @@ export function endingOf(
   return strict === true && (hasInconclusive || !isStable) ? "undecided" : "passed";
 }
 
-/** Whether no benchmark's speed was measured, although at least one is not new. */
+/** Whether no benchmark's speed was measured, although the base runs at least one. */
 function failedToMeasureSpeed(rows: readonly TimingRow[]): boolean {
   // Speed is measured as wall-clock time or as a count of the work done. Other rows hold values such as file sizes.
   const speedRows = rows.filter(({ kind }) => kind === "wall" || kind === "count");
   const isAnyMeasured = speedRows.some(({ status }) => status === "measured");
-  return !isAnyMeasured && !speedRows.every(isNewInHead);
+  return !isAnyMeasured && speedRows.some(({ status }) => status !== "missing-base");
 }
 
-function isNewInHead({ status }: TimingRow): boolean {
-  return status === "missing-base";
+function isNewInHead({ status, failsInBase }: TimingRow): boolean {
+  return status === "missing-base" && !failsInBase;
 }

@@ -24,7 +24,7 @@ export function suspicionOf(row: TimingRow): Suspicion | null {
   const { state, floor } = row.verdict;
   // "advisory" means too noisy to be decided.
   const isUndecided = state === "inconclusive" || state === "advisory";
-  if (row.status !== "measured" || !isUndecided) return null;
+  if (row.status !== "measured" || !isUndecided || row.rival !== undefined) return null;
   // A voiding flaw is a defect of the benchmark that makes its times meaningless.
   if (voidingFlaw(row) !== undefined) return null;
   const { change, ci95, tolerance } = bestEstimate(row);

@@ -69,6 +69,8 @@ export const rowWorkSchema = z.strictObject({
 export const rowBenchSchema = z.strictObject({
   /** The benchmark file whose head version ran on both sides. */
   shared: z.string().optional(),
+  /** Its data files whose head version both sides read. */
+  sharedInputs: z.array(z.string()).optional(),
   /** Benchmark files of which each side ran its own version, so the sides may have had different inputs. */
   differs: z.array(z.string()).optional(),
   /** The id that the row seems to have had in the base. */

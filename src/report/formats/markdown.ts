@@ -22,7 +22,8 @@ export function renderMarkdown(content: PageContent & Pick<ReportContent, "table
   }
   // An origin is the command and the machine that produced one of the report's records.
   const commands = [...new Set(origins.map(({ command }) => printable(command)))];
-  if (commands.length > 0) paragraphs.push("## How to reproduce", ...commands.map(codeBlock));
+  if (commands.length > 0)
+    paragraphs.push("## How to reproduce", ...commands.map((command) => codeBlock(command)));
   paragraphs.push(...machineLines(origins).map(escapeMarkdown));
   return `${paragraphs.join("\n\n")}\n`;
 }
@@ -48,8 +49,8 @@ export function renderMarkdownTable({ caption, columns, rows }: Table): string {
 const FENCE_LENGTH_MIN = 3;
 
 /** A shell command as a code block. The fence is longer than any sequence of backticks in the command. */
-export function codeBlock(command: string): string {
+export function codeBlock(command: string, language = "sh"): string {
   const innerLengths = [...command.matchAll(/`+/g)].map(([backticks]) => backticks.length);
   const fence = "`".repeat(Math.max(FENCE_LENGTH_MIN, Math.max(0, ...innerLengths) + 1));
-  return `${fence}sh\n${command}\n${fence}`;
+  return `${fence}${language}\n${command}\n${fence}`;
 }

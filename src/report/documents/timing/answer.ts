@@ -13,6 +13,7 @@ import {
   type TimingRecord,
   type TimingRow,
 } from "../../../records/timing/record.js";
+import { unfiredTimerWords } from "../../../shared/unfired-timer.js";
 import { firstInWords } from "../../../shared/words.js";
 import { busyRowNotes } from "../../busy.js";
 import type { PageContent } from "../../content.js";
@@ -192,18 +193,24 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
   if (isTooNoisy) findings.push(tooNoisyWords(unstableCanary));
   const allowed = judged.filter(({ mayHaveOtherResults }) => mayHaveOtherResults);
   if (allowed.length > 0) findings.push(`${wrongResultWords(allowed)}, which is accepted`);
-  findings.push(behaviourWords(rows), oneSidedWords(judged, "missing-head"));
+  findings.push(
+    behaviourWords(rows),
+    baseFailureWords(rows),
+    oneSidedWords(judged, "missing-head"),
+  );
   // The gate asks whether anything is slower, but `compare` asks how the sides differ.
   const isGainTheAnswer =
     records.every(({ header }) => header.purpose === "compare") &&
     faster.length + inState("equivalent").length === judged.length;
   if (isGainTheAnswer) findings.push(changeWords(faster, "faster"));
   if (nonClusterRows.length > 0 && !hasBadResult && !isTooNoisy)
-    findings.push(noRegressionWords(judged.filter(isOnBothSides)));
+    findings.push(noRegressionWords(judged.filter(isCompared)));
   findings.push(unloadedWords(judged), oneSidedWords(judged, "missing-base"));
   findings.push(...growthWords(rows, "advisory"));
   if (!isGainTheAnswer) findings.push(changeWords(faster, "faster"));
   if (!hasFailedCluster && !hasSuspectOutcome) findings.push(clusterWords(rows));
+  for (const { id, unfiredTimer } of rows)
+    if (unfiredTimer) findings.push(`in ${id}, ${unfiredTimerWords(unfiredTimer)}`);
   return findings.filter((finding) => typeof finding === "string");
 }
 
@@ -213,8 +220,15 @@ function wrongResultWords([first, ...others]: readonly Measured[]): string | nul
   return `base and head give different results in ${first.name}${more}`;
 }
 
-function isOnBothSides({ row }: Measured): boolean {
-  return row.status !== "missing-head" && row.status !== "missing-base";
+function isCompared({ row }: Measured): boolean {
+  return row.status !== "missing-head" && row.status !== "missing-base" && row.rival === undefined;
+}
+
+function baseFailureWords(rows: readonly TimingRow[]): string | null {
+  const failed = rows.filter((row) => row.failsInBase && row.status === "missing-base");
+  const ids = [...new Set(failed.map(({ id }) => id))];
+  if (ids.length === 0) return null;
+  return `the base fails, so there is no verdict for ${firstInWords(ids)}`;
 }
 
 /** Reports the benchmarks that only one commit has: "benchmark a is missing from the head". */
@@ -222,7 +236,7 @@ function oneSidedWords(
   rows: readonly Measured[],
   status: "missing-head" | "missing-base",
 ): string | null {
-  const [first, ...others] = rows.filter(({ row }) => row.status === status);
+  const [first, ...others] = rows.filter(({ row }) => row.status === status && !row.failsInBase);
   if (first === undefined) return null;
   const subject =
     others.length === 0 ? `benchmark ${first.name} is` : `${others.length + 1} benchmarks are`;

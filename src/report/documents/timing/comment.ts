@@ -85,6 +85,7 @@ export function renderTimingComment(
     countsOf(rows, 0).join(" · "),
     ...(outcome.rows.length === 0 ? [] : [renderMarkdownTable(withShortCells(outcome))]),
     ...(shortTableRows.length === 0 ? [] : [renderMarkdownTable(verdictTable(shortTableRows))]),
+    ...adviceParts(options),
   ];
   const belowFullTable = [
     ...detailParts(all, accepted),
@@ -119,6 +120,15 @@ function detailParts(all: readonly Measured[], accepted: readonly Accepted[]): s
   }
   if (accepted.length > 0) parts.push(list("Accept file", accepted.map(acceptedText)));
   return parts;
+}
+
+function adviceParts({ advice }: TimingOptions): string[] {
+  if (advice === undefined) return [];
+  // Like a command, an entry must not be shortened.
+  const yaml = advice.lines.map(printable).join("\n");
+  return yaml.length > COMMAND_CHARS_MAX
+    ? ["The log has the entries that would accept this change."]
+    : [safeLine(advice.lead), codeBlock(yaml, "yaml")];
 }
 
 /** Describes each machine once. A record merged from shards has the environment of each shard in `parts`. */

@@ -48,9 +48,9 @@ function changeOfWork({ row: { work } }: OfRow): number {
   return work === undefined ? 0 : (workDelta(work) ?? 0);
 }
 
-/** Whether a defect of the benchmark itself (a "voiding flaw") makes its comparison meaningless. */
+/** Whether the row is a rival's, or a defect of the benchmark (a "voiding flaw") makes its comparison meaningless. */
 function isVoid({ row }: OfRow): boolean {
-  return voidingFlaw(row) !== undefined;
+  return (row.rival ?? voidingFlaw(row)) !== undefined;
 }
 
 /** The change of a row's steps: "+12 %", or "~+12 %" if the counts vary between runs, or "–" if there is none. */
@@ -182,10 +182,12 @@ export function workRemarks(all: readonly Measured[]): readonly string[] {
 
 /** Remarks on how the benchmark's own definition differs between base and head. */
 function benchRemarks({ row: { bench } }: Measured): string[] {
-  const { shared: sharedFile, differs: differingFiles, renamedFrom } = bench ?? {};
+  const { shared = [], sharedInputs = [], differs: differingFiles, renamedFrom } = bench ?? {};
   const remarks: string[] = [];
   if (renamedFrom) remarks.push(`probably renamed from ${renamedFrom}`);
-  if (sharedFile) remarks.push(`${sharedFile} changed, so both sides ran the head's version`);
+  const sharedFiles = [shared, sharedInputs].flat();
+  if (sharedFiles.length > 0)
+    remarks.push(`${firstInWords(sharedFiles)} changed, so both sides ran the head's version`);
   if (differingFiles) {
     remarks.push(
       `the benchmark differs between base and head (${firstInWords(differingFiles)}), so their inputs may differ too`,
