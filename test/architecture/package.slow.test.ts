@@ -33,11 +33,14 @@ const { packages } = JSON.parse(readFileSync(join(packageRoot, "package-lock.jso
 };
 const dependencies = Object.keys(packages[""]!.dependencies!);
 
-it("depends on no package that npm warns of: none is deprecated or has an install script", () => {
+it("depends on no deprecated package, and only esbuild has an install script, which it does not need", () => {
   const names = new Set(dependencies);
   for (const name of names) {
     const entry = packages[`node_modules/${name}`]!;
-    expect([entry.deprecated, entry.hasInstallScript], name).toEqual([undefined, undefined]);
+    expect([entry.deprecated, entry.hasInstallScript], name).toEqual([
+      undefined,
+      name === "esbuild" || undefined,
+    ]);
     for (const inner of Object.keys(entry.dependencies ?? {})) names.add(inner);
   }
   expect(names).toContain("pend");
@@ -149,10 +152,7 @@ export const wrong = () => runProtocol("push", { nodes: true });`,
 
   it("writes a protocol, and runs it when the right compilers are installed", () => {
     expect(hearsay("new protocol mine").code).toBe(0);
-    expect(hearsay("run ./mine").text).toMatch(
-      /requires AssemblyScript and esbuild: npm install .*script@\d/,
-    );
-    link("esbuild");
+    expect(hearsay("run ./mine").text).toMatch(/requires AssemblyScript: npm install .*script@\d/);
     const other = join(project, "node_modules", "assemblyscript");
     mkdirSync(other);
     writeFileSync(join(other, "package.json"), '{ "version": "0.27.0" }');
@@ -165,8 +165,7 @@ export const wrong = () => runProtocol("push", { nodes: true });`,
   });
 
   it("runs a node, and finds its bug from a test of vitest", () => {
-    for (const name of ["esbuild", "vitest"])
-      if (!existsSync(join(project, "node_modules", name))) link(name);
+    link("vitest");
     expect(hearsay("new node counts").code).toBe(0);
     const ran = hearsay("run ./counts.node.ts --nodes 3 --trials 1 --no-report");
     expect(ran.code, ran.text).toBe(0);

@@ -28,7 +28,7 @@ const CASES: readonly (readonly [
     EXACT.replace("export function create", "function create"),
     /must export create/,
   ],
-  ["syntax.ts", "export function (", /cannot be loaded/],
+  ["syntax.ts", "export function (", /syntax\.ts:1: Expected identifier/],
   ["import.mjs", `import "no-such-package";\n${EXACT}`, /no-such-package/],
   ["assembly.ts", "export const addUnseen = (at: u32) => <u32>at;", /must end in \.as\.ts/],
   [

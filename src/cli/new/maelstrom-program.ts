@@ -1,7 +1,7 @@
 /** Writes the file of `hearsay new node --from broadcast`: a Maelstrom program, which also runs under Maelstrom itself. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
-import { packageRoot, testedVersion } from "../../shared/artifacts.js";
+import { packageRoot } from "../../shared/artifacts.js";
 import { InputError } from "../../shared/errors.js";
 import { shellWord } from "../../shared/shell.js";
 
@@ -19,7 +19,6 @@ export function writeMaelstromProgram(name: string): string {
   const subject = `${path} --workload broadcast`;
   return `wrote ${file}
 
-Install esbuild: npm install --save-dev esbuild@${testedVersion("esbuild")}
 Benchmark it: hearsay run ${subject} --nodes 25 --rate 100 --latency 100
 Hunt for bugs: hearsay hunt ${subject}
 `;

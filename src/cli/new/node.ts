@@ -1,7 +1,7 @@
 /** Writes the files of `hearsay new node`: a copy of an example in docs/nodes, and a test that hunts for its bugs. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, isAbsolute, join } from "node:path";
-import { packageRoot, testedVersion } from "../../shared/artifacts.js";
+import { packageRoot } from "../../shared/artifacts.js";
 import { checkChoice, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { isNodeFile } from "../../shared/node-files.js";
@@ -44,11 +44,7 @@ export function writeNode(name: string, from = "starter"): string {
   const hadTest = existsSync(test);
   if (!hadTest) writeFileSync(test, testText(basename(file)), { flag: "wx" });
   const path = shellWord(isAbsolute(file) || file.startsWith(".") ? file : `./${file}`);
-  const packages = [
-    ...(isInstalled("esbuild") ? [] : [`esbuild@${testedVersion("esbuild")}`]),
-    ...(isInstalled("vitest") ? [] : ["vitest"]),
-    ...packagesOf(text),
-  ];
+  const packages = [...(isInstalled("vitest") ? [] : ["vitest"]), ...packagesOf(text)];
   // --ignore-scripts, because install scripts build native add-ons, which a simulated node cannot call anyway.
   const install = `Install its packages: npm install --save-dev --ignore-scripts ${packages.join(" ")}`;
   return [

@@ -70,7 +70,7 @@ export function writeProtocol(path: string, from = "rumor"): string {
   for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text);
   return `wrote ${path}: ${Object.keys(files).join(", ")}
 
-Install the compilers, once per project: ${installCommand()}
+Install the compiler, once per project: ${installCommand()}
 Then: hearsay run ${shellWord(isAbsolute(path) || path.startsWith(".") ? path : `./${path}`)}
 `;
 }

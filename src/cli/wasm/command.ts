@@ -16,7 +16,7 @@ runtimes and optimisation levels, and without copying. It prints the edits that
 proved faster, their trade-offs, and where the time goes.
 
 --engine times both sides in installed engines: node, bun, chromium, firefox,
-the path of such a program, or all. It needs esbuild, and downloads nothing.
+the path of such a program, or all. It downloads nothing.
 Without FOLDER it begins with the gossip round of a million nodes (100,000 with
 --quick). With replica-sync as FOLDER it times only that round.
 

@@ -93,7 +93,8 @@ export function enterSide(root: string, guard?: SideGuard): void {
 
 /** Returns a function that checks the target of one node:fs call: it throws, records the path, or lets it pass. */
 function writeChecker({ mirror, trees }: SideGuard): (call: string, target: unknown) => void {
-  const writable = [mirror, realPath(cacheFolder("wasm", ""))];
+  const caches = [cacheFolder("wasm", ""), cacheFolder("scripts", "")];
+  const writable = [mirror, ...caches.map((folder) => realPath(folder))];
   const temporary = realPath(tmpdir());
   return (call, target) => {
     const given = pathOf(target);

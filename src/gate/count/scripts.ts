@@ -142,8 +142,11 @@ export class Script {
 export class ScriptFiles {
   readonly #folder: SideFolder;
   readonly #byUrl = new Map<string, Script | undefined>();
+  readonly #codeOf: ((file: string) => string | undefined) | undefined;
 
-  constructor(folder: SideFolder) {
+  /** @param codeOf gives the text that runs, where that is not the file's */
+  constructor(folder: SideFolder, codeOf?: (file: string) => string | undefined) {
+    this.#codeOf = codeOf;
     this.#folder = folder;
   }
 
@@ -155,7 +158,9 @@ export class ScriptFiles {
       const exists = file !== null && isFile(file);
       this.#byUrl.set(
         url,
-        exists ? new Script(this.#folder, url, readFileSync(file, "utf8")) : undefined,
+        exists
+          ? new Script(this.#folder, url, this.#codeOf?.(file) ?? readFileSync(file, "utf8"))
+          : undefined,
       );
     }
     return this.#byUrl.get(url)?.placeOf(frame);

@@ -9,6 +9,7 @@ import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Place } from "../../records/profile.js";
 import { isFile, relativePath } from "../../shared/paths.js";
+import { loadedCode } from "../../shared/loader/hooks.js";
 import { WasmModule } from "../../shared/wasm/module.js";
 import { SideFolder } from "../count/folder.js";
 import { ScriptFiles } from "../count/scripts.js";
@@ -62,7 +63,7 @@ export class BuildSources {
   constructor(build: Build) {
     this.#build = build;
     // An installed package lies inside the user's repository.
-    this.#scripts = new ScriptFiles(new SideFolder(build.root, build.root));
+    this.#scripts = new ScriptFiles(new SideFolder(build.root, build.root), loadedCode);
   }
 
   readonly locate: Locate = (frame) => {

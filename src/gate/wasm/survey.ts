@@ -11,6 +11,7 @@ import { sum } from "../../shared/statistics/sum.js";
 import { BlockTimer } from "../timing/block-timer.js";
 import { runningMs } from "../timing/waiting.js";
 import type { SuiteLoader } from "../processes/messages.js";
+import { importScript } from "../../shared/loader/hooks.js";
 import { startLoader } from "../suites/file.js";
 import { amountsOf, prepareTask, type SuiteTask } from "../suites/task.js";
 import { crossings, watchCrossings, wrapExport, type Watched } from "./crossings.js";
@@ -31,7 +32,7 @@ export async function survey(request: SurveyRequest, loader: SuiteLoader): Promi
   const { urlOf } = await startLoader(suite, loader);
   // Instrument WebAssembly before the user's file can instantiate a module.
   if (request.of === "shares") watchCrossings();
-  const inputs = await readInputs(join(root, suite), (file) => import(urlOf(file)));
+  const inputs = await readInputs(join(root, suite), (file) => importScript(urlOf(file)));
   if (request.of === "shares") return { crossed: await measureCrossings(inputs) };
   if (request.of === "variants") return { variants: await buildChanges(inputs) };
   if (request.of === "sources") return { sources: sourcesOf(inputs) };

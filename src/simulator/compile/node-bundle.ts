@@ -11,7 +11,6 @@ import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import type * as Esbuild from "esbuild";
-import { testedVersion } from "../../shared/artifacts.js";
 import { InputError } from "../../shared/errors.js";
 import { pathLabel, readFailure } from "../../shared/text/file.js";
 import type { NodeBundle } from "../../protocols/program.js";
@@ -54,11 +53,7 @@ export async function bundleNode(
 ): Promise<NodeBundle> {
   const path = existingFile(file);
   const folder = dirname(path);
-  const { build } = await esbuild().catch(() => {
-    throw new InputError(
-      `a TypeScript node needs esbuild: npm install --save-dev esbuild@${testedVersion("esbuild")}`,
-    );
-  });
+  const { build } = await esbuild();
   const entry = entryOf((each) => JSON.stringify(`./${relativePath(folder, existingFile(each))}`));
   // The node reads files from a virtual disk, which is filled from two sources. The first is the `files` list in the
   // node's definition. Without such a list, `project` is undefined.

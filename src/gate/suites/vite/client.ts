@@ -8,19 +8,19 @@
  */
 import { createRequire, isBuiltin, registerHooks } from "node:module";
 import { connect } from "node:net";
-import { dirname } from "node:path";
 import { json } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
-import { generated, isRequired } from "../modules.js";
-import {
-  COMMON_NAMES,
-  type Link,
-  type Linked,
-  type LoadedSettings,
-  type TestSettings,
-  type ViteReply,
-  type ViteRequest,
+import { generated } from "../../../shared/loader/generated.js";
+import { isRequired } from "../../../shared/loader/hooks.js";
+import { COMMON_NAMES } from "../../../shared/loader/syntax.js";
+import type {
+  Link,
+  Linked,
+  LoadedSettings,
+  TestSettings,
+  ViteReply,
+  ViteRequest,
 } from "./messages.js";
 
 export interface ViteClient {
@@ -66,10 +66,8 @@ export async function connectVite(
   registerHooks({
     resolve(specifier, context, next) {
       if (isRequired(context)) return next(specifier, context);
-      // COMMON_NAMES is the URL prefix of a generated module that exports `require`, `__filename` and `__dirname`.
-      if (specifier.startsWith(COMMON_NAMES) || transformedByUrl.has(specifier)) {
-        return { url: specifier, shortCircuit: true };
-      }
+      if (specifier.startsWith(COMMON_NAMES)) return next(specifier, context);
+      if (transformedByUrl.has(specifier)) return { url: specifier, shortCircuit: true };
       const importer = transformedByUrl.get(context.parentURL ?? "");
       // Node resolves the imports of any module that Vite has not transformed.
       if (importer === undefined || isBuiltin(specifier)) return next(specifier, context);
@@ -78,7 +76,6 @@ export async function connectVite(
       return isLoadedByHook ? { url, shortCircuit: true } : next(url, context);
     },
     load(url, context, next) {
-      if (url.startsWith(COMMON_NAMES)) return generated(commonJsGlobalsSource(url));
       if (url.startsWith(INTEROP)) return generated(commonJsWrapperSource(url));
       const found = transformedByUrl.get(url);
       if (found === undefined) return next(url, context);
@@ -89,15 +86,6 @@ export async function connectVite(
   });
   const noImporter = null;
   return { settings, urlOf: (file) => resolveImport([file, noImporter]) };
-}
-
-function commonJsGlobalsSource(url: string): string {
-  const file = fileURLToPath(url.slice(COMMON_NAMES.length));
-  return (
-    `import { createRequire } from "node:module"; ` +
-    `export const __filename = ${JSON.stringify(file)}, __dirname = ${JSON.stringify(dirname(file))}, ` +
-    `require = createRequire(__filename);`
-  );
 }
 
 /**

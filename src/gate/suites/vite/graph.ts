@@ -16,11 +16,13 @@ import type {
 import { configIn, WORKSPACE_FILES, type ViteProject } from "./project.js";
 import {
   commonNamesImport,
+  commonNamesOf,
   exportsOf,
   isCommonJs,
+  nameOf,
   withoutMissingImports,
   type SyntaxNode,
-} from "./syntax.js";
+} from "../../../shared/loader/syntax.js";
 import { benchFilesOf, projectsOf, type TestProject } from "./test-projects.js";
 
 /** The part of vite that is used here. */
@@ -214,11 +216,16 @@ export class ModuleGraph {
     const body = this.#statementsOf(found);
     if (isCommonJs(code, body)) return { id, format: "commonjs", source: code + mapComment(map) };
     // Node rejects an import of a name that its module does not export, such as a type. Make such names undefined.
-    const patchedCode = await withoutMissingImports(code, body, (specifier) =>
-      this.#exportNamesOf([specifier, id], new Set()),
-    );
+    const names = new Map<string, ReadonlySet<string> | null>();
+    for (const { source, specifiers } of body) {
+      if (source && specifiers?.some(({ imported, exported }) => imported ?? exported))
+        names.set(nameOf(source), await this.#exportNamesOf([nameOf(source), id], new Set()));
+    }
+    const patchedCode = withoutMissingImports(code, body, (from) => names.get(from) ?? null);
     // An ES module lacks `require`, `__filename` and `__dirname`, so import those that the code uses.
-    const globalsImport = url.startsWith("file:") ? commonNamesImport(code, body, url) : "";
+    const globalsImport = url.startsWith("file:")
+      ? commonNamesImport(commonNamesOf(code, body), url)
+      : "";
     return { id, format: "module", source: patchedCode + globalsImport + mapComment(map) };
   }
 

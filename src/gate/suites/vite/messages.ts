@@ -74,9 +74,3 @@ export interface ViteReply {
   readonly result?: unknown;
   readonly error?: string;
 }
-
-/**
- * The URL prefix of a module that exports `require`, `__filename` and `__dirname` for the file
- * whose URL follows.
- */
-export const COMMON_NAMES = "hearsay:common-names#";

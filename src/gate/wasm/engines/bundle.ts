@@ -5,8 +5,6 @@ import { dirname, extname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Esbuild from "esbuild";
 import type { EngineKind } from "../../../records/wasm/record.js";
-import { testedVersion } from "../../../shared/artifacts.js";
-import { InputError } from "../../../shared/errors.js";
 import type { FunctionSources } from "../messages.js";
 import { withConstants } from "./constants.js";
 import { isBrowser } from "./find.js";
@@ -16,18 +14,9 @@ const TYPESCRIPT = /\.[cm]?tsx?$/;
 /** Marks a plugin's own call of `resolve`, which it must not answer itself. */
 const OWN_RESOLVE_CALL = "inner";
 
-/** @throws InputError with the command that installs it */
-export function loadBundler(): Promise<typeof Esbuild> {
-  return import("esbuild").catch(() => {
-    throw new InputError(
-      `--engine needs a bundler: npm install --save-dev esbuild@${testedVersion("esbuild")}`,
-    );
-  });
-}
-
 /** @throws Error with the bundler's first message */
 export async function bundleFunction(sources: FunctionSources, kind: EngineKind): Promise<string> {
-  const { build } = await loadBundler();
+  const { build } = await import("esbuild");
   // Node and Bun inherit the variable. For a browser, esbuild would otherwise choose "development".
   const nodeEnv = process.env["NODE_ENV"];
   const define = { "process.env.NODE_ENV": nodeEnv === undefined ? "undefined" : quoted(nodeEnv) };

@@ -1,17 +1,23 @@
 /**
- * Patches a module written for Vitest so that Node accepts it, without shifting source positions. Vitest is more lenient
+ * Patches a compiled module so that Node accepts it, without shifting source positions. Vitest and ts-node are lenient
  * in two ways: a missing import is undefined (as when a type is re-exported without `type`), and ES modules can use
  * `require`, `__filename` and `__dirname`.
  *
  * The functions take the module's text as `source`, and its parsed top-level statements as `body`.
  */
-import { COMMON_NAMES } from "./messages.js";
+
+/**
+ * The URL prefix of a module that exports `require`, `__filename` and `__dirname` for the file
+ * whose URL follows.
+ */
+export const COMMON_NAMES = "hearsay:common-names#";
 
 /** The part of an ESTree node that is used here. */
 export interface SyntaxNode {
   readonly type: string;
   readonly start: number;
   readonly end: number;
+  readonly kind?: string;
   readonly name?: string;
   readonly value?: unknown;
   readonly source?: SyntaxNode | null;
@@ -28,7 +34,7 @@ export interface SyntaxNode {
   readonly left?: SyntaxNode;
 }
 
-function nameOf(node: SyntaxNode): string {
+export function nameOf(node: SyntaxNode): string {
   return node.name ?? String(node.value);
 }
 
@@ -80,16 +86,16 @@ export function isCommonJs(source: string, body: readonly SyntaxNode[]): boolean
  *
  * @param namesOf gives the exports of an imported module, or null if they are unknown
  */
-export async function withoutMissingImports(
+export function withoutMissingImports(
   source: string,
   body: readonly SyntaxNode[],
-  namesOf: (specifier: string) => Promise<ReadonlySet<string> | null>,
-): Promise<string> {
+  namesOf: (specifier: string) => ReadonlySet<string> | null,
+): string {
   let text = source;
   for (const { type, source: from, specifiers = [] } of body) {
     const namesInBraces = specifiers.filter((one) => /^(Import|Export)Specifier$/.test(one.type));
     if (!from || namesInBraces.length === 0) continue;
-    const available = await namesOf(nameOf(from));
+    const available = namesOf(nameOf(from));
     if (available === null) continue;
     for (const { start, end, local, imported, exported } of namesInBraces) {
       // ESTree calls the name in the other module `imported` in an import, and `local` in a re-export.
@@ -111,19 +117,16 @@ function blankedWithComma(text: string, start: number, end: number): string {
   return text.slice(0, start) + blanks + text.slice(endWithComma);
 }
 
-/**
- * An import of the CommonJS globals that the module uses. It can be appended, because imports are hoisted. The globals
- * come from a module that hearsay generates for each file. Its URL is the prefix COMMON_NAMES plus the file's `url`.
- */
-export function commonNamesImport(
-  source: string,
-  body: readonly SyntaxNode[],
-  url: string,
-): string {
+/** The globals of CommonJS that the module uses. */
+export function commonNamesOf(source: string, body: readonly SyntaxNode[]): string[] {
   const declaredNames = new Set(body.flatMap(boundNames));
-  const names = ["require", "__filename", "__dirname"].filter(
+  return ["require", "__filename", "__dirname"].filter(
     (name) => !declaredNames.has(name) && new RegExp(`\\b${name}\\b`).test(source),
   );
+}
+
+/** An import of those globals for the file at `url`. It can be appended, because imports are hoisted. */
+export function commonNamesImport(names: readonly string[], url: string): string {
   if (names.length === 0) return "";
   return `\nimport { ${names.join(", ")} } from ${JSON.stringify(COMMON_NAMES + url)};`;
 }
