@@ -24,12 +24,15 @@ export class Machine {
   roundMs = 0;
   /** What `importing` gave for the file that runs next; undefined for WebAssembly. */
   script: object | undefined;
+  /** The longest delay that `endTrial` has found too long for the trial, or 0. */
+  unfiredDelayMs = 0;
   readonly #purpose: number;
   readonly #loop: Loop;
   /** A thread imports a module only once, so its timers start again with each trial. */
   readonly #importTimers = new WeakMap<object, Timeout[]>();
   #stream: SeededStream;
   #nowMs = 0;
+  #firedDelayMsMax = 0;
 
   /** @param purpose of its random numbers, as for `seededStream` */
   constructor(purpose: number) {
@@ -78,6 +81,7 @@ export class Machine {
     setRunningLoop(undefined);
     this.#takeTimers();
     this.#nowMs = 0;
+    this.#firedDelayMsMax = 0;
     this.#stream = seededStream(seed, this.#purpose);
     this.#loop.failure = undefined;
     this.#loop.slots.length = 0;
@@ -106,6 +110,14 @@ export class Machine {
     return guarded(file, name, () => this.inRound(round, call));
   }
 
+  /** Looks for timers that never fired. A cache's last ids always wait, so one like those that did fire does not count. */
+  endTrial(): void {
+    if (this.#nowMs === 0) return;
+    const coveredMs = Math.min(this.#nowMs, 2 * this.#firedDelayMsMax);
+    for (const { _idleTimeout: delayMs } of this.#loop.timers.all as Timeout[])
+      if (delayMs > coveredMs) this.unfiredDelayMs = Math.max(this.unfiredDelayMs, delayMs);
+  }
+
   #fireTimers(untilMs: number): void {
     const { timers } = this.#loop;
     if (timers.first === undefined || timers.first.dueMs > untilMs) return;
@@ -113,7 +125,8 @@ export class Machine {
       this.#loop.fail(new Error("a timer settles a promise, but a trial runs no async code")),
     ) as () => void;
     while (timers.size > 0 && timers.first.dueMs <= untilMs) {
-      const timer = timers.first;
+      const timer = timers.first as Timeout;
+      this.#firedDelayMsMax = Math.max(this.#firedDelayMsMax, timer._idleTimeout);
       timers.remove(timer);
       this.#nowMs = timer.dueMs;
       timer.run();

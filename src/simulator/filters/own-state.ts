@@ -117,6 +117,7 @@ export function openOwnState(
       usedBytes: () => (script ? liveBytes().all : (ownMemory?.buffer.byteLength ?? 0)),
       release() {
         if (script === undefined) return emptyBytes;
+        filterMachine.endTrial();
         // Timers would keep the filters alive.
         filterMachine.restart(0);
         filterMachine.call(0, file, "create", () => create(1, bits));

@@ -21,6 +21,11 @@ export class Schedule {
     return this.#heap[0];
   }
 
+  /** In no particular order. */
+  get all(): readonly Scheduled[] {
+    return this.#heap;
+  }
+
   get size(): number {
     return this.#heap.length;
   }
