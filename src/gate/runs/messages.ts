@@ -27,7 +27,14 @@ export interface Opened extends Pick<RunRecord, "scenario" | "measures"> {
 
 export interface Trial extends Pick<
   TrialRecord,
-  "digest" | "rounds" | "metrics" | "unsure" | "lowerBounds" | "overflows" | "verdict"
+  | "digest"
+  | "rounds"
+  | "metrics"
+  | "unsure"
+  | "lowerBounds"
+  | "overflows"
+  | "verdict"
+  | "unfiredTimer"
 > {
   readonly elapsedMs?: number;
   readonly kernelMs?: Readonly<Record<string, number>> | undefined;
