@@ -33,6 +33,18 @@ it("every clock and timer advances by 200 ms in a round", async () => {
     expect(digestsOf(await run(source)), source).toEqual(digestsOf(expected));
 });
 
+it("a timer that outlasts the trial is recorded, but not the last of many short ones", async () => {
+  const timerOf = async (ms: number) => {
+    const source = EXACT.replace(
+      ".add(id)",
+      `.add(id) && setTimeout(() => sets[node].delete(id), ${ms})`,
+    );
+    return (await run(source)).arms[0]!.trials[0]!.unfiredTimer;
+  };
+  expect(await timerOf(60_000)).toEqual({ delayMs: 60_000, trialMs: 2800 });
+  expect(await timerOf(400)).toBeUndefined();
+});
+
 it("a round of the event clock lasts a period", async () => {
   const flags = `${RUN} --latency 20ms --period 100ms`;
   const digests = async (now: string) => digestsOf(await run(byClock(now), flags));

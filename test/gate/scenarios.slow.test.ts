@@ -175,3 +175,16 @@ it("shards share the scenarios, and one without a user's code is judged by its s
   const text = readFileSync(join(made.folder, "all.jsonl"), "utf8");
   expect(regressedIn(parseTimingRecord("merged", text))).toEqual(["bytesPerNode"]);
 });
+
+it("a fairer sampler is not blamed for fuller filters, and an idle timer is named", async (context) => {
+  onlyInFull(context);
+  const inFolder = (files: Files): Files =>
+    Object.fromEntries(Object.entries(files).map(([name, text]) => [`own/${name}`, text]));
+  const filter = { "filter.js": `${FILTER} setInterval(() => {}, 1e6);` };
+  const made = new Repository(inFolder({ ...FILES, ...filter, ...sampler(0.8) }));
+  made.write(inFolder(sampler(1)));
+  const { record } = await made.gate("--rounds", "2");
+  const rate = record.rows.find(({ metric }) => metric === "falsePositiveRate")!;
+  expect(rate.verdict).toMatchObject({ state: "advisory", note: "only the sampler changed" });
+  expect(renderTimingComment([record])).toContain("never fired");
+});

@@ -84,6 +84,8 @@ parameters:
   filterBits: 256
   updates: 32
   updatesPerRound: 2
+# A trial lasts about 6 simulated seconds. If your ids live longer, lengthen the rounds:
+# clock: { kind: event, periodMs: 10000 }
 `;
 
 const FILES = { "bloom.ts": TYPESCRIPT, "bloom.as.ts": ASSEMBLYSCRIPT, "cache.ts": CACHE };

@@ -4,6 +4,7 @@
  */
 import { mergeNotes, nodeNoteLines } from "../../shared/node-notes.js";
 import { sum } from "../../shared/statistics/sum.js";
+import { unfiredTimerWords } from "../../shared/unfired-timer.js";
 import { formatCount, formatDuration } from "../../shared/units.js";
 import { mergeOverflows } from "./overflows.js";
 import type { TrialRecord } from "./record.js";
@@ -21,9 +22,11 @@ type Trials = readonly Partial<TrialRecord>[];
  * @param outsideDomain what the real system would do differently in this scenario
  */
 export function warningsOf(trials: Trials, outsideDomain?: string): Warning[] {
+  const timer = trials.find(({ unfiredTimer }) => unfiredTimer)?.unfiredTimer;
   const counted = {
     vacantRoles: vacancyText(trials),
     untrackedRoles: untrackedText(trials),
+    unfiredTimer: timer === undefined ? "" : unfiredTimerWords(timer),
     queueDrops: dropsText(trials),
     backlog: backlogText(trials),
   };
