@@ -22,8 +22,12 @@ export async function readInputChanges(
   const differingAt = async (commit: string): Promise<Map<string, string[]>> => {
     const files = new Map<string, string[]>();
     for (const { key } of entriesByHead.get(commit) ?? []) {
-      for (const row of (await history.readUnlessNewer(key))?.rows ?? [])
-        if (row.bench?.differs !== undefined) files.set(rowName(row), row.bench.differs);
+      for (const row of (await history.readUnlessNewer(key))?.rows ?? []) {
+        // Another input may change the ratio to the reference, even if both read it.
+        const { differs = [], sharedInputs = [] } = row.bench ?? {};
+        if (differs.length + sharedInputs.length > 0)
+          files.set(rowName(row), [...differs, ...sharedInputs]);
+      }
     }
     return files;
   };
