@@ -21,6 +21,9 @@ const PRODUCT = /(^|\/)(src|source|lib|dist|assembly)\//;
 /** Code in these folders is not under test, unless the benchmark imports it. It may well write the benchmark's data. */
 const TOOLING = /(^|\/)(scripts?|tools?|docs?|examples?|perf|\.[^/]+)\/|\.config\./;
 
+/** A task may well be named like a folder. */
+const TASK_NAME = /\b(add|bench|describe|group|it|test|suite)\(\s*(["'`]).*?\2/g;
+
 const isOfTests = (file: string): boolean =>
   [BENCH_PART, TEST_PART, FIXTURE].some((part) => part.test(file));
 
@@ -41,7 +44,7 @@ export async function inputsAmong(
   const [base, head] = await Promise.all([usesIn(roots[0], suite), usesIn(roots[1], suite)]);
   return (
     data
-      .filter((file) => head.named.some((path) => contains(path, file)))
+      .filter((file) => head.named.some((path) => contains(path, file) || `${path}.json` === file))
       // What git ignores is output of the build.
       .filter((file) => base.files.includes(file) || head.files.includes(file))
       .filter((file) => !base.isOfLibrary(file) && !head.isOfLibrary(file))
@@ -62,7 +65,7 @@ async function usesIn(root: string, suite: string) {
   const named = [...reached]
     .filter((file) => MODULE.test(file) && isOfBench(file))
     .flatMap((script) =>
-      pathsIn(textOf(script)).flatMap((path) =>
+      pathsIn(textOf(script).replace(TASK_NAME, "")).flatMap((path) =>
         [posix.dirname(script), place].map((from) => posix.join(from, path, ".")),
       ),
     )

@@ -24,7 +24,7 @@ function treeOf(source: string): string | null {
   parser ??= Parser.extend(
     (createRequire(import.meta.url)("@sveltejs/acorn-typescript") as typeof TypeScript).tsPlugin(),
   );
-  const text = source.replace(DECORATOR, (decorators) => `//#${decorators}\n`);
+  const text = source.replace(DECORATOR, (decorators) => `//#${decorators.trim()}\n`);
   const directives = new Map<number, string>();
   const onComment = (_isBlock: boolean, _text: string, start: number, end: number): void => {
     const found = text.slice(start, end).match(DIRECTIVE);

@@ -35,12 +35,12 @@ async function suspects(
 const all = (names: readonly string[], text: string): Files =>
   Object.fromEntries(names.map((name) => [name, text]));
 
-const SUSPECT =
-  `.env .github/workflows/test.yml .npmrc .swcrc.js Makefile README.bin data/a.txt package.json
+const SUSPECT = `.env .npmrc .swcrc.js Makefile README.bin data/a.txt package.json
   patches/a+1.patch tsconfig.json unknown.kind vitest.config.ts webpack.config.prod.js`.split(
-    /\s+/,
-  );
-const HARMLESS = `LICENSE-MIT README.md dist/a.js.map dist/compiler.key docs/a.png lowered/key
+  /\s+/,
+);
+const HARMLESS =
+  `.github/workflows/test.yml hearsay.accept.yaml LICENSE-MIT README.md dist/a.js.map dist/compiler.key docs/a.png lowered/key
   reports/gate-0123abcd.jsonl src/a.rs
   src/b.ts src/config.js`.split(/\s+/);
 

@@ -20,11 +20,17 @@ function withStolenTime(row: TimingRow): TimingRow {
   return { ...row, rounds: row.rounds.map((round) => ({ ...round, evidence })) };
 }
 
-it("stolen time cancels a small change, but equivalence only in older records", () => {
+it("stolen time cancels a small gain, but equivalence only in older records", () => {
   const equal = withStolenTime(rowOf("a", 8));
   expect(verdictOf(equal).state).toBe("equivalent");
   expect(verdictOf(equal, STORED).obstacle).toBe("unstable");
   expect(verdictOf(withStolenTime(rowOf("a", 8, { change: -0.04 }))).obstacle).toBe("unstable");
+});
+
+it("stolen time cancels a confirmed regression only in older records", () => {
+  const slower = withStolenTime(rowOf("a", 8, { change: 0.05, confirms: 8 }));
+  expect(verdictOf(slower).state).toBe("regressed");
+  expect(verdictOf(slower, { ...STORED, revision: 2 }).obstacle).toBe("unstable");
 });
 
 it("a flaw of the base excuses a small slowdown, but a clear one only in older records", () => {

@@ -1,9 +1,10 @@
-/** The accept file is checked strictly. An entry applies to some commits, up to a limit, until a date. */
+/** The accept file is checked strictly. An entry applies to its change or its commits, up to a limit. */
 import { describe, expect, it } from "vitest";
 import { randomRecord } from "../../../test/cli/measured.js";
 import { outcomeOf } from "../../cli/gate/outcome.js";
 import { InputError } from "../../shared/errors.js";
-import { applyAccept, parseAccept } from "./accept.js";
+import { acceptAdvice } from "./accept-advice.js";
+import { acceptedText, applyAccept, entriesSince, parseAccept } from "./accept.js";
 
 const ENTRY = {
   benchmark: "a/ts",
@@ -70,10 +71,58 @@ describe("what is accepted", () => {
     expect(await outcome({}, "c4")).toBe("other commits 1");
     expect(await outcome({ commits: { from: "c1" } }, "c4")).toBe("accepted 0");
     expect(await outcome({}, null)).toBe("other commits 1");
+    expect(await outcome({ expires: "2026-06-29" }, "c2")).toBe("expired 1");
     expect(await outcome({ limit: 4 }, "c2")).toBe("over its limit 1");
     expect(await outcome({ benchmark: "b/ts" }, "c2")).toBe("not slower 1");
     expect(await outcome({ benchmark: "a" }, "c2")).toBe("no such row 1");
   });
+});
+
+describe("an entry without commits", () => {
+  const timed = randomRecord(["a/x", "a/y", "a/z", 'b: "#1"'].map((id) => ({ id, percent: 20 })));
+  const time = timed.rows.find(({ id }) => id === "a/x")!;
+  const memory = {
+    ...time,
+    kind: "usage",
+    metric: "allocated",
+    verdict: { ...time.verdict, delta: 1 },
+  } as const;
+  const entry = { benchmark: "a/x", limit: 200, reason: "r" };
+  const apply = (entries: Parameters<typeof applyAccept>[0], rows = [time, memory]) =>
+    applyAccept(entries, rows, "head", () => Promise.resolve(true));
+
+  it.each([
+    ["new", [], [entry], ["accepted", "accepted"]],
+    ["merged", [entry], [entry], []],
+    ["added again", [entry], [entry, entry], ["accepted", "accepted"]],
+    ["too low for the memory", [], [{ ...entry, limit: 30 }], ["accepted", "over its limit"]],
+    ["of unknown age", null, [entry], ["unknown base", "unknown base"]],
+  ])("that is %s", async (_, ofBase, entries, outcomes) => {
+    const accepted = await apply(entriesSince(ofBase, entries));
+    expect(accepted.map(({ outcome }) => outcome)).toEqual(outcomes);
+  });
+
+  it("differs from one with commits, which names one row and outlives its change", async () => {
+    const old = [{ ...entry, commits: { from: "c1" } }];
+    expect((await apply(entriesSince(old, old))).map(acceptedText)).toEqual([
+      expect.stringMatching(/accepted.*the base already had/),
+    ]);
+  });
+
+  it.each(["", "accept:\n- { benchmark: old, limit: 1, reason: r }\n"])(
+    "is suggested so that it can be appended to %j",
+    async (before) => {
+      const rows = [...timed.rows, memory];
+      const file = { path: "f", text: before };
+      const entries = parseAccept("f", before + acceptAdvice(rows, [], file)!.lines.join("\n"), "");
+      expect(entries.slice(-2).map(({ benchmark }) => benchmark)).toEqual(["a", 'b: "#1"']);
+      const accepted = await apply(entries, rows);
+      expect(
+        outcomeOf({ header: { ...timed.header, rows: rows.length }, rows }, { accepted }),
+      ).toBe(0);
+      expect(acceptAdvice(rows, accepted, file)).toBeUndefined();
+    },
+  );
 });
 
 describe("changed results and suspects", () => {

@@ -109,9 +109,12 @@ it("a slowdown is accepted up to its limit, from a file of up to a million chara
     expires: "",
   };
   const entries = [0, -1e-9].map((less) => ({ ...entry, limit: 100 * Math.expm1(0.1) + less }));
-  const accepted = await applyAccept(entries, [row], "y", (earlier, later) =>
-    Promise.resolve(earlier <= later),
-  );
+  const isAncestor = (earlier: string, later: string) => Promise.resolve(earlier <= later);
+  const accepted = (
+    await Promise.all(entries.map((one) => applyAccept([one], [row], "y", isAncestor)))
+  ).flat();
+  // An entry that is too low fails nothing beside one that is enough.
+  expect(await applyAccept(entries, [row], "y", isAncestor)).toEqual([accepted[0]]);
   expect(accepted.map(({ outcome }) => outcome)).toEqual(["accepted", "over its limit"]);
 });
 
