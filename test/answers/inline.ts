@@ -50,8 +50,9 @@ function trialsOf(scenario: Scenario): Promise<TrialRecord[]> {
 
 export const scenarioOf = (settings: Settings) => resolveScenario([layerOf(settings)]).build();
 
-export async function recordOf(settings: Settings): Promise<RunRecord> {
-  const scenario = await scenarioOf(settings);
+export const recordOf = async (settings: Settings) => recordOfScenario(await scenarioOf(settings));
+
+export async function recordOfScenario(scenario: Scenario): Promise<RunRecord> {
   const trials = await trialsOf(scenario);
   const values: Record<string, number | null>[] = trials.map(({ metrics, rounds }) => ({
     ...metrics,

@@ -21,15 +21,13 @@ it.each([
   const [trial] = (await recordOf(detector(CRASH, outage))).arms[0]!.trials;
   const { time, measures } = trial!.series;
   const { firstKnows, noticedMean, allKnow } = trial!.metrics;
-  // A node that returns with stale heartbeats may convict for a moment, so count the samples without a verdict.
+  // A node that returns with stale heartbeats may convict for a moment, which is no detection.
   for (const [value, counts] of [
     [firstKnows, measures!["subjectsNoticed"]],
     [allKnow, measures!["subjectsKnownByAll"]],
   ] as const) {
-    const undetected = time.filter(
-      (at, step) => at > CRASH_MS && counts![step]! < measures!["subjectsDown"]![step]!,
-    );
-    expect(Math.abs(value! - undetected.length * STEP_MS)).toBeLessThanOrEqual(STEP_MS);
+    const lastUndetected = time.findLast((_at, step) => counts![step] === 0)!;
+    expect(Math.abs(value! - (lastUndetected - CRASH_MS))).toBeLessThanOrEqual(STEP_MS);
   }
   expect(noticedMean).toBeGreaterThan(firstKnows!);
   expect(noticedMean).toBeLessThan(allKnow!);
@@ -76,23 +74,41 @@ it("the time to drop a crashed node's endpoints leaves out earlier outages", asy
   expect(await timeWith(undetected, detected)).toBeCloseTo(alone!, 3);
 });
 
+const meanOf = async (name: string, ...outages: object[]) =>
+  (await recordOf(detector(...outages))).arms[0]!.summary[name]!.mean;
+
 it.each([
-  ["an earlier outage", LONG, false],
-  ["a return with state", { first: 7, from: 150, until: 160 }, false],
-  ["a return without state", { first: 7, from: 150, until: 160, state: "lost" }, true],
-  ["a return of a node that missed the crash", { first: 7, from: 90, until: 160 }, true],
-])("%s has a note exactly if it adds to the time until all know", async (_, outage, adds) => {
-  const timeOf = async (...outages: object[]) =>
-    (await recordOf(detector(...outages))).arms[0]!.summary["allKnow"]!.mean!;
-  expect((await timeOf(CRASH, outage)) > 1.5 * (await timeOf(CRASH))).toBe(adds);
-  const { notes } = await runOf(detector(CRASH, outage));
-  expect(String(notes).includes("sum of all periods")).toBe(adds);
+  ["a return with state", { first: 7, from: 150, until: 160 }],
+  ["a return without state", { first: 7, from: 150, until: 160, state: "lost" }],
+  ["a return of a node that missed the crash", { first: 7, from: 90, until: 160 }],
+])("%s adds nothing to the time until all know", async (_, outage) => {
+  const ratio = (await meanOf("allKnow", CRASH, outage))! / (await meanOf("allKnow", CRASH))!;
+  expect(ratio).toBeGreaterThan(0.5);
+  expect(ratio).toBeLessThan(1.5);
 });
 
-it("the record has that note, also if the nodes that return are not tracked", async () => {
-  const untracked = { share: 0.2, from: 150, until: 160, state: "lost" };
-  const { arms } = await recordOf({ ...detector(CRASH, untracked), parameters: { subjects: 1 } });
-  expect(arms[0]!.trials[0]!.unsure?.why).toContain("sum of all periods");
+it("a goal judges the detection of an outage that ends", async () => {
+  const { goals, scenario } = await recordOf({ ...detector(LONG, BLIP), trials: 4, goals: ["allKnow <= 10 s"] });
+  expect(goals![0]!.state).toBe("met");
+  expect(scenario.omitted).not.toContain("allKnow");
+});
+
+it("a short detected outage does not hide a longer one that a node missed", async () => {
+  const settings = { preset: "consul", nodes: 8, trials: 1, crash: ["3@10s..30s"] };
+  const timeOf = async (more: Settings) => (await recordOf({ ...settings, ...more })).arms[0]!.summary["allKnow"]!.mean;
+  expect(await timeOf({})).toBeLessThan(10_000);
+  expect(await timeOf({ crash: ["3@10s..30s", "5@60s..75s"], partition: ["0@59s..76s"] })).toBeNull();
+});
+
+it("a failover that another master's restart overlaps is unsure", async () => {
+  const { arms } = await recordOf({
+    preset: "redis-cluster",
+    nodes: 6,
+    trials: 1,
+    parameters: { nodeTimeout: 10_000 },
+    crash: ["2@10s..18s", "0@17s"],
+  });
+  expect(arms[0]!.trials[0]!.unsure?.measures).toContain("promotedFirst");
 });
 
 it.each([

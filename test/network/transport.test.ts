@@ -221,6 +221,21 @@ it.each([{ uplinkKbps: KBPS }, { downlinkKbps: KBPS }])(
   },
 );
 
+it.each([
+  { uplinkKbps: KBPS },
+  { downlinkKbps: KBPS },
+  { downlinkKbps: KBPS, sharing: "queue" },
+  { uplinkKbps: KBPS, datagramQueueMs: 250 },
+] as const)("drops datagrams, but nothing of a connection, with %o", (environment) => {
+  const burst = (isDatagram: boolean) =>
+    deliver({ environment, messages: new Array<Message>(30).fill({ bytes: 95_000, isDatagram }) });
+  const { times, queueDrops } = burst(false);
+  expect([times.includes(undefined), queueDrops]).toEqual([false, 0]);
+  // Each takes 100 ms.
+  expect(times.at(-1)).toBeCloseTo(3000 + LATENCY_MS, -2);
+  expect(burst(true).queueDrops).toBeGreaterThan(10);
+});
+
 it("delivers no message, and no set of messages, faster than the links allow", () => {
   const random = new Random(42);
   for (let round = 0; round < 12; round++) {
