@@ -20,8 +20,8 @@ import { minuteText, plural, shortCommit } from "../../format.js";
 import { tableOf, withShort } from "../../table.js";
 import { changeText } from "../timing/rows.js";
 import { rangeCell, trendChart, type SubjectOf } from "./chart.js";
-import { figureAnswer, figureChart, isDigest, outcomeAnswers } from "./figure-chart.js";
-import { isOutcomeSeries } from "./figures.js";
+import { figureAnswer, figureChart, isDigest, movedFigures } from "./figure-chart.js";
+import { isOutcomeSeries, type FigureSeries } from "./figures.js";
 import { figuresTable, RECORD_CELLS, rowsTable } from "./tables.js";
 import { inputNotes, withoutInputChanges } from "./inputs.js";
 import { inputText, namedSeries, type NamedSeries, type Trend } from "./trend.js";
@@ -57,11 +57,24 @@ export function trendContent(
     .map(({ name, series }, at) => trendChart(series, { id: `trend-${at + 1}`, name, subjectOf }));
   const work = trend.figures.filter(isWork);
   const countedWorkCharts = workCharts(work, subjectOf, timingOf);
-  const topChart = timeCharts[0] ?? countedWorkCharts[0];
+  const { figure, ...summary } = summaryOf(...withoutInputChanges(trend, timingOf));
+  const topFigure = trend.figures.find(
+    (each) => each.row === figure?.row && each.unit === figure.unit && !isDigest(each),
+  );
+  const topChart = topFigure
+    ? figureChart(topFigure, "figure-0", subjectOf)
+    : (timeCharts[0] ?? countedWorkCharts[0]);
   const hasOnlyWork = timedBenchmarks.length === 0 && work.length > 0;
   const sections = [
     ...section("changes", ["Changes", "Step changes"], changeBlocks(trend, options)),
-    ...section("trends", "Trends", charts("narrow", timeCharts.slice(1))),
+    ...section(
+      "trends",
+      "Trends",
+      charts(
+        "narrow",
+        timeCharts.filter((chart) => chart !== topChart),
+      ),
+    ),
     ...section("rows", "All benchmarks", table(rowsTable(timedBenchmarks))),
     ...section("work", "Counted work", [
       ...(hasOnlyWork ? [] : [text(COUNT_LIMITS, "lead")]),
@@ -71,7 +84,7 @@ export function trendContent(
         countedWorkCharts.filter((chart) => chart !== topChart),
       ),
     ]),
-    ...figureSection(trend, subjectOf),
+    ...figureSection(trend, subjectOf, topFigure),
     ...section("references", "References", referenceBlocks(trend)),
     ...section("kept", "Records", recordBlocks(entries)),
     ...section("method", "Data and method", methodBlocks(trend)),
@@ -79,7 +92,7 @@ export function trendContent(
   return {
     kind: "history",
     question: options.title ?? "Where do the benchmarks stand now, and which commits caused it?",
-    ...withLeftOut(summaryOf(...withoutInputChanges(trend, timingOf)), trend),
+    ...withLeftOut(summary, trend),
     goals: [],
     state: "fine",
     status: statusOf(trend, entries),
@@ -92,8 +105,14 @@ export function trendContent(
   };
 }
 
-/** Times have the headline, or else counted work, or else the other figures. The rest get a note each. */
-function summaryOf(trend: Trend, timingOf: TimingOf): Summary {
+/**
+ * Times have the headline, or else counted work, or else the other figures. The rest get a note each.
+ * @returns also the `figure` that the headline is about, if any
+ */
+function summaryOf(
+  trend: Trend,
+  timingOf: TimingOf,
+): Summary & { readonly figure?: FigureSeries | undefined } {
   const times = timeSummary(namedSeries(trend.series));
   const work = trend.figures.filter(isWork);
   const counted = work.length === 0 ? undefined : workAnswer(work, timingOf);
@@ -106,17 +125,25 @@ function summaryOf(trend: Trend, timingOf: TimingOf): Summary {
   const areTimesSteady = trend.series.every(
     ({ change, unconfirmed }) => change === 0 && unconfirmed === 0,
   );
-  const outcomes = outcomeAnswers(others);
+  const movedOutcomes = movedFigures(others.filter(isOutcomeSeries));
+  const outcomes = movedOutcomes.map((series) => figureAnswer([series])!);
   const hasTimes = trend.series.length > 0;
   if (areTimesSteady && outcomes.length > 0) {
     const notes = [...outcomes.slice(1), ...(hasTimes ? [times.answer, ...times.notes] : [])];
-    return withNotes({ answer: outcomes[0]!, notes }, counted?.answer);
+    return {
+      ...withNotes({ answer: outcomes[0]!, notes }, counted?.answer),
+      figure: movedOutcomes[0],
+    };
   }
   if (hasTimes) return withNotes(times, counted?.answer, ...new Set([figures, ...outcomes]));
   // COUNT_LIMITS is a warning that counted work is not time.
   if (counted !== undefined) return withNotes(counted, figures, COUNT_LIMITS);
   if (others.length === 0) return times;
-  return { answer: figures ?? "No exact figure has changed.", notes: [] };
+  return {
+    answer: figures ?? "No exact figure has changed.",
+    notes: [],
+    figure: movedFigures(others)[0],
+  };
 }
 
 function withLeftOut(summary: Summary, trend: Trend): Summary {
@@ -218,11 +245,17 @@ function bisectCommand(
   return commandText(["bisect", benchmark, ...range, ...suite]);
 }
 
-function figureSection(trend: Trend, subjectOf: SubjectOf): readonly Section[] {
+function figureSection(
+  trend: Trend,
+  subjectOf: SubjectOf,
+  topFigure: FigureSeries | undefined,
+): readonly Section[] {
   const figures = trend.figures.filter((each) => !isWork(each));
   const changed = figures.filter(({ changes }) => changes.length > 0);
   // A digest is a hash of a trial's results, so a chart of its values would mean nothing.
-  const plotted = changed.filter((series) => !isDigest(series)).slice(0, CHART_ROWS_MAX);
+  const plotted = changed
+    .filter((series) => !isDigest(series) && series !== topFigure)
+    .slice(0, CHART_ROWS_MAX);
   const hasOutcomes = figures.some(isOutcomeSeries);
   const outcomeNote = hasOutcomes
     ? " The outcomes of a scenario are means over seeds, and count from 5 %."

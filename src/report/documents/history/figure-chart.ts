@@ -46,11 +46,19 @@ export function figureCauses(series: FigureSeries): string {
   return causesText(steps, points.at(-1)!.value - points[0]!.value);
 }
 
+function hasChanged({ changes, hasEnded }: FigureSeries): boolean {
+  return changes.length > 0 && hasEnded !== true;
+}
+
+/** The figures that differ from their first value, the worst first. */
+export function movedFigures(all: readonly FigureSeries[]): readonly FigureSeries[] {
+  return worstFirst(all.filter(hasChanged).filter(differsFromFirst), relativeChange);
+}
+
 /** The figure that differs most from its first value, or that none does. Undefined if none ever changed. */
 export function figureAnswer(all: readonly FigureSeries[]): string | undefined {
-  const changed = all.filter(({ changes, hasEnded }) => changes.length > 0 && hasEnded !== true);
-  if (changed.length === 0) return undefined;
-  const [worst] = worstFirst(changed.filter(differsFromFirst), relativeChange);
+  if (!all.some(hasChanged)) return undefined;
+  const [worst] = movedFigures(all);
   if (worst === undefined) return "Every exact figure is back at its first value.";
   const first = worst.points[0]!;
   const last = worst.points.at(-1)!;
@@ -66,14 +74,6 @@ export function figureAnswer(all: readonly FigureSeries[]): string | undefined {
       );
   const claim = `${worst.row} is ${amount} ${last.value > first.value ? "higher" : "lower"}`;
   return sinceFirst(claim, first.commit, figureCauses(worst));
-}
-
-/** A sentence for each outcome of a scenario that differs from its first value, the largest change first. */
-export function outcomeAnswers(all: readonly FigureSeries[]): string[] {
-  const outcomes = all.filter(isOutcomeSeries);
-  return worstFirst(outcomes.filter(differsFromFirst), relativeChange).flatMap(
-    (series) => figureAnswer([series]) ?? [],
-  );
 }
 
 function differsFromFirst({ points }: FigureSeries): boolean {

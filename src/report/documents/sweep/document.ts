@@ -36,7 +36,7 @@ import {
   type Combination,
   type Contest,
 } from "./combinations.js";
-import { fileListsOf, type FileLists } from "./files.js";
+import { fileListsOf, headlineMeasure, otherDifferences, type FileLists } from "./files.js";
 import { parameterCharts } from "./parameter-chart.js";
 import { speedCharts, speedTable, timedCombinations } from "./speed.js";
 import { resultsTable, sweepCsv } from "./tables.js";
@@ -58,10 +58,13 @@ export function sweepContent(
   const timed = timedCombinations(all);
   const speedTables = timed.length === 0 ? [] : [speedTable(record, timed)];
   const designs = designsOf(record, all);
+  const files = fileListsOf(record, all);
+  // Of the answers about files, only that of `filesAnswer` has no key figures.
+  const headline = files && facts.length === 0 ? headlineMeasure(files) : undefined;
   const { headlineChart, timingCharts, measureCharts } = pickHeadlineChart({
     timingCharts: speedCharts(timed),
     measureCharts: [
-      ...(designs ? tradeOffCharts(designs, chosen) : []),
+      ...(designs ? tradeOffCharts(designs, chosen, headline) : []),
       ...names.flatMap((name) => parameterCharts(record, all, name, chosen)),
     ],
     isAboutSpeed: facts[0]?.measure === "elapsedMs",
@@ -90,7 +93,7 @@ export function sweepContent(
   ];
   return {
     ...ofRecords(records, sections),
-    ...ledByTable(fileListsOf(record, all), results, sections),
+    ...ledByTable(files, results, sections),
     kind: "sweep",
     question: title ?? questionOf(record),
     answer: sentence,
@@ -102,6 +105,7 @@ export function sweepContent(
     chart: headlineChart && { ...headlineChart, model: { ...headlineChart.model, id: "answer" } },
     terminal: () => [
       ...firstRows(results, record.tune === undefined ? ROWS_MAX : TUNED_ROWS_MAX),
+      ...(files ? otherDifferences(files, headline) : []).map((line) => text(line)),
       ...(hasOnlyOneTable ? [] : speedTables.flatMap((each) => firstRows(each, ROWS_MAX))),
       ...rerunBlocks,
       text(status, "lead"),

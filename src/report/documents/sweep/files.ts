@@ -93,35 +93,52 @@ export function changeOf(files: FileLists, each: Combination, name: string): Mar
   return { text: `${verdict === "better" ? "✓" : "✕"} ${words}`, verdict };
 }
 
-/** The headline is about the first outcome. A note for each file names all its gains and costs. */
-export function filesAnswer(files: FileLists): Answer<Combination> {
-  const { tradeOff, lists, condition } = files;
-  const list = lists.at(-1)!;
-  const first = list[0]!;
-  const others = list.slice(1);
-  const outcome = tradeOff.outcomes[0]!;
-  const names = [
-    ...new Set([...tradeOff.outcomes, ...LOAD_MEASURES, ...tradeOff.memory, ...tradeOff.times]),
-  ];
-  const clauses = ["better", "changed", "worse"].flatMap((verdict) => {
-    const some = others.filter((each) => verdictIn(files, list, each, outcome) === verdict);
+const DIFFERENCES = ["better", "changed", "worse"] as const;
+
+function measuresOf({ tradeOff: { outcomes, memory, times } }: FileLists): string[] {
+  return [...new Set([...outcomes, ...LOAD_MEASURES, ...memory, ...times])];
+}
+
+/** "worse with a.ts and b.ts", for each way in which files clearly differ from the first value. */
+function differencesIn(files: FileLists, name: string): string[] {
+  const list = files.lists.at(-1)!;
+  return DIFFERENCES.flatMap((verdict) => {
+    const some = list.slice(1).filter((each) => verdictIn(files, list, each, name) === verdict);
     return some.length === 0
       ? []
       : `${verdict} with ${firstInWords(some.map(({ label }) => label))}`;
   });
-  const notes = others.flatMap((each) => {
+}
+
+/** The first measure that differs, or else the first outcome. */
+export function headlineMeasure(files: FileLists): string {
+  const names = measuresOf(files);
+  return names.find((name) => differencesIn(files, name).length > 0) ?? names[0]!;
+}
+
+export function filesAnswer(files: FileLists): Answer<Combination> {
+  const { lists, condition } = files;
+  const first = lists.at(-1)![0]!;
+  const name = headlineMeasure(files);
+  const finding = `${labelsOf(first, [name])}, against ${first.label}: ${differencesIn(files, name).join("; ") || "no clear difference"}`;
+  return {
+    sentence: condition === "" ? finding : `with ${condition}, ${finding}`,
+    facts: [],
+    notes: [],
+  };
+}
+
+/** Each file's gains and costs beyond the headline, for the terminal, whose table does not mark them. */
+export function otherDifferences(files: FileLists, headline: string | undefined): string[] {
+  const list = files.lists.at(-1)!;
+  const names = measuresOf(files).filter((name) => name !== headline);
+  return list.slice(1).flatMap((each) => {
     const sides = ["better", "worse"].flatMap((verdict) => {
       const some = names.filter((name) => verdictIn(files, list, each, name) === verdict);
       return some.length === 0 ? [] : `${verdict} in ${labelsOf(each, some)}`;
     });
     return sides.length === 0
       ? []
-      : `against ${first.label}, ${each.label} is ${sides.join(", but ")}`;
+      : `Against ${list[0]!.label}, ${each.label} is ${sides.join(", but ")}.`;
   });
-  const finding = `${labelsOf(first, [outcome])}, against ${first.label}: ${clauses.join("; ") || "no clear difference"}`;
-  return {
-    sentence: condition === "" ? finding : `with ${condition}, ${finding}`,
-    facts: [],
-    notes,
-  };
 }

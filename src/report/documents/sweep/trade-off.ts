@@ -199,12 +199,16 @@ function isFaster(a: Combination, b: Combination, name: string, group: readonly 
 export function tradeOffCharts(
   { tradeOff, condition, group }: Designs,
   chosen: readonly Combination[],
+  headline = tradeOff.outcomes[0]!,
 ): ChartWithTable[] {
-  return [...timesOf(tradeOff, group), ...tradeOff.memory].flatMap(
+  const costs = [...timesOf(tradeOff, group), ...tradeOff.memory];
+  // The first chart has the headline's measure on one of its axes.
+  const isCost = costs.includes(headline);
+  return (isCost ? [...new Set([headline, ...costs])] : costs).flatMap(
     (cost) =>
       planeChart(group, {
         id: `trade-off-${cost}`,
-        names: [cost, tradeOff.outcomes[0]!],
+        names: [cost, isCost ? tradeOff.outcomes[0]! : headline],
         condition: condition && `with ${condition}`,
         chosen,
         hasIntervals: true,
