@@ -1,6 +1,6 @@
 /** The warning about a busy machine, for every report of times. */
 import type { RunRecord } from "../records/run/record.js";
-import type { TimingRow } from "../records/timing/record.js";
+import { isOfScenario, type TimingRow } from "../records/timing/record.js";
 import { isBusy } from "../shared/busy.js";
 import { mean } from "../shared/statistics/sum.js";
 import { plural } from "./format.js";
@@ -8,10 +8,12 @@ import { plural } from "./format.js";
 /**
  * @param timed the things that were timed, each with the share of its time in which it waited for a core
  * @param noun what those things are
+ * @param spoiled what the waits make unreliable
  */
 export function busyNotes(
   timed: readonly { readonly waitedShare?: number | undefined }[],
   noun: string,
+  spoiled = "times and ratios",
 ): string[] {
   const busy = timed.map(({ waitedShare }) => waitedShare).filter(isBusy);
   if (busy.length === 0) return [];
@@ -19,7 +21,7 @@ export function busyNotes(
     timed.length === 1 ? "" : ` during ${busy.length} of ${plural(timed.length, noun)}`;
   const percent = Math.round(100 * Math.max(...busy));
   return [
-    `The machine was busy${during}: timed code waited for a core up to ${percent}\u00a0% of the time, so times and ratios are unreliable.`,
+    `The machine was busy${during}: timed code waited for a core up to ${percent}\u00a0% of the time, so ${spoiled} are unreliable.`,
   ];
 }
 
@@ -28,12 +30,21 @@ export function busyRunNotes(records: readonly RunRecord[]): string[] {
   return busyNotes(timed, "run");
 }
 
-/** The same for the rows of `gate`, `compare` and `bench FILE`. Rows of other tools have no evidence. */
+/** The mean over a row's rounds. Rows of other tools have none. */
+export function waitedShareOfRow({ rounds }: TimingRow): number | undefined {
+  const shares = rounds.flatMap(({ evidence, waited }) => evidence?.waited ?? waited ?? []);
+  return shares.length === 0 ? undefined : mean(shares);
+}
+
+/** The same for the rows of `gate`, `compare` and `bench FILE`. */
 export function busyRowNotes(rows: readonly TimingRow[]): string[] {
-  const shares = rows
-    .filter(({ metric, scope }) => metric === "wall" && scope !== "canary")
-    .map(({ rounds }) => rounds.flatMap(({ evidence, waited }) => evidence?.waited ?? waited ?? []))
-    .filter((ofRounds) => ofRounds.length > 0);
-  const timed = shares.map((ofRounds) => ({ waitedShare: mean(ofRounds) }));
-  return busyNotes(timed, "benchmark");
+  const timed = rows
+    .filter((row) => (row.metric === "wall" && row.scope !== "canary") || isOfScenario(row))
+    .map((row) => ({ row, waitedShare: waitedShareOfRow(row) }))
+    .filter(({ waitedShare }) => waitedShare !== undefined);
+  // Two sides that take turns on one core are disturbed alike.
+  const areRatiosSound = timed
+    .filter(({ waitedShare }) => isBusy(waitedShare))
+    .every(({ row }) => row.rounds.every(({ evidence }) => evidence?.isPinned));
+  return busyNotes(timed, "benchmark", areRatiosSound ? "absolute times" : undefined);
 }

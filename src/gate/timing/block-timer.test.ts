@@ -52,3 +52,21 @@ it("still counts a task's deferred work after blocks of empty calls", async () =
   expect((await timer.inspect(4)).overhead).toBe(0.25);
   expect((await timer.block(4)).ns).toBe(4e6);
 });
+
+it.each([
+  ["a wait for a core", 1, false],
+  ["the task's own work", 0, true],
+])("tells whether %s is a slow call", async (_, waitedShare, isSlowCall) => {
+  const time = { ms: 0, waitedNs: 0 };
+  let done = 0;
+  const loop = (_run: unknown, calls: number): number => {
+    const pauseMs = 30 * (Math.floor((done + calls) / 2048) - Math.floor(done / 2048));
+    done += calls;
+    time.ms += calls / 100 + pauseMs;
+    time.waitedNs += waitedShare * pauseMs * 1e6;
+    return 0;
+  };
+  const clock = { ...PROCESS_CLOCK, now: () => time.ms, moment: () => ({ ...time }) };
+  const timer = new BlockTimer({ run: () => 1, empty: NOTHING.number, loop: () => loop }, clock);
+  expect("rare" in (await timer.calibrate())).toBe(isSlowCall);
+});

@@ -5,8 +5,10 @@
 import { blocksOfSide } from "../../../records/timing/estimate.js";
 import type { TimingRow } from "../../../records/timing/record.js";
 import type { RareCalls, TaskFacts } from "../../../records/timing/task-facts.js";
+import { isBusy } from "../../../shared/busy.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { mean } from "../../../shared/statistics/sum.js";
+import { waitedShareOfRow } from "../../busy.js";
 import { formatValue } from "../../format.js";
 import { flawWarnings } from "./flaws.js";
 import { isTooFast, timeText } from "./times.js";
@@ -22,6 +24,7 @@ const nameOf = ({ group, name }: TaskFacts): string => [...group, name].join(" >
 interface Side extends TaskFacts {
   /** For each round, the time per call in each of its blocks, in ns. */
   readonly rounds: readonly (readonly number[])[];
+  readonly wasBusy: boolean;
 }
 
 /** All the sides on which one task was timed. The last one supplies its times. In the gate, that is the head. */
@@ -66,9 +69,10 @@ export function taskWarnings(rows: readonly TimingRow[], sidesDiffer = true): st
 /** A row's base and head, if it measures the wall time of a user's tasks. */
 function sidesOf(row: TimingRow): Side[] {
   if (row.tasks === undefined || row.kind !== "wall" || row.metric !== "wall") return [];
+  const wasBusy = isBusy(waitedShareOfRow(row));
   return [
-    { ...row.tasks.base, rounds: blocksOfSide(row, "A") },
-    { ...row.tasks.head, rounds: blocksOfSide(row, "B") },
+    { ...row.tasks.base, wasBusy, rounds: blocksOfSide(row, "A") },
+    { ...row.tasks.head, wasBusy, rounds: blocksOfSide(row, "B") },
   ];
 }
 
@@ -112,6 +116,8 @@ function mayHaveLostWork(side: Side): boolean {
  */
 function slowCallsWarning(sides: SidesOfTask): string[] {
   const rare = sides.findLast((side) => side.rare !== null)?.rare;
+  // On a busy machine, pauses without a known frequency are probably the machine's.
+  if (sides.some(({ wasBusy }) => wasBusy) && !rare?.everyCalls) return [];
   const line = rare ? rareText(rare) : unevenText(sides.at(-1)!.rounds);
   return line === null ? [] : [`${nameOf(sides[0]!)}: ${line}`];
 }
