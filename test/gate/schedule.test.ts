@@ -318,7 +318,7 @@ const QUICK = { revision: 2, tolerance: 0.05, afterRegression: "estimate", probe
 
 it("passes an edited row after three rounds, and runs canaries only for a change", async () => {
   expect(await session("e", QUICK, { e: EDITED })).toMatch(/^eee\n.* equ /);
-  expect(await session("f", QUICK, { f: EDITED })).toMatch(/^f{8}\.{16}\n.* imp /);
+  expect(await session("f", QUICK, { f: EDITED })).toMatch(/^f{8}\.{8}\n.* imp /);
   expect(await session("l", QUICK, { l: EDITED })).toMatch(/ reg /);
 });
 
