@@ -4,6 +4,8 @@ import { escape } from "./escape.js";
 import { legendOf } from "./legend.js";
 
 export interface Column {
+  /** Whether a terminal shortens its texts at their start. */
+  readonly keepsEnd?: boolean;
   readonly title: string;
   readonly align: "left" | "right";
   /** The column identifies its row, so it is repeated when the terminal splits a wide table. */

@@ -1,6 +1,7 @@
-/** The terminal summary of a timing record, with a hint for more details. */
+/** The terminal summary of a timing record. All but the brief one of a gate end with a hint for more details. */
 import type { Accepted } from "../../records/timing/accept.js";
 import type { TimingRecord } from "../../records/timing/record.js";
+import { briefContent } from "../../report/documents/timing/brief.js";
 import { pairedContent } from "../../report/documents/timing/document.js";
 import { renderTerminal, type Screen } from "../../report/formats/terminal.js";
 import { shownPath } from "../terminal/files.js";
@@ -12,6 +13,8 @@ export function renderTimingSummary(
   accepted: readonly Accepted[] = [],
   screen: Screen = process.stdout,
 ): string {
+  if (screen.isTTY === true && record.header.purpose === "gate")
+    return renderTerminal(briefContent(record, accepted), screen);
   const summary = renderTerminal(pairedContent([record], { accepted }), screen);
   const isTimed = record.rows.some(
     ({ kind, scope, rounds }) => kind === "wall" && scope !== "canary" && rounds.length > 0,

@@ -65,7 +65,7 @@ export function wroteText(files: readonly string[], isTerminal = process.stdout.
   if (files.length === 2 && together.length <= TERMINAL_COLUMNS) return together;
   // Shorten the line by counting the records: "wrote 3 records and push.html". Other files, such as exports, must be
   // named, so then each file gets its own line after all.
-  const areRecordsAndPages = files.every((file) => /\.(json|html)$/.test(file));
+  const areRecordsAndPages = files.every((file) => /\.(jsonl?|html)$/.test(file));
   if (!areRecordsAndPages) return lines.join("\n");
   const pages = files.filter((file) => file.endsWith(".html"));
   const recordCount = files.length - pages.length;

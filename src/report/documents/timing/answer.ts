@@ -25,6 +25,7 @@ import { isOutcome } from "./outcome.js";
 import {
   changeText,
   quotedChangeText,
+  failsRun,
   formatOf,
   isSteady,
   isUnconfirmed,
@@ -32,6 +33,7 @@ import {
   judgedRows,
   sidesText,
   stateOf,
+  tableRows,
   timedRows,
   withinText,
   type Measured,
@@ -68,6 +70,28 @@ export function wordsOf(
   };
 }
 
+/** The sentences below a table that fits on the screen. The count of verdicts stands for all that the table shows. */
+export function briefWords(
+  record: TimingRecord,
+  all: readonly Measured[],
+): Pick<PageContent, "answer" | "notes" | "status"> {
+  const { baseAhead, canaries, status } = record.header;
+  const count = countWords(all);
+  const sentences = new Set([
+    ...(baseAhead ? [baseAheadWords(baseAhead)] : []),
+    ...findingsOf([record], all, count),
+    count,
+  ]);
+  const [answer, ...findings] = [...sentences].map((each) => asSentence(`${each}.`));
+  const notes = [
+    ...findings,
+    ...busyRowNotes(record.rows),
+    ...(canaries.some(({ stable }) => !stable) ? [canaryWords(canaries)] : []),
+    ...(all.some(failsRun) ? [] : [...decidingWords(timedRows(all)), ...countNotes(all)]),
+  ];
+  return { answer: answer!, notes, status: status === "partial" ? [INTERRUPTED] : [] };
+}
+
 /**
  * The note on the canaries, which are benchmarks that compare identical code to detect a noisy machine. If none ran,
  * the note says that the noise is unknown, but only where noise could matter.
@@ -86,10 +110,6 @@ function reliesOnTimesAlone(all: readonly Measured[]): boolean {
   const hasOtherEvidence = ({ row }: Measured): boolean =>
     row.kind === "count" || (row.work ?? row.code) !== undefined;
   return !judgedRows(all).some(hasOtherEvidence);
-}
-
-function hasClustersButNoJudgedRows(all: readonly Measured[]): boolean {
-  return judgedRows(all).length === 0 && all.some(({ row }) => row.kind === "cluster");
 }
 
 function isSensitiveToNoise(measured: Measured): boolean {
@@ -151,8 +171,14 @@ function shortTitle(title: string): string {
 /**
  * The findings, one sentence each, the most serious first. The first becomes the headline.
  * @param all the largest slowdown first
+ * @param count replaces each finding that only repeats a row
  */
-function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]): string[] {
+function findingsOf(
+  records: readonly TimingRecord[],
+  all: readonly Measured[],
+  count?: string,
+): string[] {
+  const orCount = (words: string | null | undefined) => words && (count ?? words);
   if (all.length === 0) return ["nothing was measured"];
   const rows = all.map(({ row }) => row);
   const judged = judgedRows(all);
@@ -178,18 +204,18 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
   // Some findings have two possible places. Clusters come first if one has failed, and otherwise last. Slowdowns move
   // down the list if all are accepted. An entry is null or undefined where there is nothing to report.
   const findings: (string | null | undefined)[] = [];
-  if (hasFailedCluster) findings.push(clusterWords(rows));
+  if (hasFailedCluster) findings.push(orCount(clusterWords(rows)));
   findings.push(wrongResultWords(wrong));
-  if (!areSlowdownsAccepted) findings.push(changeWords(slower, "slower"));
+  if (!areSlowdownsAccepted) findings.push(orCount(changeWords(slower, "slower")));
   findings.push(
-    ...growthWords(rows, "regressed"),
+    ...growthWords(rows, "regressed").map(orCount),
     hasSuspectOutcome ? clusterWords(rows) : null,
-    suspectWords(all),
+    all.some(failsRun) ? orCount(suspectWords(all)) : suspectWords(all),
     flawWords(judged, "was not compared", voidingFlaw),
     flawWords(judged, "may be broken", resultFlaw),
   );
-  if (areSlowdownsAccepted) findings.push(changeWords(slower, "slower"));
-  findings.push(usageRiseWords(rows));
+  if (areSlowdownsAccepted) findings.push(orCount(changeWords(slower, "slower")));
+  findings.push(all.some(failsRun) ? orCount(usageRiseWords(rows)) : usageRiseWords(rows));
   if (isTooNoisy) findings.push(tooNoisyWords(unstableCanary));
   const allowed = judged.filter(({ mayHaveOtherResults }) => mayHaveOtherResults);
   if (allowed.length > 0) findings.push(`${wrongResultWords(allowed)}, which is accepted`);
@@ -207,8 +233,8 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
     findings.push(noRegressionWords(judged.filter(isCompared)));
   findings.push(unloadedWords(judged), oneSidedWords(judged, "missing-base"));
   findings.push(...growthWords(rows, "advisory"));
-  if (!isGainTheAnswer) findings.push(changeWords(faster, "faster"));
-  if (!hasFailedCluster && !hasSuspectOutcome) findings.push(clusterWords(rows));
+  if (!isGainTheAnswer) findings.push(orCount(changeWords(faster, "faster")));
+  if (!hasFailedCluster && !hasSuspectOutcome) findings.push(orCount(clusterWords(rows)));
   for (const { id, unfiredTimer } of rows)
     if (unfiredTimer) findings.push(`in ${id}, ${unfiredTimerWords(unfiredTimer)}`);
   return findings.filter((finding) => typeof finding === "string");
@@ -341,19 +367,28 @@ function behaviourWords(rows: readonly TimingRow[]): string | null {
 
 const VERDICTS = ["regressed", "improved", "equivalent", "inconclusive", "advisory"] as const;
 
+/** The rows of the table, and any other that has regressed, such as a file's size. */
+function countedRows(all: readonly Measured[]): readonly Measured[] {
+  return [
+    ...new Set([...tableRows(all), ...all.filter(({ row }) => stateOf(row) === "regressed")]),
+  ];
+}
+
 /**
- * Counts benchmarks by verdict ("1 regressed", "2 improved"), and unmeasured ones by status.
+ * Counts results by verdict ("1 regressed", "2 improved"), and unmeasured ones by status.
  * @param least omit verdicts with a lower count
  */
-export function countsOf(rows: readonly Measured[], least = 1): readonly string[] {
-  const byStatus = Map.groupBy(rows, ({ row }) => row.status);
+export function countsOf(all: readonly Measured[], least = 1): readonly string[] {
+  const byStatus = Map.groupBy(countedRows(all), ({ row }) => row.status);
   const measured = byStatus.get("measured") ?? [];
   byStatus.delete("measured");
   return [
     ...VERDICTS.flatMap((state) => {
       const inState = measured
         .map(({ row }) => row)
-        .filter(({ verdict }) => verdict.state === state);
+        .filter(
+          ({ verdict }) => (verdict.state === "same" ? "equivalent" : verdict.state) === state,
+        );
       if (inState.length === 0) return least > 0 ? [] : [`0 ${state}`];
       const byWord = Map.groupBy(inState, (row) => {
         if (row.verdict.within !== undefined) return withinText(inState)!;
@@ -365,17 +400,21 @@ export function countsOf(rows: readonly Measured[], least = 1): readonly string[
   ];
 }
 
-/** "12 benchmarks: 1 regressed, 2 improved, 9 equivalent", and whether anything is missing. */
+/** "12 benchmarks: 1 regressed, 2 improved, 9 equivalent" */
+function countWords(all: readonly Measured[]): string {
+  const { length } = countedRows(all);
+  const total = plural(length, length === judgedRows(all).length ? "benchmark" : "result");
+  return length === 0 ? total : `${total}: ${countsOf(all).join(", ")}`;
+}
+
+const INTERRUPTED = "Interrupted: the results are valid, but some rounds are missing.";
+
+/** The count of verdicts, and whether anything is missing. */
 export function statusOf(all: readonly Measured[], isPartial: boolean): string[] {
-  const rows = judgedRows(all);
-  const counts = countsOf(rows);
-  const countsText = counts.length === 0 ? "" : `: ${counts.join(", ")}`;
   return [
-    ...(hasClustersButNoJudgedRows(all)
-      ? []
-      : [`${plural(rows.length, "benchmark")}${countsText}.`]),
+    `${countWords(all)}.`,
     ...listingsOf(all.map(({ row }) => row)).map(({ name, summary }) => `${name}: ${summary}.`),
-    ...(isPartial ? ["Interrupted: the results are valid, but some rounds are missing."] : []),
+    ...(isPartial ? [INTERRUPTED] : []),
   ];
 }
 

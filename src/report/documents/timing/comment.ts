@@ -22,13 +22,22 @@ import {
   isUndecided,
   isWrong,
   judgedRows,
+  failsRun,
+  tableRows,
   measuredRows,
   rank,
   stateOf,
   type Measured,
 } from "./rows.js";
 import { suspectsOf } from "./suspects.js";
-import { cellsOf, countTable, isCounted } from "./tables.js";
+import {
+  cellsOf,
+  hasOutcomes,
+  isCounted,
+  nameColumn,
+  OUTCOMES_CAPTION,
+  resultTables,
+} from "./tables.js";
 import { workFindings, workRemarks } from "./work.js";
 
 /** The marker by which a bot finds its earlier comment. Record text cannot forge it, because `<` is escaped. */
@@ -70,7 +79,7 @@ export function renderTimingComment(
   const { accepted = [] } = options;
   const all = measuredRows(records, accepted);
   const { question, answer, findings, notes } = wordsOf(records, all, options.title);
-  const rows = judgedRows(all);
+  const rows = tableRows(all);
   const headers = records.map(({ header }) => header);
   const shortTableRows = mostChanged(rows.filter(isNotable));
   const outcome = outcomeTable([
@@ -79,12 +88,12 @@ export function renderTimingComment(
   ]);
   const aboveFullTable = [
     COMMENT_MARKER,
-    `### ${endingText(records, rows, options)} · ${safeLine(question)}`,
+    `### ${endingText(records, judgedRows(all), options)} · ${safeLine(question)}`,
     [`**${safeLine(answer)}**`, ...findings.map(safeLine)].join("  \n"),
     // With a minimum count of 0, every verdict is listed.
-    countsOf(rows, 0).join(" · "),
+    countsOf(all, 0).join(" · "),
     ...(outcome.rows.length === 0 ? [] : [renderMarkdownTable(withShortCells(outcome))]),
-    ...(shortTableRows.length === 0 ? [] : [renderMarkdownTable(verdictTable(shortTableRows))]),
+    ...markdownTables(shortTableRows),
     ...adviceParts(options),
   ];
   const belowFullTable = [
@@ -160,34 +169,35 @@ function endingText(
 
 /** The rows that changed most in either direction, in their original order. */
 function mostChanged(rows: readonly Measured[]): readonly Measured[] {
-  const size = ({ row }: Measured): number => {
+  const size = (measured: Measured): number => {
     // `rank` is the change in multiples of the row's floor, which is the smallest change that counts.
-    const changeInFloors = rank(row);
+    const changeInFloors = rank(measured.row);
     const hasNoEstimate = changeInFloors === -Infinity;
+    // An outcome that the head has lost fails without an estimate.
+    if (hasNoEstimate && failsRun(measured)) return Infinity;
     return hasNoEstimate ? -1 : Math.abs(changeInFloors);
   };
   const chosen = new Set(rows.toSorted((a, b) => size(b) - size(a)).slice(0, ROWS_MAX));
   return rows.filter((row) => chosen.has(row));
 }
 
+function markdownTables(rows: readonly Measured[]): string[] {
+  return resultTables(rows, verdictTable).map((table) =>
+    renderMarkdownTable(withShortCells(table)),
+  );
+}
+
 function verdictTable(rows: readonly Measured[]): Table {
   const workColumn = isCounted(rows) ? ["Work"] : [];
-  const timeTable = tableOf(
-    "Benchmarks, sorted by change relative to their floor. Detectable: the smallest change this run could detect with 80 % power",
+  return tableOf(
+    hasOutcomes(rows)
+      ? OUTCOMES_CAPTION
+      : "Benchmarks, sorted by change relative to their floor. Detectable: the smallest change this run could detect with 80 % power",
     rows,
-    cellsOf(
-      "Benchmark",
-      "Base",
-      "Head",
-      ...workColumn,
-      "Change",
-      "95 % interval",
-      "Detectable",
-      "Verdict",
-    ),
-  );
-  return withShortCells(
-    rows.some(({ row }) => row.kind === "count") ? countTable(rows) : timeTable,
+    [
+      nameColumn(rows),
+      ...cellsOf("Base", "Head", ...workColumn, "Change", "95 % interval", "Detectable", "Verdict"),
+    ],
   );
 }
 
@@ -200,15 +210,14 @@ function withShortCells(table: Table): Table {
 
 /** A collapsed table with as many rows as fit in `charsLeft`. */
 function renderFullTable(rows: readonly Measured[], charsLeft: number): string {
-  const table = verdictTable(rows);
   const render = (count: number): string => {
     const missing = rows.length - count;
     const rest =
       missing === 0
         ? ""
         : `\n\n${plural(missing, "benchmark")} omitted for length. See the record.`;
-    const shown = renderMarkdownTable({ ...table, rows: table.rows.slice(0, count) });
-    return `<details><summary>All ${rows.length} benchmarks</summary>\n\n${shown}${rest}\n\n</details>`;
+    const shown = markdownTables(rows.slice(0, count)).join(PART_SEPARATOR);
+    return `<details><summary>All ${rows.length} ${hasOutcomes(rows) ? "results" : "benchmarks"}</summary>\n\n${shown}${rest}\n\n</details>`;
   };
   // A binary search finds the most rows that fit.
   let fits = 0;

@@ -20,7 +20,6 @@ import {
 import { escape } from "../../escape.js";
 import { statusOf, wordsOf } from "./answer.js";
 import { casesOf } from "./cases.js";
-import { clusterSection } from "./clusters.js";
 import { factsOf } from "./facts.js";
 import { csvOf, familiesOf } from "./figures.js";
 import { forestCharts } from "./forest.js";
@@ -34,18 +33,19 @@ import {
   isWrong,
   judgedRows,
   measuredRows,
-  stateOf,
+  failsRun,
+  tableRows,
   timedRows,
   type Measured,
 } from "./rows.js";
 import { suspectsOf } from "./suspects.js";
 import {
   canaryTable,
-  countTable,
   differencesTable,
   exactTable,
   factsTable,
   testTable,
+  resultTables,
   verdictTable,
 } from "./tables.js";
 import { remarkBlocks, terminalBlocks } from "./remarks.js";
@@ -67,7 +67,8 @@ export function pairedContent(
   const { question, answer, findings, notes } = wordsOf(records, all, options.title);
   const isCountOnly = timed.length === 0 && counted.length > 0;
   const isPartial = headers.some(({ status }) => status === "partial");
-  const [mainChart, ...otherCharts] = forestCharts(timed.length > 0 ? timed : counted);
+  const [mainChart, ...otherCharts] = forestCharts(tableRows(all));
+  const results = resultTables(tableRows(all));
   // The raw times are compressed on first use, because this is slow and only the HTML page embeds them.
   let packed: PackedRaw | undefined;
   const raw = (): PackedRaw => (packed ??= packRaw(records));
@@ -76,6 +77,7 @@ export function pairedContent(
     question,
     answer,
     facts: factsOf(all),
+    areFactsInTable: true,
     notes: [...findings, ...notes],
     goals: [],
     state: stateOfRun(all, isPartial, options),
@@ -90,9 +92,8 @@ export function pairedContent(
         ...profileSection(profilesOf(all)),
         ...section("changes", ["Changes", "More benchmarks"], charts("wide", otherCharts)),
         ...section("verdicts", "All benchmarks", [
-          ...table(verdictTable(timed)),
+          ...results.flatMap(table),
           ...table(testTable(timed)).map((block) => folded("p-values", [block])),
-          ...table(countTable(counted)),
           ...workRemarks(all).map((line) => text(line)),
           ...remarkBlocks(judgedRows(all), accepted),
         ]),
@@ -104,7 +105,9 @@ export function pairedContent(
       ];
     },
     terminal: () => terminalBlocks(records, all, accepted),
-    tables: [["All benchmarks", counted.length > 0 ? countTable(counted) : verdictTable(timed)]],
+    tables: (results.length > 0 ? results : [verdictTable([])]).map(
+      (each) => ["All benchmarks", each] as const,
+    ),
     get data() {
       return { measured: raw().packed };
     },
@@ -134,9 +137,8 @@ function stateOfRun(
   { requireAll }: TimingOptions,
 ): ReportContent["state"] {
   if (all.some(isWrong)) return "wrong";
-  // "missed" is a report's word for a failed requirement. A row is accepted if the user has listed its slowdown as intended.
-  if (all.some(({ row, isAccepted }) => stateOf(row) === "regressed" && !isAccepted))
-    return "missed";
+  // "missed" is a report's word for a failed requirement.
+  if (all.some(failsRun)) return "missed";
   if (requireAll === true && all.some(({ row }) => row.status === "missing-head")) return "missed";
   if (isPartial) return "partial";
   const timedAndCountedRows = judgedRows(all);
@@ -188,7 +190,6 @@ function listingSections(all: readonly Measured[]): readonly Section[] {
   const ofKind = (kind: TimingRow["kind"]) =>
     all.filter(({ row }) => row.kind === kind && !isOutcome(row));
   return listingsOf(allRows).flatMap(({ name, summary }) => {
-    if (name === "Clusters" || name === "Outcomes") return clusterSection(allRows, summary);
     if (name === "Memory and loading") return usageSection(allRows, summary);
     if (name === "Sizes") return exactSection(name, summary, ofKind("size"));
     // What remains is "Behaviour": protocol metrics that are compared for equality.

@@ -16,6 +16,7 @@ import {
   formatOf,
   isWrong,
   judgedRows,
+  metricLabel,
   sidesText,
   type Measured,
 } from "./rows.js";
@@ -73,7 +74,9 @@ function worseOutcomeFacts(all: readonly Measured[]): Fact[] {
   return inState(all, "regressed")
     .filter(({ row }) => row.kind === "cluster" && isOfScenario(row) && row.exact !== null)
     .map(({ row, isAccepted }) =>
-      worseFact(`${row.metric} of ${row.id}`, isAccepted, (side) => clusterValue(row, side)),
+      worseFact(`${asSentence(metricLabel(row))}: ${row.id}`, isAccepted, (side) =>
+        clusterValue(row, side),
+      ),
     );
 }
 

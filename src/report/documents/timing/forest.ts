@@ -14,12 +14,14 @@ import {
   byWeight,
   changeOf,
   intervalText,
+  metricLabel,
   rank,
   stateOf,
   withinText,
+  worstFirst,
   type Measured,
 } from "./rows.js";
-import { cellsOf } from "./tables.js";
+import { cellsOf, hasOutcomes, soleSimulation } from "./tables.js";
 
 /** Rows per chart: the first chart fits on the screen, and later ones on a printed page. */
 const FIRST_ROWS = 16;
@@ -40,7 +42,7 @@ const AXIS_LIMIT_MIN = 0.01;
 export function forestCharts(all: readonly Measured[]): readonly ChartWithTable[] {
   const mostChangedFirst = byWeight(all);
   const rows = mostChangedFirst.filter(
-    ({ row }) => row.verdict.delta !== null && stateOf(row) !== "wrong",
+    ({ row }) => row.verdict.delta !== null && !["wrong", "same"].includes(stateOf(row)),
   );
   const axisLimit = axisLimitFor(rows);
   const charts: ChartWithTable[] = [];
@@ -48,19 +50,20 @@ export function forestCharts(all: readonly Measured[]): readonly ChartWithTable[
   while (from < rows.length) {
     const capacity = from === 0 ? FIRST_ROWS : NEXT_ROWS;
     const to = Math.min(rows.length, from + capacity);
-    const title = chartTitle(from, to, rows.length);
+    const title = chartTitle(from, to, rows);
     // `rank` is a row's change in multiples of its floor.
     const shown = rows.slice(from, to).toSorted((a, b) => rank(b.row) - rank(a.row));
-    charts.push(forestChart(`forest-${charts.length + 1}`, title, shown, axisLimit));
+    charts.push(forestChart(`forest-${charts.length + 1}`, title, worstFirst(shown), axisLimit));
     from = to;
   }
   return charts;
 }
 
-function chartTitle(from: number, to: number, total: number): string {
+function chartTitle(from: number, to: number, rows: readonly Measured[]): string {
+  const total = rows.length;
   if (from > 0) return `Benchmarks ${from + 1} to ${to} of ${total}`;
   if (to < total) return `The ${to} benchmarks that changed most, out of ${total}`;
-  return "Change by benchmark";
+  return soleSimulation(rows) ?? "Change by benchmark";
 }
 
 function forestChart(
@@ -91,7 +94,9 @@ function forestChart(
         min: -Math.min(1, axisLimit),
         max: axisLimit,
       },
-      rows: rows.map(forestRow),
+      rows: rows.map((one) =>
+        forestRow(one, soleSimulation(rows) ? metricLabel(one.row) : one.name),
+      ),
     },
     table: tableOf(
       `${title}: change and floor`,
@@ -103,6 +108,7 @@ function forestChart(
 
 /** A row's change is either in time or in work, which is the count of executed steps. */
 function axisLabel(rows: readonly Measured[]): string {
+  if (hasOutcomes(rows)) return "change from base to head";
   const counted = rows.filter(({ row }) => isOfSteps(row)).length;
   if (counted === 0) return "change in time from base to head (right is slower)";
   return counted === rows.length
@@ -110,13 +116,13 @@ function axisLabel(rows: readonly Measured[]): string {
     : "change in counted work (or in time, for rows with an interval)";
 }
 
-function forestRow(measured: Measured): ForestRow {
+function forestRow(measured: Measured, name: string): ForestRow {
   const { delta, ci95, floor, state } = measured.row.verdict;
   const stateLabel = withinText([measured.row]);
   const value = changeOf(delta!);
   const changeSuffix = isOfSteps(measured.row) ? " steps" : `, 95 % interval ${intervalText(ci95)}`;
   return {
-    name: measured.name,
+    name,
     state,
     ...(stateLabel !== null && { stateLabel }),
     value,

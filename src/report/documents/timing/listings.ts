@@ -1,7 +1,7 @@
 /**
  * Summarises a timing record's results other than speed. Each kind of result gets a listing: a name, a one-line
- * summary, and a line for each change. The listings of protocol behaviour and built file sizes are made here, and those
- * of clusters and memory use are imported.
+ * summary, and a line for each change. The listings of protocol behaviour and built file sizes are made here, and that
+ * of memory use is imported.
  *
  * A row is one metric of one protocol or file, and `row.exact` holds its value in the base and in the head. A built
  * file has several rows with the same ID:
@@ -15,7 +15,6 @@
 import type { TimingRow } from "../../../records/timing/record.js";
 import { formatCount } from "../../../shared/units.js";
 import { formatValue, plural } from "../../format.js";
-import { clusterListing } from "./clusters.js";
 import { isOutcome } from "./outcome.js";
 import { changeOf, changeText, intervalText, STATE_WORDS, stateOf, type Listing } from "./rows.js";
 import { usageListing } from "./usage.js";
@@ -32,12 +31,7 @@ export function isPartOfFile({ metric }: Pick<TimingRow, "metric">): boolean {
 }
 
 export function listingsOf(rows: readonly TimingRow[]): readonly Listing[] {
-  return [
-    ...clusterListing(rows),
-    ...usageListing(rows),
-    ...behaviourListing(rows),
-    ...sizeListing(rows),
-  ];
+  return [...usageListing(rows), ...behaviourListing(rows), ...sizeListing(rows)];
 }
 
 /** The behaviour of a protocol is a set of deterministic metrics, which are compared for equality (kind "exact"). */

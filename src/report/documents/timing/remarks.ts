@@ -18,35 +18,34 @@ import { profilesOf } from "./profiles.js";
 import {
   byWeight,
   isNotable,
-  isWrong,
-  judgedRows,
-  stateOf,
+  failsRun,
+  tableRows,
+  worstFirst,
   timedRows,
   type Listing,
   type Measured,
 } from "./rows.js";
 import { suspectWords } from "./suspects.js";
-import { countTable, verdictTable } from "./tables.js";
+import { resultTables } from "./tables.js";
 import { workFindings, workRemarks } from "./work.js";
 
 /** The terminal lists at most this many changed protocols or files. The page lists them all. */
 const CHANGES_MAX = 10;
 
-/** The terminal output: tables of the notable benchmarks, the largest change first, then remarks and profiles. */
+/** The text for a log: tables of the notable rows, the worst first, then remarks and profiles. */
 export function terminalBlocks(
   records: readonly TimingRecord[],
   all: readonly Measured[],
   accepted: readonly Accepted[],
 ): Block[] {
-  const judged = judgedRows(all);
-  const mostImportantFirst = byWeight(judged);
+  const rows = tableRows(all);
+  const mostImportantFirst = worstFirst(byWeight(rows));
   const notable = mostImportantFirst.filter(isNotable);
   return [
     ...suspectBlocks(all),
     ...table(outcomeTable(all)),
-    ...table(verdictTable(timedRows(notable))),
-    ...table(countTable(notable.filter(({ row }) => row.kind === "count"))),
-    ...reasonLines(judged).map((line) => text(line)),
+    ...resultTables(notable).flatMap(table),
+    ...reasonLines(rows).map((line) => text(line)),
     ...workRemarks(all).map((line) => text(line)),
     ...listingsOf(records.flatMap((record) => record.rows)).flatMap(listingBlocks),
     ...remarkBlocks(mostImportantFirst, accepted),
@@ -63,16 +62,13 @@ export function terminalBlocks(
  * that fails anyway needs no such warning.
  */
 function suspectBlocks(all: readonly Measured[]): Block[] {
-  const hasRunFailed = all.some(
-    (one) => isWrong(one) || (!one.isAccepted && stateOf(one.row) === "regressed"),
-  );
-  if (hasRunFailed) return [];
+  if (all.some(failsRun)) return [];
   const warning = suspectWords(all);
   return warning === null ? [] : [text(`? ${asSentence(warning)}.`)];
 }
 
 /** A listing summarises one kind of result other than speed, such as file sizes. */
-function listingBlocks({ name, summary, changes }: Listing): Block[] {
+export function listingBlocks({ name, summary, changes }: Listing): Block[] {
   const lines = changes.slice(0, CHANGES_MAX);
   if (changes.length > CHANGES_MAX) lines.push(`and ${changes.length - CHANGES_MAX} more`);
   return [text(`${name}: ${summary}.`), ...lines.map((line) => text(line, "note"))];
@@ -85,12 +81,16 @@ function listingBlocks({ name, summary, changes }: Listing): Block[] {
 export function remarkBlocks(judged: readonly Measured[], accepted: readonly Accepted[]): Block[] {
   const timed = timedRows(judged);
   return [
-    ...timed.flatMap(exponentLines),
-    ...taskWarnings(judged.map(({ row }) => row)),
+    ...warningLines(judged),
     ...digestLines(timed.map(({ row }) => row)),
     ...accepted.map(acceptedText),
     ...overheadLines(timed),
   ].map((line) => text(line));
+}
+
+/** What a reader must know to understand the figures of these rows. */
+export function warningLines(rows: readonly Measured[]): string[] {
+  return [...timedRows(rows).flatMap(exponentLines), ...taskWarnings(rows.map(({ row }) => row))];
 }
 
 /** A row's overhead is the share of its time that the timing loop takes when it makes empty calls. */
@@ -102,7 +102,7 @@ function overheadLines(timed: readonly Measured[]): string[] {
 }
 
 /** Lists each reason for a verdict or failure once, with the benchmark's name or the number of benchmarks affected. */
-function reasonLines(rows: readonly Measured[]): string[] {
+export function reasonLines(rows: readonly Measured[]): string[] {
   const byReason = Map.groupBy(rows, ({ row }) => reasonOf(row));
   return [...byReason].flatMap(([reason, affected]) => {
     if (reason === null) return [];

@@ -9,6 +9,7 @@
 import type { TimingRecord, TimingRow, VerdictState } from "../../../records/timing/record.js";
 import type { Accepted } from "../../../records/timing/accept.js";
 import { blocksOfSide, estimateOf, isOfSteps } from "../../../records/timing/estimate.js";
+import { suspicionOf } from "../../../records/timing/suspects.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { formatValue, type Format } from "../../format.js";
 import { quotable } from "../../ratio-words.js";
@@ -67,6 +68,24 @@ export function isWrong({ row, mayHaveOtherResults }: Measured): boolean {
   return stateOf(row) === "wrong" || (row.hasOtherResults === true && !mayHaveOtherResults);
 }
 
+export function failsRun(measured: Measured): boolean {
+  return isWrong(measured) || (stateOf(measured.row) === "regressed" && !measured.isAccepted);
+}
+
+/** Whether the row is worse, or may be. */
+export function isWorrying(measured: Measured): boolean {
+  const { row } = measured;
+  const isSuspect = row.looksWorse === true || suspicionOf(row) !== null;
+  return isWrong(measured) || stateOf(row) === "regressed" || isSuspect;
+}
+
+/** Moves wrong results to the front, then the other failures, then what may be worse. The order is otherwise kept. */
+export function worstFirst(rows: readonly Measured[]): readonly Measured[] {
+  return [
+    ...new Set([...[isWrong, failsRun, isWorrying].flatMap((test) => rows.filter(test)), ...rows]),
+  ];
+}
+
 /** All rows, the highest `rank` first. Canaries, which only check the machine's noise, are left out. */
 export function measuredRows(
   records: readonly TimingRecord[],
@@ -89,6 +108,10 @@ export function measuredRows(
   return named.sort((a, b) => rank(b.row) - rank(a.row));
 }
 
+export function metricLabel({ label, metric }: TimingRow): string {
+  return label ?? metric;
+}
+
 type RowInRecord = Pick<Measured, "row" | "record">;
 
 /**
@@ -101,7 +124,7 @@ function uniqueName({ row, record }: RowInRecord, sameId: readonly RowInRecord[]
   const isUsage = row.kind === "usage";
   const namesakes = sameId.filter((other) => (other.row.kind === "usage") === isUsage);
   const parts = [row.id];
-  if (isUsage || namesakes.length > 1) parts.push(row.metric);
+  if (isUsage || namesakes.length > 1) parts.push(metricLabel(row));
   if (namesakes.some((other) => other.record !== record)) parts.push(record.header.id);
   return parts.join(" · ");
 }
@@ -118,7 +141,12 @@ export function rank(row: TimingRow): number {
   if (row.verdict.state === "behaviour-changed") return Number.MAX_VALUE;
   const { delta } = estimateOf(row);
   if (delta === null) return -Infinity;
-  return delta / Math.log1p(Math.max(row.verdict.floor, FLOOR_MIN));
+  // For an outcome, higher may be better.
+  const isFallWorse =
+    row.kind === "cluster" && (row.verdict.state === "regressed" || row.looksWorse);
+  return (
+    (isFallWorse ? Math.abs(delta) : delta) / Math.log1p(Math.max(row.verdict.floor, FLOOR_MIN))
+  );
 }
 
 /** The timed rows. The others hold step counts, or results other than speed. */
@@ -131,9 +159,14 @@ export function judgedRows(rows: readonly Measured[]): readonly Measured[] {
   return rows.filter(({ row }) => row.kind === "wall" || row.kind === "count");
 }
 
+/** The rows that share the table of verdicts: speed, and the outcomes of simulations. */
+export function tableRows(rows: readonly Measured[]): readonly Measured[] {
+  return worstFirst(rows.filter(({ row }) => ["wall", "count", "cluster"].includes(row.kind)));
+}
+
 /** Whether short tables list this row. They omit it if its step counts are equal and nothing else is to be reported. */
 export function isNotable({ row }: Measured): boolean {
-  if (row.verdict.reason === "same-code") return false;
+  if (row.verdict.reason === "same-code" || row.verdict.state === "same") return false;
   const hasEqualStepCounts = row.work?.isEqual === true;
   const wasBenchmarkEdited = row.bench !== undefined;
   const hasDefects = row.flaws !== undefined;
@@ -244,7 +277,7 @@ export function isSteady(canaries: readonly { readonly delta: number }[]): boole
 
 /** A short summary of one kind of result other than speed. */
 export interface Listing {
-  readonly name: "Memory and loading" | "Behaviour" | "Sizes" | "Clusters" | "Outcomes";
+  readonly name: "Memory and loading" | "Behaviour" | "Sizes";
   /** "12 protocol metrics unchanged, 1 changed". */
   readonly summary: string;
   /** What changed, an entry for each protocol or file. */

@@ -5,11 +5,11 @@
  * The alignment is "text" (left) or "figure" (right). The terminal shows only columns that have a title for it.
  */
 import { clockChange, estimateOf } from "../../../records/timing/estimate.js";
-import type { TimingRecord, Verdict } from "../../../records/timing/record.js";
+import { isOfScenario, type TimingRecord, type Verdict } from "../../../records/timing/record.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { environmentFacts } from "../../environment-facts.js";
 import { formatValue } from "../../format.js";
-import { GAP } from "../../formats/text-table.js";
+import { GAP, TERMINAL_COLUMNS, widest } from "../../formats/text-table.js";
 import {
   asMarkedText,
   tableOf,
@@ -20,12 +20,14 @@ import {
   type Table,
   withShort,
 } from "../../table.js";
+import { clusterValue } from "./clusters.js";
 import { fileName } from "./listings.js";
 import {
   changeText,
   formatOf,
   intervalText,
   isSteady,
+  metricLabel,
   pairedTime,
   STATE_WORDS,
   stateOf,
@@ -35,8 +37,31 @@ import {
 } from "./rows.js";
 import { workText } from "./work.js";
 
-const timeText = ({ row }: Measured, side: "base" | "head"): string =>
-  formatValue(pairedTime(row, side), formatOf(row));
+const sideText = ({ row }: Measured, side: "base" | "head"): string =>
+  row.kind === "cluster"
+    ? clusterValue(row, side)
+    : formatValue(pairedTime(row, side), formatOf(row));
+
+export function hasOutcomes(rows: readonly Measured[]): boolean {
+  return rows.some(({ row }) => row.kind === "cluster");
+}
+
+/** The ID of the simulation to which all these rows belong, if there is one. Their labels then tell them apart. */
+export function soleSimulation(rows: readonly Measured[]): string | undefined {
+  const [first] = rows;
+  const isSole = rows.every(
+    ({ row, record }) =>
+      row.id === first!.row.id &&
+      record === first!.record &&
+      (row.kind === "cluster" || isOfScenario(row)),
+  );
+  return isSole ? first?.row.id : undefined;
+}
+
+export function nameColumn(rows: readonly Measured[]): ColumnDefinition<Measured> {
+  const id = soleSimulation(rows);
+  return id === undefined ? COLUMNS[0]! : [id, ({ row }) => metricLabel(row)];
+}
 
 /**
  * All columns of a row that was timed. Each format takes the columns that it has room for.
@@ -46,8 +71,8 @@ const timeText = ({ row }: Measured, side: "base" | "head"): string =>
  */
 const COLUMNS: readonly ColumnDefinition<Measured>[] = [
   ["Benchmark", ({ name }) => name],
-  ["Base", (measured) => timeText(measured, "base")],
-  ["Head", (measured) => timeText(measured, "head")],
+  ["Base", (measured) => sideText(measured, "base")],
+  ["Head", (measured) => sideText(measured, "head")],
   ["Work", workText],
   ["Change", ({ row }) => changeText(estimateOf(row).delta)],
   ["95 % interval", ({ row }) => intervalText(estimateOf(row).ci95)],
@@ -95,16 +120,39 @@ function verdictText({ row, isAccepted }: Measured): MarkedText {
   };
 }
 
-/** Leaves 16 of the terminal's 80 columns for the benchmark name. */
-const FIGURES_WIDTH_MAX = 64;
+/** The terminal keeps this much of a benchmark's name. */
+const NAME_WIDTH_MIN = 16;
+
+export const OUTCOMES_CAPTION =
+  "Times and outcomes, worst first. An outcome is a mean over the same seeds on both sides, in simulated time";
+
+/** The table of verdicts, and that of the rows which are judged by their steps. Either may be missing. */
+export function resultTables(rows: readonly Measured[], tableOfTimes = verdictTable): Table[] {
+  const groups = Map.groupBy(rows, ({ row }) => (row.kind === "count" ? countTable : tableOfTimes));
+  return [...groups].map(([tableOfGroup, group]) => tableOfGroup(group));
+}
 
 export function verdictTable(rows: readonly Measured[]): Table {
+  const names = nameColumn(rows);
   const table: Table = tableOf(
-    "Time per call and its change, sorted by slowdown relative to the floor",
+    hasOutcomes(rows)
+      ? OUTCOMES_CAPTION
+      : "Time per call and its change, sorted by slowdown relative to the floor",
     rows,
-    COLUMNS.filter(([title]) => !P_TITLES.includes(title) && (title !== "Work" || isCounted(rows))),
+    [
+      names,
+      ...COLUMNS.slice(1).filter(
+        ([title]) => !P_TITLES.includes(title) && (title !== "Work" || isCounted(rows)),
+      ),
+    ],
   );
-  return showingInTerminal(table, ["Benchmark", ...terminalFigures(rows)]);
+  const shown = showingInTerminal(table, [names[0], ...terminalFigures(rows)]);
+  return soleSimulation(rows) === undefined ? keepingTasks(shown) : shown;
+}
+
+/** A benchmark's name ends with its task, which a terminal must not cut off. */
+function keepingTasks(table: Table): Table {
+  return { ...table, columns: table.columns.with(0, { ...table.columns[0]!, keepsEnd: true }) };
 }
 
 const P_TITLES = ["p slower", "p faster", "p equal"];
@@ -128,8 +176,9 @@ function showingInTerminal(table: Table, titles: readonly string[]): Table {
 function terminalFigures(rows: readonly Measured[]): string[] {
   const titles = ["Base", "Head", "Change", "95 % interval", "Verdict"];
   const width = sum(cellsOf(...titles), (column) => columnWidth(column, rows) + GAP.length);
-  if (width <= FIGURES_WIDTH_MAX) return titles;
-  // Drop the interval rather than split the table. The report's key figures also give the intervals of the changes.
+  const nameWidth = Math.max(NAME_WIDTH_MIN, widest(rows.map(({ row }) => row.label ?? "")));
+  if (nameWidth + width <= TERMINAL_COLUMNS) return titles;
+  // Drop the interval rather than split the table.
   return titles.filter((title) => title !== "95 % interval");
 }
 
@@ -152,7 +201,7 @@ export function isCounted(rows: readonly Measured[]): boolean {
 export function countTable(rows: readonly Measured[]): Table {
   const isTimed = rows.some(({ row }) => row.rounds.length > 0);
   const caption = `Counted steps per call, largest increase first${isTimed ? ", with the change in time from a short timed run" : ""}`;
-  return tableOf(caption, rows, [
+  const table = tableOf(caption, rows, [
     ["Benchmark", ({ name }) => name, "text", "Benchmark"],
     ["Base steps", ({ row }) => formatValue(row.work?.base, "count")],
     ["Head steps", ({ row }) => formatValue(row.work?.head, "count"), "figure", "Steps"],
@@ -160,6 +209,7 @@ export function countTable(rows: readonly Measured[]): Table {
     isTimed && ["Time", ({ row }) => changeText(clockChange(row)), "figure", "Time"],
     ["Verdict", verdictText, "verdict", "Verdict"],
   ]);
+  return keepingTasks(table);
 }
 
 /** Formats a p-value to four decimals. */

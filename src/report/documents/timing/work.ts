@@ -27,6 +27,8 @@ import { changeText, type Measured } from "./rows.js";
 export interface Finding {
   readonly heading: string;
   readonly lines: readonly string[];
+  /** Set if the lines explain the change. */
+  readonly showsCause?: true;
 }
 
 type OfRow = Pick<Measured, "row">;
@@ -126,27 +128,30 @@ function changedRows(all: readonly Measured[]): readonly Measured[] {
 }
 
 /** For each row that changed: its functions with file and line. */
-export function workFindings(all: readonly Measured[]): readonly Finding[] {
+export function workFindings(
+  all: readonly Measured[],
+  functionsMax = FUNCTIONS_MAX,
+): readonly Finding[] {
   const rows = changedRows(all);
   const rest = rows.length - ROWS_MAX;
   return [
-    ...rows.slice(0, ROWS_MAX).map(findingOf),
+    ...rows.slice(0, ROWS_MAX).map((one) => findingOf(one, functionsMax)),
     ...(rest > 0
       ? [{ heading: `See the report for ${plural(rest, "more benchmark")}.`, lines: [] }]
       : []),
   ];
 }
 
-function findingOf(measured: Measured): Finding {
+function findingOf(measured: Measured, functionsMax: number): Finding {
   const work = measured.row.work!;
   const direction = directionOf(measured);
-  const causes = movedFunctions(measured, direction).slice(0, FUNCTIONS_MAX);
+  const causes = movedFunctions(measured, direction).slice(0, functionsMax);
   const edited = work.functions.filter((one) => one.isEdited && !causes.includes(one));
-  const lines = [...causes, ...edited.slice(0, FUNCTIONS_MAX)].map(
+  const lines = [...causes, ...edited.slice(0, functionsMax)].map(
     (one) => `${placeText(one)}: ${stepsText(one)}${one.isEdited ? ", edited" : ""}`,
   );
   const heading = `${measured.name}: ${workText(measured)} work`;
-  if (mainCauseOf(measured) !== undefined) return { heading, lines };
+  if (mainCauseOf(measured) !== undefined) return { heading, lines, showsCause: true };
   const files = work.changedFileCount === 0 ? [] : [`changed: ${filesText(work)}`];
   return { heading: `${heading}; counts do not show the cause`, lines: [...lines, ...files] };
 }

@@ -1,0 +1,61 @@
+/** A gate's answer for one screen, which states each finding once. A log and the page have all rows and remarks. */
+import { acceptedText, type Accepted } from "../../../records/timing/accept.js";
+import type { TimingRecord } from "../../../records/timing/record.js";
+import { table, text, type Block } from "../../content.js";
+import type { TerminalContent } from "../../formats/terminal.js";
+import { profileBlocks } from "../profile.js";
+import { briefWords } from "./answer.js";
+import { listingsOf } from "./listings.js";
+import { outcomeTable } from "./outcome.js";
+import { profilesOf } from "./profiles.js";
+import { listingBlocks, reasonLines, warningLines } from "./remarks.js";
+import {
+  byWeight,
+  failsRun,
+  isNotable,
+  isWorrying,
+  measuredRows,
+  stateOf,
+  tableRows,
+  worstFirst,
+  type Measured,
+} from "./rows.js";
+import { resultTables } from "./tables.js";
+import { workFindings, workRemarks } from "./work.js";
+
+/** Rows without a change fill the table up to this length. */
+const ROWS_WANTED = 10;
+const FUNCTIONS_MAX = 2;
+
+export function briefContent(record: TimingRecord, accepted: readonly Accepted[]): TerminalContent {
+  const all = measuredRows([record], accepted);
+  const rows = worstFirst(byWeight(tableRows(all)));
+  const changed = rows.filter((one) => isWorrying(one) || stateOf(one.row) === "improved");
+  // Once the run has failed, the rows without a change are only counted.
+  const relevant = all.some(failsRun) ? changed : rows;
+  const shown = relevant.filter(isNotable).slice(0, Math.max(ROWS_WANTED, changed.length));
+  const remarks = [
+    ...reasonLines(relevant.filter(({ row }) => row.isLeftOpen !== true)),
+    ...workRemarks(relevant),
+    ...warningLines(relevant),
+    ...accepted.map(acceptedText),
+  ];
+  const blocks = [
+    ...[outcomeTable(all), ...resultTables(shown)].flatMap(table),
+    ...causeBlocks(changed, shown),
+    ...remarks.map((line) => text(line)),
+    ...listingsOf(record.rows)
+      .filter(({ changes }) => changes.length > 0)
+      .flatMap(listingBlocks),
+    ...profileBlocks(profilesOf(all)),
+  ];
+  return { ...briefWords(record, all), goals: [], sections: [], terminal: () => blocks };
+}
+
+/** The functions behind the worst change. Below a table of one row, they need no heading. */
+function causeBlocks(changed: readonly Measured[], shown: readonly Measured[]): Block[] {
+  const [finding] = workFindings(changed, FUNCTIONS_MAX);
+  if (finding === undefined) return [];
+  const lines = finding.lines.map((line) => text(line, "note"));
+  return shown.length === 1 && finding.showsCause ? lines : [text(finding.heading), ...lines];
+}
