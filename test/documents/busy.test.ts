@@ -42,6 +42,18 @@ it.each([
   expect(renderTimingComment([waiting(0.6)])).toContain("was busy");
 });
 
+it.each([true, false])(
+  "doubts a ratio only if its sides had different cores: pinned %s",
+  (isPinned) => {
+    const evidence = { ...EVIDENCE, waited: 0.6, isPinned };
+    const record = recordWith((row) => ({
+      ...row,
+      rounds: row.rounds.map((round) => ({ ...round, evidence })),
+    }));
+    expect(wordsFor(record).notes[0]!.includes("ratios")).toBe(!isPinned);
+  },
+);
+
 it("quotes a ratio whose interval is within 25 %, and otherwise the interval", () => {
   const narrow = { name: "a", ratio: 4, ci95: [3.3, 4.9] as const };
   const wide = { name: "a", ratio: 88, ci95: [4.2, 1854] as const };

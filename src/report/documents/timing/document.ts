@@ -67,7 +67,9 @@ export function pairedContent(
   const { question, answer, findings, notes } = wordsOf(records, all, options.title);
   const isCountOnly = timed.length === 0 && counted.length > 0;
   const isPartial = headers.some(({ status }) => status === "partial");
-  const [mainChart, ...otherCharts] = forestCharts(tableRows(all));
+  const [mainChart, ...otherCharts] = forestCharts(
+    tableRows(all).filter(({ row }) => row.verdict.state !== "same"),
+  );
   const results = resultTables(tableRows(all));
   // The raw times are compressed on first use, because this is slow and only the HTML page embeds them.
   let packed: PackedRaw | undefined;

@@ -42,7 +42,7 @@ const AXIS_LIMIT_MIN = 0.01;
 export function forestCharts(all: readonly Measured[]): readonly ChartWithTable[] {
   const mostChangedFirst = byWeight(all);
   const rows = mostChangedFirst.filter(
-    ({ row }) => row.verdict.delta !== null && !["wrong", "same"].includes(stateOf(row)),
+    ({ row }) => row.verdict.delta !== null && stateOf(row) !== "wrong",
   );
   const axisLimit = axisLimitFor(rows);
   const charts: ChartWithTable[] = [];

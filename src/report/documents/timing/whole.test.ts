@@ -1,5 +1,6 @@
 /** All that reports show for measured rows in every state, and of records at the limits of their lists. */
 import { PassThrough } from "node:stream";
+import { stripVTControlCharacters } from "node:util";
 import { inflateRawSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { randomRecord } from "../../../../test/cli/measured.js";
@@ -375,4 +376,63 @@ it("draws the densities of base and head with their peaks at their times", () =>
       ? model.series.map(({ points }) => points.find(([, y]) => y === 1)![0])
       : [];
   expect(peaks.map((ns) => Math.round(ns / 10))).toEqual([70, 77]);
+});
+
+describe("a gate in a terminal", () => {
+  const terminal = Object.assign(new PassThrough(), { isTTY: true, columns: 80 });
+  const gateOf = (rows: readonly TimingRow[]) => recordOf(rows, { purpose: "gate" });
+  const linesOf = (rows: readonly TimingRow[]): string[] =>
+    stripVTControlCharacters(renderTimingSummary(gateOf(rows), "a.jsonl", [], terminal)).split(
+      "\n",
+    );
+  const equal = Array.from({ length: 40 }, (_, at) => timed(`equal/${at}`, "equivalent", 0.001));
+
+  it("states one slow row once, with its task, however many others ran", () => {
+    const lines = linesOf([...equal, timed(`${"folder/".repeat(9)}the task`, "regressed", 0.2)]);
+    expect(lines).toHaveLength(4);
+    expect(lines.filter((line) => /the task|22\.1/.test(line))).toEqual([
+      expect.stringMatching(/the task.*22\.1/),
+    ]);
+    expect(lines.at(-1)).toMatch(/1 regressed, 40 equivalent/);
+  });
+
+  it("fits when it passes, and hides no regression when it fails", () => {
+    expect(linesOf(equal).length).toBeLessThan(15);
+    const slower = equal.map(({ id }) => timed(id, "regressed", 0.2));
+    expect(linesOf(slower).filter((line) => line.includes("▲"))).toHaveLength(40);
+  });
+
+  it("leads with the worst outcome and counts it, as the page and the comment do", () => {
+    const id = "scenario/a.yaml";
+    const outcome = {
+      kind: "cluster",
+      scope: "end-to-end",
+      metric: "commitRate",
+      label: "commits per second",
+      unit: "number",
+      exact: { base: 100, head: 90 },
+    } as const;
+    const rows = [
+      timed(
+        id,
+        "improved",
+        -0.5,
+        {},
+        { metric: "round", label: "time per round", scope: "end-to-end" },
+      ),
+      timed(id, "regressed", Math.log(0.9), {}, { ...outcome, rounds: [] }),
+    ];
+    const { status, tables, chart } = pairedContent([gateOf(rows)]);
+    const page = JSON.stringify([tables, status]);
+    for (const text of [linesOf(rows).join(), renderTimingComment([gateOf(rows)]), page]) {
+      expect(text).toMatch(/commits per second\W+100\W+90\W.*time per round/s);
+      expect(text).toMatch(/1 regressed\W+1 improved/);
+    }
+    expect(chart?.model).toMatchObject({ rows: [{ name: outcome.label }, {}] });
+  });
+
+  it("counts a file that has grown too much", () => {
+    const rows = [equal[0]!, exact("size/a.wasm", "raw", "regressed", [100, 200])];
+    expect(renderTimingComment([gateOf(rows)])).toContain("1 regressed");
+  });
 });
