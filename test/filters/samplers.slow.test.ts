@@ -5,6 +5,7 @@ import type { RunRecord } from "../../src/records/run/record.js";
 import { seededStream } from "../../src/shared/seeded.js";
 import { runScenario } from "../../src/simulator/run/run-protocol.js";
 import { read } from "../docs/generated.js";
+import { sample } from "../sample.js";
 import { digestsOf, EXACT, hearsay, meanIn, projectWith, recordOf } from "./project.js";
 
 const ONCE = "--trials 1 --backend wasm";
@@ -190,6 +191,76 @@ describe("a sampler file", () => {
     expect(code).toBe(2);
     expect(stderr).toMatch(/^.*s\.mjs.*\n$/);
     expect(stderr).toContain(cause);
+  });
+});
+
+describe("a sampler in AssemblyScript", () => {
+  /** Valid in both languages, given `seed` and `i32`. */
+  const TWIN = `let next = new Int32Array(0), zones = new Int32Array(0);
+    export function create(nodes: i32, zoneOf: (node: i32) => i32): void {
+      next = new Int32Array(nodes);
+      zones = new Int32Array(nodes);
+      for (let node = 0; node < nodes; node++) zones[node] = zoneOf(node);
+    }
+    export function peers(node: i32, count: i32, round: i32, zone: i32): i32[] {
+      const list: i32[] = [];
+      next[node] += 1 + round + 3 * zone + 7 * zones[node];
+      while (list.length < count) list.push((next[node] + i32(seed() * 1000)) % next.length);
+      return list;
+    }
+    export function clear(node: i32): void { next[node] = 0; }`;
+  const IN_MANUAL = /```ts\n([^`]*)/.exec(read("docs/your-sampler.md"))![1]!;
+
+  it.for([
+    ["have the same outcome", TWIN],
+    ["choose different peers", IN_MANUAL.replace("seed", "Math.random")],
+  ])(
+    "is compared with its twin in the headline, under zones and crashes: they %s",
+    async ([words, source]) => {
+      const script = `const seed = () => Math.random(), i32 = Math.trunc;\n${TWIN}`;
+      const { stdout, stderr } = await hearsay(
+        projectWith({ "s.as.ts": source!, "s.ts": script }),
+        "run replica-sync --nodes 300 --dcs 3 --crash 20%@3..6 --trials 3 --no-report --set sampling=./s.ts,./s.as.ts",
+      );
+      expect(stdout.replace(/\s+/g, " "), stderr).toMatch(
+        new RegExp(`${words}.* Speed-up of WASM in sampling`),
+      );
+    },
+  );
+
+  it.for(
+    sample(
+      [
+        ["must export peers(node: i32,", IN_MANUAL.replace("node: i32", "node: string")],
+        ["must export create(nodes: i32,", IN_MANUAL.replace("create", "make")],
+        ["s.as.ts:3: Cannot find name", IN_MANUAL.replace("= nodes", "= none")],
+        ["returned 100 nodes", IN_MANUAL.replace("(count)", "(100)")],
+        ["the peer -1,", IN_MANUAL.replace("seed() * size", "-1")],
+      ],
+      2,
+    ),
+  )("is refused in one line: %s", async ([cause, source]) => {
+    const line = `run replica-sync --nodes 100 ${ONCE} --quiet --no-report --set sampling=./s.as.ts`;
+    const { code, stderr } = await hearsay(projectWith({ "s.as.ts": source! }), line);
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/^.*s\.as\.ts.*\n$/)]);
+    expect(stderr).toContain(cause);
+  });
+
+  it("runs beside a filter that draws a salt at the top of its file, alike on both backends", async () => {
+    const filter = `const salt = u32(Math.random() * 1e9) | 1;
+      let bits = new Uint32Array(0);
+      export function create(nodes: i32): void { bits = new Uint32Array(nodes); }
+      export function has(node: i32, id: u32): bool { return (bits[node] >> ((id * salt) >> 29)) & 1 ? true : false; }
+      export function addUnseen(node: i32, id: u32): bool {
+        const isNew = !has(node, id);
+        bits[node] |= 1 << ((id * salt) >> 29);
+        return isNew;
+      }`;
+    const { agreement } = await recordOf(
+      projectWith({ "s.as.ts": IN_MANUAL, "f.as.ts": filter }),
+      "--nodes 200 --trials 2 --set sampling=./s.as.ts --set filter=./f.as.ts",
+    );
+    expect(agreement.digestsEqual).toBe(true);
   });
 });
 

@@ -130,7 +130,7 @@ const USES = [
   {
     file: "wasm-inputs.ts",
     line: `${COUNT} wasm-inputs.ts`,
-    text: "export const name = 'f', sizes = [1], ts = (n: number) => n, wasm = ts, inputs = (n: number) => [n];",
+    text: "export const name = 'f', sizes = [1], ts = (n: number) => n, wasm = ts, input = (n: number) => [n];",
   },
   { file: "filter.ts", line: `${RUN} filter=./filter.ts`, text: EXACT },
   {

@@ -32,6 +32,10 @@ export interface LoaderOptions {
 const IN_PACKAGE = /[\\/]node_modules[\\/]/;
 const JAVASCRIPT = /\.[cm]?js$/;
 const HAS_MODULE_SYNTAX = /^(import\s+[\w{*"']|export\s+[\w{*])/m;
+/** What must stay at the start of a script. */
+const PROLOGUE = /^(#!.*\n)?((\s|\/\/.*\n|\/\*([^*]|\*(?!\/))*\*\/)*["']use strict["'])?/;
+/** In Node 22, an imported CommonJS file gets a `require` that does not resolve through hooks. */
+const REAL_REQUIRE = ';require = require("node:module").createRequire(__filename);';
 
 /** By path: the user's scripts that this thread has loaded. Null for JavaScript, which Node reads itself. */
 const loaded = new Map<string, Compiled | null>();
@@ -136,7 +140,11 @@ function isCommonJs({ url, format }: ResolveFnOutput): boolean {
 function linked(url: string, script: Compiled): LoadFnOutput {
   const { code, isModule, doubtful, commonNames } = script;
   loaded.set(fileOf(url), script);
-  if (!isModule && !isTypeModule(fileOf(url))) return { format: "commonjs", source: code };
+  if (!isModule && !isTypeModule(fileOf(url)))
+    return {
+      format: "commonjs",
+      source: commonNames.includes("require") ? code.replace(PROLOGUE, `$&${REAL_REQUIRE}`) : code,
+    };
   const source = withoutMissingImports(code, doubtful, (from) => exportNames(from, url, new Set()));
   return generated(source + commonNamesImport(commonNames, url));
 }

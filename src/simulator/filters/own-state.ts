@@ -45,9 +45,10 @@ function loopOver({ addUnseen }: Functions, key: string): Loop {
   return loops.get(addUnseen)!;
 }
 
-/** A WebAssembly module gets a new instance, because a memory cannot shrink. */
+/** A WebAssembly module gets a new instance, because a memory cannot shrink. Its start may draw random numbers. */
 function functionsOf({ file, code }: FilterFile, script: Exports | undefined): Functions {
-  return (script ?? instantiate(file, code)) as unknown as Functions;
+  return (script ??
+    filterMachine.inRound(0, () => instantiate(file, code))) as unknown as Functions;
 }
 
 /** The buffers that the import of a script has left. `create` does not give them back. */
@@ -145,6 +146,7 @@ export function checkOwnState(filter: FilterFile, script: Exports | undefined, l
   const { file } = filter;
   const { nodes, batches } = sampleLoad(load, Math.ceil(CHECKED_SHARE * load.nodes));
   const run = (asksFirst: boolean): string => {
+    filterMachine.restart(0);
     const { create, addUnseen, has } = functionsOf(filter, script);
     const answerOf = (name: string, round: number, call: () => unknown): boolean => {
       const answer = filterMachine.call(round, file, name, call);
@@ -154,7 +156,6 @@ export function checkOwnState(filter: FilterFile, script: Exports | undefined, l
         `${name} must return true or false, got ${answer instanceof Promise ? "a promise" : typeof answer}`,
       );
     };
-    filterMachine.restart(0);
     if (filterMachine.call(0, file, "create", () => create(nodes, load.bits)) instanceof Promise)
       throw refusal(file, "create must not be async; use await at the top of the file");
     const firstIds = new Map<number, number>();

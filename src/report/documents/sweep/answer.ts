@@ -32,7 +32,7 @@ import {
   type Ranged,
 } from "./combinations.js";
 import { fileListsOf, filesAnswer } from "./files.js";
-import { languageAnswers } from "./own-filters.js";
+import { hasSameOutcome, languageAnswers } from "./own-filters.js";
 import { speedupNotes, timedCombinations, workersAnswer } from "./speed.js";
 import { designsOf, timeNotes, tradeOffAnswer } from "./trade-off.js";
 import { tuneAnswer } from "./tune-answer.js";
@@ -107,8 +107,10 @@ function sweptAnswer(
   // Without goals, a sweep over the number of worker threads has its own answer, which is about speed. So has a sweep
   // over the designs of a kernel.
   const languages = languageAnswers(designs?.group ?? []);
-  // If the only two designs are one filter in both languages, nothing but their speed differs.
+  // If the only two designs are one kernel in both languages, their speed is the answer.
   const onlySpeed = !hasGoals && designs?.group.length === 2 ? languages.shift() : undefined;
+  if (onlySpeed && files && !hasSameOutcome(designs!.group[0]!, designs!.group[1]!))
+    languages.push(filesAnswer(files));
   const found = hasGoals
     ? goalAnswer(contestsOf(ranged, all), { all, names, cost, noun: "setting", nameOf })
     : (workersAnswer(timed) ??
