@@ -22,7 +22,10 @@ export async function withBaseFailures(
     if (inBase.status === "failed" && (await runAlone(head)).status === "done")
       reasons.set(id, inBase.reason);
   }
-  return rows.map((row) => (reasons.has(row.id) ? failedInBase(row, reasons.get(row.id)!) : row));
+  // Its rows of memory would only repeat the reason.
+  return rows
+    .filter(({ id, kind }) => kind !== "usage" || !reasons.has(id))
+    .map((row) => (reasons.has(row.id) ? failedInBase(row, reasons.get(row.id)!) : row));
 }
 
 /** The row without values or a verdict. */

@@ -1,0 +1,56 @@
+/** Real commits that must not fail the gate, each beside one that must. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { emptyFolder } from "../cli/hearsay.js";
+import { onlyInFull } from "../sample.js";
+import { benchOf, Repository } from "./repository.js";
+
+const BENCH = benchOf({ run: "() => lib.run()" });
+const loop = (passes: number): string =>
+  `export function run(size = 100) { let n = 0; for (let i = 0; i < ${passes} * size; i++) n ^= i; return n; }`;
+const BROKEN = "export const run = () => missing;";
+const gate = (made: Repository, ...flags: string[]) =>
+  made.gate("--base", "HEAD~1", "--count", ...flags);
+
+test("the comment's entry accepts its own change, and no later one", async (context) => {
+  onlyInFull(context);
+  const made = new Repository({ "a.bench.js": BENCH, "lib.js": loop(1) });
+  made.commit({ "lib.js": loop(2) });
+  const comment = join(emptyFolder(), "comment.md");
+  expect((await gate(made, "--markdown", comment)).code).toBe(1);
+  made.write({
+    "hearsay.accept.yaml": /```yaml\n([^]*?)```/.exec(readFileSync(comment, "utf8"))![1]!,
+  });
+  expect((await gate(made)).code).toBe(0);
+  made.commit({});
+  made.commit({ "lib.js": loop(3) });
+  expect((await gate(made)).code).toBe(1);
+});
+
+test("a smaller sample hides no slowdown", async () => {
+  const bench = `import size from "./size.json" with { type: "json" };\n${benchOf({ run: "() => lib.run(size)" })}`;
+  const made = new Repository({ "a.bench.js": bench, "lib.js": loop(1), "size.json": "400" });
+  made.commit({ "size.json": "100", "lib.js": loop(2) });
+  const { code, rows } = await gate(made);
+  expect([code, rows["run"]!.bench]).toEqual([1, { sharedInputs: ["size.json"] }]);
+});
+
+test.for([
+  ["task", BROKEN, []],
+  ["import", "syntax error", []],
+  ["build", "syntax error", ["--build", "node lib.js"]],
+] as const)("the repair of the base's %s is undecided", async ([, lib, flags]) => {
+  const made = new Repository({ "a.bench.js": BENCH, "lib.js": lib });
+  made.commit({ "lib.js": loop(1) });
+  const { code, rows } = await gate(made, "--strict", ...flags);
+  expect([code, rows["run"]]).toMatchObject([3, { status: "missing-base", failsInBase: true }]);
+});
+
+test("a broken base excuses no broken head", async (context) => {
+  onlyInFull(context);
+  const made = new Repository({ "a.bench.js": BENCH, "lib.js": "syntax error" });
+  made.commit({ "lib.js": BROKEN });
+  expect((await gate(made, "--build", "node lib.js")).code).toBe(4);
+  await expect(gate(made, "--build", "node none.js")).rejects.toThrow("does not build");
+});
