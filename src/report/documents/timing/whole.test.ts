@@ -406,20 +406,14 @@ describe("a gate in a terminal", () => {
     const id = "scenario/a.yaml";
     const outcome = {
       kind: "cluster",
-      scope: "end-to-end",
+
       metric: "commitRate",
       label: "commits per second",
       unit: "number",
       exact: { base: 100, head: 90 },
     } as const;
     const rows = [
-      timed(
-        id,
-        "improved",
-        -0.5,
-        {},
-        { metric: "round", label: "time per round", scope: "end-to-end" },
-      ),
+      timed(id, "improved", -0.5, {}, { metric: "round", label: "time per round", isTrial: true }),
       timed(id, "regressed", Math.log(0.9), {}, { ...outcome, rounds: [] }),
     ];
     const { status, tables, chart } = pairedContent([gateOf(rows)]);
