@@ -22,7 +22,7 @@ export const USAGE_FLAGS: readonly string[] = [
 export interface UsageRequest {
   readonly ask: "usage";
   readonly source: VariantSource;
-  /** The calls of each half of the measurement, or the time that the first half should take. */
+  /** The calls of each half of the measurement, or the time that the first half should take. With 0 calls, only `load` is valid. */
   readonly extent: { readonly calls: number } | { readonly ms: number };
 }
 

@@ -33,12 +33,14 @@ export async function measureUsage(
   prepare: (loaded: () => void) => Promise<ReadyVariant | null>,
 ): Promise<Usage | null> {
   wasmBytes ??= watchMemories();
-  let baselineBytes = liveBytes();
+  const isLoadOnly = "calls" in extent && extent.calls === 0;
+  const bytesNow = isLoadOnly ? () => 0 : liveBytes;
+  let baselineBytes = bytesNow();
   let start = moment();
   const variant = await prepare(() => {
     // The file has loaded. Charge the cost so far to it, and measure the task from here.
     loading.ns += nsSince(start);
-    const loadedBytes = liveBytes();
+    const loadedBytes = bytesNow();
     loading.bytes += loadedBytes - baselineBytes;
     baselineBytes = loadedBytes;
     start = moment();
@@ -46,6 +48,13 @@ export async function measureUsage(
   const load = loading.ns + nsSince(start);
   if (variant === null) return null;
   try {
+    if (isLoadOnly)
+      return {
+        values: { allocated: 0, retained: 0, held: 0, load },
+        grownBytes: 0,
+        calls: 0,
+        ms: 0,
+      };
     const calls = await firstHalf(variant, extent);
     const middle = await settledBytes();
     start = moment();
