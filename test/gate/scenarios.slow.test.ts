@@ -89,7 +89,7 @@ it("runs the head's scenario on both sides, so a lighter load hides nothing", as
   expect(record.rows.find(({ id }) => id === ID)!.bench).toEqual({ shared: "round.bench.yaml" });
   expect(renderTimingComment([record])).toContain("both sides ran");
   expect(pairedContent([record]).facts).toContainEqual(
-    expect.objectContaining({ name: `falsePositiveRate of ${ID}`, verdict: "worse" }),
+    expect.objectContaining({ name: `False positives when full: ${ID}`, verdict: "worse" }),
   );
 });
 

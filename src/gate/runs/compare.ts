@@ -17,7 +17,7 @@ import { compareSeeds, type Pair, type SeedTest } from "./seed-verdict.js";
 /** A smaller change of a simulation is seldom intended, or worth a failed job. */
 const FLOOR_MIN = 0.05;
 
-type Ran = Pick<RunPair, "trials">;
+type Ran = Pick<RunPair, "trials" | "waited">;
 export type Round<Result = Ran> = Result & Pick<MeasuredRound, "confirms" | "costMs">;
 /** "confirm" asks for an extra round that confirms a slowdown. */
 export type NextRound = "measure" | "confirm" | "stop";
@@ -117,13 +117,15 @@ export function timedRounds(
   warmUpTrials: number,
   msOf: (trial: Trial) => number | undefined,
 ): MeasuredRound[] {
-  return rounds.flatMap(({ trials, confirms, costMs }, seed) => {
+  return rounds.flatMap(({ trials, confirms, costMs, waited }, seed) => {
     const timed = trialPairs([{ trials }]).slice(warmUpTrials);
     const gossipRounds = sum(timed, ({ base }) => Math.max(1, base.rounds));
     const nsOf = (side: "base" | "head"): number =>
       (NS_PER_MS * sum(timed, (pair) => msOf(pair[side]) ?? 0)) / gossipRounds;
     const ns = { base: nsOf("base"), head: nsOf("head") };
-    return ns.base > 0 && ns.head > 0 ? { ...valueRound({ seed, confirms }, ns), costMs } : [];
+    return ns.base > 0 && ns.head > 0
+      ? { ...valueRound({ seed, confirms }, ns), costMs, waited }
+      : [];
   });
 }
 

@@ -6,6 +6,7 @@ import type { SideGuard } from "../copies/origins.js";
 /** A measure that does not depend on the machine. */
 export interface Outcome {
   readonly name: string;
+  readonly label?: string;
   readonly unit: string;
   readonly better?: "lower" | "higher" | undefined;
   /** Set for the time until an event that may be unnecessary. It was needed only if this measure has reached 1. */

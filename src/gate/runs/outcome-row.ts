@@ -18,14 +18,14 @@ export function outcomeRow(
   trials: readonly Sides<Trial>[],
   level: number,
 ): TimingRow {
-  const { name, unit, better } = outcome;
+  const { name, label, unit, better } = outcome;
   const isTime = unit === "ms" || unit === "rounds";
   const pairs = trials.map((pair) => valuesOf(pair, outcome));
   const allowance = outcome.isLoad ? loadAllowance(name, empty.size, trials) : 0;
   const why = trials.find(({ head }) => head.unsure?.measures.includes(name))?.head.unsure?.why;
   const missWords = why === undefined ? "unknown" : `unknown (${why})`;
   const test = { better, allowance, ...(!isTime && { missWords }) };
-  const row = withSeeds({ ...empty, metric: name, unit }, pairs, { ...test, level });
+  const row = withSeeds({ ...empty, metric: name, label, unit }, pairs, { ...test, level });
   const isWorseAlone = compareSeeds(pairs, row.verdict.floor, test).verdict.state === "regressed";
   if (row.verdict.state === "inconclusive" && isWorseAlone) return { ...row, looksWorse: true };
   const isNowReached = isTime && row.verdict.state === "improved";

@@ -1,4 +1,5 @@
 /** Runs the same trials in the base and in the head, each in a new process of this hearsay. They take short turns. */
+import { probedWaitShare } from "../../shared/core-wait.js";
 import { TrialFailure } from "../../shared/errors.js";
 import { runInLockstep, type Step } from "../../shared/lockstep.js";
 import { guardOf } from "../copies/origins.js";
@@ -68,6 +69,8 @@ export async function openRun(source: RunSource, signal: AbortSignal): Promise<O
 export interface RunPair {
   readonly opened: Sides<Opened>;
   readonly trials: Sides<readonly Trial[]>;
+  /** How busy the machine was just afterwards. The sides' own waits would include those for each other. */
+  readonly waited?: number;
 }
 
 /**
@@ -104,5 +107,6 @@ export async function runPair(
   return {
     opened: { base: base.opened!, head: head.opened! },
     trials: { base: base.trials, head: head.trials },
+    waited: probedWaitShare(() => performance.now()),
   };
 }
