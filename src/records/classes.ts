@@ -19,7 +19,7 @@ export function hashOfClass(
   );
 }
 
-/** The environment of a user's benchmark. That never asks for huge pages, so they are no part of its class. */
+/** The environment of a user's benchmark. Few of them ask for huge pages, so these are no part of its class. */
 export function withoutPages(environment: Environment): Environment {
   const hasSmallPages = environment.class === hashOfClass(environment, true);
   return hasSmallPages ? { ...environment, class: hashOfClass(environment, false) } : environment;
