@@ -1,33 +1,37 @@
 /**
  * Stores the views of a peer sampling service, one "row" per node. The row of node v is at ROWS_AT + v * ROW_BYTES.
  * It contains u32 ids[SLOTS], then u16 ages[SLOTS rounded up to 8]. SLOTS is the maximum view size (VIEW), rounded up
- * for SIMD. Entries use the first slots; free slots contain NO_PEER.
+ * for SIMD. Entries use the first slots; free slots contain NO_PEER, with the age 0.
  * `c` is the address of the service's context (context.ts).
  */
 import { getBit, getU16, getU32, mul32, setU16, setU32 } from "../memory";
-import { readRows } from "../kernels/read-ahead";
 import {
   AGES_OFFSET, ALIVE_AT, CUT_END, CUT_FIRST, ENTRIES, MESSAGES, NO_PEER, OTHERS_END, OTHERS_FIRST, ROWS_AT, ROW_BYTES, SCRATCH_AT,
   VIEW,
 } from "./context";
-import { listInOrder } from "./order";
 
 /** Nodes act in batches of this size, so that their rows can be prefetched together. A multiple of 4. */
 export const BATCH: u32 = 64;
 /**
  * Byte offsets in the scratch space:
  *
- *     0             u32[BATCH]: the nodes of the batch
- *     BATCH_PEERS   u32[BATCH]: the peer that each will contact
- *     FETCHED       the word that keepLoads writes
- *     BATCH_BYTES   free for the protocol
+ *     0               u32[BATCH]: the nodes of the batch
+ *     BATCH_PEERS     u32[BATCH]: the peer that each will contact, or the node itself if there is none
+ *     BATCH_CHOICES   u32[BATCH]: the peer's slot in the node's view; in HyParView, the hops of the walk to the peer
+ *     BATCH_MARKS     u8[MARKS]: by the low bits of an id, whether this batch may have changed that row
+ *     FETCHED         the word that keepLoads writes
+ *     BATCH_BYTES     free for the protocol
  */
 export const BATCH_PEERS: u32 = BATCH << 2;
-const FETCHED: u32 = BATCH_PEERS << 1;
+export const BATCH_CHOICES: u32 = BATCH << 3;
+export const BATCH_MARKS: u32 = BATCH_CHOICES + (BATCH << 2);
+export const MARKS: u32 = 2048;
+const FETCHED: u32 = BATCH_MARKS + MARKS;
 export const BATCH_BYTES: u32 = FETCHED + 128;
+/** In place of a turn's index among the samples that were drawn for its batch: the turn must draw its own. */
+export const NOT_DRAWN: u32 = 0xff;
 
-const ID_BYTES: u32 = 4;
-const CACHE_LINE_WORDS: u32 = 16;
+const CACHE_LINE_BYTES: u32 = 64;
 
 export function rowOf(c: u32, node: u32): u32 {
   return getU32(c, ROWS_AT) + mul32(node, getU32(c, ROW_BYTES));
@@ -37,9 +41,10 @@ export function agesOf(c: u32, row: u32): u32 {
   return row + getU32(c, AGES_OFFSET);
 }
 
-/** The number of entries in a row. */
+/** The number of entries in a row. @inline */
 export function sizeOf(c: u32, row: u32): u32 {
   let size = getU32(c, VIEW);
+  if (getU32(row, size - 1) != NO_PEER) return size; // Nearly all views are full.
   while (size > 0 && getU32(row, size - 1) == NO_PEER) size--;
   return size;
 }
@@ -85,36 +90,21 @@ export function setEntry(c: u32, row: u32, slot: u32, id: u32, age: u32): void {
   setU16(agesOf(c, row), slot, age);
 }
 
-/**
- * Starts a batch: writes its nodes to the scratch space, and prefetches their rows. Nodes act in a random order
- * (order.ts), and the batch has up to BATCH of those at positions first .. end - 1.
- * @returns the number of nodes in the batch
- */
-export function openBatch(c: u32, first: u32, end: u32): u32 {
-  const list = getU32(c, SCRATCH_AT);
-  const count = end - first < BATCH ? end - first : BATCH;
-  listInOrder(c, list, first, count);
-  fetchRows(c, list, count);
-  return count;
-}
-
 /** Prefetches the rows of `count` nodes, so that the cache misses overlap. */
 export function fetchRows(c: u32, nodes: u32, count: u32): void {
-  keepLoads(c, readRows(getU32(c, ROWS_AT), getU32(c, ROW_BYTES), nodes, ID_BYTES, count));
+  fetchFronts(c, nodes, count, getU32(c, ROW_BYTES));
 }
 
-/** Prefetches the first `bytes` bytes of each node's row, and its alive bit. */
+/**
+ * Prefetches the first `bytes` bytes of each node's row. It reads the first cache line of every row before any second
+ * one, which the processor has often loaded by then.
+ */
 export function fetchFronts(c: u32, nodes: u32, count: u32, bytes: u32): void {
-  const rows = getU32(c, ROWS_AT);
   const rowBytes = getU32(c, ROW_BYTES);
-  const alive = getU32(c, ALIVE_AT);
-  const words = bytes >>> 2;
   let checksum: u32 = 0;
-  for (let k: u32 = 0; k < count; k++) {
-    const node = getU32(nodes, k);
-    const row = rows + mul32(node, rowBytes);
-    checksum = checksum ^ getU32(alive, node >>> 5); // A word has the bits of 32 nodes.
-    for (let word: u32 = 0; word < words; word += CACHE_LINE_WORDS) checksum = checksum ^ getU32(row, word);
+  for (let offset: u32 = 0; offset < bytes; offset += CACHE_LINE_BYTES) {
+    const lines = getU32(c, ROWS_AT) + offset;
+    for (let k: u32 = 0; k < count; k++) checksum = checksum ^ getU16(lines + mul32(getU32(nodes, k), rowBytes), 0);
   }
   keepLoads(c, checksum);
 }

@@ -43,7 +43,7 @@ if (existsSync(${JSON.stringify(flag)}) && !("isForBoth" in WebAssembly)) {
   ))();
   WebAssembly.isForBoth = true;
   WebAssembly.Instance = function (module, imports) {
-    if (!Module.exports(module).some(({ name }) => name === "cyclonRound")) return new Instance(module, imports);
+    if (!Module.exports(module).some(({ name }) => name === "runInOrder")) return new Instance(module, imports);
     bundle ??= load();
     const { memory } = imports.env;
     const over = (call) => (...values) => {

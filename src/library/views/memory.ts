@@ -32,7 +32,7 @@ const SCAMP_ROW_BYTES = 16;
 /** The capacity of one chunk of a SCAMP list. */
 export const IDS_PER_CHUNK = 15;
 /** A HyParView row starts with two u32 words: the sizes of its active and its passive view. */
-const HYPARVIEW_HEADER_BYTES = 8;
+export const HYPARVIEW_HEADER_BYTES = 8;
 const ID_BYTES = 4;
 const AGE_BYTES = 2;
 const VECTOR_BYTES = 16;

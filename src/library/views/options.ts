@@ -96,7 +96,7 @@ const COMMON = ["protocol", "nodes", "nodesMax", "seed", "backend"] as const;
 
 /** Maximum view size. An exchange buffer is half a view, and must fit in a 32-bit mask. */
 const VIEW_MAX = 64;
-/** At 64 bytes per node, this many nodes fill WebAssembly's address space. */
+/** At 64 bytes per node, this many nodes fill WebAssembly's address space. The kernel joinRows relies on both limits. */
 const NODES_MAX = 2 ** 26;
 
 /** Validated options with defaults applied, in the form that assembly/views expects. */

@@ -2,7 +2,8 @@
  * Builds an overlay for use as a run's network. It runs the overlay's protocol for some rounds, then returns the views
  * and the state from which a trial continues.
  */
-import { rowLayout, rowWords, type ContextWords } from "./memory.js";
+import { NO_PEER } from "../../../assembly/views/context.js";
+import { HYPARVIEW_HEADER_BYTES, rowLayout, rowWords, type ContextWords } from "./memory.js";
 import { checkOptions, type PeerSamplingOptions, type ViewProtocol } from "./options.js";
 import { OVERLAYS, type OverlayName } from "./presets.js";
 import { PeerSamplingService } from "./service.js";
@@ -22,6 +23,9 @@ export interface LiveViews {
   /** The raw view memory, `rowBytes` per node. */
   readonly rows: Uint32Array;
 }
+
+/** What is known of the views before they are built. */
+export type ViewRules = Omit<LiveViews, "rows">;
 
 export interface BuiltOverlay {
   /** The peers of node v are targets[offsets[v] .. offsets[v + 1]). */
@@ -61,23 +65,51 @@ export function buildOverlay(
       onRound?.(round, ROUNDS);
       service.run(1);
     }
-    const { offsets, targets } = service.links();
-    const settings = checkOptions(options);
-    const { protocol } = settings;
-    if (protocol === "scamp") return { offsets, targets, live: undefined };
-    const live = {
-      protocol,
-      words: rowWords(settings),
-      rowBytes: rowLayout(settings).rowBytes,
-      view: settings.view,
-      rounds: ROUNDS,
-      wire: protocol === "hyparview" ? TCP_WIRE_BYTES : UDP_WIRE_BYTES,
-      rows: service.rows(),
-    };
-    return { offsets, targets, live };
+    const rules = viewRules(name, nodes, view);
+    if (rules === undefined) return { ...service.links(), live: undefined };
+    return overlayOf({ ...rules, rows: service.rows() });
   } finally {
     service.dispose();
   }
+}
+
+/** Undefined for SCAMP. */
+export function viewRules(
+  name: OverlayName,
+  nodes: number,
+  view: number | undefined,
+): ViewRules | undefined {
+  const settings = checkOptions({
+    ...resizePreset(name, nodes, view),
+    nodes,
+  } as PeerSamplingOptions);
+  const { protocol } = settings;
+  if (protocol === "scamp") return undefined;
+  return {
+    protocol,
+    words: rowWords(settings),
+    rowBytes: rowLayout(settings).rowBytes,
+    view: settings.view,
+    rounds: ROUNDS,
+    wire: protocol === "hyparview" ? TCP_WIRE_BYTES : UDP_WIRE_BYTES,
+  };
+}
+
+/** Adds the graph that the views form. */
+export function overlayOf(live: LiveViews): BuiltOverlay {
+  const { protocol, rows, rowBytes, view } = live;
+  const nodes = rows.byteLength / rowBytes;
+  const headerBytes = protocol === "hyparview" ? HYPARVIEW_HEADER_BYTES : 0;
+  const offsets = new Uint32Array(nodes + 1);
+  const targets = new Uint32Array(nodes * view);
+  let entries = 0;
+  for (let node = 0; node < nodes; node++) {
+    const first = (node * rowBytes + headerBytes) >>> 2;
+    for (let at = first; at < first + view && rows[at] !== NO_PEER; at++)
+      targets[entries++] = rows[at]!;
+    offsets[node + 1] = entries;
+  }
+  return { offsets, targets: targets.subarray(0, entries), live };
 }
 
 /** Adapts a preset to a view size, including the parameters that depend on that size. */

@@ -1,7 +1,7 @@
 /** The twins of the kernels over rows write the same bytes: for each length of a tail, and for equal values. */
 import { expect, it } from "vitest";
 import { grid, span } from "../../../test/random.js";
-import { onTwins } from "../../../test/engine/twins.js";
+import { onTwins, type Arena } from "../../../test/engine/twins.js";
 
 const SIZES = [...span(1, 18), 31, 32, 33, 63, 64, 65, 127, 128];
 const FLAG = 0x40000000;
@@ -46,10 +46,21 @@ it("a subject is silent from one tick above its limit, at each place of a row", 
   expect(digest).toMatchSnapshot();
 });
 
+/** Calls oldestSlot with the ages of the free slots set to 0, as it requires. Other kernels find noise there. */
+function oldestOf(a: Arena, ages: number, size: number): number {
+  const { buffer, byteOffset } = a.u32(ages, 0);
+  const free = new Uint16Array(buffer, byteOffset + 2 * size, -size & 7);
+  const noise = free.slice();
+  free.fill(0);
+  const slot = a.kernels.oldestSlot(ages, size);
+  free.set(noise);
+  return slot;
+}
+
 it("ages of views", () => {
   const digest = onTwins(grid(SIZES, [0, 32_766, 65_531]), (a, [size, least]) => {
     const ages = a.put(Uint16Array.from(a.words(size, () => least + a.below(5))));
-    a.kernels.oldestSlot(ages, size);
+    oldestOf(a, ages, size);
     for (const rank of [1, 2, 1 + a.below(size), size]) {
       a.kernels.rankedValue(ages, size, Math.min(rank, size));
     }
@@ -61,7 +72,7 @@ it("ages of views", () => {
 it("the oldest entry at each slot", () => {
   const digest = onTwins(grid(span(0, 25), [0, 9]), (a, [slot, age]) => {
     const ages = a.put(Uint16Array.from(a.words(26, (i) => age + Number(i === slot))));
-    expect(a.kernels.oldestSlot(ages, 26)).toBe(slot);
+    expect(oldestOf(a, ages, 26)).toBe(slot);
     expect(a.kernels.rankedValue(ages, 26, 1)).toBe(age + 1);
     expect(a.kernels.rankedValue(ages, 26, 2)).toBe(age);
   });
@@ -103,9 +114,11 @@ it("values within limits", () => {
       [5, 4],
     ] as const) {
       const count = values.filter((value) => value >= least + low && value <= least + high).length;
-      expect(
-        a.kernels.listWithin(a.noise(size), a.put(values), size, least + low, least + high),
-      ).toBe(count);
+      // The byte after the list may be overwritten, but none beyond `size`.
+      const list = a.noise(count, Number(count < size));
+      expect(a.kernels.listWithin(list, a.put(values), size, least + low, least + high)).toBe(
+        count,
+      );
     }
   });
 });
@@ -137,6 +150,76 @@ it("full views swap their listed entries, unless one knows an entry of the other
     );
     if (!isKnown) expect([...a.u32(peerRow!, count)]).toEqual(given);
   });
+});
+
+it("a swap of ids that differ only above 16 bits either happens or changes no row", () => {
+  const outcomes = new Set<number>();
+  onTwins([1], (a) => {
+    const before = [
+      [1, 2, 3, 4, 0, 0],
+      [65_536 + 2, 6, 7, 8, 0, 0],
+    ];
+    const swapped = [
+      [65_536 + 2, 2, 3, 4, 0, 0],
+      [9, 6, 7, 8, 0, 0],
+    ];
+    const rows = before.map((words) => a.put(words));
+    const outcome = a.unlogged.swapListed(rows[0]!, rows[1]!, 4, a.zeros(1), a.zeros(1), 1, 0, 9);
+    expect(rows.map((row) => [...a.u32(row, 6)])).toEqual(outcome === 1 ? swapped : before);
+    outcomes.add(outcome);
+  });
+  expect([...outcomes]).toEqual([0, 1]);
+});
+
+it("copies of ids", () => {
+  onTwins([0, ...SIZES], (a, count) => {
+    const ids = a.words(count);
+    const to = a.noise(4 * count + 4) + 4;
+    a.kernels.copyIds(to, a.put(ids), count);
+    expect(a.u32(to, count)).toEqual(ids);
+  });
+});
+
+it("joined rows have each id once, with its larger stamp", () => {
+  onTwins(
+    grid([1, 7, 20, 21, 64], [0, 1, 19, 20, 21, 41, 64], [1, 8192, 2 ** 19]),
+    (a, [size, peerSize, step]) => {
+      // Ids with equal low bits share a cell in the TypeScript twin, and WASM's keys have room for 26 bits.
+      const entriesOf = (count: number): Map<number, number> => {
+        const entries = new Map<number, number>();
+        while (entries.size < count)
+          entries.set(2 ** 26 - 1 - step * a.below(100), a.oneOf([0, 5, 32_768, 65_534]));
+        return entries;
+      };
+      const rowOf = (entries: Map<number, number>): number => {
+        const row = a.words(96, () => 0xffffffff);
+        row.set([...entries.keys()]);
+        new Uint16Array(row.buffer, 256).fill(0).set([...entries.values()]);
+        return a.put(row);
+      };
+      const own = entriesOf(size);
+      const other = entriesOf(peerSize);
+      const total = size + peerSize;
+      const ids = a.noise(4 * total, 4 * 7);
+      const stamps = a.noise(2 * total, 2 * 7);
+      const repeats = a.kernels.joinRows(
+        ids,
+        stamps,
+        a.scratch(80),
+        rowOf(own),
+        size,
+        rowOf(other),
+        peerSize,
+        256,
+      );
+      expect(repeats).toBe([...other.keys()].filter((id) => own.has(id)).length);
+      expect([...a.u32(ids, total)]).toEqual([...own.keys(), ...other.keys()]);
+      expect([...new Uint16Array(a.u32(stamps, 0).buffer, stamps, total)]).toEqual([
+        ...[...own].map(([id, stamp]) => Math.max(stamp, other.get(id) ?? 0) + 1),
+        ...[...other].map(([id, stamp]) => (own.has(id) ? 0 : stamp + 1)),
+      ]);
+    },
+  );
 });
 
 it("neighbours of a block, also for biased words", () => {

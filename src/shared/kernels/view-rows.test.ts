@@ -37,8 +37,9 @@ describe.each(["wasm", "ts"] as const)("view rows on %s", (backend) => {
     expect(read16(at, values.length + 8)).toEqual([...aged, ...Array<number>(8).fill(7)]);
   });
 
-  test.prop([ages, age])("finds the oldest entry, whatever follows the view", (values, beyond) => {
-    write16(at, [...values, ...Array<number>(8).fill(beyond)]);
+  test.prop([ages, age])("finds the oldest entry, whatever follows the row", (values, beyond) => {
+    const freeSlots = Array<number>(-values.length & 7).fill(0);
+    write16(at, [...values, ...freeSlots, ...Array<number>(8).fill(beyond)]);
     expect(kernels.oldestSlot(at, values.length)).toBe(values.indexOf(Math.max(...values)));
   });
 

@@ -4,7 +4,11 @@
  * `description`. A graph is stored as a `Csr` (compressed sparse rows): `targets` lists the neighbours of all nodes,
  * and `offsets` says where each node's list begins. An undirected edge appears in two lists.
  */
-import type { BuiltOverlay, OnRound } from "../../library/views/overlay.js";
+import type {
+  BuiltOverlay,
+  OnRound,
+  buildOverlay as BuildOverlay,
+} from "../../library/views/overlay.js";
 import { basename } from "node:path";
 import { checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -57,6 +61,19 @@ export interface NetworkSpec extends Omit<NetworkValues, "topology" | "latency" 
   readonly lossRatio: number;
 }
 
+export interface BuildOptions {
+  /** Names a field in error messages, by the flag or file line that set it. */
+  readonly label?: FieldNames["label"];
+  readonly onRound?: OnRound | undefined;
+  /** The run's workers, for a wrapper that can start threads and sets `firstOverlay`. */
+  readonly workers?: number;
+  /** Builds the overlay of the first seed, in place of `buildOverlay`. */
+  readonly firstOverlay?: (...overlay: Parameters<typeof BuildOverlay>) => Promise<BuiltOverlay>;
+}
+
+/** An overlay is a topology built by simulating a protocol such as Cyclon. With this many nodes it takes seconds. */
+export const SLOW_OVERLAY_NODES = 200_000;
+
 /** Node ids are u32, and 2^32 - 1 is kept free. */
 const NODES_RANGE = RUN.nodes.range;
 
@@ -74,28 +91,27 @@ export async function buildNetwork(
   seed: number,
   onRound?: OnRound,
 ): Promise<Network> {
-  return (await buildForFirstSeed(spec, nodes, seed, onRound)).network;
+  return (await buildForFirstSeed(spec, nodes, seed, { onRound })).network;
 }
 
 /**
  * Like `buildNetwork`, but each trial gets its own random graph, unless the spec sets `graphSeed` or the network is
  * large.
- * @param label names a field in error messages, by the flag or file line that set it
  */
 export async function buildRunNetwork(
   spec: NetworkSpec,
   nodes: number,
   seed: number,
-  label?: FieldNames["label"],
-  onRound?: OnRound,
+  options: BuildOptions = {},
 ): Promise<Network> {
+  const { label } = options;
   // `fieldIn` can name a field differently in the middle of an error message (`later`). Use `label` there too.
   const field = fieldIn("network", { label, later: label });
   const { network: first, graphOfSeed } = await buildForFirstSeed(
     spec,
     nodes,
     seed,
-    onRound,
+    options,
     field,
   );
   // `withPlaces` draws each trial's cities, once the protocol's committees are known.
@@ -116,7 +132,7 @@ async function buildForFirstSeed(
   spec: NetworkSpec,
   nodes: number,
   firstSeed: number,
-  onRound: OnRound | undefined,
+  { onRound, firstOverlay }: BuildOptions,
   field = fieldIn("network"),
 ): Promise<{ network: Network; graphOfSeed: Graphs["of"] }> {
   const reader = new SettingsReader(NETWORK, spec, field);
@@ -128,7 +144,10 @@ async function buildForFirstSeed(
   const fixedSeed = spec.graphSeed === undefined ? {} : { graphSeed: reader.number("graphSeed") };
   const seed = fixedSeed.graphSeed ?? firstSeed;
   const topologyOf = await topologyBuilder(spec, reader, nodes);
-  const topology = topologyOf({ seed, onRound });
+  const overlay = isOverlay(spec.topology)
+    ? await firstOverlay?.(spec.topology, nodes, seed, viewSizeOf(spec, reader, nodes), onRound)
+    : undefined;
+  const topology = topologyOf({ seed, onRound, overlay });
   const latency = latencyOf(spec, reader, topology.part, firstSeed);
   const zones = zonesOf(reader, topology.part.nodes);
   const sameForAllSeeds = { latency: latency.part, zones };
@@ -168,6 +187,8 @@ async function buildForFirstSeed(
 interface GraphOptions {
   readonly seed: number;
   readonly onRound?: OnRound | undefined;
+  /** The overlay of this seed, if it is built already. */
+  readonly overlay?: BuiltOverlay | undefined;
 }
 
 /** Reads the file or loads the code that the topology needs, and returns a function that builds it for a seed. */
@@ -208,11 +229,15 @@ async function overlayBuilder(
   nodes: number,
 ): Promise<(options: GraphOptions) => Described<Topology>> {
   const { buildOverlay } = await import("../../library/views/overlay.js");
-  const degreeMax = name === "hyparview" ? Math.min(ACTIVE_MAX, nodes - 1) : nodes - 1;
-  // SCAMP has no degree setting, because it sizes its views itself.
-  const degree = name === "scamp" ? undefined : degreeOf(spec, reader, nodes, degreeMax);
-  return ({ seed, onRound }) =>
-    topologyOfOverlay(spec, reader, buildOverlay(name, nodes, seed, degree, onRound), degree);
+  const degree = viewSizeOf(spec, reader, nodes);
+  return ({ seed, onRound, overlay = buildOverlay(name, nodes, seed, degree, onRound) }) =>
+    topologyOfOverlay(spec, reader, overlay, degree);
+}
+
+/** Undefined for SCAMP, which sizes its views itself. */
+function viewSizeOf(spec: NetworkSpec, reader: Reader, nodes: number): number | undefined {
+  const degreeMax = spec.topology === "hyparview" ? Math.min(ACTIVE_MAX, nodes - 1) : nodes - 1;
+  return spec.topology === "scamp" ? undefined : degreeOf(spec, reader, nodes, degreeMax);
 }
 
 /**

@@ -16,10 +16,10 @@ const CACHE_BYTES_MAX = 2 ** 27;
 const GRAPH_BYTES = 1024;
 
 /**
- * Returns a memoised `buildRunNetwork`. The loss ratio does not affect the graph, so it is left out of the cache key
+ * Returns a memoised `build`. The loss ratio does not affect the graph, so it is left out of the cache key
  * and set on each result.
  */
-export function networkBuilder(): BuildNetwork {
+export function networkBuilder(build = buildRunNetwork): BuildNetwork {
   const networksByKey = new Map<string, Promise<Network>>();
   // The size of the cached graphs of all networks together.
   let cachedBytes = 0;
@@ -38,11 +38,11 @@ export function networkBuilder(): BuildNetwork {
     };
     return { ...network, graphs: { ...graphs, of: graphOfSeed } };
   };
-  return async (spec, nodes, seed, label) => {
+  return async (spec, nodes, seed, options) => {
     const { lossRatio } = spec;
     const key = JSON.stringify([{ ...spec, lossRatio: 0 }, nodes, seed]);
     const network =
-      networksByKey.get(key) ?? buildRunNetwork(spec, nodes, seed, label).then(withGraphCache);
+      networksByKey.get(key) ?? build(spec, nodes, seed, options).then(withGraphCache);
     networksByKey.set(key, network);
     const { description, ...rest } = await network;
     return { ...rest, lossRatio, description: { ...description, lossRatio } };

@@ -4,6 +4,7 @@ import type { RunRecord, ScenarioRecord } from "../../records/run/record.js";
 import { TrialFailure } from "../../shared/errors.js";
 import { isMapping } from "../../shared/json.js";
 import { resolveParameters } from "../scenario/parameters.js";
+import { buildWithWorkers } from "./overlay-threads.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
 import { runChecked } from "./check-steps.js";
@@ -107,5 +108,5 @@ async function resolveSettings(id: string, given: Partial<ScenarioSettings>): Pr
   const { name: _, ...checked } = scenarios[0]!;
   const named = settings.name === undefined ? checked : { ...checked, name: settings.name };
   const layer = { settings: named, label: (field: string) => field };
-  return resolveScenario([await withFilterFiles(layer, [layer])]).build();
+  return resolveScenario([await withFilterFiles(layer, [layer])]).build(buildWithWorkers);
 }

@@ -1,5 +1,6 @@
 /** Notes on workers that a trial cannot use. */
 import { expect, it } from "vitest";
+import { SHARED_VIEWS_NODES_MIN } from "../engine/bits/overlay-plan.js";
 import { scenarioOf } from "../scenario/resolve.js";
 import { workerNotes } from "./worker-notes.js";
 
@@ -15,3 +16,23 @@ it.each([
   const notes = workerNotes(await scenarioOf({ protocol, nodes, workers }), cores);
   expect(notes.join().split(":")[0]).toBe(note);
 });
+
+it.each([
+  ["cyclon", 5000, [], /views below/],
+  ["cyclon", SHARED_VIEWS_NODES_MIN, ["10%@2"], /^$/],
+  ["hyparview", SHARED_VIEWS_NODES_MIN, [], /^$/],
+  ["hyparview", SHARED_VIEWS_NODES_MIN, ["10%@2"], /repairs/],
+] as const)(
+  "views of %s with %d nodes and the crashes %j",
+  async (topology, nodes, crash, note) => {
+    // The notes do not read the views, so a small overlay stands in for them.
+    const small = await scenarioOf({
+      protocol: "push",
+      nodes: 50,
+      workers: 2,
+      network: { topology },
+      crash: [...crash],
+    });
+    expect(workerNotes({ ...small, nodes }, 2).join()).toMatch(note);
+  },
+);

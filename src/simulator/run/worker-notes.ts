@@ -2,13 +2,30 @@
 import { availableParallelism } from "node:os";
 import { formatCount } from "../../shared/units.js";
 import { BLOCK_NODES } from "../engine/bits/bit-rounds.js";
-import { planTrial } from "../engine/plan/plan.js";
+import { SHARED_VIEWS_NODES_MIN } from "../engine/bits/overlay-plan.js";
+import { planTrial, type TrialPlan } from "../engine/plan/plan.js";
 import type { Scenario } from "../scenario/scenario.js";
 
 export function workerNotes(scenario: Scenario, cores = availableParallelism()): string[] {
-  const { workers, nodes, clock } = scenario;
-  if (workers === 1) return [];
+  if (scenario.workers === 1) return [];
   const plan = planTrial({ ...scenario, observe: false });
+  return [...shardNotes(plan, cores), ...viewNotes(plan, scenario)];
+}
+
+function viewNotes({ overlay, nodes }: TrialPlan, { network }: Scenario): string[] {
+  if (overlay === undefined) return [];
+  const serial = "only one worker exchanges views";
+  if (nodes < SHARED_VIEWS_NODES_MIN)
+    return [`${serial} below ${formatCount(SHARED_VIEWS_NODES_MIN)} nodes`];
+  const { churn, outages = [], partitions = [] } = network.environment ?? {};
+  const mayLoseLinks = churn !== undefined || outages.length + partitions.length > 0;
+  return overlay.protocol === "hyparview" && mayLoseLinks
+    ? [`${serial} while HyParView repairs its links`]
+    : [];
+}
+
+function shardNotes(plan: TrialPlan, cores: number): string[] {
+  const { workers, nodes, clock } = plan;
   const shards = plan.path === "bits" ? Math.ceil(nodes / BLOCK_NODES) : plan.shards;
   const trial = `a trial of ${formatCount(nodes)} nodes on the ${clock.kind} clock`;
   const division = `${trial} has ${shards} ${shards === 1 ? "shard" : "shards"}`;
