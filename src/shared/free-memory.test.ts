@@ -1,6 +1,9 @@
 /** Free memory on systems that report it in different ways. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, it } from "vitest";
-import { freeBytes } from "./free-memory.js";
+import { emptyFolder } from "../../test/cli/hearsay.js";
+import { containerCacheBytes, freeBytes } from "./free-memory.js";
 
 it.each([
   ["darwin", "1.51.0", 8000],
@@ -8,4 +11,13 @@ it.each([
   ["linux", "1.51.0", 100],
 ] as const)("on %s with libuv %s", (platform, libuv, bytes) => {
   expect(freeBytes({ platform, libuv, availableBytes: 100, totalBytes: 16_000 })).toBe(bytes);
+});
+
+it("counts the cached files of the cgroup that sets the limit", () => {
+  const root = emptyFolder();
+  const folder = join(root, "sys/fs/cgroup");
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, "memory.max"), "1000\n");
+  writeFileSync(join(folder, "memory.stat"), "anon 100\ninactive_file 500\nactive_file 30\n");
+  expect([containerCacheBytes(1000, root), containerCacheBytes(2000, root)]).toEqual([530, 0]);
 });

@@ -121,6 +121,7 @@ it("records its choices, and replaces no option", async () => {
     "Cannot find module",
   );
   repository.commit({ "package.json": manifest({ build: "exit 0" }) });
+  repository.env["CI"] = "true";
   await expect(repository.gate(...COUNT)).rejects.toThrow("npm run build did not create it");
   repository.commit({ "perf/a.js": 'import "tinybench"; throw new Error("broken");' });
   await expect(repository.gate(...COUNT)).rejects.toThrow(/broken\n$/);

@@ -93,7 +93,7 @@ it("names changed sources that no row loads, and does not pass a row that loads 
     flaws: [{ kind: "stale" }],
   });
   const comment = readFileSync(join(repository.folder, "comment.md"), "utf8").replaceAll("\\", "");
-  expect(comment).toContain("No benchmark loads the changed source file src/b.js");
+  expect(comment).toContain("**The change was not measured: no benchmark loads src/b.js");
 });
 
 it("makes the calls of warmupIterations, and names edited code that still does not run", async () => {

@@ -1,4 +1,6 @@
 /** The work of `hearsay compare`: two built folders, two variants, or two tasks of a suite. */
+import { planOf, planText } from "../../gate/scripts/plan.js";
+import { printable } from "../../report/escape.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { withWorkingCopies } from "../../gate/copies/working-copies.js";
@@ -32,6 +34,8 @@ export async function runCompare(
     return measureSides("compare", sidesAtRoots, flags, context);
   };
   const roots = [base.root, head.root];
+  const plan = flags.suite && planOf(head.root, { ...flags, build: false });
+  if (plan && plan.runs.length > 0) context.note(`  ${printable(planText(plan))}`);
   // A user's suite is measured in temporary copies of the folders.
   const measuring =
     flags.suite === undefined ? measure(roots) : withWorkingCopies(roots, flags.suite, measure);

@@ -3,13 +3,13 @@ import { lstatSync } from "node:fs";
 import { join, relative } from "node:path";
 import { sourceFiles } from "../../gate/commits/git.js";
 import { ownProtocols } from "../../gate/exact/behaviour.js";
-import { isBenchScenario } from "../../gate/runs/files.js";
-import { findFiles, otherToolRefusal } from "../../gate/scripts/files.js";
+import { planOf } from "../../gate/scripts/plan.js";
 import { isOwnRepository, scriptsIn, selectBenchFiles } from "../../gate/suites/find.js";
 import { printable } from "../../report/escape.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { listingOf } from "../gate/find-benches.js";
 import { forksFile, historyFile, huntFile, pullRequestFile } from "./ci/github.js";
 import { gitlabFile, gitlabHuntFile } from "./ci/gitlab.js";
 import { readProject, type CiFile, type Project } from "./ci/project.js";
@@ -34,13 +34,25 @@ export interface CiFlags {
   readonly hunt?: readonly string[];
 }
 
+interface Benches {
+  readonly suite: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+const NO_BENCHES: Benches = { suite: [], warnings: [] };
+
 /**
  * Writes the CI files. Existing files are not changed, so --forks and --history can be added later.
  * @param cwd folder of the package
  * @returns what to do next.
  * @throws InputError when all files exist
  */
-export function writeCi(service: Service, flags: CiFlags, cwd = process.cwd()): string {
+export function writeCi(
+  service: Service,
+  flags: CiFlags,
+  cwd = process.cwd(),
+  found: Benches = NO_BENCHES,
+): string {
   const githubOnly = (["action", "forks", "history"] as const).find(
     (name) => flags[name] !== undefined,
   );
@@ -50,7 +62,14 @@ export function writeCi(service: Service, flags: CiFlags, cwd = process.cwd()): 
   if (flags.action !== undefined && !/^[\w.-]+\/[\w./-]+@[\w./-]+$/.test(flags.action)) {
     throw new InputError(`--action must be OWNER/REPO@REF, got ${shown(flags.action)}`);
   }
-  const project = readProject(cwd, flags.suite ?? [], flags.count, flags.hunt, flags.script);
+  const project = readProject(
+    cwd,
+    flags.suite ?? [],
+    flags.count,
+    flags.hunt,
+    flags.script,
+    found.suite,
+  );
   const repositoryRoot = project.top;
   const packageFolder = join(repositoryRoot, project.folder);
   const files = filesOf(service, project, flags).map((file) => {
@@ -65,30 +84,34 @@ export function writeCi(service: Service, flags: CiFlags, cwd = process.cwd()): 
   const fileNotes = files.map(({ exists, label, next: nextSteps }) =>
     exists ? unchangedNote({ label }) : `wrote ${label}\n${nextSteps}`,
   );
-  const warnings = project.warnings.map((line) => `warning: ${line}`);
+  const warnings = [...project.warnings, ...found.warnings.map(printable)].map(
+    (line) => `warning: ${line}`,
+  );
   return `${[...fileNotes, ...warnings].join("\n\n")}\n`;
 }
 
-/**
- * Looks for benchmarks as the gate's job will.
- * @returns the warnings, as text to append
- */
-export async function benchWarnings(flags: CiFlags, cwd = process.cwd()): Promise<string> {
-  if (!wantsGate(flags) || flags.suite !== undefined || isOwnRepository(cwd)) return "";
+/** Looks for benchmarks as the gate's job will. */
+export async function findBenches(flags: CiFlags, cwd = process.cwd()): Promise<Benches> {
+  if (!wantsGate(flags) || flags.suite !== undefined || isOwnRepository(cwd)) return NO_BENCHES;
   const warnings: string[] = [];
-  const named = await selectBenchFiles(cwd, scriptsIn(cwd), (line) => warnings.push(line));
-  const listed = await sourceFiles(cwd).catch(() => scriptsIn(cwd));
-  const search = { root: cwd, listed, named, script: flags.script, isBuilt: true };
-  const found = findFiles(search);
-  const refusal = otherToolRefusal(search, found);
-  const scenarios = listed.filter((file) => isBenchScenario(join(cwd, file)));
+  const files = await sourceFiles(cwd).catch(() => scriptsIn(cwd));
+  const listing = await listingOf(
+    cwd,
+    await selectBenchFiles(cwd, files, (line) => warnings.push(line)),
+  );
+  const { suite, refusal, leftOut } = planOf(
+    cwd,
+    { script: flags.script, isForJob: true },
+    listing,
+  );
+  warnings.push(...leftOut);
   if (refusal !== null) warnings.push(`${refusal}.`);
-  else if (found.suite.length + scenarios.length + ownProtocols(cwd).length === 0) {
+  else if (suite.length + ownProtocols(cwd).length === 0) {
     warnings.push(
       "The job will find no benchmarks. Give your benchmark files names like parse.bench.ts, or delete the job and generate it again with --suite FILE.",
     );
   }
-  return warnings.map((line) => `\nwarning: ${printable(line)}\n`).join("");
+  return { suite, warnings };
 }
 
 /** --hunt alone writes no job for the gate, which would fail in a project without benches. */

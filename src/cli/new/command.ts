@@ -101,6 +101,11 @@ async function writeTemplate(
 }
 
 async function writeCiJob(service: string, flags: CiFlags): Promise<string> {
-  const { benchWarnings, SERVICES, writeCi } = await import("./ci.js");
-  return writeCi(checkChoice("new ci", service, SERVICES), flags) + (await benchWarnings(flags));
+  const { findBenches, SERVICES, writeCi } = await import("./ci.js");
+  return writeCi(
+    checkChoice("new ci", service, SERVICES),
+    flags,
+    process.cwd(),
+    await findBenches(flags),
+  );
 }

@@ -30,6 +30,7 @@ export interface Manifest {
   readonly pnpm?: unknown;
   readonly scripts?: Texts;
   readonly packageManager?: string;
+  readonly devEngines?: { readonly packageManager?: { name?: string } | { name?: string }[] };
   readonly workspaces?: readonly string[] | { readonly packages?: readonly string[] };
 }
 
@@ -55,6 +56,12 @@ export function dependenciesOf(manifest: Manifest): Texts {
 /** The top folder as ".", and each folder below it that has a package.json, the outer ones first. */
 export async function packageFolders(top: string): Promise<string[]> {
   return packageFoldersAmong(await sourceFiles(top, ":(glob)**/package.json"));
+}
+
+/** Like `packageFolders`, but without git. */
+export function packageFoldersOnDisk(top: string): string[] {
+  const files = globSync("**/package.json", { cwd: top, exclude: ["**/node_modules/**"] });
+  return packageFoldersAmong(files.map((file) => file.replaceAll("\\", "/")));
 }
 
 export function packageFoldersAmong(files: readonly string[]): string[] {
@@ -108,9 +115,8 @@ export function neededPackages(
   workspace: string,
   folder: string,
 ): Map<string, string> {
-  const cwd = join(top, workspace);
-  const memberFolders = globSync("**/package.json", { cwd, exclude: ["**/node_modules/**"] })
-    .map((file) => posix.join(workspace, posix.dirname(file.replaceAll("\\", "/"))))
+  const memberFolders = packageFoldersOnDisk(join(top, workspace))
+    .map((packageFolder) => posix.join(workspace, packageFolder))
     .filter((packageFolder) => projectOf(top, packageFolder) === workspace);
   const folderByName = new Map(
     memberFolders.map((packageFolder) => [

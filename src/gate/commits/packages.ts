@@ -1,6 +1,7 @@
 /** Adjusts a commit's node_modules after its install or copy: missing tools, `file:` dependencies and hearsay's cache. */
 import fs, { existsSync, realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { TOOL_PACKAGES } from "../../shared/bench-tools.js";
 import { isFolder, isThere } from "../../shared/paths.js";
 import type { CommitSide, Installation } from "../copies/commit.js";
 import { below } from "../count/folder.js";
@@ -14,7 +15,7 @@ import {
 } from "./manifests.js";
 
 /** An old commit may run the head's benchmarks without having their benchmarking tool installed. */
-const BENCH_TOOLS = ["tinybench", "vitest", "mitata", "benchmark", "hearsay"];
+const BENCH_TOOLS = [...TOOL_PACKAGES, "hearsay"];
 
 /** @param installed the projects that ran their own install. A project is a folder with one install. */
 export async function completePackages(side: CommitSide, installed: readonly string[]) {

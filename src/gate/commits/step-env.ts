@@ -1,10 +1,10 @@
 /** Builds the environment for a commit's install and build, which must not change the user's files. */
 import fs, { existsSync } from "node:fs";
-import { delimiter, join, sep } from "node:path";
+import { delimiter, join, resolve, sep } from "node:path";
 import { isolatedEnv } from "../../shared/git-env.js";
 import { isFile, isFolder } from "../../shared/paths.js";
 import type { CommitSide } from "../copies/commit.js";
-import { realPath, statsOf } from "../copies/disk.js";
+import { isIn, realPath, statsOf } from "../copies/disk.js";
 import type { CopiedTree } from "../copies/origins.js";
 import { isProgram } from "../copies/tree.js";
 import { redirectValue, SYSTEM_VARIABLE } from "../copies/variables.js";
@@ -48,6 +48,13 @@ export async function stepEnv(side: CommitSide): Promise<StepEnv> {
   for (const [name, value = ""] of Object.entries(env)) {
     if (/^PATH$/i.test(name)) env[name] = searchPathForCommit(value, side);
     else env[name] = redirectValue(value, side, (path) => prepare(name, path));
+  }
+  // In a shared folder, Cargo would take both commits and the user's checkout for one crate.
+  for (const name of ["CARGO_TARGET_DIR", "CARGO_BUILD_TARGET_DIR", "CARGO_BUILD_BUILD_DIR"]) {
+    const value = env[name] ?? "";
+    // A value may begin with a template, such as {cargo-cache-home}.
+    if (value.startsWith("{") || !isIn(side.root, resolve(side.root, value)))
+      env[name] = join(side.root, "target");
   }
   await side.provide(files);
   for (const folder of folders) side.withhold(folder);

@@ -33,13 +33,13 @@ export function chooseScript(
   const candidates = flag === false ? [] : runsOf(root, suite, manager);
   const run = chooseAmong(candidates, flag);
   // A script that cannot be followed may disagree with its variant.
-  const isGuess = run?.isInferred && opaqueScripts(root, suite, maySelectData(run)).length > 0;
+  const isGuess = run?.isInferred && opaqueScripts(root, suite).length > 0;
   return { run: isGuess ? null : run, candidates };
 }
 
-function maySelectData({ variables, words }: Run): boolean {
-  const loadsSettings = /^(--env-file|--import|--require|-r$)/;
-  return variables.length > 0 || words.some(({ text }) => loadsSettings.test(text));
+/** Whether the user has chosen a script. No other one may give variables, env files, preloads or arguments. */
+export function isChosen({ script }: Run, flag: ScriptFlag): boolean {
+  return flag ? script === flag : MAIN_SCRIPT.test(script);
 }
 
 /** The chosen runs of these files. Without files, those of all that the package's scripts run, even if not yet built. */
@@ -62,7 +62,7 @@ function chooseAmong(runs: readonly Run[], flag: ScriptFlag): Run | null {
   if (flag !== undefined) return runs.find(({ script }) => script === flag) ?? null;
   const named = runs.filter(({ script }) => BENCH_SCRIPT.test(script));
   const nearest = named.filter(({ folder }) => folder === named[0]!.folder);
-  const main = nearest.filter(({ script }) => MAIN_SCRIPT.test(script));
+  const main = nearest.filter((run) => isChosen(run, flag));
   const [first, ...rest] = main.length > 0 ? main : nearest;
   if (first === undefined) return null;
   const others = rest.filter(({ script }) => script !== first.script);

@@ -1,30 +1,28 @@
 /** Chooses a project's benchmark files when the user names none, from their names, its scripts and their imports. */
-import { dirname, join, resolve } from "node:path";
+import { join } from "node:path";
 import { shown } from "../../shared/check.js";
 import { isFile, relativePath } from "../../shared/paths.js";
+import { shellWord } from "../../shared/shell.js";
 import {
   dependenciesOf,
   manifestIn,
   packageFoldersAmong,
   projectOf,
 } from "../commits/manifests.js";
-import {
-  importsOf,
-  isForChainsafe,
-  otherToolOf,
-  refusal,
-  UNSUPPORTED_TOOLS,
-} from "../suites/tools/others.js";
+import { sourceText } from "../suites/modules.js";
+import { isForChainsafe, otherToolOf, refusal, UNSUPPORTED_TOOLS } from "../suites/tools/others.js";
 import { BENCH_FILE } from "../suites/vite/project.js";
-import { chooseScript, chosenRuns, type ScriptFlag } from "./choice.js";
+import { isIgnoredByTool } from "./benchrc.js";
+import { chooseScript, isChosen, type ScriptFlag } from "./choice.js";
+import { launchOf } from "./launch.js";
 import {
   BENCH_SCRIPT,
-  filesOfScripts,
+  benchRuns,
+  importedFiles,
   MAIN_SCRIPT,
   namedFiles,
   namesTool,
   runsOf,
-  withEnding,
   type Run,
 } from "./runs.js";
 
@@ -44,46 +42,78 @@ export interface FoundFiles {
   readonly suite: readonly string[];
   /** Those of `suite` that are only left out, with a warning, if they cannot be loaded. */
   readonly added: readonly string[];
+  /** A line for each other file that looks like a benchmark, with the flag that runs it. */
+  readonly leftOut: readonly string[];
 }
 
 const LIKE_BENCHMARK = /(bench|perf).*\.[cm]?[jt]s$/i;
 const BENCH_PACKAGE = /(^|\/)(bench(es|marks?)?|perf)$/;
+const NAMED_TASK = /\b(add|bench\w*|suite|group|measure)\(\s*["'`]/;
 
+/** The named files, and those of the chosen scripts. Only if these name none, those of other scripts, or else a guess. */
 export function findFiles({ root, listed, named, script, isBuilt }: FileSearch): FoundFiles {
   const known = new Set(listed);
-  const ofScripts = filesOfScripts(root, script).filter((file) => isBuilt || known.has(file));
-  const certain = named.length > 0 ? named : ofScripts;
-  const started = packageFoldersAmong(listed)
+  const runs = packageFoldersAmong(listed)
     .filter((folder) => projectOf(root, folder) === "." || BENCH_PACKAGE.test(folder))
-    .flatMap((folder) => chosenRuns(join(root, folder), [], script).flatMap(namedFiles))
-    .map((file) => relativePath(root, file));
-  const likely = [...new Set([...started, ...ofScripts, ...likeBenchmarks(root, listed)])].filter(
-    (file) => known.has(file) && usesTool(join(root, file)),
+    .flatMap((folder) => benchRuns(join(root, folder)));
+  const startedBy = (isWanted: (run: Run) => boolean): string[] =>
+    runs
+      .filter(isWanted)
+      .flatMap(namedFiles)
+      .map((file) => relativePath(root, file));
+  const started = startedBy(
+    (run) => run.folder === root || BENCH_SCRIPT.test(run.script) || isChosen(run, script),
   );
-  const isTrusted = (run: Run): boolean => {
-    if (script !== undefined) return run.script === script;
-    if (MAIN_SCRIPT.test(run.script)) return true;
-    // A variant such as "bench:prod" may lead to real data, so it is not lightly added to other benchmarks.
-    const names = Object.keys(manifestIn(run.folder).scripts ?? {});
-    const isVariant =
-      run.variables.length > 0 ||
-      run.line.includes("--env-file") ||
-      names.some((name) => MAIN_SCRIPT.test(name));
-    return BENCH_SCRIPT.test(run.script) && (certain.length === 0 || !isVariant);
+  const likely = [...new Set([...started, ...likeBenchmarks(root, listed)])].filter(
+    (file) => (isBuilt || known.has(file)) && usesTool(join(root, file)),
+  );
+  const runsByFile = new Map(
+    [...named, ...likely].map((file) => [file, runsOf(root, file, "npm")]),
+  );
+  const isMain = (run: Run): boolean => isChosen(run, script);
+  const hasMain = startedBy(isMain).length > 0 || [...runsByFile.values()].flat().some(isMain);
+
+  const reasonAgainst = (file: string): string | null => {
+    const flag = `--suite ${shellWord(file)}`;
+    if (isIgnoredByTool(root, file, script)) return `its tool ignores it. ${flag} runs it`;
+    const all = runsByFile.get(file)!;
+    const direct = all.filter((run) => !run.isIndirect);
+    if (named.includes(file) || direct.some(isMain)) return null;
+    if (onlyImportsBenchmark(root, file)) return `it only imports a benchmark. ${flag} runs it`;
+    const isUnwanted = hasMain
+      ? !all.some(isMain)
+      : named.length > 0 && direct.every((run) => isVariant(run, root));
+    if (direct[0] === undefined || !isUnwanted) return null;
+    return `its script was not chosen. --script ${shellWord(direct[0].script)} or ${flag} runs it`;
   };
-  const isRunByScript = (file: string): boolean =>
-    runsOf(root, file, "npm").some((run) => !run.isIndirect && isTrusted(run));
+  const reasons = new Map(runsByFile.keys().map((file) => [file, reasonAgainst(file)]));
+  const allowed = [...reasons.keys()].filter((file) => reasons.get(file) === null);
+  const counts = hasMain ? isMain : (run: Run) => BENCH_SCRIPT.test(run.script);
+  const ofRoot = startedBy((run) => run.folder === root && (!hasMain || isMain(run)));
+  const certain = named.length > 0 ? named : ofRoot.filter((file) => namesTool(join(root, file)));
+  const sure = allowed.filter(
+    (file) =>
+      certain.includes(file) || runsByFile.get(file)!.some((run) => !run.isIndirect && counts(run)),
+  );
   // The sources of such a file must show a supported tool.
-  const toBeBuilt = (likely.length > 0 ? started : []).filter(
+  const toBeBuilt = [...new Set(allowed.length > 0 ? startedBy(counts) : [])].filter(
     (file) => !known.has(file) && !/^\.\.|node_modules|\*/.test(file),
   );
-  const ofRunner = (): string[] => likely.filter((file) => chooseScript(root, file, script).run);
-  const sure = [...new Set([...certain, ...likely.filter(isRunByScript)])];
-  const suite =
-    sure.length > 0 ? sure : ([toBeBuilt, ofRunner()].find((files) => files.length > 0) ?? likely);
+  const ofRunner = allowed.filter((file) => runsByFile.get(file)!.some(counts));
+  const suite = [sure, toBeBuilt, ofRunner].find((files) => files.length > 0) ?? allowed;
   const isAdded = (file: string): boolean =>
     !certain.includes(file) || (isFile(join(root, file)) && isForChainsafe(join(root, file)));
-  return { suite, added: suite.filter(isAdded) };
+  const leftOut = [...reasons].flatMap(([file, reason]) =>
+    reason ? `left out: ${shown(file)}: ${reason}` : [],
+  );
+  return { suite, added: suite.filter(isAdded), leftOut };
+}
+
+/** A script such as "bench:prod" has settings of its own, or stands beside "bench". */
+function isVariant(run: Run, root: string): boolean {
+  const { withheld } = launchOf({ ...run, isInferred: true }, root, [], false);
+  const names = Object.keys(manifestIn(run.folder).scripts ?? {});
+  return withheld.length > 0 || names.some((name) => MAIN_SCRIPT.test(name));
 }
 
 /** Why hearsay cannot run the project's benchmarks, if they are all written for another tool. Otherwise null. */
@@ -116,9 +146,16 @@ function likeBenchmarks(root: string, listed: readonly string[]): string[] {
 /** Whether a file imports a supported tool, itself or through a helper. */
 function usesTool(file: string): boolean {
   if (!isFile(file)) return false;
-  const helpers = importsOf(file)
-    .filter((name) => name.startsWith("."))
-    .flatMap((name) => [name, name.replace(/js$/, "ts")])
-    .map((name) => withEnding(resolve(dirname(file), name)));
-  return [file, ...helpers.filter((helper) => !BENCH_FILE.test(helper))].some(namesTool);
+  return [file, ...importedFiles(file).filter((each) => !BENCH_FILE.test(each))].some(namesTool);
+}
+
+/** Such a file may publish the placeholder results. Unlike a helper, a benchmark names tasks or imports the code under test. */
+function onlyImportsBenchmark(root: string, suite: string): boolean {
+  const isUnderTest = (file: string): boolean =>
+    !/bench|perf|\.json$/i.test(relativePath(root, file));
+  const hasTask = (file: string): boolean => NAMED_TASK.test(sourceText(file));
+  const isBenchmark = (file: string): boolean =>
+    namesTool(file) && (hasTask(file) || importedFiles(file).some(isUnderTest));
+  const file = join(root, suite);
+  return !hasTask(file) && importedFiles(file).some(isBenchmark);
 }

@@ -5,8 +5,10 @@ import { isDeepStrictEqual } from "node:util";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { emptyFolder } from "../../../test/cli/hearsay.js";
 import { appliedLaunch, appliedScripts, applyScripts } from "./applied.js";
-import { automaticBuild, buildInputs, isAutomaticStep, projectBuild } from "./build.js";
+import { buildInputs } from "./build-inputs.js";
+import { isAutomaticStep } from "./build.js";
 import { chosenRuns } from "./choice.js";
+import { planOf } from "./plan.js";
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -139,7 +141,7 @@ it("gives a side without a script that of the other, and shows scripts that diff
 
 it("guesses a build from the names of scripts", () => {
   const scripts = [{}, { asbuild: "a", build: "b" }, { asbuild: "a", build: "npm run asbuild" }];
-  expect(scripts.map((each) => projectBuild(project(each as Texts), []))).toEqual([
+  expect(scripts.map((each) => planOf(project(each as Texts), {}).wholeBuild)).toEqual([
     null,
     "npm run asbuild && npm run build",
     "npm run build",
@@ -205,10 +207,13 @@ it.each<[Texts, string | undefined]>([
   [{ "bench:a": `A=1 ${RUN}`, "bench:b": "A=2 hearsay bench bench/a.js" }, undefined],
   [{ ...VARIANTS, benchmark: `A=1 ${RUN}` }, "1"],
   [{ "bench:prod": `A=prod ${RUN}`, bench: "A=1 node bench/all.js" }, "1"],
-  [{ debug: `A=2 ${RUN}`, perf: `A=1 B=1 ${RUN}`, "bench:json": `B=1 A=1 ${RUN} --json` }, "1"],
+  [
+    { debug: `A=2 ${RUN}`, perf: `A=1 B=1 ${RUN}`, "bench:json": `B=1 A=1 ${RUN} --json` },
+    undefined,
+  ],
 ])("never guesses between %j", (scripts, value) => {
   expect(envOf(project(scripts))["A"]).toBe(value);
-  expect(lineOf(scripts).includes("--no-script")).toBe(value === undefined);
+  expect(lineOf(scripts).includes("--script")).toBe(value === undefined);
 });
 
 it("applies the chosen script or none, and refuses one that runs no file", () => {
@@ -223,7 +228,7 @@ it("does not let the base apply a script that the head did not choose", () => {
     expect(envOf(project(head), undefined, base)).toEqual({});
 });
 
-it("gives a script that nobody chose only committed env files, and keeps the shell's variables", () => {
+it("gives a script that nobody chose neither variables nor env files", () => {
   vi.stubEnv("SIZE", "1000");
   onTestFinished(() => void vi.unstubAllEnvs());
   const perf = "SIZE=10 node --env-file=a.env --env-file=b.env bench/a.js";
@@ -234,9 +239,18 @@ it("gives a script that nobody chose only committed env files, and keeps the she
     ["add", "a.env"],
   ])
     execFileSync("git", args, { cwd: root });
-  expect(envOf(root)).toEqual({ A: "1" });
+  expect(envOf(root)).toEqual({});
   expect(envOf(root, "perf")).toEqual({ A: "1", B: "1", SIZE: "10" });
   expect(lineOf({ perf: "node -r dotenv/config bench/a.js" })).toContain("without --script perf");
+});
+
+it("gives a script that nobody chose only Node's own flags", () => {
+  expect(lineOf({ perf: "A=1 node --no-opt --import ./prod.js bench/a.js prod" })).toBe(
+    'script "perf": applied --no-opt; not applied without --script perf: A=1 --import ./prod.js prod',
+  );
+  expect(lineOf({ perf: "vitest bench -c bench.config.ts" }, "v.bench.ts")).toContain(
+    "without --script perf: --config",
+  );
 });
 
 it("keeps a password out of the record", () => {
@@ -256,9 +270,8 @@ it.each<[Texts, string]>([
   [{ bench: "make && node out/a.js" }, "npm run build && make"],
 ])("keeps the project's build for %j", (scripts, line) => {
   const root = project({ build: "tsc", ...scripts });
-  const runs = chosenRuns(root, [], undefined);
-  expect(projectBuild(root, runs)).toBe(line);
-  expect(projectBuild(root, runs, { given: line })).toBe(line);
+  expect(planOf(root, {}).wholeBuild).toBe(line);
+  expect(planOf(root, { build: line }).wholeBuild).toBe(line);
 });
 
 it.each<[object, Texts, boolean]>([
@@ -274,7 +287,7 @@ it.each<[object, Texts, boolean]>([
   const scripts = { bench: `npm run build && ${RUN}`, build: "run-p wasm:*", "wasm:a": "asc" };
   const inputsOf = (manifest: object) => {
     const root = project({}, { "package.json": JSON.stringify(manifest) });
-    return buildInputs(root, root, chosenRuns(root, [], undefined));
+    return buildInputs(root, root, planOf(root, {}).wholeBuild!);
   };
   const before = inputsOf({ scripts });
   const after = inputsOf({ ...fields, scripts: { ...scripts, ...edits } });
@@ -292,7 +305,7 @@ it.each<[Texts, string[], string | null]>([
   [{ bench: `${RUN} wide 0.5 100 > out.txt` }, ["wide", "0.5", "100"], null],
   [{ bench: `taskset -c 0 ts-node bench/a.js wide 2>&1 | tee log` }, ["wide"], null],
   [{ bench: "vitest bench --reporter verbose --outputJson=a.json --no-watch" }, [], null],
-  [{ "bench:a": `${RUN} wide`, "bench:b": `${RUN} wide` }, ["wide"], null],
+  [{ "bench:a": `${RUN} wide`, "bench:b": `${RUN} wide` }, [], "--script bench:a"],
   [{ debug: RUN }, [], null],
   [{ bench: `${RUN} wide --upload` }, [], "--script bench "],
   [{ bench: `${RUN} out/results.json` }, [], "--script bench "],
@@ -346,7 +359,7 @@ it.each<[Texts, string | null]>([
   [{ build: `tsc && ${RUN} && upload` }, null],
   [{ build: "tsc", postbuild: "npm run bench && upload", bench: "sh run.sh" }, null],
 ])("may build %j with %s", (scripts, line) => {
-  expect(automaticBuild(project(scripts), ["bench/a.js"])).toBe(line);
+  expect(planOf(project(scripts), { suite: ["bench/a.js"] }).automatic?.line ?? null).toBe(line);
 });
 
 it.each([

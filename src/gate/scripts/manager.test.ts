@@ -13,7 +13,7 @@ it.each([
 ])("%s with %s needs %s, unless that is installed", (bench, packageManager, needed) => {
   const root = emptyFolder();
   writeFileSync(join(root, "package.json"), JSON.stringify({ scripts: { bench }, packageManager }));
-  expect(missingManager(root, root)).toBe(needed);
+  expect(missingManager(root, [bench], root)).toBe(needed);
   for (const program of ["pnpm", "yarn.cmd"]) writeFileSync(join(root, program), "");
-  expect(missingManager(root, root)).toBeNull();
+  expect(missingManager(root, [bench], root)).toBeNull();
 });

@@ -22,7 +22,10 @@ export interface Target extends Pair {
    * is not timed.
    */
   readonly known?: Partial<
-    Pick<TimingRow, "status" | "note" | "digests" | "size" | "work" | "bench" | "flaws" | "code">
+    Pick<
+      TimingRow,
+      "status" | "note" | "digests" | "size" | "work" | "bench" | "flaws" | "code" | "unmeasured"
+    >
   >;
 }
 

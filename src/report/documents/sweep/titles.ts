@@ -21,6 +21,15 @@ import table from "./titles.json" with { type: "json" };
  */
 const TABLE = new Map(Object.entries(table));
 
+/** Version 1.6.0 fixed the order of a CSV's columns. Its table had this many lines. */
+const ORDERED_LINES = 764;
+
+/** 0 for a measure of version 1.6.0. The columns of a later one follow all others, in the order of this rank. */
+export function columnRank(run: Run, measure: Measure, keys = [...TABLE.keys()]): number {
+  const lines = ownersOf(run, measure).map((owner) => keys.indexOf(`${owner} ${measure.name}`));
+  return Math.max(0, (lines.find((line) => line >= 0) ?? 0) + 1 - ORDERED_LINES);
+}
+
 export interface Titles {
   /** Heads the measure's column among the results. */
   readonly title: string;

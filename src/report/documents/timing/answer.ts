@@ -37,6 +37,7 @@ import {
   type RowState,
 } from "./rows.js";
 import { suspectsOf, suspectWords } from "./suspects.js";
+import { staleSimulationWords, unmeasuredWords } from "./unmeasured.js";
 import { grownUsage, usageText } from "./usage.js";
 import { CLOCK_CHECK, COUNT_LIMITS } from "./work.js";
 
@@ -174,6 +175,8 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
     slower.length + wrong.length + suspectsOf(all).length > 0 ||
     failedClusters(rows).some(isOfScenario);
 
+  const unmeasured = unmeasuredWords(rows);
+
   // Some findings have two possible places. Clusters come first if one has failed, and otherwise last. Slowdowns move
   // down the list if all are accepted. An entry is null or undefined where there is nothing to report.
   const findings: (string | null | undefined)[] = [];
@@ -184,6 +187,8 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
     ...growthWords(rows, "regressed"),
     hasSuspectOutcome ? clusterWords(rows) : null,
     suspectWords(all),
+    unmeasured,
+    ...staleSimulationWords(rows),
     flawWords(judged, "was not compared", voidingFlaw),
     flawWords(judged, "may be broken", resultFlaw),
   );
@@ -200,7 +205,7 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
   if (isGainTheAnswer) findings.push(changeWords(faster, "faster"));
   if (nonClusterRows.length > 0 && !hasBadResult && !isTooNoisy)
     findings.push(noRegressionWords(judged.filter(isOnBothSides)));
-  findings.push(unloadedWords(judged), oneSidedWords(judged, "missing-base"));
+  findings.push(unmeasured ? null : unloadedWords(judged), oneSidedWords(judged, "missing-base"));
   findings.push(...growthWords(rows, "advisory"));
   if (!isGainTheAnswer) findings.push(changeWords(faster, "faster"));
   if (!hasFailedCluster && !hasSuspectOutcome) findings.push(clusterWords(rows));

@@ -1,0 +1,26 @@
+/** The findings for a change that has not reached the benchmarks. */
+import { voidingFlaw } from "../../../records/timing/flaws.js";
+import type { TimingRow } from "../../../records/timing/record.js";
+import { shellWord } from "../../../shared/shell.js";
+import { firstInWords } from "../../../shared/words.js";
+
+/** Null unless sources changed, and no benchmark of any kind loads one of them. */
+export function unmeasuredWords(all: readonly TimingRow[]): string | null {
+  const rows = all.filter(
+    ({ kind, scope, status }) =>
+      kind !== "size" && kind !== "usage" && scope !== "canary" && status === "measured",
+  );
+  if (rows.length === 0 || rows.some(({ unmeasured }) => unmeasured === undefined)) return null;
+  const { files, count, build } = rows[0]!.unmeasured!;
+  const advice = build === null ? "" : `. If that needs a build, add --build ${shellWord(build)}`;
+  return `the change was not measured: no benchmark loads ${firstInWords(files, count)}${advice}`;
+}
+
+/** A cluster or a program has no timed row whose remarks would name its stale output. */
+export function staleSimulationWords(rows: readonly TimingRow[]): string[] {
+  return [...Map.groupBy(rows, ({ id }) => id)].flatMap(([id, own]) => {
+    const isUntimed = own.every(({ kind }) => kind === "cluster" || kind === "exact");
+    const flaw = isUntimed ? voidingFlaw(own[0]!) : undefined;
+    return flaw === undefined ? [] : `the ${id.replace("/", " ")} was not compared: ${flaw.detail}`;
+  });
+}
