@@ -23,7 +23,7 @@ export default { nodes: 5, within: 5, start({ id, nodes, addressOf }) {
   return () => ({ id });
 } };`;
 const SCENARIO =
-  "{ protocol: replica-sync, nodes: 200, stop: { maxRounds: 40 }, parameters: { updates: 16, filter: ./dist/a.js } }";
+  "{ name: a, protocol: replica-sync, nodes: 200, stop: { maxRounds: 40 }, parameters: { updates: 16, filter: ./dist/a.js } }";
 const PROGRAM = readFileSync(join(import.meta.dirname, "../programs/node.wasm"));
 
 /** The build copies `source` to `output`. */
