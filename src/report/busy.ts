@@ -1,6 +1,6 @@
 /** The warning about a busy machine, for every report of times. */
 import type { RunRecord } from "../records/run/record.js";
-import { isOfScenario, type TimingRow } from "../records/timing/record.js";
+import type { TimingRow } from "../records/timing/record.js";
 import { isBusy } from "../shared/busy.js";
 import { mean } from "../shared/statistics/sum.js";
 import { plural } from "./format.js";
@@ -39,7 +39,7 @@ export function waitedShareOfRow({ rounds }: TimingRow): number | undefined {
 /** The same for the rows of `gate`, `compare` and `bench FILE`. */
 export function busyRowNotes(rows: readonly TimingRow[]): string[] {
   const timed = rows
-    .filter((row) => (row.metric === "wall" && row.scope !== "canary") || isOfScenario(row))
+    .filter((row) => row.scope !== "canary" && (row.metric === "wall" || row.unit === "ns/round"))
     .map((row) => ({ row, waitedShare: waitedShareOfRow(row) }))
     .filter(({ waitedShare }) => waitedShare !== undefined);
   // Two sides that take turns on one core are disturbed alike.

@@ -9,15 +9,14 @@ import { listingsOf } from "./listings.js";
 import { outcomeTable } from "./outcome.js";
 import { profilesOf } from "./profiles.js";
 import { listingBlocks, reasonLines, warningLines } from "./remarks.js";
+import { isWorrying, worstFirst } from "./order.js";
 import {
   byWeight,
   failsRun,
   isNotable,
-  isWorrying,
   measuredRows,
   stateOf,
   tableRows,
-  worstFirst,
   type Measured,
 } from "./rows.js";
 import { resultTables } from "./tables.js";

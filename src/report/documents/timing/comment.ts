@@ -17,16 +17,17 @@ import { countsOf, wordsOf } from "./answer.js";
 import { taskWarnings } from "../tasks/warnings.js";
 import { listingsOf } from "./listings.js";
 import { outcomeTable } from "./outcome.js";
+import { worstFirst } from "./order.js";
 import {
   isNotable,
   isUndecided,
   isWrong,
   judgedRows,
   failsRun,
-  tableRows,
   measuredRows,
   rank,
   stateOf,
+  tableRows,
   type Measured,
 } from "./rows.js";
 import { suspectsOf } from "./suspects.js";
@@ -38,6 +39,7 @@ import {
   OUTCOMES_CAPTION,
   resultTables,
 } from "./tables.js";
+import { unmeasuredWords } from "./unmeasured.js";
 import { workFindings, workRemarks } from "./work.js";
 
 /** The marker by which a bot finds its earlier comment. Record text cannot forge it, because `<` is escaped. */
@@ -79,7 +81,7 @@ export function renderTimingComment(
   const { accepted = [] } = options;
   const all = measuredRows(records, accepted);
   const { question, answer, findings, notes } = wordsOf(records, all, options.title);
-  const rows = tableRows(all);
+  const rows = worstFirst(tableRows(all));
   const headers = records.map(({ header }) => header);
   const shortTableRows = mostChanged(rows.filter(isNotable));
   const outcome = outcomeTable([
@@ -162,6 +164,8 @@ function endingText(
     rows.some(isWrong) &&
     records.every((record) => record.rows.every((row) => stateOf(row) !== "wrong"));
   if (isOnlyChanged) return "✗ Results have changed";
+  if (worst === "passed" && unmeasuredWords(records.flatMap((record) => record.rows)) !== null)
+    return "? Change not measured";
   // A run also passes when no row was decided.
   if (worst === "passed" && isUndecided(rows)) return "? Nothing decided";
   return ENDINGS[worst ?? "wrong"];

@@ -27,6 +27,7 @@ import { listingsOf } from "./listings.js";
 import { isOutcome, outcomeTable } from "./outcome.js";
 import { packRaw, type PackedRaw } from "./pack.js";
 import { roundsTable } from "./row-charts.js";
+import { worstFirst } from "./order.js";
 import {
   byWeight,
   isUndecided,
@@ -34,8 +35,8 @@ import {
   judgedRows,
   measuredRows,
   failsRun,
-  tableRows,
   timedRows,
+  tableRows,
   type Measured,
 } from "./rows.js";
 import { suspectsOf } from "./suspects.js";
@@ -51,6 +52,7 @@ import {
 import { remarkBlocks, terminalBlocks } from "./remarks.js";
 import { profileSection } from "../profile.js";
 import { profilesOf } from "./profiles.js";
+import { unmeasuredWords } from "./unmeasured.js";
 import { usageSection } from "./usage.js";
 import { COUNT_LIMITS, workRemarks, workSection } from "./work.js";
 
@@ -70,7 +72,7 @@ export function pairedContent(
   const [mainChart, ...otherCharts] = forestCharts(
     tableRows(all).filter(({ row }) => row.verdict.state !== "same"),
   );
-  const results = resultTables(tableRows(all));
+  const results = resultTables(worstFirst(tableRows(all)));
   // The raw times are compressed on first use, because this is slow and only the HTML page embeds them.
   let packed: PackedRaw | undefined;
   const raw = (): PackedRaw => (packed ??= packRaw(records));
@@ -144,7 +146,8 @@ function stateOfRun(
   if (requireAll === true && all.some(({ row }) => row.status === "missing-head")) return "missed";
   if (isPartial) return "partial";
   const timedAndCountedRows = judgedRows(all);
-  const isNothingDecided = isUndecided(timedAndCountedRows);
+  const isNothingDecided =
+    isUndecided(timedAndCountedRows) || unmeasuredWords(all.map(({ row }) => row)) !== null;
   const undecidedThatLookSlower = suspectsOf(all);
   return isNothingDecided || undecidedThatLookSlower.length > 0 ? "undecided" : "fine";
 }

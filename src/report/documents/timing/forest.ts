@@ -10,6 +10,7 @@ import type { ChartWithTable, ForestRow } from "../../chart.js";
 import { formatValue, plural } from "../../format.js";
 import { wholeText, tableOf } from "../../table.js";
 import { quantile } from "../../../shared/statistics/quantile.js";
+import { worstFirst } from "./order.js";
 import {
   byWeight,
   changeOf,
@@ -18,7 +19,6 @@ import {
   rank,
   stateOf,
   withinText,
-  worstFirst,
   type Measured,
 } from "./rows.js";
 import { cellsOf, hasOutcomes, soleSimulation } from "./tables.js";

@@ -15,14 +15,14 @@ import { listingsOf } from "./listings.js";
 import { outcomeTable } from "./outcome.js";
 import { profileBlocks } from "../profile.js";
 import { profilesOf } from "./profiles.js";
+import { worstFirst } from "./order.js";
 import {
   byWeight,
   isNotable,
   failsRun,
-  tableRows,
-  worstFirst,
   timedRows,
   type Listing,
+  tableRows,
   type Measured,
 } from "./rows.js";
 import { suspectWords } from "./suspects.js";

@@ -9,7 +9,6 @@
 import type { TimingRecord, TimingRow, VerdictState } from "../../../records/timing/record.js";
 import type { Accepted } from "../../../records/timing/accept.js";
 import { blocksOfSide, estimateOf, isOfSteps } from "../../../records/timing/estimate.js";
-import { suspicionOf } from "../../../records/timing/suspects.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { formatValue, type Format } from "../../format.js";
 import { quotable } from "../../ratio-words.js";
@@ -70,20 +69,6 @@ export function isWrong({ row, mayHaveOtherResults }: Measured): boolean {
 
 export function failsRun(measured: Measured): boolean {
   return isWrong(measured) || (stateOf(measured.row) === "regressed" && !measured.isAccepted);
-}
-
-/** Whether the row is worse, or may be. */
-export function isWorrying(measured: Measured): boolean {
-  const { row } = measured;
-  const isSuspect = row.looksWorse === true || suspicionOf(row) !== null;
-  return isWrong(measured) || stateOf(row) === "regressed" || isSuspect;
-}
-
-/** Moves wrong results to the front, then the other failures, then what may be worse. The order is otherwise kept. */
-export function worstFirst(rows: readonly Measured[]): readonly Measured[] {
-  return [
-    ...new Set([...[isWrong, failsRun, isWorrying].flatMap((test) => rows.filter(test)), ...rows]),
-  ];
 }
 
 /** All rows, the highest `rank` first. Canaries, which only check the machine's noise, are left out. */
@@ -161,7 +146,7 @@ export function judgedRows(rows: readonly Measured[]): readonly Measured[] {
 
 /** The rows that share the table of verdicts: speed, and the outcomes of simulations. */
 export function tableRows(rows: readonly Measured[]): readonly Measured[] {
-  return worstFirst(rows.filter(({ row }) => ["wall", "count", "cluster"].includes(row.kind)));
+  return rows.filter(({ row }) => ["wall", "count", "cluster"].includes(row.kind));
 }
 
 /** Whether short tables list this row. They omit it if its step counts are equal and nothing else is to be reported. */
