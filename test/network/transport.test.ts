@@ -236,6 +236,15 @@ it.each([
   expect(burst(true).queueDrops).toBeGreaterThan(10);
 });
 
+it("lets no message wait behind a backlog that a crash has aborted", () => {
+  const outages = [{ first: 0, from: "1500 ms", until: "3000 ms" }];
+  const { times } = deliver({
+    environment: { uplinkKbps: KBPS, downlinkKbps: KBPS, outages },
+    messages: [...new Array<Message>(8).fill(MB), { at: 4000, bytes: 95_000 }],
+  });
+  expect(times).toEqual([...new Array<undefined>(8), 4100 + LATENCY_MS]);
+});
+
 it("delivers no message, and no set of messages, faster than the links allow", () => {
   const random = new Random(42);
   for (let round = 0; round < 12; round++) {

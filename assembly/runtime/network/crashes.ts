@@ -21,10 +21,13 @@ import { trafficOf } from "./rates";
 export function isStopped(c: u32, from: u32, to: u32, tail: u32): bool {
   const isOverConnection: bool = (getU32(tail, TAIL_SIZE) & CONNECTED) != 0;
   if (!isOverConnection) return false;
+  // The tick at which the last byte arrives. The mask removes a flag that shares its word.
+  return isStoppedBy(c, from, to, tail, getU32(tail, TAIL_DUE) & DUE_TICK);
+}
+/** true when a crash has aborted a message over a connection whose bytes were still arriving at the tick `due`. */
+export function isStoppedBy(c: u32, from: u32, to: u32, tail: u32, due: u32): bool {
   const sent = getU32(tail, TAIL_SENT);
   const latency = getU32(tail, TAIL_LATENCY);
-  // The tick at which the last byte arrives. The mask removes a flag that shares its word.
-  const due = getU32(tail, TAIL_DUE) & DUE_TICK;
   // The bytes leave from `sent` to `due - latency`, and arrive from `sent + latency` to `due`. The span may be empty.
   if (due <= sent + latency) return false;
   return wasDownWithin(c, from, sent, due - latency) || wasDownWithin(c, to, sent + latency, due);

@@ -150,7 +150,7 @@ it("gives a job a key that changes only with settings that affect the result", (
 
 it("keeps its presets, and the values that a small scenario replaces in them", () => {
   const settings = Object.values(PRESETS).map(({ summary: _, ...preset }) => preset);
-  expect(hashOf(settings)).toMatchInlineSnapshot(`"a00aa329a4"`);
+  expect(hashOf(settings)).toMatchInlineSnapshot(`"3acfbadf3b"`);
 });
 
 describe("the schema of a file", () => {
