@@ -242,7 +242,7 @@ describe("a connection that breaks", () => {
   it("tells its sender of a message that a full uplink drops", () => {
     const { times, breaks } = deliver({
       messages: [0, 100].map((time) => ({ at: time, bytes: 190_000 })),
-      environment: { uplinkKbps: 800 },
+      environment: { uplinkKbps: 800, queueMs: 1000 },
       declared: TOLD,
     });
     expect([times, breaks]).toEqual([[2060, undefined], [{ at: 101, node: 0, peer: 1 }]]);

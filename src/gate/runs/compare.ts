@@ -4,6 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { allWarningsOf, oneOfEachKind } from "../../records/run/warnings.js";
 import type { MeasuredRound, TimingRow } from "../../records/timing/record.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { NS_PER_MS } from "../../shared/units.js";
@@ -69,7 +70,7 @@ export async function compareFile(
   if (!hasFile(plan, "head")) return [noteRow(plan, "missing-head", "only the base has it")];
   let rows = [noteRow(plan, "measured", "the budget ran out before it was compared")];
   try {
-    return await compareRuns(await prepare(), (latest) => {
+    return await compareRuns(withWarnings(await prepare()), (latest) => {
       rows = latest;
     });
   } catch (error) {
@@ -79,6 +80,26 @@ export async function compareFile(
     if (!hasFile(plan, "base")) return [noteRow(plan, "missing-base", "only the head has it")];
     return [{ ...noteRow(plan, "missing-base", message), failsInBase: true }];
   }
+}
+
+/** Gives the first row the warnings of the head's trials, and those that only the base has. */
+export function withWarnings(comparison: Comparison): Comparison {
+  const rowsOf: Comparison["rowsOf"] = (rounds) => {
+    const of = (side: "base" | "head") =>
+      allWarningsOf(
+        rounds.flatMap(({ trials }) => trials[side]),
+        rounds[0]!.opened[side].outsideDomain,
+      );
+    const ofBase = of("base").map(({ kind, text }) => ({
+      kind,
+      text: `only in the base, ${text}`,
+    }));
+    const warnings = oneOfEachKind([...of("head"), ...ofBase]);
+    return comparison
+      .rowsOf(rounds)
+      .map((row, at) => (at === 0 && warnings.length > 0 ? { ...row, warnings } : row));
+  };
+  return { ...comparison, rowsOf };
 }
 
 export function hasFile({ roots, file }: FilePlan, side: "base" | "head"): boolean {

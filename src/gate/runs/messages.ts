@@ -1,5 +1,6 @@
 /** What the gate exchanges with the process that simulates one side (src/cli/gate/run-side.ts). */
 import type { RunRecord, TrialRecord } from "../../records/run/record.js";
+import type { WarningFields } from "../../records/run/warnings.js";
 import type { Phase } from "../../shared/lockstep.js";
 import type { SideGuard } from "../copies/origins.js";
 
@@ -18,7 +19,7 @@ export interface Outcome {
 }
 
 /** What is known of a run before its first trial. */
-export interface Opened extends Pick<RunRecord, "scenario" | "measures"> {
+export interface Opened extends Pick<RunRecord, "scenario" | "measures" | "outsideDomain"> {
   /** The measures by which a scenario file is judged. */
   readonly outcomes: readonly Outcome[];
   /** Whether the trials pause every few rounds. Programs cannot. */
@@ -26,17 +27,10 @@ export interface Opened extends Pick<RunRecord, "scenario" | "measures"> {
   readonly workers: number;
 }
 
-export interface Trial extends Pick<
-  TrialRecord,
-  | "digest"
-  | "rounds"
-  | "metrics"
-  | "unsure"
-  | "lowerBounds"
-  | "overflows"
-  | "verdict"
-  | "unfiredTimer"
-> {
+export interface Trial
+  extends
+    Pick<TrialRecord, "digest" | "rounds" | "metrics" | "lowerBounds" | "verdict">,
+    WarningFields {
   readonly elapsedMs?: number;
   readonly kernelMs?: Readonly<Record<string, number>> | undefined;
 }

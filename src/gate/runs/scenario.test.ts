@@ -5,7 +5,7 @@ import { endingOf } from "../../records/timing/ending.js";
 import type { TimingRecord } from "../../records/timing/record.js";
 import { uniform } from "../timing/random.js";
 import { clearLevelOf } from "../verdicts/clear.js";
-import { compareRuns } from "./compare.js";
+import { compareRuns, withWarnings } from "./compare.js";
 import type { Opened, Outcome, Trial } from "./messages.js";
 import { scenarioComparison, TIMED_ROWS_MAX } from "./scenario.js";
 
@@ -44,13 +44,24 @@ function rowsFor(base: Edit, head: Edit, affordableRounds = Infinity) {
       opened: { base: opened, head: opened },
       trials: { base: trialsOf(base), head: trialsOf(head) },
     });
-  const { rowsOf, next } = scenarioComparison(plan, 1e5);
+  const { rowsOf, next } = withWarnings(scenarioComparison(plan, 1e5));
   return compareRuns({
     run,
     rowsOf,
     next: (rows, count) => (count < affordableRounds ? next(rows, count) : "stop"),
   });
 }
+
+it("keeps one warning of each kind, and says which only the base has", async () => {
+  const rows = await rowsFor(
+    () => ({ queueDrops: 3, vacantRoles: ["leader"] }),
+    () => ({ queueDrops: 7 }),
+  );
+  expect(rows.flatMap(({ warnings = [] }) => warnings.map(({ text }) => text))).toEqual([
+    expect.stringContaining("dropped 7"),
+    expect.stringMatching(/in the base.*leader/),
+  ]);
+});
 
 const bound = (falsePositiveRate: number) => ({
   metrics: { falsePositiveRate, withoutFalsePositive: 1 },

@@ -15,7 +15,20 @@ export interface Warning {
   readonly text: string;
 }
 
-type Trials = readonly Partial<TrialRecord>[];
+export type WarningFields = Pick<
+  TrialRecord,
+  | "unsure"
+  | "overflows"
+  | "vacantRoles"
+  | "untrackedRoles"
+  | "queueDrops"
+  | "backlogMsMax"
+  | "idleSettings"
+  | "unfiredTimer"
+  | "refusals"
+  | "restarts"
+>;
+type Trials = readonly WarningFields[];
 
 /**
  * At most one warning of each kind.
@@ -81,7 +94,7 @@ function dropsText(trials: Trials): string {
   const drops = sum(trials.map(({ queueDrops = 0 }) => queueDrops));
   if (drops === 0) return "";
   const dropsPerTrial = Math.ceil(drops / trials.length);
-  return `full queues dropped ${formatCount(dropsPerTrial)} ${dropsPerTrial === 1 ? "message" : "messages"} per trial. environment.queueMs sets how long a message may wait for a link`;
+  return `full queues dropped ${formatCount(dropsPerTrial)} ${dropsPerTrial === 1 ? "message" : "messages"} per trial. environment.queueMs or datagramQueueMs sets how long one may wait for a link`;
 }
 
 function backlogText(trials: Trials): string {

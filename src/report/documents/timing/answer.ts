@@ -13,10 +13,10 @@ import {
   type TimingRecord,
   type TimingRow,
 } from "../../../records/timing/record.js";
-import { unfiredTimerWords } from "../../../shared/unfired-timer.js";
 import { firstInWords } from "../../../shared/words.js";
 import { busyRowNotes } from "../../busy.js";
 import type { PageContent } from "../../content.js";
+import { warningNotes } from "../run/answer/incidents.js";
 import { asSentence, plural, shortCommit } from "../../format.js";
 import { clusterWords, failedClusters } from "./clusters.js";
 import { decidingWords } from "./deciding.js";
@@ -240,8 +240,8 @@ function findingsOf(
   findings.push(...growthWords(rows, "advisory"));
   if (!isGainTheAnswer) findings.push(orCount(changeWords(faster, "faster")));
   if (!hasFailedCluster && !hasSuspectOutcome) findings.push(orCount(clusterWords(rows)));
-  for (const { id, unfiredTimer } of rows)
-    if (unfiredTimer) findings.push(`in ${id}, ${unfiredTimerWords(unfiredTimer)}`);
+  const idsOf = (some: readonly TimingRow[]): string => firstInWords(some.map(({ id }) => id));
+  findings.push(...warningNotes(rows, ({ warnings = [] }) => warnings, idsOf));
   return findings.filter((finding) => typeof finding === "string");
 }
 

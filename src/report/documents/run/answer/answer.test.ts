@@ -334,6 +334,6 @@ it("notes the warnings of every trial, and counts those that only some have", ()
   for (const [index, trial] of trials.entries())
     trial.idleSettings = [`only ${50 + index} % are limited`, ...(index === 1 ? ["idle"] : [])];
   expect(answer([record]).notes.join()).toMatch(
-    new RegExp(`nly 50 % are limited; in 1 of ${trials.length} trials, idle`),
+    new RegExp(`nly 50 % are limited.*In 1 of ${trials.length} trials, idle`),
   );
 });
