@@ -54,3 +54,14 @@ test("a broken base excuses no broken head", async (context) => {
   expect((await gate(made, "--build", "node lib.js")).code).toBe(4);
   await expect(gate(made, "--build", "node none.js")).rejects.toThrow("does not build");
 });
+
+test("the repair of a lockfile passes", async (context) => {
+  onlyInFull(context);
+  const made = new Repository({
+    "a.bench.yaml": "name: a\nprotocol: push\nnodes: 50",
+    "package-lock.json": "<<<<<<<",
+  });
+  made.commit({ "package-lock.json": '{ "lockfileVersion": 3, "packages": {} }' });
+  const { code, rows } = await gate(made);
+  expect([code, rows["a.bench.yaml"]!.failsInBase]).toEqual([0, true]);
+});

@@ -6,6 +6,7 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join, posix } from "node:path";
+import { jsonIn } from "../../shared/json.js";
 import { WORKING_TREE } from "../../records/timing/record.js";
 import { InputError } from "../../shared/errors.js";
 import { git, gitList } from "./git.js";
@@ -333,10 +334,14 @@ async function textAt(repository: string, commit: string, file: string): Promise
  */
 function withoutOwnVersions(file: string, text: string): string {
   if (!file.endsWith(".json")) return text;
-  const lock = JSON.parse(text) as {
-    version?: string;
-    packages?: Record<string, { version?: string }>;
-  };
+  const lock = jsonIn(text) as
+    | undefined
+    | {
+        version?: string;
+        packages?: Record<string, { version?: string }>;
+      };
+  // A merge conflict in one commit must not stop the build of another.
+  if (!lock) return text;
   delete lock.version;
   for (const [path, entry] of Object.entries(lock.packages ?? {})) {
     // PACKAGES is "node_modules".
