@@ -8,20 +8,23 @@ import { plural } from "./format.js";
 /**
  * @param timed the things that were timed, each with the share of its time in which it waited for a core
  * @param noun what those things are
- * @param spoiled what the waits make unreliable
  */
 export function busyNotes(
   timed: readonly { readonly waitedShare?: number | undefined }[],
   noun: string,
-  spoiled = "times and ratios",
+  areRatiosSound = false,
 ): string[] {
   const busy = timed.map(({ waitedShare }) => waitedShare).filter(isBusy);
   if (busy.length === 0) return [];
   const during =
     timed.length === 1 ? "" : ` during ${busy.length} of ${plural(timed.length, noun)}`;
   const percent = Math.round(100 * Math.max(...busy));
+  if (areRatiosSound)
+    return [
+      `The machine was busy (up to ${percent}\u00a0% waiting), so absolute times are unreliable.`,
+    ];
   return [
-    `The machine was busy${during}: timed code waited for a core up to ${percent}\u00a0% of the time, so ${spoiled} are unreliable.`,
+    `The machine was busy${during}: timed code waited for a core up to ${percent}\u00a0% of the time, so times and ratios are unreliable.`,
   ];
 }
 
@@ -46,5 +49,5 @@ export function busyRowNotes(rows: readonly TimingRow[]): string[] {
   const areRatiosSound = timed
     .filter(({ waitedShare }) => isBusy(waitedShare))
     .every(({ row }) => row.rounds.every(({ evidence }) => evidence?.isPinned));
-  return busyNotes(timed, "benchmark", areRatiosSound ? "absolute times" : undefined);
+  return busyNotes(timed, "benchmark", areRatiosSound);
 }

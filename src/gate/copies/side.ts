@@ -199,7 +199,8 @@ export class Side implements OpenCopy {
     cleanUp(() => {
       store.evict();
       const bytes = store.keptBytes(this.#slot.key);
-      if (bytes > 0)
+      const isFirstRun = this.#slot.bytes === 0;
+      if (bytes > 0 && isFirstRun)
         announceWait(`kept for the next run: ${formatBytes(bytes)} in ${store.folder}`);
     });
   }
