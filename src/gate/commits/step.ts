@@ -16,6 +16,7 @@ export interface StepOptions {
  */
 export async function runStep(program: string, options: StepOptions): Promise<void> {
   const { cwd, env, args, signal } = options;
+  signal?.throwIfAborted();
   const child = spawn(program, args ?? [], {
     cwd,
     env,
