@@ -14,6 +14,7 @@ import { worstFirst } from "./order.js";
 import {
   byWeight,
   changeOf,
+  failsRun,
   intervalText,
   metricLabel,
   rank,
@@ -153,7 +154,13 @@ function axisLimitFor(rows: readonly Measured[]): number {
     // A step count has no interval, so its change stands in for the ends.
     return kind === "count" && verdict.delta !== 0 ? [verdict.delta!] : [];
   };
-  const ends = rows.flatMap(endsOf).map(changeOf).map(Math.abs);
+  // A failed outcome ends the timing early, and the wide intervals of those times would hide it.
+  const hasFailedOutcome = hasOutcomes(rows.filter(failsRun));
+  const ends = rows
+    .filter(({ row }) => !hasFailedOutcome || stateOf(row) !== "inconclusive")
+    .flatMap(endsOf)
+    .map(changeOf)
+    .map(Math.abs);
   const quantileEnd =
     ends.length === 0
       ? 0
