@@ -229,7 +229,7 @@ describe("a hunt", () => {
   it("on GitHub goes on after a failure, with one seed for a pull request", async () => {
     const { text, workflow } = generate("github", files, flags, PACKAGE);
     expect(text.match(/wrote/g)).toHaveLength(1);
-    expect(text).toContain("warning: The hunt needs esbuild");
+    expect(text).not.toContain("esbuild");
     const { world, args, calls } = await worldOf(files, { stubCode: 4 });
     expect(await results(world, workflow(name))).toEqual({ [name]: "failure" });
     expect(args().slice(0, 4)).toEqual([...last, "--seed=1", "--cases=300"]);

@@ -241,7 +241,7 @@ describe("a sampler in AssemblyScript", () => {
     ),
   )("is refused in one line: %s", async ([cause, source]) => {
     const line = `run replica-sync --nodes 100 ${ONCE} --quiet --no-report --set sampling=./s.as.ts`;
-    const { code, stderr } = await hearsay(projectWith({ "s.as.ts": source! }), line);
+    const { code, stderr } = await hearsay(projectWith({ "s.as.ts": source }), line);
     expect([code, stderr]).toEqual([2, expect.stringMatching(/^.*s\.as\.ts.*\n$/)]);
     expect(stderr).toContain(cause);
   });

@@ -2,6 +2,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { declaredSuites } from "../../src/gate/suites/list.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { EXACT } from "../filters/project.js";
 import { sample } from "../sample.js";
@@ -200,4 +201,67 @@ it("counts the steps of plain JavaScript at the user's line, and compiles a file
   const first = written();
   await run(repository, `${COUNT} a.bench.ts`);
   expect([first.length, written()]).toEqual([3, first]);
+});
+
+it.for(sample(["absent", "old/lib/part", "./absent.json"], 2))(
+  "neither runs nor advises a build for %s",
+  async (specifier) => {
+    const repository = new Repository({
+      ...PACKAGES,
+      "package.json": '{ "type": "module", "scripts": { "build": "tsc" } }',
+      "a.bench.js": benchOf({}, specifier),
+    });
+    const { code, stderr } = await run(repository, `${COUNT} a.bench.js`);
+    expect([code, stderr]).toEqual([2, expect.stringContaining("Cannot find")]);
+    expect(stderr).not.toMatch(/each commit|--build/);
+  },
+);
+
+it.for([
+  ["head", 1],
+  ["base", 3],
+] as const)("when the %s lacks built code, loads %i of the head's files", async ([side, count]) => {
+  const files = { "a.js": "", "b.js": "", "c.js": "" };
+  const roots = { base: new Repository(files).folder, head: new Repository(files).folder };
+  const read = vi.fn((root: string, id: string) =>
+    root === roots[side]
+      ? Promise.reject(new Error("Cannot find module './dist/a.js'"))
+      : Promise.resolve({ benches: [{ id, path: [], batches: [] }], notes: [], neverEnds: false }),
+  );
+  const [{ status }] = await Promise.allSettled([
+    declaredSuites(roots.base, roots.head, ["*.js"], () => {}, read, { files: [], buildsFor: "" }),
+  ]);
+  expect([status, read.mock.calls.length]).toEqual([
+    side === "head" ? "rejected" : "fulfilled",
+    2 * count,
+  ]);
+});
+
+it("runs the files of @dapplion/benchmark with Mocha's globals", async () => {
+  const lib = (passes: number): Files => ({
+    "a.ts": `export function run() { let n = 0; for (let i = 0; i < ${passes}; i++) n += 2; return n > 0; }`,
+  });
+  const repository = new Repository({
+    ...lib(100),
+    "package.json": JSON.stringify({
+      scripts: { benchmark: "benchmark 'test/perf/*.test.ts' --local" },
+    }),
+    "test/perf/a.test.ts": `import { itBench, setBenchOpts } from "@dapplion/benchmark";
+import { run } from "../../a";
+describe("tree", function () {
+  this.timeout(0);
+  setBenchOpts({ minMs: 1 });
+  let size = 0;
+  before("a title", function (done) { setTimeout(() => { this.size = 2; done(); }, 5); });
+  beforeEach(function () { size = 3 * this.size; });
+  itBench({ id: "run", beforeEach: () => size, fn: (n) => n === 6 && run() });
+  describe.skip("skipped", () => itBench("no", run));
+});`,
+  });
+  repository.commit(lib(1000));
+  const { code, rows } = await repository.gate("--base", "HEAD~1", "--count");
+  expect([code, Object.values(rows).map(({ id, flaws }) => [id, flaws])]).toEqual([
+    1,
+    [["test/perf/a.test/tree/run", undefined]],
+  ]);
 });

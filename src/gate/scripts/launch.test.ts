@@ -303,6 +303,7 @@ function launchIn(scripts: Texts, script?: string | false, files: Texts = {}) {
 
 it.each<[Texts, string[], string | null]>([
   [{ bench: `${RUN} wide 0.5 100 > out.txt` }, ["wide", "0.5", "100"], null],
+  [{ bench: `ts-node -T --files bench/a.js wide` }, ["wide"], null],
   [{ bench: `taskset -c 0 ts-node bench/a.js wide 2>&1 | tee log` }, ["wide"], null],
   [{ bench: "vitest bench --reporter verbose --outputJson=a.json --no-watch" }, [], null],
   [{ "bench:a": `${RUN} wide`, "bench:b": `${RUN} wide` }, [], "--script bench:a"],

@@ -11,7 +11,12 @@ const MISSING_FILE = /ENOENT|read: no such file/;
 const CODE = /\.([cm]?[jt]sx?|wasm|node)["' ]/;
 const DATA = /[^\s"']+(\.(json\w*|txt|[ct]sv|ya?ml)|\?raw)(?=["' ])/;
 const MISSING_PACKAGE =
-  /(?:Cannot find (?:module|package)|Could not resolve) ["']((?:@[\w.-]+\/)?\w[\w.-]*)["'/]/;
+  /(?:Cannot find (?:module|package)|Could not resolve) ["'](?:[^"']*\/node_modules\/)?((?:@[\w.-]+\/)?\w[\w.-]*)["'/]/;
+
+/** The package that is missing, or whose file is. */
+export function missingPackage(message: string): string | undefined {
+  return MISSING_PACKAGE.exec(message.replaceAll("\\", "/"))?.[1];
+}
 
 export function lacksFile(message: string): boolean {
   return MISSING_IMPORT.test(message) || MISSING_FILE.test(message);
@@ -25,7 +30,7 @@ export function lacksOwnCode(message: string, root = process.cwd()): boolean {
     return CODE.test(/ENOENT.*|\S+ cannot be read: no such file/.exec(message)?.[0] ?? "");
   const data = DATA.exec(message.slice(at).replaceAll(" package.json", ""))?.[0];
   if (data !== undefined && !isBuiltScript(data.replace(root, ""))) return false;
-  const name = MISSING_PACKAGE.exec(message)?.[1];
+  const name = missingPackage(message);
   if (name === undefined) return true;
   const top = topOf(root) ?? root;
   return packageFoldersOnDisk(top)

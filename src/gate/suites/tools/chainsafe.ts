@@ -3,9 +3,12 @@
  * and hooks are those of Vitest, and each `bench` is a test whose batch has one task.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
+import { BENCH_TOOLS, ON_MOCHA } from "../../../shared/bench-tools.js";
 import type { Collector } from "../collector.js";
 import { standIn } from "../modules.js";
 import { isPromise, type SuiteTask } from "../task.js";
+import { importsOf } from "./others.js";
 import { keepOnly, type VitestFile } from "./vitest-file.js";
 import type { VitestTask } from "./vitest-types.js";
 import { withoutVitest } from "./without-vitest.js";
@@ -46,7 +49,9 @@ export async function runChainsafeFile(
     collector.note("ignored: setBenchOpts (hearsay decides how long to measure)");
   const aliases = { itBench: bench, setBenchmarkOptions: setBenchOpts };
   const exports = { ...runtime.exports, bench, setBenchOpts, ...aliases };
-  standIn("@chainsafe/benchmark", Object.keys(exports), () => exports, "data:text/javascript,");
+  if (importsOf(file).includes(ON_MOCHA)) Object.assign(globalThis, mochaGlobals(runtime.exports));
+  for (const name of BENCH_TOOLS["@chainsafe/benchmark"])
+    standIn(name, Object.keys(exports), () => exports, "data:text/javascript,");
 
   const addPaths = (node: VitestTask, path: readonly string[]): void => {
     paths.set(node, path);
@@ -67,6 +72,32 @@ export async function runChainsafeFile(
   });
   const [error] = [...paths.keys()].flatMap(({ result }) => result?.errors ?? []);
   if (error !== undefined) throw error as Error;
+}
+
+type Call = (...args: unknown[]) => unknown;
+
+/** In Mocha, a hook may have a title or a callback, and `this` holds shared values and sets limits. */
+function mochaGlobals(vitest: object): object {
+  const { describe, it, beforeAll, afterAll, beforeEach, afterEach } = vitest as Record<
+    string,
+    Call & Record<"skip" | "only", Call>
+  >;
+  const ignore = (): object => context;
+  const context = { timeout: ignore, slow: ignore, retries: ignore };
+  const adapted = (body: Call) => async () =>
+    void (await (body.length > 0 ? promisify(body) : body).call(context));
+  const named = (declare: Call) => (name: string, body?: Call) => {
+    declare(name, body && adapted(body));
+    return context;
+  };
+  const groups = Object.entries({ describe, context: describe, it }).map(([name, declare]) => [
+    name,
+    Object.assign(named(declare!), { skip: named(declare!.skip), only: named(declare!.only) }),
+  ]);
+  const hooks = Object.entries({ before: beforeAll, after: afterAll, beforeEach, afterEach }).map(
+    ([name, add]) => [name, (...args: unknown[]) => add!(adapted(args.at(-1) as Call))],
+  );
+  return Object.fromEntries([...groups, ...hooks]) as object;
 }
 
 function taskOf({ id, fn, before, beforeEach, yieldEventLoopAfterEach }: Declaration): SuiteTask {
