@@ -18,7 +18,7 @@ import { parseArgs } from "node:util";
 import { root } from "../bench/built.ts";
 import type { RunRecord } from "../src/records/run/record.js";
 import { withPart } from "./docs/generated.ts";
-import { intervalLines, partsTable, speedupOf } from "./speedup-ranges.ts";
+import { intervalLines, kernelsTable, partsTable, speedupOf } from "./speedup-ranges.ts";
 
 /** Fewer runs do not show how much the speed-ups vary. */
 const RUNS_MIN = 5;
@@ -93,12 +93,10 @@ if (new Set(records.map(({ scenario }) => scenario.nodes)).size > 1) {
 }
 console.log(`\n${partsTable(records)}\n\n${intervalLines(demos).join("\n")}\n`);
 if (!flags["only-print"]) {
-  for (const page of ["README.md", "docs/speed.md"]) {
+  const tables = { "README.md": kernelsTable, "docs/speed.md": partsTable };
+  for (const [page, tableOf] of Object.entries(tables)) {
     const file = join(root, page);
-    writeFileSync(
-      file,
-      withPart(readFileSync(file, "utf8"), "tools/sample.ts", partsTable(records)),
-    );
+    writeFileSync(file, withPart(readFileSync(file, "utf8"), "tools/sample.ts", tableOf(records)));
   }
   const sorted = demos.toSorted((a, b) => speedupOf(a.record) - speedupOf(b.record));
   writeSample(sorted[count >> 1]!.out);

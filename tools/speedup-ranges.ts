@@ -76,6 +76,22 @@ export function partsTable(records: readonly RunRecord[]): string {
 ${rows.join("\n")}`;
 }
 
+/** Only the speed-ups of the three kernels and of the round, for the README. */
+export function kernelsTable(records: readonly RunRecord[]): string {
+  const kernels = ["peer sampling", "Bloom dedup", "Merkle diffing"] as const;
+  const ranges = [...kernels.map((name) => PARTS[name]), WHOLE].map((timeOf) =>
+    rangeOf(
+      records.map((record) => speedupOf(record, timeOf)),
+      (value) => value.toFixed(1),
+    ),
+  );
+  return `${source(records)}
+
+${row(["within a round", ...kernels, "the whole round"])}
+|---|--:|--:|--:|--:|
+${row(["speed-up", ...ranges])}`;
+}
+
 /** A run is precise enough if its interval lies within this share of its speed-up. */
 const REACH_MAX = 0.1;
 

@@ -49,7 +49,7 @@ export function loads({ nodes = 1e5, pairs }: Sizes): Table {
       withInterval(speedup),
     ]),
     summary:
-      `These times are means over a burst of 4 updates with many nearly idle rounds; under steady load a round costs about ${steadyFactor} times as much.\n` +
+      `The demo's times are means over a burst of 4 updates with many nearly idle rounds; under steady load a round costs about ${steadyFactor} times as much.\n` +
       `Across [${runs.length} loads of ${count(nodes)} nodes](docs/speed-results.md#other-loads), the speed-up ranges from **${range.join(" to ")}**.`,
   };
 }

@@ -82,7 +82,7 @@ function ownTables(): void {
   const hasPart = partsOf(readFileSync(join(root, "README.md"), "utf8")).some(
     ([name]) => name === "round-by-engine",
   );
-  const text = `${speedups}\n\nMeans of paired ratios, on ${MACHINE}. Every cell has the digest ${rows[0]!.digest}.`;
+  const text = `${speedups}\n\nMeans of paired ratios, on ${MACHINE}. All end in the same state.`;
   if (hasPart) publish("README.md", "round-by-engine", text);
   else console.log(`${text}\n`);
 }
