@@ -50,6 +50,24 @@ describe("progress", () => {
     expect(seen.text).toBe("");
   });
 
+  it("names the warm-up, and logs the first speed-up at once, without a rate", () => {
+    const lines: string[] = [];
+    const stream = { write: (line: string) => lines.push(line.trim()) };
+    let ms = 0;
+    const progress = createProgress(stream as unknown as ProgressStream, false, () => ms);
+    const at = { backend: "wasm", trial: 0, trials: 2, round: 3, coverage: 0 } as const;
+    progress.begin(scenario, 0, 1);
+    ms = 5000;
+    progress.update({ ...at, isWarmUp: true });
+    progress.update({ ...at, isInLockstep: true });
+    for (const round of [1, 2])
+      progress.update({ ...at, isInLockstep: true, trial: 1, round, speedup: 2.74 });
+    expect(lines.slice(1)).toEqual([
+      "wasm warm-up, round 3",
+      "both trial 2/2, speed-up so far 2.7×, round 1",
+    ]);
+  });
+
   it("counts each round once when two trials run side by side", () => {
     let text = "";
     let ms = 0;

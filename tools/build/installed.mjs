@@ -1,0 +1,9 @@
+/** Ends the process with one line if `npm ci` has not run. It is plain JavaScript, so that Node 20 can start it. */
+import { createRequire } from "node:module";
+
+try {
+  createRequire(import.meta.url).resolve("esbuild");
+} catch {
+  console.error("hearsay: its packages are not installed: run npm ci first");
+  process.exit(2);
+}
