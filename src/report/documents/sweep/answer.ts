@@ -17,6 +17,7 @@ import { goalAnswer } from "../run/answer/goal-answer.js";
 import { warningNotes } from "../run/answer/incidents.js";
 import { oneGraphNotes } from "../run/answer/one-graph.js";
 import { withOverloads } from "../run/answer/peer-load.js";
+import { periodNotes } from "../run/answer/period.js";
 import { limitNotes } from "../run/answer/round-limit.js";
 import { isTooShort, lackText, LATE } from "../run/answer/statement.js";
 import { questionNotes } from "../run/questions/holding.js";
@@ -83,6 +84,7 @@ export function answerOf(
         : []),
       ...oneGraphNotes(all, nameOf),
       ...(record.tune ? [] : tieNotes(all, () => names, nameOf)),
+      ...periodNotes(all, nameOf),
     ],
   };
 }
