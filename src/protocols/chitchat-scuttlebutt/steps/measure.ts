@@ -6,7 +6,7 @@
  * are above 0, and the widest.
  */
 import { gapsBelow } from "../../../../assembly/kernels/version-gaps";
-import { MORTAL, OUTAGES_NOW, getU32, isDownNow, nextUp } from "../../../../assembly/internal";
+import { MORTAL, OUTAGES_NOW, getU32, isDownNow, keepsState, nextUp } from "../../../../assembly/internal";
 import { measureVerdicts, nodeOf } from "../../shared/steps/arrivals";
 import { Gaps, Node, addTallies, c, cells, now, scratch, shard, sizes } from "../model";
 import { hasTombstones, writtenBy } from "./tombstones";
@@ -41,7 +41,9 @@ export function measure(): void {
       cells.behind += gaps.sum;
       cells.pairsBehind += gaps.count;
       cells.mostBehind = Math.max(cells.mostBehind, gaps.widest);
-    } else if (isWritingOver) cells.covered++; // Once writing is over, the group is a single node.
+    } else if (isWritingOver && (hasNoOutage || !awaitsWriter(node, written))) {
+      cells.covered++; // Once writing is over, the group is a single node.
+    }
     if (hasTombstones()) for (const keys of node.zombies) cells.zombieKeys += keys;
   }
   // Reports 0 if no node is behind, instead of leaving the maximum unset.
@@ -58,4 +60,12 @@ function gapsOfLiveWriters(gaps: Gaps, node: Node, written: u32): void {
     gaps.count++;
     gaps.widest = Math.max(gaps.widest, gap);
   }
+}
+
+/** Whether the node lacks writes of a writer that is up or will return. */
+function awaitsWriter(node: Node, written: u32): bool {
+  for (let writer = 0; writer < sizes.subjects; writer++) {
+    if (node.versions[writer] < written && keepsState(c, nodeOf(writer))) return true;
+  }
+  return false;
 }

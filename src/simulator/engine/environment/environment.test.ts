@@ -96,13 +96,13 @@ describe("the plan of an environment", () => {
       "sessions",
       { churn: sessions(3) },
       { mortal: true, churn: 1, churnForgets: true, upBelow: 2_863_311_531, traceTicks: 0 },
-      `fieldWidths 32, lives 10, sessions ${4 * SESSION_ENTRIES}, lostAt 10, changes 80`,
+      `fieldWidths 32, lives 10, sessions ${4 * SESSION_ENTRIES}, pastLives 10, lostAt 10, changes 80`,
     ],
     [
       "a trace",
       { churn: trace(5.4e6) },
       { churn: 2, churnForgets: false, upBelow: 2 ** 32 - 1, traceHosts: 2, traceTicks: 752 },
-      "fieldWidths 32, lives 10, traceOffsets 3, traceTicks 3, lostAt 10, changes 80",
+      "fieldWidths 32, lives 10, traceOffsets 3, traceTicks 3, pastLives 10, lostAt 10, changes 80",
     ],
     [
       "uplinks",

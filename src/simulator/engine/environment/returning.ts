@@ -19,7 +19,7 @@ export interface Returning {
 export const NONE_RETURNING: Returning = { nodes: 0, informed: 0 };
 
 /** Whether the outage is a crash from which the nodes come back. */
-function isTemporaryCrash(outage: PlannedOutage): boolean {
+export function isTemporaryCrash(outage: PlannedOutage): boolean {
   // The outage first lasts from `from` to `until`. If `every` > 0, it repeats at that interval, up to the tick `ends`.
   const { from, until, every, ends } = outage;
   const repeatsForeverWithoutGap = every > 0 && every <= until - from && ends === undefined;
