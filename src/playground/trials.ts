@@ -2,7 +2,7 @@
 import * as CONTEXT from "../../assembly/runtime/layout/context.js";
 import type { Film, Messages } from "../browser/playground/jobs.js";
 import type { Backend } from "../shared/kernels/backend.js";
-import { PROGRESS_INFORMED } from "../simulator/engine/control.js";
+import { PROGRESS_COVERAGE } from "../simulator/engine/control.js";
 import { runInline } from "../simulator/engine/inline.js";
 import type { TrialPlan } from "../simulator/engine/plan/plan.js";
 import {
@@ -139,7 +139,7 @@ function progressReporter(
     } else {
       // The informed count grows exponentially, so its logarithm gives roughly linear progress. The factor 2 keeps
       // the share below 1 when all nodes are informed.
-      onProgress(Math.log1p(counters[PROGRESS_INFORMED]!) / Math.log(2 * nodes));
+      onProgress(Math.log1p(nodes * counters[PROGRESS_COVERAGE]!) / Math.log(2 * nodes));
     }
   };
 }

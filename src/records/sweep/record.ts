@@ -73,6 +73,8 @@ export const sweptRunSchema = z.strictObject({
   elapsedMs: z.number(),
   /** Trials that stopped at the round limit. */
   atRoundLimit: z.int().min(0),
+  /** Set if a trial ended because its coverage had levelled off under churn. */
+  levelledOff: z.literal(true).optional(),
   ...nodeIncidentsSchema.shape,
   /** The caps of the model that overflowed, counted over all trials. Absent when there were none. */
   overflows: z.array(overflowSchema).optional(),

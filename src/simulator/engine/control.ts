@@ -46,9 +46,9 @@ export const CONTROL_WORDS = {
 export const PARTS_MAX = 256;
 export const CONTROL_BYTES = 4 * (CONTROL_WORDS.taken + PARTS_MAX);
 
-/** The current round, and the number of informed nodes. */
+/** The current round, and the informed share of the nodes that are up or will return. */
 export const PROGRESS_ROUND = 2;
-export const PROGRESS_INFORMED = 3;
+export const PROGRESS_COVERAGE = 3;
 
 /** A u32[4] hash state, for the digest that is being computed. */
 export const DIGEST_STATE_OFFSET = 32;

@@ -144,7 +144,11 @@ function timelineOf(planned: Planned): Timeline {
  * - `goesOn`: how far a trial may overrun a default limit while its result is still changing.
  * @throws InputError if the limits contradict each other, or the model refuses the run
  */
-export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}): StopRule {
+export function stopRuleOf(
+  planned: Planned,
+  given: PlainSettings["stop"] = {},
+  hasGoals = false,
+): StopRule {
   // `coverage` is the share of informed nodes at which a trial ends.
   const { coverage = STOP.coverage.default, minRounds: userMinRounds = 0 } = given;
   const hasDefaultLimit = given.maxRounds === undefined;
@@ -160,6 +164,7 @@ export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}):
   checkLimits(planned, userMinRounds, maxRounds);
 
   const overrun = hasDefaultLimit ? allowedOverrun(planned, maxRounds, timeline) : undefined;
+  const mayLevelOff = !hasGoals && coverage === 1 && userMinRounds === 0;
   const isExtendedForFalseAlarms = hasDefaultLimit && falseAlarmRounds > neededRounds;
   const minRounds = Math.max(
     userMinRounds,
@@ -168,7 +173,7 @@ export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}):
   return {
     coverage,
     maxRounds,
-    ...(overrun && { goesOn: overrun }),
+    ...(overrun && { goesOn: { ...overrun, ...(mayLevelOff && steadyChurn(planned)) } }),
     neededRounds,
     ...(isExtendedForFalseAlarms && { isExtended: true }),
     ...(minRounds > 0 && { minRounds }),
@@ -290,6 +295,18 @@ function allowedOverrun(
   const mostRounds = clampRounds(planned, maxRounds + (OVERRUN_FACTOR_MAX - 1) * usualRounds);
   if (protocol.refuses?.({ nodes, parameters, rounds: mostRounds }) !== undefined) return undefined;
   return { patienceRounds: isEndless ? usualRounds : usualRounds / 2, mostRounds };
+}
+
+/** The rate of returns, if churn keeps some nodes lagging for the whole trial; see engine/steady-state.ts. */
+function steadyChurn({ network, clock, nodes }: Planned): { returnsPerRound: number } | undefined {
+  const { churn, outages = [] } = network.environment ?? {};
+  // A trace, or a fault that repeats, may change the coverage at any time.
+  if (churn?.kind !== "sessions" || churn.down === null) return undefined;
+  if (outages.some(({ every }) => every !== null)) return undefined;
+  const downRounds = inRounds(churn.down, clock);
+  // Nodes that keep their state through short sleeps all learn in the end, however slowly.
+  if (!churn.stateLost && downRounds < STOP.maxRounds.default) return undefined;
+  return { returnsPerRound: nodes / (inRounds(churn.up, clock) + downRounds) };
 }
 
 /** The same rule with a fixed round limit, which trials may not overrun. */

@@ -48,6 +48,7 @@ export function prepareRuns(given: readonly RunRecord[]): Run[] {
       variant,
       trials,
       limit,
+      hasLevelledOff: trials.some(({ stopped }) => stopped === "levelled-off"),
       goals: record.goals ?? [],
       // Whether the trials end before a scheduled fault begins.
       isLate: lateEvents(record).length > 0,

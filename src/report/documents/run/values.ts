@@ -39,6 +39,8 @@ export interface Measured {
   readonly isLate?: boolean;
   /** Set if the round limit stopped a trial. */
   readonly limit?: Limit | undefined;
+  /** Whether a trial ended because its coverage had levelled off under churn. */
+  readonly hasLevelledOff?: boolean;
   /** For a failure detector: whether a monitored node stayed down, all came back, or none went down. */
   readonly outage?: "lasting" | "returned" | "none" | undefined;
 }
@@ -102,7 +104,7 @@ function defaultAnswerNames(run: Measured): readonly string[] {
 }
 
 /** The times to reach 100 %, 99.9 %, ... of the nodes. A summary stores them under other names, such as roundsTo99. */
-const COVERAGE_TIMES = ["timeTo100", "timeTo99_9", "timeTo99", "timeTo90", "timeTo50"];
+export const COVERAGE_TIMES = ["timeTo100", "timeTo99_9", "timeTo99", "timeTo90", "timeTo50"];
 
 /** The measures that tables show, the main ones first. Stored numbers that have no definition are left out. */
 export function shownNames(run: Measured): string[] {
@@ -225,8 +227,9 @@ export function missingText(run: Measured, name: string): string {
   const { condition, population } = measure;
   if (why === "unmeasured" && population !== undefined) return `no ${population}`;
   if (isLastingTimeOfMetCondition(run, measure)) return "does not last";
-  // Another condition may have ended the trial, so "never" would claim too much.
-  if (condition !== undefined && why === "never") return "not reached";
+  // Another condition or a steady state may have ended the trial, so "never" would claim too much.
+  if ((condition !== undefined || run.hasLevelledOff === true) && why === "never")
+    return "not reached";
   return why === "limit" ? `${ABSENCES.limit} ${run.limit!.end}` : ABSENCES[why];
 }
 

@@ -84,6 +84,7 @@ function combinationOf(sweep: SweepRecord, ranged: readonly Ranged[], run: Swept
     variant: { summary: run.summary },
     trials: { length: run.trials },
     limit: hitRoundLimit(run) ? limitOf(scenario, endOf(scenario, run)) : undefined,
+    hasLevelledOff: run.levelledOff !== undefined,
     run,
     goals,
     curves: run.curves,

@@ -129,6 +129,7 @@ export function sweptRun(
     trials: trials.length,
     elapsedMs: sum(trials, ({ elapsedMs }) => elapsedMs),
     atRoundLimit: trials.filter(({ stopped }) => stopped === "round-limit").length,
+    ...(trials.some(({ stopped }) => stopped === "levelled-off") && { levelledOff: true }),
     ...(death && { death }),
     ...mergeNotes(trials),
     ...mergeOverflows(trials),

@@ -19,8 +19,8 @@ export function lateText({ record, trials }: Run): string {
 }
 
 /**
- * Up to two notes: one on the runs that the round limit cut short, and one on the other runs in which some trial never
- * reached a value for the main measure.
+ * A note each on the runs that the round limit cut short, on those that levelled off, and on others in which a trial
+ * never reached a value for the main measure.
  * @param measuresOf the names of a run's measures, the main one first
  * @param nameOf words that identify some of the runs, to follow "with"
  * @param inHeadline runs whose missing value the headline already reports
@@ -41,6 +41,11 @@ export function limitNotes<T extends Measured>(
     const limits = cutShortRuns.map(({ limit }) => limit!);
     const which = cutShortRuns.length === runs.length ? "" : ` with ${nameOf(cutShortRuns)}`;
     notes.push(`The round limit ended trials${commonEndText(limits)}${which}${adviceText(limits)}`);
+  }
+  const levelled = runs.filter(({ hasLevelledOff }) => hasLevelledOff);
+  if (levelled.length > 0) {
+    const which = levelled.length === runs.length ? "" : ` with ${nameOf(levelled)}`;
+    notes.push(`Trials${which} ended once the coverage had levelled off; totals include the wait`);
   }
   if (lacking.length > 0 && lacking.length < runs.length) {
     const example = lacking[0]!;

@@ -9,9 +9,12 @@
  * - `isCut`: the headline of the whole run needs a caveat about the limit.
  */
 import { formatDuration, MS_PER_HOUR } from "../../../../shared/units.js";
+import { timeToMeasure } from "../../../../simulator/metrics/common.js";
+import { COVERAGE_PERCENTS } from "../../../../simulator/metrics/coverage.js";
 import { labelOf } from "../../../measure-words.js";
 import {
   absenceOf,
+  COVERAGE_TIMES,
   lacks,
   meanOf,
   missingPhrase,
@@ -20,6 +23,7 @@ import {
   definitionOf,
   unfinishedText,
   valueOf,
+  valueText,
   type Measured,
 } from "../values.js";
 import { stopsHoldingText } from "../questions/holding.js";
@@ -84,6 +88,7 @@ export function statementOf(run: Measured, names: readonly string[]): string {
   const [main] = names;
   if (main === undefined) return "the table shows the measures";
   if (isTooShort(run, main)) return lackText(run, main);
+  if (run.hasLevelledOff === true && !isCut(run, names)) return steadyText(run, main);
   // A user's condition that was met stays in the headline. Worse news only becomes a caveat.
   if (isLastingCondition(run, main))
     return phraseOf(run, main, STARTS_SENTENCE) + exceptionOf([run], names);
@@ -91,6 +96,19 @@ export function statementOf(run: Measured, names: readonly string[]): string {
   const name = measureToState(run, main, names);
   const isInEveryTrial = meanOf(run, name) !== null && someTrials(run, name) === "";
   return isInEveryTrial ? valueWithCaveat(run, name, names) : lackText(run, name);
+}
+
+/** "99.9 % know after 8.3 s; 0.009 % lag at any time". Of the times to a coverage, it states the highest that lasts. */
+function steadyText(run: Measured, main: string): string {
+  const lasting = COVERAGE_PERCENTS.filter((percent) => percent / 100 <= 1 - residueOf(run));
+  const times = lasting.toReversed().map(timeToMeasure);
+  const name = (COVERAGE_TIMES.includes(main) ? times : [main]).find(
+    (each) => meanOf(run, each) !== null && !lacks(run, each),
+  );
+  const share = valueText(run, "residue");
+  return name === undefined || name === "residue"
+    ? `${share} of the nodes lag at any time`
+    : `${valuePhrase(run, name)}; ${share} lag at any time`;
 }
 
 /** The measure that `statementOf` states. */
