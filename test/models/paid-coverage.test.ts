@@ -22,7 +22,7 @@ it.each(sample(spreading, 6))(
   async (model) => {
     for (const environment of Object.values(ABSENCES)) {
       const scenario = await smallScenario(model, { nodes: 100, environment });
-      for (const trial of await trialsOf(scenario.settings!, 2))
+      for (const trial of await trialsOf(scenario.settings as Settings, 2))
         expect(unpaidCoverage(scenario, trial)).toBeUndefined();
     }
   },

@@ -68,7 +68,7 @@ it.each<Settings>([
 it("answers with the level, in a run and in a sweep", async () => {
   const run = await runOf(forgetful);
   expect(plain(run.answer)).toMatch(/90 % know after .*; \d[.\d]* % lag at any time/);
-  const sweep = await sweptOf({ ...forgetful, parameters: { fanout: [1, 2] } } as never);
+  const sweep = await sweptOf({ ...forgetful, parameters: { fanout: [1, 2] } });
   for (const { answer, notes = [] } of [run, sweep]) {
     expect(notes.join()).toContain("levelled off");
     expect([answer, ...notes].join()).not.toContain("round limit");

@@ -8,7 +8,7 @@ const noteOf = ({ notes = [] }: ReportContent) =>
 
 it("names the period of each preset", async () => {
   expect(noteOf(await runOf({ ...push, preset: "cassandra" }))).toContain("is 1 s.");
-  const sweep = await sweptOf({ ...push, preset: ["multi-dc", "cassandra"] } as never);
+  const sweep = await sweptOf({ ...push, preset: ["multi-dc", "cassandra"] });
   expect(noteOf(sweep)).toMatch(/200 ms with .*multi-dc.* 1 s with .*cassandra/);
 });
 
