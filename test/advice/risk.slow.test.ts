@@ -283,3 +283,15 @@ it.each([
   );
   expect([code, stderr]).toEqual([2, expect.stringContaining(reason)]);
 });
+
+it("keeps the warnings of its trials", async () => {
+  const configuration = readConfiguration([{ name: "etcd.yaml", text: ETCD }], { nodes: 3 });
+  const trials = new Trials(
+    pool,
+    configuration,
+    clusterOf(configuration, 3, valuesOf(configuration)),
+    1,
+  );
+  await trials.first({ crash: "learners@2s" }, 2);
+  expect(trials.warnings().map(({ kind }) => kind)).toEqual(["vacantRoles"]);
+});
