@@ -1,15 +1,11 @@
 /** Compares two versions of a source file without their comments and layout. */
-import { createRequire } from "node:module";
-import type * as TypeScript from "@sveltejs/acorn-typescript";
-import { Parser } from "acorn";
+import { typeScriptParser } from "../../shared/text/typescript.js";
 import { tokenDigest } from "./tokens.js";
 
 /** Comments that steer a compiler or V8, such as `@inline`, `@__PURE__` and `//# allFunctionsCalledOnLoad`. */
 const DIRECTIVE = /^\/\/[#/].*|^#!.*|@(?:inline|jsx.*)|[@#]__\w+__/g;
 /** AssemblyScript's decorators of functions and constants, which are not TypeScript. */
 const DECORATOR = /^[ \t]*(@(inline|lazy|unsafe|global)\b[ \t]*)+/gm;
-
-let parser: typeof Parser | undefined;
 
 /** Types count, because AssemblyScript compiles them. A text that cannot be parsed must be equal as a whole. */
 export function haveSameCode(file: string, before: string, after: string): boolean {
@@ -20,10 +16,6 @@ export function haveSameCode(file: string, before: string, after: string): boole
 
 /** The syntax tree without positions, but with the node that each directive precedes. */
 function treeOf(source: string): string | null {
-  // Most runs have no use for this parser, so it is loaded late.
-  parser ??= Parser.extend(
-    (createRequire(import.meta.url)("@sveltejs/acorn-typescript") as typeof TypeScript).tsPlugin(),
-  );
   const text = source.replace(DECORATOR, (decorators) => `//#${decorators.trim()}\n`);
   const directives = new Map<number, string>();
   const onComment = (_isBlock: boolean, _text: string, start: number, end: number): void => {
@@ -37,7 +29,11 @@ function treeOf(source: string): string | null {
     return typeof value === "bigint" ? String(value) : value;
   };
   try {
-    const tree = parser.parse(text, { ecmaVersion: "latest", sourceType: "module", onComment });
+    const tree = typeScriptParser().parse(text, {
+      ecmaVersion: "latest",
+      sourceType: "module",
+      onComment,
+    });
     return JSON.stringify([tree, ...directives.values()], withoutPositions);
   } catch {
     return null;
