@@ -7,6 +7,7 @@ import { roundMsOf } from "../../src/simulator/scenario/length.js";
 import { PLACES } from "../../src/simulator/scenario/preset-places.js";
 import { PRESETS, SYSTEM_PRESETS } from "../../src/simulator/scenario/presets.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
+import { unpaidCoverage } from "../models/paid-coverage.js";
 import { sample } from "../sample.js";
 import { layerOf } from "../trials.js";
 import { plain, recordOfScenario } from "./inline.js";
@@ -38,6 +39,8 @@ it.each(sample(pairs, 12))("%s in %s", async (system, place) => {
   const { warnings = [] } = sweptRun({ key: "", values: [], settings: {}, scenario }, [trial], 1);
   const notes = plain(runContent([record]).notes.join());
   for (const { text } of warnings) expect(notes).toContain(plain(text).slice(1));
+
+  expect(unpaidCoverage(scenario, trial)).toBeUndefined();
 
   const { firstKnows, allKnow } = trial.metrics;
   expect(firstKnows ?? 0).toBeLessThanOrEqual(allKnow ?? Infinity);
