@@ -3,6 +3,8 @@ import { spawnSync } from "node:child_process";
 import { cpSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import type { SweepRecord } from "../../src/records/sweep/record.js";
+import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import { sweepRecordSchema } from "../../src/records/sweep/record.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { sha256 } from "../../src/shared/sha256.js";
@@ -312,6 +314,21 @@ describe("without a false positive", () => {
     expect(stdout).toMatch(/exact\.mjs .* unknown\n[^]*exact\.mjs +below 0\.018\s%/);
     expect(stdout).toMatch(/against split-block: no clear difference/);
     expect(stdout.replace(/\s+/g, " ")).toMatch(/exact\.mjs, the filters take too little memory/);
+  });
+
+  it("the headline and the first chart take the first measure that differs", async () => {
+    const cwd = projectWith({
+      "brief.mjs": `${EXACT.replace("create(nodes) {", "$& setInterval(forget, 600);")}
+        const forget = () => sets.forEach((set) => set.clear());`,
+    });
+    const { stdout } = await hearsay(
+      cwd,
+      `${RUN} --set updates=8 --set filter=exact,./brief.mjs --json`,
+    );
+    const { answer, chart } = sweepContent([JSON.parse(stdout) as SweepRecord]);
+    const [measure] = answer.toLowerCase().split(", against");
+    expect(answer).toMatch(/(better|worse) with \.\/brief/);
+    expect(chart!.model.title.toLowerCase()).toContain(measure);
   });
 
   it("the bound can meet a goal, but not miss it", async () => {
