@@ -224,7 +224,11 @@ describe("runs under several conditions", () => {
     ];
     expect(answer(records)).toMatchObject({
       sentence: "B is the cheapest run that meets the goal.",
-      notes: ["A goal is missed with C.", expect.stringContaining("have the same value")],
+      notes: [
+        "A goal is missed with C.",
+        expect.stringContaining("have the same value"),
+        "The protocol's period is 1 s.",
+      ],
     });
     expect(runContent(records).goals).toEqual([{ ...goal("met"), at: "B" }]);
   });
