@@ -96,6 +96,8 @@ export class WorkerCounts {
   readonly #running = new Set<number>();
   /** Workers that have not answered the current poll. */
   #waiting = new Set<number>();
+  /** The sessions whose poll has not ended. A worker that is terminated during a poll ends only the poll, and runs on. */
+  readonly #polled = new Set<string>();
   /** The counts that were reported since the last `take`. */
   #counts: Counts[] = [];
   /** Whether a polled worker has exited or timed out without an answer. */
@@ -117,6 +119,10 @@ export class WorkerCounts {
     });
     session.on("NodeWorker.detachedFromWorker", ({ params: { sessionId } }) => {
       for (const [id, each] of this.#sessions) if (each === sessionId) this.#exited.add(id);
+      this.#polled.delete(sessionId);
+    });
+    session.on("NodeWorker.receivedMessageFromWorker", ({ params: { sessionId } }) => {
+      this.#polled.delete(sessionId);
     });
     post(session, "NodeWorker.enable", { waitForDebuggerOnStart: false });
     threads.setEnvironmentData(NAME, root);
@@ -160,10 +166,11 @@ export class WorkerCounts {
     const waiting = (this.#waiting = new Set(this.#running));
     const start = performance.now();
     // A worker that is still starting cannot answer yet, so the poll is repeated.
-    for (let pause = 1; waiting.size > 0; pause = Math.min(2 * pause, 50)) {
+    for (let pause = 1; waiting.size + this.#polled.size > 0; pause = Math.min(2 * pause, 50)) {
       for (const id of waiting) this.#poll(id);
       await sleep(pause);
       const isLate = performance.now() - start > ANSWER_MS_MAX;
+      if (isLate) this.#polled.clear();
       this.#receive();
       for (const id of waiting) {
         const mayStillAnswer = !isLate && !this.#exited.has(id);
@@ -177,7 +184,9 @@ export class WorkerCounts {
 
   #poll(threadId: number): void {
     const sessionId = this.#sessions.get(threadId);
-    if (sessionId === undefined || this.#exited.has(threadId)) return;
+    if (sessionId === undefined || this.#exited.has(threadId) || this.#polled.has(sessionId))
+      return;
+    this.#polled.add(sessionId);
     const message = JSON.stringify({
       id: 1,
       method: "Runtime.evaluate",
