@@ -8,7 +8,7 @@ it("ends a model's trial in one line when the machine's memory runs out", async 
   const run =
     "run swim-basic --nodes 1000 --max-rounds 10000 --trials 1 --backend wasm --no-report --quiet";
   const { code, stderr } = await hearsayHere(run.split(" "));
-  expect([code > 0, stderr]).toEqual([
+  expect([code !== 0, stderr]).toEqual([
     true,
     expect.stringMatching(/out of memory: this machine .*\n$/),
   ]);

@@ -3,9 +3,10 @@ import { join, resolve } from "node:path";
 import { TOOL_PACKAGES } from "../../shared/bench-tools.js";
 import { isFile, relativePath } from "../../shared/paths.js";
 import { dependenciesOf, manifestIn, packageFoldersOnDisk } from "../commits/manifests.js";
+import { topOf } from "../count/folder.js";
 import { sourceText } from "../suites/modules.js";
 import { expandedCommands, namedFiles } from "./runs.js";
-import { commandsOf, isAssignment } from "./words.js";
+import { commandsOf, isAssignment, lineOf } from "./words.js";
 
 /** Fields of package.json for people, the registry, linters and tests. A compiler may read any other field. */
 const HARMLESS_FIELD =
@@ -14,7 +15,7 @@ const HARMLESS_PACKAGE =
   /^(hearsay|jest|mocha|ava|c8|nyc|husky|typedoc)$|^@(types|vitest|biomejs)\/|\b((es|ox|commit)?lint|prettier)\b/;
 /** Matches a command that may run the scripts of other packages. */
 const ENTERS_PACKAGES =
-  /\b(workspaces?|turbo|nx|lerna|lage|wireit|cd)\b|\b(npm|pnpm|yarn|bun)\b.* (-[rwFC]|--(ws|recursive|filter|prefix|cwd|dir))/;
+  /\b(workspaces?|turbo|nx|lerna|lage)\b|\b(npm|pnpm|yarn|bun)\b.* (-[rwFC]|--(ws|recursive|filter|prefix|cwd|dir))/;
 
 export interface Script {
   /** The absolute folder of its package.json. */
@@ -48,14 +49,28 @@ function scriptsIn(folder: string, commands: readonly string[]): Script[] {
   });
 }
 
-/** Like `scriptsIn`, and also in the packages below the folder. */
+/** Whether these scripts do nothing but start those of other packages, as `pnpm -r build` does. */
+export function onlyBuildsMembers(folder: string, names: readonly string[]): boolean {
+  const commands = scriptsIn(folder, names).flatMap(({ text }) => commandsOf(text));
+  return commands.every((words) => ENTERS_PACKAGES.test(lineOf(words)));
+}
+
+/** Like `scriptsIn`, and also in the repository's other packages. */
 export function reachedScripts(folder: string, commands: readonly string[]): Script[] {
   const own = scriptsIn(folder, commands);
-  const outward = [...commands, ...own.map(({ text }) => text)].filter((text) =>
-    ENTERS_PACKAGES.test(text),
-  );
-  const others = outward.length === 0 ? [] : packageFoldersOnDisk(folder).slice(1);
-  return [...own, ...others.flatMap((each) => scriptsIn(join(folder, each), outward))];
+  const texts = [...commands, ...own.map(({ text }) => text)];
+  const top = topOf(folder) ?? folder;
+  const others = packageFoldersOnDisk(top)
+    .map((path) => join(top, path))
+    .filter((each) => each !== folder);
+  const entering = (other: string): string[] =>
+    texts.filter((text) => {
+      const paths = [...text.matchAll(/\bcd ["']?([^\s"';&]+)/g)].map(([, path]) =>
+        resolve(folder, path!),
+      );
+      return ENTERS_PACKAGES.test(text) || paths.includes(other);
+    });
+  return [...own, ...others.flatMap((each) => scriptsIn(each, entering(each)))];
 }
 
 /** The text of each file that the scripts start, such as build.js, make.sh or a Makefile, by its path from `root`. */

@@ -48,7 +48,7 @@ export interface FoundFiles {
 
 const LIKE_BENCHMARK = /(bench|perf).*\.[cm]?[jt]s$/i;
 const BENCH_PACKAGE = /(^|\/)(bench(es|marks?)?|perf)$/;
-const NAMED_TASK = /\b(add|bench\w*|suite|group|measure)\(\s*["'`]/;
+const NAMED_TASK = /\b(add|bench\w*|suite|measure)\(\s*(["'`]).*?\2\s*,/;
 
 /** The named files, and those of the chosen scripts. Only if these name none, those of other scripts, or else a guess. */
 export function findFiles({ root, listed, named, script, isBuilt }: FileSearch): FoundFiles {

@@ -109,6 +109,7 @@ it.each<[string, Files]>([
       "b/a.bench.js": TASK,
     },
   ],
+  ["(cd core && npm run build)", { ...WORKSPACE, "a.bench.js": 'import a from "core";' }],
   ["pnpm run build", { ...PNPM, "bin/pnpm": "" }],
   ["npm --force run build", PNPM],
   ["yarn run build", { ...ONE, ...scripts(BUILD), "yarn.lock": "", "bin/yarn": "" }],
@@ -139,6 +140,7 @@ it.each<[Files, string | null, string | null]>([
   [scripts({ build: "npm run js", js: "node make.js", prebuild: "reset" }), "scripts differ", null],
   [scripts({ build: "npm run js", js: "node make.js", postjs: "deploy" }), "postjs", null],
   [WORKSPACE, "postbuild", null],
+  [{ ...WORKSPACE, ...scripts({ build: "cd site && npm run build" }) }, "postbuild", null],
   [scripts({ build: "yarn js" }), "yarn", "yarn"],
 ])("the obstacle to the build of %j is %s, and in CI %s", (files, ...causes) => {
   const obstacles = ["false", "true"].map((value) => {

@@ -94,7 +94,11 @@ export function obstacleTo(build: AutomaticBuild, own: AutomaticBuild | null): s
 
 /** `plan: a.bench.js; script "bench"; if needed: npm run build` */
 export function planText({ suite, runs, automatic }: Plan, build?: PlanFlags["build"]): string {
-  const names = new Set(runs.map(({ script }) => shown(script)));
+  const names = new Set(
+    runs.map(
+      ({ script, isInferred }) => shown(script) + (isInferred ? " (only Node's flags)" : ""),
+    ),
+  );
   const parts = [suite.length === 0 ? "protocols" : firstInWords(suite)];
   if (suite.length > 0 && names.size > 0) parts.push(`script ${[...names].join(", ")}`);
   if (automatic && obstacleTo(automatic, automatic) === null)
