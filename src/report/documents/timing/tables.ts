@@ -198,7 +198,7 @@ export function isCounted(rows: readonly Measured[]): boolean {
 }
 
 /** The table for `--count`, which judges by steps. `clockChange` is the result of a brief timing that checks them. */
-export function countTable(rows: readonly Measured[]): Table {
+function countTable(rows: readonly Measured[]): Table {
   const isTimed = rows.some(({ row }) => row.rounds.length > 0);
   const caption = `Counted steps per call, largest increase first${isTimed ? ", with the change in time from a short timed run" : ""}`;
   const table = tableOf(caption, rows, [
