@@ -16,11 +16,18 @@ export interface OverlayWork extends Pick<ViewSetup, "nodes" | "seed" | "fields"
 const work = workerData as OverlayWork;
 const { views, nodes, fields, workers, memory } = work;
 const kernels = loadLibrary("wasm", memory);
+const now = (): number => performance.now();
 
 /** This thread's share of a round. Round 0 first fills the views, as the constructor of PeerSamplingService does. */
 export function runRound({ thread, round }: { thread: number; round: number }): void {
-  const team = new Team(memory.buffer, fields.control!.at, workers, () => performance.now());
-  const rounds = new ViewRounds({ ...work, team, kernels, words: new Uint32Array(memory.buffer) });
+  const team = new Team(memory.buffer, fields.control!.at, workers, now);
+  const rounds = new ViewRounds({
+    ...work,
+    team,
+    now,
+    kernels,
+    words: new Uint32Array(memory.buffer),
+  });
   const { contexts } = rounds;
   const startRandom = team.define((worker) =>
     inSlices(...ownRange(nodes, worker, workers), (first, end) => {

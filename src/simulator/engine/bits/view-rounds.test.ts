@@ -15,7 +15,13 @@ const CUT = [[VIEWS.CUT_END, 100]] as const;
 const HEALED = [[VIEWS.CUT_END, 0]] as const;
 
 /** Runs calm rounds, then loses one node, a tenth of all, and the contact to a part. */
-function course(views: LiveViews, workers: number, backend: BackendName, isAlone = () => false) {
+function course(
+  views: LiveViews,
+  workers: number,
+  backend: BackendName,
+  isAlone = () => false,
+  sharedTurnMs = 0,
+) {
   const space = workspace(backend);
   const specs = [rowsField(views.rowBytes, NODES), ...roundFields(NODES, workers)];
   const start = space.allocate(specs, layOut(specs, 0).end);
@@ -47,7 +53,16 @@ function course(views: LiveViews, workers: number, backend: BackendName, isAlone
     space.kernels.runTurns(c, rule, turns, count);
   };
   const kernels = { ...space.kernels, runTurns };
-  const rounds = new ViewRounds({ views, nodes: NODES, seed: 5, fields, team, kernels, words });
+  const rounds = new ViewRounds({
+    views,
+    nodes: NODES,
+    seed: 5,
+    now: () => sharedTurns * sharedTurnMs,
+    fields,
+    team,
+    kernels,
+    words,
+  });
   rows.set(views.rows);
   rounds.open();
   const awake = fields.overlayAwake!.at / 4;
@@ -82,6 +97,13 @@ it.each(grid(OVERLAYS, [2, undefined]))("%s with the view size %s", (name, view)
     expect(shared.result).toEqual(result);
     if (workers === 2) expect(shared.calmShare).toBeGreaterThan(0.8);
   }
+});
+
+it("runs the rest of a round in order when sharing is slower", () => {
+  const views = buildOverlay("cyclon", NODES, 1, 5).live!;
+  const { result, calmShare } = course(views, 2, "wasm", undefined, 1);
+  expect(result).toEqual(course(views, 1, "wasm").result);
+  expect(calmShare).toBeLessThan(0.2);
 });
 
 it("runs in order while the team works alone", () => {

@@ -17,6 +17,8 @@ const CONTEXT_BYTES = 4 * VIEWS.CONTEXT_WORDS;
 const STATE_BYTES = CONTEXT_BYTES + VIEWS.SCRATCH_BYTES;
 /** BATCH in assembly/views/rows.ts. */
 const BATCH_TURNS = 64;
+/** The share of a round's time that sharing may lose, before the rest of the round runs in order. */
+const LOSS_SHARE_MAX = 0.05;
 
 export function rowsField(rowBytes: number, nodes: number): FieldSpec {
   return field("overlayRows", "u32", (nodes * rowBytes) / 4, "views of all nodes");
@@ -44,6 +46,8 @@ export interface ViewSetup {
   readonly fields: Readonly<Record<string, PlacedField | undefined>>;
   readonly team: Pick<Team, "defineUncounted" | "share" | "isAlone">;
   readonly kernels: LibraryKernels;
+  /** Milliseconds, monotonic. It affects no result. */
+  readonly now: () => number;
   /** The whole memory. */
   readonly words: Uint32Array;
 }
@@ -117,10 +121,18 @@ export class ViewRounds {
   }
 
   #runWindows(): void {
-    const { nodes, team } = this.#setup;
+    const { nodes, team, now } = this.#setup;
+    // On busy cores a helper may take thread 0's core, which the team counts as help. So the first window runs in order,
+    // and sets the pace that the shared ones must keep.
+    const startMs = now();
+    const paced = Math.min(this.#windowTurns, nodes);
+    this.#runInOrder(0, paced);
+    const turnMs = (now() - startMs) / paced;
     // A window that ends early wastes its plan. Each time in a row that this happens, twice as many turns run in order.
     let span = this.#windowTurns;
-    for (let first = 0; first < nodes;) {
+    for (let first = paced; first < nodes;) {
+      const isBehind = now() - startMs > turnMs * (first + LOSS_SHARE_MAX * nodes);
+      if (isBehind) return this.#runInOrder(first, nodes);
       const count = Math.min(this.#windowTurns, nodes - first);
       const isAlone = team.isAlone;
       const shared = isAlone ? 0 : this.#share(first, count);
