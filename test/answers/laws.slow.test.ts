@@ -10,22 +10,40 @@ import { sample } from "../sample.js";
 import { plain, recordOf, scenarioOf, sweepRecordOf, type Settings } from "./inline.js";
 
 const network = { latency: "constant", latencyMs: 5 } as const;
-const trialOf = async (settings: Settings) => (await recordOf({ trials: 1, ...settings })).arms[0]!.trials[0]!;
+const trialOf = async (settings: Settings) =>
+  (await recordOf({ trials: 1, ...settings })).arms[0]!.trials[0]!;
 
 describe("without a crash or a cut, a message on a connection arrives", () => {
-  const connected = protocols.filter((each) => connectedKinds(each, resolveParameters(each, {}, String)) === true);
-  const cases = connected.flatMap(({ id }) => ["uplinkKbps", "downlinkKbps"].map((link) => [id, link] as const));
+  const connected = protocols.filter(
+    (each) => connectedKinds(each, resolveParameters(each, {}, String)) === true,
+  );
+  const cases = connected.flatMap(({ id }) =>
+    ["uplinkKbps", "downlinkKbps"].map((link) => [id, link] as const),
+  );
 
   it.each(sample(cases, 6))("%s with a low %s", async (protocol, link) => {
     const environment = { [link]: 16, datagramQueueMs: 1 };
-    const trial = await trialOf({ protocol, nodes: 20, network, environment, clock: { tickMs: 1 }, stop: { maxRounds: 30 } });
+    const trial = await trialOf({
+      protocol,
+      nodes: 20,
+      network,
+      environment,
+      clock: { tickMs: 1 },
+      stop: { maxRounds: 30 },
+    });
     expect([trial.queueDrops, trial.metrics["lost"]]).toEqual([undefined, 0]);
     expect(trial.backlogMsMax).toBeGreaterThan(1);
   });
 
   it("PBFT decides a large block once its 15 copies have left", async () => {
     const parameters = { entryBytes: 1e6, entries: 1, viewTimeout: 10_000 };
-    const record = await recordOf({ protocol: "pbft-broadcast", preset: "blockchain", nodes: 16, trials: 1, parameters });
+    const record = await recordOf({
+      protocol: "pbft-broadcast",
+      preset: "blockchain",
+      nodes: 16,
+      trials: 1,
+      parameters,
+    });
     const latencyMs = record.arms[0]!.trials[0]!.metrics[record.scenario.answer![0]!];
     expect(latencyMs).toBeGreaterThan((15 * 8e6) / 47_500);
     expect(latencyMs).toBeLessThan(3200);
@@ -36,10 +54,19 @@ describe("a warning of a run appears once in a sweep and in a search", () => {
   const narrow = { network, clock: { tickMs: 1 }, stop: { maxRounds: 20 } };
   const cases: [string, Settings][] = [
     ["a vacant role", { preset: "etcd", crash: ["learners@2s"] }],
-    ["dropped datagrams", { ...narrow, protocol: "push", parameters: { fanout: 5 }, environment: { uplinkKbps: 8 } }],
-    ["overloaded links", { ...narrow, protocol: "cassandra-gossip", environment: { uplinkKbps: 1 } }],
+    [
+      "dropped datagrams",
+      { ...narrow, protocol: "push", parameters: { fanout: 5 }, environment: { uplinkKbps: 8 } },
+    ],
+    [
+      "overloaded links",
+      { ...narrow, protocol: "cassandra-gossip", environment: { uplinkKbps: 1 } },
+    ],
     ["an idle setting", { ...narrow, protocol: "push", environment: { connections: "new" } }],
-    ["a model's limitation", { preset: "redis-cluster", crash: ["0@1s..2s"], stop: { maxRounds: 5 } }],
+    [
+      "a model's limitation",
+      { preset: "redis-cluster", crash: ["0@1s..2s"], stop: { maxRounds: 5 } },
+    ],
   ];
 
   it.each(cases)("%s", async (_, settings) => {
@@ -67,7 +94,8 @@ describe("each outage has its own times", () => {
     const alone = await timesOf(id, "7@20s");
     const later = await timesOf(id, "7@20s", "1@150s..154s", "3@170s..174s");
     expect(alone["allKnow"]).toBeLessThan(130_000);
-    for (const name of ["firstKnows", "noticedMean", "allKnow"]) expect(later[name], name).toBe(alone[name]);
+    for (const name of ["firstKnows", "noticedMean", "allKnow"])
+      expect(later[name], name).toBe(alone[name]);
   });
 
   it.each(sample(detectors, 2))("%s: a mean lies between the outages' own times", async (id) => {

@@ -88,16 +88,23 @@ it.each([
 });
 
 it("a goal judges the detection of an outage that ends", async () => {
-  const { goals, scenario } = await recordOf({ ...detector(LONG, BLIP), trials: 4, goals: ["allKnow <= 10 s"] });
+  const { goals, scenario } = await recordOf({
+    ...detector(LONG, BLIP),
+    trials: 4,
+    goals: ["allKnow <= 10 s"],
+  });
   expect(goals![0]!.state).toBe("met");
   expect(scenario.omitted).not.toContain("allKnow");
 });
 
 it("a short detected outage does not hide a longer one that a node missed", async () => {
   const settings = { preset: "consul", nodes: 8, trials: 1, crash: ["3@10s..30s"] };
-  const timeOf = async (more: Settings) => (await recordOf({ ...settings, ...more })).arms[0]!.summary["allKnow"]!.mean;
+  const timeOf = async (more: Settings) =>
+    (await recordOf({ ...settings, ...more })).arms[0]!.summary["allKnow"]!.mean;
   expect(await timeOf({})).toBeLessThan(10_000);
-  expect(await timeOf({ crash: ["3@10s..30s", "5@60s..75s"], partition: ["0@59s..76s"] })).toBeNull();
+  expect(
+    await timeOf({ crash: ["3@10s..30s", "5@60s..75s"], partition: ["0@59s..76s"] }),
+  ).toBeNull();
 });
 
 it("a failover that another master's restart overlaps is unsure", async () => {
