@@ -146,8 +146,11 @@ export function eachTick(): void {
  * take turns: with 4 writers among 100 nodes, changes 1 to 5 come from nodes 0, 25, 50, 75 and 0.
  */
 function publish(revision: u32): void {
-  const writer = nodes[((changeOf(revision) - 1) % settings.writers) * Math.floor(nodes.length / settings.writers)];
-  if (shard.has(writer) && writer.isUp) storeRevision(writer, revision, allChunks());
+  let writer = nodes[((changeOf(revision) - 1) % settings.writers) * Math.floor(nodes.length / settings.writers)];
+  if (!shard.has(writer)) return;
+  // Like a rumor, the first change starts at a node that is up.
+  while (revision == 1 && !writer.isUp && writer + 1 < shard.end) writer = nodes[writer + 1];
+  if (writer.isUp) storeRevision(writer, revision, allChunks());
 }
 
 /** Compares each node's version (the number of the change that it runs) with the one that it should run by now. */
