@@ -196,10 +196,13 @@ export default defineProtocol({
   timerTicks: ({ periodTicks }) => ticksOf(ROUTES_MS, periodTicks),
   model,
   fields: () => [],
-  outsideDomain: ({ nodes }) =>
-    nodes > PEERS_MAX
-      ? `Weave's short peer ids have 12 bits, so they collide when there are more than ${PEERS_MAX} peers`
-      : undefined,
+  outsideDomain: ({ nodes, hasChurn }) => {
+    if (nodes > PEERS_MAX)
+      return `Weave's short peer ids have 12 bits, so they collide when there are more than ${PEERS_MAX} peers`;
+    return hasChurn
+      ? "the links of an absent peer still change, and nodes count as outdated until it returns to report that; Weave would drop the peer"
+      : undefined;
+  },
   measures,
   wireBytes: () => ({ rumor: MESSAGE_BYTES, control: MESSAGE_BYTES }),
   eventually: { "all live peers know the same topology": allAgreeOn("versions") },

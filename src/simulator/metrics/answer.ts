@@ -9,6 +9,7 @@ import { DETECTOR_ANSWERS, RUMOR_ANSWERS } from "../../protocols/shared/answers.
 import { checkChoice, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { EFFECTS } from "../settings/faults.js";
+import { blindToChurn } from "./churn-blind.js";
 import { spreadMeasures, type Measure, type MeasuredRun } from "./common.js";
 import { hasEndingPartition, heals } from "./healing.js";
 import { COMMON_MEASURES, modelMeasures, whyAbsent } from "./measures.js";
@@ -121,7 +122,8 @@ export function answerOfRun(run: AnsweredRun): string[] {
       name === "bytesPerNodeSecond" && run.clock.kind === "round" ? "bytesPerNode" : name,
     )
     // `residue` (the share not reached) is meaningless if the trial is set to stop before full coverage.
-    .filter((name) => runsToFullCoverage || name !== "residue");
+    .filter((name) => runsToFullCoverage || name !== "residue")
+    .filter((name) => !blindToChurn(run).includes(name));
   // A program is a user's WebAssembly module or TypeScript bundle that runs as a node. Its answer also reports dead
   // nodes, except under a workload, where a node's death fails the run anyway.
   const { program } = run.protocol;
