@@ -35,6 +35,21 @@ describe("without a crash or a cut, a message on a connection arrives", () => {
     expect(trial.backlogMsMax).toBeGreaterThan(1);
   });
 
+  it("lasting overload ends without a retry in more memory", async () => {
+    const stop = { minRounds: 20_000, maxRounds: 20_000 };
+    const trial = trialOf({
+      protocol: "cassandra-gossip",
+      nodes: 100,
+      network,
+      environment: { uplinkKbps: 1 },
+      stop,
+    });
+    await expect(trial).rejects.toMatchObject({
+      name: "LimitReached",
+      message: expect.stringContaining("overloaded"),
+    });
+  });
+
   it("PBFT decides a large block once its 15 copies have left", async () => {
     const parameters = { entryBytes: 1e6, entries: 1, viewTimeout: 10_000 };
     const record = await recordOf({
@@ -98,6 +113,29 @@ describe("each outage has its own times", () => {
       expect(later[name], name).toBe(alone[name]);
   });
 
+  it("MetalLB warns of a restart while another speaker is down", async () => {
+    const scenario = await scenarioOf({
+      preset: "metallb",
+      nodes: 8,
+      crash: ["5@10s", "3@40s..50s"],
+    });
+    expect(outsideDomain(scenario)).toContain("restarted speaker");
+  });
+
+  it("MetalLB warns when it joins the outages of different addresses", async () => {
+    const unsureWith = async (...crash: string[]) =>
+      (
+        await trialOf({
+          protocol: "metallb-memberlist",
+          nodes: 5,
+          parameters: { addresses: 32 },
+          crash,
+        })
+      ).unsure?.measures;
+    expect(await unsureWith("1@10s", "3@13s")).toEqual(["unownedMax"]);
+    expect(await unsureWith("1@10s", "3@40s")).toBeUndefined();
+  });
+
   it.each(sample(detectors, 2))("%s: a mean lies between the outages' own times", async (id) => {
     const first = await timesOf(id, "3@20s..120s");
     // A lasting crash is timed alone.
@@ -109,6 +147,38 @@ describe("each outage has its own times", () => {
     // The number of nodes that are down does not change at this return.
     expect((await timesOf(id, "3@20s..120s", "5@120s"))["rejoin"]).toBeGreaterThan(0);
   });
+});
+
+describe("with half of the nodes away for the whole trial", () => {
+  const environment = { churn: { session: 1e6, downtime: 1e6 } };
+
+  it.each([
+    ["anti-entropy", { initialUpdates: 8 }],
+    ["config-spread", {}],
+    ["rumor-stream", { fanout: 30, rumors: 8, filter: "exact" }],
+  ])("%s starts its work at nodes that are there", async (protocol, parameters) => {
+    const { arms } = await recordOf({ protocol, nodes: 40, parameters, environment, trials: 6 });
+    for (const { metrics } of arms[0]!.trials) expect(metrics["residue"]).toBe(0);
+  });
+
+  const detectors = protocols.filter(({ measures }) => measures?.hasVerdicts).map(({ id }) => id);
+  it.each(sample(detectors, 3))(
+    "%s does not answer with false alarms about them",
+    async (protocol) => {
+      const goals = ["falseAlarmsPerNodeHour <= 1"];
+      const record = await recordOf({
+        protocol,
+        nodes: 8,
+        network,
+        environment,
+        goals,
+        stop: { maxRounds: 40 },
+      });
+      expect(record.goals).toMatchObject([{ state: "undecided", unsure: true }]);
+      expect(record.scenario.answer).not.toEqual([]);
+      expect(record.scenario.answer!.join()).not.toContain("false");
+    },
+  );
 });
 
 it.each(["push-pull-average", "push-sum", "quantile", "sketch"])(

@@ -75,6 +75,15 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     expect([queued.code, withoutTimes(queued.text)]).toEqual([4, withoutTimes(alone.stdout)]);
   });
 
+  it("shows the warnings of its runners' trials", async () => {
+    const sweep = "run etcd --nodes 3,5 --crash learners@2s --trials 1 --no-report".split(" ");
+    const runner = start("runner", "--queue", url, "--threads", "1");
+    const { text } = await start(...sweep, "--queue", url).end;
+    runner.child.kill();
+    await runner.end;
+    expect(text.match(/had\sthe\srole\slearners/g)).toHaveLength(1);
+  });
+
   it("gives the results of one machine, even if a runner is killed and the database stops", async () => {
     writeFileSync(join(folder, "links.txt"), LINKS.join("\n"));
     const sweep = [
