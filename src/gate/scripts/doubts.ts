@@ -3,7 +3,7 @@ import { shown } from "../../shared/check.js";
 import { shellWord } from "../../shared/shell.js";
 import type { Choice } from "./choice.js";
 import { argumentsOf, launchOf, settingsOf } from "./launch.js";
-import { opaqueScripts, type Run } from "./runs.js";
+import { opaqueScripts, runtimeAt, type Run } from "./runs.js";
 import { isAssignment, wordsOf } from "./words.js";
 
 /**
@@ -21,6 +21,9 @@ export function doubtOf(
   const unfollowed = (name: string, flag: string): string =>
     `script ${shown(name)} could not be followed. Set its variables in your shell, and pass ${flag}`;
   const launch = run && launchOf(run, root, nodeFlags, script !== undefined);
+  const runtime = run?.words[runtimeAt(run.words)]?.text;
+  if (run && (runtime === "bun" || runtime === "deno"))
+    return `script ${shown(run.script)} uses ${runtime}, but hearsay measures in Node. To accept that, pass --no-script`;
   if (run && launch!.unfollowed.length > 0) return unfollowed(run.script, "--no-script");
 
   // --script may name both a package's script, and the one that starts it from the workspace's root.

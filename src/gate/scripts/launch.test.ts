@@ -318,6 +318,7 @@ it.each<[Texts, string[], string | null]>([
   [{ bench: `${RUN} && A=1 ${RUN}` }, [], "--no-script"],
   [{ bench: `for a in 1 2; do A=$a ${RUN}; done` }, [], "--no-script"],
   [{ bench: "sh run.sh" }, [], "--no-script"],
+  [{ bench: "bun run bench/a.js" }, [], "uses bun"],
   [{ bench: "vitest bench --reporter=dot --mode wide" }, [], "--no-script"],
 ])("gives the file of %j the arguments %j, and asks for %s", (scripts, args, flag) => {
   const launch = launchIn(scripts);
