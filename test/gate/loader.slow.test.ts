@@ -63,6 +63,23 @@ const FORMS: Readonly<Record<string, readonly [index: string, others?: Files]>> 
   ],
   "an unreadable tsconfig": ["export default 7;", { "tsconfig.json": '{ "extends": "absent" }' }],
   folders: ['export { seven as default } from "./a.b";', { "a.b/index.tsx": TYPES }],
+  "a folder with a main file": [
+    'export { seven as default } from "./a";',
+    { "a/package.json": '{ "main": "lib/b" }', "a/lib/b.js": "exports.seven = 7;" },
+  ],
+  "JavaScript between TypeScript": [
+    'export { seven as default } from "./a";',
+    { "a.js": 'export * from "./b";', "b.ts": TYPES },
+  ],
+  "a variable named exports": [
+    'import "node:os";\nconst exports = await { x: 6 };\nexports.x++;\nexport default exports.x;',
+  ],
+  "a test for CommonJS": ['export default typeof require === "undefined" && 7;'],
+  "a test for the main file": [
+    "export default require.main !== module && 7;",
+    { "package.json": "{}" },
+  ],
+  "both kinds of export": ["export default 7;\nmodule.exports = 7;", { "package.json": "{}" }],
   "files of packages": ['export { default } from "old/lib/part";'],
   JSON: [
     'import all, { x } from "./a.json";\nexport default all.y + x;',

@@ -49,22 +49,26 @@ export function isRequired({ conditions }: { readonly conditions: Iterable<strin
 
 export function registerLoader(options: LoaderOptions = {}): ModuleHooks {
   const { isForVitest = false, hasOwnHooks = false, unnoted = (work) => work() } = options;
+  /** The user's files that TypeScript imports, directly or not. For JavaScript among them, Node's rules come first. */
+  const belowTypeScript = new Set<string>();
 
   const resolve: ResolveHookSync = (specifier, context, next) => {
     if (specifier.startsWith(COMMON_NAMES)) return { url: specifier, shortCircuit: true };
     const importer = fileOf(context.parentURL);
     const isCompiled = TYPESCRIPT.test(importer) || (isForVitest && loaded.has(importer));
-    if (!isCompiled || nodeModule.isBuiltin(specifier)) return next(specifier, context);
+    const isLenient = isCompiled || (belowTypeScript.has(importer) && isRelative(specifier));
+    if (!isLenient || nodeModule.isBuiltin(specifier)) return next(specifier, context);
     const candidates = unnoted(() => {
       const [name = "", query = ""] = specifier.split(/(?=\?)/);
       const file = fileNamed(name, importer);
       if (file === undefined) return [specifier, ...spellingsOf(specifier)];
       const own = isRequired(context) ? file : pathToFileURL(file).href + query;
-      return isRelative(name) || (isAlias(name, importer) && !hasOwnHooks)
+      return isCompiled && (isRelative(name) || (isAlias(name, importer) && !hasOwnHooks))
         ? [own]
         : [specifier, own];
     });
     const found = firstResolved(candidates, (name) => next(name, context));
+    if (fileOf(found.url) && !IN_PACKAGE.test(found.url)) belowTypeScript.add(fileOf(found.url));
     const taken = loaded.get(importer)?.taken.filter(({ from }) => from === specifier) ?? [];
     return unnoted(() => {
       if (isRequired(context) || taken.length === 0 || !isCommonJs(found)) return found;
@@ -98,7 +102,10 @@ export function textOf({ source }: LoadFnOutput): string {
   return typeof source === "string" ? source : new TextDecoder().decode(source);
 }
 
-/** @throws the error for the first candidate */
+/**
+ * A folder without an index means the `main` of its package.json.
+ * @throws the error for the first candidate
+ */
 function firstResolved<T>(candidates: readonly string[], resolve: (name: string) => T): T {
   const errors: unknown[] = [];
   for (const name of candidates) {
@@ -108,7 +115,11 @@ function firstResolved<T>(candidates: readonly string[], resolve: (name: string)
       errors.push(error);
     }
   }
-  throw errors[0];
+  const { code, url } = errors[0] as { code?: string; url?: string };
+  const main = code === "ERR_UNSUPPORTED_DIR_IMPORT" && manifestOf(fileOf(url))?.main;
+  if (typeof main !== "string") throw errors[0];
+  const paths = spellingsOf(join(fileOf(url), main));
+  return resolve(pathToFileURL(paths.find(isFile) ?? paths[0]!).href);
 }
 
 /** Whether its ending or its package.json makes a file an ES module. */
@@ -118,10 +129,13 @@ function isTypeModule(file: string): boolean {
 }
 
 function packageTypeOf(folder: string): unknown {
-  const manifest = join(folder, "package.json");
-  if (isFile(manifest))
-    return (JSON.parse(readFileSync(manifest, "utf8").trim()) as { type?: unknown }).type;
-  return dirname(folder) === folder ? undefined : packageTypeOf(dirname(folder));
+  const manifest = manifestOf(folder);
+  return manifest || dirname(folder) === folder ? manifest?.type : packageTypeOf(dirname(folder));
+}
+
+function manifestOf(folder: string): { type?: unknown; main?: unknown } | undefined {
+  const file = join(folder, "package.json");
+  return isFile(file) ? (JSON.parse(readFileSync(file, "utf8").trim()) as object) : undefined;
 }
 
 function isScript(url: string): boolean {
@@ -146,7 +160,12 @@ function linked(url: string, script: Compiled): LoadFnOutput {
       source: commonNames.includes("require") ? code.replace(PROLOGUE, `$&${REAL_REQUIRE}`) : code,
     };
   const source = withoutMissingImports(code, doubtful, (from) => exportNames(from, url, new Set()));
-  return generated(source + commonNamesImport(commonNames, url));
+  // Code for an ES module that tests for a name, or supplies it, must run as it does in Node.
+  const handles = (name: string): boolean =>
+    isTypeModule(fileOf(url)) &&
+    new RegExp(`(typeof |var |global(This)?\\W+)${name}\\b`).test(code);
+  const lacking = commonNames.filter((name) => !handles(name));
+  return generated(source + commonNamesImport(lacking, url));
 }
 
 /** Null if they are unknown. `seen` ends cycles of `export *`. */

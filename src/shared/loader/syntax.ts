@@ -77,6 +77,14 @@ export function isCommonJs(source: string, body: readonly SyntaxNode[]): boolean
   return !isModule && /\bmodule\.exports\b|\bexports[.[,]/.test(source);
 }
 
+/** Whether a top-level statement uses the `exports` of CommonJS, and not a variable such as a WASM instance's. */
+export function setsCommonExports(source: string, body: readonly SyntaxNode[]): boolean {
+  return body.some(({ start, end }) => {
+    const name = /^(module(?=\.exports\b)|exports\b)/.exec(source.slice(start, end))?.[0];
+    return name !== undefined && !body.flatMap(boundNames).includes(name);
+  });
+}
+
 /**
  * Blanks out each import or re-export of a name that its module lacks, and declares the name as undefined at the end.
  * If "./m" lacks `a`:
@@ -120,7 +128,9 @@ function blankedWithComma(text: string, start: number, end: number): string {
 /** The globals of CommonJS that the module uses. */
 export function commonNamesOf(source: string, body: readonly SyntaxNode[]): string[] {
   const declaredNames = new Set(body.flatMap(boundNames));
-  return ["require", "__filename", "__dirname"].filter(
+  // `module` only serves to ask whether a file is the main one.
+  const forMain = /\brequire\.main\b/.test(source) ? ["module"] : [];
+  return ["require", "__filename", "__dirname", ...forMain].filter(
     (name) => !declaredNames.has(name) && new RegExp(`\\b${name}\\b`).test(source),
   );
 }
