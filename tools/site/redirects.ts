@@ -27,6 +27,7 @@ export const MOVED_PAGES: Readonly<Record<string, string>> = {
   "docs/suites/questions.md": "docs/suites/README.md",
   "docs/tracked-nodes.md": "docs/model-validation.md",
   "docs/trust.md": "docs/model-validation.md",
+  "docs/upgrading-archive.md": "docs/upgrading.md",
   "docs/your-benches.md": "docs/your-benchmarks.md",
   "docs/your-code.md": "docs/c-rust-go.md",
 };
@@ -50,6 +51,7 @@ export const MOVED_HEADINGS: Readonly<Record<string, Readonly<Record<string, str
   },
   "docs/node-world.md": { Speed: "Memory use" },
   "docs/own-questions.md": { "Laws for a hunt": "Properties for a hunt" },
+  "docs/upgrading-archive.md": { "Digests changed in 1.0.0": "Upgrading to 1.0.0" },
   "docs/your-benches.md": {
     "A bench file": "A benchmark file",
     "Does a row measure what it claims?": "Does a benchmark measure what it claims?",
@@ -59,11 +61,12 @@ export const MOVED_HEADINGS: Readonly<Record<string, Readonly<Record<string, str
 
 /** For a page that was split, the page that has its other sections. */
 const SPLIT_PAGES: Readonly<Record<string, string>> = {
+  "docs/changing-a-kernel.md": "docs/suites/kernel-designs.md",
+  "docs/profiling.md": "docs/report-reference.md",
   "docs/regression-gate.md": "docs/gate-reference.md",
   "docs/report.md": "docs/report-reference.md",
   "docs/running.md": "docs/trials-and-goals.md",
   "docs/speed.md": "docs/speed-results.md",
-  "docs/upgrading.md": "docs/upgrading-archive.md",
   "docs/wasm.md": "docs/your-function.md",
   "docs/your-benchmarks.md": "docs/gate-reference.md",
 };
