@@ -101,9 +101,14 @@ const named: Measures["named"] = {
     meaning: "RMS error of the final estimates",
   },
   potentialFactor: measure("number", "factor by which a round shrinks the potential", "lower"),
-  sumDrift: measure("share", "drift in the total sum, caused by lost messages", undefined, {
-    signed: true,
-  }),
+  sumDrift: measure(
+    "share",
+    "drift in the total sum, from messages lost or in transit",
+    undefined,
+    {
+      signed: true,
+    },
+  ),
   weightDrift: measure("share", "drift in the total weight", undefined, { signed: true }),
 };
 
