@@ -51,6 +51,20 @@ it.each<[string, string, Given, Given, string]>([
   ["ring-kv", "a cut", { cutMs: 60_000 }, { cutMs: 60_001 }, "stay apart without rejoin_interval"],
   ["raft-gossip", "learners of etcd", etcd(5), etcd(6), "1 of the nodes cannot vote"],
   [
+    "raft-gossip",
+    "large entries",
+    { parameters: { entryBytes: 10_000 } },
+    { parameters: { entryBytes: 10_001 } },
+    "empty entry",
+  ],
+  [
+    "raft-gossip",
+    "large entries beside learners",
+    etcd(5),
+    { nodes: 6, parameters: { ...etcd(6).parameters, entryBytes: 1e6 } },
+    "empty entry",
+  ],
+  [
     "redis-cluster",
     "nodes",
     { nodes: 1000 },
