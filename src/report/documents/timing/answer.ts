@@ -33,6 +33,7 @@ import {
   judgedRows,
   sidesText,
   stateOf,
+  statusWord,
   tableRows,
   timedRows,
   withinText,
@@ -384,7 +385,7 @@ function countedRows(all: readonly Measured[]): readonly Measured[] {
  * @param least omit verdicts with a lower count
  */
 export function countsOf(all: readonly Measured[], least = 1): readonly string[] {
-  const byStatus = Map.groupBy(countedRows(all), ({ row }) => row.status);
+  const byStatus = Map.groupBy(countedRows(all), ({ row }) => statusWord(row));
   const measured = byStatus.get("measured") ?? [];
   byStatus.delete("measured");
   return [

@@ -50,8 +50,16 @@ export function isUnconfirmed({ isLeftOpen, verdict }: TimingRow): boolean {
   return isLeftOpen === true && verdict.obstacle === "unconfirmed";
 }
 
+/** Why a row was not measured. */
+export function statusWord({ status, failsInBase }: TimingRow): string {
+  if (status === "missing-base") return failsInBase ? "broken in base" : "missing in base";
+  return status === "missing-head" ? "missing in head" : status;
+}
+
 /** A row's state in words that claim no more than was shown. */
 export function stateText(row: TimingRow): string {
+  if (row.status !== "measured")
+    return `${stateOf(row) === "wrong" ? "✗" : "?"} ${statusWord(row)}`;
   if (isUnconfirmed(row)) return "? unconfirmed";
   const within = withinText([row]);
   return within === null ? STATE_WORDS[stateOf(row)] : `= ${within}`;

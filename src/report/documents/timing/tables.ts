@@ -32,6 +32,7 @@ import {
   STATE_WORDS,
   stateOf,
   stateText,
+  statusWord,
   type Measured,
   type RowState,
 } from "./rows.js";
@@ -104,9 +105,8 @@ const COLOUR_BY_STATE: Readonly<Partial<Record<RowState, MarkedText["verdict"]>>
 
 /** "▲ regressed, accepted", "? inconclusive: budget", "✗ failed: its process ended". */
 function verdictText({ row, isAccepted }: Measured): MarkedText {
-  const { status, note, verdict, bench } = row;
+  const { note, verdict, bench } = row;
   const reason = verdict.note ?? note;
-  const word = status === "measured" ? stateText(row) : `✗ ${status}`;
   const marks: string[] = [];
   if (row.hasOtherResults) marks.push("other results");
   if (isAccepted) marks.push("accepted");
@@ -114,9 +114,9 @@ function verdictText({ row, isAccepted }: Measured): MarkedText {
   if (bench?.renamedFrom !== undefined) marks.push("renamed");
   if (bench?.differs !== undefined) marks.push("bench differs");
   return {
-    text: [word, ...marks].join(", "),
+    text: [stateText(row), ...marks].join(", "),
     detail: reason === null ? "" : `: ${reason}`,
-    verdict: status === "measured" ? COLOUR_BY_STATE[stateOf(row)] : "worse",
+    verdict: COLOUR_BY_STATE[stateOf(row)],
   };
 }
 
@@ -240,7 +240,7 @@ const SIZE_WORDS: Readonly<Partial<Record<RowState, string>>> = {
 };
 
 function exactState({ row }: Measured): CellText {
-  if (row.status !== "measured") return row.status;
+  if (row.status !== "measured") return statusWord(row);
   const state = stateOf(row);
   const word = (row.kind === "size" ? SIZE_WORDS[state] : undefined) ?? STATE_WORDS[state];
   const text = row.verdict.note === null ? word : `${word}, ${row.verdict.note}`;

@@ -425,6 +425,13 @@ describe("a gate in a terminal", () => {
     expect(chart?.model).toMatchObject({ rows: [{ name: outcome.label }, {}] });
   });
 
+  it("tells a broken base from a new benchmark, and marks neither as a failure", () => {
+    const added = timed("a", "inconclusive", 0, {}, { status: "missing-base", rounds: [] });
+    const text = linesOf([added, { ...added, id: "b", failsInBase: true }]).join("\n");
+    expect(text).toMatch(/^a .* missing in base\nb .* broken in base$/m);
+    expect(text).not.toMatch(/✗|missing-base/);
+  });
+
   it("counts a file that has grown too much", () => {
     const rows = [equal[0]!, exact("size/a.wasm", "raw", "regressed", [100, 200])];
     expect(renderTimingComment([gateOf(rows)])).toContain("1 regressed");
