@@ -109,6 +109,16 @@ describe("an entry without commits", () => {
     ]);
   });
 
+  it.each([["a/padded  "], ["a /w", "a /x", "a /y", "a /z"]])(
+    "is suggested so that it matches %j",
+    async (...ids) => {
+      const rows = ids.map((id) => ({ ...time, id }));
+      const { lines } = acceptAdvice(rows, [], { path: "f", text: "" })!;
+      const accepted = await apply(parseAccept("f", lines.join("\n"), ""), rows);
+      expect(accepted.map(({ outcome }) => outcome)).toEqual(ids.map(() => "accepted"));
+    },
+  );
+
   it.each(["", "accept:\n- { benchmark: old, limit: 1, reason: r }\n"])(
     "is suggested so that it can be appended to %j",
     async (before) => {
@@ -172,6 +182,16 @@ describe("exit codes", () => {
     return outcomeOf({ header: same.header, rows }, flags);
   };
   const open = { verdict: { ...row.verdict, state: "inconclusive" } };
+
+  it("leave a gate undecided if its only task is too fast to time", () => {
+    const tasks = { base: { isEmpty: false }, head: { isEmpty: true } };
+    const rows = [canary, { ...row, ...open, status: "dead-code", tasks } as typeof row];
+    const exitOf = (purpose: "gate" | "compare", flags = {}) =>
+      outcomeOf({ header: { ...same.header, purpose }, rows }, flags);
+    expect([exitOf("gate"), exitOf("gate", { strict: true }), exitOf("compare")]).toEqual([
+      0, 3, 4,
+    ]);
+  });
 
   it("match the manual; a fault never looks like a pass", () => {
     expect(exit({})).toBe(0);

@@ -42,7 +42,7 @@ export function endingOf(
   const unexcused = rows.filter((row) => !isExcused(accepted, row));
   if (unexcused.some(({ verdict }) => verdict.state === "regressed")) return "regressed";
   if (requireAll === true && rows.some(({ status }) => status === "missing-head")) return "missing";
-  if (failedToMeasureSpeed(nonCanaries)) return "wrong";
+  if (failedToMeasureSpeed(nonCanaries, header.purpose === "gate")) return "wrong";
   if (
     failOnSuspect === true &&
     unexcused.some((row) => row.looksWorse || suspicionOf(row) !== null)
@@ -56,10 +56,14 @@ export function endingOf(
 }
 
 /** Whether no benchmark's speed was measured, although the base runs at least one. */
-function failedToMeasureSpeed(rows: readonly TimingRow[]): boolean {
+function failedToMeasureSpeed(rows: readonly TimingRow[], isGate: boolean): boolean {
   // Speed is measured as wall-clock time or as a count of the work done. Other rows hold values such as file sizes.
   const speedRows = rows.filter(({ kind }) => kind === "wall" || kind === "count");
-  const isAnyMeasured = speedRows.some(({ status }) => status === "measured");
+  // A change is not to blame if a user's task is too fast to time. A clearly slower head does not keep that status.
+  const isTooFast = ({ status, tasks }: TimingRow) => status === "dead-code" && tasks !== undefined;
+  const isAnyMeasured = speedRows.some(
+    (row) => row.status === "measured" || (isGate && isTooFast(row)),
+  );
   return !isAnyMeasured && speedRows.some(({ status }) => status !== "missing-base");
 }
 
