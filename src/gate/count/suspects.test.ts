@@ -123,9 +123,15 @@ it("suspects a changed link or permission of any file", async (context) => {
   expect(changes.suspectsOf({ base: log, head: log })).toEqual(["link.js", "run.js"]);
 });
 
-it("passes a new version number, unless the row reads it or more has changed", async () => {
+it("takes no test of types for a source", async () => {
+  const files = all(["a.ts", "a.test-d.ts", "a.tst.ts"], "a()");
+  const changes = await Changes.between(folderWith({}), folderWith(files));
+  expect(changes.sources(() => false)).toEqual(["a.ts"]);
+});
+
+it("passes a new version or contributor, unless the row reads it or more has changed", async () => {
   const side = (version: string, main = "a.js"): Files => ({
-    "package.json": JSON.stringify({ version, main }),
+    "package.json": JSON.stringify({ version, main, contributors: [version] }),
     "package-lock.json": JSON.stringify({ version, packages: { "": { version } } }),
   });
   expect(await suspects([side("1"), side("2")])).toEqual([]);
