@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { toModuleText } from "../../shared/module-text.js";
 import { parseModule } from "../count/tokens.js";
 import { shapeOf, type Shape } from "./shape.js";
 
@@ -62,4 +63,10 @@ it("lists what a statement may use", () => {
     modules: ["0061736d01000000ff"],
   });
   expect(words).toEqual(expect.arrayContaining(["insert", "cities.csv"]));
+});
+
+it("reads every byte of a module's text as it reads hex", () => {
+  const hex = `0061736d01000000${Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)).toString("hex")}`;
+  const text = JSON.stringify(toModuleText(Buffer.from(hex, "hex")));
+  expect(shape(`var a = ${text};`)).toEqual(shape(`var a = "${hex}";`));
 });

@@ -2,6 +2,7 @@
  * The shape of a JavaScript statement: its syntax without comments, layout and the names of its variables. All else
  * counts, such as literals, properties and the names of globals.
  */
+import { fromModuleText, toModuleText } from "../../shared/module-text.js";
 import { shortDigest } from "../count/blocks.js";
 import type { SyntaxNode } from "../count/tokens.js";
 
@@ -13,11 +14,13 @@ export interface Shape {
   readonly words: readonly string[];
   /** The literal arguments of its `import()` calls. The digest lacks them, because a chunk's name hashes its comments. */
   readonly imports: readonly string[];
-  /** The WebAssembly modules that it contains as hex text. The digest lacks them too, as they are compared by function. */
+  /** The WebAssembly modules that it contains, as hex. The digest lacks them too, as they are compared by function. */
   readonly modules: readonly string[];
 }
 
+/** How a module begins. Older commits have hex text. */
 const MODULE_HEX = "0061736d01000000";
+const MODULE_TEXT = toModuleText(Buffer.from(MODULE_HEX, "hex"));
 
 const LAYOUT_KEYS = new Set(["start", "end", "raw", "shorthand"]);
 /** An identifier under these keys is not a variable, unless its parent is `computed`. */
@@ -47,6 +50,11 @@ export function shapeOf(statement: SyntaxNode): Shape {
     const node = value as SyntaxNode;
     if (node.type === "Identifier") return variable(node.name);
     if (node.type === "PrivateIdentifier") return variable(`#${node.name}`);
+    if (node.type === "Literal" && String(node.value).startsWith(MODULE_TEXT))
+      return visit({
+        ...node,
+        value: Buffer.from(fromModuleText(String(node.value))).toString("hex"),
+      });
     if (node.type === "Literal" && String(node.value).startsWith(MODULE_HEX))
       return void parts.push("module", modules.push(String(node.value)));
     if (node.type === "ImportExpression" && node.source.type === "Literal") {

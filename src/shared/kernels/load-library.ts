@@ -1,7 +1,7 @@
 /** Loads the library's kernels without reading a file, so that they work in any engine and in any bundle. */
 import { kernels as twins } from "#library-ts";
-import { MODULE_HEX } from "#library-wasm";
-import { fromHex } from "../bytes.js";
+import { MODULE_TEXT } from "#library-wasm";
+import { fromModuleText } from "../module-text.js";
 import type { BackendName } from "./backend.js";
 import type { LibraryKernels } from "./functions.js";
 import { moduleImports } from "./instance.js";
@@ -11,7 +11,7 @@ export type LoadedKernels = LibraryKernels & { bindMemory?(buffer: ArrayBufferLi
 
 export function loadLibrary(backend: BackendName, memory: WebAssembly.Memory): LoadedKernels {
   if (backend === "ts") return twins as LoadedKernels;
-  const module = new WebAssembly.Module(fromHex(MODULE_HEX));
+  const module = new WebAssembly.Module(fromModuleText(MODULE_TEXT));
   const { exports } = new WebAssembly.Instance(module, moduleImports(memory));
   return exports as unknown as LoadedKernels;
 }

@@ -2,7 +2,7 @@
 import { workerData } from "piscina";
 import { inSlices } from "../../library/views/turns.js";
 import type { ViewRules } from "../../library/views/overlay.js";
-import { loadLibrary } from "../../shared/kernels/load-library.js";
+import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
 import { ViewRounds, type ViewSetup } from "../engine/bits/view-rounds.js";
 import { ownRange } from "../engine/plan/shards.js";
 import { Team } from "../engine/team.js";
@@ -15,7 +15,7 @@ export interface OverlayWork extends Pick<ViewSetup, "nodes" | "seed" | "fields"
 
 const work = workerData as OverlayWork;
 const { views, nodes, fields, workers, memory } = work;
-const kernels = loadLibrary("wasm", memory);
+const { kernels } = wasmBackend(compileWasm(), memory);
 const now = (): number => performance.now();
 
 /** This thread's share of a round. Round 0 first fills the views, as the constructor of PeerSamplingService does. */

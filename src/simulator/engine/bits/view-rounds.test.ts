@@ -6,7 +6,7 @@ import { grid } from "../../../../test/random.js";
 import { sample } from "../../../../test/sample.js";
 import { buildOverlay, type LiveViews } from "../../../library/views/overlay.js";
 import type { BackendName } from "../../../shared/kernels/backend.js";
-import { workspace } from "../../../shared/kernels/workspace.js";
+import { workspace } from "../../../../test/engine/workspace.js";
 import { layOut } from "../../../shared/memory/layout.js";
 import { ViewRounds, roundFields, rowsField, type ViewSetup } from "./view-rounds.js";
 

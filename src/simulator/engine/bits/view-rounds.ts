@@ -7,7 +7,7 @@ import type { ContextWords } from "../../../library/views/memory.js";
 import type { LiveViews } from "../../../library/views/overlay.js";
 import { RULES, inSlices } from "../../../library/views/turns.js";
 import { field } from "../../../protocols/shared/fields.js";
-import type { LibraryKernels } from "../../../shared/kernels/functions.js";
+import type { Kernels } from "../../../shared/kernels/functions.js";
 import type { FieldSpec, PlacedField } from "../../../shared/memory/layout.js";
 import { ownRange } from "../plan/shards.js";
 import type { Job, Team } from "../team.js";
@@ -45,7 +45,7 @@ export interface ViewSetup {
   /** Includes `rowsField` and `roundFields`. */
   readonly fields: Readonly<Record<string, PlacedField | undefined>>;
   readonly team: Pick<Team, "defineUncounted" | "share" | "isAlone">;
-  readonly kernels: LibraryKernels;
+  readonly kernels: Kernels;
   /** Milliseconds, monotonic. It affects no result. */
   readonly now: () => number;
   /** The whole memory. */
@@ -73,7 +73,7 @@ export class ViewRounds {
     // Among 2 √nodes turns, about eight pairs have a row in common.
     const batches = workers * Math.ceil((2 * Math.sqrt(nodes)) / (BATCH_TURNS * workers));
     this.#windowTurns = Math.min(VIEWS.WINDOW_TURNS_MAX, batches * BATCH_TURNS);
-    const inBatches = (kernel: LibraryKernels["planTurns"]): Job =>
+    const inBatches = (kernel: Kernels["planTurns"]): Job =>
       team.defineUncounted((worker, count, first) => {
         const parts = Math.ceil(count / BATCH_TURNS);
         team.share(parts, ownRange(parts, worker, workers)[0], (part) => {
