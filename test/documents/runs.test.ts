@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { answerChart } from "../../src/report/documents/run/answer/answer-chart.js";
 import { answerOf } from "../../src/report/documents/run/answer/answer.js";
+import { periodNotes } from "../../src/report/documents/run/answer/period.js";
 import { prepareRuns } from "../../src/report/documents/run/runs.js";
 import { recordSchema } from "../../src/records/run/record.js";
 import { terminalText } from "../terminal.js";
@@ -27,7 +28,7 @@ function addWholeReports(outputs: Outputs): void {
 
 function addAnswer(outputs: Outputs, records: ReturnType<typeof randomRuns>): void {
   const runs = prepareRuns(records);
-  const { sentence, facts, notes, judged } = answerOf(runs);
+  const { sentence, facts, notes, judged } = answerOf(runs, periodNotes);
   outputs.add("answer", [sentence, ...notes, judged?.[0]?.label ?? ""].join("\n"));
   addFacts(outputs, facts);
   addChart(outputs, answerChart(runs));

@@ -15,6 +15,7 @@ import { bytesChart } from "../charts/bytes.js";
 import { copiesChart } from "../charts/copies.js";
 import { prepareRuns } from "../runs.js";
 import { answerOf } from "./answer.js";
+import { periodNotes } from "./period.js";
 import { runContent } from "../document.js";
 import { cellText } from "../values.js";
 import { statusText } from "./status.js";
@@ -26,7 +27,7 @@ function answer(records: readonly RunRecord[]): {
   facts: string[];
   notes: string[];
 } {
-  const { sentence, facts, notes } = answerOf(prepareRuns(records));
+  const { sentence, facts, notes } = answerOf(prepareRuns(records), periodNotes);
   const lines = facts.map((fact) => plain(`${fact.name}: ${factText(fact)}`));
   return { sentence: plain(sentence), facts: lines, notes: notes.map(plain) };
 }
