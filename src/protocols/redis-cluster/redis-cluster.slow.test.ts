@@ -4,6 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { eventExecutor, type InlineExecutor } from "../../../bench/inline-trial.js";
+import { leadSeries } from "../../simulator/engine/results/lead-series.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 import { ksDistance, ksDistanceMax } from "../../shared/statistics/rank-tests.js";
@@ -42,8 +43,16 @@ async function executor(
   );
 }
 
-function summaryOf({ series }: TrialResult): Readonly<Record<string, number | null>> {
-  return redisCluster.measures!.summary(series.measures);
+function summaryOf({
+  series,
+  outageDelays,
+  leads,
+}: TrialResult): Readonly<Record<string, number | null>> {
+  return redisCluster.measures!.summary({
+    ...series.measures,
+    ...outageDelays,
+    ...leadSeries(leads, series.requests.length),
+  });
 }
 /** Pings of a node in a second, from `from` seconds on. */
 function pingRate({ series }: TrialResult, nodes: number, from: number): number {
