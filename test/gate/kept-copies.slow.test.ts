@@ -207,8 +207,8 @@ it("names files beside the project once, and not as its originals", async () => 
 
 it("prints an error before it removes the copies", async () => {
   const cwd = await project({ "a.bench.js": 'throw new Error("broken");' });
-  const inUse = () =>
-    fs.readdirSync(new CopyStore().folder).filter((name) => name.startsWith("run-"));
+  const { folder } = new CopyStore();
+  const inUse = () => fs.readdirSync(folder).filter((name) => name.startsWith("run-"));
   let atError: string[] = [];
   const write = (text: string): void => {
     if (text.startsWith("hearsay:")) atError = inUse();
