@@ -59,6 +59,7 @@ export function onlyBuildsMembers(folder: string, names: readonly string[]): boo
 export function reachedScripts(folder: string, commands: readonly string[]): Script[] {
   const own = scriptsIn(folder, commands);
   const texts = [...commands, ...own.map(({ text }) => text)];
+  if (!texts.some((text) => ENTERS_PACKAGES.test(text) || text.includes("cd "))) return own;
   const top = topOf(folder) ?? folder;
   const others = packageFoldersOnDisk(top)
     .map((path) => join(top, path))

@@ -56,7 +56,15 @@ export function planOf(root: string, flags: PlanFlags, listing?: Listing): Plan 
     runs: runs.filter((run) => !(isForJob && run.isInferred)),
   };
   const automatic = build === undefined ? automaticBuild(request) : null;
-  return { ...found, runs, automatic, wholeBuild: wholeBuild(request, build) };
+  return {
+    ...found,
+    runs,
+    automatic,
+    // It may search the whole repository for packages, and only advice and CI jobs need it.
+    get wholeBuild() {
+      return wholeBuild(request, build);
+    },
+  };
 }
 
 function filesAmong(root: string, { script, build, isForJob }: PlanFlags, listing: Listing) {
