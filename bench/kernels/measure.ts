@@ -1,7 +1,7 @@
 /** Measures one benchmark at one size: checks that the variants agree, then times them in pairs. */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { timePaired } from "../../src/gate/timing/paired.js";
-import { runningMs } from "../../src/gate/timing/waiting.js";
+import { timePaired } from "../../src/gate/tasks/timer/paired.js";
+import { runningMs } from "../../src/gate/tasks/timer/waiting.js";
 import type { BenchVariant, BenchRow } from "../../src/records/bench/record.js";
 import {
   timedVariants,

@@ -12,7 +12,7 @@ import { bindMemory } from "../../src/shared/kernels/memory.js";
 import { merkleHashLevels } from "../../src/shared/kernels/merkle.js";
 import { STRIP_NODES } from "../../src/shared/kernels/peer-sampling.js";
 import { workspace } from "../../src/shared/kernels/workspace.js";
-import { BOUNDARY_CASE, HEADLINE_BYTES, KERNEL_CASES } from "../../src/gate/wasm/messages.js";
+import { BOUNDARY_CASE, HEADLINE_BYTES, KERNEL_CASES } from "../../src/gate/tasks/wasm/messages.js";
 import { MerkleTree } from "../../src/library/merkle/merkle-tree.js";
 import { packTree } from "../../src/library/merkle/packed-tree.js";
 import { merkleShape, writeForm } from "../../src/library/merkle/shape.js";

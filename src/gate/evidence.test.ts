@@ -3,13 +3,13 @@ import { describe, expect, it } from "vitest";
 import { readMachine, type Machine } from "../records/machine.js";
 import type { MeasuredRound, Quad } from "../records/timing/record.js";
 import type { Collections } from "../records/timing/round-evidence.js";
-import { CollectionLog, collectionsIn } from "./timing/collections.js";
-import { coresOf, disturbedShares } from "./timing/cores.js";
+import { CollectionLog, collectionsIn } from "./tasks/timer/collections.js";
+import { coresOf, disturbedShares } from "./tasks/timer/cores.js";
 import { diagnose, type Observed } from "./doctor/doctor.js";
-import { overlapsOf, waitedShareOf } from "./timing/order.js";
-import { uniform } from "./timing/random.js";
+import { overlapsOf, waitedShareOf } from "./measures/timing/order.js";
+import { uniform } from "./verdicts/random.js";
 import { variantTime, varianceSplit } from "./verdicts/variance.js";
-import { emptyRow } from "./timing/row.js";
+import { emptyRow } from "./measures/timing/row.js";
 
 /** Resolves after short-lived objects have triggered a garbage collection. */
 async function withGarbage(log: CollectionLog): Promise<Collections> {

@@ -11,8 +11,8 @@ import { parseTimingRecord } from "../records/timing/record.js";
 import { diagnose, type Observed } from "./doctor/doctor.js";
 import { explainLines } from "./verdicts/explain.js";
 import { compareForeign } from "./verdicts/foreign-verdicts.js";
-import { pastTimes, shardOf } from "./timing/shards.js";
-import { statisticsOf } from "./suites/results.js";
+import { pastTimes, shardOf } from "./measures/timing/shards.js";
+import { statisticsOf } from "./tasks/suites/results.js";
 
 const TESTS = join(import.meta.dirname, "../../test");
 const stored = (): ReturnType<typeof parseTimingRecord> => {

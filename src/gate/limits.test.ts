@@ -4,12 +4,12 @@ import { rowOf } from "../../test/gate/random-rows.js";
 import { lineOf } from "../../test/outcomes.js";
 import { fromSamples, type ForeignRun } from "../records/foreign/record.js";
 import type { TimingRecord } from "../records/timing/record.js";
-import { callsOfBlock, callsOfSides } from "./timing/block-size.js";
-import { canaries } from "./timing/canaries.js";
-import { collectionsIn } from "./timing/collections.js";
-import { disturbedShares } from "./timing/cores.js";
+import { callsOfBlock, callsOfSides } from "./verdicts/block-size.js";
+import { canaries } from "./tasks/timer/canaries.js";
+import { collectionsIn } from "./tasks/timer/collections.js";
+import { disturbedShares } from "./tasks/timer/cores.js";
 import { diagnose, type Observed } from "./doctor/doctor.js";
-import type { FigureReply } from "./figures/figure-messages.js";
+import type { FigureReply } from "./tasks/timer/figure-messages.js";
 import {
   figureCount,
   figureOfRow,
@@ -18,13 +18,13 @@ import {
   measureFigures,
   streamOf,
   withFigures,
-} from "./figures/figures.js";
+} from "./measures/timing/figures.js";
 import { compareForeign } from "./verdicts/foreign-verdicts.js";
-import { overlapsOf } from "./timing/order.js";
-import { pastTimes, shardOf } from "./timing/shards.js";
+import { overlapsOf } from "./measures/timing/order.js";
+import { pastTimes, shardOf } from "./measures/timing/shards.js";
 import { isSteady, kindOf } from "../shared/statistics/steady.js";
-import { resultOf, statisticsOf } from "./suites/results.js";
-import { ranShare } from "./timing/waiting.js";
+import { resultOf, statisticsOf } from "./tasks/suites/results.js";
+import { ranShare } from "./tasks/timer/waiting.js";
 
 it("canaries do their whole work", async () => {
   let generated = 0n;

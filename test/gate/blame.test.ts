@@ -1,11 +1,11 @@
 /** What a gate does not blame on the head: an accepted slowdown, a benchmark's data, a rival, and the filters behind a new sampler. */
 import { expect, it } from "vitest";
-import { inputsAmong } from "../../src/gate/commits/bench-inputs.js";
-import type { Counted } from "../../src/gate/count/pair.js";
-import { updatedRivals } from "../../src/gate/count/rivals.js";
-import type { Opened } from "../../src/gate/runs/messages.js";
-import { changesOnlySampler } from "../../src/gate/runs/sampler-change.js";
-import type { Target } from "../../src/gate/timing/row.js";
+import { inputsAmong } from "../../src/gate/sides/commits/bench-inputs.js";
+import type { Counted } from "../../src/gate/measures/count/pair.js";
+import { updatedRivals } from "../../src/gate/measures/count/rivals.js";
+import type { Opened } from "../../src/gate/measures/runs/messages.js";
+import { changesOnlySampler } from "../../src/gate/measures/runs/sampler-change.js";
+import type { Target } from "../../src/gate/measures/timing/row.js";
 import { randomText } from "../cli/measured.js";
 import { Repository, type Files } from "./repository.js";
 

@@ -1,10 +1,10 @@
 /** `--count` with its short timing: verdicts, rounds and texts. The rounds are simulated. */
 import { expect, it } from "vitest";
 import { countRow } from "../../src/cli/gate/counting.js";
-import { childSeed } from "../../src/gate/timing/random.js";
-import type { Target } from "../../src/gate/timing/row.js";
-import type { SessionWorld } from "../../src/gate/timing/session-plan.js";
-import { timeCounted } from "../../src/gate/timing/short.js";
+import { childSeed } from "../../src/gate/verdicts/random.js";
+import type { Target } from "../../src/gate/measures/timing/row.js";
+import type { SessionWorld } from "../../src/gate/measures/timing/session-plan.js";
+import { timeCounted } from "../../src/gate/measures/timing/short.js";
 import { clearLevelOf } from "../../src/gate/verdicts/clear.js";
 import { explainLines } from "../../src/gate/verdicts/explain.js";
 import { judgedAgain } from "../../src/gate/verdicts/merged.js";

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { countRow } from "../../src/cli/gate/counting.js";
 import { judgedAgain } from "../../src/gate/verdicts/merged.js";
 import { withVerdicts } from "../../src/gate/verdicts/verdicts.js";
-import { excuseAllocations } from "../../src/gate/usage/verdict.js";
+import { excuseAllocations } from "../../src/gate/measures/usage/verdict.js";
 import { endingOf } from "../../src/records/timing/ending.js";
 import type { TimingRow } from "../../src/records/timing/record.js";
 import type { RowWork } from "../../src/records/timing/work.js";

@@ -7,7 +7,7 @@ import fs from "node:fs";
 import { dirname, join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { benchmarkProvider } from "../../src/gate/suites/provider.js";
+import { benchmarkProvider } from "../../src/gate/bench/provider.js";
 import { withWarnings } from "../../src/shared/step-findings.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { Repository } from "./repository.js";

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { brotliCompressSync, gzipSync } from "node:zlib";
 import { afterAll, describe, expect, it } from "vitest";
-import { behaviourRows, ownProtocols, type Ask } from "../../src/gate/exact/behaviour.js";
-import { sizeRows } from "../../src/gate/exact/sizes.js";
-import { moduleSize } from "../../src/gate/binary/size.js";
+import { behaviourRows, ownProtocols, type Ask } from "../../src/gate/measures/exact/behaviour.js";
+import { sizeRows } from "../../src/gate/measures/exact/sizes.js";
+import { moduleSize } from "../../src/gate/measures/binary/size.js";
 import type { TimingRow } from "../../src/records/timing/record.js";
 import { hashOf, lineOf, outcomesOf } from "../outcomes.js";
 

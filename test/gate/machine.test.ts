@@ -5,9 +5,9 @@ import {
   readDisturbance,
   shareCore,
   type Cores,
-} from "../../src/gate/timing/cores.js";
+} from "../../src/gate/tasks/timer/cores.js";
 import { observe } from "../../src/gate/doctor/observe.js";
-import { probeTiers, watchInstances } from "../../src/gate/timing/tiers.js";
+import { probeTiers, watchInstances } from "../../src/gate/tasks/timer/tiers.js";
 import { lineOf } from "../outcomes.js";
 
 const world = {

@@ -1,9 +1,9 @@
 /** The steps that a kernel with changed results takes, with real processes. */
 import { expect, it } from "vitest";
-import { outcomeRows } from "../../src/gate/runs/changed-kernel.js";
-import { backendsAgree, measureRound } from "../../src/gate/timing/round.js";
+import { outcomeRows } from "../../src/gate/measures/runs/changed-kernel.js";
+import { backendsAgree, measureRound } from "../../src/gate/measures/timing/round.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { pairOf } from "../../src/gate/timing/row.js";
+import { pairOf } from "../../src/gate/measures/timing/row.js";
 
 it("the round's load gives false positives to compare, the same in equal builds", async () => {
   const rows = await outcomeRows(packageRoot, packageRoot);

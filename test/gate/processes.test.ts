@@ -4,11 +4,11 @@ import { EventEmitter } from "node:events";
 import { constants } from "node:perf_hooks";
 import type { HeapInfo } from "node:v8";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { VariantProcess } from "../../src/gate/processes/variant-process.js";
-import { AskedProcess, type Fork } from "../../src/gate/processes/asked-process.js";
-import { CollectionLog, type GcEntry } from "../../src/gate/timing/collections.js";
-import { allocatedBytes, collector } from "../../src/gate/timing/garbage.js";
-import { moment } from "../../src/gate/timing/waiting.js";
+import { VariantProcess } from "../../src/gate/tasks/processes/variant-process.js";
+import { AskedProcess, type Fork } from "../../src/gate/tasks/processes/asked-process.js";
+import { CollectionLog, type GcEntry } from "../../src/gate/tasks/timer/collections.js";
+import { allocatedBytes, collector } from "../../src/gate/tasks/timer/garbage.js";
+import { moment } from "../../src/gate/tasks/timer/waiting.js";
 import { TrialFailure } from "../../src/shared/errors.js";
 
 function child() {

@@ -1,9 +1,9 @@
 /** The whole order of rounds of a session, with and without a budget. Rounds and the clock are simulated. */
 import { expect, it } from "vitest";
-import type { RoundPlan, RoundResult } from "../../src/gate/timing/round.js";
-import { pairOf, withRound, type Target } from "../../src/gate/timing/row.js";
-import { measureSession } from "../../src/gate/timing/session.js";
-import type { SessionPlan, SessionWorld } from "../../src/gate/timing/session-plan.js";
+import type { RoundPlan, RoundResult } from "../../src/gate/measures/timing/round.js";
+import { pairOf, withRound, type Target } from "../../src/gate/measures/timing/row.js";
+import { measureSession } from "../../src/gate/measures/timing/session.js";
+import type { SessionPlan, SessionWorld } from "../../src/gate/measures/timing/session-plan.js";
 import { clearLevelOf } from "../../src/gate/verdicts/clear.js";
 import type { TimingRow } from "../../src/records/timing/record.js";
 import { suspicionOf } from "../../src/records/timing/suspects.js";

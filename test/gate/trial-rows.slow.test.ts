@@ -2,7 +2,7 @@
 import { expect, it, onTestFinished } from "vitest";
 import { conditionBenches, millionNodeBenches } from "../../bench/kernels/rounds.js";
 import { listTargets } from "../../src/cli/gate/sides.js";
-import { VariantProcess } from "../../src/gate/processes/variant-process.js";
+import { VariantProcess } from "../../src/gate/tasks/processes/variant-process.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { isPacked } from "../../src/simulator/engine/memory/packed.js";
 import { planTrial } from "../../src/simulator/engine/plan/plan.js";

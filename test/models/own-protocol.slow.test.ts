@@ -13,7 +13,7 @@ import { buildTasks } from "../../src/cli/run/sweep/tasks.js";
 import { compileFolder } from "../../src/simulator/compile/folder.js";
 import { outsideSubset } from "../../src/simulator/compile/subset.js";
 import { moduleImports } from "../../src/shared/kernels/instance.js";
-import { behaviourRows } from "../../src/gate/exact/behaviour.js";
+import { behaviourRows } from "../../src/gate/measures/exact/behaviour.js";
 import { checkProtocol } from "../../src/simulator/hunt/mild.js";
 import { loadProtocol } from "../../src/simulator/run/own-protocol.js";
 import { runProtocol } from "../../src/simulator/run/run-protocol.js";

@@ -7,7 +7,7 @@ import {
   type WarmUp,
 } from "../../src/records/timing/record.js";
 import { canariesOf, withVerdicts } from "../../src/gate/verdicts/verdicts.js";
-import { uniform } from "../../src/gate/timing/random.js";
+import { uniform } from "../../src/gate/verdicts/random.js";
 import { makeRecord } from "./fixture.js";
 
 export interface TimingSettings {

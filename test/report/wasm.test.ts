@@ -23,7 +23,7 @@ import {
   type WasmRecord,
 } from "../../src/records/wasm/record.js";
 import { untilStopped, WasmChild } from "../../src/gate/wasm/child-process.js";
-import { BOUNDARY_BYTES, KERNEL_CASES } from "../../src/gate/wasm/messages.js";
+import { BOUNDARY_BYTES, KERNEL_CASES } from "../../src/gate/tasks/wasm/messages.js";
 import { wasmContent } from "../../src/report/documents/wasm/document.js";
 import { csvText } from "../../src/report/formats/csv.js";
 import { renderMarkdown } from "../../src/report/formats/markdown.js";

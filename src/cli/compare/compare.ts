@@ -1,9 +1,9 @@
 /** The work of `hearsay compare`: two built folders, two variants, or two tasks of a suite. */
-import { planOf, planText } from "../../gate/scripts/plan.js";
+import { planOf, planText } from "../../gate/project/scripts/plan.js";
 import { printable } from "../../report/escape.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { withWorkingCopies } from "../../gate/copies/working-copies.js";
+import { withWorkingCopies } from "../../gate/sides/working-copies.js";
 import { checkExports } from "../gate/exports.js";
 import { loadAccept } from "../gate/outcome.js";
 import { sideOf, suiteSides } from "../gate/sides.js";

@@ -1,6 +1,6 @@
 /** Checks benchmarks for flaws, such as work that is optimised away, before they are timed. */
-import { isUsersTask } from "../../gate/checks/pair.js";
-import type { Target } from "../../gate/timing/row.js";
+import { isUsersTask } from "../../gate/measures/checks/pair.js";
+import type { Target } from "../../gate/measures/timing/row.js";
 import { Interrupted } from "../../shared/errors.js";
 import type { Context } from "../frame/context.js";
 import { isKnown } from "./usage.js";

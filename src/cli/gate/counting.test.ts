@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { CountPlan } from "../../gate/count/pair.js";
-import { emptyRow, pairOf, type Target } from "../../gate/timing/row.js";
-import { byUrgency } from "../../gate/timing/urgency.js";
+import type { CountPlan } from "../../gate/measures/count/pair.js";
+import { emptyRow, pairOf, type Target } from "../../gate/measures/timing/row.js";
+import { byUrgency } from "../../gate/measures/timing/urgency.js";
 import type { Context } from "../frame/context.js";
 import { withCounts } from "./counting.js";
 

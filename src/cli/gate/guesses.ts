@@ -1,10 +1,10 @@
 /** Keeps a row from passing on a guess: its code has changed, and the project may start or build it in another way. */
-import { Changes } from "../../gate/count/suspects.js";
-import { isSourceCode, isCodeFile } from "../../gate/count/built.js";
-import { appliedLaunch } from "../../gate/scripts/applied.js";
-import { isAutomaticStep } from "../../gate/scripts/build.js";
-import { chooseScript } from "../../gate/scripts/choice.js";
-import type { Target } from "../../gate/timing/row.js";
+import { Changes } from "../../gate/sides/changes/suspects.js";
+import { isSourceCode, isCodeFile } from "../../gate/sides/changes/built.js";
+import { appliedLaunch } from "../../gate/project/scripts/applied.js";
+import { isAutomaticStep } from "../../gate/project/scripts/build.js";
+import { chooseScript } from "../../gate/project/scripts/choice.js";
+import type { Target } from "../../gate/measures/timing/row.js";
 import type { Flaw } from "../../records/timing/flaw-schema.js";
 import type { TimingHeader } from "../../records/timing/record.js";
 import { shown } from "../../shared/check.js";

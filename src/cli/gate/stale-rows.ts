@@ -1,9 +1,9 @@
 /** Applies the rules for stale and missing output to a user's clusters and programs. */
-import { CLUSTER_PREFIX } from "../../gate/runs/cluster.js";
-import { BEHAVIOUR_PREFIX, ownProtocols } from "../../gate/exact/behaviour.js";
-import type { ScriptOptions } from "../../gate/scripts/applied.js";
-import { lacksOwnCode } from "../../gate/scripts/missing.js";
-import { LoadFailure } from "../../gate/suites/list.js";
+import { CLUSTER_PREFIX } from "../../gate/measures/runs/cluster.js";
+import { BEHAVIOUR_PREFIX, ownProtocols } from "../../gate/measures/exact/behaviour.js";
+import type { ScriptOptions } from "../../gate/project/scripts/applied.js";
+import { lacksOwnCode } from "../../gate/project/scripts/missing.js";
+import { LoadFailure } from "../../gate/tasks/suites/list.js";
 import { ifSound } from "../../gate/verdicts/verdicts.js";
 import type { TimingHeader, TimingRow } from "../../records/timing/record.js";
 import type { Context } from "../frame/context.js";

@@ -1,5 +1,5 @@
 /** Builds and measures the commits of a gate. A base that does not build or install must not block its own repair. */
-import { BuildFailure } from "../../gate/commits/checkout.js";
+import { BuildFailure } from "../../gate/sides/commits/checkout.js";
 import { printable } from "../../report/escape.js";
 import type { Context } from "../frame/context.js";
 import { withBuilds } from "./commits.js";

@@ -1,5 +1,5 @@
 /** Reads commit subjects from the repository. Records do not store them, so old histories get them too. */
-import { gitList } from "../../gate/commits/git.js";
+import { gitList } from "../../gate/project/git.js";
 import type { HistoryEntry } from "../../records/history/findings.js";
 import { printable } from "../../report/escape.js";
 

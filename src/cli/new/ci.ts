@@ -1,10 +1,10 @@
 /** Writes the files of `hearsay new ci`: jobs that measure changes with the project's own `hearsay gate`, or hunt for bugs. */
 import { lstatSync } from "node:fs";
 import { join, relative } from "node:path";
-import { sourceFiles } from "../../gate/commits/git.js";
-import { ownProtocols } from "../../gate/exact/behaviour.js";
-import { planOf } from "../../gate/scripts/plan.js";
-import { isOwnRepository, scriptsIn, selectBenchFiles } from "../../gate/suites/find.js";
+import { sourceFiles } from "../../gate/project/git.js";
+import { ownProtocols } from "../../gate/measures/exact/behaviour.js";
+import { planOf } from "../../gate/project/scripts/plan.js";
+import { isOwnRepository, scriptsIn, selectBenchFiles } from "../../gate/tasks/suites/find.js";
 import { printable } from "../../report/escape.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import { shown } from "../../shared/check.js";

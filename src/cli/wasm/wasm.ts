@@ -20,12 +20,12 @@ import {
   type WasmPart,
   type WasmRecord,
 } from "../../records/wasm/record.js";
-import { withWorkingCopies } from "../../gate/copies/working-copies.js";
-import { withPinning } from "../../gate/timing/cores.js";
-import { THIS_MACHINE } from "../../gate/processes/pair.js";
+import { withWorkingCopies } from "../../gate/sides/working-copies.js";
+import { withPinning } from "../../gate/tasks/timer/cores.js";
+import { THIS_MACHINE } from "../../gate/tasks/processes/pair.js";
 import { askOnce } from "../../gate/wasm/child-process.js";
 import { measureMemory } from "../../gate/wasm/memory.js";
-import { moduleSize } from "../../gate/binary/size.js";
+import { moduleSize } from "../../gate/measures/binary/size.js";
 import {
   boundarySteps,
   measureBoundary,

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { JIFFIES_INDEX, jiffiesOf, readMachine, type Read } from "../../records/machine.js";
 import { median } from "../../shared/statistics/quantile.js";
-import { canShareCore, CORES, readDisturbance, type Cores } from "../timing/cores.js";
+import { canShareCore, CORES, readDisturbance, type Cores } from "../tasks/timer/cores.js";
 import type { Observed } from "./doctor.js";
 
 const WATCH_MS = 500;

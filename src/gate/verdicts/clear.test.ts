@@ -1,7 +1,7 @@
 /** Early verdicts for large changes: how soon they come, and how seldom for equal code. */
 import { expect, it } from "vitest";
 import { normalQuantile } from "../../shared/statistics/distributions.js";
-import { uniform } from "../timing/random.js";
+import { uniform } from "./random.js";
 import { CLEAR_RATE, clearChange, clearLevelOf } from "./clear.js";
 import { judge } from "./judge.js";
 

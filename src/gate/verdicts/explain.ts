@@ -19,7 +19,7 @@ import {
   pWithin,
   trimmedEstimate,
 } from "../../shared/statistics/margin.js";
-import { callsOfRow } from "../timing/block-size.js";
+import { callsOfRow } from "./block-size.js";
 import { growthLines, valuesOf } from "../../records/timing/figure-values.js";
 import { CLEAR_FACTORS, TRIAL_TEST } from "./clear.js";
 import {

@@ -9,7 +9,7 @@ import { meanEstimate, pAbove, type MeanEstimate } from "../../shared/statistics
 import { roundLogRatio } from "../../shared/statistics/quads.js";
 import { clearLevelOf } from "./clear.js";
 import { CONFIRM_ROUNDS, judge, type Evidence, type Judgement, type JudgeRule } from "./judge.js";
-import { childSeed, uniform } from "../timing/random.js";
+import { childSeed, uniform } from "./random.js";
 import { nextStep, TOLERANCE } from "./next-step.js";
 
 /** The smallest change that counts: 2 %. */

@@ -5,8 +5,8 @@
 import type { TimingRow, MeasuredRound, Quad } from "../../records/timing/record.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { bcaInterval } from "../../shared/statistics/bootstrap.js";
-import type { SideCalls } from "../timing/block-size.js";
-import { childSeed, uniform } from "../timing/random.js";
+import type { SideCalls } from "./block-size.js";
+import { childSeed, uniform } from "./random.js";
 import { quadLogRatio, roundLogRatio } from "../../shared/statistics/quads.js";
 import { mean, sum } from "../../shared/statistics/sum.js";
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { ScopeRow } from "../../records/wasm/record.js";
 import { checkAgreed } from "./agreement.js";
 import { crossing, fitBoundary } from "./boundary-fit.js";
-import { BOUNDARY_BYTES } from "./messages.js";
+import { BOUNDARY_BYTES } from "../tasks/wasm/messages.js";
 import { ratioOf, sampled } from "./sampled.js";
 import { readVariants, variantsOf } from "./variants.js";
 

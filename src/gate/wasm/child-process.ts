@@ -1,7 +1,7 @@
 /** Starts and queries the child processes of `hearsay wasm`. Their entry point is bench/wasm/child.ts. */
 import { TrialFailure } from "../../shared/errors.js";
-import { AskedProcess, forkChild } from "../processes/asked-process.js";
-import type { Reply, Request } from "./messages.js";
+import { AskedProcess, forkChild } from "../tasks/processes/asked-process.js";
+import type { Reply, Request } from "../tasks/wasm/messages.js";
 
 export class WasmChild extends AskedProcess<Request, Reply> {
   readonly #name: string;

@@ -8,15 +8,15 @@ import type { Boundary, Ratio, WasmFunction, WasmPart, Why } from "../../records
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import { formatBytes } from "../../shared/units.js";
 import { isPinned } from "../../records/timing/round-evidence.js";
-import { childSeed, shuffled, uniform } from "../timing/random.js";
-import { withProcesses } from "../timing/round.js";
-import type { SuiteFile } from "../suites/file.js";
-import { viteProjectOf } from "../suites/vite/project.js";
+import { childSeed, shuffled, uniform } from "../verdicts/random.js";
+import { withProcesses } from "../measures/timing/round.js";
+import type { SuiteFile } from "../tasks/suites/file.js";
+import { viteProjectOf } from "../project/vite.js";
 import { untilStopped } from "./child-process.js";
-import type { SurveyReply, SurveyRequest } from "./messages.js";
+import type { SurveyReply, SurveyRequest } from "../tasks/wasm/messages.js";
 import { measureRatio, measureSizes, pairOfSize } from "./rows.js";
 import { sampled } from "./sampled.js";
-import { PLAIN_TASK } from "./why/changes.js";
+import { PLAIN_TASK } from "../tasks/wasm/changes.js";
 import { attempt, findWhy, whySteps, type WhyPlan } from "./why/experiments.js";
 
 export interface FunctionPlan extends Omit<WhyPlan, "onStep"> {

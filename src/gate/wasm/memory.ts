@@ -3,10 +3,10 @@
  * gets a new process, in random order.
  */
 import type { MemoryRow } from "../../records/wasm/record.js";
-import { childSeed, shuffled, uniform } from "../timing/random.js";
+import { childSeed, shuffled, uniform } from "../verdicts/random.js";
 import { untilStopped, type askOnce } from "./child-process.js";
-import type { TimedBackend } from "./declaration.js";
-import { KERNEL_CASES, MEMORY_BYTES, type MemoryReply } from "./messages.js";
+import type { TimedBackend } from "../tasks/wasm/declaration.js";
+import { KERNEL_CASES, MEMORY_BYTES, type MemoryReply } from "../tasks/wasm/messages.js";
 import { sampled } from "./sampled.js";
 
 export interface MemoryPlan {

@@ -3,7 +3,7 @@ import type { Ratio, Sampled } from "../../records/wasm/record.js";
 import { bcaInterval } from "../../shared/statistics/bootstrap.js";
 import { meanInterval, pairedRatio } from "../../shared/statistics/interval.js";
 import { median } from "../../shared/statistics/quantile.js";
-import { childSeed, uniform } from "../timing/random.js";
+import { childSeed, uniform } from "../verdicts/random.js";
 
 const RESAMPLES = 2000;
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { randomRecord } from "../../../test/cli/measured.js";
 import { InputError } from "../../shared/errors.js";
 import { judgedAgain } from "../../gate/verdicts/merged.js";
-import { pastTimes, shardOf } from "../../gate/timing/shards.js";
+import { pastTimes, shardOf } from "../../gate/measures/timing/shards.js";
 import { mergeParts, splitRecord, type Part } from "./merge.js";
 import { renderTimingRecord, type TimingHeader, type TimingRecord } from "./record.js";
 

@@ -33,7 +33,7 @@ const ROUNDS = { go: 60, others: 600 } as const;
 const RECORDED_NODE = 1;
 
 /**
- * A benchmark, in the form that src/gate/processes/child.ts takes. That form allows several input sizes and several
+ * A benchmark, in the form that src/gate/tasks/processes/child.ts takes. That form allows several input sizes and several
  * variants (`arms`) to compare. This benchmark has one size, the number of nodes, and one variant.
  */
 export interface MessageBench {

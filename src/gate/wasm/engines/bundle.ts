@@ -5,7 +5,7 @@ import { dirname, extname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Esbuild from "esbuild";
 import type { EngineKind } from "../../../records/wasm/record.js";
-import type { FunctionSources } from "../messages.js";
+import type { FunctionSources } from "../../tasks/wasm/messages.js";
 import { withConstants } from "./constants.js";
 import { isBrowser } from "./find.js";
 

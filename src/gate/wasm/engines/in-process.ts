@@ -1,7 +1,7 @@
 /** Entry point of the measuring script (script.ts) in Node and Bun. Built into dist/measure/engine-process.js. */
 import { readFileSync } from "node:fs";
 import { setFlagsFromString } from "node:v8";
-import { runningMs } from "../../timing/waiting.js";
+import { runningMs } from "../../tasks/timer/waiting.js";
 import { MESSAGE_PREFIX, V8_FLAG, type Message, type Work } from "./messages.js";
 import { runWork } from "./script.js";
 

@@ -3,9 +3,9 @@
  * function. They share it, because a browser takes longer to start than to measure one.
  */
 import type { EngineRow, FunctionInEngines } from "../../../records/wasm/record.js";
-import { withOriginalPaths } from "../../copies/origins.js";
-import { childSeed, shuffled, uniform } from "../../timing/random.js";
-import type { FunctionSources } from "../messages.js";
+import { withOriginalPaths } from "../../sides/copies/origins.js";
+import { childSeed, shuffled, uniform } from "../../verdicts/random.js";
+import type { FunctionSources } from "../../tasks/wasm/messages.js";
 import { meanRatio, sampled } from "../sampled.js";
 import { bundleFunction, neededOfNode } from "./bundle.js";
 import { isBrowser, type Engine } from "./find.js";

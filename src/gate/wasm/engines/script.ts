@@ -4,11 +4,11 @@
  */
 import { fromHex } from "../../../shared/bytes.js";
 import { median } from "../../../shared/statistics/quantile.js";
-import { firstDifference, shapeOf, type Shape } from "../../suites/shape.js";
-import { prepareTask } from "../../suites/task.js";
-import { usualDifference } from "../../suites/usual-differences.js";
-import { timePaired, type TimeBlock } from "../../timing/paired.js";
-import { shuffled, uniform } from "../../timing/random.js";
+import { firstDifference, shapeOf, type Shape } from "../../tasks/suites/shape.js";
+import { prepareTask } from "../../tasks/suites/task.js";
+import { usualDifference } from "../../tasks/suites/usual-differences.js";
+import { timePaired, type TimeBlock } from "../../tasks/timer/paired.js";
+import { shuffled, uniform } from "../../verdicts/random.js";
 import {
   callText,
   comparedInputs,
@@ -16,10 +16,10 @@ import {
   prepareCalls,
   resultOf,
   type Subject,
-} from "../calls.js";
-import type { TimedBackend, WasmInputs } from "../declaration.js";
-import type { FunctionSources } from "../messages.js";
-import { openSide, type SideFiles } from "../open-side.js";
+} from "../../tasks/wasm/calls.js";
+import type { TimedBackend, WasmInputs } from "../../tasks/wasm/declaration.js";
+import type { FunctionSources } from "../../tasks/wasm/messages.js";
+import { openSide, type SideFiles } from "../../tasks/wasm/open-side.js";
 import type { Job, Message, Outcome, SelfTimed, SizeTimes, Work } from "./messages.js";
 
 /** The exports of a function's bundle. */

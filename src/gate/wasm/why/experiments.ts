@@ -14,12 +14,12 @@
 import { relative } from "node:path";
 import type { Ratio, TriedChange, Why, WhyStep } from "../../../records/wasm/record.js";
 import { TrialFailure } from "../../../shared/errors.js";
-import { inOneProcess } from "../../count/process.js";
-import type { VariantSource } from "../../processes/messages.js";
-import type { Profile, Stack } from "../../profile/stacks.js";
-import type { SuiteFile } from "../../suites/file.js";
-import { WARM_UP_MS_MIN, withProcesses } from "../../timing/round.js";
-import type { SurveyReply } from "../messages.js";
+import { inOneProcess } from "../../measures/count/process.js";
+import type { VariantSource } from "../../tasks/processes/messages.js";
+import type { Profile, Stack } from "../../measures/profile/stacks.js";
+import type { SuiteFile } from "../../tasks/suites/file.js";
+import { WARM_UP_MS_MIN, withProcesses } from "../../measures/timing/round.js";
+import type { SurveyReply } from "../../tasks/wasm/messages.js";
 import { measureRatio, pairOfSize, type RowsPlan } from "../rows.js";
 import {
   CHANGES,
@@ -31,7 +31,7 @@ import {
   withChanges,
   type Change,
   type Settings,
-} from "./changes.js";
+} from "../../tasks/wasm/changes.js";
 import { timeParts } from "./time-parts.js";
 
 /** The minimum speed-up worth recommending. Code placement alone can cause smaller ones. */

@@ -11,9 +11,9 @@
 import { TIME_PARTS, type SideProfile, type TimePart } from "../../../records/wasm/record.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { UNNAMED_MODULE } from "../../../shared/unnamed-module.js";
-import type { Stack } from "../../profile/stacks.js";
-import { isAllocator } from "../crossings.js";
-import type { TimedBackend } from "../declaration.js";
+import type { Stack } from "../../measures/profile/stacks.js";
+import { isAllocator } from "../../tasks/wasm/crossings.js";
+import type { TimedBackend } from "../../tasks/wasm/declaration.js";
 
 const FUNCTIONS_MAX = 5;
 /** Internal allocator and garbage collector functions of AssemblyScript, Rust and C. `isAllocator` covers exported ones. */

@@ -1,0 +1,41 @@
+/** Compares two versions of a source file without their comments and layout. */
+import { typeScriptParser } from "../../../shared/text/typescript.js";
+import { tokenDigest } from "../../sides/changes/tokens.js";
+
+/** Comments that steer a compiler or V8, such as `@inline`, `@__PURE__` and `//# allFunctionsCalledOnLoad`. */
+const DIRECTIVE = /^\/\/[#/].*|^#!.*|@(?:inline|jsx.*)|[@#]__\w+__/g;
+/** AssemblyScript's decorators of functions and constants, which are not TypeScript. */
+const DECORATOR = /^[ \t]*(@(inline|lazy|unsafe|global)\b[ \t]*)+/gm;
+
+/** Types count, because AssemblyScript compiles them. A text that cannot be parsed must be equal as a whole. */
+export function haveSameCode(file: string, before: string, after: string): boolean {
+  if (tokenDigest(before) === tokenDigest(after)) return true;
+  const tree = /\.[cm]?ts$/.test(file) ? treeOf(before) : null;
+  return tree !== null && tree === treeOf(after);
+}
+
+/** The syntax tree without positions, but with the node that each directive precedes. */
+function treeOf(source: string): string | null {
+  const text = source.replace(DECORATOR, (decorators) => `//#${decorators.trim()}\n`);
+  const directives = new Map<number, string>();
+  const onComment = (_isBlock: boolean, _text: string, start: number, end: number): void => {
+    const found = text.slice(start, end).match(DIRECTIVE);
+    if (found !== null) directives.set(start, found.join());
+  };
+  const withoutPositions = (key: string, value: unknown): unknown => {
+    if (key === "start")
+      return [...directives.keys()].filter((at) => at < (value as number)).length;
+    if (key === "end" || key === "loc" || key === "extra") return undefined;
+    return typeof value === "bigint" ? String(value) : value;
+  };
+  try {
+    const tree = typeScriptParser().parse(text, {
+      ecmaVersion: "latest",
+      sourceType: "module",
+      onComment,
+    });
+    return JSON.stringify([tree, ...directives.values()], withoutPositions);
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,124 @@
+/** A scenario file as a benchmark. Its rows are the time of a round, that of each kernel that is a file, and the outcomes. */
+import type { TimingRow } from "../../../records/timing/record.js";
+import { CONFIRM_ROUNDS, type JudgeRule } from "../../verdicts/judge.js";
+import { judgeRows, withVerdicts } from "../../verdicts/verdicts.js";
+import {
+  checkTrials,
+  noteRow,
+  timedRounds,
+  trialPairs,
+  type Comparison,
+  type FilePlan,
+  type NextRound,
+  type Round,
+} from "./compare.js";
+import { outcomeRow } from "./outcome-row.js";
+import { runPair, type RunPair } from "./processes.js";
+import { changesOnlySampler, excuseFilter } from "./sampler-change.js";
+
+/** The round, a filter and a sampler. */
+export const TIMED_ROWS_MAX = 3;
+/** The false alarm rate of a run's outcomes, which all scenarios, measures and rounds share (Bonferroni). */
+const OUTCOME_RATE = 0.05;
+/** From this size on, one trial is enough for a warm-up, and one for a time. */
+const LARGE_NODES = 100_000;
+/** Even a run with few --rounds has this many seeds. */
+const SEEDS_MIN = 8;
+/** The kernel that a parameter's file replaces, where their names differ. */
+const KERNELS: Readonly<Record<string, string>> = { filter: "dedup" };
+const ROUND_METRIC = "round";
+
+export interface ScenarioPlan extends FilePlan {
+  readonly rule: JudgeRule;
+  /** The scenarios of the whole run. */
+  readonly scenarioCount: number;
+  /** Whether one regression is enough. */
+  readonly confirmsOne: boolean;
+  /** If set, the only row to judge. */
+  readonly metric?: string | undefined;
+  /** The floor of a time on this machine. */
+  readonly floorOf: (metric: string) => number;
+}
+
+/** @param countsLoad set it if the sides run different scenarios, of which only one may ask for its load */
+export function scenarioComparison(
+  plan: ScenarioPlan,
+  nodes: number,
+  countsLoad = false,
+): Comparison {
+  const { roots, file, rule, signal } = plan;
+  const trials = Math.max(nodes < LARGE_NODES ? 4 : 2, Math.ceil(SEEDS_MIN / rule.looks.at(-1)!));
+  const warmUpTrials = Math.floor(trials / 2);
+  let isSamplerChange: boolean | undefined;
+  return {
+    run: async (index, order) => {
+      const seed = (plan.seed + index * trials) >>> 0;
+      const args = [`./${file}`, "--seed", String(seed), "--trials", String(trials)];
+      const run = { args, warmUpTrials, countsLoad };
+      const sources = { base: { ...run, root: roots.base }, head: { ...run, root: roots.head } };
+      const pair = await runPair(sources, order, (head) => checkTrials(head, args), signal);
+      isSamplerChange ??= await changesOnlySampler(pair.opened, roots);
+      return pair;
+    },
+    rowsOf: (rounds) => {
+      const all = [...timeRows(rounds, warmUpTrials, plan), ...outcomeRows(rounds, plan)];
+      const chosen = all.filter(({ metric }) => metric === plan.metric);
+      const rows = (chosen.length > 0 ? chosen : all).map((row) => ({ ...row, size: nodes }));
+      return withVerdicts(isSamplerChange ? rows.map(excuseFilter) : rows, rule);
+    },
+    next: (rows, roundCount) => nextRound(rows, roundCount, plan),
+  };
+}
+
+/** A time before its first round. */
+export function timeRow(plan: ScenarioPlan, metric = ROUND_METRIC): TimingRow {
+  const empty = noteRow({ id: plan.id, floor: plan.floorOf(metric) });
+  const label = metric === ROUND_METRIC ? "time per round" : `${metric} time per round`;
+  return { ...empty, kind: "wall", metric, label, unit: "ns/round", isTrial: true };
+}
+
+function timeRows(
+  rounds: readonly Round<RunPair>[],
+  warmUpTrials: number,
+  plan: ScenarioPlan,
+): TimingRow[] {
+  const { opened, trials } = rounds[0]!;
+  const parameters = Object.keys({ ...opened.head.scenario.files, ...opened.base.scenario.files });
+  const digests = { base: trials.base[0]!.digest, head: trials.head[0]!.digest };
+  return [...parameters.map((name) => KERNELS[name] ?? name), ROUND_METRIC].map((metric) => ({
+    ...timeRow(plan, metric),
+    digests,
+    rounds: timedRounds(rounds, warmUpTrials, ({ elapsedMs, kernelMs }) =>
+      metric === ROUND_METRIC ? elapsedMs : kernelMs?.[metric],
+    ),
+  }));
+}
+
+function outcomeRows(rounds: readonly Round<RunPair>[], plan: ScenarioPlan): TimingRow[] {
+  const { base, head } = rounds[0]!.opened;
+  // The base's declaration wins, so that a head cannot pass by reversing the direction of a measure.
+  const outcomes = new Map([...head.outcomes, ...base.outcomes].map((one) => [one.name, one]));
+  if (base.scenario.recovery === undefined || head.scenario.recovery === undefined)
+    for (const { name, needsFault } of outcomes.values()) if (needsFault) outcomes.delete(name);
+  const level = OUTCOME_RATE / (plan.scenarioCount * outcomes.size * plan.rule.looks.at(-1)!);
+  const trials = trialPairs(rounds);
+  const empty = { ...noteRow(plan), size: head.scenario.nodes };
+  return [...outcomes.values()].map((one) => outcomeRow(empty, one, trials, level));
+}
+
+function nextRound(
+  rows: readonly TimingRow[],
+  roundCount: number,
+  { rule, confirmsOne }: ScenarioPlan,
+): NextRound {
+  if (confirmsOne && rows.some(({ verdict }) => verdict.state === "regressed")) return "stop";
+  const roundsMax = rule.looks.at(-1)!;
+  if (roundCount >= roundsMax + CONFIRM_ROUNDS) return "stop";
+  const times = judgeRows(rows, rule).map(({ judgement }) => judgement);
+  if (times.some(({ awaits }) => awaits)) return "confirm";
+  const hasOpenOutcome = rows.some(
+    ({ kind, verdict }) => kind === "cluster" && verdict.state === "inconclusive",
+  );
+  const needsSeeds = roundCount < (hasOpenOutcome ? roundsMax : rule.looks[0]!);
+  return needsSeeds || times.some(({ isOpen }) => isOpen) ? "measure" : "stop";
+}

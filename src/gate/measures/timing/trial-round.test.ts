@@ -1,0 +1,59 @@
+/** Rounds of whole trials, with scripted processes. */
+import { expect, it } from "vitest";
+import { quadLogRatio } from "../../../shared/statistics/quads.js";
+import type { Reply, Request } from "../../tasks/processes/messages.js";
+import { pairOf } from "./row.js";
+import { timeTrials } from "./trial-round.js";
+
+/** Each trial has two rounds of 1 s, and 10 % more in the head. The log has a letter for each round. */
+async function timed({ baseCanPause = true, headDigests = ["same"], pausedCpuShare = 0.05 }) {
+  let log = "";
+  const processOf = (letter: string, ms: number, supportsPacing: boolean, digests: string[]) => {
+    const trial = { digest: digests.at(-1)!, elapsedMs: ms, rounds: 2 };
+    let step = 0;
+    const answer = (request: Request): Reply => {
+      if (request.ask !== "step-trial")
+        return { trial: { ...trial, digest: digests[0]! }, supportsPacing };
+      if (request.roundsPerTurn === undefined) {
+        log += letter + letter;
+        return { next: "done", trial };
+      }
+      const place = step++ % 4;
+      if (place === 1 || place === 2) log += letter;
+      if (place === 3) return { next: "done", trial, pausedCpuShare };
+      return { next: place < 2 ? "timed" : "untimed" };
+    };
+    return { ask: (request: Request) => Promise.resolve(answer(request)) };
+  };
+  const processes = {
+    base: processOf("A", 2000, baseCanPause, ["same"]),
+    head: processOf("B", 2200, true, headDigests),
+  };
+  const sources = pairOf({ root: ".", bench: "trial" }, "wasm", "wasm");
+  const plan = { quadsMax: 8, random: () => 0.9, now: () => 1000 * log.length };
+  const { quads } = await timeTrials(processes, sources, plan);
+  return { log, ratios: quads.map((quad) => Math.exp(quadLogRatio(quad)).toFixed(3)) };
+}
+
+it("lets the sides take turns by round, and each go first once", async () => {
+  expect(await timed({})).toEqual({ log: "BABAABAB", ratios: ["1.100"] });
+});
+
+it("alternates whole trials on both sides when the base cannot pause", async () => {
+  expect(await timed({ baseCanPause: false })).toEqual({
+    log: "BBAAAABB".repeat(2),
+    ratios: ["1.100", "1.100"],
+  });
+});
+
+it("starts again with whole trials when a paused side keeps a core busy", async () => {
+  expect(await timed({ pausedCpuShare: 0.7 })).toEqual({
+    log: `BABAABAB${"BBAAAABB".repeat(2)}`,
+    ratios: ["1.100", "1.100"],
+  });
+});
+
+it("gives no times for trials whose results differ", async () => {
+  expect(await timed({ headDigests: ["other"] })).toEqual({ log: "", ratios: [] });
+  await expect(timed({ headDigests: ["same", "other"] })).rejects.toThrow("a different digest");
+});

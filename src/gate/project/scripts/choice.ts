@@ -1,0 +1,75 @@
+/**
+ * Decides which script applies to a benchmark file. Variants such as "bench:local" and "bench:prod" may lead to
+ * different data, so scripts that disagree are never ranked.
+ */
+import { isFile } from "../../../shared/paths.js";
+import { argumentsOf, settingsOf } from "./launch.js";
+import {
+  BENCH_SCRIPT,
+  benchRuns,
+  MAIN_SCRIPT,
+  namedFiles,
+  opaqueScripts,
+  runsOf,
+  type Run,
+} from "./runs.js";
+
+/** The name from --script, or false for --no-script. */
+export type ScriptFlag = string | false | undefined;
+
+export interface Choice {
+  readonly run: Run | null;
+  /** One run for each script that runs the file. Empty with --no-script. */
+  readonly candidates: readonly Run[];
+}
+
+/** @param suite relative to `root` */
+export function chooseScript(
+  root: string,
+  suite: string,
+  flag: ScriptFlag,
+  manager = "npm",
+): Choice {
+  const candidates = flag === false ? [] : runsOf(root, suite, manager);
+  const run = chooseAmong(candidates, flag);
+  // A script that cannot be followed may disagree with its variant.
+  const isGuess = run?.isInferred && opaqueScripts(root, suite).length > 0;
+  return { run: isGuess ? null : run, candidates };
+}
+
+/** Whether the user has chosen a script. No other one may give variables, env files, preloads or arguments. */
+export function isChosen({ script }: Run, flag: ScriptFlag): boolean {
+  return flag ? script === flag : MAIN_SCRIPT.test(script);
+}
+
+/** The chosen runs of these files. Without files, those of all that the package's scripts run, even if not yet built. */
+export function chosenRuns(
+  root: string,
+  suites: readonly string[],
+  flag: ScriptFlag,
+  manager = "npm",
+): Run[] {
+  const runOf = (suite: string) => chooseScript(root, suite, flag, manager).run ?? [];
+  if (suites.length > 0) return suites.flatMap(runOf);
+  const byFile = Map.groupBy(benchRuns(root, manager), (run) => namedFiles(run).join());
+  return [...byFile].flatMap(([file, runs]) =>
+    isFile(file) ? runOf(file) : (chooseAmong(runs, flag) ?? []),
+  );
+}
+
+/** @param runs those of the nearest package.json come first */
+function chooseAmong(runs: readonly Run[], flag: ScriptFlag): Run | null {
+  if (flag !== undefined) return runs.find(({ script }) => script === flag) ?? null;
+  const named = runs.filter(({ script }) => BENCH_SCRIPT.test(script));
+  const nearest = named.filter(({ folder }) => folder === named[0]!.folder);
+  const main = nearest.filter((run) => isChosen(run, flag));
+  const [first, ...rest] = main.length > 0 ? main : nearest;
+  if (first === undefined) return null;
+  const others = rest.filter(({ script }) => script !== first.script);
+  if (others.some((run) => settingsOf(run) !== settingsOf(first))) return null;
+  const build = others.every((run) => run.build === first.build) ? first.build : null;
+  const isDisputed = others.some(
+    (run) => run.cwd !== first.cwd || argumentsOf(run) !== argumentsOf(first),
+  );
+  return { ...first, build, isDisputed, isInferred: main.length === 0 };
+}

@@ -1,0 +1,46 @@
+/** Tells when hearsay may start a benchmark file in another way than the project does, and what the user can pass. */
+import { shown } from "../../../shared/check.js";
+import { shellWord } from "../../../shared/shell.js";
+import type { Choice } from "./choice.js";
+import { argumentsOf, launchOf, settingsOf } from "./launch.js";
+import { opaqueScripts, runtimeAt, type Run } from "./runs.js";
+import { isAssignment, wordsOf } from "./words.js";
+
+/**
+ * The cause and the remedy, or null if nothing was guessed. This goes into records, so it quotes no part of a script.
+ * @param script the value of --script
+ */
+export function doubtOf(
+  root: string,
+  suite: string,
+  { run, candidates }: Choice,
+  nodeFlags: readonly string[],
+  script: string | undefined,
+): string | null {
+  const flagFor = (name: string): string => `--script ${shellWord(name)}`;
+  const unfollowed = (name: string, flag: string): string =>
+    `script ${shown(name)} could not be followed. Set its variables in your shell, and pass ${flag}`;
+  const launch = run && launchOf(run, root, nodeFlags, script !== undefined);
+  const runtime = run?.words[runtimeAt(run.words)]?.text;
+  if (run && (runtime === "bun" || runtime === "deno"))
+    return `script ${shown(run.script)} uses ${runtime}, but hearsay measures in Node. To accept that, pass --no-script`;
+  if (run && launch!.unfollowed.length > 0) return unfollowed(run.script, "--no-script");
+
+  // --script may name both a package's script, and the one that starts it from the workspace's root.
+  const lacksVariable = (line: string): boolean =>
+    wordsOf(line).some((word) => isAssignment(word) && !(word.text.split("=")[0]! in process.env));
+  const opaque = opaqueScripts(root, suite).find(
+    ([name, line]) => script === undefined || (name === script && (!run || lacksVariable(line))),
+  );
+  if (opaque) return unfollowed(opaque[0], run ? flagFor(run.script) : "--no-script");
+
+  const hasEffect = (each: Run): boolean =>
+    settingsOf(each) + argumentsOf(each) !== "" ||
+    launchOf(each, root, nodeFlags, false).unfollowed.length > 0;
+  if (run ? run.isDisputed : candidates.some(hasEffect)) {
+    const flags = [...new Set(candidates.map((each) => flagFor(each.script)))];
+    return `no script was chosen. Pass ${flags.join(", ")} or --no-script`;
+  }
+  if (!run || launch!.withheld.length === 0) return null;
+  return `a part of script ${shown(run.script)} was not applied. Pass ${flagFor(run.script)} or --no-script`;
+}

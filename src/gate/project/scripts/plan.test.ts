@@ -1,0 +1,172 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { afterEach, expect, it, vi } from "vitest";
+import { emptyFolder } from "../../../../test/cli/hearsay.js";
+import { lacksOwnCode } from "./missing.js";
+import { obstacleTo, planOf } from "./plan.js";
+
+type Files = Readonly<Record<string, string | object>>;
+
+afterEach(() => void vi.unstubAllEnvs());
+
+function planFor(files: Files, script?: string) {
+  const root = emptyFolder();
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, name)), { recursive: true });
+    writeFileSync(
+      join(root, name),
+      typeof content === "string" ? content : JSON.stringify(content),
+    );
+  }
+  vi.stubEnv("PATH", join(root, "bin"));
+  const listed = Object.keys(files);
+  const named = listed.filter((file) => file.includes(".bench."));
+  return { root, ...planOf(root, { script }, { listed, named, scenarios: [] }) };
+}
+
+const scripts = (all: object, fields = {}): Files => ({
+  "package.json": { scripts: all, ...fields },
+});
+const TASK = 'import { Bench } from "tinybench";\nnew Bench().add("a", a);';
+const TWO = { "bench/a.js": TASK, "bench/b.js": TASK };
+const PROD = { "bench:prod": "A=1 node bench/b.js" };
+const CHAINSAFE = 'import { bench } from "@chainsafe/benchmark";';
+const SPECS = { "bench/a.js": CHAINSAFE, "bench/b.js": CHAINSAFE };
+
+it.each<[string, Files]>([
+  ["--script bench:prod", scripts({ bench: "node bench/a.js", ...PROD })],
+  ["--script seed", scripts({ bench: "node bench/a.js", seed: "node bench/b.js" })],
+  [
+    "--script bench:prod",
+    { ...scripts({ bench: "node bench/run.js", ...PROD }), "bench/run.js": 'fork("./a.js")' },
+  ],
+  ["--suite bench/b.js", { "bench/b.js": 'import { bench } from "./a.js";' }],
+  [
+    "--suite bench/b.js",
+    { "bench/b.js": 'import { Task } from "tinybench";\nimport { bench } from "./a.js";' },
+  ],
+  ["--suite bench/b.js", { ...SPECS, ".benchrc.yaml": "ignore: ['**/b.js']" }],
+  [
+    "--suite bench/b.js",
+    {
+      ...SPECS,
+      ...scripts({ perf: "benchmark --config c.yaml" }),
+      "c.yaml": "exclude: bench/b.js",
+    },
+  ],
+  [
+    "--suite bench/b.js",
+    { ...SPECS, ...scripts({ bench: "benchmark 'bench/*.js' --ignore c.js bench/b.js" }) },
+  ],
+])("runs a second file only with %s, in %j", (flag, files) => {
+  expect(planFor({ ...TWO, ...files })).toMatchObject({
+    suite: ["bench/a.js"],
+    leftOut: [expect.stringContaining(flag)],
+  });
+});
+
+it.each<[Files, string | undefined, string[]]>([
+  [scripts({ bench: "node bench/a.js", ...PROD }), "bench:prod", ["bench/b.js"]],
+  [scripts({ "bench:a": "node bench/a.js", ...PROD }), undefined, ["bench/a.js", "bench/b.js"]],
+  [scripts({ bench: "node dist/a.js", ...PROD }), undefined, ["dist/a.js"]],
+  [
+    { "bench/a.js": 'import "tinybench";', "bench/b.js": 'import { time } from "./a.js";' },
+    undefined,
+    ["bench/a.js", "bench/b.js"],
+  ],
+])("%j with --script %s runs %j", (files, script, suite) => {
+  expect(planFor({ ...TWO, ...files }, script).suite).toEqual(suite);
+});
+
+const BUILD = { build: "tsc" };
+const ONE = { "a.bench.js": TASK };
+const WORKSPACE = {
+  ...scripts({ build: "npm run build --workspaces" }, { workspaces: ["*"] }),
+  "site/package.json": { name: "site", scripts: { ...BUILD, postbuild: "deploy" } },
+  "core/package.json": { name: "core", scripts: BUILD },
+};
+const PNPM = { ...ONE, ...scripts(BUILD, { devEngines: { packageManager: { name: "pnpm" } } }) };
+
+it.each<[string, Files]>([
+  ["(cd core && npm run build)", { ...WORKSPACE, "core/a.bench.js": TASK }],
+  [
+    "(cd core && npm run build)",
+    { ...WORKSPACE, "b/package.json": {}, "b/a.bench.js": 'import a from "../core/dist/a.js";' },
+  ],
+  [
+    "(cd core && npm run build) && (cd b && npm run build)",
+    {
+      ...WORKSPACE,
+      "b/package.json": { scripts: BUILD, dependencies: { core: "*" } },
+      "b/a.bench.js": TASK,
+    },
+  ],
+  [
+    "npm run build && (cd b && npm run build)",
+    {
+      ...scripts(BUILD),
+      "b/package.json": { scripts: BUILD, dependencies: { a: "file:.." } },
+      "b/a.bench.js": TASK,
+    },
+  ],
+  ["(cd core && npm run build)", { ...WORKSPACE, "a.bench.js": 'import a from "core";' }],
+  ["pnpm run build", { ...PNPM, "bin/pnpm": "" }],
+  ["npm --force run build", PNPM],
+  ["yarn run build", { ...ONE, ...scripts(BUILD), "yarn.lock": "", "bin/yarn": "" }],
+  ["npm run build", { ...ONE, ...scripts({ ...BUILD, test: "yarn lint" }), "yarn.lock": "" }],
+])("builds with %s in %j", (line, files) => {
+  vi.stubEnv("CI", "");
+  const { automatic, wholeBuild } = planFor(files);
+  expect([automatic!.line, wholeBuild, obstacleTo(automatic!, automatic)]).toEqual([
+    line,
+    line,
+    null,
+  ]);
+});
+
+const OWN = { ...ONE, ...scripts({ build: "npm run js", js: "node make.js" }), "make.js": "a()\n" };
+
+it.each<[Files, string | null, string | null]>([
+  [
+    {
+      "make.js": "a()\r\n",
+      ...scripts({ js: "node make.js", build: "npm run js", posttest: "a" }),
+    },
+    null,
+    null,
+  ],
+  [{ "make.js": "reset()" }, "make.js differs", null],
+  [scripts({ build: "npm run js", js: "reset && node make.js" }), "scripts differ", null],
+  [scripts({ build: "npm run js", js: "node make.js", prebuild: "reset" }), "scripts differ", null],
+  [scripts({ build: "npm run js", js: "node make.js", postjs: "deploy" }), "postjs", null],
+  [WORKSPACE, "postbuild", null],
+  [{ ...WORKSPACE, ...scripts({ build: "cd site && npm run build" }) }, "postbuild", null],
+  [scripts({ build: "yarn js" }), "yarn", "yarn"],
+])("the obstacle to the build of %j is %s, and in CI %s", (files, ...causes) => {
+  const obstacles = ["false", "true"].map((value) => {
+    vi.stubEnv("CI", value);
+    return obstacleTo(planFor({ ...OWN, ...files }).automatic!, planFor(OWN).automatic);
+  });
+  expect(obstacles).toEqual(
+    causes.map((cause): unknown => cause && expect.stringContaining(cause)),
+  );
+});
+
+it.each([
+  ["Cannot find module './dist/a.js' imported from a.bench.js", true],
+  ["Cannot find module 'core/lib/a'", true],
+  [
+    'Failed to resolve entry for package "core". It may have incorrect exports in its package.json.',
+    true,
+  ],
+  ["ENOENT: no such file or directory, open 'build/a.wasm'", true],
+  ["./a.wasm cannot be read: no such file", true],
+  ["ENOENT: no such file or directory, open 'data/words'", false],
+  ["edges.csv cannot be read: no such file", false],
+  ["Cannot find module './data/a.json' imported from a.bench.js", false],
+  ["Cannot find package 'lodash' imported from a.bench.js", false],
+])("whether a build may mend %s: %s", (error, isCode) => {
+  expect(lacksOwnCode(`"a.bench.js" cannot be loaded: ${error}`, planFor(WORKSPACE).root)).toBe(
+    isCode,
+  );
+});

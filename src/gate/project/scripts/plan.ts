@@ -1,0 +1,117 @@
+/**
+ * The plan: which of a user's files run, with which scripts, and which build may run for them. No copy of the project
+ * protects a database or a remote, so every command decides that here. Nothing in this folder runs the user's code.
+ */
+import { shown } from "../../../shared/check.js";
+import { relativePath } from "../../../shared/paths.js";
+import { firstInWords } from "../../../shared/words.js";
+import { suiteFiles } from "../../tasks/suites/list.js";
+import { automaticBuild, wholeBuild, type AutomaticBuild } from "./build.js";
+import { chosenRuns, type ScriptFlag } from "./choice.js";
+import { findFiles, otherToolRefusal, type FileSearch, type FoundFiles } from "./files.js";
+import { managerOf, missingManager, runnerOf } from "./manager.js";
+import type { Run } from "./runs.js";
+
+export interface PlanFlags {
+  readonly suite?: readonly string[] | undefined;
+  readonly script?: ScriptFlag;
+  /** False with --no-build, and in a command that builds nothing. */
+  readonly build?: string | false | undefined;
+  /** Set for a generated CI job. It installs the project's package manager, and runs `wholeBuild` unasked. */
+  readonly isForJob?: boolean;
+}
+
+/** The files among which the benchmarks are chosen without --suite. */
+export interface Listing extends Pick<FileSearch, "listed" | "named"> {
+  /** They come in addition to whatever else the project has. */
+  readonly scenarios: readonly string[];
+}
+
+export interface Plan extends FoundFiles {
+  /** Why none of the benchmark files can run, or null. */
+  readonly refusal: string | null;
+  /** The scripts' commands that run the files. */
+  readonly runs: readonly Run[];
+  /** It runs if code that a benchmark loads is missing or stale, unless there is an `obstacleTo` it. */
+  readonly automatic: AutomaticBuild | null;
+  /** The value to pass with --build. It includes the one that was given. */
+  readonly wholeBuild: string | null;
+}
+
+/** @param root the user's folder, or the same folder of a commit */
+export function planOf(root: string, flags: PlanFlags, listing?: Listing): Plan {
+  const { script, build, isForJob } = flags;
+  const given = { suite: flags.suite ?? [], added: [], leftOut: [], refusal: null };
+  const found = listing ? filesAmong(root, flags, listing) : given;
+  const runner = isForJob ? managerOf(root) : runnerOf(root);
+  const runs = chosenRuns(root, suiteFiles(root, found.suite), script, runner);
+  const files = found.suite.flatMap((pattern) => {
+    const matches = suiteFiles(root, [pattern]);
+    return matches.length > 0 ? matches : pattern;
+  });
+  const request = {
+    root,
+    files,
+    runner,
+    runs: runs.filter((run) => !(isForJob && run.isInferred)),
+  };
+  const automatic = build === undefined ? automaticBuild(request) : null;
+  return {
+    ...found,
+    runs,
+    automatic,
+    // It may search the whole repository for packages, and only advice and CI jobs need it.
+    get wholeBuild() {
+      return wholeBuild(request, build);
+    },
+  };
+}
+
+function filesAmong(root: string, { script, build, isForJob }: PlanFlags, listing: Listing) {
+  const search = { ...listing, root, script, isBuilt: isForJob ?? typeof build === "string" };
+  const found = findFiles(search);
+  const refusal = otherToolRefusal(search, found);
+  const { suite = [], added = [] } = refusal === null ? found : {};
+  return { ...found, suite: [...suite, ...listing.scenarios], added, refusal };
+}
+
+/**
+ * Why a commit's build must not run unasked, or null if it may.
+ * @param own the build in the user's folder
+ */
+export function obstacleTo(build: AutomaticBuild, own: AutomaticBuild | null): string | null {
+  const manager = missingManager(
+    build.root,
+    build.scripts.map(({ text }) => text),
+  );
+  if (manager !== null) return `it needs the package ${manager}`;
+  if (!/^(|0|false)$/i.test(process.env["CI"] ?? "")) return null;
+  const post = build.scripts.find(({ isPost }) => isPost);
+  if (post !== undefined) return `it has the script ${shown(post.name)}`;
+  const scriptsOf = ({ root, scripts }: AutomaticBuild): string =>
+    scripts
+      .map(({ folder, name, text }) => [relativePath(root, folder), name, text].join())
+      .sort()
+      .join("\n");
+  if (own === null || scriptsOf(build) !== scriptsOf(own))
+    return "a commit's build scripts differ from yours";
+  // The user's folder may have more files, which an earlier build has made.
+  const [file] = [...build.files].find(([name, text]) => own.files.get(name) !== text) ?? [];
+  return file === undefined ? null : `a commit's ${file} differs from yours`;
+}
+
+/** `plan: a.bench.js; script "bench"; if needed: npm run build` */
+export function planText({ suite, runs, automatic }: Plan, build?: PlanFlags["build"]): string {
+  const names = new Set(
+    runs.map(
+      ({ script, isInferred }) => shown(script) + (isInferred ? " (only Node's flags)" : ""),
+    ),
+  );
+  const parts = [suite.length === 0 ? "protocols" : firstInWords(suite)];
+  if (suite.length > 0 && names.size > 0) parts.push(`script ${[...names].join(", ")}`);
+  if (automatic && obstacleTo(automatic, automatic) === null)
+    parts.push(`if needed: ${automatic.line}`);
+  // The value of --build may contain a password.
+  else parts.push(build ? "your --build" : "no build");
+  return `plan: ${parts.join("; ")}`;
+}

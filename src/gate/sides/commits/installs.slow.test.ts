@@ -1,0 +1,79 @@
+/** Which changes make a commit install its own packages. Real git; nothing is installed. */
+import { expect, it } from "vitest";
+import { Repository, type Files } from "../../../../test/gate/repository.js";
+import { ownInstalls } from "./installs.js";
+
+const json = JSON.stringify;
+const lock = (own: string, dep: string): string =>
+  json({ version: own, packages: { "": { version: own }, "node_modules/a": { version: dep } } });
+const manifest = (more: object = {}): string => json({ dependencies: { a: "1" }, ...more });
+const NPM = { "package.json": manifest(), "package-lock.json": lock("1", "1") };
+const FIXED = {
+  ...NPM,
+  "package.json": manifest({ scripts: { postinstall: "node fix.js", prepare: "husky" } }),
+  "fix.js": 'copy("fixes/a.js")',
+};
+const NESTED = { "bench/package.json": manifest(), "bench/node_modules/a/index.js": "" };
+
+it.each<[string, Files, Files, string[]]>([
+  [
+    "a release",
+    NPM,
+    { "package-lock.json": lock("2", "1"), "package.json": manifest({ version: "2" }) },
+    [],
+  ],
+  ["a patch in the docs", NPM, { "docs/a.patch": "" }, []],
+  ["a lockfile", NPM, { "package-lock.json": lock("1", "2") }, ["package-lock.json: npm ci"]],
+  ["a patch", NPM, { "patches/a+1.patch": "" }, ["patches/a+1.patch: npm ci"]],
+  ["a setting", NPM, { ".npmrc": "omit=optional" }, [".npmrc: npm ci"]],
+  ["a new script", NPM, FIXED, ["package.json: npm ci, npm run postinstall"]],
+  ["what a script reads", FIXED, { "fixes/a.js": "" }, ["fixes/a.js: npm ci, npm run postinstall"]],
+  ["a range without a lockfile", {}, { "package.json": manifest() }, ["package.json: npm install"]],
+  [
+    "Yarn 1",
+    { "yarn.lock": "" },
+    { "yarn.lock": "a" },
+    ["yarn.lock: yarn install --frozen-lockfile"],
+  ],
+  [
+    "Yarn 2",
+    { "yarn.lock": "" },
+    { "yarn.lock": "__metadata:" },
+    ["yarn.lock: yarn install --immutable"],
+  ],
+  [
+    "two lockfiles",
+    { "pnpm-lock.yaml": "", "bun.lock": "", "package.json": json({ packageManager: "bun@1" }) },
+    { "bun.lock": "a" },
+    ["bun.lock: bun install --frozen-lockfile"],
+  ],
+  ["installed benches", NESTED, {}, []],
+  [
+    "the benches' lockfile",
+    { ...NESTED, "bench/pnpm-lock.yaml": "" },
+    { "bench/pnpm-lock.yaml": "a" },
+    ["bench/pnpm-lock.yaml: pnpm install --frozen-lockfile"],
+  ],
+  [
+    "benches that are not installed",
+    { "bench/package.json": manifest() },
+    {},
+    ["bench/package.json: npm install"],
+  ],
+  ["a fixture", { "test/package.json": manifest() }, { "test/yarn.lock": "" }, []],
+])("after %s", async (_, old, newer, wanted) => {
+  const repository = new Repository(old);
+  const commits = [repository.commit(newer), repository.git("rev-parse", "HEAD~1")];
+  const { folder } = repository;
+  const plan = { repository: folder, root: folder, commits, buildInstalls: false };
+  const installs = await ownInstalls({ ...plan, used: [".", "bench/a.bench.js"] });
+  const lines = installs.map(({ cause, line, scripts }) => {
+    const all = [
+      line.replace(/ --(ignore-scripts|mode=skip-build).*/, ""),
+      ...scripts.map((one) => one.line),
+    ];
+    return `${cause}: ${all.join(", ")}`;
+  });
+  expect(lines).toEqual(wanted);
+  for (const { line } of installs) expect(line).toMatch(/--ignore-scripts|--mode=skip-build/);
+});

@@ -1,0 +1,53 @@
+/** Creates the missing entries of a mirror, and announces a long copy. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { sum } from "../../../shared/statistics/sum.js";
+import { formatBytes, formatCount } from "../../../shared/units.js";
+import { announceWait } from "../../../shared/waits.js";
+import type { Mirror } from "./mirror.js";
+import { firstFew, withSize } from "./notices.js";
+import { bytesOf } from "./room.js";
+import type { Entry } from "./tree.js";
+
+/** Copying this much for each of two sides takes about half a second. Such a copy is announced, and kept. */
+export const LONG_COPY = { bytes: 128 * 2 ** 20, files: 2500 };
+const TURN_MS = 500;
+
+export function isLongCopy(files: readonly Entry[]): boolean {
+  return files.length > LONG_COPY.files || sum(files, bytesOf) > LONG_COPY.bytes;
+}
+
+/** @param tops the listed entries that `missing` is part of */
+export async function createAll(
+  mirror: Mirror,
+  missing: readonly Entry[],
+  tops: readonly Entry[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const files = missing.filter(({ kind }) => kind === "file");
+  const bytes = formatBytes(sum(files, bytesOf));
+  if (isLongCopy(files)) {
+    const count = `${formatCount(files.length)} ${files.length === 1 ? "file" : "files"}`;
+    const largest = `largest: ${largestParts(tops)}`;
+    announceWait(`copying ${bytes} in ${count} for one side\n  ${largest}`, "phase");
+  }
+  let turnAt = performance.now();
+  for (const entry of missing) {
+    mirror.create(entry);
+    if (performance.now() - turnAt < TURN_MS) continue;
+    // This lets the progress display and a handler of Ctrl-C run.
+    await nextTurn();
+    signal?.throwIfAborted();
+    turnAt = performance.now();
+  }
+}
+
+/** The top-level folders and files that make up at least a twentieth of a copy, largest first. */
+function largestParts(tops: readonly Entry[]): string {
+  const parts = tops
+    .flatMap((top) => (top.kind === "folder" ? [...top.children.values()] : [top]))
+    .map((entry) => ({ path: entry.path, bytes: bytesOf(entry) }))
+    .sort((a, b) => b.bytes - a.bytes);
+  const total = sum(parts, ({ bytes }) => bytes);
+  const large = parts.filter(({ bytes }, index) => index === 0 || bytes >= total / 20);
+  return firstFew(large.map(withSize));
+}

@@ -1,0 +1,53 @@
+/** Maps the folder in which a side runs back to the user's original folders. */
+import { pathToFileURL } from "node:url";
+import { isIn } from "../../project/disk.js";
+
+/** A project or other data of the user, and what replaces it for one side. */
+export interface CopiedTree {
+  readonly original: string;
+  readonly copy: string;
+}
+
+/** What a process needs to know to stay inside its side. */
+export interface SideGuard {
+  /** The folder that stands for the root of the file system. */
+  readonly mirror: string;
+  readonly trees: readonly CopiedTree[];
+  /** The new values of the variables that name an original. */
+  readonly variables: Readonly<Record<string, string>>;
+  /** Whether the side has links to data beyond the limit of a copy. */
+  readonly hasLinkedData: boolean;
+  /** The data for which no disk had room. */
+  readonly leftOut: readonly CopiedTree[];
+}
+
+export interface OpenCopy {
+  readonly trees: readonly CopiedTree[];
+  /** @param scripted the variables that the project's script adds */
+  guard(scripted: NodeJS.ProcessEnv): Promise<SideGuard>;
+}
+
+/** The sides that exist now, by their mirror. side.ts maintains it. */
+export const openCopies = new Map<string, OpenCopy>();
+
+/** Undefined if `root` is in no side, as for hearsay's own kernels. */
+export async function guardOf(
+  root: string,
+  scripted: NodeJS.ProcessEnv,
+): Promise<SideGuard | undefined> {
+  const [, side] = [...openCopies].find(([mirror]) => isIn(mirror, root)) ?? [];
+  return side?.guard(scripted);
+}
+
+/** Makes a message name the user's files instead of their copies. */
+export function withOriginalPaths(message: string): string {
+  let text = message;
+  for (const [mirror, { trees }] of openCopies) {
+    for (const { original, copy } of trees) {
+      text = text.replaceAll(pathToFileURL(copy).href, () => pathToFileURL(original).href);
+      text = text.replaceAll(copy, () => original);
+    }
+    text = text.replaceAll(mirror, "");
+  }
+  return text;
+}

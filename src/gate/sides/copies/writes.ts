@@ -1,0 +1,134 @@
+/**
+ * Keeps a benchmark's process, and the one that runs its Vite plugins, inside their copy of the project. A write to the
+ * original, through an absolute path or a link, throws. Writes elsewhere are recorded. Only this thread's calls of
+ * node:fs are seen, so this is not a sandbox.
+ */
+import fs from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
+import { tmpdir } from "node:os";
+import { sep } from "node:path";
+import { fileURLToPath } from "node:url";
+import { cacheFolder } from "../../../shared/cache-folder.js";
+import { below } from "../../project/folder.js";
+import { inspection } from "../../project/inspection.js";
+import { isIn, realPath, realPathExceptLastPart } from "../../project/disk.js";
+import { interceptFs, pathOf } from "./intercept.js";
+import { guardLeftOut } from "./left-out.js";
+import type { SideGuard } from "./origins.js";
+
+/** The node:fs functions that modify files, with the positions of their target path arguments. Streams call `open`. */
+const WRITERS = {
+  open: [0],
+  writeFile: [0],
+  appendFile: [0],
+  truncate: [0],
+  copyFile: [1],
+  cp: [1],
+  mkdir: [0],
+  mkdtemp: [0],
+  chmod: [0],
+  chown: [0],
+  utimes: [0],
+  link: [1],
+  symlink: [1],
+  rename: [0, 1],
+  rm: [0],
+  rmdir: [0],
+  unlink: [0],
+};
+/** These act on a symbolic link itself, not on its target. */
+const WRITERS_OF_LINKS = ["rename", "rm", "rmdir", "unlink"];
+/** A relative path can leave the copy only through these. */
+const WAY_OUT = /\.\.|node_modules/;
+/** Tools write to the nearest node_modules, which may lie above the project. */
+const IN_PACKAGE_CACHE = /[\\/]node_modules[\\/]\.(cache|vite|tmp)/;
+const DEVICE = /^\/dev\/(?!shm\/)/;
+export const BLOCKED_WRITE = "hearsay blocked a write to";
+/** The limit on recorded paths, because a task may write a new file in every call. */
+const RECORDED_MAX = 1000;
+
+export const writes = {
+  /**
+   * Limits the checks to paths whose text may lead to an original, unless the copy links to data. It is set while a
+   * benchmark is timed, because resolving a path takes microseconds.
+   */
+  isPaused: false,
+  /** The paths outside the project that were written. */
+  outside: new Set<string>(),
+};
+
+let isGuarding = false;
+
+/** Makes `root` the working directory and installs the write guard. Call it before any user code is loaded. */
+export function enterSide(root: string, guard?: SideGuard): void {
+  process.chdir(root);
+  if (isGuarding || guard === undefined) return;
+  isGuarding = true;
+  Object.assign(process.env, guard.variables, { PWD: root });
+  const { mirror, trees } = guard;
+  const check = writeChecker(guard);
+  const canPause = !guard.hasLinkedData && trees.some(({ copy }) => isIn(copy, root));
+  const copies = trees.map(({ copy }) => copy + sep);
+  // A linked package runs in the original, so the paths that it derives from its own lead there.
+  const originals = [mirror, ...trees.map(({ original }) => original)];
+  const mayReachOriginal = (target: unknown): boolean => {
+    const text = target instanceof URL ? fileURLToPath(target) : String(target);
+    if (WAY_OUT.test(text)) return true;
+    const isBelow = (folder: string): boolean => text.startsWith(folder);
+    return originals.some(isBelow) && !copies.some(isBelow);
+  };
+  for (const [name, positions] of Object.entries(WRITERS)) {
+    interceptFs(name, (...args) => {
+      if (name === "open" && !isWriteMode(args[1])) return;
+      for (const position of positions) {
+        if (writes.isPaused && canPause && !mayReachOriginal(args[position])) continue;
+        // `unnoted` keeps the guard's own file accesses out of the log of files that the benchmark has read.
+        inspection.unnoted(() => check(name, args[position]));
+      }
+    });
+  }
+  guardLeftOut(guard);
+  syncBuiltinESMExports();
+}
+
+/** Returns a function that checks the target of one node:fs call: it throws, records the path, or lets it pass. */
+function writeChecker({ mirror, trees }: SideGuard): (call: string, target: unknown) => void {
+  const caches = [cacheFolder("wasm", ""), cacheFolder("scripts", "")];
+  const writable = [mirror, ...caches.map((folder) => realPath(folder))];
+  const temporary = realPath(tmpdir());
+  return (call, target) => {
+    const given = pathOf(target);
+    if (given === null || DEVICE.test(given)) return;
+    if (call === "mkdir" && fs.existsSync(given)) return;
+    const followsLinks = !WRITERS_OF_LINKS.includes(call);
+    const path = followsLinks ? realPath(given) : realPathExceptLastPart(given);
+    if (DEVICE.test(path) || writable.some((folder) => isIn(folder, path))) return;
+    // The path has left the side through a link.
+    if (isIn(mirror, given) && !IN_PACKAGE_CACHE.test(path)) throw blockedWrite(path);
+    const tree = trees.find(({ original }) => isIn(original, path));
+    if (tree !== undefined) {
+      // The original project is read-only, except for the system's temporary folder if that is one of its subfolders.
+      const isTemporaryFile = isSubfolder(tree.original, temporary) && isIn(temporary, path);
+      if (!isTemporaryFile) throw blockedWrite(path);
+    }
+    if (!call.startsWith("mkd") && writes.outside.size < RECORDED_MAX) writes.outside.add(path);
+  };
+}
+
+function blockedWrite(path: string): Error {
+  return new Error(
+    `${BLOCKED_WRITE} ${path}: benchmarks run in a copy of your project, so use a relative path that stays inside it. Linked packages and files too large to copy are read-only`,
+  );
+}
+
+/** Like `isIn`, but false for the folder itself. */
+function isSubfolder(folder: string, path: string): boolean {
+  const relativePath = below(folder, path);
+  return relativePath !== null && relativePath !== "";
+}
+
+function isWriteMode(flags: unknown): boolean {
+  const { O_WRONLY, O_RDWR } = fs.constants;
+  if (typeof flags === "number") return (flags & (O_WRONLY | O_RDWR)) !== 0;
+  return typeof flags === "string" && /[wa+]/.test(flags);
+}

@@ -1,0 +1,129 @@
+/**
+ * Runs in a child process, and times the same simulation trial repeatedly in the worker pool of one built checkout:
+ * the base or the head. It needs only `runScenario` and `WorkerPool` of that build, so it can also time commits that do
+ * not declare the benchmark.
+ *
+ * A machine's speed drifts during a long trial. So a trial can be paced: it pauses every few rounds, and the other side
+ * takes a turn. The part of a trial between two pauses is a step.
+ */
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { allThreadsNs, countsWaits, probedWaitShare } from "../../../shared/core-wait.js";
+import { inSteps, type Pacing, type Phase, type Step } from "../../../shared/lockstep.js";
+import { TRIAL_WARM_UP, warmUp } from "../../../shared/statistics/steady.js";
+import { NS_PER_MS } from "../../../shared/units.js";
+import type { TimedTrial, TrialReply, TrialRequest, VariantSource } from "./messages.js";
+
+type RunTrial = (pacing?: Pacing) => Promise<TimedTrial>;
+
+/** The part of dist/workers/pool.js that is used here. */
+interface PoolModule {
+  readonly WorkerPool: {
+    /** Missing in builds whose trials cannot pause. */
+    readonly supportsPacing?: boolean;
+    readonly prototype: {
+      runTrial: (job: object, signal?: AbortSignal, pacing?: Pacing) => Promise<TimedTrial>;
+    };
+  };
+}
+
+export class TrialSide {
+  /** Runs the trial that "open-trial" has captured. */
+  #capturedTrial: RunTrial | undefined;
+  /** Runs the next step of the trial that is under way. Undefined between trials. */
+  #runStep: Step | undefined;
+  /** The result of the latest finished trial. */
+  #lastTrial: TimedTrial | undefined;
+  /** Totals over the pauses of the current trial. CPU time used in a pause would disturb the other side's turn. */
+  #paused = { wallMs: 0, cpuMs: 0 };
+  #waitedShare: number | undefined;
+
+  /** The parent sends "open-trial" once. For each trial, it then sends "step-trial" until the reply says "done". */
+  async answer(request: TrialRequest): Promise<TrialReply> {
+    if (request.ask === "open-trial") return this.#open(request.source);
+    this.#runStep ??= this.#newSteppedTrial(request.roundsPerTurn);
+    // `next` tells whether the following step is "timed" or "untimed", or that the trial is "done".
+    const next = await this.#runStep();
+    if (next !== "done") return { next };
+    this.#runStep = undefined;
+    const { wallMs, cpuMs } = this.#paused;
+    const pausedCpuShare = wallMs === 0 ? 0 : cpuMs / wallMs;
+    return { next, trial: this.#lastTrial!, pausedCpuShare, waitedShare: this.#waitedShare };
+  }
+
+  /** Captures the trial, and repeats it without pauses as a warm-up. */
+  async #open(source: VariantSource): Promise<TrialReply> {
+    const { WorkerPool } = await load<PoolModule>(source, "workers/pool.js");
+    this.#capturedTrial = await captureTrial(source);
+    const timeTrial = async (): Promise<number> => {
+      await this.#runAndStoreResult();
+      return this.#lastTrial!.elapsedMs * NS_PER_MS;
+    };
+    return {
+      warmUp: await warmUp(timeTrial, TRIAL_WARM_UP, () => performance.now()),
+      trial: this.#lastTrial!,
+      supportsPacing: WorkerPool.supportsPacing === true,
+    };
+  }
+
+  /** Returns a function whose calls each run one step of a new trial. Without `roundsPerTurn`, it never pauses. */
+  #newSteppedTrial(roundsPerTurn: number | undefined): Step {
+    // `pause` ends the current step. Its promise resolves when the next step begins.
+    return inSteps((pause) => {
+      if (roundsPerTurn === undefined) return this.#runAndStoreResult();
+      const onPause = (next: Phase) => this.#measurePause(pause(next));
+      return this.#runAndStoreResult({ roundsPerTurn, onPause });
+    });
+  }
+
+  async #measurePause(resumed: Promise<void>): Promise<void> {
+    const start = performance.now();
+    const cpuStart = process.cpuUsage();
+    await resumed;
+    const { user, system } = process.cpuUsage(cpuStart);
+    this.#paused.cpuMs += (user + system) / 1000;
+    this.#paused.wallMs += performance.now() - start;
+  }
+
+  async #runAndStoreResult(pacing?: Pacing): Promise<void> {
+    this.#paused = { wallMs: 0, cpuMs: 0 };
+    const before = allThreadsNs();
+    const { digest, elapsedMs, rounds } = await this.#capturedTrial!(pacing);
+    const after = allThreadsNs();
+    const ran = after.ran - before.ran;
+    const waited = after.waited - before.waited;
+    // A thread that has ended takes its times out of the totals.
+    this.#waitedShare = ran > 0 && waited >= 0 ? waited / (ran + waited) : undefined;
+    if (!countsWaits) this.#waitedShare = probedWaitShare(() => performance.now());
+    this.#lastTrial = { digest, elapsedMs, rounds };
+  }
+}
+
+/**
+ * Returns a function that runs the scenario's trial. Only the build itself can make the job that its pool expects, so
+ * this starts `runScenario` and intercepts its first call of `runTrial`. That call never resolves. `runScenario`
+ * therefore never closes the pool, whose threads and memory live as long as this process.
+ */
+export async function captureTrial(source: VariantSource): Promise<RunTrial> {
+  const poolPrototype = (await load<PoolModule>(source, "workers/pool.js")).WorkerPool.prototype;
+  const library = await load<{ runScenario(settings: object): Promise<unknown> }>(
+    source,
+    "index.js",
+  );
+  const { runTrial } = poolPrototype;
+  return new Promise((resolve, reject) => {
+    // Intercept the first call only, and keep its pool (`this`) and its job for the repetitions.
+    poolPrototype.runTrial = function (job) {
+      poolPrototype.runTrial = runTrial;
+      resolve((pacing) => runTrial.call(this, job, undefined, pacing));
+      return new Promise(() => undefined);
+    };
+    library
+      .runScenario({ ...source.scenario, backend: source.variant, trials: 1, observe: false })
+      .then(() => reject(new Error("the trial did not run in the worker pool")), reject);
+  });
+}
+
+function load<Module>({ root }: VariantSource, file: string): Promise<Module> {
+  return import(pathToFileURL(join(root!, "dist", file)).href) as Promise<Module>;
+}

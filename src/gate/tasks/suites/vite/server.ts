@@ -1,0 +1,110 @@
+/**
+ * Entry point of the process that runs Vite for one folder's suites, keeping Vite out of the timed processes. The
+ * parent sends one IPC message: either a search for benchmark files, or a socket to listen on.
+ *
+ * Through that socket, a timed process first asks for its suite's settings. It then asks about each link.
+ */
+import { createServer } from "node:net";
+import { resolve } from "node:path";
+import { stripVTControlCharacters } from "node:util";
+import { enterSide } from "../../../sides/copies/writes.js";
+import { ModuleGraph, searchBenches } from "./graph.js";
+import type {
+  BenchSearch,
+  Linked,
+  LoadedSettings,
+  TestSettings,
+  ViteReply,
+  ViteRequest,
+} from "./messages.js";
+import type { Listen } from "./process.js";
+import { viteProjectOf } from "../../../project/vite.js";
+
+// vitest sets these variables before it reads a configuration.
+process.env["VITEST"] = "true";
+process.env["NODE_ENV"] ??= "test";
+
+/** A `ModuleGraph` resolves and transforms the modules under one Vite configuration. The key is that file's folder. */
+const graphsByRoot = new Map<string, Promise<ModuleGraph>>();
+/** The graph and the settings that apply to each suite. */
+const graphsBySuite = new Map<string, ReturnType<typeof graphOf>>();
+
+/** The imports that one suite's processes have asked about so far, by the JSON of their link. */
+type ResolvedImports = Map<string, Linked>;
+const importsBySuite = new Map<string, ResolvedImports>();
+
+let namedConfig: Listen["config"];
+
+async function graphOf(suite: string): ReturnType<ModuleGraph["forFile"]> {
+  const project = { ...viteProjectOf(process.cwd(), suite)!, ...namedConfig };
+  if (!graphsByRoot.has(project.root)) graphsByRoot.set(project.root, ModuleGraph.start(project));
+  return (await graphsByRoot.get(project.root)!).forFile(resolve(suite), project);
+}
+
+async function answer({ suite, link }: ViteRequest): Promise<Linked | LoadedSettings> {
+  if (!graphsBySuite.has(suite)) graphsBySuite.set(suite, graphOf(suite));
+  const { graph, settings } = await graphsBySuite.get(suite)!;
+  const imports = importsBySuite.get(suite) ?? new Map<string, Linked>();
+  importsBySuite.set(suite, imports);
+  if (link === undefined) return withResolvedImports(settings, imports);
+  const linked = await graph.follow(link);
+  imports.set(JSON.stringify(link), linked);
+  return linked;
+}
+
+/**
+ * Adds the imports resolved so far to the settings, so that a suite's later processes need not ask about each. Many
+ * imports lead to the same module, so each module is sent once, apart from the links.
+ */
+function withResolvedImports(settings: TestSettings, imports: ResolvedImports): LoadedSettings {
+  const modules = [...imports.values()].flatMap(({ url, module }) =>
+    module === undefined ? [] : [[url, module] as const],
+  );
+  return {
+    ...settings,
+    links: [...imports].map(([key, { module: _, ...withoutModule }]) => [key, withoutModule]),
+    modules: [...new Map(modules)],
+  };
+}
+
+async function replyTo(line: string): Promise<ViteReply> {
+  try {
+    return { result: await answer(JSON.parse(line) as ViteRequest) };
+  } catch (error) {
+    return { error: oneLineReason(error as Error) };
+  }
+}
+
+/**
+ * The first line of an error's message. A syntax error instead begins with a heading that counts the errors, so its
+ * next two lines are used: the cause, and the place without the frame drawn around it.
+ */
+function oneLineReason(error: Error): string {
+  const lines = stripVTControlCharacters(error.message).split(/\n+/);
+  const startsWithHeading = lines[0]!.endsWith(":");
+  const causes = startsWithHeading ? lines.slice(1, 3) : lines.slice(0, 1);
+  return causes.map((text) => text.replace(/[╭─]+/, "").trim()).join(" ");
+}
+
+/** A request is one line. The reply is everything until the socket closes. */
+const listener = createServer((socket) => {
+  let line = "";
+  // The process that asked may have been killed.
+  socket.on("error", () => socket.destroy());
+  socket.setEncoding("utf8").on("data", (part: string) => {
+    line += part;
+    if (line.endsWith("\n")) void replyTo(line).then((reply) => socket.end(JSON.stringify(reply)));
+  });
+});
+
+process.on("message", (request: Listen | BenchSearch) => {
+  const fail = (error: Error) =>
+    process.send!({ failure: stripVTControlCharacters(String(error.message)) });
+  if ("listen" in request) {
+    namedConfig = request.config;
+    // Vite and its plugins list folders that no benchmark needs.
+    enterSide(process.cwd(), request.guard && { ...request.guard, leftOut: [] });
+    listener.once("error", fail).listen(request.listen, () => process.send!({}));
+  } else searchBenches(request).then((found) => process.send!(found), fail);
+});
+process.on("disconnect", () => listener.close(() => process.exit(0)));
