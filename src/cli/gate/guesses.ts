@@ -1,6 +1,6 @@
 /** Keeps a row from passing on a guess: its code has changed, and the project may start or build it in another way. */
 import { Changes } from "../../gate/sides/changes/suspects.js";
-import { isSourceCode, isCodeFile } from "../../gate/sides/changes/built.js";
+import { isSourceCode, isCodeFile } from "../../gate/project/built.js";
 import { appliedLaunch } from "../../gate/project/scripts/applied.js";
 import { isAutomaticStep } from "../../gate/project/scripts/build.js";
 import { chooseScript } from "../../gate/project/scripts/choice.js";

@@ -9,9 +9,9 @@ import { isFile } from "../../../shared/paths.js";
 import { importsIn, TOOL_OR_DATA } from "../bench-forms.js";
 import { manifestIn } from "../../project/manifests.js";
 import type { Target } from "../timing/row.js";
-import { isInSourceFolder } from "../../sides/changes/built.js";
-import { MODULE } from "./files.js";
+import { isInSourceFolder } from "../../project/built.js";
 import { SideFolder } from "../../project/folder.js";
+import { MODULE } from "../../sides/changes/log.js";
 import type { Counted } from "./pair.js";
 import { BENCH_PART, Changes, isBenchmarkOf } from "../../sides/changes/suspects.js";
 

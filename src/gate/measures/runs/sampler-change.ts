@@ -6,7 +6,7 @@ import { resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { TimingRow } from "../../../records/timing/record.js";
 import { Changes } from "../../sides/changes/suspects.js";
-import type { Sides } from "../../tasks/processes/messages.js";
+import type { Sides } from "../../project/names.js";
 import type { Opened } from "./messages.js";
 
 const OF_FILTER = ["falsePositiveRate", "filterBytesPerNode", "acceptedAgain"];

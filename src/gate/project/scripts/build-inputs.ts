@@ -4,7 +4,7 @@ import { TOOL_PACKAGES } from "../../../shared/bench-tools.js";
 import { isFile, relativePath } from "../../../shared/paths.js";
 import { dependenciesOf, manifestIn, packageFoldersOnDisk } from "../manifests.js";
 import { topOf } from "../folder.js";
-import { sourceText } from "../../tasks/suites/modules.js";
+import { sourceText } from "../tools.js";
 import { expandedCommands, namedFiles } from "./runs.js";
 import { commandsOf, isAssignment, lineOf } from "./words.js";
 

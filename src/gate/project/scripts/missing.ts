@@ -1,7 +1,7 @@
 /** Tells from an error of Node, Vite or esbuild whether a file is missing, and whether a build may supply it. */
 import { join } from "node:path";
 import { dependenciesOf, manifestIn, packageFoldersOnDisk } from "../manifests.js";
-import { isBuiltScript } from "../../sides/changes/built.js";
+import { isBuiltScript } from "../built.js";
 import { topOf } from "../folder.js";
 
 const MISSING_IMPORT =

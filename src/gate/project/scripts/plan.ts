@@ -5,7 +5,7 @@
 import { shown } from "../../../shared/check.js";
 import { relativePath } from "../../../shared/paths.js";
 import { firstInWords } from "../../../shared/words.js";
-import { suiteFiles } from "../../tasks/suites/list.js";
+import { suiteFiles } from "../split.js";
 import { automaticBuild, wholeBuild, type AutomaticBuild } from "./build.js";
 import { chosenRuns, type ScriptFlag } from "./choice.js";
 import { findFiles, otherToolRefusal, type FileSearch, type FoundFiles } from "./files.js";

@@ -5,13 +5,13 @@
 import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { isFile } from "../../../shared/paths.js";
-import { isBuildSetting, isSourceCode } from "../changes/built.js";
-import { MODULE } from "../../measures/count/files.js";
+import { isBuildSetting, isSourceCode } from "../../project/built.js";
 import { SideFolder } from "../../project/folder.js";
 import { References } from "../changes/references.js";
 import { BENCH_PART, TEST_PART } from "../changes/suspects.js";
 import { sourceFiles } from "../../project/git.js";
 import { contains, parseManifest } from "../../project/manifests.js";
+import { MODULE } from "../changes/log.js";
 
 const DATA =
   /\.(json[l5c]?|(nd|geo)json|txt|[ct]sv|xml|html|css|svg|md|ya?ml|toml|log|bin|dat|gz|zip|png|jpe?g)$/i;

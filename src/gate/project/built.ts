@@ -1,6 +1,6 @@
 /** Tells source files from built output by their paths, and which output may have been built from which source. */
 import { posix } from "node:path";
-import { UNNAMED_MODULE } from "../../../shared/unnamed-module.js";
+import { UNNAMED_MODULE } from "../../shared/unnamed-module.js";
 
 /** Languages that compile to WebAssembly or to a native add-on. */
 const NATIVE_SOURCE = /\.(rs|c|h|cc|cpp|hpp|go|zig|wat|mbt)$|(^|\/)assembly\/.*\.ts$/;

@@ -1,6 +1,6 @@
 /** Compares two versions of a source file without their comments and layout. */
 import { typeScriptParser } from "../../../shared/text/typescript.js";
-import { tokenDigest } from "../../sides/changes/tokens.js";
+import { tokenDigest } from "./tokens.js";
 
 /** Comments that steer a compiler or V8, such as `@inline`, `@__PURE__` and `//# allFunctionsCalledOnLoad`. */
 const DIRECTIVE = /^\/\/[#/].*|^#!.*|@(?:inline|jsx.*)|[@#]__\w+__/g;
