@@ -1,7 +1,7 @@
 /** The gate's trials in real processes and worker pools, with fewer nodes. */
 import { expect, it, onTestFinished } from "vitest";
 import { conditionBenches, millionNodeBenches } from "../../bench/kernels/rounds.js";
-import { listTargets } from "../../src/cli/gate/sides.js";
+import { listTargets } from "../../src/cli/gate/targets.js";
 import { VariantProcess } from "../../src/gate/tasks/processes/variant-process.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { isPacked } from "../../src/simulator/engine/memory/packed.js";

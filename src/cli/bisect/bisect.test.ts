@@ -134,7 +134,13 @@ describe("a commit of a bisection", () => {
     const flags = { only: "", row: "bench/x/a", quads: 1, floor: 2, seed: 1, out: "reports" };
     const all = { ...flags, ...suite, report: false, quiet: true } as const;
     const step = (...commits: [string, string]): ReturnType<typeof measureStep> =>
-      measureStep("bench/x/a", commits, all, createContext(SYSTEM, [], true));
+      measureStep(
+        "bench/x/a",
+        commits,
+        all,
+        { ...suite, added: [], automatic: null },
+        createContext(SYSTEM, [], true),
+      );
     expect(await step(good, unloadable)).toMatchObject({
       finding: "skipped",
       told: expect.stringMatching(/^"bench\/x.bench.js" cannot be loaded: .*work/) as string,

@@ -8,28 +8,25 @@ import { withFolderLock } from "../../records/folder-lock.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import { isJudged } from "../../gate/verdicts/verdicts.js";
 import { checkExports } from "../gate/exports.js";
-import { floorsFile, readFloors } from "../gate/sides.js";
+import { floorsFile, readFloors } from "../gate/targets.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
-import { runCommits } from "../gate/commits.js";
-import { withBenches } from "../gate/find-benches.js";
-import { reportOutcome } from "../gate/timing.js";
+import { commitSides } from "../gate/commits.js";
 import type { TimingFlags } from "../gate/timing-flags.js";
-
-/** A report can excuse slowdowns that the user has accepted. A commit compared with itself has none. */
-const NO_ACCEPTED_CHANGES = [] as const;
+import { runComparison } from "../gate/comparison.js";
 
 export async function runCalibrate(flags: TimingFlags, context: Context): Promise<Result> {
   // Fail before measuring if an output file cannot be written.
   checkExports(flags);
   const { resolveCommit } = await context.git();
   const head = await resolveCommit(process.cwd(), "HEAD");
-  const benchFlags = await withBenches(flags, head, context);
-  const stored = await runCommits("calibrate", [head, head], benchFlags, context);
-  const { header } = stored.record;
-  const noise = noiseOf(stored.record);
+  const withSides = commitSides([head, head], flags, context);
+  const request = { purpose: "calibrate", flags, plan: head, withSides } as const;
+  const { record, result } = await runComparison(request, context);
+  const { header } = record;
+  const noise = noiseOf(record);
   // Only complete runs count for floors.
-  if (header.status === "partial") return reportOutcome(stored, NO_ACCEPTED_CHANGES, flags);
+  if (header.status === "partial") return result;
   const machineClass = header.environment.class;
   // The floors file keeps each benchmark's noise from recent runs, and `withRun` appends this run's. The file is read
   // under the lock, because another run may be updating it.
@@ -37,7 +34,7 @@ export async function runCalibrate(flags: TimingFlags, context: Context): Promis
     const floors = withRun(readFloors(flags.out, machineClass), machineClass, noise);
     replaceWhole(floorsFile(flags.out, machineClass), `${JSON.stringify(floors, null, 1)}\n`);
   });
-  return reportOutcome(stored, NO_ACCEPTED_CHANGES, flags);
+  return result;
 }
 
 /** Each benchmark's noise: its `delta`, the logarithm of the ratio between the two timings of the same commit. */

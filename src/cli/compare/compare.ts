@@ -6,11 +6,13 @@ import { InputError } from "../../shared/errors.js";
 import { withWorkingCopies } from "../../gate/sides/working-copies.js";
 import { checkExports } from "../gate/exports.js";
 import { loadAccept } from "../gate/outcome.js";
-import { sideOf, suiteSides } from "../gate/sides.js";
+import { sideOf, suiteSides, type Sides } from "../gate/targets.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
-import { reportOutcome, measureSides } from "../gate/timing.js";
 import { type TimingFlags, checkTimingFlags } from "../gate/timing-flags.js";
+import type { WithSides } from "../gate/run.js";
+import { runComparison } from "../gate/comparison.js";
+import { BUILT_IN } from "../gate/plan.js";
 
 export async function runCompare(
   a: string,
@@ -29,16 +31,21 @@ export async function runCompare(
       `compare takes two built folders or two variants, got one of each: ${shown(a)} and ${shown(b)}`,
     );
   }
-  const { base, head } = sides;
-  const measure = (roots: readonly string[]) => {
-    const sidesAtRoots = { base: { ...base, root: roots[0]! }, head: { ...head, root: roots[1]! } };
-    return measureSides("compare", sidesAtRoots, flags, context);
-  };
-  const roots = [base.root, head.root];
-  const plan = flags.suite && planOf(head.root, { ...flags, build: false });
+  const plan = flags.suite && planOf(sides.head.root, { ...flags, build: false });
   if (plan && plan.runs.length > 0) context.note(`  ${printable(planText(plan))}`);
-  // A user's suite is measured in temporary copies of the folders.
-  const measuring =
-    flags.suite === undefined ? measure(roots) : withWorkingCopies(roots, flags.suite, measure);
-  return reportOutcome(await measuring, accept, flags);
+  const withSides = folderSides(sides, context);
+  const request = { purpose: "compare", flags, plan: plan ?? BUILT_IN, withSides, accept } as const;
+  return (await runComparison(request, context)).result;
+}
+
+/** A user's suite is measured in temporary copies of the folders. */
+function folderSides({ base, head }: Sides, context: Context): WithSides {
+  return (plan, work) => {
+    const measure = (roots: readonly string[]) => {
+      const sides = { base: { ...base, root: roots[0]! }, head: { ...head, root: roots[1]! } };
+      return work({ sides, plan, start: context.clock() });
+    };
+    const roots = [base.root, head.root];
+    return plan.suite ? withWorkingCopies(roots, plan.suite, measure) : measure(roots);
+  };
 }

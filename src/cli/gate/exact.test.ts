@@ -9,9 +9,10 @@ import { expect, it, onTestFinished } from "vitest";
 import type { TimingRow } from "../../records/timing/record.js";
 import { packageRoot } from "../../shared/artifacts.js";
 import { exactRows, type ExactFlags } from "./exact.js";
-import { listTargets, type Side } from "./sides.js";
+import { listTargets, type Side } from "./targets.js";
 import { createContext } from "../frame/context.js";
 import { SYSTEM } from "../frame/host.js";
+import { stagesOf } from "./stages.js";
 
 /** Two folders with an a.js of 100 and of `bytes` bytes, and no command line. */
 function asked(
@@ -25,7 +26,7 @@ function asked(
     return { root, variant: null, commit: "c" };
   });
   return exactRows(
-    "gate",
+    stagesOf("gate"),
     { base: base!, head: head! },
     { floor: 2, seed: 1, ...flags },
     createContext(SYSTEM, [], true),

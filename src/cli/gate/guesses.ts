@@ -6,22 +6,18 @@ import { isAutomaticStep } from "../../gate/project/scripts/build.js";
 import { chooseScript } from "../../gate/project/scripts/choice.js";
 import type { Target } from "../../gate/measures/timing/row.js";
 import type { Flaw } from "../../records/timing/flaw-schema.js";
-import type { TimingHeader } from "../../records/timing/record.js";
 import { shown } from "../../shared/check.js";
-import type { Sides } from "./sides.js";
-import type { TimingFlags } from "./timing-flags.js";
+import type { Run } from "./run.js";
 
 /** Adds a flaw of the head alone, so that a regression still fails the gate. */
 export async function withScriptFlaws(
   targets: readonly Target[],
-  { purpose, sides }: { readonly purpose: TimingHeader["purpose"]; readonly sides: Sides },
-  flags: TimingFlags,
+  { sides, scripts }: Run,
 ): Promise<readonly Target[]> {
-  // A history keeps its figures, and two tasks of one folder have no change between them.
-  if (!["gate", "bisect", "compare"].includes(purpose) || sides.base.variant !== null)
-    return targets;
+  // Two tasks of one folder have no change between them.
+  if (sides.base.variant !== null) return targets;
   const doubts = targets.map(
-    (target) => appliedLaunch(target.head).doubt ?? buildDoubt(target, flags),
+    (target) => appliedLaunch(target.head).doubt ?? buildDoubt(target, scripts),
   );
   if (doubts.every((doubt) => doubt === null)) return targets;
   const changes = await Changes.between(sides.base.root, sides.head.root);
@@ -42,7 +38,7 @@ export async function withScriptFlaws(
 /** The build that hearsay chose may give other output than the script's own build step. */
 function buildDoubt(
   { head: { root, suite } }: Target,
-  { chosen, script }: TimingFlags,
+  { chosen, script }: Run["scripts"],
 ): string | null {
   if (chosen?.build === undefined || !root || !suite) return null;
   const { run } = chooseScript(root, suite, script);

@@ -7,7 +7,7 @@ import { printable } from "../../report/escape.js";
 import { Interrupted } from "../../shared/errors.js";
 import type { Context } from "../frame/context.js";
 import { showElapsed } from "./elapsed.js";
-import type { Sides } from "./sides.js";
+import type { Sides } from "./targets.js";
 
 export interface ComparedCode {
   /** The digests of each target's code. A target that a side cannot run has none. */

@@ -5,6 +5,7 @@ import { briefContent } from "../../report/documents/timing/brief.js";
 import { pairedContent } from "../../report/documents/timing/document.js";
 import { renderTerminal, type Screen } from "../../report/formats/terminal.js";
 import { shownPath } from "../terminal/files.js";
+import { stagesOf } from "./stages.js";
 
 /** @param file the record's file, if it has one */
 export function renderTimingSummary(
@@ -13,7 +14,7 @@ export function renderTimingSummary(
   accepted: readonly Accepted[] = [],
   screen: Screen = process.stdout,
 ): string {
-  if (screen.isTTY === true && record.header.purpose === "gate")
+  if (screen.isTTY === true && stagesOf(record.header.purpose).review)
     return renderTerminal(briefContent(record, accepted), screen);
   const summary = renderTerminal(pairedContent([record], { accepted }), screen);
   const isTimed = record.rows.some(

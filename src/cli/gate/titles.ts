@@ -1,7 +1,7 @@
 /** The titles under which a record shows its commits. */
 import { WORKING_TREE, type TimingHeader } from "../../records/timing/record.js";
 import type { Context } from "../frame/context.js";
-import type { Sides } from "./sides.js";
+import type { Sides } from "./targets.js";
 
 const TITLE_CHARS_MAX = 200;
 

@@ -22,6 +22,7 @@ import {
   type Branch,
   type Trend,
 } from "../../report/documents/history/trend.js";
+import { runComparison } from "../gate/comparison.js";
 import { readInputChanges } from "./input-changes.js";
 import { withScales } from "./scales.js";
 import { knownCommits, readSubjects } from "./subjects.js";
@@ -30,8 +31,8 @@ import { EXIT } from "../terminal/exit.js";
 import { checkFileWritable, shownPath } from "../terminal/files.js";
 import { loadWholeTiming } from "../gate/files.js";
 import { renderTimingSummary } from "../gate/summary.js";
-import { runCommits } from "../gate/commits.js";
-import { withBenches } from "../gate/find-benches.js";
+import { commitSides } from "../gate/commits.js";
+import { makePlan } from "../gate/plan.js";
 import type { TimingFlags } from "../gate/timing-flags.js";
 import { commitsIn, measurePast, type PastPlan } from "./past.js";
 import type { Context } from "../frame/context.js";
@@ -261,8 +262,9 @@ async function measureAndStore(
   flags: HistoryTimingFlags,
   context: Context,
 ): Promise<Result> {
-  const timingFlags = await withHistoryDefaults(flags, commits[1], context);
-  const { record, file } = await runCommits(purpose, commits, timingFlags, context);
+  const withSides = commitSides(commits, flags, context);
+  const request = { purpose, flags: withRounds(flags), plan: commits[1], withSides };
+  const { record, file } = await runComparison(request, context);
   if (record.header.status === "partial") return { exit: EXIT.interrupted };
   const { entry } = await history.add(record);
   return {
@@ -273,14 +275,8 @@ async function measureAndStore(
   };
 }
 
-/** Fills in the defaults of --suite (the commit's benchmark files) and of --rounds. */
-function withHistoryDefaults(
-  flags: TimingFlags,
-  commit: string,
-  context: Context,
-): Promise<TimingFlags> {
-  const rounds = flags.count === true ? {} : { rounds: flags.rounds ?? ROUNDS };
-  return withBenches({ ...flags, ...rounds }, commit, context);
+function withRounds(flags: TimingFlags): TimingFlags {
+  return flags.count === true ? flags : { ...flags, rounds: flags.rounds ?? ROUNDS };
 }
 
 /** Measures the commits of a range that have no record yet, then shows the trend. */
@@ -291,17 +287,13 @@ async function measurePastWithTrend(
   context: Context,
 ): Promise<Result> {
   const { resolveCommit, isAncestor } = await context.git();
-  const timingFlagsOfHead = await withHistoryDefaults(
-    flags,
-    await resolveCommit(process.cwd(), "HEAD"),
-    context,
-  );
+  const ofHead = await makePlan(flags, await resolveCommit(process.cwd(), "HEAD"), context);
   const {
     added,
     known: alreadyRecorded,
     skipped,
     isInterrupted,
-  } = await measurePast(plan, history, timingFlagsOfHead, context);
+  } = await measurePast(plan, history, { flags: withRounds(flags), plan: ofHead }, context);
   if (added.length + alreadyRecorded === 0 && !isInterrupted) {
     throw new InputError(`none of ${plural(skipped, "commit")} could be measured`);
   }

@@ -9,7 +9,7 @@ import { printable } from "../../report/escape.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { listingOf } from "../gate/find-benches.js";
+import { listingOf } from "../gate/plan.js";
 import { forksFile, historyFile, huntFile, pullRequestFile } from "./ci/github.js";
 import { gitlabFile, gitlabHuntFile } from "./ci/gitlab.js";
 import { readProject, type CiFile, type Project } from "./ci/project.js";

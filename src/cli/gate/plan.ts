@@ -1,13 +1,13 @@
 /** Makes and states the plan of a command that builds commits. */
 import { TOOL_NAMES } from "../../shared/bench-tools.js";
 import { InputError } from "../../shared/errors.js";
-import { WORKING_TREE } from "../../records/timing/record.js";
-import { BEHAVIOUR_PREFIX, ownProtocols } from "../../gate/measures/exact/behaviour.js";
+import { WORKING_TREE, type TimingHeader } from "../../records/timing/record.js";
+import { ownProtocols } from "../../gate/measures/exact/behaviour.js";
 import { SCENARIO_FILE } from "../../gate/project/simulated-files.js";
 import { isOwnRepository, scriptsIn, selectBenchFiles } from "../../gate/tasks/suites/find.js";
 import { sourceFiles } from "../../gate/project/git.js";
 import { reachedScripts } from "../../gate/project/scripts/build-inputs.js";
-import { planOf, planText, type Listing } from "../../gate/project/scripts/plan.js";
+import { planOf, planText, type Listing, type Plan } from "../../gate/project/scripts/plan.js";
 import { missingManager } from "../../gate/project/scripts/manager.js";
 import { OTHER_TOOL_ADVICE } from "../../gate/project/tools.js";
 import { commandText } from "../../report/command-text.js";
@@ -15,24 +15,31 @@ import { printable } from "../../report/escape.js";
 import type { Context } from "../frame/context.js";
 import { checkTimingFlags, type TimingFlags } from "./timing-flags.js";
 
-/**
- * Returns the flags with their plan, and `suite` set to the benchmark files of the commit `head`. If there are none, only the
- * repository's protocols are compared. In hearsay's own repository the flags are unchanged.
- */
-export async function withBenches<Flags extends TimingFlags>(
-  flags: Flags,
+export interface RunPlan extends Pick<Plan, "added" | "automatic"> {
+  /** The user's benchmark files, or patterns. If it is empty, only protocols are compared. */
+  readonly suite?: readonly string[] | undefined;
+  /** What hearsay has chosen in place of --suite. */
+  readonly chosen?: TimingHeader["chosen"];
+}
+
+/** The plan for hearsay's own benchmarks. */
+export const BUILT_IN: RunPlan = { added: [], automatic: null };
+
+/** Without --suite, it takes the benchmark files of the commit `head`. */
+export async function makePlan(
+  flags: TimingFlags,
   head: string,
   context: Context,
-): Promise<Flags> {
+): Promise<RunPlan> {
   const root = process.cwd();
-  if (flags.suite === undefined && isOwnRepository(root)) return flags;
+  if (flags.suite === undefined && isOwnRepository(root)) return BUILT_IN;
   const warn = (line: string): void => void context.stderr.write(`  ${printable(line)}\n`);
   const select = (files: readonly string[]) => selectBenchFiles(root, files, warn);
   const listing = flags.suite
     ? undefined
     : await listingOf(root, await (await context.git()).benchFiles(root, head, select));
   const plan = planOf(root, flags, listing);
-  const { suite, added, refusal } = plan;
+  const { suite, added, automatic, refusal } = plan;
   for (const line of plan.leftOut) warn(line);
   // With --build there may be protocols that cannot be seen yet, because the build creates them.
   const mayHaveProtocols = (): boolean =>
@@ -48,9 +55,8 @@ export async function withBenches<Flags extends TimingFlags>(
   if (refusal !== null) warn(refusal);
   checkTimingFlags({ ...flags, suite });
   context.note(`  ${printable(planText(plan, flags.build))}`);
-  if (listing === undefined) return { ...flags, plan };
-  if (suite.length === 0) return onlyProtocols({ ...flags, plan });
-  return { ...flags, plan, suite, added, chosen: { suites: suite } };
+  const isChosen = listing !== undefined && suite.length > 0;
+  return { suite, added, automatic, ...(isChosen && { chosen: { suites: [...suite] } }) };
 }
 
 /** @param files those that are benchmarks by their name, or by Vitest's configuration */
@@ -63,21 +69,12 @@ export async function listingOf(root: string, files: readonly string[]): Promise
   return { listed, named, scenarios };
 }
 
-/** Unless the user gave a filter, selects the results that compare protocol behaviour: their names have this prefix. */
-function onlyProtocols<Flags extends TimingFlags>(flags: Flags): Flags {
-  return {
-    ...flags,
-    suite: [],
-    added: [],
-    chosen: undefined,
-    only: flags.only || BEHAVIOUR_PREFIX,
-  };
-}
-
 /** Protocols go before guessed files, also if only --build has created them in `root`. */
-export function withBuiltProtocols(flags: TimingFlags, root: string): TimingFlags {
-  const isGuessed = flags.added !== undefined && flags.added.length === flags.suite?.length;
-  return flags.build && isGuessed && ownProtocols(root).length > 0 ? onlyProtocols(flags) : flags;
+export function withBuiltProtocols(plan: RunPlan, root: string): RunPlan {
+  const isGuessed = plan.added.length === plan.suite?.length;
+  return isGuessed && ownProtocols(root).length > 0
+    ? { suite: [], added: [], automatic: plan.automatic }
+    : plan;
 }
 
 /** The present command with this --build, and with a package manager that the build would lack. */

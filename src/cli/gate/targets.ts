@@ -25,7 +25,7 @@ import { pastTimes, shardOf, type ShardChoice } from "../../gate/measures/timing
 import type { Target } from "../../gate/measures/timing/row.js";
 import { declaredSuites, LoadFailure, suiteReader } from "../../gate/tasks/suites/list.js";
 import { pairId } from "../../gate/project/names.js";
-import { applyScripts } from "../../gate/project/scripts/applied.js";
+import { applyScripts, type ScriptOptions } from "../../gate/project/scripts/applied.js";
 import { printable } from "../../report/escape.js";
 import { writeOverProgress } from "../terminal/progress.js";
 import { loadTiming } from "./files.js";
@@ -70,8 +70,6 @@ export interface TargetFlags {
   readonly floor: number;
   /** Runs each benchmark at its smallest input size. */
   readonly smallest?: true;
-  /** Set internally by the gate. Other commands keep the usual sizes, so that a history's series goes on. */
-  readonly usesGateSizes?: true;
   /** True with --count, which judges by the number of executed steps instead of by time. */
   readonly count?: boolean;
   /** The user's bench files or patterns, relative to each side. Default: hearsay's own benches. */
@@ -80,11 +78,12 @@ export interface TargetFlags {
   readonly nodeFlag?: readonly string[];
   /** False with --no-script. */
   readonly script?: string | false;
-  readonly build?: string | false;
-  /** Set internally: the files of `suite` that only cause a warning if they cannot be loaded. */
-  readonly added?: readonly string[];
-  /** Set internally if a missing file leads to a build, and to a second attempt. */
-  readonly mayBuild?: boolean;
+}
+
+interface Selection extends TargetFlags {
+  /** Other commands than the gate keep the usual sizes, so that a history's series goes on. */
+  readonly usesGateSizes?: boolean;
+  readonly scripts?: ScriptOptions;
 }
 
 export interface BenchTarget extends Target {
@@ -136,7 +135,7 @@ export function suiteSides(a: string, b: string): Sides {
  */
 export async function listTargets(
   { base, head }: Sides,
-  flags: TargetFlags,
+  flags: Selection,
   floors: Floors | null,
   lister: { readonly declaredSuites: typeof declaredSuites } = { declaredSuites },
 ): Promise<readonly BenchTarget[]> {
@@ -149,10 +148,11 @@ export async function listTargets(
   if (flags.suite === undefined) {
     declared = await declaredKernels({ base, head }, flags);
   } else {
+    const { scripts = {} } = flags;
     const warn = (line: string) => writeOverProgress(`  ${line}\n`);
     const roots = [base.root, head.root] as const;
     const files = new Set(roots.flatMap((root) => suiteFiles(root, benchPatterns)));
-    for (const line of applyScripts(roots, [...files], flags)) warn(printable(line));
+    for (const line of applyScripts(roots, [...files], scripts)) warn(printable(line));
     const reader = suiteReader(flags.nodeFlag);
     const suiteBenches = await lister.declaredSuites(
       base.root,
@@ -161,8 +161,8 @@ export async function listTargets(
       warn,
       reader,
       {
-        files: flags.added ?? [],
-        buildsFor: flags.mayBuild ? (flags.row ?? flags.only) : undefined,
+        files: scripts.added ?? [],
+        buildsFor: scripts.mayBuild ? (flags.row ?? flags.only) : undefined,
       },
     );
     declared = [...suiteBenches, ...declaredPrograms(base, head)];
@@ -196,7 +196,7 @@ export function listScenarios(
 function targetsOf(
   bench: DeclaredBench,
   { base, head }: Sides,
-  flags: TargetFlags,
+  flags: Selection,
   floors: Floors | null,
 ): BenchTarget[] {
   const minimumFloor = Math.max(flags.floor / 100, bench.scenario ? TRIAL_FLOOR : 0);
@@ -224,7 +224,7 @@ function sourceOf(
   side: keyof Sides,
   root: string,
   variant: string,
-  flags: TargetFlags,
+  flags: Selection,
 ): VariantSource {
   return {
     root,
@@ -345,10 +345,9 @@ function pairsOf(
 export function partOfShard(
   targets: readonly BenchTarget[],
   scenarios: readonly string[],
-  shard: ShardChoice,
-  past: readonly string[],
+  { shard, past = [] }: { readonly shard?: ShardChoice; readonly past?: readonly string[] },
 ): { readonly targets: readonly BenchTarget[]; readonly scenarios: readonly string[] } {
-  if (shard.count === 1) return { targets, scenarios };
+  if (shard === undefined || shard.count === 1) return { targets, scenarios };
   const records = past.map((file) => loadTiming(file).record);
   const names = shardOf(
     [...targets.map(({ bench }) => bench), ...scenarios],

@@ -1,0 +1,59 @@
+/** Builds the commits of a gate. A base that does not build or install must not block its own repair. */
+import { commitsAhead } from "../../gate/sides/commits/base.js";
+import { BuildFailure } from "../../gate/sides/commits/checkout.js";
+import { baseAheadWords } from "../../report/documents/timing/answer.js";
+import { printable } from "../../report/escape.js";
+import { moduleFor } from "../bench/filter.js";
+import type { Context } from "../frame/context.js";
+import { withBuilds, type BuildSettings } from "./commits.js";
+import type { RunPlan } from "./plan.js";
+import type { WithSides } from "./run.js";
+import type { TimingFlags } from "./timing-flags.js";
+
+/** After such a failure the head stands in for the base. It must still build and run, but gets no verdict. */
+export function gateSides(
+  commits: readonly [base: string, head: string],
+  flags: TimingFlags & { readonly base?: string },
+  context: Context,
+): WithSides {
+  const [base, head] = commits;
+  return async (plan, work) => {
+    // The number of commits that the base has and HEAD lacks.
+    const ahead = await commitsAhead(process.cwd(), base);
+    const baseAhead = ahead === 0 ? undefined : { name: flags.base!, commits: ahead };
+    if (baseAhead !== undefined) context.note(`  ${printable(baseAheadWords(baseAhead))}`);
+    const usual = { flags, plan, kernelFamily: await libraryFamily(flags, plan, context) };
+    const start = context.clock();
+    let lateBuild: string | undefined;
+    const attempt = (settings: BuildSettings, baseFailure?: string) =>
+      withBuilds(settings, context, async ({ build, asSides }) => {
+        const sides = await build(commits);
+        lateBuild = sides[1]!.lateBuild?.line;
+        const withSides = asSides({ sides: [sides[0]!, sides[1]!], start, options: flags });
+        return withSides(plan, (ready) => work({ ...ready, baseAhead, baseFailure }));
+      });
+    try {
+      return await attempt(usual);
+    } catch (error) {
+      if (!(error instanceof BuildFailure) || error.commit !== base || base === head) throw error;
+      context.stderr.write(`  ${printable(error.message)}; checking the head alone\n`);
+      // Equal sides have no stale output that would ask for the build again.
+      const withBuild = lateBuild ? { ...flags, build: lateBuild } : flags;
+      return attempt({ ...usual, flags: withBuild, standIn: head }, error.message);
+    }
+  };
+}
+
+/** "bloom/" for `--only bloom/population`, if the run needs only the library's module. */
+async function libraryFamily(
+  flags: TimingFlags,
+  { suite }: RunPlan,
+  context: Context,
+): Promise<string | undefined> {
+  const family = /^[^/]+\//.exec(flags.only)?.[0];
+  const needsMore = (suite ?? flags.size ?? flags.sizeLimit ?? flags.profile) !== undefined;
+  if (family === undefined || needsMore) return undefined;
+  const { kernelBenches } = await context.kernelSuite();
+  const isKnown = kernelBenches.some(({ id }) => id.startsWith(family));
+  return isKnown && moduleFor(family, kernelBenches) === "library" ? family : undefined;
+}

@@ -1,0 +1,58 @@
+/** Completes the record after the timing, with the verdicts and rows that depend on other rows. */
+import type { Recording } from "./recording.js";
+import {
+  isOfScenario,
+  type TimingHeader,
+  type TimingRecord,
+  type TimingRow,
+} from "../../records/timing/record.js";
+import { failedInBase } from "../../gate/measures/checks/base-failures.js";
+import { excuseAllocations } from "../../gate/measures/usage/verdict.js";
+import { canariesOf, withVerdicts } from "../../gate/verdicts/verdicts.js";
+import { lateRows } from "./late-rows.js";
+import type { Untimed } from "./untimed-stages.js";
+import type { Run } from "./run.js";
+import { withProfiles } from "./profile.js";
+
+export async function judge(
+  timed: readonly TimingRow[],
+  { targets, hasLateProtocols }: Untimed,
+  recording: Recording,
+  run: Run,
+): Promise<TimingRecord> {
+  const { header, name, progress, signal } = recording;
+  const { options, context, baseFailure } = run;
+  const { withBaseFailures } = await context.sampler();
+  const excused = options.stages.review ? await withBaseFailures(timed, targets, signal) : timed;
+  const measured = withoutBase(excused, baseFailure);
+  progress.end();
+  // A shard cannot have rows that the plan of the whole run lacks.
+  const late =
+    signal.aborted || header.shard.count > 1 ? [] : await lateRows(measured, hasLateProtocols, run);
+  // Drop these rows if Ctrl-C came meanwhile: it kills the protocols' processes, which would look like crashes.
+  const added = signal.aborted ? [] : withoutBase(late, baseFailure);
+  const status = signal.aborted ? "partial" : "complete";
+  // A benchmark that allocates more but became faster gets only a warning.
+  const judged = [...excuseAllocations(withScenarioVerdicts(measured, header)), ...added];
+  const rows = options.profile
+    ? await withProfiles(judged, targets, `${name}-profiles`, [context, recording])
+    : judged;
+  const count = header.rows - timed.length + rows.length;
+  return { header: { ...header, status, rows: count, canaries: canariesOf(rows) }, rows };
+}
+
+/** If the head has stood in for the base, only a failure means anything. */
+function withoutBase(rows: readonly TimingRow[], reason: string | undefined): TimingRow[] {
+  return rows.map((row) =>
+    reason && row.status === "measured" && row.scope !== "canary" ? failedInBase(row, reason) : row,
+  );
+}
+
+/** Scenarios run before the session, whose canaries apply to them too. */
+function withScenarioVerdicts(
+  rows: readonly TimingRow[],
+  header: TimingHeader,
+): readonly TimingRow[] {
+  if (!rows.some(isOfScenario)) return rows;
+  return withVerdicts(rows, header).map((row, at) => (isOfScenario(row) ? row : rows[at]!));
+}

@@ -1,0 +1,52 @@
+/** Loads the benchmarks of both sides, and gives the base the head's benchmark files where possible. */
+import { withoutPages } from "../../records/classes.js";
+import { showElapsed } from "./elapsed.js";
+import { readFloors, listScenarios, listTargets } from "./targets.js";
+import { titlesOf } from "./titles.js";
+import type { ReadySides, Run, Options } from "./run.js";
+import type { Context } from "../frame/context.js";
+
+export async function list(ready: ReadySides, options: Options, context: Context): Promise<Run> {
+  const { sides, built } = ready;
+  const { suite, out } = options;
+  const machine = await context.environment();
+  const environment = suite === undefined ? machine : withoutPages(machine);
+  // The stored floors reflect the timing noise of this kind of machine. Work counts have no noise.
+  // Version 1.4.0 stored those of a user's benchmarks under the class with pages.
+  const floors =
+    options.count === true
+      ? null
+      : (readFloors(out, environment.class) ?? readFloors(out, machine.class));
+  const sampler = await context.sampler();
+  const scripts = scriptsOf(ready, options);
+  const selection = { ...options, usesGateSizes: options.stages.shortcuts, scripts };
+  const declared = await showElapsed(
+    "loading benchmarks",
+    listTargets(sides, selection, floors, sampler),
+    context,
+  );
+  const titles = built && (await titlesOf(sides, context));
+  const scenarios = listScenarios(sides, options);
+  const aligned =
+    built &&
+    suite &&
+    (await sampler.alignBenches(declared, {
+      sharesFiles: options.ownBenches !== true,
+      keepsOldNames: options.requireAll === true,
+      signal: built.signal,
+    }));
+  const found = {
+    titles,
+    environment,
+    floors,
+    scenarios,
+    allTargets: aligned?.targets ?? declared,
+  };
+  return { ...ready, ...found, options, context, scripts, restore: () => aligned?.restore() };
+}
+
+function scriptsOf({ plan, built }: ReadySides, { script, nodeFlag }: Options): Run["scripts"] {
+  const { build, chosenBuild, mayBuild = false } = built ?? {};
+  const chosen = chosenBuild === undefined ? plan.chosen : { ...plan.chosen, build: chosenBuild };
+  return { script, nodeFlag, build, mayBuild, chosen, added: plan.added };
+}

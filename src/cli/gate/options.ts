@@ -1,0 +1,52 @@
+/** Resolves a command's flags, its plan and its stages into the options of one comparison. */
+import { BEHAVIOUR_PREFIX } from "../../gate/measures/exact/behaviour.js";
+import { TOLERANCE } from "../../gate/verdicts/next-step.js";
+import { flagsOf } from "../../report/command-text.js";
+import type { Context } from "../frame/context.js";
+import type { ReadySides, Request, Options } from "./run.js";
+import { stagesOf } from "./stages.js";
+import { isExactName } from "./targets.js";
+import { timedFigures, type TimingFlags } from "./timing-flags.js";
+
+export function optionsOf(
+  { purpose, flags: given, accept = [] }: Request,
+  { plan: { suite }, baseFailure }: ReadySides,
+  context: Context,
+): Options {
+  // A project without benchmark files has only protocols to compare.
+  const only = suite?.length === 0 ? given.only || BEHAVIOUR_PREFIX : given.only;
+  const flags = { ...given, ...(suite && { suite }), only };
+  const usual = stagesOf(purpose);
+  // A head that stands in for the base needs no timing.
+  const count = baseFailure !== undefined || (flags.count ?? usual.count);
+  const acceptsNothing = accept.every(({ isExpired }) => isExpired);
+  return {
+    ...flags,
+    purpose,
+    stages: {
+      ...usual,
+      count,
+      exact: usual.exact || (usual.namedExact && isExactName(only)),
+      usage: usual.usage || flags.also?.includes("usage") === true,
+    },
+    skipsSameCode: usual.count && count,
+    afterRegression: usual.shortcuts && acceptsNothing ? afterRegressionOf(flags) : undefined,
+    tolerance: usual.shortcuts && !needsExactRule(flags, context) ? TOLERANCE : undefined,
+  };
+}
+
+function afterRegressionOf(flags: TimingFlags): Options["afterRegression"] {
+  // Shards may be merged under an accept file.
+  if (flags.rounds !== undefined || flags.shard !== undefined) return undefined;
+  // Even an estimate for each of hearsay's own benchmarks takes minutes.
+  const runsAllBuiltInBenches = flags.suite === undefined && flags.only === "";
+  return runsAllBuiltInBenches && flags.count === undefined ? "stop" : "estimate";
+}
+
+/** Whether each row must be proven to be within its floor. */
+function needsExactRule(flags: TimingFlags, { args }: Context): boolean {
+  const hasOwnFloor = flagsOf(args, ["--floor"]).length > 0;
+  const hasOwnRounds =
+    flags.rounds !== undefined || flags.count === true || timedFigures(flags).length > 0;
+  return hasOwnFloor || hasOwnRounds || flags.strict === true;
+}

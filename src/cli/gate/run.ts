@@ -1,0 +1,87 @@
+/** What the stages of a comparison hand to each other. */
+import type { ScriptOptions } from "../../gate/project/scripts/applied.js";
+import type { AcceptEntry } from "../../records/timing/accept.js";
+import type { Floors } from "../../records/timing/floors.js";
+import type { TimingHeader } from "../../records/timing/record.js";
+import type { Context } from "../frame/context.js";
+import type { SessionPlan } from "../../gate/measures/timing/session-plan.js";
+import type { RunPlan } from "./plan.js";
+import type { Purpose, Stages } from "./stages.js";
+import type { BenchTarget, Sides } from "./targets.js";
+import type { TimingFlags } from "./timing-flags.js";
+
+export interface Request {
+  readonly purpose: Purpose;
+  readonly flags: TimingFlags;
+  /** The commit to plan for, or a plan that the command has made, such as one for many comparisons. */
+  readonly plan: string | RunPlan;
+  readonly withSides: WithSides;
+  /** The slowdowns that the user has accepted. */
+  readonly accept?: readonly AcceptEntry[];
+}
+
+/** Prepares both sides for `work`, and removes them afterwards. If `work` finds that they need a build, it runs again. */
+export type WithSides = <T>(plan: RunPlan, work: (ready: ReadySides) => Promise<T>) => Promise<T>;
+
+export interface ReadySides {
+  readonly sides: Sides;
+  /** A build may have changed it. */
+  readonly plan: RunPlan;
+  /** The clock's value at which the budget starts. */
+  readonly start: number;
+  /** Set if the sides are commits. Folders run as they are. */
+  readonly built?: Built;
+  /** Why the base does not build. The head then runs on both sides. */
+  readonly baseFailure?: string | undefined;
+  /** Set if `--base` has commits that HEAD lacks. */
+  readonly baseAhead?: TimingHeader["baseAhead"];
+}
+
+export interface Built {
+  /** The build that has run. False with --no-build. */
+  readonly build: string | false | undefined;
+  /** The same, if hearsay has chosen it. */
+  readonly chosenBuild?: string;
+  /** Whether missing or stale code still leads to a build. */
+  readonly mayBuild?: boolean;
+  /** Aborts on Ctrl-C. */
+  readonly signal: AbortSignal;
+}
+
+export interface Options extends Omit<TimingFlags, "build"> {
+  readonly purpose: Purpose;
+  /** The command's stages, as the flags have changed them. */
+  readonly stages: Stages;
+  /** Whether a row with the same code on both sides is left out of all later stages. */
+  readonly skipsSameCode: boolean;
+  /** Set if one confirmed regression is enough. */
+  readonly afterRegression: SessionPlan["afterRegression"];
+  /** Set if a row may pass as soon as a change of this size is ruled out. */
+  readonly tolerance: number | undefined;
+}
+
+/** A comparison whose benchmarks are listed. */
+export interface Run extends ReadySides {
+  readonly options: Options;
+  readonly context: Context;
+  /** How a user's files were built, and how they start. */
+  readonly scripts: ScriptOptions;
+  readonly titles: TimingHeader["titles"];
+  readonly environment: TimingHeader["environment"];
+  readonly floors: Floors | null;
+  /** The targets of all shards. */
+  readonly allTargets: readonly BenchTarget[];
+  /** The ids of the scenario files of all shards. */
+  readonly scenarios: readonly string[];
+  /** Gives the base its own benchmark files back. */
+  readonly restore: () => void;
+}
+
+/** The rest of --budget, or null if there is no limit. */
+export function budgetLeftMs({
+  start,
+  options: { budget },
+  context,
+}: Pick<Run, "start" | "context"> & { readonly options: Pick<Options, "budget"> }): number | null {
+  return budget === undefined ? null : Math.max(0, budget - (context.clock() - start));
+}
