@@ -84,6 +84,8 @@ export class BlockTimer {
   readonly #clock: Clock;
   readonly #deferred = new DeferredTime();
   #isCalibrated = false;
+  /** How long the search for rare calls has run the task. That counts as warm-up. */
+  #searchedMs = 0;
   /** The cost of reading the clock that the latest block has subtracted from each call. */
   #readingNs = 0;
   /** How long the latest block and its deferred work had a CPU. */
@@ -171,8 +173,11 @@ export class BlockTimer {
     const calls = await callsOfBlock(withReading, this.#variant.ownMs !== undefined, length, now);
     const seeksRareCalls = this.#isUsersTask && length === undefined;
     // A block keeps a wait that is a hundred times as long as its work (`ranShare`). The search's blocks are that short.
-    const withoutWaits = async (calls: number): Promise<number> =>
-      Math.min(await timed(calls), Math.max(this.#runningMs * 1e6, 1) / calls);
+    const withoutWaits = async (calls: number): Promise<number> => {
+      const ns = await timed(calls);
+      this.#searchedMs += this.#runningMs;
+      return Math.min(ns, Math.max(this.#runningMs * 1e6, 1) / calls);
+    };
     return seeksRareCalls ? withRareCalls(withoutWaits, calls, now, isRecheck) : { calls };
   }
 
@@ -183,7 +188,8 @@ export class BlockTimer {
     // V8 has fully optimised the code after HOLD_CALLS calls, so the speed need not hold steady for more blocks.
     const holdBlocks = HOLD_CALLS / calls;
     const timeBlock = async (): Promise<number> => (await this.block(calls)).ns;
-    const result = await warmUp(timeBlock, { ...plan, holdBlocks }, now);
+    const msMin = plan.msMin - this.#searchedMs;
+    const result = await warmUp(timeBlock, { ...plan, msMin, holdBlocks }, now);
     // Storing a young object in an old one costs about 8 ns more, in the task and in the loop that keeps its results.
     // A task that has stopped allocating causes no collection, so its start-up would decide which objects stay young.
     if (this.#isUsersTask) this.#clock.promoteSurvivors();
