@@ -1,6 +1,6 @@
 /** `--count` with its short timing: verdicts, rounds and texts. The rounds are simulated. */
 import { expect, it } from "vitest";
-import { countRow } from "../../src/cli/gate/counting.js";
+import { countRow } from "../../src/cli/gate/work-counts.js";
 import { childSeed } from "../../src/gate/verdicts/random.js";
 import type { Target } from "../../src/gate/measures/timing/row.js";
 import type { SessionWorld } from "../../src/gate/measures/timing/session-plan.js";

@@ -1,6 +1,6 @@
 /** Verdicts and texts of rows that were counted. test/gate/counting.slow.test.ts counts real code. */
 import { expect, it } from "vitest";
-import { countRow } from "../../src/cli/gate/counting.js";
+import { countRow } from "../../src/cli/gate/work-counts.js";
 import { judgedAgain } from "../../src/gate/verdicts/merged.js";
 import { withVerdicts } from "../../src/gate/verdicts/verdicts.js";
 import { excuseAllocations } from "../../src/gate/measures/usage/verdict.js";

@@ -3,16 +3,34 @@ import { isUsersTask } from "../../gate/measures/checks/pair.js";
 import type { Target } from "../../gate/measures/timing/row.js";
 import { Interrupted } from "../../shared/errors.js";
 import type { Context } from "../frame/context.js";
-import { isKnown } from "./usage.js";
+import { isKnown, usageOf } from "./usage.js";
+import { budgetLeftMs, type Run, type Untimed } from "./run.js";
+import { withScriptFlaws } from "./guesses.js";
 
 /** The share of the remaining budget that this check may use. */
 const CHECK_SHARE = 0.25;
+
+/** Measures memory use and load time, and checks the benchmarks for flaws. */
+export async function check(counted: Omit<Untimed, "usage">, run: Run): Promise<Untimed> {
+  const { options, context } = run;
+  const { stages, onlyUsage = false } = options;
+  let { targets } = counted;
+  // An increase is judged as a regression only with --also usage.
+  const isJudged = options.also?.includes("usage") === true;
+  const usage = stages.usage
+    ? await usageOf(targets, { isJudged, isOnly: onlyUsage, budgetMs: budgetLeftMs(run) }, context)
+    : [];
+  if (stages.check) targets = await withChecks(targets, budgetLeftMs(run), context);
+  if (stages.verdicts) targets = await withScriptFlaws(targets, run);
+  // With `onlyUsage`, keep only the targets whose result is known without timing: equal work, or not comparable.
+  return { ...counted, usage, targets: onlyUsage ? targets.filter(isKnown) : targets };
+}
 
 /**
  * Returns all targets (benchmarks to compare between base and head) with their flaws added to `known`, which holds
  * the findings from before timing. Checks only the user's own tasks that still have to be timed.
  */
-export async function withChecks(
+async function withChecks(
   allTargets: readonly Target[],
   budgetMs: number | null,
   context: Context,

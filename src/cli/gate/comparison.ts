@@ -10,7 +10,8 @@ import { startRecord, withJournal, type StoredTiming } from "./recording.js";
 import type { Request } from "./run.js";
 import { partOfShard } from "./targets.js";
 import { time } from "./timing.js";
-import { check, count } from "./untimed-stages.js";
+import { count } from "./counting.js";
+import { check } from "./checking.js";
 
 /** Stores the record, and prints only progress. */
 export async function runComparison(

@@ -3,7 +3,7 @@ import type { CountPlan } from "../../gate/measures/count/pair.js";
 import { emptyRow, pairOf, type Target } from "../../gate/measures/timing/row.js";
 import { byUrgency } from "../../gate/measures/timing/urgency.js";
 import type { Context } from "../frame/context.js";
-import { withCounts } from "./counting.js";
+import { withCounts } from "./work-counts.js";
 
 it("times a benchmark first whose work grew, even if the budget ended before its second count", async () => {
   const targets = ["other", "grown"].map(

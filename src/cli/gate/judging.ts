@@ -10,8 +10,7 @@ import { failedInBase } from "../../gate/measures/checks/base-failures.js";
 import { excuseAllocations } from "../../gate/measures/usage/verdict.js";
 import { canariesOf, withVerdicts } from "../../gate/verdicts/verdicts.js";
 import { lateRows } from "./late-rows.js";
-import type { Untimed } from "./untimed-stages.js";
-import type { Run } from "./run.js";
+import type { Run, Untimed } from "./run.js";
 import { withProfiles } from "./profile.js";
 
 export async function judge(

@@ -19,12 +19,11 @@ import { clearLevelOf } from "../../gate/verdicts/clear.js";
 import { RULE_REVISION } from "../../gate/verdicts/judge.js";
 import { commandText } from "../../report/command-text.js";
 import { sha256 } from "../../shared/sha256.js";
-import { countRow } from "./counting.js";
+import { countRow } from "./work-counts.js";
 import { withoutExports } from "./exports.js";
 import { scenarioRows } from "./scenarios.js";
 import { timedFigures } from "./timing-flags.js";
-import type { Untimed } from "./untimed-stages.js";
-import type { Run } from "./run.js";
+import type { Run, Untimed } from "./run.js";
 import type { Watched } from "../frame/context.js";
 
 /** The "looks" of the sequential test: the round counts after which a verdict is attempted. */

@@ -2,9 +2,10 @@
 import type { ScriptOptions } from "../../gate/project/scripts/applied.js";
 import type { AcceptEntry } from "../../records/timing/accept.js";
 import type { Floors } from "../../records/timing/floors.js";
-import type { TimingHeader } from "../../records/timing/record.js";
+import type { TimingHeader, TimingRow } from "../../records/timing/record.js";
 import type { Context } from "../frame/context.js";
 import type { SessionPlan } from "../../gate/measures/timing/session-plan.js";
+import type { Target } from "../../gate/measures/timing/row.js";
 import type { RunPlan } from "./plan.js";
 import type { Purpose, Stages } from "./stages.js";
 import type { BenchTarget, Sides } from "./targets.js";
@@ -75,6 +76,20 @@ export interface Run extends ReadySides {
   readonly scenarios: readonly string[];
   /** Gives the base its own benchmark files back. */
   readonly restore: () => void;
+}
+
+/** What is known before the timing. */
+export interface Untimed {
+  /** They carry the counts and flaws. */
+  readonly targets: readonly Target[];
+  /** File sizes, and the simulated behaviour of protocols and clusters. */
+  readonly exact: readonly TimingRow[];
+  /** Memory use and load time. */
+  readonly usage: readonly TimingRow[];
+  /** Whether the protocols are compared after the timing. */
+  readonly hasLateProtocols: boolean;
+  /** Whether the timing session counts the targets. */
+  readonly countsLater: boolean;
 }
 
 /** The rest of --budget, or null if there is no limit. */

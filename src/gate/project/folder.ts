@@ -3,7 +3,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
-/** The start of every path in a side (see copies/mirror.ts). */
+/** The start of every path in a side (see sides/copies/mirror.ts). */
 const MIRROR = /^.*[\\/]hearsay-copies-\d+[\\/]run-[\w-]+[\\/]0(?=[\\/])/;
 
 export class SideFolder {

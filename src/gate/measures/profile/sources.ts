@@ -13,7 +13,7 @@ import type { Frame, Locate } from "./stacks.js";
 
 /** Stands for all of hearsay's timing code. */
 export const HARNESS: Frame = { name: "(harness)", file: "", line: null, url: "" };
-/** The functions that `taskLoop` in ../suites/task.ts generates. They have no URL. */
+/** The functions that `taskLoop` in tasks/suites/task.ts generates. They have no URL. */
 const GENERATED_LOOP_NAMES = /^(loop\d+|keep|flatten)$/;
 
 /** Finds the function of a WASM module that begins at a byte offset. */
