@@ -10,7 +10,7 @@ import { isUnedited, seemsVoid } from "./urgency.js";
 
 /** The maximum length of a canary's round. A quad is four timed batches of calls. */
 const CANARY_QUADS = 8;
-/** Skips the dead-code check, for a canary and where step counts already show that the benchmark does work. */
+/** Skips the dead-code check, because step counts already show that the benchmark does work. */
 export const SHORT_EFFORT = { warmUpMs: WARM_UP_MS_MIN, inspects: false } as const;
 
 /** @param options.signal aborts at the end of the budget, if there is one */
@@ -29,7 +29,7 @@ export function planRound(
     quads: isCanary ? Math.min(CANARY_QUADS, plan.quads) : plan.quads,
     figures: isCanary ? [] : (plan.figures ?? []),
     ...(signal === undefined ? {} : { signal }),
-    ...((isCanary || (isUnedited(state) && isBuiltIn)) && { effort: SHORT_EFFORT }),
+    ...(isUnedited(state) && isBuiltIn && { effort: SHORT_EFFORT }),
     onBlock: (side, block) => hooks.onBlock?.(target.id, side, block),
   };
 }
