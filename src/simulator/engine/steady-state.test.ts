@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { plain, runOf, sweptOf } from "../../../test/answers/inline.js";
-import { scenarioOf, trialsOf, type Settings } from "../../../test/trials.js";
+import { meanOf, scenarioOf, trialsOf, type Settings } from "../../../test/trials.js";
 import { SteadyState } from "./steady-state.js";
 
 const LIVE = 100_000;
@@ -35,13 +35,40 @@ const forgetful = { protocol: "push", nodes: 5000, environment: { churn } };
 it.each(["push", "rumor-mongering", "replica-sync"])(
   "%s ends early, at the level of a long trial",
   async (protocol) => {
-    const [trial] = await trialsOf({ ...forgetful, protocol });
-    const [long] = await trialsOf({ ...forgetful, protocol, stop: { maxRounds: 300 } });
-    expect([trial!.stopped, long!.stopped]).toEqual(["levelled-off", "round-limit"]);
-    expect(trial!.rounds).toBeLessThan(250);
-    expect(Math.abs(trial!.metrics["residue"]! - long!.metrics["residue"]!)).toBeLessThan(0.02);
+    // The waves of rumor mongering give one trial's residue a standard deviation of 0.015.
+    const count = protocol === "rumor-mongering" ? 6 : 1;
+    const early = await trialsOf({ ...forgetful, protocol }, count);
+    const long = await trialsOf({ ...forgetful, protocol, stop: { maxRounds: 300 } }, count);
+    const residueOf = (trials: typeof long) =>
+      meanOf(trials.map(({ metrics }) => metrics["residue"]!));
+    expect([early[0]!.stopped, long[0]!.stopped]).toEqual(["levelled-off", "round-limit"]);
+    expect(early[0]!.rounds).toBeLessThan(250);
+    expect(Math.abs(residueOf(early) - residueOf(long))).toBeLessThan(0.02);
   },
 );
+
+it("waits for the rumor to cross a bottleneck", async () => {
+  const network = { dcs: 2, selection: "zones", outsideDc: 0.000005 } as const;
+  const environment = { churn: { ...churn, session: 20, downtime: 2 } };
+  const [trial] = await trialsOf({ protocol: "push", nodes: 1000, network, environment });
+  expect(trial!.metrics["residue"]).toBeLessThan(0.1);
+});
+
+it.each([
+  [{ topology: "k-out" }, false],
+  [{ topology: "k-out", degree: 1 }, true],
+  [{ topology: "grid" }, true],
+  [{ topology: "cyclon" }, true],
+] as const)("knows whether %j may stall the coverage", async (network, mayStall) => {
+  const { stop } = await scenarioOf({ ...forgetful, nodes: 100, network });
+  expect(stop.goesOn?.mayStall).toBe(mayStall);
+});
+
+it("does not take the crest of a dying rumor for its level", async () => {
+  const [trial] = await trialsOf({ ...forgetful, protocol: "median-counter", nodes: 2000 });
+  // 5 % lag in round 20, and 24 % in round 1,000.
+  expect(trial!.metrics["residue"]).toBeGreaterThan(0.1);
+});
 
 it("a dead rumor does not wait for informed nodes that are away for longer than a trial", async () => {
   const environment = { churn: { law: "exponential", session: 3000, downtime: 2000 } } as const;

@@ -14,7 +14,7 @@ import { sum } from "../../shared/statistics/sum.js";
 import type { Protocol, TimedRun } from "../../protocols/protocol.js";
 import { lastSpan } from "../network/batches.js";
 import { roundLength } from "../network/duration.js";
-import type { Duration, Outage } from "../network/network.js";
+import type { Duration, Network, Outage } from "../network/network.js";
 import { CLOCK, STOP } from "../settings/table.js";
 import { ranParameters } from "./clock.js";
 import { TICKS_MAX, type Scenario, type StopRule } from "./scenario.js";
@@ -32,6 +32,9 @@ const OVERRUN_FACTOR_MAX = 10;
 const DEADLINE_ROUNDS_MIN = 60;
 /** The length of one measurement step on an event clock. An event's effect is counted only at the end of its step. */
 const STEP_ROUNDS = 0.1;
+/** A random graph of a lower mean degree is close to a tree. */
+const EXPANDER_DEGREE_MIN = 3;
+const STRUCTURED_TOPOLOGIES = ["ring", "small-world", "grid", "file"];
 
 /** Times in rounds. For an outage that repeats, the first occurrence counts. */
 interface Events {
@@ -298,7 +301,11 @@ function allowedOverrun(
 }
 
 /** The rate of returns, if churn keeps some nodes lagging for the whole trial; see engine/steady-state.ts. */
-function steadyChurn({ network, clock, nodes }: Planned): { returnsPerRound: number } | undefined {
+function steadyChurn({
+  network,
+  clock,
+  nodes,
+}: Planned): { returnsPerRound: number; mayStall: boolean } | undefined {
   const { churn, outages = [] } = network.environment ?? {};
   // A trace, or a fault that repeats, may change the coverage at any time.
   if (churn?.kind !== "sessions" || churn.down === null) return undefined;
@@ -306,7 +313,18 @@ function steadyChurn({ network, clock, nodes }: Planned): { returnsPerRound: num
   const downRounds = inRounds(churn.down, clock);
   // Nodes that keep their state through short sleeps all learn in the end, however slowly.
   if (!churn.stateLost && downRounds < STOP.maxRounds.default) return undefined;
-  return { returnsPerRound: nodes / (inRounds(churn.up, clock) + downRounds) };
+  const returnsPerRound = nodes / (inRounds(churn.up, clock) + downRounds);
+  return { returnsPerRound, mayStall: mayHaveBottleneck(network) };
+}
+
+/** false if peers are chosen uniformly, among all nodes or in a fixed random graph that has no narrow cut. */
+function mayHaveBottleneck({ topology, selection, description }: Network): boolean {
+  if (selection !== undefined) return true;
+  if (topology.kind === "complete") return false;
+  // Churn can wear an overlay down for hundreds of rounds.
+  if (topology.views !== undefined) return true;
+  const isSparse = topology.csr.targets.length < EXPANDER_DEGREE_MIN * topology.nodes;
+  return isSparse || STRUCTURED_TOPOLOGIES.includes(String(description["topology"]));
 }
 
 /** The same rule with a fixed round limit, which trials may not overrun. */
