@@ -13,7 +13,7 @@ const CHECK_SHARE = 0.25;
 /** Measures memory use and load time, and checks the benchmarks for flaws. */
 export async function check(counted: Omit<Untimed, "usage">, run: Run): Promise<Untimed> {
   const { options, context } = run;
-  const { stages, onlyUsage = false } = options;
+  const { stages, onlyUsage } = options;
   let { targets } = counted;
   // An increase is judged as a regression only with --also usage.
   const isJudged = options.also?.includes("usage") === true;

@@ -46,7 +46,7 @@ export async function list(ready: ReadySides, options: Options, context: Context
 }
 
 function scriptsOf({ plan, built }: ReadySides, { script, nodeFlag }: Options): Run["scripts"] {
-  const { build, chosenBuild, mayBuild = false } = built ?? {};
-  const chosen = chosenBuild === undefined ? plan.chosen : { ...plan.chosen, build: chosenBuild };
+  const { build, isChosen, mayBuild = false } = built ?? {};
+  const chosen = isChosen && build ? { ...plan.chosen, build } : plan.chosen;
   return { script, nodeFlag, build, mayBuild, chosen, added: plan.added };
 }

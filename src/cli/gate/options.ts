@@ -9,7 +9,7 @@ import { isExactName } from "./targets.js";
 import { timedFigures, type TimingFlags } from "./timing-flags.js";
 
 export function optionsOf(
-  { purpose, flags: given, accept = [] }: Request,
+  { purpose, flags: given, accept = [], onlyUsage = false }: Request,
   { plan: { suite }, baseFailure }: ReadySides,
   context: Context,
 ): Options {
@@ -23,6 +23,7 @@ export function optionsOf(
   return {
     ...flags,
     purpose,
+    onlyUsage,
     stages: {
       ...usual,
       count,

@@ -17,6 +17,8 @@ export interface Request {
   /** The commit to plan for, or a plan that the command has made, such as one for many comparisons. */
   readonly plan: string | RunPlan;
   readonly withSides: WithSides;
+  /** Set if only memory use and load time are wanted, so that no row is timed. */
+  readonly onlyUsage?: boolean;
   /** The slowdowns that the user has accepted. */
   readonly accept?: readonly AcceptEntry[];
 }
@@ -41,8 +43,8 @@ export interface ReadySides {
 export interface Built {
   /** The build that has run. False with --no-build. */
   readonly build: string | false | undefined;
-  /** The same, if hearsay has chosen it. */
-  readonly chosenBuild?: string;
+  /** Set if hearsay has chosen it. */
+  readonly isChosen?: true;
   /** Whether missing or stale code still leads to a build. */
   readonly mayBuild?: boolean;
   /** Aborts on Ctrl-C. */
@@ -55,6 +57,7 @@ export interface Options extends Omit<TimingFlags, "build"> {
   readonly stages: Stages;
   /** Whether a row with the same code on both sides is left out of all later stages. */
   readonly skipsSameCode: boolean;
+  readonly onlyUsage: boolean;
   /** Set if one confirmed regression is enough. */
   readonly afterRegression: SessionPlan["afterRegression"];
   /** Set if a row may pass as soon as a change of this size is ruled out. */
