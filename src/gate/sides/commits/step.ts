@@ -49,8 +49,9 @@ export async function runStep(program: string, options: StepOptions): Promise<vo
   }
   try {
     if (signal?.aborted === true) killStep();
-    const [code] = (await once(child, "close")) as [number | null];
-    if (code !== 0) throw new Error(output);
+    const [code, killedBy] = (await once(child, "close")) as [number | null, string | null];
+    if (code !== 0)
+      throw new Error(output.trim() || `no output, and ${killedBy ?? `exit code ${code}`}`);
   } finally {
     signal?.removeEventListener("abort", killStep);
     process.off("exit", killStep);

@@ -1,6 +1,6 @@
 /**
  * One side of a comparison: a folder in which the user's code may write. Every command makes its sides here, from the
- * files on disk (working-copies.ts) or around a commit (commit.ts). The steps: take a folder, which may hold the copy
+ * files on disk (../working-copies.ts) or around a commit (../commits/side.ts). The steps: take a folder, which may hold the copy
  * of an earlier run (store.ts); `add` what it lacks (mirror.ts); `surround` it; run, `watched`; and `close` it.
  */
 import { existsSync, mkdirSync } from "node:fs";

@@ -209,7 +209,10 @@ function findingsOf(
   // down the list if all are accepted. An entry is null or undefined where there is nothing to report.
   const findings: (string | null | undefined)[] = [];
   if (hasFailedCluster) findings.push(orCount(clusterWords(rows)));
-  findings.push(wrongResultWords(wrong));
+  findings.push(
+    wrongResultWords(wrong.filter(({ row }) => row.status !== "failed")),
+    failureWords(wrong),
+  );
   if (!areSlowdownsAccepted) findings.push(orCount(changeWords(slower, "slower")));
   findings.push(
     ...growthWords(rows, "regressed").map(orCount),
@@ -250,6 +253,12 @@ function wrongResultWords([first, ...others]: readonly Measured[]): string | nul
   if (first === undefined) return null;
   const more = others.length === 0 ? "" : ` and ${plural(others.length, "more benchmark")}`;
   return `base and head give different results in ${first.name}${more}`;
+}
+
+function failureWords(rows: readonly Measured[]): string | null {
+  const [first, ...others] = rows.filter(({ row }) => row.status === "failed");
+  if (first === undefined) return null;
+  return `benchmark ${first.name}${others.length === 0 ? "" : ` and ${others.length} more`} failed`;
 }
 
 function isCompared({ row }: Measured): boolean {
@@ -388,6 +397,7 @@ export function countsOf(all: readonly Measured[], least = 1): readonly string[]
   const byStatus = Map.groupBy(countedRows(all), ({ row }) => statusWord(row));
   const measured = byStatus.get("measured") ?? [];
   byStatus.delete("measured");
+  const accepted = new Set(measured.filter(({ isAccepted }) => isAccepted).map(({ row }) => row));
   return [
     ...VERDICTS.flatMap((state) => {
       const inState = measured
@@ -397,6 +407,7 @@ export function countsOf(all: readonly Measured[], least = 1): readonly string[]
         );
       if (inState.length === 0) return least > 0 ? [] : [`0 ${state}`];
       const byWord = Map.groupBy(inState, (row) => {
+        if (state === "regressed" && accepted.has(row)) return "regressed (accepted)";
         if (row.verdict.within !== undefined) return withinText(inState)!;
         return isUnconfirmed(row) ? "unconfirmed" : state;
       });
