@@ -209,10 +209,7 @@ function findingsOf(
   // down the list if all are accepted. An entry is null or undefined where there is nothing to report.
   const findings: (string | null | undefined)[] = [];
   if (hasFailedCluster) findings.push(orCount(clusterWords(rows)));
-  findings.push(
-    wrongResultWords(wrong.filter(({ row }) => row.status !== "failed")),
-    failureWords(wrong),
-  );
+  findings.push(...wrongWords(wrong));
   if (!areSlowdownsAccepted) findings.push(orCount(changeWords(slower, "slower")));
   findings.push(
     ...growthWords(rows, "regressed").map(orCount),
@@ -255,10 +252,14 @@ function wrongResultWords([first, ...others]: readonly Measured[]): string | nul
   return `base and head give different results in ${first.name}${more}`;
 }
 
-function failureWords(rows: readonly Measured[]): string | null {
-  const [first, ...others] = rows.filter(({ row }) => row.status === "failed");
-  if (first === undefined) return null;
-  return `benchmark ${first.name}${others.length === 0 ? "" : ` and ${others.length} more`} failed`;
+/** A benchmark that threw or crashed has no result that could differ. */
+function wrongWords(wrong: readonly Measured[]): (string | null)[] {
+  const failed = wrong.filter(({ row }) => row.status === "failed");
+  const more = failed.length > 1 ? ` and ${failed.length - 1} more` : "";
+  return [
+    wrongResultWords(wrong.filter((each) => !failed.includes(each))),
+    failed.length === 0 ? null : `benchmark ${failed[0]!.name}${more} failed`,
+  ];
 }
 
 function isCompared({ row }: Measured): boolean {
