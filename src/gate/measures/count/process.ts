@@ -1,6 +1,6 @@
 /**
  * Sends requests to a child process that counts, checks or profiles the benchmarks of one file. The child runs
- * child.ts, which is bundled as measure/counter.js.
+ * ../counter.ts, which is bundled as measure/counter.js.
  */
 import { startOf, suiteLoader } from "../../tasks/processes/variant-process.js";
 import { AskedProcess, forkChild } from "../../tasks/processes/asked-process.js";
