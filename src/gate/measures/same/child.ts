@@ -19,6 +19,9 @@ import { Programs, type Observed } from "./program.js";
 const TRIAL_NODES = 2048;
 const BUILT_SCRIPT = /^dist\/.*\.js$/;
 
+// Asking for huge pages calls native code, after which no benchmark of this process would get a digest.
+process.env["HEARSAY_HUGE_PAGES"] = "0";
+
 process.on("message", (request: DigestRequest) => {
   digestAll(request).then(
     (reply) => process.send!(reply),
