@@ -92,7 +92,8 @@ describe("Ctrl-C", () => {
     });
     const { child, tmp, exited, text } = startGate(cwd, {});
     await until(() => readdirSync(cwd).includes("out"));
-    expect(foldersIn(tmp)).toHaveLength(2);
+    // The two commits, and the cache of bytecode, which comes with the first timing process.
+    await expect.poll(() => foldersIn(tmp)).toHaveLength(3);
     child.kill("SIGINT");
     await until(() => text().includes("stopping after this round"));
     child.kill("SIGINT");
