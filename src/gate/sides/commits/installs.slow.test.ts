@@ -77,3 +77,19 @@ it.each<[string, Files, Files, string[]]>([
   expect(lines).toEqual(wanted);
   for (const { line } of installs) expect(line).toMatch(/--ignore-scripts|--mode=skip-build/);
 });
+
+it.each<[string, object, Files, boolean]>([
+  ["only the other manager's changed", {}, { "yarn.lock": "a" }, true],
+  ["both changed", {}, { "yarn.lock": "a", "package-lock.json": lock("1", "2") }, false],
+  ["the manager is declared", { packageManager: "npm@11" }, { "yarn.lock": "a" }, false],
+  ["a setting changed", {}, { ".npmrc": "omit=optional" }, false],
+])("with two lockfiles, of which one is ignored: %s", async (_, fields, newer, warns) => {
+  const repository = new Repository({ ...NPM, "package.json": manifest(fields), "yarn.lock": "" });
+  const commits = [repository.commit(newer), repository.git("rev-parse", "HEAD~1")];
+  const { folder } = repository;
+  const plan = { repository: folder, root: folder, commits, buildInstalls: false, used: ["."] };
+  const [install] = await ownInstalls(plan);
+  expect(install!.warning?.split(":")[0]).toBe(
+    warns ? "yarn.lock changed, but npm installs without it" : undefined,
+  );
+});

@@ -55,6 +55,7 @@ export interface Install {
   readonly cause: string | null;
   /** Whether the project contains a benchmark or the working directory. If not, a failed install is tolerated. */
   readonly isUsed: boolean;
+  readonly warning?: string | undefined;
 }
 
 /** The install command of Yarn 2 and later, whose flags differ from those of Yarn 1. */
@@ -129,7 +130,9 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
     }
     const line = await installCommandOf(join(root, folder), project.locks);
     if (cause !== null) {
-      installs.push({ folder, line, scripts: scriptsToRun(root, members, line), cause, isUsed });
+      const scripts = scriptsToRun(root, members, line);
+      const warning = ignoredLockWarning(join(root, folder), cause, line);
+      installs.push({ folder, line, scripts, cause, isUsed, warning });
     } else if (isUsed && project.isInstalled) {
       const reinstallCommand = REINSTALL_COMMANDS[line];
       if (reinstallCommand)
@@ -308,6 +311,15 @@ async function installCommandOf(folder: string, locks: typeof LOCKFILES): Promis
   const isYarn2 =
     file === "yarn.lock" && (await readFile(join(folder, file))).includes("__metadata:");
   return isYarn2 ? YARN_2 : command;
+}
+
+/** With the lockfiles of two managers, the install command is a guess, and may leave out the change. */
+function ignoredLockWarning(folder: string, cause: string, line: string): string | undefined {
+  const [, command] = LOCKFILES.find(([file]) => file === posix.basename(cause)) ?? [];
+  const [manager] = line.split(" ");
+  if (!command || command.startsWith(`${manager} `) || manifestIn(folder).packageManager)
+    return undefined;
+  return `${cause} changed, but ${manager} installs without it: set "packageManager" in package.json`;
 }
 
 /** The paths in which a commit differs from HEAD. The "commit" WORKING_TREE is the user's uncommitted state. */
