@@ -16,9 +16,10 @@ export function optionsOf(
   // A project without benchmark files has only protocols to compare.
   const only = suite?.length === 0 ? given.only || BEHAVIOUR_PREFIX : given.only;
   const flags = { ...given, ...(suite && { suite }), only };
+  // A head that stands in for the base needs no timing, so --no-count does not apply.
+  if (baseFailure !== undefined && flags.count === false) delete flags.count;
   const usual = stagesOf(purpose);
-  // A head that stands in for the base needs no timing.
-  const count = baseFailure !== undefined || (flags.count ?? usual.count);
+  const count = flags.count ?? usual.count;
   const acceptsNothing = accept.every(({ isExpired }) => isExpired);
   return {
     ...flags,
