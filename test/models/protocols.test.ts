@@ -70,10 +70,10 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
 
   it("has the stored digest and measures", async () => {
     const scenario = await smallScenario(protocol, { ...ROUGH, clock: { kind } });
-    // test/engine/differential.test.ts checks that both backends give the same bytes.
+    // test/cases checks that both backends give the same bytes.
     // After the partition all missed decisions are sent at once; a run would then take more capacity, too.
     const larger = { ...scenario, capacity: 4 };
-    const executor = await executorOf(larger, "ts");
+    const executor = await executorOf(larger);
     const result = executor.runTrial(1);
     const { digest, rounds, stopped, metrics } = trialRecord(scenario, result);
     const loads = loadsOf(executor, rounds);
