@@ -4,8 +4,11 @@ import { outcomeRows } from "../../src/gate/measures/runs/changed-kernel.js";
 import { backendsAgree, measureRound } from "../../src/gate/measures/timing/round.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { pairOf } from "../../src/gate/measures/timing/row.js";
+import { onlyInFull } from "../sample.js";
 
-it("the round's load gives false positives to compare, the same in equal builds", async () => {
+it("the round's load gives false positives to compare, the same in equal builds", async (context) => {
+  // outcome.test.ts has the rule, and scenarios.slow.test.ts the real processes.
+  onlyInFull(context);
   const rows = await outcomeRows(packageRoot, packageRoot);
   expect(rows.map(({ unit, verdict }) => [unit, verdict.state, verdict.rounds])).toEqual([
     ...Array.from({ length: 4 }, () => ["ns", "advisory", 6]),
