@@ -6,6 +6,9 @@ import { describe, expect, it } from "vitest";
 import { inlineExecutor, settingsOf } from "../../bench/inline-trial.js";
 import { buildNetwork, type NetworkSpec } from "../../src/simulator/network/build.js";
 import { buildEnvironment } from "../../src/simulator/network/environment.js";
+import { TrialExecutor } from "../../src/simulator/run/trials.js";
+import { WorkerPool } from "../../src/simulator/workers/pool.js";
+import { scenarioOf } from "../answers/inline.js";
 import { expectEqualBackends, facts, runWithWorkers } from "./backends.js";
 import { randomCase } from "./random-case.js";
 import { span } from "../random.js";
@@ -148,5 +151,30 @@ describe("both ways to run a round", () => {
         }
       });
     }
+  }
+});
+
+it("faults by role give the same digest on both backends and with two workers", async () => {
+  const scenario = await scenarioOf({
+    protocol: "raft-gossip",
+    nodes: 2100,
+    network: { latency: "uniform", latencyMsMin: 20, latencyMsMax: 60, lossRatio: 0.01 },
+    parameters: { entries: 10, entryBytes: 9000 },
+    environment: { uplinkKbps: 9000, downlinkKbps: 4000, connections: "new" },
+    crash: ["leader@2500ms"],
+    restart: ["1000..1099@1s..1015ms", "learners:10%:50@1500ms..1600ms"],
+    slow: ["5%:80ms@1s..3s"],
+    partition: ["30%:in@2s..2200ms", "followers:1@2100ms..2400ms", "2000..2050@2s..3s"],
+    stop: { maxRounds: 50 },
+  });
+  const pool = new WorkerPool(2);
+  try {
+    const digestOf = async (backend: "wasm" | "ts", workers: number) =>
+      (await new TrialExecutor(scenario, pool, { workers }).runTrial(backend, 1, () => undefined))
+        .digest;
+    const alone = await digestOf("wasm", 1);
+    expect([await digestOf("wasm", 2), await digestOf("ts", 1)]).toEqual([alone, alone]);
+  } finally {
+    await pool.close();
   }
 });

@@ -11,10 +11,8 @@ import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
 import { eventsOf } from "../../src/simulator/run/events.js";
 import { packLosses } from "../../src/simulator/run/observe/losses.js";
 import type { PictureTime } from "../../src/simulator/run/observe/raster.js";
-import { TrialExecutor } from "../../src/simulator/run/trials.js";
 import { resolveScenario, resolveVariants } from "../../src/simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../../src/simulator/scenario/schema.js";
-import { WorkerPool } from "../../src/simulator/workers/pool.js";
 
 type Settings = Partial<ScenarioSettings>;
 const module = compileWasm();
@@ -321,31 +319,6 @@ it("hits one data centre when the share is less than one", async () => {
     environment: { outages: [{ from: 1, share: 0.1, of: "dcs" }] },
   });
   expect(hit[0]).toHaveLength(4);
-});
-
-it("gives the same digest on both backends and with two workers", async () => {
-  const scenario = await scenarioOf({
-    protocol: "raft-gossip",
-    nodes: 2100,
-    network: { latency: "uniform", latencyMsMin: 20, latencyMsMax: 60, lossRatio: 0.01 },
-    parameters: { entries: 10, entryBytes: 9000 },
-    environment: { uplinkKbps: 9000, downlinkKbps: 4000, connections: "new" },
-    crash: ["leader@2500ms"],
-    restart: ["1000..1099@1s..1015ms", "learners:10%:50@1500ms..1600ms"],
-    slow: ["5%:80ms@1s..3s"],
-    partition: ["30%:in@2s..2200ms", "followers:1@2100ms..2400ms", "2000..2050@2s..3s"],
-    stop: { maxRounds: 50 },
-  });
-  const pool = new WorkerPool(2);
-  try {
-    const digestOf = async (backend: "wasm" | "ts", workers: number) =>
-      (await new TrialExecutor(scenario, pool, { workers }).runTrial(backend, 1, () => undefined))
-        .digest;
-    const alone = await digestOf("wasm", 1);
-    expect([await digestOf("wasm", 2), await digestOf("ts", 1)]).toEqual([alone, alone]);
-  } finally {
-    await pool.close();
-  }
 });
 
 it("makes variants of the faults that a comma separates", () => {

@@ -2,15 +2,8 @@
  * Tests the search of bisect, with random culprits, commits that cannot be measured, and Ctrl-C.
  */
 import { fc, test } from "@fast-check/vitest";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { execFileSync } from "node:child_process";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { packageRoot } from "../../shared/artifacts.js";
-import { bisect, measureStep, type Finding, type Step } from "./bisect.js";
-import { createContext } from "../frame/context.js";
-import { SYSTEM } from "../frame/host.js";
+import { describe, expect, it } from "vitest";
+import { bisect, type Finding, type Step } from "./bisect.js";
 
 function names(count: number): string[] {
   return Array.from({ length: count }, (_, index) => `c${index}`);
@@ -84,72 +77,5 @@ describe("bisect", () => {
     expect(found.status).toBe("interrupted");
     expect(found.steps).toHaveLength(2);
     expect(found.suspects).toContain("c3");
-  });
-});
-
-describe("a commit of a bisection", () => {
-  const here = process.cwd();
-  afterEach(() => process.chdir(here));
-
-  /** Makes a repository with these commits, in order. Each maps file names to their text. */
-  function repository(commits: readonly Readonly<Record<string, string>>[]): string[] {
-    const cwd = mkdtempSync(join(tmpdir(), "hearsay-bisect-"));
-    onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
-    process.chdir(cwd);
-    const git = (...args: string[]): string =>
-      execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@t", ...args], {
-        encoding: "utf8",
-      }).trim();
-    git("init", "--quiet");
-    mkdirSync("node_modules");
-    const tinybench = join("node_modules", "tinybench");
-    symlinkSync(join(packageRoot, tinybench), tinybench, "junction");
-    writeFileSync(".gitignore", "node_modules\nreports\n");
-    mkdirSync("bench");
-    return commits.map((files, index) => {
-      for (const [name, text] of Object.entries(files)) writeFileSync(name, text);
-      git("add", "--all");
-      git("commit", "--quiet", "-m", `commit ${index}`);
-      return git("rev-parse", "HEAD");
-    });
-  }
-
-  it("that does not build, or whose benches cannot be loaded, is skipped with its reason", async () => {
-    vi.spyOn(process.stderr, "write").mockReturnValue(true);
-    onTestFinished(() => void vi.restoreAllMocks());
-    const [good, unloadable, unbuildable] = repository([
-      {
-        "package.json": '{"type":"module"}',
-        "work.js": "export const work = () => 1;",
-        "bench/x.bench.js": `import { Bench } from "tinybench"; import { work } from "../work.js";
-          new Bench().add("a", work);`,
-      },
-      { "work.js": "export const renamed = () => 1;" },
-      { fails: "" },
-    ]) as [string, string, string];
-    const suite = {
-      suite: ["bench/x.bench.js"],
-      build: "test ! -e fails || (echo error: no; exit 1)",
-    };
-    const flags = { only: "", row: "bench/x/a", quads: 1, floor: 2, seed: 1, out: "reports" };
-    const all = { ...flags, ...suite, report: false, quiet: true } as const;
-    const step = (...commits: [string, string]): ReturnType<typeof measureStep> =>
-      measureStep(
-        "bench/x/a",
-        commits,
-        all,
-        { ...suite, added: [], automatic: null },
-        createContext(SYSTEM, [], true),
-      );
-    expect(await step(good, unloadable)).toMatchObject({
-      finding: "skipped",
-      told: expect.stringMatching(/^"bench\/x.bench.js" cannot be loaded: .*work/) as string,
-    });
-    expect(await step(good, unbuildable)).toMatchObject({
-      finding: "skipped",
-      told: `commit ${unbuildable.slice(0, 12)} does not build: error: no`,
-    });
-    // The good commit must be measurable, because the others are compared with it.
-    await expect(step(unbuildable, good)).rejects.toThrow("does not build");
   });
 });

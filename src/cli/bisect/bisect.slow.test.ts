@@ -1,0 +1,103 @@
+/** bisect on real commits, which it builds. */
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { packageRoot } from "../../shared/artifacts.js";
+import { benchModule, gateRepository } from "../../../test/cli/gate-repository.js";
+import { emptyFolder } from "../../../test/cli/hearsay.js";
+import { hearsayHere } from "../../../test/cli/in-process.js";
+import { measureStep } from "./bisect.js";
+import { createContext } from "../frame/context.js";
+import { SYSTEM } from "../frame/host.js";
+
+describe("a commit of a bisection", () => {
+  const here = process.cwd();
+  afterEach(() => process.chdir(here));
+
+  /** Makes a repository with these commits, in order. Each maps file names to their text. */
+  function repository(commits: readonly Readonly<Record<string, string>>[]): string[] {
+    const cwd = mkdtempSync(join(tmpdir(), "hearsay-bisect-"));
+    onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+    process.chdir(cwd);
+    const git = (...args: string[]): string =>
+      execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@t", ...args], {
+        encoding: "utf8",
+      }).trim();
+    git("init", "--quiet");
+    mkdirSync("node_modules");
+    const tinybench = join("node_modules", "tinybench");
+    symlinkSync(join(packageRoot, tinybench), tinybench, "junction");
+    writeFileSync(".gitignore", "node_modules\nreports\n");
+    mkdirSync("bench");
+    return commits.map((files, index) => {
+      for (const [name, text] of Object.entries(files)) writeFileSync(name, text);
+      git("add", "--all");
+      git("commit", "--quiet", "-m", `commit ${index}`);
+      return git("rev-parse", "HEAD");
+    });
+  }
+
+  it("that does not build, or whose benches cannot be loaded, is skipped with its reason", async () => {
+    vi.spyOn(process.stderr, "write").mockReturnValue(true);
+    onTestFinished(() => void vi.restoreAllMocks());
+    const [good, unloadable, unbuildable] = repository([
+      {
+        "package.json": '{"type":"module"}',
+        "work.js": "export const work = () => 1;",
+        "bench/x.bench.js": `import { Bench } from "tinybench"; import { work } from "../work.js";
+          new Bench().add("a", work);`,
+      },
+      { "work.js": "export const renamed = () => 1;" },
+      { fails: "" },
+    ]) as [string, string, string];
+    const suite = {
+      suite: ["bench/x.bench.js"],
+      build: "test ! -e fails || (echo error: no; exit 1)",
+    };
+    const flags = { only: "", row: "bench/x/a", quads: 1, floor: 2, seed: 1, out: "reports" };
+    const all = { ...flags, ...suite, report: false, quiet: true } as const;
+    const step = (...commits: [string, string]): ReturnType<typeof measureStep> =>
+      measureStep(
+        "bench/x/a",
+        commits,
+        all,
+        { ...suite, added: [], automatic: null },
+        createContext(SYSTEM, [], true),
+      );
+    expect(await step(good, unloadable)).toMatchObject({
+      finding: "skipped",
+      told: expect.stringMatching(/^"bench\/x.bench.js" cannot be loaded: .*work/) as string,
+    });
+    expect(await step(good, unbuildable)).toMatchObject({
+      finding: "skipped",
+      told: `commit ${unbuildable.slice(0, 12)} does not build: error: no`,
+    });
+    // The good commit must be measurable, because the others are compared with it.
+    await expect(step(unbuildable, good)).rejects.toThrow("does not build");
+  });
+});
+
+it("finds the commit at which a size passes half of its small growth, and skips one that does not build", async () => {
+  const cwd = emptyFolder();
+  const { git } = gateRepository(cwd);
+  const commit = (name: string, bytes: number | null): void => {
+    if (bytes === null) rmSync(join(cwd, "kernels.js"));
+    else writeFileSync(join(cwd, "kernels.js"), `${benchModule()}//`.padEnd(10_000 + bytes, "x"));
+    git("add", "--all");
+    git("commit", "--quiet", "--allow-empty", "-m", name);
+  };
+  for (const name of ["good", "other", "another"]) commit(name, 0);
+  commit("broken", null);
+  commit("grown", 60);
+  commit("grown more", 120);
+  commit("as large", 120);
+  commit("grown a last time", 170);
+  const row = "size/dist/bench/kernels.js raw";
+  const search = ["bisect", row, "--good", "main~7", "--bad", "main", "--out", "reports"];
+  const { code, stdout, stderr } = await hearsayHere(search, cwd);
+  expect(code, stderr).toBe(0);
+  expect(stdout).toMatch(/ broken\n {4}skipped: commit \w{12} does not build/);
+  expect(stdout).toMatch(/\nfirst commit where the benchmark is larger:\n\w+ grown more\n$/);
+});
