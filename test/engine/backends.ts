@@ -1,4 +1,4 @@
-/** Runs one trial on both backends, alone and with several workers, and compares every round. Alone, TypeScript checks each access to memory. */
+/** Runs one trial on both backends, alone and with several workers, and compares every round. Alone, TypeScript can check each access to memory. */
 import { afterAll, expect } from "vitest";
 import { inlineExecutor, settingsOf } from "../../bench/inline-trial.js";
 import { compileWasm } from "../../src/shared/kernels/wasm.js";
@@ -37,12 +37,15 @@ export async function runWithWorkers(
   return pool.runTrial({ ...job, ...start });
 }
 
-async function compare(testCase: RandomCase): Promise<void> {
+async function compare(testCase: RandomCase, checksMemory: boolean): Promise<void> {
   const label = caseLabel(testCase);
   const { seed } = testCase;
-  const runChecked = await (checked ??= checkedBackend());
   // The checked trial comes first, because it names the place of a wrong access.
-  const reference = facts(runChecked(testCase, seed));
+  const reference = facts(
+    checksMemory
+      ? (await (checked ??= checkedBackend()))(testCase, seed)
+      : (await inlineExecutor("ts", testCase)).runTrial(seed),
+  );
   expect(facts((await inlineExecutor("wasm", testCase)).runTrial(seed)), `wasm: ${label}`).toEqual(
     reference,
   );
@@ -52,6 +55,10 @@ async function compare(testCase: RandomCase): Promise<void> {
   expect(facts(await runWithWorkers(testCase, "ts")), `ts workers: ${label}`).toEqual(reference);
 }
 
-export function expectEqualBackends(testCase: RandomCase): Promise<void> {
-  return withCapacity((capacity) => compare({ ...testCase, capacity }));
+/** Building the backend that checks memory takes seconds, once in each process. */
+export function expectEqualBackends(
+  testCase: RandomCase,
+  { checksMemory = true } = {},
+): Promise<void> {
+  return withCapacity((capacity) => compare({ ...testCase, capacity }, checksMemory));
 }
