@@ -193,3 +193,26 @@ it("gives each commit the installed packages, also after a version change, or el
   expect(await packagesOf(before)).toEqual(["deps/one", "packages/b"]);
   expect(await packagesOf(other)).toEqual(["deps/two", null]);
 });
+
+it("names an ignored lockfile, also if the install fails, but not a deleted one", async () => {
+  const made = new Repository({
+    "package-lock.json": '{ "lockfileVersion": 3, "packages": {} }',
+    "yarn.lock": "",
+  });
+  const base = made.git("rev-parse", "HEAD");
+  const warningsOf = async (commit: string) => {
+    const recipe = { build: null, suites: [], beside: [base] };
+    const checkout = await buildCommit(made.folder, commit, recipe, new AbortController().signal);
+    await checkout.remove();
+    return checkout.warnings;
+  };
+  const head = made.commit({
+    "yarn.lock": "a",
+    "package.json": '{ "dependencies": { "a": "file:a" } }',
+    "a/package.json": '{ "version": "1.0.0" }',
+  });
+  expect(await warningsOf(base)).toEqual([expect.stringContaining("yarn.lock changed")]);
+  await expect(warningsOf(head)).rejects.toThrow(/npm ci failed.*yarn\.lock changed/);
+  made.git("rm", "yarn.lock");
+  expect(await warningsOf(base)).toEqual([]);
+});

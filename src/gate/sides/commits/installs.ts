@@ -131,7 +131,7 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
     const line = await installCommandOf(join(root, folder), project.locks);
     if (cause !== null) {
       const scripts = scriptsToRun(root, members, line);
-      const warning = ignoredLockWarning(join(root, folder), cause, line);
+      const warning = ignoredLockWarning(project, cause, line);
       installs.push({ folder, line, scripts, cause, isUsed, warning });
     } else if (isUsed && project.isInstalled) {
       const reinstallCommand = REINSTALL_COMMANDS[line];
@@ -314,11 +314,18 @@ async function installCommandOf(folder: string, locks: typeof LOCKFILES): Promis
 }
 
 /** With the lockfiles of two managers, the install command is a guess, and may leave out the change. */
-function ignoredLockWarning(folder: string, cause: string, line: string): string | undefined {
-  const [, command] = LOCKFILES.find(([file]) => file === posix.basename(cause)) ?? [];
+function ignoredLockWarning(
+  { repository, folder, locks }: Project,
+  cause: string,
+  line: string,
+): string | undefined {
   const [manager] = line.split(" ");
-  if (!command || command.startsWith(`${manager} `) || manifestIn(folder).packageManager)
-    return undefined;
+  const isIgnored = locks.some(
+    ([file, command]) => posix.join(folder, file) === cause && !command.startsWith(`${manager} `),
+  );
+  const isDeleted = !existsSync(join(repository, cause));
+  const isDeclared = manifestIn(join(repository, folder)).packageManager?.startsWith(`${manager}@`);
+  if (!isIgnored || isDeleted || isDeclared) return undefined;
   return `${cause} changed, but ${manager} installs without it: set "packageManager" in package.json`;
 }
 
