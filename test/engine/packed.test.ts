@@ -13,7 +13,6 @@ import { Session, runScenario } from "../../src/simulator/run/run-scenario.js";
 import { TrialExecutor } from "../../src/simulator/run/trials.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import { WorkerPool } from "../../src/simulator/workers/pool.js";
-import { sample } from "../sample.js";
 import { facts, runWithWorkers } from "./backends.js";
 
 interface Case {
@@ -48,43 +47,41 @@ function scenarioOf(settings: object) {
   return resolveScenario([layer]).build();
 }
 
-const CASES: [string, Case][] = [
-  ["loss", {}],
-  ["no loss", { network: { lossRatio: 0 } }],
-  ["nearly every datagram lost", { network: { lossRatio: 0.99 } }],
-  ["lists of many chunks", { parameters: { fanout: 9 } }],
-  ["a graph", { network: { topology: "k-out", degree: 4 } }],
-  ["zones", { network: { dcs: 3, racks: 2 } }],
-  ["a crash", { environment: { outages: [{ ...SPAN, share: 0.3, state: "lost" }] } }],
-  [
-    "a rolling restart",
-    { environment: { outages: [{ from: 2, until: 5, first: 0, share: 1, batches: 40 }] } },
-  ],
-  [
-    "a partition, and peers by zone",
-    {
-      network: { dcs: 3, selection: "zones" },
-      environment: { partitions: [{ ...SPAN, share: 0.3 }] },
-    },
-  ],
-  [
-    "partitions that overlap, and a crash",
-    {
-      environment: {
-        partitions: [
-          { ...SPAN, share: 0.3, direction: "in" },
-          { from: 5, until: 11, share: 0.6 },
-        ],
-        outages: [{ from: 4, until: 9, share: 0.2, state: "lost" }],
-      },
-    },
-  ],
-  ["churn", { environment: { churn: { law: "exponential", session: 9, downtime: 3 } } }],
-  ["a lossy period", { environment: { outages: [{ ...SPAN, effect: "lossy", ratio: 0.6 }] } }],
-];
-
 describe.each(["replica-sync", "rumor-stream"])("%s", (protocol) => {
-  it.each(CASES)("has the general path's result with %s", async (_, each) => {
+  it.each<[string, Case]>([
+    ["loss", {}],
+    ["no loss", { network: { lossRatio: 0 } }],
+    ["nearly every datagram lost", { network: { lossRatio: 0.99 } }],
+    ["lists of many chunks", { parameters: { fanout: 9 } }],
+    ["a graph", { network: { topology: "k-out", degree: 4 } }],
+    ["zones", { network: { dcs: 3, racks: 2 } }],
+    ["a crash", { environment: { outages: [{ ...SPAN, share: 0.3, state: "lost" }] } }],
+    [
+      "a rolling restart",
+      { environment: { outages: [{ from: 2, until: 5, first: 0, share: 1, batches: 40 }] } },
+    ],
+    [
+      "a partition, and peers by zone",
+      {
+        network: { dcs: 3, selection: "zones" },
+        environment: { partitions: [{ ...SPAN, share: 0.3 }] },
+      },
+    ],
+    [
+      "partitions that overlap, and a crash",
+      {
+        environment: {
+          partitions: [
+            { ...SPAN, share: 0.3, direction: "in" },
+            { from: 5, until: 11, share: 0.6 },
+          ],
+          outages: [{ from: 4, until: 9, share: 0.2, state: "lost" }],
+        },
+      },
+    ],
+    ["churn", { environment: { churn: { law: "exponential", session: 9, downtime: 3 } } }],
+    ["a lossy period", { environment: { outages: [{ ...SPAN, effect: "lossy", ratio: 0.6 }] } }],
+  ])("has the general path's result with %s", async (_, each) => {
     const options = await optionsOf(protocol, each);
     const general = await inlineExecutor("wasm", { ...options, observe: true });
     const packed = await inlineExecutor("wasm", options);
@@ -93,12 +90,6 @@ describe.each(["replica-sync", "rumor-stream"])("%s", (protocol) => {
     // This trial leaves messages in the lists, and state in the memory.
     packed.runTrial(4);
     expect(facts(packed.runTrial(5))).toEqual(expected);
-  });
-
-  it.each(sample(CASES, 3))("has it on TypeScript and two workers, with %s", async (_, each) => {
-    const options = await optionsOf(protocol, each);
-    const general = await inlineExecutor("wasm", { ...options, observe: true });
-    const expected = facts(general.runTrial(5));
     expect(facts(await runWithWorkers({ ...options, seed: 5, workers: 2 }, "ts"))).toEqual(
       expected,
     );

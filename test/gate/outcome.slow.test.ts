@@ -4,12 +4,14 @@ import { outcomeRows } from "../../src/gate/measures/runs/changed-kernel.js";
 import { backendsAgree, measureRound } from "../../src/gate/measures/timing/round.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { pairOf } from "../../src/gate/measures/timing/row.js";
-import { onlyInFull } from "../sample.js";
+import { runCommand, type Ask } from "../../src/gate/measures/exact/behaviour.js";
+import { isFull } from "../sample.js";
 
-it("the round's load gives false positives to compare, the same in equal builds", async (context) => {
-  // outcome.test.ts has the rule, and scenarios.slow.test.ts the real processes.
-  onlyInFull(context);
-  const rows = await outcomeRows(packageRoot, packageRoot);
+it("the round's load gives false positives to compare, the same in equal builds", async () => {
+  // One process answers for all twelve, unless HEARSAY_FULL=1.
+  let first: Promise<string> | undefined;
+  const runOnce: Ask = (...command) => (first ??= runCommand(...command));
+  const rows = await outcomeRows(packageRoot, packageRoot, isFull ? runCommand : runOnce);
   expect(rows.map(({ unit, verdict }) => [unit, verdict.state, verdict.rounds])).toEqual([
     ...Array.from({ length: 4 }, () => ["ns", "advisory", 6]),
     ...["share", "rounds", "bytes"].map((unit) => [unit, "same", 30]),

@@ -118,3 +118,14 @@ it("a page does not look passed when --require-all fails the run", () => {
   const { state, facts } = pairedContent([record], { requireAll: true });
   expect({ state, facts }).toEqual({ state: "missed", facts: [] });
 });
+
+it("gives both sides the same seeds, and each round new ones", async () => {
+  const seeds = { base: [] as number[], head: [] as number[] };
+  await outcomeRows("base", "head", (cliPath, args) => {
+    seeds[cliPath.startsWith("base") ? "base" : "head"].push(
+      Number(args[args.indexOf("--seed") + 1]),
+    );
+    return Promise.resolve(JSON.stringify({ arms: [{ trials: [{ rounds: 20, metrics: OLD }] }] }));
+  });
+  expect(seeds).toEqual({ base: [1, 6, 11, 16, 21, 26], head: [1, 6, 11, 16, 21, 26] });
+});

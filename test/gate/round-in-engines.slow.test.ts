@@ -9,7 +9,6 @@ import { runInEngine } from "../../src/gate/wasm/engines/process.js";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { wasmRecordSchema } from "../../src/records/wasm/record.js";
 import { emptyFolder, hearsay } from "../cli/hearsay.js";
-import { onlyInFull } from "../sample.js";
 import { ENGINES } from "./engines.js";
 
 const NODE = ENGINES[0]!;
@@ -62,9 +61,7 @@ it("starts no engine when too little memory is free", async ({ signal }) => {
   ]);
 });
 
-it("--quick has the round with 100,000 nodes, and the three kernels", (context) => {
-  // The tests above have a smaller round, and wasm-engines.slow.test.ts has the kernels.
-  onlyInFull(context);
+it("--quick has the round with 100,000 nodes, and the three kernels", () => {
   const args = "wasm --engine node --quick --rounds 1 --no-report --json".split(" ");
   const { code, stdout } = hearsay(args, { cwd: emptyFolder() });
   const { wholeRound, engines } = wasmRecordSchema.parse(JSON.parse(stdout));

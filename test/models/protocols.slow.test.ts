@@ -10,11 +10,12 @@ import { isFull } from "../sample.js";
 
 /** Each environment on each clock. */
 const SAMPLED = 8;
-/** TypeScript takes several times as long, and test/cases compares the backends of every protocol. */
-const backend = isFull ? "ts" : "wasm";
+/** On TypeScript, these take as long as all others. test/cases compares the backends of their steps. */
+const COSTLY = ["k8s-endpoint-churn", "kad-dht", "paxos-semantic-gossip", "pbft-gossip"];
 
 describe.each(protocols)("$id in random settings", (protocol) => {
   it("has the stored digests", async () => {
+    const backend = !isFull && COSTLY.includes(protocol.id) ? "wasm" : "ts";
     const lines: string[] = [];
     for (let index = 0; index < SAMPLED; index++) {
       const settings = randomSettings(protocol, index);

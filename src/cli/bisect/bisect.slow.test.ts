@@ -1,13 +1,11 @@
 /** bisect on real commits, which it builds. */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { execFileSync } from "node:child_process";
-import { tmpdir } from "node:os";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { packageRoot } from "../../shared/artifacts.js";
 import { benchModule, gateRepository } from "../../../test/cli/gate-repository.js";
 import { emptyFolder } from "../../../test/cli/hearsay.js";
 import { hearsayHere } from "../../../test/cli/in-process.js";
+import { Repository } from "../../../test/gate/repository.js";
 import { measureStep } from "./bisect.js";
 import { createContext } from "../frame/context.js";
 import { SYSTEM } from "../frame/host.js";
@@ -16,42 +14,18 @@ describe("a commit of a bisection", () => {
   const here = process.cwd();
   afterEach(() => process.chdir(here));
 
-  /** Makes a repository with these commits, in order. Each maps file names to their text. */
-  function repository(commits: readonly Readonly<Record<string, string>>[]): string[] {
-    const cwd = mkdtempSync(join(tmpdir(), "hearsay-bisect-"));
-    onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
-    process.chdir(cwd);
-    const git = (...args: string[]): string =>
-      execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@t", ...args], {
-        encoding: "utf8",
-      }).trim();
-    git("init", "--quiet");
-    mkdirSync("node_modules");
-    const tinybench = join("node_modules", "tinybench");
-    symlinkSync(join(packageRoot, tinybench), tinybench, "junction");
-    writeFileSync(".gitignore", "node_modules\nreports\n");
-    mkdirSync("bench");
-    return commits.map((files, index) => {
-      for (const [name, text] of Object.entries(files)) writeFileSync(name, text);
-      git("add", "--all");
-      git("commit", "--quiet", "-m", `commit ${index}`);
-      return git("rev-parse", "HEAD");
-    });
-  }
-
   it("that does not build, or whose benches cannot be loaded, is skipped with its reason", async () => {
     vi.spyOn(process.stderr, "write").mockReturnValue(true);
     onTestFinished(() => void vi.restoreAllMocks());
-    const [good, unloadable, unbuildable] = repository([
-      {
-        "package.json": '{"type":"module"}',
-        "work.js": "export const work = () => 1;",
-        "bench/x.bench.js": `import { Bench } from "tinybench"; import { work } from "../work.js";
-          new Bench().add("a", work);`,
-      },
-      { "work.js": "export const renamed = () => 1;" },
-      { fails: "" },
-    ]) as [string, string, string];
+    const made = new Repository({
+      "work.js": "export const work = () => 1;",
+      "bench/x.bench.js": `import { Bench } from "tinybench"; import { work } from "../work.js";
+        new Bench().add("a", work);`,
+    });
+    const good = made.git("rev-parse", "HEAD");
+    const unloadable = made.commit({ "work.js": "export const renamed = () => 1;" });
+    const unbuildable = made.commit({ fails: "" });
+    process.chdir(made.folder);
     const suite = {
       suite: ["bench/x.bench.js"],
       build: "test ! -e fails || (echo error: no; exit 1)",
