@@ -65,3 +65,23 @@ test("the repair of a lockfile passes", async (context) => {
   const { code, rows } = await gate(made);
   expect([code, rows["a.bench.yaml"]!.failsInBase]).toEqual([0, true]);
 });
+
+test("the answer and the comment name a lockfile that the install ignored", async () => {
+  const made = new Repository({
+    "a.bench.yaml": "name: a\nprotocol: push\nnodes: 50",
+    "package-lock.json": '{ "lockfileVersion": 3, "packages": {} }',
+    "yarn.lock": "",
+  });
+  made.commit({ "yarn.lock": "a" });
+  const comment = join(emptyFolder(), "comment.md");
+  const onlySize = ["--size=package.json", "--only=size/"];
+  const { stdout } = await made.hearsay(
+    "gate",
+    "--base=HEAD~1",
+    ...onlySize,
+    "--markdown",
+    comment,
+  );
+  for (const text of [stdout, readFileSync(comment, "utf8")])
+    expect(text).toMatch(/ignored\s+the\s+change\s+in\s+yarn\.lock/);
+});

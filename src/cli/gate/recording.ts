@@ -131,6 +131,7 @@ function headerOf(run: Run): Omit<TimingHeader, "shard" | "rows"> {
     commits: { base: sides.base.commit, head: sides.head.commit },
     ...(titles === undefined ? {} : { titles }),
     ...(baseAhead === undefined ? {} : { baseAhead }),
+    ...(run.ignoredLocks?.length ? { ignoredLocks: run.ignoredLocks } : {}),
     ...appliedScripts([sides.base.root, sides.head.root]),
     seed,
     environment,

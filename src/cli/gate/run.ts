@@ -38,6 +38,7 @@ export interface ReadySides {
   readonly baseFailure?: string | undefined;
   /** Set if `--base` has commits that HEAD lacks. */
   readonly baseAhead?: TimingHeader["baseAhead"];
+  readonly ignoredLocks?: TimingHeader["ignoredLocks"];
 }
 
 export interface Built {

@@ -200,19 +200,19 @@ it("names an ignored lockfile, also if the install fails, but not a deleted one"
     "yarn.lock": "",
   });
   const base = made.git("rev-parse", "HEAD");
-  const warningsOf = async (commit: string) => {
+  const ignoredIn = async (commit: string) => {
     const recipe = { build: null, suites: [], beside: [base] };
     const checkout = await buildCommit(made.folder, commit, recipe, new AbortController().signal);
     await checkout.remove();
-    return checkout.warnings;
+    return checkout.ignoredLocks;
   };
   const head = made.commit({
     "yarn.lock": "a",
     "package.json": '{ "dependencies": { "a": "file:a" } }',
     "a/package.json": '{ "version": "1.0.0" }',
   });
-  expect(await warningsOf(base)).toEqual([expect.stringContaining("yarn.lock changed")]);
-  await expect(warningsOf(head)).rejects.toThrow(/npm ci failed.*yarn\.lock changed/);
+  expect(await ignoredIn(base)).toEqual(["yarn.lock"]);
+  await expect(ignoredIn(head)).rejects.toThrow(/npm ci failed.*ignored the change in yarn\.lock/);
   made.git("rm", "yarn.lock");
-  expect(await warningsOf(base)).toEqual([]);
+  expect(await ignoredIn(base)).toEqual([]);
 });

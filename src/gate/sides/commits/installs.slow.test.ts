@@ -80,7 +80,7 @@ it.each<[string, Files, Files, string[]]>([
 
 it.each<[string, object, Files, boolean]>([
   ["only the other manager's changed", {}, { "yarn.lock": "a" }, true],
-  ["both changed", {}, { "yarn.lock": "a", "package-lock.json": lock("1", "2") }, false],
+  ["both changed", {}, { "yarn.lock": "a", "package-lock.json": lock("1", "2") }, true],
   ["the manager is declared", { packageManager: "npm@11" }, { "yarn.lock": "a" }, false],
   ["a setting changed", {}, { ".npmrc": "omit=optional" }, false],
 ])("with two lockfiles, of which one is ignored: %s", async (_, fields, newer, warns) => {
@@ -89,7 +89,5 @@ it.each<[string, object, Files, boolean]>([
   const { folder } = repository;
   const plan = { repository: folder, root: folder, commits, buildInstalls: false, used: ["."] };
   const [install] = await ownInstalls(plan);
-  expect(install!.warning?.split(":")[0]).toBe(
-    warns ? "yarn.lock changed, but npm installs without it" : undefined,
-  );
+  expect(install!.ignoredLocks).toEqual(warns ? ["yarn.lock"] : []);
 });

@@ -55,7 +55,8 @@ export interface Install {
   readonly cause: string | null;
   /** Whether the project contains a benchmark or the working directory. If not, a failed install is tolerated. */
   readonly isUsed: boolean;
-  readonly warning?: string | undefined;
+  /** See `findIgnoredLocks`. */
+  readonly ignoredLocks?: readonly string[];
 }
 
 /** The install command of Yarn 2 and later, whose flags differ from those of Yarn 1. */
@@ -131,8 +132,8 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
     const line = await installCommandOf(join(root, folder), project.locks);
     if (cause !== null) {
       const scripts = scriptsToRun(root, members, line);
-      const warning = ignoredLockWarning(project, cause, line);
-      installs.push({ folder, line, scripts, cause, isUsed, warning });
+      const ignoredLocks = isUsed ? await findIgnoredLocks(project, plan.commits, line) : [];
+      installs.push({ folder, line, scripts, cause, isUsed, ignoredLocks });
     } else if (isUsed && project.isInstalled) {
       const reinstallCommand = REINSTALL_COMMANDS[line];
       if (reinstallCommand)
@@ -313,20 +314,22 @@ async function installCommandOf(folder: string, locks: typeof LOCKFILES): Promis
   return isYarn2 ? YARN_2 : command;
 }
 
-/** With the lockfiles of two managers, the install command is a guess, and may leave out the change. */
-function ignoredLockWarning(
-  { repository, folder, locks }: Project,
-  cause: string,
+/** The changed lockfiles of other managers. Unless the manager is declared, `line` is a guess, and may miss an upgrade. */
+async function findIgnoredLocks(
+  project: Project,
+  commits: readonly string[],
   line: string,
-): string | undefined {
+): Promise<string[]> {
   const [manager] = line.split(" ");
-  const isIgnored = locks.some(
-    ([file, command]) => posix.join(folder, file) === cause && !command.startsWith(`${manager} `),
+  const folder = join(project.repository, project.folder);
+  if (manifestIn(folder).packageManager?.startsWith(`${manager}@`)) return [];
+  const locks = project.locks.filter(
+    ([file, command]) => !command.startsWith(`${manager} `) && existsSync(join(folder, file)),
   );
-  const isDeleted = !existsSync(join(repository, cause));
-  const isDeclared = manifestIn(join(repository, folder)).packageManager?.startsWith(`${manager}@`);
-  if (!isIgnored || isDeleted || isDeclared) return undefined;
-  return `${cause} changed, but ${manager} installs without it: set "packageManager" in package.json`;
+  const changed = await Promise.all(
+    commits.map((commit) => changedLock({ ...project, locks }, commit)),
+  );
+  return [...new Set(changed.filter((file) => file !== null))];
 }
 
 /** The paths in which a commit differs from HEAD. The "commit" WORKING_TREE is the user's uncommitted state. */

@@ -9,6 +9,7 @@ import type { Flaw } from "../../../records/timing/flaw-schema.js";
 import { causeOfFlaw, resultFlaw, voidingFlaw } from "../../../records/timing/flaws.js";
 import {
   isOfScenario,
+  ignoredLockWords,
   type TimingHeader,
   type TimingRecord,
   type TimingRow,
@@ -55,10 +56,13 @@ export function wordsOf(
   const baseAheadWarnings = new Set(
     headers.flatMap(({ baseAhead }) => baseAhead ?? []).map(baseAheadWords),
   );
+  const ignoredLocks = new Set(headers.flatMap((header) => header.ignoredLocks ?? []));
   // The first sentence is the answer. A warning that the base has moved on comes before any finding.
-  const [answer, ...findings] = [...baseAheadWarnings, ...findingsOf(records, all)].map((each) =>
-    asSentence(`${each}.`),
-  );
+  const [answer, ...findings] = [
+    ...baseAheadWarnings,
+    ...findingsOf(records, all),
+    ...[...ignoredLocks].map(ignoredLockWords),
+  ].map((each) => asSentence(`${each}.`));
   return {
     question: title ?? questionOf(headers),
     answer: answer!,
@@ -77,11 +81,12 @@ export function briefWords(
   record: TimingRecord,
   all: readonly Measured[],
 ): Pick<PageContent, "answer" | "notes" | "status"> {
-  const { baseAhead, canaries, status } = record.header;
+  const { baseAhead, ignoredLocks = [], canaries, status } = record.header;
   const count = countWords(all);
   const sentences = new Set([
     ...(baseAhead ? [baseAheadWords(baseAhead)] : []),
     ...findingsOf([record], all, count),
+    ...ignoredLocks.map(ignoredLockWords),
     count,
   ]);
   const [answer, ...findings] = [...sentences].map((each) => asSentence(`${each}.`));
