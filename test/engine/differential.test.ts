@@ -1,7 +1,7 @@
 /**
  * Tests that both backends agree: for random protocols, parameters, networks, seeds and numbers of
  * workers, every round leaves equal digests and equal counts. Larger cases are in
- * differential.slow.test.ts, which always checks each access to memory.
+ * differential.slow.test.ts, whose random cases always check each access to memory.
  */
 import { describe, it } from "vitest";
 import { expectEqualBackends } from "./backends.js";

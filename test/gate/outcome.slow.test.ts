@@ -7,11 +7,12 @@ import { pairOf } from "../../src/gate/measures/timing/row.js";
 import { runCommand, type Ask } from "../../src/gate/measures/exact/behaviour.js";
 import { isFull } from "../sample.js";
 
-it("the round's load gives false positives to compare, the same in equal builds", async () => {
+it("the round's load gives false positives to compare", async () => {
   // One process answers for all twelve, unless HEARSAY_FULL=1.
   let first: Promise<string> | undefined;
   const runOnce: Ask = (...command) => (first ??= runCommand(...command));
   const rows = await outcomeRows(packageRoot, packageRoot, isFull ? runCommand : runOnce);
+  expect(rows.find(({ unit }) => unit === "share")!.exact!.base).toBeGreaterThan(0.01);
   expect(rows.map(({ unit, verdict }) => [unit, verdict.state, verdict.rounds])).toEqual([
     ...Array.from({ length: 4 }, () => ["ns", "advisory", 6]),
     ...["share", "rounds", "bytes"].map((unit) => [unit, "same", 30]),

@@ -144,6 +144,7 @@ describe("after a loss of power", () => {
     `fs.writeFileSync("b", "new", { flush: ${flush} }); fs.renameSync("b", "a");`;
 
   it.each([
+    ['fs.promises.open("a", "a").then((f) => f.appendFile("12").then(() => f.sync()))', ["old12"]],
     ['fs.writeFileSync("a", "new")', ["", "n", "ne", "new", "old"]],
     ['fs.appendFileSync("a", "12")', ["old", "old1", "old12"]],
     ['fs.writeSync(fs.openSync("a", "r+"), "new", 0)', ["new", "old"]],
