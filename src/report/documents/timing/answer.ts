@@ -53,16 +53,9 @@ export function wordsOf(
   title?: string,
 ): Pick<PageContent, "question" | "answer" | "notes"> & { readonly findings: readonly string[] } {
   const headers = records.map(({ header }) => header);
-  const baseAheadWarnings = new Set(
-    headers.flatMap(({ baseAhead }) => baseAhead ?? []).map(baseAheadWords),
+  const [answer, ...findings] = withWarnings(findingsOf(records, all), headers).map((each) =>
+    asSentence(`${each}.`),
   );
-  const ignoredLocks = new Set(headers.flatMap((header) => header.ignoredLocks ?? []));
-  // The first sentence is the answer. A warning that the base has moved on comes before any finding.
-  const [answer, ...findings] = [
-    ...baseAheadWarnings,
-    ...findingsOf(records, all),
-    ...[...ignoredLocks].map(ignoredLockWords),
-  ].map((each) => asSentence(`${each}.`));
   return {
     question: title ?? questionOf(headers),
     answer: answer!,
@@ -81,12 +74,10 @@ export function briefWords(
   record: TimingRecord,
   all: readonly Measured[],
 ): Pick<PageContent, "answer" | "notes" | "status"> {
-  const { baseAhead, ignoredLocks = [], canaries, status } = record.header;
+  const { canaries, status } = record.header;
   const count = countWords(all);
   const sentences = new Set([
-    ...(baseAhead ? [baseAheadWords(baseAhead)] : []),
-    ...findingsOf([record], all, count),
-    ...ignoredLocks.map(ignoredLockWords),
+    ...withWarnings(findingsOf([record], all, count), [record.header]),
     count,
   ]);
   const [answer, ...findings] = [...sentences].map((each) => asSentence(`${each}.`));
@@ -152,6 +143,13 @@ function countNotes(all: readonly Measured[]): string[] {
  */
 export function baseAheadWords({ name, commits }: NonNullable<TimingHeader["baseAhead"]>): string {
   return `the base has moved on: ${name} has ${plural(commits, "commit")} that the head lacks. Use --base ${name}... to measure only your own changes`;
+}
+
+/** The first sentence is the answer. A warning that the base has moved on comes before any finding. */
+function withWarnings(findings: readonly string[], headers: readonly TimingHeader[]): string[] {
+  const ahead = headers.flatMap(({ baseAhead }) => baseAhead ?? []).map(baseAheadWords);
+  const locks = headers.flatMap(({ ignoredLocks }) => ignoredLocks ?? []).map(ignoredLockWords);
+  return [...new Set(ahead), ...findings, ...new Set(locks)];
 }
 
 function questionOf(headers: readonly TimingHeader[]): string {
