@@ -1,6 +1,7 @@
 /** Runs one install or build in the folder of a commit. */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
+import { stripVTControlCharacters } from "node:util";
 
 export interface StepOptions {
   readonly cwd: string;
@@ -66,6 +67,6 @@ const OUTPUT_CHARS = 10_000;
  * because Node ends with its version and compilers with an error count.
  */
 export function errorLineOf(output: string): string {
-  const lines = output.trim().split("\n");
+  const lines = stripVTControlCharacters(output).trim().split("\n");
   return (lines.find((line) => /error\b|\bERR_PNPM/i.test(line)) ?? lines.at(-1) ?? "").trim();
 }

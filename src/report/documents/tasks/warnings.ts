@@ -18,6 +18,12 @@ const NAMES_MAX = 4;
 /** The mean of a task's blocks is reported when it is at least this multiple of their median. */
 const MEAN_OVER_MEDIAN = 1.3;
 
+const LIKE_EMPTY_CALL =
+  "about as fast as an empty call, so the time is meaningless. The optimiser may have removed the work.";
+const KEEP_RESULT = "Return the result, or in Vitest assign it to a variable outside the task.";
+
+const isLikeEmptyCall = ({ isEmpty, isTimedAlone }: TaskFacts): boolean =>
+  isEmpty && isTimedAlone !== true;
 const nameOf = ({ group, name }: TaskFacts): string => [...group, name].join(" > ");
 
 /** A task as it was timed on one side of one row. */
@@ -47,9 +53,10 @@ export function taskWarnings(rows: readonly TimingRow[], sidesDiffer = true): st
       ({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone === true,
       "hooks or computed parameters run around each call, so each call is timed alone, and reading the clock takes longer than the call. Prepare the inputs beforehand.",
     ),
+    ...warnIfAnySide((side) => isLikeEmptyCall(side) && !side.returnsNothing, LIKE_EMPTY_CALL),
     ...warnIfAnySide(
-      ({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone !== true,
-      "about as fast as an empty call, so the time is meaningless. The optimiser may have removed the work.",
+      (side) => isLikeEmptyCall(side) && side.returnsNothing,
+      `${LIKE_EMPTY_CALL} ${KEEP_RESULT}`,
     ),
     ...lastSides.flatMap(tooFastWarning),
     // `counted` is the work of one call without the optimiser, in steps (executed tokens). Null means counting failed.
@@ -59,7 +66,7 @@ export function taskWarnings(rows: readonly TimingRow[], sidesDiffer = true): st
     ),
     ...withNames(
       lastSides.filter(mayHaveLostWork).map(nameOf),
-      "no result is returned, and the time suggests that the optimiser removed work. Return the result, or in Vitest assign it to a variable outside the task.",
+      `no result is returned, and the time suggests that the optimiser removed work. ${KEEP_RESULT}`,
     ),
     ...byTask.flatMap(slowCallsWarning),
     ...fileNotes(sides),
@@ -103,9 +110,8 @@ const VOID_TASK_MARGIN = 2;
 
 /** Whether a task returns nothing, and is so fast that the optimiser may have removed its work. */
 function mayHaveLostWork(side: Side): boolean {
-  if (!side.returnsNothing || side.rounds.length === 0) return false;
-  // Being as fast as an empty call is suspect, unless each call is timed alone, where the clock's cost hides the work.
-  if (side.isEmpty) return side.isTimedAlone !== true;
+  // One that is as fast as an empty call has its own warning.
+  if (!side.returnsNothing || side.rounds.length === 0 || side.isEmpty) return false;
   // Dividing the time by the margin is the same as multiplying the minimum by it.
   return isTooFast(side, median(side.rounds.flat()) / VOID_TASK_MARGIN);
 }

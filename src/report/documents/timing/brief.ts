@@ -41,7 +41,10 @@ export function briefContent(record: TimingRecord, accepted: readonly Accepted[]
   ];
   const blocks = [
     ...[outcomeTable(all), ...resultTables(shown)].flatMap(table),
-    ...causeBlocks(changed, shown),
+    ...causeBlocks(
+      [...changed, ...relevant.filter(({ row }) => row.status === "dead-code")],
+      shown,
+    ),
     ...remarks.map((line) => text(line)),
     ...listingsOf(record.rows)
       .filter(({ changes }) => changes.length > 0)
@@ -56,5 +59,7 @@ function causeBlocks(changed: readonly Measured[], shown: readonly Measured[]): 
   const [finding] = workFindings(changed, FUNCTIONS_MAX);
   if (finding === undefined) return [];
   const lines = finding.lines.map((line) => text(line, "note"));
-  return shown.length === 1 && finding.showsCause ? lines : [text(finding.heading), ...lines];
+  return shown.length === 1 && finding.showsCause && shown[0]!.row.status === "measured"
+    ? lines
+    : [text(finding.heading), ...lines];
 }

@@ -73,7 +73,9 @@ function directionOf(measured: OfRow): number {
   if (work === undefined || isVoid(measured)) return UNCHANGED;
   if (verdict.state === "regressed") return MORE;
   if (verdict.state === "improved") return LESS;
-  const change = work.isRepeatable ? changeOfWork(measured) : 0;
+  // Counts are all that is known about a task that is too fast to time.
+  const change =
+    work.isRepeatable || measured.row.status === "dead-code" ? changeOfWork(measured) : 0;
   return Math.abs(change) > Math.log1p(verdict.floor) ? Math.sign(change) : UNCHANGED;
 }
 
