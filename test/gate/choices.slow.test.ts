@@ -51,7 +51,7 @@ it("adds the scripts' files with their arguments, repeats no row, and only warns
   expect(stderr).toContain('left out: "bench/old.js"');
 });
 
-it("does not pass changed code whose script it cannot follow", async () => {
+it("in CI, does not pass changed code whose script it cannot follow", async () => {
   const lib = (passes: number): string =>
     `export const task = () => process.env.WIDE ? run() : 0;\n${spin(passes)}`;
   const repository = new Repository({
@@ -59,6 +59,7 @@ it("does not pass changed code whose script it cannot follow", async () => {
     "lib.js": lib(100),
     "a.bench.js": benchOf({ task: "lib.task" }),
   });
+  repository.env["CI"] = "true";
   const row = async (...flags: string[]) =>
     (await repository.gate(...COUNT, ...flags)).rows["task"]!;
   repository.commit({ "README.md": "" });
@@ -124,7 +125,7 @@ it("records its choices, and replaces no option", async () => {
   repository.env["CI"] = "true";
   await expect(repository.gate(...COUNT)).rejects.toThrow("npm run build did not create it");
   repository.commit({ "perf/a.js": 'import "tinybench"; throw new Error("broken");' });
-  await expect(repository.gate(...COUNT)).rejects.toThrow(/broken\n$/);
+  await expect(repository.gate(...COUNT)).rejects.toThrow(/broken \(perf\/a\.js:1\)\n$/);
 });
 
 it("makes the same choices in bisect and history", async (context) => {
@@ -212,7 +213,9 @@ it("imports JSON and text without Vite, and sees a change of the text", async ()
 
 it("skips unchanged rows despite CodSpeed's plugin", async () => {
   const repository = new Repository({
-    "vitest.config.js": `const config = () => ({ test: { globalSetup: ["a.js"], execArgv: ["--no-opt"] } });
+    "node_modules/plugin/index.js": `exports.config = () => ({ test: { globalSetup: ["a.js"], execArgv: ["--no-opt"] } });`,
+    "node_modules/plugin/package.json": "{}",
+    "vitest.config.js": `import { config } from "plugin";
 export default { plugins: [{ name: "codspeed:vitest", enforce: "post", config }] };`,
     "lib.js": spin(100),
     "a.bench.js": `import { test } from "vitest";\nimport { run } from "./lib.js";\ntest("a", ({ bench }) => bench("run", run).run());`,

@@ -1,4 +1,5 @@
 /** What the gate runs unasked leaves a database as it is. The printed flag does reach it. */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, it, onTestFinished } from "vitest";
@@ -41,7 +42,7 @@ const CASES: readonly [string, Files, Files, number, string[]][] = [
       ),
     },
     {},
-    0,
+    2,
     PROD,
   ],
   [
@@ -118,6 +119,52 @@ it.each(sample(CASES, 3))("does not run %s", async (_, base, head, exitCode, fla
   expect((stdout + stderr).replace(/[\s'"]+/g, " ")).toContain(flag.join(" "));
   await repository.hearsay(...GATE, ...flag);
   expect(rowCount()).toBe(0);
+});
+
+it("measures the tasks of a helper, and names each file without rows in the record and the comment", async () => {
+  const repository = repositoryOf(
+    {
+      "package.json": manifest({ "bench:db": "DB=test node db.bench.js" }),
+      "db.bench.js": bench("./src/a.js", RESET),
+      "empty.bench.js": "",
+      "helper.js":
+        'import { bench } from "vitest";\nexport const add = (work) => bench("run", work);',
+      "a.bench.js":
+        'import { add } from "./helper.js";\nimport { run } from "./src/a.js";\nadd(run);',
+    },
+    { "src/a.js": LIB.replace("join", "map((x) => x).join") },
+  );
+  const { code, record } = await repository.gate("--base=HEAD~1", "--count", "--markdown=a.md");
+  expect([code, record.header.leftOut]).toMatchObject([
+    1,
+    [{ file: "db.bench.js" }, { file: "empty.bench.js" }],
+  ]);
+  const comment = readFileSync(join(repository.folder, "a.md"), "utf8").replaceAll("\\", "");
+  expect(comment).toContain("db.bench.js and empty.bench.js");
+  expect((await repository.hearsay("new", "ci", "github")).stdout).toMatch(/--script\s+bench:db/);
+});
+
+it("leaves out a file that only the base starts through a wrapper, or that bench finds in a folder", async () => {
+  const repository = repositoryOf(
+    {
+      "package.json": manifest({ bench: "dotenv -- node a.bench.js" }),
+      "a.bench.js": bench("./src/a.js"),
+    },
+    { "package.json": manifest({ bench: "DB=test node a.bench.js" }) },
+  );
+  const refusal = { code: 2, stderr: expect.stringContaining("a.bench.js --no-script") as unknown };
+  expect(await repository.hearsay(...GATE)).toMatchObject(refusal);
+  repository.git("checkout", "HEAD~1");
+  expect(await repository.hearsay("bench", ".")).toMatchObject(refusal);
+});
+
+it("names the source line of a load error, and the doubt about the script", async () => {
+  const repository = repositoryOf({
+    "package.json": manifest({ bench: "bun a.bench.js" }),
+    "a.bench.js": bench("./src/b.ts"),
+    "src/b.ts": 'import { join } from "node:path";\nexport enum A { B }\n\njoin(import.meta.dir);',
+  });
+  expect((await repository.hearsay(...GATE)).stderr).toMatch(/\(src\/b\.ts:4\).*uses bun/);
 });
 
 it("ends an unasked build with the budget", async () => {

@@ -214,7 +214,8 @@ it("takes a variant's ignored env file only with --script, and names that on the
     "a.bench.js": benchOf({ run: "lib.run" }),
   });
   repository.commit({});
-  const plain = await repository.gate(...COUNT);
+  await expect(repository.gate(...COUNT)).rejects.toThrow("--script bench:local");
+  const plain = await repository.gate(...COUNT, "--suite", "a.bench.js");
   expect([plain.rows["run"]!.work!.head, plain.record.header.scripts]).toEqual([
     8 * 100 + 13,
     undefined,

@@ -276,6 +276,7 @@ it.each([
   ["5.0.0", "vitest.js", "  test"],
   ["5.0.0", "plain.js", null],
   ["5.0.0", "none.ts", null],
+  ["5.0.0", "paths/x.ts", null],
 ])("with vitest %s, the project of %s is found", (version, suite, wanted) => {
   const top = mkdtempSync(join(root, "project-"));
   const vite = "node_modules/vitest/node_modules/vite";
@@ -283,6 +284,8 @@ it.each([
     "node_modules/vitest/package.json": JSON.stringify({ version }),
     [`${vite}/package.json`]: "{}",
     "vitest.js": 'import "vitest"',
+    "paths/tsconfig.json": '{ "compilerOptions": { "paths": { "@/*": ["./*"] } } }',
+    "paths/x.ts": "",
   };
   const empty = [
     `${vite}/dist/node/module-runner.js`,

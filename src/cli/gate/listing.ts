@@ -1,4 +1,5 @@
 /** Loads the benchmarks of both sides, and gives the base the head's benchmark files where possible. */
+import type { LeftOut } from "../../gate/project/scripts/left-out.js";
 import { withoutPages } from "../../records/classes.js";
 import { showElapsed } from "./elapsed.js";
 import { readFloors, listScenarios, listTargets } from "./targets.js";
@@ -19,7 +20,9 @@ export async function list(ready: ReadySides, options: Options, context: Context
       : (readFloors(out, environment.class) ?? readFloors(out, machine.class));
   const sampler = await context.sampler();
   const scripts = scriptsOf(ready, options);
-  const selection = { ...options, usesGateSizes: options.stages.shortcuts, scripts };
+  const leftOut = [...ready.plan.leftOut];
+  const onLeftOut = (file: LeftOut): void => void leftOut.push(file);
+  const selection = { ...options, usesGateSizes: options.stages.shortcuts, scripts, onLeftOut };
   const declared = await showElapsed(
     "loading benchmarks",
     listTargets(sides, selection, floors, sampler),
@@ -40,6 +43,7 @@ export async function list(ready: ReadySides, options: Options, context: Context
     environment,
     floors,
     scenarios,
+    leftOut,
     allTargets: aligned?.targets ?? declared,
   };
   return { ...ready, ...found, options, context, scripts, restore: () => aligned?.restore() };
@@ -48,5 +52,5 @@ export async function list(ready: ReadySides, options: Options, context: Context
 function scriptsOf({ plan, built }: ReadySides, { script, nodeFlag }: Options): Run["scripts"] {
   const { build, isChosen, mayBuild = false } = built ?? {};
   const chosen = isChosen && build ? { ...plan.chosen, build } : plan.chosen;
-  return { script, nodeFlag, build, mayBuild, chosen, added: plan.added };
+  return { script, nodeFlag, build, mayBuild, chosen, added: plan.added, guarded: plan.guarded };
 }

@@ -7,7 +7,17 @@ import { SCENARIO_FILE } from "../../gate/project/simulated-files.js";
 import { isOwnRepository, scriptsIn, selectBenchFiles } from "../../gate/tasks/suites/find.js";
 import { sourceFiles } from "../../gate/project/git.js";
 import { reachedScripts } from "../../gate/project/scripts/build-inputs.js";
-import { planOf, planText, type Listing, type Plan } from "../../gate/project/scripts/plan.js";
+import {
+  NO_KNOWN_START,
+  planOf,
+  planText,
+  withKnownStarts,
+  type Listing,
+  type Plan,
+} from "../../gate/project/scripts/plan.js";
+import { plannedInstallScripts } from "../../gate/project/scripts/install-scripts.js";
+import { leftOutLines } from "../../gate/project/scripts/left-out.js";
+import { LoadFailure } from "../../gate/tasks/suites/list.js";
 import { missingManager } from "../../gate/project/scripts/manager.js";
 import { OTHER_TOOL_ADVICE } from "../../gate/project/tools.js";
 import { commandText } from "../../report/command-text.js";
@@ -15,7 +25,7 @@ import { printable } from "../../report/escape.js";
 import type { Context } from "../frame/context.js";
 import { checkTimingFlags, type TimingFlags } from "./timing-flags.js";
 
-export interface RunPlan extends Pick<Plan, "added" | "automatic"> {
+export interface RunPlan extends Pick<Plan, "added" | "automatic" | "guarded" | "leftOut"> {
   /** The user's benchmark files, or patterns. If it is empty, only protocols are compared. */
   readonly suite?: readonly string[] | undefined;
   /** What hearsay has chosen in place of --suite. */
@@ -23,7 +33,7 @@ export interface RunPlan extends Pick<Plan, "added" | "automatic"> {
 }
 
 /** The plan for hearsay's own benchmarks. */
-export const BUILT_IN: RunPlan = { added: [], automatic: null };
+export const BUILT_IN: RunPlan = { added: [], guarded: [], leftOut: [], automatic: null };
 
 /** Without --suite, it takes the benchmark files of the commit `head`. */
 export async function makePlan(
@@ -39,13 +49,14 @@ export async function makePlan(
     ? undefined
     : await listingOf(root, await (await context.git()).benchFiles(root, head, select));
   const plan = planOf(root, flags, listing);
-  const { suite, added, automatic, refusal } = plan;
-  for (const line of plan.leftOut) warn(line);
+  const { suite, added, automatic, refusal, guarded, leftOut } = plan;
+  for (const line of leftOutLines(leftOut)) warn(line);
   // With --build there may be protocols that cannot be seen yet, because the build creates them.
   const mayHaveProtocols = (): boolean =>
     listing?.named.length === 0 &&
     (typeof flags.build === "string" || ownProtocols(root).length > 0);
   if (listing && suite.length === 0 && !mayHaveProtocols()) {
+    if (refusal === null && leftOut.length > 0) throw new InputError(NO_KNOWN_START);
     const where = head === WORKING_TREE ? "the working tree" : `commit ${head.slice(0, 12)}`;
     throw new InputError(
       refusal ??
@@ -54,9 +65,18 @@ export async function makePlan(
   }
   if (refusal !== null) warn(refusal);
   checkTimingFlags({ ...flags, suite });
-  context.note(`  ${printable(planText(plan, flags.build))}`);
+  const scripts = plannedInstallScripts(root, flags.build).join(", ");
+  const install = scripts && `; with an install: ${scripts}`;
+  context.note(`  ${printable(planText(plan, flags.build) + install)}`);
   const isChosen = listing !== undefined && suite.length > 0;
-  return { suite, added, automatic, ...(isChosen && { chosen: { suites: [...suite] } }) };
+  return {
+    suite,
+    added,
+    automatic,
+    guarded,
+    leftOut,
+    ...(isChosen && { chosen: { suites: [...suite] } }),
+  };
 }
 
 /** @param files those that are benchmarks by their name, or by Vitest's configuration */
@@ -73,8 +93,32 @@ export async function listingOf(root: string, files: readonly string[]): Promise
 export function withBuiltProtocols(plan: RunPlan, root: string): RunPlan {
   const isGuessed = plan.added.length === plan.suite?.length;
   return isGuessed && ownProtocols(root).length > 0
-    ? { suite: [], added: [], automatic: plan.automatic }
+    ? { ...BUILT_IN, suite: [], automatic: plan.automatic }
     : plan;
+}
+
+/**
+ * The plan was made in the user's folder. A commit may start a file in another way, and a build may have added the file.
+ * @throws LoadFailure if no file is left
+ */
+export function planForCommits(
+  plan: RunPlan,
+  roots: readonly string[],
+  flags: TimingFlags,
+  context: Context,
+): RunPlan {
+  const given = { ...plan, suite: plan.suite ?? [] };
+  const known = roots.reduce((rest, root) => withKnownStarts(root, rest, flags), given);
+  const unknown = known.leftOut.filter((each) => !plan.leftOut.includes(each));
+  if (unknown.length === 0) return plan;
+  const inCommit = unknown.map((each) => ({ ...each, cause: `in a commit, ${each.cause}` }));
+  for (const line of leftOutLines(inCommit)) context.stderr.write(`  ${printable(line)}\n`);
+  if (known.suite.length === 0) throw new LoadFailure(NO_KNOWN_START);
+  return {
+    ...known,
+    leftOut: [...inCommit, ...plan.leftOut],
+    chosen: { suites: [...known.suite] },
+  };
 }
 
 /** The present command with this --build, and with a package manager that the build would lack. */

@@ -104,6 +104,7 @@ function headerOf(run: Run): Omit<TimingHeader, "shard" | "rows"> {
     count,
     tolerance,
   } = run.options;
+  const leftOut = run.leftOut.map(({ file, cause }) => ({ file, cause }));
   const defaultLooks = stages.verdicts ? [EARLY_LOOK, ...LOOKS] : [...LOOKS];
   const looks = rounds === undefined ? defaultLooks : [rounds];
   const stopsEarly = count === true || stages.verdicts;
@@ -132,6 +133,8 @@ function headerOf(run: Run): Omit<TimingHeader, "shard" | "rows"> {
     ...(titles === undefined ? {} : { titles }),
     ...(baseAhead === undefined ? {} : { baseAhead }),
     ...(run.ignoredLocks?.length ? { ignoredLocks: run.ignoredLocks } : {}),
+    ...(run.omittedScripts?.length ? { omittedScripts: run.omittedScripts } : {}),
+    ...(leftOut.length > 0 && { leftOut }),
     ...appliedScripts([sides.base.root, sides.head.root]),
     seed,
     environment,

@@ -39,6 +39,7 @@ export interface ReadySides {
   /** Set if `--base` has commits that HEAD lacks. */
   readonly baseAhead?: TimingHeader["baseAhead"];
   readonly ignoredLocks?: TimingHeader["ignoredLocks"];
+  readonly omittedScripts?: TimingHeader["omittedScripts"];
 }
 
 export interface Built {
@@ -78,6 +79,8 @@ export interface Run extends ReadySides {
   readonly allTargets: readonly BenchTarget[];
   /** The ids of the scenario files of all shards. */
   readonly scenarios: readonly string[];
+  /** The files without rows: those of the plan, and those that loading has shown. */
+  readonly leftOut: RunPlan["leftOut"];
   /** Gives the base its own benchmark files back. */
   readonly restore: () => void;
 }

@@ -23,7 +23,12 @@ import { isProgram, type VariantSource } from "../../gate/tasks/processes/messag
 import { SIZE_PREFIX } from "../../gate/measures/exact/sizes.js";
 import { pastTimes, shardOf, type ShardChoice } from "../../gate/measures/timing/shards.js";
 import type { Target } from "../../gate/measures/timing/row.js";
-import { declaredSuites, LoadFailure, suiteReader } from "../../gate/tasks/suites/list.js";
+import {
+  declaredSuites,
+  LoadFailure,
+  suiteReader,
+  type AddedFiles,
+} from "../../gate/tasks/suites/list.js";
 import { pairId } from "../../gate/project/names.js";
 import { applyScripts, type ScriptOptions } from "../../gate/project/scripts/applied.js";
 import { printable } from "../../report/escape.js";
@@ -80,7 +85,7 @@ export interface TargetFlags {
   readonly script?: string | false;
 }
 
-interface Selection extends TargetFlags {
+interface Selection extends TargetFlags, Pick<AddedFiles, "onLeftOut"> {
   /** Other commands than the gate keep the usual sizes, so that a history's series goes on. */
   readonly usesGateSizes?: boolean;
   readonly scripts?: ScriptOptions;
@@ -162,6 +167,7 @@ export async function listTargets(
       reader,
       {
         files: scripts.added ?? [],
+        onLeftOut: flags.onLeftOut,
         buildsFor: scripts.mayBuild ? (flags.row ?? flags.only) : undefined,
       },
     );

@@ -3,6 +3,7 @@ import { lstatSync } from "node:fs";
 import { join, relative } from "node:path";
 import { sourceFiles } from "../../gate/project/git.js";
 import { ownProtocols } from "../../gate/measures/exact/behaviour.js";
+import { leftOutLines } from "../../gate/project/scripts/left-out.js";
 import { planOf } from "../../gate/project/scripts/plan.js";
 import { isOwnRepository, scriptsIn, selectBenchFiles } from "../../gate/tasks/suites/find.js";
 import { printable } from "../../report/escape.js";
@@ -84,7 +85,12 @@ export function writeCi(
   const fileNotes = files.map(({ exists, label, next: nextSteps }) =>
     exists ? unchangedNote({ label }) : `wrote ${label}\n${nextSteps}`,
   );
-  const warnings = [...project.warnings, ...found.warnings.map(printable)].map(
+  const suite = flags.suite ?? found.suite;
+  const doubts = planOf(cwd, { suite, script: flags.script, isForJob: true }).doubts.map(
+    (doubt) =>
+      `Changed benchmarks will be inconclusive, since ${doubt}. Delete the job, and generate it again with that flag.`,
+  );
+  const warnings = [...project.warnings, ...[...found.warnings, ...doubts].map(printable)].map(
     (line) => `warning: ${line}`,
   );
   return `${[...fileNotes, ...warnings].join("\n\n")}\n`;
@@ -104,7 +110,7 @@ export async function findBenches(flags: CiFlags, cwd = process.cwd()): Promise<
     { script: flags.script, isForJob: true },
     listing,
   );
-  warnings.push(...leftOut);
+  warnings.push(...leftOutLines(leftOut));
   if (refusal !== null) warnings.push(`${refusal}.`);
   else if (suite.length + ownProtocols(cwd).length === 0) {
     warnings.push(

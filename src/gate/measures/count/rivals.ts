@@ -6,7 +6,8 @@
 import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { isFile } from "../../../shared/paths.js";
-import { importsIn, TOOL_OR_DATA } from "../bench-forms.js";
+import { TOOL_OR_DATA } from "../bench-forms.js";
+import { importsIn } from "../../project/imports.js";
 import { manifestIn } from "../../project/manifests.js";
 import type { Target } from "../timing/row.js";
 import { isInSourceFolder } from "../../project/built.js";

@@ -3,7 +3,7 @@ import { basename, dirname, join, matchesGlob, resolve } from "node:path";
 import { isFile } from "../../../shared/paths.js";
 import { readTextFile } from "../../../shared/text/file.js";
 import { parseYaml } from "../../../shared/text/yaml.js";
-import { isForChainsafe } from "../tools.js";
+import { toolOf } from "../tools.js";
 import { chooseScript, type ScriptFlag } from "./choice.js";
 import { launchOf, type Launch } from "./launch.js";
 import { foldersAbove } from "./runs.js";
@@ -16,7 +16,7 @@ export function benchrcPaths(
   { benchrc, folder = "" }: Partial<Launch>,
 ): string[] {
   const file = join(root, suite);
-  if (!isFile(file) || !isForChainsafe(file)) return [];
+  if (toolOf(file).host !== "chainsafe") return [];
   const nearby = foldersAbove(file, root).map((each) => join(each, ".benchrc.yaml"));
   const config = benchrc ?? nearby.find(isFile);
   if (config === undefined) return [];
@@ -29,7 +29,7 @@ export function benchrcPaths(
 
 export function isIgnoredByTool(root: string, suite: string, script: ScriptFlag): boolean {
   const file = join(root, suite);
-  if (!isFile(file) || !isForChainsafe(file)) return false;
+  if (toolOf(file).host !== "chainsafe") return false;
   // Leaving a file out is safe, so a script that is not applied counts too.
   const { run, candidates } = chooseScript(root, suite, script || undefined);
   const launches = (run ? [run] : candidates).map((each) =>

@@ -4,7 +4,7 @@ import { TOOL_PACKAGES } from "../../../shared/bench-tools.js";
 import { isFile, relativePath } from "../../../shared/paths.js";
 import { dependenciesOf, manifestIn, packageFoldersOnDisk } from "../manifests.js";
 import { topOf } from "../folder.js";
-import { sourceText } from "../tools.js";
+import { sourceText } from "../imports.js";
 import { expandedCommands, namedFiles } from "./runs.js";
 import { commandsOf, isAssignment, lineOf } from "./words.js";
 
@@ -14,7 +14,7 @@ const HARMLESS_FIELD =
 const HARMLESS_PACKAGE =
   /^(hearsay|jest|mocha|ava|c8|nyc|husky|typedoc)$|^@(types|vitest|biomejs)\/|\b((es|ox|commit)?lint|prettier)\b/;
 /** Matches a command that may run the scripts of other packages. */
-const ENTERS_PACKAGES =
+export const ENTERS_PACKAGES =
   /\b(workspaces?|turbo|nx|lerna|lage)\b|\b(npm|pnpm|yarn|bun)\b.* (-[rwFC]|--(ws|recursive|filter|prefix|cwd|dir))/;
 
 export interface Script {
@@ -27,8 +27,8 @@ export interface Script {
 }
 
 /** The scripts of a package that these commands may reach. Any mention counts, as in `run-p a:*` or `concurrently npm:a`. */
-function scriptsIn(folder: string, commands: readonly string[]): Script[] {
-  const { scripts = {} } = manifestIn(folder);
+function scriptsIn(folder: string, commands: readonly string[], read = manifestIn): Script[] {
+  const { scripts = {} } = read(folder);
   const names = new Set<string>();
   // The loop also visits the texts that it adds.
   const texts = new Set(commands);
@@ -56,8 +56,12 @@ export function onlyBuildsMembers(folder: string, names: readonly string[]): boo
 }
 
 /** Like `scriptsIn`, and also in the repository's other packages. */
-export function reachedScripts(folder: string, commands: readonly string[]): Script[] {
-  const own = scriptsIn(folder, commands);
+export function reachedScripts(
+  folder: string,
+  commands: readonly string[],
+  read = manifestIn,
+): Script[] {
+  const own = scriptsIn(folder, commands, read);
   const texts = [...commands, ...own.map(({ text }) => text)];
   if (!texts.some((text) => ENTERS_PACKAGES.test(text) || text.includes("cd "))) return own;
   const top = topOf(folder) ?? folder;
@@ -71,11 +75,14 @@ export function reachedScripts(folder: string, commands: readonly string[]): Scr
       );
       return ENTERS_PACKAGES.test(text) || paths.includes(other);
     });
-  return [...own, ...others.flatMap((each) => scriptsIn(each, entering(each)))];
+  return [...own, ...others.flatMap((each) => scriptsIn(each, entering(each), read))];
 }
 
 /** The text of each file that the scripts start, such as build.js, make.sh or a Makefile, by its path from `root`. */
-export function startedFiles(root: string, scripts: readonly Script[]): Map<string, string> {
+export function startedFiles(
+  root: string,
+  scripts: readonly Pick<Script, "folder" | "text">[],
+): Map<string, string> {
   const paths = scripts.flatMap(({ folder: cwd, text }) =>
     commandsOf(text).flatMap((words) => {
       const [program = "", ...rest] = words

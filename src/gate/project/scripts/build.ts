@@ -10,12 +10,11 @@ import {
   projectOf,
 } from "../manifests.js";
 import { topOf } from "../folder.js";
-import { importsOf } from "../tools.js";
+import { importedFiles, importsOf } from "../imports.js";
 import { onlyBuildsMembers, reachedScripts, startedFiles, type Script } from "./build-inputs.js";
 import {
   expandedCommands,
   foldersAbove,
-  importedFiles,
   packageOf,
   PREPARING,
   runsBenchmark,

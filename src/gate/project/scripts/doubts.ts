@@ -1,10 +1,22 @@
-/** Tells when hearsay may start a benchmark file in another way than the project does, and what the user can pass. */
+/** Tells when a benchmark file that does run may take another time than in the project, and what the user can pass. */
 import { shown } from "../../../shared/check.js";
 import { shellWord } from "../../../shared/shell.js";
 import type { Choice } from "./choice.js";
 import { argumentsOf, launchOf, settingsOf } from "./launch.js";
+import { commandsOfScript, memberScriptOf } from "./plain.js";
 import { opaqueScripts, runtimeAt, type Run } from "./runs.js";
 import { isAssignment, wordsOf } from "./words.js";
+
+const OMITS = "--no-script omits all settings of scripts";
+
+/** The `opaqueScripts`, except one such as `pnpm -r bench`, which only starts the script of `run`. */
+export function unfollowedScripts(root: string, suite: string, run: Run | null) {
+  return opaqueScripts(root, suite).filter(
+    ([name, , folder]) =>
+      run === null ||
+      commandsOfScript(folder, name).some((each) => memberScriptOf(each, folder) !== run.script),
+  );
+}
 
 /**
  * The cause and the remedy, or null if nothing was guessed. This goes into records, so it quotes no part of a script.
@@ -29,7 +41,7 @@ export function doubtOf(
   // --script may name both a package's script, and the one that starts it from the workspace's root.
   const lacksVariable = (line: string): boolean =>
     wordsOf(line).some((word) => isAssignment(word) && !(word.text.split("=")[0]! in process.env));
-  const opaque = opaqueScripts(root, suite).find(
+  const opaque = unfollowedScripts(root, suite, run).find(
     ([name, line]) => script === undefined || (name === script && (!run || lacksVariable(line))),
   );
   if (opaque) return unfollowed(opaque[0], run ? flagFor(run.script) : "--no-script");
@@ -39,8 +51,8 @@ export function doubtOf(
     launchOf(each, root, nodeFlags, false).unfollowed.length > 0;
   if (run ? run.isDisputed : candidates.some(hasEffect)) {
     const flags = [...new Set(candidates.map((each) => flagFor(each.script)))];
-    return `no script was chosen. Pass ${flags.join(", ")} or --no-script`;
+    return `no script was chosen. Pass ${flags.join(" or ")}; ${OMITS}`;
   }
   if (!run || launch!.withheld.length === 0) return null;
-  return `a part of script ${shown(run.script)} was not applied. Pass ${flagFor(run.script)} or --no-script`;
+  return `a part of script ${shown(run.script)} was not applied. Pass ${flagFor(run.script)} to apply it; ${OMITS}`;
 }

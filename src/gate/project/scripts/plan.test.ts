@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { emptyFolder } from "../../../../test/cli/hearsay.js";
+import { commitsOf, FILE, shapesOf } from "../../../../test/gate/generated-projects.js";
 import { lacksOwnCode } from "./missing.js";
 import { obstacleTo, planOf } from "./plan.js";
 
@@ -58,10 +59,11 @@ it.each<[string, Files]>([
     "--suite bench/b.js",
     { ...SPECS, ...scripts({ bench: "benchmark 'bench/*.js' --ignore c.js bench/b.js" }) },
   ],
-])("runs a second file only with %s, in %j", (flag, files) => {
+])("runs a second file only with %s, even in CI, in %j", (flag, files) => {
+  vi.stubEnv("CI", "true");
   expect(planFor({ ...TWO, ...files })).toMatchObject({
     suite: ["bench/a.js"],
-    leftOut: [expect.stringContaining(flag)],
+    leftOut: [{ remedy: expect.stringContaining(flag) as unknown }],
   });
 });
 
@@ -74,8 +76,74 @@ it.each<[Files, string | undefined, string[]]>([
     undefined,
     ["bench/a.js", "bench/b.js"],
   ],
-])("%j with --script %s runs %j", (files, script, suite) => {
+])("in CI, %j with --script %s runs %j", (files, script, suite) => {
+  vi.stubEnv("CI", "true");
   expect(planFor({ ...TWO, ...files }, script).suite).toEqual(suite);
+});
+
+/** The ways in which hearsay passes a setting itself. */
+const FOLLOWED = ["variable", "export", "env file", "argument", "preload", "project"];
+
+// Only loading finds the setting of a shared configuration.
+it.each(shapesOf(1).filter(({ way }) => way !== "shared configuration"))(
+  "plans a file only with its settings, except in CI: %j",
+  (shape) => {
+    const suites = ["", "true"].map((value) => {
+      vi.stubEnv("CI", value);
+      return planFor(commitsOf(shape).base).suite;
+    });
+    const isFollowed = /^bench(mark)?$/.test(shape.script) && FOLLOWED.includes(shape.way);
+    expect(suites).toEqual([isFollowed || shape.hasPlainBench ? [FILE] : [], [FILE]]);
+  },
+);
+
+const MEMBER = { "bench/package.json": { scripts: { bench: "node a.bench.js" } } };
+const RUN = "node bench/a.bench.js";
+
+it.each<[boolean, object, Files?]>([
+  [true, { lint: "eslint bench/a.bench.js", test: "A=1 vitest" }],
+  [true, { bench: "bun bench/a.bench.js" }],
+  [false, { bench: "bun bench/a.bench.js" }, { ".env": "" }],
+  [false, { bench: "bun --env-file=a bench/a.bench.js" }],
+  [true, { bench: `make && ${RUN} | tee log` }],
+  [false, { bench: RUN, prebench: "cp .env.test .env" }],
+  [false, { bench: `unset DB && ${RUN}` }],
+  [false, { bench: `DB=test; ${RUN}` }],
+  [true, { "bench:a": RUN, "bench:plot": "python plot.py" }],
+  [false, { "bench:a": RUN, "bench:b": `DB=test ${RUN}` }],
+  [false, { db: "node -C test bench/a.bench.js" }],
+  [true, { bench: "npm run build && pnpm -r bench", build: "rollup -c" }, MEMBER],
+  [true, { bench: "cd bench && npm run bench" }, MEMBER],
+  [false, { bench: "DB=test turbo run bench" }, MEMBER],
+  [false, { bench: "pnpm -r exec dotenv -- npm run bench" }, MEMBER],
+  [true, { bench: "hearsay gate" }],
+  [false, { bench: "DB=test hearsay gate" }],
+  [
+    true,
+    { bench: "node bench/all.js" },
+    { "bench/all.js": 'if (process.env.A !== "1") import("./a.bench.js")' },
+  ],
+  [
+    false,
+    { bench: "node bench/all.js" },
+    { "bench/all.js": 'Object.assign(process.env, a); import("./a.bench.js")' },
+  ],
+])("whether it understands the start of a file: %s for %j, %j", (isKnown, all, files = {}) => {
+  vi.stubEnv("CI", "");
+  const { suite, leftOut } = planFor({ "bench/a.bench.js": TASK, ...scripts(all), ...files });
+  expect([suite.length, leftOut.length]).toEqual(isKnown ? [1, 0] : [0, 1]);
+});
+
+it.each([
+  ["npm run bench --workspaces", 0],
+  ["pnpm --filter a bench", 0],
+  ["pnpm -r other", 1],
+  ["A=1 pnpm -r bench", 1],
+])("has for the root's script %s %i doubts", (bench, count) => {
+  vi.stubEnv("CI", "true");
+  expect(
+    planFor({ "bench/a.bench.js": TASK, ...MEMBER, ...scripts({ bench }) }).doubts,
+  ).toHaveLength(count);
 });
 
 const BUILD = { build: "tsc" };

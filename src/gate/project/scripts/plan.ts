@@ -5,16 +5,18 @@
 import { shown } from "../../../shared/check.js";
 import { relativePath } from "../../../shared/paths.js";
 import { firstInWords } from "../../../shared/words.js";
+import { isInCi } from "../ci.js";
 import { suiteFiles } from "../split.js";
 import { automaticBuild, wholeBuild, type AutomaticBuild } from "./build.js";
-import { chosenRuns, type ScriptFlag } from "./choice.js";
+import { chooseScript, chosenRuns } from "./choice.js";
+import { doubtOf } from "./doubts.js";
 import { findFiles, otherToolRefusal, type FileSearch, type FoundFiles } from "./files.js";
 import { managerOf, missingManager, runnerOf } from "./manager.js";
 import type { Run } from "./runs.js";
+import { unknownStart, type StartFlags } from "./unknown.js";
 
-export interface PlanFlags {
+export interface PlanFlags extends StartFlags {
   readonly suite?: readonly string[] | undefined;
-  readonly script?: ScriptFlag;
   /** False with --no-build, and in a command that builds nothing. */
   readonly build?: string | false | undefined;
   /** Set for a generated CI job. It installs the project's package manager, and runs `wholeBuild` unasked. */
@@ -27,7 +29,14 @@ export interface Listing extends Pick<FileSearch, "listed" | "named"> {
   readonly scenarios: readonly string[];
 }
 
-export interface Plan extends FoundFiles {
+export interface PlannedFiles extends FoundFiles {
+  /** Those of `suite` that run only as the project starts them: outside CI, all that hearsay has found. */
+  readonly guarded: readonly string[];
+}
+
+export interface Plan extends PlannedFiles {
+  /** Why a changed benchmark cannot pass, each with the flag that settles it. */
+  readonly doubts: readonly string[];
   /** Why none of the benchmark files can run, or null. */
   readonly refusal: string | null;
   /** The scripts' commands that run the files. */
@@ -41,8 +50,8 @@ export interface Plan extends FoundFiles {
 /** @param root the user's folder, or the same folder of a commit */
 export function planOf(root: string, flags: PlanFlags, listing?: Listing): Plan {
   const { script, build, isForJob } = flags;
-  const given = { suite: flags.suite ?? [], added: [], leftOut: [], refusal: null };
-  const found = listing ? filesAmong(root, flags, listing) : given;
+  const given = { suite: flags.suite ?? [], added: [], guarded: [], leftOut: [], refusal: null };
+  const found = listing ? withKnownStarts(root, filesAmong(root, flags, listing), flags) : given;
   const runner = isForJob ? managerOf(root) : runnerOf(root);
   const runs = chosenRuns(root, suiteFiles(root, found.suite), script, runner);
   const files = found.suite.flatMap((pattern) => {
@@ -60,6 +69,12 @@ export function planOf(root: string, flags: PlanFlags, listing?: Listing): Plan 
     ...found,
     runs,
     automatic,
+    get doubts() {
+      if (script === false) return [];
+      const doubtAbout = (file: string) =>
+        doubtOf(root, file, chooseScript(root, file, script), flags.nodeFlag ?? [], script) ?? [];
+      return [...new Set(files.flatMap(doubtAbout))];
+    },
     // It may search the whole repository for packages, and only advice and CI jobs need it.
     get wholeBuild() {
       return wholeBuild(request, build);
@@ -72,7 +87,31 @@ function filesAmong(root: string, { script, build, isForJob }: PlanFlags, listin
   const found = findFiles(search);
   const refusal = otherToolRefusal(search, found);
   const { suite = [], added = [] } = refusal === null ? found : {};
-  return { ...found, suite: [...suite, ...listing.scenarios], added, refusal };
+  const guarded = isForJob ? [] : guardedAmong(suite);
+  return { ...found, suite: [...suite, ...listing.scenarios], added, guarded, refusal };
+}
+
+export function guardedAmong(found: readonly string[]): readonly string[] {
+  return isInCi() ? [] : found;
+}
+
+export const NO_KNOWN_START = "hearsay cannot start any benchmark as your project does";
+
+/** Leaves out the guarded files that the project in `root` starts in a way that hearsay does not fully understand. */
+export function withKnownStarts<T extends PlannedFiles>(
+  root: string,
+  plan: T,
+  flags: StartFlags,
+): T {
+  const unknown = plan.guarded.flatMap((file) => unknownStart(root, file, flags) ?? []);
+  const isKept = (file: string): boolean => unknown.every((each) => each.file !== file);
+  return {
+    ...plan,
+    suite: plan.suite.filter(isKept),
+    added: plan.added.filter(isKept),
+    guarded: plan.guarded.filter(isKept),
+    leftOut: [...unknown, ...plan.leftOut],
+  };
 }
 
 /**
@@ -85,7 +124,7 @@ export function obstacleTo(build: AutomaticBuild, own: AutomaticBuild | null): s
     build.scripts.map(({ text }) => text),
   );
   if (manager !== null) return `it needs the package ${manager}`;
-  if (!/^(|0|false)$/i.test(process.env["CI"] ?? "")) return null;
+  if (isInCi()) return null;
   const post = build.scripts.find(({ isPost }) => isPost);
   if (post !== undefined) return `it has the script ${shown(post.name)}`;
   const scriptsOf = ({ root, scripts }: AutomaticBuild): string =>
@@ -94,10 +133,18 @@ export function obstacleTo(build: AutomaticBuild, own: AutomaticBuild | null): s
       .sort()
       .join("\n");
   if (own === null || scriptsOf(build) !== scriptsOf(own))
-    return "a commit's build scripts differ from yours";
+    return "a commit's scripts differ from yours";
   // The user's folder may have more files, which an earlier build has made.
   const [file] = [...build.files].find(([name, text]) => own.files.get(name) !== text) ?? [];
   return file === undefined ? null : `a commit's ${file} differs from yours`;
+}
+
+/** The builds of many packages would fill the screen. The whole command is printed when it runs. */
+function shortBuild(line: string): string {
+  const parts = line.split(/ && (?=\(cd )/);
+  return parts.length > 3
+    ? `${parts[0]} and the builds of ${parts.length - 1} more packages`
+    : line;
 }
 
 /** `plan: a.bench.js; script "bench"; if needed: npm run build` */
@@ -110,7 +157,7 @@ export function planText({ suite, runs, automatic }: Plan, build?: PlanFlags["bu
   const parts = [suite.length === 0 ? "protocols" : firstInWords(suite)];
   if (suite.length > 0 && names.size > 0) parts.push(`script ${[...names].join(", ")}`);
   if (automatic && obstacleTo(automatic, automatic) === null)
-    parts.push(`if needed: ${automatic.line}`);
+    parts.push(`if needed: ${shortBuild(automatic.line)}`);
   // The value of --build may contain a password.
   else parts.push(build ? "your --build" : "no build");
   return `plan: ${parts.join("; ")}`;

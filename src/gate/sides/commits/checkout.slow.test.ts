@@ -2,6 +2,7 @@
  * Tests builds of commits: many at once in one repository, each in its own folder, with nothing
  * left behind.
  */
+import { spawnSync } from "node:child_process";
 import {
   existsSync,
   mkdirSync,
@@ -194,11 +195,9 @@ it("gives each commit the installed packages, also after a version change, or el
   expect(await packagesOf(other)).toEqual(["deps/two", null]);
 });
 
-it("names an ignored lockfile, also if the install fails, but not a deleted one", async () => {
-  const made = new Repository({
-    "package-lock.json": '{ "lockfileVersion": 3, "packages": {} }',
-    "yarn.lock": "",
-  });
+it("names an ignored lockfile, also if the install fails, but not a deleted one", async (context) => {
+  context.skip(spawnSync("yarn", ["--version"]).status !== 0, "yarn is not installed");
+  const made = new Repository({ "package-lock.json": "{}", "yarn.lock": "" });
   const base = made.git("rev-parse", "HEAD");
   const ignoredIn = async (commit: string) => {
     const recipe = { build: null, suites: [], beside: [base] };
@@ -207,12 +206,13 @@ it("names an ignored lockfile, also if the install fails, but not a deleted one"
     return checkout.ignoredLocks;
   };
   const head = made.commit({
-    "yarn.lock": "a",
-    "package.json": '{ "dependencies": { "a": "file:a" } }',
-    "a/package.json": '{ "version": "1.0.0" }',
+    "package-lock.json": '{ "lockfileVersion": 3 }',
+    "package.json": '{ "dependencies": { "a": "file:missing" } }',
   });
-  expect(await ignoredIn(base)).toEqual(["yarn.lock"]);
-  await expect(ignoredIn(head)).rejects.toThrow(/npm ci failed.*ignored the change in yarn\.lock/);
-  made.git("rm", "yarn.lock");
+  expect(await ignoredIn(base)).toEqual(["package-lock.json"]);
+  await expect(ignoredIn(head)).rejects.toThrow(
+    /yarn install failed.*ignored the change in package-lock/,
+  );
+  made.git("rm", "package-lock.json");
   expect(await ignoredIn(base)).toEqual([]);
 });

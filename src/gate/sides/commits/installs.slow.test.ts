@@ -1,5 +1,5 @@
 /** Which changes make a commit install its own packages. Real git; nothing is installed. */
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { Repository, type Files } from "../../../../test/gate/repository.js";
 import { ownInstalls } from "./installs.js";
 
@@ -78,8 +78,54 @@ it.each<[string, Files, Files, string[]]>([
   for (const { line } of installs) expect(line).toMatch(/--ignore-scripts|--mode=skip-build/);
 });
 
+const withScripts = (scripts: object): Files => ({ "package.json": manifest({ scripts }) });
+const UPGRADE = { "package-lock.json": lock("1", "2") };
+const PNPM = { "pnpm-lock.yaml": "", ...withScripts({ prepare: "npm run a", a: "reset" }) };
+const MEMBER = {
+  "package.json": manifest({ workspaces: ["a"] }),
+  "a/package.json": json({ scripts: { postinstall: "reset" } }),
+};
+
+/** Whether they run by default, with --no-build, with --build, and in CI. */
+it.each<[string, Files, Files, boolean[]]>([
+  ["are yours", FIXED, UPGRADE, [true, false, true, true]],
+  ["are new", NPM, FIXED, [true, false, true, true]],
+  ["were removed", FIXED, NPM, [false, false, true, true]],
+  ["were a member's", MEMBER, { "a/package.json": "{}" }, [false, false, true, true]],
+  ["start an edited file", FIXED, { "fix.js": "" }, [false, false, true, true]],
+  ["are ignored", FIXED, { ".npmrc": "ignore-scripts = true\r\n" }, [false, false, false, false]],
+  ["pnpm runs", PNPM, {}, [true, false, true, true]],
+  [
+    "call an edited script",
+    PNPM,
+    withScripts({ prepare: "npm run a", a: "" }),
+    [false, false, true, true],
+  ],
+])("decides on install scripts that %s", async (_, old, newer, wanted) => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const repository = new Repository(old);
+  const commits = [repository.commit(newer), repository.git("rev-parse", "HEAD~1")];
+  const { folder } = repository;
+  const plan = { repository: folder, root: folder, commits, buildInstalls: false, used: ["."] };
+  const allowed: boolean[] = [];
+  for (const [ci, buildFlag] of [[""], ["", false], ["", "make"], ["true"]] as const) {
+    vi.stubEnv("CI", ci);
+    const [install] = await ownInstalls({ ...plan, ...(buildFlag !== undefined && { buildFlag }) });
+    allowed.push(install!.omitted === null || install!.scripts.length > 0);
+  }
+  expect(allowed).toEqual(wanted);
+});
+
+it("refuses to install packages without their patches", async () => {
+  const repository = new Repository({ ...NPM, ...withScripts({ postinstall: "patch-package" }) });
+  const commits = [repository.commit(UPGRADE), repository.git("rev-parse", "HEAD~1")];
+  const { folder } = repository;
+  const plan = { repository: folder, root: folder, commits, buildInstalls: false, used: ["."] };
+  await expect(ownInstalls({ ...plan, buildFlag: false })).rejects.toThrow(/patches.*--build/);
+});
+
 it.each<[string, object, Files, boolean]>([
-  ["only the other manager's changed", {}, { "yarn.lock": "a" }, true],
+  ["only the other manager's changed", {}, { "package-lock.json": lock("1", "2") }, true],
   ["both changed", {}, { "yarn.lock": "a", "package-lock.json": lock("1", "2") }, true],
   ["the manager is declared", { packageManager: "npm@11" }, { "yarn.lock": "a" }, false],
   ["a setting changed", {}, { ".npmrc": "omit=optional" }, false],
@@ -89,5 +135,5 @@ it.each<[string, object, Files, boolean]>([
   const { folder } = repository;
   const plan = { repository: folder, root: folder, commits, buildInstalls: false, used: ["."] };
   const [install] = await ownInstalls(plan);
-  expect(install!.ignoredLocks).toEqual(warns ? ["yarn.lock"] : []);
+  expect(install!.ignoredLocks).toEqual(warns ? ["package-lock.json"] : []);
 });

@@ -9,7 +9,7 @@ import { join, posix } from "node:path";
 import { jsonIn } from "../../../shared/json.js";
 import { WORKING_TREE } from "../../../records/timing/record.js";
 import { InputError } from "../../../shared/errors.js";
-import { git, gitList } from "../../project/git.js";
+import { gitList } from "../../project/git.js";
 import {
   contains,
   dependenciesOf,
@@ -23,18 +23,13 @@ import {
   projectOf,
   type Manifest,
 } from "../../project/manifests.js";
+import { installScripts } from "../../project/scripts/install-scripts.js";
+import { managerOf } from "../../project/scripts/manager.js";
+import { omittedScripts, type OmittedScripts, type ScriptPlan } from "./omitted-scripts.js";
+import { textAt } from "./text-at.js";
 import { editsOf } from "./working-tree.js";
 
-export interface InstallPlan {
-  /** The top folder of the user's checkout. */
-  readonly repository: string;
-  /** The top folder into which the commit is checked out. */
-  readonly root: string;
-  /**
-   * All commits of the comparison. If any needs its own install, each gets one. A copy and a fresh install would not be
-   * comparable, because only the copy may have compiled add-ons or outdated packages.
-   */
-  readonly commits: readonly string[];
+export interface InstallPlan extends ScriptPlan {
   /** The working directory and the benchmark files, below the top folder. */
   readonly used: readonly string[];
   /** Whether the user's build command installs packages. */
@@ -57,6 +52,8 @@ export interface Install {
   readonly isUsed: boolean;
   /** See `findIgnoredLocks`. */
   readonly ignoredLocks?: readonly string[];
+  /** Set if the install scripts must not run. A reinstall would run them, so a copy replaces it. */
+  readonly omitted: OmittedScripts | null;
 }
 
 /** The install command of Yarn 2 and later, whose flags differ from those of Yarn 1. */
@@ -131,13 +128,17 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
     }
     const line = await installCommandOf(join(root, folder), project.locks);
     if (cause !== null) {
-      const scripts = scriptsToRun(root, members, line);
+      const omitted = await omittedScripts(plan, folder, true);
+      if (isUsed && omitted?.lacksPatches)
+        throw new InputError(`the packages would lack their patches: ${omitted.warning}`);
+      const scripts = omitted ? [] : scriptsToRun(root, members, line);
       const ignoredLocks = isUsed ? await findIgnoredLocks(project, plan.commits, line) : [];
-      installs.push({ folder, line, scripts, cause, isUsed, ignoredLocks });
+      installs.push({ folder, line, scripts, cause, isUsed, ignoredLocks, omitted });
     } else if (isUsed && project.isInstalled) {
       const reinstallCommand = REINSTALL_COMMANDS[line];
-      if (reinstallCommand)
-        installs.push({ folder, line: reinstallCommand, scripts: [], cause: null, isUsed });
+      if (reinstallCommand === undefined) continue;
+      const omitted = await omittedScripts(plan, folder, false);
+      installs.push({ folder, line: reinstallCommand, scripts: [], cause: null, isUsed, omitted });
     }
   }
   return installs;
@@ -173,7 +174,7 @@ function scriptsToRun(
 ): Install["scripts"] {
   const [manager] = installCommand.split(" ");
   return members.flatMap((member) =>
-    installScripts(manifestIn(join(root, member))).map(([name, text]) => ({
+    installScripts(manifestIn(join(root, member)), true).map(([name, text]) => ({
       folder: member,
       line: `${manager} run ${name}`,
       patches: text.includes("patch"),
@@ -286,28 +287,14 @@ function installFieldsOf(manifest: Manifest, hasLock: boolean): string {
     resolutions,
     pnpm,
   ];
-  return JSON.stringify([installScripts(manifest), hasLock ? [] : versionFields]);
+  return JSON.stringify([installScripts(manifest, true), hasLock ? [] : versionFields]);
 }
 
-/** The scripts that may change installed packages. `prepare` usually does not, so it counts only if it patches. */
-function installScripts({ scripts = {} }: Manifest): [name: string, text: string][] {
-  const postinstall = scripts["postinstall"] ?? "";
-  const prepare = scripts["prepare"] ?? "";
-  const found: [name: string, text: string][] = [];
-  if (postinstall !== "") found.push(["postinstall", postinstall]);
-  if (prepare.includes("patch")) found.push(["prepare", prepare]);
-  return found;
-}
-
-/** The install command: that of the declared package manager's lockfile, else of the first lockfile, else a default. */
+/** The install command for the manager's lockfile. If it has none, another lockfile still pins the packages. */
 async function installCommandOf(folder: string, locks: typeof LOCKFILES): Promise<string> {
-  // The field has the form "pnpm@9.1.0".
-  const [manager = ""] = (manifestIn(folder).packageManager ?? "").split("@");
+  const manager = managerOf(folder);
   const lock = locks.find(([, command]) => command.startsWith(`${manager} `)) ?? locks[0];
-  if (lock === undefined) {
-    const isPnpm = manager === "pnpm" || existsSync(join(folder, "pnpm-workspace.yaml"));
-    return COMMANDS_WITHOUT_LOCKFILE[isPnpm ? "pnpm" : "npm"]!;
-  }
+  if (lock === undefined) return COMMANDS_WITHOUT_LOCKFILE[manager === "pnpm" ? "pnpm" : "npm"]!;
   const [file, command] = lock;
   const isYarn2 =
     file === "yarn.lock" && (await readFile(join(folder, file))).includes("__metadata:");
@@ -336,18 +323,6 @@ async function findIgnoredLocks(
 async function changedPaths(repository: string, commit: string): Promise<string[]> {
   if (commit === WORKING_TREE) return (await editsOf(repository)).map(({ path }) => path);
   return gitList(repository, ["diff-tree", "-r", "-z", "--name-only", commit, "HEAD", "--"]);
-}
-
-/** A file's text in a commit, without a byte-order mark and with LF line endings. Null if there is no such file. */
-async function textAt(repository: string, commit: string, file: string): Promise<string | null> {
-  const reading =
-    commit === WORKING_TREE
-      ? readFile(join(repository, file), "utf8")
-      : git(repository, ["cat-file", "--filters", `${commit}:${file}`]);
-  return reading.then(
-    (text) => text.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n"),
-    () => null,
-  );
 }
 
 /**

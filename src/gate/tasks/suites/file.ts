@@ -8,6 +8,7 @@
  * visit all batches (`walkSuite`).
  */
 import { existsSync, realpathSync } from "node:fs";
+import { setSourceMapsSupport } from "node:module";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
@@ -23,13 +24,14 @@ import type { Batch, Collector } from "./collector.js";
 import { collectMitata } from "./tools/mitata.js";
 import { loadAsMain, preload } from "./modules.js";
 import { benchId, isWasmInputs } from "../../project/names.js";
+import { remedyFor } from "../../project/scripts/left-out.js";
+import { withPlace } from "./load-error.js";
 import { exit, QUIET_MS, Script } from "./script.js";
 import { collectBenchmarkJs } from "./tools/benchmark.js";
-import { isForChainsafe, OtherTool, refuseOtherTools } from "../../project/tools.js";
+import { OtherTool, refuseOtherTools, toolOf } from "../../project/tools.js";
 import { collectTinybench } from "./tools/tinybench.js";
 import { costlyTaskNotes, expectTimedTask, forgetUntimedCalls } from "./untimed-calls.js";
 import type { TestSettings } from "./vite/messages.js";
-import { isForVitest } from "../../project/vite.js";
 
 export interface SuiteFile {
   /** The working directory of the process, so that each side reads its own files. */
@@ -53,6 +55,9 @@ export interface OpenBatch extends Batch {
  */
 const NO_MIDDLE_TIER_INLINING = "--no-maglev-inlining";
 
+/** The ignored options of Vitest that may select a benchmark's data. */
+const GIVES_SETTINGS = ["globalSetup", "provide", "--project"];
+
 /** The time that a file gets to clean up. */
 const CLOSE_MS_MAX = 10_000;
 
@@ -73,8 +78,10 @@ const SINGLE_OUT_NONE: Listener["wants"] = () => false;
 
 /** Lists the benchmarks that a file declares. The list is empty if the file does not exist. */
 export function listSuite(source: SuiteFile, loader: SuiteLoader): Promise<Listing> {
+  // An error's stack then has the lines of the sources.
+  setSourceMapsSupport(true);
   return listBenches(source, loader).catch((error: unknown) => {
-    if (!(error instanceof OtherTool)) throw error;
+    if (!(error instanceof OtherTool)) throw withPlace(error, source.root);
     return { benches: [], notes: [], neverEnds: false, refusal: error.message };
   });
 }
@@ -210,7 +217,7 @@ async function runFile(
     // Vitest's adapter has already turned such errors into notes, so any error that it throws is a real failure.
     // A file for ChainSafe's tool never sees timings.
     const file = join(source.root, source.suite);
-    if (!isAfterLastBatch || isForVitest(file) || isForChainsafe(file)) throw error;
+    if (!isAfterLastBatch || toolOf(file).host !== "node") throw error;
     listener.note(lateFailureNote(error));
     return false;
   }
@@ -354,11 +361,17 @@ async function startFile(
   collector: Collector,
 ): Promise<{ readonly loading: Promise<unknown>; readonly unrunBatches: () => Batch[] }> {
   const file = join(root, suite);
-  const usesVitest = isForVitest(file);
+  const { host } = toolOf(file);
+  const usesVitest = host === "vitest";
   if (!usesVitest || loader.preloads !== undefined) endQuickStart();
   await preload(loader.preloads ?? []);
   const { settings, urlOf } = await startLoader(suite, loader, usesVitest);
   refuseOtherTools(file);
+  const omitted = settings.ignored.find((name) => GIVES_SETTINGS.includes(name));
+  if (usesVitest && loader.isGuarded && omitted)
+    throw new OtherTool(
+      `needs Vitest's ${omitted}, which hearsay does not apply to it. ${remedyFor(suite)}`,
+    );
   const importFile = async (path: string): Promise<unknown> => importScript(urlOf(path));
   // Each call installs an adapter, and returns a function that takes its unrun batches.
   const unrunTakers = [
@@ -371,7 +384,7 @@ async function startFile(
       const { runVitestFile } = await import("./tools/vitest-file.js");
       return runVitestFile({ file, settings, importFile }, collector);
     }
-    if (isForChainsafe(file)) {
+    if (host === "chainsafe") {
       const { runChainsafeFile } = await import("./tools/chainsafe.js");
       return runChainsafeFile({ file, importFile }, loader.setupFiles ?? [], collector);
     }

@@ -7,7 +7,9 @@ import { below } from "../../project/folder.js";
 import { isBenchScenario } from "../../project/simulated-files.js";
 import { isWasmInputs } from "../../project/names.js";
 import { askForBenchFiles } from "./vite/process.js";
-import { BENCH_FILE, configIn, folderOf, isForVitest, viteProjectAt } from "../../project/vite.js";
+import { folderOf } from "../../project/imports.js";
+import { BENCH_FILE, toolOf } from "../../project/tools.js";
+import { configIn, viteProjectAt } from "../../project/vite.js";
 
 const SCRIPT = /\.[cm]?[jt]sx?$/;
 const CONFIG = /(^|[\\/])vite(st)?\.config\.[cm]?[jt]s$/;
@@ -49,7 +51,7 @@ export async function selectBenchFiles(
     if (!BENCH_FILE.test(file)) return false;
     // Vitest has not selected this file. That counts only if the file is in one of its projects, and written for it.
     const isInVitestProject = vitest.projectFolders.some((folder) => below(folder, path) !== null);
-    if (isInVitestProject && existsSync(path) && isForVitest(path)) {
+    if (isInVitestProject && toolOf(path).host === "vitest") {
       warn(`left out: ${shown(file)}, which your Vitest configuration does not run in Node`);
       return false;
     }

@@ -19,7 +19,7 @@ import { cacheFolder } from "../../../shared/cache-folder.js";
 import { sha256 } from "../../../shared/sha256.js";
 import { WasmModule } from "../../../shared/wasm/module.js";
 import { inspection } from "../../project/inspection.js";
-import { folderOf } from "../../project/vite.js";
+import { folderOf } from "../../project/imports.js";
 import type { WasmInputs } from "./declaration.js";
 
 export interface Compiled {

@@ -149,7 +149,21 @@ export function baseAheadWords({ name, commits }: NonNullable<TimingHeader["base
 function withWarnings(findings: readonly string[], headers: readonly TimingHeader[]): string[] {
   const ahead = headers.flatMap(({ baseAhead }) => baseAhead ?? []).map(baseAheadWords);
   const locks = headers.flatMap(({ ignoredLocks }) => ignoredLocks ?? []).map(ignoredLockWords);
-  return [...new Set(ahead), ...findings, ...new Set(locks)];
+  const omissions = [...headers.flatMap(omissionWords), ...locks];
+  return [...new Set(ahead), ...findings, ...new Set(omissions)];
+}
+
+/** The files that were not measured, and the install scripts that did not run. */
+function omissionWords({ leftOut = [], omittedScripts }: TimingHeader): string[] {
+  const causes = new Set(leftOut.map(({ cause }) => cause));
+  const cause = causes.size === 1 ? ` (${leftOut[0]!.cause})` : "";
+  const files = firstInWords(leftOut.map(({ file }) => file));
+  return [
+    ...(leftOut.length > 0 ? [`not measured: ${files}${cause}`] : []),
+    ...(omittedScripts
+      ? [`packages were installed without your ${firstInWords(omittedScripts)}`]
+      : []),
+  ];
 }
 
 function questionOf(headers: readonly TimingHeader[]): string {

@@ -8,7 +8,7 @@ import { BENCH_TOOLS, ON_MOCHA } from "../../../../shared/bench-tools.js";
 import type { Collector } from "../collector.js";
 import { standIn } from "../modules.js";
 import { isPromise, type SuiteTask } from "../task.js";
-import { importsOf } from "../../../project/tools.js";
+import { importsOf } from "../../../project/imports.js";
 import { keepOnly, type VitestFile } from "./vitest-file.js";
 import type { VitestTask } from "./vitest-types.js";
 import { withoutVitest } from "./without-vitest.js";

@@ -3,8 +3,9 @@ import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { TestSettings } from "../vite/messages.js";
-import { folderOf, majorOf } from "../../../project/vite.js";
+import { folderOf } from "../../../project/imports.js";
 import { OtherTool } from "../../../project/tools.js";
+import { majorOf } from "../../../project/vite.js";
 import type { VitestRuntime } from "./vitest-types.js";
 import { needsVitest, withoutVitest } from "./without-vitest.js";
 

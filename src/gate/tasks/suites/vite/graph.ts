@@ -153,10 +153,12 @@ export class ModuleGraph {
   /**
    * The graph and settings of the first subproject that runs the file, or this graph if none does. Further matching
    * subprojects may load different code, so they are reported as ignored.
+   * @param names the values of --project, whose subprojects are preferred
    */
   async forFile(
     file: string,
     parent: ViteProject,
+    names: readonly string[] = [],
   ): Promise<{ graph: ModuleGraph; settings: TestSettings }> {
     const entries = this.#server.config.test?.projects;
     if (entries === undefined) return { graph: this, settings: this.settings };
@@ -165,7 +167,9 @@ export class ModuleGraph {
       config === parent.config
         ? this.#server.config
         : (await this.#vite.loadConfigFromFile(env, config))?.config;
-    const [firstMatch, ...others] = await projectsOf(file, entries, parent, load);
+    const matches = await projectsOf(file, entries, parent, load);
+    const named = matches.filter(({ name }) => names.includes(name));
+    const [firstMatch, ...others] = named.length > 0 ? named : matches;
     if (firstMatch === undefined) {
       const ignored = [...this.settings.ignored, "projects"];
       return { graph: this, settings: { ...this.settings, ignored } };
@@ -176,6 +180,7 @@ export class ModuleGraph {
     }
     const graph = await this.#subprojectGraphs.get(index)!;
     const ignored = [...graph.settings.ignored];
+    if (names.length > 0 && named.length === 0) ignored.push("--project");
     if (others.length > 0) ignored.push("projects (except the first that runs this file)");
     return { graph, settings: { ...graph.settings, ignored } };
   }

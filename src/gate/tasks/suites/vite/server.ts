@@ -34,11 +34,12 @@ type ResolvedImports = Map<string, Linked>;
 const importsBySuite = new Map<string, ResolvedImports>();
 
 let namedConfig: Listen["config"];
+let namedProjects: Listen["projects"];
 
 async function graphOf(suite: string): ReturnType<ModuleGraph["forFile"]> {
   const project = { ...viteProjectOf(process.cwd(), suite)!, ...namedConfig };
   if (!graphsByRoot.has(project.root)) graphsByRoot.set(project.root, ModuleGraph.start(project));
-  return (await graphsByRoot.get(project.root)!).forFile(resolve(suite), project);
+  return (await graphsByRoot.get(project.root)!).forFile(resolve(suite), project, namedProjects);
 }
 
 async function answer({ suite, link }: ViteRequest): Promise<Linked | LoadedSettings> {
@@ -102,6 +103,7 @@ process.on("message", (request: Listen | BenchSearch) => {
     process.send!({ failure: stripVTControlCharacters(String(error.message)) });
   if ("listen" in request) {
     namedConfig = request.config;
+    namedProjects = request.projects;
     // Vite and its plugins list folders that no benchmark needs.
     enterSide(process.cwd(), request.guard && { ...request.guard, leftOut: [] });
     listener.once("error", fail).listen(request.listen, () => process.send!({}));

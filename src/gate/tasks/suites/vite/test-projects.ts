@@ -3,10 +3,12 @@
  * called `parent` here, may list projects in `test.projects`. Each entry is a path, a glob, or inline options.
  */
 import { existsSync, globSync, statSync } from "node:fs";
-import { dirname, matchesGlob, relative, resolve } from "node:path";
+import { basename, dirname, matchesGlob, relative, resolve } from "node:path";
 import { below } from "../../../project/folder.js";
+import { manifestIn } from "../../../project/manifests.js";
 import type { FoundBenches } from "./messages.js";
-import { BENCH_FILE, configIn, WORKSPACE_FILES, type ViteProject } from "../../../project/vite.js";
+import { BENCH_FILE } from "../../../project/tools.js";
+import { configIn, WORKSPACE_FILES, type ViteProject } from "../../../project/vite.js";
 
 /** The options of a project that decide whether it runs a file. */
 interface Options {
@@ -14,6 +16,7 @@ interface Options {
   readonly extends?: string | boolean;
   readonly test?: {
     readonly root?: string;
+    readonly name?: string | { readonly label: string };
     readonly dir?: string;
     readonly projects?: readonly unknown[];
     readonly browser?: { readonly enabled?: boolean };
@@ -43,15 +46,17 @@ export async function projectsOf(
   entries: readonly unknown[],
   parent: ViteProject,
   load: Load,
-): Promise<{ readonly index: number; readonly project: TestProject }[]> {
+): Promise<{ readonly index: number; readonly name: string; readonly project: TestProject }[]> {
   const projects = await listProjects(entries, parent);
   const found = [];
   for (const [index, project] of projects.entries()) {
     if (!isInside(project.root, file)) continue;
     const { configFile } = project;
     const fileOptions = configFile === false ? undefined : await load(configFile);
-    if (runsInNode(file, project.root, mergedTestOptions(fileOptions, project)))
-      found.push({ index, project });
+    const options = mergedTestOptions(fileOptions, project);
+    const { name = manifestIn(project.root).name ?? basename(project.root) } = options;
+    if (runsInNode(file, project.root, options))
+      found.push({ index, project, name: typeof name === "string" ? name : name.label });
   }
   return found;
 }

@@ -1,0 +1,91 @@
+/** Recognises *plain* commands and runners: those that give no setting to what they start. */
+import { join } from "node:path";
+import { isFile } from "../../../shared/paths.js";
+import { shellWord } from "../../../shared/shell.js";
+import { importedFiles, importsIn, sourceText } from "../imports.js";
+import { manifestIn } from "../manifests.js";
+import { BENCH_FILE, toolOf } from "../tools.js";
+import { ENTERS_PACKAGES } from "./build-inputs.js";
+import { commandsIn, namedFiles, NO_BUILD, PREPARING, type Command } from "./runs.js";
+import { lineOf } from "./words.js";
+
+/** A runtime with a file, and at most such flags as select no code and no data. */
+const PLAIN_CALL =
+  /^(node|tsx|ts-node|bun|deno)( run| -A| --(bun|allow-\S+|expose[-_]gc))* [\w./@*-]+$/;
+/** Bun reads these unasked. */
+const BUN_ENV_FILES = [".env", ".env.local", ".env.development"];
+/** The flags with which a package manager or a task runner selects packages. */
+const SELECTION =
+  / (-[wFC]|--(workspace|filter|prefix|cwd|dir|scope|(workspace-)?concurrency)|workspace)[= ]\S+| (run|-[rs]|--(ws|workspaces|recursive|if-present|parallel|sequential|stream|silent|force))(?= |$)/g;
+const SCRIPT_CALL = /^(?:npm|pnpm|yarn|bun|turbo|lerna) ([\w:-]+)$/;
+/** Such a command may change the variables of later ones. The last is `export $(…)`, without its first word. */
+const CHANGES_VARIABLES = /^(\.|source|eval|unset|set \w+=\S*)( |$)|\.env\b|^"?[$`]/;
+/** `process.env.A`, unless it is assigned or deleted. */
+const VARIABLE_READ = /(?<!delete )process\.env(\.\w+\b|\[[^\]]*\])(?!\s*[?|&+]*=(?!=))/g;
+/** What a runner may pass on: variables, also in a shell command, globals, a folder, and a last argument. */
+const GIVES_SETTING =
+  /env\b|loadEnv|\b[A-Z][A-Z\d_]+=\S|\bglobal(This)?\.\w+\s*[?|]*=(?!=)|chdir|\b(fork|spawn|execFile)\w*\([^\]]*["'][\w=-]+["']\s*\]/;
+
+/** All commands of a script, and of those that it calls. */
+export function commandsOfScript(folder: string, name: string): Command[] {
+  return commandsIn(folder, `npm run ${shellWord(name, "linux")}`);
+}
+
+export function changesVariables({ words }: Command): boolean {
+  return CHANGES_VARIABLES.test(lineOf(words));
+}
+
+/** Whether a command only starts a file, as `bun FILE` does. Its variables are not considered. */
+export function isPlainCall({ cwd, words }: Command): boolean {
+  const readsEnvFile =
+    words[0]?.text === "bun" && BUN_ENV_FILES.some((name) => isFile(join(cwd, name)));
+  return PLAIN_CALL.test(lineOf(words)) && !readsEnvFile;
+}
+
+/** Whether this process lacks a variable that the command sets. */
+function lacksVariable({ variables }: Command): boolean {
+  return variables.some(({ text }) => {
+    const [name = ""] = text.split("=");
+    return text !== `${name}=${process.env[name]}`;
+  });
+}
+
+/** The script that a command starts in other packages without any setting, as `pnpm -r bench` does. */
+export function memberScriptOf(command: Command, folder: string): string | undefined {
+  const line = lineOf(command.words);
+  if (lacksVariable(command) || (command.cwd === folder && !ENTERS_PACKAGES.test(line)))
+    return undefined;
+  return SCRIPT_CALL.exec(line.replaceAll(SELECTION, ""))?.[1];
+}
+
+/** Judges by the text of a script and of the files that it imports, other than benchmarks and what `file` imports too. */
+export function isPlainRunner(runner: string, file: string): boolean {
+  const importsOf = (each: string): string[] =>
+    isFile(each) ? importedFiles(each, importsIn(sourceText(each))) : [];
+  const loadedAnyway = importsOf(file);
+  const helpers = importsOf(runner).filter(
+    (each) => !loadedAnyway.includes(each) && !BENCH_FILE.test(each) && !toolOf(each).importer,
+  );
+  return [runner, ...helpers]
+    .filter((each) => each !== file && isFile(each))
+    .map((each) => withoutComments(sourceText(each)).replaceAll(VARIABLE_READ, ""))
+    .every((text) => !GIVES_SETTING.test(text));
+}
+
+/** Removes the lines that hold only a comment. */
+export function withoutComments(text: string): string {
+  return text.replace(/^\s*(#!|\/\/|\* ).*/gm, "");
+}
+
+/** Whether a command of the package in `folder` would give `file` no setting, if it started that. */
+export function isPlainCommand(command: Command, folder: string, file: string): boolean {
+  const line = lineOf(command.words);
+  if (changesVariables(command)) return false;
+  if (PREPARING.test(line) || NO_BUILD.test(line) || /^tsc\b/.test(line)) return true;
+  const build =
+    "build" in (manifestIn(folder).scripts ?? {}) ? commandsOfScript(folder, "build") : [];
+  if (build.some((each) => each.line === command.line)) return true;
+  if (lacksVariable(command)) return false;
+  if (isPlainCall(command)) return namedFiles(command).every((each) => isPlainRunner(each, file));
+  return command.words[0]!.text === "hearsay" || memberScriptOf(command, folder) !== undefined;
+}

@@ -1,0 +1,174 @@
+/**
+ * Decides whether hearsay understands all of how a project starts a benchmark file. Any setting may be the one that keeps
+ * the file away from real data, so one that hearsay would omit counts as much as one that it would add.
+ */
+import { parse, resolve } from "node:path";
+import { shown } from "../../../shared/check.js";
+import { isFile } from "../../../shared/paths.js";
+import { shellWord } from "../../../shared/shell.js";
+import { importedFiles, sourceText } from "../imports.js";
+import { manifestIn } from "../manifests.js";
+import { isWasmInputs } from "../names.js";
+import { SCENARIO_FILE } from "../simulated-files.js";
+import { toolOf } from "../tools.js";
+import { configIn, viteProjectAt, WORKSPACE_FILES } from "../vite.js";
+import { startedFiles } from "./build-inputs.js";
+import { chooseScript, type Choice, type ScriptFlag } from "./choice.js";
+import { launchOf } from "./launch.js";
+import { remedyFor, type LeftOut } from "./left-out.js";
+import {
+  changesVariables,
+  commandsOfScript,
+  isPlainCall,
+  isPlainCommand,
+  isPlainRunner,
+  withoutComments,
+} from "./plain.js";
+import {
+  BENCH_SCRIPT,
+  foldersAbove,
+  isBenchmark,
+  MAIN_SCRIPT,
+  namedFiles,
+  type Command,
+  type Run,
+} from "./runs.js";
+import { lineOf } from "./words.js";
+
+export interface StartFlags {
+  readonly script?: ScriptFlag;
+  /** The values of --node-flag. */
+  readonly nodeFlag?: readonly string[] | undefined;
+}
+
+/** The cause goes into records, so it quotes no part of a script. Null if all is understood. */
+export function unknownStart(root: string, suite: string, flags: StartFlags): LeftOut | null {
+  const file = resolve(root, suite);
+  // Only hearsay starts the last two kinds.
+  if (!isFile(file) || isWasmInputs(suite) || SCENARIO_FILE.test(suite)) return null;
+  const cause = causeOf(root, file, flags);
+  if (cause === null) return null;
+  const names = new Set(
+    chooseScript(root, suite, undefined).candidates.map(({ script }) => script),
+  );
+  const safe = [...names]
+    .filter((script) => causeOf(root, file, { ...flags, script }) === null)
+    .map((script) => `--script ${shellWord(script)}`);
+  return { file: suite, cause, remedy: remedyFor(suite, safe) };
+}
+
+function causeOf(root: string, file: string, { script, nodeFlag = [] }: StartFlags): string | null {
+  const choice = chooseScript(root, file, script);
+  const { run, candidates } = choice;
+  const option = ignoredVitestOption(root, file, run);
+  if (option !== undefined) return `hearsay does not apply Vitest's ${option}`;
+  if (script === false) return null;
+  const isChosen = run !== null && !run.isInferred;
+  // If nobody has chosen, any of the scripts may be the usual one.
+  for (const each of isChosen ? [run] : candidates) {
+    const launch = launchOf(
+      { ...each, isInferred: !isChosen },
+      root,
+      nodeFlag,
+      isChosen && !!script,
+    );
+    const unfollowed = launch.unfollowed.filter(
+      (part) => part !== lineOf(each.words) || !isPlainCall(each),
+    );
+    const name = shown(each.script);
+    if (unfollowed.length > 0 || inheritsSettings(each))
+      return `script ${name} could not be followed`;
+    if (each.isIndirect && !namedFiles(each).every((runner) => isPlainRunner(runner, file)))
+      return `the runner of script ${name} may give it settings`;
+    const lacksConditions =
+      each.script !== run?.script && launch.flags.some((flag) => flag.startsWith("--conditions"));
+    if (launch.withheld.length > 0 || lacksConditions)
+      return `script ${name} has settings that apply only on request`;
+  }
+  const other = otherStarter(root, file, choice, script);
+  return other === undefined ? null : `script ${shown(other)} could not be followed`;
+}
+
+/** Whether an earlier command of the script prepares variables, as `. ./test.sh` or `cp .env.test .env` does. */
+function inheritsSettings(run: Run): boolean {
+  const commands = commandsOfScript(run.folder, run.script);
+  const at = commands.findIndex(({ line }) => line === run.line);
+  // A command without words only assigns. The run has its variables if they were exported.
+  const isLost = ({ words, variables }: Command): boolean =>
+    words.length === 0 && variables.some(({ raw }) => !lineOf(run.variables).includes(raw));
+  return commands
+    .slice(0, at)
+    .some((each) => !isBenchmark(each) && (changesVariables(each) || isLost(each)));
+}
+
+/** The name of a script that may start the file with settings, through a program that is not followed. */
+function otherStarter(
+  root: string,
+  file: string,
+  { run, candidates }: Choice,
+  flag: string | undefined,
+): string | undefined {
+  const isChosen = run !== null && !run.isInferred;
+  const isLikely = (name: string): boolean =>
+    (flag && isChosen ? name === flag : MAIN_SCRIPT.test(name)) ||
+    (candidates.length === 0 && (BENCH_SCRIPT.test(name) || /\bbench/.test(name)));
+  const mayStart = (name: string, command: Command): boolean =>
+    (isLikely(name) && !isBenchmark(command)) || (!isChosen && mentions(command, file));
+  return foldersAbove(file, root).flatMap((folder) =>
+    Object.keys(manifestIn(folder).scripts ?? {})
+      .filter((name) => !candidates.some((each) => each.folder === folder && each.script === name))
+      .filter((name) =>
+        commandsOfScript(folder, name).some(
+          (command) =>
+            mayStart(name, command) &&
+            !isPlainCommand(command, folder, file) &&
+            !hasStartedHearsay(name, command),
+        ),
+      ),
+  )[0];
+}
+
+/** Whether a command, or the file that it starts, names the benchmark after a runtime or an import. */
+function mentions(command: Command, file: string): boolean {
+  const { cwd, words } = command;
+  const text = lineOf(words);
+  const name = parse(file).name.replace(/\W/g, "\\$&");
+  const start = new RegExp(
+    `\\b(node|tsx|bun|deno|vitest|import|require|fork|execPath)\\b.*[\\s"'/]${name}[."']`,
+  );
+  const texts = [text, ...startedFiles(cwd, [{ folder: cwd, text }]).values()];
+  // The name of bench/sort.js may also be that of a source.
+  const context = file.includes(".bench") ? "" : parse(parse(file).dir).name;
+  const isForVitest = toolOf(file).host === "vitest";
+  return texts.some(
+    (each) =>
+      (start.test(each) && each.includes(context)) ||
+      (isForVitest && !isBenchmark(command) && /\bvitest\b.* bench\b/.test(each)),
+  );
+}
+
+/** In `dotenv -- hearsay gate`, this process has got the settings. */
+function hasStartedHearsay(script: string, { words }: Command): boolean {
+  return (
+    process.env["npm_lifecycle_event"] === script && words.some(({ text }) => text === "hearsay")
+  );
+}
+
+/** Reads only the text of the configurations. Loading checks the same again, for what a package or a plugin adds. */
+function ignoredVitestOption(root: string, file: string, run: Run | null): string | undefined {
+  if (toolOf(file).host !== "vitest") return undefined;
+  const folders = foldersAbove(file, root);
+  const named = run && launchOf(run, root, [], false).config?.config;
+  // Vitest reads the configuration of the folder in which it starts, and hearsay the nearest.
+  const read = [folders.find((folder) => configIn(folder)), run?.cwd ?? root];
+  const configs = named ? [named] : read.flatMap((folder) => (folder && configIn(folder)) ?? []);
+  const workspaces = folders.flatMap((folder) => configIn(folder, WORKSPACE_FILES) ?? []);
+  const hasVite = viteProjectAt(root, file) !== null;
+  return [...configs, ...workspaces].flatMap((config) => {
+    const isLoaded = hasVite && config === configs[0];
+    const options = isLoaded ? /\bglobalSetup\b/ : /\b(globalSetup\b|setupFiles\b|env(?=:))/;
+    return [config, ...importedFiles(config).filter(isFile)].flatMap(
+      (each) => options.exec(withoutComments(sourceText(each)))?.[0] ?? [],
+    );
+  })[0];
+}
