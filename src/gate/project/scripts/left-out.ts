@@ -27,6 +27,6 @@ export function remedyFor(suite: string, safe: readonly string[] = []): string {
   const first =
     safe.length > 0
       ? `Pass ${safe.join(" or ")}. ${bare} omits`
-      : `Give the settings yourself, as in: dotenv -e .env.test -- npx hearsay gate ${bare}. The flags alone omit`;
+      : `Put its settings into .env.test, and run: dotenv -e .env.test -- npx hearsay gate ${bare}. The flags alone omit`;
   return `${first} the settings, which may protect your data`;
 }

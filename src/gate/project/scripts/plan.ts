@@ -95,7 +95,7 @@ export function guardedAmong(found: readonly string[]): readonly string[] {
   return isInCi() ? [] : found;
 }
 
-export const NO_KNOWN_START = "hearsay cannot start any benchmark as your project does";
+export const NO_KNOWN_START = "no benchmark can be started as your project starts it";
 
 /** Leaves out the guarded files that the project in `root` starts in a way that hearsay does not fully understand. */
 export function withKnownStarts<T extends PlannedFiles>(
