@@ -3,6 +3,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { columnRank } from "../../src/report/documents/sweep/titles.js";
+import { sweepContent } from "../../src/report/documents/sweep/document.js";
+import type { SweepRecord } from "../../src/records/sweep/record.js";
 import table from "../../src/report/documents/sweep/titles.json" with { type: "json" };
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
@@ -26,4 +28,29 @@ it("puts the columns of later measures last, in the order of titles.json", () =>
   expect(["third", "second", "busiestLoad", "timeTo100"].sort((a, b) => rank(a) - rank(b))).toEqual(
     ["busiestLoad", "timeTo100", "second", "third"],
   );
+});
+
+it.each([
+  ["replica-sync --preset public-p2p --max-rounds 20", "Share repaired by trees"],
+  ["swim-basic --crash 1@2s --max-rounds 3", "Time until all know of a crash"],
+  ["push --max-rounds 2", "Time until 50 % know"],
+])("no headline removes a column of %s", async (flags, title) => {
+  const line = `run ${flags} --nodes 30,40 --trials 2 --backend wasm --json --no-report`;
+  const record = JSON.parse(
+    (await hearsayHere(line.split(" "), emptyFolder())).stdout,
+  ) as SweepRecord;
+  const { scenario, measures, runs } = record;
+  const csv = sweepContent([record]).csv();
+  expect(csv.columns).toContain(title);
+  for (const name of [
+    "timeTo90",
+    "coverage",
+    "bytesPerNode",
+    ...Object.keys(measures![scenario.protocol]!),
+  ]) {
+    const led = sweepContent([{ ...record, scenario: { ...scenario, answer: [name] } }]).csv();
+    expect(led.columns.toSorted(), name).toEqual(csv.columns.toSorted());
+    if (Object.hasOwn(runs[0]!.summary, name))
+      expect(csv.rows[0]![csv.columns.indexOf(led.columns[1]!)], name).toBe(led.rows[0]![1]);
+  }
 });
