@@ -272,6 +272,22 @@ describe("a project", () => {
     expect(generate("github", files).text).toContain(warning);
   });
 
+  it.each([
+    ["", "", true],
+    ["pnpm@11.0.0", "allowBuilds:\n  esbuild: set this to true or false", true],
+    ["pnpm@10.0.0", "", false],
+    ["pnpm@12.0.0", "allowBuilds:\n  esbuild: true", false],
+    ["", "allowBuilds: { esbuild: false }", false],
+    ["", "dangerouslyAllowAllBuilds: true", false],
+  ])("with %j and %j is told to allow esbuild: %s", (packageManager, settings, isTold) => {
+    const { text } = generate("github", {
+      "package.json": { ...USES, packageManager },
+      "pnpm-lock.yaml": "",
+      ...(settings !== "" && { "pnpm-workspace.yaml": settings }),
+    });
+    expect(text.includes("--allow-build=esbuild")).toBe(isTold);
+  });
+
   it.each(["file:vendor/hearsay.tgz", "~0.1.0", "github:owner/hearsay"])(
     "is not warned of %s",
     (source) => {
