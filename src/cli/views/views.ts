@@ -4,6 +4,7 @@ import { checkChoice } from "../../shared/check.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import type { Overlay, ViewsRecord, ViewTrial } from "../../records/views/record.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
+import { checkOverlayFits } from "../../simulator/network/overlay-fit.js";
 import { OVERLAY_NAMES, OVERLAYS } from "../../library/views/presets.js";
 import { pathSourcesOf } from "../../library/views/trial.js";
 import { recordHead, recordTargets, recordResult } from "../frame/record.js";
@@ -31,6 +32,9 @@ export async function runViews(
   const topic = namedByUser.length === 0 ? "all" : overlayNames.join("-");
   const targets = recordTargets("views", topic, flags);
   const { nodes, rounds, crash, heal, trials, seed } = flags;
+  // Each backend has its own memory, and measuring needs the links in both directions.
+  const copies = { rows: backends.length, lists: backends.length, graph: 2 };
+  for (const name of overlayNames) await checkOverlayFits(name, nodes, undefined, copies);
   const work = { names: overlayNames, nodes, rounds, crash, heal, trials, seed, backends };
   const { overlays, isComplete } = await context.watch(async (watched) => ({
     overlays: await runInThread(work, watched),

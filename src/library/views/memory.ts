@@ -30,7 +30,7 @@ import type { ViewSettings } from "./options.js";
 /** A SCAMP row holds only the headers of the node's two linked lists. See assembly/views/lists.ts. */
 const SCAMP_ROW_BYTES = 16;
 /** The capacity of one chunk of a SCAMP list. */
-export const IDS_PER_CHUNK = 15;
+const IDS_PER_CHUNK = 15;
 /** A HyParView row starts with two u32 words: the sizes of its active and its passive view. */
 export const HYPARVIEW_HEADER_BYTES = 8;
 const ID_BYTES = 4;
@@ -66,6 +66,18 @@ export function rowLayout({ protocol, view, parameters }: ViewSettings): RowLayo
   const idsBytes = ID_BYTES * slots;
   const agesBytes = roundUp(AGE_BYTES * view, VECTOR_BYTES);
   return { rowBytes: idsBytes + agesBytes, slots, agesOffset: idsBytes };
+}
+
+/** The expected number of peers in a view. In SCAMP it grows to about (copies + 1) ln n. */
+export function meanViewSize({ protocol, view, nodes, parameters }: ViewSettings): number {
+  const [copies = 0] = parameters;
+  return protocol === "scamp" ? (copies + 1) * Math.log(nodes) : view;
+}
+
+/** The room that SCAMP needs, in ids. Each node has two lists, whose last chunks may be almost empty. */
+export function listIds(settings: ViewSettings): number {
+  if (settings.protocol !== "scamp") return 0;
+  return 2 * settings.nodes * (meanViewSize(settings) + IDS_PER_CHUNK);
 }
 
 /** Values to write into the context, each with the index of its word. The imported constants name those indexes. */

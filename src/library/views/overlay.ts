@@ -3,8 +3,20 @@
  * and the state from which a trial continues.
  */
 import { NO_PEER } from "../../../assembly/views/context.js";
-import { HYPARVIEW_HEADER_BYTES, rowLayout, rowWords, type ContextWords } from "./memory.js";
-import { checkOptions, type PeerSamplingOptions, type ViewProtocol } from "./options.js";
+import {
+  HYPARVIEW_HEADER_BYTES,
+  listIds,
+  meanViewSize,
+  rowLayout,
+  rowWords,
+  type ContextWords,
+} from "./memory.js";
+import {
+  checkOptions,
+  type PeerSamplingOptions,
+  type ViewProtocol,
+  type ViewSettings,
+} from "./options.js";
 import { OVERLAYS, type OverlayName } from "./presets.js";
 import { PeerSamplingService } from "./service.js";
 
@@ -79,10 +91,7 @@ export function viewRules(
   nodes: number,
   view: number | undefined,
 ): ViewRules | undefined {
-  const settings = checkOptions({
-    ...resizePreset(name, nodes, view),
-    nodes,
-  } as PeerSamplingOptions);
+  const settings = settingsOf(name, nodes, view);
   const { protocol } = settings;
   if (protocol === "scamp") return undefined;
   return {
@@ -93,6 +102,25 @@ export function viewRules(
     rounds: ROUNDS,
     wire: protocol === "hyparview" ? TCP_WIRE_BYTES : UDP_WIRE_BYTES,
   };
+}
+
+/** The expected bytes of all rows, of SCAMP's lists, and of the graph that the views form. */
+export function overlayBytes(
+  name: OverlayName,
+  nodes: number,
+  view: number | undefined,
+): { readonly rows: number; readonly lists: number; readonly graph: number } {
+  const settings = settingsOf(name, nodes, view);
+  const idBytes = Uint32Array.BYTES_PER_ELEMENT;
+  return {
+    rows: nodes * rowLayout(settings).rowBytes,
+    lists: idBytes * listIds(settings),
+    graph: idBytes * nodes * (meanViewSize(settings) + 1),
+  };
+}
+
+function settingsOf(name: OverlayName, nodes: number, view: number | undefined): ViewSettings {
+  return checkOptions({ ...resizePreset(name, nodes, view), nodes } as PeerSamplingOptions);
 }
 
 /** Adds the graph that the views form. */

@@ -56,6 +56,9 @@ export function readEnvironment(): Environment {
   return { ...texts, cores: 1, memoryBytes: 0, commit: null, dirty: null, flags: [] };
 }
 
+/** Stub for src/shared/free-memory.ts. A browser does not tell how much is free. */
+export const checkFreeMemory = (): void => undefined;
+
 /** Stub for node:os. Trials in the browser are single-threaded. */
 export const availableParallelism = (): number => 1;
 

@@ -25,6 +25,7 @@ import { LATENCY_MS_MAX, NETWORK, RUN, type NetworkValues } from "../settings/ta
 import { inhabitedPlaces, placesFromCities } from "./cities.js";
 import { buildCsr, components, csrBytes, type Components } from "./csr.js";
 import { readEdgeList } from "./edge-list.js";
+import { checkOverlayFits } from "./overlay-fit.js";
 import { distanceLatency } from "./geography.js";
 import {
   PARETO_MS_MIN,
@@ -144,9 +145,15 @@ async function buildForFirstSeed(
   const fixedSeed = spec.graphSeed === undefined ? {} : { graphSeed: reader.number("graphSeed") };
   const seed = fixedSeed.graphSeed ?? firstSeed;
   const topologyOf = await topologyBuilder(spec, reader, nodes);
-  const overlay = isOverlay(spec.topology)
-    ? await firstOverlay?.(spec.topology, nodes, seed, viewSizeOf(spec, reader, nodes), onRound)
-    : undefined;
+  let overlay: BuiltOverlay | undefined;
+  if (isOverlay(spec.topology)) {
+    const view = viewSizeOf(spec, reader, nodes);
+    // Threads share their rows, whereas `buildOverlay` copies them. `topologyOfOverlay` holds the links as sources, as
+    // targets and in its result, which has both directions of an undirected link.
+    const copies = { rows: firstOverlay ? 1 : 2, lists: 1, graph: spec.directed === false ? 4 : 3 };
+    await checkOverlayFits(spec.topology, nodes, view, copies);
+    overlay = await firstOverlay?.(spec.topology, nodes, seed, view, onRound);
+  }
   const topology = topologyOf({ seed, onRound, overlay });
   const latency = latencyOf(spec, reader, topology.part, firstSeed);
   const zones = zonesOf(reader, topology.part.nodes);
