@@ -21,7 +21,7 @@ const FILES: Readonly<Record<string, string | Uint8Array>> = {
     "name: a\nprotocol: push\nnetwork: { latency: constant, latencyMs: 5 }\nclock: { kind: round }\n",
   "period.yaml": "name: a\nprotocol: push\nclock: { kind: event, tickMs: 3, periodMs: 200 }\n",
   "broken.json": '{ "name": ',
-  "enum.ts": 'enum A { x }\nexport default { name: "a", protocol: "push" };\n',
+  "enum.ts": 'enum A { x y }\nexport default { name: "a", protocol: "push" };\n',
   "broken-line.txt": "0 1\n1 2\n2\n",
   "no-edges.txt": "",
   "empty.gz": "",
@@ -99,7 +99,7 @@ const CASES: readonly (readonly [command: string, message: RegExp])[] = [
     /period\.yaml:3: clock\.periodMs must be a multiple of the tick length \(3 ms\)/,
   ],
   ["run broken.json", /broken\.json is not valid JSON/],
-  ["run enum.ts", /enum\.ts uses TypeScript that Node cannot strip/],
+  ["run enum.ts", /enum\.ts:1: /],
   ["run push --nodes 100 --out ''", /--out must be a folder, got ""/],
   ["run push --nodes 100 --out a-file", /--out must be a writable folder, got "a-file"/],
   ["run push --nodes 100 --out a-file/deeper", /--out must be a writable folder/],
@@ -133,7 +133,7 @@ const CASES: readonly (readonly [command: string, message: RegExp])[] = [
 ];
 
 /**
- * These run in a real process: one to test the exit path of all commands, and one that Node itself
+ * These run in a real process: one to test the exit path of all commands, and one that the loader
  * refuses.
  */
 const OWN_PROCESS = new Set(["run psuh", "run enum.ts"]);

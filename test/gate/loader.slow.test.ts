@@ -156,6 +156,11 @@ const USES = [
     line: `${RUN} sampling=./sampler.ts`,
     text: "export const create = () => {}, peers = (node: number) => [(node + 1) % 50];",
   },
+  {
+    file: "scenario.ts",
+    line: "run scenario.ts --trials 1 --backend wasm --no-report",
+    text: "export default { name: 'a', protocol: 'push', nodes: 50 };",
+  },
 ];
 
 function run(repository: Repository, line: string) {
@@ -163,12 +168,15 @@ function run(repository: Repository, line: string) {
 }
 
 describe.for(USES)("$file", ({ file, line, text }) => {
-  it("loads every form", async () => {
+  it("loads every form, and warns once of the unreadable tsconfig.json", async () => {
     const { code, stderr } = await run(
       projectWithForms({ [file]: `import "./forms";\n${text}` }),
       line,
     );
     expect(code, stderr).toBe(0);
+    expect(stderr.match(/warning: .*tsconfig.json/g)).toEqual([
+      "warning: an unreadable tsconfig/tsconfig.json",
+    ]);
   });
 
   it.for(sample(["ts", "js", "json"], 1))(
@@ -183,6 +191,17 @@ describe.for(USES)("$file", ({ file, line, text }) => {
       expect(stderr).not.toContain("--build");
     },
   );
+});
+
+it("warns of a missing `extends` that keeps only the base from loading", async () => {
+  const repository = new Repository({
+    "tsconfig.json": '{ "extends": "./base.json" }',
+    "lib.ts": "export const one = 1;",
+    "a.bench.ts": benchOf({ run: "() => lib.one" }, "@/lib"),
+  });
+  repository.write({ "base.json": tsconfig({ paths: { "@/*": ["./*"] } }) });
+  const { stderr } = await run(repository, `${COUNT} a.bench.ts`);
+  expect(stderr).toMatch(/warning: tsconfig\.json .*base\.json/);
 });
 
 /** Four lines, which esbuild turns into another number. */

@@ -1,7 +1,7 @@
 /** `hearsay wasm --engine` in real engines. No time is asserted. */
 import { execFileSync, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { globSync, statSync, truncateSync } from "node:fs";
+import { globSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -225,11 +225,16 @@ it.each(BROWSERS)("ends $engine after kill -9, and sweeps its folder later", asy
 });
 
 it.for(ENGINES.filter(({ engine }) => engine === "bun"))("records Bun as the runtime", (bun) => {
+  const cwd = emptyFolder();
+  writeFileSync(
+    join(cwd, "a.ts"),
+    'enum P { a = "push" }\nexport default { name: "a", protocol: P.a };',
+  );
   const args = [
     artifact("cli/main.js"),
-    ..."run push --nodes 99 --trials 1 --no-report --json".split(" "),
+    ..."run a.ts --nodes 99 --trials 1 --no-report --json".split(" "),
   ];
-  const printed = execFileSync(bun.program, args, { cwd: emptyFolder(), stdio: "pipe" });
+  const printed = execFileSync(bun.program, args, { cwd, stdio: "pipe" });
   const { environment } = JSON.parse(String(printed)) as { environment: Environment };
   expect(environment).toMatchObject({ node: "", v8: "", bun: bun.version });
   expect(machineLine(environment)).toMatch(/^Bun \d/);

@@ -1,6 +1,6 @@
 /**
- * The module hooks that load users' benchmarks, wasm-inputs, filters and samplers. Each file stays a module of its own,
- * with native imports, so nothing stands between the timed code and what it calls.
+ * The module hooks that load users' benchmarks, wasm-inputs, filters, samplers and scenarios. Each file stays a module
+ * of its own, with native imports, so nothing stands between the timed code and what it calls.
  */
 import { readFileSync } from "node:fs";
 import nodeModule, {

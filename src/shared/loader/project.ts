@@ -1,7 +1,8 @@
 /** What tsconfig.json means for a user's file: the compiler's options, and the files that its imports name. */
 import { dirname, resolve } from "node:path";
-import { createPathsMatcher, getTsconfig, type TsConfigJson } from "get-tsconfig";
-import { isFile } from "../paths.js";
+import { createPathsMatcher, findTsconfig, parseTsconfig, type TsConfigJson } from "get-tsconfig";
+import { isFile, relativePath } from "../paths.js";
+import { loaderWarnings } from "./warnings.js";
 
 export const TYPESCRIPT = /\.([cm]?ts|[jt]sx)$/;
 const ENDINGS = [".ts", ".tsx", ".js", ".jsx", ".mts", ".mjs", ".json"];
@@ -12,6 +13,7 @@ interface Project {
   readonly options?: CompilerOptions | undefined;
   /** The absolute paths for a specifier, by `paths` or else by `baseUrl`. */
   readonly pathsOf?: ((specifier: string) => string[]) | null;
+  readonly warning?: string;
 }
 
 /** By folder. */
@@ -20,16 +22,22 @@ const projects = new Map<string, Project>();
 export function projectOf(file: string): Project {
   const folder = dirname(file);
   if (!projects.has(folder)) projects.set(folder, readProject(folder));
-  return projects.get(folder)!;
+  const project = projects.get(folder)!;
+  if (project.warning !== undefined) loaderWarnings.add(project.warning);
+  return project;
 }
 
 function readProject(folder: string): Project {
+  const path = findTsconfig(folder);
+  if (path === undefined) return {};
   try {
-    const found = getTsconfig(folder);
-    return { options: found?.config.compilerOptions, pathsOf: found && createPathsMatcher(found) };
-  } catch {
+    const config = parseTsconfig(path);
+    return { options: config.compilerOptions, pathsOf: createPathsMatcher({ path, config }) };
+  } catch (error) {
     // It may extend a package that is not installed. Node would run the file all the same.
-    return {};
+    return {
+      warning: `${relativePath("", path)} is ignored, so class fields, decorators and paths may differ from your build: ${(error as Error).message}`,
+    };
   }
 }
 

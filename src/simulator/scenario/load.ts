@@ -11,6 +11,8 @@ import { InputError } from "../../shared/errors.js";
 import { KERNELS, isFilterPath } from "../../shared/filter-file.js";
 import { isMapping } from "../../shared/json.js";
 import { pathLabel, readTextFile, reading } from "../../shared/text/file.js";
+import { announceWarnings } from "../../shared/step-findings.js";
+import { takeLoaderWarnings } from "../../shared/loader/warnings.js";
 import type { SettingsLayer } from "./layer.js";
 import type { FieldPath, ScenarioSettings } from "./schema.js";
 
@@ -148,20 +150,27 @@ function withoutKeys(value: unknown, keys: readonly string[]): unknown {
   return Object.fromEntries(Object.entries(value).filter(([key]) => !unwanted.has(key)));
 }
 
+async function importScenario(url: string): Promise<unknown> {
+  // Bun has no module hooks, and compiles TypeScript itself.
+  if ("bun" in process.versions) return import(url);
+  const { importScript, registerLoader } = await import("../../shared/loader/hooks.js");
+  const loader = registerLoader();
+  try {
+    return await importScript(url);
+  } finally {
+    loader.deregister();
+    announceWarnings(takeLoaderWarnings());
+  }
+}
+
 async function readModule(file: string): Promise<ParsedFile> {
   // Report a missing file in the usual words, rather than as a failed import.
   reading(pathLabel(file), () => statSync(file));
   let module: { readonly default?: unknown };
   try {
-    module = (await import(pathToFileURL(resolve(file)).href)) as typeof module;
+    module = (await importScenario(pathToFileURL(resolve(file)).href)) as typeof module;
   } catch (error) {
-    const code = (error as NodeJS.ErrnoException).code;
-    if (code === "ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX") {
-      throw new InputError(
-        `${file} uses TypeScript that Node cannot strip (enum, namespace, parameter properties): ` +
-          "use plain types only",
-      );
-    }
+    if (error instanceof InputError) throw error;
     throw new InputError(`${file} cannot be loaded: ${firstLine(error)}`);
   }
   const content: unknown = module.default;

@@ -3,6 +3,7 @@ import { fork, type ChildProcess, type ForkOptions } from "node:child_process";
 import { artifact } from "../../../shared/artifacts.js";
 import { TrialFailure } from "../../../shared/errors.js";
 import { isolatedEnv } from "../../../shared/git-env.js";
+import { announceWarnings, type Warnings } from "../../../shared/step-findings.js";
 import { withOriginalPaths } from "../../sides/copies/origins.js";
 
 /**
@@ -51,7 +52,8 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
 
   constructor(child: ChildProcess) {
     this.#child = child;
-    child.on("message", (reply: Reply) => {
+    child.on("message", (reply: Reply & { readonly warnings?: Warnings }) => {
+      if (reply.warnings !== undefined) announceWarnings(reply.warnings);
       const waiting = this.#waiting;
       this.#waiting = undefined;
       if (reply.failure === undefined) waiting?.resolve(reply);

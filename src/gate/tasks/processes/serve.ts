@@ -1,7 +1,8 @@
 /** Connects a timing process to its parent. child.ts loads this file through the cache of bytecode. */
+import { takeLoaderWarnings } from "../../../shared/loader/warnings.js";
 import { VariantServer } from "./variant-server.js";
 import { compileLogFlags } from "../timer/compile-log.js";
-import type { Request, SuiteLoader } from "./messages.js";
+import type { Reply, Request, SuiteLoader } from "./messages.js";
 import { exit } from "../suites/script.js";
 import { watchInstances } from "../timer/tiers.js";
 
@@ -15,11 +16,15 @@ if (process.env["HEARSAY_PROBE"] === "1") {
   process.execArgv = process.execArgv.filter((flag) => !compileLogFlags.includes(flag));
 }
 
+function send(reply: Reply): void {
+  process.send!({ ...reply, warnings: takeLoaderWarnings() });
+}
+
 process.on("message", (request: Request & SuiteLoader) => {
-  void server.answer(request).then(
-    (reply) => process.send!(reply),
-    (error: unknown) =>
-      process.send!({ failure: String((error as Error | null)?.message ?? error) }),
-  );
+  void server
+    .answer(request)
+    .then(send, (error: unknown) =>
+      send({ failure: String((error as Error | null)?.message ?? error) }),
+    );
 });
 process.on("disconnect", () => void server.close().finally(() => exit(0)));

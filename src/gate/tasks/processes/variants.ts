@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { TaskFacts } from "../../../records/timing/task-facts.js";
 import { artifact } from "../../../shared/artifacts.js";
+import { loaderWarnings } from "../../../shared/loader/warnings.js";
 import type { TimedVariant } from "../timer/block-timer.js";
 import { canaries } from "../timer/canaries.js";
 import { isProgram, type VariantSource, type SuiteLoader } from "./messages.js";
@@ -111,7 +112,7 @@ async function openTask(
     loader: typeof loader.vite === "string" ? "vite" : "node",
     group: [...batch.path],
     name: variant.name,
-    notes: [...batch.notes(), ...warmUpNotes],
+    notes: [...batch.notes(), ...warmUpNotes, ...loaderWarnings],
     returnsNothing: variant.returnsNothing,
     isEmpty: false,
     ...(variant.isTimedAlone && { isTimedAlone: true }),
