@@ -4,7 +4,9 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { emptyFolder } from "../cli/hearsay.js";
 import { onlyInFull } from "../sample.js";
-import { benchOf, Repository } from "./repository.js";
+import { benchOf, Repository, skipStages } from "./repository.js";
+
+skipStages("usage", "check");
 
 const BENCH = benchOf({ run: "() => lib.run()" });
 const loop = (passes: number): string =>

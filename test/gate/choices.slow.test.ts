@@ -5,7 +5,9 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { onlyInFull } from "../sample.js";
-import { benchOf, Repository, type Files } from "./repository.js";
+import { benchOf, keepStages, Repository, skipStages, type Files } from "./repository.js";
+
+skipStages("usage", "check");
 
 const COUNT = ["--base", "HEAD~1", "--count"];
 const COPY = "node -e \"fs.cpSync('src', 'lib', { recursive: true })\"";
@@ -52,6 +54,7 @@ it("adds the scripts' files with their arguments, repeats no row, and only warns
 });
 
 it("in CI, does not pass changed code whose script it cannot follow", async () => {
+  keepStages("check");
   const lib = (passes: number): string =>
     `export const task = () => process.env.WIDE ? run() : 0;\n${spin(passes)}`;
   const repository = new Repository({
@@ -76,6 +79,7 @@ it.each([
   ["left.txt", 1],
   ["notes.txt", 3],
 ])("builds without what the first attempt got or wrote, such as %s", async (written, checkouts) => {
+  keepStages("usage", "check");
   const log = join(emptyFolder(), "log");
   const step = `node -e "fs.appendFileSync(process.env.STEP_LOG, 'step')"`;
   const repository = slowed({
@@ -147,6 +151,7 @@ it("makes the same choices in bisect and history", async (context) => {
 });
 
 it("builds a package's stale output, and runs its benchmark in its folder", async () => {
+  keepStages("check");
   const repository = slowed(
     {
       ".gitignore": "node_modules",
@@ -162,6 +167,7 @@ it("builds a package's stale output, and runs its benchmark in its folder", asyn
 });
 
 it("runs ChainSafe's benchmarks with their hooks and setup files, without that tool", async () => {
+  keepStages("check");
   const repository = slowed({
     "package.json": manifest({
       benchmark: "benchmark --config .benchrc.yaml --persist true 'test/perf/*.test.js'",

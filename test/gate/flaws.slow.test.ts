@@ -6,8 +6,10 @@ import { packageRoot } from "../../src/shared/artifacts.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { sample } from "../sample.js";
 import { projectWith } from "./project.js";
-import { benchOf, Repository } from "./repository.js";
+import { benchOf, Repository, skipStages } from "./repository.js";
 import { symlinkSync } from "node:fs";
+
+skipStages("usage");
 
 const LIB = `
 export { pbkdf2, pbkdf2Sync } from "node:crypto";

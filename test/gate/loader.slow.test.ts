@@ -6,7 +6,9 @@ import { declaredSuites } from "../../src/gate/tasks/suites/list.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { EXACT } from "../filters/project.js";
 import { sample } from "../sample.js";
-import { benchOf, Repository, type Files } from "./repository.js";
+import { benchOf, keepStages, Repository, skipStages, type Files } from "./repository.js";
+
+skipStages("usage", "check");
 
 const tsconfig = (compilerOptions: object): string => JSON.stringify({ compilerOptions });
 const TYPES = "export interface Shape { size: number }\nexport const seven = 7;";
@@ -214,6 +216,7 @@ it("names the user's line of an error in a compiled file", async () => {
 });
 
 it("counts the steps of plain JavaScript at the user's line, and compiles a file once", async () => {
+  keepStages("usage", "check");
   const cache = emptyFolder();
   vi.stubEnv("XDG_CACHE_HOME", cache);
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -274,6 +277,7 @@ it.for([
 });
 
 it("runs the files of @dapplion/benchmark with Mocha's globals", async () => {
+  keepStages("check");
   const lib = (passes: number): Files => ({
     "a.ts": `export function run() { let n = 0; for (let i = 0; i < ${passes}; i++) n += 2; return n > 0; }`,
   });

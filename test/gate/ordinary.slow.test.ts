@@ -1,6 +1,8 @@
 /** Commits and projects that ended without a verdict, or with a wrong cause. */
 import { expect, test } from "vitest";
-import { benchOf, Repository } from "./repository.js";
+import { benchOf, Repository, skipStages } from "./repository.js";
+
+skipStages("usage", "check");
 
 const BENCH = benchOf({ run: "() => lib.run()" });
 

@@ -4,7 +4,9 @@ import { readFileSync, renameSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { sample } from "../sample.js";
-import { benchOf, Repository } from "./repository.js";
+import { benchOf, keepStages, Repository, skipStages } from "./repository.js";
+
+skipStages("usage", "check");
 
 const json = JSON.stringify;
 const spin = (passes: number): string =>
@@ -20,6 +22,7 @@ async function counted(repository: Repository): Promise<[number, ...string[]]> {
 }
 
 it("applies the patches of each commit to packages of its own, and leaves the user's alone", async () => {
+  keepStages("usage", "check");
   const patcher = `import fs from "node:fs";
     for (const name of fs.globSync("patches/*")) fs.copyFileSync(name, "node_modules/dep/index.js");`;
   const repository = new Repository({

@@ -5,7 +5,9 @@ import { expect, it } from "vitest";
 import { factsTable } from "../../src/report/documents/timing/tables.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { onlyInFull } from "../sample.js";
-import { benchOf, Repository } from "./repository.js";
+import { benchOf, keepStages, Repository, skipStages } from "./repository.js";
+
+skipStages("usage", "check");
 
 const COUNT = ["--base", "HEAD~1", "--count"];
 
@@ -155,6 +157,7 @@ export const fresh = async (worker = start()) => (await ask(worker), worker.term
 });
 
 it("keeps the project's build beside the script's step, and knows what a build did not write", async () => {
+  keepStages("check");
   const scripts = {
     build: "node -e \"fs.copyFileSync('src/index.js', 'dist/index.js')\"",
     bench: "node data.js && node a.bench.js",
@@ -201,6 +204,7 @@ it("does not pass a row whose embedded module was not built again", async () => 
 });
 
 it("takes a variant's ignored env file only with --script, and names that on the page", async () => {
+  keepStages("usage", "check");
   const repository = new Repository({
     "package.json": manifest({
       scripts: {

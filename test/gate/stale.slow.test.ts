@@ -3,7 +3,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { sample } from "../sample.js";
-import { benchOf, Repository, type Files } from "./repository.js";
+import { benchOf, Repository, skipStages, type Files } from "./repository.js";
+
+skipStages("usage", "check");
 
 const library = (cost: number): string => `export const COST = ${cost};
 export const run = () => Array.from({ length: 100 * COST }, (_, at) => at).length > 0;

@@ -5,8 +5,10 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { USAGE_FLAGS } from "../../src/gate/measures/usage/messages.js";
 import { pairedContent } from "../../src/report/documents/timing/document.js";
-import { benchOf, Repository } from "./repository.js";
+import { benchOf, Repository, skipStages } from "./repository.js";
 import { onlyInFull } from "../sample.js";
+
+skipStages("check");
 
 const BENCH = benchOf({
   plain: "() => lib.plain()",
