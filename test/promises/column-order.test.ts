@@ -51,6 +51,8 @@ it.each([
     const led = sweepContent([{ ...record, scenario: { ...scenario, answer: [name] } }]).csv();
     expect(led.columns.toSorted(), name).toEqual(csv.columns.toSorted());
     if (Object.hasOwn(runs[0]!.summary, name))
-      expect(csv.rows[0]![csv.columns.indexOf(led.columns[1]!)], name).toBe(led.rows[0]![1]);
+      expect([...csv.rows][0]![csv.columns.indexOf(led.columns[1]!)], name).toBe(
+        [...led.rows][0]![1],
+      );
   }
 });
