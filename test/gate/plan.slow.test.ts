@@ -167,6 +167,27 @@ it("names the source line of a load error, and the doubt about the script", asyn
   expect((await repository.hearsay(...GATE)).stderr).toMatch(/\(src\/b\.ts:4\).*uses bun/);
 });
 
+it("names the source line of a load error in a file for Vitest", async () => {
+  const repository = repositoryOf({
+    "a.bench.ts": 'import "vitest";\nimport "./src/b";',
+    "src/b.ts": 'interface A {\n  a: 1;\n}\n\nthrow new Error("no data");',
+  });
+  expect((await repository.hearsay(...GATE)).stderr).toContain("no data (src/b.ts:5)");
+});
+
+it("keeps the build of a benchmark's package in the flag that allows install scripts", async () => {
+  const member = (more = {}): Files => ({ "p/package.json": manifest({ build: COPY, ...more }) });
+  const repository = repositoryOf(
+    {
+      "package.json": manifest({}, { workspaces: ["p"], devDependencies: { tinybench: "*" } }),
+      "p/a.bench.js": bench("./dist/a.js"),
+      ...member({ postinstall: "patch-package" }),
+    },
+    member(),
+  );
+  expect((await repository.hearsay(...GATE)).stderr).toMatch(/--build .\(cd p && npm run build\)/);
+});
+
 it("ends an unasked build with the budget", async () => {
   const build = 'node -e "setTimeout(() => {}, 1e5)"';
   const repository = repositoryOf({ ...BUILT, "package.json": manifest({ build }) });

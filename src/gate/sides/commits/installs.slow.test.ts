@@ -108,9 +108,9 @@ it.each<[string, Files, Files, boolean[]]>([
   const { folder } = repository;
   const plan = { repository: folder, root: folder, commits, buildInstalls: false, used: ["."] };
   const allowed: boolean[] = [];
-  for (const [ci, buildFlag] of [[""], ["", false], ["", "make"], ["true"]] as const) {
+  for (const [ci, build] of [[""], ["", false], ["", "make"], ["true"]] as const) {
     vi.stubEnv("CI", ci);
-    const [install] = await ownInstalls({ ...plan, ...(buildFlag !== undefined && { buildFlag }) });
+    const [install] = await ownInstalls({ ...plan, flags: { build } });
     allowed.push(install!.omitted === null || install!.scripts.length > 0);
   }
   expect(allowed).toEqual(wanted);
@@ -121,7 +121,9 @@ it("refuses to install packages without their patches", async () => {
   const commits = [repository.commit(UPGRADE), repository.git("rev-parse", "HEAD~1")];
   const { folder } = repository;
   const plan = { repository: folder, root: folder, commits, buildInstalls: false, used: ["."] };
-  await expect(ownInstalls({ ...plan, buildFlag: false })).rejects.toThrow(/patches.*--build/);
+  await expect(ownInstalls({ ...plan, flags: { build: false } })).rejects.toThrow(
+    /patches.*--build/,
+  );
 });
 
 it.each<[string, object, Files, boolean]>([

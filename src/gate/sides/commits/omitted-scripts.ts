@@ -31,8 +31,8 @@ export interface ScriptPlan {
    * comparable, because only the copy may have compiled add-ons or outdated packages.
    */
   readonly commits: readonly string[];
-  /** The value of --build. */
-  readonly buildFlag?: PlanFlags["build"];
+  /** The benchmark files, and the values of --build and --script. */
+  readonly flags?: PlanFlags;
 }
 
 export interface OmittedScripts {
@@ -52,7 +52,7 @@ export async function omittedScripts(
   const [own, ...ofCommits] = await Promise.all(
     [WORKING_TREE, ...plan.commits].map((commit) => buildAt(commit, plan, project, isFresh)),
   );
-  const obstacle = obstacleToInstall(ofCommits, own!, plan.buildFlag);
+  const obstacle = obstacleToInstall(ofCommits, own!, plan.flags?.build);
   if (obstacle === null) return null;
   const { root } = own!;
   const names = [...new Set(ofCommits.flatMap((each) => each.names))];
@@ -60,7 +60,7 @@ export async function omittedScripts(
   // Any --build allows them, except against that setting.
   const build = isIgnored
     ? names.map((name) => `${runnerOf(root)} run ${name}`).join(" && ")
-    : (planOf(process.cwd(), {}).automatic?.line ?? "exit 0");
+    : (planOf(process.cwd(), { ...plan.flags, build: undefined }).automatic?.line ?? "exit 0");
   const patches = ofCommits.some(({ scripts }) =>
     scripts.some(({ text }) => text.includes("patch")),
   );

@@ -165,7 +165,8 @@ class BenchRunner {
     const [error] = node.result?.errors ?? [];
     if (error !== undefined) {
       const message = [...path, error?.message?.split("\n")[0] ?? "it failed"].join(": ");
-      if (!this.#hasRunBench(node)) throw new Error(message);
+      if (!this.#hasRunBench(node))
+        throw Object.assign(new Error(message), { stack: error?.stack });
       this.#collector.note(`${message} (its later benchmarks are skipped)`);
     }
     for (const child of node.tasks ?? []) this.checkErrors(child, [...path, child.name]);

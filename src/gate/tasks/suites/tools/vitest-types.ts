@@ -6,7 +6,9 @@ export interface VitestTask {
   mode: string;
   /** Absent for a test. */
   readonly tasks?: readonly VitestTask[];
-  readonly result?: { readonly errors?: readonly { readonly message?: string }[] };
+  readonly result?: {
+    readonly errors?: readonly { readonly message?: string; readonly stack?: string }[];
+  };
 }
 
 export type Declare = (name: string, body: (context: { task: VitestTask }) => unknown) => void;
