@@ -31,7 +31,7 @@ const ANY_TOOL: Readonly<Record<string, Way>> = {
   expansion: (start, value) => [`DB=\${UNSET:-${value}} ${start}`],
   substitution: (start) => [`export $(cat settings) && ${start}`],
   source: (start) => [`set -a && . ./settings && ${start}`],
-  wrapper: (start) => [`./node_modules/dotenv -e settings -- ${start}`],
+  wrapper: (start) => [`./node_modules/dotenv -o -e settings -- ${start}`],
   subshell: (start, value) => [`sh -c 'DB=${value} ${start}'`],
   "shell script": (start, value) => ["sh run.sh", { "run.sh": `DB=${value} ${start}` }],
 };
@@ -61,6 +61,10 @@ const IN_VITEST: Readonly<Record<string, Way>> = {
       ...vitestConfig({ globalSetup: "./setup.js" }),
       "setup.js": `export default () => { ${sets(value)} };`,
     },
+  ],
+  "configuration's code": (start, value) => [
+    start,
+    { "vitest.config.js": `${sets(value)}\nexport default {};` },
   ],
   "shared configuration": (start, value) => [
     start,

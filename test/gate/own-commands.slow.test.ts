@@ -10,8 +10,8 @@ import { commitsOf, FILE, shapesOf, type Shape } from "./generated-projects.js";
 import { Repository } from "./repository.js";
 
 const GATE = ["gate", "--base=HEAD~1", "--count", "--no-report"];
-/** It does what `dotenv -e FILE -- COMMAND` of dotenv-cli does. */
-const DOTENV = '#!/bin/sh\nset -a; . "./$2"; shift 3; exec "$@"';
+/** It does what `dotenv -o -e FILE -- COMMAND` of dotenv-cli does. */
+const DOTENV = '#!/bin/sh\nset -a; . "./$3"; shift 4; exec "$@"';
 
 /** Installs the project, and runs its own commands. */
 function projectOf(shape: Shape) {
@@ -73,10 +73,14 @@ it.for(sample(shapesOf(testSeed), 5))(
     // The first advice runs the file with its setting.
     expect(stderr).toContain(FILE);
     const [, flags, prefixed] =
-      /Pass (--script [\w:]+)|dotenv -e \.env\.test -- npx hearsay gate (.*?)\. /.exec(stderr)!;
+      /Pass (--script [\w:]+)|npx dotenv-cli -o -e \.env\.test -- npx hearsay gate (.*?)\. /.exec(
+        stderr,
+      )!;
     const hearsay = `"${process.execPath}" "${join(packageRoot, "dist/cli/main.js")}" ${GATE.join(" ")}`;
     run(
-      flags ? `${hearsay} ${flags}` : `node_modules/dotenv -e settings -- ${hearsay} ${prefixed}`,
+      flags
+        ? `${hearsay} ${flags}`
+        : `node_modules/dotenv -o -e settings -- ${hearsay} ${prefixed}`,
     );
     expect(takeLog().filter((line) => line.startsWith("users"))).toEqual([`users ${value}`]);
   },

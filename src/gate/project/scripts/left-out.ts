@@ -24,9 +24,10 @@ export function leftOutLines(files: readonly LeftOut[]): string[] {
  */
 export function remedyFor(suite: string, safe: readonly string[] = []): string {
   const bare = `--suite ${shellWord(suite)} --no-script`;
+  // Without -o, a variable of the user's shell would win over the file's.
   const first =
     safe.length > 0
       ? `Pass ${safe.join(" or ")}. ${bare} omits`
-      : `Put its settings into .env.test, and run: dotenv -e .env.test -- npx hearsay gate ${bare}. The flags alone omit`;
+      : `Put its settings into .env.test, and run: npx dotenv-cli -o -e .env.test -- npx hearsay gate ${bare}. The flags alone omit`;
   return `${first} the settings, which may protect your data`;
 }

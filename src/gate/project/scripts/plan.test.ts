@@ -116,6 +116,19 @@ it.each<[boolean, object, Files?]>([
   [true, { bench: "cd bench && npm run bench" }, MEMBER],
   [false, { bench: "DB=test turbo run bench" }, MEMBER],
   [false, { bench: "pnpm -r exec dotenv -- npm run bench" }, MEMBER],
+  [true, { bench: "yarn workspaces foreach -A run bench" }, MEMBER],
+  [false, { perf: "dotenv -- npm run perf:raw", "perf:raw": RUN }],
+  [
+    false,
+    { perf: "DB=test pnpm -r perf" },
+    { "bench/package.json": { scripts: { perf: "node a.bench.js" } } },
+  ],
+  [false, {}, { "b/package.json": { scripts: { bench: "DB=test node ../bench/a.bench.js" } } }],
+  [false, { bench: RUN }, { ".env.yarn": "" }],
+  [false, { bench: "bun bench/a.bench.js" }, { "bunfig.toml": 'preload = ["a"]' }],
+  [true, { bench: "bun bench/a.bench.js > log" }, { "bunfig.toml": '[test]\npreload = ["a"]' }],
+  [true, { "bench:plot": "node b.js --log" }, { "b.js": 'require("fs")' }],
+  [false, { "bench:db": "node b.js --test" }, { "b.js": "require(name)" }],
   [true, { bench: "hearsay gate" }],
   [false, { bench: "DB=test hearsay gate" }],
   [
@@ -132,6 +145,41 @@ it.each<[boolean, object, Files?]>([
   vi.stubEnv("CI", "");
   const { suite, leftOut } = planFor({ "bench/a.bench.js": TASK, ...scripts(all), ...files });
   expect([suite.length, leftOut.length]).toEqual(isKnown ? [1, 0] : [0, 1]);
+});
+
+it.each([
+  ['import { use } from "../db.js"; use("test");', 0],
+  ['Object.assign(globalThis, { db: "test" });', 0],
+  ['process.argv.push("test");', 0],
+  ["execSync(`node ${file} --test`);", 0],
+  ["start(); // in any env", 1],
+])("after a runner's %s, plans %i files", (line, count) => {
+  vi.stubEnv("CI", "");
+  const { suite } = planFor({
+    ...scripts({ bench: "node bench/all.js" }),
+    "bench/all.js": `${line}\nawait import("./a.bench.js");`,
+    "bench/a.bench.js": `import { db } from "../db.js";\n${TASK}`,
+    "db.js": "",
+  });
+  expect(suite).toHaveLength(count);
+});
+
+it.each<Files>([
+  { "a.bench.js": TASK, ...scripts({ bench: "node -r dotenv/config a.bench.js" }) },
+  {
+    "a.bench.js": 'import "vitest";',
+    "vitest.config.js": 'export default { test: { setupFiles: "./a.js" } };',
+    "a.js": 'import "dotenv/config";',
+    "node_modules/vite/package.json": {},
+    "node_modules/vite/dist/node/module-runner.js": "",
+  },
+])("leaves a file out if a commit lacks the env file of its set-up: %j", (files) => {
+  vi.stubEnv("CI", "");
+  const own = planFor({ ...files, ".env": "" });
+  const cwd = vi.spyOn(process, "cwd").mockReturnValue(own.root);
+  const causes = [{ ...files, ".env": "" }, files].map((each) => planFor(each).leftOut[0]?.cause);
+  cwd.mockRestore();
+  expect(causes).toEqual([undefined, "its set-up would lack your .env"]);
 });
 
 it.each([

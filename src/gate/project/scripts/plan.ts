@@ -13,7 +13,7 @@ import { doubtOf } from "./doubts.js";
 import { findFiles, otherToolRefusal, type FileSearch, type FoundFiles } from "./files.js";
 import { managerOf, missingManager, runnerOf } from "./manager.js";
 import type { Run } from "./runs.js";
-import { unknownStart, type StartFlags } from "./unknown.js";
+import { unknownStarts, type StartFlags } from "./unknown.js";
 
 export interface PlanFlags extends StartFlags {
   readonly suite?: readonly string[] | undefined;
@@ -103,7 +103,7 @@ export function withKnownStarts<T extends PlannedFiles>(
   plan: T,
   flags: StartFlags,
 ): T {
-  const unknown = plan.guarded.flatMap((file) => unknownStart(root, file, flags) ?? []);
+  const unknown = unknownStarts(root, plan.guarded, flags);
   const isKept = (file: string): boolean => unknown.every((each) => each.file !== file);
   return {
     ...plan,

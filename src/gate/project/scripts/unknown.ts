@@ -2,16 +2,15 @@
  * Decides whether hearsay understands all of how a project starts a benchmark file. Any setting may be the one that keeps
  * the file away from real data, so one that hearsay would omit counts as much as one that it would add.
  */
-import { parse, resolve } from "node:path";
+import { join, parse, resolve } from "node:path";
 import { shown } from "../../../shared/check.js";
 import { isFile } from "../../../shared/paths.js";
 import { shellWord } from "../../../shared/shell.js";
-import { importedFiles, sourceText } from "../imports.js";
-import { manifestIn } from "../manifests.js";
+import { below } from "../folder.js";
+import { manifestIn, packageFoldersOnDisk } from "../manifests.js";
 import { isWasmInputs } from "../names.js";
 import { SCENARIO_FILE } from "../simulated-files.js";
 import { toolOf } from "../tools.js";
-import { configIn, viteProjectAt, WORKSPACE_FILES } from "../vite.js";
 import { startedFiles } from "./build-inputs.js";
 import { chooseScript, type Choice, type ScriptFlag } from "./choice.js";
 import { launchOf } from "./launch.js";
@@ -19,10 +18,10 @@ import { remedyFor, type LeftOut } from "./left-out.js";
 import {
   changesVariables,
   commandsOfScript,
+  isOtherProgram,
   isPlainCall,
   isPlainCommand,
   isPlainRunner,
-  withoutComments,
 } from "./plain.js";
 import {
   BENCH_SCRIPT,
@@ -33,6 +32,7 @@ import {
   type Command,
   type Run,
 } from "./runs.js";
+import { lostFileSetting } from "./setting-files.js";
 import { lineOf } from "./words.js";
 
 export interface StartFlags {
@@ -41,8 +41,36 @@ export interface StartFlags {
   readonly nodeFlag?: readonly string[] | undefined;
 }
 
-/** The cause goes into records, so it quotes no part of a script. Null if all is understood. */
-export function unknownStart(root: string, suite: string, flags: StartFlags): LeftOut | null {
+interface Search extends StartFlags {
+  /** For each file that a script starts with settings from a package beside it, the script's name. */
+  readonly startedBeside: ReadonlyMap<string, string>;
+}
+
+/** The files whose start is not understood. A cause goes into records, so it quotes no part of a script. */
+export function unknownStarts(
+  root: string,
+  suites: readonly string[],
+  flags: StartFlags,
+): LeftOut[] {
+  if (suites.length === 0) return [];
+  const starts = packageFoldersOnDisk(root).flatMap((path) => startsOutside(join(root, path)));
+  const search = { ...flags, startedBeside: new Map(starts) };
+  return suites.flatMap((suite) => unknownStart(root, suite, search) ?? []);
+}
+
+function startsOutside(folder: string): [file: string, script: string][] {
+  return Object.entries(manifestIn(folder).scripts ?? {})
+    .filter(([, text]) => /\.\./.test(text))
+    .flatMap(([name]) =>
+      commandsOfScript(folder, name).flatMap((command) =>
+        namedFiles(command)
+          .filter((file) => below(folder, file) === null && !isPlainCommand(command, folder, file))
+          .map((file): [string, string] => [file, name]),
+      ),
+    );
+}
+
+function unknownStart(root: string, suite: string, flags: Search): LeftOut | null {
   const file = resolve(root, suite);
   // Only hearsay starts the last two kinds.
   if (!isFile(file) || isWasmInputs(suite) || SCENARIO_FILE.test(suite)) return null;
@@ -57,12 +85,12 @@ export function unknownStart(root: string, suite: string, flags: StartFlags): Le
   return { file: suite, cause, remedy: remedyFor(suite, safe) };
 }
 
-function causeOf(root: string, file: string, { script, nodeFlag = [] }: StartFlags): string | null {
+function causeOf(root: string, file: string, search: Search): string | null {
+  const { script, nodeFlag = [], startedBeside } = search;
   const choice = chooseScript(root, file, script);
   const { run, candidates } = choice;
-  const option = ignoredVitestOption(root, file, run);
-  if (option !== undefined) return `hearsay does not apply Vitest's ${option}`;
-  if (script === false) return null;
+  const lost = lostFileSetting(root, file, run);
+  if (lost !== null || script === false) return lost;
   const isChosen = run !== null && !run.isInferred;
   // If nobody has chosen, any of the scripts may be the usual one.
   for (const each of isChosen ? [run] : candidates) {
@@ -85,7 +113,8 @@ function causeOf(root: string, file: string, { script, nodeFlag = [] }: StartFla
     if (launch.withheld.length > 0 || lacksConditions)
       return `script ${name} has settings that apply only on request`;
   }
-  const other = otherStarter(root, file, choice, script);
+  const other =
+    otherStarter(root, file, choice, script) ?? (isChosen ? undefined : startedBeside.get(file));
   return other === undefined ? null : `script ${shown(other)} could not be followed`;
 }
 
@@ -109,11 +138,21 @@ function otherStarter(
   flag: string | undefined,
 ): string | undefined {
   const isChosen = run !== null && !run.isInferred;
-  const isLikely = (name: string): boolean =>
+  const isLikely = (name: string, command: Command): boolean =>
     (flag && isChosen ? name === flag : MAIN_SCRIPT.test(name)) ||
-    (candidates.length === 0 && (BENCH_SCRIPT.test(name) || /\bbench/.test(name)));
+    (candidates.length === 0 &&
+      (BENCH_SCRIPT.test(name) || /\bbench/.test(name)) &&
+      !isOtherProgram(command, file));
+  const callsCandidate = ({ words }: Command): boolean =>
+    candidates.some(({ script }) =>
+      lineOf(words)
+        .split(/[\s"']/)
+        .slice(1)
+        .includes(script),
+    );
   const mayStart = (name: string, command: Command): boolean =>
-    (isLikely(name) && !isBenchmark(command)) || (!isChosen && mentions(command, file));
+    (isLikely(name, command) && !isBenchmark(command)) ||
+    (!isChosen && (callsCandidate(command) || mentions(command, file)));
   return foldersAbove(file, root).flatMap((folder) =>
     Object.keys(manifestIn(folder).scripts ?? {})
       .filter((name) => !candidates.some((each) => each.folder === folder && each.script === name))
@@ -152,23 +191,4 @@ function hasStartedHearsay(script: string, { words }: Command): boolean {
   return (
     process.env["npm_lifecycle_event"] === script && words.some(({ text }) => text === "hearsay")
   );
-}
-
-/** Reads only the text of the configurations. Loading checks the same again, for what a package or a plugin adds. */
-function ignoredVitestOption(root: string, file: string, run: Run | null): string | undefined {
-  if (toolOf(file).host !== "vitest") return undefined;
-  const folders = foldersAbove(file, root);
-  const named = run && launchOf(run, root, [], false).config?.config;
-  // Vitest reads the configuration of the folder in which it starts, and hearsay the nearest.
-  const read = [folders.find((folder) => configIn(folder)), run?.cwd ?? root];
-  const configs = named ? [named] : read.flatMap((folder) => (folder && configIn(folder)) ?? []);
-  const workspaces = folders.flatMap((folder) => configIn(folder, WORKSPACE_FILES) ?? []);
-  const hasVite = viteProjectAt(root, file) !== null;
-  return [...configs, ...workspaces].flatMap((config) => {
-    const isLoaded = hasVite && config === configs[0];
-    const options = isLoaded ? /\bglobalSetup\b/ : /\b(globalSetup\b|setupFiles\b|env(?=:))/;
-    return [config, ...importedFiles(config).filter(isFile)].flatMap(
-      (each) => options.exec(withoutComments(sourceText(each)))?.[0] ?? [],
-    );
-  })[0];
 }
