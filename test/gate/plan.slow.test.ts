@@ -158,6 +158,17 @@ it("leaves out a file that only the base starts through a wrapper, or that bench
   expect(await repository.hearsay("bench", ".")).toMatchObject(refusal);
 });
 
+it("leaves out a file whose import would miss an ignored .env", async () => {
+  const repository = repositoryOf({
+    ".gitignore": "node_modules\n.env",
+    ".env": "DB=test",
+    "src/a.js": `try { process.loadEnvFile(); } catch {}\n${LIB}`,
+    "a.bench.js": bench("./src/a.js"),
+  });
+  const { code, stderr } = await repository.hearsay(...GATE);
+  expect([code, stderr]).toEqual([2, expect.stringContaining("lack your .env")]);
+});
+
 it("names the source line of a load error, and the doubt about the script", async () => {
   const repository = repositoryOf({
     "package.json": manifest({ bench: "bun a.bench.js" }),

@@ -2,7 +2,7 @@
 import { existsSync, globSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { isFile } from "../../../shared/paths.js";
-import { importedFiles, sourceText, withEnding } from "../imports.js";
+import { importedFiles, importsIn, sourceText, withEnding } from "../imports.js";
 import { toolOf } from "../tools.js";
 import { configIn, viteProjectAt, WORKSPACE_FILES } from "../vite.js";
 import { launchOf } from "./launch.js";
@@ -31,6 +31,7 @@ export function lostFileSetting(root: string, file: string, run: Run | null): st
     return "hearsay does not apply .env.yarn";
 
   const setUp = [
+    ...[file, ...importedFiles(file, importsIn(sourceText(file)))].map(codeOf),
     ...configs.flatMap((config) => [config, ...quotedFiles(config)]).map(codeOf),
     ...(run ? launchOf(run, root, [], false).preloads : []).map(
       ({ folder, specifier }) => specifier + codeOf(withEnding(resolve(folder, specifier))),
