@@ -14,6 +14,7 @@ import type { Result } from "../frame/result.js";
 import { commitSides } from "../gate/commits.js";
 import type { TimingFlags } from "../gate/timing-flags.js";
 import { runComparison } from "../gate/comparison.js";
+import { answer } from "../gate/outcome.js";
 
 export async function runCalibrate(flags: TimingFlags, context: Context): Promise<Result> {
   // Fail before measuring if an output file cannot be written.
@@ -22,7 +23,9 @@ export async function runCalibrate(flags: TimingFlags, context: Context): Promis
   const head = await resolveCommit(process.cwd(), "HEAD");
   const withSides = commitSides([head, head], flags, context);
   const request = { purpose: "calibrate", flags, plan: head, withSides } as const;
-  const { record, result } = await runComparison(request, context);
+  const stored = await runComparison(request, context);
+  const result = await answer(stored, [], flags);
+  const { record } = stored;
   const { header } = record;
   const noise = noiseOf(record);
   // Only complete runs count for floors.

@@ -5,7 +5,7 @@ import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { withWorkingCopies } from "../../gate/sides/working-copies.js";
 import { checkExports } from "../gate/exports.js";
-import { loadAccept } from "../gate/outcome.js";
+import { answer, loadAccept } from "../gate/outcome.js";
 import { sideOf, suiteSides, type Sides } from "../gate/targets.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
@@ -35,7 +35,7 @@ export async function runCompare(
   if (plan && plan.runs.length > 0) context.note(`  ${printable(planText(plan))}`);
   const withSides = folderSides(sides, context);
   const request = { purpose: "compare", flags, plan: plan ?? BUILT_IN, withSides, accept } as const;
-  return (await runComparison(request, context)).result;
+  return answer(await runComparison(request, context), accept, flags);
 }
 
 /** A user's suite is measured in temporary copies of the folders. */

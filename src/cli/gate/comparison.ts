@@ -1,10 +1,8 @@
 /** One comparison of a base with a head, for gate, compare, bisect, calibrate and history. stages.ts says what each leaves out. */
 import type { Context } from "../frame/context.js";
-import type { Result } from "../frame/result.js";
 import { judge } from "./judging.js";
 import { list } from "./listing.js";
 import { optionsOf } from "./options.js";
-import { answer } from "./outcome.js";
 import { makePlan } from "./plan.js";
 import { startRecord, withJournal, type StoredTiming } from "./recording.js";
 import type { Request } from "./run.js";
@@ -14,13 +12,10 @@ import { count } from "./counting.js";
 import { check } from "./checking.js";
 
 /** Stores the record, and prints only progress. */
-export async function runComparison(
-  request: Request,
-  context: Context,
-): Promise<StoredTiming & { readonly result: Result }> {
-  const { flags, plan: given, accept = [] } = request;
+export async function runComparison(request: Request, context: Context): Promise<StoredTiming> {
+  const { flags, plan: given } = request;
   const plan = typeof given === "string" ? await makePlan(flags, given, context) : given;
-  const stored = await request.withSides(plan, async (sides) => {
+  return request.withSides(plan, async (sides) => {
     const run = await list(sides, optionsOf(request, sides, context), context);
     try {
       const shard = partOfShard(run.allTargets, run.scenarios, flags);
@@ -35,5 +30,4 @@ export async function runComparison(
       run.restore();
     }
   });
-  return { ...stored, result: await answer(stored, accept, flags) };
 }

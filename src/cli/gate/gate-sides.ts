@@ -5,7 +5,7 @@ import { baseAheadWords } from "../../report/documents/timing/answer.js";
 import { printable } from "../../report/escape.js";
 import { moduleFor } from "../bench/filter.js";
 import type { Context } from "../frame/context.js";
-import { withBuilds, type BuildSettings } from "./commits.js";
+import { commitSides } from "./commits.js";
 import type { RunPlan } from "./plan.js";
 import type { WithSides } from "./run.js";
 import type { TimingFlags } from "./timing-flags.js";
@@ -22,24 +22,20 @@ export function gateSides(
     const ahead = await commitsAhead(process.cwd(), base);
     const baseAhead = ahead === 0 ? undefined : { name: flags.base!, commits: ahead };
     if (baseAhead !== undefined) context.note(`  ${printable(baseAheadWords(baseAhead))}`);
-    const usual = { flags, plan, kernelFamily: await libraryFamily(flags, plan, context) };
-    const start = context.clock();
-    let lateBuild: string | undefined;
-    const attempt = (settings: BuildSettings, baseFailure?: string) =>
-      withBuilds(settings, context, async ({ build, asSides }) => {
-        const sides = await build(commits);
-        lateBuild = sides[1]!.lateBuild?.line;
-        const withSides = asSides({ sides: [sides[0]!, sides[1]!], start, options: flags });
-        return withSides(plan, (ready) => work({ ...ready, baseAhead, baseFailure }));
-      });
+    const usual = {
+      kernelFamily: await libraryFamily(flags, plan, context),
+      start: context.clock(),
+    };
     try {
-      return await attempt(usual);
+      const withSides = commitSides(commits, flags, context, usual);
+      return await withSides(plan, (ready) => work({ ...ready, baseAhead }));
     } catch (error) {
       if (!(error instanceof BuildFailure) || error.commit !== base || base === head) throw error;
       context.stderr.write(`  ${printable(error.message)}; checking the head alone\n`);
       // Equal sides have no stale output that would ask for the build again.
-      const withBuild = lateBuild ? { ...flags, build: lateBuild } : flags;
-      return attempt({ ...usual, flags: withBuild, standIn: head }, error.message);
+      const headAlone = { ...usual, standIn: head, needsBuild: error.isLate };
+      const withSides = commitSides(commits, flags, context, headAlone);
+      return withSides(plan, (ready) => work({ ...ready, baseAhead, baseFailure: error.message }));
     }
   };
 }
