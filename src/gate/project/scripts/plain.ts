@@ -19,7 +19,7 @@ const SELECTION =
   / (-[wFC]|--(workspace|filter|prefix|cwd|dir|scope|(workspace-)?concurrency)|workspace)[= ]\S+| (run|workspaces( foreach)?|-[rsApt]+|--(all|ws|workspaces|recursive|if-present|parallel|sequential|stream|silent|force))(?= |$)/g;
 const SCRIPT_CALL = /^(?:npm|pnpm|yarn|bun|turbo|lerna) ([\w:-]+)$/;
 /** Such a command may change the variables of later ones. The last is `export $(…)`, without its first word. */
-const CHANGES_VARIABLES = /^(\.|source|eval|unset|set \w+=\S*)( |$)|\.env\b|^"?[$`]/;
+const CHANGES_VARIABLES = /^(\.|source|eval|unset|set \w+=\S*)( |$)|(?<!process)\.env\b|^"?[$`]/;
 /** `process.env.A`, unless it is assigned or deleted. */
 const VARIABLE_READ = /(?<!delete )process\.env(\.\w+\b|\[[^\]]*\])(?!\s*[?|&+]*=(?!=))/g;
 /** What a runner may pass on. */
