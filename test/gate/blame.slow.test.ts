@@ -1,4 +1,5 @@
 /** Real commits that must not fail the gate, each beside one that must. */
+import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -68,13 +69,14 @@ test("the repair of a lockfile passes", async (context) => {
   expect([code, rows["a.bench.yaml"]!.failsInBase]).toEqual([0, true]);
 });
 
-test("the answer and the comment name a lockfile that the install ignored", async () => {
+test("the answer and the comment name a lockfile that the install ignored", async (context) => {
+  context.skip(spawnSync("yarn", ["--version"]).status !== 0, "yarn is not installed");
   const made = new Repository({
     "a.bench.yaml": "name: a\nprotocol: push\nnodes: 50",
     "package-lock.json": '{ "lockfileVersion": 3, "packages": {} }',
     "yarn.lock": "",
   });
-  made.commit({ "yarn.lock": "a" });
+  made.commit({ "package-lock.json": "a" });
   const comment = join(emptyFolder(), "comment.md");
   const onlySize = ["--size=package.json", "--only=size/"];
   const { stdout } = await made.hearsay(
@@ -85,5 +87,5 @@ test("the answer and the comment name a lockfile that the install ignored", asyn
     comment,
   );
   for (const text of [stdout, readFileSync(comment, "utf8")])
-    expect(text).toMatch(/ignored\s+the\s+change\s+in\s+yarn\.lock/);
+    expect(text).toMatch(/ignored\s+the\s+change\s+in\s+package-lock\.json/);
 });
