@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { TrialFailure } from "../../src/shared/errors.js";
 import { parseTimingRecord, type TimingRecord } from "../../src/records/timing/record.js";
@@ -170,6 +170,30 @@ describe("suites", () => {
         ...(pattern === "bench/*.ts" ? [["bench/require", "own require"]] : []),
       ]);
     }
+  });
+
+  it("get the variables of a Vitest worker", async ({ onTestFinished }) => {
+    const names = ["TEST", "MODE", "VITEST_POOL_ID", "VITEST_WORKER_ID", "VITE_DB"];
+    for (const name of names) vi.stubEnv(name, undefined);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const cwd = project({
+      ".env.test": "VITE_DB=own",
+      "a.bench.js": `import { bench } from "vitest";
+        bench(${JSON.stringify(names)}.map((name) => process.env[name]).join(" "), () => 1);`,
+    });
+    const [declared] = await declaredSuites(cwd, cwd, ["a.bench.js"], () => undefined);
+    expect(declared!.variants).toEqual(["true test 1 1 own"]);
+  });
+
+  it("with a mock fail before the real module runs", async () => {
+    const cwd = project({
+      "db.js": 'throw new Error("connected");',
+      "a.bench.js":
+        'import { vi } from "vitest";\nimport "./db.js";\n/*\nvi.mock("old");\n*/\nvi.mock("./db.js");',
+    });
+    await expect(declaredSuites(cwd, cwd, ["a.bench.js"], () => undefined)).rejects.toThrow(
+      /vi\.mock.*a\.bench\.js:6/,
+    );
   });
 
   it("whose process is killed while it loads do not count as missing", async () => {

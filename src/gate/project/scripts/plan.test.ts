@@ -125,6 +125,10 @@ it.each<[boolean, object, Files?]>([
   ],
   [false, {}, { "b/package.json": { scripts: { bench: "DB=test node ../bench/a.bench.js" } } }],
   [false, { bench: RUN }, { ".env.yarn": "" }],
+  [false, { bench: RUN }, { "bench/a.bench.js": "open(process.env.npm_package_config_db);" }],
+  [false, { bench: RUN }, { "bench/a.bench.js": "open(process.env.npm_lifecycle_event);" }],
+  [true, {}, { "bench/a.bench.js": "open(process.env.npm_lifecycle_event);" }],
+  [false, {}, { "bench/a.bench.js": 'import { vi } from "vitest"; vi.hoisted(useTestData);' }],
   [false, { bench: "bun bench/a.bench.js" }, { "bunfig.toml": 'preload = ["a"]' }],
   [true, { bench: "bun bench/a.bench.js > log" }, { "bunfig.toml": '[test]\npreload = ["a"]' }],
   [true, { "bench:plot": "node b.js --log" }, { "b.js": 'require("fs")' }],
@@ -180,6 +184,20 @@ it.each<Files>([
   const causes = [{ ...files, ".env": "" }, files].map((each) => planFor(each).leftOut[0]?.cause);
   cwd.mockRestore();
   expect(causes).toEqual([undefined, "its set-up would lack your .env"]);
+});
+
+it.each([
+  [".env.test.local", "VITE_DB=test", 0],
+  [".env.test.local", "DB=test", 1],
+  [".env.production", "VITE_DB=prod", 1],
+])("if a commit lacks %s with %s, plans %i Vitest files", (name, text, count) => {
+  vi.stubEnv("CI", "");
+  const files = { "a.bench.js": 'import "vitest";' };
+  const own = planFor({ ...files, [name]: text });
+  const cwd = vi.spyOn(process, "cwd").mockReturnValue(own.root);
+  const { suite } = planFor(files);
+  cwd.mockRestore();
+  expect(suite).toHaveLength(count);
 });
 
 it.each([

@@ -1,6 +1,6 @@
 /** Finds the settings that a benchmark would lose from files: Vitest's configurations, and env files. It reads only text. */
 import { existsSync, globSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { isFile } from "../../../shared/paths.js";
 import { importedFiles, importsIn, sourceText, withEnding } from "../imports.js";
 import { toolOf } from "../tools.js";
@@ -13,6 +13,8 @@ import { foldersAbove, type Run } from "./runs.js";
 const SETS_VARIABLES =
   /["'@]dotenv|loadEnv(File|Config)|process\.env(\.|\[|\s*=(?!=))|assign\(\s*process\.env/;
 const READS_ENV_FILE = /dotenv|loadEnv/;
+/** Under Vitest, the `VITE_` variables of these files replace those of .env. */
+const VITE_OVERRIDES = /^\.env\.(local|test|benchmark)\b/;
 
 /** @returns the cause for leaving the file out, or null */
 export function lostFileSetting(root: string, file: string, run: Run | null): string | null {
@@ -31,17 +33,35 @@ export function lostFileSetting(root: string, file: string, run: Run | null): st
     return "hearsay does not apply .env.yarn";
 
   const setUp = [
-    ...[file, ...importedFiles(file, importsIn(sourceText(file)))].map(codeOf),
+    ...withImports(file).map(codeOf),
     ...configs.flatMap((config) => [config, ...quotedFiles(config)]).map(codeOf),
     ...(run ? launchOf(run, root, [], false).preloads : []).map(
       ({ folder, specifier }) => specifier + codeOf(withEnding(resolve(folder, specifier))),
     ),
   ];
+  if (setUp.some((code) => /\bvi\.hoisted\b/.test(code)))
+    return "hearsay does not run vi.hoisted before the imports";
   const readsEnvFile =
     setUp.some((code) => READS_ENV_FILE.test(code)) ||
     run?.variables.some(({ text }) => /\.env\b/.test(text));
-  const [missing] = readsEnvFile ? folders.flatMap((each) => missingEnvFiles(root, each)) : [];
-  return missing === undefined ? null : `its set-up would lack your ${missing}`;
+  const isReadByVite = (path: string): boolean =>
+    toolOf(file).host === "vitest" &&
+    VITE_OVERRIDES.test(basename(path)) &&
+    /^(export )?VITE_/m.test(codeOf(path));
+  const missing = folders
+    .flatMap((each) => missingEnvFiles(root, each))
+    .find((path) => readsEnvFile || isReadByVite(path));
+  return missing === undefined ? null : `its set-up would lack your ${basename(missing)}`;
+}
+
+/** A setting that the file or an import of it reads, and that only the package manager gives a script. */
+export function managerVariableOf(file: string): string | undefined {
+  const text = withImports(file).filter(isFile).map(sourceText).join("\n");
+  return /\bnpm_(lifecycle_event|package_config_\w+)/.exec(text)?.[0];
+}
+
+function withImports(file: string): string[] {
+  return [file, ...importedFiles(file, importsIn(sourceText(file)))];
 }
 
 /** The first is the one that hearsay loads. */
@@ -64,7 +84,9 @@ function quotedFiles(config: string): string[] {
 
 /** The user's env files that this folder of a commit lacks, usually because git ignores them. */
 function missingEnvFiles(root: string, folder: string): string[] {
-  return globSync([".env", ".env.*"], { cwd: resolve(relative(root, folder)) })
+  const cwd = resolve(relative(root, folder));
+  return globSync([".env", ".env.*"], { cwd })
     .filter((name) => !/example|sample/.test(name) && !existsSync(join(folder, name)))
+    .map((name) => join(cwd, name))
     .sort();
 }

@@ -32,7 +32,7 @@ import {
   type Command,
   type Run,
 } from "./runs.js";
-import { lostFileSetting } from "./setting-files.js";
+import { lostFileSetting, managerVariableOf } from "./setting-files.js";
 import { lineOf } from "./words.js";
 
 export interface StartFlags {
@@ -74,6 +74,12 @@ function unknownStart(root: string, suite: string, flags: Search): LeftOut | nul
   const file = resolve(root, suite);
   // Only hearsay starts the last two kinds.
   if (!isFile(file) || isWasmInputs(suite) || SCENARIO_FILE.test(suite)) return null;
+  const variable = flags.script !== false && managerVariableOf(file);
+  if (variable && chooseScript(root, suite, undefined).candidates.length > 0) {
+    // The usual remedy fails here, because npx replaces the variable.
+    const remedy = `Set it and the script's other variables, which may protect your data, and run without npx: node_modules/.bin/hearsay gate --suite ${shellWord(suite)} --no-script`;
+    return { file: suite, cause: `hearsay does not set ${variable}`, remedy };
+  }
   const cause = causeOf(root, file, flags);
   if (cause === null) return null;
   const names = new Set(

@@ -12,7 +12,7 @@ import { standIn } from "../modules.js";
 import type { SuiteTask } from "../task.js";
 import type { TestSettings } from "../vite/messages.js";
 import { benchFixture, passingExpect, taskOfVitest, type BenchArguments } from "./vitest-bench.js";
-import { loadVitest, setUpEnvironment } from "./vitest-runtime.js";
+import { loadVitest, refuseMocks, setUpEnvironment } from "./vitest-runtime.js";
 import type { Declare, VitestRuntime, VitestTask } from "./vitest-types.js";
 
 export interface VitestFile {
@@ -22,9 +22,23 @@ export interface VitestFile {
   readonly importFile: (file: string) => Promise<unknown>;
 }
 
+/** Vitest sets these, and projects choose their test database by them. */
+const WORKER_VARIABLES = {
+  NODE_ENV: "test",
+  TEST: "true",
+  VITEST_POOL_ID: "1",
+  VITEST_WORKER_ID: "1",
+};
+
 export async function runVitestFile(source: VitestFile, collector: Collector): Promise<void> {
   const { file, settings, importFile } = source;
-  Object.assign(process.env, { VITEST: "true", NODE_ENV: process.env["NODE_ENV"] ?? "test" });
+  refuseMocks([...settings.setupFiles, file]);
+  Object.assign(process.env, {
+    ...WORKER_VARIABLES,
+    ...settings.viteEnv,
+    ...process.env,
+    VITEST: "true",
+  });
   noteIgnoredSettings(settings, collector);
   const config = runnerConfig(settings);
   const vitest = await loadVitest(file, config);

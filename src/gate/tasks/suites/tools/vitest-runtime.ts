@@ -1,13 +1,27 @@
 /** Loads the user's own vitest outside its workers: its exports, its runner, and its environments. */
 import { existsSync, readFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { TestSettings } from "../vite/messages.js";
-import { folderOf } from "../../../project/imports.js";
+import { isFile } from "../../../../shared/paths.js";
+import { folderOf, sourceText } from "../../../project/imports.js";
 import { OtherTool } from "../../../project/tools.js";
 import { majorOf } from "../../../project/vite.js";
 import type { VitestRuntime } from "./vitest-types.js";
 import { needsVitest, withoutVitest } from "./without-vitest.js";
+
+const NO_MOCKS = "module mocks (vi.mock) work only in vitest's own processes";
+
+/** The call itself would fail too late: the file's imports have then run with the real modules. */
+export function refuseMocks(files: readonly string[]): void {
+  for (const file of files.filter(isFile)) {
+    const code = sourceText(file).replace(/^\s*\/\*.*?\*\//gms, (comment) =>
+      comment.replace(/./g, ""),
+    );
+    const at = code.split("\n").findIndex((line) => line.startsWith("vi.mock("));
+    if (at >= 0) throw new Error(`${NO_MOCKS} (${basename(file)}:${at + 1})`);
+  }
+}
 
 interface Environment {
   setup(global: object, options: object): unknown;
@@ -64,7 +78,7 @@ function imitateWorker(file: string, config: object): void {
     {},
     {
       get: (): never => {
-        throw new Error("module mocks (vi.mock) work only in vitest's own processes");
+        throw new Error(NO_MOCKS);
       },
     },
   );

@@ -33,7 +33,7 @@ interface Vite {
   parseAst(code: string): { readonly body: readonly SyntaxNode[] };
 }
 interface Server {
-  readonly config: { readonly test?: TestConfig };
+  readonly config: { readonly test?: TestConfig; readonly env: object };
   readonly environments: {
     readonly ssr: {
       fetchModule(id: string, importer?: string, options?: object): Promise<Fetched>;
@@ -106,6 +106,9 @@ export class ModuleGraph {
     const test = server.config.test ?? {};
     this.settings = {
       env: test.env ?? {},
+      viteEnv: Object.fromEntries(
+        Object.entries(server.config.env).filter(([, value]) => typeof value === "string"),
+      ),
       setupFiles: [test.setupFiles ?? []].flat().map((file) => resolve(root, file)),
       environment: test.environment ?? "node",
       environmentOptions: test.environmentOptions ?? {},

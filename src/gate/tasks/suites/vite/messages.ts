@@ -49,6 +49,8 @@ export interface ViteModule {
 /** The options below `test` of a vitest configuration that are used here. */
 export interface TestSettings {
   readonly env: Readonly<Record<string, string>>;
+  /** The texts in `import.meta.env`, such as MODE. Vitest also puts them into `process.env`. */
+  readonly viteEnv?: Readonly<Record<string, unknown>>;
   readonly setupFiles: readonly string[];
   readonly environment: string;
   readonly environmentOptions: object;

@@ -22,6 +22,7 @@ import { viteProjectOf } from "../../../project/vite.js";
 
 // vitest sets these variables before it reads a configuration.
 process.env["VITEST"] = "true";
+process.env["TEST"] ??= "true";
 process.env["NODE_ENV"] ??= "test";
 
 /** A `ModuleGraph` resolves and transforms the modules under one Vite configuration. The key is that file's folder. */
