@@ -162,23 +162,14 @@ describe("with half of the nodes away for the whole trial", () => {
   });
 
   const detectors = protocols.filter(({ measures }) => measures?.hasVerdicts).map(({ id }) => id);
-  it.each(sample(detectors, 3))(
-    "%s does not answer with false alarms about them",
-    async (protocol) => {
-      const goals = ["falseAlarmsPerNodeHour <= 1"];
-      const record = await recordOf({
-        protocol,
-        nodes: 8,
-        network,
-        environment,
-        goals,
-        stop: { maxRounds: 40 },
-      });
-      expect(record.goals).toMatchObject([{ state: "undecided", unsure: true }]);
-      expect(record.scenario.answer).not.toEqual([]);
-      expect(record.scenario.answer!.join()).not.toContain("false");
-    },
-  );
+  it.each(sample(detectors, 3))("%s raises no false alarm about them", async (protocol) => {
+    const goals = ["allKnow <= 1 h"];
+    const stop = { maxRounds: 100 };
+    const record = await recordOf({ protocol, nodes: 8, network, environment, goals, stop });
+    for (const { metrics } of record.arms[0]!.trials)
+      expect(metrics).toMatchObject({ falseAlarmsPerNodeHour: 0, falseBeliefsMax: 0 });
+    expect(record.goals).toMatchObject([{ state: "undecided", unsure: true }]);
+  });
 });
 
 it.each(["push-pull-average", "push-sum", "quantile", "sketch"])(

@@ -205,18 +205,11 @@ export default defineProtocol({
   },
   systems,
   // Warns where real peers would behave differently.
-  outsideDomain: ({
-    nodes,
-    parameters: given,
-    crashMs = 0,
-    nodesHit = 0,
-    pauseMs = 0,
-    hasChurn,
-  }) => {
+  outsideDomain: ({ nodes, parameters: given, crashMs = 0, nodesHit = 0, pauseMs = 0 }) => {
     if (given.receiverFailsFor > GROUP_INTERVAL_MS)
       return "real peers stop retrying after group_interval (5 min) and wait for their turn again; the model keeps retrying";
-    if (pauseMs > 0 || hasChurn)
-      return "real peers move up in the notification order a few seconds after a peer ahead of them pauses or leaves; in the model this happens only after a crash or a partition";
+    if (pauseMs > 0)
+      return "real peers move up in the notification order a few seconds after a peer ahead of them pauses; in the model this happens only after a crash or a partition";
     const missesLivePeers = given.fanout < nodes - 1 && nodesHit / nodes >= DEAD_SHARE_MIN;
     if (missesLivePeers && crashMs > GOSSIP_TO_DEAD_MS)
       return "real peers skip those that have been dead for 30 s; the model keeps gossiping to them, so it may show too many duplicates";

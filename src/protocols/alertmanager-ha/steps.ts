@@ -10,6 +10,7 @@
  */
 import { hasTurn, ticksPerMs } from "../../../assembly/internal";
 import { countDown, countingDown, setCountdown } from "../shared/steps/countdown";
+import { hasChurn } from "../shared/steps/presence";
 import { isFullyConnected, isGone } from "../shared/steps/reach";
 import {
   Alerts, Cap, Entries, Node, addTallies, c, cells, count, countOverflow, countRedundant, now, period, scratch, settings, shard,
@@ -63,7 +64,7 @@ function restart(node: Node): void {
  */
 function watchPeers(node: Node, isStarting: bool): void {
   let silent = 0;
-  if (!isFullyConnected(c)) {
+  if (!isFullyConnected(c) || hasChurn()) {
     for (let other = 0; other < node && other < WATCHED_MAX; other++) if (isGone(c, node, other)) silent++;
     // With all watched peers gone, the first later peer that is up must notify. It has unwatched gone peers ahead.
     if (silent == WATCHED_MAX && node > WATCHED_MAX && isGone(c, node, node - 1)) countOverflow(Cap.watched);

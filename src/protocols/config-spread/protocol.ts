@@ -225,10 +225,6 @@ export default defineProtocol({
     copies: ["push", "chunks"],
   },
   measures,
-  outsideDomain: ({ hasChurn, parameters: { changes, canaryShare, badChange } }) =>
-    hasChurn && (changes > 1 || canaryShare < 1 || badChange > 0)
-      ? "a writer that churn has taken down publishes nothing, so a later change, promotion or rollback may reach no node"
-      : undefined,
   wireBytes: () => ({ rumor: HEADER_BYTES, control: HEADER_BYTES }),
   // The names under which the microscope, the message viewer, shows the model's messages.
   messages: { 1: "push", 2: "SYN", 3: "answer", 4: "chunks" },

@@ -142,15 +142,13 @@ export function eachTick(): void {
   if (settings.method == Method.push && published < lastRevision()) stayActive();
 }
 /**
- * Gives a revision, with all its chunks, to its writer, unless the writer is down. The writers are evenly spaced and
- * take turns: with 4 writers among 100 nodes, changes 1 to 5 come from nodes 0, 25, 50, 75 and 0.
+ * Gives a revision, with all its chunks, to its writer, or else to the next node that is up. The writers are evenly
+ * spaced and take turns: with 4 writers among 100 nodes, changes 1 to 5 come from nodes 0, 25, 50, 75 and 0.
  */
 function publish(revision: u32): void {
   let writer = nodes[((changeOf(revision) - 1) % settings.writers) * Math.floor(nodes.length / settings.writers)];
-  if (!shard.has(writer)) return;
-  // Like a rumor, the first change starts at a node that is up.
-  while (revision == 1 && !writer.isUp && writer + 1 < shard.end) writer = nodes[writer + 1];
-  if (writer.isUp) storeRevision(writer, revision, allChunks());
+  for (let tried = 0; tried < nodes.length && !writer.isUpAnywhere; tried++) writer = nodes[(writer + 1) % nodes.length];
+  if (shard.has(writer) && writer.isUp) storeRevision(writer, revision, allChunks());
 }
 
 /** Compares each node's version (the number of the change that it runs) with the one that it should run by now. */

@@ -7,7 +7,7 @@
 import { bornBy, bornTick } from "../../../assembly/internal";
 import { seededNode } from "../shared/steps/keyed-random";
 import { exactTicks } from "../shared/steps/milliseconds";
-import { isAway } from "../shared/steps/presence";
+import { isAway, upOrSubstitute } from "../shared/steps/presence";
 import { Node, Senders, addTallies, cells, count, now, origin, settings, shard } from "./model";
 import { tendViews } from "./steps/membership";
 import { openViews } from "./steps/start";
@@ -19,9 +19,8 @@ export {
 } from "./steps/membership";
 export { onCopy, onGraft, onHave, onMissing, onPrune } from "./steps/tree";
 
-/** Random stream that picks the sender of a broadcast, and the number of attempts to find a live one. */
+/** Random stream that picks the sender of a broadcast. */
 const SENDER: u32 = 0x80000004;
-const TRIES: u32 = 64;
 
 export function onTurn(node: Node): void {
   tendViews(node);
@@ -56,13 +55,9 @@ export function afterTurns(): void {
 function senderOf(broadcast: u32): Node | null {
   const hasOneSender = settings.senders == Senders.one;
   if (hasOneSender && !isAway(origin)) return origin;
-  for (let attempt = 0; attempt < TRIES; attempt++) {
-    // Equal keys give equal draws, so all broadcasts try the same substitutes for a single sender.
-    const drawKey = hasOneSender ? 0 : broadcast + 1;
-    const node = seededNode(SENDER, drawKey, attempt) as Node;
-    if (!isAway(node)) return node;
-  }
-  return null;
+  // Equal keys give equal draws, so all broadcasts try the same substitutes for a single sender.
+  const drawKey = hasOneSender ? 0 : broadcast + 1;
+  return upOrSubstitute(seededNode(SENDER, drawKey, 0), SENDER, drawKey) as Node | null;
 }
 /**
  * Measures a finished broadcast in this shard. `live` counts the nodes that are up, and `got` those of them that have

@@ -346,7 +346,7 @@ const outsideDomain: NonNullable<Protocol<ParameterName | "validityFactor">["out
     return "a real node that has lost its nodes.conf stays outside the cluster until CLUSTER MEET; here it rejoins in its initial role";
   if (parameters.replicas === 0) return undefined;
   if (hasChurn)
-    return "under churn the model never treats a replica's data as too old, so it elects some replicas that a real cluster would not";
+    return "a replica that returns under churn keeps usable data, so the model elects some replicas that a real cluster would not";
   const { replicas, validityFactor, nodeTimeout } = parameters;
   const isStale =
     validityFactor > 0 && pauseMs > REPLICA_PING_MS + (validityFactor + 1) * nodeTimeout;

@@ -6,6 +6,7 @@
  * block reuses the oldest slot.
  */
 import { MORTAL, drawWait, getU32, noteValue, toMs } from "../../../../assembly/internal";
+import { upOrSubstitute } from "../../shared/steps/presence";
 import { Found, Node, c, cells, nodes, now, origin, seeded, settings, shard, ticks } from "../model";
 
 export const SLOTS: u32 = 32;
@@ -25,7 +26,8 @@ export function start(): void {
 }
 /**
  * Mines the next block, and writes it to `block`. Every shard calls this, and draws the same time and the same miner.
- * The first block is mined by the scenario's `origin` node, and each later one by a random miner.
+ * The first block is mined by the scenario's `origin` node, and each later one by a random miner. If its node is
+ * down, the miner uses another.
  * @returns its miner, or null if the miner is in another shard
  */
 export function findBlock(block: Found): Node | null {
@@ -34,8 +36,9 @@ export function findBlock(block: Found): Node | null {
   shard.blocksFound++;
   shard.nextBlockAt = now + drawWait(c, NO_NODE, MINING_CLOCK, settings.interval);
   clearSlot(slotOf(block));
-  const miner = block.number == 0 ? origin : minerNode(seeded.below(MINER_STREAM, 0, block.number, settings.miners));
-  if (!shard.has(miner)) return null;
+  const drawn = block.number == 0 ? origin : minerNode(seeded.below(MINER_STREAM, 0, block.number, settings.miners));
+  const miner = upOrSubstitute(drawn, MINER_STREAM, block.number + 1) as Node | null;
+  if (miner == null || !shard.has(miner) || !miner.isUp) return null;
   block.height = miner.height + 1;
   return miner;
 }

@@ -6,7 +6,7 @@
  * - firstBelievers: the number of nodes that believe it to be down.
  * - firstDown: 1 while an outage keeps it down.
  */
-import { believersOf, isDownNow } from "../../../../assembly/internal";
+import { believersOf } from "../../../../assembly/internal";
 import { VERSION_MASK, measureVerdicts } from "../../shared/steps/arrivals";
 import { addTallies, c, cells, lastCells, nodes, now, period, shard, sizes } from "../model";
 
@@ -27,7 +27,7 @@ export function measure(): void {
   // Only the first shard, which contains node 0, reports that node's own state.
   if (!shard.isFirst) return;
   const nodeZero = nodes[0];
-  cells.firstDown += isDownNow(c, nodeZero);
+  if (!nodeZero.isUp) cells.firstDown++;
   if (nodeZero.isUp) cells.firstVersion = Math.max(cells.firstVersion, nodeZero.heard[0].version);
 }
 

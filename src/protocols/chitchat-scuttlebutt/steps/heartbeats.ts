@@ -11,7 +11,7 @@
  * or null if it is no writer. Times count PERIOD_UNITS per gossip period.
  */
 import { laterBits } from "../../../../assembly/kernels/versions";
-import { isDownNow } from "../../../../assembly/internal";
+import { isUpAnywhere } from "../../../../assembly/internal";
 import {
   PERIOD_UNITS, VERSION_MASK, addInterval, beat, believeDown, believeUp, clearWindow, clock, generationOf, hear,
   isAnyOverdue, meanOf, nodeOf, notePhi, sampledTracked, silenceOf,
@@ -70,7 +70,7 @@ export function detectFailures(node: Node, own: u32 | null): void {
   }
   // For the measures only: records the phi of one writer per turn, if that writer is up.
   const sampled = sampledTracked(node, time);
-  if (sampled == own || node.windows[sampled].count == 0 || isDownNow(c, nodeOf(sampled)) == 1) return;
+  if (sampled == own || node.windows[sampled].count == 0 || isUpAnywhere(c, nodeOf(sampled)) == 0) return;
   notePhi(node, sampled, phiOf(node, sampled, time));
 }
 

@@ -11,6 +11,7 @@
  * 2. A periodic tally counts it. `block.counted` is the number of elections tallied.
  * 3. It takes effect once the block with the tally is final. `block.active` is the number of elections in effect.
  */
+import { upOrSubstitute } from "../../shared/steps/presence";
 import { Block, Election, Link, Node, count, nodes, now, period, seeded, settings, shard, sizes, ticks } from "../model";
 
 /** Random stream that chooses the node that casts a vote. */
@@ -52,8 +53,8 @@ export function needsDirect(node: Node, other: Node): bool {
 export function castElections(): void {
   for (let election = 0; election < settings.elections; election++) {
     if (now != ticks(settings.electionTime) + election * settings.electionBlocks * period) continue;
-    const node = nodes[seeded.below(VOTERS, election, 0, nodes.length)];
-    if (shard.has(node)) spreadElection(node, election, null);
+    const node = upOrSubstitute(nodes[seeded.below(VOTERS, election, 0, nodes.length)], VOTERS, election) as Node | null;
+    if (node != null && shard.has(node)) spreadElection(node, election, null);
   }
 }
 export function onElection(node: Node, m: Election): void {

@@ -8,7 +8,7 @@
  *
  * Times are in tenths of a second. They are stored as 16-bit "stamps", whose difference `ageOf` computes.
  */
-import { isDownNow } from "../../../../assembly/internal";
+import { isUpAnywhere } from "../../../../assembly/internal";
 import { pick, pickOther } from "../../shared/steps/coin";
 import { isGone } from "../../shared/steps/reach";
 import { Cap, Node, c, countOverflow, lowestBit, nodes, settings, sizes } from "../model";
@@ -133,7 +133,7 @@ function pingRepresented(node: Node, column: u32, budget: u32): u32 {
   const offset = pings < size ? pick(c, REPRESENTED | column, node, size) : 0;
   for (let i = 0; i < pings; i++) {
     const peer = nodes[first + ((offset + i) % size)];
-    if (peer != node && isDownNow(c, peer) == 0) ping(node, peer);
+    if (peer != node && isUpAnywhere(c, peer) == 1) ping(node, peer);
   }
   if (node.owedPings + size - pings > nodes.length) countOverflow(Cap.pings);
   node.owedPings = Math.min(node.owedPings + size - pings, nodes.length);
@@ -148,6 +148,6 @@ function pingOwed(node: Node, budget: u32): void {
     // The generator reserves bits 8 to 17 of a stream's id. So the low 8 bits of `i` go below them, and the rest above.
     const stream = OTHERS | ((i >>> 8) << 18) | (i & 255);
     const peer = pickOther(c, stream, node) as Node;
-    if (isDownNow(c, peer) == 0) ping(node, peer);
+    if (isUpAnywhere(c, peer) == 1) ping(node, peer);
   }
 }

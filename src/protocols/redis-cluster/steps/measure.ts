@@ -5,7 +5,7 @@
  * A node's entry about one peer is a "column" of its table. The set `pfails` has the columns that the node suspects,
  * and `fails` those that are confirmed as failed. In a large cluster the table is "reduced": only some peers have one.
  */
-import { countBeliever, forgetBelievers, isDownNow, measureBeliefs } from "../../../../assembly/internal";
+import { countBeliever, forgetBelievers, isUpAnywhere, measureBeliefs } from "../../../../assembly/internal";
 import { addTallies, c, cells, nodes, settings, shard, sizes } from "../model";
 import { isStale } from "./replication";
 import { groupOf, memberOf, nodeAt } from "./seats";
@@ -63,7 +63,7 @@ function measureGroups(): void {
 }
 
 function isAllDown(firstSeat: u32, members: u32): bool {
-  for (let member = 0; member < members; member++) if (isDownNow(c, nodeAt(firstSeat + member)) == 0) return false;
+  for (let member = 0; member < members; member++) if (isUpAnywhere(c, nodeAt(firstSeat + member)) == 1) return false;
   return true;
 }
 
@@ -72,6 +72,6 @@ function countSuspicion(column: u32, isFail: bool): void {
   const tracked = trackedOfColumn(column);
   if (tracked == null) return;
   if (isFail) countBeliever(c, settings.subjects, tracked);
-  if (isDownNow(c, columnNode(column)) == 1) cells.suspected++;
+  if (isUpAnywhere(c, columnNode(column)) == 0) cells.suspected++;
   else cells.wrongly++;
 }

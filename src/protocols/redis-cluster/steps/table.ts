@@ -6,7 +6,7 @@
  * `c` is the address of the engine's context.
  */
 import {
-  SEED, TRACKED_AT, acquit, convict, getU32, isDownNow, placeIn, trackedNode, trackedIndex,
+  SEED, TRACKED_AT, acquit, convict, getU32, isUpAnywhere, placeIn, trackedNode, trackedIndex,
 } from "../../../../assembly/internal";
 import { Cap, Node, Owner, c, count, countOverflow, nodes, now, period, settings, sizes, world } from "../model";
 import { mateOf, memberOf } from "./seats";
@@ -180,7 +180,7 @@ export function adopt(owner: Owner, epoch: u32, member: u32): void {
 /** Flags a peer as PFAIL: this node suspects it. */
 export function suspect(node: Node, column: u32): void {
   node.pfails.add(column);
-  if (trackedOfColumn(column) != null && isDownNow(c, columnNode(column)) == 0) count.falsePfails++;
+  if (trackedOfColumn(column) != null && isUpAnywhere(c, columnNode(column)) == 1) count.falsePfails++;
 }
 /** Flags a peer as FAIL: a majority of masters has confirmed the suspicion. */
 export function markFail(node: Node, column: u32, time: u32): void {

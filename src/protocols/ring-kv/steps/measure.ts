@@ -9,7 +9,7 @@
  * - `backlog`: the entries that wait in receive queues, each of which holds at most `settings.queue`;
  * - `ghosts`: the nodes that still list the one instance that has left the ring, `leaver()`.
  */
-import { countBeliever, forgetBelievers, isGone, measureBeliefs, trackedNode } from "../../../../assembly/internal";
+import { countBeliever, forgetBelievers, isAbsent, measureBeliefs, trackedNode } from "../../../../assembly/internal";
 import { Entry, Node, addTallies, c, cells, now, scratch, settings, shard } from "../model";
 import { waitingNow } from "./queue";
 import { beatTick, beatTicks, leaver, leaverHasLeft } from "./times";
@@ -103,5 +103,5 @@ function beatsOf(entry: Entry): u32 {
 }
 /** False for an instance that is down or has left. */
 function hasAge(s: u32): bool {
-  return isGone(c, trackedNode(c, settings.subjects, s)) == 0 && !(s == leaver() && leaverHasLeft());
+  return isAbsent(c, trackedNode(c, settings.subjects, s)) == 0 && !(s == leaver() && leaverHasLeft());
 }

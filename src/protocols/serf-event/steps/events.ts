@@ -10,6 +10,7 @@
  * events that a member has, these words are `node.cells[word].held`.
  */
 import { LAST_TICK, countLatest } from "../../../../assembly/internal";
+import { upOrSubstitute } from "../../shared/steps/presence";
 import {
   Cap, Events, Node, Source, c, count, countOverflow, nodes, now, origin, popcount, seeded, settings, shard, sizes,
 } from "../model";
@@ -24,9 +25,14 @@ export function senderOf(event: u32): Node {
   if (event == 0 || settings.source == Source.one) return origin;
   return seeded.below(SENDERS, event, 0, nodes.length) as Node;
 }
-/** Creates an event at its sender. If the sender is down, the event gets the time 0 and is never sent. */
+/**
+ * Creates an event at its sender, or at another member if the sender is down. Nobody leaves in the place of another:
+ * such an event gets the time 0 and is never sent.
+ */
 export function giveBirth(event: u32): void {
-  const node = senderOf(event);
+  let node = senderOf(event);
+  const live = upOrSubstitute(node, SENDERS, settings.source == Source.one ? 0 : event) as Node | null;
+  if (live != null && !settings.leaves) node = live;
   if (!shard.has(node)) return;
   setTime(event, node.isUp ? clockOf(node) : 0);
   if (!node.isUp) return;

@@ -1,7 +1,7 @@
 /**
  * Tracks when events are created ("born") and how far they have spread. Events are numbered from 0. Each has a slot in
  * a ring until `sizes.slots` newer events exist; it is then "over". `shard.over` is the oldest event that is not over,
- * and `shard.born` counts the events so far. An event whose sender is down is born, but never sent, and not measured.
+ * and `shard.born` counts the events so far. An event without a live sender is born, but never sent, and not measured.
  */
 import { CHURN, MORTAL, bornBy, bornTick, getU32 } from "../../../../assembly/internal";
 import { addTallies, c, cells, count, lastCells, lowestBit, now, period, settings, shard, sizes, world } from "../model";

@@ -1,6 +1,6 @@
 /**
- * Tells which nodes are really unreachable: down in a scheduled outage, or "cut" off by a partition. Churn is ignored,
- * because only a node's own shard knows about it.
+ * Tells which nodes are really unreachable: down, or "cut" off by a partition. The counts leave out churn, for which
+ * they would have to visit every node.
  *
  * In the failure detector models, nodes keep beliefs only about a sample of "tracked" nodes. For the other, untracked
  * nodes the models use these facts instead.
@@ -9,7 +9,7 @@
  * with one bit per outage. OUTAGES_NOW is the mask of those in progress.
  */
 import {
-  NODES, NONE, OUTAGES_NOW, OUTAGE_HITS_AT, SEED, TICK, cutRanges, getU32, hasCutIds, isCut, isDownNow, mul32,
+  NODES, NONE, OUTAGES_NOW, OUTAGE_HITS_AT, SEED, TICK, cutRanges, getU32, hasCutIds, isCut, isUpAnywhere, mul32,
   mulHigh, rangeEnd, rangeFirst, setU32, trackedIndex, threefry, toF64,
 } from "../../../../assembly/internal";
 
@@ -23,10 +23,10 @@ const GOLDEN: u32 = 0x9e3779b9;
 
 /** True while `other` is down, or cut off from `node`. */
 export function isGone(c: u32, node: u32, other: u32): bool {
-  return isDownNow(c, other) == 1 || isCut(c, node, other);
+  return isUpAnywhere(c, other) == 0 || isCut(c, node, other);
 }
 
-/** Whether there is no outage and no partition: all nodes reach each other. */
+/** Whether there is no outage and no partition. Churn may still keep nodes down. */
 export function isFullyConnected(c: u32): bool {
   return getU32(c, OUTAGES_NOW) == 0 && !hasCutIds(c);
 }

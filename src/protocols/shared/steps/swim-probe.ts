@@ -18,7 +18,7 @@
  */
 import { orderedPeersOf, permute } from "../../../../assembly/kernels/permutation";
 import {
-  ATTEMPTS, SEED, TIMER_KIND, drawnMember, getU32, isDownNow, isListed, threefry, threefrySecond,
+  ATTEMPTS, SEED, TIMER_KIND, drawnMember, getU32, isListed, isUpAnywhere, threefry, threefrySecond,
 } from "../../../../assembly/internal";
 import { accuse, beliefOf, worsenHealth } from "./swim-news";
 import { attach, hearPacket, pack, packSuspicion } from "./swim-packets";
@@ -110,7 +110,7 @@ function failProbe(node: Node): void {
   probeIndirectly(node);
   node.isProbing = false;
   count.failedProbes++;
-  if (isDownNow(c, probe.target) == 0) count.falseSuspicions++;
+  if (isUpAnywhere(c, probe.target) == 1) count.falseSuspicions++;
   const expectedNacks = probe.nacksDue!;
   if (expectedNacks == 0) worsenHealth(node, 1);
   else if (probe.nacks < expectedNacks) worsenHealth(node, expectedNacks - probe.nacks);

@@ -31,6 +31,7 @@ function nodeMembers(): Shape["members"] {
   return {
     id: property("u32", "%0"),
     isUp: property("bool", "($isUp(c$, %0) == 1)"),
+    isUpAnywhere: property("bool", "($isUpAnywhere(c$, %0) == 1)"),
     isAwake: property("bool", "($isAwake(c$, %0) == 1)"),
     isInformed: property("bool", "$isInformed(c$, %0)"),
     wasInformed: property("bool", "$knewAtStart(c$, %0)"),
