@@ -1,5 +1,6 @@
 /** Plain push-pull, run by the library: beside its own loops in C, beside another build, and with up to a billion nodes. */
 import type { BackendName } from "../../src/shared/kernels/backend.js";
+import type { TrialProgress } from "../../src/simulator/run/types.js";
 import { loadBuilt, median, type Library } from "../built.ts";
 import { nativeLoop } from "./sides.ts";
 import { count, figure, ratio, runsText, type Sizes, type Table } from "./table.ts";
@@ -65,8 +66,8 @@ async function timePushPull(
   let before = clocks();
   let now = before;
   // The last call for a trial comes at its end.
-  const onProgress = ({ backend, trial }: { backend: string; trial: number }): void => {
-    const key = `${backend} ${trial}`;
+  const onProgress = ({ backend, trial, isWarmUp }: TrialProgress): void => {
+    const key = isWarmUp ? "warm-up" : `${backend} ${trial}`;
     if (key !== last) before = now;
     last = key;
     now = clocks();
@@ -84,6 +85,7 @@ async function timePushPull(
     parameters: { fanout: 1, payloadBytes: 256 },
     clock: CLOCKS[clock].clock,
     backends,
+    isTimed: true,
     stop: { coverage: 1, maxRounds: 1000 },
     observe: false,
   };

@@ -2,9 +2,12 @@
 import type { Job, Reply } from "../browser/playground/jobs.js";
 import { RECORDED_NODES_MAX } from "../records/microscope/record.js";
 import { valuesOf } from "../report/playground/address.js";
+import { backendWarmUp, warmUpTrials } from "../shared/statistics/steady.js";
 import { formatBytes, formatCount } from "../shared/units.js";
+import type { TrialResult } from "../simulator/engine/trial-run.js";
 import { checkRecordSize } from "../simulator/run/record-size.js";
 import { Session } from "../simulator/run/run-scenario.js";
+import { isTimed } from "../simulator/run/timing.js";
 import type { Scenario } from "../simulator/scenario/scenario.js";
 import { describe } from "./describe.js";
 import { bytesOf, guessBytes } from "./memory-guess.js";
@@ -42,16 +45,14 @@ export async function runJob(job: Job, send: Send): Promise<void> {
   const trials = new Trials(scenario);
   const session = new Session(scenario, {});
   const { backends } = scenario;
-  // The TypeScript backend gives the same results as WASM, so a command asks for it only to measure its speed.
-  const isTimed = backends.includes("ts");
   let trialsDone = 0;
   if (job.wants !== "record") {
     const { result, film } = await trials.trace(watchProgress(send));
     // Playing the animation would disturb the timings.
     const comparesKernelTimes = backends.length >= 2 && result.kernelMs !== undefined;
     if (!comparesKernelTimes) send({ kind: "film", film });
-    // The traced trial counts as the first one, unless the backends are being timed.
-    if (!isTimed) {
+    // The traced trial counts as the first one, unless that must be timed or run on TypeScript.
+    if (!isTimed(scenario) && !backends.includes("ts")) {
       session.add("wasm", result);
       send({ kind: "record", record: session.record(trials) });
       trialsDone = 1;
@@ -61,9 +62,16 @@ export async function runJob(job: Job, send: Send): Promise<void> {
     }
     if (job.wants === "picture") return;
   }
-  // Warm up each backend, so that JIT compilation is not timed.
-  if (isTimed) for (const backend of backends) await trials.run(backend, scenario.seed);
+  if (isTimed(scenario)) await warmUp(scenario, trials);
   await runRemainingTrials({ scenario, trials, session }, trialsDone, send);
+}
+
+async function warmUp({ backends, seed }: Scenario, trials: Trials): Promise<void> {
+  let last: TrialResult | undefined;
+  for (const backend of backends) {
+    const runTrial = () => trials.run(backend, seed);
+    last = await warmUpTrials(runTrial, backendWarmUp(backend, last), () => performance.now());
+  }
 }
 
 /** Builds the job's scenario, sends its description to the page, and checks that it is small enough to run. */

@@ -1,6 +1,7 @@
 /** Checks the flags of `run` that measure code, --profile and --count. profile.ts does the work of the first. */
 import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import { InputError } from "../../shared/errors.js";
+import { canCompareBackends } from "../../simulator/run/timing.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 import type { RunFlags } from "./options.js";
 
@@ -30,7 +31,11 @@ export function withCodeMeasurement(
   flags: RunFlags,
 ): readonly Scenario[] {
   const measurement = codeMeasurementOf(flags);
-  if (measurement === "profile") checkProfilable(scenarios, flags);
+  if (measurement === "profile") {
+    checkProfilable(scenarios, flags);
+    // The profiles of two backends are shown with their times.
+    return scenarios.map((each) => (canCompareBackends(each) ? { ...each, isTimed: true } : each));
+  }
   if (measurement !== "count") return scenarios;
   if (scenarios.every(({ protocol }) => !isTypeScriptNode(protocol.program)))
     throw new InputError(

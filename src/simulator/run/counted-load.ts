@@ -3,12 +3,14 @@ import { InputError, TrialFailure } from "../../shared/errors.js";
 import { pathLabel } from "../../shared/text/file.js";
 import type { Scenario } from "../scenario/scenario.js";
 import type { FinishedTrial } from "../workers/jobs.js";
+import { isTimed, timesKernels } from "./timing.js";
 
-/** Whether no second trial is needed: no times are compared, and counting rules out no fast path. */
-export function countsInTrials({ countsLoad, backends, protocol, network }: Scenario): boolean {
-  const isTimed = backends.length > 1 || protocol.measures?.timesKernels === true;
+/** Whether no second trial is needed: counting distorts no times, and rules out no fast path. */
+export function countsInTrials(scenario: Scenario): boolean {
+  const { countsLoad, protocol, network } = scenario;
+  const showsTimes = isTimed(scenario) || timesKernels(scenario);
   const mayTakeFastPath = protocol.bitRounds !== undefined && network.selection === undefined;
-  return countsLoad === true && !isTimed && !mayTakeFastPath;
+  return countsLoad === true && !showsTimes && !mayTakeFastPath;
 }
 
 /** The user's sampler and filter; "" without them. */

@@ -12,9 +12,9 @@ import type { SweptRun } from "../../../records/sweep/record.js";
 import { commandText } from "../../../report/command-text.js";
 import { plural } from "../../../report/format.js";
 import { checkSwept } from "../../../simulator/run/check-steps.js";
-import { asksForTime } from "../../../simulator/run/paired-trials.js";
 import { slotsFor } from "../../../simulator/run/side-by-side.js";
 import { peakBytes } from "../../../simulator/run/threads.js";
+import { areTimed, timesKernels } from "../../../simulator/run/timing.js";
 import { sweepId, sweepRecord, tradeOffField } from "../../../simulator/run/sweeps/sweep-record.js";
 import { runSweepTasks, type SweepTask } from "../../../simulator/run/sweeps/sweep.js";
 import { runTimedTasks, timedTask } from "../../../simulator/run/sweeps/timed.js";
@@ -157,19 +157,16 @@ function reportVerdicts(runs: readonly SweptRun[], flags: RunFlags, context: Con
 }
 
 /**
- * Marks the tasks as timed if the sweep varies --workers, asks for run times, or runs a model that times its kernels.
- * Timed tasks run one trial at a time, so that trials do not slow each other down. With --queue, tasks are never timed,
- * because the queue's runners are other machines and run several trials at once.
+ * Marks the tasks of a timed sweep. Worker counts and the designs of kernels are ranked by time. With --queue, tasks are
+ * never timed, because the queue's runners are other machines and run several trials at once.
  */
 function withTiming(tasks: SweepTask[], sweep: Sweep, { queue }: RunFlags): SweepTask[] {
   if (queue !== undefined && sweepsWorkers(sweep))
     throw new InputError(
       "a sweep over --workers benchmarks this machine, so it cannot be used with --queue",
     );
-  const needsTiming =
-    sweepsWorkers(sweep) ||
-    tasks.some(({ scenario }) => asksForTime(scenario)) ||
-    tasks.every(({ scenario }) => scenario.protocol.measures?.timesKernels);
+  const scenarios = tasks.map(({ scenario }) => scenario);
+  const needsTiming = areTimed(scenarios, sweepsWorkers(sweep) || scenarios.every(timesKernels));
   return needsTiming && queue === undefined ? tasks.map(timedTask) : tasks;
 }
 

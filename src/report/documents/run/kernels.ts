@@ -7,7 +7,7 @@ import type { Table } from "../../table.js";
 import { accountOf, accountTable, speedupIn, type TimedRound } from "../round/account.js";
 import { filePartsOf, roundPartsOf, wholeTimes } from "../round/parts.js";
 import { haveSameResults } from "./answer/same-results.js";
-import { speedupOf, variantOf, type Run } from "./runs.js";
+import { speedupOf, variantOf, variantsWithTimes, type Run } from "./runs.js";
 
 /** A report asks for a run's round many times, and computing it reads every round of every trial. */
 const timedRounds = new WeakMap<Run, TimedRound | undefined>();
@@ -19,7 +19,7 @@ export function timedRoundOf(run: Run): TimedRound | undefined {
 }
 
 function computeRound(run: Run): TimedRound | undefined {
-  const parts = roundPartsOf(run.record);
+  const parts = roundPartsOf({ ...run.record, arms: variantsWithTimes(run) });
   if (parts === undefined) return undefined;
   const { nodes } = run.record.scenario;
   const round = { parts, nodes, workers: run.variant!.workers, fileParts: filePartsOf(run.record) };

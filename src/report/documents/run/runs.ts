@@ -12,6 +12,8 @@ import type {
 import { cutShort, lateEvents } from "../../../records/run/trial-end.js";
 import { GRAPH_PER_TRIAL, PLACES_NOTE } from "../../../shared/random-graphs.js";
 import { formatCount, trimmed } from "../../../shared/units.js";
+import { MACHINE_TIMES } from "../../../simulator/metrics/common.js";
+import { argumentsOf, flagsOf } from "../../command-text.js";
 import { printable } from "../../escape.js";
 import { formatValue } from "../../format.js";
 import { choiceAt, type Result, type Value } from "../results.js";
@@ -86,13 +88,28 @@ function inOrderOfSize(records: readonly RunRecord[]): readonly RunRecord[] {
   );
 }
 
-export function variantOf({ record }: Run, backend: RunVariant["backend"]): RunVariant | undefined {
-  return record.arms.find((variant) => variant.backend === backend);
+/** Whether the run was timed (src/simulator/run/timing.ts). Records before 1.8 have only signs of it. */
+export function wasTimed({ record }: Run): boolean {
+  const { comparison, scenario, goals = [], command } = record;
+  if (comparison.timed !== undefined) return comparison.timed;
+  const measures = [...(scenario.answer ?? []), ...goals.map(({ measure }) => measure)];
+  const backend = flagsOf(argumentsOf(command), ["--backend"]).at(-1) ?? "";
+  return /both|,/.test(backend) || measures.some((name) => MACHINE_TIMES.includes(name));
 }
 
-/** WASM's speed-up; null where none was measured, or the backends disagree: a faster wrong answer is no gain. */
-export function speedupOf({ record }: Run): RunRecord["comparison"]["speedup"] {
-  return record.agreement.digestsEqual === false ? null : record.comparison.speedup;
+/** The variants whose times may be shown. Two would imply a speed-up, so a run that was not timed has one. */
+export function variantsWithTimes(run: Run): RunVariant[] {
+  return run.record.arms.slice(0, wasTimed(run) ? undefined : 1);
+}
+
+export function variantOf(run: Run, backend: RunVariant["backend"]): RunVariant | undefined {
+  return variantsWithTimes(run).find((variant) => variant.backend === backend);
+}
+
+/** WASM's speed-up; null where none was timed, or the backends disagree: a faster wrong answer is no gain. */
+export function speedupOf(run: Run): RunRecord["comparison"]["speedup"] {
+  const { agreement, comparison } = run.record;
+  return wasTimed(run) && agreement.digestsEqual !== false ? comparison.speedup : null;
 }
 
 /** A rumor that reached few nodes must not count as cheap. */

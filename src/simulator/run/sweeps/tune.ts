@@ -11,7 +11,7 @@ import { withRate } from "../../metrics/rates.js";
 import { judgedName } from "../../metrics/judged.js";
 import { evidenceOf, goalRecord, measured } from "../goals.js";
 import { recoveryField } from "../recovery.js";
-import { asksForTime } from "../paired-trials.js";
+import { areTimed } from "../timing.js";
 import { RaceAhead, type RaceStep } from "./race-ahead.js";
 import { Race, type RaceTrial } from "./race.js";
 import { runSideBySide, type RunTrials, type WantedTrial } from "../side-by-side.js";
@@ -58,9 +58,8 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
   const { tasks, least: costMeasure, trialsMin, trialsMax, signal } = options;
   const scenarios = tasks.map(({ scenario }) => scenario);
   const isCostTimed = [...MACHINE_TIMES, "cpuMsPerNode"].includes(costMeasure.name);
-  // Trials that run side by side would slow each other down.
-  const isTimed = isCostTimed || scenarios.some(asksForTime);
-  const { runTrials = isTimed ? inTurns(scenarios) : runSideBySide } = options;
+  const { runTrials = areTimed(scenarios, isCostTimed) ? inTurns(scenarios) : runSideBySide } =
+    options;
   const { goals = [], workers } = scenarios[0]!;
   const direction = costMeasure.better === "higher" ? -1 : 1;
   const rules = { settings: tasks.length, goals, direction, trialsMin, trialsMax } as const;

@@ -6,12 +6,11 @@ import type { Fact } from "../../../facts.js";
 import { plural } from "../../../format.js";
 import { isSure } from "../../../ratio-words.js";
 import { BACKEND_LOOKS } from "../../../speedups.js";
-import type { Run } from "../runs.js";
+import { wasTimed, type Run } from "../runs.js";
 import { asksForSpeed } from "../speed.js";
 import type { Pair } from "../tables/comparison.js";
 import type { Answer } from "./certainty.js";
 import { factsOf } from "./run-facts.js";
-import { hasBothBackends } from "./status.js";
 
 /**
  * Whether each trial of the run with fewer trials is in the other too, with the same digest and measures. A digest
@@ -59,7 +58,7 @@ export function sameResultsAnswer(
   const notes = [
     "The times are unpaired: the runs did not take turns, so a change in the machine's speed may explain a difference. To compare two commits in turns, use hearsay gate",
   ];
-  if (!pair.every(({ record }) => hasBothBackends(record)))
+  if (!pair.every(wasTimed))
     notes.push("With --backend both, trials are warmed up and run one at a time");
   return { sentence, facts: [...outcome, ...times], notes };
 }

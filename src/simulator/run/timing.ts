@@ -1,0 +1,32 @@
+/**
+ * Decides what is timed. Timed trials run one at a time after a warm-up, and note their wait for a core. Only they
+ * give a speed-up to show. All others run side by side, without a warm-up.
+ */
+import { MACHINE_TIMES } from "../metrics/common.js";
+import type { Scenario } from "../scenario/scenario.js";
+
+/** A run is timed if it asks for both backends, compares them on the kernels, or names a wall time as a measure. */
+export function isTimed(scenario: Scenario): boolean {
+  const { answer = [], goals = [], settings } = scenario;
+  if (scenario.isTimed === true || settings?.backend === "both") return true;
+  if (timesKernels(scenario) && canCompareBackends(scenario)) return true;
+  const measures = [...answer, ...goals.map(({ measure }) => measure)];
+  return measures.some((name) => MACHINE_TIMES.includes(name));
+}
+
+/**
+ * The combinations of a sweep or search are timed all or none, because they would disturb each other.
+ * @param areRankedByTime whether the command compares their times, whatever each of them asks for
+ */
+export function areTimed(scenarios: readonly Scenario[], areRankedByTime: boolean): boolean {
+  return areRankedByTime || scenarios.some(isTimed);
+}
+
+/** A single pair of trials has no confidence interval. */
+export function canCompareBackends({ backends, trials }: Scenario): boolean {
+  return backends.length > 1 && trials > 1;
+}
+
+export function timesKernels({ protocol }: Scenario): boolean {
+  return protocol.measures?.timesKernels === true;
+}
