@@ -5,7 +5,7 @@
 import type { RunRecord } from "../../records/run/record.js";
 import type { Shade } from "../../report/chart.js";
 import { timesSentence, type TimedRound } from "../../report/documents/round/account.js";
-import { answerOf } from "../../report/documents/run/answer/answer.js";
+import { answerOf, caveatsOf } from "../../report/documents/run/answer/answer.js";
 import { seriesCurve, trafficCurve, type Curve } from "../../report/documents/run/lines/curves.js";
 import { faultsOf } from "../../report/documents/run/lines/events.js";
 import { speedupAnswer } from "../../report/documents/run/answer/kernel-answer.js";
@@ -31,7 +31,12 @@ export function answerFor(record: RunRecord, pinned: RunRecord | undefined): Ans
   if (round !== undefined && speedupOf(run!) !== null) {
     const { sentence, notes } = speedupAnswer(run!);
     // Omit the fact tiles, because the bars show the same numbers.
-    return { sentence, facts: [], notes: [timesSentence(round), ...notes], round };
+    return {
+      sentence,
+      facts: [],
+      notes: [...caveatsOf([run!]), timesSentence(round), ...notes],
+      round,
+    };
   }
   if (pinned === undefined) return answerOf([run!]);
   const both = prepareRuns([withoutBaseline(pinned), withoutBaseline(record)]);
