@@ -1,10 +1,12 @@
 /** The round of `replica-sync` under other loads than that of `npm start`: the shares of its parts, and WASM's speed-up. */
+import { MAIN_ROUND } from "../../src/shared/main-round.ts";
 import { roundMs, sharesOf } from "../../tools/speedup-ranges.ts";
 import { thisMachine } from "./page.ts";
 import { recordOf } from "./sides.ts";
 import { count, figure, withInterval, type Sizes, type Table } from "./table.ts";
 
-const BURST = "--set updates=4 --loss 0.1";
+const UPDATES = `--set updates=${MAIN_ROUND.parameters.updates}`;
+const BURST = `${UPDATES} --loss ${MAIN_ROUND.network.lossRatio}`;
 /** The flags of each row. The README compares the first two. */
 const LOADS = {
   "a burst of 4 updates, as in `npm start`": BURST,
@@ -13,7 +15,7 @@ const LOADS = {
   "large trees: 2,048 leaves": `${BURST} --set keys=4096 --set leaves=2048`,
   "deep trees: 512 leaves, binary": `${BURST} --set keys=4096 --set leaves=512 --set treeFanout=2`,
   "10 % of the nodes crash": `${BURST} --crash 10%@5`,
-  "a real network: `multi-dc`": "--set updates=4 --preset multi-dc",
+  "a real network: `multi-dc`": `${UPDATES} --preset multi-dc`,
 };
 
 /** @throws Error when the digests of the backends differ */

@@ -117,10 +117,9 @@ async function measureGossipRounds(
 ): Promise<BenchRow[]> {
   const { measureRound, planRounds } = await import("./whole-round.js");
   const machine = { cores: availableParallelism(), freeBytes: freeBytes() };
-  const { cells, tooLarge } = planRounds(machine, flags.quick === true);
-  for (const nodes of tooLarge) {
-    progress.note(`Skipping ${formatCount(nodes)} nodes: there is not enough free memory.`);
-  }
+  const { cells, isShrunk } = planRounds(machine, flags.quick === true);
+  if (isShrunk)
+    progress.note(`The free memory limits the round to ${formatCount(cells.at(-1)!.nodes)} nodes.`);
   const rows: BenchRow[] = [];
   for (const [index, cell] of cells.entries()) {
     if (signal.aborted) break;

@@ -87,8 +87,7 @@ async function profileRound(
   const { planRounds, roundScenario } = await import("./whole-round.js");
   const { sampleScenario } = await import("../run/sample-scenario.js");
   const machine = { cores: availableParallelism(), freeBytes: freeBytes() };
-  const cell = planRounds(machine, quick === true).cells.at(-1);
-  if (cell === undefined) return [["The whole round", "there is not enough free memory"]];
+  const cell = planRounds(machine, quick === true).cells.at(-1)!;
   const scenario = await roundScenario(cell);
   const outcomes: Outcome[] = [];
   for (const [at, backend] of scenario.backends.entries()) {

@@ -2,6 +2,13 @@
 import type { BenchRow } from "../../records/bench/record.js";
 import { timedVariants, untimedVariant } from "../../records/bench/variant.js";
 import { roundPartsOf } from "../../report/documents/round/parts.js";
+import {
+  MAIN_ROUND,
+  roundBytes,
+  roundNodes,
+  workersBeside,
+  type Machine,
+} from "../../shared/main-round.js";
 import { NS_PER_MS } from "../../shared/units.js";
 import { runScenario } from "../../simulator/run/run-scenario.js";
 import { scenarioOf } from "../../simulator/scenario/resolve.js";
@@ -16,39 +23,35 @@ export interface RoundCell {
 }
 
 /** Short trials are cheap and noisy, so small sizes get more of them. */
-const SIZES = [
+const SMALLER_SIZES = [
   { nodes: 1e3, trials: 40 },
   { nodes: 1e4, trials: 30 },
   { nodes: 1e5, trials: 8 },
   { nodes: 2.5e5, trials: 4 },
-  { nodes: 1e6, trials: 6 },
 ];
+const LARGEST_SIZE_TRIALS = 6;
 const QUICK_NODES_MAX = 1e4;
 /** The nodes in a full shard, the part of the network that one worker simulates at a time. */
 const SHARD_NODES = 62_500;
-/** A million nodes have 16 shards, so any further workers would be idle. */
-const WORKERS = [1, 2, 4, 8, 16];
+const FEWER_WORKERS = [1, 2, 4, 8];
 /** The fewest full shards at which worker counts are worth comparing. */
 const SHARDS_MIN = 4;
 /** Trials per backend for each of the lower worker counts in that comparison. */
 const WORKER_TRIALS = 4;
-/** The memory needed per node. It includes room for the previous size's run, which may not have been freed yet. */
-const BYTES_PER_NODE = 1600;
 
-/** Plans each size on all cores, and one size with fewer workers too. `tooLarge` lists sizes that exceed the memory. */
-export function planRounds(
-  machine: { readonly cores: number; readonly freeBytes: number },
-  isQuick: boolean,
-) {
-  const workersMax = Math.min(machine.cores, WORKERS.at(-1)!);
-  const wanted = SIZES.filter(({ nodes }) => !isQuick || nodes <= QUICK_NODES_MAX);
-  const sizesThatFit = wanted.filter(({ nodes }) => nodes * BYTES_PER_NODE <= machine.freeBytes);
+/** Plans each size on all cores, and one size with fewer workers too. `isShrunk` tells that memory limits the largest. */
+export function planRounds(machine: Machine, isQuick: boolean) {
+  const largest = { nodes: roundNodes(machine), trials: LARGEST_SIZE_TRIALS };
+  const sizesThatFit = isQuick
+    ? SMALLER_SIZES.filter(({ nodes }) => nodes <= QUICK_NODES_MAX)
+    : [...SMALLER_SIZES.filter(({ nodes }) => nodes < largest.nodes), largest];
+  const workersMax = workersBeside(roundBytes(sizesThatFit.at(-1)!.nodes), machine);
   // Worker counts are compared at the smallest size that has a full shard for every worker.
   const shardsNeeded = Math.max(SHARDS_MIN, workersMax);
   const workerComparisonSize = sizesThatFit.find(
     ({ nodes }) => nodes >= SHARD_NODES * shardsNeeded,
   );
-  const lowerWorkerCounts = WORKERS.filter((workers) => workers < workersMax);
+  const lowerWorkerCounts = FEWER_WORKERS.filter((workers) => workers < workersMax);
   const cells: RoundCell[] = [];
   for (const size of sizesThatFit) {
     if (size === workerComparisonSize) {
@@ -58,20 +61,11 @@ export function planRounds(
     }
     cells.push({ ...size, workers: workersMax });
   }
-  return { cells, tooLarge: wanted.slice(sizesThatFit.length).map(({ nodes }) => nodes) };
+  return { cells, isShrunk: !isQuick && largest.nodes < MAIN_ROUND.nodes };
 }
 
-/** The settings of `hearsay run demo`, at the size of a cell. */
 export function roundScenario(cell: RoundCell): Promise<Scenario> {
-  return scenarioOf({
-    ...cell,
-    protocol: "replica-sync",
-    parameters: { updates: 4 },
-    network: { lossRatio: 0.1 },
-    backend: "both",
-    observe: false,
-    answer: ["elapsedMs"],
-  });
+  return scenarioOf({ ...MAIN_ROUND, ...cell, backend: "both", observe: false });
 }
 
 /**
@@ -112,8 +106,7 @@ export async function measureRound(
     scope: "end-to-end",
     operation: "round",
     size: cell.nodes,
-    // The largest size is the benchmark's main one.
-    headline: cell.nodes === SIZES.at(-1)!.nodes,
+    headline: cell.nodes === MAIN_ROUND.nodes,
     operations: 1,
     workingSetBytes: memoryBytes,
     workers,

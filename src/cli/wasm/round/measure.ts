@@ -12,28 +12,19 @@ import type { RoundInEngines } from "../../../records/wasm/record.js";
 import { artifact } from "../../../shared/artifacts.js";
 import { freeBytes } from "../../../shared/free-memory.js";
 import { turnLength } from "../../../shared/lockstep.js";
+import { MAIN_ROUND, ROUND_SIZES, roundBytes, workersBeside } from "../../../shared/main-round.js";
 import { formatBytes } from "../../../shared/units.js";
-import { planTrial } from "../../../simulator/engine/plan/plan.js";
 import { usefulWorkers } from "../../../simulator/engine/plan/prepare.js";
 import { TrialExecutor } from "../../../simulator/run/trials.js";
-import { loadBuiltin } from "../../../simulator/scenario/find.js";
-import { resolveScenario } from "../../../simulator/scenario/resolve.js";
+import { scenarioOf } from "../../../simulator/scenario/resolve.js";
 import type { Scenario } from "../../../simulator/scenario/scenario.js";
 import { WorkerPool } from "../../../simulator/workers/pool.js";
 import { ROUND_FILES, ROUND_NAME, type RoundJob } from "./job.js";
 
 type Row = RoundInEngines["rows"][number];
 
-/** The node counts to fall back on, largest first. */
-const FEWER_NODES = [3e5, 1e5, 3e4];
-/** A million nodes have 16 shards, so more threads have no work. */
-const WORKERS_MAX = 16;
 /** From this size on, the first third of a trial is enough to warm up, and a whole one would take too long. */
 const LONG_TRIAL_NODES = 1e6;
-/** Each backend has a memory, and that of hearsay's own trial may not have been freed yet. */
-const MEMORIES = 3;
-/** What a browser needs for itself. */
-const ENGINE_BYTES = 500e6;
 
 /** @param free the bytes of memory that may be used */
 export async function measureRound(
@@ -42,16 +33,16 @@ export async function measureRound(
   free = freeBytes(),
 ): Promise<RoundInEngines> {
   const files = roundFiles();
-  const sizes = [nodes, ...FEWER_NODES.filter((fewer) => fewer < nodes)];
+  const sizes = [nodes, ...ROUND_SIZES.filter((fewer) => fewer < nodes)];
   const jobs = new Map<number, RoundJob>();
   const attempt = async (engine: Engine, size: number): Promise<Row> => {
     const rowFrom = (outcome: Outcome): Row => rowOf(engine, [outcome], [size], plan.seed);
-    const scenario = await scenarioWith(size);
-    const needed = MEMORIES * planTrial(scenario).memoryBytes + ENGINE_BYTES;
+    const needed = roundBytes(size);
     if (needed > free) {
       const reason = `it needs ${formatBytes(needed)} of memory, but only ${formatBytes(free)} is free`;
       return rowFrom({ status: "failed", reason });
     }
+    const scenario = await scenarioWith(size, free);
     const job = jobs.get(size) ?? (await jobOf(scenario, plan));
     jobs.set(size, job);
     const work = { bundles: [ROUND_FILES.script], job };
@@ -94,15 +85,11 @@ export function roundFiles(): Files {
   };
 }
 
-/** The first scenario of the demo, with a worker for each core that it can use. */
-export async function scenarioWith(nodes: number): Promise<Scenario> {
-  const [demo] = (await loadBuiltin("demo")).scenarios;
-  const built = await resolveScenario([demo!, { ...demo!, settings: { nodes } }]).build();
-  const scenario = {
-    ...built,
-    observe: false,
-    workers: Math.min(availableParallelism(), WORKERS_MAX),
-  };
+/** The main round, with a worker for each core that it can use. */
+export async function scenarioWith(nodes: number, free = freeBytes()): Promise<Scenario> {
+  const machine = { cores: availableParallelism(), freeBytes: free };
+  const workers = workersBeside(roundBytes(nodes), machine);
+  const scenario = await scenarioOf({ ...MAIN_ROUND, nodes, workers, observe: false });
   return { ...scenario, workers: usefulWorkers(scenario) };
 }
 
