@@ -9,6 +9,7 @@ import {
   variants,
 } from "../../../../test/report/kernel-fixture.js";
 import { terminalText } from "../../../../test/terminal.js";
+import { answerFor } from "../../../browser/playground/answer.js";
 import type { RunRecord, TrialRecord } from "../../../records/run/record.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import type { LinesModel } from "../../chart.js";
@@ -33,6 +34,40 @@ function chartIn({ sections }: ReportContent, id: string): LinesModel | undefine
     )
     .find(({ model }) => model.id === id)?.model as LinesModel | undefined;
 }
+
+it.each([
+  [true, "", true],
+  [false, "--backend both", false],
+  [undefined, "", false],
+  [undefined, "--backend both", true],
+  [undefined, "--backend=ts,wasm", true],
+])("with timed: %s and the flags “%s”, shows a speed-up: %s", (timed, flags, isShown) => {
+  const record = {
+    ...timedRecord("sync", variants, ["roundsTo99"]),
+    command: `hearsay run sync ${flags}`,
+    comparison: { ...lead.comparison, timed },
+  };
+  expect(/\d×|as fast as/.test(terminalText(runContent([record])))).toBe(isShown);
+  // Another run's timing changes nothing.
+  const round = timedRoundOf(prepareRuns([record, lead])[0]!)!;
+  expect(round.parts.backends).toHaveLength(isShown ? 2 : 1);
+});
+
+it("gives the speed-up of a timed run without kernel times", () => {
+  const record = withTrials(({ kernelMs: _, ...trial }) => trial);
+  expect(runContent([record]).notes.join()).toContain("2.5 times as fast as TypeScript (");
+});
+
+it("keeps the warnings of all runs under a headline about speed", () => {
+  const events = [{ name: "node 5 down", from: 1e6, until: null }];
+  const late = { ...lead, scenario: { ...lead.scenario, events } };
+  const other = { ...alone, outsideDomain: "the model differs here" };
+  const { answer, notes } = runContent([late, other], { notes: ["A hint."] });
+  expect(answer).toContain("as fast as TypeScript");
+  for (const warning of ["node 5 down", "the model differs here", "A hint."])
+    expect(notes.join()).toContain(warning);
+  expect(answerFor(late, undefined).notes[0]).toContain("node 5 down");
+});
 
 it("gives each part its time, share and speed-up, also where TypeScript is faster", () => {
   const rows = accountIn(lead).map(({ part, ms, percent, speedup }) => [
