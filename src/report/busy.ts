@@ -30,7 +30,8 @@ export function busyNotes(
 
 export function busyRunNotes(records: readonly RunRecord[]): string[] {
   const timed = records
-.map(({ comparison }) => comparison).filter((each) => each.timed !== false || each.waitedShare !== undefined);
+    .map(({ comparison }) => comparison)
+    .filter((each) => each.timed !== false || each.waitedShare !== undefined);
   return busyNotes(timed, "run");
 }
 

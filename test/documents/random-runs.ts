@@ -177,7 +177,10 @@ function recordOf(page: Page, index: number): RunRecord {
     ...(family === "model" && page.group !== 5 ? { measures: OWN_MEASURES } : {}),
     observed: trials.length > 0 && random.chance(0.4) ? observedOf(random) : null,
     agreement: { digestsEqual: isPaired ? !random.chance(0.04) : random.pick(null, null, true) },
-    comparison: { speedup: isPaired ? { ratio, ci95: [low!, high!], rounds: page.trials } : null, timed: isPaired && page.clock === "round" },
+    comparison: {
+      speedup: isPaired ? { ratio, ci95: [low!, high!], rounds: page.trials } : null,
+      timed: isPaired && page.clock === "round",
+    },
     ...(page.hasGoals ? { goals } : {}),
   };
 }

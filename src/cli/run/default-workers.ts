@@ -53,7 +53,8 @@ function onWorkers(scenario: Scenario, workersMax: number): Scenario {
 async function idleMachine(): Promise<Machine> {
   const othersMs = (): number =>
     sum(cpus(), ({ times }) => times.user + times.nice + times.sys) - processCpuMs();
-  const [startMs, beforeMs] = [performance.now(), othersMs()];
+  const startMs = performance.now();
+  const beforeMs = othersMs();
   await setTimeout(PROBE_MS);
   const busyCores = Math.round((othersMs() - beforeMs) / (performance.now() - startMs));
   const cores = Math.min(availableParallelism(), cpus().length - busyCores);

@@ -46,7 +46,7 @@ export type RunTrials = <W extends WantedTrial>(
 ) => Promise<void>;
 
 /** Larger trials run one after another, so that only one of them needs its memory. */
-export const SLOT_NODES_MAX = 10_000_000;
+const SLOT_NODES_MAX = 10_000_000;
 
 /**
  * The number of trials that this machine runs in parallel, each on `workers` threads.
