@@ -31,7 +31,8 @@ export function modelEntries(model: Model, declaredFields: Protocol["fields"]): 
     // A model with standard measures (`measuredAs`) has its scratch memory among its columns instead.
     scratchBytes: (settings) =>
       model.measuredAs === undefined ? scratchBytes(layout(), settings) : 0,
-    payloadWords: (parameters, nodes) => payloadWords(layout(), { parameters, nodes }),
+    payloadWords: (parameters, nodes, clock = "round") =>
+      payloadWords(layout(), { parameters, nodes, clock }),
     ...tcpProperty(modelAndBases, letters),
     ...(hasLinkState ? linkProperties(letters, layout) : labelProperty(letters)),
   };
