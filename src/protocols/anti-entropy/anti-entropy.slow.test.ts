@@ -106,14 +106,21 @@ describe("methods", () => {
     { rule: { updatesPerRound: 0.7, streamRounds: 30 }, options: {} },
     { rule: { initialUpdates: 40, initialAt: SIDES, direction: PULL }, options: {} },
     { rule: { updatesPerRound: 2, every: 4, k: 2, slots: 32 }, options: eventClock(2000, 0.1) },
-  ])("change only bytes and round trips: $rule", async ({ rule, options }) => {
-    const results = await Promise.all(
-      METHODS.map((_, method) => runTrial({ ...rule, method }, { ...options, maxRounds: 60 })),
-    );
-    for (const result of results) expect(facts(result)).toEqual(facts(results[0]!));
-    const bytes = results.map((result) => sum(result.series.bytes));
-    expect(new Set(bytes).size).toBe(METHODS.length);
-  });
+  ])(
+    "change only bytes, unless further round trips take time: $rule",
+    async ({ rule, options }) => {
+      const results = await Promise.all(
+        METHODS.map((_, method) => runTrial({ ...rule, method }, { ...options, maxRounds: 60 })),
+      );
+      for (const result of results) {
+        const waits = "clock" in options && last(result, "tripsPerExchange") > 1;
+        if (waits) expect(facts(result)).not.toEqual(facts(results[0]!));
+        else expect(facts(result)).toEqual(facts(results[0]!));
+      }
+      const bytes = results.map((result) => sum(result.series.bytes));
+      expect(new Set(bytes).size).toBe(METHODS.length);
+    },
+  );
 
   it("count the same bytes as the tallies", async () => {
     for (let method = 0; method < METHODS.length; method++) {

@@ -7,7 +7,9 @@ import { sum } from "../../shared/statistics/sum.js";
 import type { MeasureText } from "../measure-text.js";
 import type { Measures, Series } from "../protocol.js";
 import { Counters } from "../shared/counters.js";
+import { histogramOf } from "../shared/histograms.js";
 import { f64s, lastOf, meanOf, mostOf, ratio } from "../shared/measure.js";
+import { refillNote } from "../shared/refill.js";
 
 /** Counters that describe the moment of a sample. */
 const STATE = [
@@ -33,6 +35,12 @@ const SUMS = [
   "byExchange", // Updates that nodes learned in an exchange.
   "byRumor", // Updates that nodes learned as a rumor.
 ] as const;
+/** The last counters, which the digest leaves out. */
+const UNDIGESTED = [
+  "complete", // Nodes that have every existing update.
+  "lost", // Updates that no node keeps.
+  "roundTicks", // The ticks of a period on an event clock, and otherwise 1.
+] as const;
 /** The state in which each shard accumulates SUMS: one f64 for each. */
 export const tallies = f64s(SUMS);
 
@@ -46,10 +54,9 @@ const DELIVERIES = ["byExchange", "byRumor"] as const;
 const UNREACHED = ["overdueShare", "residue"];
 
 const counters = new Counters({
-  // `complete` counts the nodes that have every update created so far. It comes last, because it is not digested.
-  names: [...STATE, ...SUMS, "complete"],
+  names: [...STATE, ...SUMS, ...UNDIGESTED],
   // All shards have the same value for these, so they are combined by their maximum and not added up.
-  maxima: ["elapsed", "born"],
+  maxima: ["elapsed", "born", "roundTicks"],
   series: (counter, { nodes }) => ({
     elapsedRounds: counter("elapsed"),
     updatesBorn: counter("born"),
@@ -95,6 +102,11 @@ const traffic = (kinds: readonly (typeof BYTES)[number][], text: Omit<MeasureTex
   );
 
 // In the texts for reports, # stands for the value. `never` is shown if there is no value, and `none` if it is 0.
+const HEADLINE = {
+  never: "fewer than 99 % of the nodes get every update",
+  says: "99 % of the nodes have an update after #",
+};
+
 const declared = counters.measures({
   learnRounds50: counters.percentile(50, {
     unit: "rounds",
@@ -110,9 +122,22 @@ const declared = counters.measures({
     population: "nodes",
     unfinished: UNREACHED,
     label: "time until 99 % have an update",
-    never: "fewer than 99 % of the nodes get every update",
-    says: "99 % of the nodes have an update after #",
+    ...HEADLINE,
   }),
+  learnTime99: counters.formula(
+    (counter, settings) => histogramOf(settings).quantile(0.99) * counter("roundTicks"),
+    {
+      unit: "time",
+      better: "lower",
+      meaning: "from an update until a node has it, 99th percentile",
+      from: "learnTicksP99",
+      population: "nodes",
+      quantile: 0.99,
+      unfinished: UNREACHED,
+      label: "delay of an update, p99",
+      ...HEADLINE,
+    },
+  ),
   learnRounds100: counters.percentile(100, {
     unit: "rounds",
     better: "lower",
@@ -187,7 +212,21 @@ const declared = counters.measures({
   overwritten: counters.total("overwritten", {
     meaning: "updates that were replaced before they arrived",
   }),
+  lostUpdates: counters.total("lost", {
+    better: "lower",
+    meaning: "updates whose holders all failed for good, or lost their state",
+    label: "lost updates",
+    says: "# updates are lost",
+    one: "one update is lost",
+    none: "without a lost update",
+  }),
 });
 
 /** The one histogram holds the delay of each delivery, in rounds. The `learnRounds` measures are its percentiles. */
-export const measures: Measures = { ...declared, histograms: 1, undigested: 1 };
+export const measures: Measures = {
+  ...declared,
+  histograms: 1,
+  undigested: UNDIGESTED.length,
+  notes: ({ keys, entryBytes }, _, losesState) =>
+    losesState ? [refillNote(keys! * entryBytes!)] : [],
+};
