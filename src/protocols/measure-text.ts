@@ -136,6 +136,7 @@ export interface HostMeasures {
     parameters: ParameterValues,
     goals: readonly string[],
     losesState: boolean,
+    clock: "round" | "event",
   ) => string[];
   /** The model's own times that wait for a level of coverage, with that level in percent: { timeToEqual: 100 }. */
   readonly coverageTimes?: Readonly<Record<string, number>>;

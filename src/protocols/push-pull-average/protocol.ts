@@ -24,7 +24,8 @@ import {
 } from "hearsay/protocol";
 
 const DOUBLE_BYTES = 8;
-/** Indexes of the choices `aggregate=max`, `aggregate=min` and `pairing=matching`. */
+/** Indexes of the choices of `aggregate`, and of `pairing=matching`. */
+const AVERAGE = 0;
 const MAX = 1;
 const MIN = 2;
 const MATCHING = 1;
@@ -88,9 +89,9 @@ function fields({ parameters }: ProtocolSettings<"epochRounds">): ReturnType<Pro
 const CELLS = [
   // Live nodes whose estimate is within the tolerance. Coverage is computed from this counter.
   { name: "within", combine: "sum" },
-  // Σ value over all nodes, including those that are down.
+  // Σ value over the members: the nodes that have been up in this epoch, even if they are down now.
   { name: "sums", combine: "sum" },
-  // Σ (value - m) and Σ (value - m)² over all nodes, which give the variance. m is the previous sample's mean, or 0.
+  // Σ (value - m) and Σ (value - m)² over the members, which give the variance. m is the previous sample's mean, or 0.
   { name: "offsets", combine: "sum" },
   { name: "squares", combine: "sum" },
   // The smallest and the largest estimate of a live node.
@@ -104,6 +105,11 @@ const CELLS = [
   { name: "misses", combine: "sum" },
   // The number of live nodes.
   { name: "living", combine: "sum" },
+  // The number of members, and the sum and the extremes of their inputs. The digest leaves these four out.
+  { name: "members", combine: "sum" },
+  { name: "inputs", combine: "sum" },
+  { name: "leastInput", combine: "min" },
+  { name: "mostInput", combine: "max" },
 ] as const;
 type Counter = (typeof CELLS)[number]["name"];
 
@@ -134,12 +140,11 @@ function initialSquaredErrors(
 ): number {
   const trueValue = aggregateOf(counterValue, nodes, aggregate);
   // The sum of (value - trueValue)^2, multiplied out.
-  const ofAllNodes =
+  const squaredErrors =
     counterValue("squares") -
     2 * trueValue * counterValue("offsets") +
     nodes * trueValue * trueValue;
-  // Scale the sum down to the live nodes' share of it.
-  return (Math.max(0, ofAllNodes) * counterValue("living")) / nodes;
+  return Math.max(0, squaredErrors);
 }
 
 /** Mean over the second half of a series, where the start no longer matters. */
@@ -171,6 +176,9 @@ const named: Measures["named"] = {
   sizeMean: measure("number", "estimated number of nodes, with initial=peak"),
 };
 
+const OVERLAP_NOTE =
+  "the exchanges of a round overlap, so averaging takes about 1.6 times the rounds of the paper's atomic exchanges, and two nodes only swap their values; --latency 1ms makes exchanges nearly atomic";
+
 export default defineProtocol({
   title: "Push-pull averaging",
   summary: "in each exchange, both nodes take the mean, maximum or minimum of their values",
@@ -184,6 +192,16 @@ export default defineProtocol({
   traffic,
   model: {
     node: { value: "f64", epoch: "u32", result: "f64", hasInput: "bool" },
+    world: { isMember: "bits[nodes] scratch" },
+    shard: {
+      truth: {
+        inputs: "f64 scratch",
+        leastInput: "f64",
+        mostInput: "f64",
+        members: "u32",
+        memberEpoch: "u32",
+      },
+    },
     // A call carries the caller's value. The answer carries the callee's value or, when averaging, half the difference.
     messages: { call: { fails: "bool:1", epoch: "u32:31", value: "f64" }, answer: "call" },
     copies: ["call", "answer"],
@@ -192,10 +210,13 @@ export default defineProtocol({
     reached: ESTIMATE_REACHED,
     named,
     cells: CELLS,
+    undigested: 4,
+    notes: ({ aggregate, pairing }, _goals, _losesState, clock) =>
+      clock === "round" && aggregate === AVERAGE && pairing !== MATCHING ? [OVERLAP_NOTE] : [],
     // `derive` turns the counters of one sample into one value of each series. `first` has those of the first sample.
-    derive(cells, first, { nodes, parameters: parameterValues }) {
+    derive(cells, first, { parameters: parameterValues }) {
       const counterValue = counterReader(cells);
-      const firstCounterValue = counterReader(first);
+      const nodes = counterValue("members");
       const isFirstSample = cells === first;
       const squaredErrors = isFirstSample
         ? initialSquaredErrors(counterValue, nodes, parameter(parameterValues, "aggregate"))
@@ -208,7 +229,7 @@ export default defineProtocol({
         estimateMax: counterValue("most"),
         variance: Math.max(0, counterValue("squares") - (offsets * offsets) / nodes) / (nodes - 1),
         // The relative change of the sum of all values, without the part that is `due` to growing inputs.
-        sumDrift: (counterValue("sums") - counterValue("due")) / firstCounterValue("sums") - 1,
+        sumDrift: (counterValue("sums") - counterValue("due")) / counterValue("inputs") - 1,
         // With initial=peak, one node starts at 1 and all others at 0, so the estimates converge to 1 / nodes.
         sizeMean: counterValue("living") / counterValue("shown"),
         trackingError: Math.sqrt(squaredErrors / counterValue("living")),

@@ -6,8 +6,8 @@
  * - With epochs all nodes restart from their input at a fixed interval, and report the previous epoch's result.
  */
 import {
-  type Call, type Node, Aggregate, Initial, Pairing, arrivalRound, cells, firstCells, hasRounds, lastCells, nodes, now,
-  origin, period, round, seeded, settings, shard,
+  type Call, type Node, Aggregate, Initial, Pairing, arrivalRound, cells, hasRounds, lastCells, nodes, now,
+  origin, period, round, seeded, settings, shard, world,
 } from "./model.js";
 
 /** Random stream for the nodes' input values. */
@@ -116,23 +116,29 @@ function driftBy(epoch: u32): f64 {
 }
 
 /**
- * Takes a sample: adds this shard's nodes to the counters in `cells`. `firstCells` and `lastCells` hold the totals of
- * the first and the previous sample. During the first sample both are NaN, and differences are taken from 0 instead.
- * - Over all nodes: `sums` adds up the values, `offsets` their differences from the previous mean, and `squares` the
+ * Takes a sample: adds this shard's nodes to the counters in `cells`. `lastCells` holds the totals of the previous
+ * sample. During the first sample it is NaN, and differences are taken from 0 instead.
+ * - Over the members: `sums` adds up the values, `offsets` their differences from the previous mean, and `squares` the
  *   squares of these, which give a precise variance. `due` is the part of `sums` that is due to the inputs' growth.
  * - Over the live nodes: `shown` adds up their estimates, and `misses` the squared errors. `within` counts the
  *   estimates that are within the tolerance.
  */
 export function measure(): void {
   const rounds = now / period;
-  const truth = initialAggregate() + settings.drift * rounds;
+  const truth = aggregateOfInputs() + settings.drift * rounds;
   const truthOrZero = Number.isNaN(truth) ? 0.0 : truth;
-  const previousMean = lastCells.sums / nodes.length;
+  const previousMean = lastCells.sums / lastCells.members;
   const previousMeanOrZero = Number.isNaN(previousMean) ? 0.0 : previousMean;
   const hasEpochs = settings.epochRounds > 0;
+  if (shard.members == 0 || shard.memberEpoch != epochOf(roundNumber())) clearMembers();
+  const areAllMembers = shard.members == shard.nodes.length;
   for (const node of shard.nodes) {
     // Under churn, this is what makes a node that has returned lose its state.
     const isUp = node.isUp;
+    if (!areAllMembers && !world.isMember.has(node)) {
+      if (!isUp) continue;
+      addMember(node);
+    }
     readInput(node);
     const value = node.value;
     const estimate = hasEpochs ? node.result : value;
@@ -148,10 +154,34 @@ export function measure(): void {
     cells.misses += (estimate - truthOrZero) * (estimate - truthOrZero);
     if (Math.abs(estimate - truth) <= Math.abs(truth) * settings.tolerance) cells.within++;
   }
+  cells.members += shard.members;
+  cells.inputs += shard.inputs;
+  cells.leastInput = shard.leastInput;
+  cells.mostInput = shard.mostInput;
 }
 
-/** The true aggregate of the inputs; NaN during the first sample. */
-function initialAggregate(): f64 {
-  if (settings.aggregate == Aggregate.average) return firstCells.sums / nodes.length;
-  return settings.aggregate == Aggregate.max ? firstCells.most : firstCells.least;
+/** The "members" are the nodes that have been up in this epoch. Only their inputs count. */
+function addMember(node: Node): void {
+  const input = inputOf(node);
+  world.isMember.add(node);
+  shard.members++;
+  shard.inputs += input;
+  shard.leastInput = Math.min(shard.leastInput, input);
+  shard.mostInput = Math.max(shard.mostInput, input);
+}
+
+function clearMembers(): void {
+  for (const node of shard.nodes) world.isMember.delete(node);
+  shard.memberEpoch = epochOf(roundNumber());
+  shard.members = 0;
+  shard.inputs = 0;
+  // All inputs lie between 0 and 1.
+  shard.leastInput = 1;
+  shard.mostInput = 0;
+}
+
+/** The true aggregate of the members' inputs; NaN during the first sample. */
+function aggregateOfInputs(): f64 {
+  if (settings.aggregate == Aggregate.average) return lastCells.inputs / lastCells.members;
+  return settings.aggregate == Aggregate.max ? lastCells.mostInput : lastCells.leastInput;
 }

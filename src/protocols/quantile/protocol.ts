@@ -58,8 +58,10 @@ const CELLS = [
   { name: "most", combine: "max" },
 ] as const;
 type Counter = (typeof CELLS)[number]["name"];
-/** These cells follow CELLS, and hold the sum of all histograms. Its total, the "mass", starts at 1 per node. */
+/** These cells follow CELLS, and hold the sum of the members' histograms. Its total, the "mass", starts at 1 per node. */
 const BIN_CELLS = sums(Array.from({ length: BINS_MAX }, (_, index) => `bin${index}`));
+/** The last cells hold the true histogram: that of the inputs of the members, which are the nodes that have been up. */
+const INPUT_CELLS = sums(Array.from({ length: BINS_MAX }, (_, index) => `input${index}`));
 
 function counterReader(cells: readonly number[]): (counter: Counter) => number {
   return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
@@ -81,6 +83,9 @@ const named: Measures["named"] = {
   ),
 };
 
+const OVERLAP_NOTE =
+  "the exchanges of a round overlap, so averaging takes about 1.6 times the rounds of the paper's atomic exchanges, and two nodes only swap their values; --latency 1ms makes exchanges nearly atomic";
+
 export default defineProtocol({
   title: "Quantile of a histogram",
   summary:
@@ -94,6 +99,8 @@ export default defineProtocol({
     types: { Histogram: "f64[bins]" },
     // A node's estimate of the share of all nodes in each bin. "ahead" only asks the engine to prefetch it.
     node: { shares: "Histogram ahead", hasInput: "bool" },
+    world: { isMember: "bits[nodes] scratch" },
+    shard: { inputs: "Histogram scratch" },
     // Working space in which the steps hold the histogram of all values.
     scratch: { all: "Histogram" },
     messages: { call: { shares: "Histogram" }, answer: { changes: "Histogram" } },
@@ -102,14 +109,18 @@ export default defineProtocol({
   measures: {
     reached: ESTIMATE_REACHED,
     named,
-    cells: [...CELLS, ...BIN_CELLS],
+    cells: [...CELLS, ...BIN_CELLS, ...INPUT_CELLS],
+    undigested: INPUT_CELLS.length,
+    isUsed: (cell, { parameters: values }) =>
+      (cell - CELLS.length) % BINS_MAX < parameter(values, "bins"),
+    notes: (_parameters, _goals, _losesState, clock) => (clock === "round" ? [OVERLAP_NOTE] : []),
     // `derive` turns the cells of one sample into one value of each series. `first` has those of the first sample.
-    derive(cells, first, { nodes, parameters: parameterValues }) {
+    derive(cells, first, { parameters: parameterValues }) {
       const counterValue = counterReader(cells);
-      const histogram = cells.slice(CELLS.length);
-      const firstHistogram = first.slice(CELLS.length);
+      const histogram = cells.slice(CELLS.length, -BINS_MAX);
+      const inputs = cells.slice(-BINS_MAX);
       const truth = quantileOf(
-        firstHistogram,
+        inputs,
         parameter(parameterValues, "bins"),
         parameter(parameterValues, "level"),
       );
@@ -121,7 +132,7 @@ export default defineProtocol({
         estimateMin: counterValue("least"),
         estimateMax: counterValue("most"),
         errorRms: Math.sqrt(Math.max(0, squaredErrors) / counterValue("defined")),
-        massDrift: histogram.reduce((sum, mass) => sum + mass, 0) / nodes - 1,
+        massDrift: massOf(histogram) / massOf(inputs) - 1,
       };
     },
     summary: ({ estimateMean = [], errorRms = [], massDrift = [] }) => ({
@@ -147,6 +158,10 @@ function firstSquaredErrors(counterValue: (counter: Counter) => number, truth: n
   );
 }
 
+function massOf(histogram: readonly number[]): number {
+  return histogram.reduce((sum, mass) => sum + mass, 0);
+}
+
 /** The first bin at which the cumulative share reaches one half, or -1 if there is none. */
 function medianBin(shares: readonly number[]): number {
   let missingToHalf = 0.5;
@@ -163,7 +178,7 @@ function medianBin(shares: readonly number[]): number {
  */
 function quantileOf(histogram: readonly number[], bins: number, level: number): number {
   const shares = histogram.slice(0, bins);
-  const wanted = level * shares.reduce((total, share) => total + share, 0);
+  const wanted = level * massOf(shares);
   let below = 0;
   for (const [bin, share] of shares.entries()) {
     if (share > 0 && below + share >= wanted) return (bin + (wanted - below) / share) / bins;

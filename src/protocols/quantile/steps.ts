@@ -5,8 +5,8 @@
  * - All histograms converge to the histogram of all values, in which each node finds the quantile by interpolation.
  */
 import {
-  type Answer, type Call, type Histogram, type Node, Initial, cells, firstCells, nodes, origin, scratch, seeded,
-  settings, shard,
+  type Answer, type Call, type Histogram, type Node, Initial, cells, lastCells, nodes, origin, scratch, seeded,
+  settings, shard, world,
 } from "./model.js";
 
 /** Random stream for the nodes' input values. */
@@ -25,8 +25,11 @@ export function start(): void {
 function readInput(node: Node): void {
   if (node.hasInput) return;
   node.hasInput = true;
-  const bin: u32 = Math.min(Math.floor(valueOf(node) * settings.bins), settings.bins - 1);
-  node.shares[bin] = 1;
+  node.shares[binOf(node)] = 1;
+}
+
+function binOf(node: Node): u32 {
+  return Math.min(Math.floor(valueOf(node) * settings.bins), settings.bins - 1);
 }
 
 /** A node's input: 1 at the node `origin` and 0 elsewhere (peak), evenly spaced (linear), or random in (0, 1). */
@@ -69,17 +72,21 @@ export function onAnswer(node: Node, m: Answer): void {
 }
 
 /**
- * Takes a sample: adds this shard's nodes to the counters in `cells`. `firstCells` holds the totals of the first
- * sample, and is NaN until that sample is complete.
+ * Takes a sample: adds this shard's nodes to the counters in `cells`. `lastCells` holds the totals of the previous
+ * sample, and is NaN during the first. Only the "members" count: the nodes that have been up so far.
  */
 export function measure(): void {
-  const isFirstSample = Number.isNaN(firstCells.defined);
-  // The first sample's bins are the histogram of all values, so their quantile is the true one.
-  for (let bin = 0; bin < settings.bins; bin++) scratch.all[bin] = firstCells.bin[bin];
+  const isFirstSample = Number.isNaN(lastCells.defined);
+  for (let bin = 0; bin < settings.bins; bin++) scratch.all[bin] = lastCells.input[bin];
   const truth = isFirstSample ? 0.0 : quantileOf(scratch.all);
   for (const node of shard.nodes) {
     // Under churn, this is what makes a node that has returned lose its state.
     const isUp = node.isUp;
+    if (!world.isMember.has(node)) {
+      if (!isUp) continue;
+      world.isMember.add(node);
+      shard.inputs[binOf(node)]++;
+    }
     readInput(node);
     const own = node.shares;
     for (let bin = 0; bin < settings.bins; bin++) cells.bin[bin] += own[bin];
@@ -93,6 +100,7 @@ export function measure(): void {
     cells.most = Math.max(cells.most, estimate);
     if (!isFirstSample && Math.abs(estimate - truth) <= Math.abs(truth) * settings.tolerance) cells.within++;
   }
+  for (let bin = 0; bin < settings.bins; bin++) cells.input[bin] += shard.inputs[bin];
 }
 
 /** The value below which the share `settings.level` of a histogram lies, by interpolation; NaN for an empty one. */

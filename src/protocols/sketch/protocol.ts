@@ -18,7 +18,7 @@ const VARIATES_MAX = 256;
 
 /** A "cell" is a number that `measure` in steps.ts fills at each measurement. `combine` merges those of all shards. */
 const CELLS = [
-  // Live nodes that have the minima of all nodes. Coverage is computed from this cell.
+  // Live nodes that have the minima of all live nodes. Coverage is computed from this cell.
   { name: "converged", combine: "sum" },
   // The estimates of the live nodes, and their squared errors.
   { name: "estimates", combine: "sum" },
@@ -26,7 +26,7 @@ const CELLS = [
   // The smallest and the largest estimate of a live node.
   { name: "least", combine: "min" },
   { name: "most", combine: "max" },
-  // The true value: the sum of the values of all nodes. Only the first measurement fills it.
+  // The true value: the sum of the values of the nodes that have been up so far.
   { name: "values", combine: "sum" },
   // The number of live nodes.
   { name: "living", combine: "sum" },
@@ -81,6 +81,10 @@ export default defineProtocol({
     // `total` is the sum of the smallest variates; 0 while one is unknown. The flag "ahead" makes the engine prefetch a
     // field, and "scratch" leaves it out of the digest of the final state.
     node: { inverses: "Inverses ahead", total: "f64 scratch" },
+    world: { isMember: "bits[nodes] scratch" },
+    shard: {
+      truth: { values: "f64 scratch", livingBefore: "f64", members: "u32", largest: "Inverses" },
+    },
     // "@4" places the list at the message's 32-bit word 4, after its header. An answer has the same fields as a call.
     messages: { call: { inverses: "Inverses @4" }, answer: "call" },
     copies: ["call", "answer"],
@@ -91,7 +95,7 @@ export default defineProtocol({
     cells: [...CELLS, ...LARGEST_INVERSE_CELLS],
     derive(cells, firstCells) {
       const cell = cellReader(cells);
-      const truth = cellReader(firstCells)("values");
+      const truth = cell("values");
       const living = cell("living");
       const isFirstMeasurement = cells === firstCells;
       // During the first measurement the true value is not known yet, so "squares" is the sum of the squared estimates.

@@ -11,7 +11,7 @@
  * Nodes store 1 / variate, so the smaller variate is the larger inverse, and 0 means that nothing was heard.
  */
 import {
-  type Call, type Node, Aggregate, Initial, cells, firstCells, nodes, origin, seeded, settings, shard,
+  type Call, type Node, Aggregate, Initial, cells, lastCells, nodes, origin, seeded, settings, shard, world,
 } from "./model.js";
 
 /** Random stream for the nodes' input values. */
@@ -74,17 +74,18 @@ function totalOf(node: Node): f64 {
 
 /** Adds the estimates of this shard's live nodes to `cells`, the counters of the current measurement. */
 export function measure(): void {
-  // `firstCells` holds the cells of the first measurement, and NaN while that measurement is being taken. There,
-  // `values` is the true sum, and `largest` has the largest inverse of all nodes for each position.
-  const isFirstMeasurement = Number.isNaN(firstCells.values);
-  if (isFirstMeasurement) measureStart();
+  // `lastCells` holds the cells of the previous measurement, and NaN during the first. There, `values` is the true sum,
+  // and `largest` has the largest inverse of the live nodes for each position.
+  const isFirstMeasurement = Number.isNaN(lastCells.values);
   // The total of a node that knows all global minima. It is added up in the order of totalOf, so `==` is exact.
   let convergedTotal = 0.0;
-  for (let i = 0; i < settings.variates; i++) convergedTotal += 1 / firstCells.largest[i];
+  for (let i = 0; i < settings.variates; i++) convergedTotal += 1 / lastCells.largest[i];
   // The first measurement does not know the true sum yet. It uses 0, and protocol.ts corrects `squares` afterwards.
-  const truth = isFirstMeasurement ? 0.0 : firstCells.values;
+  const truth = isFirstMeasurement ? 0.0 : lastCells.values;
+  const areAllMembers = shard.members == shard.nodes.length;
   for (const node of shard.upNodes) {
     readInput(node);
+    if (!areAllMembers && !world.isMember.has(node)) addMember(node);
     const estimate = node.total > 0 ? (settings.variates - 1) / node.total : 0.0;
     if (node.total == convergedTotal) cells.converged++;
     cells.living++;
@@ -93,12 +94,29 @@ export function measure(): void {
     cells.least = Math.min(cells.least, estimate);
     cells.most = Math.max(cells.most, estimate);
   }
+  cells.values += shard.values;
+  // Minima may vanish when nodes go down, and appear when nodes come up. Every shard sees the same signs of that.
+  const hasFewerNodes = lastCells.living < shard.livingBefore;
+  const hasNewMinima = lastCells.most > (settings.variates - 1) / convergedTotal;
+  const agreeOnOthers = lastCells.converged == 0 && lastCells.least == lastCells.most;
+  shard.livingBefore = lastCells.living;
+  if (isFirstMeasurement || hasFewerNodes || hasNewMinima || agreeOnOthers) findMinima();
+  for (let i = 0; i < settings.variates; i++) cells.largest[i] = shard.largest[i];
 }
 
-/** Records the true sum, and the global minima (the largest inverses), to which every node converges. */
-function measureStart(): void {
-  for (const node of shard.nodes) {
-    cells.values += valueOf(node);
-    for (let i = 0; i < settings.variates; i++) cells.largest[i] = Math.max(cells.largest[i], node.inverses[i]);
+/** The "members" are the nodes that have been up so far. The true sum is that of their values. */
+function addMember(node: Node): void {
+  world.isMember.add(node);
+  shard.members++;
+  shard.values += valueOf(node);
+}
+
+/** Finds the minima (the largest inverses) of the shard's live nodes. Nodes with equal totals have the same minima. */
+function findMinima(): void {
+  shard.largest.clear();
+  let previousTotal = 0.0;
+  for (const node of shard.upNodes) {
+    if (node.total != previousTotal) shard.largest.keepLarger(node.inverses);
+    previousTotal = node.total;
   }
 }

@@ -54,7 +54,9 @@ function samplerNotes({ samplerFile, filterFile, network }: Scenario): string[] 
 function measureNotes(scenario: Scenario): string[] {
   const { protocol, parameters, network, goals = [] } = scenario;
   const measures = goals.map(({ measure }) => measure);
-  const ofModel = protocol.measures?.notes?.(parameters, measures, losesState(network)) ?? [];
+  const ofModel =
+    protocol.measures?.notes?.(parameters, measures, losesState(network), scenario.clock.kind) ??
+    [];
   return [...ofModel, ...fileNotes(scenario)];
 }
 
