@@ -1,11 +1,15 @@
 /** Answers that stay right while nodes are down, each beside the value that a formula or a plain loop gives. */
 import { describe, expect, it } from "vitest";
-import { recordOf, type Settings } from "./inline.js";
+import { recordOf, runOf, type Settings } from "./inline.js";
 
 async function meansOf(settings: Settings): Promise<(measure: string) => number> {
   const { trials } = (await recordOf(settings)).arms[0]!;
   return (measure) =>
-    trials.reduce((total, { metrics }) => total + (metrics[measure] ?? NaN), 0) / trials.length;
+    trials.reduce(
+      (total, { metrics, rounds }) =>
+        total + ((measure === "rounds" ? rounds : metrics[measure]) ?? NaN),
+      0,
+    ) / trials.length;
 }
 
 describe("work starts at a live node", () => {
@@ -37,4 +41,144 @@ it("Consul has nearly no false alarm under churn without loss", async () => {
   });
   expect(mean("flapsPerNodeHour")).toBeGreaterThan(10);
   expect(mean("falseAlarmsPerNodeHour")).toBeLessThan(2);
+});
+
+describe("anti-entropy", () => {
+  const merkle = (nodes: number, parameters: object, more: Settings = {}): Settings => ({
+    protocol: "anti-entropy",
+    nodes,
+    parameters: { method: "merkle", ...parameters },
+    ...more,
+  });
+  const apart = (latencyMs: number): Settings => ({ network: { latency: "constant", latencyMs } });
+
+  it("waits for no dead node, even when slots are reused", async () => {
+    const mean = await meansOf(merkle(100, { updatesPerRound: 1, slots: 32 }, { crash: ["7@0"] }));
+    expect(["residue", "lostUpdates", "overwritten"].map(mean)).toEqual([0, 0, 0]);
+    expect(mean("learnRounds99")).toBeLessThanOrEqual(7);
+  });
+
+  it("reports an update that a crash erased as lost, and not as late", async () => {
+    const stream = { every: 15, updatesPerRound: 0.5, streamRounds: 40 };
+    const mean = await meansOf(merkle(3, stream, { crash: ["2@5..100"], trials: 20 }));
+    expect(mean("residue")).toBe(0);
+    expect(mean("lostUpdates")).toBeGreaterThan(0);
+    expect(mean("rounds")).toBeLessThan(115);
+  });
+
+  it.each([
+    ["lost", 11],
+    ["kept", 1],
+  ] as const)(
+    "counts the lost updates when all nodes restart with their state %s",
+    async (state, lost) => {
+      // The stream has one update in each of 40 rounds. That of round 10 finds no node, in both cases.
+      const stream = { initialUpdates: 0, updatesPerRound: 1, streamRounds: 40, slots: 24 };
+      const environment = { outages: [{ share: 1, from: 10, until: 11, state }] };
+      const mean = await meansOf(merkle(2100, stream, { environment, trials: 1 }));
+      expect(["lostUpdates", "residue", "overwritten"].map(mean)).toEqual([lost, 0, 0]);
+    },
+  );
+
+  it("makes two sides of one node each equal in one round", async () => {
+    const mean = await meansOf(
+      merkle(2, { initialUpdates: 50, initialAt: "sides" }, { trials: 10 }),
+    );
+    expect(["timeTo100", "differencePerExchange"].map(mean)).toEqual([1, 50]);
+  });
+
+  it.each([
+    [1, 4700],
+    [25, 1600],
+  ])("with %d levels in a round trip reaches all after %d ms", async (levelsPerTrip, ms) => {
+    const mean = await meansOf(merkle(100, { levelsPerTrip }, { ...apart(100), trials: 20 }));
+    expect(mean("timeTo100") / ms).toBeCloseTo(1, 1);
+  });
+
+  it("answers in the unit of the clock", async () => {
+    const settings = merkle(2, {}, apart(1));
+    const mean = await meansOf(settings);
+    expect(mean("learnTime99")).toBeCloseTo(200 * mean("learnRounds99"), 3);
+    expect(mean("learnRounds99")).toBeLessThan(1);
+    expect((await runOf(settings)).answer).toMatch(/\d\sms/);
+  });
+
+  it("does not time what a restarted node learns again, and notes the free refill", async () => {
+    const settings = merkle(20, { updatesPerRound: 1 }, { crash: ["7@90..92"] });
+    expect((await meansOf(settings))("learnRounds99")).toBeLessThanOrEqual(5);
+    expect((await runOf(settings)).notes.join()).toMatch(/244\sMiB/);
+  });
+});
+
+describe("an aggregate counts the inputs of the nodes that take part", () => {
+  const stop = { maxRounds: 100 };
+  const faults: Settings[] = [
+    { crash: ["0..29@0"] },
+    { crash: ["0..29@0..20"] },
+    { environment: { churn: { session: 1e6, downtime: 1e6 } } },
+  ];
+
+  it.each(
+    ["sketch", "quantile", "push-pull-average"].flatMap((protocol) =>
+      faults.map((fault) => [protocol, fault] as const),
+    ),
+  )("%s with %j", async (protocol, fault) => {
+    const parameters = { initial: "linear" };
+    expect((await meansOf({ protocol, nodes: 100, parameters, stop, ...fault }))("residue")).toBe(
+      0,
+    );
+  });
+
+  it("sketch waits for no minimum that died with its holders", async () => {
+    const mean = await meansOf({ protocol: "sketch", nodes: 100, crash: ["50%@1"], stop });
+    expect(mean("timeTo100")).toBeLessThan(20);
+  });
+
+  it("averaging counts 900 of 1,000 nodes", async () => {
+    const parameters = { initial: "peak" };
+    const mean = await meansOf({
+      protocol: "push-pull-average",
+      nodes: 1000,
+      parameters,
+      crash: ["10%@0"],
+      stop,
+    });
+    expect(mean("residue")).toBe(0);
+    expect(mean("sizeMean")).toBeCloseTo(900, 3);
+  });
+
+  it.each(["average", "min"])("each epoch has its own true %s", async (aggregate) => {
+    const parameters = { initial: "linear", epochRounds: 40, aggregate };
+    const mean = await meansOf({
+      protocol: "push-pull-average",
+      nodes: 100,
+      parameters,
+      crash: ["0..29@5"],
+      stop,
+    });
+    expect(mean("residue")).toBe(0);
+  });
+});
+
+it.each(["push-pull-average", "quantile"])(
+  "%s notes that the exchanges of a round overlap",
+  async (protocol) => {
+    const notesOf = async (more: Settings) =>
+      (await runOf({ protocol, nodes: 20, ...more })).notes.join();
+    expect(await notesOf({})).toContain("atomic");
+    expect(await notesOf({ network: { latency: "constant", latencyMs: 1 } })).not.toContain(
+      "atomic",
+    );
+  },
+);
+
+it("one push to 3 Cyclon peers reaches 94 % while churn keeps half of the nodes away", async () => {
+  const mean = await meansOf({
+    protocol: "push",
+    nodes: 2000,
+    parameters: { fanout: 3, activeRounds: 1 },
+    network: { topology: "cyclon" },
+    environment: { churn: { session: 10_000, downtime: 10_000 } },
+  });
+  expect(Math.abs(mean("coverage") - 0.94)).toBeLessThan(0.02);
 });
