@@ -98,11 +98,11 @@ export default defineProtocol({
   model: {
     types: { Histogram: "f64[bins]" },
     // A node's estimate of the share of all nodes in each bin. "ahead" only asks the engine to prefetch it.
-    node: { shares: "Histogram ahead", hasInput: "bool" },
+    node: { shares: "Histogram ahead", hasInput: "bool", estimate: "f64 scratch" },
     world: { isMember: "bits[nodes] scratch" },
     shard: { inputs: "Histogram scratch" },
-    // Working space in which the steps hold the histogram of all values.
-    scratch: { all: "Histogram" },
+    // Working space in which the steps hold the histogram of all values, and add up those of a shard.
+    scratch: { all: "Histogram", sums: "Histogram" },
     messages: { call: { shares: "Histogram" }, answer: { changes: "Histogram" } },
     copies: ["call", "answer"],
   },

@@ -13,6 +13,8 @@ import {
 const INPUT = 0x38000000;
 /** 2^32, which scales a random 32-bit word to a fraction. */
 const WORD_RANGE: f64 = 4294967296.0;
+/** The `estimate` of a node whose histogram has changed since the last sample, or that is new. */
+const STALE: f64 = 0.0;
 
 export function start(): void {
   for (const node of shard.nodes) readInput(node);
@@ -55,6 +57,7 @@ export function onTurn(node: Node): void {
 /** The called node changes its bins at once, and sends the changes to the caller. */
 export function onCall(node: Node, m: Call): void {
   readInput(node);
+  node.estimate = STALE;
   // The reply is filled in place below. It is null if the message is lost.
   const answer = m.reply.answer({});
   const own = node.shares;
@@ -67,6 +70,7 @@ export function onCall(node: Node, m: Call): void {
 
 export function onAnswer(node: Node, m: Answer): void {
   readInput(node);
+  node.estimate = STALE;
   const own = node.shares;
   for (let bin = 0; bin < settings.bins; bin++) own[bin] += m.changes[bin];
 }
@@ -79,6 +83,9 @@ export function measure(): void {
   const isFirstSample = Number.isNaN(lastCells.defined);
   for (let bin = 0; bin < settings.bins; bin++) scratch.all[bin] = lastCells.input[bin];
   const truth = isFirstSample ? 0.0 : quantileOf(scratch.all);
+  const bins = settings.bins;
+  const sums = scratch.sums;
+  sums.clear();
   for (const node of shard.nodes) {
     // Under churn, this is what makes a node that has returned lose its state.
     const isUp = node.isUp;
@@ -89,8 +96,9 @@ export function measure(): void {
     }
     readInput(node);
     const own = node.shares;
-    for (let bin = 0; bin < settings.bins; bin++) cells.bin[bin] += own[bin];
-    const estimate = quantileOf(own);
+    for (let bin = 0; bin < bins; bin++) sums[bin] += own[bin];
+    if (node.estimate == STALE) node.estimate = quantileOf(own);
+    const estimate = node.estimate;
     if (Number.isNaN(estimate) || !isUp) continue;
     // `defined` counts the live nodes that have an estimate, and `within` those whose error is within the tolerance.
     cells.defined++;
@@ -100,7 +108,10 @@ export function measure(): void {
     cells.most = Math.max(cells.most, estimate);
     if (!isFirstSample && Math.abs(estimate - truth) <= Math.abs(truth) * settings.tolerance) cells.within++;
   }
-  for (let bin = 0; bin < settings.bins; bin++) cells.input[bin] += shard.inputs[bin];
+  for (let bin = 0; bin < bins; bin++) {
+    cells.bin[bin] += sums[bin];
+    cells.input[bin] += shard.inputs[bin];
+  }
 }
 
 /** The value below which the share `settings.level` of a histogram lies, by interpolation; NaN for an empty one. */
