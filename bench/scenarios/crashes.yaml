@@ -56,7 +56,7 @@ scenarios:
     environment: { churn: { law: weibull, shape: 0.5, session: 30, downtime: 10, state: lost } }
 
   - name: mongering
-    title: Rumor mongering (k = 4), nobody crashes
+    title: Rumor mongering by push (k = 4), nobody crashes
     protocol: rumor-mongering
     parameters: { mode: push, k: 4 }
     nodes: 1e5

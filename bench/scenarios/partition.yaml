@@ -29,7 +29,7 @@ scenarios:
     environment: { partitions: [{ from: 0, until: 60, share: 0.3333 }] }
 
   - name: mongering-whole
-    title: Rumor mongering (k = 4), no partition
+    title: Rumor mongering by push-pull (k = 4), no partition
     protocol: rumor-mongering
     parameters: { mode: push-pull, k: 4 }
     nodes: 1e5
@@ -38,7 +38,7 @@ scenarios:
 
   - name: mongering-healed
     against: mongering-whole
-    title: Rumor mongering (k = 4), a third cut off until round 60
+    title: Rumor mongering by push-pull (k = 4), a third cut off until round 60
     protocol: rumor-mongering
     parameters: { mode: push-pull, k: 4 }
     nodes: 1e5
