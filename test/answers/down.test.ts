@@ -1,4 +1,7 @@
 /** Answers that stay right while nodes are down, each beside the value that a formula or a plain loop gives. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { recordOf, runOf, type Settings } from "./inline.js";
 
@@ -93,6 +96,18 @@ describe("anti-entropy", () => {
   ])("with %d levels in a round trip reaches all after %d ms", async (levelsPerTrip, ms) => {
     const mean = await meansOf(merkle(100, { levelsPerTrip }, { ...apart(100), trials: 20 }));
     expect(mean("timeTo100") / ms).toBeCloseTo(1, 1);
+  });
+
+  it("takes each round trip over the edge of its call, in a directed graph", async ({ onTestFinished }) => {
+    const folder = mkdtempSync(join(tmpdir(), "hearsay-edges-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const file = join(folder, "ring.csv");
+    writeFileSync(file, "0,1,1\n1,2,100\n2,0,100\n");
+    const network = { topology: "file", file, directed: true, latency: "edge" } as const;
+    const { arms } = await recordOf(merkle(3, { direction: "pull" }, { network, trials: 8 }));
+    // An update crosses one or two slow edges, each 11 times after the call has arrived.
+    const slowEdges = arms[0]!.trials.map(({ metrics }) => Math.floor(metrics["timeTo100"]! / 1100));
+    expect(new Set(slowEdges)).toEqual(new Set([1, 2]));
   });
 
   it("answers in the unit of the clock", async () => {

@@ -113,8 +113,9 @@ describe("methods", () => {
         METHODS.map((_, method) => runTrial({ ...rule, method }, { ...options, maxRounds: 60 })),
       );
       for (const result of results) {
-        const waits = "clock" in options && last(result, "tripsPerExchange") > 1;
-        if (waits) expect(facts(result)).not.toEqual(facts(results[0]!));
+        const timedTrips = "clock" in options ? last(result, "tripsPerExchange") : 1;
+        // PinSketch needs a second trip in only two exchanges, which changes nothing.
+        if (timedTrips > 1.001) expect(facts(result)).not.toEqual(facts(results[0]!));
         else expect(facts(result)).toEqual(facts(results[0]!));
       }
       const bytes = results.map((result) => sum(result.series.bytes));

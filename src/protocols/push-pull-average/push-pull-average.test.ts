@@ -135,7 +135,8 @@ describe("epochs", () => {
 
   it("cost nothing while they are off", async () => {
     const { plan } = await inlineExecutor("wasm", { protocol: "push-pull-average", nodes: NODES });
-    expect(plan.bytesPerNode).toBeLessThan(8.2);
+    // A value and two bits. Epochs would add 12 bytes.
+    expect(plan.bytesPerNode).toBeLessThan(8.4);
   });
 
   it("have the same bits on both backends, with loss, on either clock", async () => {

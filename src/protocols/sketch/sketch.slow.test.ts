@@ -110,8 +110,8 @@ describe("spreading", () => {
     });
     const { estimateMin, estimateMax, convergedShare } = result!.series.measures;
     expect(estimateMin!.at(-1)).toBe(estimateMax!.at(-1));
-    // Their variates were never sent, so nobody has all the minima.
-    expect(convergedShare!.at(-1)).toBe(0);
+    // Their variates were never sent, so nobody waits for them.
+    expect(convergedShare!.at(-1)).toBe(1);
     expect(Math.abs(estimateMax!.at(-1)! / (0.7 * nodes) - 1)).toBeLessThan(4 / Math.sqrt(30));
   });
 
