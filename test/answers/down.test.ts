@@ -98,7 +98,9 @@ describe("anti-entropy", () => {
     expect(mean("timeTo100") / ms).toBeCloseTo(1, 1);
   });
 
-  it("takes each round trip over the edge of its call, in a directed graph", async ({ onTestFinished }) => {
+  it("takes each round trip over the edge of its call, in a directed graph", async ({
+    onTestFinished,
+  }) => {
     const folder = mkdtempSync(join(tmpdir(), "hearsay-edges-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const file = join(folder, "ring.csv");
@@ -106,7 +108,9 @@ describe("anti-entropy", () => {
     const network = { topology: "file", file, directed: true, latency: "edge" } as const;
     const { arms } = await recordOf(merkle(3, { direction: "pull" }, { network, trials: 8 }));
     // An update crosses one or two slow edges, each 11 times after the call has arrived.
-    const slowEdges = arms[0]!.trials.map(({ metrics }) => Math.floor(metrics["timeTo100"]! / 1100));
+    const slowEdges = arms[0]!.trials.map(({ metrics }) =>
+      Math.floor(metrics["timeTo100"]! / 1100),
+    );
     expect(new Set(slowEdges)).toEqual(new Set([1, 2]));
   });
 
