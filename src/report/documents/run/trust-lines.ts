@@ -1,7 +1,7 @@
 /** Written by npm run docs from src/protocols/NAME/trust.json: do not edit. */
 export const TRUST_LINES: ReadonlyMap<string, string> = new Map([
-  ["alertmanager-ha","The model alertmanager-ha was checked only against the system's source code. It follows Alertmanager 0.34.0. It leaves out resolved and repeated alerts, groups of several alerts, and peers that move up after a pause or under churn."],
-  ["anti-entropy","The model anti-entropy was based only on a published description. It follows Demers et al. 1987, Epidemic Algorithms for Replicated Database Maintenance, 1.3. It leaves out deletions, computation time, and the latency of a method's extra round trips."],
+  ["alertmanager-ha","The model alertmanager-ha was checked only against the system's source code. It follows Alertmanager 0.34.0. It leaves out resolved and repeated alerts, groups of several alerts, and peers that move up after a pause."],
+  ["anti-entropy","The model anti-entropy was based only on a published description. It follows Demers et al. 1987, Epidemic Algorithms for Replicated Database Maintenance, 1.3. It leaves out deletions, computation time, and losses in a method's extra round trips."],
   ["bitcoin-block-compact","The model bitcoin-block-compact was compared with published figures or formulas. It follows BIP 152 version 2 and Bitcoin Core, August 2026. It leaves out miners' relay networks and fetching other branches; the block validation time is an assumption."],
   ["bitcoin-erlay","The model bitcoin-erlay was compared with published figures or formulas. It follows BIP 330, August 2026, a proposal that nodes do not run yet. It leaves out sketch decoding, short id collisions, and the random wait before a sketch."],
   ["bitcoin-tx-trickle","The model bitcoin-tx-trickle was compared with published figures or formulas. It follows Bitcoin Core, August 2026. It leaves out fees, orphans, byte limits, and block-relay-only links."],
