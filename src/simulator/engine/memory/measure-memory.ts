@@ -4,7 +4,7 @@ import {
   VERDICT_ROWS,
   VERDICT_WORDS,
 } from "../../../../assembly/runtime/layout/measures.js";
-import type { FieldSpec } from "../../../shared/memory/layout.js";
+import { FIELD_ALIGNMENT, type FieldSpec } from "../../../shared/memory/layout.js";
 import { field } from "../../../protocols/shared/fields.js";
 import type { TrialSettings } from "../../scenario/scenario.js";
 
@@ -20,4 +20,10 @@ export function measureFields({ protocol, clock }: TrialSettings, shards: number
     fields.push(field("verdictTicks", "u32", count, "when verdicts were made"));
   }
   return fields;
+}
+
+/** The doubles of a shard's row of cells. Measures write them for each node, so workers must not share a cache line. */
+export function cellRowLength(cells: number, workers: number): number {
+  const aligned = FIELD_ALIGNMENT / Float64Array.BYTES_PER_ELEMENT;
+  return workers === 1 ? cells : aligned * Math.ceil(cells / aligned);
 }

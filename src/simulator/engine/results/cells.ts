@@ -17,6 +17,7 @@ import type { Measures, MeasureSettings } from "../../../protocols/protocol.js";
 import type { Question } from "../ending.js";
 import { has } from "../environment/effects.js";
 import { NEVER } from "../environment/planned-faults.js";
+import { cellRowLength } from "../memory/measure-memory.js";
 import { perPlan } from "../plan/per-plan.js";
 import { ShardedHistogram } from "./histograms.js";
 import type { Column } from "./series.js";
@@ -131,7 +132,9 @@ export class Cells implements Question {
   }
 
   #shardRowStart(parity: number, shard: number): number {
-    return this.#shardRowsStart + (parity * this.#run.task.plan.shards + shard) * this.#cellCount;
+    const { shards, workers } = this.#run.task.plan;
+    const rowLength = cellRowLength(this.#cellCount, workers);
+    return this.#shardRowsStart + (parity * shards + shard) * rowLength;
   }
 
   /**
