@@ -15,9 +15,9 @@
  * 4. A node that receives NO_SUCH_LINK closes its end (closeEnd), and dials again. This also happens after a node was
  *    down: if its peer has given the end to another caller, the peer answers the node's messages with NO_SUCH_LINK.
  */
-import { getU32 } from "../../memory";
+import { getU32, setBit } from "../../memory";
 import { drawBelow } from "../../kernels/random";
-import { NODES, SEED, TICK } from "../layout/context";
+import { NODES, RELINKED_AT, SEED, TICK } from "../layout/context";
 import { isUpAnywhere } from "../nodes/lives";
 import { closeLink, endLink, firstCaller, firstLink, mirrorOf, peerOf, setLink } from "./overlay";
 
@@ -90,6 +90,7 @@ export function redial(c: u32, node: u32, link: u32): u32 {
     if (isUpAnywhere(c, peer) == 0 || endWith(c, node, peer, link) != NOWHERE_TO) continue;
     // The peer has not chosen its end yet, so the mirror is a guess. If that is wrong, the peer searches (lastEndWith).
     setLink(c, link, peer, firstCaller(c, peer));
+    setBit(getU32(c, RELINKED_AT), node);
     return peer;
   }
   return NOWHERE_TO;
@@ -110,5 +111,6 @@ export function welcome(c: u32, node: u32, caller: u32, mirror: u32): bool {
   }
   if (link >= linkLimit) return false;
   setLink(c, link, caller, mirror);
+  setBit(getU32(c, RELINKED_AT), node);
   return true;
 }

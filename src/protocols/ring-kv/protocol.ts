@@ -281,6 +281,8 @@ export default defineProtocol({
       },
       entries: "Entry[subjects]",
       splits: "Split[8]",
+      // The sum of the entries' `beats`, if the last measurement found all healthy and none has changed since. Else 0.
+      healthyBeatSum: "u32 scratch",
     },
     tallies: { tallies: f64s(TALLIES) },
     scratch: {

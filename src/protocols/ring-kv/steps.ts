@@ -56,11 +56,12 @@ export function onTurn(node: Node): void {
 function heartbeat(node: Node, ownIndex: u32): void {
   const entry = node.entries[ownIndex];
   if (ownIndex == leaver() && leaverHasLeft()) {
-    if (entry.beats != 0 && !entry.hasLeft) rewrite(entry, entry.beats, true);
-  } else if (beatsByNow(ownIndex) > entry.beats) rewrite(entry, beatsByNow(ownIndex), false);
+    if (entry.beats != 0 && !entry.hasLeft) rewrite(node, entry, entry.beats, true);
+  } else if (beatsByNow(ownIndex) > entry.beats) rewrite(node, entry, beatsByNow(ownIndex), false);
 }
 /** Gives an entry new content, and schedules it to be gossiped. */
-function rewrite(entry: Entry, beats: u32, hasLeft: bool): void {
+function rewrite(node: Node, entry: Entry, beats: u32, hasLeft: bool): void {
+  node.healthyBeatSum = 0;
   entry.beats = beats;
   entry.transmits = sizes.transmits;
   entry.hasLeft = hasLeft;
@@ -92,6 +93,7 @@ function expireAndCountPending(node: Node, ownIndex: u32): u32 {
     if (entry.beats >= oldestSafeBeat || entry.beats == 0 || s == ownIndex || entry.hasLeft || entry.isUnhealthy) continue;
     if (now - beatTick(s, entry.beats) <= timeout) continue;
     entry.isUnhealthy = true;
+    node.healthyBeatSum = 0;
     // Tell the engine's failure detector measures that this node now believes the instance to be down.
     convict(c, subjects, node, s);
   }
@@ -205,7 +207,7 @@ function merge(node: Node, m: Entries, survivalProbability: f64): bool {
     hasNewerEntry = true;
     // Tell the measures that this node no longer believes the instance to be down.
     if (entry.isUnhealthy) acquit(c, subjects, s);
-    rewrite(entry, beats, hasLeft);
+    rewrite(node, entry, beats, hasLeft);
   }
   return hasNewerEntry;
 }

@@ -30,7 +30,7 @@ export function measureRing(): void {
   // instances, so the ageless ones are taken out again.
   let shardBeatSum = 0.0;
   for (const node of shard.upNodes) {
-    let nodeBeatSum = scanEntries(node);
+    let nodeBeatSum = node.healthyBeatSum != 0 ? node.healthyBeatSum : scanEntries(node);
     for (const s of scratch.ageless) nodeBeatSum -= beatsOf(node.entries[s]);
     shardBeatSum += nodeBeatSum;
     live++;
@@ -75,6 +75,7 @@ function scanEntries(node: Node): u32 {
     const nonZeroIfUnknown = (entry.beats - 1) >>> 16;
     unusual |= entry.flags | nonZeroIfUnknown;
   }
+  if (unusual == 0) node.healthyBeatSum = beatSum;
   // Second pass, only for the rare node with an unusual entry.
   for (let s = 0; s < subjects && unusual != 0; s++) {
     if (entries[s].isUnhealthy) countBeliever(c, subjects, s);
