@@ -30,6 +30,8 @@ export interface InlineOptions {
   readonly untilQuiet?: boolean;
   /** The capacity for messages; see TrialSettings. */
   readonly capacity?: number;
+  /** true: an event clock has several shards from 1,025 nodes on, however few of them act in a tick. */
+  readonly isSharded?: boolean;
 }
 
 export interface InlineExecutor {
@@ -48,7 +50,7 @@ export function settingsOf(options: InlineOptions, workers = 1): TrialSettings {
   const defaults = Object.entries(protocol.parameters).map(([name, spec]) => [name, spec.default]);
   const clock = { kind: "round", tickMs: 0, periodTicks: protocol.roundTicks, timer: "periodic" };
   return {
-    protocol,
+    protocol: options.isSharded === true ? { ...protocol, turnCost: Infinity } : protocol,
     parameters: {
       ...(Object.fromEntries(defaults) as Record<string, number>),
       ...options.parameters,

@@ -29,13 +29,17 @@ it("a run begins with the limitation, and leaves its goals undecided", async () 
 it("both backends count the same overflows, with any number of workers", async () => {
   const command =
     "run anti-entropy --nodes 2100 --set updatesPerRound=4 --set slots=8 --max-rounds 10 --trials 1";
-  const countedOn = async (arm: string) => {
-    const { stdout } = await run(`${command} --json --no-report --backend ${arm}`);
-    return recordSchema.parse(JSON.parse(stdout)).arms[0]!.trials[0]!.overflows;
+  const countedOn = async (backend: string, workers: number) => {
+    const { stdout } = await run(
+      `${command} --json --no-report --backend ${backend} --workers ${workers}`,
+    );
+    const arm = recordSchema.parse(JSON.parse(stdout)).arms[0]!;
+    expect(arm.workers).toBe(workers);
+    return arm.trials[0]!.overflows;
   };
-  const counted = await countedOn("wasm --workers 1");
+  const counted = await countedOn("wasm", 1);
   expect(counted).toMatchObject([{ cap: "slots" }]);
-  expect(await countedOn("ts --workers 2")).toEqual(counted);
+  expect(await countedOn("ts", 2)).toEqual(counted);
 });
 
 it("a sweep judges only the combinations without an overflow", async () => {

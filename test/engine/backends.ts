@@ -7,7 +7,7 @@ import { prepareTrial, withCapacity } from "../../src/simulator/engine/plan/prep
 import type { TrialResult } from "../../src/simulator/engine/trial-run.js";
 import { WorkerPool } from "../../src/simulator/workers/pool.js";
 import { checkedBackend, type RunChecked } from "./checked-backend.js";
-import { caseLabel, type RandomCase } from "./random-case.js";
+import { caseLabel, SHARD_NODES, type RandomCase } from "./random-case.js";
 
 const pool = new WorkerPool(4);
 afterAll(() => pool.close());
@@ -25,6 +25,7 @@ export async function runWithWorkers(
 ): Promise<TrialResult> {
   const settings = settingsOf(testCase, testCase.workers);
   const { plan, memory } = prepareTrial(settings);
+  if (testCase.nodes > SHARD_NODES && testCase.workers > 1) expect(plan.shards).toBeGreaterThan(1);
   const start = pickOrigin(testCase.network, testCase.seed);
   const job = {
     backend,

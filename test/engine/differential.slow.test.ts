@@ -41,7 +41,7 @@ describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`,
 
   const churn = { law: "exponential", session: "6 s", downtime: "3 s" } as const;
   it.each(["bitcoin-tx-trickle", "gossipsub"])("%s: links close and open", async (protocol) => {
-    const nodes = 1000;
+    const nodes = 2100;
     const spec = { topology: "k-out", degree: 4, latency: "uniform", lossRatio: 0 } as const;
     const built = await buildNetwork({ ...spec, latencyMsMin: 3, latencyMsMax: 40 }, nodes, 1);
     const outages = [{ from: "3 s", until: "6 s", share: 0.2 }];
@@ -49,7 +49,7 @@ describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`,
     const network = { ...built, ...buildEnvironment({ churn, outages }, where) };
     const clock = { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" } as const;
     const parameters = { items: 8, interval: 1000 };
-    const options = { protocol, nodes, network, clock, parameters, maxRounds: 10 };
+    const options = { protocol, nodes, network, clock, parameters, maxRounds: 10, isSharded: true };
     const alone = await inlineExecutor("wasm", { ...options, digestEachRound: true });
     const reference = facts(alone.runTrial(5));
     // The links of the first trial are forgotten.
@@ -169,9 +169,13 @@ it("faults by role give the same digest on both backends and with two workers", 
   });
   const pool = new WorkerPool(2);
   try {
-    const digestOf = async (backend: "wasm" | "ts", workers: number) =>
-      (await new TrialExecutor(scenario, pool, { workers }).runTrial(backend, 1, () => undefined))
-        .digest;
+    const sharded = { ...scenario, protocol: { ...scenario.protocol, turnCost: Infinity } };
+    const digestOf = async (backend: "wasm" | "ts", workers: number) => {
+      const executor = new TrialExecutor(sharded, pool, { workers });
+      const { digest } = await executor.runTrial(backend, 1, () => undefined);
+      expect(executor.plan).toMatchObject({ shards: 3, workers });
+      return digest;
+    };
     const alone = await digestOf("wasm", 1);
     expect([await digestOf("wasm", 2), await digestOf("ts", 1)]).toEqual([alone, alone]);
   } finally {

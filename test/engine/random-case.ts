@@ -22,7 +22,7 @@ export interface RandomCase extends InlineOptions {
 /** More than there are cases in any test. */
 const REPLACED_BY = 1000;
 /** A shard has this many nodes at least. */
-const SHARD_NODES = 1024;
+export const SHARD_NODES = 1024;
 
 /**
  * Sizes of all magnitudes from 2 to `most`, seldom a power of two. Two of three have several shards, so that several
@@ -105,6 +105,7 @@ export async function randomCase(index: number): Promise<RandomCase> {
     network: disturbed,
     seed: stream.nextU32(),
     workers: nodes > SHARD_NODES ? 2 + stream.below(3) : 1 + stream.below(2),
+    isSharded: true,
     // Long enough for all events of an environment, which end by round 15.
     maxRounds: isCrowded ? 8 : isHeavy && nodes > 500 ? 16 : 30,
     observe: pick([false, true]),

@@ -91,6 +91,7 @@ describe("the load", () => {
       const plain = await run("--backend wasm");
       const counted = await run("--backend wasm --selection uniform --workers 2");
       expect(plain.arms[0]!.summary).not.toHaveProperty("busiestLoad");
+      expect(counted.arms[0]!.workers).toBe(2);
       expect(digestsOf(counted)).toEqual(digestsOf(plain));
       expect(loadsIn(await run("--backend ts --selection uniform --workers 1"))).toEqual(
         loadsIn(counted),

@@ -168,6 +168,7 @@ it("node.random() gives independent numbers, the same on both backends and with 
   const { arms, agreement } = await runProtocol(coins, settings);
   const shared = await runProtocol(coins, { ...settings, workers: 3, backend: "wasm" });
   expect([arms.length, agreement.digestsEqual]).toEqual([2, true]);
+  expect(shared.arms[0]!.workers).toBe(3);
   expect(shared.arms[0]!.trials[0]!.digest).toBe(arms[0]!.trials[0]!.digest);
   const again = await runScenario(shared.scenario);
   expect(again.arms[0]!.trials[0]!.digest).toBe(arms[0]!.trials[0]!.digest);

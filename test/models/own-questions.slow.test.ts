@@ -172,7 +172,9 @@ describe("a condition reads as what it is", () => {
           }),
         };
         const settings = { ...given, workers, network, clock: { kind }, backend: "wasm" as const };
-        return (await runProtocol(join(folder, "blink"), settings)).arms[0]!.trials[0]!;
+        const arm = (await runProtocol(join(folder, "blink"), settings)).arms[0]!;
+        expect(arm.workers).toBe(workers);
+        return arm.trials[0]!;
       };
       expect((await trialOf(2, 0)).metrics).toMatchObject({ hellos: 140_000, messagesHello: 1 });
       expect((await trialOf(1, 0.3)).digest).toBe((await trialOf(2, 0.3)).digest);

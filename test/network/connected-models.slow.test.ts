@@ -10,7 +10,7 @@ import { sample } from "../sample.js";
 type Settings = NonNullable<Parameters<typeof runProtocol>[1]>;
 
 async function run(protocol: string, settings: Settings) {
-  const { summary, trials } = (
+  const { summary, trials, workers } = (
     await runProtocol(protocol, {
       trials: 3,
       seed: 1,
@@ -19,7 +19,7 @@ async function run(protocol: string, settings: Settings) {
       ...settings,
     })
   ).arms[0]!;
-  return { mean: (name: string): number => summary[name]!.mean!, trials };
+  return { mean: (name: string): number => summary[name]!.mean!, trials, workers };
 }
 const constant = (latencyMs: number) => ({ latency: "constant", latencyMs }) as const;
 const uniform = (latencyMsMin: number, latencyMsMax: number) =>
@@ -132,16 +132,13 @@ it.each(
 )(
   "gives %s one digest with any workers and both backends, through cuts and crashes",
   async (protocol, settings) => {
-    const digestOf = async (more: Settings) =>
-      (
-        await run(protocol, {
-          ...settings,
-          nodes: 3100,
-          trials: 1,
-          stop: { maxRounds: 8 },
-          ...more,
-        })
-      ).trials[0]!.digest;
+    const digestOf = async (more: Settings) => {
+      const given = { ...settings, nodes: 4000, trials: 1, stop: { maxRounds: 8 }, ...more };
+      const { trials, workers } = await run(protocol, given);
+      // A trial has at most one worker for each shard.
+      expect(workers).toBe(more.workers);
+      return trials[0]!.digest;
+    };
     const alone = await digestOf({ workers: 1 });
     expect([await digestOf({ workers: 3 }), await digestOf({ workers: 2, backend: "ts" })]).toEqual(
       [alone, alone],

@@ -7,6 +7,7 @@ import { onOff, real, whole } from "../shared/parameters.js";
 import { Counters } from "../shared/counters.js";
 import { f64s, ratio } from "../shared/measure.js";
 import { modelField } from "../shared/fields.js";
+import { slowTurns } from "../shared/slow-turns.js";
 
 /** Maximum dropped peers per message, and maximum peers in the first message over a connection. */
 const LOST_MAX = 50;
@@ -287,6 +288,7 @@ export default defineProtocol({
   follows: "libtorrent 2.1",
   parameters,
   clocks: ["event"],
+  ...slowTurns(64),
   // There is no rumor to finish, so a trial lasts `length` periods, even if some pass without a message (`rests`).
   endless: true,
   length: () => PERIODS_PER_HOUR,

@@ -73,7 +73,9 @@ function lookupSlots(settings: Settings): number {
   const { nodes, shards, parameters } = settings;
   const shardNodes = shards === 1 ? nodes : 2 ** Math.ceil(Math.log2(nodes / shards));
   const spare = 64;
-  const forMeasured = Math.min(parameters.lookups, 4096);
+  // A single shard runs the lookups that up to four would share.
+  const shares = shards === 1 ? Math.min(4, Math.ceil(nodes / 1024)) : 1;
+  const forMeasured = Math.min(parameters.lookups, 4096 * shares);
   if (!isStored(settings)) return spare + forMeasured;
   // Stored tables are maintained by further lookups.
   const nodesPerUpkeepSlot = parameters.upkeep === CYCLE ? 2 : 4;

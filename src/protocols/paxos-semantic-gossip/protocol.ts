@@ -19,6 +19,7 @@ import { onOff, whole } from "../shared/parameters.js";
 import { f64s, measure } from "../shared/measure.js";
 import { DECISION_ANSWERS } from "../shared/answers.js";
 import { decisionsArrive, minority } from "../shared/laws.js";
+import { slowTurns } from "../shared/slow-turns.js";
 
 /** The size of a vote: ballot, log index, value id and sender. */
 const VOTE_BYTES = 64;
@@ -140,6 +141,7 @@ export default defineProtocol({
   summary: "nodes flood Paxos messages, filtering and merging the votes",
   answer: DECISION_ANSWERS,
   workload: ["entries", "entryInterval", "entryBytes"],
+  ...slowTurns(128),
   source:
     "Lamport 2001, Paxos Made Simple; the gossip is based on the abstract of Cason et al. 2021",
   parameters,

@@ -35,6 +35,7 @@ import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { BURST_TOTAL, columnsOf, fields, model, TALLIES, type ParameterName } from "./state.js";
 import { systems } from "./systems.js";
 import { ALARM_IS_RAISED, LIVE_ARE_UP } from "../shared/laws.js";
+import { slowTurns } from "../shared/slow-turns.js";
 
 /** 4096 tables of 4096 columns take 250 MB. */
 const COLUMNS_MAX = 4096;
@@ -427,6 +428,7 @@ const redisCluster = defineProtocol({
     ),
   },
   clocks: ["event"],
+  ...slowTurns(8),
   overTcp: true,
   // clusterCron frees a link whose ping has waited for half of the node timeout.
   breakAfterMs: ({ nodeTimeout }) => nodeTimeout / 2,

@@ -10,12 +10,13 @@
  * - `ghosts`: the nodes that still list the one instance that has left the ring, `leaver()`.
  */
 import { countBeliever, forgetBelievers, isAbsent, measureBeliefs, trackedNode } from "../../../../assembly/internal";
-import { Entry, Node, addTallies, c, cells, now, scratch, settings, shard } from "../model";
+import { Entry, Node, addTallies, c, cells, nodes, now, scratch, settings, shard } from "../model";
 import { waitingNow } from "./queue";
 import { beatTick, beatTicks, leaver, leaverHasLeft } from "./times";
 
-/** The age of the oldest heartbeat is sampled on this many nodes per shard. */
+/** The age of the oldest heartbeat is sampled on the first live nodes of each shard, or of each quarter of a single one. */
 const WATCHERS = 8;
+const QUARTER_NODES_MIN = 1024;
 
 export function measureRing(): void {
   // A "believer" is a node that considers an instance unhealthy. scanEntries counts them anew for measureBeliefs.
@@ -26,6 +27,9 @@ export function measureRing(): void {
   scratch.ageless.clear();
   for (let s = 0; s < settings.subjects; s++) if (!hasAge(s)) scratch.ageless.add(s);
   let live = 0;
+  const partNodes: u32 = shard.nodes.length < nodes.length ? nodes.length : Math.max(QUARTER_NODES_MIN, (nodes.length + 3) >>> 2);
+  let partEnd: u32 = 0;
+  let lastWatcher = 0;
   // 1. Visit the nodes. Sum the heartbeat numbers of all entries that have an age: scanEntries sums `beatsOf` over all
   // instances, so the ageless ones are taken out again.
   let shardBeatSum = 0.0;
@@ -33,10 +37,11 @@ export function measureRing(): void {
     let nodeBeatSum = node.healthyBeatSum != 0 ? node.healthyBeatSum : scanEntries(node);
     for (const s of scratch.ageless) nodeBeatSum -= beatsOf(node.entries[s]);
     shardBeatSum += nodeBeatSum;
+    for (; partEnd <= node; partEnd += partNodes) lastWatcher = live + WATCHERS;
     live++;
     cells.firstBeats = Math.max(cells.firstBeats, node.entries[0].beats);
     cells.firstKnown = Math.min(cells.firstKnown, node.entries[0].beats);
-    if (live <= WATCHERS) measureOldest(node);
+    if (live <= lastWatcher) measureOldest(node);
     if (node.waiting != 0) cells.backlog += Math.min(waitingNow(node), 1.0 * settings.queue);
   }
   if (leaverHasLeft()) cells.ghosts += live - scratch.unknowing[leaver()];

@@ -135,6 +135,9 @@ function lineOf(name: string, all: readonly TrialSettings[]): string {
   return `${name}: ${counts.join(", ")}; ${hashOf(plans)}`;
 }
 
+/** All nodes act in every tick. */
+const BUSY = { periodTicks: 1, shortestDelayTicks: 1 };
+
 const planOf = (options: Partial<InlineOptions>, workers = 1): TrialPlan =>
   planTrial(settingsOf({ protocol: "push", nodes: 100, ...options }, workers));
 
@@ -268,14 +271,18 @@ it.each([
   [2 ** 24 + 1, [17, 129], [21, 16]],
   [1e9, [22, 239], [26, 16]],
 ])("cuts %i nodes into shards", (nodes, rounds, events) => {
-  const cuts = (["round", "event"] as const).map((kind) => shardCut(nodes, kind));
+  const cuts = (["round", "event"] as const).map((kind) => shardCut(nodes, kind, BUSY));
   expect(cuts.map(({ shardShift, shards }) => [shardShift, shards])).toEqual([rounds, events]);
 });
 
 it.each([1, 3000, 5000, 800_000, 1e6, 2 ** 22 + 1, 1e9])(
   "the shards of %i nodes on an event clock are of equal size, and contain their nodes",
   (nodes) => {
-    for (const cut of [shardCut(nodes, "event"), contactCut(nodes, 1), contactCut(nodes, 64)]) {
+    for (const cut of [
+      shardCut(nodes, "event", BUSY),
+      contactCut(nodes, 1),
+      contactCut(nodes, 64),
+    ]) {
       const shardOf = (node: number): number => Math.imul(node >>> 10, cut.shardScale) >>> 22;
       expect(firstNodeOf(cut, nodes, cut.shards)).toBe(nodes);
       for (let shard = 0; shard < cut.shards; shard++) {
@@ -299,6 +306,24 @@ it.each([
 ])("contacts of %i nodes and %i workers have %i shards", (nodes, workers, shards) => {
   expect(contactCut(nodes, workers).shards).toBe(shards);
 });
+
+it.each([
+  ["swim-basic", 1000, 1, 16_000],
+  ["swim-basic", 1000, 2, 8000],
+  ["swim-basic", 1000, 50, 4000],
+  ["swim-basic", 10_000, 1, 32_768],
+  ["redis-cluster", 2000, 1, 4000],
+])(
+  "%s with a period of %i ticks and a delay of %i has one shard below %i nodes",
+  (protocol, periodTicks, ms, limit) => {
+    const clock = { kind: "event", tickMs: 1, periodTicks, timer: "periodic" } as const;
+    const shardsOf = (nodes: number, workers: number): number => {
+      const network = { ...completeGraph(nodes), latency: { kind: "constant", ms } } as const;
+      return planOf({ protocol, nodes, clock, network }, workers).shards;
+    };
+    expect([shardsOf(limit - 1, 1), shardsOf(limit - 1, 2), shardsOf(limit, 1)]).toEqual([1, 1, 4]);
+  },
+);
 
 it("gives each worker memory for the messages of its own shards", () => {
   const options = { protocol: "push-sum", nodes: 1e6, clock: EVENTS };
