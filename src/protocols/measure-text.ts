@@ -138,6 +138,20 @@ export interface HostMeasures {
     losesState: boolean,
     clock: "round" | "event",
   ) => string[];
+  /**
+   * Shares and means that the calm time before a fault would dilute. For models of the event clock.
+   * - `subject` names them in a note, with its verb: "the mean reach is".
+   * - `summary` gives their raw values over the steps after `step`.
+   */
+  readonly sinceFault?: {
+    readonly subject: string;
+    summary(
+      series: Readonly<Record<string, readonly number[]>>,
+      step: number,
+    ): Readonly<Record<string, number | null>>;
+  };
+  /** Series that only serve a summary. Records leave them out. */
+  readonly unrecorded?: readonly string[];
   /** The model's own times that wait for a level of coverage, with that level in percent: { timeToEqual: 100 }. */
   readonly coverageTimes?: Readonly<Record<string, number>>;
   /** If true, the model has a `kernelTimesField`. Its kernel times are then measures, and its sweeps are timed. */

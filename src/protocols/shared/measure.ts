@@ -74,6 +74,11 @@ export function lastOf(values: readonly number[] = []): number {
   return values.at(-1) ?? 0;
 }
 
+/** How much a running total has grown after `step`. */
+export function growthAfter(step: number, totals: readonly number[] = []): number {
+  return lastOf(totals) - (totals[step] ?? 0);
+}
+
 /** The largest value of a series, and at least 0. Steps without a value are skipped. */
 export function mostOf(values: readonly number[] = []): number {
   return values.reduce((most, value) => (value > most ? value : most), 0);

@@ -57,8 +57,8 @@ export function checkRecordSize({
   });
   const steps = stop.maxRounds * stepsPerRound(clock.kind);
   const points = Math.ceil(steps / stepsPerPoint({ protocol, clock, stop }));
-  const numbersPerTrial =
-    points * (COMMON_SERIES_COUNT + Object.keys(modelSeries).length) * backends.length;
+  const recorded = Object.keys(modelSeries).length - (measures.unrecorded?.length ?? 0);
+  const numbersPerTrial = points * (COMMON_SERIES_COUNT + recorded) * backends.length;
   if (numbersPerTrial * trials <= NUMBERS_MAX) return;
   const trialsThatFit = Math.floor(NUMBERS_MAX / numbersPerTrial);
   throw new InputError(

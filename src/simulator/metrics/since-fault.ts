@@ -1,0 +1,49 @@
+/** Keeps the calm time before the first fault out of a model's shares of failures, and names the span of each. */
+import { finiteOrNull, growthAfter, lastOf } from "../../protocols/shared/measure.js";
+import { formatDuration } from "../../shared/units.js";
+import { inClockUnit } from "../network/duration.js";
+import type { MeasuredRun } from "./common.js";
+import { hasFaults, type Series } from "./conditions.js";
+import type { Metrics } from "./counts.js";
+
+/** A rate gets a note if it would be this much higher without the calm time. */
+const DILUTION_MAX = 1.5;
+
+interface SinceFault {
+  /** The values that replace those of the whole trial. */
+  readonly metrics?: Metrics;
+  readonly note?: string;
+}
+
+/** Returns nothing if the trial, or all of its work, ended before the first fault. */
+export function sinceFirstFault(run: MeasuredRun, { time, measures }: Series): SinceFault {
+  const { outages = [], partitions = [], churn } = run.network.environment ?? {};
+  // Churn leaves no calm time.
+  if (run.clock.kind === "round" || churn !== undefined || !hasFaults(run)) return {};
+  const starts = [...outages, ...partitions].map(({ from = { ms: 0 } }) =>
+    inClockUnit(from, run.clock),
+  );
+  const start = Math.min(...starts);
+  const end = time.at(-1)!;
+  if (start >= end) return {};
+  const step = time.findLastIndex((each) => each <= start);
+  const startText = formatDuration(start);
+  const endText = formatDuration(end);
+
+  const declared = run.protocol.measures?.sinceFault;
+  if (declared === undefined) {
+    // False alarms also occur without a fault, so their rate covers the whole trial.
+    const { falseAlarms } = measures;
+    const rateSince = growthAfter(step, falseAlarms) / (end - start);
+    if (rateSince <= (DILUTION_MAX * lastOf(falseAlarms)) / end) return {};
+    return {
+      note: `the rate of false alarms covers the whole trial of ${endText}, including ${startText} before the first fault`,
+    };
+  }
+  const values = Object.entries(declared.summary(measures, step));
+  if (!values.some(([, value]) => Number.isFinite(value))) return {};
+  return {
+    metrics: Object.fromEntries(values.map(([name, value]) => [name, finiteOrNull(value ?? NaN)])),
+    note: `${declared.subject} measured from the first fault at ${startText} to the end of the trial at ${endText}`,
+  };
+}
