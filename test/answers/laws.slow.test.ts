@@ -185,6 +185,6 @@ it.each(["push-pull-average", "push-sum", "quantile", "sketch"])(
 it("Dynamo without hints acknowledges only writes that W homes have stored", async () => {
   const parameters = { writeQuorum: 3, readQuorum: 1, hints: 0 };
   const { metrics } = await trialOf({ preset: "dynamo", nodes: 10, parameters, crash: ["3@1s"] });
-  // Each of a coordinator's two other homes is one of nine nodes.
-  expect(metrics["failedWriteShare"]).toBeCloseTo(2 / 9, 1);
+  // A key has three of the ten nodes as its homes.
+  expect(metrics["failedWriteShare"]).toBeCloseTo(3 / 10, 1);
 });

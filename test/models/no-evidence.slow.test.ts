@@ -117,12 +117,17 @@ it.each(
       [
         "write <= 1 s",
         { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@10s"] },
-        "of the reads fail",
+        "is missed: no write succeeds",
+      ],
+      [
+        "write <= 1 s",
+        { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@10s..60s"] },
+        "of the writes fail",
       ],
       [
         "failedWriteShare <= 1%",
         { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@10s"], trials: 30 },
-        "of the reads fail",
+        "is missed",
       ],
       [
         "knownByAll <= 5 s",
