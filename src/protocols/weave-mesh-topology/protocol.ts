@@ -37,7 +37,11 @@ const RUNNING_TOTALS = [
 ] as const;
 
 const parameters = {
-  links: whole("number of flapping links, spread over the peers", [8, 1, 16], "links"),
+  links: whole(
+    "number of flapping links, spread over the peers; by default at most one for three peers",
+    [8, 1, 16],
+    "links",
+  ),
   changes: whole(
     "number of link changes; each link alternates between down and up",
     [16, 1, 255],
@@ -90,8 +94,8 @@ const model: Model<Name> = {
   node: { versions: "Versions", routes: "u32 scratch" },
   // The tick at which the peer of a record broadcasts its change.
   shard: { pending: "u32?[records] scratch" },
-  // The peer of each record.
-  world: { ends: "Node[records] scratch" },
+  // The peer of each record, and the newest versions that each peer has ever received. A restart does not erase those.
+  world: { ends: "Node[records] scratch", delivered: "Versions[nodes] scratch" },
   tallies: { tallies: f64s(RUNNING_TOTALS) },
   scratch: { records: "Records", lost: "Records", versions: "Versions", lastVersions: "Versions" },
   // `update` broadcasts a change, `all` is the periodic whole topology, and `news` passes on what was new in that.
@@ -103,7 +107,7 @@ const model: Model<Name> = {
   copies: ["update", "news", "all"],
 };
 
-/** A "delivery" is one peer learning of one changed record, in either way. */
+/** A "delivery" is one peer learning of one changed record for the first time, in either way. */
 const DELIVERIES = ["byBroadcast", "byGossip"] as const;
 
 const counters = new Counters({
@@ -186,6 +190,10 @@ export default defineProtocol({
   source: "weaveworks/mesh: router.go, peers.go, routes.go, gossip_channel.go",
   follows: "weaveworks/mesh of November 2019",
   parameters,
+  // More flapping links would cut peers of a small mesh off.
+  defaultsAt: (nodes, { atOnce }) => ({
+    links: Math.min(parameters.links.default, Math.max(atOnce, Math.floor(nodes / 3))),
+  }),
   clocks: ["event"],
   rests: () => true,
   timing: evenWork("changes", "changeInterval"),

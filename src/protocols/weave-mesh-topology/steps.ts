@@ -13,7 +13,7 @@
  *     all      the periodic whole topology
  *     news     records that were new in an `all` or `news` message, passed on
  */
-import { LAST_TICK, countLatest, noteValue } from "../../../assembly/internal";
+import { LAST_TICK, MORTAL, countLatest, getU32, noteValue } from "../../../assembly/internal";
 import { wireSize } from "../shared/steps/wire-bytes";
 import {
   Kind, Node, Records, RoutesReady, Update, Versions, Words, addTallies, c, cells, count, countRedundant, nodes, now,
@@ -42,20 +42,17 @@ export function onTurn(node: Node): void {
 }
 
 export function onUpdate(node: Node, m: Update): void {
-  count.byBroadcast += mergeNewer(node, m, Kind.update);
+  mergeNewer(node, m, Kind.update);
 }
 export function onNews(node: Node, m: Update): void {
-  count.byGossip += mergeNewer(node, m, Kind.news);
+  mergeNewer(node, m, Kind.news);
 }
 export function onAll(node: Node, m: Update): void {
   onNews(node, m);
 }
 
-/**
- * Stores the message's records that are newer than the node's, and passes only those on, in a message of `kind`.
- * @returns their number
- */
-function mergeNewer(node: Node, m: Update, kind: Kind): u32 {
+/** Stores the message's records that are newer than the node's, and passes only those on, in a message of `kind`. */
+function mergeNewer(node: Node, m: Update, kind: Kind): void {
   const known = node.versions;
   const news = scratch.records;
   news.clear();
@@ -64,12 +61,10 @@ function mergeNewer(node: Node, m: Update, kind: Kind): u32 {
     known[record] = m.versions[record];
     news.add(record);
     scheduleRoutes(node);
-    countLearned(node, changeTick(record, known[record]));
+    countLearned(node, record, kind);
   }
-  const newCount = news.count();
-  if (newCount == 0) countRedundant();
+  if (news.isEmpty()) countRedundant();
   else passOn(node, kind, news, m.from);
-  return newCount;
 }
 
 /** Schedules a route computation, unless one is pending. `node.routes` is the tick at which it finishes. */
@@ -163,9 +158,18 @@ function changeTick(record: u32, version: u32): u32 {
 
 // --- Measures
 
-function countLearned(node: Node, changedAt: u32): void {
+function countLearned(node: Node, record: u32, kind: Kind): void {
   // The engine stores the last tick at which any node learned something plus 1, so that 0 means never.
   countLatest(c, LAST_TICK, now + 1);
+  const version = node.versions[record];
+  // To learn a version again after a restart is no delivery.
+  if (getU32(c, MORTAL) == 1) {
+    if (version <= world.delivered[node][record]) return;
+    world.delivered[node][record] = version;
+  }
+  if (kind == Kind.update) count.byBroadcast++;
+  else count.byGossip++;
+  const changedAt = changeTick(record, version);
   // The node's routes stay outdated until their computation finishes, at the tick `node.routes`.
   count.outdatedMs += msOf(node.routes - changedAt);
   noteValue(c, LEARN_TIMES, msOf(now - changedAt));
@@ -180,8 +184,9 @@ function msOf(ticks: u32): f64 {
 /** The first shard chooses the flapping links: a random link of each of some evenly spaced peers. */
 export function start(): void {
   if (!shard.isFirst) return;
+  const stride = Math.max(1, Math.floor(nodes.length / settings.links));
   for (let link: u32 = 0; link < settings.links; link++) {
-    const peer = nodes[link * Math.floor(nodes.length / settings.links)];
+    const peer = nodes[(link * stride) % nodes.length];
     const degree = peer.neighbours.length;
     world.ends[2 * link] = peer;
     // A peer without links has no link that could change, so it sends nothing.

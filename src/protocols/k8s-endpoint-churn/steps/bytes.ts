@@ -17,7 +17,7 @@ import { allEndpoints, isEndpoint, serviceSize } from "./truth";
 const NODE_NEWS_BYTES = 80;
 
 /** How many nodes a tracked node stands for: all nodes that are down or leaving, per tracked node among them. */
-export function nodesPerTracked(): f64 {
+function nodesPerTracked(): f64 {
   let trackedGone = 0;
   // `isGone` is 1 for a node that is down or leaving, and otherwise 0.
   for (let i = 0; i < settings.subjects; i++) trackedGone += isGone(c, trackedNode(c, settings.subjects, i));

@@ -13,9 +13,9 @@
  * - two lists, with an entry for each of the first 32 endpoint changes and then one for each death. `cells.happened` is
  *   1 if the bit is set in `shard.happened`, and `cells.unknown` counts the proxies that have not applied the change.
  */
-import { isDownNow, trackedNode } from "../../../../assembly/internal";
+import { MORTAL, OUTAGES_NOW, getU32, isDownNow, isGone, trackedNode } from "../../../../assembly/internal";
+import { countNodesInOutages } from "../../shared/steps/reach";
 import { Changes, addTallies, c, cells, lowestBit, popcount, settings, shard, sizes, world } from "../model";
-import { nodesPerTracked } from "./bytes";
 
 /** Bit mask of the odd-numbered changes, which remove an endpoint. */
 const REMOVALS = 0xaaaaaaaa;
@@ -32,6 +32,8 @@ export function measure(): void {
   // Each loop visits the set bits of one word: `bits &= bits - 1` clears the lowest.
   for (let bits = happened[0]; bits != 0; bits &= bits - 1) cells.happened[lowestBit(bits)]++;
   for (let bits = happened[sizes.endpointWords]; bits != 0; bits &= bits - 1) cells.happened[FIRST_DEATH_CELL + lowestBit(bits)]++;
+  if (getU32(c, MORTAL) == 0) return;
+  for (let subject = 0; subject < settings.subjects; subject++) cells.subjectsDown += isGone(c, trackedNode(c, settings.subjects, subject));
 }
 
 /** Consecutive nodes usually have the same state, so each run of equal proxies is compared only once. */
@@ -79,7 +81,7 @@ function countProxies(followed: Changes, proxies: f64): void {
   const unknownReturns = happened[returnsWord] & believedDead;
   staleChanges += popcount(unknownDeaths) + popcount(unknownReturns);
   // A proxy that has missed a death still uses the endpoints of all the nodes for which that tracked node stands.
-  if (unknownDeaths != 0) deadEndpoints += settings.endpointsPerNode * nodesPerTracked() * popcount(unknownDeaths & ~stillServing());
+  if (unknownDeaths != 0) deadEndpoints += settings.endpointsPerNode * nodesDownFor(unknownDeaths);
   cells.live += proxies;
   if (staleChanges == 0) cells.current += proxies;
   cells.stale += staleChanges * proxies;
@@ -92,13 +94,12 @@ function countUnknown(first: u32, changes: u32, proxies: f64): void {
 }
 
 /**
- * A bitmask of the tracked nodes that still answer requests, although they count as dead: they have removed their
- * endpoints in order to stop (`isDrained`), but are not down yet.
+ * The number of nodes that are down, and for which the tracked nodes in the mask `deaths` stand. A drained node counts
+ * as dead, but it answers requests until it is down.
  */
-function stillServing(): u32 {
-  let serving = 0;
-  for (let subject = 0; subject < settings.subjects; subject++) {
-    if (shard.gone[subject].isDrained && isDownNow(c, trackedNode(c, settings.subjects, subject)) == 0) serving |= 1 << subject;
-  }
-  return serving;
+function nodesDownFor(deaths: u32): f64 {
+  let down: u32 = 0;
+  for (let subject = 0; subject < settings.subjects; subject++) down |= isDownNow(c, trackedNode(c, settings.subjects, subject)) << subject;
+  if (down == 0) return 0;
+  return (countNodesInOutages(c, shard.stoppedNodes, getU32(c, OUTAGES_NOW)) / popcount(down)) * popcount(deaths & down);
 }

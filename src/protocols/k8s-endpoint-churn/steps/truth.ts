@@ -12,6 +12,7 @@
  */
 import { MORTAL, getU32, isDownNow, isGone, isPaused, pushPullFactor, trackedNode } from "../../../../assembly/internal";
 import { LN_10 } from "../../shared/steps/phi";
+import { isAway } from "../../shared/steps/presence";
 import { Cap, Mode, Pattern, c, countOverflow, nodes, now, period, seeded, settings, shard, sizes } from "../model";
 
 /** A rolling update makes its changes in four batches, each spread over one second. */
@@ -119,7 +120,7 @@ export function noteTruth(): void {
     if (changes[change].tick != tick) continue;
     // An owner that is down or paused changes no pod.
     const owner = changes[change].owner;
-    if (isDownNow(c, owner) == 0 && isPaused(c, owner) == 0) shard.happened.add(change);
+    if (!isAway(owner) && isPaused(c, owner) == 0) shard.happened.add(change);
   }
   // The rest records tracked nodes that have died or returned. MORTAL is 0 if no node can fail in this trial.
   if (getU32(c, MORTAL) == 0) return;
