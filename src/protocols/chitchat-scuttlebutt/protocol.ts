@@ -175,7 +175,7 @@ const model: Model<Name> = {
 };
 
 const counters = new Counters({
-  names: [...CELLS, ...TALLIES],
+  names: [...CELLS, ...TALLIES, "isWritingOver"],
   maxima: ["mostBehind"],
   series(at, settings) {
     const pairs = at("live") * parameterIn(settings, parameters, "writers");
@@ -183,16 +183,25 @@ const counters = new Counters({
       versionsBehindMean: ratio(at("behind"), pairs),
       versionsBehindMax: at("mostBehind"),
       pairsBehindShare: ratio(at("pairsBehind"), pairs),
+      hasAllArrived: Number(at("isWritingOver") > 0 && pairs > 0 && at("behind") === 0),
     };
   },
 });
 
+/** The lag until the last write has arrived. A trial may go on for long after that, to wait for a fault. */
+function meanLag(
+  series: Readonly<Record<"versionsBehindMean" | "hasAllArrived", readonly number[]>>,
+): number {
+  const lastStep = series.hasAllArrived.indexOf(1);
+  return meanOf(series.versionsBehindMean.slice(0, lastStep < 0 ? undefined : lastStep + 1));
+}
+
 const declared = counters.measures({
-  versionsBehindMean: counters.overTrial((series) => meanOf(series.versionsBehindMean), {
+  versionsBehindMean: counters.overTrial(meanLag, {
     better: "lower",
-    meaning: "missing versions per node per writer, mean",
-    label: "version lag per node",
-    says: "a node is # versions behind",
+    meaning: "missing versions per node per writer, mean until the last write has arrived",
+    label: "version lag while writes spread",
+    says: "a node is # versions behind while writes spread",
   }),
   versionsBehindMax: counters.overTrial((series) => mostOf(series.versionsBehindMax), {
     better: "lower",
@@ -224,6 +233,8 @@ const arrivals = arrivalMeasures({
 /** `covered` is the index of the counter that gives the coverage. Here that is the nodes that have all writes. */
 const measures: Measures = {
   ...arrivals,
+  undigested: 1,
+  unrecorded: ["hasAllArrived"],
   covered: arrivals.cells.findIndex(({ name }) => name === "covered"),
 };
 

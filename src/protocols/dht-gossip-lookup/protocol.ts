@@ -11,7 +11,7 @@ import type { Model, SizeSettings } from "../model.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { Counters } from "../shared/counters.js";
 import { lookupTimePercentile } from "../shared/lookups.js";
-import { f64s, ratio } from "../shared/measure.js";
+import { f64s, growthAfter, lastOf, ratio } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 import { modelField } from "../shared/fields.js";
 
@@ -51,6 +51,7 @@ type Name = keyof typeof parameters;
 const SUMS = [
   "begun", // lookups of live nodes
   "found", // those of them that succeeded
+  "deadEnds", // those of them that reached a node without a next hop
   "hopSum", // hops of the successful lookups
   "absent", // lookups of departed nodes
   "stale", // those of them that still found the target in a routing table
@@ -118,8 +119,12 @@ const counters = new Counters({
   // Table sizes are measured on a sample of the live nodes: `observers` counts these, and `contacts` all they know.
   names: ["observers", "contacts", ...SUMS, ...hopCells, "elapsedMs"],
   maxima: ["elapsedMs"],
-  series: (at) =>
-    Object.fromEntries(hopCells.map((name) => [`${name}Share`, ratio(at(name), at("found"))])),
+  series: (at) => ({
+    begun: at("begun"),
+    found: at("found"),
+    ended: at("found", "deadEnds"),
+    ...Object.fromEntries(hopCells.map((name) => [`${name}Share`, ratio(at(name), at("found"))])),
+  }),
 });
 
 const declared = counters.measures({
@@ -167,7 +172,18 @@ const declared = counters.measures({
   ),
 });
 // The one histogram holds the durations of the successful lookups, for the percentiles.
-const measures: Measures = { ...declared, histograms: 1 };
+const measures: Measures = {
+  ...declared,
+  histograms: 1,
+  unrecorded: ["begun", "found", "ended"],
+  sinceFault: {
+    subject: "the success of lookups is",
+    // The lookups that are under way at the fault count too.
+    summary: ({ begun, found, ended = [] }, step) => ({
+      success: ratio(growthAfter(step, found), lastOf(begun) - ended[step]!),
+    }),
+  },
+};
 
 export default defineProtocol({
   title: "Lookups by gossip",

@@ -37,7 +37,10 @@ export function onTurn(node: Node): void {
  */
 function route(node: Node, target: Node, asker: Node, began: u32, wasGone: bool, hops: u32): void {
   const next = hops < HOPS_MAX ? nextHop(node, target) : null;
-  if (next == null) return;
+  if (next == null) {
+    if (!wasGone) count.deadEnds++;
+    return;
+  }
   // `asked` counts all queries, and `silent` those to a node that is down ("away").
   count.asked++;
   if (!isAway(next)) {

@@ -8,7 +8,7 @@ import type { Measures } from "../protocol.js";
 import type { Model } from "../model.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { Counters } from "../shared/counters.js";
-import { f64s, measure, ratio } from "../shared/measure.js";
+import { f64s, finiteOrNull, growthAfter, measure, ratio } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 import { modelField } from "../shared/fields.js";
 
@@ -166,12 +166,21 @@ const named: NonNullable<Measures["named"]> = {
 const measures: Measures = {
   named,
   cells: counters.cells,
+  unrecorded: ["delivered", "owed"],
+  sinceFault: {
+    subject: "the mean reach of a broadcast is",
+    summary: ({ delivered, owed }, step) => ({
+      delivery: ratio(growthAfter(step, delivered), growthAfter(step, owed)),
+    }),
+  },
   derive(cells) {
     const at = counters.read(cells);
     // The origin of a broadcast has it without receiving it. Each receiver needs one copy; the rest are redundant.
     const receivers = at("got") - 1;
     return {
       delivery: at("delivered") / at("owed"),
+      delivered: at("delivered"),
+      owed: at("owed"),
       deliveryLast: at("got") / at("live"),
       redundancy: ratio(at("copies"), receivers) - 1,
       hops: ratio(at("hops"), receivers),
@@ -181,11 +190,10 @@ const measures: Measures = {
     };
   },
   summary(series) {
-    const finite = (name: string): number[] => (series[name] ?? []).filter(Number.isFinite);
     const finalValues = Object.keys(named).map(
-      (name) => [name, finite(name).at(-1) ?? null] as const,
+      (name) => [name, finiteOrNull(series[name]?.at(-1))] as const,
     );
-    const reachPerBroadcast = finite("deliveryLast");
+    const reachPerBroadcast = (series["deliveryLast"] ?? []).filter(Number.isFinite);
     return {
       ...(Object.fromEntries(finalValues) as Record<string, number | null>),
       deliveryLeast: reachPerBroadcast.length === 0 ? null : Math.min(...reachPerBroadcast),

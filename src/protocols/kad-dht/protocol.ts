@@ -6,10 +6,10 @@
 import { defineProtocol } from "../define.js";
 import type { Measures, ParameterSpec } from "../protocol.js";
 import { choice, onOff, real, whole } from "../shared/parameters.js";
-import { HOPS, SUMS, isStored, model } from "./state.js";
+import { HOPS, STORE_PAUSE_MS, SUMS, isStored, model } from "./state.js";
 import { Counters } from "../shared/counters.js";
 import { lookupTimePercentile } from "../shared/lookups.js";
-import { ratio } from "../shared/measure.js";
+import { growthAfter, ratio } from "../shared/measure.js";
 import { modelField } from "../shared/fields.js";
 import { growingWork } from "../shared/work.js";
 
@@ -24,6 +24,8 @@ const OLDEST_QUERY_INTERVAL_MS = 5000;
 const UPKEEP_OLDEST = 2;
 /** The time that the last lookup gets to finish. */
 const LAST_LOOKUP_MS = 30_000;
+/** The time that the last store gets to finish, in query timeouts. */
+const LAST_STORE_TIMEOUTS = 5;
 
 type ParameterValues = Readonly<Record<string, number>>;
 
@@ -31,7 +33,11 @@ type ParameterValues = Readonly<Record<string, number>>;
 const parameters = {
   lookups: whole("number of measured lookups", [1000, 1, 10_000_000], "lookups"),
   interval: real("time between lookup starts", [50, 0.01, 3_600_000], "ms"),
-  after: whole("time until the first lookup", [0, 0, 1_000_000_000], "ms"),
+  after: whole(
+    "time until the first lookup; with records, by default until they are stored",
+    [0, 0, 1_000_000_000],
+    "ms",
+  ),
   tables: choice("whether routing tables are stored, or generated at random on demand", [
     "exact",
     "lazy",
@@ -106,6 +112,8 @@ const counters = new Counters({
   maxima: ["elapsedMs"],
   series: (at) => ({
     lookupsEnded: at("finished"),
+    found: at("found"),
+    endMs: at("endMs"),
     ...Object.fromEntries(hopCells.map((name) => [`${name}Share`, ratio(at(name), at("found"))])),
   }),
 });
@@ -168,7 +176,18 @@ const declared = counters.measures({
   ),
 });
 /** The one histogram holds the times of the successful lookups, for the percentiles. */
-const measures: Measures = { ...declared, histograms: 1 };
+const measures: Measures = {
+  ...declared,
+  histograms: 1,
+  unrecorded: ["found", "endMs"],
+  sinceFault: {
+    subject: "the success and the mean time of lookups are",
+    summary: ({ found, endMs, lookupsEnded }, step) => ({
+      success: ratio(growthAfter(step, found), growthAfter(step, lookupsEnded)),
+      lookupMs: ratio(growthAfter(step, endMs), growthAfter(step, lookupsEnded)),
+    }),
+  },
+};
 
 const periodMs = ({ upkeep }: ParameterValues): number =>
   upkeep === UPKEEP_OLDEST ? OLDEST_QUERY_INTERVAL_MS : MINUTE_MS;
@@ -182,6 +201,9 @@ export default defineProtocol({
   source: "BEP 5; Maymounkov and Mazières 2002; libtorrent src/kademlia",
   follows: "libtorrent 2.0, bittorrent-dht 11, go-libp2p-kad-dht of 2026",
   parameters,
+  defaultsAt: (_, { records, timeoutMs }) => ({
+    after: records === 0 ? 0 : records * STORE_PAUSE_MS + LAST_STORE_TIMEOUTS * timeoutMs,
+  }),
   clocks: ["event"],
   // A trial always lasts `length` periods, even if some of them have no messages (`rests`).
   endless: true,

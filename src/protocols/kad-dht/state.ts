@@ -32,6 +32,8 @@ type ParameterName =
 export const FEW_NODES = 0x20000;
 /** Longer paths count as this many hops. */
 export const HOPS = 12;
+/** The time between the stores of two records. */
+export const STORE_PAUSE_MS = 100;
 /** Totals over the measured lookups. */
 export const SUMS = [
   "finished", // lookups that ended
@@ -163,6 +165,7 @@ export const model: Model<ParameterName> = {
     refreshTicks: inTicks("refreshMs"),
     slowTicks: inTicks("slowMs"),
     lostTicks: inTicks("timeoutMs"),
+    storePauseMs: () => STORE_PAUSE_MS,
   },
   enums: {
     // A probe is a single query that checks whether a contact is up.

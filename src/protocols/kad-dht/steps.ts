@@ -30,8 +30,6 @@ const TARGET_STREAM: u32 = 0x80000005;
 const STORER_STREAM: u32 = 0x80000007;
 /** Attempts to pick a node that is up. */
 const TRIES: u32 = 64;
-/** The time between the stores of two records. */
-const STORE_PAUSE_MS: f64 = 100;
 
 export function onTurn(node: Node): void {
   if (!isLazy()) maintainTable(node);
@@ -92,7 +90,7 @@ function pickLiveNodeInShard(stream: u32, drawId: u32): Node | null {
 }
 /** Stores the record that is due now, if any, from a random node. Record i is due `i * pause` ticks into each cycle. */
 function storeRecords(): void {
-  const pause = ticks(STORE_PAUSE_MS) + 1; // At least 1, so it can be a divisor.
+  const pause = ticks(sizes.storePauseMs) + 1; // At least 1, so it can be a divisor.
   const tickInCycle = now % ticks(settings.republishMs);
   const record = Math.floor(tickInCycle / pause);
   if (record >= settings.records || record * pause != tickInCycle) return;
