@@ -36,6 +36,8 @@ const EXPONENTIAL = 0;
 const AKKA = 2;
 /** How many nodes watch each node in Akka (monitored-by-nr-of-members in its reference.conf). */
 const AKKA_MONITORS = 9;
+/** The longest interval that a window can sample, in periods. */
+const LONGEST_MAX = 8;
 
 /** The time between two checks of phi, in ticks. */
 function checkTicks({
@@ -137,7 +139,11 @@ export default defineProtocol({
       ["exponential", "normal", "akka"],
     ),
     windowSize,
-    longest: real("longest heartbeat interval that is sampled", [2, 0.5, 8], "periods"),
+    longest: real(
+      "longest heartbeat interval that is sampled; by default the maximum unless law is exponential",
+      [2, 0.5, LONGEST_MAX],
+      "periods",
+    ),
     deviationMin: real(
       "minimum standard deviation of the normal distribution, in units of checkInterval if that is set",
       [0.1, 0.01, 8],
@@ -158,6 +164,8 @@ export default defineProtocol({
       "ms",
     ),
   },
+  // Only Cassandra drops long intervals. A normal law without them would underestimate the variance.
+  defaultsAt: (_, { law }) => (law === EXPONENTIAL ? {} : { longest: LONGEST_MAX }),
   clocks: ["event"],
   rests: () => true,
   endless: true,
