@@ -5,6 +5,8 @@ import { orRefusal } from "../../test/made-up.js";
 import type { Parameters } from "./protocol.js";
 
 interface Given {
+  readonly uplinkKbps?: number;
+  readonly downlinkKbps?: number;
   readonly nodes?: number;
   readonly parameters?: Parameters;
   readonly cutMs?: number;
@@ -53,16 +55,17 @@ it.each<[string, string, Given, Given, string]>([
   [
     "raft-gossip",
     "large entries",
-    { parameters: { entryBytes: 10_000 } },
-    { parameters: { entryBytes: 10_001 } },
-    "empty entry",
+    // Two copies of 625 kB take a second.
+    { nodes: 3, uplinkKbps: 10_000, parameters: { entryBytes: 625_000, electionTimeoutMin: 1000 } },
+    { nodes: 3, uplinkKbps: 10_000, parameters: { entryBytes: 625_001, electionTimeoutMin: 1000 } },
+    "heartbeats wait",
   ],
   [
     "raft-gossip",
     "large entries beside learners",
     etcd(5),
-    { nodes: 6, parameters: { ...etcd(6).parameters, entryBytes: 1e6 } },
-    "empty entry",
+    { nodes: 6, downlinkKbps: 1000, parameters: { ...etcd(6).parameters, entryBytes: 1e6 } },
+    "heartbeats wait",
   ],
   [
     "redis-cluster",

@@ -1,6 +1,6 @@
 /** Detects scenarios that depend on behaviour which their model does not cover. */
 import { sum } from "../../shared/statistics/sum.js";
-import type { Duration, Outage } from "../network/network.js";
+import type { Duration, Outage, Rates } from "../network/network.js";
 import { roundMsOf } from "./length.js";
 import type { Scenario } from "./scenario.js";
 import { isFixed, rangesOf, sizeOf } from "../network/id-sets.js";
@@ -8,7 +8,20 @@ import { isFixed, rangesOf, sizeOf } from "../network/id-sets.js";
 /** What the real system would do differently in this scenario, if the model knows of a difference. */
 export function outsideDomain(scenario: Scenario): string | undefined {
   const dcs = scenario.network.zones?.dcs ?? 1;
-  return scenario.protocol.outsideDomain?.({ ...scenario, ...faultsOf(scenario), dcs });
+  return scenario.protocol.outsideDomain?.({
+    ...scenario,
+    ...faultsOf(scenario),
+    ...slowestRates(scenario),
+    dcs,
+  });
+}
+
+function slowestRates({ network }: Scenario): Rates {
+  const { bandwidth } = network.environment ?? {};
+  const all = bandwidth === undefined ? [] : (bandwidth.nodeRates ?? [bandwidth]);
+  const slowest = (link: keyof Rates): number =>
+    all.reduce((least, rates) => Math.min(least, rates[link] || Infinity), Infinity);
+  return { uplinkKbps: slowest("uplinkKbps"), downlinkKbps: slowest("downlinkKbps") };
 }
 
 /** The time that a fault lasts. `endMs` is Infinity if it never ends. */
