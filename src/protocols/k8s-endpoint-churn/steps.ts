@@ -13,6 +13,7 @@ import {
 } from "./model";
 import { announceNodes, answerExchange, exchange, gossip, learn, learnAll } from "./steps/gossip";
 import { actHub } from "./steps/hub";
+import { countUpdate } from "./steps/measure";
 import { sampleChanges, noteTruth } from "./steps/truth";
 
 export { onList, onReport, onShare } from "./steps/hub";
@@ -38,7 +39,10 @@ export function onTurn(node: Node): void {
   if (isBack && !isHub) reconnect(node);
   // Without gossip, the period is the proxy's own interval, so it updates in every turn.
   const isProxyUpdateDue = !isGossip || isDue(c, node, shard.syncPeriods, SYNC_PHASE);
-  if (isProxyUpdateDue) node.followed.copy(node.heard);
+  if (isProxyUpdateDue) {
+    countUpdate(node);
+    node.followed.copy(node.heard);
+  }
   if (isGossip) gossip(node);
   else if (!isHub && isReportDue(node)) report(node);
 }

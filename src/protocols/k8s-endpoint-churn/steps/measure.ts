@@ -15,7 +15,7 @@
  */
 import { MORTAL, OUTAGES_NOW, getU32, isDownNow, isGone, trackedNode } from "../../../../assembly/internal";
 import { countNodesInOutages } from "../../shared/steps/reach";
-import { Changes, addTallies, c, cells, lowestBit, popcount, settings, shard, sizes, world } from "../model";
+import { Changes, Node, addTallies, c, cells, lowestBit, popcount, settings, shard, sizes, world } from "../model";
 
 /** Bit mask of the odd-numbered changes, which remove an endpoint. */
 const REMOVALS = 0xaaaaaaaa;
@@ -23,7 +23,8 @@ const REMOVALS = 0xaaaaaaaa;
 const FIRST_DEATH_CELL = 32;
 
 export function measure(): void {
-  measureProxies();
+  if (getU32(c, MORTAL) == 0) measureCounts();
+  else measureProxies();
   addTallies(); // Adds the model's running counters to the cells of the same names.
   // The rest is the same in all shards, so only one counts it: nodes that wait for a server (hub), and the true state.
   if (!shard.isFirst) return;
@@ -34,6 +35,31 @@ export function measure(): void {
   for (let bits = happened[sizes.endpointWords]; bits != 0; bits &= bits - 1) cells.happened[FIRST_DEATH_CELL + lowestBit(bits)]++;
   if (getU32(c, MORTAL) == 0) return;
   for (let subject = 0; subject < settings.subjects; subject++) cells.subjectsDown += isGone(c, trackedNode(c, settings.subjects, subject));
+}
+
+/** Counts the changes that a proxy is about to apply. If no node can fail, a sample then need not visit the nodes. */
+export function countUpdate(node: Node): void {
+  if (getU32(c, MORTAL) == 1) return;
+  let applied = 0;
+  for (let word = 0; word < sizes.endpointWords; word++) applied += popcount(node.followed.words[word]);
+  for (let word = 0; word < sizes.endpointWords; word++) {
+    for (let bits = node.heard.words[word] & ~node.followed.words[word]; bits != 0; bits &= bits - 1) {
+      shard.applied[32 * word + lowestBit(bits)]++;
+      shard.appliedMore[applied]++;
+      applied++;
+    }
+  }
+}
+function measureCounts(): void {
+  const proxies = shard.end - shard.first;
+  cells.live += proxies;
+  cells.current += shard.happened.isEmpty() ? proxies : shard.appliedMore[shard.happened.count() - 1];
+  for (const change of shard.happened) {
+    const unaware = proxies - shard.applied[change];
+    cells.stale += unaware;
+    if (change % 2 == 1) cells.deadRequests += unaware;
+    if (change < FIRST_DEATH_CELL) cells.unknown[change] += unaware;
+  }
 }
 
 /** Consecutive nodes usually have the same state, so each run of equal proxies is compared only once. */
