@@ -162,23 +162,14 @@ describe("with half of the nodes away for the whole trial", () => {
   });
 
   const detectors = protocols.filter(({ measures }) => measures?.hasVerdicts).map(({ id }) => id);
-  it.each(sample(detectors, 3))(
-    "%s does not answer with false alarms about them",
-    async (protocol) => {
-      const goals = ["falseAlarmsPerNodeHour <= 1"];
-      const record = await recordOf({
-        protocol,
-        nodes: 8,
-        network,
-        environment,
-        goals,
-        stop: { maxRounds: 40 },
-      });
-      expect(record.goals).toMatchObject([{ state: "undecided", unsure: true }]);
-      expect(record.scenario.answer).not.toEqual([]);
-      expect(record.scenario.answer!.join()).not.toContain("false");
-    },
-  );
+  it.each(sample(detectors, 3))("%s raises no false alarm about them", async (protocol) => {
+    const goals = ["allKnow <= 1 h"];
+    const stop = { maxRounds: 100 };
+    const record = await recordOf({ protocol, nodes: 8, network, environment, goals, stop });
+    for (const { metrics } of record.arms[0]!.trials)
+      expect(metrics).toMatchObject({ falseAlarmsPerNodeHour: 0, falseBeliefsMax: 0 });
+    expect(record.goals).toMatchObject([{ state: "undecided", unsure: true }]);
+  });
 });
 
 it.each(["push-pull-average", "push-sum", "quantile", "sketch"])(
@@ -194,6 +185,6 @@ it.each(["push-pull-average", "push-sum", "quantile", "sketch"])(
 it("Dynamo without hints acknowledges only writes that W homes have stored", async () => {
   const parameters = { writeQuorum: 3, readQuorum: 1, hints: 0 };
   const { metrics } = await trialOf({ preset: "dynamo", nodes: 10, parameters, crash: ["3@1s"] });
-  // Each of a coordinator's two other homes is one of nine nodes.
-  expect(metrics["failedWriteShare"]).toBeCloseTo(2 / 9, 1);
+  // A key has three of the ten nodes as its homes.
+  expect(metrics["failedWriteShare"]).toBeCloseTo(3 / 10, 1);
 });

@@ -32,6 +32,8 @@ type ParameterName =
 export const FEW_NODES = 0x20000;
 /** Longer paths count as this many hops. */
 export const HOPS = 12;
+/** The time between the stores of two records. */
+export const STORE_PAUSE_MS = 100;
 /** Totals over the measured lookups. */
 export const SUMS = [
   "finished", // lookups that ended
@@ -73,7 +75,9 @@ function lookupSlots(settings: Settings): number {
   const { nodes, shards, parameters } = settings;
   const shardNodes = shards === 1 ? nodes : 2 ** Math.ceil(Math.log2(nodes / shards));
   const spare = 64;
-  const forMeasured = Math.min(parameters.lookups, 4096);
+  // A single shard runs the lookups that up to four would share.
+  const shares = shards === 1 ? Math.min(4, Math.ceil(nodes / 1024)) : 1;
+  const forMeasured = Math.min(parameters.lookups, 4096 * shares);
   if (!isStored(settings)) return spare + forMeasured;
   // Stored tables are maintained by further lookups.
   const nodesPerUpkeepSlot = parameters.upkeep === CYCLE ? 2 : 4;
@@ -161,6 +165,7 @@ export const model: Model<ParameterName> = {
     refreshTicks: inTicks("refreshMs"),
     slowTicks: inTicks("slowMs"),
     lostTicks: inTicks("timeoutMs"),
+    storePauseMs: () => STORE_PAUSE_MS,
   },
   enums: {
     // A probe is a single query that checks whether a contact is up.

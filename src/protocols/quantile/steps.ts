@@ -5,14 +5,16 @@
  * - All histograms converge to the histogram of all values, in which each node finds the quantile by interpolation.
  */
 import {
-  type Answer, type Call, type Histogram, type Node, Initial, cells, firstCells, nodes, origin, scratch, seeded,
-  settings, shard,
+  type Answer, type Call, type Histogram, type Node, Initial, cells, lastCells, nodes, origin, scratch, seeded,
+  settings, shard, world,
 } from "./model.js";
 
 /** Random stream for the nodes' input values. */
 const INPUT = 0x38000000;
 /** 2^32, which scales a random 32-bit word to a fraction. */
 const WORD_RANGE: f64 = 4294967296.0;
+/** The `estimate` of a node whose histogram has changed since the last sample, or that is new. */
+const STALE: f64 = 0.0;
 
 export function start(): void {
   for (const node of shard.nodes) readInput(node);
@@ -25,8 +27,11 @@ export function start(): void {
 function readInput(node: Node): void {
   if (node.hasInput) return;
   node.hasInput = true;
-  const bin: u32 = Math.min(Math.floor(valueOf(node) * settings.bins), settings.bins - 1);
-  node.shares[bin] = 1;
+  node.shares[binOf(node)] = 1;
+}
+
+function binOf(node: Node): u32 {
+  return Math.min(Math.floor(valueOf(node) * settings.bins), settings.bins - 1);
 }
 
 /** A node's input: 1 at the node `origin` and 0 elsewhere (peak), evenly spaced (linear), or random in (0, 1). */
@@ -52,6 +57,7 @@ export function onTurn(node: Node): void {
 /** The called node changes its bins at once, and sends the changes to the caller. */
 export function onCall(node: Node, m: Call): void {
   readInput(node);
+  node.estimate = STALE;
   // The reply is filled in place below. It is null if the message is lost.
   const answer = m.reply.answer({});
   const own = node.shares;
@@ -64,26 +70,35 @@ export function onCall(node: Node, m: Call): void {
 
 export function onAnswer(node: Node, m: Answer): void {
   readInput(node);
+  node.estimate = STALE;
   const own = node.shares;
   for (let bin = 0; bin < settings.bins; bin++) own[bin] += m.changes[bin];
 }
 
 /**
- * Takes a sample: adds this shard's nodes to the counters in `cells`. `firstCells` holds the totals of the first
- * sample, and is NaN until that sample is complete.
+ * Takes a sample: adds this shard's nodes to the counters in `cells`. `lastCells` holds the totals of the previous
+ * sample, and is NaN during the first. Only the "members" count: the nodes that have been up so far.
  */
 export function measure(): void {
-  const isFirstSample = Number.isNaN(firstCells.defined);
-  // The first sample's bins are the histogram of all values, so their quantile is the true one.
-  for (let bin = 0; bin < settings.bins; bin++) scratch.all[bin] = firstCells.bin[bin];
+  const isFirstSample = Number.isNaN(lastCells.defined);
+  for (let bin = 0; bin < settings.bins; bin++) scratch.all[bin] = lastCells.input[bin];
   const truth = isFirstSample ? 0.0 : quantileOf(scratch.all);
+  const bins = settings.bins;
+  const sums = scratch.sums;
+  sums.clear();
   for (const node of shard.nodes) {
     // Under churn, this is what makes a node that has returned lose its state.
     const isUp = node.isUp;
+    if (!world.isMember.has(node)) {
+      if (!isUp) continue;
+      world.isMember.add(node);
+      shard.inputs[binOf(node)]++;
+    }
     readInput(node);
     const own = node.shares;
-    for (let bin = 0; bin < settings.bins; bin++) cells.bin[bin] += own[bin];
-    const estimate = quantileOf(own);
+    for (let bin = 0; bin < bins; bin++) sums[bin] += own[bin];
+    if (node.estimate == STALE) node.estimate = quantileOf(own);
+    const estimate = node.estimate;
     if (Number.isNaN(estimate) || !isUp) continue;
     // `defined` counts the live nodes that have an estimate, and `within` those whose error is within the tolerance.
     cells.defined++;
@@ -92,6 +107,10 @@ export function measure(): void {
     cells.least = Math.min(cells.least, estimate);
     cells.most = Math.max(cells.most, estimate);
     if (!isFirstSample && Math.abs(estimate - truth) <= Math.abs(truth) * settings.tolerance) cells.within++;
+  }
+  for (let bin = 0; bin < bins; bin++) {
+    cells.bin[bin] += sums[bin];
+    cells.input[bin] += shard.inputs[bin];
   }
 }
 

@@ -35,6 +35,7 @@ import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { BURST_TOTAL, columnsOf, fields, model, TALLIES, type ParameterName } from "./state.js";
 import { systems } from "./systems.js";
 import { ALARM_IS_RAISED, LIVE_ARE_UP } from "../shared/laws.js";
+import { slowTurns } from "../shared/slow-turns.js";
 
 /** 4096 tables of 4096 columns take 250 MB. */
 const COLUMNS_MAX = 4096;
@@ -346,7 +347,7 @@ const outsideDomain: NonNullable<Protocol<ParameterName | "validityFactor">["out
     return "a real node that has lost its nodes.conf stays outside the cluster until CLUSTER MEET; here it rejoins in its initial role";
   if (parameters.replicas === 0) return undefined;
   if (hasChurn)
-    return "under churn the model never treats a replica's data as too old, so it elects some replicas that a real cluster would not";
+    return "a replica that returns under churn keeps usable data, so the model elects some replicas that a real cluster would not";
   const { replicas, validityFactor, nodeTimeout } = parameters;
   const isStale =
     validityFactor > 0 && pauseMs > REPLICA_PING_MS + (validityFactor + 1) * nodeTimeout;
@@ -427,6 +428,7 @@ const redisCluster = defineProtocol({
     ),
   },
   clocks: ["event"],
+  ...slowTurns(8),
   overTcp: true,
   // clusterCron frees a link whose ping has waited for half of the node timeout.
   breakAfterMs: ({ nodeTimeout }) => nodeTimeout / 2,
