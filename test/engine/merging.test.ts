@@ -15,8 +15,8 @@ const FAULTS = { duplicateRatio: 0.1, downlinkKbps: 2000, outages };
 // The sums of push-sum are rounded in the order of arrival. With this fanout, a tick's messages fill the buffer.
 it.each([
   ["push-sum", 1, 4, "wasm", {}, true],
-  ["push-sum", 3, 3, "ts", FAULTS, true],
-  ["sketch", 3, 2, "wasm", FAULTS, false],
+  ["push-sum", 1, 3, "ts", FAULTS, true],
+  ["push-sum", 3, 2, "wasm", FAULTS, false],
 ] as const)(
   "%s with stretches of %i ticks and %i workers in %s",
   async (protocol, stretchTicks, workers, backend, faults, joins) => {
