@@ -118,13 +118,13 @@ it("docs/model-validation.md has a row for each model", () => {
   const rows = ids
     .map(trustOf)
     .sort((a, b) => rank(a.level) - rank(b.level))
-    .map(({ id, trust, figures, follows = "no system", leavesOut }) => {
+    .map(({ id, trust, figures }) => {
       const model = `[${id}](../src/protocols/${id}/README.md)`;
-      return `| ${[model, trust, figures.join(", ") || "none", follows, leavesOut].join(" | ")} |`;
+      return `| ${[model, trust, figures.join(", ") || "none"].join(" | ")} |`;
     });
   const page = `# Model validation
 
-This table shows what each model was validated against, best validated first. Reports repeat the model's row under "Data and method".
+This table shows what each model was validated against, best validated first. Reports repeat this under "Data and method".
 
 - **Running system**: \`npm run fidelity\` measures the real program on one machine ([figures](real-system-validation.md)).
   Its release is often older than the one that the model follows. Larger clusters were not measured.
@@ -132,10 +132,10 @@ This table shows what each model was validated against, best validated first. Re
   Some sources are formulas that were derived from the rules ([the list](../bench/oracle/README.md)).
 - **Source code, or a description**: the rules were taken from it. \`validate\` has no reference figures for the model.
 
-A comparison covers only its own figures. Each model's README lists everything that it leaves out.
+A comparison covers only its own figures. Each model's README names the release or paper that it follows, and what it leaves out.
 
-| model | trust | \`validate\` sources | follows | leaves out |
-|---|---|---|---|---|
+| model | trust | \`validate\` sources |
+|---|---|---|
 ${rows.join("\n")}
 
 ${fitsAndMisses()}`;
