@@ -12,7 +12,7 @@ import { hearsayHere } from "../cli/in-process.js";
 const FOLDER = join(import.meta.dirname, "written");
 
 /**
- * What the release computed. When a result is changed intentionally, announce it in docs/upgrading.md
+ * What the release computed. When a result is changed intentionally, announce it in CHANGELOG.md
  * and update results.json.
  */
 interface Result {

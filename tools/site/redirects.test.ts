@@ -34,6 +34,8 @@ it.each([
 it.each([
   ["docs/running.md", "#limits-of-a-model", ["trials-and-goals.html#limits-of-a-model"]],
   ["docs/wasm.md", "#your-own-function", ["your-function.html#your-own-function"]],
+  ["docs/upgrading.md", "#upgrading-to-170", ["../CHANGELOG.html#upgrading-to-170"]],
+  ["docs/upgrading.md", "#upgrading-to-171", []],
   ["docs/speed.md", "#on-your-machine", []],
   ["docs/speed.md", "", []],
 ])("forwards %s%s to %j", (page, hash, expected) => {

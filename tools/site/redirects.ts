@@ -27,7 +27,7 @@ export const MOVED_PAGES: Readonly<Record<string, string>> = {
   "docs/suites/questions.md": "docs/suites/README.md",
   "docs/tracked-nodes.md": "docs/model-validation.md",
   "docs/trust.md": "docs/model-validation.md",
-  "docs/upgrading-archive.md": "docs/upgrading.md",
+  "docs/upgrading-archive.md": "CHANGELOG.md",
   "docs/your-benches.md": "docs/your-benchmarks.md",
   "docs/your-code.md": "docs/c-rust-go.md",
 };
@@ -62,11 +62,14 @@ export const MOVED_HEADINGS: Readonly<Record<string, Readonly<Record<string, str
 /** For a page that was split, the page that has its other sections. */
 const SPLIT_PAGES: Readonly<Record<string, string>> = {
   "docs/changing-a-kernel.md": "docs/suites/kernel-designs.md",
+  "docs/gate-reference.md": "docs/report-reference.md",
   "docs/profiling.md": "docs/report-reference.md",
   "docs/regression-gate.md": "docs/gate-reference.md",
   "docs/report.md": "docs/report-reference.md",
   "docs/running.md": "docs/trials-and-goals.md",
   "docs/speed.md": "docs/speed-results.md",
+  "docs/statistical-method.md": "docs/report-reference.md",
+  "docs/upgrading.md": "CHANGELOG.md",
   "docs/wasm.md": "docs/your-function.md",
   "docs/your-benchmarks.md": "docs/gate-reference.md",
 };
