@@ -13,8 +13,17 @@ import type { RunTrials, WantedTrial } from "../side-by-side.js";
 import { trialRecord } from "../trial-record.js";
 import { TrialExecutor } from "../trials.js";
 
-/** A full warm-up takes about a second. After this many, the code is compiled, and the others get one trial each. */
+/** A full warm-up takes about a second. After this many, scenarios whose code is compiled get one trial each. */
 const FULL_WARM_UPS_MAX = 16;
+
+/** @param warm the scenarios that have warmed up. Each number of workers has its own threads, which compile anew. */
+export function needsFullWarmUp(scenario: Scenario, warm: readonly Scenario[]): boolean {
+  const sharesCode = ({ protocol, clock, workers }: Scenario): boolean =>
+    protocol.id === scenario.protocol.id &&
+    clock.kind === scenario.clock.kind &&
+    workers === scenario.workers;
+  return warm.length < FULL_WARM_UPS_MAX || !warm.some(sharesCode);
+}
 
 /** The threads and the memory in which one backend runs its trials. Backends in lockstep need one each. */
 class Lane {
@@ -55,7 +64,8 @@ export class Turns {
       const sharedExecutor = (lane: 0 | 1) => this.#lanes[lane].executorOf(scenario);
       const hooks = { signal: this.#signal, sharedExecutor };
       const pair = new PairedTrials(scenario, sharedExecutor(0), hooks);
-      await pair.warmUp(this.#pairs.size < FULL_WARM_UPS_MAX ? "until settled" : "one trial");
+      const isFull = needsFullWarmUp(scenario, [...this.#pairs.keys()]);
+      await pair.warmUp(isFull ? "until settled" : "one trial");
       this.#pairs.set(scenario, pair);
       onWarm?.(this.#pairs.size);
     }
