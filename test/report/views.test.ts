@@ -55,6 +55,17 @@ describe("the record", () => {
     }
   });
 
+  it.each([
+    [0.02, false],
+    [0.4, true],
+  ])("with a waited share of %d warns of a busy machine: %s", (waitedShare, warns) => {
+    const overlay = record.overlays[0]!;
+    expect(overlay.trials[0]!.waitedShare).toBeGreaterThanOrEqual(0);
+    const trials = overlay.trials.map((trial) => ({ ...trial, waitedShare }));
+    const { notes } = viewsContent([{ ...record, overlays: [{ ...overlay, trials }] }]);
+    expect(String(notes).includes("busy")).toBe(warns);
+  });
+
   it("becomes Markdown, and CSV with a row for each measured round", () => {
     expect(renderMarkdown(viewsContent([record]))).toMatch(/\| cyclon \| +2 \|/);
     const rows = csvText(viewsContent([record]).csv())

@@ -3,9 +3,15 @@
  * Ctrl-C.
  */
 import { parentPort, workerData } from "node:worker_threads";
+import { watchWaits } from "../../shared/core-wait.js";
 import { InputError } from "../../shared/errors.js";
 import { OVERLAYS, type OverlayName } from "../../library/views/presets.js";
-import { runOverlay, type OverlayPlan, type OverlayTrial } from "../../library/views/trial.js";
+import {
+  runOverlay,
+  warmUpOverlay,
+  type OverlayPlan,
+  type OverlayTrial,
+} from "../../library/views/trial.js";
 import type { ViewTrial } from "../../records/views/record.js";
 import { NS_PER_MS } from "../../shared/units.js";
 
@@ -30,23 +36,37 @@ export type ViewsMessage =
   // The settings are invalid. `refused` is the error message.
   | { readonly refused: string };
 
-function runAllTrials({ names, trials, seed, backends, heal, ...plan }: ViewsWork): void {
+async function runAllTrials({
+  names,
+  trials,
+  seed,
+  backends,
+  heal,
+  ...plan
+}: ViewsWork): Promise<void> {
   const send = (message: ViewsMessage): void => parentPort!.postMessage(message);
+  const now = (): number => performance.now();
   for (const [overlay, name] of names.entries()) {
+    const common = { ...plan, settings: OVERLAYS[name], healRounds: heal, now };
+    if (backends.length > 1) {
+      send({ overlay, step: `${name}: warm-up` });
+      await warmUpOverlay({ ...common, seed, backends });
+    }
     for (let trialIndex = 0; trialIndex < trials; trialIndex++) {
       const trialSeed = (seed + trialIndex) >>> 0;
+      const waitedShare = watchWaits(now);
       const result = runOverlay({
-        ...plan,
-        settings: OVERLAYS[name],
+        ...common,
         seed: trialSeed,
-        healRounds: heal,
         // Alternate the order of the backends, so that a drift in the machine's speed affects both equally.
         backends: trialIndex % 2 === 0 ? backends : backends.toReversed(),
-        now: () => performance.now(),
         onStep: (backend, step) =>
           send({ overlay, step: `${name}: trial ${trialIndex + 1}, ${backend}, ${step}` }),
       });
-      const trial = recordedTrial(result, trialSeed, plan.nodes * plan.rounds);
+      const trial = {
+        ...recordedTrial(result, trialSeed, plan.nodes * plan.rounds),
+        waitedShare: waitedShare(),
+      };
       send({ overlay, trial, bytesPerNode: result.bytesPerNode });
     }
   }
@@ -89,7 +109,7 @@ function recordedTrial(finished: OverlayTrial, seed: number, nodeRounds: number)
 }
 
 try {
-  runAllTrials(workerData as ViewsWork);
+  await runAllTrials(workerData as ViewsWork);
 } catch (error) {
   if (!(error instanceof InputError)) throw error;
   parentPort!.postMessage({ refused: error.message } satisfies ViewsMessage);

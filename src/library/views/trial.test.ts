@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { OVERLAY_NAMES, OVERLAYS } from "./presets.js";
 import { PeerSamplingService } from "./service.js";
-import { roundsToMeasure, runOverlay } from "./trial.js";
+import { roundsToMeasure, runOverlay, warmUpOverlay } from "./trial.js";
 
 describe("the measured rounds", () => {
   it.each([0, 1, 10, 50, 1000])(
@@ -15,6 +15,30 @@ describe("the measured rounds", () => {
       expect(looked).toEqual([...new Set(looked)].sort((a, b) => a - b));
     },
   );
+});
+
+it("warms up each backend by repeated trials, and a small overlay's measurements", async () => {
+  const steps: string[] = [];
+  let ms = 0;
+  await warmUpOverlay({
+    settings: OVERLAYS.cyclon,
+    nodes: 100,
+    seed: 1,
+    rounds: 1,
+    crash: 0,
+    healRounds: 0,
+    backends: ["wasm", "ts"],
+    now: () => (ms += 20),
+    onStep: (backend, step) => steps.push(`${backend} ${step.split(" ")[0]}`),
+  });
+  expect([...new Set(steps)]).toEqual([
+    "wasm start",
+    "wasm measures",
+    "wasm round",
+    "ts start",
+    "ts round",
+  ]);
+  expect(steps.filter((step) => step === "ts start").length).toBeGreaterThanOrEqual(16);
 });
 
 describe.each(OVERLAY_NAMES)("%s", (name) => {

@@ -3,6 +3,7 @@
  * variant measures the graph; the others run so that digests (hashes of all views) and times can be compared.
  */
 import type { BackendName } from "../../shared/kernels/backend.js";
+import { backendWarmUp, warmUpTrials } from "../../shared/statistics/steady.js";
 import { PeerSamplingService, type HealingStep, type ViewMeasures } from "./service.js";
 import type { OverlaySettings } from "./presets.js";
 
@@ -52,6 +53,8 @@ interface VariantResult extends OverlayVariant {
 const MEASUREMENTS_MAX = 30;
 const LARGE_MEASUREMENTS_MAX = 12;
 const MANY_NODES = 200_000;
+/** Smaller overlays also warm up the measurements, because compiling those would disturb their short rounds. */
+const FEW_NODES = 5000;
 /** Number of source nodes for path lengths. Large overlays get fewer, to limit the nodes visited. */
 const SOURCES = { min: 2, max: 20, visits: 2_000_000 };
 
@@ -81,6 +84,16 @@ export function runOverlay(plan: OverlayPlan): OverlayTrial {
     survivors: first?.survivors ?? 0,
     bytesPerNode: first?.bytesPerNode ?? 0,
   };
+}
+
+/** Repeats the trial on each backend until its speed has settled. */
+export async function warmUpOverlay(plan: OverlayPlan): Promise<void> {
+  let last: VariantResult | undefined;
+  for (const backend of plan.backends) {
+    const measuresGraph = last === undefined && plan.nodes < FEW_NODES;
+    const runTrial = () => Promise.resolve(runVariant(plan, backend, { measuresGraph }));
+    last = await warmUpTrials(runTrial, backendWarmUp(backend, last), plan.now);
+  }
 }
 
 /** A variant in progress. */

@@ -45,6 +45,8 @@ const viewTrialSchema = z.strictObject({
   /** inDegree[d] = the number of nodes that are in d views, before the crash. */
   inDegree: z.array(z.int().min(0)),
   healing: z.array(healingPointSchema),
+  /** The share of the trial in which it waited for a core. Absent before 1.8. */
+  waitedShare: z.number().min(0).optional(),
 });
 
 const overlaySchema = z.strictObject({

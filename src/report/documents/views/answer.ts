@@ -3,6 +3,8 @@
  * A trial may end with a crash of many nodes, which leaves dead links to them. The headline names the overlay that
  * removes these links fastest or, if there was no crash, the one with the most even in-degrees.
  */
+import { mean } from "../../../shared/statistics/sum.js";
+import { busyNotes } from "../../busy.js";
 import { meanInterval } from "../../../shared/statistics/interval.js";
 import type { PageContent } from "../../content.js";
 import { FACTS_MAX, readingText, type Fact } from "../../facts.js";
@@ -27,8 +29,12 @@ export function answerOf(
   return {
     answer: asSentence(`${hasCrash ? healingText(ranking) : evennessText(ranking)}.`),
     facts: facts.slice(0, FACTS_MAX),
-    notes: unhealedNotes(ranking),
+    notes: [...unhealedNotes(ranking), ...busyNotes(overlays.map(waitOf), "overlay")],
   };
+}
+
+function waitOf({ overlay: { trials } }: LabelledOverlay): { waitedShare: number } {
+  return { waitedShare: mean(trials.map(({ waitedShare = 0 }) => waitedShare)) };
 }
 
 /** The mean time to remove all dead links. If a trial never gets there, the value is null. */
