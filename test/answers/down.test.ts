@@ -201,3 +201,14 @@ it("one push to 3 Cyclon peers reaches 94 % while churn keeps half of the nodes 
   });
   expect(Math.abs(mean("coverage") - 0.94)).toBeLessThan(0.02);
 });
+
+it("a swarm connects although some sessions outlast the range of the clock", async () => {
+  const mean = await meansOf({
+    protocol: "bt-pex",
+    nodes: 44,
+    trials: 1,
+    stop: { maxRounds: 10 },
+    environment: { churn: { session: 1e6, downtime: 1e5 } },
+  });
+  expect(mean("connectedShare")).toBeGreaterThan(0.9);
+});
