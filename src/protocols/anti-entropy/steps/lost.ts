@@ -19,11 +19,12 @@ export function findLost(): void {
 }
 
 function findUnkept(unkept: Updates): void {
+  const hasRounds = sizes.hasRounds == 1;
   for (let w: u32 = 0; w < unkept.words.length; w++) {
     let rest = shard.used.words[w];
     for (const node of shard.nodes) {
       if (rest == 0) break;
-      const learnedBits: u32 = sizes.hasRounds == 1 ? node.learned.words[w] : 0;
+      const learnedBits: u32 = hasRounds ? node.learned.words[w] : 0;
       if ((rest & (node.known.words[w] | learnedBits)) == 0) continue;
       // Under churn, `isUp` makes a node that has returned lose its state, so `known` is read again.
       if (node.isUp || keepsState(c, node)) rest &= ~(node.known.words[w] | learnedBits);
