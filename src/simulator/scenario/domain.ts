@@ -13,6 +13,7 @@ export function outsideDomain(scenario: Scenario): string | undefined {
     ...faultsOf(scenario),
     ...slowestRates(scenario),
     dcs,
+    lossRatio: scenario.network.lossRatio,
   });
 }
 
