@@ -23,7 +23,7 @@ import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { choice, onOff, real, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
 import { Counters } from "../shared/counters.js";
-import { meanOf, mostOf, parameterIn, ratio } from "../shared/measure.js";
+import { meanOf, mostOf, ratio } from "../shared/measure.js";
 import { systems } from "./systems.js";
 import { ALARM_IS_RAISED, PHI_IS_TRUE } from "../shared/laws.js";
 import { seedNodes } from "../shared/committees.js";
@@ -31,7 +31,7 @@ import { seedNodes } from "../shared/committees.js";
 const WRITERS_MAX = 32;
 /** Largest payload of a UDP packet over IPv4. */
 const UDP_BYTES_MAX = 65_507;
-/** Counters of the current measuring step. A pair is a live node and a writer. */
+/** Counters of the current measuring step. A pair is a live node and a live writer. */
 const CELLS = [
   "covered", // live nodes that have all writes, once writing is over
   "live", // nodes that are up
@@ -175,10 +175,10 @@ const model: Model<Name> = {
 };
 
 const counters = new Counters({
-  names: [...CELLS, ...TALLIES, "isWritingOver"],
+  names: [...CELLS, ...TALLIES, "isWritingOver", "pairs"],
   maxima: ["mostBehind"],
-  series(at, settings) {
-    const pairs = at("live") * parameterIn(settings, parameters, "writers");
+  series(at) {
+    const pairs = at("pairs");
     return {
       versionsBehindMean: ratio(at("behind"), pairs),
       versionsBehindMax: at("mostBehind"),
@@ -233,7 +233,7 @@ const arrivals = arrivalMeasures({
 /** `covered` is the index of the counter that gives the coverage. Here that is the nodes that have all writes. */
 const measures: Measures = {
   ...arrivals,
-  undigested: 1,
+  undigested: 2,
   unrecorded: ["hasAllArrived"],
   covered: arrivals.cells.findIndex(({ name }) => name === "covered"),
 };

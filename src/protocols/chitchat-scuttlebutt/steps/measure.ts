@@ -45,6 +45,7 @@ export function measure(): void {
     if (popcount(up) == sizes.subjects) gapsBelow(gaps, node.versions, nodesInGroup * sizes.subjects, written);
     else gapsOfLiveWriters(gaps, node, written, up);
     cells.live += nodesInGroup;
+    cells.pairs += nodesInGroup * popcount(up);
     if (gaps.sum > 0) {
       cells.behind += gaps.sum;
       cells.pairsBehind += gaps.count;
