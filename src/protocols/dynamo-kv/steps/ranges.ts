@@ -10,12 +10,13 @@
  * The "homes" of a range are the nodes that do store it: its first `sizes.homes` candidates that are cluster members.
  */
 import { trackedIndex } from "../../../../assembly/internal";
-import { Clocks, Look, Node, c, countRedundant, settings, shard, sizes } from "../model";
+import { Clocks, Look, Node, c, countRedundant, nodes, seeded, settings, shard, sizes } from "../model";
 import { placeAfter, placeBefore, ringOwner, ringPlace, ringRound, writeRing } from "./hash-ring";
 import { liveVersions, mergeClocks } from "./vector-clock";
 
 /** Purpose of the ring's random numbers. */
 const RING_STREAM: u32 = 0xef000000;
+const SCRAMBLE_STREAM: u32 = 0xef000200;
 
 /**
  * Builds a ring on which a range's candidates and "substitutes" are different nodes. The substitutes own the places
@@ -23,6 +24,21 @@ const RING_STREAM: u32 = 0xef000000;
  */
 export function buildRing(): void {
   writeRing(c, shard.ring, settings.tokens, sizes.width + sizes.substitutes, RING_STREAM);
+}
+
+/**
+ * Maps a node to its number on the ring, and back. Neighbours on the ring have evenly spaced numbers, so without this
+ * a fault on a range of ids would not hit a key's homes independently. The ids fill a square row by row, and each
+ * column is mirrored at a random point.
+ */
+function scrambled(id: u32): u32 {
+  const columnBits: u32 = (33 - Math.clz32(nodes.length - 1)) >>> 1;
+  const row = id >>> columnBits;
+  const column = id - (row << columnBits);
+  const rows: u32 = ((nodes.length - 1 - column) >>> columnBits) + 1;
+  const mirror = seeded.below(SCRAMBLE_STREAM, 0, column, rows);
+  const wrap: u32 = mirror < row ? rows : 0;
+  return ((mirror + wrap - row) << columnBits) + column;
 }
 
 /** Sets of candidates, and sets of joins and removals, are stored as the bits of a number. */
@@ -39,7 +55,7 @@ export function candidateOf(slot: u32): u32 {
 }
 /** The place of the range at a node's slot. For candidate number k, it lies k places before the node's token. */
 export function placeOf(node: Node, slot: u32): u32 {
-  return placeBefore(shard.ring, ringPlace(c, shard.ring, node, Math.floor(slot / sizes.width)), candidateOf(slot));
+  return placeBefore(shard.ring, ringPlace(c, shard.ring, scrambled(node), Math.floor(slot / sizes.width)), candidateOf(slot));
 }
 /** Points `look` at a node's range. A `Look` is a scratch record of the range being looked at: node, slot and place. */
 export function selectRange(look: Look, node: Node, slot: u32): void {
@@ -49,7 +65,7 @@ export function selectRange(look: Look, node: Node, slot: u32): void {
 }
 
 export function candidateNode(place: u32, candidate: u32): Node {
-  return ringOwner(c, shard.ring, placeAfter(shard.ring, place, candidate)) as Node;
+  return scrambled(ringOwner(c, shard.ring, placeAfter(shard.ring, place, candidate))) as Node;
 }
 /** The slot of a range at one of its candidates. `ringRound` gives a place's token index at the node that owns it. */
 export function candidateSlot(place: u32, candidate: u32): u32 {
