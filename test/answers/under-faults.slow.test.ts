@@ -48,6 +48,44 @@ describe("Dynamo's clients outlive their node", () => {
   });
 });
 
+it("a crash of consecutive ids hits the homes of a Dynamo key independently", async () => {
+  const settings = {
+    protocol: "dynamo-kv",
+    nodes: 1000,
+    parameters: { hints: 0, readQuorum: 1, tokens: 16 },
+    crash: ["0..199@0s"],
+    stop: { maxRounds: 5 },
+    ...COARSE,
+  };
+  expectNear(await meanIn("failedReadShare", settings, 8), 0.2 ** 3, 0.3);
+});
+
+it.each([
+  [20, ["7@0s"], true],
+  [20, [], false],
+  [200, ["7@0s"], false],
+])("Dynamo with an operation every %d ms and crashes %j warns: %s", async (ms, crash, warns) => {
+  const settings = { protocol: "dynamo-kv", parameters: { operationInterval: ms }, crash };
+  expect(outsideDomain(await scenarioOf(settings)) !== undefined).toBe(warns);
+});
+
+it("dead writers do not lower chitchat's lag", async () => {
+  const chitchat = { protocol: "chitchat-scuttlebutt", nodes: 200 };
+  expectNear(
+    await meanIn("versionsBehindMean", { ...chitchat, crash: ["0..7@0"] }),
+    await meanIn("versionsBehindMean", chitchat),
+  );
+});
+
+it.each([
+  ["merkle", 0.1, true],
+  ["merkle", 0, false],
+  ["full", 0.1, false],
+])("anti-entropy by %s with a loss of %d warns: %s", async (method, lossRatio, warns) => {
+  const settings = { protocol: "anti-entropy", parameters: { method }, network: { lossRatio } };
+  expect(outsideDomain(await scenarioOf(settings)) !== undefined).toBe(warns);
+});
+
 describe("each event is timed once", () => {
   const k8s = { preset: "kubernetes", nodes: 30, parameters: { changes: 8 } };
 
