@@ -97,7 +97,7 @@ const model: Model<Name> = {
   // The peer of each record, and the newest versions that each peer has ever received. A restart does not erase those.
   world: { ends: "Node[records] scratch", delivered: "Versions[nodes] scratch" },
   tallies: { tallies: f64s(RUNNING_TOTALS) },
-  scratch: { records: "Records", lost: "Records", versions: "Versions", lastVersions: "Versions" },
+  scratch: { records: "Records", lost: "Records", versions: "Versions", liveMask: "Versions" },
   // `update` broadcasts a change, `all` is the periodic whole topology, and `news` passes on what was new in that.
   // All three have the same field, in which a record that is not sent has version 0.
   messages: { update: { versions: "Versions" }, news: "update", all: "update" },
@@ -181,11 +181,7 @@ export default defineProtocol({
   title: "Weave's mesh of peers that gossip their links",
   summary:
     "peers broadcast link changes through their neighbours, and periodically exchange the full topology",
-  answer: {
-    calm: ["learnMsP99", "residue", "bytesPerNodeSecond"],
-    // Changes of a peer that is down reach nobody.
-    crash: ["learnMsP99", "bytesPerNodeSecond"],
-  },
+  answer: { calm: ["learnMsP99", "residue", "bytesPerNodeSecond"] },
   workload: ["changes", "changeInterval", "atOnce"],
   source: "weaveworks/mesh: router.go, peers.go, routes.go, gossip_channel.go",
   follows: "weaveworks/mesh of November 2019",
@@ -208,7 +204,7 @@ export default defineProtocol({
     if (nodes > PEERS_MAX)
       return `Weave's short peer ids have 12 bits, so they collide when there are more than ${PEERS_MAX} peers`;
     return hasChurn
-      ? "the links of an absent peer still change, and nodes count as outdated until it returns to report that; Weave would drop the peer"
+      ? "the links of an absent peer still change, and their delivery times include the wait for its return; Weave would drop the peer"
       : undefined;
   },
   measures,

@@ -14,6 +14,7 @@
  *     news     records that were new in an `all` or `news` message, passed on
  */
 import { LAST_TICK, MORTAL, countLatest, getU32, noteValue } from "../../../assembly/internal";
+import { isAway } from "../shared/steps/presence";
 import { wireSize } from "../shared/steps/wire-bytes";
 import {
   Kind, Node, Records, RoutesReady, Update, Versions, Words, addTallies, c, cells, count, countRedundant, nodes, now,
@@ -237,26 +238,28 @@ function versionAfter(record: u32, changes: u32): u32 {
 }
 
 /**
- * Counts the nodes that know the versions after the trial's last change (`final`, from `scratch.lastVersions`), and
- * those that do not know the current ones (`outdated`, from `scratch.versions`).
+ * Counts the nodes that do not know the current records of all live peers (`outdated`), and after the trial's last
+ * change those that do (`final`). A peer that is down reports nothing, so nobody waits for its record.
  */
 export function measure(): void {
-  writeTruth(scratch.versions, changesUntil(now));
-  writeTruth(scratch.lastVersions, settings.changes);
+  const changes = changesUntil(now);
+  scratch.liveMask.clear();
+  for (let record: u32 = 0; record < sizes.records; record++) {
+    scratch.versions[record] = versionAfter(record, changes);
+    if (!isAway(world.ends[record])) scratch.liveMask[record] = 0xff;
+  }
   for (const node of shard.upNodes) {
-    if (isSame(node.versions, scratch.lastVersions)) cells.final++;
-    if (!isSame(node.versions, scratch.versions)) cells.outdated++;
+    if (!isSame(node.versions, scratch.versions, scratch.liveMask)) cells.outdated++;
+    else if (changes == settings.changes) cells.final++;
   }
   cells.seconds = Math.max(cells.seconds, now / period);
   addTallies();
 }
-/** Writes the true version of each record after this many link changes. */
-function writeTruth(versions: Versions, changes: u32): void {
-  versions.clear();
-  for (let record: u32 = 0; record < sizes.records; record++) versions[record] = versionAfter(record, changes);
-}
-/** A version is one byte. The casts view the lists as 32-bit words, to compare four versions at a time. */
-function isSame(a: Versions, b: Versions): bool {
-  for (let i: u32 = 0; i < sizes.rowWords; i++) if ((a as u32 as Words)[i] != (b as u32 as Words)[i]) return false;
+/** Compares the versions in `mask`. A version is one byte, so the casts to 32-bit words compare four at a time. */
+function isSame(a: Versions, b: Versions, mask: Versions): bool {
+  for (let i: u32 = 0; i < sizes.rowWords; i++) {
+    const difference = (a as u32 as Words)[i] ^ (b as u32 as Words)[i];
+    if ((difference & (mask as u32 as Words)[i]) != 0) return false;
+  }
   return true;
 }
