@@ -221,7 +221,15 @@ export const pbftShared = {
     Math.max(0, underAThird(count) - parameters.liars!),
   ),
   sometimes: { "the view changes": ({ values }) => values.newViews! > 0 },
-  measures: pbftMeasures,
+  measures: {
+    ...pbftMeasures,
+    notes: ({ liars, entries }) =>
+      liars! > 0
+        ? [
+            `liars delay requests only until an honest primary takes over, so latencies depend on the number of requests, which a late fault raises; compare runs with --set entries=${entries}`,
+          ]
+        : [],
+  },
   model: pbftModel,
   wireBytes: () => ({ rumor: VOTE_BYTES, control: VOTE_BYTES }),
 } satisfies Partial<Protocol<ParameterName>>;
