@@ -212,3 +212,63 @@ it("a swarm connects although some sessions outlast the range of the clock", asy
   });
   expect(mean("connectedShare")).toBeGreaterThan(0.9);
 });
+
+describe("Weave", () => {
+  const weave = {
+    preset: "weave",
+    nodes: 20,
+    trials: 1,
+    parameters: { changes: 4, changeInterval: 1000, gossipInterval: 2000 },
+    stop: { maxRounds: 20 },
+  };
+
+  it.each(["0@0s", "0..3@1.5s"])("waits for no record of the dead peers %s", async (crash) => {
+    const mean = await meansOf({ ...weave, crash: [crash] });
+    expect(mean("residue")).toBe(0);
+    expect(mean("rounds")).toBeGreaterThan(4);
+    expect(mean("rounds")).toBeLessThan(7);
+  });
+
+  it.each(["kept", "lost"] as const)(
+    "waits for a peer that returns with its state %s",
+    async (state) => {
+      const outages = [{ first: 0, from: 0, until: 12, state }];
+      const mean = await meansOf({ ...weave, environment: { outages } });
+      expect(mean("residue")).toBe(0);
+      expect(mean("learnMsMax")).toBeGreaterThan(11_000);
+    },
+  );
+
+  it("misses the record of a live peer that is cut off", async () => {
+    expect((await meansOf({ ...weave, partition: ["0@0s"] }))("residue")).toBe(1);
+  });
+});
+
+it.each([
+  [32, "10..19@0", true],
+  [32, "10@0", false],
+  [0, "10..19@0", false],
+])(
+  "Dynamo with %d hints and the crash %s notes too few substitutes: %s",
+  async (hints, crash, hasNote) => {
+    const { notes } = await runOf({
+      protocol: "dynamo-kv",
+      nodes: 20,
+      parameters: { hints },
+      crash: [crash],
+      stop: { maxRounds: 5 },
+    });
+    expect(notes.join().includes("substitute")).toBe(hasNote);
+  },
+);
+
+it.each([0, 1])("PBFT names the requests that dilute the delay of %d liars", async (liars) => {
+  const { notes } = await runOf({
+    protocol: "pbft-broadcast",
+    nodes: 5,
+    trials: 1,
+    parameters: { validators: 4, liars },
+    crash: ["4@2"],
+  });
+  expect(notes.join().includes("entries=201")).toBe(liars > 0);
+});
