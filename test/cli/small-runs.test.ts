@@ -28,7 +28,7 @@ it("views runs consecutive seeds, and the backends in turns", async () => {
     "complete",
   ]);
   expect(stderr).toMatch(
-    /^ {2}1\/1 cyclon: trial 1, wasm, .*\n {2}ended after .*\nwrote reports.views-\w{8}\.json\n$/s,
+    /^ {2}1\/1 cyclon: warm-up.*\n {2}ended after .*\nwrote reports.views-\w{8}\.json\n$/s,
   );
   const { trials, digestsEqual, bytesPerNode } = overlays[0]!;
   expect([digestsEqual, bytesPerNode > 0, ...trials.map(({ seed }) => seed)]).toEqual([
