@@ -471,3 +471,32 @@ it("takes no private function for a hook", async () => {
   );
   expect(await digestWith("hook-names", names, {})).toEqual([digest, digest]);
 });
+
+it("delivers the messages of onStart and of the first turns in one order, with any number of workers", async () => {
+  // With a gauge, all nodes start before the first tick.
+  const path = write("first-messages", {
+    "protocol.ts": declaration(
+      'node: { hash: "u32" }, messages: { hello: { id: "u32" } }, timers: { wake: {} }, gauges: { odd: { meaning: "odd hashes", unit: "share" } }',
+    ),
+    "steps.ts": `import { type Hello, type Node } from "./model.js";
+export function onStart(node: Node): void { node.gossip.hello({ id: node.id }); node.later.wake(1500); }
+export function onTurn(node: Node): void { node.gossip.hello({ id: 1 }); }
+export function onWake(node: Node): void { node.hash = node.hash ^ 5; }
+export function onHello(node: Node, m: Hello): void { node.hash = (node.hash * 31 + m.id) >>> 0; }
+export function odd(node: Node): bool { return node.hash % 2 == 1; }`,
+  });
+  for (const network of [{}, { latency: "constant", latencyMs: 50, lossRatio: 0.1 }] as const) {
+    const settings = {
+      ...CHEAPER,
+      nodes: 2 ** 15,
+      trials: 1,
+      network,
+      stop: { maxRounds: 3 },
+      observe: false,
+    };
+    const alone = await runProtocol(path, { ...settings, workers: 1 });
+    const shared = await runProtocol(path, { ...settings, workers: 3 });
+    expect(shared.arms[0]!.workers).toBe(3);
+    expect(shared.arms[0]!.trials[0]!.digest).toBe(alone.arms[0]!.trials[0]!.digest);
+  }
+});
