@@ -7,13 +7,7 @@ export {
   type ProtocolDeclaration,
 } from "./protocols/define.js";
 export type { Model } from "./protocols/model.js";
-export {
-  OVERLAP_NOTE,
-  factorPerRound,
-  initial,
-  tolerance,
-  vectorBytes,
-} from "./protocols/shared/aggregation.js";
+export { factorPerRound, initial, tolerance, vectorBytes } from "./protocols/shared/aggregation.js";
 export { ESTIMATE_ANSWERS, ESTIMATE_REACHED } from "./protocols/shared/answers.js";
 export { subjects } from "./protocols/shared/detector.js";
 export { modelField } from "./protocols/shared/fields.js";

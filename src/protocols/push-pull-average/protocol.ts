@@ -6,7 +6,6 @@ import {
   InputError,
   ESTIMATE_ANSWERS,
   ESTIMATE_REACHED,
-  OVERLAP_NOTE,
   choice,
   contactTraffic,
   defineProtocol,
@@ -176,6 +175,9 @@ const named: Measures["named"] = {
   ),
   sizeMean: measure("number", "estimated number of nodes, with initial=peak"),
 };
+
+const OVERLAP_NOTE =
+  "the exchanges of a round overlap, so averaging takes about 1.6 times the rounds of the paper's atomic exchanges, and two nodes only swap their values; --latency 1ms makes exchanges nearly atomic";
 
 export default defineProtocol({
   title: "Push-pull averaging",

@@ -5,7 +5,6 @@
 import {
   ESTIMATE_ANSWERS,
   ESTIMATE_REACHED,
-  OVERLAP_NOTE,
   defineProtocol,
   initial,
   measure,
@@ -83,6 +82,9 @@ const named: Measures["named"] = {
     { signed: true },
   ),
 };
+
+const OVERLAP_NOTE =
+  "the exchanges of a round overlap, so averaging takes about 1.6 times the rounds of the paper's atomic exchanges, and two nodes only swap their values; --latency 1ms makes exchanges nearly atomic";
 
 export default defineProtocol({
   title: "Quantile of a histogram",

@@ -16,10 +16,6 @@ export const tolerance: ParameterSpec = real(
   [0.01, 1e-12, 1],
 );
 
-/** The note of a model that averages in pairs on the round clock. */
-export const OVERLAP_NOTE: string =
-  "the exchanges of a round overlap, so averaging takes about 1.6 times the rounds of the paper's atomic exchanges, and two nodes only swap their values; --latency 1ms makes exchanges nearly atomic";
-
 /** The sizes on the wire for a model in which every message, of either class, carries `valuesBytes` of values. */
 export function vectorBytes(valuesBytes: number): WireBytes {
   const bytes = HEADER_BYTES + valuesBytes;
