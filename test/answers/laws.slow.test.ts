@@ -122,18 +122,13 @@ describe("each outage has its own times", () => {
     expect(outsideDomain(scenario)).toContain("restarted speaker");
   });
 
-  it("MetalLB warns when it joins the outages of different addresses", async () => {
-    const unsureWith = async (...crash: string[]) =>
-      (
-        await trialOf({
-          protocol: "metallb-memberlist",
-          nodes: 5,
-          parameters: { addresses: 32 },
-          crash,
-        })
-      ).unsure?.measures;
-    expect(await unsureWith("1@10s", "3@13s")).toEqual(["unownedMax"]);
-    expect(await unsureWith("1@10s", "3@40s")).toBeUndefined();
+  it("MetalLB does not join the outages of different addresses", async () => {
+    const trialWith = (...crash: string[]) =>
+      trialOf({ protocol: "metallb-memberlist", nodes: 5, parameters: { addresses: 32 }, crash });
+    const { metrics } = await trialWith("1@10s..13s", "3@12s..15s");
+    expect(metrics["unownedMax"]! / 3000).toBeCloseTo(1, 1);
+    for (const second of ["3@13s", "3@40s"])
+      expect((await trialWith("1@10s", second)).unsure).toBeUndefined();
   });
 
   it.each(sample(detectors, 2))("%s: a mean lies between the outages' own times", async (id) => {
