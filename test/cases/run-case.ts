@@ -34,10 +34,12 @@ export function readCases(protocol: string): Case[] {
   return lines.map((line) => JSON.parse(line) as Case);
 }
 
-export function scenarioOf(protocol: string, settings: Case): Promise<Scenario> {
-  return resolveScenario([
+export async function scenarioOf(protocol: string, settings: Case): Promise<Scenario> {
+  const scenario = await resolveScenario([
     { settings: { ...settings, protocol }, label: (field) => field },
   ]).build();
+  // The cases above 1,024 nodes are there for the branches that need several shards.
+  return { ...scenario, protocol: { ...scenario.protocol, turnCost: Infinity } };
 }
 
 /** Bytes that each digest reads. */
