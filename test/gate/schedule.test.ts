@@ -283,7 +283,7 @@ const countLater: SessionPlan["countLater"] = (targets) => {
 
 it("neither counts nor times other rows after a slower trial", async () => {
   expect(await session("rq", { ...GATE, countLater })).toMatch(/^[r.]+\n.* reg inc /);
-  expect(world.rows[1]!.note).toContain("skipped");
+  expect(world.rows[1]!.isSkipped).toBe(true);
 });
 
 it("counts after the first round of the trials, and keeps that round", async () => {
@@ -347,6 +347,23 @@ it("times a row with a flawed base further only if its head is clearly slower", 
 });
 
 const grownTo = (head: number) => ({ ...EDITED, head, isEqual: false });
+
+it("a failed run skips the unedited rows, unless the rule is exact or the canaries void it", async () => {
+  const counts = { s: grownTo(1100), q: UNEDITED };
+  expect(await session("sq", QUICK, counts)).toMatch(/^[sS.]+\n.* reg inc /);
+  expect(world.rows.map(({ isSkipped }) => isSkipped)).toEqual([undefined, true]);
+  for (const plan of [{ tolerance: undefined }, { afterRegression: undefined }])
+    expect(await session("sq", { ...QUICK, ...plan }, counts)).toMatch(/ reg equ /);
+  world.canaryChange = 0.08;
+  const voided = await session("sq", QUICK, counts);
+  world.canaryChange = 0;
+  expect(voided).toMatch(/ inc equ /);
+});
+
+it("skips no unedited row if one of them has failed the run", async () => {
+  await session("dh", { ...QUICK, clearLevel: clearLevelOf(2) }, { d: UNEDITED, h: UNEDITED });
+  expect(world.rows.map(({ verdict }) => verdict.state)).toEqual(["regressed", "regressed"]);
+});
 
 it("gives every grown row a round, and then decides the slowest", async () => {
   const counts = { o: grownTo(1500), s: grownTo(1100), e: grownTo(1050) };

@@ -32,8 +32,11 @@ export function acceptAdvice(
   const entries = [...byName([...slower, ...changed])].map(
     ([name, named]) => `${indent}- ${entryText(name, named)}`,
   );
+  const caveat = rows.some(({ isSkipped, rival }) => isSkipped && rival === undefined)
+    ? " (skipped benchmarks may then need entries too)"
+    : "";
   return {
-    lead: `If this is intended, add to ${file.path}, with your reason:`,
+    lead: `If this is intended, add to ${file.path}, with your reason${caveat}:`,
     lines: /^accept:/m.test(file.text) ? entries : ["accept:", ...entries],
   };
 }

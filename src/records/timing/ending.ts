@@ -48,7 +48,10 @@ export function endingOf(
     unexcused.some((row) => row.looksWorse || suspicionOf(row) !== null)
   )
     return "undecided";
-  const hasInconclusive = nonCanaries.some(
+  // A merge may accept the very regression after which rows were skipped.
+  const hasRegression = rows.some(({ verdict }) => verdict.state === "regressed");
+  const needed = nonCanaries.filter(({ isSkipped }) => !isSkipped || hasRegression);
+  const hasInconclusive = needed.some(
     (row) => row.verdict.state === "inconclusive" && !isNewInHead(row) && !row.isOnlyWarning,
   );
   const isStable = header.canaries.every(({ stable }) => stable);

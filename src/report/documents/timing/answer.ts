@@ -258,6 +258,7 @@ function findingsOf(
   findings.push(...growthWords(rows, "advisory"));
   if (!isGainTheAnswer) findings.push(orCount(changeWords(faster, "faster")));
   if (!hasFailedCluster && !hasSuspectOutcome) findings.push(orCount(clusterWords(rows)));
+  findings.push(...skippedWords(judged));
   const idsOf = (some: readonly TimingRow[]): string => firstInWords(some.map(({ id }) => id));
   findings.push(...warningNotes(rows, ({ warnings = [] }) => warnings, idsOf));
   return findings.filter((finding) => typeof finding === "string");
@@ -280,7 +281,17 @@ function wrongWords(wrong: readonly Measured[]): (string | null)[] {
 }
 
 function isCompared({ row }: Measured): boolean {
-  return row.status !== "missing-head" && row.status !== "missing-base" && row.rival === undefined;
+  const isOneSided = row.status === "missing-head" || row.status === "missing-base";
+  return !isOneSided && !row.isSkipped && row.rival === undefined;
+}
+
+/** One sentence for each reason: "skipped a and 3 more: the run has already failed". */
+function skippedWords(rows: readonly Measured[]): string[] {
+  const skipped = rows.filter(({ row }) => row.isSkipped);
+  return [...Map.groupBy(skipped, ({ row }) => row.note)].map(([reason, [first, ...others]]) => {
+    const more = others.length === 0 ? "" : ` and ${others.length} more`;
+    return `skipped ${first!.name}${more}: ${reason}`;
+  });
 }
 
 function baseFailureWords(rows: readonly TimingRow[]): string | null {

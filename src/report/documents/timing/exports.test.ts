@@ -11,7 +11,7 @@ import { csvText } from "../../formats/csv.js";
 import { renderJunit } from "../../formats/junit.js";
 import { renderOpenMetrics } from "../../formats/openmetrics.js";
 import { pairedContent } from "./document.js";
-import type { TimingOptions } from "../../../records/timing/ending.js";
+import { endingOf, type TimingOptions } from "../../../records/timing/ending.js";
 import { COMMENT_CHARS_MAX, COMMENT_MARKER, renderTimingComment } from "./comment.js";
 
 const junit = (records: readonly TimingRecord[], options?: TimingOptions): string =>
@@ -68,6 +68,21 @@ function shownRows(comment: string): string[] {
     .filter((line) => line.startsWith("| "))
     .slice(2);
 }
+
+it("calls skipped rows skipped, and fails --strict for them only after an accepted regression", () => {
+  const untimed = verdict({ state: "inconclusive", note: "budget", delta: null, ci95: null });
+  const regressed = withRow({ isSkipped: true, note: "REASON", rounds: [], verdict: untimed });
+  const rows = regressed.rows.filter(({ id }) => id !== "a/slow/ts");
+  const passed = { header: { ...record.header, rows: rows.length }, rows };
+  const comment = renderTimingComment([passed]);
+  expect(comment).toMatch(/0 inconclusive.* 1 skipped/);
+  expect(comment).not.toMatch(/undecided|budget/);
+  expect(shownRows(comment)).toHaveLength(2);
+  expect(pairedContent([passed]).notes.filter((note) => note.includes("REASON"))).toHaveLength(1);
+  expect(junit([passed])).toContain("skipped: REASON");
+  expect(endingOf(passed, { strict: true })).toBe("passed");
+  expect(endingOf(regressed, { strict: true, accepted: accepting("accepted") })).toBe("undecided");
+});
 
 describe("the comment", () => {
   it("has marker, verdict, counts, rows by change over floor, environment, canaries and command", () => {

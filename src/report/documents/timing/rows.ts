@@ -9,6 +9,7 @@
 import type { TimingRecord, TimingRow, VerdictState } from "../../../records/timing/record.js";
 import type { Accepted } from "../../../records/timing/accept.js";
 import { blocksOfSide, estimateOf, isOfSteps } from "../../../records/timing/estimate.js";
+import { suspicionOf } from "../../../records/timing/suspects.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { formatValue, type Format } from "../../format.js";
 import { quotable } from "../../ratio-words.js";
@@ -51,7 +52,8 @@ export function isUnconfirmed({ isLeftOpen, verdict }: TimingRow): boolean {
 }
 
 /** Why a row was not measured. */
-export function statusWord({ status, failsInBase }: TimingRow): string {
+export function statusWord({ status, failsInBase, isSkipped }: TimingRow): string {
+  if (isSkipped && status === "measured") return "skipped";
   if (status === "missing-base") return failsInBase ? "broken in base" : "missing in base";
   return status === "missing-head" ? "missing in head" : status;
 }
@@ -60,6 +62,7 @@ export function statusWord({ status, failsInBase }: TimingRow): string {
 export function stateText(row: TimingRow): string {
   if (row.status !== "measured")
     return `${stateOf(row) === "wrong" ? "✗" : "?"} ${statusWord(row)}`;
+  if (row.isSkipped) return "– skipped";
   if (isUnconfirmed(row)) return "? unconfirmed";
   const within = withinText([row]);
   return within === null ? STATE_WORDS[stateOf(row)] : `= ${within}`;
@@ -159,6 +162,7 @@ export function tableRows(rows: readonly Measured[]): readonly Measured[] {
 
 /** Whether short tables list this row. They omit it if its step counts are equal and nothing else is to be reported. */
 export function isNotable({ row }: Measured): boolean {
+  if (row.isSkipped) return suspicionOf(row) !== null;
   if (row.verdict.reason === "same-code" || row.verdict.state === "same") return false;
   const hasEqualStepCounts = row.work?.isEqual === true;
   const wasBenchmarkEdited = row.bench !== undefined;
