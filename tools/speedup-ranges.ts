@@ -1,4 +1,5 @@
 /** The speed-ups of several runs of the demo as ranges. */
+import type { Table } from "../bench/speed/table.ts";
 import type { RunRecord, TrialRecord } from "../src/records/run/record.js";
 
 /** The five parts of a round, in the order of the report's account. */
@@ -46,38 +47,22 @@ function rangeOf(values: readonly number[], text: (value: number) => string): st
   return [...new Set([Math.min(...values), Math.max(...values)].map(text))].join(" to ");
 }
 
-function source(records: readonly RunRecord[]): string {
-  const { environment, scenario } = records[0]!;
-  const nodes = scenario.nodes.toLocaleString("en-US");
-  return `Ranges over ${records.length} runs of \`npm start\`, with ${nodes} nodes on ${environment.cores} cores (${environment.cpu}):`;
-}
-
-function row(cells: readonly string[]): string {
-  return `| ${cells.join(" | ")} |`;
-}
-
 /** @param records the run `replica-sync` of each demo */
-export function partsTable(records: readonly RunRecord[]): string {
+export function partsTable(records: readonly RunRecord[]): Omit<Table, "caption"> {
   const range = (digits: number, valueOf: (record: RunRecord) => number): string =>
     rangeOf(records.map(valueOf), (value) => value.toFixed(digits));
-  const rows = Object.entries({ ...PARTS, "the whole round": WHOLE }).map(([name, timeOf]) =>
-    row([
-      name,
-      range(1, (record) => roundMs(record, "wasm", timeOf)),
-      range(0, (record) => shareOf(record, timeOf)),
-      range(1, (record) => roundMs(record, "ts", timeOf)),
-      range(1, (record) => speedupOf(record, timeOf)),
-    ]),
-  );
-  return `${source(records)}
-
-| part of a round | WASM, ms | share, % | TypeScript, ms | speed-up |
-|---|--:|--:|--:|--:|
-${rows.join("\n")}`;
+  const rows = Object.entries({ ...PARTS, "the whole round": WHOLE }).map(([name, timeOf]) => [
+    name,
+    range(1, (record) => roundMs(record, "wasm", timeOf)),
+    range(0, (record) => shareOf(record, timeOf)),
+    range(1, (record) => roundMs(record, "ts", timeOf)),
+    range(1, (record) => speedupOf(record, timeOf)),
+  ]);
+  return { head: ["part of a round", "WASM, ms", "share, %", "TypeScript, ms", "speed-up"], rows };
 }
 
 /** Only the speed-ups of the three kernels and of the round, for the README. */
-export function kernelsTable(records: readonly RunRecord[]): string {
+export function kernelsTable(records: readonly RunRecord[]): Omit<Table, "caption"> {
   const kernels = ["peer sampling", "Bloom dedup", "Merkle diffing"] as const;
   const ranges = [...kernels.map((name) => PARTS[name]), WHOLE].map((timeOf) =>
     rangeOf(
@@ -85,11 +70,10 @@ export function kernelsTable(records: readonly RunRecord[]): string {
       (value) => value.toFixed(1),
     ),
   );
-  return `${source(records)}
-
-${row(["within a round", ...kernels, "the whole round"])}
-|---|--:|--:|--:|--:|
-${row(["speed-up", ...ranges])}`;
+  return {
+    head: ["within a round", ...kernels, "the whole round"],
+    rows: [["speed-up", ...ranges]],
+  };
 }
 
 /** A run is precise enough if its interval lies within this share of its speed-up. */

@@ -1,12 +1,11 @@
 /** The round of `replica-sync` under other loads than that of `npm start`: the shares of its parts, and WASM's speed-up. */
 import { MAIN_ROUND } from "../../src/shared/main-round.ts";
 import { roundMs, sharesOf } from "../../tools/speedup-ranges.ts";
-import { thisMachine } from "./page.ts";
 import { recordOf } from "./sides.ts";
 import { count, figure, withInterval, type Sizes, type Table } from "./table.ts";
 
 const UPDATES = `--set updates=${MAIN_ROUND.parameters.updates}`;
-const BURST = `${UPDATES} --loss ${MAIN_ROUND.network.lossRatio}`;
+export const BURST = `${UPDATES} --loss ${MAIN_ROUND.network.lossRatio}`;
 /** The flags of each row. The README compares the first two. */
 const LOADS = {
   "a burst of 4 updates, as in `npm start`": BURST,
@@ -32,7 +31,7 @@ export function loads({ nodes = 1e5, pairs }: Sizes): Table {
   const steadyFactor = Math.round(runs[1]!.ms / runs[0]!.ms);
   return {
     caption:
-      `replica-sync with ${count(nodes)} nodes and one worker, on ${thisMachine()}.\n` +
+      `replica-sync with ${count(nodes)} nodes and one worker.\n` +
       `Shares of WASM's time in %, and the speed-up over ${pairs} pairs of trials with its 95 % interval.`,
     head: [
       "load",

@@ -1,11 +1,11 @@
 /**
- * Writes measured tables into docs/speed-results.md. The tables below its line about the set-up all come from that
- * machine and release. A table above the line names its own machine.
+ * Writes measured tables into the docs, and their summaries into the README. docs/speed-results.md names the machine and
+ * release once, for all its tables. On another page, the table's caption does.
  */
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism, cpus } from "node:os";
 import { join } from "node:path";
-import { marked, partOf, partsOf, withPart } from "../../tools/docs/generated.ts";
+import { partsOf, withPart } from "../../tools/docs/generated.ts";
 import { root } from "../built.ts";
 import { markdown, type Table } from "./table.ts";
 
@@ -14,30 +14,53 @@ const COMMAND = "npm run bench -- --write";
 
 export const partName = (table: string): string => `${COMMAND} ${table}`;
 
+export const PAGES = [
+  "docs/speed-results.md",
+  "docs/speed.md",
+  "docs/wasm.md",
+  "docs/your-function.md",
+];
+
+const read = (file: string): string => readFileSync(join(root, file), "utf8");
+
 export function tablesOn(page: string): string[] {
-  const names = partsOf(page).map(([name]) => name);
-  return names.filter((name) => name !== COMMAND).map((name) => name.slice(partName("").length));
+  const prefix = partName("");
+  return partsOf(page).flatMap(([name]) =>
+    name.startsWith(prefix) ? name.slice(prefix.length) : [],
+  );
 }
 
-export function thisMachine(): string {
+/** @returns undefined for a table that the docs do not show */
+export function pageOf(table: string): string | undefined {
+  return PAGES.find((file) => tablesOn(read(file)).includes(table));
+}
+
+export function thisSetUp(): string {
+  const { version } = JSON.parse(read("package.json")) as { version: string };
   const processor = cpus()[0]?.model.trim() ?? "unknown processor";
-  return `${availableParallelism()} cores (${processor}), Node ${process.versions.node}`;
+  return `hearsay ${version} on ${availableParallelism()} cores (${processor}), Node ${process.versions.node}`;
 }
 
-function thisSetUp(): string {
-  const manifest = readFileSync(join(root, "package.json"), "utf8");
-  const { version } = JSON.parse(manifest) as { version: string };
-  return `The tables below were measured with hearsay ${version} on ${thisMachine()}.`;
-}
-
-/** Returns the page with this table. Tables from another machine or release are emptied. */
+/** Returns the page with this table. If the page names another machine or release, its other tables are emptied. */
 export function withTable(page: string, name: string, table: Table, setUp = thisSetUp()): string {
-  const oldSetUp = partOf(page, COMMAND);
-  const below = tablesOn(page.slice(page.indexOf(marked(COMMAND, oldSetUp))));
-  if (!below.includes(name)) return withPart(page, partName(name), markdown(table));
-  const outdated = oldSetUp === setUp ? [] : below;
-  let text = withPart(page, COMMAND, setUp);
-  for (const each of outdated)
-    text = withPart(text, partName(each), `Not measured yet: run \`${partName(each)}\`.`);
-  return withPart(text, partName(name), markdown(table));
+  const line = `The tables below were measured with ${setUp}.`;
+  let text = page;
+  if (partsOf(page).some(([part, old]) => part === COMMAND && old !== line)) {
+    text = withPart(text, COMMAND, line);
+    for (const each of tablesOn(page))
+      text = withPart(text, partName(each), `Not measured yet: run \`${partName(each)}\`.`);
+  }
+  return withPart(text, partName(name), table.excerpt ?? markdown(table));
+}
+
+export function writeTable(name: string, table: Table): void {
+  const file = pageOf(name);
+  if (file === undefined) return console.error(`${name} is only printed: the docs do not show it`);
+  writeFileSync(join(root, file), withTable(read(file), name, table));
+  if (table.summary !== undefined)
+    writeFileSync(
+      join(root, "README.md"),
+      withPart(read("README.md"), partName(name), table.summary),
+    );
+  table.writeFiles?.();
 }

@@ -16,6 +16,10 @@ export interface Table {
   readonly rows: readonly (readonly string[])[];
   /** Markdown for the README's part of the same name. */
   readonly summary?: string;
+  /** Markdown that the docs show in place of a long table. */
+  readonly excerpt?: string;
+  /** Writes the other files that come from this measurement. */
+  readonly writeFiles?: () => void;
 }
 
 /** A side that was not measured has NaN. */

@@ -122,8 +122,7 @@ it("writes the same figures into the docs", () => {
     elapsedMs: trial.elapsedMs * 2 ** index,
   }));
   const cells = accountIn(record).map(({ ms }) => ms.map((each) => each.toFixed(1)));
-  const rows = partsTable([record]).split("\n").slice(4);
-  expect(rows.map((row) => row.split(" | ")).map((row) => [row[1], row[3]])).toEqual(cells);
+  expect(partsTable([record]).rows.map((row) => [row[1], row[3]])).toEqual(cells);
 });
 
 it("shows each speed-up once in the terminal, and the times of five parts on the page", () => {

@@ -1,7 +1,6 @@
 /**
- * Runs the demo several times, and prints its speed-ups and durations: npx node tools/sample.ts [--runs 5] [--only-print]
- * Then it writes them into README.md and docs/speed.md, and makes reports/sample.html and the pictures in docs/ from the
- * run with the median speed-up. It needs a quiet machine, and about a minute for each run.
+ * The speed-ups of several runs of the demo, which take about a minute each. The run with the median speed-up becomes
+ * reports/sample.html and its pictures in docs/.
  */
 import { execFileSync } from "node:child_process";
 import {
@@ -14,14 +13,14 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
-import { root } from "../bench/built.ts";
-import type { RunRecord } from "../src/records/run/record.js";
-import { withPart } from "./docs/generated.ts";
-import { intervalLines, kernelsTable, partsTable, speedupOf } from "./speedup-ranges.ts";
+import type { RunRecord } from "../../src/records/run/record.js";
+import { intervalLines, kernelsTable, partsTable, speedupOf } from "../../tools/speedup-ranges.ts";
+import { root } from "../built.ts";
+import { thisSetUp } from "./page.ts";
+import { count, markdown, type Sizes, type Table } from "./table.ts";
 
 /** Fewer runs do not show how much the speed-ups vary. */
-const RUNS_MIN = 5;
+export const DEMO_RUNS_MIN = 5;
 
 /** In the order of the page. */
 const NAMES = ["replica-sync", "push-pull-cities", "outage-cities"];
@@ -68,38 +67,27 @@ function writeSample(out: string): void {
   for (const file of files) withoutNoise(file);
   const title = "Peer sampling, Bloom dedup and Merkle diffing: how much faster is WebAssembly?";
   hearsay("report", ...files, "--title", title, "-o", join(root, "reports", "sample.html"));
-}
-
-const { values: flags } = parseArgs({
-  options: {
-    runs: { type: "string", default: String(RUNS_MIN) },
-    "only-print": { type: "boolean", default: false },
-  },
-});
-const count = Number(flags.runs);
-const least = flags["only-print"] ? 1 : RUNS_MIN;
-if (!Number.isInteger(count) || count < least) {
-  console.error(`--runs must be an integer of at least ${least}, got ${flags.runs}`);
-  process.exit(2);
-}
-
-execFileSync(process.execPath, [join(root, "tools", "build", "build.mjs")], { stdio: "inherit" });
-rmSync(folder, { recursive: true, force: true });
-mkdirSync(folder, { recursive: true });
-const demos = Array.from({ length: count }, (_, index) => runDemo(`run-${index + 1}`));
-const records = demos.map(({ record }) => record);
-if (new Set(records.map(({ scenario }) => scenario.nodes)).size > 1) {
-  throw new Error("the runs have different sizes, because free memory changed");
-}
-console.log(`\n${partsTable(records)}\n\n${intervalLines(demos).join("\n")}\n`);
-if (!flags["only-print"]) {
-  const tables = { "README.md": kernelsTable, "docs/speed.md": partsTable };
-  for (const [page, tableOf] of Object.entries(tables)) {
-    const file = join(root, page);
-    writeFileSync(file, withPart(readFileSync(file, "utf8"), "tools/sample.ts", tableOf(records)));
-  }
-  const sorted = demos.toSorted((a, b) => speedupOf(a.record) - speedupOf(b.record));
-  writeSample(sorted[count >> 1]!.out);
   execFileSync(process.execPath, [join(root, "tools", "screenshots.ts")], { stdio: "inherit" });
 }
-rmSync(folder, { recursive: true });
+
+/** @throws Error when the runs have different sizes */
+export function demoRuns({ pairs: runs }: Sizes): Table {
+  const removeFolder = (): void => rmSync(folder, { recursive: true, force: true });
+  removeFolder();
+  mkdirSync(folder, { recursive: true });
+  process.once("exit", removeFolder);
+  const demos = Array.from({ length: runs }, (_, index) => runDemo(`run-${index + 1}`));
+  const records = demos.map(({ record }) => record);
+  const { nodes } = records[0]!.scenario;
+  if (records.some(({ scenario }) => scenario.nodes !== nodes))
+    throw new Error("the runs have different sizes, because free memory changed");
+  console.log(`\n${intervalLines(demos).join("\n")}`);
+  const sorted = demos.toSorted((a, b) => speedupOf(a.record) - speedupOf(b.record));
+  const caption = `Ranges over ${runs} runs of \`npm start\` with ${count(nodes)} nodes.\nMeasured with ${thisSetUp()}.`;
+  return {
+    caption,
+    ...partsTable(records),
+    summary: markdown({ caption, ...kernelsTable(records) }),
+    writeFiles: () => writeSample(sorted[runs >> 1]!.out),
+  };
+}
