@@ -5,28 +5,30 @@ import { dirname, join, resolve } from "node:path";
 import { isFile } from "../../shared/paths.js";
 import { inspection } from "./inspection.js";
 
-/** Captures the specifier of each `from "x"` and `require("x")`, unless a comment may begin earlier on the line. */
-const BINDING_IMPORT = /^(?:(?:im|ex)port \*)?[^/*\n]*\b(?:from|require\()\s*["']([^"']+)/gm;
-const ANY_IMPORT = /\b(?:from|import|require)\s*\(?\s*["'`]([^"'`]+)/g;
+/** Captures the specifier without consuming it, so that the word "import" in quotes hides no later import. */
+const IMPORT = /\b(?:from|import|require)\s*\(?\s*["'`](?=([^"'`]+))/g;
+/** Matches a line up to the quote of `from "x"` or `require("x")`, unless a comment may begin in it. */
+const BINDING = /^(?:(?:im|ex)port \*)?[^/*]*\b(?:from|require\()\s*["']$/;
 
 /** Reads a source file. Some processes record which files a benchmark reads; this read is left out of that record. */
 export function sourceText(file: string | URL): string {
   return inspection.unnoted(() => readFileSync(file, "utf8"));
 }
 
-/** All that a text may import: also for side effects, with `import()`, or in a comment. */
-export function importsIn(text: string): string[] {
-  return [...text.matchAll(ANY_IMPORT)].map(([, name]) => name!);
-}
+/** A text certainly uses the exports of some modules. It possibly imports more: for side effects, with `import()`, or in a comment. */
+type Certainty = "certain" | "possible";
 
-/** The modules whose exports a file certainly uses. */
-export function importsOf(file: string): string[] {
-  return [...sourceText(file).matchAll(BINDING_IMPORT)].map(([, name]) => name!);
+export function importsIn(text: string, certainty: Certainty = "possible"): string[] {
+  const isBinding = ({ 0: start, index }: RegExpExecArray): boolean =>
+    BINDING.test(text.slice(text.lastIndexOf("\n", index) + 1, index + start.length));
+  return [...text.matchAll(IMPORT)]
+    .filter((match) => certainty === "possible" || isBinding(match))
+    .map(([, name]) => name!);
 }
 
 /** The absolute paths that a file's relative imports may mean. They need not exist. */
-export function importedFiles(file: string, names = isFile(file) ? importsOf(file) : []): string[] {
-  return names
+export function importedFiles(file: string, certainty: Certainty = "certain"): string[] {
+  return importsIn(isFile(file) ? sourceText(file) : "", certainty)
     .filter((name) => name.startsWith("."))
     .flatMap((name) => [name, name.replace(/js$/, "ts")])
     .map((name) => withEnding(resolve(dirname(file), name)));

@@ -1,8 +1,9 @@
 /** Finds the settings that a benchmark would lose from files: Vitest's configurations, and env files. It reads only text. */
-import { existsSync, globSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { isFile } from "../../../shared/paths.js";
-import { importedFiles, importsIn, sourceText, withEnding } from "../imports.js";
+import { namesIn } from "../disk.js";
+import { importedFiles, sourceText, withEnding } from "../imports.js";
 import { toolOf } from "../tools.js";
 import { configIn, viteProjectAt, WORKSPACE_FILES } from "../vite.js";
 import { launchOf } from "./launch.js";
@@ -61,7 +62,7 @@ export function managerVariableOf(file: string): string | undefined {
 }
 
 function withImports(file: string): string[] {
-  return [file, ...importedFiles(file, importsIn(sourceText(file)))];
+  return [file, ...importedFiles(file, "possible")];
 }
 
 /** The first is the one that hearsay loads. */
@@ -85,7 +86,8 @@ function quotedFiles(config: string): string[] {
 /** The user's env files that this folder of a commit lacks, usually because git ignores them. */
 function missingEnvFiles(root: string, folder: string): string[] {
   const cwd = resolve(relative(root, folder));
-  return globSync([".env", ".env.*"], { cwd })
+  return namesIn(cwd)
+    .filter((name) => /^\.env(\.|$)/i.test(name))
     .filter((name) => !/example|sample/.test(name) && !existsSync(join(folder, name)))
     .map((name) => join(cwd, name))
     .sort();

@@ -8,7 +8,7 @@ import { BENCH_TOOLS, ON_MOCHA } from "../../../../shared/bench-tools.js";
 import type { Collector } from "../collector.js";
 import { standIn } from "../modules.js";
 import { isPromise, type SuiteTask } from "../task.js";
-import { importsOf } from "../../../project/imports.js";
+import { importsIn, sourceText } from "../../../project/imports.js";
 import { keepOnly, type VitestFile } from "./vitest-file.js";
 import type { VitestTask } from "./vitest-types.js";
 import { withoutVitest } from "./without-vitest.js";
@@ -49,7 +49,8 @@ export async function runChainsafeFile(
     collector.note("ignored: setBenchOpts (hearsay decides how long to measure)");
   const aliases = { itBench: bench, setBenchmarkOptions: setBenchOpts };
   const exports = { ...runtime.exports, bench, setBenchOpts, ...aliases };
-  if (importsOf(file).includes(ON_MOCHA)) Object.assign(globalThis, mochaGlobals(runtime.exports));
+  if (importsIn(sourceText(file), "certain").includes(ON_MOCHA))
+    Object.assign(globalThis, mochaGlobals(runtime.exports));
   for (const name of BENCH_TOOLS["@chainsafe/benchmark"])
     standIn(name, Object.keys(exports), () => exports, "data:text/javascript,");
 
