@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { inputsAmong } from "../../src/gate/sides/commits/bench-inputs.js";
 import type { Counted } from "../../src/gate/measures/count/pair.js";
-import { updatedRivals } from "../../src/gate/measures/count/rivals.js";
+import { unjudgedRivals } from "../../src/gate/measures/count/rivals.js";
 import type { Opened } from "../../src/gate/measures/runs/messages.js";
 import { changesOnlySampler } from "../../src/gate/measures/runs/sampler-change.js";
 import type { Target } from "../../src/gate/measures/timing/row.js";
@@ -85,7 +85,7 @@ it.each<[string, boolean, Files, { ours?: string; theirs?: string; unchanged?: s
     ]);
     const side = { root, suite: SUITE };
     const targets = [...counts.keys()].map((id) => ({ id, base: side, head: side }) as Target);
-    expect([...(await updatedRivals(targets, counts, false))]).toEqual(
+    expect([...(await unjudgedRivals(targets, counts, false, new Set()))]).toEqual(
       isRival ? [["theirs", "qs"]] : [],
     );
   },

@@ -1,6 +1,9 @@
 /** Checks benchmarks for flaws, such as work that is optimised away, before they are timed. */
 import { isUsersTask } from "../../gate/measures/checks/pair.js";
-import type { Target } from "../../gate/measures/timing/row.js";
+import { emptyRow, type Target } from "../../gate/measures/timing/row.js";
+import { ifSound } from "../../gate/verdicts/verdicts.js";
+import { baseFlaw } from "../../records/timing/flaws.js";
+import type { TimingRow } from "../../records/timing/record.js";
 import { Interrupted } from "../../shared/errors.js";
 import type { Context } from "../frame/context.js";
 import { isKnown, usageOf } from "./usage.js";
@@ -26,6 +29,24 @@ export async function check(counted: Omit<Untimed, "usage">, run: Run): Promise<
   return { ...counted, usage, targets: onlyUsage ? targets.filter(isKnown) : targets };
 }
 
+/** Checks the bystanders whose timing failed. An old flaw may be the cause, such as unfinished work that piles up. */
+export async function withLateChecks(
+  rows: readonly TimingRow[],
+  all: readonly Target[],
+  signal: AbortSignal,
+  context: Context,
+): Promise<readonly TimingRow[]> {
+  const failed = new Set(rows.filter(({ status }) => status === "failed").map(({ id }) => id));
+  const targets = all.filter(({ id, isBystander }) => isBystander && failed.has(id));
+  if (targets.length === 0) return rows;
+  const { checkTargets } = await context.sampler();
+  const flaws = await checkTargets({ targets, signal, onFile: () => undefined });
+  const flawed = targets
+    .map((target) => ifSound({ ...emptyRow(target), flaws: [...flaws.get(target.id)!] }, {}))
+    .filter((row) => baseFlaw(row) !== undefined);
+  return rows.map((row) => flawed.find(({ id }) => id === row.id) ?? row);
+}
+
 /**
  * Returns all targets (benchmarks to compare between base and head) with their flaws added to `known`, which holds
  * the findings from before timing. Checks only the user's own tasks that still have to be timed.
@@ -37,7 +58,7 @@ async function withChecks(
 ): Promise<readonly Target[]> {
   // A target `isKnown` if it needs no timing: it cannot be compared, or base and head execute the same steps.
   const targetsToCheck = allTargets.filter(
-    (one) => isUsersTask(one.base) && isUsersTask(one.head) && !isKnown(one),
+    (one) => isUsersTask(one.base) && isUsersTask(one.head) && !isKnown(one) && !one.isBystander,
   );
   if (targetsToCheck.length === 0) return allTargets;
   const { checkTargets } = await context.sampler();

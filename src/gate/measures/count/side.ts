@@ -84,7 +84,7 @@ export async function countRow(
     const counts = hooks === null ? total : subtractCounts(total, hooks);
     const outside = functionsThatTimingMisses(phases, calls);
     const { size, digest, warmUpCalls = 0 } = variant;
-    return { ...counts, outside, calls, size, digest, warmUpCalls };
+    return { ...counts, outside, loading: loading.functions, calls, size, digest, warmUpCalls };
   } finally {
     await variant.dispose();
   }

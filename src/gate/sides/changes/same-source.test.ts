@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { haveSameCode } from "./same-source.js";
+import { haveSameCode, haveSameTopLevel } from "./same-source.js";
 
 it.each([
   [true, "let a: A = 1n; // one", "/** Two. */\nlet a : A = 1n"],
@@ -24,4 +24,17 @@ it.each([
   [false, "let a: // one", "let a: // two"],
 ])("is %s for %j and %j", (isSame, before, after) => {
   expect(haveSameCode("a.ts", before, after)).toBe(isSame);
+});
+
+it.each([
+  [true, "export function f(a: A) { return N }"],
+  [true, "const f = () => N; exports.g = function () { return N }"],
+  [true, "class A { f() { return N } } const a = { f() { return N } }"],
+  [false, "const a = /N/"],
+  [false, "class A { size = N }"],
+  [false, "const table = keys.map(() => N)"],
+  [false, "(function () { const size = N })()"],
+  [false, "function f() { return N"],
+])("an edit leaves the top level alone: %s, in %j", (isSame, text) => {
+  expect(haveSameTopLevel(text.replaceAll("N", "1"), text.replaceAll("N", "2"))).toBe(isSame);
 });

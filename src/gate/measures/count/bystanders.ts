@@ -1,0 +1,40 @@
+/**
+ * Finds the "bystanders": unedited rows of a change that edits only functions, some of which other rows run. Equal counts
+ * alone are not enough, because changed data, settings or constants may slow a built-in function, or fill the memory.
+ */
+import { isSameWork } from "../../../records/timing/work.js";
+import { Changes } from "../../sides/changes/suspects.js";
+import type { Target } from "../timing/row.js";
+import type { Counted } from "./pair.js";
+
+/** @returns the ids of the rows */
+export async function bystandersAmong(
+  targets: readonly Target[],
+  countsById: ReadonlyMap<string, Counted>,
+): Promise<ReadonlySet<string>> {
+  const rows = targets.flatMap((target) => {
+    const counted = countsById.get(target.id);
+    return counted?.status === "measured" ? [{ ...target, ...counted }] : [];
+  });
+  if (rows.every(({ edits }) => edits.inCalls.size === 0)) return new Set();
+  const changes = await Changes.between(rows[0]!.base.root!, rows[0]!.head.root!);
+  const isBystander = ({ work, digests }: (typeof rows)[number]): boolean =>
+    work.isUnedited === true &&
+    work.isEqual &&
+    work.unseen === null &&
+    !isSameWork(work) &&
+    digests.base === digests.head &&
+    work.changedFiles.length === work.changedFileCount &&
+    work.changedFiles.every((file) => changes.editsOnlyFunctions(file));
+  // A function that runs while a file loads may make the input of any of its rows. Some row must show what it does now.
+  const files = [...Map.groupBy(rows, ({ head }) => head.suite).values()].filter((ofFile) => {
+    const called = new Set(ofFile.flatMap(({ edits }) => [...edits.inCalls]));
+    return ofFile.every(({ edits }) => edits.atLoad.isSubsetOf(called));
+  });
+  return new Set(
+    files
+      .flat()
+      .filter(isBystander)
+      .map(({ id }) => id),
+  );
+}
