@@ -7,7 +7,7 @@ import { shown } from "../../../shared/check.js";
 import { isFile } from "../../../shared/paths.js";
 import { shellWord } from "../../../shared/shell.js";
 import { below } from "../folder.js";
-import { manifestIn, packageFoldersOnDisk, readingManifestsOnce } from "../manifests.js";
+import { manifestIn, packageFoldersOnDisk, readingPackagesOnce } from "../manifests.js";
 import { isWasmInputs } from "../names.js";
 import { SCENARIO_FILE } from "../simulated-files.js";
 import { toolOf } from "../tools.js";
@@ -55,7 +55,7 @@ export function unknownStarts(
   if (suites.length === 0) return [];
   const starts = packageFoldersOnDisk(root).flatMap((path) => startsOutside(join(root, path)));
   const search = { ...flags, startedBeside: new Map(starts) };
-  return readingManifestsOnce(() =>
+  return readingPackagesOnce(() =>
     suites.flatMap((suite) => unknownStart(root, suite, search) ?? []),
   );
 }
