@@ -219,7 +219,6 @@ function findingsOf(
   const hasBadResult =
     slower.length + wrong.length + suspectsOf(all).length > 0 ||
     failedClusters(rows).some(isOfScenario);
-
   const unmeasured = unmeasuredWords(rows);
 
   // Some findings have two possible places. Clusters come first if one has failed, and otherwise last. Slowdowns move
