@@ -9,7 +9,7 @@ import { promisify } from "node:util";
 import type { RunRecord } from "../../src/records/run/record.js";
 import type * as Intervals from "../../src/shared/statistics/interval.js";
 import { loadBuilt, root, THREAD_CLOCK } from "../built.ts";
-import { chosenModels, modelFlags } from "./models.ts";
+import { chosenModels, modelFile } from "./models.ts";
 import { runArguments } from "./sides.ts";
 import { figure, inTurn, type Sizes } from "./table.ts";
 
@@ -66,7 +66,7 @@ export async function printModelsAgainst(
   const node = pinnedNode();
   printLine("model", ["this ms", "other ms", "this / other", "95 % interval"]);
   for (const name of await chosenModels(names)) {
-    const args = runArguments(name, `${modelFlags(name, nodes)} ${TRIAL_FLAGS}`);
+    const args = runArguments(modelFile(name, nodes), TRIAL_FLAGS);
     try {
       printLine(name, await compare(node, other, args, pairs));
     } catch (error) {

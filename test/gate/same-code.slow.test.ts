@@ -138,7 +138,7 @@ async function changedBy(edit: Edit, asObject = false): Promise<string> {
     const source = { bench: "push", variant, smallest: true };
     return { base: { ...source, root: base }, head: { ...source, root: head } };
   });
-  const digests = await digestPrograms(pairs, signal);
+  const { digests } = await digestPrograms(pairs, signal);
   if (digests.includes(undefined)) return "unknown";
   return variants.filter((_, at) => digests[at]!.base !== digests[at]!.head).join(" ");
 }
@@ -229,7 +229,9 @@ it("compares a module with indirect calls as a whole", async () => {
       return { root, bench: "push", variant: "wasm", smallest: true };
     }),
   );
-  const [digests] = await digestPrograms([{ base: base!, head: head! }], signal);
+  const {
+    digests: [digests],
+  } = await digestPrograms([{ base: base!, head: head! }], signal);
   expect(digests!.base).not.toBe(digests!.head);
 });
 
@@ -239,7 +241,7 @@ it("finds the same digests for hearsay's own trials in each process", async () =
   const sources = trialBenches
     .slice(0, isFull ? undefined : 1)
     .map(({ id, scenario }): VariantSource => ({ ...own, bench: id, isTrial: true, scenario }));
-  const digests = await digestPrograms(
+  const { digests } = await digestPrograms(
     sources.map((base) => ({ base, head: base })),
     signal,
   );
@@ -255,7 +257,7 @@ it("finds all that a benchmark of a kernel uses at its timed size", async () => 
     base: { ...own, bench },
     head: { ...own, bench, smallest: false },
   }));
-  const digests = await digestPrograms(pairs, signal);
+  const { digests } = await digestPrograms(pairs, signal);
   const programOf = (digest: string): string => digest.split("-")[0]!;
   const differing = benches.filter(
     (_, at) => programOf(digests[at]!.base) !== programOf(digests[at]!.head),

@@ -1,8 +1,8 @@
 /** Finds those of hearsay's own benchmarks whose code and data are the same in base and head. They need no timing. */
 import type { Pair } from "../../gate/tasks/processes/pair.js";
-import { ALL_PROTOCOLS } from "../../gate/measures/same/pair.js";
-import type { Target } from "../../gate/measures/timing/row.js";
-import { isSameCode, type TimingRow } from "../../records/timing/record.js";
+import { ALL_PROTOCOLS, type ComparedPrograms } from "../../gate/measures/same/pair.js";
+import { modelOfRow, type Target } from "../../gate/measures/timing/row.js";
+import { isSameCode } from "../../records/timing/record.js";
 import { printable } from "../../report/escape.js";
 import { Interrupted } from "../../shared/errors.js";
 import type { Context } from "../frame/context.js";
@@ -10,13 +10,21 @@ import { showElapsed } from "./elapsed.js";
 import type { Sides } from "./targets.js";
 
 export interface ComparedCode {
-  /** The digests of each target's code. A target that a side cannot run has none. */
-  readonly codeById: ReadonlyMap<string, TimingRow["code"]>;
+  /** Each target with the digests of its code. A target that a side cannot run has none. */
+  readonly targetById: ReadonlyMap<string, Target>;
   /** Whether all protocols have the same code and data on both sides. */
   readonly hasSameProtocols: boolean;
+  readonly sameModels: readonly string[];
+  /** The edited sources with a change that no target runs. */
+  readonly unrun: readonly string[];
 }
 
-export const NOT_COMPARED: ComparedCode = { codeById: new Map(), hasSameProtocols: false };
+export const NOT_COMPARED: ComparedCode = {
+  targetById: new Map(),
+  hasSameProtocols: false,
+  sameModels: [],
+  unrun: [],
+};
 
 export async function compareCode(
   targets: readonly Target[],
@@ -25,25 +33,42 @@ export async function compareCode(
 ): Promise<ComparedCode> {
   const { digestPrograms } = await context.sampler();
   // Any protocol would do: a trial finds it in the list of all protocols.
-  const scenario = { protocol: "push", nodes: 0 };
+  const scenario = { protocol: "push", nodes: 128 };
   const trial = { bench: ALL_PROTOCOLS, variant: "wasm", smallest: true, isTrial: true, scenario };
   const protocols: Pair = {
     base: { ...trial, root: base.root },
     head: { ...trial, root: head.root },
   };
-  const digests = await context.watch(async ({ signal }) => {
+  const compared = await context.watch(async ({ signal }): Promise<ComparedPrograms> => {
     const comparing = digestPrograms([...targets.map(atSmallestSize), protocols], signal);
     return showElapsed("comparing the code", comparing, context).catch((error: Error) => {
       if (signal.aborted) throw new Interrupted("stopped before anything was measured");
       context.stderr.write(
         `  cannot compare the code, so all is measured: ${printable(error.message)}\n`,
       );
-      return [];
+      return { digests: [] };
     });
   });
+  const { digests, growths = [], editedModels = [], unrun = [] } = compared;
+  const withCode = targets.map((target, at): Target => {
+    const code = digests[at];
+    const firstGrowth = code && target.head.isTrial === true ? (growths[at] ?? 0) : 0;
+    const isAtRisk =
+      editedModels.includes(modelOfRow(target) ?? "") || firstGrowth > Math.log1p(target.floor);
+    return {
+      ...target,
+      ...(firstGrowth !== 0 && { firstGrowth }),
+      ...(code && { known: { ...target.known, code } }),
+      ...(isAtRisk && { isOptional: false }),
+    };
+  });
   return {
-    codeById: new Map(targets.map(({ id }, at) => [id, digests[at]])),
+    targetById: new Map(withCode.map((target) => [target.id, target])),
     hasSameProtocols: isSameCode({ code: digests[targets.length] }),
+    sameModels: withCode
+      .filter(({ known = {} }) => isSameCode(known))
+      .flatMap((target) => modelOfRow(target) ?? []),
+    unrun,
   };
 }
 

@@ -156,6 +156,7 @@ function isNodeProgram(file: string): boolean {
  * One row for each protocol and metric of either side.
  * @param base the root of a built hearsay checkout, or of a user's repository
  * @param idFilter selects the rows whose id contains this text
+ * @param unchanged protocols to leave out
  */
 export async function behaviourRows(
   base: string,
@@ -163,12 +164,15 @@ export async function behaviourRows(
   idFilter: string,
   owner: Owner = "ours",
   runCli: Ask = runCommand,
+  unchanged: readonly string[] = [],
 ): Promise<readonly TimingRow[]> {
   const baseSide: Side = { root: base, owner, runCli };
   const headSide: Side = { root: head, owner, runCli };
+  const isChosen = (name: string): boolean =>
+    `${BEHAVIOUR_PREFIX}${name}`.includes(idFilter) && !unchanged.includes(name);
   const [baseOneSeed, headOneSeed] = await Promise.all([
-    runWithOneSeed(baseSide, idFilter),
-    runWithOneSeed(headSide, idFilter),
+    runWithOneSeed(baseSide, isChosen),
+    runWithOneSeed(headSide, isChosen),
   ]);
   const names = new Set([...baseOneSeed.byProtocol.keys(), ...headOneSeed.byProtocol.keys()]);
   const changed = [...names].filter((name) => {
@@ -195,11 +199,11 @@ function firstTrialOf({ byProtocol }: SideResults, protocol: string): Behaviour 
   return byProtocol.get(protocol)?.[0];
 }
 
-function runWithOneSeed(side: Side, idFilter: string): Promise<SideResults> {
+function runWithOneSeed(side: Side, isChosen: (name: string) => boolean): Promise<SideResults> {
   const { root, owner, runCli } = side;
   return runProtocols(side, 1, async (cliPath) => {
     const names = owner === "ours" ? await listProtocols(cliPath, runCli) : ownProtocols(root);
-    return names.filter((name) => `${BEHAVIOUR_PREFIX}${name}`.includes(idFilter));
+    return names.filter(isChosen);
   });
 }
 

@@ -33,9 +33,9 @@ export async function profileTrialSide(
   repository: string,
 ): Promise<Profile> {
   const root = source.root!;
-  const { protocol: model } = source.scenario as { readonly protocol?: string };
+  const { protocol: model } = source.scenario!;
   const build = { root, model, ...(root !== packageRoot && { repository }) };
-  const runTrial = await captureTrial(source);
+  const { runTrial } = await captureTrial(source);
   return trialProfile(await sampleTrials([runTrial], new BuildSources(build).locate));
 }
 

@@ -6,16 +6,21 @@ import { declaredBy, shapeOf, type Shape } from "./shape.js";
 
 let unitCount = 0;
 
+interface Source {
+  /** Relative to the repository. Empty for the bundler's own code. */
+  readonly path: string;
+}
+
 export class Unit {
   readonly id = unitCount++;
   readonly bundle: Bundle;
   readonly node: SyntaxNode;
   /** The same object for all units of one source file. */
-  readonly source: object;
+  readonly source: Source;
   #shape: Shape | undefined;
   #meanings: readonly Meaning[] | undefined;
 
-  constructor(bundle: Bundle, node: SyntaxNode, source: object) {
+  constructor(bundle: Bundle, node: SyntaxNode, source: Source) {
     this.bundle = bundle;
     this.node = node;
     this.source = source;
@@ -64,12 +69,16 @@ export class Bundle {
     // esbuild writes the path of each source file above its code.
     const headings = commentStarts
       .filter((start) => /[\n{]/.test(text[start - 1] ?? ""))
-      .map((start) => ({ start }));
+      .map((start) => ({
+        start,
+        path: text.slice(start + "// ".length, text.indexOf("\n", start)),
+      }));
+    const none = { path: "" };
     for (const node of this.isEnclosed ? enclosedIn(statements) : statements)
-      this.#add(node, headings.findLast(({ start }) => start < node.start) ?? this);
+      this.#add(node, headings.findLast(({ start }) => start < node.start) ?? none);
   }
 
-  #add(node: SyntaxNode, source: object): void {
+  #add(node: SyntaxNode, source: Source): void {
     const nameOf = (identifier: SyntaxNode): string => (identifier as { name: string }).name;
     if (node.type === "ImportDeclaration") {
       const from = String(node.source.value);

@@ -13,8 +13,10 @@ import { fileOf, SideFolder } from "../../project/folder.js";
 import { post } from "../count/scripts.js";
 import type { VariantSource } from "../../tasks/processes/messages.js";
 import { openVariant } from "../../tasks/processes/variants.js";
+import { functionsOf } from "./functions.js";
 import { ALL_PROTOCOLS, type DigestReply, type DigestRequest } from "./pair.js";
 import { Programs, type Observed } from "./program.js";
+import { WasmWatch } from "./wasm-watch.js";
 
 const TRIAL_NODES = 2048;
 const BUILT_SCRIPT = /^dist\/.*\.js$/;
@@ -30,7 +32,8 @@ process.on("message", (request: DigestRequest) => {
 });
 process.on("disconnect", () => process.exit(0));
 
-async function digestAll({ root, sources, areBuildsSame }: DigestRequest): Promise<DigestReply> {
+async function digestAll(request: DigestRequest): Promise<DigestReply> {
+  const { root, sources, areBuildsSame, edits } = request;
   let kind = KERNELS;
   // Work in another thread would go unseen. A trial's pool gets idle threads, and any other benchmark fails.
   threads.Worker = class extends threads.Worker {
@@ -39,7 +42,7 @@ async function digestAll({ root, sources, areBuildsSame }: DigestRequest): Promi
       super("setInterval(() => {}, 1e9)", { eval: true });
     }
   };
-  const observer = new Observer(root);
+  const observer = new Observer(root, edits.compiled.length > 0);
   const loaded = new Map<Kind, unknown[]>();
   const runs = [];
   for (const source of sources) {
@@ -51,11 +54,12 @@ async function digestAll({ root, sources, areBuildsSame }: DigestRequest): Promi
       observer.take();
     }
     // A benchmark that fails gets no digest, so its timing reports the problem.
-    const result = await kind.run(source, loaded.get(kind)!).catch(() => null);
+    const result = await kind.run(source, loaded.get(kind)!, observer).catch(() => null);
     const subject = {
       entries,
       backend: source.variant,
       usesAllKernels: source.bench === ALL_PROTOCOLS,
+      model: source.bench === ALL_PROTOCOLS ? undefined : source.scenario?.protocol,
     };
     runs.push({ result, observed: observer.take(), subject });
   }
@@ -69,22 +73,28 @@ async function digestAll({ root, sources, areBuildsSame }: DigestRequest): Promi
       ? null
       : `${programs?.digest(observed, subject) ?? filesDigest(observed)}-${sha256(result, 8)}`,
   );
-  return { digests };
+  const steps = runs.map(({ observed }) => observed?.timedSteps ?? 0);
+  return { digests, steps, functions: functionsOf(root, edits.scripts, observer.timedEnds) };
 }
 
 interface Kind {
   /** The scripts in dist/ that a timing of such a benchmark loads by their path. */
   readonly entries: readonly string[];
   /** @returns a text that identifies the benchmark's result, or null if it has not run */
-  run(source: VariantSource, modules: readonly unknown[]): Promise<string | null>;
+  run(
+    source: VariantSource,
+    modules: readonly unknown[],
+    observer: Observer,
+  ): Promise<string | null>;
 }
 
 const KERNELS: Kind = {
   entries: ["bench/kernels.js"],
-  async run(source) {
+  async run(source, _, observer) {
     const opened = await openVariant(source, {});
     if (opened === null) return null;
     const result = `${opened.headlineSize} ${opened.variant.digest?.()}`;
+    await observer.timed(() => opened.variant.run());
     await opened.close();
     return result;
   },
@@ -100,31 +110,44 @@ type TrialModules = [
 /** The pool runs its job in this thread, where it can be observed. The run is abandoned when that job is done. */
 const TRIALS: Kind = {
   entries: ["index.js", "workers/pool.js", "workers/worker.js"],
-  run: ({ scenario, variant: backend }, modules) =>
-    new Promise((resolve, reject) => {
-      const [library, { WorkerPool }, { work }] = modules as TrialModules;
-      WorkerPool.prototype.send = async (job) => {
-        const outcome = await work(job);
-        if (outcome.needsSetup) return outcome;
-        resolve(outcome.result?.digest ?? null);
-        return new Promise(() => undefined);
-      };
-      const small = { nodes: TRIAL_NODES, workers: 1, trials: 1, observe: false };
-      library.runScenario({ ...scenario, ...small, backend }).then(() => resolve(null), reject);
-    }),
+  run: ({ scenario, variant: backend }, modules, observer) =>
+    observer.timed(
+      () =>
+        new Promise((resolve, reject) => {
+          const [library, { WorkerPool }, { work }] = modules as TrialModules;
+          WorkerPool.prototype.send = async (job) => {
+            const outcome = await work(job);
+            if (outcome.needsSetup) return outcome;
+            resolve(outcome.result?.digest ?? null);
+            return new Promise(() => undefined);
+          };
+          const nodes = Math.min(TRIAL_NODES, scenario!.nodes);
+          const small = { nodes, workers: 1, trials: 1, observe: false };
+          library.runScenario({ ...scenario, ...small, backend }).then(() => resolve(null), reject);
+        }),
+    ),
 };
+
+const nothingSeen = () => ({
+  ran: new Map<string, number[]>(),
+  kernels: new Set<string>(),
+  timedSteps: 0,
+});
 
 class Observer {
   readonly #folder: SideFolder;
   readonly #files: FileLog;
   readonly #session = new Session();
-  #kernels = new Set<string>();
+  readonly #wasm: WasmWatch;
+  #seen = nothingSeen();
+  /** For each built script, the offsets at which the functions end that any timed call has run. */
+  readonly timedEnds = new Map<string, Set<number>>();
 
-  constructor(root: string) {
+  constructor(root: string, countsSteps: boolean) {
     this.#folder = new SideFolder(root);
     this.#files = new FileLog(this.#folder);
     this.#files.watch();
-    watchExports((name) => this.#kernels.add(name));
+    this.#wasm = new WasmWatch(countsSteps);
     // Finalizers run whenever V8 collects, so they would appear in any benchmark.
     Object.assign(FinalizationRegistry.prototype, { register: () => undefined });
     this.#session.connect();
@@ -132,13 +155,30 @@ class Observer {
     post(this.#session, "Profiler.startPreciseCoverage", { callCount: true, detailed: false });
   }
 
+  /** Runs the part of a benchmark that a timing would measure. */
+  async timed<T>(call: () => T | Promise<T>): Promise<T> {
+    this.#collect(false);
+    const result = await call();
+    this.#collect(true);
+    return result;
+  }
+
   /** What has happened since the last call. Null if work or files may have been missed. */
-  take(): Observed | null {
+  take(): (Observed & { readonly timedSteps: number }) | null {
+    this.#collect(false);
+    const seen = this.#seen;
+    this.#seen = nothingSeen();
+    const { files, unseen } = this.#files.take();
+    if (unseen !== null || seen.ran.size === 0) return null;
+    return { ...seen, files: files.filter(([name]) => !BUILT_SCRIPT.test(name)) };
+  }
+
+  #collect(isTimed: boolean): void {
     const { result } = post<Profiler.TakePreciseCoverageReturnType>(
       this.#session,
       "Profiler.takePreciseCoverage",
     );
-    const ran = new Map<string, number[]>();
+    const { ran } = this.#seen;
     for (const { url, functions } of result) {
       const file = fileOf(url);
       const name = file === null ? null : this.#folder.nameOf(file);
@@ -150,43 +190,17 @@ class Observer {
       // The range at offset 0 is the script itself.
       const ranges = functions.map(({ ranges: [whole] }) => whole!);
       const called = ranges.filter(({ count, startOffset }) => count > 0 && startOffset > 0);
-      ran.set(
-        file,
-        called.map(({ startOffset }) => startOffset),
-      );
+      ran.set(file, [...(ran.get(file) ?? []), ...called.map(({ startOffset }) => startOffset)]);
+      if (!isTimed) continue;
+      const ends = called.map(({ endOffset }) => endOffset);
+      this.timedEnds.set(file, new Set([...(this.timedEnds.get(file) ?? []), ...ends]));
     }
-    const kernels = this.#kernels;
-    this.#kernels = new Set();
-    const { files, unseen } = this.#files.take();
-    if (unseen !== null || ran.size === 0) return null;
-    const data = files.filter(([name]) => !BUILT_SCRIPT.test(name));
-    return { ran, files: data, kernels };
+    const { kernels, steps } = this.#wasm.take();
+    for (const name of kernels) this.#seen.kernels.add(name);
+    if (isTimed) this.#seen.timedSteps += steps;
   }
 
   stop(): void {
     post(this.#session, "Profiler.stopPreciseCoverage");
   }
-}
-
-/** Reports each export of a WebAssembly instance that is looked up or called. Some have computed names. */
-function watchExports(onUse: (name: string) => void): void {
-  const { prototype } = WebAssembly.Instance;
-  const real = Object.getOwnPropertyDescriptor(prototype, "exports")!;
-  const watched = ([name, value]: [string, unknown]): [string, PropertyDescriptor] => {
-    const call = (...args: unknown[]): unknown => {
-      onUse(name);
-      return Reflect.apply(value as () => unknown, undefined, args);
-    };
-    const get = (): unknown => {
-      onUse(name);
-      return typeof value === "function" ? call : value;
-    };
-    return [name, { get, enumerable: true }];
-  };
-  Object.defineProperty(prototype, "exports", {
-    get(this: WebAssembly.Instance) {
-      const exports = Object.entries(real.get!.call(this) as WebAssembly.Exports);
-      return Object.defineProperties({}, Object.fromEntries(exports.map(watched)));
-    },
-  });
 }

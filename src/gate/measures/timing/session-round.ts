@@ -2,10 +2,11 @@
 import { baseFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRow } from "../../../records/timing/record.js";
 import { isClearlySlower } from "../../verdicts/verdicts.js";
-import { WARM_UP_MS_MIN, type RoundPlan } from "./round.js";
+import { WARM_UP_MS_MIN, type RoundPlan, type RoundResult } from "./round.js";
 import type { RowState } from "./row-state.js";
-import { addRound, type NextRound, type Target } from "./row.js";
+import { addRound, modelOfRow, type NextRound, type Target } from "./row.js";
 import type { SessionHooks, SessionPlan, SessionWorld } from "./session-plan.js";
+import { BaseLacksTrial } from "./trial-round.js";
 import { isUnedited, seemsVoid } from "./urgency.js";
 
 /** The maximum length of a canary's round. A quad is four timed batches of calls. */
@@ -34,6 +35,11 @@ export function planRound(
   };
 }
 
+interface Added {
+  readonly row: TimingRow;
+  readonly found: Pick<RoundResult, "round" | "figures">;
+}
+
 /**
  * A row whose base is flawed keeps its first round only if the head may be clearly slower. Otherwise its times mean nothing,
  * and so does a failure: work that the calls leave unfinished may pile up.
@@ -44,7 +50,13 @@ export async function addSessionRound(
   next: NextRound,
   plan: SessionPlan,
   world: SessionWorld,
-): Promise<Awaited<ReturnType<typeof addRound>> | null> {
+): Promise<Added | null> {
+  if (
+    modelOfRow(state.target) !== undefined &&
+    isOneTask(state.target) &&
+    state.row.rounds.length === 0
+  )
+    return addFirstOfModel(state, next, world);
   const adding = addDespiteOtherResults(state, next, plan, world).then(({ row, found }) => ({
     row: isOneTask(state.target) ? despiteEmptyBase(row) : row,
     found,
@@ -52,6 +64,24 @@ export async function addSessionRound(
   if (state.row.rounds.length > 0 || baseFlaw(state.row) === undefined) return adding;
   const added = await adding.catch(() => null);
   return added?.row.status === "measured" && !seemsVoid(added) ? added : null;
+}
+
+/** A new or corrected model fails nothing, and has no time to compare with. */
+async function addFirstOfModel(
+  { row, target }: RowState,
+  next: NextRound,
+  world: SessionWorld,
+): Promise<Added> {
+  try {
+    const added = await addRound(row, next, (round) => world.measureRound(target, round));
+    if (added.row.status !== "incorrect") return added;
+    const note = "its results have changed, so its time was not measured";
+    return { ...added, row: { ...added.row, status: "measured", note, isSkipped: true } };
+  } catch (error) {
+    if (!(error instanceof BaseLacksTrial)) throw error;
+    const note = `the base cannot run it: ${error.message.split("\n")[0]}`;
+    return { row: { ...row, status: "missing-base", note }, found: { round: null } };
+  }
 }
 
 /** False if two different tasks are compared. A flaw in the first then leaves nothing to compare with. */

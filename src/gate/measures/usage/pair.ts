@@ -3,12 +3,12 @@
  * per side and file. A task gets more rounds while any of its metrics is undecided. The result has one row for each
  * task and metric.
  */
-import type { TimingRow, Verdict } from "../../../records/timing/record.js";
-import { USAGE_METRICS, USAGE_NAMES, type UsageName } from "../../../records/timing/usage.js";
-import { median } from "../../../shared/statistics/quantile.js";
+import type { TimingRow } from "../../../records/timing/record.js";
+import { USAGE_NAMES, type UsageName } from "../../../records/timing/usage.js";
 import { inOneProcess } from "../count/process.js";
-import { emptyRow, type Target } from "../timing/row.js";
+import type { Target } from "../timing/row.js";
 import type { Usage, UsageRequest } from "./messages.js";
+import { usageRow } from "./row.js";
 import {
   findingOf,
   leakLimitNote,
@@ -169,42 +169,12 @@ function callsAfter({ rounds, usualRounds }: Task): number {
 }
 
 function rowOf(task: Task, metric: UsageName, { isJudged, signal }: UsagePlan): TimingRow {
-  const { id, scope, base, head } = task.target;
-  const { unit, floor, least } = USAGE_METRICS[metric];
-  const { state, rounds } = findingOfTask(task, metric);
-  const medianOf = (side: "base" | "head"): number =>
-    Math.round(median(rounds.map((round) => round[side].values[metric])));
-  const medians = rounds.length === 0 ? null : { base: medianOf("base"), head: medianOf("head") };
-  const verdictStates: Record<Finding["state"], Verdict["state"]> = {
-    more: isJudged ? "regressed" : "advisory",
-    less: "improved",
-    same: "equivalent",
-    open: "inconclusive",
-  };
+  const finding = findingOfTask(task, metric);
+  const { state, rounds } = finding;
   const mayLeak = metric === "retained" && needsMoreCalls(task.rounds);
   const doubt = mayLeak ? "too few calls to rule out a leak" : "its rounds disagree";
   const undecidedReason = signal.aborted ? "the budget ran out" : doubt;
   const limit = metric === "retained" && state === "same" ? leakLimitNote(rounds) : null;
-  const empty = emptyRow({ id, scope, floor, base, head });
-  const verdict: Verdict = {
-    ...empty.verdict,
-    state: verdictStates[state],
-    note: state === "open" ? (task.problem ?? undecidedReason) : limit,
-    delta: medians === null ? null : logRatio(medians, least),
-    rounds: rounds.length,
-  };
-  return {
-    ...empty,
-    kind: "usage",
-    metric,
-    unit,
-    exact: medians,
-    verdict,
-    ...(!isJudged && state === "open" && { isOnlyWarning: true }),
-  };
-}
-
-/** ln(head / base). A ratio needs values above zero, so each is raised to `least`, the smallest reportable amount. */
-function logRatio({ base, head }: { base: number; head: number }, least: number): number {
-  return Math.log(Math.max(head, least) / Math.max(base, least));
+  const note = state === "open" ? (task.problem ?? undecidedReason) : limit;
+  return usageRow(task.target, metric, finding, isJudged, note);
 }

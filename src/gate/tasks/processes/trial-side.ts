@@ -6,6 +6,7 @@
  * A machine's speed drifts during a long trial. So a trial can be paced: it pauses every few rounds, and the other side
  * takes a turn. The part of a trial between two pauses is a step.
  */
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { allThreadsNs, countsWaits, probedWaitShare } from "../../../shared/core-wait.js";
@@ -16,20 +17,29 @@ import type { TimedTrial, TrialReply, TrialRequest, VariantSource } from "./mess
 
 type RunTrial = (pacing?: Pacing) => Promise<TimedTrial>;
 
+interface Captured {
+  readonly runTrial: RunTrial;
+  readonly usage: Pick<NonNullable<TrialReply["usage"]>, "planned" | "prepare">;
+}
+
+interface Job {
+  readonly plan?: { readonly memoryBytes: number };
+}
+
 /** The part of dist/workers/pool.js that is used here. */
 interface PoolModule {
   readonly WorkerPool: {
     /** Missing in builds whose trials cannot pause. */
     readonly supportsPacing?: boolean;
     readonly prototype: {
-      runTrial: (job: object, signal?: AbortSignal, pacing?: Pacing) => Promise<TimedTrial>;
+      runTrial: (job: Job, signal?: AbortSignal, pacing?: Pacing) => Promise<TimedTrial>;
     };
   };
 }
 
 export class TrialSide {
-  /** Runs the trial that "open-trial" has captured. */
-  #capturedTrial: RunTrial | undefined;
+  /** The trial that "open-trial" has captured. */
+  #captured: Captured | undefined;
   /** Runs the next step of the trial that is under way. Undefined between trials. */
   #runStep: Step | undefined;
   /** The result of the latest finished trial. */
@@ -37,6 +47,8 @@ export class TrialSide {
   /** Totals over the pauses of the current trial. CPU time used in a pause would disturb the other side's turn. */
   #paused = { wallMs: 0, cpuMs: 0 };
   #waitedShare: number | undefined;
+  /** The time of the latest trial outside its rounds and pauses. */
+  #untimedMs = 0;
 
   /** The parent sends "open-trial" once. For each trial, it then sends "step-trial" until the reply says "done". */
   async answer(request: TrialRequest): Promise<TrialReply> {
@@ -48,13 +60,15 @@ export class TrialSide {
     this.#runStep = undefined;
     const { wallMs, cpuMs } = this.#paused;
     const pausedCpuShare = wallMs === 0 ? 0 : cpuMs / wallMs;
-    return { next, trial: this.#lastTrial!, pausedCpuShare, waitedShare: this.#waitedShare };
+    const setup = this.#untimedMs * NS_PER_MS;
+    const usage = { ...this.#captured!.usage, peak: peakBytes(), setup };
+    return { next, trial: this.#lastTrial!, usage, pausedCpuShare, waitedShare: this.#waitedShare };
   }
 
   /** Captures the trial, and repeats it without pauses as a warm-up. */
   async #open(source: VariantSource): Promise<TrialReply> {
     const { WorkerPool } = await load<PoolModule>(source, "workers/pool.js");
-    this.#capturedTrial = await captureTrial(source);
+    this.#captured = await captureTrial(source);
     const timeTrial = async (): Promise<number> => {
       await this.#runAndStoreResult();
       return this.#lastTrial!.elapsedMs * NS_PER_MS;
@@ -88,7 +102,9 @@ export class TrialSide {
   async #runAndStoreResult(pacing?: Pacing): Promise<void> {
     this.#paused = { wallMs: 0, cpuMs: 0 };
     const before = allThreadsNs();
-    const { digest, elapsedMs, rounds } = await this.#capturedTrial!(pacing);
+    const start = performance.now();
+    const { digest, elapsedMs, rounds } = await this.#captured!.runTrial(pacing);
+    this.#untimedMs = Math.max(0, performance.now() - start - elapsedMs - this.#paused.wallMs);
     const after = allThreadsNs();
     const ran = after.ran - before.ran;
     const waited = after.waited - before.waited;
@@ -99,23 +115,36 @@ export class TrialSide {
   }
 }
 
+const STATUS_FILE = "/proc/self/status";
+
+/** On Linux, `maxRSS` starts at the size of the parent process. */
+function peakBytes(): number {
+  const status = existsSync(STATUS_FILE) ? readFileSync(STATUS_FILE, "utf8") : "";
+  return 1024 * Number(/^VmHWM:\s*(\d+)/m.exec(status)?.[1] ?? process.resourceUsage().maxRSS);
+}
+
 /**
  * Returns a function that runs the scenario's trial. Only the build itself can make the job that its pool expects, so
  * this starts `runScenario` and intercepts its first call of `runTrial`. That call never resolves. `runScenario`
  * therefore never closes the pool, whose threads and memory live as long as this process.
  */
-export async function captureTrial(source: VariantSource): Promise<RunTrial> {
+export async function captureTrial(source: VariantSource): Promise<Captured> {
   const poolPrototype = (await load<PoolModule>(source, "workers/pool.js")).WorkerPool.prototype;
   const library = await load<{ runScenario(settings: object): Promise<unknown> }>(
     source,
     "index.js",
   );
   const { runTrial } = poolPrototype;
+  const start = performance.now();
   return new Promise((resolve, reject) => {
     // Intercept the first call only, and keep its pool (`this`) and its job for the repetitions.
     poolPrototype.runTrial = function (job) {
       poolPrototype.runTrial = runTrial;
-      resolve((pacing) => runTrial.call(this, job, undefined, pacing));
+      const prepare = (performance.now() - start) * NS_PER_MS;
+      resolve({
+        runTrial: (pacing) => runTrial.call(this, job, undefined, pacing),
+        usage: { prepare, ...(job.plan && { planned: job.plan.memoryBytes }) },
+      });
       return new Promise(() => undefined);
     };
     library

@@ -219,7 +219,7 @@ function findingsOf(
   const hasBadResult =
     slower.length + wrong.length + suspectsOf(all).length > 0 ||
     failedClusters(rows).some(isOfScenario);
-  const unmeasured = unmeasuredWords(rows);
+  const unmeasured = unmeasuredWords(records);
 
   // Some findings have two possible places. Clusters come first if one has failed, and otherwise last. Slowdowns move
   // down the list if all are accepted. An entry is null or undefined where there is nothing to report.

@@ -164,8 +164,7 @@ function endingText(
     rows.some(isWrong) &&
     records.every((record) => record.rows.every((row) => stateOf(row) !== "wrong"));
   if (isOnlyChanged) return "✗ Results have changed";
-  if (worst === "passed" && unmeasuredWords(records.flatMap((record) => record.rows)) !== null)
-    return "? Change not measured";
+  if (worst === "passed" && unmeasuredWords(records) !== null) return "? Change not measured";
   // A run also passes when no row was decided.
   if (worst === "passed" && isUndecided(rows)) return "? Nothing decided";
   return ENDINGS[worst ?? "wrong"];

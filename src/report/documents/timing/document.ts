@@ -146,8 +146,8 @@ function stateOfRun(
   if (requireAll === true && all.some(({ row }) => row.status === "missing-head")) return "missed";
   if (isPartial) return "partial";
   const timedAndCountedRows = judgedRows(all);
-  const isNothingDecided =
-    isUndecided(timedAndCountedRows) || unmeasuredWords(all.map(({ row }) => row)) !== null;
+  const records = [...new Set(all.map(({ record }) => record))];
+  const isNothingDecided = isUndecided(timedAndCountedRows) || unmeasuredWords(records) !== null;
   const undecidedThatLookSlower = suspectsOf(all);
   return isNothingDecided || undecidedThatLookSlower.length > 0 ? "undecided" : "fine";
 }

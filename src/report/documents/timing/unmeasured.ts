@@ -1,11 +1,19 @@
 /** The findings for a change that has not reached the benchmarks. */
 import { voidingFlaw } from "../../../records/timing/flaws.js";
-import type { TimingRow } from "../../../records/timing/record.js";
+import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import { shellWord } from "../../../shared/shell.js";
 import { firstInWords } from "../../../shared/words.js";
 
-/** Null unless sources changed, and no benchmark of any kind loads one of them. */
-export function unmeasuredWords(all: readonly TimingRow[]): string | null {
+/** Null unless sources changed, and no benchmark of any kind loads one of them, or no built-in one runs a change. */
+export function unmeasuredWords(records: readonly TimingRecord[]): string | null {
+  const all = records.flatMap((record) => record.rows);
+  const unrun = [...new Set(records.flatMap(({ header }) => header.unrun ?? []))];
+  // The code is observed at small sizes, so a timing may still have shown the change.
+  const hasShown = all.some(
+    ({ kind, verdict }) => kind !== "size" && verdict.state === "regressed",
+  );
+  if (unrun.length > 0 && !hasShown)
+    return `not measured: no benchmark was seen to run changed code in ${firstInWords(unrun)}`;
   const rows = all.filter(
     ({ kind, scope, status }) =>
       kind !== "size" && kind !== "usage" && scope !== "canary" && status === "measured",
