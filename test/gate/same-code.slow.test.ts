@@ -34,10 +34,14 @@ const FILES: Readonly<Record<string, string>> = {
   }),
   "node_modules/used/index.js": "exports.twice = (n) => 2 * n;",
   "node_modules/late/package.json": '{ "version": "1.0.0" }',
-  "src/report.js": 'import { clamp } from "./shared.js"; console.log("Both are equal", clamp);',
+  "src/report.js":
+    'import { clamp } from "./shared.js"; import { IdSet } from "./library/set.ts"; console.log("Both are equal", clamp, IdSet);',
   "src/shared.js": `
     export function clamp(value, most = 64) { /* a note */ const least = 0; return Math.max(least, Math.min(value, most)); }
     export function onlyForReports() { return 7; }`,
+  "src/library/set.ts": `
+    const LIMIT = 30;
+    export class IdSet { fill() { return 10; } has() { return 20; } clear() { return LIMIT; } }`,
   "src/large.js": "export const spin = () => { for (let i = 0; i < 1000; i++); };",
   "src/twins.js": `
     function helper(n) { return n + 100; }
@@ -56,6 +60,7 @@ const FILES: Readonly<Record<string, string>> = {
     import { twice } from "used";
     import * as twins from "../twins.js";
     import { clamp } from "./shared.js";
+    import { IdSet } from "./library/set.ts";
     const BATCH = 32;
     const STRIDES = [1, 2, 4];
     const read = (name) => readFileSync(new URL("../../" + name, import.meta.url));
@@ -69,9 +74,11 @@ const FILES: Readonly<Record<string, string>> = {
         const kernels = kernelsOf(name);
         const step = kernels[id + "Act"];
         const seen = new Map();
+        new IdSet().fill();
         read("data/" + "small" + ".csv");
         return { arms: [{ name, digest: () => "same", run() {
           kernels.insert(twice(clamp(BATCH)));
+          new IdSet().has();
           if (size > 10) {
             kernels.flush(STRIDES[1], repeats, seen, step?.(), "a b", read("data/large.csv"));
             import("./large.js");
@@ -233,6 +240,25 @@ it("compares a module with indirect calls as a whole", async () => {
     digests: [digests],
   } = await digestPrograms([{ base: base!, head: head! }], signal);
   expect(digests!.base).not.toBe(digests!.head);
+});
+
+it.each([
+  ["a timed method", "20", []],
+  ["a method that only prepares", "10", ["src/library/set.ts"]],
+  ["a constant of a method that never runs", "30", ["src/library/set.ts"]],
+])("tells whether an edit of %s has run", async (_, from, expected) => {
+  const roots = await Promise.all([
+    (original ??= built({})),
+    built(edit("src/library/set.ts", from, "99")),
+  ]);
+  const [base, head] = roots.map((root) => ({
+    root,
+    bench: "push",
+    variant: "ts",
+    smallest: true,
+  }));
+  const { unrun } = await digestPrograms([{ base: base!, head: head! }], signal);
+  expect(unrun).toEqual(expected);
 });
 
 const own = { root: packageRoot, variant: "wasm", smallest: true };

@@ -30,12 +30,13 @@ it("covers batches over connections, a fault with packed messages, whole message
     scenarioOf({ ...scenario, observe: false }),
   );
   const plans = (await Promise.all(scenarios)).map(planTrial);
-  expect(plans.map(isPacked)).toEqual([false, true, false, true]);
+  expect(plans.map(isPacked)).toEqual([false, true, false, true, false]);
   expect(plans).toMatchObject([
     { posts: { isStaged: true }, environment: { connections: { recovers: true } } },
     { environment: { mortal: true } },
     { path: "mailbox", clock: { kind: "round" } },
     { overlay: { protocol: "cyclon" }, fields: { overlayWindow: { type: "u32" } } },
+    { posts: { isStaged: true }, clock: { kind: "event" } },
   ]);
 });
 
@@ -47,9 +48,10 @@ it.each(sample([...millionNodeBenches, ...conditionBenches], 2))(
       { only: bench.id, floor: 2 },
       null,
     );
-    expect(targets).toMatchObject([
-      { id: `${bench.id}/wasm`, floor: 0.05, head: { isTrial: true } },
-    ]);
+    const backends = bench.id === "rounds/million-replica-sync" ? ["wasm", "ts"] : ["wasm"];
+    expect(targets).toMatchObject(
+      backends.map((name) => ({ id: `${bench.id}/${name}`, floor: 0.05, head: { isTrial: true } })),
+    );
     const scenario = { ...bench.scenario, nodes: 2000 };
     const { arms } = await runScenario({ ...scenario, trials: 1, backend: "wasm", observe: false });
     const { digest, rounds } = arms[0]!.trials[0]!;
@@ -63,6 +65,8 @@ it.each(sample([...millionNodeBenches, ...conditionBenches], 2))(
       reply = await child.ask({ ask: "step-trial", roundsPerTurn: 1 });
       if (reply.next === "timed") turns++;
     }
+    expect(Object.keys(reply.usage!).sort()).toEqual(["peak", "planned", "prepare", "setup"]);
+    expect(reply.usage!.peak).toBeGreaterThan(reply.usage!.planned!);
     expect(reply.pausedCpuShare).toBeGreaterThan(0);
     expect([reply.trial!.digest, turns]).toEqual([digest, Math.floor(rounds) + 1]);
   },
