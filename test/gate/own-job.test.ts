@@ -51,7 +51,7 @@ async function job(ids: string[], budgetMs: number | null, usage: MeasuredRound[
       if (bench === "models/new") return Promise.reject(new BaseLacksTrial("unknown protocol"));
       if (bench === "models/corrected")
         return Promise.resolve({ ...FOUND, status: "incorrect", round: null });
-      const change = bench === "models/slower" ? 0.3 : 0;
+      const change = bench === "models/slower" ? 1.2 : 0;
       const round = {
         ...randomRound(seed, confirms, { change, quads: 1 }),
         costMs: ROUND_MS,
@@ -89,6 +89,9 @@ it("times the models last, and those that the budget leaves over fail nothing", 
   const short = await job(ids, 4.5 * ROUND_MS);
   expect(new Set(short.order)).toEqual(new Set(["rounds/large"]));
   expect([short.rows[0]!.isSkipped, short.ending]).toEqual([true, "passed"]);
+  const begun = await job(["models/slower"], 3.5 * ROUND_MS);
+  expect(begun.rows[0]!.rounds.length).toBeGreaterThan(0);
+  expect(begun.ending).toBe("passed");
   const long = await job(ids, 60 * ROUND_MS);
   expect([long.order.indexOf("models/slower"), long.ending]).toEqual([4, "regressed"]);
 });

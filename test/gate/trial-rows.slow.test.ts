@@ -1,6 +1,6 @@
 /** The gate's trials in real processes and worker pools, with fewer nodes. */
 import { expect, it, onTestFinished } from "vitest";
-import { conditionBenches, millionNodeBenches } from "../../bench/kernels/rounds.js";
+import { conditionBenches, millionNodeBenches, modelBenches } from "../../bench/kernels/rounds.js";
 import { listTargets } from "../../src/cli/gate/targets.js";
 import { VariantProcess } from "../../src/gate/tasks/processes/variant-process.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
@@ -71,6 +71,15 @@ it.each(sample([...millionNodeBenches, ...conditionBenches], 2))(
     expect([reply.trial!.digest, turns]).toEqual([digest, Math.floor(rounds) + 1]);
   },
 );
+
+// Unlike a run, a repeated trial gets no larger message pool when it needs one.
+it.each(sample(modelBenches, 2))("$id can be timed at its size", async ({ id, scenario }) => {
+  const child = new VariantProcess();
+  onTestFinished(() => child.stop());
+  const source = { root: packageRoot, bench: id, variant: "wasm", smallest: false, scenario };
+  const { trial } = await child.ask({ ask: "open-trial", source });
+  expect(trial!.rounds).toBeGreaterThan(0);
+});
 
 it.each([
   [{ usesGateSizes: true }, 1024],

@@ -45,7 +45,7 @@ export function endingOf(
   if (failedToMeasureSpeed(nonCanaries, header.purpose === "gate")) return "wrong";
   if (
     failOnSuspect === true &&
-    unexcused.some((row) => row.looksWorse || suspicionOf(row) !== null)
+    unexcused.some((row) => row.looksWorse || (suspicionOf(row) !== null && !isLeftOver(row)))
   )
     return "undecided";
   // A merge may accept the very regression after which rows were skipped.
@@ -68,6 +68,11 @@ function failedToMeasureSpeed(rows: readonly TimingRow[], isGate: boolean): bool
     (row) => row.status === "measured" || (isGate && isTooFast(row)),
   );
   return !isAnyMeasured && speedRows.some(({ status }) => status !== "missing-base");
+}
+
+/** Whether the budget has ended while an optional row was being timed. */
+function isLeftOver({ isSkipped, rounds }: TimingRow): boolean {
+  return isSkipped === true && rounds.length > 0;
 }
 
 function isNewInHead({ status, failsInBase }: TimingRow): boolean {

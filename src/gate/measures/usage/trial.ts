@@ -21,7 +21,7 @@ export function trialUsageRows(timed: TimingRow): TimingRow[] {
     if (rounds.length === 0) return [];
     const finding = findingOf(name, rounds);
     if (finding.state !== "open") return usageRow(timed, name, finding, true, null);
-    return usageRow(timed, name, finding, false, "too few of its rounds agree");
+    return usageRow(timed, name, finding, leansToMore(name, rounds), "too few of its rounds agree");
   });
 }
 

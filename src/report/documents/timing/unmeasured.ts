@@ -8,11 +8,7 @@ import { firstInWords } from "../../../shared/words.js";
 export function unmeasuredWords(records: readonly TimingRecord[]): string | null {
   const all = records.flatMap((record) => record.rows);
   const unrun = [...new Set(records.flatMap(({ header }) => header.unrun ?? []))];
-  // The code is observed at small sizes, so a timing may still have shown the change.
-  const hasShown = all.some(
-    ({ kind, verdict }) => kind !== "size" && verdict.state === "regressed",
-  );
-  if (unrun.length > 0 && !hasShown)
+  if (unrun.length > 0)
     return `not measured: no benchmark was seen to run changed code in ${firstInWords(unrun)}`;
   const rows = all.filter(
     ({ kind, scope, status }) =>
