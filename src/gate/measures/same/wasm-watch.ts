@@ -11,6 +11,7 @@ export class WasmWatch {
     if (!countsSteps) return;
     WebAssembly.Module = new Proxy(WebAssembly.Module, {
       construct: (Module, [bytes]: [Uint8Array]) =>
+        // oxlint-disable-next-line typescript/no-unnecessary-type-assertion -- tsc needs it
         new Module(addStepCounters(new WasmModule(bytes), () => ["", ""]) as BufferSource),
     });
   }
