@@ -9,16 +9,8 @@ import { listingsOf } from "./listings.js";
 import { outcomeTable } from "./outcome.js";
 import { profilesOf } from "./profiles.js";
 import { listingBlocks, reasonLines, warningLines } from "./remarks.js";
-import { isWorrying, worstFirst } from "./order.js";
-import {
-  byWeight,
-  failsRun,
-  isNotable,
-  measuredRows,
-  stateOf,
-  tableRows,
-  type Measured,
-} from "./rows.js";
+import { isNotable, isWorrying, worstFirst } from "./order.js";
+import { byWeight, failsRun, measuredRows, stateOf, tableRows, type Measured } from "./rows.js";
 import { resultTables } from "./tables.js";
 import { workFindings, workRemarks } from "./work.js";
 

@@ -17,9 +17,8 @@ import { countsOf, wordsOf } from "./answer.js";
 import { taskWarnings } from "../tasks/warnings.js";
 import { listingsOf } from "./listings.js";
 import { outcomeTable } from "./outcome.js";
-import { worstFirst } from "./order.js";
+import { isNotable, worstFirst } from "./order.js";
 import {
-  isNotable,
   isUndecided,
   isWrong,
   judgedRows,

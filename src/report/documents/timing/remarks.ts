@@ -15,16 +15,8 @@ import { listingsOf } from "./listings.js";
 import { outcomeTable } from "./outcome.js";
 import { profileBlocks } from "../profile.js";
 import { profilesOf } from "./profiles.js";
-import { worstFirst } from "./order.js";
-import {
-  byWeight,
-  isNotable,
-  failsRun,
-  timedRows,
-  type Listing,
-  tableRows,
-  type Measured,
-} from "./rows.js";
+import { isNotable, worstFirst } from "./order.js";
+import { byWeight, failsRun, timedRows, type Listing, tableRows, type Measured } from "./rows.js";
 import { suspectWords } from "./suspects.js";
 import { resultTables } from "./tables.js";
 import { workFindings, workRemarks } from "./work.js";

@@ -9,7 +9,6 @@
 import type { TimingRecord, TimingRow, VerdictState } from "../../../records/timing/record.js";
 import type { Accepted } from "../../../records/timing/accept.js";
 import { blocksOfSide, estimateOf, isOfSteps } from "../../../records/timing/estimate.js";
-import { suspicionOf } from "../../../records/timing/suspects.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { formatValue, type Format } from "../../format.js";
 import { quotable } from "../../ratio-words.js";
@@ -158,20 +157,6 @@ export function judgedRows(rows: readonly Measured[]): readonly Measured[] {
 /** The rows that share the table of verdicts: speed, and the outcomes of simulations. */
 export function tableRows(rows: readonly Measured[]): readonly Measured[] {
   return rows.filter(({ row }) => ["wall", "count", "cluster"].includes(row.kind));
-}
-
-/** Whether short tables list this row. They omit it if its step counts are equal and nothing else is to be reported. */
-export function isNotable({ row }: Measured): boolean {
-  if (row.isSkipped) return suspicionOf(row) !== null;
-  if (row.verdict.reason === "same-code" || row.verdict.state === "same") return false;
-  const hasEqualStepCounts = row.work?.isEqual === true;
-  const wasBenchmarkEdited = row.bench !== undefined;
-  const hasDefects = row.flaws !== undefined;
-  if (!hasEqualStepCounts || wasBenchmarkEdited || hasDefects) return true;
-  const isJudgedByCounts = row.kind === "count" || row.verdict.reason === "counts";
-  if (isJudgedByCounts) return row.verdict.state !== "equivalent";
-  const wasTimed = row.rounds.length > 0;
-  return wasTimed;
 }
 
 /** Whether rows were timed and none of them got a verdict that compares base and head. */
