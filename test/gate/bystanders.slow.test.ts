@@ -49,7 +49,7 @@ async function gate(edit: Files, flags: string[] = [], flawed?: string) {
   const host = { sampler: () => Promise.resolve(sampler) };
   const { code, stdout } = await hearsayHere(args, made.folder, made.env, undefined, host);
   const { rows } = parseTimingRecord("stdout", stdout);
-  return { ...seen, code, skipped: names(rows.filter(({ isSkipped }) => isSkipped)) };
+  return { ...seen, code, skipped: names(rows.filter(({ skipped }) => skipped === "rival")) };
 }
 
 it("skips an unchanged rival, and checks only the edited row", async () => {

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { modelBenches } from "../../bench/kernels/rounds.js";
 import type { RoundResult } from "../../src/gate/measures/timing/round.js";
-import { pairOf, type Target } from "../../src/gate/measures/timing/row.js";
+import { emptyRow, pairOf, type Target } from "../../src/gate/measures/timing/row.js";
 import { measureSession } from "../../src/gate/measures/timing/session.js";
 import type { SessionWorld } from "../../src/gate/measures/timing/session-plan.js";
 import { BaseLacksTrial } from "../../src/gate/measures/timing/trial-round.js";
@@ -36,6 +36,7 @@ function targetOf(id: string): Target {
     ...pair,
     known,
     isOptional: id.startsWith("models/"),
+    ...(id === "models/new" && { isNewModel: true }),
   };
 }
 
@@ -48,7 +49,8 @@ async function job(ids: string[], budgetMs: number | null, usage: MeasuredRound[
     probePair: () => Promise.resolve({ base: null, head: null }),
     measureRound: ({ head: { bench } }, { seed, confirms }): Promise<RoundResult> => {
       order.push(bench);
-      if (bench === "models/new") return Promise.reject(new BaseLacksTrial("unknown protocol"));
+      if (bench === "models/new" || bench === "models/repaired")
+        return Promise.reject(new BaseLacksTrial("it does not start"));
       if (bench === "models/corrected")
         return Promise.resolve({ ...FOUND, status: "incorrect", round: null });
       const change = bench === "models/slower" ? 1.2 : 0;
@@ -75,7 +77,7 @@ async function job(ids: string[], budgetMs: number | null, usage: MeasuredRound[
     ({ scope }) => scope !== "canary",
   );
   const header = { ...randomRecord([]).header, rows: rows.length };
-  return { order, rows, ending: endingOf({ header, rows }, { failOnSuspect: true }) };
+  return { order, header, rows, ending: endingOf({ header, rows }, { failOnSuspect: true }) };
 }
 
 it("has a row for each model: add a new one to bench/speed/model-settings.ts", () => {
@@ -88,7 +90,7 @@ it("times the models last, and those that the budget leaves over fail nothing", 
   const ids = ["models/slower", "rounds/large"];
   const short = await job(ids, 4.5 * ROUND_MS);
   expect(new Set(short.order)).toEqual(new Set(["rounds/large"]));
-  expect([short.rows[0]!.isSkipped, short.ending]).toEqual([true, "passed"]);
+  expect([short.rows[0]!.skipped, short.ending]).toEqual(["budget", "passed"]);
   const begun = await job(["models/slower"], 3.5 * ROUND_MS);
   expect(begun.rows[0]!.rounds.length).toBeGreaterThan(0);
   expect(begun.ending).toBe("passed");
@@ -98,9 +100,32 @@ it("times the models last, and those that the budget leaves over fail nothing", 
 
 it("passes a new model and a corrected one, and tries each once", async () => {
   const { order, rows, ending } = await job(["models/new", "models/corrected"], null);
-  expect(rows).toMatchObject([{ status: "missing-base" }, { isSkipped: true }]);
+  expect(rows).toMatchObject([{ status: "missing-base" }, { skipped: "results" }]);
   expect([order.length, ending]).toEqual([2, "passed"]);
 });
+
+it("tells a model that is broken in the base from a new one", async () => {
+  const { rows, ending } = await job(["models/new", "models/repaired"], null);
+  expect([rows.map(({ failsInBase }) => failsInBase), ending]).toEqual([
+    [undefined, true],
+    "passed",
+  ]);
+});
+
+it.each([
+  ["results", "passed"],
+  ["failure", "undecided"],
+] as const)(
+  "with an accepted regression, a row skipped for its %s leaves --strict %s",
+  async (cause, outcome) => {
+    const { header, rows } = await job(["models/slower"], null);
+    const skipped = { ...emptyRow(targetOf("models/other")), skipped: cause };
+    const record = { header: { ...header, rows: rows.length + 1 }, rows: [...rows, skipped] };
+    const entry = { benchmark: "models/slower", limit: 500, reason: "intended" };
+    const accepted = [{ entry, outcome: "accepted", row: rows[0]! }] as const;
+    expect(endingOf(record, { strict: true, accepted })).toBe(outcome);
+  },
+);
 
 it.each([
   ["peak", 1.11, "regressed", 2],

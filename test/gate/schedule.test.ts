@@ -283,7 +283,7 @@ const countLater: SessionPlan["countLater"] = (targets) => {
 
 it("neither counts nor times other rows after a slower trial", async () => {
   expect(await session("rq", { ...GATE, countLater })).toMatch(/^[r.]+\n.* reg inc /);
-  expect(world.rows[1]!.isSkipped).toBe(true);
+  expect(world.rows[1]!.skipped).toBe("failure");
 });
 
 it("counts after the first round of the trials, and keeps that round", async () => {
@@ -351,7 +351,7 @@ const grownTo = (head: number) => ({ ...EDITED, head, isEqual: false });
 it("a failed run skips the unedited rows, unless the rule is exact or the canaries void it", async () => {
   const counts = { s: grownTo(1100), q: UNEDITED };
   expect(await session("sq", QUICK, counts)).toMatch(/^[sS.]+\n.* reg inc /);
-  expect(world.rows.map(({ isSkipped }) => isSkipped)).toEqual([undefined, true]);
+  expect(world.rows.map(({ skipped }) => skipped)).toEqual([undefined, "failure"]);
   for (const plan of [{ tolerance: undefined }, { afterRegression: undefined }])
     expect(await session("sq", { ...QUICK, ...plan }, counts)).toMatch(/ reg equ /);
   world.canaryChange = 0.08;

@@ -32,7 +32,7 @@ export function acceptAdvice(
   const entries = [...byName([...slower, ...changed])].map(
     ([name, named]) => `${indent}- ${entryText(name, named)}`,
   );
-  const caveat = rows.some(({ isSkipped, rival }) => isSkipped && rival === undefined)
+  const caveat = rows.some(({ skipped }) => skipped === "failure")
     ? " (skipped benchmarks may then need entries too)"
     : "";
   return {

@@ -45,12 +45,13 @@ export function endingOf(
   if (failedToMeasureSpeed(nonCanaries, header.purpose === "gate")) return "wrong";
   if (
     failOnSuspect === true &&
-    unexcused.some((row) => row.looksWorse || (suspicionOf(row) !== null && !isLeftOver(row)))
+    unexcused.some(
+      (row) => row.looksWorse || (suspicionOf(row) !== null && row.skipped !== "budget"),
+    )
   )
     return "undecided";
   // A merge may accept the very regression after which rows were skipped.
-  const hasRegression = rows.some(({ verdict }) => verdict.state === "regressed");
-  const needed = nonCanaries.filter(({ isSkipped }) => !isSkipped || hasRegression);
+  const needed = nonCanaries.filter(({ skipped }) => !skipped || skipped === "failure");
   const hasInconclusive = needed.some(
     (row) => row.verdict.state === "inconclusive" && !isNewInHead(row) && !row.isOnlyWarning,
   );
@@ -68,11 +69,6 @@ function failedToMeasureSpeed(rows: readonly TimingRow[], isGate: boolean): bool
     (row) => row.status === "measured" || (isGate && isTooFast(row)),
   );
   return !isAnyMeasured && speedRows.some(({ status }) => status !== "missing-base");
-}
-
-/** Whether the budget has ended while an optional row was being timed. */
-function isLeftOver({ isSkipped, rounds }: TimingRow): boolean {
-  return isSkipped === true && rounds.length > 0;
 }
 
 function isNewInHead({ status, failsInBase }: TimingRow): boolean {

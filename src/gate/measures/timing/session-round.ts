@@ -2,6 +2,7 @@
 import { baseFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRow } from "../../../records/timing/record.js";
 import { isClearlySlower } from "../../verdicts/verdicts.js";
+import { failedInBase } from "../checks/base-failures.js";
 import { WARM_UP_MS_MIN, type RoundPlan, type RoundResult } from "./round.js";
 import type { RowState } from "./row-state.js";
 import { addRound, modelOfRow, type NextRound, type Target } from "./row.js";
@@ -66,7 +67,7 @@ export async function addSessionRound(
   return added?.row.status === "measured" && !seemsVoid(added) ? added : null;
 }
 
-/** A new or corrected model fails nothing, and has no time to compare with. */
+/** A new, repaired or corrected model fails nothing, and has no time to compare with. */
 async function addFirstOfModel(
   { row, target }: RowState,
   next: NextRound,
@@ -76,11 +77,14 @@ async function addFirstOfModel(
     const added = await addRound(row, next, (round) => world.measureRound(target, round));
     if (added.row.status !== "incorrect") return added;
     const note = "its results have changed, so its time was not measured";
-    return { ...added, row: { ...added.row, status: "measured", note, isSkipped: true } };
+    return { ...added, row: { ...added.row, status: "measured", note, skipped: "results" } };
   } catch (error) {
     if (!(error instanceof BaseLacksTrial)) throw error;
-    const note = `the base cannot run it: ${error.message.split("\n")[0]}`;
-    return { row: { ...row, status: "missing-base", note }, found: { round: null } };
+    const reason = error.message.split("\n")[0]!;
+    const found = { round: null };
+    if (!target.isNewModel) return { row: failedInBase(row, reason), found };
+    const note = `the base cannot run it: ${reason}`;
+    return { row: { ...row, status: "missing-base", note }, found };
   }
 }
 

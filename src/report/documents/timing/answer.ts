@@ -281,12 +281,12 @@ function wrongWords(wrong: readonly Measured[]): (string | null)[] {
 
 function isCompared({ row }: Measured): boolean {
   const isOneSided = row.status === "missing-head" || row.status === "missing-base";
-  return !isOneSided && !row.isSkipped && row.rival === undefined;
+  return !isOneSided && !row.skipped && row.rival === undefined;
 }
 
 /** One sentence for each reason: "skipped a and 3 more: the run has already failed". */
 function skippedWords(rows: readonly Measured[]): string[] {
-  const skipped = rows.filter(({ row }) => row.isSkipped);
+  const skipped = rows.filter(({ row }) => row.skipped);
   return [...Map.groupBy(skipped, ({ row }) => row.note)].map(([reason, [first, ...others]]) => {
     const more = others.length === 0 ? "" : ` and ${others.length} more`;
     return `skipped ${first!.name}${more}: ${reason}`;

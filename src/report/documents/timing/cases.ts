@@ -55,7 +55,7 @@ function resultOf(row: TimingRow, { accepted = [], requireAll }: TimingOptions):
     if (status === "missing-head" && requireAll === true) return ["failure", statusMessage];
     return ["skipped", statusMessage];
   }
-  if (row.isSkipped) return ["skipped", `skipped: ${row.note}`];
+  if (row.skipped) return ["skipped", `skipped: ${row.note}`];
   if (row.hasOtherResults && !allowsOtherResults(accepted, row))
     return ["error", `results differ: ${row.digests.base} and ${row.digests.head}`];
   switch (verdict.state) {

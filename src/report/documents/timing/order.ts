@@ -18,7 +18,7 @@ export function worstFirst(rows: readonly Measured[]): readonly Measured[] {
 
 /** Whether short tables list this row. They omit it if its step counts are equal and nothing else is to be reported. */
 export function isNotable({ row }: Measured): boolean {
-  if (row.isSkipped) return suspicionOf(row) !== null;
+  if (row.skipped) return suspicionOf(row) !== null;
   if (row.verdict.reason === "same-code" || row.verdict.state === "same") return false;
   const hasEqualStepCounts = row.work?.isEqual === true;
   const wasBenchmarkEdited = row.bench !== undefined;

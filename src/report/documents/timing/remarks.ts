@@ -105,7 +105,7 @@ export function reasonLines(rows: readonly Measured[]): string[] {
 
 function reasonOf(row: TimingRow): string | null {
   // The findings name skipped rows.
-  if (row.isSkipped) return null;
+  if (row.skipped) return null;
   // `taskWarnings` says the same, with advice.
   if (row.status === "dead-code" && row.tasks?.head.isEmpty) return null;
   // The row's own note says why it could not be measured, so it takes priority over the verdict's note.

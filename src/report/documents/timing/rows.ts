@@ -51,8 +51,8 @@ export function isUnconfirmed({ isLeftOpen, verdict }: TimingRow): boolean {
 }
 
 /** Why a row was not measured. */
-export function statusWord({ status, failsInBase, isSkipped }: TimingRow): string {
-  if (isSkipped && status === "measured") return "skipped";
+export function statusWord({ status, failsInBase, skipped }: TimingRow): string {
+  if (skipped && status === "measured") return "skipped";
   if (status === "missing-base") return failsInBase ? "broken in base" : "missing in base";
   return status === "missing-head" ? "missing in head" : status;
 }
@@ -61,7 +61,7 @@ export function statusWord({ status, failsInBase, isSkipped }: TimingRow): strin
 export function stateText(row: TimingRow): string {
   if (row.status !== "measured")
     return `${stateOf(row) === "wrong" ? "✗" : "?"} ${statusWord(row)}`;
-  if (row.isSkipped) return "– skipped";
+  if (row.skipped) return "– skipped";
   if (isUnconfirmed(row)) return "? unconfirmed";
   const within = withinText([row]);
   return within === null ? STATE_WORDS[stateOf(row)] : `= ${within}`;

@@ -106,7 +106,7 @@ const COLOUR_BY_STATE: Readonly<Partial<Record<RowState, MarkedText["verdict"]>>
 /** "▲ regressed, accepted", "? inconclusive: budget", "✗ failed: its process ended". */
 function verdictText({ row, isAccepted }: Measured): MarkedText {
   const { note, verdict, bench } = row;
-  const reason = row.isSkipped ? note : (verdict.note ?? note);
+  const reason = row.skipped ? note : (verdict.note ?? note);
   const marks: string[] = [];
   if (row.hasOtherResults) marks.push("other results");
   if (isAccepted) marks.push("accepted");

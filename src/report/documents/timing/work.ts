@@ -52,7 +52,7 @@ function changeOfWork({ row: { work } }: OfRow): number {
 
 /** Whether the row is skipped or a rival's, or a defect of the benchmark (a "voiding flaw") makes its comparison meaningless. */
 function isVoid({ row }: OfRow): boolean {
-  return (row.isSkipped ?? row.rival ?? voidingFlaw(row)) !== undefined;
+  return (row.skipped ?? row.rival ?? voidingFlaw(row)) !== undefined;
 }
 
 /** The change of a row's steps: "+12 %", or "~+12 %" if the counts vary between runs, or "–" if there is none. */
