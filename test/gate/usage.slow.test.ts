@@ -83,6 +83,21 @@ test("bisect finds the commit that holds more memory, also beside one that does 
   expect(code).toBe(0);
 });
 
+test("bisect adds up memory that grows in small steps", async (context) => {
+  onlyInFull(context);
+  const libAt = (step: number): string => `export const run = () => [3, 1, 2].sort().length;
+    export const table = new Uint8Array(${2 ** 20 * (100 + 6 * step)});`;
+  const repository = new Repository({
+    "a.bench.js": benchOf({ run: "() => lib.run()" }),
+    "lib.js": libAt(0),
+  });
+  for (let step = 1; step <= 6; step++) repository.commit({ "lib.js": libAt(step) });
+  const range = ["--good", "HEAD~6", "--bad", "HEAD", "--json"];
+  const { stdout } = await repository.hearsay("bisect", "a/run held", ...range);
+  // The fourth step is the first above 20 %.
+  expect(JSON.parse(stdout)).toMatchObject({ suspects: [repository.git("rev-parse", "HEAD~2")] });
+});
+
 test("allocated bytes leave out the unused ends of V8's pages", async () => {
   // A page of 256 KiB holds three arrays of 10,800 elements, and two of 11,000 or 16,000.
   const lib = (slight: number, large: number): string => `
