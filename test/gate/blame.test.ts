@@ -1,11 +1,10 @@
 /** What a gate does not blame on the head: an accepted slowdown, a benchmark's data, a rival, and the filters behind a new sampler. */
 import { expect, it } from "vitest";
 import { inputsAmong } from "../../src/gate/sides/commits/bench-inputs.js";
-import type { Counted } from "../../src/gate/measures/count/pair.js";
+import type { CountedTarget } from "../../src/gate/measures/count/pair.js";
 import { unjudgedRivals } from "../../src/gate/measures/count/rivals.js";
 import type { Opened } from "../../src/gate/measures/runs/messages.js";
 import { changesOnlySampler } from "../../src/gate/measures/runs/sampler-change.js";
-import type { Target } from "../../src/gate/measures/timing/row.js";
 import { randomText } from "../cli/measured.js";
 import { Repository, type Files } from "./repository.js";
 
@@ -77,15 +76,18 @@ it.each<[string, boolean, Files, { ours?: string; theirs?: string; unchanged?: s
       ...files,
     });
     const use = { loaded: new Set([SUITE, "lib.js", QS]), unchanged: [unchanged] };
-    const counted = (...ran: string[]) =>
-      ({ status: "measured", ran, use, work: { uncounted: null } }) as unknown as Counted;
-    const counts = new Map([
-      ["ours", counted(ours)],
-      ["theirs", counted(QS, theirs)],
-    ]);
     const side = { root, suite: SUITE };
-    const targets = [...counts.keys()].map((id) => ({ id, base: side, head: side }) as Target);
-    expect([...(await unjudgedRivals(targets, counts, false, new Set()))]).toEqual(
+    const counted = (id: string, ...ran: string[]) =>
+      ({
+        id,
+        base: side,
+        head: side,
+        ran,
+        use,
+        work: { uncounted: null },
+      }) as unknown as CountedTarget;
+    const rows = [counted("ours", ours), counted("theirs", QS, theirs)];
+    expect([...(await unjudgedRivals(rows, [SUITE], false, new Set()))]).toEqual(
       isRival ? [["theirs", "qs"]] : [],
     );
   },

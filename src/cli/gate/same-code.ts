@@ -1,7 +1,7 @@
 /** Finds those of hearsay's own benchmarks whose code and data are the same in base and head. They need no timing. */
 import type { Pair } from "../../gate/tasks/processes/pair.js";
 import { ALL_PROTOCOLS, type ComparedPrograms } from "../../gate/measures/same/pair.js";
-import { modelOfRow, type Target } from "../../gate/measures/timing/row.js";
+import { modelOfBench, type Target } from "../../gate/measures/timing/row.js";
 import { isSameCode } from "../../records/timing/record.js";
 import { printable } from "../../report/escape.js";
 import { Interrupted } from "../../shared/errors.js";
@@ -54,7 +54,8 @@ export async function compareCode(
     const code = digests[at];
     const firstGrowth = code && target.head.isTrial === true ? (growths[at] ?? 0) : 0;
     const isAtRisk =
-      editedModels.includes(modelOfRow(target) ?? "") || firstGrowth > Math.log1p(target.floor);
+      editedModels.includes(modelOfBench(target.head) ?? "") ||
+      firstGrowth > Math.log1p(target.floor);
     return {
       ...target,
       ...(firstGrowth !== 0 && { firstGrowth }),
@@ -67,7 +68,7 @@ export async function compareCode(
     hasSameProtocols: isSameCode({ code: digests[targets.length] }),
     sameModels: withCode
       .filter(({ known = {} }) => isSameCode(known))
-      .flatMap((target) => modelOfRow(target) ?? []),
+      .flatMap((target) => modelOfBench(target.head) ?? []),
     unrun,
   };
 }

@@ -4,21 +4,15 @@
  */
 import { isSameWork } from "../../../records/timing/work.js";
 import { Changes } from "../../sides/changes/suspects.js";
-import type { Target } from "../timing/row.js";
-import type { Counted } from "./pair.js";
+import type { CountedTarget } from "./pair.js";
 
 /** @returns the ids of the rows */
 export async function bystandersAmong(
-  targets: readonly Target[],
-  countsById: ReadonlyMap<string, Counted>,
+  rows: readonly CountedTarget[],
 ): Promise<ReadonlySet<string>> {
-  const rows = targets.flatMap((target) => {
-    const counted = countsById.get(target.id);
-    return counted?.status === "measured" ? [{ ...target, ...counted }] : [];
-  });
   if (rows.every(({ edits }) => edits.inCalls.size === 0)) return new Set();
   const changes = await Changes.between(rows[0]!.base.root!, rows[0]!.head.root!);
-  const isBystander = ({ work, digests }: (typeof rows)[number]): boolean =>
+  const isBystander = ({ work, digests }: CountedTarget): boolean =>
     work.isUnedited === true &&
     work.isEqual &&
     work.unseen === null &&

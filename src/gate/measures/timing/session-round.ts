@@ -5,7 +5,7 @@ import { isClearlySlower } from "../../verdicts/verdicts.js";
 import { failedInBase } from "../checks/base-failures.js";
 import { WARM_UP_MS_MIN, type RoundPlan, type RoundResult } from "./round.js";
 import type { RowState } from "./row-state.js";
-import { addRound, modelOfRow, type NextRound, type Target } from "./row.js";
+import { addRound, modelOfBench, type NextRound, type Target } from "./row.js";
 import type { SessionHooks, SessionPlan, SessionWorld } from "./session-plan.js";
 import { BaseLacksTrial } from "./trial-round.js";
 import { isUnedited, seemsVoid } from "./urgency.js";
@@ -53,7 +53,7 @@ export async function addSessionRound(
   world: SessionWorld,
 ): Promise<Added | null> {
   if (
-    modelOfRow(state.target) !== undefined &&
+    modelOfBench(state.target.head) !== undefined &&
     isOneTask(state.target) &&
     state.row.rounds.length === 0
   )

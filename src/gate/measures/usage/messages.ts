@@ -2,7 +2,7 @@
  * The messages for measuring one task's memory use and load time. The task's calls run in two equal halves: the first
  * warms up, and the second is measured.
  */
-import type { TaskUsageName, UsageName } from "../../../records/timing/usage.js";
+import type { TaskUsageName } from "../../../records/timing/usage.js";
 import type { VariantSource } from "../../tasks/processes/messages.js";
 
 /**
@@ -27,7 +27,7 @@ export interface UsageRequest {
 }
 
 export interface Usage {
-  readonly values: Readonly<Record<TaskUsageName, number> & Partial<Record<UsageName, number>>>;
+  readonly values: Readonly<Record<TaskUsageName, number>>;
   /** The growth of live data in the second half. V8's own data can make it negative, even with a leak. */
   readonly grownBytes: number;
   /** The calls of each half. */

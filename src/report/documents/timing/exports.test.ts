@@ -71,8 +71,10 @@ function shownRows(comment: string): string[] {
 
 it("calls skipped rows skipped, and fails --strict for them only after an accepted regression", () => {
   const untimed = verdict({ state: "inconclusive", note: "budget", delta: null, ci95: null });
-  const regressed = withRow({ skipped: "failure", note: "REASON", rounds: [], verdict: untimed });
-  const rows = regressed.rows.filter(({ id }) => id !== "a/slow/ts");
+  const skipping = (skipped: "failure" | "rival") =>
+    withRow({ skipped, note: "REASON", rounds: [], verdict: untimed });
+  const regressed = skipping("failure");
+  const rows = skipping("rival").rows.filter(({ id }) => id !== "a/slow/ts");
   const passed = { header: { ...record.header, rows: rows.length }, rows };
   const comment = renderTimingComment([passed]);
   expect(comment).toMatch(/0 inconclusive.* 1 skipped/);
