@@ -1,6 +1,6 @@
-/** The pictures of docs/debugging.md: the page of its hunt, and Chrome's DevTools at a breakpoint in its replay. */
+/** The pictures of docs/debugging.md: the report of the case in its text, and Chrome's DevTools at a breakpoint in that case. */
 import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -24,9 +24,11 @@ function addressOf({ stderr }: ChildProcessWithoutNullStreams): Promise<URL> {
 }
 
 hearsay("new node election --from election");
-const printed = hearsay("hunt ./election.node.ts --seed 1 --fail-fast");
-console.log(printed);
-const replay = /repeat: hearsay (.*)/.exec(printed)![1]!.split(" ");
+// A hunt would find some other case than the text describes. A replay's report shows a failure in the same way.
+const guide = readFileSync(join(root, "docs", "debugging.md"), "utf8");
+const repeat = /repeat: hearsay (.*)/.exec(guide)![1]!;
+console.log(hearsay(repeat));
+const replay = repeat.split(" ");
 const node = spawn(process.execPath, ["--inspect-brk=127.0.0.1:0", main, ...replay], { cwd });
 const flags = ["--no-sandbox", "--disable-gpu", "--remote-debugging-port=0"];
 // Debian starts Chromium through a script, so the whole group of processes must be ended.
@@ -37,11 +39,13 @@ try {
   const [ofNode, ofChrome] = await Promise.all([addressOf(node), addressOf(chrome)]);
   const browser = await chromium.connectOverCDP(ofChrome.href);
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
-  await page.goto(pathToFileURL(join(cwd, "reports", "election-hunt.html")).href);
+  await page.goto(pathToFileURL(join(cwd, "reports", "election-replay.html")).href);
   await page.screenshot({ path: join(root, "docs", "debugging-hunt.png") });
 
   const file = join(cwd, "election.node.ts");
   const lineNumber = readFileSync(file, "utf8").split("\n").indexOf("        votedFor = from;");
+  // DevTools sets the breakpoint only once it has read the source map, and the replay does not wait for that.
+  appendFileSync(file, "debugger;\n");
   const url = pathToFileURL(file).href;
   const breakpoint = { url, lineNumber, condition: "votedFor !== null", enabled: true };
   await page.addInitScript((one) => {
@@ -52,11 +56,13 @@ try {
   await page.setViewportSize({ width: 1280, height: 620 });
   const target = ofNode.href.replace("ws://", "");
   await page.goto(`http://${ofChrome.host}/devtools/js_app.html?v8only=true&ws=${target}`);
-  await page.getByText("Debugger paused").waitFor();
-  await page.waitForTimeout(3000);
-  await page.keyboard.press("F8");
-  await page.getByText("Paused on breakpoint").waitFor();
-  await page.waitForTimeout(3000);
+  // The program first stops at its start, and then each time that it loads the file.
+  for (;;) {
+    await page.getByText(/Debugger paused|Paused on breakpoint/).waitFor();
+    await page.waitForTimeout(3000);
+    if (await page.getByText("Paused on breakpoint").isVisible()) break;
+    await page.keyboard.press("F8");
+  }
   // The list of files on the left has the paths of this machine.
   const clip = { x: 225, y: 28, width: 1055, height: 592 };
   await page.screenshot({ path: join(root, "docs", "debugging-breakpoint.png"), clip });
