@@ -9,7 +9,7 @@ import { benchOf, Repository, type Files } from "./repository.js";
 
 const lib = ({ ours = 1, size = 1, made = 1 }): Files => ({
   "lib.js": `export const ours = () => ${ours};
-function make(size) { return "a".repeat(size * ${made}); }
+export function make(size) { return "a".repeat(size * ${made}); }
 export const text = make(${size});
 export const other = () => text.toUpperCase();`,
 });
@@ -18,13 +18,18 @@ const TASKS = { ours: "lib.ours", other: "lib.other", theirs: "() => up(lib.text
 const names = (some: readonly { id: string }[]): string[] => some.map(({ id }) => id.slice(2));
 
 /** @param flawed the row whose base has a flaw, which makes its timing fail */
-async function gate(edit: Files, flags: string[] = [], flawed?: string) {
+async function gate(
+  edit: Files,
+  flags: string[] = [],
+  flawed?: string,
+  tasks: Record<string, string> = TASKS,
+) {
   const made = new Repository({
     ...lib({}),
     "package.json": '{ "type": "module", "devDependencies": { "up": "1" } }',
     "node_modules/up/package.json": '{ "version": "1.0.0" }',
     "node_modules/up/index.js": "module.exports = (text) => text.toUpperCase();",
-    "a.bench.js": `import up from "up";\n${benchOf(TASKS)}`,
+    "a.bench.js": `import up from "up";\n${benchOf(tasks)}`,
   });
   made.write(edit);
   const seen = { usage: [] as string[], checked: [] as string[] };
@@ -58,6 +63,14 @@ it("skips an unchanged rival, and checks only the edited row", async () => {
     usage: ["ours"],
     checked: ["ours"],
     skipped: ["theirs"],
+  });
+});
+
+it("times a rival whose input an edited function makes, although a row runs that function too", async () => {
+  const tasks = { ...TASKS, make: "() => lib.make(1)" };
+  expect(await gate(lib({ made: 9 }), [], undefined, tasks)).toMatchObject({
+    checked: ["make"],
+    skipped: [],
   });
 });
 

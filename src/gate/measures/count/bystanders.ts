@@ -6,11 +6,16 @@ import { isSameWork } from "../../../records/timing/work.js";
 import { Changes } from "../../sides/changes/suspects.js";
 import type { CountedTarget } from "./pair.js";
 
-/** @returns the ids of the rows */
-export async function bystandersAmong(
-  rows: readonly CountedTarget[],
-): Promise<ReadonlySet<string>> {
-  if (rows.every(({ edits }) => edits.inCalls.size === 0)) return new Set();
+/** Ids of rows. */
+export interface Bystanders {
+  readonly all: ReadonlySet<string>;
+  /** Those whose input no edited function can have made. Equal steps on another regex, say, may take any time. */
+  readonly withSameInput: ReadonlySet<string>;
+}
+
+export async function bystandersAmong(rows: readonly CountedTarget[]): Promise<Bystanders> {
+  if (rows.every(({ edits }) => edits.inCalls.size === 0))
+    return { all: new Set(), withSameInput: new Set() };
   const changes = await Changes.between(rows[0]!.base.root!, rows[0]!.head.root!);
   const isBystander = ({ work, digests }: CountedTarget): boolean =>
     work.isUnedited === true &&
@@ -25,10 +30,14 @@ export async function bystandersAmong(
     const called = new Set(ofFile.flatMap(({ edits }) => [...edits.inCalls]));
     return ofFile.every(({ edits }) => edits.atLoad.isSubsetOf(called));
   });
-  return new Set(
-    files
-      .flat()
-      .filter(isBystander)
-      .map(({ id }) => id),
-  );
+  const idsIn = (some: typeof files) =>
+    new Set(
+      some
+        .flat()
+        .filter(isBystander)
+        .map(({ id }) => id),
+    );
+  const loadsNoEdit = (ofFile: CountedTarget[]) =>
+    ofFile.every(({ edits }) => edits.atLoad.size === 0);
+  return { all: idsIn(files), withSameInput: idsIn(files.filter(loadsNoEdit)) };
 }
