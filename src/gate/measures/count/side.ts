@@ -54,23 +54,24 @@ let counters: { readonly thread: ThreadCounter; readonly workers: WorkerCounts }
 
 /**
  * Counts one benchmark on this side.
- * @param prepare loads the benchmark at its smallest size, and gives null if this side does not have it
+ * @param prepare loads the benchmark at its smallest size, and calls it once. It gives null if this side does not have it
  */
 export async function countRow(
   { source, extent }: CountRequest,
-  prepare: () => Promise<ReadyVariant | null>,
+  prepare: (onLoaded: () => Promise<void>) => Promise<ReadyVariant | null>,
 ): Promise<RowCounts | null> {
   const thread = threadCounter(source.root!);
   // Reset Math.random, so that both sides get the same numbers.
   thread.reseed();
-  const variant = await prepare();
+  const ofFile: Counts[] = [];
+  const variant = await prepare(async () => void ofFile.push(await takeCounts("own")));
   if (variant === null) return null;
   try {
     // The loop is generated code of hearsay. `unnoted` keeps it from being counted.
     const loop = thread.scripts.unnoted(() => variant.newLoop());
     const call = (count: number): unknown => loop(variant.run, count);
 
-    const loading = await takeCounts("own");
+    const loading = sumCounts([...ofFile, await takeCounts("own")]);
     const timersBefore = timerCount();
     thread.reseed();
     const first = await countCalls(() => call(1));
@@ -84,7 +85,8 @@ export async function countRow(
     const counts = hooks === null ? total : subtractCounts(total, hooks);
     const outside = functionsThatTimingMisses(phases, calls);
     const { size, digest, warmUpCalls = 0 } = variant;
-    return { ...counts, outside, loading: loading.functions, calls, size, digest, warmUpCalls };
+    const atLoad = (ofFile[0] ?? loading).functions;
+    return { ...counts, outside, atLoad, calls, size, digest, warmUpCalls };
   } finally {
     await variant.dispose();
   }
