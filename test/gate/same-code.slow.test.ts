@@ -41,7 +41,16 @@ const FILES: Readonly<Record<string, string>> = {
     export function onlyForReports() { return 7; }`,
   "src/library/set.ts": `
     const LIMIT = 30;
-    export class IdSet { fill() { return 10; } has() { return 20; } clear() { return LIMIT; } }`,
+    export class IdSet {
+      fill() { return 10; }
+      has(id) {
+        if (id < 0) { throw new Error("40"); }
+        if (id > 0) this.last = 50;
+        if (!id) return id === 0 ? 60 : 20;
+        return 70;
+      }
+      clear() { return LIMIT; }
+    }`,
   "src/large.js": "export const spin = () => { for (let i = 0; i < 1000; i++); };",
   "src/twins.js": `
     function helper(n) { return n + 100; }
@@ -245,6 +254,10 @@ it("compares a module with indirect calls as a whole", async () => {
 it.each([
   ["a timed method", "20", []],
   ["a method that only prepares", "10", ["src/library/set.ts"]],
+  ["an error's message", "40", []],
+  ["an unused branch of a timed method", "50", ["src/library/set.ts"]],
+  ["an unused branch of an expression", "60", ["src/library/set.ts"]],
+  ["the code after an early return", "70", ["src/library/set.ts"]],
   ["a constant of a method that never runs", "30", ["src/library/set.ts"]],
 ])("tells whether an edit of %s has run", async (_, from, expected) => {
   const roots = await Promise.all([

@@ -13,7 +13,8 @@ import { fileOf, SideFolder } from "../../project/folder.js";
 import { post } from "../count/scripts.js";
 import type { VariantSource } from "../../tasks/processes/messages.js";
 import { openVariant } from "../../tasks/processes/variants.js";
-import { functionsOf } from "./functions.js";
+import type { EditedSources } from "./edits.js";
+import { statementsOf, type Coverage } from "./statements.js";
 import { ALL_PROTOCOLS, type DigestReply, type DigestRequest } from "./pair.js";
 import { Programs, type Observed } from "./program.js";
 import { WasmWatch } from "./wasm-watch.js";
@@ -42,7 +43,7 @@ async function digestAll(request: DigestRequest): Promise<DigestReply> {
       super("setInterval(() => {}, 1e9)", { eval: true });
     }
   };
-  const observer = new Observer(root, edits.compiled.length > 0);
+  const observer = new Observer(root, edits);
   const loaded = new Map<Kind, unknown[]>();
   const runs = [];
   for (const source of sources) {
@@ -74,7 +75,7 @@ async function digestAll(request: DigestRequest): Promise<DigestReply> {
       : `${programs?.digest(observed, subject) ?? filesDigest(observed)}-${sha256(result, 8)}`,
   );
   const steps = runs.map(({ observed }) => observed?.timedSteps ?? 0);
-  return { digests, steps, functions: functionsOf(root, edits.scripts, observer.timedEnds) };
+  return { digests, steps, statements: statementsOf(root, edits.scripts, observer.coverages) };
 }
 
 interface Kind {
@@ -140,19 +141,20 @@ class Observer {
   readonly #session = new Session();
   readonly #wasm: WasmWatch;
   #seen = nothingSeen();
-  /** For each built script, the offsets at which the functions end that any timed call has run. */
-  readonly timedEnds = new Map<string, Set<number>>();
+  /** For each built script, what each timed call has run. */
+  readonly coverages = new Map<string, Coverage[]>();
 
-  constructor(root: string, countsSteps: boolean) {
+  constructor(root: string, { compiled, scripts }: EditedSources) {
     this.#folder = new SideFolder(root);
     this.#files = new FileLog(this.#folder);
     this.#files.watch();
-    this.#wasm = new WasmWatch(countsSteps);
+    this.#wasm = new WasmWatch(compiled.length > 0);
     // Finalizers run whenever V8 collects, so they would appear in any benchmark.
     Object.assign(FinalizationRegistry.prototype, { register: () => undefined });
     this.#session.connect();
     post(this.#session, "Profiler.enable");
-    post(this.#session, "Profiler.startPreciseCoverage", { callCount: true, detailed: false });
+    const detailed = scripts.length > 0;
+    post(this.#session, "Profiler.startPreciseCoverage", { callCount: true, detailed });
   }
 
   /** Runs the part of a benchmark that a timing would measure. */
@@ -192,8 +194,8 @@ class Observer {
       const called = ranges.filter(({ count, startOffset }) => count > 0 && startOffset > 0);
       ran.set(file, [...(ran.get(file) ?? []), ...called.map(({ startOffset }) => startOffset)]);
       if (!isTimed) continue;
-      const ends = called.map(({ endOffset }) => endOffset);
-      this.timedEnds.set(file, new Set([...(this.timedEnds.get(file) ?? []), ...ends]));
+      const coverage = functions.flatMap((one) => one.ranges);
+      this.coverages.set(file, [...(this.coverages.get(file) ?? []), coverage]);
     }
     const { kernels, steps } = this.#wasm.take();
     for (const name of kernels) this.#seen.kernels.add(name);
