@@ -74,6 +74,17 @@ it("times a rival whose input an edited function makes, although a row runs that
   });
 });
 
+it.each(["beforeAll", "beforeEach"])(
+  "times a rival whose input an edited function makes in another task's %s",
+  async (hook) => {
+    const tasks = {
+      ours: `lib.ours, { ${hook}() { globalThis.input = "a".repeat(lib.ours()); } }`,
+      theirs: '() => up(globalThis.input ?? "")',
+    };
+    expect((await gate(EDIT, [], undefined, tasks)).skipped).toEqual([]);
+  },
+);
+
 it("does not blame the head for an old flaw of an unchecked row", async () => {
   expect(await gate(EDIT, [], "a/other")).toMatchObject({ code: 0, checked: ["ours", "other"] });
 });

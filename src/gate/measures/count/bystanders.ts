@@ -25,10 +25,10 @@ export async function bystandersAmong(rows: readonly CountedTarget[]): Promise<B
     digests.base === digests.head &&
     work.changedFiles.length === work.changedFileCount &&
     work.changedFiles.every((file) => changes.editsOnlyFunctions(file));
-  // A function that runs while a file loads may make the input of any of its rows. Some row must show what it does now.
+  // A function that runs at load or in a hook may make the input of any row of the file. Some row must show what it does now.
   const files = [...Map.groupBy(rows, ({ head }) => head.suite).values()].filter((ofFile) => {
     const called = new Set(ofFile.flatMap(({ edits }) => [...edits.inCalls]));
-    return ofFile.every(({ edits }) => edits.atLoad.isSubsetOf(called));
+    return ofFile.every(({ edits }) => edits.inSetUp.isSubsetOf(called));
   });
   const idsIn = (some: typeof files) =>
     new Set(
@@ -37,7 +37,7 @@ export async function bystandersAmong(rows: readonly CountedTarget[]): Promise<B
         .filter(isBystander)
         .map(({ id }) => id),
     );
-  const loadsNoEdit = (ofFile: CountedTarget[]) =>
-    ofFile.every(({ edits }) => edits.atLoad.size === 0);
-  return { all: idsIn(files), withSameInput: idsIn(files.filter(loadsNoEdit)) };
+  const hasUneditedSetUp = (ofFile: CountedTarget[]) =>
+    ofFile.every(({ edits }) => edits.inSetUp.size === 0);
+  return { all: idsIn(files), withSameInput: idsIn(files.filter(hasUneditedSetUp)) };
 }

@@ -58,20 +58,20 @@ let counters: { readonly thread: ThreadCounter; readonly workers: WorkerCounts }
  */
 export async function countRow(
   { source, extent }: CountRequest,
-  prepare: (onLoaded: () => Promise<void>) => Promise<ReadyVariant | null>,
+  prepare: (onSetUp: () => Promise<void>) => Promise<ReadyVariant | null>,
 ): Promise<RowCounts | null> {
   const thread = threadCounter(source.root!);
   // Reset Math.random, so that both sides get the same numbers.
   thread.reseed();
-  const ofFile: Counts[] = [];
-  const variant = await prepare(async () => void ofFile.push(await takeCounts("own")));
+  const setUp: Counts[] = [];
+  const variant = await prepare(async () => void setUp.push(await takeCounts("own")));
   if (variant === null) return null;
   try {
     // The loop is generated code of hearsay. `unnoted` keeps it from being counted.
     const loop = thread.scripts.unnoted(() => variant.newLoop());
     const call = (count: number): unknown => loop(variant.run, count);
 
-    const loading = sumCounts([...ofFile, await takeCounts("own")]);
+    const loading = sumCounts([...setUp, await takeCounts("own")]);
     const timersBefore = timerCount();
     thread.reseed();
     const first = await countCalls(() => call(1));
@@ -85,8 +85,9 @@ export async function countRow(
     const counts = hooks === null ? total : subtractCounts(total, hooks);
     const outside = functionsThatTimingMisses(phases, calls);
     const { size, digest, warmUpCalls = 0 } = variant;
-    const atLoad = (ofFile[0] ?? loading).functions;
-    return { ...counts, outside, atLoad, calls, size, digest, warmUpCalls };
+    // If the hooks cannot run alone, their work is in the row's own counts.
+    const inSetUp = [...(setUp[0] ?? loading).functions, ...(hooks?.functions ?? [])];
+    return { ...counts, outside, inSetUp, calls, size, digest, warmUpCalls };
   } finally {
     await variant.dispose();
   }
