@@ -63,16 +63,21 @@ export async function countRow(
   const thread = threadCounter(source.root!);
   // Reset Math.random, so that both sides get the same numbers.
   thread.reseed();
-  const setUp: Counts[] = [];
-  const variant = await prepare(async () => void setUp.push(await takeCounts("own")));
+  let setUp: Counts | undefined;
+  // The first call may set the only timer, as a batch does for its flush.
+  let timersBefore = timerCount();
+  const variant = await prepare(async () => {
+    setUp = await takeCounts("own");
+    timersBefore = timerCount();
+  });
   if (variant === null) return null;
   try {
     // The loop is generated code of hearsay. `unnoted` keeps it from being counted.
     const loop = thread.scripts.unnoted(() => variant.newLoop());
     const call = (count: number): unknown => loop(variant.run, count);
 
-    const loading = sumCounts([...setUp, await takeCounts("own")]);
-    const timersBefore = timerCount();
+    const sinceSetUp = await takeCounts("own");
+    const loading = setUp === undefined ? sinceSetUp : sumCounts([setUp, sinceSetUp]);
     thread.reseed();
     const first = await countCalls(() => call(1));
     const { calls, middle, last } = await countFurtherCalls(call, extent, stepsOf(first.all));
@@ -86,7 +91,7 @@ export async function countRow(
     const outside = functionsThatTimingMisses(phases, calls);
     const { size, digest, warmUpCalls = 0 } = variant;
     // If the hooks cannot run alone, their work is in the row's own counts.
-    const inSetUp = [...(setUp[0] ?? loading).functions, ...(hooks?.functions ?? [])];
+    const inSetUp = [...(setUp ?? loading).functions, ...(hooks?.functions ?? [])];
     return { ...counts, outside, inSetUp, calls, size, digest, warmUpCalls };
   } finally {
     await variant.dispose();
