@@ -72,7 +72,7 @@ function stateDigest(own: Batch, rule: Rule): string {
     note(rule.nextGeneration?.(own));
   }
   reset(own, rule);
-  rule.run(own);
+  note(rule.run(own));
   return digestOfBytes(Buffer.from(JSON.stringify(seen)));
 }
 
