@@ -41,7 +41,7 @@ export class SideFiles {
 
   /** The data files that a string in the code may mean. */
   dataNamed(word: string): readonly string[] {
-    return this.#dataByName.get(basename(word)) ?? [];
+    return word.includes(".") ? (this.#dataByName.get(basename(word)) ?? []) : [];
   }
 
   /** The data files in the folder of one that was read. Their names may be computed, from the size for example. */
@@ -52,6 +52,7 @@ export class SideFiles {
 
   /** The absolute paths of the built scripts that a string may mean, in a benchmark of this backend. */
   scriptsNamed(word: string, backend: string): readonly string[] {
+    if (!word.endsWith(".js")) return [];
     const name = basename(word);
     const isOtherBackend = (BACKEND.exec(name)?.[1] ?? backend) !== backend;
     // esbuild names each CommonJS file that it has bundled.
