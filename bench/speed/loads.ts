@@ -4,7 +4,7 @@ import { roundMs, sharesOf } from "../../tools/speedup-ranges.ts";
 import { recordOf } from "./sides.ts";
 import { count, figure, withInterval, type Sizes, type Table } from "./table.ts";
 
-const UPDATES = `--set updates=${MAIN_ROUND.parameters.updates}`;
+export const UPDATES = `--set updates=${MAIN_ROUND.parameters.updates}`;
 export const BURST = `${UPDATES} --loss ${MAIN_ROUND.network.lossRatio}`;
 /** The flags of each row. The README compares the first two. */
 const LOADS = {

@@ -1,6 +1,6 @@
-/** The main round with faults, zones, a graph or latency: what each costs on WASM, and what a second worker gains. */
+/** The main round with faults, zones, a graph, latency or a preset: what each costs on WASM, and what a second worker gains. */
 import { MAIN_ROUND } from "../../src/shared/main-round.ts";
-import { BURST } from "./loads.ts";
+import { BURST, UPDATES } from "./loads.ts";
 import { recordOf } from "./sides.ts";
 import { count, figure, inTurn, ratio, runsText, type Sizes, type Table } from "./table.ts";
 
@@ -11,13 +11,17 @@ const NETWORKS = [
   "--dcs 5 --selection zones",
   "--network k-out --degree 16",
   "--latency 50ms",
+  "--preset lan-dc",
+  "--preset multi-dc",
+  "--preset public-p2p",
 ];
 
 /** @throws Error when the digests of one worker and two differ */
 function secondsOf(flags: string, turn: number): { one: number; two: number } {
+  const load = flags.includes("--preset") ? UPDATES : BURST;
   const trialWith = (workers: number) => () => {
     const how = `--trials 1 --seed ${turn + 1} --workers ${workers}`;
-    return recordOf(MAIN_ROUND.protocol, `${flags} ${how}`).arms[0]!.trials[0]!;
+    return recordOf(MAIN_ROUND.protocol, `${load} ${flags} ${how}`).arms[0]!.trials[0]!;
   };
   const { one, two } = inTurn(turn, { one: trialWith(1), two: trialWith(2) });
   if (one.digest !== two.digest) throw new Error(`${flags}: the digests differ`);
@@ -25,7 +29,7 @@ function secondsOf(flags: string, turn: number): { one: number; two: number } {
 }
 
 export function realNetworks({ nodes = MAIN_ROUND.nodes, pairs }: Sizes): Table {
-  const common = `--nodes ${nodes} ${BURST} --backend wasm`;
+  const common = `--nodes ${nodes} --backend wasm`;
   // Each turn visits all rows, so that a drift of the machine affects them alike.
   const turns = Array.from({ length: pairs }, (_, turn) =>
     NETWORKS.map((flags) => secondsOf(`${common} ${flags}`, turn)),
@@ -33,7 +37,7 @@ export function realNetworks({ nodes = MAIN_ROUND.nodes, pairs }: Sizes): Table 
   const of = (row: number, side: "one" | "two"): number[] => turns.map((turn) => turn[row]![side]);
   return {
     caption:
-      `The trial of \`npm start\` with ${count(nodes)} nodes and further flags, on WASM.\n` +
+      `The trial of \`npm start\` with ${count(nodes)} nodes and further flags, on WASM. A preset has its own loss.\n` +
       `Seconds for the first trial of a process, without set-up (${runsText(pairs)}).`,
     head: ["flags", "one worker", "two workers", "one worker / two", "one worker / the first row"],
     rows: NETWORKS.map((flags, row) => [
