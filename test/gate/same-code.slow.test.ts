@@ -40,12 +40,14 @@ const FILES: Readonly<Record<string, string>> = {
     export function clamp(value, most = 64) { /* a note */ const least = 0; return Math.max(least, Math.min(value, most)); }
     export function onlyForReports() { return 7; }`,
   "src/library/set.ts": `
-    const LIMIT = 30;
+    const LIMIT = [30];
+    const LARGE = 2 ** 8;
     export class IdSet {
       fill() { return 10; }
       has(id) {
         if (id < 0) { throw new Error("40"); }
         if (id > 0) this.last = 50;
+        if (id > LARGE) return id;
         if (!id) return id === 0 ? 60 : 20;
         return 70;
       }
@@ -251,18 +253,24 @@ it("compares a module with indirect calls as a whole", async () => {
   expect(digests!.base).not.toBe(digests!.head);
 });
 
+const NAMED = ["src/library/set.ts"];
+
 it.each([
-  ["a timed method", "20", []],
-  ["a method that only prepares", "10", ["src/library/set.ts"]],
-  ["an error's message", "40", []],
-  ["an unused branch of a timed method", "50", ["src/library/set.ts"]],
-  ["an unused branch of an expression", "60", ["src/library/set.ts"]],
-  ["the code after an early return", "70", ["src/library/set.ts"]],
-  ["a constant of a method that never runs", "30", ["src/library/set.ts"]],
-])("tells whether an edit of %s has run", async (_, from, expected) => {
+  ["a timed method", "20", "99", []],
+  ["a method that only prepares", "10", "99", NAMED],
+  ["an error's message", "40", "99", []],
+  ["an unused branch of a timed method", "50", "99", NAMED],
+  ["an unused branch of an expression", "60", "99", NAMED],
+  ["the code after an early return", "70", "99", NAMED],
+  ["a constant of a method that never runs", "30", "99", NAMED],
+  ["a limit that a timed method only compares with", "2 ** 8", "2 ** 9", NAMED],
+  ["a timed method, to use a new constant", /(export[^]*)20/, "const MORE = 99; $1 MORE", []],
+  ["an unused branch, which now works twice", "this.last = 50;", "{ $& $& }", NAMED],
+  ["a timed method, which loses an unused shortcut", "if (id > 0) this.last = 50;", "", NAMED],
+])("tells whether an edit of %s has run", async (_, from, to, expected) => {
   const roots = await Promise.all([
     (original ??= built({})),
-    built(edit("src/library/set.ts", from, "99")),
+    built(edit("src/library/set.ts", from, to)),
   ]);
   const [base, head] = roots.map((root) => ({
     root,

@@ -13,6 +13,8 @@ export interface BuiltStatement {
   /** Covers its code, and the constants and globals that it uses. */
   readonly digest: string;
   readonly hasRun: boolean;
+  /** Set for a numeric constant at the top level. It never counts as run: it may be a limit that no benchmark reaches. */
+  readonly isNumber?: true;
 }
 
 /** V8's block coverage of one script in one call. An inner range follows its outer one, and overrides it. */
@@ -20,6 +22,8 @@ export type Coverage = readonly Profiler.CoverageRange[];
 
 /** The scripts that benchmarks can load. Those for browsers are minified copies. */
 const SCRIPTS = ["dist/{chunks,workers}/*.js", "dist/{backend,library}-ts.js"];
+/** A declaration such as `var MARKED_NODES = 2 ** 22;`. */
+const NUMBER = /^(var|const) \w+ = [\dA-Z_e .+*/<()-]+;$/;
 
 /** @param coverages for each built script, those of all timed calls */
 export function statementsOf(
@@ -33,13 +37,16 @@ export function statementsOf(
     const text = readFileSync(file, "utf8");
     if (!sources.some((source) => text.includes(`// ${source}\n`))) return [];
     const units = Bundle.of(file).units.filter(({ source }) => sources.includes(source.path));
-    return units.flatMap((unit) =>
-      statementsIn(unit.node).map((node) => ({
-        source: unit.source.path,
+    return units.flatMap((unit): BuiltStatement[] => {
+      const source = unit.source.path;
+      if (NUMBER.test(text.slice(unit.node.start, unit.node.end)))
+        return [{ source, digest: unit.shape.digest, hasRun: false, isNumber: true }];
+      return statementsIn(unit.node).map((node) => ({
+        source,
         digest: digestOf(node, unit),
         hasRun: (coverages.get(file) ?? []).some((coverage) => covers(coverage, node)),
-      })),
-    );
+      }));
+    });
   });
 }
 
