@@ -25,18 +25,19 @@ it("covers every path of the engine", async () => {
   expect(paths).toEqual(["round mailbox", "round bits", "event mailbox", "event contacts"]);
 });
 
-it("covers batches over connections, a fault with packed messages, whole messages in rounds, and shared views", async () => {
+it("covers batches over connections, a fault with packed messages, whole messages in rounds, shared views, regions, and a stored graph", async () => {
   const scenarios = conditionBenches.map(({ scenario }) =>
     scenarioOf({ ...scenario, observe: false }),
   );
   const plans = (await Promise.all(scenarios)).map(planTrial);
-  expect(plans.map(isPacked)).toEqual([false, true, false, true, false]);
+  expect(plans.map(isPacked)).toEqual([false, true, false, true, false, false]);
   expect(plans).toMatchObject([
     { posts: { isStaged: true }, environment: { connections: { recovers: true } } },
     { environment: { mortal: true } },
     { path: "mailbox", clock: { kind: "round" } },
     { overlay: { protocol: "cyclon" }, fields: { overlayWindow: { type: "u32" } } },
     { posts: { isStaged: true }, clock: { kind: "event" } },
+    { graph: true },
   ]);
 });
 
