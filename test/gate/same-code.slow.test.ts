@@ -8,6 +8,7 @@ import { afterAll, expect, it } from "vitest";
 import { kernelBenches, trialBenches } from "../../bench/kernels/suite.js";
 import type { VariantSource } from "../../src/gate/tasks/processes/messages.js";
 import { digestPrograms } from "../../src/gate/measures/same/pair.js";
+import { usageRows } from "../../src/gate/measures/usage/pair.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { encloseBundle } from "../../src/simulator/compile/enclose.js";
 import { isFull, sample } from "../sample.js";
@@ -253,6 +254,15 @@ it("compares a module with indirect calls as a whole", async () => {
   expect(digests!.base).not.toBe(digests!.head);
 });
 
+async function afterLibraryEdit(from: string | RegExp, to: string) {
+  const sourceIn = (root: string) => ({ root, bench: "push", variant: "ts", smallest: true });
+  const [base, head] = await Promise.all([
+    (original ??= built({})),
+    built(edit("src/library/set.ts", from, to)),
+  ]);
+  return { base: sourceIn(base), head: sourceIn(head) };
+}
+
 const NAMED = ["src/library/set.ts"];
 
 it.each([
@@ -268,18 +278,26 @@ it.each([
   ["an unused branch, which now works twice", "this.last = 50;", "{ $& $& }", NAMED],
   ["a timed method, which loses an unused shortcut", "if (id > 0) this.last = 50;", "", NAMED],
 ])("tells whether an edit of %s has run", async (_, from, to, expected) => {
-  const roots = await Promise.all([
-    (original ??= built({})),
-    built(edit("src/library/set.ts", from, to)),
-  ]);
-  const [base, head] = roots.map((root) => ({
-    root,
-    bench: "push",
-    variant: "ts",
-    smallest: true,
-  }));
-  const { unrun } = await digestPrograms([{ base: base!, head: head! }], signal);
+  const { unrun } = await digestPrograms([await afterLibraryEdit(from, to)], signal);
   expect(unrun).toEqual(expected);
+});
+
+it("finds a leak in a class of the library", async () => {
+  const pair = await afterLibraryEdit(
+    "return id === 0",
+    "return (globalThis.seen ??= []).push(id) && id === 0",
+  );
+  expect((await digestPrograms([pair], signal)).runsEdits).toEqual([true]);
+  const targets = [{ id: "push/ts", scope: "call", floor: 0.02, ...pair }] as const;
+  const metrics = ["retained"] as const;
+  const rows = await usageRows({
+    targets,
+    metrics,
+    isJudged: true,
+    signal,
+    onRow: () => undefined,
+  });
+  expect(rows).toMatchObject([{ metric: "retained", verdict: { state: "regressed" } }]);
 });
 
 const own = { root: packageRoot, variant: "wasm", smallest: true };

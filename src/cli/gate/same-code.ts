@@ -49,15 +49,17 @@ export async function compareCode(
       return { digests: [] };
     });
   });
-  const { digests, growths = [], editedModels = [], unrun = [] } = compared;
+  const { digests, growths = [], runsEdits = [], editedModels = [], unrun = [] } = compared;
   const withCode = targets.map((target, at): Target => {
     const code = digests[at];
     const firstGrowth = code && target.head.isTrial === true ? (growths[at] ?? 0) : 0;
     const isAtRisk =
       editedModels.includes(modelOfBench(target.head) ?? "") ||
       firstGrowth > Math.log1p(target.floor);
+    const mayLeak = runsEdits[at] && target.head.isTrial !== true && !isSameCode({ code });
     return {
       ...target,
+      ...(mayLeak && { mayLeak }),
       ...(firstGrowth !== 0 && { firstGrowth }),
       ...(code && { known: { ...target.known, code } }),
       ...(isAtRisk && { isOptional: false }),

@@ -14,7 +14,7 @@ import { post } from "../count/scripts.js";
 import type { VariantSource } from "../../tasks/processes/messages.js";
 import { openVariant } from "../../tasks/processes/variants.js";
 import type { EditedSources } from "./edits.js";
-import { statementsOf, type Coverage } from "./statements.js";
+import { hasRunAny, statementsOf, type Coverage } from "./statements.js";
 import { ALL_PROTOCOLS, type DigestReply, type DigestRequest } from "./pair.js";
 import { Programs, type Observed } from "./program.js";
 import { WasmWatch } from "./wasm-watch.js";
@@ -75,7 +75,9 @@ async function digestAll(request: DigestRequest): Promise<DigestReply> {
       : `${programs?.digest(observed, subject) ?? filesDigest(observed)}-${sha256(result, 8)}`,
   );
   const steps = runs.map(({ observed }) => observed?.timedSteps ?? 0);
-  return { digests, steps, statements: statementsOf(root, edits.scripts, observer.coverages) };
+  const runsEdits = runs.map(({ observed }) => hasRunAny(edits.scripts, observed?.ran ?? []));
+  const statements = statementsOf(root, edits.scripts, observer.coverages);
+  return { digests, steps, runsEdits, statements };
 }
 
 interface Kind {

@@ -50,6 +50,19 @@ export function statementsOf(
   });
 }
 
+/**
+ * Whether any function of these sources has run.
+ * @param ran the offsets of the functions that ran, for each built script
+ */
+export function hasRunAny(
+  sources: readonly string[],
+  ran: Iterable<readonly [file: string, offsets: readonly number[]]>,
+): boolean {
+  if (sources.length === 0) return false;
+  const units = [...ran].flatMap(([file, offsets]) => Bundle.of(file).unitsAt(offsets));
+  return units.some(({ source }) => sources.includes(source.path));
+}
+
 function covers(coverage: Coverage, node: SyntaxNode): boolean {
   const { start } = "params" in node ? node.body : node;
   const innermost = coverage.findLast((one) => one.startOffset <= start && start < one.endOffset);

@@ -4,7 +4,7 @@
  * task and metric.
  */
 import type { TimingRow } from "../../../records/timing/record.js";
-import { USAGE_NAMES, type UsageName } from "../../../records/timing/usage.js";
+import { USAGE_NAMES, type TaskUsageName, type UsageName } from "../../../records/timing/usage.js";
 import { inOneProcess } from "../count/process.js";
 import type { Target } from "../timing/row.js";
 import type { Usage, UsageRequest } from "./messages.js";
@@ -25,6 +25,8 @@ export interface UsagePlan {
    * ("advisory"), and only proven changes and likely leaks get a row.
    */
   readonly isJudged: boolean;
+  /** The figures to decide, by default all. */
+  readonly metrics?: readonly TaskUsageName[];
   /** Aborting ends the processes. Metrics that are undecided by then are inconclusive. */
   readonly signal: AbortSignal;
   /** Reports progress: the task `id` has finished a round, counted from 1. */
@@ -44,6 +46,7 @@ const HINT_CALLS_GROWTH = 8;
 
 interface Task {
   readonly target: Target;
+  readonly metrics: readonly TaskUsageName[];
   readonly rounds: UsageRound[];
   /** Further rounds that measured only the load time. It is the noisiest metric, but needs only the first call. */
   readonly loadRounds: UsageRound[];
@@ -56,6 +59,7 @@ interface Task {
 export async function usageRows(plan: UsagePlan): Promise<readonly TimingRow[]> {
   const tasks = plan.targets.map((target): Task => ({
     target,
+    metrics: plan.metrics ?? USAGE_NAMES,
     rounds: [],
     loadRounds: [],
     problem: null,
@@ -65,7 +69,7 @@ export async function usageRows(plan: UsagePlan): Promise<readonly TimingRow[]> 
   for (const task of hinted) task.usualRounds = [...task.rounds];
   if (hinted.length > 0) await runRounds(tasks, plan);
   return tasks.flatMap((task) => {
-    const rows = USAGE_NAMES.map((name) => rowOf(task, name, plan));
+    const rows = task.metrics.map((name) => rowOf(task, name, plan));
     const isNotable = ({ metric, verdict: { state } }: TimingRow): boolean =>
       state === "advisory" ||
       state === "improved" ||
@@ -107,7 +111,7 @@ function openMetrics(task: Task): readonly UsageName[] {
     return goesOn ? ["retained"] : [];
   }
   if (rounds.length + loadRounds.length >= ROUNDS_MAX) return [];
-  return USAGE_NAMES.filter((name) => isOpen(name) && !(isHinted && name === "retained"));
+  return task.metrics.filter((name) => isOpen(name) && !(isHinted && name === "retained"));
 }
 
 const isUndecided = (task: Task): boolean => openMetrics(task).length > 0;
