@@ -41,3 +41,8 @@ it.for([
   });
   expect([status, stdout, stderr]).toEqual([code, output, expect.stringMatching(message)]);
 });
+
+it("follows no dependency's install script, which would get the pinned Node first", () => {
+  const manifest = readFileSync(join(import.meta.dirname, "../package.json"), "utf8");
+  expect(JSON.parse(manifest)).toHaveProperty("allowScripts", { esbuild: false });
+});
