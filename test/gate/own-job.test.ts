@@ -1,6 +1,8 @@
 /** The session of hearsay's own job, with simulated trials: optional models, and what a trial costs besides its rounds. */
 import { expect, it } from "vitest";
 import { modelBenches } from "../../bench/kernels/rounds.js";
+import type { Context, Watched } from "../../src/cli/frame/context.js";
+import { withProfiles } from "../../src/cli/gate/profile.js";
 import type { RoundResult } from "../../src/gate/measures/timing/round.js";
 import { emptyRow, pairOf, type Target } from "../../src/gate/measures/timing/row.js";
 import { measureSession } from "../../src/gate/measures/timing/session.js";
@@ -143,6 +145,23 @@ it.each([
     expect([ending, rows[0]!.rounds.length]).toEqual([outcome, rounds]);
   },
 );
+
+it("profiles a slower trial, but none that the budget left undecided", async () => {
+  const { rows } = await job(["models/slower"], null);
+  const undecided = (await job(["rounds/large"], 2.5 * ROUND_MS)).rows[0]!;
+  expect([undecided.verdict.state, undecided.rounds.length > 0]).toEqual(["inconclusive", true]);
+  const profiled: string[] = [];
+  const profileVariants = (variants: { name: string }[]) => {
+    profiled.push(...variants.map(({ name }) => name));
+    return Promise.resolve(variants.map(() => "no profile"));
+  };
+  const context = { sampler: () => Promise.resolve({ profileVariants }) } as unknown as Context;
+  const watched = { signal: AbortSignal.abort() } as Watched;
+  const kernel = { ...targetOf("kernel"), ...pairOf({ root: "", bench: "kernel" }, "ts", "ts") };
+  const targets = [targetOf("models/slower"), targetOf("rounds/large"), kernel];
+  await withProfiles([rows[0]!, undecided], targets, "", [context, watched]);
+  expect(profiled).toEqual(["models/slower.base", "models/slower.head"]);
+});
 
 it("names the changed code that no row has run", () => {
   const { header, rows } = randomRecord([]);
