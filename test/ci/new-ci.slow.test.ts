@@ -111,6 +111,21 @@ describe("GitHub", () => {
     },
   );
 
+  it("fetches the Git LFS files of both commits before the project's code runs", async () => {
+    const files = { ...NPM, "data/.gitattributes": "*.txt filter=lfs" };
+    const workflow = generate("github", files).workflow("hearsay");
+    expect(workflow.jobs["hearsay"]!.steps![0]!.with).toMatchObject({ lfs: true });
+    expect(generate("github", NPM).read(".github/workflows/hearsay.yml")).not.toContain("lfs");
+    const { world, calls } = await worldOf(files, { stubCode: 0 });
+    const note = `echo "lfs $* with $(git config --get-regexp extraheader)" >> "${world.folder}/calls"`;
+    writeProgram(join(world.folder, "bin"), "git-lfs", note);
+    expect(await results(world, workflow)).toMatchObject({ hearsay: "success" });
+    expect(calls()).toMatch(/^lfs fetch origin \w{40} with http.*Authorization: basic \S+\nnpm ci/);
+    expect(generate("gitlab", files).read(".gitlab/hearsay.yml")).toContain(
+      'lfs fetch origin HEAD "$base"',
+    );
+  });
+
   it("replaces an old verdict when nothing was measured", async () => {
     const { world, calls } = await worldOf(NPM, { stubCode: 2 });
     const withComment = { ...world, env: { ...world.env, OLD: "41" } };

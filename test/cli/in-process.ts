@@ -47,7 +47,7 @@ export async function hearsayHere(
   if (cwd !== undefined) process.chdir(cwd);
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
   try {
-    const code = await main(args, { environment, ...host });
+    const code = await main(args, { environment, canAsk: () => false, ...host });
     return { code, ...texts };
   } finally {
     Object.assign(process.stdout, { isTTY, columns: width });

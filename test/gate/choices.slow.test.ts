@@ -47,8 +47,6 @@ it("adds the scripts' files with their arguments, repeats no row, and only warns
     "src/a.js",
     "size",
   );
-  // Elsewhere keys.bench.js is left out, since its runner has an argument.
-  repository.env["CI"] = "true";
   const { code, record, stderr } = await repository.gate(...COUNT);
   const ids = record.rows.filter(({ kind }) => kind === "count").map(({ id }) => id);
   expect([code, ids]).toEqual([1, ["bench/keys/k/keys", "bench/main/run"]]);

@@ -1,12 +1,15 @@
 /** Generates projects whose benchmarks and install scripts log their name and the setting that they were given. */
 import { Random } from "../random.js";
+import { sending } from "./log-server.js";
 import type { Files } from "./repository.js";
 
 export const FILE = "bench/users.bench.js";
 
-const log = (name: string): string =>
-  `process.getBuiltinModule("node:fs").appendFileSync(process.env.RUN_LOG,
-    "${name} " + (process.env.DB ?? process.argv.find((word) => /^(test|prod)$/.test(word)) ?? "default") + "\\n");\n`;
+const SETTING =
+  '(process.env.DB ?? process.argv.find((word) => /^(test|prod)$/.test(word)) ?? "default")';
+/** The benchmark logs through a server, as if it used a database. */
+const USERS = `await ${sending(`"users " + ${SETTING}`)};\n`;
+const SEEDS = `process.getBuiltinModule("node:fs").appendFileSync(process.env.RUN_LOG, "seed " + ${SETTING} + "\\n");\n`;
 
 /** The tasks are only declared, so that the project's own command ends at once. */
 const TOOLS = {
@@ -147,9 +150,9 @@ export function commitsOf(shape: Shape): { base: Files; head: Files } {
     }),
   });
   const base = {
-    [FILE]: log("users") + TOOLS[tool],
+    [FILE]: USERS + TOOLS[tool],
     "local/package.json": '{ "name": "local", "version": "1.0.0" }',
-    "seed.js": log("seed"),
+    "seed.js": SEEDS,
     settings: `DB=${value}\n`,
     ...manifest(before),
     ...files,

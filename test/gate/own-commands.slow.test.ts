@@ -7,6 +7,7 @@ import { packageRoot } from "../../src/shared/artifacts.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { sample, testSeed } from "../sample.js";
 import { commitsOf, FILE, shapesOf, type Shape } from "./generated-projects.js";
+import { logServer } from "./log-server.js";
 import { Repository } from "./repository.js";
 
 const GATE = ["gate", "--base=HEAD~1", "--count", "--no-report"];
@@ -14,12 +15,13 @@ const GATE = ["gate", "--base=HEAD~1", "--count", "--no-report"];
 const DOTENV = '#!/bin/sh\nset -a; . "./$3"; shift 4; exec "$@"';
 
 /** Installs the project, and runs its own commands. */
-function projectOf(shape: Shape) {
+async function projectOf(shape: Shape) {
   const { manager, tool, script, hasPlainBench } = shape;
   const { base, head } = commitsOf(shape);
   const repository = new Repository(base);
   const packages = join(repository.folder, "node_modules");
   const log = (repository.env["RUN_LOG"] = join(emptyFolder(), "log"));
+  repository.env["LOG_PORT"] = await logServer(log);
   const PATH = process.env["PATH"]! + delimiter + join(packageRoot, "node_modules", ".bin");
   const run = (line: string, more = {}): void => {
     const env = {
@@ -57,7 +59,7 @@ it.for(sample(shapesOf(testSeed), 5))(
     const { manager, script, value, hasPlainBench } = shape;
     context.skip(process.platform === "win32", "the scripts need a POSIX shell");
     context.skip(spawnSync(manager, ["--version"]).status !== 0, `${manager} is not installed`);
-    const { repository, run, takeLog } = projectOf(shape);
+    const { repository, run, takeLog } = await projectOf(shape);
     const own = takeLog();
     expect(own).toContain(`users ${value}`);
 
@@ -73,9 +75,7 @@ it.for(sample(shapesOf(testSeed), 5))(
     // The first advice runs the file with its setting.
     expect(stderr).toContain(FILE);
     const [, flags, prefixed] =
-      /Pass (--script [\w:]+)|npx dotenv-cli -o -e \.env\.test -- npx hearsay gate (.*?)\. /.exec(
-        stderr,
-      )!;
+      /pass (--script [\w:]+)|export the settings.* pass (--suite \S+)/.exec(stderr)!;
     const hearsay = `"${process.execPath}" "${join(packageRoot, "dist/cli/main.js")}" ${GATE.join(" ")}`;
     run(
       flags

@@ -1,11 +1,13 @@
 /** One comparison of a base with a head, for gate, compare, bisect, calibrate and history. stages.ts says what each leaves out. */
+import { throwIfStopped } from "../../gate/tasks/processes/stops.js";
 import type { Context } from "../frame/context.js";
+import { withConsent, type Attempt } from "./consent.js";
 import { judge } from "./judging.js";
 import { list } from "./listing.js";
 import { optionsOf } from "./options.js";
 import { makePlan } from "./plan.js";
 import { startRecord, withJournal, type StoredTiming } from "./recording.js";
-import type { Request } from "./run.js";
+import type { ReadySides, Request } from "./run.js";
 import { partOfShard } from "./targets.js";
 import { time } from "./timing.js";
 import { count } from "./counting.js";
@@ -15,19 +17,44 @@ import { check } from "./checking.js";
 export async function runComparison(request: Request, context: Context): Promise<StoredTiming> {
   const { flags, plan: given } = request;
   const plan = typeof given === "string" ? await makePlan(flags, given, context) : given;
-  return request.withSides(plan, async (sides) => {
-    const run = await list(sides, optionsOf(request, sides, context), context);
-    try {
-      const shard = partOfShard(run.allTargets, run.scenarios, flags);
-      const counted = await count(shard.targets, run);
-      const checked = await check(counted, run);
-      const started = await startRecord(checked, shard.scenarios, run);
-      return await withJournal(started, run, async (recording) => {
-        const timed = await time(checked, recording, run);
-        return judge(timed, checked, recording, run);
-      });
-    } finally {
-      run.restore();
-    }
+  return request.withSides(plan, (ready) => {
+    const { suite = [], guarded, answers = new Map() } = ready.plan;
+    const roots = [ready.sides.head.root, ready.sides.base.root];
+    const { signal } = ready.built ?? {};
+    const files = { suite, guarded, answers, roots, flags, signal, naming: "pass --suite" };
+    return withConsent(files, context, (attempt) =>
+      compare(request, sidesFor(attempt, ready), context),
+    );
   });
+}
+
+/** The plan loses the files that were stopped, and the budget does not count the wait for an answer. */
+function sidesFor({ suite, leftOut, guards, waitedMs }: Attempt, ready: ReadySides): ReadySides {
+  const { plan, start } = ready;
+  const rest = leftOut.length > 0 && {
+    suite,
+    added: plan.added.filter((file) => suite.includes(file)),
+    leftOut: [...leftOut, ...plan.leftOut],
+    chosen: plan.chosen && { ...plan.chosen, suites: [...suite] },
+  };
+  return { ...ready, guards, start: start + waitedMs, plan: { ...plan, ...rest } };
+}
+
+async function compare(request: Request, sides: ReadySides, context: Context) {
+  const run = await list(sides, optionsOf(request, sides, context), context);
+  try {
+    const shard = partOfShard(run.allTargets, run.scenarios, request.flags);
+    const counted = await count(shard.targets, run);
+    throwIfStopped();
+    const checked = await check(counted, run);
+    throwIfStopped();
+    const started = await startRecord(checked, shard.scenarios, run);
+    return await withJournal(started, run, async (recording) => {
+      const timed = await time(checked, recording, run);
+      throwIfStopped();
+      return judge(timed, checked, recording, run);
+    });
+  } finally {
+    run.restore();
+  }
 }

@@ -49,8 +49,11 @@ export async function list(ready: ReadySides, options: Options, context: Context
   return { ...ready, ...found, options, context, scripts, restore: () => aligned?.restore() };
 }
 
-function scriptsOf({ plan, built }: ReadySides, { script, nodeFlag }: Options): Run["scripts"] {
+function scriptsOf(
+  { plan, built, guards }: ReadySides,
+  { script, nodeFlag }: Options,
+): Run["scripts"] {
   const { build, isChosen, mayBuild = false } = built ?? {};
   const chosen = isChosen && build ? { ...plan.chosen, build } : plan.chosen;
-  return { script, nodeFlag, build, mayBuild, chosen, added: plan.added, guarded: plan.guarded };
+  return { script, nodeFlag, build, mayBuild, chosen, added: plan.added, guards };
 }

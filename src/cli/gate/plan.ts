@@ -7,22 +7,15 @@ import { SCENARIO_FILE } from "../../gate/project/simulated-files.js";
 import { isOwnRepository, scriptsIn, selectBenchFiles } from "../../gate/tasks/suites/find.js";
 import { sourceFiles } from "../../gate/project/git.js";
 import { reachedScripts } from "../../gate/project/scripts/build-inputs.js";
-import {
-  NO_KNOWN_START,
-  planOf,
-  planText,
-  withKnownStarts,
-  type Listing,
-  type Plan,
-} from "../../gate/project/scripts/plan.js";
+import { planOf, planText, type Listing, type Plan } from "../../gate/project/scripts/plan.js";
 import { plannedInstallScripts } from "../../gate/project/scripts/install-scripts.js";
-import { leftOutLines } from "../../gate/project/scripts/left-out.js";
-import { LoadFailure } from "../../gate/tasks/suites/list.js";
+import { leftOutLines, NO_FILE_LEFT } from "../../gate/project/scripts/left-out.js";
 import { missingManager } from "../../gate/project/scripts/manager.js";
 import { OTHER_TOOL_ADVICE } from "../../gate/project/tools.js";
 import { commandText } from "../../report/command-text.js";
 import { printable } from "../../report/escape.js";
 import type { Context } from "../frame/context.js";
+import type { Answers } from "./consent.js";
 import { checkTimingFlags, type TimingFlags } from "./timing-flags.js";
 
 export interface RunPlan extends Pick<Plan, "added" | "automatic" | "guarded" | "leftOut"> {
@@ -30,6 +23,8 @@ export interface RunPlan extends Pick<Plan, "added" | "automatic" | "guarded" | 
   readonly suite?: readonly string[] | undefined;
   /** What hearsay has chosen in place of --suite. */
   readonly chosen?: TimingHeader["chosen"];
+  /** What the user has said about the guarded files so far. */
+  readonly answers?: Answers;
 }
 
 /** The plan for hearsay's own benchmarks. */
@@ -56,7 +51,7 @@ export async function makePlan(
     listing?.named.length === 0 &&
     (typeof flags.build === "string" || ownProtocols(root).length > 0);
   if (listing && suite.length === 0 && !mayHaveProtocols()) {
-    if (refusal === null && leftOut.length > 0) throw new InputError(NO_KNOWN_START);
+    if (refusal === null && leftOut.length > 0) throw new InputError(NO_FILE_LEFT);
     const where = head === WORKING_TREE ? "the working tree" : `commit ${head.slice(0, 12)}`;
     throw new InputError(
       refusal ??
@@ -74,6 +69,7 @@ export async function makePlan(
     added,
     automatic,
     guarded,
+    answers: new Map(),
     leftOut,
     ...(isChosen && { chosen: { suites: [...suite] } }),
   };
@@ -95,30 +91,6 @@ export function withBuiltProtocols(plan: RunPlan, root: string): RunPlan {
   return isGuessed && ownProtocols(root).length > 0
     ? { ...BUILT_IN, suite: [], automatic: plan.automatic }
     : plan;
-}
-
-/**
- * The plan was made in the user's folder. A commit may start a file in another way, and a build may have added the file.
- * @throws LoadFailure if no file is left
- */
-export function planForCommits(
-  plan: RunPlan,
-  roots: readonly string[],
-  flags: TimingFlags,
-  context: Context,
-): RunPlan {
-  const given = { ...plan, suite: plan.suite ?? [] };
-  const known = roots.reduce((rest, root) => withKnownStarts(root, rest, flags), given);
-  const unknown = known.leftOut.filter((each) => !plan.leftOut.includes(each));
-  if (unknown.length === 0) return plan;
-  const inCommit = unknown.map((each) => ({ ...each, cause: `in a commit, ${each.cause}` }));
-  for (const line of leftOutLines(inCommit)) context.stderr.write(`  ${printable(line)}\n`);
-  if (known.suite.length === 0) throw new LoadFailure(NO_KNOWN_START);
-  return {
-    ...known,
-    leftOut: [...inCommit, ...plan.leftOut],
-    chosen: { suites: [...known.suite] },
-  };
 }
 
 /** The present command with this --build, and with a package manager that the build would lack. */

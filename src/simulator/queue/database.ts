@@ -148,9 +148,11 @@ async function newBoss(options: ConstructorOptions): Promise<PgBoss> {
   const { PgBoss: Boss } = await import("pg-boss").catch(() => {
     throw new InputError("--queue needs the packages pg-boss and pg: npm install pg-boss pg");
   });
-  // Earlier versions have no export of this name.
-  if (Boss === undefined) {
-    throw new InputError("--queue needs pg-boss 12 or newer: npm install pg-boss@12");
+  // Versions before 12 have no export of this name. Early ones of 12 lack the heartbeats that find a dead runner.
+  if (Boss === undefined || !("getInstances" in Boss.prototype)) {
+    throw new InputError(
+      "the installed pg-boss is too old for --queue, which is tested with 12.38: npm install pg-boss@12.38",
+    );
   }
   return new Boss({ ...options, schema: SCHEMA });
 }

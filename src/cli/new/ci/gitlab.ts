@@ -24,6 +24,11 @@ const REFUSE_TOKEN = `if [ -n "\${HEARSAY_GITLAB_TOKEN:-}" ]; then
   exit 2
 fi`;
 
+/** The runner fetches only the head's files, and in another container. */
+const FETCH_LFS = `git lfs version || { apt-get update -qq && apt-get install -y -qq git-lfs; }
+git lfs fetch origin HEAD "$base"
+`;
+
 export function gitlabFile(project: Project): CiFile {
   return includedFile(
     project,
@@ -140,7 +145,7 @@ if ! git rev-parse --verify --quiet --end-of-options "$base^{commit}" > /dev/nul
   echo "The base $base is not in this clone: set GIT_DEPTH to 0."
   exit 2
 fi
-${gate}`;
+${project.usesLfs ? FETCH_LFS : ""}${gate}`;
 }
 
 function commentJob(project: Project): string {

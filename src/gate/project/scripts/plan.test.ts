@@ -3,8 +3,10 @@ import { dirname, join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { emptyFolder } from "../../../../test/cli/hearsay.js";
 import { commitsOf, FILE, shapesOf } from "../../../../test/gate/generated-projects.js";
+import { differenceOf } from "./difference.js";
 import { lacksOwnCode } from "./missing.js";
 import { obstacleTo, planOf } from "./plan.js";
+import { unknownStart } from "./unknown.js";
 
 type Files = Readonly<Record<string, string | object>>;
 
@@ -22,7 +24,8 @@ function planFor(files: Files, script?: string) {
   vi.stubEnv("PATH", join(root, "bin"));
   const listed = Object.keys(files);
   const named = listed.filter((file) => file.includes(".bench."));
-  return { root, ...planOf(root, { script }, { listed, named, scenarios: [] }) };
+  const plan = planOf(root, { script }, { listed, named, scenarios: [] });
+  return { root, ...plan, differences: differenceOf(plan.guarded, root, [], { script }) };
 }
 
 const scripts = (all: object, fields = {}): Files => ({
@@ -86,14 +89,18 @@ const FOLLOWED = ["variable", "export", "env file", "argument", "preload", "proj
 
 // Only loading finds the setting of a shared configuration.
 it.each(shapesOf(1).filter(({ way }) => way !== "shared configuration"))(
-  "plans a file only with its settings, except in CI: %j",
+  "plans a file, and outside CI knows whether it gets its settings: %j",
   (shape) => {
-    const suites = ["", "true"].map((value) => {
+    const plans = ["", "true"].map((value) => {
       vi.stubEnv("CI", value);
-      return planFor(commitsOf(shape).base).suite;
+      const { suite, differences } = planFor(commitsOf(shape).base);
+      return [suite, differences.has(FILE)];
     });
     const isFollowed = /^bench(mark)?$/.test(shape.script) && FOLLOWED.includes(shape.way);
-    expect(suites).toEqual([isFollowed || shape.hasPlainBench ? [FILE] : [], [FILE]]);
+    expect(plans).toEqual([
+      [[FILE], !isFollowed && !shape.hasPlainBench],
+      [[FILE], false],
+    ]);
   },
 );
 
@@ -147,8 +154,11 @@ it.each<[boolean, object, Files?]>([
   ],
 ])("whether it understands the start of a file: %s for %j, %j", (isKnown, all, files = {}) => {
   vi.stubEnv("CI", "");
-  const { suite, leftOut } = planFor({ "bench/a.bench.js": TASK, ...scripts(all), ...files });
-  expect([suite.length, leftOut.length]).toEqual(isKnown ? [1, 0] : [0, 1]);
+  const { root, suite } = planFor({ "bench/a.bench.js": TASK, ...scripts(all), ...files });
+  expect([suite, unknownStart(root, suite[0]!, {}) === null]).toEqual([
+    ["bench/a.bench.js"],
+    isKnown,
+  ]);
 });
 
 it.each([
@@ -157,47 +167,33 @@ it.each([
   ['process.argv.push("test");', 0],
   ["execSync(`node ${file} --test`);", 0],
   ["start(); // in any env", 1],
-])("after a runner's %s, plans %i files", (line, count) => {
+])("after a runner's %s, %i files start as usual", (line, count) => {
   vi.stubEnv("CI", "");
-  const { suite } = planFor({
+  const { suite, differences } = planFor({
     ...scripts({ bench: "node bench/all.js" }),
     "bench/all.js": `${line}\nawait import("./a.bench.js");`,
     "bench/a.bench.js": `import { db } from "../db.js";\n${TASK}`,
     "db.js": "",
   });
-  expect(suite).toHaveLength(count);
+  expect([suite.length, suite.length - differences.size]).toEqual([1, count]);
 });
 
-it.each<Files>([
-  { "a.bench.js": TASK, ...scripts({ bench: "node -r dotenv/config a.bench.js" }) },
-  {
-    "a.bench.js": 'import "vitest";',
-    "vitest.config.js": 'export default { test: { setupFiles: "./a.js" } };',
-    "a.js": 'import "dotenv/config";',
-    "node_modules/vite/package.json": {},
-    "node_modules/vite/dist/node/module-runner.js": "",
-  },
-])("leaves a file out if a commit lacks the env file of its set-up: %j", (files) => {
-  vi.stubEnv("CI", "");
-  const own = planFor({ ...files, ".env": "" });
-  const cwd = vi.spyOn(process, "cwd").mockReturnValue(own.root);
-  const causes = [{ ...files, ".env": "" }, files].map((each) => planFor(each).leftOut[0]?.cause);
-  cwd.mockRestore();
-  expect(causes).toEqual([undefined, "its set-up would lack your .env"]);
-});
+const FLAGGED = { bench: `DB=test node --expose-gc bench/a.bench.js` };
 
-it.each([
-  [".env.test.local", "VITE_DB=test", 0],
-  [".env.test.local", "DB=test", 1],
-  [".env.production", "VITE_DB=prod", 1],
-])("if a commit lacks %s with %s, plans %i Vitest files", (name, text, count) => {
-  vi.stubEnv("CI", "");
-  const files = { "a.bench.js": 'import "vitest";' };
-  const own = planFor({ ...files, [name]: text });
-  const cwd = vi.spyOn(process, "cwd").mockReturnValue(own.root);
-  const { suite } = planFor(files);
-  cwd.mockRestore();
-  expect(suite).toHaveLength(count);
+it.each<[object, object, RegExp | undefined]>([
+  [FLAGGED, FLAGGED, undefined],
+  [FLAGGED, { bench: RUN }, /other settings/],
+  [{ bench: `${RUN} test` }, { bench: RUN }, /other settings/],
+  [{ bench: RUN }, { bench: "sh bench.sh" }, /could not be followed/],
+  [{ bench: "node bench/b.bench.js" }, {}, /none of your scripts/],
+  [{ bench: "hearsay gate" }, {}, undefined],
+  [{ test: "vitest" }, {}, undefined],
+])("with the user's scripts %j and the commits' %j, the difference is %s", (own, old, cause) => {
+  const [user, ...commits] = [own, old, old].map(
+    (all) => planFor({ "bench/a.bench.js": TASK, "bench/b.bench.js": TASK, ...scripts(all) }).root,
+  );
+  const [difference] = differenceOf(["bench/a.bench.js"], user!, commits, {}).values();
+  expect(difference?.cause).toEqual(cause && expect.stringMatching(cause));
 });
 
 it.each([

@@ -4,17 +4,12 @@
  */
 import { join, parse, resolve } from "node:path";
 import { shown } from "../../../shared/check.js";
-import { isFile } from "../../../shared/paths.js";
-import { shellWord } from "../../../shared/shell.js";
 import { below } from "../folder.js";
-import { manifestIn, packageFoldersOnDisk, readingPackagesOnce } from "../manifests.js";
-import { isWasmInputs } from "../names.js";
-import { SCENARIO_FILE } from "../simulated-files.js";
+import { manifestIn, packageFoldersOnDisk, readOnce } from "../manifests.js";
 import { toolOf } from "../tools.js";
 import { startedFiles } from "./build-inputs.js";
 import { chooseScript, type Choice, type ScriptFlag } from "./choice.js";
 import { launchOf } from "./launch.js";
-import { remedyFor, type LeftOut } from "./left-out.js";
 import {
   changesVariables,
   commandsOfScript,
@@ -41,23 +36,19 @@ export interface StartFlags {
   readonly nodeFlag?: readonly string[] | undefined;
 }
 
-interface Search extends StartFlags {
-  /** For each file that a script starts with settings from a package beside it, the script's name. */
-  readonly startedBeside: ReadonlyMap<string, string>;
+/** What hearsay does not understand or apply of the file's start, or null. It quotes no part of a script. */
+export function unknownStart(root: string, suite: string, flags: StartFlags): string | null {
+  const file = resolve(root, suite);
+  const variable = flags.script !== false && managerVariableOf(file);
+  return variable && chooseScript(root, suite, undefined).candidates.length > 0
+    ? `hearsay does not set ${variable}`
+    : causeOf(root, file, flags);
 }
 
-/** The files whose start is not understood. A cause goes into records, so it quotes no part of a script. */
-export function unknownStarts(
-  root: string,
-  suites: readonly string[],
-  flags: StartFlags,
-): LeftOut[] {
-  if (suites.length === 0) return [];
-  const starts = packageFoldersOnDisk(root).flatMap((path) => startsOutside(join(root, path)));
-  const search = { ...flags, startedBeside: new Map(starts) };
-  return readingPackagesOnce(() =>
-    suites.flatMap((suite) => unknownStart(root, suite, search) ?? []),
-  );
+/** The name of a script that starts the file with settings from a package beside it. */
+function starterBeside(root: string, file: string): string | undefined {
+  const list = () => packageFoldersOnDisk(root).flatMap((path) => startsOutside(join(root, path)));
+  return readOnce(["started beside", root], () => new Map(list())).get(file);
 }
 
 function startsOutside(folder: string): [file: string, script: string][] {
@@ -72,29 +63,7 @@ function startsOutside(folder: string): [file: string, script: string][] {
     );
 }
 
-function unknownStart(root: string, suite: string, flags: Search): LeftOut | null {
-  const file = resolve(root, suite);
-  // Only hearsay starts the last two kinds.
-  if (!isFile(file) || isWasmInputs(suite) || SCENARIO_FILE.test(suite)) return null;
-  const variable = flags.script !== false && managerVariableOf(file);
-  if (variable && chooseScript(root, suite, undefined).candidates.length > 0) {
-    // The usual remedy fails here, because npx replaces the variable.
-    const remedy = `Set it and the script's other variables, which may protect your data, and run without npx: node_modules/.bin/hearsay gate --suite ${shellWord(suite)} --no-script`;
-    return { file: suite, cause: `hearsay does not set ${variable}`, remedy };
-  }
-  const cause = causeOf(root, file, flags);
-  if (cause === null) return null;
-  const names = new Set(
-    chooseScript(root, suite, undefined).candidates.map(({ script }) => script),
-  );
-  const safe = [...names]
-    .filter((script) => causeOf(root, file, { ...flags, script }) === null)
-    .map((script) => `--script ${shellWord(script)}`);
-  return { file: suite, cause, remedy: remedyFor(suite, safe) };
-}
-
-function causeOf(root: string, file: string, search: Search): string | null {
-  const { script, nodeFlag = [], startedBeside } = search;
+function causeOf(root: string, file: string, { script, nodeFlag = [] }: StartFlags): string | null {
   const choice = chooseScript(root, file, script);
   const { run, candidates } = choice;
   const lost = lostFileSetting(root, file, run);
@@ -122,7 +91,7 @@ function causeOf(root: string, file: string, search: Search): string | null {
       return `script ${name} has settings that apply only on request`;
   }
   const other =
-    otherStarter(root, file, choice, script) ?? (isChosen ? undefined : startedBeside.get(file));
+    otherStarter(root, file, choice, script) ?? (isChosen ? undefined : starterBeside(root, file));
   return other === undefined ? null : `script ${shown(other)} could not be followed`;
 }
 

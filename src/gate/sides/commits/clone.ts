@@ -7,6 +7,7 @@ import { existsSync } from "node:fs";
 import { cp, mkdir, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { git, gitList } from "../../project/git.js";
+import { fillPointers } from "./lfs.js";
 
 /** The parts of `.git` that are copied. The objects and the configuration are only referred to. */
 const COPIED_PARTS = ["info", "shallow"];
@@ -19,6 +20,7 @@ export async function checkOut(repository: string, target: string, commit: strin
   const readTree = ["read-tree", "-u", "--reset", "--no-recurse-submodules", hash];
   const places = { GIT_WORK_TREE: target, GIT_INDEX_FILE: join(target, ".git", "index") };
   await git(repository, ["-c", "core.splitIndex=false", ...readTree], places);
+  await fillPointers(repository, target);
 }
 
 /**

@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
-type Observer = (...args: unknown[]) => void;
+type Observer = (this: unknown, ...args: unknown[]) => void;
 
 /** Runs `before` ahead of each call of a method, where it exists. Properties such as `promisify.custom` stay. */
 export function interceptCalls(owner: object, name: string, before: Observer): void {
@@ -11,13 +11,25 @@ export function interceptCalls(owner: object, name: string, before: Observer): v
   if (typeof methods[name] !== "function") return;
   methods[name] = new Proxy(methods[name], {
     apply(method, self, args: unknown[]) {
-      before(...args);
+      before.apply(self, args);
       return Reflect.apply(method, self, args);
     },
   });
 }
 
-/** The same for a function of node:fs, in all its forms. */
+/** Runs `before` ahead of each construction of a class, or of a subclass. */
+export function interceptNew(owner: object, name: string, before: Observer): void {
+  const classes = owner as Record<string, new (...args: unknown[]) => object>;
+  if (typeof classes[name] !== "function") return;
+  classes[name] = new Proxy(classes[name], {
+    construct(target, args: unknown[], subclass) {
+      before(...args);
+      return Reflect.construct(target, args, subclass) as object;
+    },
+  });
+}
+
+/** Like `interceptCalls`, for a function of node:fs, in all its forms. */
 export function interceptFs(name: string, before: Observer): void {
   for (const owner of [fs, fs.promises]) {
     for (const form of [name, `${name}Sync`]) interceptCalls(owner, form, before);

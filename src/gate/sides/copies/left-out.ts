@@ -13,7 +13,16 @@ import type { SideGuard } from "./origins.js";
 export class NoRoom extends InputError {}
 
 export const ROOM_ADVICE = "free some space, or set TMPDIR to a folder on a larger disk";
-const READERS = ["access", "exists", "stat", "open", "readFile", "copyFile", "opendir", "readdir"];
+export const READERS = [
+  "access",
+  "exists",
+  "stat",
+  "open",
+  "readFile",
+  "copyFile",
+  "opendir",
+  "readdir",
+];
 
 const markerOf = (mirror: string): string => join(mirror, ".hearsay-needed");
 

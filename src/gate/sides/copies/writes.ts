@@ -6,7 +6,7 @@
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
-import { sep } from "node:path";
+import { isAbsolute, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { cacheFolder } from "../../../shared/cache-folder.js";
 import { below } from "../../project/folder.js";
@@ -49,12 +49,16 @@ const RECORDED_MAX = 1000;
 
 export const writes = {
   /**
-   * Limits the checks to paths whose text may lead to an original, unless the copy links to data. It is set while a
+   * Limits the checks to paths whose text may lead to an original or to `onOutside`, unless the copy links to data. It is set while a
    * benchmark is timed, because resolving a path takes microseconds.
    */
   isPaused: false,
   /** The paths outside the project that were written. */
   outside: new Set<string>(),
+  /** Called before a write outside the project and the temporary folder. */
+  onOutside: undefined as ((path: string) => void) | undefined,
+  /** Checks a write that does not go through node:fs, as if it were that call. */
+  check: undefined as ((call: string, target: unknown) => void) | undefined,
 };
 
 let isGuarding = false;
@@ -66,24 +70,30 @@ export function enterSide(root: string, guard?: SideGuard): void {
   isGuarding = true;
   Object.assign(process.env, guard.variables, { PWD: root });
   const { mirror, trees } = guard;
-  const check = writeChecker(guard);
+  const checkWrite = writeChecker(guard);
+  // `unnoted` keeps the guard's own file accesses out of the log of files that the benchmark has read.
+  const check = (call: string, target: unknown): void =>
+    inspection.unnoted(() => checkWrite(call, target));
+  writes.check = check;
   const canPause = !guard.hasLinkedData && trees.some(({ copy }) => isIn(copy, root));
   const copies = trees.map(({ copy }) => copy + sep);
   // A linked package runs in the original, so the paths that it derives from its own lead there.
   const originals = [mirror, ...trees.map(({ original }) => original)];
-  const mayReachOriginal = (target: unknown): boolean => {
+  const temporary = tmpdir() + sep;
+  const needsCheck = (target: unknown): boolean => {
     const text = target instanceof URL ? fileURLToPath(target) : String(target);
     if (WAY_OUT.test(text)) return true;
     const isBelow = (folder: string): boolean => text.startsWith(folder);
-    return originals.some(isBelow) && !copies.some(isBelow);
+    if (copies.some(isBelow)) return false;
+    const isElsewhere = writes.onOutside !== undefined && isAbsolute(text) && !isBelow(temporary);
+    return isElsewhere || originals.some(isBelow);
   };
   for (const [name, positions] of Object.entries(WRITERS)) {
     interceptFs(name, (...args) => {
       if (name === "open" && !isWriteMode(args[1])) return;
       for (const position of positions) {
-        if (writes.isPaused && canPause && !mayReachOriginal(args[position])) continue;
-        // `unnoted` keeps the guard's own file accesses out of the log of files that the benchmark has read.
-        inspection.unnoted(() => check(name, args[position]));
+        if (writes.isPaused && canPause && !needsCheck(args[position])) continue;
+        check(name, args[position]);
       }
     });
   }
@@ -111,7 +121,9 @@ function writeChecker({ mirror, trees }: SideGuard): (call: string, target: unkn
       const isTemporaryFile = isSubfolder(tree.original, temporary) && isIn(temporary, path);
       if (!isTemporaryFile) throw blockedWrite(path);
     }
-    if (!call.startsWith("mkd") && writes.outside.size < RECORDED_MAX) writes.outside.add(path);
+    if (call.startsWith("mkd")) return;
+    if (!isIn(temporary, path) && !IN_PACKAGE_CACHE.test(path)) writes.onOutside?.(path);
+    if (writes.outside.size < RECORDED_MAX) writes.outside.add(path);
   };
 }
 

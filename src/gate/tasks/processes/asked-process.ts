@@ -5,6 +5,7 @@ import { TrialFailure } from "../../../shared/errors.js";
 import { isolatedEnv } from "../../../shared/git-env.js";
 import { announceWarnings, type Warnings } from "../../../shared/step-findings.js";
 import { withOriginalPaths } from "../../sides/copies/origins.js";
+import { noteReach, Stopped, type Reach } from "./stops.js";
 
 /**
  * A request that takes longer counts as a hang. Even loading a thousand modules on a busy machine
@@ -52,14 +53,23 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
 
   constructor(child: ChildProcess) {
     this.#child = child;
-    child.on("message", (reply: Reply & { readonly warnings?: Warnings }) => {
-      if (reply.warnings !== undefined) announceWarnings(reply.warnings);
-      const waiting = this.#waiting;
-      this.#waiting = undefined;
-      if (reply.failure === undefined) waiting?.resolve(reply);
-      // The child runs working copies of the user's files, but the message should name the originals.
-      else waiting?.reject(new Error(withOriginalPaths(reply.failure)));
-    });
+    child.on(
+      "message",
+      (reply: Reply & { readonly warnings?: Warnings; readonly reach?: Reach }) => {
+        // The guard's message is no reply.
+        if (reply.reach !== undefined) {
+          noteReach(reply.reach);
+          if (reply.reach.isStopped) this.#end(new Stopped(reply.reach));
+          return;
+        }
+        if (reply.warnings !== undefined) announceWarnings(reply.warnings);
+        const waiting = this.#waiting;
+        this.#waiting = undefined;
+        if (reply.failure === undefined) waiting?.resolve(reply);
+        // The child runs working copies of the user's files, but the message should name the originals.
+        else waiting?.reject(new Error(withOriginalPaths(reply.failure)));
+      },
+    );
     child.on("error", (error) => this.#end(error));
     child.on("exit", (code, signal) => {
       const reason = `its process ended (${signal ?? `exit ${code}`})`;

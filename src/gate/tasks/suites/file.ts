@@ -19,12 +19,12 @@ import { isFile } from "../../../shared/paths.js";
 import { enterSide, writes } from "../../sides/copies/writes.js";
 import { inspection } from "../../project/inspection.js";
 import type { Listing, SuiteLoader } from "../processes/messages.js";
+import { installGuard, lacks } from "../processes/guard.js";
 import { endQuickStart } from "../processes/quick-start.js";
 import type { Batch, Collector } from "./collector.js";
 import { collectMitata } from "./tools/mitata.js";
 import { loadAsMain, preload } from "./modules.js";
 import { benchId, isWasmInputs } from "../../project/names.js";
-import { remedyFor } from "../../project/scripts/left-out.js";
 import { withPlace } from "./load-error.js";
 import { exit, QUIET_MS, Script } from "./script.js";
 import { collectBenchmarkJs } from "./tools/benchmark.js";
@@ -198,6 +198,7 @@ async function runFile(
   if (!existsSync(join(source.root, source.suite))) return false;
   // Sets the working directory, and starts to watch the file's writes.
   enterSide(join(source.root, loader.folder ?? ""), loader.guard);
+  installGuard(() => source.suite, loader);
   if (isWasmInputs(source.suite)) return visitWasmInputs(source, loader, listener);
   // `script` watches for the file's end or failure. It also counts "touches", which are signs of activity: the file has
   // declared something, or reached a batch.
@@ -367,11 +368,8 @@ async function startFile(
   await preload(loader.preloads ?? []);
   const { settings, urlOf } = await startLoader(suite, loader, usesVitest);
   refuseOtherTools(file);
-  const omitted = settings.ignored.find((name) => GIVES_SETTINGS.includes(name));
-  if (usesVitest && loader.isGuarded && omitted)
-    throw new OtherTool(
-      `needs Vitest's ${omitted}, which hearsay does not apply to it. ${remedyFor(suite)}`,
-    );
+  for (const name of usesVitest ? settings.ignored : [])
+    if (GIVES_SETTINGS.includes(name)) lacks.add(`Vitest's ${name}`);
   const importFile = async (path: string): Promise<unknown> => importScript(urlOf(path));
   // Each call installs an adapter, and returns a function that takes its unrun batches.
   const unrunTakers = [

@@ -20,6 +20,7 @@ import { sha256 } from "../../../shared/sha256.js";
 import { WasmModule } from "../../../shared/wasm/module.js";
 import { inspection } from "../../project/inspection.js";
 import { folderOf } from "../../project/imports.js";
+import { unwatched } from "../../sides/copies/reach.js";
 import type { WasmInputs } from "./declaration.js";
 
 export interface Compiled {
@@ -142,14 +143,14 @@ function compileIntoCache(compiler: string, file: string, jobs: readonly Job[]):
   const workFolders = jobs.map(({ folder }) => mkdtempSync(`${folder}-`));
   try {
     const runs = jobs.map((job, at) => prepareRun(file, job, workFolders[at]!));
-    const { stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", COMPILER_SCRIPT], {
-      cwd: dirname(file),
-      encoding: "utf8",
-      input: JSON.stringify({
-        compiler: pathToFileURL(join(compiler, "dist/asc.js")).href,
-        runs,
+    const compilerUrl = pathToFileURL(join(compiler, "dist/asc.js")).href;
+    const { stderr } = unwatched(() =>
+      spawnSync(process.execPath, ["--input-type=module", "-e", COMPILER_SCRIPT], {
+        cwd: dirname(file),
+        encoding: "utf8",
+        input: JSON.stringify({ compiler: compilerUrl, runs }),
       }),
-    });
+    );
     const failures = new Map<Job, string>();
     for (const [at, job] of jobs.entries()) {
       const { log } = runs[at]!;

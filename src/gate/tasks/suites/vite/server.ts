@@ -8,6 +8,7 @@ import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { enterSide } from "../../../sides/copies/writes.js";
+import { installGuard, lacks } from "../../processes/guard.js";
 import { ModuleGraph, searchBenches } from "./graph.js";
 import type {
   BenchSearch,
@@ -34,6 +35,8 @@ const graphsBySuite = new Map<string, ReturnType<typeof graphOf>>();
 type ResolvedImports = Map<string, Linked>;
 const importsBySuite = new Map<string, ResolvedImports>();
 
+/** The suite of the latest request, which is blamed for what the configuration and the plugins do. */
+let latestSuite = "";
 let namedConfig: Listen["config"];
 let namedProjects: Listen["projects"];
 
@@ -44,6 +47,7 @@ async function graphOf(suite: string): ReturnType<ModuleGraph["forFile"]> {
 }
 
 async function answer({ suite, link }: ViteRequest): Promise<Linked | LoadedSettings> {
+  latestSuite = suite;
   if (!graphsBySuite.has(suite)) graphsBySuite.set(suite, graphOf(suite));
   const { graph, settings } = await graphsBySuite.get(suite)!;
   const imports = importsBySuite.get(suite) ?? new Map<string, Linked>();
@@ -64,6 +68,7 @@ function withResolvedImports(settings: TestSettings, imports: ResolvedImports): 
   );
   return {
     ...settings,
+    lacks: [...lacks],
     links: [...imports].map(([key, { module: _, ...withoutModule }]) => [key, withoutModule]),
     modules: [...new Map(modules)],
   };
@@ -107,6 +112,7 @@ process.on("message", (request: Listen | BenchSearch) => {
     namedProjects = request.projects;
     // Vite and its plugins list folders that no benchmark needs.
     enterSide(process.cwd(), request.guard && { ...request.guard, leftOut: [] });
+    installGuard(() => latestSuite, request);
     listener.once("error", fail).listen(request.listen, () => process.send!({}));
   } else searchBenches(request).then((found) => process.send!(found), fail);
 });

@@ -1,0 +1,80 @@
+/** Notices the reads of this thread that give a benchmark something else than the user's own run gets. */
+import { registerHooks } from "node:module";
+import { isAbsolute, join, relative, sep } from "node:path";
+import { isFile } from "../../../shared/paths.js";
+import { isIn, namesIn, statsOf } from "../../project/disk.js";
+import { withEnding } from "../../project/imports.js";
+import { inspection } from "../../project/inspection.js";
+import { pointerIn } from "../../project/lfs.js";
+import { interceptCalls, interceptFs, pathOf } from "./intercept.js";
+import { READERS } from "./left-out.js";
+import type { CopiedTree } from "./origins.js";
+import { writes } from "./writes.js";
+
+/** While a task is timed, no more paths than this are checked, because it may read a new file in every call. */
+const CHECKED_MAX = 1000;
+
+/** Gets the path of a file, relative to its project. */
+type Report = (file: string) => void;
+
+/** Reports each file that is looked for in vain, although the user's folder has it: an ignored .env, for example. */
+export function watchMissedFiles(trees: readonly CopiedTree[], report: Report): void {
+  const compare = (path: string, { original, copy }: CopiedTree): void => {
+    const name = relative(copy, path);
+    if (!statsOf(path) && isFile(join(original, name))) report(name);
+  };
+  const checkFile = oncePerPath(trees, compare);
+  for (const name of READERS) interceptFs(name, checkFile);
+  interceptCalls(process, "loadEnvFile", (path = ".env") => checkFile(path));
+
+  // The package `config` finds its files by listing their folder.
+  const checkFolder = oncePerPath(trees, (path, tree) => {
+    const original = join(tree.original, relative(tree.copy, path));
+    for (const name of namesIn(original)) compare(join(path, name), tree);
+  });
+  for (const name of ["readdir", "opendir"]) interceptFs(name, checkFolder);
+
+  // Node looks for a module without node:fs, as in `try { require("./local") } catch {}`.
+  const checkModule = oncePerPath(trees, (path, tree) => {
+    const original = withEnding(join(tree.original, relative(tree.copy, path)));
+    const found = join(tree.copy, relative(tree.original, original));
+    for (const each of [found, `${path}.json`]) compare(each, tree);
+  });
+  registerHooks({
+    resolve(specifier, context, next) {
+      try {
+        return next(specifier, context);
+      } catch (error) {
+        const url = URL.parse(specifier, context.parentURL);
+        checkModule(isAbsolute(specifier) ? specifier : url?.protocol === "file:" && url);
+        throw error;
+      }
+    },
+  });
+}
+
+/** Reports each file that is read, and is only a Git LFS pointer to its data. */
+export function watchPointers(trees: readonly CopiedTree[], report: Report): void {
+  const check = oncePerPath(trees, (path, { copy }) => {
+    if (pointerIn(path) !== null) report(relative(copy, path));
+  });
+  for (const name of ["open", "readFile", "copyFile", "openAsBlob"]) interceptFs(name, check);
+}
+
+/** Makes an observer of node:fs that calls `check` for each new path in a copy, except in its packages. */
+function oncePerPath(
+  trees: readonly CopiedTree[],
+  check: (path: string, tree: CopiedTree) => void,
+): (target: unknown) => void {
+  const seen = new Set<string>();
+  return (target) => {
+    if (writes.isPaused && seen.size >= CHECKED_MAX) return;
+    const text = String(target);
+    if (seen.has(text)) return;
+    seen.add(text);
+    const path = pathOf(target);
+    const tree = trees.find(({ copy }) => path !== null && isIn(copy, path));
+    if (tree === undefined || path!.includes(`${sep}node_modules${sep}`, tree.copy.length)) return;
+    inspection.unnoted(() => check(path!, tree));
+  };
+}
