@@ -113,27 +113,32 @@ describe("in a terminal", () => {
     expect(stderr).toContain("run hearsay bench bench/fork.bench.js");
   });
 
-  it.for(sample([CLEAR, WRITE], 1))(
-    "stops a timed call that is the first to reach out: %s",
-    async (action) => {
-      const task = `() => process.send && !process.execArgv.includes("--expose-gc") && ++calls === 20000 ? ${action} : spin()`;
-      const { repository, cleared } = await projectOf({
-        ...PURE,
-        [FILE]: bench("let calls = 0;", task),
-      });
-      const questions = repository.answer(false);
-      const { code, record } = await repository.gate(
-        "--base=HEAD~1",
-        "--no-count",
-        "--rounds=2",
-        "--quads=1",
-      );
-      expect([code, questions.length, cleared()]).toEqual([0, 1, []]);
-      expect(record.header.leftOut).toMatchObject([{ file: FILE }]);
-      expect(record.rows.filter(({ id }) => id.includes("users"))).toEqual([]);
-      expect(readdirSync(join(repository.folder, "reports"))).toHaveLength(1);
-    },
-  );
+  const TIMING = ["--base=HEAD~1", "--no-count", "--rounds=2", "--quads=1"];
+  // Only a timing process has this variable.
+  const late = (action: string): Files => ({
+    [FILE]: bench(
+      "let calls = 0;",
+      `() => "HEARSAY_PADDING" in process.env && ++calls === 20000 ? ${action} : spin()`,
+    ),
+  });
+
+  it("stops a timed call that is the first to write elsewhere, and keeps no record of it", async () => {
+    const { repository, cleared } = await projectOf(late(WRITE));
+    const questions = repository.answer(false);
+    const { code } = await repository.hearsay("gate", ...TIMING);
+    expect([code, questions.length, cleared()]).toEqual([2, 1, []]);
+    expect(readdirSync(join(repository.folder, "reports"))).toEqual([]);
+  });
+
+  it("measures the other files after a timed call was stopped", async (context) => {
+    onlyInFull(context);
+    const { repository, cleared } = await projectOf({ ...PURE, ...late(CLEAR) });
+    repository.answer(false);
+    const { code, record } = await repository.gate(...TIMING);
+    expect([code, cleared(), record.header.leftOut]).toMatchObject([0, [], [{ file: FILE }]]);
+    const ids = record.rows.filter(({ scope }) => scope !== "canary").map(({ id }) => id);
+    expect(ids).toEqual(["bench/pure/a"]);
+  });
 
   it("asks about a file of which only the base reaches out, once for a whole history", async () => {
     const { repository, cleared } = await projectOf(

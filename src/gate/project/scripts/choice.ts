@@ -10,6 +10,7 @@ import {
   MAIN_SCRIPT,
   namedFiles,
   opaqueScripts,
+  otherEngineOf,
   runsOf,
   type Run,
 } from "./runs.js";
@@ -63,7 +64,9 @@ function chooseAmong(runs: readonly Run[], flag: ScriptFlag): Run | null {
   const named = runs.filter(({ script }) => BENCH_SCRIPT.test(script));
   const nearest = named.filter(({ folder }) => folder === named[0]!.folder);
   const main = nearest.filter((run) => isChosen(run, flag));
-  const [first, ...rest] = main.length > 0 ? main : nearest;
+  // hearsay measures in Node, so the variants for Bun and Deno come last.
+  const rank = (run: Run): number => Number(otherEngineOf(run) !== undefined);
+  const [first, ...rest] = (main.length > 0 ? main : nearest).sort((a, b) => rank(a) - rank(b));
   if (first === undefined) return null;
   const others = rest.filter(({ script }) => script !== first.script);
   if (others.some((run) => settingsOf(run) !== settingsOf(first))) return null;

@@ -4,17 +4,17 @@ import { shellWord } from "../../../shared/shell.js";
 import type { Choice } from "./choice.js";
 import { argumentsOf, launchOf, settingsOf } from "./launch.js";
 import { commandsOfScript, memberScriptOf } from "./plain.js";
-import { opaqueScripts, runtimeAt, type Run } from "./runs.js";
-import { isAssignment, wordsOf } from "./words.js";
+import { opaqueScripts, PREPARING, otherEngineOf, type Run } from "./runs.js";
+import { isAssignment, lineOf, wordsOf } from "./words.js";
 
 const OMITS = "--no-script omits all settings of scripts";
 
-/** The `opaqueScripts`, except one such as `pnpm -r bench`, which only starts the script of `run`. */
-export function unfollowedScripts(root: string, suite: string, run: Run | null) {
-  return opaqueScripts(root, suite).filter(
-    ([name, , folder]) =>
-      run === null ||
-      commandsOfScript(folder, name).some((each) => memberScriptOf(each, folder) !== run.script),
+/** The `opaqueScripts`, except one such as `pnpm -r bench` or `cd bench && npm start`, which only starts one of `candidates`. */
+export function unfollowedScripts(root: string, suite: string, candidates: readonly Run[]) {
+  return opaqueScripts(root, suite).filter(([name, , folder]) =>
+    commandsOfScript(folder, name)
+      .filter(({ words }) => !PREPARING.test(lineOf(words)))
+      .some((each) => candidates.every(({ script }) => script !== memberScriptOf(each, folder))),
   );
 }
 
@@ -33,15 +33,15 @@ export function doubtOf(
   const unfollowed = (name: string, flag: string): string =>
     `script ${shown(name)} could not be followed. Set its variables in your shell, and pass ${flag}`;
   const launch = run && launchOf(run, root, nodeFlags, script !== undefined);
-  const runtime = run?.words[runtimeAt(run.words)]?.text;
-  if (run && (runtime === "bun" || runtime === "deno"))
+  const runtime = run && otherEngineOf(run);
+  if (run && runtime)
     return `script ${shown(run.script)} uses ${runtime}, but hearsay measures in Node. To accept that, pass --no-script`;
   if (run && launch!.unfollowed.length > 0) return unfollowed(run.script, "--no-script");
 
   // --script may name both a package's script, and the one that starts it from the workspace's root.
   const lacksVariable = (line: string): boolean =>
     wordsOf(line).some((word) => isAssignment(word) && !(word.text.split("=")[0]! in process.env));
-  const opaque = unfollowedScripts(root, suite, run).find(
+  const opaque = unfollowedScripts(root, suite, candidates).find(
     ([name, line]) => script === undefined || (name === script && (!run || lacksVariable(line))),
   );
   if (opaque) return unfollowed(opaque[0], run ? flagFor(run.script) : "--no-script");

@@ -208,6 +208,28 @@ it.each([
   ).toHaveLength(count);
 });
 
+it.each<[Files, string[]]>([
+  [
+    {
+      ...scripts({ bench: "cd bench && npm install && npm start" }),
+      "bench/package.json": { scripts: { start: "node a.bench.js" } },
+    },
+    [],
+  ],
+  [scripts({ "bench:bun": "bun bench/a.bench.js", "bench:node": RUN }), ["bench:node"]],
+])("has no doubt about the ordinary scripts of %j", (files, chosen) => {
+  const { doubts, runs } = planFor({ "bench/a.bench.js": TASK, ...files });
+  expect([doubts, runs.map(({ script }) => script)]).toEqual([[], chosen]);
+});
+
+it("takes a compiler that names the source of a benchmark for a build step", () => {
+  const { suite, wholeBuild, doubts } = planFor({
+    "bench.ts": TASK,
+    ...scripts({ bench: "tsc bench.ts && node bench.js" }),
+  });
+  expect([suite, wholeBuild, doubts]).toEqual([["bench.js"], "tsc bench.ts", []]);
+});
+
 const BUILD = { build: "tsc" };
 const ONE = { "a.bench.js": TASK };
 const WORKSPACE = {
