@@ -42,7 +42,7 @@ const CASES: readonly [string, Files, Files, number, string[]][] = [
       ),
     },
     {},
-    2,
+    0,
     PROD,
   ],
   [
@@ -104,12 +104,15 @@ function repositoryOf(base: Files, head: Files = {}): Repository {
     ...base,
   });
   repository.commit(head);
+  // The database lies outside the temporary folder, as a real one does.
+  repository.env["DATABASE"] = join(emptyFolder(), "rows.db");
+  repository.env["TMPDIR"] = emptyFolder();
   return repository;
 }
 
 it.each(sample(CASES, 3))("does not run %s", async (_, base, head, exitCode, flag) => {
   const repository = repositoryOf(base, head);
-  const database = new DatabaseSync((repository.env["DATABASE"] = join(emptyFolder(), "rows.db")));
+  const database = new DatabaseSync(repository.env["DATABASE"]!);
   onTestFinished(() => database.close());
   database.exec("create table t(x); insert into t values (1), (2), (3)");
   const rowCount = (): number => database.prepare("select x from t").all().length;
@@ -148,11 +151,11 @@ it("leaves out a file that only the base starts through a wrapper, or that bench
   const repository = repositoryOf(
     {
       "package.json": manifest({ bench: "dotenv -- node a.bench.js" }),
-      "a.bench.js": bench("./src/a.js"),
+      "a.bench.js": bench("./src/a.js", RESET),
     },
     { "package.json": manifest({ bench: "DB=test node a.bench.js" }) },
   );
-  const refusal = { code: 2, stderr: expect.stringContaining("a.bench.js --no-script") as unknown };
+  const refusal = { code: 2, stderr: expect.stringContaining("could not be followed") as unknown };
   expect(await repository.hearsay(...GATE)).toMatchObject(refusal);
   repository.git("checkout", "HEAD~1");
   expect(await repository.hearsay("bench", ".")).toMatchObject(refusal);
@@ -163,10 +166,10 @@ it("leaves out a file whose import would miss an ignored .env", async () => {
     ".gitignore": "node_modules\n.env",
     ".env": "DB=test",
     "src/a.js": `try { process.loadEnvFile(); } catch {}\n${LIB}`,
-    "a.bench.js": bench("./src/a.js"),
+    "a.bench.js": bench("./src/a.js", RESET),
   });
   const { code, stderr } = await repository.hearsay(...GATE);
-  expect([code, stderr]).toEqual([2, expect.stringContaining("lack your .env")]);
+  expect([code, stderr]).toEqual([2, expect.stringContaining("lacks your .env")]);
 });
 
 it("names the source line of a load error, and the doubt about the script", async () => {

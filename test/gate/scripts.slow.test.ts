@@ -218,8 +218,8 @@ it("takes a variant's ignored env file only with --script, and names that on the
     "a.bench.js": benchOf({ run: "lib.run" }),
   });
   repository.commit({});
-  await expect(repository.gate(...COUNT)).rejects.toThrow("--script bench:local");
-  const plain = await repository.gate(...COUNT, "--suite", "a.bench.js");
+  const plain = await repository.gate(...COUNT);
+  expect(plain.stderr).toContain('pass --script with one of "bench:local"');
   expect([plain.rows["run"]!.work!.head, plain.record.header.scripts]).toEqual([
     8 * 100 + 13,
     undefined,
