@@ -114,7 +114,7 @@ describe("GitHub", () => {
   it("fetches the Git LFS files of both commits before the project's code runs", async () => {
     const files = { ...NPM, "data/.gitattributes": "*.txt filter=lfs" };
     const workflow = generate("github", files).workflow("hearsay");
-    expect(workflow.jobs["hearsay"]!.steps![0]!.with).toMatchObject({ lfs: true });
+    expect(workflow.jobs["hearsay"]!.steps[0]!.with).toMatchObject({ lfs: true });
     expect(generate("github", NPM).read(".github/workflows/hearsay.yml")).not.toContain("lfs");
     const { world, calls } = await worldOf(files, { stubCode: 0 });
     const note = `echo "lfs $* with $(git config --get-regexp extraheader)" >> "${world.folder}/calls"`;
