@@ -75,6 +75,16 @@ describe("in a terminal", () => {
     expect([code, record.header.leftOut, cleared()]).toEqual([0, undefined, ["dev"]]);
   });
 
+  it("asks again after a yes, if the file then misses a setting", async () => {
+    const setUp = `process.getBuiltinModule("node:child_process").execSync("node --version");
+      try { process.loadEnvFile("local"); } catch {}\nawait ${CLEAR};`;
+    const { repository, cleared } = await projectOf({ local: "DB=test", [FILE]: bench(setUp) });
+    const questions = repository.answer(true, false);
+    const { code, stderr } = await repository.hearsay(...GATE);
+    expect([code, questions.length, cleared()]).toEqual([2, 2, []]);
+    expect(stderr).toMatch(/start the program node[^]*connect to.*\n.*lacks your local/);
+  });
+
   const WRITE = 'process.getBuiltinModule("node:fs").appendFileSync(process.env.LOG, "dev")';
   const STARTS = 'import { execSync, fork } from "node:child_process";';
   it("stops each way to the data, also if the file catches errors", async () => {
@@ -189,6 +199,8 @@ describe("in a terminal", () => {
         cwd: repository.folder,
         env,
       });
+      // A line that is typed before the question is no answer.
+      terminal.stdin.write("y\n");
       terminal.stdout.on(
         "data",
         (text) => String(text).includes("[y/N]") && terminal.stdin.write(keys),
@@ -240,6 +252,25 @@ describe("without a terminal", () => {
         ".env": "DB=test",
         "set.cjs": "try { process.loadEnvFile(); } catch {}",
         ...scripts({ bench: `node -r ./set.cjs ${FILE}` }),
+      },
+    ],
+    [
+      "lacks your .env",
+      {
+        [FILE]: bench(
+          'import { execSync } from "node:child_process";\nexecSync("node -r ./dotenv.cjs clear.js");',
+        ),
+        "dotenv.cjs": "try { process.loadEnvFile(); } catch {}",
+        "clear.js": `await ${CLEAR};`,
+        ".env": "DB=test",
+      },
+    ],
+    [
+      'script "bench" could not be followed',
+      {
+        ...reading(""),
+        ...scripts({ bench: "cd bench && DB=test npm start" }),
+        "bench/package.json": '{ "type": "module", "scripts": { "start": "node users.bench.js" } }',
       },
     ],
     ["lacks your .env.test.local", { ...IN_VITEST, ".env.test.local": "VITE_DB=test" }],
@@ -356,8 +387,8 @@ describe("Git LFS", () => {
     );
     repository.env["CI"] = "true";
     const flags = ["--base=HEAD~1", "--count", "--suite=bench/*.bench.js"];
-    const { code, record, stderr } = await repository.gate(...flags);
-    expect([code, record.header.leftOut]).toMatchObject([0, [{ file: FILE }]]);
+    const { code, record, stderr } = await repository.gate(...flags, "--strict");
+    expect([code, record.header.leftOut]).toMatchObject([3, [{ file: FILE }]]);
     expect(stderr).toMatch(/read words.txt, which is only a Git LFS pointer.*git lfs fetch/);
 
     repository.write({ [`.git/lfs/objects/${id.slice(0, 2)}/${id.slice(2, 4)}/${id}`]: WORDS });

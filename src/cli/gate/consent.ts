@@ -16,8 +16,8 @@ import { InputError, Interrupted } from "../../shared/errors.js";
 import { shellWord } from "../../shared/shell.js";
 import type { Context } from "../frame/context.js";
 
-/** The user's answer about each file. It holds for all comparisons of a command. */
-export type Answers = Map<string, "yes" | LeftOut>;
+/** The user's answer about each file: the guard's mode after a yes, or the file as left out. It holds for a whole command. */
+export type Answers = Map<string, Exclude<GuardMode, string> | LeftOut>;
 
 export interface GuardedFiles {
   /** Paths or patterns. */
@@ -53,8 +53,12 @@ export async function withConsent<T>(
   const { guarded, answers, roots, flags } = files;
   const canAsk = context.canAsk();
   const differences = differenceOf(guarded, process.cwd(), roots, flags);
-  const modeOf = (file: string): GuardMode => (canAsk || differences.has(file) ? "stop" : "warn");
-  const leftOut = [...answers.values()].filter((answer) => answer !== "yes");
+  const modeOf = (file: string): GuardMode => {
+    const answer = answers.get(file);
+    if (answer !== undefined && "mayLack" in answer) return answer;
+    return canAsk || differences.has(file) ? "stop" : "warn";
+  };
+  const leftOut = [...answers.values()].filter((answer) => "file" in answer);
   let waitedMs = 0;
   for (;;) {
     const suite = without(leftOut, files);
@@ -62,8 +66,7 @@ export async function withConsent<T>(
       const isRefused = leftOut.every(({ file }) => answers.get(file) !== undefined);
       throw new (isRefused ? InputError : LoadFailure)(NO_FILE_LEFT);
     }
-    const unanswered = guarded.filter((file) => answers.get(file) !== "yes");
-    const guards = new Map(unanswered.map((file) => [file, modeOf(file)]));
+    const guards = new Map(guarded.map((file) => [file, modeOf(file)]));
     const stops = new Map<string, Reach>();
     try {
       return await collectingStops(stops, () => measure({ suite, leftOut, guards, waitedMs }));
@@ -76,9 +79,13 @@ export async function withConsent<T>(
     for (const [file, stop] of stops) {
       const difference = differences.get(file);
       const omitted = leftOutFor(stop, difference, files.naming);
-      if (canAsk && !stop.readsPointer)
-        answers.set(file, (await isAllowed(stop, difference, context)) ? "yes" : omitted);
-      if (answers.get(file) === "yes" && !stop.readsPointer) continue;
+      if (canAsk && !stop.readsPointer) {
+        const mode = modeOf(file);
+        const mayLack = [...(typeof mode === "string" ? [] : mode.mayLack), ...stop.lacks];
+        const isYes = await isAllowed(stop, difference, context);
+        answers.set(file, isYes ? { mayLack } : omitted);
+        if (isYes) continue;
+      }
       leftOut.push(omitted);
       warn(printable(leftOutLines([omitted])[0]!));
     }
@@ -99,13 +106,15 @@ function without(leftOut: readonly LeftOut[], { suite, roots }: GuardedFiles): r
 /** How the run differs from the project's own, or "". */
 function differenceText({ lacks }: Reach, difference: Difference | undefined): string {
   const lacking = lacks.length > 0 && `this run lacks ${firstFew(lacks)}`;
-  return [lacking, difference?.cause].filter(Boolean).join(", and ");
+  return [...new Set([lacking, difference?.cause])].filter(Boolean).join(", and ");
 }
 
 function leftOutFor(stop: Reach, difference: Difference | undefined, naming: string): LeftOut {
   const file = stop.suite;
-  if (stop.readsPointer)
-    return { file, cause: stopText(stop), remedy: "Run: git lfs fetch --all && git lfs checkout" };
+  if (stop.readsPointer) {
+    const remedy = "Run: git lfs fetch --all && git lfs checkout";
+    return { file, cause: stopText(stop), remedy, isInconclusive: true };
+  }
   const reason = differenceText(stop, difference);
   const scripts = stop.lacks.length > 0 ? [] : (difference?.scripts ?? []);
   const flags = scripts.map((script) => `--script ${shellWord(script)}`);
@@ -115,7 +124,7 @@ function leftOutFor(stop: Reach, difference: Difference | undefined, naming: str
     remedy:
       flags.length > 0
         ? `To run it with its settings, pass ${flags.join(" or ")}`
-        : `To run it, export the settings that select its data, and ${naming} ${shellWord(file)}`,
+        : `To run it ${reason ? "despite that" : "unwatched"}, export the settings that select its data, and ${naming} ${shellWord(file)}`,
   };
 }
 
@@ -128,9 +137,11 @@ async function isAllowed(
   const lines = [
     `${shown(stop.suite)} is about to ${stop.action}.`,
     reason === ""
-      ? "That could change your data. It gets the variables of this shell and its script."
+      ? "That could change the wrong data, if this shell lacks a setting that you pass."
       : `That could change the wrong data, since ${reason}.`,
   ];
   for (const line of lines) context.stderr.write(`  ${printable(line)}\n`);
-  return context.watch(({ signal }) => context.ask("  Let it go on? [y/N] ", signal));
+  return context.watch(({ signal }) =>
+    context.ask("  Let it do that, and whatever follows? [y/N] ", signal),
+  );
 }

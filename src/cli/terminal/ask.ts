@@ -1,5 +1,9 @@
 /** Asks the user a question in the terminal. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { Interrupted } from "../../shared/errors.js";
+
+/** The time in which lines that were typed before the question are read and discarded. */
+const DISCARD_MS = 50;
 
 /** Whether somebody can both see a question and answer it. */
 export function canAsk(): boolean {
@@ -13,10 +17,11 @@ export function canAsk(): boolean {
 export async function ask(question: string, signal: AbortSignal): Promise<boolean> {
   const { createInterface } = await import("node:readline");
   const { stdin, stderr } = process;
-  stderr.write(question);
   const lines = createInterface({ input: stdin, terminal: false, signal });
+  await sleep(DISCARD_MS);
+  stderr.write(question);
   const answer = await new Promise<string | null>((resolve) => {
-    if (stdin.readableEnded) resolve(null);
+    if (stdin.readableEnded || signal.aborted) resolve(null);
     lines.once("line", resolve).once("close", () => resolve(null));
   });
   lines.close();

@@ -56,7 +56,8 @@ export function endingOf(
     (row) => row.verdict.state === "inconclusive" && !isNewInHead(row) && !row.isOnlyWarning,
   );
   const isStable = header.canaries.every(({ stable }) => stable);
-  return strict === true && (hasInconclusive || !isStable) ? "undecided" : "passed";
+  const lacksData = header.leftOut?.some(({ isInconclusive }) => isInconclusive) === true;
+  return strict === true && (hasInconclusive || lacksData || !isStable) ? "undecided" : "passed";
 }
 
 /** Whether no benchmark's speed was measured, although the base runs at least one. */

@@ -10,7 +10,7 @@ import { chooseScript } from "./choice.js";
 import { argumentsOf, settingsOf } from "./launch.js";
 import { commandsOfScript } from "./plain.js";
 import { BENCH_SCRIPT, foldersAbove } from "./runs.js";
-import { unknownStart, type StartFlags } from "./unknown.js";
+import { hasOtherStarter, unknownStart, type StartFlags } from "./unknown.js";
 
 export interface Difference {
   /** It goes into records, so it quotes no part of a script. */
@@ -38,7 +38,10 @@ export function differenceOf(
       const folders = [own, ...roots].filter((root) => isFile(resolve(root, suite)));
       const cause = causeOf(suite, folders, flags);
       if (cause === null) continue;
-      const names = chooseScript(own, suite, undefined).candidates.map(({ script }) => script);
+      // --script would omit the settings of a script that calls the chosen one.
+      const isCalled = folders.some((root) => hasOtherStarter(root, suite));
+      const { candidates } = chooseScript(own, suite, undefined);
+      const names = isCalled ? [] : candidates.map(({ script }) => script);
       const scripts = [...new Set(names)].filter(
         (script) => causeOf(suite, folders, { ...flags, script }) === null,
       );

@@ -4,6 +4,8 @@ import { shown } from "../../../shared/check.js";
 export interface LeftOut {
   readonly file: string;
   readonly cause: string;
+  /** Set if it should have been measured, but its data was missing. */
+  readonly isInconclusive?: true | undefined;
   /** How to run it. */
   readonly remedy?: string;
 }

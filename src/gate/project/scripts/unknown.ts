@@ -45,6 +45,13 @@ export function unknownStart(root: string, suite: string, flags: StartFlags): st
     : causeOf(root, file, flags);
 }
 
+/** Whether a script that hearsay cannot follow may start the file with settings, also through a script that it can. */
+export function hasOtherStarter(root: string, suite: string): boolean {
+  const file = resolve(root, suite);
+  const choice = chooseScript(root, file, undefined);
+  return (otherStarter(root, file, choice, undefined) ?? starterBeside(root, file)) !== undefined;
+}
+
 /** The name of a script that starts the file with settings from a package beside it. */
 function starterBeside(root: string, file: string): string | undefined {
   const list = () => packageFoldersOnDisk(root).flatMap((path) => startsOutside(join(root, path)));

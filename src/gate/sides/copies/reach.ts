@@ -114,7 +114,7 @@ function watchStarts(report: Report): void {
     });
   }
   interceptNew(threads, "Worker", (file) => {
-    if (!ESBUILD_THREAD.test(String(file))) report("start a thread, which hearsay cannot watch");
+    if (!ESBUILD_THREAD.test(String(file))) report("start a thread");
   });
 }
 

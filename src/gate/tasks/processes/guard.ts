@@ -39,9 +39,11 @@ export function installGuard(suite: () => string, { guardMode, guard, vite }: Gu
   );
   if (guardMode !== undefined) {
     watchMissedFiles(trees, (file) => lacks.add(`your ${file}`));
-    let hasWarned = false;
+    const mayLack = typeof guardMode === "string" ? [] : guardMode.mayLack;
+    let hasWarned = guardMode !== "warn";
     watchReach((action) => {
-      const isStopped = guardMode === "stop" || lacks.size > 0;
+      const lacksMore = lacks.values().some((each) => !mayLack.includes(each));
+      const isStopped = guardMode === "stop" || lacksMore;
       if (isStopped || !hasWarned) report({ action, isStopped });
       hasWarned = true;
     }, vite);
