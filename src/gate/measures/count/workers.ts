@@ -49,7 +49,10 @@ function patchWorkerClass(entry: string, beforeEnd: () => Promise<void>): void {
     channel.postMessage({ threadId, counts: null, isLast } satisfies Report);
   threads.Worker = class Worker extends threads.Worker {
     constructor(file: string | URL, options: WorkerOptions = {}) {
-      const callerScript = getCallSites(2)[1]?.scriptName ?? "";
+      // The guard for real data wraps this class in a proxy, whose trap is not the caller.
+      const [, ...callers] = getCallSites(3);
+      const isTrap = callers[0]?.functionName === "construct" && isHarness(callers[0].scriptName);
+      const callerScript = callers[isTrap ? 1 : 0]?.scriptName ?? "";
       // The workers of Node and of hearsay itself are not counted.
       const isCounted = !isHarness(callerScript);
       // This uses --require, because a worker with `eval` ignores --import.
