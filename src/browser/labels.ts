@@ -64,6 +64,7 @@ interface LabelledLine {
  * Labels each line without overlap. `done` reports whether every label fitted; if not, the caller shows a legend.
  * @param firstOrder identifies the lines' data sets: line i is the one whose Chart.js `order` is `firstOrder + i`
  * @param taken returns the boxes that already contain text
+ * @param marks returns the boxes of measured points and their error bars, which a label covers only if it must
  */
 export function lineLabels(
   lines: readonly LabelledLine[],
@@ -71,12 +72,13 @@ export function lineLabels(
   done: (complete: boolean) => void,
   firstOrder = 0,
   taken: (chart: Chart) => readonly Box[] = () => [],
+  marks: (chart: Chart) => readonly Box[] = () => [],
 ): Plugin {
   return {
     id: "lineLabels",
     afterDatasetsDraw(chart) {
       if (lines.length > LINE_LABELS_MAX) return done(false);
-      const placed = placeLabels(chart, lines, firstOrder, taken(chart));
+      const placed = placeLabels(chart, lines, firstOrder, taken(chart), marks(chart));
       done(placed !== undefined);
       const { ctx } = chart;
       ctx.save();
@@ -99,6 +101,8 @@ const NOWHERE: Box = { left: -1e6, top: -1e6, right: -1e6, bottom: -1e6 };
 // A label takes the position with the lowest cost. These are the parts of that cost.
 /** For each sample of a line that the label covers. */
 const COVERED_POINT_COST = 10;
+/** For each measured point or error bar that the label covers. */
+const COVERED_MARK_COST = 50;
 /** For touching another line. It falls with the distance from that line. */
 const OTHER_LINE_COST = 40;
 /** For a position at the start of the label's own line. It falls towards the end, where a reader looks for a name. */
@@ -110,6 +114,7 @@ function placeLabels(
   lines: readonly LabelledLine[],
   firstOrder: number,
   taken: readonly Box[],
+  marks: readonly Box[],
 ): Box[] | undefined {
   const { ctx, chartArea } = chart;
   ctx.font = `600 12px ${String(chart.options.font?.family ?? "sans-serif")}`;
@@ -129,7 +134,8 @@ function placeLabels(
       for (const box of boxesBeside(point, width)) {
         if (!isInside(box, chartArea)) continue;
         if ([...placed, ...taken].some((other) => overlaps(box, other))) continue;
-        const cost = costOf(box, index, pixelsByLine) + earlinessCost;
+        const marksCost = COVERED_MARK_COST * marks.filter((mark) => overlaps(box, mark)).length;
+        const cost = costOf(box, index, pixelsByLine) + marksCost + earlinessCost;
         if (cost < bestCost) {
           best = box;
           bestCost = cost;

@@ -2,7 +2,7 @@
  * Chart.js configuration for scatter plots, with optional error bars, point labels and lines.
  * The `style` of a series or line is a number that selects its colour, and its marker or dash pattern.
  */
-import type { ChartConfiguration, ChartDataset, Plugin } from "chart.js";
+import type { Chart, ChartConfiguration, ChartDataset, Plugin } from "chart.js";
 import { axisTitleOf } from "../report/chart-axes.js";
 import {
   DASHES,
@@ -14,7 +14,7 @@ import {
 import { valueAxis } from "./axes.js";
 import { errorBars } from "./marks.js";
 import { shadedBoxes } from "./shades.js";
-import { axisTitle, lineLabels } from "./labels.js";
+import { axisTitle, lineLabels, type Box } from "./labels.js";
 import { pointNames } from "./names.js";
 import { colourOf, withOpacity, type Theme } from "./theme.js";
 import { textTooltip } from "./tooltip.js";
@@ -79,7 +79,23 @@ function labelPlugin(model: ScatterModel, theme: Theme, onLabelled: LabelCallbac
   const needsLegend = hasReferenceLine || hasUnlabelledSeries;
   const onPlaced = (allFit: boolean): void => onLabelled.lines(allFit && !needsLegend);
   const firstLineIndex = series.length;
-  return lineLabels(labels, theme, onPlaced, firstLineIndex);
+  // In a plot with hundreds of points, no place is free of them.
+  const marks = (chart: Chart): Box[] => (model.isFine === true ? [] : markBoxes(model, chart));
+  return lineLabels(labels, theme, onPlaced, firstLineIndex, undefined, marks);
+}
+
+/** The boxes of each point's marker, and of its vertical error bar. */
+function markBoxes({ series }: ScatterModel, { scales }: Chart): Box[] {
+  const yOf = (value: number): number => scales["y"]!.getPixelForValue(value);
+  return series.flatMap(({ points }) =>
+    points.flatMap(({ x, y, low = y, high = y }) => {
+      const at = scales["x"]!.getPixelForValue(x);
+      return [
+        { left: at - RADIUS, right: at + RADIUS, top: yOf(y) - RADIUS, bottom: yOf(y) + RADIUS },
+        { left: at, right: at, top: yOf(high), bottom: yOf(low) },
+      ];
+    }),
+  );
 }
 
 function pointDataset(

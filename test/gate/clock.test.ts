@@ -189,7 +189,12 @@ it.each([
 ])(
   "a history of 1000 and %d steps, in %d times the time, follows the clock",
   (steps, time, answer) => {
-    const points = [1000, steps].map((value, at) => ({ commit: `c${at}`, createdAt: "", value }));
+    const points = [1000, steps].map((value, at) => ({
+      commit: `c${at}`,
+      createdAt: "",
+      value,
+      commits: 1,
+    }));
     const series = {
       row: "a work",
       unit: "steps/call",

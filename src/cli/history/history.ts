@@ -22,7 +22,9 @@ import {
   type Branch,
   type Trend,
 } from "../../report/documents/history/trend.js";
+import { isWork, workChanges, type TimingOf } from "../../report/documents/history/work.js";
 import { runComparison } from "../gate/comparison.js";
+import { withGaps } from "./gaps.js";
 import { readInputChanges } from "./input-changes.js";
 import { withScales } from "./scales.js";
 import { knownCommits, readSubjects } from "./subjects.js";
@@ -150,18 +152,17 @@ async function trendResult(
   const timingOf = await readShortTimings(history, entries, figures);
   const inputChanges = await readInputChanges(history, ratios, entries, timingOf);
   const trend = {
-    ...ratios,
-    series: await withScales(history, ratios.series),
+    ...(await withGaps({ ...ratios, series: await withScales(history, ratios.series) }, timingOf)),
     ...(inputChanges.length > 0 && { inputChanges }),
   };
   // Only the page shows subjects.
   const subjects = output === undefined ? undefined : await readSubjects(entries);
-  const suiteFlagsByKey = output === undefined ? undefined : await readSuiteFlags(history, trend);
+  const suiteFlagsByKey = await readSuiteFlags(history, trend, entries, timingOf);
   const content = trendContent(trend, entries, {
     isChosen: isChosenByName,
     subjectOf: (commit) => subjects?.get(commit),
     timingOf,
-    suiteFlags: (key) => suiteFlagsByKey?.get(key) ?? [],
+    suiteFlags: (key) => suiteFlagsByKey.get(key) ?? [],
   });
   const page = async (): Promise<string> =>
     (await import("../../report/formats/render-page.js")).renderPage(
@@ -175,14 +176,21 @@ async function trendResult(
   };
 }
 
-/** The flags for files, build and script of each record at which a benchmark's time shifts (a "break"), by the record's key. */
+/** The flags for files, build and script of each record at which a benchmark's time or work shifts, by the record's key. */
 async function readSuiteFlags(
   history: HistoryStore,
-  { series }: Trend,
+  { series, figures }: Trend,
+  entries: readonly HistoryEntry[],
+  timingOf: TimingOf,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
-  const keys = series.flatMap(({ points, breaks }) =>
-    breaks.map(({ index }) => points[index]!.key),
+  const workSteps = workChanges(figures.filter(isWork), timingOf).map(({ after }) => after);
+  const gapEnds = new Set(
+    workSteps.flatMap(({ commit, commits }) => (commits === 1 ? [] : commit)),
   );
+  const keys = [
+    ...series.flatMap(({ points, breaks }) => breaks.map(({ index }) => points[index]!.key)),
+    ...entries.filter(({ head }) => gapEnds.has(head ?? "")).map(({ key }) => key),
+  ];
   const flags = new Map<string, readonly string[]>();
   for (const key of new Set(keys)) {
     const command = (await history.readUnlessNewer(key))?.header.command ?? "";

@@ -7,6 +7,9 @@ import { printable } from "../../report/escape.js";
 const COMMITS_PER_CALL = 400;
 const SUBJECT_CHARS_MAX = 100;
 
+/** Whether a stored name is safe to pass to git as a commit. */
+export const isCommitHash = (name: string): boolean => /^[0-9a-f]{40,64}$/.test(name);
+
 /** @returns the subjects by commit, without the commits that the current folder's repository lacks */
 export async function readSubjects(entries: readonly HistoryEntry[]): Promise<Map<string, string>> {
   const subjects = new Map<string, string>();
@@ -23,7 +26,7 @@ export async function readSubjects(entries: readonly HistoryEntry[]): Promise<Ma
 export async function knownCommits(entries: readonly HistoryEntry[]): Promise<Map<string, string>> {
   const commits = [
     ...new Set(entries.flatMap(({ base, head }) => [base ?? "", head ?? ""])),
-  ].filter((commit) => /^[0-9a-f]{40,64}$/.test(commit));
+  ].filter(isCommitHash);
   const known = new Map<string, string>();
   const log = ["log", "--no-walk", "--ignore-missing", "--no-show-signature", "--format=%H %s"];
   for (let at = 0; at < commits.length; at += COMMITS_PER_CALL) {

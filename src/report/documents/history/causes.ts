@@ -1,25 +1,20 @@
 /** Names the steps that took a series from its first value to its present one. Times, counts and sizes share it. */
 import { listInWords } from "../../../shared/words.js";
-import { shortCommit } from "../../format.js";
+import { briefCommit, causeText, type Gap } from "./gap.js";
 
 export interface Step {
   /** On a scale on which the steps of a series add up. */
   readonly size: number;
   /** The size for a reader: "+12 %". */
   readonly text: string;
-  /** The first commit after the step, or the reason if no commit is to blame. */
-  readonly cause: { readonly commit: string } | "by slow creep" | "without any code change";
+  /** Where the step lies, or the reason if no commit is to blame. */
+  readonly cause: Gap | "by slow creep" | "without any code change";
 }
 
 /** A sentence lists no more steps than this. */
 const NAMED_MAX = 3;
 /** Two opposite steps cancel if what they leave is less than this share of the whole change. */
 const REMAINDER_SHARE = 1 / 3;
-
-/** A commit as headlines and axes show it. */
-export function briefCommit(commit: string): string {
-  return shortCommit(commit) === commit ? commit : commit.slice(0, 7);
-}
 
 /**
  * The steps that were not reverted, largest first.
@@ -43,7 +38,7 @@ function lastingSteps(steps: readonly Step[], change: number): Step[] {
 export function causesText(steps: readonly Step[], change: number): string {
   const lasting = lastingSteps(steps, change);
   const whereOf = ({ cause }: Step, preposition: string): string =>
-    typeof cause === "string" ? cause : `${preposition} ${briefCommit(cause.commit)}`;
+    typeof cause === "string" ? cause : `${preposition} ${causeText(cause)}`;
   if (lasting.length === 0) return "by slow creep";
   if (lasting.length === 1) return whereOf(lasting[0]!, "since");
   const texts = lasting.map((step) => `${step.text} ${whereOf(step, "at")}`);

@@ -5,15 +5,12 @@
 import type { ChangeAxis } from "../../chart-axes.js";
 import type { Axis, ChartWithTable, ScatterLine, ScatterPoint } from "../../chart.js";
 import { formatValue, minuteText, plural, shortCommit } from "../../format.js";
-import { tableOf, wholeText, type CellText, type Table } from "../../table.js";
+import { tableOf, type Table } from "../../table.js";
 import { changeText } from "../timing/rows.js";
-import { briefCommit } from "./causes.js";
+import { briefCommit, gapOfBreak, gapText, type SubjectOf } from "./gap.js";
 import type { TrendPoint } from "./levels.js";
-import { timeAt } from "./times.js";
+import { presentChangeText, timeAt } from "./times.js";
 import type { TrendSeries } from "./trend.js";
-
-/** The first line of a commit's message, if the repository knows the commit. */
-export type SubjectOf = (commit: string) => string | undefined;
 
 /** With more points than this, error bars would obscure them. */
 const ERROR_BARS_MAX = 60;
@@ -106,13 +103,10 @@ const SUMMARY_STEPS_MAX = 3;
 function trendSummary(series: TrendSeries, subjectOf: SubjectOf): string {
   const { points, levels, breaks, floor, current, hasEnded } = series;
   const commitAt = (index: number): string => briefCommit(points[Math.max(0, index)]!.commit);
-  const state = [timeAt(series, current), changeText(current)].filter(Boolean).join(", ");
+  const state = [timeAt(series, current), presentChangeText(series)].filter(Boolean).join(", ");
   const steps = breaks
     .slice(-SUMMARY_STEPS_MAX)
-    .map(
-      ({ size, lastGood, firstBad }) =>
-        `${changeText(size)} ${rangeText(lastGood, firstBad, subjectOf)}`,
-    );
+    .map((step) => `${changeText(step.size)} ${gapText(gapOfBreak(step), subjectOf)}`);
   const slopes = levels
     .filter(({ from, to }) => Math.abs(to - from) >= floor)
     .map(
@@ -127,27 +121,6 @@ function trendSummary(series: TrendSeries, subjectOf: SubjectOf): string {
     `${plural(points.length, "point")} (threshold ±${formatValue(Math.expm1(floor), "percent")})`,
   ];
   return `${sentences.join(". ")}.`;
-}
-
-/**
- * Says where a change happened, given the measured commits just before and just after it. If they are the same commit,
- * the code cannot be the cause.
- */
-export function rangeText(lastGood: string, firstBad: string, subjectOf: SubjectOf): string {
-  if (lastGood === firstBad) return wholeText(rangeCell(lastGood, firstBad));
-  const subject = subjectOf(firstBad);
-  const range = `between ${briefCommit(lastGood)} and ${briefCommit(firstBad)}`;
-  return subject === undefined ? range : `${range} "${subject}"`;
-}
-
-/** The same as a table cell. The terminal leaves out its `detail`. */
-export function rangeCell(lastGood: string, firstBad: string): CellText {
-  return lastGood === firstBad
-    ? {
-        text: `within ${shortCommit(firstBad)}`,
-        detail: ": caused by the machine or its packages, not the code",
-      }
-    : `since ${shortCommit(firstBad)} (unchanged until ${shortCommit(lastGood)})`;
 }
 
 function pointsTable(series: TrendSeries, title: string, subjectOf: SubjectOf): Table {

@@ -5,7 +5,6 @@
  */
 import type { HistoryEntry } from "../../../records/history/findings.js";
 import { CHART_ROWS_MAX } from "../../chart.js";
-import { commandText } from "../../command-text.js";
 import {
   charts,
   folded,
@@ -19,9 +18,10 @@ import {
 import { minuteText, plural, shortCommit } from "../../format.js";
 import { tableOf, withShort } from "../../table.js";
 import { changeText } from "../timing/rows.js";
-import { rangeCell, trendChart, type SubjectOf } from "./chart.js";
+import { trendChart } from "./chart.js";
 import { figureAnswer, figureChart, isDigest, movedFigures } from "./figure-chart.js";
 import { isOutcomeSeries, type FigureSeries } from "./figures.js";
+import { findCommand, gapCell, gapOfBreak, gapSubject, type SubjectOf } from "./gap.js";
 import { figuresTable, RECORD_CELLS, rowsTable } from "./tables.js";
 import { inputNotes, withoutInputChanges } from "./inputs.js";
 import { inputText, namedSeries, type NamedSeries, type Trend } from "./trend.js";
@@ -64,6 +64,8 @@ export function trendContent(
   const topChart = topFigure
     ? figureChart(topFigure, "figure-0", subjectOf)
     : (timeCharts[0] ?? countedWorkCharts[0]);
+  const flagsAt = (commit: string): readonly string[] =>
+    options.suiteFlags?.(entries.findLast(({ head }) => head === commit)?.key ?? "") ?? [];
   const hasOnlyWork = timedBenchmarks.length === 0 && work.length > 0;
   const sections = [
     ...section("changes", ["Changes", "Step changes"], changeBlocks(trend, options)),
@@ -78,7 +80,7 @@ export function trendContent(
     ...section("rows", "All benchmarks", table(rowsTable(timedBenchmarks))),
     ...section("work", "Counted work", [
       ...(hasOnlyWork ? [] : [text(COUNT_LIMITS, "lead")]),
-      ...table(workTable(work, timingOf, trend.inputChanges)),
+      ...table(workTable(work, timingOf, trend.inputChanges, flagsAt)),
       ...charts(
         "narrow",
         countedWorkCharts.filter((chart) => chart !== topChart),
@@ -171,6 +173,7 @@ function terminalBlocks(trend: Trend, options: TrendOptions): Block[] {
   return [
     ...table(rowsTable(timedBenchmarks)),
     ...changeBlocks(trend, options),
+    ...commandBlocks(changesOf(timedBenchmarks), options),
     ...(hasChangeWithinCommit ? [text(SAME_COMMIT_NOTE)] : []),
     ...table(workTable(trend.figures.filter(isWork), options.timingOf)),
     ...table(figuresTable(options.isChosen === true ? figures : changed)),
@@ -205,45 +208,49 @@ function statusOf({ references, ...trend }: Trend, entries: readonly HistoryEntr
 
 function changeBlocks(
   { series: all, inputChanges = [] }: Trend,
-  { suiteFlags = () => [], subjectOf }: TrendOptions,
+  options: TrendOptions,
 ): readonly Block[] {
+  const { subjectOf = () => undefined } = options;
   const changes = tableOf("Step changes, largest slowdown first", changesOf(namedSeries(all)), [
     ["Benchmark", ({ name }) => name],
     ["Change", ({ change }) => changeText(change.size)],
+    ["Where", ({ change }) => gapCell(gapOfBreak(change)), "text"],
     ["p", ({ change }) => (change.p < 1e-4 ? "< 0.0001" : change.p.toFixed(4))],
-    ["Where", ({ change }) => rangeCell(change.lastGood, change.firstBad), "text"],
-    ["Subject", ({ change }) => subjectOf?.(change.firstBad) ?? "", "text"],
+    all.some(({ breaks }) => breaks.some(({ commits }) => commits === 1)) && [
+      "Subject",
+      ({ change }) => gapSubject(gapOfBreak(change), subjectOf) ?? "",
+      "text",
+    ],
     inputChanges.length > 0 && [
       "Changed input",
       ({ series, change }) => inputText(inputChanges, series.row, change.firstBad),
       "text",
     ],
-    [
-      "Find the commit",
-      ({ series, change }) => {
-        const firstPointAfter = series.points[change.index]!;
-        return bisectCommand(series.row, change, suiteFlags(firstPointAfter.key));
-      },
-      "text",
-    ],
+    ["Find the commit", (change) => commandOf(change, options) ?? "–", "text"],
   ]);
   // The terminal shows only these three columns.
   return table(withShort(changes, { Benchmark: "Benchmark", Change: "Change", Where: "Where" }));
 }
 
-/**
- * The command that bisects a slowdown. There is none for a speed-up, or within one commit. Benchmark
- * names come from users' files, so `commandText` quotes them for the shell.
- */
-function bisectCommand(
-  benchmark: string,
-  { size, lastGood, firstBad }: TrendBreak,
-  suite: readonly string[],
-): string {
-  if (size <= 0 || lastGood === firstBad) return "–";
-  const range = ["--good", shortCommit(lastGood), "--bad", shortCommit(firstBad)];
-  return commandText(["bisect", benchmark, ...range, ...suite]);
+/** The command that finds the commit of a step change, if its gap may have several. */
+function commandOf({ series, change }: Change, { suiteFlags }: TrendOptions): string | undefined {
+  const flags = suiteFlags?.(series.points[change.index]!.key) ?? [];
+  return findCommand(gapOfBreak(change), {
+    benchmark: series.row,
+    isWorse: change.size > 0,
+    flags,
+  });
 }
+
+/** For the terminal: the commands of the first step changes. */
+function commandBlocks(changes: readonly Change[], options: TrendOptions): Block[] {
+  const commands = [...new Set(changes.flatMap((change) => commandOf(change, options) ?? []))];
+  const lines = commands.slice(0, COMMANDS_MAX).map((command) => text(command, "command"));
+  return lines.length === 0 ? [] : [text("To find the commit of a step:"), ...lines];
+}
+
+/** The page has the commands of all step changes. */
+const COMMANDS_MAX = 3;
 
 function figureSection(
   trend: Trend,

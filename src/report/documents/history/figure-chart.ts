@@ -1,12 +1,13 @@
 /** Charts and describes an exact figure, such as a file size. Its series has a name (`row`) and a point per commit. */
 import type { ChartWithTable } from "../../chart.js";
-import { isOutcomeSeries, type FigurePoint, type FigureSeries } from "./figures.js";
+import { gapBetween, isOutcomeSeries, type FigurePoint, type FigureSeries } from "./figures.js";
 import { formatValue, minuteText, plural, shortCommit, type Format } from "../../format.js";
 import { tableOf } from "../../table.js";
 import { outcomeFormat } from "../timing/clusters.js";
 import { changeText } from "../timing/rows.js";
-import { briefCommit, causesText, sinceFirst, worstFirst } from "./causes.js";
-import { commitAxis, commitWords, rangeText, type SubjectOf } from "./chart.js";
+import { causesText, sinceFirst, worstFirst } from "./causes.js";
+import { commitAxis, commitWords } from "./chart.js";
+import { briefCommit, causeText, gapText, type SubjectOf } from "./gap.js";
 
 /** Whether the series holds the leading bits of a trial's digest, for which the size of a change is meaningless. */
 export function isDigest({ row }: FigureSeries): boolean {
@@ -41,7 +42,7 @@ export function figureCauses(series: FigureSeries): string {
   const steps = changes.map((index) => ({
     size: points[index]!.value - points[index - 1]!.value,
     text: figureChange(series, points[index - 1]!, points[index]!),
-    cause: { commit: points[index]!.commit },
+    cause: gapBetween(points[index - 1]!, points[index]!),
   }));
   return causesText(steps, points.at(-1)!.value - points[0]!.value);
 }
@@ -63,7 +64,8 @@ export function figureAnswer(all: readonly FigureSeries[]): string | undefined {
   const first = worst.points[0]!;
   const last = worst.points.at(-1)!;
   if (isDigest(worst)) {
-    const latestChange = briefCommit(worst.points[worst.changes.at(-1)!]!.commit);
+    const at = worst.changes.at(-1)!;
+    const latestChange = causeText(gapBetween(worst.points[at - 1]!, worst.points[at]!));
     return `${worst.row} differs from that at ${briefCommit(first.commit)}, and last changed at ${latestChange}.`;
   }
   const amount = hasRatio(worst, first, last)
@@ -134,5 +136,5 @@ function figureSummary(series: FigureSeries, subjectOf: SubjectOf): string {
   const state = `Now ${figureText(series, after)}, ${figureChange(series, points[0]!, after)} since the first commit`;
   const step = [before, after].map((point) => figureText(series, point)).join(" → ");
   const count = changes.length === 1 ? "One change" : `${changes.length} changes, the last`;
-  return `${state}. ${count}: ${step} ${rangeText(before.commit, after.commit, subjectOf)}.`;
+  return `${state}. ${count}: ${step} ${gapText(gapBetween(before, after), subjectOf)}.`;
 }

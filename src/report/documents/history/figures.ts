@@ -10,6 +10,7 @@ import { rowName, scenarioIdIn } from "../../../records/timing/record.js";
 import { WORK_UNIT } from "../../../records/timing/work.js";
 import type { HistoryEntry, HistoryFigure } from "../../../records/history/findings.js";
 import { inOrder, withEnds, type OrderOf } from "./commit-order.js";
+import type { Gap } from "./gap.js";
 import { isPartOfFile } from "../timing/listings.js";
 
 /** The outcome of a scenario is a mean over seeds, which any edit may move a little by chance. */
@@ -36,6 +37,12 @@ export interface FigurePoint {
   /** The date of the first record that has this point, in ISO 8601. */
   readonly createdAt: string;
   readonly value: number;
+  /** At a change, the number of commits since the point before, if the repository can tell. */
+  readonly commits?: number;
+}
+
+export function gapBetween(before: FigurePoint, { commit, commits }: FigurePoint): Gap {
+  return { from: before.commit, to: commit, commits };
 }
 
 interface SeriesDraft {

@@ -1,7 +1,7 @@
 /** A step at which a benchmark's own input changed says nothing about the code, so the headline leaves it out. */
 import { sum } from "../../../shared/statistics/sum.js";
 import { firstInWords } from "../../../shared/words.js";
-import { briefCommit } from "./causes.js";
+import { briefCommit } from "./gap.js";
 import type { FigureSeries } from "./figures.js";
 import type { InputChange, Trend, TrendSeries } from "./trend.js";
 import { isWork, workChanges, type TimingOf } from "./work.js";

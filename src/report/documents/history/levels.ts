@@ -30,6 +30,8 @@ export interface TrendBreak {
   /** The commits just before and just after the change, named as in a bisection even for a speed-up. */
   readonly lastGood: string;
   readonly firstBad: string;
+  /** The number of commits after `lastGood` up to `firstBad`, if the repository can tell. */
+  readonly commits?: number;
 }
 
 /** All sizes and values are log ratios. */

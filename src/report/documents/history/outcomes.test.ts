@@ -6,7 +6,12 @@ function shares(measure: string, values: readonly number[]): FigureSeries {
   return {
     row: `scenario/round.bench.yaml ${measure}`,
     unit: "share",
-    points: values.map((value, at) => ({ commit: String(at).repeat(40), createdAt: "", value })),
+    points: values.map((value, at) => ({
+      commit: String(at).repeat(40),
+      createdAt: "",
+      value,
+      commits: 1,
+    })),
     changes: [...values.keys()].filter((at) => at > 0 && values[at] !== values[at - 1]),
   };
 }

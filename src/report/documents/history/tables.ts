@@ -2,10 +2,10 @@
 import type { HistoryEntry } from "../../../records/history/findings.js";
 import { formatValue, minuteText, shortCommit } from "../../format.js";
 import { tableOf, type ColumnDefinition, type Table } from "../../table.js";
-import { changeText } from "../timing/rows.js";
 import { figureText } from "./figure-chart.js";
-import type { FigureSeries } from "./figures.js";
-import { timeAt } from "./times.js";
+import { gapBetween, type FigureSeries } from "./figures.js";
+import { gapCell } from "./gap.js";
+import { presentChangeText, timeAt } from "./times.js";
 import type { NamedSeries } from "./trend.js";
 
 const commitText = (commit: string | null): string =>
@@ -26,25 +26,29 @@ export const RECORD_CELLS: readonly ColumnDefinition<HistoryEntry>[] = [
  * that is reported, as a log ratio. The current time is the latest level.
  */
 export function rowsTable(named: readonly NamedSeries[]): Table {
-  return tableOf("Current time of each benchmark, relative to the reference", named, [
+  return tableOf(
+    "Current time of each benchmark, relative to its first level if it has left that, or else to the reference",
+    named,
     [
-      "Benchmark",
-      ({ name, series }) => (series.hasEnded ? `${name} (ended)` : name),
-      "text",
-      "Benchmark",
+      [
+        "Benchmark",
+        ({ name, series }) => (series.hasEnded ? `${name} (ended)` : name),
+        "text",
+        "Benchmark",
+      ],
+      ["Current", ({ series }) => presentChangeText(series), "figure", "Current"],
+      ["Time", ({ series }) => timeAt(series, series.current), "figure", "Time"],
+      ["Changes", ({ series }) => String(series.breaks.length), "figure", "Changes"],
+      [
+        "Threshold",
+        ({ series }) => `±${formatValue(Math.expm1(series.floor), "percent")}`,
+        "figure",
+        "Threshold",
+      ],
+      ["Points", ({ series }) => formatValue(series.points.length, "count"), "figure", "Points"],
+      ["Machine", ({ series }) => series.class],
     ],
-    ["Current", ({ series }) => changeText(series.current), "figure", "Current"],
-    ["Time", ({ series }) => timeAt(series, series.current), "figure", "Time"],
-    ["Changes", ({ series }) => String(series.breaks.length), "figure", "Changes"],
-    [
-      "Threshold",
-      ({ series }) => `±${formatValue(Math.expm1(series.floor), "percent")}`,
-      "figure",
-      "Threshold",
-    ],
-    ["Points", ({ series }) => formatValue(series.points.length, "count"), "figure", "Points"],
-    ["Machine", ({ series }) => series.class],
-  ]);
+  );
 }
 
 /** The exact figures, such as file sizes: for each, its first value if it ever changed, and the current one. */
@@ -58,7 +62,11 @@ export function figuresTable(figures: readonly FigureSeries[]): Table {
     ["Now", (series) => figureText(series, series.points.at(-1)!)],
     [
       "Last changed in",
-      ({ points, changes }) => shortCommit(points[changes.at(-1) ?? -1]?.commit ?? ""),
+      ({ points, changes }) => {
+        const last = changes.at(-1);
+        return last === undefined ? "" : gapCell(gapBetween(points[last - 1]!, points[last]!));
+      },
+      "text",
     ],
   ]);
 }

@@ -5,7 +5,8 @@ import type { PageContent } from "../../content.js";
 import { FACTS_MAX, type Fact } from "../../facts.js";
 import { formatValue, plural } from "../../format.js";
 import { changeText } from "../timing/rows.js";
-import { briefCommit, causesText, sinceFirst, worstFirst, type Step } from "./causes.js";
+import { causesText, sinceFirst, worstFirst, type Step } from "./causes.js";
+import { briefCommit, gapOfBreak } from "./gap.js";
 import type { NamedSeries, TrendSeries } from "./trend.js";
 
 /** The headline (`answer`), the key figures below it (`facts`), and the notes. */
@@ -19,6 +20,11 @@ export function timeAt({ scale }: TrendSeries, value: number): string {
   return scale === undefined ? "" : formatValue(scale.atZero * Math.exp(value), scale.format);
 }
 
+/** A benchmark's one figure: its change since the first level. If it has none, its distance from the reference. */
+export function presentChangeText({ change, current }: TrendSeries): string {
+  return changeText(change === 0 ? current : change);
+}
+
 /** @param size ln(new time / old time) */
 function claimOf({ name, series }: NamedSeries, size: number): string {
   const amount = formatValue(Math.abs(Math.expm1(size)), "percent");
@@ -28,10 +34,10 @@ function claimOf({ name, series }: NamedSeries, size: number): string {
 
 /** What the step changes leave unexplained is creep. */
 function causesOf({ breaks, change, floor }: TrendSeries): string {
-  const steps = breaks.map(({ size, lastGood, firstBad }): Step => ({
-    size,
-    text: changeText(size),
-    cause: lastGood === firstBad ? "without any code change" : { commit: firstBad },
+  const steps = breaks.map((step): Step => ({
+    size: step.size,
+    text: changeText(step.size),
+    cause: step.lastGood === step.firstBad ? "without any code change" : gapOfBreak(step),
   }));
   const creep = change - sum(breaks, ({ size }) => size);
   if (Math.abs(creep) >= floor)

@@ -173,23 +173,28 @@ describe("the present state", () => {
     const { answer } = trendContent(trend, []);
     const percent = (size: number): number => Math.round(100 * Math.expm1(size)) + 0;
     const steps = series.breaks.map(({ firstBad }) => firstBad);
-    const named = answer.match(/\b(c\d+|ref|creep|Unconfirmed)\b/g) ?? [];
+    const named = answer.match(/\b((c\d+|ref)(\.\.c\d+)?|creep|Unconfirmed)\b/g) ?? [];
     return { change: percent(series.change), current: percent(series.current), steps, named };
   }
   const level = (count: number, percent: number): number[] => Array<number>(count).fill(percent);
 
   it.each([
-    ["three clear points", [...level(3, 0), ...level(3, -15)], -15, "ref c3"],
-    ["two steps", [...level(4, 0), ...level(4, 5), ...level(4, 20)], 20, "ref c8 c4"],
+    ["three clear points", [...level(3, 0), ...level(3, -15)], -15, "ref c2..c3"],
+    ["two steps", [...level(4, 0), ...level(4, 5), ...level(4, 20)], 20, "ref c7..c8 c3..c4"],
     ["a revert", [...level(4, 0), ...level(4, 200), ...level(4, 0)], 0, ""],
-    ["a step inside a revert", [0, 0, 0, 200, 200, 200, 230, 230, 230, 10, 10, 10], 10, "ref c6"],
+    [
+      "a step inside a revert",
+      [0, 0, 0, 200, 200, 200, 230, 230, 230, 10, 10, 10],
+      10,
+      "ref c5..c6",
+    ],
     ["a spike", [0, 0, 0, 0, 50, 0, 0, 0], 0, ""],
-    ["a spike in a new level", [...level(7, 0), 10, 10, 60, 10], 10, "ref c7"],
-    ["a slow first commit", level(6, 20), 20, "ref c0"],
-    ["a slow second commit", [0, ...level(6, 20)], 20, "ref c1"],
+    ["a spike in a new level", [...level(7, 0), 10, 10, 60, 10], 10, "ref c6..c7"],
+    ["a slow first commit", level(6, 20), 20, "ref ref..c0"],
+    ["a slow second commit", [0, ...level(6, 20)], 20, "ref c0..c1"],
     ["creep", Array.from({ length: 40 }, (_, at) => 0.25 * (at + 1)), 10, "ref creep"],
     ["steps below the floor", [0, 1.6, 3.2, 5].flatMap((each) => level(30, each)), 5, "ref creep"],
-    ["a step before hundreds of commits", [...level(5, 0), ...level(600, 10)], 10, "ref c5"],
+    ["a step before hundreds of commits", [...level(5, 0), ...level(600, 10)], 10, "ref c4..c5"],
     ["a revert in the latest commit", [...level(4, 0), ...level(4, 20), 0], 20, "Unconfirmed ref"],
   ])("after %s", (_, percents, change, named) => {
     expect(stateOf(percents)).toMatchObject({
@@ -202,7 +207,12 @@ describe("the present state", () => {
   it("does not take a later reference for the first level", () => {
     const orderOf = (commit: string): number => (commit === "ref" ? 99 : Number(commit.slice(1)));
     const state = stateOf([...level(4, 25), ...level(4, 0)], orderOf);
-    expect(state).toMatchObject({ change: -20, current: 0, steps: ["c4"], named: ["c0", "c4"] });
+    expect(state).toMatchObject({
+      change: -20,
+      current: 0,
+      steps: ["c4"],
+      named: ["c0", "c3..c4"],
+    });
   });
 
   it("leaves out a class of machine that is no longer measured", () => {
@@ -221,10 +231,20 @@ describe("the present state", () => {
       /^a does 6.% more work than at c0, in 4/,
     ],
     ["steps/call", "work", [2000, 6000, 2000], /is the same as at first/],
-    ["steps/call", "work", [2000, 6000, 6200, 2200], /10.% more work than at c0, since c2\.$/],
-    ["bytes", "raw", [100, 120, 150], /50.% higher than at c0: \+25.% at c2 and \+20.% at c1/],
+    [
+      "steps/call",
+      "work",
+      [2000, 6000, 6200, 2200],
+      /10.% more work than at c0, since a commit in c1\.\.c2\.$/,
+    ],
+    [
+      "bytes",
+      "raw",
+      [100, 120, 150],
+      /50.% higher than at c0: \+25.% at a commit in c1..c2 and \+20.% at a commit in c0..c1/,
+    ],
     ["bytes", "raw", [100, 300, 100], /back at its first value/],
-    ["messages", "lost", [0, 5], /is 5 higher than at c0, since c1/],
+    ["messages", "lost", [0, 5], /is 5 higher than at c0, since a commit in c0..c1/],
   ])("of %s %s %j", (unit, metric, values, answer) => {
     const { entries } = historyOf(measured(1, values.length, "c0"), () => 0);
     const figures = entries.map(({ key }, at) => {

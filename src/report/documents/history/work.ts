@@ -9,9 +9,9 @@ import { formatValue, plural, shortCommit } from "../../format.js";
 import { tableOf, type Table } from "../../table.js";
 import { changeText } from "../timing/rows.js";
 import { causesText, sinceFirst, worstFirst } from "./causes.js";
-import type { SubjectOf } from "./chart.js";
 import { figureCauses, figureChart } from "./figure-chart.js";
-import type { FigurePoint, FigureSeries } from "./figures.js";
+import { gapBetween, type FigurePoint, type FigureSeries } from "./figures.js";
+import { findCommand, gapCell, type SubjectOf } from "./gap.js";
 import type { Summary } from "./times.js";
 import { inputText, type InputChange } from "./trend.js";
 
@@ -160,17 +160,29 @@ function changeSentence(change: WorkChange, timingOf: TimingOf): string {
   if (Math.abs(logTime!) <= TIME_CHANGE_MIN) return `${ofWork()} It takes about the same time.`;
   const steps = stepsOf(series, timingOf)
     .filter((step) => Math.abs(step.logTime ?? 0) > TIME_CHANGE_MIN)
-    .map(({ logTime: size, after }) => ({ size: size!, text: changeText(size), cause: after }));
+    .map((step) => ({
+      size: step.logTime!,
+      text: changeText(step.logTime),
+      cause: gapBetween(step.before, step.after),
+    }));
   const ofTime = sentence(`${name} takes ${amount(logTime!)} time`, causesText(steps, logTime!));
   return `${ofTime} Its counted work does not explain that.`;
 }
 
+/** @param flagsAt gives the flags that load the user's suites, as they were when a commit was measured */
 export function workTable(
   all: readonly FigureSeries[],
   timingOf?: TimingOf,
   inputs: readonly InputChange[] = [],
+  flagsAt: (commit: string) => readonly string[] = () => [],
 ): Table {
   const changes = workChanges(all, timingOf);
+  const commandOf = (change: WorkChange): string | undefined =>
+    findCommand(gapBetween(change.before, change.after), {
+      benchmark: change.name,
+      isWorse: growthOf(change) > 0,
+      flags: [...(isUnexplained(change) ? [] : ["--count"]), ...flagsAt(change.after.commit)],
+    });
   const isTimed = changes.some(({ logTime }) => logTime !== null);
   // A column is [title, cell text, "text" or "figure" (the alignment), title in the terminal].
   return tableOf("Changes in counted work, largest increase first", changes, [
@@ -179,12 +191,13 @@ export function workTable(
     ["Steps after", ({ after }) => formatValue(after.value, "count"), "figure", "Steps"],
     ["Work", ({ logSteps }) => changeText(logSteps), "deciding", "Work"],
     isTimed && ["Time", ({ logTime }) => changeText(logTime), "figure", "Time"],
-    ["Commit", ({ after }) => shortCommit(after.commit), "text", "Commit"],
+    ["Commit", ({ before, after }) => gapCell(gapBetween(before, after)), "text", "Commit"],
     inputs.length > 0 && [
       "Changed input",
       ({ series, after }) => inputText(inputs, series.row, after.commit),
       "text",
     ],
+    changes.some(commandOf) && ["Find the commit", (change) => commandOf(change) ?? "–", "text"],
   ]);
 }
 
