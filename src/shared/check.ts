@@ -30,7 +30,7 @@ export function checkNumber(field: string, value: unknown, range: NumberRange): 
     (range.integer !== true || Number.isInteger(number));
   if (fits) return number;
   // Suggest a percentage only for string input, because library callers pass numbers.
-  const hint = isText ? percentHint(value, range) : "";
+  const hint = isText ? percentHint(value, range) || prefixHint(value, range) : "";
   throw new InputError(`${field} must be ${describeRange(range)}, got ${shown(value)}${hint}`);
 }
 
@@ -48,6 +48,17 @@ function percentHint(text: string, range: NumberRange): string {
   const share = Number(text) >= 1 ? withUnit(`${text}%`, range) : undefined;
   const wouldFit = share !== undefined && share >= range.min && share <= range.max;
   return wouldFit ? `; did you mean ${Number(text)}%?` : "";
+}
+
+const EXPONENTS: Readonly<Record<string, number>> = { k: 3, m: 6, g: 9 };
+
+/** For the text "1M", suggests 1e6 if that would be in range. Otherwise it is empty. */
+function prefixHint(text: string, { min, max, unit }: NumberRange): string {
+  const [, digits, prefix] = /^([\d.]+) ?([kmg])$/.exec(text.toLowerCase()) ?? [];
+  // With a unit, "5m" may mean minutes.
+  if (prefix === undefined || (unit ?? "") !== "") return "";
+  const meant = `${digits}e${EXPONENTS[prefix]}`;
+  return Number(meant) >= min && Number(meant) <= max ? `; did you mean ${meant}?` : "";
 }
 
 /**

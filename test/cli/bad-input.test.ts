@@ -36,6 +36,8 @@ const CASES: readonly (readonly [command: string, message: RegExp])[] = [
   ["run push --nodez 5", /unknown option '--nodez' \(Did you mean --nodes\?\)/],
   ["rnu push", /unknown command 'rnu' \(Did you mean run\?\)/],
   ["run", /missing required argument 'scenario'.*hearsay run demo/],
+  ["benchmark", /unknown command 'benchmark' \(Did you mean bench\?\)/],
+  ["run push --nodes 1M", /got "1M"; did you mean 1e6\?/],
   ["demo", /unknown command 'demo'.*hearsay run demo/],
   ["gate main", /too many arguments.*hearsay gate --base main/],
   ["explain", /missing required argument.*hearsay help explain/],
