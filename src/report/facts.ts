@@ -48,6 +48,8 @@ export interface Fact extends Reading {
   /** The earlier or baseline value that this one is compared with. */
   readonly before?: Reading | undefined;
   readonly verdict?: Verdict | undefined;
+  /** Set on a "changed" fact that is a gain whose price other facts show. It is marked like a "better" one. */
+  readonly isGain?: true | undefined;
   /** The goal that the verdict is about, as the user wrote it. */
   readonly goal?: string | undefined;
   /** value / before, if the measurement has a better estimate than the quotient. */
@@ -130,11 +132,16 @@ function isAbove(one: string, other: string): boolean {
   return a.unit === b.unit && a.number > b.number;
 }
 
-/** A ratio in words: "1.7 times as much" at 1.5 or above, "25 times less" at 0.1 or below, otherwise "45 % more". */
-export function changeWords(ratio: number): string {
+const TIMES_LESS_MAX = 0.1;
+
+/**
+ * A ratio in words: "1.7 times as much" at 1.5 or above, "25 times less" at 0.1 or below, otherwise "45 % more".
+ * @param afterTimes "the" suits any noun that follows
+ */
+export function changeWords(ratio: number, afterTimes: "as much" | "the" = "as much"): string {
   const digits = (value: number): string => trimmed(Number(value.toPrecision(2)));
-  if (ratio >= 1.5) return `${digits(ratio)} times as much`;
-  if (ratio <= 0.1) return `${digits(1 / ratio)} times less`;
+  if (ratio >= 1.5) return `${digits(ratio)} times ${afterTimes}`;
+  if (ratio <= TIMES_LESS_MAX) return `${digits(1 / ratio)} times less`;
   return `${digits(100 * Math.abs(ratio - 1))} % ${ratio > 1 ? "more" : "less"}`;
 }
 
@@ -146,11 +153,19 @@ const SIGNS: Partial<Record<Verdict, string>> = {
   undecided: "?",
 };
 
-/** "✓ 36 % less", "? may be chance", "✕ missed". */
+/** The verdict that decides a fact's sign and colour. */
+const markOf = ({ verdict, isGain }: Fact): Verdict | undefined => (isGain ? "better" : verdict);
+
+/** "✓ 36 % less", "✕ worse: 2 times as much", "? may be chance", "✕ missed". */
 function verdictText(fact: Fact): string {
   const { verdict } = fact;
-  if (verdict === undefined) return "";
-  return joinNonEmpty([SIGNS[verdict], verdictWords(fact, verdict)], " ");
+  return verdict === undefined ? "" : withSign(markOf(fact)!, verdictWords(fact, verdict));
+}
+
+/** Puts the verdict's sign before the words. A ✕ directly before a number would read as a multiplication. */
+export function withSign(verdict: Verdict, words: string): string {
+  const word = verdict === "worse" && /^\d/.test(words) ? "worse:" : "";
+  return joinNonEmpty([SIGNS[verdict], word, words], " ");
 }
 
 function verdictWords(fact: Fact, verdict: Verdict): string {
@@ -167,11 +182,22 @@ function verdictWords(fact: Fact, verdict: Verdict): string {
 }
 
 /** The value divided by the value before, if that is meaningful. */
-function quotientOf({ value, before, unit, isLeast }: Fact): number | undefined {
-  // The relative change of a percentage is ambiguous, and that of a lower bound is unknown.
-  if (unit === "share" || unit === "change" || isLeast || before?.isLeast) return undefined;
+export function quotientOf({
+  value,
+  before,
+  unit,
+  isLeast,
+  isMost,
+  isGain,
+}: Fact): number | undefined {
+  // The relative change of a lower bound is unknown.
+  if (unit === "change" || isLeast || before?.isLeast) return undefined;
   if (typeof value !== "number" || typeof before?.value !== "number") return undefined;
-  return value > 0 && before.value > 0 ? value / before.value : undefined;
+  if (value <= 0 || before.value <= 0) return undefined;
+  const quotient = value / before.value;
+  // "20 % less" is ambiguous for a percentage, but "25 times less" is not.
+  const isLargeGain = isGain && !isMost && !before.isMost && quotient <= TIMES_LESS_MAX;
+  return unit !== "share" || isLargeGain ? quotient : undefined;
 }
 
 const joinNonEmpty = (parts: readonly (string | undefined)[], between: string): string =>
@@ -250,7 +276,7 @@ export function factTiles(given: readonly Fact[]): string {
 
 /** One tile, from top to bottom: the name, a line of figures, the caveat, the verdict, and details. */
 function tile(fact: Fact, runLabels: string): string {
-  const { name, unit, value, verdict, note } = fact;
+  const { name, unit, value, note } = fact;
   const { beforeText, caveat } = textsAroundValue(fact);
   const showsNumber = typeof value === "number" && !isUnseen(unit, fact);
   const figures = [
@@ -265,7 +291,7 @@ function tile(fact: Fact, runLabels: string): string {
     element("p", "verdict", unbroken(verdictText(fact))),
     element("p", "detail", joinNonEmpty([runLabels, note], "; ")),
   ];
-  const classes = joinNonEmpty(["fact", verdict, value === null ? "unreached" : ""], " ");
+  const classes = joinNonEmpty(["fact", markOf(fact), value === null ? "unreached" : ""], " ");
   return `<li class="${classes}">${lines.join("")}</li>`;
 }
 

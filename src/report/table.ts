@@ -1,17 +1,18 @@
 /** A table as data, and as static markup that works without scripts. */
 import { invariant } from "../shared/errors.js";
 import { escape } from "./escape.js";
+import { unbroken } from "./format.js";
 import { legendOf } from "./legend.js";
 
 export interface Column {
-  /** Whether a terminal shortens its texts at their start. */
-  readonly keepsEnd?: boolean;
   readonly title: string;
   readonly align: "left" | "right";
   /** The column identifies its row, so it is repeated when the terminal splits a wide table. */
   readonly isKey?: true;
   /** The column answers the table's question, so a narrow page keeps it in view. Of several, the last one counts. */
   readonly isDeciding?: true;
+  /** The deciding column may hide this one on a narrow page, so it repeats this one's value there. */
+  readonly isRepeated?: true;
   /** The terminal shows only the columns that have this field, or all if none has it. */
   readonly short?: ShortColumn;
 }
@@ -115,6 +116,14 @@ export function withShort(
   return { ...table, columns };
 }
 
+/** Sets `isRepeated` on the column with this title. */
+export function withRepeated(table: Table, title: string): Table {
+  const columns = table.columns.map((column): Column =>
+    column.title === title ? { ...column, isRepeated: true } : column,
+  );
+  return { ...table, columns };
+}
+
 /** The text of a cell that has no value. */
 export const NO_VALUE = "–";
 
@@ -192,9 +201,14 @@ export function htmlTable(table: Table): string {
   const head = columns.map(
     ({ title }, index) => `<th scope="col" class="${classes[index]}">${escape(title)}</th>`,
   );
+  const repeated = columns.findIndex(({ isRepeated }) => isRepeated);
   const body = rows.map((row, at) => {
+    const value = wholeText(row[repeated] ?? NO_VALUE);
+    const also = value === NO_VALUE ? "" : `${columns[repeated]!.title} ${unbroken(value)}`;
     const cells = row.map((cell, index) =>
-      index === 0 ? nameCell(wholeText(cell), classes[0]!) : dataCell(cell, classes[index]),
+      index === 0
+        ? nameCell(wholeText(cell), classes[0]!)
+        : dataCell(cell, classes[index]!, columns[index] === deciding ? also : ""),
     );
     // Mark a row that has the same name as the previous one, so that they can be styled as a group.
     const repeatClass = rows[at - 1]?.[0] === row[0] ? ' class="again"' : "";
@@ -218,11 +232,12 @@ function nameCell(name: string, classes: string): string {
   return `<th scope="row" class="${classes}${longClass}">${breakable}</th>`;
 }
 
-function dataCell(cell: CellText, classes: string | undefined): string {
-  const classAttribute = classes === undefined ? "" : ` class="${classes}"`;
+/** @param also a text that only a narrow page shows, below the cell's own */
+function dataCell(cell: CellText, classes: string, also: string): string {
+  const attributes = ` class="${classes}"${also && ` data-also="${escape(also)}"`}`;
   const { change } = asMarkedText(cell);
   const below = change
     ? ` <small class="${change.verdict ?? ""}">${escape(change.text)}</small>`
     : "";
-  return `<td${classAttribute}>${escape(wholeText(cell))}${below}</td>`;
+  return `<td${attributes}>${escape(wholeText(cell))}${below}</td>`;
 }

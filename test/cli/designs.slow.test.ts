@@ -18,9 +18,10 @@ describe.each([
   it("are compared by their traffic too, and one that forgets is named and not better", async () => {
     const record = sweepRecordSchema.parse(JSON.parse(await run("2,30 --json")));
     const { answer, facts = [], notes } = sweepContent([record]);
-    expect(answer).toMatch(/which is worse in .*traffic/);
+    expect(answer).toMatch(/ cuts .*\. It costs .*traffic/);
     expect(facts.find(({ measure }) => measure === "bytesPerNode")?.verdict).toBe("worse");
     expect(facts.map(({ verdict }) => verdict)).not.toContain("better");
+    expect(facts[0]).toMatchObject({ verdict: "changed", isGain: true });
     expect(notes.join(" ")).toMatch(/With rotateRounds\s2, the filter forgets too early/);
   });
 

@@ -11,7 +11,7 @@ import { errorLine } from "./exit.js";
 import { shownPath, wroteText } from "./files.js";
 import { goalExit } from "./goal-lines.js";
 import { createProgress } from "./progress.js";
-import { wrapLines, renderTable } from "../../report/formats/text-table.js";
+import { wrapLines } from "../../report/formats/text-table.js";
 import { timeFlag } from "../frame/flags.js";
 
 /** A stream and a clock. In the text ^ clears the line. */
@@ -208,47 +208,7 @@ it("accepts times from a second to a day", () => {
   }
 });
 
-describe("a table", () => {
-  const left = { title: "", align: "left" } as const;
-  const linesOf = (rows: string[][], width: number): string[] =>
-    renderTable(
-      rows[0]!.map(() => left),
-      rows,
-      width,
-    )
-      .split("\n")
-      .slice(1);
-
-  it("shortens its widest column first, and none below 8 characters", () => {
-    const rows = [["a".repeat(12), "b".repeat(12), "c".repeat(9)]];
-    const widths = (width: number): number[] =>
-      linesOf(rows, width)[0]!
-        .split("  ")
-        .map(({ length }) => length);
-    expect([37, 36, 35, 30, 0].map(widths)).toEqual([
-      [12, 12, 9],
-      [11, 12, 9],
-      [11, 11, 9],
-      [8, 9, 9],
-      [8, 8, 8],
-    ]);
-  });
-
-  it.each([
-    [0, "Xbcdefghij…", "abcdefghij…"],
-    [23, "abcdefg…Xyz", "abcdefg…xyz"],
-    [21, "abcde…Xwxyz", "abcde…vwxyz"],
-    [19, "abc…Xuvwxyz", "abc…tuvwxyz"],
-    [16, "…Xrstuvwxyz", "…qrstuvwxyz"],
-    [13, "abcdefghij…", "abcdefghij…"],
-  ])("keeps names distinct that differ at %d", (at, first, second) => {
-    const name = "abcdefghijklmnopqrstuvwxyz";
-    expect(linesOf([[`${name.slice(0, at)}X${name.slice(at + 1)}`], [name]], 11)).toEqual([
-      first,
-      second,
-    ]);
-  });
-
+describe("a paragraph", () => {
   it("wraps a text at spaces", () => {
     expect(wrapLines("abcdefgh ab cd ef g", 7, "- ")).toEqual([
       "-",

@@ -51,10 +51,10 @@ it("continues columns that do not fit in a second table, with the names again", 
   expect(words(100)).toEqual(["n a b c d", "x 1 2 3 4"]);
 });
 
-it("shortens a long name in a terminal, and keeps it whole in a pipe", () => {
+it("gives a long name its own line in a terminal, and keeps it beside its figures in a pipe", () => {
   const name = "n".repeat(100);
   const blocks = table(tableWith(["Run", "ms"], [name, "12"]));
-  expect(linesOf(blocks, 80)[1]).toBe(`${"n".repeat(75)}…  12`);
+  expect(linesOf(blocks, 80)).toEqual(["Run       ms", name, "          12"]);
   expect(linesOf(blocks)[1]).toBe(`${name}  12`);
 });
 

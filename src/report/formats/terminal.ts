@@ -96,7 +96,7 @@ interface FactRow {
  *
  *     fanout 1 → fanout 3:
  *     Time until 99 % know  12.4 s → 7.9 s  ✓ 36 % less
- *     Messages              100 → 300  ✕ 3 times as much
+ *     Messages              100 → 300  ✕ worse: 3 times as much
  */
 export function factLines(given: readonly Fact[]): string[] {
   // Facts that all have the same name are named after their runs instead.
@@ -188,8 +188,8 @@ interface TerminalRow {
 }
 
 /**
- * Fits a table into 80 columns or the terminal's width, moving excess columns to further tables below it. Long names
- * are truncated on a terminal but kept whole in a pipe, so that grep finds them.
+ * Fits a table into 80 columns or the terminal's width, moving excess columns to further tables below it. A long name
+ * gets its own line on a terminal. In a pipe it stays beside its figures, so that grep finds both.
  *
  *       Size   Time     column titles
  *     parse             heading of a group of rows
@@ -215,17 +215,19 @@ function terminalTable(table: Table, screen: Screen): string {
     const pick = <T>(row: readonly T[]): T[] => indexes.map((index) => row[index]!);
     const titles = titleCells.map(pick).filter((line) => line.some((title) => title !== ""));
     const cells = [...titles, ...dataCells.map(pick)];
-    const aligned = alignedLines(pick(columns), cells, isTerminal ? width : Infinity);
+    const aligned = alignedLines(pick(columns), cells, isTerminal ? width : Infinity).map((row) =>
+      row.replace(/^/gm, indent),
+    );
     const titleLines = dataRows.length === 0 ? [] : aligned.slice(0, titles.length);
     const dataLines = new Map(dataRows.map((row, at) => [row, aligned[titles.length + at]!]));
 
-    const lines = titleLines.map((line) => styleText("bold", indent + line, { stream: screen }));
+    const lines = titleLines.map((line) => styleText("bold", line, { stream: screen }));
     let currentHeading = "";
     for (const row of rows) {
       if (row.heading !== currentHeading) lines.push(wrapped(row.heading));
       currentHeading = row.heading;
       if (isRemark(row)) lines.push(indented(row.cells[0]!));
-      else lines.push(indent + inColour(dataLines.get(row)!, row.verdictCell, screen));
+      else lines.push(inColour(dataLines.get(row)!, row.verdictCell, screen));
     }
     return lines.join("\n");
   });
@@ -288,7 +290,7 @@ function wrapTitles(columns: readonly Column[], rows: Grid, width: number): Grid
   return Array.from({ length: height }, (_, line) => bottomAligned.map((lines) => lines[line]!));
 }
 
-/** Names may be shortened to this length before columns move to a further table. */
+/** A column of names may be narrowed to this width before columns move to a further table. */
 const NAME_MIN = 16;
 
 /**

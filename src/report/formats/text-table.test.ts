@@ -17,29 +17,33 @@ describe("renderTable", () => {
     expect(renderTable([...columns].reverse(), [["5", "push"]])).toBe("count  name\n    5  push");
   });
 
-  it("shortens names until the table fits", () => {
-    const text = renderTable(
-      columns,
-      [
-        ["a".repeat(90), "5"],
-        ["b", "6"],
-      ],
-      40,
-    );
-    const widths = text.split("\n").map((line) => [...line].length);
-    expect(Math.max(...widths)).toBe(40);
-    expect(text).toContain("a…");
+  it("gives a name that does not fit its own line, and keeps the other rows compact", () => {
+    const rows = [
+      ["production-cluster-before", "5"],
+      ["push-pull", "6"],
+    ];
+    expect(renderTable(columns, rows, 30).split("\n")).toEqual([
+      "name       count",
+      "production-cluster-before",
+      "               5",
+      "push-pull      6",
+    ]);
+    expect(renderTable(columns, rows, 32)).toContain("production-cluster-before      5");
   });
 
-  it("keeps names distinct that begin or end alike", () => {
-    const names = ["before", "after"].flatMap((end) => [`production-cluster-${end}`, `p-${end}`]);
-    const text = renderTable(
-      columns,
-      names.map((name) => [name, "5"]),
-      22,
-    );
-    expect(text).toContain("productio…efore");
-    expect(new Set(text.split("\n")).size).toBe(5);
+  it("wraps a long text in the last column", () => {
+    const rows = [["5", "the budget ended before it was decided"]];
+    expect(renderTable(columns.toReversed(), rows, 30).split("\n")).toEqual([
+      "count  name",
+      "    5  the budget ended before",
+      "       it was decided",
+    ]);
+  });
+
+  it.each([0, 20, 30, 36, 37])("loses no character of any cell at a width of %d", (width) => {
+    const row = ["a".repeat(12), "b".repeat(12), "c".repeat(9)];
+    const left = row.map((): Column => ({ title: "", align: "left" }));
+    expect(renderTable(left, [row], width).trim().split(/\s+/)).toEqual(row);
   });
 });
 

@@ -14,17 +14,19 @@ const measureName = (what: "messages" | "bytes", kind: string): string => what +
 /**
  * Describes two measures for each kind. For the kind "ping", they are `messagesPing` and `bytesPing`. Both add up over
  * a trial (`total`).
+ * @param isBuiltIn the labels of a user's kinds are the titles of CSV columns, so they keep their form even for plurals
  */
-export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {
+export function kindTexts(kinds: Kinds, isBuiltIn = false): Readonly<Record<string, MeasureText>> {
   const entries = Object.entries(kinds).flatMap(([kind, meaning]): [string, MeasureText][] => [
     [
       measureName("messages", kind),
       {
         unit: "number",
         total: true,
-        label: KINDS_WITH_TAKEN_LABEL.includes(kind)
-          ? `messages of the kind ${kind} per node`
-          : `${kind} messages per node`,
+        label:
+          KINDS_WITH_TAKEN_LABEL.includes(kind) || (isBuiltIn && kind.endsWith("s"))
+            ? `messages of the kind ${kind} per node`
+            : `${kind} messages per node`,
         meaning: `${kind} that a node sends: ${meaning}`,
       },
     ],

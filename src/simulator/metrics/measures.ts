@@ -40,7 +40,7 @@ export function modelMeasures(protocol: ModelDeclaration): Measure[] {
   return toMeasures(ownTexts(protocol));
 }
 
-type ModelDeclaration = Pick<Protocol, "measures" | "kinds" | "program">;
+type ModelDeclaration = Pick<Protocol, "measures" | "kinds" | "program" | "built">;
 
 /** The measures of programs. Their message counts cover all messages, since the engine cannot tell which carry news. */
 export const PROGRAM_TEXTS: Readonly<Record<string, MeasureText>> = {
@@ -125,9 +125,14 @@ function ownTexts({
   measures,
   kinds = {},
   program,
+  built,
 }: ModelDeclaration): Readonly<Record<string, MeasureText>> {
   const ofProgram = program === undefined ? {} : programTexts(program);
-  return { ...measures?.named, ...kindTexts(kinds), ...ofProgram };
+  return {
+    ...measures?.named,
+    ...kindTexts(kinds, built === undefined && program === undefined),
+    ...ofProgram,
+  };
 }
 
 /** For each unit: the words that come before a measure's meaning, and the unit in which values are given. */

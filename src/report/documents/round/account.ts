@@ -16,7 +16,7 @@ import {
   speedupCell,
   speedupRangeText,
 } from "../../speedups.js";
-import { tableOf, type ColumnDefinition, type Table } from "../../table.js";
+import { tableOf, withRepeated, type ColumnDefinition, type Table } from "../../table.js";
 import { PART_NAMES, PARTS, wholeTimes } from "./parts.js";
 
 /** A run whose rounds were timed by part. */
@@ -104,9 +104,9 @@ function wholePercents(values: readonly number[]): number[] {
   return exact.map((percent, index) => Math.floor(percent) + Number(roundedUp.includes(index)));
 }
 
-export function speedupSentence({ speedup }: TimedRound): string {
+export function speedupSentence({ speedup, nodes }: TimedRound): string {
   return speedup !== undefined && isSure(speedup)
-    ? `WASM runs a gossip round ${speedupRangeText([speedup])} as fast as TypeScript.`
+    ? `WASM runs a gossip round of ${formatCount(nodes)} nodes ${speedupRangeText([speedup])} as fast as TypeScript.`
     : "The trials cannot tell whether WASM or TypeScript runs a gossip round faster.";
 }
 
@@ -125,7 +125,7 @@ export function accountTable(round: TimedRound, alone?: ReadonlyMap<string, Rati
   const trials = plural(backends[0]!.byTrial.model.length, "trial");
   const intervals = round.speedup === undefined ? "" : ", with 95 % intervals in brackets";
   const caption = `Time of a round by part, for ${sizeText(round)}: geometric means over ${trials}${intervals}`;
-  return tableOf(caption, accountOf(round), [
+  const table = tableOf(caption, accountOf(round), [
     ["Part", ({ name }) => capitalised(name), "text", "Time of a round"],
     timeColumns[0]!,
     ["Share", ({ percent }) => `${percent}\u00a0%`, "figure", "Share"],
@@ -144,6 +144,8 @@ export function accountTable(round: TimedRound, alone?: ReadonlyMap<string, Rati
       "Alone",
     ],
   ]);
+  const second = backends[1];
+  return second ? withRepeated(table, BACKEND_LOOKS[second.backend].label) : table;
 }
 
 /** The time of a row on each backend, in nanoseconds. Both must have run. */

@@ -2,7 +2,7 @@
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { firstInWords, listInWords } from "../../../shared/words.js";
 import { LOAD_MEASURES } from "../../../simulator/metrics/common.js";
-import { changeWords, type Verdict } from "../../facts.js";
+import { changeWords, withSign, type Verdict } from "../../facts.js";
 import type { MarkedText } from "../../table.js";
 import { groupedBy, wordsOf } from "../results.js";
 import type { Answer } from "../run/answer/certainty.js";
@@ -90,7 +90,7 @@ export function changeOf(files: FileLists, each: Combination, name: string): Mar
   const before = exactMean(list![0]!);
   const after = exactMean(each);
   const words = before && after ? changeWords(after / before) : verdict;
-  return { text: `${verdict === "better" ? "✓" : "✕"} ${words}`, verdict };
+  return { text: withSign(verdict, words), verdict };
 }
 
 const DIFFERENCES = ["better", "changed", "worse"] as const;

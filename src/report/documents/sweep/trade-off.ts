@@ -7,7 +7,7 @@ import { isSurelyFaster } from "../../../shared/statistics/turns.js";
 import { trimmed } from "../../../shared/units.js";
 import { listInWords } from "../../../shared/words.js";
 import type { ChartWithTable } from "../../chart.js";
-import { FACTS_MAX, type Fact } from "../../facts.js";
+import { changeWords, FACTS_MAX, quotientOf, type Fact } from "../../facts.js";
 import { labelOf } from "../../measure-words.js";
 import { groupedBy, wordsOf } from "../results.js";
 import { areApart, someOf, type Answer } from "../run/answer/certainty.js";
@@ -81,7 +81,7 @@ export function isSlight(design: Combination, other: Combination, name: string):
 
 /**
  * States how the first outcome differs between the designs, and what the best design pays for it. The facts compare the
- * best design with the worst. None is marked as better if that design is clearly worse in any column of the table.
+ * best design with the worst. None has the verdict "better" if that design is clearly worse in any column of the table.
  */
 export function tradeOffAnswer(designs: Designs): Answer<Combination> {
   const { tradeOff, condition, group } = designs;
@@ -91,9 +91,11 @@ export function tradeOffAnswer(designs: Designs): Answer<Combination> {
   const worst = ranked.at(-1)!;
   const label = labelOf(definitionOf(best.record, outcome));
   const drawbacks = drawbacksOf(best, worst, designs);
-  const price = drawbacks.length === 0 ? "" : `, which is worse in ${labelsOf(best, drawbacks)}`;
+  const costs = drawbacks.map((name) => costText(best, worst, name));
+  const price = costs.length === 0 ? "" : `. It costs ${listInWords(costs)}`;
+  const verb = definitionOf(best.record, outcome).better === "higher" ? "raises" : "cuts";
   const sentence = areApart(best, worst, outcome)
-    ? `${label}: from ${valueText(worst, outcome)} (${worst.label}) to ${valueText(best, outcome)} (${best.label})${price}`
+    ? `${best.label} ${verb} ${label} to ${valueText(best, outcome)}, from ${valueText(worst, outcome)} with ${worst.label}${price}`
     : `the trials cannot tell the designs apart in ${label}`;
   const times = timesOf(tradeOff, group);
   const hasPrice = drawbacks.length > 0 || mayOverload(best, worst);
@@ -104,7 +106,8 @@ export function tradeOffAnswer(designs: Designs): Answer<Combination> {
     const verdict = times.includes(measure)
       ? timeVerdict(best, worst, measure, group)
       : fact.verdict;
-    return { ...fact, verdict: verdict === "better" && hasPrice ? "changed" : verdict };
+    if (verdict !== "better" || !hasPrice) return { ...fact, verdict };
+    return { ...fact, verdict: "changed", ...(!mayOverload(best, worst) && { isGain: true }) };
   };
   const traffic = tradeOff.outcomes.find((name) => isCost(definitionOf(best.record, name)));
   const all = [...new Set([outcome, ...times, ...tradeOff.memory, ...tradeOff.outcomes, ...loads])];
@@ -117,6 +120,15 @@ export function tradeOffAnswer(designs: Designs): Answer<Combination> {
     facts: comparedFacts(worst, best, names).map(judged),
     notes: otherDrawbackNotes(best, drawbacks, designs),
   };
+}
+
+/** What a design pays in one measure, against another: "4 times the memory", "3.5 % more traffic". */
+function costText(design: Combination, other: Combination, name: string): string {
+  const label = labelOf(definitionOf(design.record, name));
+  const ratio = quotientOf(comparedFacts(other, design, [name])[0]!);
+  if (ratio === undefined || ratio < 1)
+    return `${valueText(design, name)} instead of ${valueText(other, name)} in ${label}`;
+  return `${changeWords(ratio, "the")} ${label}`;
 }
 
 export function timeVerdict(
@@ -181,7 +193,7 @@ export function timeNotes({ tradeOff, group }: Designs): string[] {
       tied.map((each) => `“${each.label}”`),
       `${tied.length} other designs`,
     );
-    return `${gap}; the trials cannot tell the latter from ${rivals}`;
+    return `${gap}; ${rivals} may be as fast as “${fastest!.label}”`;
   });
 }
 

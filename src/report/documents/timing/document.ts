@@ -253,15 +253,15 @@ function timingMethod({
   const count = packed.rows.length;
   const includedText =
     rowsWithWarmUps === count
-      ? `This page includes the raw block times and warm-up times of all ${count} benchmarks`
-      : `The record has all ${count} benchmarks. This page includes the raw block times of the ${rowsWithQuads} most important benchmarks and the warm-up times of ${rowsWithWarmUps} benchmarks`;
+      ? "This page includes all raw block times and warm-up times"
+      : `The record has ${count} rows, including any noise checks. This page includes the raw block times of the ${rowsWithQuads} most important ones and the warm-up times of ${rowsWithWarmUps}`;
   const precision = packed.isExact
     ? "exactly as in the record"
     : "with block times rounded to the nanosecond";
   return [
     text(`${includedText}, ${precision}.`),
     text(
-      "A round starts one fresh process each for the base and the head, warms both up, and times groups of four blocks (quads) in the order ABBA or BAAB. Each quad gives a log ratio of head time to base time, and the median over a round's quads is one sample. The reported change is the mean over rounds, with a Student's t confidence interval. A benchmark regresses when its slowdown exceeds its floor, at a false discovery rate of 5 % across all benchmarks, and new rounds confirm it. A large change that appears in every round needs fewer rounds, and so does a trial of a million nodes. The head's time in the tables is the base's median times this ratio.",
+      "A round starts one fresh process each for the base and the head, warms both up, and times groups of four blocks (quads) in the order ABBA or BAAB. Each quad gives a log ratio of head time to base time, and the median over a round's quads is one sample. The reported change is the mean over rounds without their lowest and highest fifth (a trimmed mean), with a Student's t confidence interval. A benchmark regresses when its slowdown exceeds its floor, at a false discovery rate of 5 % across all benchmarks, and new rounds confirm it. A large change that appears in every round needs fewer rounds, and so does a trial of a million nodes. The head's time in the tables is the base's median times this ratio.",
     ),
   ];
 }

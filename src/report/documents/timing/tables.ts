@@ -18,6 +18,7 @@ import {
   type CellText,
   type MarkedText,
   type Table,
+  withRepeated,
   withShort,
 } from "../../table.js";
 import { clusterValue } from "./clusters.js";
@@ -120,7 +121,7 @@ function verdictText({ row, isAccepted }: Measured): MarkedText {
   };
 }
 
-/** The terminal keeps this much of a benchmark's name. */
+/** The terminal leaves at least this much room for a benchmark's name. */
 const NAME_WIDTH_MIN = 16;
 
 export const OUTCOMES_CAPTION =
@@ -146,13 +147,7 @@ export function verdictTable(rows: readonly Measured[]): Table {
       ),
     ],
   );
-  const shown = showingInTerminal(table, [names[0], ...terminalFigures(rows)]);
-  return soleSimulation(rows) === undefined ? keepingTasks(shown) : shown;
-}
-
-/** A benchmark's name ends with its task, which a terminal must not cut off. */
-function keepingTasks(table: Table): Table {
-  return { ...table, columns: table.columns.with(0, { ...table.columns[0]!, keepsEnd: true }) };
+  return showingInTerminal(withRepeated(table, "Change"), [names[0], ...terminalFigures(rows)]);
 }
 
 const P_TITLES = ["p slower", "p faster", "p equal"];
@@ -209,7 +204,7 @@ function countTable(rows: readonly Measured[]): Table {
     isTimed && ["Time", ({ row }) => changeText(clockChange(row)), "figure", "Time"],
     ["Verdict", verdictText, "verdict", "Verdict"],
   ]);
-  return keepingTasks(table);
+  return table;
 }
 
 /** Formats a p-value to four decimals. */

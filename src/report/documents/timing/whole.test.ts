@@ -389,9 +389,10 @@ describe("a gate in a terminal", () => {
 
   it("states one slow row once, with its task, however many others ran", () => {
     const lines = linesOf([...equal, timed(`${"folder/".repeat(9)}the task`, "regressed", 0.2)]);
-    expect(lines).toHaveLength(4);
+    expect(lines).toHaveLength(5);
     expect(lines.filter((line) => /the task|22\.1/.test(line))).toEqual([
-      expect.stringMatching(/the task.*22\.1/),
+      `${"folder/".repeat(9)}the task`,
+      expect.stringMatching(/^ .*22\.1/),
     ]);
     expect(lines.at(-1)).toMatch(/1 regressed, 40 equivalent/);
   });

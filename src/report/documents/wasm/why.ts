@@ -193,12 +193,6 @@ const FUNCTION_SHARE_MIN = 2 * SHARE_MIN;
 /** How many functions the terminal lists for each side. */
 const TERMINAL_FUNCTIONS = 3;
 
-const TERMINAL_NAME_CHARS = 44;
-
-/** Truncates from the start, because the end of a name is its most specific part. */
-const truncateStart = (name: string): string =>
-  name.length > TERMINAL_NAME_CHARS ? `…${name.slice(1 - TERMINAL_NAME_CHARS)}` : name;
-
 export const percent = (share: number | undefined): string =>
   share === undefined ? "–" : `${Math.round(100 * share)} %`;
 
@@ -255,7 +249,7 @@ function hottestFunctionsTable(sides: readonly LabelledProfile[], isPage: boolea
     "The hottest functions. Time in an inlined function may be attributed to its caller";
   return tableOf(title, hottest, [
     ["Side", ({ label }) => label, "text", { title: "", isHeading: true }],
-    ["Function", ({ name }) => (isPage ? name : truncateStart(name)), "text", "hottest functions"],
+    ["Function", ({ name }) => name, "text", "hottest functions"],
     ["Share", ({ share }) => percent(share), "deciding", "share"],
     ["Work", ({ part }) => PART_NAMES[part], "text"],
     ["Location", ({ place }) => (isPage ? place : place.split("/").at(-1)!), "text", ""],
