@@ -3,12 +3,12 @@
  * prints verdict and seconds for each, and exits with 1 when a verdict is wrong.
  *   --truth    times each pair in a plain loop instead, and compares that with its file
  */
-import { execFileSync, execSync } from "node:child_process";
+import { execSync } from "node:child_process";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { temporaryFolder } from "../built.ts";
 import { readPairs, writeRepository, type Pair } from "./pair.ts";
-import { runGate, type Outcome } from "./verdict.ts";
+import { plainRatio, runGate, type Outcome } from "./verdict.ts";
 
 /** A plain loop on a shared machine cannot prove smaller changes. */
 const CLEAR = 1.1;
@@ -38,8 +38,7 @@ function printLine(name: string, time: string, ratio: string, ...cells: string[]
 function printTruth(pair: Pair): boolean {
   const folders = [folderOf(pair, "base"), folderOf(pair, "head")];
   for (const cwd of folders) if (pair.build !== undefined) execSync(pair.build, { cwd });
-  const loop = join(import.meta.dirname, "plain-loop.ts");
-  const ratio = Number(execFileSync(process.execPath, [loop, ...folders], { encoding: "utf8" }));
+  const ratio = plainRatio(folders);
   const found = ratio > CLEAR ? "slower" : ratio < 1 / CLEAR ? "faster" : "same";
   const agrees = pair.time === "any" || pair.time === found;
   printLine(

@@ -1,5 +1,5 @@
 /** Runs the gate on a pair, and holds its verdict against the truth. */
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import type { TimingRow } from "../../src/records/timing/record.js";
 import { root } from "../built.ts";
@@ -22,6 +22,12 @@ const WRONG: Readonly<Record<Pair["time"], readonly string[]>> = {
   same: ["regressed", "improved"],
   any: [],
 };
+
+/** The head's time divided by the base's, in a plain loop that uses nothing of hearsay. */
+export function plainRatio(folders: readonly string[]): number {
+  const loop = join(import.meta.dirname, "plain-loop.ts");
+  return Number(execFileSync(process.execPath, [loop, ...folders], { encoding: "utf8" }));
+}
 
 /** Runs the gate on the last commit of a repository, and gives its rows without the canaries. */
 export function gateRows(folder: string, flags: readonly string[]) {

@@ -105,7 +105,7 @@ function normal(random: () => number): number {
 /** Measured rounds of a task, which is one timed function of a benchmark file. */
 export interface RecordedRounds {
   readonly task: string;
-  /** How much more work the head really does: 0.05 is 5 %, and 0 means equal code. */
+  /** How much slower the head really is: 0.05 is 5 %, and 0 means equal code. */
   readonly change: number;
   readonly rounds: readonly MeasuredRound[];
 }
