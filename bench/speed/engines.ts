@@ -50,10 +50,12 @@ export function roundInEngines({ pairs }: Sizes): Table {
     throw new Error(`${lacking.label}: ${lacking.shrunkBecause ?? lacking.reason}`);
   const kernels = engines!.map((kernel) => ({ ...kernel, name: `\`${kernel.name}\`` }));
   const table = byEngine([{ ...wholeRound!, name: "the whole round" }, ...kernels], pairs);
+  // The README has Node's speed-up in the demo's table.
+  const others = rows.slice(1);
   const summary = markdown({
-    caption: `One run in each engine, with 95 % intervals from ${pairs} pairs of trials:`,
-    head: table.head.with(0, "the whole round"),
-    rows: [["speed-up", ...rows.map(cellOf)]],
+    caption: `One run in each other engine, with 95 % intervals from ${pairs} pairs of trials:`,
+    head: ["the whole round", ...others.map(({ label }) => label)],
+    rows: [["speed-up", ...others.map(cellOf)]],
   });
   return { ...table, summary };
 }

@@ -53,7 +53,7 @@ it("the README's speed-ups by engine are those of the measured table", () => {
   };
   const measured = figuresOf("docs/wasm.md", "the whole round, ");
   expect(measured).toHaveLength(4);
-  expect(figuresOf("README.md", "speed-up")).toEqual(measured);
+  expect(figuresOf("README.md", "speed-up")).toEqual(measured.slice(1));
 });
 
 it("the first hunt of the manual repeats with the lines that it shows", async () => {
