@@ -14,12 +14,7 @@ const COMMAND = "npm run bench -- --write";
 
 export const partName = (table: string): string => `${COMMAND} ${table}`;
 
-export const PAGES = [
-  "docs/speed-results.md",
-  "docs/speed.md",
-  "docs/wasm.md",
-  "docs/your-function.md",
-];
+export const PAGES = ["docs/speed-results.md", "docs/speed.md", "docs/wasm.md"];
 
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 

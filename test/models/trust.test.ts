@@ -12,6 +12,7 @@ import { findProtocol, protocols } from "../../src/protocols/registry.js";
 import { renderReport } from "../../src/report/documents/run/page.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { withPart } from "../../tools/docs/generated.ts";
+import { capitalised } from "../../src/shared/capital.js";
 import { expectGenerated } from "../docs/generated.js";
 import { makeRecord } from "../report/fixture.js";
 
@@ -95,7 +96,7 @@ function fitsAndMisses(): string {
   );
   return `## Figures to which something was fitted
 
-A match with such a figure is not independent evidence. \`validate\` only shows it, and the table above does not count it. A miss still counts.
+A match with such a figure is not independent evidence. \`validate\` only shows it, and the tables above do not count it. A miss still counts.
 
 | source | figure | what was fitted |
 |---|---|---|
@@ -113,30 +114,48 @@ ${causes.join("\n")}
 `;
 }
 
-it("docs/model-validation.md has a row for each model", () => {
-  const rank = (level: string): number => Object.keys(LEVELS).indexOf(level);
-  const rows = ids
-    .map(trustOf)
-    .sort((a, b) => rank(a.level) - rank(b.level))
-    .map(({ id, trust, figures }) => {
-      const model = `[${id}](../src/protocols/${id}/README.md)`;
-      return `| ${[model, trust, figures.join(", ") || "none"].join(" | ")} |`;
-    });
+it("docs/model-validation.md names each model under its level of trust", () => {
+  const all = ids.map(trustOf);
+  const linkTo = (id: string): string => `[${id}](../src/protocols/${id}/README.md)`;
+  const at = (wanted: keyof typeof LEVELS) => all.filter(({ level }) => level === wanted);
+  const systems = at("system").map(({ id, trust, figures }) => {
+    const system = trust.slice(`${LEVELS.system} (`.length, -1);
+    return `| ${linkTo(id)} | ${system} | ${figures.join(", ") || "none"} |`;
+  });
+  const published = at("figures").map(
+    ({ id, figures }) => `| ${linkTo(id)} | ${figures.join(", ")} |`,
+  );
+  const others = (["source code", "publication", "own design"] as const).map(
+    (level) =>
+      `- **${capitalised(LEVELS[level])}:** ${at(level)
+        .map(({ id }) => linkTo(id))
+        .join(", ")}`,
+  );
   const page = `# Model validation
-
-This table shows what each model was validated against, best validated first. Reports repeat this under "Data and method".
-
-- **Running system**: \`npm run fidelity\` measures the real program on one machine ([figures](real-system-validation.md)).
-  Its release is often older than the one that the model follows. Larger clusters were not measured.
-- **Published figures or formulas**: \`npx hearsay validate SOURCE\` prints each figure next to ours, including those that disagree.
-  Some sources are formulas that were derived from the rules ([the list](../bench/oracle/README.md)).
-- **Source code, or a description**: the rules were taken from it. \`validate\` has no reference figures for the model.
 
 A comparison covers only its own figures. Each model's README names the release or paper that it follows, and what it leaves out.
 
-| model | trust | \`validate\` sources |
+## Compared with the running system
+
+\`npm run fidelity\` measures the real program on one machine ([figures](real-system-validation.md)). Its release is often older than the one
+that the model follows. Larger clusters were not measured.
+
+| model | system | \`validate\` sources |
 |---|---|---|
-${rows.join("\n")}
+${systems.join("\n")}
+
+## Compared with published figures or formulas
+
+\`npx hearsay validate SOURCE\` prints each figure next to ours, including those that disagree. Some [sources](../bench/oracle/README.md) are
+formulas that were derived from the rules.
+
+| model | \`validate\` sources |
+|---|---|
+${published.join("\n")}
+
+## Without reference figures
+
+${others.join("\n")}
 
 ${fitsAndMisses()}`;
   expectGenerated("docs/model-validation.md", (old) =>
