@@ -49,7 +49,8 @@ function measure(index: number, folder: string): Run {
   const change = CHANGES[index % CHANGES.length]!;
   const [task, step] = TASKS[index % TASKS.length]!;
   const files = { base: taskFile(step, 1, 0), head: taskFile(step, 2, change) };
-  const [base, head] = [join(folder, "base"), join(folder, "head")];
+  const base = join(folder, "base");
+  const head = join(folder, "head");
   writeRepository({ name: task, install: undefined, files }, base, "base");
   writeRepository({ name: task, install: undefined, files }, head, "head");
   const length = change === 0 ? 0 : PLAIN_PAIRS;

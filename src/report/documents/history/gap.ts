@@ -63,7 +63,8 @@ export function findCommand(
   { benchmark, isWorse, flags }: { benchmark: string; isWorse: boolean; flags: readonly string[] },
 ): string | undefined {
   if (gap.from === gap.to || gap.commits === 1) return undefined;
-  const [from, to] = [shortCommit(gap.from), shortCommit(gap.to)];
+  const from = shortCommit(gap.from);
+  const to = shortCommit(gap.to);
   const command = isWorse
     ? ["bisect", benchmark, "--good", from, "--bad", to]
     : ["history", "measure", `${from}..${to}`];
