@@ -246,6 +246,17 @@ describe.each(BACKENDS)("on %s", (backend) => {
     filters.dispose();
   });
 
+  it("clears one node's older generation too, and no other node's", () => {
+    const filters = new BloomPopulation({ nodes: 3, generations: 2, backend });
+    const nodes = Uint32Array.of(0, 1, 2);
+    const messages = Uint32Array.of(7, 7, 7);
+    filters.addMany(nodes, messages);
+    filters.turn();
+    filters.clear(1);
+    expect([...filters.hasMany(nodes, messages)]).toEqual([1, 0, 1]);
+    filters.dispose();
+  });
+
   it("clears one node of a population, and grows the exact set", () => {
     const filters = new BloomPopulation({ nodes: 3, backend });
     const nodes = Uint32Array.of(0, 1, 2);

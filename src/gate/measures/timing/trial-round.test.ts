@@ -57,3 +57,17 @@ it("gives no times for trials whose results differ", async () => {
   expect(await timed({ headDigests: ["other"] })).toEqual({ log: "", ratios: [] });
   await expect(timed({ headDigests: ["same", "other"] })).rejects.toThrow("a different digest");
 });
+
+it.each([0.1, 0.9])("gives each side its own memory, whichever goes first (%s)", async (drawn) => {
+  const processOf = (bytes: number) => {
+    const trial = { digest: "same", elapsedMs: 1, rounds: 2 };
+    const reply: Reply = { next: "done", trial, usage: { peak: bytes } };
+    return { ask: () => Promise.resolve(reply) };
+  };
+  const processes = { base: processOf(100), head: processOf(200) };
+  const sources = pairOf({ root: ".", bench: "trial" }, "wasm", "wasm");
+  const plan = { quadsMax: 1, random: () => drawn, now: () => 0 };
+  expect(await timeTrials(processes, sources, plan)).toMatchObject({
+    usage: { peak: { base: 100, head: 200 } },
+  });
+});
