@@ -14,6 +14,7 @@ import {
   type TimingRecord,
   type TimingRow,
 } from "../../../records/timing/record.js";
+import { isRegressedOrImproved } from "../../../records/timing/states.js";
 import { firstInWords } from "../../../shared/words.js";
 import { busyRowNotes } from "../../busy.js";
 import type { PageContent } from "../../content.js";
@@ -115,7 +116,7 @@ function isSensitiveToNoise(measured: Measured): boolean {
   // With a tolerance, the canaries run only to check a change.
   if (measured.record.header.tolerance !== undefined) return false;
   const isDecidedByCounts = reason === "counts";
-  const isClearChange = state === "regressed" || state === "improved";
+  const isClearChange = isRegressedOrImproved(state);
   return !isDecidedByCounts && !isClearChange;
 }
 

@@ -9,6 +9,7 @@
 import type { TimingRecord, TimingRow, VerdictState } from "../../../records/timing/record.js";
 import type { Accepted } from "../../../records/timing/accept.js";
 import { blocksOfSide, estimateOf, isOfSteps } from "../../../records/timing/estimate.js";
+import { isRegressedOrImproved } from "../../../records/timing/states.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { formatValue, type Format } from "../../format.js";
 import { quotable } from "../../ratio-words.js";
@@ -182,7 +183,7 @@ function weightOf(row: TimingRow): number {
   const cappedChange = Number.isFinite(changeInFloors)
     ? Math.min(changeInFloors, CHANGE_IN_FLOORS_MAX)
     : 0;
-  const isConfirmed = row.verdict.state === "regressed" || row.verdict.state === "improved";
+  const isConfirmed = isRegressedOrImproved(row.verdict.state);
   return isConfirmed ? CONFIRMED_BONUS + cappedChange : cappedChange;
 }
 
