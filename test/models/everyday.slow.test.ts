@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Protocol } from "../../src/protocols/protocol.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { withIndexChecks } from "../../src/simulator/compile/readable.js";
+import { withIndexChecks } from "../../src/simulator/compile/outputs.js";
 import { addModule, loadSteps, smallScenario } from "../../src/simulator/run/own-protocol.js";
 import { TrialExecutor } from "../../src/simulator/run/trials.js";
 import { WorkerPool } from "../../src/simulator/workers/pool.js";
