@@ -3,8 +3,9 @@ import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, symlinkSync } from "node:fs";
 import { createServer } from "node:http";
+import { createRequire } from "node:module";
 import type { AddressInfo } from "node:net";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { json } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { buildSync } from "esbuild";
@@ -13,6 +14,7 @@ import { browserLaunch } from "../../src/gate/wasm/engines/browsers.js";
 import { isBrowser, type Engine } from "../../src/gate/wasm/engines/find.js";
 import { startEngine } from "../../src/gate/wasm/engines/process.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
+import { ENTRIES } from "../../tools/build/bundles.ts";
 import { emptyFolder } from "../cli/hearsay.js";
 import { ENGINES } from "./engines.js";
 import { projectWith } from "./project.js";
@@ -53,6 +55,8 @@ const FILES = {
       await new Promise((resolve) => setTimeout(resolve, 5));
     }
     console.log(process.memoryUsage.rss());`,
+  "errors.js": `import { findProtocol } from "hearsay"; import { InputError } from "hearsay/kernels";
+    try { findProtocol("none"); } catch (error) { console.log(error instanceof InputError); }`,
   "same.js": `import * as all from "hearsay"; import * as kernels from "hearsay/kernels";
     console.log(Object.keys(kernels).filter((name) => kernels[name] !== all[name]).length);`,
 };
@@ -86,6 +90,24 @@ async function postedBy({ engine, program }: Engine, folder: string): Promise<un
 
 it("exports the same classes as the main entry", () => {
   expect(output(project(), ["same.js"])).toBe("0");
+  expect(output(project(), ["errors.js"])).toBe("true");
+});
+
+it("has one workspace in all bundles, because the TypeScript kernels are bound to one memory", () => {
+  const owners = new Set<string>();
+  const files = new Set(
+    Object.keys(ENTRIES).map((name) => join(packageRoot, "dist", `${name}.js`)),
+  );
+  // This loop also visits the files that it adds. Chunks of older builds are not reached.
+  for (const file of files) {
+    const text = readFileSync(file, "utf8");
+    if (text.includes("\n// src/shared/kernels/workspace.ts\n")) owners.add(basename(file));
+    for (const [, path] of text.matchAll(
+      /"((?:\.\.?\/)+(?:chunks\/)?[\w.-]+-[A-Z\d]{8}\.js|#library-classes)"/g,
+    ))
+      files.add(createRequire(file).resolve(path!));
+  }
+  expect([...owners]).toEqual(["library-classes.js"]);
 });
 
 it.each(ENGINES.filter(({ engine }) => !isBrowser(engine)))(
