@@ -74,3 +74,40 @@ it.each([
   const shape = { kind, bits: 1024, probes, blockBits };
   expect(cardinalityOf(shape, 512)).toBeCloseTo(factor * Math.LN2, 9);
 });
+
+it("remembered sizes and rates do not depend on earlier calls", () => {
+  const layouts = [
+    ["classic", 64],
+    ["blocked", 64],
+    ["blocked", 256],
+    ["split-block", 256],
+  ] as const;
+  const cases = grid(layouts, [1, 77, 1000, 3e6], [0.5, 0.03, 1e-4]);
+  // There are more cases than are remembered, so going back meets both kept and dropped ones.
+  for (const [[kind, blockBits], items, rate] of [...cases, ...cases.toReversed()]) {
+    const shape = shapeFor(kind, blockBits, items, rate);
+    expect(shape).toEqual(shapeOf(kind, blockBits, shape.bits, items));
+    expect(falsePositiveRate(shape, items)).toBeLessThanOrEqual(rate);
+    if (shape.bits === blockBits) continue;
+    const smaller = shapeOf(kind, blockBits, shape.bits - blockBits, items);
+    expect(falsePositiveRate(smaller, items)).toBeGreaterThan(rate);
+  }
+});
+
+it.each(grid([64, 512], [1, 7, 32]))(
+  "one block of %i bits with %i probes has the rate of the plain recurrence, to the last bit",
+  (bits, probes) => {
+    const shape = { kind: "blocked", bits, probes, blockBits: bits } as const;
+    let chances = Array.from({ length: bits + 1 }, (_, set): number => (set === 0 ? 1 : 0));
+    for (let keys = 1; keys <= 100; keys++) {
+      for (let probe = 0; probe < probes; probe++) {
+        chances = chances.map(
+          (chance, set, all) =>
+            (chance * set) / bits + ((all[set - 1] ?? 0) * (bits - set + 1)) / bits,
+        );
+      }
+      const rate = chances.reduce((sum, chance, set) => sum + chance * (set / bits) ** probes, 0);
+      expect(falsePositiveRate(shape, keys)).toBe(rate);
+    }
+  },
+);
