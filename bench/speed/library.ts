@@ -69,12 +69,13 @@ function peerRows({ PeerSampler }: Library): Row[] {
     }
     return peers;
   };
-  const row = (work: string, stride: number): Row => {
+  const row = (work: string, stride: number, ticksPerCall = 0): Row => {
     let tick: number = 0;
     let last: ArrayLike<number> = [];
     const ours = (): number => {
       tick++;
-      for (let i = 0; i < NODES; i++) last = sampler.peers((i * stride) % NODES, tick, 3);
+      for (let i = 0; i < NODES; i++, tick += ticksPerCall)
+        last = sampler.peers((i * stride) % NODES, tick, 3);
       return last[0]!;
     };
     const theirs = (): number => {
@@ -91,6 +92,7 @@ function peerRows({ PeerSampler }: Library): Row[] {
   return [
     row("sampling 3 peers, nodes in sequence", 1),
     row("the same, nodes in scattered order", 7919),
+    row("the same, one node in each tick", 7919, 1),
   ];
 }
 
