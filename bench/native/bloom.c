@@ -3,6 +3,9 @@
  * kernels and sizes are those of bench/kernels/bloom.ts.
  */
 #include "bench.h"
+#ifdef __AVX2__
+#include <immintrin.h>
+#endif
 
 /* A block as a vector of the compiler: gcc has no better code for eight words in an array. */
 typedef uint32_t words8 __attribute__((vector_size(32)));
@@ -25,8 +28,12 @@ static inline size_t block_of(uint64_t hash, uint64_t count) {
 }
 
 static inline int is_zero(words8 lacking) {
+#ifdef __AVX2__
+  return _mm256_testz_si256((__m256i)lacking, (__m256i)lacking);
+#else
   longs4 l = (longs4)lacking;
   return (l[0] | l[1] | l[2] | l[3]) == 0;
+#endif
 }
 
 static inline int add(words8 *block, words8 mask) {

@@ -5,6 +5,9 @@
  * many-16 over SIZE leaves; population-update, population-diff over SIZE nodes of 64 leaves, fanout 16.
  */
 #include "bench.h"
+#ifdef __AVX2__
+#include <immintrin.h>
+#endif
 
 #define ABSENT (~0ULL)
 enum { FEW = 10, FEW_REPEATS = 64, MANY_SHARE = 16, UPDATES = 4096, BLOCK = 64, POPULATION_LEAVES = 64 };
@@ -100,6 +103,24 @@ static void update(uint64_t *trees, size_t tree_nodes, const uint32_t *nodes, co
   }
 }
 
+/* A bit for each of the four hashes at `a` that differs from the one at `b`. */
+static inline uint32_t differing_of_four(const uint64_t *a, const uint64_t *b) {
+#ifdef __AVX2__
+  __m256i equal = _mm256_cmpeq_epi64(_mm256_loadu_si256((const void *)a), _mm256_loadu_si256((const void *)b));
+  return _mm256_movemask_pd(_mm256_castsi256_pd(equal)) ^ 15;
+#else
+  return (a[0] != b[0]) | (a[1] != b[1]) << 1 | (a[2] != b[2]) << 2 | (a[3] != b[3]) << 3;
+#endif
+}
+
+/* The same for 4, 8 or 16 children. gcc neither unrolls nor vectorises a loop over a variable number of them. */
+static inline uint32_t differing_children(const uint64_t *a, const uint64_t *b, uint32_t child_bits) {
+  uint32_t mask = differing_of_four(a, b);
+  if (child_bits >= 3) mask |= differing_of_four(a + 4, b + 4) << 4;
+  if (child_bits == 4) mask |= differing_of_four(a + 8, b + 8) << 8 | differing_of_four(a + 12, b + 12) << 12;
+  return mask;
+}
+
 /* Differing leaves into `list`; `spare` holds every second level. */
 static uint32_t diff(const uint64_t *a, const uint64_t *b, uint32_t *list, uint32_t *spare) {
   uint32_t found = a[0] != b[0], bits = 0, child_bits = root_bits();
@@ -120,9 +141,7 @@ static uint32_t diff(const uint64_t *a, const uint64_t *b, uint32_t *list, uint3
       }
     } else {
       for (uint32_t i = 0; i < found; i++) {
-        uint32_t child = from[i] << child_bits, mask = 0;
-        for (uint32_t j = 0; j < 1u << child_bits; j++)
-          mask |= (uint32_t)(x[child + j] != y[child + j]) << j;
+        uint32_t child = from[i] << child_bits, mask = differing_children(x + child, y + child, child_bits);
         for (; mask != 0; mask &= mask - 1) to[count++] = child + __builtin_ctz(mask);
       }
     }
@@ -148,8 +167,7 @@ static void diff_pairs(const uint64_t *trees, size_t tree_nodes, const uint32_t 
       b += nodes;
       for (; mask != 0; mask &= mask - 1) {
         uint32_t child = __builtin_ctzll(mask) << child_bits;
-        for (uint32_t j = 0; j < 1u << child_bits; j++)
-          children |= (uint64_t)(a[child + j] != b[child + j]) << (child + j);
+        children |= (uint64_t)differing_children(a + child, b + child, child_bits) << child;
         hashes += 1u << child_bits;
       }
       mask = children;

@@ -13,14 +13,16 @@ enum { STRIP = 128, SEED = 1, TICK = 3, K = 3, DEGREE = 16, GROUPS = 16, FEW = 6
 #define REDRAW 0xb0000000u
 #define ORDER 0xd0000000u
 
-static u32 nodes, senders, k, *out, *offsets, *targets, *groups, *starts, *members;
+static u32 nodes, senders, *out, *offsets, *targets, *groups, *starts, *members;
 static u64 *table;
 static double *weights;
 static u32 *scratch;
 
-static void uniform(void) {
-  static u32 words[STRIP], places[K][STRIP], moved[K][STRIP];
+/* gcc vectorises the shuffle only if `k` is a constant, and the loop over the slots is unrolled. */
+static inline __attribute__((always_inline)) void sample_uniform(u32 *restrict out, u32 nodes, u32 k) {
+  u32 words[STRIP], places[K][STRIP], moved[K][STRIP], peers[K][STRIP];
   for (u32 first = 0; first < nodes; first += STRIP) {
+#pragma GCC unroll 3
     for (u32 slot = 0; slot < k; slot++) {
       u32 left = nodes - 1 - slot, reject = reject_below(left), rejected = 0;
       raw_words(words, STRIP, SEED, STREAM | slot, TICK, first / STRIP);
@@ -39,11 +41,15 @@ static void uniform(void) {
           move = places[earlier][i] == slot ? moved[earlier][i] : move;
         }
         moved[slot][i] = move;
-        out[(first + i) * k + slot] = rank + (rank >= first + i);
+        peers[slot][i] = rank + (rank >= first + i);
       }
     }
+    for (size_t i = 0; i < STRIP; i++)
+      for (u32 slot = 0; slot < k; slot++) out[(first + i) * k + slot] = peers[slot][i];
   }
 }
+static void uniform(void) { sample_uniform(out, nodes, 1); }
+static void distinct(void) { sample_uniform(out, nodes, K); }
 
 static void neighbours(void) {
   static u32 words[K][STRIP];
@@ -52,6 +58,7 @@ static void neighbours(void) {
       raw_words(words[slot], STRIP, SEED, STREAM | slot, TICK, first / STRIP);
     for (u32 i = 0; i < STRIP; i++) {
       u32 row = offsets[first + i], degree = offsets[first + i + 1] - row, places[K], moved[K];
+#pragma GCC unroll 3
       for (u32 slot = 0; slot < K; slot++) {
         u32 left = degree - slot, move = slot;
         u64 product = (u64)words[slot][i] * left;
@@ -229,12 +236,11 @@ int main(int argc, char **argv) {
   const char *kernel = argv[1];
   nodes = strtoul(argv[2], 0, 10);
   senders = nodes < SAMPLED_MAX ? nodes : SAMPLED_MAX;
-  k = strcmp(kernel, "distinct") == 0 ? K : 1;
   out = aligned_alloc(64, nodes * 4ul * K + 64);
   scratch = malloc(nodes * 4ul);
   size_t bytes = nodes * 4ul;
   if (strcmp(kernel, "uniform") == 0) measure(uniform, nodes, out, bytes);
-  else if (strcmp(kernel, "distinct") == 0) measure(uniform, nodes * K, out, bytes * K);
+  else if (strcmp(kernel, "distinct") == 0) measure(distinct, nodes * K, out, bytes * K);
   else if (strcmp(kernel, "round-robin") == 0) measure(round_robin, nodes, out, bytes);
   else if (strcmp(kernel, "neighbours") == 0) {
     prepare_graph();
