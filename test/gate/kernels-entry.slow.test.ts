@@ -55,8 +55,8 @@ const FILES = {
       await new Promise((resolve) => setTimeout(resolve, 5));
     }
     console.log(process.memoryUsage.rss());`,
-  "errors.js": `import { findProtocol } from "hearsay"; import { InputError } from "hearsay/kernels";
-    try { findProtocol("none"); } catch (error) { console.log(error instanceof InputError); }`,
+  "errors.js": `import { runProtocol } from "hearsay"; import { InputError } from "hearsay/kernels";
+    try { await runProtocol("none", {}); } catch (error) { console.log(error instanceof InputError); }`,
   "same.js": `import * as all from "hearsay"; import * as kernels from "hearsay/kernels";
     console.log(Object.keys(kernels).filter((name) => kernels[name] !== all[name]).length);`,
 };
