@@ -31,7 +31,7 @@ function cellOf({ status, points: [point] }: EngineRow): string {
 
 function byEngine(subjects: readonly FunctionInEngines[], pairs: number): Table {
   return {
-    caption: `WASM speed-up over TypeScript, with 95 % intervals from ${pairs} samples.\nMeasured with ${thisSetUp()}.`,
+    caption: `WASM speed-up over TypeScript, with 95 % intervals from ${pairs} processes.\nMeasured with ${thisSetUp()}.`,
     head: ["benchmark", ...subjects[0]!.rows.map(({ label }) => label)],
     rows: subjects.map(({ name, sizes, unit, rows }) => {
       for (const { label, reason } of rows)
@@ -53,7 +53,7 @@ export function roundInEngines({ pairs }: Sizes): Table {
   // The README has Node's speed-up in the demo's table.
   const others = rows.slice(1);
   const summary = markdown({
-    caption: `One run in each other engine, with 95 % intervals from ${pairs} pairs of trials:`,
+    caption: `One run in each other engine, with 95 % intervals from ${pairs} processes:`,
     head: ["the whole round", ...others.map(({ label }) => label)],
     rows: [["speed-up", ...others.map(cellOf)]],
   });

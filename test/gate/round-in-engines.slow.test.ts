@@ -1,5 +1,5 @@
 /** The whole round in real engines, at small sizes. No time is asserted. */
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { ROUND_FILES } from "../../src/cli/wasm/round/job.js";
@@ -27,9 +27,20 @@ it("gives the digest of hearsay run in every engine", async ({ signal }) => {
   expect(rows).toMatchObject(ENGINES.map(({ engine }) => ({ engine, ...timed })));
 });
 
+it("starts a process for each round", async ({ signal }) => {
+  const program = join(emptyFolder(), "counted-node");
+  writeFileSync(program, `#!/bin/sh\necho >> "$0.starts"\nexec "${NODE.program}" "$@"`, {
+    mode: 0o755,
+  });
+  const plan = { ...planFor([{ ...NODE, program }], signal), rounds: 2 };
+  const [row] = (await measureRound(1000, plan)).rows;
+  expect([row!.processes, row!.points[0]!.ts.ns.length]).toEqual([2, 2]);
+  expect(readFileSync(`${program}.starts`, "utf8")).toBe("\n\n");
+});
+
 it("finds a backend whose digest differs", async ({ signal }) => {
   const job = {
-    ...(await jobOf(await scenarioWith(1000), { rounds: 1, signal })),
+    ...(await jobOf(await scenarioWith(1000), { signal })),
     warmUpRounds: 3,
   };
   const files = roundFiles();

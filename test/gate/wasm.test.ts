@@ -185,6 +185,24 @@ it("measures all parts, and opens with the three kernels", async () => {
   expect(contentLines(wasmContent([record]))).toMatchSnapshot();
 });
 
+it("prints the speed-ups first, and keeps them as the headline after Ctrl-C", async () => {
+  const stop = new AbortController();
+  let printed = "";
+  const write = (text: string): void => {
+    printed += text;
+    if (text.includes("end to end")) stop.abort();
+  };
+  const catchInterrupt = () => ({ signal: stop.signal, release: () => undefined });
+  const host = { ...SYSTEM, catchInterrupt, stderr: { write } } as unknown as Host;
+  const flags = { seed: 1, out: folder, report: false };
+  const { json } = await runWasm(flags, createContext(host, ["wasm"], false), simulated({}, stop));
+  const record = JSON.parse([...(await json!())].join("")) as WasmRecord;
+  expect(record).toMatchObject({ status: "partial", starts: [], boundary: [], size: null });
+  expect(record.scopes.map(({ scope }) => scope)).toEqual(Array(3).fill("end-to-end"));
+  expect(printed).toContain(wasmContent([record]).answer);
+  expect(printed).toMatch(/Bloom dedup +3\.3× \(3\.3–3\.3\)/);
+});
+
 it("stores how busy the machine was, and warns above a tenth", async () => {
   for (const waitedShare of [0.1, 0.4]) {
     const record = await measured({ only: "boundary", quick: true }, { waitedShare });

@@ -21,15 +21,15 @@ Without FOLDER it begins with the gossip round of a million nodes (100,000 with
 --quick). With replica-sync as FOLDER it times only that round.
 
 --only chooses one part:
-  phases    start-up phases, on every V8 tier
   scopes    the kernel alone, with copying, and as a user calls it
   boundary  nanoseconds per call and per byte, and the break-even size
+  phases    start-up phases, on every V8 tier
   memory    memory in use
   size      module size; --against compares it function by function
 
 Results are compared first. Then WASM and TypeScript take turns, so ratios are
-more reliable than times. --quick is too short for a reliable result. With
---samples 20 the command takes some minutes.
+more reliable than times. --quick is too short for a reliable result. Without
+FOLDER, the speed-ups are printed first, and all parts take some minutes.
 
 Exit codes: 2 if a file cannot be loaded, 4 for a trap or different results.
 
@@ -57,12 +57,12 @@ export const wasmCommand: CommandDefinition = {
       .option("--quick", "fewer processes and rounds")
       .option(
         "--samples <count>",
-        "start-up samples (default: 20; 7 with FOLDER)",
+        "start-up samples (default: 5; 7 with FOLDER; 20 with --only phases)",
         numberFlag("--samples", SAMPLES),
       )
       .option(
         "--rounds <count>",
-        "rounds per benchmark (default: 8; 6 with FOLDER)",
+        "rounds per benchmark (default: 6)",
         numberFlag("--rounds", SAMPLES),
       )
       .option("--against <file>", "module or record to compare sizes with")

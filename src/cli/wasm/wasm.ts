@@ -1,10 +1,10 @@
 /**
  * `hearsay wasm` without FOLDER: compares the two sides of hearsay's own kernels, WASM and TypeScript, and writes the
- * record and its page. The measurements come in parts, and --only chooses one:
+ * record and its page. The measurements come in parts, in this order, and --only chooses one:
  *
- *     phases    start-up times, with each variant (setting) of V8's compiler tiers; `starts` in the record
  *     scopes    the time of a kernel alone, with copying, and as a user calls it
  *     boundary  the time per call and per byte, from a range of input sizes
+ *     phases    start-up times, with each variant (setting) of V8's compiler tiers; `starts` in the record
  *     memory    the memory in use
  *     size      the size of the WASM module
  */
@@ -17,6 +17,7 @@ import {
   WASM_PARTS,
   wasmRecordSchema,
   type ModuleSize,
+  type ScopeRow,
   type WasmPart,
   type WasmRecord,
 } from "../../records/wasm/record.js";
@@ -29,7 +30,7 @@ import { moduleSize } from "../../gate/measures/binary/size.js";
 import {
   boundarySteps,
   measureBoundary,
-  measureScopes,
+  measureScope,
   scopesSteps,
   type RowsPlan,
 } from "../../gate/wasm/rows.js";
@@ -37,6 +38,7 @@ import { newBusyProbe } from "../../gate/wasm/busy-probe.js";
 import { measureStarts, startsSteps } from "../../gate/wasm/starts.js";
 import { readVariants } from "../../gate/wasm/variants.js";
 import { profileTask } from "../../gate/wasm/why/experiments.js";
+import { KERNEL_CASES } from "../../gate/tasks/wasm/messages.js";
 import { HOLD_MS } from "../../shared/statistics/steady.js";
 import { NS_PER_MS } from "../../shared/units.js";
 import { readRecords } from "../records/read.js";
@@ -45,6 +47,7 @@ import type { RecordFlags } from "../frame/command.js";
 import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { wasmContent } from "../../report/documents/wasm/document.js";
+import { earlyAnswer } from "../../report/documents/wasm/kernels-answer.js";
 
 /** The parsed flags. */
 export interface WasmFlags extends RecordFlags {
@@ -92,10 +95,12 @@ interface Effort extends Pick<RowsPlan, "rounds" | "quads" | "seed"> {
  */
 const EFFORTS = {
   quick: { samples: 3, rounds: 2, startMs: 200, coldMs: 250, warmMs: 5, quads: 2, blockMs: 0.3 },
-  normal: { samples: 20, rounds: 8, startMs: 300, coldMs: 400, warmMs: 15, quads: 5, blockMs: 0.7 },
+  normal: { samples: 5, rounds: 6, startMs: 300, coldMs: 400, warmMs: 15, quads: 5, blockMs: 0.7 },
 } as const;
+/** With --only phases, start-up is the whole question, and gets more samples. */
+const PHASES_ONLY_SAMPLES = 20;
 /** Each round of the memory part needs a new process, and its results do not vary, so few rounds are enough. */
-const MEMORY_ROUNDS_MAX = 5;
+const MEMORY_ROUNDS_MAX = 3;
 
 /** @throws InputError for flags that do not fit together */
 export function chosenParts(flags: WasmFlags): readonly WasmPart[] {
@@ -125,17 +130,22 @@ export async function runWasm(
   const parts = chosenParts(flags);
   const machine = withPinning(sampler.machine, flags.pin);
   const targets = recordTargets("wasm", flags.only ?? "all", flags);
-  const size = parts.includes("size") ? await measureSizes(flags.against, sampler) : null;
+  // Read --against first, so that a wrong file is reported before anything is timed.
+  const against = flags.against === undefined ? null : await readAgainst(flags.against, sampler);
   const effort = EFFORTS[flags.quick === true ? "quick" : "normal"];
-  const { seed, samples = effort.samples, rounds = effort.rounds } = flags;
+  const usualSamples =
+    flags.only === "phases" && !flags.quick ? PHASES_ONLY_SAMPLES : effort.samples;
+  const { seed, samples = usualSamples, rounds = effort.rounds } = flags;
   const measured = await context.watch(
     (watched) =>
       measure(parts, { ...effort, samples, rounds, seed }, watched, { ...sampler, machine }),
     "stopping after this process",
   );
+  const isComplete = measured.status === "complete";
+  const size = parts.includes("size") && isComplete ? { module: ownSize(sampler), against } : null;
   // Parsing puts the keys in the schema's order, so `hearsay report` renders the same page from the stored record.
   const record: WasmRecord = wasmRecordSchema.parse({
-    ...(await recordHead("wasm", measured.status === "complete", context)),
+    ...(await recordHead("wasm", isComplete, context)),
     seed,
     samples,
     rounds,
@@ -173,17 +183,25 @@ async function measure(
   const timingPlan = { ...plan, rounds, quads, machine, ...warmUpPlans(effort) };
   const measurePart = async <T>(part: WasmPart, work: () => Promise<T[]>): Promise<T[]> =>
     parts.includes(part) && !signal.aborted ? work() : [];
+  const endToEnd = await measurePart("scopes", () => measureScope("end-to-end", timingPlan));
+  if (endToEnd.length > 0 && !signal.aborted) progress.note(earlyAnswer(endToEnd));
+  const compute = await measurePart("scopes", () => measureScope("compute", timingPlan));
+  const call = await measurePart("scopes", () => measureScope("call", timingPlan));
+  const scopes = byKernel([...compute, ...call, ...endToEnd]);
+  const boundary = await measurePart("boundary", () => measureBoundary(timingPlan));
   const variants = parts.includes("phases") ? sampler.readVariants() : [];
   const starts = await measurePart("phases", () =>
     measureStarts({ ...plan, variants, samples, warmUpMs: startMs }),
   );
-  const scopes = await measurePart("scopes", () => measureScopes(timingPlan));
-  const boundary = await measurePart("boundary", () => measureBoundary(timingPlan));
   const memory = await measurePart("memory", () =>
     measureMemory({ ...plan, rounds: memoryRounds }),
   );
   const status = signal.aborted ? "partial" : "complete";
   return { status, variants, starts, scopes, boundary, memory, waitedShare: probe.waitedShare() };
+}
+
+function byKernel(rows: readonly ScopeRow[]): ScopeRow[] {
+  return KERNEL_CASES.flatMap(({ id }) => rows.filter(({ kernel }) => kernel === id));
 }
 
 /** How to prepare for timing in a new process (`cold`), and in one that has already run a benchmark (`warm`). */
@@ -199,23 +217,14 @@ function warmUpPlans({ coldMs, warmMs, blockMs }: Effort): Pick<RowsPlan, "cold"
   return { cold: { ...planOf(coldMs), holdMs: HOLD_MS }, warm: planOf(warmMs) };
 }
 
-async function measureSizes(
-  against: string | undefined,
-  sampler: Sampler,
-): Promise<NonNullable<WasmRecord["size"]>> {
-  // Read --against first, so that a wrong file is reported before compression, which takes seconds.
-  const other = against === undefined ? null : await readAgainst(against, sampler);
-  const file = artifact("hearsay.wasm");
+function ownSize({ moduleSize }: Sampler): ModuleSize {
+  // hearsay.named.wasm is the same build with function names. Without it, only exported functions have names.
   const named = `${packageRoot}/dist/hearsay.named.wasm`;
-  return {
-    // hearsay.named.wasm is the same build with function names. Without it, only exported functions have names.
-    module: sampler.moduleSize(
-      "dist/hearsay.wasm",
-      readFileSync(file),
-      existsSync(named) ? readFileSync(named) : undefined,
-    ),
-    against: other,
-  };
+  return moduleSize(
+    "dist/hearsay.wasm",
+    readFileSync(artifact("hearsay.wasm")),
+    existsSync(named) ? readFileSync(named) : undefined,
+  );
 }
 
 /**

@@ -337,6 +337,8 @@ const enginesSchema = z.strictObject({
 const wholeRoundSchema = enginesSchema.extend({
   rows: z.array(
     engineRowSchema.extend({
+      /** The processes that the samples come from. Old records lack it, and had one. */
+      processes: z.int().min(1).optional(),
       /** The threads of each backend. */
       workers: z.int().min(1).optional(),
       /** The digest of all its trials, which equals that of `hearsay run`. */

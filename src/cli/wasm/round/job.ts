@@ -20,8 +20,8 @@ export interface RoundJob {
   readonly seed: number;
   /** The digest that every trial must give. */
   readonly digest: string;
-  /** The number of timed trials of each backend. */
-  readonly pairs: number;
+  /** The backend that takes the first turn. */
+  readonly first: "wasm" | "ts";
   readonly roundsPerTurn: number;
   /** The rounds after which a warm-up trial ends; absent if it runs to its end. */
   readonly warmUpRounds?: number;

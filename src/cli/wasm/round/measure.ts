@@ -1,6 +1,6 @@
 /**
- * Times the gossip round of `npm start` in several engines, with one process for each (script.ts). hearsay first runs
- * the trial itself, and every trial in every engine must give that digest.
+ * Times the gossip round of `npm start` in several engines, with a fresh process for each pair of trials (script.ts).
+ * hearsay first runs the trial itself, and every trial in every engine must give that digest.
  */
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
@@ -36,19 +36,18 @@ export async function measureRound(
   const sizes = [nodes, ...ROUND_SIZES.filter((fewer) => fewer < nodes)];
   const jobs = new Map<number, RoundJob>();
   const attempt = async (engine: Engine, size: number): Promise<Row> => {
-    const rowFrom = (outcome: Outcome): Row => rowOf(engine, [outcome], [size], plan.seed);
     const needed = roundBytes(size);
     if (needed > free) {
       const reason = `it needs ${formatBytes(needed)} of memory, but only ${formatBytes(free)} is free`;
-      return rowFrom({ status: "failed", reason });
+      return rowOf(engine, [{ status: "failed", reason }], [size], plan.seed);
     }
     const scenario = await scenarioWith(size, free);
     const job = jobs.get(size) ?? (await jobOf(scenario, plan));
     jobs.set(size, job);
-    const work = { bundles: [ROUND_FILES.script], job };
-    const [outcome] = await runInEngine(engine, files, work, { cwd: ".", signal: plan.signal });
-    const row = rowFrom(outcome!);
-    return row.status === "timed" ? { ...row, workers: scenario.workers, digest: job.digest } : row;
+    const outcomes = await runProcesses(engine, files, job, plan);
+    const row = rowOf(engine, outcomes, [size], plan.seed);
+    if (row.status !== "timed") return row;
+    return { ...row, processes: outcomes.length, workers: scenario.workers, digest: job.digest };
   };
   const rows: Row[] = [];
   for (const engine of plan.engines) {
@@ -58,6 +57,23 @@ export async function measureRound(
     rows.push(row);
   }
   return { name: ROUND_NAME, unit: "nodes", sizes: [nodes], rows };
+}
+
+/** Runs a process for each round, until one of them fails. */
+async function runProcesses(
+  engine: Engine,
+  files: Files,
+  job: RoundJob,
+  { rounds, signal }: EnginesPlan,
+): Promise<Outcome[]> {
+  const outcomes: Outcome[] = [];
+  while (outcomes.length < rounds && outcomes.every(({ status }) => status === "timed")) {
+    // The order alternates, so that neither backend gains from going first.
+    const first = outcomes.length % 2 === 0 ? "wasm" : "ts";
+    const work = { bundles: [ROUND_FILES.script], job: { ...job, first } satisfies RoundJob };
+    outcomes.push(...(await runInEngine(engine, files, work, { cwd: ".", signal })));
+  }
+  return outcomes;
 }
 
 /** An engine that lacks memory may throw, crash or stall, so any failure leads to the next size. */
@@ -96,7 +112,7 @@ export async function scenarioWith(nodes: number, free = freeBytes()): Promise<S
 /** Runs the trial here, for its digest and for the length of a turn. */
 export async function jobOf(
   scenario: Scenario,
-  { rounds: pairs, signal }: Pick<EnginesPlan, "rounds" | "signal">,
+  { signal }: Pick<EnginesPlan, "signal">,
 ): Promise<RoundJob> {
   const { parameters, nodes, network, clock, stop, workers, observe, seed } = scenario;
   const pool = new WorkerPool(workers);
@@ -106,7 +122,7 @@ export async function jobOf(
     const settings = { parameters, nodes, network, clock, stop, workers, observe };
     // A trial that is too short for lockstep is one turn.
     const roundsPerTurn = turnLength(trial) ?? Number.MAX_SAFE_INTEGER;
-    const job = { settings, seed, digest: trial.digest, pairs, roundsPerTurn };
+    const job = { settings, seed, digest: trial.digest, first: "wasm", roundsPerTurn } as const;
     return nodes < LONG_TRIAL_NODES ? job : { ...job, warmUpRounds: Math.ceil(trial.rounds / 3) };
   } finally {
     await pool.close();

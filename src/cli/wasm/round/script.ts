@@ -1,6 +1,6 @@
 /**
  * Times the whole round inside an engine, as PairedTrials does in Node: each backend has its own memory and threads,
- * and after a warm-up their trials take turns. It imports nothing of Node. Built into dist/measure/engine-round.js,
+ * and after a warm-up one trial of each takes turns. It imports nothing of Node. Built into dist/measure/engine-round.js,
  * whose `measure` runs on the engine's first thread, and `serve` on all others.
  */
 import type { Outcome, SizeTimes } from "../../../gate/wasm/engines/messages.js";
@@ -53,14 +53,14 @@ export async function measure(job: RoundJob, sendHeartbeat: () => Promise<void>)
     return { status: "skipped", reason: "it needs Promise.withResolvers and Atomics.waitAsync" };
   }
   try {
-    return { status: "timed", inputs: 1, times: await timePairs(job, sendHeartbeat) };
+    return { status: "timed", inputs: 1, times: [await timePair(job, sendHeartbeat)] };
   } catch (error) {
     if (error instanceof WrongDigest) return { status: "differs", reason: error.message };
     throw error;
   }
 }
 
-async function timePairs(job: RoundJob, sendHeartbeat: () => Promise<void>): Promise<SizeTimes[]> {
+async function timePair(job: RoundJob, sendHeartbeat: () => Promise<void>): Promise<SizeTimes> {
   const { hex } = (await import(urlOf(ROUND_FILES.wasm).href)) as { hex: string };
   const module = await WebAssembly.compile(fromHex(hex));
   const sides = { wasm: startSide("wasm", module, job), ts: startSide("ts", module, job) };
@@ -78,16 +78,11 @@ async function timePairs(job: RoundJob, sendHeartbeat: () => Promise<void>): Pro
   // V8 optimises in stages, so TypeScript must keep its speed for a while before it counts as settled.
   const warmUp = async () => (await runPair(BACKENDS, job.warmUpRounds)).ts;
   await warmUpTrials(warmUp, { ...TRIAL_WARM_UP, holdMs: HOLD_MS }, now);
-  const times: SizeTimes[] = [];
-  for (let pair = 0; pair < job.pairs; pair++) {
-    // The order alternates, so that neither backend gains from going first.
-    const trials = await runPair(pair % 2 === 0 ? BACKENDS : BACKENDS.toReversed());
-    for (const name of BACKENDS) checkDigest(name, trials[name], job);
-    const wasmNs = nsPerRound(trials.wasm);
-    const tsNs = nsPerRound(trials.ts);
-    times.push({ size: job.settings.nodes, wasmNs, tsNs, tsOverWasm: tsNs / wasmNs });
-  }
-  return times;
+  const trials = await runPair(job.first === BACKENDS[0] ? BACKENDS : BACKENDS.toReversed());
+  for (const name of BACKENDS) checkDigest(name, trials[name], job);
+  const wasmNs = nsPerRound(trials.wasm);
+  const tsNs = nsPerRound(trials.ts);
+  return { size: job.settings.nodes, wasmNs, tsNs, tsOverWasm: tsNs / wasmNs };
 }
 
 function nsPerRound({ elapsedMs, rounds }: Trial): number {

@@ -32,8 +32,8 @@ import {
 import { enginesContent } from "./engines.js";
 import { csvOf, engineCases, familiesOf } from "./figures.js";
 import { functionsContent } from "./function.js";
-import { kernelsAnswer } from "./kernels-answer.js";
-import { headlineScopes, kernelName, NO_WORK, partsOf, type WasmParts } from "./parts.js";
+import { kernelsAnswer, speedupsOf } from "./kernels-answer.js";
+import { headlineScopes, NO_WORK, partsOf, type WasmParts } from "./parts.js";
 import {
   boundaryTable,
   functionsTable,
@@ -142,17 +142,15 @@ function terminalBlocks(parts: WasmParts): Block[] {
 /** The headline and facts. They come from the most telling part that was measured, so the parts are tried in turn. */
 function answerOf(parts: WasmParts): Pick<ReportContent, "answer" | "facts"> {
   const { scopes, size, starts, boundary } = parts;
-  const speedUpsOf = (rows: readonly Pick<ScopeRow, "kernel" | "tsOverWasm">[]) =>
-    rows.map(({ kernel, tsOverWasm }) => ({ name: kernelName(kernel), ...tsOverWasm }));
   const endToEnd = headlineScopes(scopes);
-  if (endToEnd.length > 0) return kernelsAnswer(speedUpsOf(endToEnd), "end to end");
+  if (endToEnd.length > 0) return kernelsAnswer(speedupsOf(endToEnd), "end to end");
   // NO_WORK is a kernel that does nothing, and so measures only the overhead of a call.
   const largestBatches = boundary
     .filter(({ kernel, points }) => kernel !== NO_WORK && points.length > 0)
     .map(({ kernel, points }) => ({ kernel, ...points.at(-1)! }));
   if (largestBatches.length > 0) {
     const batchSize = formatValue(largestBatches[0]!.bytes, "bytes");
-    return kernelsAnswer(speedUpsOf(largestBatches), `for ${batchSize}`);
+    return kernelsAnswer(speedupsOf(largestBatches), `for ${batchSize}`);
   }
   if (size !== null) {
     const raw = formatValue(size.rawBytes, "bytes");

@@ -17,7 +17,7 @@ type Row = RoundInEngines["rows"][number];
 type Timed = Row & Row["points"][number];
 
 const METHOD =
-  "This is the trial of npm start, with peer sampling, Bloom dedup and Merkle diffing. Each engine runs in one process, in which each backend has its own worker threads and shared memory. After a warm-up the two backends take turns, a round or a few at a time; a trial under 250 ms is one turn. A time is the median over the trials of the mean time per round, without set-up. A speed-up is the geometric mean over the pairs of trials, with a Student's t confidence interval, which does not cover differences between processes. Every trial must give the digest that hearsay run gives.";
+  "This is the trial of npm start, with peer sampling, Bloom dedup and Merkle diffing. In a process of the engine, each backend has its own worker threads and shared memory. After a warm-up the two backends take turns, a round or a few at a time; a trial under 250 ms is one turn. A time is the median over the trials of the mean time per round, without set-up. A speed-up is the geometric mean over the pairs of trials, with a Student's t confidence interval. Every trial must give the digest that hearsay run gives.";
 
 function timedRows(round: RoundInEngines | undefined): Timed[] {
   return (round?.rows ?? []).flatMap((row) => row.points.map((point) => ({ ...row, ...point })));
@@ -82,8 +82,8 @@ function roundTable({ name, rows }: RoundInEngines): Table {
 function digestLines(round: RoundInEngines): Block[] {
   const bySize = Map.groupBy(timedRows(round), ({ size }) => size);
   return [...bySize].map(([size, rows]) => {
-    const { digest, workers, ts } = rows[0]!;
-    const trials = `${plural(ts.ns.length, "pair")} of trials on ${plural(workers!, "worker")}`;
+    const { digest, workers, ts, processes = 1 } = rows[0]!;
+    const trials = `${plural(ts.ns.length, "pair")} of trials on ${plural(workers!, "worker")}, ${processes === 1 ? "all in one process" : "each in a fresh process"}`;
     const engines = listInWords(rows.map(({ label }) => label));
     return text(
       `With ${formatCount(size)} nodes, both backends gave the digest ${digest} in ${engines} (${trials}).`,

@@ -1,7 +1,11 @@
 /** The headline and key figures that summarise WASM's speed-up across several kernels. */
+import type { ScopeRow } from "../../../records/wasm/record.js";
+import { capitalised } from "../../../shared/capital.js";
 import { FACTS_MAX, type Fact } from "../../facts.js";
 import { plural } from "../../format.js";
 import { gainText, isSure, ratioFact, type NamedRatio } from "../../ratio-words.js";
+import { speedupCell } from "../../speedups.js";
+import { kernelName } from "./parts.js";
 
 /**
  * @param ratios for each kernel, the TypeScript time divided by the WASM time. A ratio is "sure" if its confidence
@@ -17,6 +21,21 @@ export function kernelsAnswer(
     .map((each) => ratioFact(`WASM speed-up in ${each.name}`, each));
   const finding = findingOf(ratios);
   return { answer: scope === "" ? `${finding}.` : `${finding}, ${scope}.`, facts };
+}
+
+export function speedupsOf(rows: readonly Pick<ScopeRow, "kernel" | "tsOverWasm">[]): NamedRatio[] {
+  return rows.map(({ kernel, tsOverWasm }) => ({ name: kernelName(kernel), ...tsOverWasm }));
+}
+
+/** The lines that `hearsay wasm` prints as soon as it has timed the kernels end to end. */
+export function earlyAnswer(endToEnd: readonly ScopeRow[]): string {
+  const speedups = speedupsOf(endToEnd);
+  const width = Math.max(...speedups.map(({ name }) => name.length));
+  return [
+    kernelsAnswer(speedups, "end to end").answer,
+    ...speedups.map((each) => `  ${capitalised(each.name).padEnd(width)}  ${speedupCell(each)}`),
+    "The details follow. Ctrl-C stops, and reports what has been measured.",
+  ].join("\n");
 }
 
 function findingOf(ratios: readonly NamedRatio[]): string {
