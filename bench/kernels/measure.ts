@@ -1,28 +1,27 @@
-/** Measures one benchmark at one size: checks that the variants agree, then times them in pairs. */
+/** Measures one benchmark at one size in this process: checks that the variants agree, then times them in pairs. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { timePaired } from "../../src/gate/tasks/timer/paired.js";
 import { runningMs } from "../../src/gate/tasks/timer/waiting.js";
-import type { BenchVariant, BenchRow } from "../../src/records/bench/record.js";
-import {
-  timedVariants,
-  untimedVariant,
-  type VariantTimes,
-} from "../../src/records/bench/variant.js";
+import type { BenchVariant } from "../../src/records/bench/record.js";
+import { untimedVariant, type VariantTimes } from "../../src/records/bench/variant.js";
 import { sum } from "../../src/shared/statistics/sum.js";
 import { processCpuMs } from "../../src/simulator/run/cpu-time.js";
 import { runOrMiss } from "./absent.js";
 import { disagreements } from "./agreement.js";
 import type { KernelVariant, KernelBench } from "./bench.js";
 import type { NativeVersions, NativeTime } from "./native.js";
+import type { ProcessResult } from "./row.js";
 import { KernelSampler } from "./sampler.js";
 
 export interface MeasureOptions {
-  /** 0: only compare the results. */
+  /** The repetitions within this process. 0: only compare the results. */
   readonly rounds: number;
   /** The time of each variant in a round. */
   readonly blockMs: number;
   /** Randomises the order of the variants. */
   readonly seed: number;
+  /** Whether to leave out packages and plain code. */
+  readonly onlyBackends?: boolean | undefined;
   /** Without it, C is left out. */
   readonly natives: NativeVersions | undefined;
 }
@@ -52,27 +51,19 @@ export async function measure(
   bench: KernelBench,
   size: number,
   options: MeasureOptions,
-): Promise<BenchRow> {
+): Promise<ProcessResult> {
   const { id, title, scope, operation, headlineSize, native } = bench;
-  const { natives } = options;
+  const { natives, onlyBackends } = options;
   const { arms: variants, operations, workingSetBytes } = await bench.prepare(size);
   try {
     const timeNative =
       native && natives && (() => natives.time(native.source, native.kernel, size));
-    const contest = admit(variants, timeNative);
+    const wanted = variants.filter(({ name }) => !onlyBackends || name === "wasm" || name === "ts");
+    const contest = admit(wanted, timeNative);
     const { times, busyShare } = await timeContest(contest, operations, options);
-    return {
-      id,
-      title,
-      scope,
-      operation,
-      size,
-      headline: size === headlineSize,
-      operations,
-      workingSetBytes,
-      busyShare,
-      arms: [...timedVariants(times), ...contest.rejected],
-    };
+    const headline = size === headlineSize;
+    const row = { id, title, scope, operation, size, headline, operations, workingSetBytes };
+    return { row, busyShare, times, rejected: contest.rejected };
   } finally {
     for (const variant of variants) variant.dispose?.();
   }

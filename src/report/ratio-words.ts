@@ -15,7 +15,7 @@ export interface NamedRatio {
   readonly ci95: Readonly<Interval>;
 }
 
-/** Whether a ratio is significant: its interval excludes 1. */
+/** Whether a ratio is significant, which reports call clear: its interval excludes 1. */
 export function isSure({ ci95: [low, high] }: Pick<NamedRatio, "ci95">): boolean {
   return low !== null && high !== null && (low > 1 || high < 1);
 }
@@ -29,12 +29,18 @@ export function isWide({ ratio, ci95: [, high] }: Ratio): boolean {
   return high !== null && high > WIDE_INTERVAL_FACTOR * ratio;
 }
 
-/** The mark after a ratio whose interval includes 1, or is wide. */
-export const CHANCE_MARK = "?";
-export const CHANCE_MEANING = "cannot tell: the 95 % interval includes 1 or is wider than ±25 %";
+/** A ratio's text for a table without intervals: "2.1×?" if it is not significant, "~2.1×" if its interval is wide. */
+export function markedRatio(text: string, found: Ratio): string {
+  if (!isSure(found)) return `${text}?`;
+  return isWide(found) ? `~${text}` : text;
+}
 
-export function mayBeChance(found: Ratio): boolean {
-  return !isSure(found) || isWide(found);
+/** Explains the marks that `markedRatio` gives these ratios, a sentence each. */
+export function markLegend(ratios: readonly Ratio[]): string[] {
+  return [
+    !ratios.every(isSure) && "? means cannot tell: the 95 % interval includes 1, or there is none.",
+    ratios.filter(isSure).some(isWide) && "~ means that the 95 % interval is wider than ±25 %.",
+  ].filter((sentence) => sentence !== false);
 }
 
 /** What a headline may quote of a significant ratio: the ratio, or else the ends of its wide interval. */

@@ -10,6 +10,7 @@ import { computeBench, results } from "../../bench/kernels/filter-batch.js";
 import { packageOf, runOrMiss } from "../../bench/kernels/absent.js";
 import { measure } from "../../bench/kernels/measure.js";
 import { NativeVersions } from "../../bench/kernels/native.js";
+import { rowOf } from "../../bench/kernels/row.js";
 import { kernelBenches } from "../../bench/kernels/suite.js";
 
 /** The minimum number of distinct inputs in a call. An id, a key or a leaf has at most 16 bytes. */
@@ -17,6 +18,8 @@ const INPUTS_MIN = 64;
 const BYTES_PER_INPUT = 16;
 
 const UNTIMED = { rounds: 0, blockMs: 1, seed: 1, natives: undefined };
+
+const measureRow = async (...args: Parameters<typeof measure>) => rowOf([await measure(...args)]);
 
 const natives = new NativeVersions();
 afterAll(() => natives.dispose());
@@ -44,7 +47,7 @@ describe("benches of kernels", () => {
       },
       result: results,
     });
-    const { arms } = await measure(bench, 100, UNTIMED);
+    const { arms } = await measureRow(bench, 100, UNTIMED);
     expect(arms.map(({ status }) => status)).toEqual(["wrong", "wrong"]);
   });
 
@@ -66,13 +69,13 @@ describe("benches of kernels", () => {
     };
     const fakeC = new NativeVersions(natives.folder);
     fakeC.time = () => ({ nsPerOperation: 1, digest: digests[2]! });
-    const { arms } = await measure(bench, 1, { ...UNTIMED, natives: fakeC });
+    const { arms } = await measureRow(bench, 1, { ...UNTIMED, natives: fakeC });
     expect(arms.filter(({ status }) => status === "wrong").map(({ name }) => name)).toEqual(wrong);
     expect(arms).toHaveLength(3);
   });
 
   it.each(kernelBenches.map((bench) => [bench.id, bench] as const))("%s", async (_, bench) => {
-    const row = await measure(bench, bench.sizes[0]!, { ...UNTIMED, natives });
+    const row = await measureRow(bench, bench.sizes[0]!, { ...UNTIMED, natives });
     expect(benchRowSchema.parse(row)).toEqual(row);
     // The branch predictor would learn a repeated input. A batch is one operation over many inputs.
     expect(Math.max(row.operations, row.workingSetBytes / BYTES_PER_INPUT)).toBeGreaterThanOrEqual(

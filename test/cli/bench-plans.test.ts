@@ -38,10 +38,10 @@ const host: Partial<Host> = {
 };
 
 it.each([
-  ["kernels", 0, "bloom/add,bloom/has,reconcile/tree: headline 5 30 1; curve 1"],
-  ["kernels/bloom --quick --seed 0", 0, "bloom/add,bloom/has: smallest 3 4 0; curve "],
-  ["has --full", 0, "bloom/has: all 9 40 1; curve "],
-  ["tree --rounds 1000 --seed 8", 130, "reconcile/tree: headline 1000 30 8; curve "],
+  ["kernels", 0, "bloom/add,bloom/has,reconcile/tree: headline 6 40 1; curve 1"],
+  ["kernels/bloom --quick --seed 0", 0, "bloom/add,bloom/has: smallest 1 12 0; curve "],
+  ["has --full", 0, "bloom/has: all 6 120 1; curve "],
+  ["tree --rounds 1000 --seed 8", 130, "reconcile/tree: headline 1000 40 8; curve "],
   ["add --seed 7", 4, "wrong results: bloom/add at 1: ts: another sum"],
   ["add --rounds 0", 2, '--rounds must be a whole number from 1 to 1000, got "0"'],
   ["add --seed -1", 2, '--seed must be a whole number from 0 to 4294967295, got "-1"'],

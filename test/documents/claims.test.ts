@@ -44,6 +44,7 @@ const sureBench: BenchRecord = {
   ...bench,
   rows: bench.rows.map((row) => ({
     ...row,
+    processes: 6,
     arms: row.arms.map((variant) => ({
       ...variant,
       overWasm: variant.overWasm && { ...variant.overWasm, ...surely },

@@ -37,18 +37,18 @@ export interface BenchFlags extends RecordFlags {
 
 /**
  * How thoroughly to measure with --quick, by default, and with --full.
- * - `rounds`: how often the timing is repeated. A round of a protocol is always called a "gossip round" here.
- * - `blockMs`: the duration of one timed block of calls.
+ * - `rounds`: the fresh processes of each benchmark. A round of a protocol is always called a "gossip round" here.
+ * - `blockMs`: how long each variant is timed in a round.
  * - `sizes`: which of a benchmark's input sizes are timed. "headline" is its main size.
  */
 const EFFORTS = {
-  quick: { rounds: 3, blockMs: 4, sizes: "smallest" },
-  normal: { rounds: 5, blockMs: 30, sizes: "headline" },
-  full: { rounds: 9, blockMs: 40, sizes: "all" },
+  quick: { rounds: 1, blockMs: 12, sizes: "smallest" },
+  normal: { rounds: 6, blockMs: 40, sizes: "headline" },
+  full: { rounds: 6, blockMs: 120, sizes: "all" },
 } as const;
 
 /** The overview runs long enough to estimate each kernel's p99. */
-const OVERVIEW_EFFORT = { rounds: 9, blockMs: 80, sizes: "headline" } as const;
+const OVERVIEW_EFFORT = { rounds: 6, blockMs: 120, sizes: "headline" } as const;
 
 export async function runKernelBenches(
   filter: string,
@@ -71,15 +71,15 @@ export async function runKernelBenches(
   const targets = recordTargets("bench", filter, flags);
   if (filter === "kernels") {
     context.note(
-      `Timing all ${ids.length} benchmarks. For a summary, run: hearsay bench ${OVERVIEW}`,
+      `Timing all ${ids.length} benchmarks, ${plural(rounds, "round")} each. For a summary, run: hearsay bench ${OVERVIEW}`,
     );
   }
   const rows: BenchRow[] = [];
   const isComplete = await context.watch(async ({ progress, signal }) => {
     await suite.runBenches(
-      { ids, sizes, rounds, blockMs, seed, signal, withoutC: isOverview },
+      { ids, sizes, rounds, blockMs, seed, signal, onlyBackends: isOverview },
       {
-        onStart: (id, size, index, count) => progress.step(`${id} ${size}`, index, count),
+        onStep: (name, index, count) => progress.step(name, index, count),
         onRow: (row) => rows.push(row),
       },
     );

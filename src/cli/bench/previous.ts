@@ -38,7 +38,7 @@ export function withPrevious(record: BenchRecord, folder: string): BenchRecord {
 
 /**
  * Whether `other` is complete, used the same kind of machine and block duration, and has every row (benchmark and size)
- * of `record`. Rows that lack `busyShare`, the measured background load, do not count.
+ * of `record`. A row of several processes is not compared with that of a single one, nor any with that of an old record.
  */
 function isComparable(record: BenchRecord, other: BenchRecord): boolean {
   return (
@@ -46,7 +46,9 @@ function isComparable(record: BenchRecord, other: BenchRecord): boolean {
     other.blockMs === record.blockMs &&
     other.environment.class === record.environment.class &&
     other.environment.cores === record.environment.cores &&
-    record.rows.every((row) => sameRow(other, row)?.busyShare !== undefined)
+    record.rows.every(
+      (row) => (sameRow(other, row)?.processes ?? 0) >= Math.min(2, row.processes ?? 1),
+    )
   );
 }
 

@@ -110,6 +110,7 @@ export async function measureRound(
     operations: 1,
     workingSetBytes: memoryBytes,
     workers,
+    processes: 1,
     parts: roundPartsOf(record),
     // The share of the time spent waiting for a core, which shows how busy the machine was.
     busyShare: comparison.waitedShare ?? 0,

@@ -1,8 +1,8 @@
 /**
  * The record of `hearsay bench`, which times each kernel in several implementations ("variants").
  *
- * The timing is repeated in rounds, which are not gossip rounds. In each round, the variants take turns to run timed
- * blocks of calls. Times are in nanoseconds per operation, such as per key inserted.
+ * The timing is repeated in rounds, which are not gossip rounds. Each round of a kernel has a fresh process, in which
+ * the variants take turns to run timed blocks of calls. Times are in nanoseconds per operation, such as per key inserted.
  */
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMAS } from "../head.js";
@@ -24,7 +24,7 @@ const benchVariantSchema = z.strictObject({
     .string()
     .regex(/^[0-9a-f]{16}$/)
     .nullable(),
-  /** The time per operation in the median block of each round, in time order. */
+  /** The time per operation in each round, in time order. */
   nsPerOperation: z.array(time),
   summary: z.strictObject({ p50: time, min: time, max: time }).nullable(),
   /** Time of this variant divided by the time of WASM, paired by round; null where either was not timed. */
@@ -32,8 +32,8 @@ const benchVariantSchema = z.strictObject({
     .strictObject({ ratio: time, ci95: z.tuple([time.nullable(), time.nullable()]) })
     .nullable(),
   /**
-   * Percentiles of many short timings ("samples"). Each sample is the mean time of `operations` consecutive operations.
-   * p99 is null if there are too few samples.
+   * Percentiles of many short timings ("samples"). Each sample is the mean time of about `operations` consecutive
+   * operations. p99 is null if there are too few samples.
    */
   samples: z
     .strictObject({
@@ -75,6 +75,8 @@ export const benchRowSchema = z.strictObject({
   workers: z.int().min(1).optional(),
   /** For the largest whole round: its time by part and by round. */
   parts: roundPartsSchema.optional(),
+  /** The number of processes that the times come from. Old records lack it, and had one. */
+  processes: z.int().min(1).optional(),
   /** The share of processor time that other programs took. */
   busyShare: z.number().min(0).optional(),
   arms: z.array(benchVariantSchema),

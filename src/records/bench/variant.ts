@@ -14,6 +14,8 @@ export interface VariantTimes {
   readonly ns: readonly number[];
   /** Whether the variant reached a steady speed. */
   readonly isSettled: boolean;
+  /** The indexes of the rounds in which it did not. Ratios leave them out. */
+  readonly unsettledRounds?: readonly number[];
   /** Many short timings, for percentiles: the nanoseconds per operation in each, and the operations that each covers. */
   readonly samples?: { readonly ns: readonly number[]; readonly operations: number };
 }
@@ -21,7 +23,8 @@ export interface VariantTimes {
 /** Summarises the times of each variant, and compares them with those of WASM. */
 export function timedVariants(variants: readonly VariantTimes[]): BenchVariant[] {
   const settledWasm = variants.find(({ name, isSettled }) => name === "wasm" && isSettled);
-  return variants.map(({ name, digest, ns, isSettled, samples }) => {
+  return variants.map((variant) => {
+    const { name, digest, ns, isSettled, samples } = variant;
     const isComparable = isSettled && settledWasm !== undefined;
     return {
       name,
@@ -31,16 +34,19 @@ export function timedVariants(variants: readonly VariantTimes[]): BenchVariant[]
       nsPerOperation: [...ns],
       summary:
         ns.length === 0 ? null : { p50: median(ns), min: Math.min(...ns), max: Math.max(...ns) },
-      overWasm: isComparable ? ratioOverWasm(ns, settledWasm.ns) : null,
+      overWasm: isComparable ? ratioOverWasm(variant, settledWasm) : null,
       ...(samples !== undefined && samples.ns.length > 0 && { samples: percentiles(samples) }),
     };
   });
 }
 
-/** Divides a variant's times by WASM's, round by round, over the rounds that both have. */
-function ratioOverWasm(ns: readonly number[], wasmNs: readonly number[]): BenchVariant["overWasm"] {
-  const sharedRounds = Math.min(ns.length, wasmNs.length);
-  const paired = pairedRatio(ns.slice(0, sharedRounds), wasmNs.slice(0, sharedRounds));
+/** Divides a variant's times by WASM's, round by round, over the rounds in which both have a settled time. */
+function ratioOverWasm(variant: VariantTimes, wasm: VariantTimes): BenchVariant["overWasm"] {
+  const isShared = (_: number, round: number): boolean =>
+    [variant, wasm].every(
+      (each) => round < each.ns.length && !each.unsettledRounds?.includes(round),
+    );
+  const paired = pairedRatio(variant.ns.filter(isShared), wasm.ns.filter(isShared));
   return paired === null ? null : { ratio: paired.ratio, ci95: paired.ci95 };
 }
 

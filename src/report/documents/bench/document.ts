@@ -21,16 +21,15 @@ import type { Csv } from "../../formats/csv.js";
 import { formatCount } from "../../../shared/units.js";
 import type { ChartWithTable } from "../../chart.js";
 import { withoutEmpty } from "../../table.js";
-import { formatValue, plural } from "../../format.js";
+import { factorText, formatValue, plural } from "../../format.js";
 import type { JunitCase } from "../../formats/junit.js";
 import type { Family } from "../../formats/openmetrics.js";
 import { intervalText, speedupsChart } from "../../speedups.js";
 import type { BenchRecord, BenchRow } from "../../../records/bench/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import { median } from "../../../shared/statistics/quantile.js";
-import { CHANCE_MARK, CHANCE_MEANING, isSure, isWide, ratioFact } from "../../ratio-words.js";
-import { accountChart, speedupSentence } from "../round/account.js";
-import { byRoundBlocks } from "../round/by-round.js";
+import { isSure, isWide, markLegend, ratioFact, type Ratio } from "../../ratio-words.js";
+import { ONE_PROCESS_NOTE, speedupSentence } from "../round/account.js";
 import { winnerText } from "../wasm/function-answer.js";
 import { kernelsAnswer } from "../wasm/kernels-answer.js";
 import { distributionChart } from "./distribution.js";
@@ -42,16 +41,16 @@ import {
   mainRows,
   tsRatios,
 } from "./kernels-chart.js";
-import { accountBlocks, timedRoundOf, timesTable } from "./overview.js";
+import { accountBlocks, kernelTimesTable, roundTimesTable, timedRoundOf } from "./overview.js";
+import { oneProcessNotes, restsOnOneProcess, withoutOneProcessIntervals } from "./processes.js";
 import { reconciliationChart } from "./reconciliation-chart.js";
 import {
   baselineTable,
   benchTable,
-  isChance,
   isCompared,
   isUnsettled,
+  overviewRatios,
   overviewTable,
-  overviewVariants,
 } from "./tables.js";
 import { changeBlocks, throughputTable, timingNotes } from "./throughput.js";
 import { roundAnswer, roundsCharts, roundsTable, wholeRounds } from "./whole-round.js";
@@ -82,7 +81,7 @@ export function benchContent(
   records: readonly BenchRecord[],
   { title }: { readonly title?: string } = {},
 ): ReportContent {
-  const rows = latestRows(records);
+  const rows = latestRows(records).map(withoutOneProcessIntervals);
   const grouped = groupRows(rows);
   const { gossipRounds } = grouped;
   const round = timedRoundOf(gossipRounds.at(-1));
@@ -96,10 +95,11 @@ export function benchContent(
     notes: [
       ...quickNotes(records),
       ...timingNotes(rows),
-      ...(round ? [speedupSentence(round)] : []),
+      ...(round ? [`${speedupSentence(round).slice(0, -1)}, in one process.`] : []),
+      ...oneProcessNotes(rows),
     ],
     ...stateOf(records, rows),
-    chart: round === undefined ? mainChart(rows, grouped) : accountChart(round, false),
+    chart: mainChart(rows, grouped),
     terminal: () => terminalBlocks(records, grouped),
     csv: () => csvOf(records),
     cases: () => casesOf(records),
@@ -107,10 +107,12 @@ export function benchContent(
   };
 }
 
-/** The chart at the top of a page that has no account of a round. */
+/** The chart at the top of the page. */
 function mainChart(rows: readonly BenchRow[], grouped: GroupedRows): ChartWithTable | undefined {
   if (grouped.leadsWithMain) {
-    const work = grouped.mainSpeedups.map((each) => ({
+    const alone =
+      grouped.gossipRounds.length === 0 ? grouped.mainSpeedups : mainRatios(grouped.kernels);
+    const work = alone.map((each) => ({
       ...each,
       name: `${each.name}, per ${each.operation}`,
     }));
@@ -155,9 +157,24 @@ function headlineOf(rows: readonly BenchRow[], grouped: GroupedRows): Headline {
   // The "" leaves the scope of the timing, such as "end to end", out of the headline.
   const speedups = leadsWithMain ? kernelsAnswer(mainSpeedups, "") : allSpeedupsHeadline(rows);
   // `roundAnswer` gives no `answer` unless both backends ran the round.
-  const { answer = speedups.answer } = roundAnswer(gossipRounds.at(-1));
+  const { answer = oneProcessAnswer(rows) ?? speedups.answer } = roundAnswer(gossipRounds.at(-1));
   const hasAccount = timedRoundOf(gossipRounds.at(-1)) !== undefined;
   return { ...speedups, answer, ...(hasAccount && { areFactsInTable: true }) };
+}
+
+/** What was measured, without a verdict, if no benchmark had more than one process. */
+function oneProcessAnswer(rows: readonly BenchRow[]): string | undefined {
+  const ratios = tsRatios(rows);
+  if (ratios.length === 0 || !rows.every(restsOnOneProcess)) return undefined;
+  const ratio = medianRatio(ratios);
+  const subject =
+    ratios.length === 1 ? ratios[0]!.name : `the median of ${ratios.length} benchmarks`;
+  return `In one process, TypeScript took ${factorText(ratio)} times as long as WASM in ${subject}.`;
+}
+
+/** It includes the unclear ratios, as dropping them would inflate it. */
+function medianRatio(ratios: readonly Ratio[]): number {
+  return Math.exp(median(ratios.map(({ ratio }) => Math.log(ratio))));
 }
 
 function hasWrongVariant({ arms }: BenchRow): boolean {
@@ -188,7 +205,6 @@ function stateOf(
 
 function sectionsOf(records: readonly BenchRecord[], grouped: GroupedRows): Section[] {
   const { gossipRounds, kernels, mainKernels } = grouped;
-  const round = timedRoundOf(gossipRounds.at(-1));
   const times = table(throughputTable(kernels));
   const foldsTimes = kernels.length > DETAILED_ROWS_MAX && times.length > 0;
   // A single benchmark has its distribution at the top of the page.
@@ -197,11 +213,8 @@ function sectionsOf(records: readonly BenchRecord[], grouped: GroupedRows): Sect
   return [
     ...section(
       "parts",
-      ["Parts", "The round, part by part"],
-      [
-        ...accountBlocks(gossipRounds.at(-1), mainKernels),
-        ...(round === undefined ? [] : byRoundBlocks(round)),
-      ],
+      ["In the round", "The kernels alone and in the round"],
+      accountBlocks(gossipRounds.at(-1), mainKernels, false),
     ),
     ...section(
       "throughput",
@@ -232,13 +245,13 @@ function terminalBlocks(records: readonly BenchRecord[], grouped: GroupedRows): 
     const hasAllTimes = times.length > 0 && timed.length === kernels.length;
     return [...times, ...ratioBlocks(kernels, hasAllTimes), ...changeBlocks(previous, timed)];
   }
-  const account = accountBlocks(gossipRounds.at(-1), mainKernels);
+  const account = accountBlocks(gossipRounds.at(-1), mainKernels, true);
   const inAccount = account.length === 0 ? undefined : gossipRounds.at(-1);
-  const otherRounds = gossipRounds.filter((row) => row !== inAccount);
   return [
     ...ratioBlocks(detailedKernels, false),
     ...account,
-    ...table(timesTable(mainKernels, otherRounds)),
+    ...table(kernelTimesTable(mainKernels)),
+    ...table(roundTimesTable(gossipRounds, inAccount)),
     ...changeBlocks(previous, [...mainKernels, ...gossipRounds], inAccount),
   ];
 }
@@ -253,9 +266,6 @@ function ratioBlocks(rows: readonly BenchRow[], hasTimes: boolean): Block[] {
   const overview = overviewTable(rows, { time: hasTimes, speedup: isSingle });
   const hasFigures = withoutEmpty(overview).columns.length > NAME_COLUMNS;
   const tables = [...table(hasFigures ? overview : undefined), ...table(baselineTable(rows))];
-  const mayBeChance = rows
-    .flatMap(overviewVariants)
-    .some((variant) => isChance(variant) && !(isSingle && variant.name === "ts"));
   const missing = rows.flatMap(({ arms: variants }) =>
     variants
       .filter(({ status }) => status === "missing")
@@ -263,7 +273,7 @@ function ratioBlocks(rows: readonly BenchRow[], hasTimes: boolean): Block[] {
   );
   const lines = [
     ...(tables.length > 0 ? ["A ratio above 1× means that WASM is faster."] : []),
-    ...(mayBeChance ? [`${CHANCE_MARK} means ${CHANCE_MEANING}.`] : []),
+    ...markLegend(overviewRatios(rows, !isSingle)),
     ...new Set(missing),
   ];
   return [...tables, ...lines.map((line) => text(line))];
@@ -293,10 +303,8 @@ function allSpeedupsHeadline(rows: readonly BenchRow[]): Headline {
     const answer = `${found.answer.slice(0, -1)} (${intervalText(ratios[0]!)}).`;
     return { ...found, answer, areFactsInTable: true };
   }
-  // A ratio is clear (`isSure`) if its interval excludes 1.
   const clearCount = ratios.filter(isSure).length;
-  // The median includes the unclear ratios, as dropping them would inflate it.
-  const ratio = Math.exp(median(ratios.map((each) => Math.log(each.ratio))));
+  const ratio = medianRatio(ratios);
   return {
     answer:
       clearCount === 0
@@ -374,9 +382,10 @@ function methodOf([first]: readonly BenchRecord[]): Block[] {
     usedTinybench &&
       "A kernel's sample is the mean of a batch of consecutive operations. A p99 needs 300 samples; a higher --rounds collects more.",
     "Ratios are geometric means over rounds, with Student's t confidence intervals.",
-    "The intervals do not include the differences between processes. To measure those, run hearsay compare wasm ts.",
+    rows.some(({ processes }) => processes !== undefined) &&
+      "Each round of a kernel ran in a fresh process, so its interval includes the differences between processes.",
     wholeRounds(rows).length > 0 &&
-      "The whole-round benchmark runs replica-sync with 4 updates and 10 % loss, timed in pairs of trials after a warm-up. Different sizes and numbers of workers are not paired.",
+      `The whole-round benchmark runs replica-sync with 4 updates and 10 % loss, timed in pairs of trials after a warm-up. Different sizes and numbers of workers are not paired. ${ONE_PROCESS_NOTE}`,
   ];
   return [{ kind: "downloads" }, text(sentences.filter(Boolean).join(" "))];
 }

@@ -4,12 +4,12 @@ import { capitalised } from "../../../shared/capital.js";
 import { formatBytes, formatCount } from "../../../shared/units.js";
 import { table, text, type Block } from "../../content.js";
 import { plural } from "../../format.js";
-import { speedupText } from "../../speedups.js";
+import { speedupCell, speedupText } from "../../speedups.js";
 import { tableOf, type Table } from "../../table.js";
-import { accountTable, type TimedRound } from "../round/account.js";
+import { accountOf, accountTable, sizeText, type TimedRound } from "../round/account.js";
 import { kernelName, PART_OF_BENCH } from "./kernels-chart.js";
-import { CHANCE_MARK } from "../../ratio-words.js";
-import { findVariant, isChance } from "./tables.js";
+import { markedRatio, type Ratio } from "../../ratio-words.js";
+import { findVariant } from "./tables.js";
 import { TIME_COLUMNS } from "./throughput.js";
 
 /** Undefined if the backends' results differ, and for an old record, which lacks the parts. */
@@ -19,45 +19,72 @@ export function timedRoundOf(row: BenchRow | undefined): TimedRound | undefined 
   return { parts: row.parts, nodes: row.size, workers: row.workers!, speedup };
 }
 
-/** The account of the round, with each kernel's speed-up alone, and why the two differ. */
-export function accountBlocks(row: BenchRow | undefined, kernels: readonly BenchRow[]): Block[] {
+/**
+ * Each kernel's speed-up in the round and alone, and why the two differ.
+ * @param withTimes whether to give the whole account of the round instead, as the terminal does
+ */
+export function accountBlocks(
+  row: BenchRow | undefined,
+  kernels: readonly BenchRow[],
+  withTimes: boolean,
+): Block[] {
   const round = timedRoundOf(row);
   if (round === undefined) return [];
-  const alone = kernels.flatMap((kernel) => {
-    const speedup = findVariant(kernel, "ts")?.overWasm;
-    return speedup ? [[PART_OF_BENCH.get(kernel.id)!, speedup] as const] : [];
-  });
-  if (alone.length === 0) return table(accountTable(round));
+  const alone = new Map<string, Ratio>(
+    kernels.flatMap((kernel) => {
+      const speedup = findVariant(kernel, "ts")?.overWasm;
+      return speedup ? [[PART_OF_BENCH.get(kernel.id)!, speedup] as const] : [];
+    }),
+  );
+  if (alone.size === 0) return table(accountTable(round));
+  if (withTimes) return table(accountTable(round, alone));
   const largest = formatBytes(Math.max(...kernels.map(({ workingSetBytes }) => workingSetBytes)));
   const why =
     `Alone, each kernel repeats one cached batch of up to ${largest}. In the round, data is ` +
     `spread over ${formatBytes(row!.workingSetBytes)}, and a push samples 3 distinct peers, not 1.`;
-  return [...table(accountTable(round, new Map(alone))), text(why)];
+  return [...table(speedupsTable(round, alone)), text(why)];
+}
+
+function speedupsTable(round: TimedRound, alone: ReadonlyMap<string, Ratio>): Table {
+  const caption = `WASM's speed-up in each kernel, alone and in a round of ${sizeText(round)}, with 95 % intervals in brackets`;
+  const kernels = accountOf(round).filter(({ part }) => alone.has(part));
+  return tableOf(caption, kernels, [
+    ["Kernel", ({ name }) => capitalised(name), "text"],
+    ["Alone", ({ part }) => speedupCell(alone.get(part)), "deciding"],
+    ["In the round", ({ speedup }) => speedupCell(speedup), "figure"],
+  ]);
+}
+
+/** For the terminal. The kernels' speed-ups stand in the account of the round. */
+export function kernelTimesTable(kernels: readonly BenchRow[]): Table {
+  const name = ({ id, operation }: BenchRow): string =>
+    `${capitalised(kernelName(id)!)}, per ${operation}`;
+  return tableOf("Times of the kernels alone", kernels, [
+    ["Kernel", name, "text", "Kernels alone"],
+    ...TIME_COLUMNS,
+  ]);
 }
 
 /**
- * For the terminal: the times of the kernels alone, and of rounds. Of several worker counts it has the fewest and the
- * most, so that its length does not depend on the machine.
+ * For the terminal. Of several worker counts it has the fewest and the most, so that its length does not depend on the
+ * machine.
+ * @param inAccount the row that the account of the round has shown
  */
-export function timesTable(kernels: readonly BenchRow[], rounds: readonly BenchRow[]): Table {
+export function roundTimesTable(rounds: readonly BenchRow[], inAccount?: BenchRow): Table {
   const ends = rounds.filter(
     ({ size }, at) => rounds[at - 1]?.size !== size || rounds[at + 1]?.size !== size,
   );
-  const name = ({ id, size, workers, operation }: BenchRow): string =>
-    workers === undefined
-      ? `${capitalised(kernelName(id)!)}, per ${operation}`
-      : `${formatCount(size)} nodes, ${plural(workers, "worker")}`;
-  // The speed-ups of the kernels stand beside those in the round.
+  const name = ({ size, workers }: BenchRow): string =>
+    `${formatCount(size)} nodes, ${plural(workers!, "worker")}`;
   const speedup = (row: BenchRow): string => {
-    const ts = findVariant(row, "ts");
-    if (row.workers === undefined || !ts?.overWasm) return "";
-    return speedupText(ts.overWasm) + (isChance(ts) ? CHANCE_MARK : "");
+    const found = findVariant(row, "ts")?.overWasm;
+    return found ? markedRatio(speedupText(found), found) : "";
   };
   return tableOf(
-    "Times of kernels and rounds",
-    [...kernels, ...ends],
+    "Times of other rounds",
+    ends.filter((row) => row !== inAccount),
     [
-      ["Work", name, "text", "Kernels alone; other rounds"],
+      ["Round", name, "text", "Other rounds"],
       ...TIME_COLUMNS,
       ["Speed-up", speedup, "figure", "Speed-up"],
     ],

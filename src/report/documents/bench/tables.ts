@@ -8,7 +8,7 @@ import type { BenchVariant, BenchRow, ReconcileRow } from "../../../records/benc
 import { formatBytes, formatCount, formatNodes, trimmed } from "../../../shared/units.js";
 import { formatRange, formatValue } from "../../format.js";
 import { type Table, tableOf } from "../../table.js";
-import { CHANCE_MARK, CHANCE_MEANING, INTERVAL_SPAN_MAX, mayBeChance } from "../../ratio-words.js";
+import { INTERVAL_SPAN_MAX, markedRatio, markLegend, type Ratio } from "../../ratio-words.js";
 
 /** Display names of variants. A package keeps its own name. */
 export function variantLabel(name: string): string {
@@ -41,16 +41,15 @@ function fastestBaseline({ arms: variants }: BenchRow): BenchVariant | undefined
     .sort((a, b) => a.overWasm!.ratio - b.overWasm!.ratio)[0];
 }
 
-/** The variants whose ratios the overview shows. */
-export function overviewVariants(row: BenchRow): BenchVariant[] {
-  return [findVariant(row, "ts"), findVariant(row, "c"), fastestBaseline(row)].filter(
-    (one) => one !== undefined,
-  );
-}
-
-/** Whether a variant's ratio may be due to chance, and so is followed by CHANCE_MARK. */
-export function isChance({ status, overWasm }: BenchVariant): boolean {
-  return status !== "wrong" && overWasm !== null && mayBeChance(overWasm);
+/** The ratios that the overview and the table of baselines show. */
+export function overviewRatios(rows: readonly BenchRow[], withTypeScript = true): Ratio[] {
+  return rows
+    .flatMap((row) => [
+      withTypeScript ? findVariant(row, "ts") : undefined,
+      findVariant(row, "c"),
+      fastestBaseline(row),
+    ])
+    .flatMap((variant) => variant?.overWasm ?? []);
 }
 
 /**
@@ -61,7 +60,13 @@ export function overviewTable(
   rows: readonly BenchRow[],
   without: { readonly time?: boolean; readonly speedup?: boolean } = {},
 ): Table {
-  const caption = `Time per operation in WASM, and the other variants' times relative to it. ${CHANCE_MARK} means ${CHANCE_MEANING}`;
+  const legend = markLegend(overviewRatios(rows));
+  const caption = [
+    "Time per operation in WASM, and the other variants' times relative to it.",
+    ...legend,
+  ]
+    .join(" ")
+    .slice(0, -1);
   return tableOf(caption, rows, [
     ["Benchmark", ({ id }) => id, "text", "benchmark"],
     ["Size", ({ size }) => formatNodes(size), "figure", "size"],
@@ -98,7 +103,7 @@ export function baselineTable(rows: readonly BenchRow[]): Table {
 function ratioText(variant: BenchVariant | undefined): string {
   if (variant?.status === "wrong") return DIFFERS;
   if (variant === undefined || variant.overWasm === null) return "–";
-  return `${formatValue(variant.overWasm.ratio, "ratio")}${isChance(variant) ? CHANCE_MARK : ""}`;
+  return markedRatio(formatValue(variant.overWasm.ratio, "ratio"), variant.overWasm);
 }
 
 /** The 95 % interval of a variant's ratio. WASM itself has none. */

@@ -47,6 +47,7 @@ function row(id: string, size: number, variants: BenchVariant[], headline = fals
     headline,
     operations: 1,
     workingSetBytes: 3 * size,
+    processes: 2,
     arms: variants,
   };
 }

@@ -110,6 +110,9 @@ export function speedupSentence({ speedup, nodes }: TimedRound): string {
     : "The trials cannot tell whether WASM or TypeScript runs a gossip round faster.";
 }
 
+export const ONE_PROCESS_NOTE =
+  "Intervals of gossip rounds rest on one process; a new run can fall outside them.";
+
 /** "1,000,000 nodes on 2 worker threads". */
 export function sizeText({ nodes, workers }: TimedRound): string {
   return `${formatCount(nodes)} nodes on ${plural(workers, "worker thread")}`;

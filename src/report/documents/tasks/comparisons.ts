@@ -1,7 +1,7 @@
 /** Sentences that compare the tasks of a group: "typed is 2.1 times as fast as copy (2.0 to 2.2)". */
 import type { Fact } from "../../facts.js";
 import { factorText } from "../../format.js";
-import { gainText } from "../../ratio-words.js";
+import { gainText, isSure } from "../../ratio-words.js";
 import type { SizedTask } from "./sizes.js";
 import { isCredible, type TimedTask } from "./times.js";
 
@@ -38,7 +38,7 @@ function comparisonOf(best: TimedTask, other: TimedTask): Comparison {
   // `ratioReach` is the half-width of a 95 % interval on a log scale. The two errors add in quadrature.
   const errorFactor = Math.exp(Math.hypot(best.time.ratioReach, other.time.ratioReach));
   const interval = `${factorText(ratio / errorFactor)} to ${factorText(ratio * errorFactor)}`;
-  const isClear = ratio / errorFactor > 1;
+  const isClear = isSure({ ci95: [ratio / errorFactor, ratio * errorFactor] });
   const claim = (factor: string): string =>
     `${best.name} is ${factor} times as fast as ${other.name}`;
   return {
