@@ -3,7 +3,7 @@ import type { Table } from "../bench/speed/table.ts";
 import type { RunRecord, TrialRecord } from "../src/records/run/record.js";
 
 /** The five parts of a round, in the order of the report's account. */
-const PARTS = {
+export const PARTS = {
   "peer sampling": ({ kernelMs }) => kernelMs!.sampling,
   "Bloom dedup": ({ kernelMs }) => kernelMs!.dedup,
   "Merkle diffing": ({ kernelMs }) => kernelMs!.merkleDiff,
