@@ -13,7 +13,7 @@ import type * as Entry from "../../src/simulator/compile/entry.js";
 import type * as Names from "../../src/simulator/compile/names.js";
 import { libraryExports } from "./library.ts";
 import { writeLowered, type Lowering } from "./lower.ts";
-import { BuildError, write } from "./part.ts";
+import { BuildError, keyOf, write } from "./part.ts";
 
 type Declarations = typeof All & typeof Families & typeof Entry & typeof Names & Lowering;
 
@@ -24,11 +24,15 @@ const NOTE =
 /** Paths are relative to the working directory, which must be the top of the repository. */
 export async function generate(): Promise<void> {
   writeProtocolList();
-  const declarations = await loadDeclarations();
+  const { declarations, key } = await loadDeclarations();
   const families = declarations.familyDeclarations();
   try {
     writeNames(declarations);
-    writeLowered(declarations, { root: resolve(), protocols: declarations.all, families });
+    await writeLowered(declarations, key, {
+      root: resolve(),
+      protocols: declarations.all,
+      families,
+    });
   } catch (error) {
     // A mistake in a model or in steps names its place.
     throw (error as Error).name === "InputError" ? new BuildError((error as Error).message) : error;
@@ -60,7 +64,7 @@ function writePresetList(ids: readonly string[]): void {
   );
 }
 
-async function loadDeclarations(): Promise<Declarations> {
+async function loadDeclarations(): Promise<{ declarations: Declarations; key: string }> {
   mkdirSync("dist", { recursive: true });
   // One file for each process: tests and checks may start at the same time.
   const bundle = resolve(`dist/declarations-${process.pid}.mjs`);
@@ -83,7 +87,8 @@ async function loadDeclarations(): Promise<Declarations> {
     logLevel: "warning",
   });
   try {
-    return (await import(pathToFileURL(bundle).href)) as Declarations;
+    const declarations = (await import(pathToFileURL(bundle).href)) as Declarations;
+    return { declarations, key: keyOf([], readFileSync(bundle, "utf8")) };
   } finally {
     rmSync(bundle);
   }

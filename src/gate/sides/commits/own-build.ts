@@ -3,13 +3,14 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { OriginalChanged } from "../copies/linked.js";
 
+/** It runs with --force, because a dist/ that the commit contains may come from other sources. */
 const BUILD = "tools/build/build.mjs";
 /** Fails unless the built benchmarks, which `npm run bench` asks too, say that the library is enough. */
 const LIBRARY_IS_ENOUGH = `import("./dist/bench/kernels.js").then((suite) => process.exit(Number(suite.needsSimulator(process.argv[1]))))`;
 
 /**
  * @param node runs Node in `root`, and rejects if it fails
- * @param kernelFamily such as "bloom/", if only these benchmarks are measured
+ * @param kernelFamily such as "bloom/" or "bloom-dedup", if only these benchmarks are measured
  * @returns a function that builds the simulator's module, if that was left out
  */
 export async function buildModules(
