@@ -1,5 +1,5 @@
 /**
- * What a filter of `hearsay bench` selects: built-in benchmarks, and the module that they need. The benchmarks' own
+ * What a filter of `hearsay bench`, or --only, selects: built-in benchmarks, and the module that they need. The benchmarks' own
  * bundle has this file, so it imports no code.
  */
 import type { BuiltModule } from "../../shared/built-sources.js";
@@ -13,9 +13,10 @@ const KERNEL_BENCHES = new Map([
   // Only the engine can call these two kernels, so they are timed as part of gossip rounds.
   ["batch", ["rounds/"]],
   ["clock", ["rounds/replica-sync"]],
+  ["bloom-dedup", ["bloom/"]],
   ["iblt-rateless", ["reconcile/rateless/"]],
   ["merkle-diff", ["merkle/diff", "merkle/population-diff"]],
-  ["peer-sampling", ["peers/uniform", "peers/distinct", "peers/neighbours"]],
+  ["peer-sampling", ["peers/uniform", "peers/distinct", "peers/neighbours", "peers/sampler-"]],
   ["peer-sampling-weighted", ["peers/weighted", "peers/group"]],
   ["permutation", ["peers/round-robin"]],
   ["rumor-buckets", ["rumor/buckets"]],
@@ -25,6 +26,10 @@ const KERNEL_BENCHES = new Map([
   ["view-swaps", ["views/cyclon"]],
   ["weighted-strips", ["peers/weighted", "peers/group"]],
 ]);
+
+export function isKernelName(filter: string): boolean {
+  return KERNEL_BENCHES.has(filter);
+}
 
 export function moduleFor(filter: string, benches: KernelSuite["kernelBenches"]): BuiltModule {
   const usesSimulator = benches.some((bench) => bench.usesSimulator && selects(filter, bench.id));

@@ -3,7 +3,7 @@ import { commitsAhead } from "../../gate/sides/commits/base.js";
 import { BuildFailure } from "../../gate/sides/commits/checkout.js";
 import { baseAheadWords } from "../../report/documents/timing/answer.js";
 import { printable } from "../../report/escape.js";
-import { moduleFor } from "../bench/filter.js";
+import { isKernelName, moduleFor } from "../bench/filter.js";
 import type { Context } from "../frame/context.js";
 import { commitSides } from "./commits.js";
 import type { RunPlan } from "./plan.js";
@@ -40,16 +40,17 @@ export function gateSides(
   };
 }
 
-/** "bloom/" for `--only bloom/population`, if the run needs only the library's module. */
+/** "bloom/" for `--only bloom/population`, or a kernel's name, if the run needs only the library's module. */
 async function libraryFamily(
   flags: TimingFlags,
   { suite }: RunPlan,
   context: Context,
 ): Promise<string | undefined> {
-  const family = /^[^/]+\//.exec(flags.only)?.[0];
+  const isKernel = isKernelName(flags.only);
+  const family = isKernel ? flags.only : /^[^/]+\//.exec(flags.only)?.[0];
   const needsMore = (suite ?? flags.size ?? flags.sizeLimit ?? flags.profile) !== undefined;
   if (family === undefined || needsMore) return undefined;
   const { kernelBenches } = await context.kernelSuite();
-  const isKnown = kernelBenches.some(({ id }) => id.startsWith(family));
+  const isKnown = isKernel || kernelBenches.some(({ id }) => id.startsWith(family));
   return isKnown && moduleFor(family, kernelBenches) === "library" ? family : undefined;
 }
