@@ -1,8 +1,10 @@
 /** Creates the missing entries of a mirror, and announces a long copy. */
+import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { sum } from "../../../shared/statistics/sum.js";
 import { formatBytes, formatCount } from "../../../shared/units.js";
 import { announceWait } from "../../../shared/waits.js";
+import { namesIn, statsOf } from "../../project/disk.js";
 import type { Mirror } from "./mirror.js";
 import { firstFew, withSize } from "./notices.js";
 import { bytesOf } from "./room.js";
@@ -14,6 +16,18 @@ const TURN_MS = 500;
 
 export function isLongCopy(files: readonly Entry[]): boolean {
   return files.length > LONG_COPY.files || sum(files, bytesOf) > LONG_COPY.bytes;
+}
+
+/** Whether a folder takes long to check or remove. An install may have added far more files than were copied. */
+export function hasManyFiles(folder: string): boolean {
+  const paths = [folder];
+  // This loop also visits the paths that it adds.
+  for (const path of paths) {
+    if (statsOf(path)?.isDirectory())
+      for (const name of namesIn(path)) paths.push(join(path, name));
+    if (paths.length > LONG_COPY.files) return true;
+  }
+  return false;
 }
 
 /** @param tops the listed entries that `missing` is part of */

@@ -15,7 +15,7 @@ import { pathLabel } from "../../../shared/text/file.js";
 import { formatBytes } from "../../../shared/units.js";
 import { announceWait } from "../../../shared/waits.js";
 import { errorLineOf } from "../commits/step.js";
-import { createAll, isLongCopy } from "./copying.js";
+import { createAll, hasManyFiles, isLongCopy } from "./copying.js";
 import { isIn, parentsOf, realPath, remove, statsOf } from "../../project/disk.js";
 import { Edits, warnOfNeighbours, warnOfOriginals } from "./edits.js";
 import { neededData, NoRoom, ROOM_ADVICE } from "./left-out.js";
@@ -65,6 +65,7 @@ interface Comparison {
   readonly edits: Set<Edits>;
   /** The files beside the projects that have changed so far. */
   readonly changedNeighbours: Set<string>;
+  hasAnnouncedCleanup?: true;
 }
 
 let comparison: Comparison | undefined;
@@ -189,6 +190,10 @@ export class Side implements OpenCopy {
     if (!sides.delete(this)) return;
     openCopies.delete(this.mirror);
     cleanUp(() => {
+      if (!this.#comparison.hasAnnouncedCleanup && hasManyFiles(this.mirror)) {
+        this.#comparison.hasAnnouncedCleanup = true;
+        announceWait(`cleaning up the copies in ${store.folder}`);
+      }
       if (!this.#keep()) store.discard(this.#slot.folder);
     });
     if (sides.size > 0) return;
