@@ -5,6 +5,7 @@ import { emptyRow, type Target } from "../../src/gate/measures/timing/row.js";
 import { canaryTargets } from "../../src/gate/measures/timing/session.js";
 import { parseTimingRecord } from "../../src/records/timing/record.js";
 import { hearsayHere } from "../cli/in-process.js";
+import { moduleOf } from "./small-module.js";
 import { benchOf, Repository, type Files } from "./repository.js";
 
 const lib = ({ ours = 1, size = 1, made = 1 }): Files => ({
@@ -29,6 +30,7 @@ async function gate(
     "package.json": '{ "type": "module", "devDependencies": { "up": "1" } }',
     "node_modules/up/package.json": '{ "version": "1.0.0" }',
     "node_modules/up/index.js": "module.exports = (text) => text.toUpperCase();",
+    "a.wasm": moduleOf({}),
     "a.bench.js": `import up from "up";\n${benchOf(tasks)}`,
   });
   made.write(edit);
@@ -63,6 +65,20 @@ it("skips an unchanged rival, and checks only the edited row", async () => {
     usage: ["ours"],
     checked: ["ours"],
     skipped: ["theirs"],
+  });
+});
+
+it.each([
+  ["function", { result: 2 }, ["f"]],
+  ["function and data", { result: 2, data: 2 }, ["f", "g"]],
+])("checks the rows that an edit of a WebAssembly module's %s concerns", async (_, edit, usage) => {
+  const exported = (name: string): string => `new WebAssembly.Instance(
+    new WebAssembly.Module(process.getBuiltinModule("fs").readFileSync(new URL("a.wasm", import.meta.url))),
+    { e: { a() {}, b() {} } }).exports.${name}`;
+  const tasks = { f: exported("f"), g: exported("g") };
+  expect(await gate({ "a.wasm": moduleOf(edit) }, [], undefined, tasks)).toMatchObject({
+    usage,
+    checked: usage,
   });
 });
 

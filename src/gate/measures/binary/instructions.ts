@@ -231,6 +231,20 @@ export function callsOf(
   return { callees, rest: Buffer.concat([...pieces, body.subarray(pieceStart)]) };
 }
 
+/** The indexes of the globals that a function uses, and of the imports that it calls, in the order of its code. */
+export function outerIndexesOf(body: Uint8Array, importedFunctions: number): number[] {
+  const indexes: number[] = [];
+  for (const cursor = afterLocals(body); cursor.at < body.length;) {
+    const operand = new Cursor(body, cursor.at + 1);
+    const opcode = skipInstruction(cursor);
+    if (opcode === OP.globalGet || opcode === OP.globalSet) indexes.push(operand.number());
+    // The other functions follow the imports, and their indexes shift when the module gains one.
+    if (opcode === OP.call || opcode === OP.returnCall)
+      indexes.push(Math.min(operand.number(), importedFunctions));
+  }
+  return indexes;
+}
+
 /** A cursor at the first instruction. Each declaration of locals is a count and a type. */
 function afterLocals(body: Uint8Array): Cursor {
   const cursor = new Cursor(body);

@@ -5,6 +5,7 @@
 import { isSameWork } from "../../../records/timing/work.js";
 import { Changes } from "../../sides/changes/suspects.js";
 import type { CountedTarget } from "./pair.js";
+import { editsOnlyWasmFunctions } from "./wasm-edits.js";
 
 /** Ids of rows. */
 export interface Bystanders {
@@ -17,6 +18,7 @@ export async function bystandersAmong(rows: readonly CountedTarget[]): Promise<B
   if (rows.every(({ edits }) => edits.inCalls.size === 0))
     return { all: new Set(), withSameInput: new Set() };
   const changes = await Changes.between(rows[0]!.base.root!, rows[0]!.head.root!);
+  const isEditOfFunctions = editsOnlyFunctions(changes);
   const isBystander = ({ work, digests }: CountedTarget): boolean =>
     work.isUnedited === true &&
     work.isEqual &&
@@ -24,7 +26,7 @@ export async function bystandersAmong(rows: readonly CountedTarget[]): Promise<B
     !isSameWork(work) &&
     digests.base === digests.head &&
     work.changedFiles.length === work.changedFileCount &&
-    work.changedFiles.every((file) => changes.editsOnlyFunctions(file));
+    work.changedFiles.every(isEditOfFunctions);
   // A function that runs at load or in a hook may make the input of any row of the file. Some row must show what it does now.
   const files = [...Map.groupBy(rows, ({ head }) => head.suite).values()].filter((ofFile) => {
     const called = new Set(ofFile.flatMap(({ edits }) => [...edits.inCalls]));
@@ -40,4 +42,15 @@ export async function bystandersAmong(rows: readonly CountedTarget[]): Promise<B
   const hasUneditedSetUp = (ofFile: CountedTarget[]) =>
     ofFile.every(({ edits }) => edits.inSetUp.size === 0);
   return { all: idsIn(files), withSameInput: idsIn(files.filter(hasUneditedSetUp)) };
+}
+
+/** Makes a test for the scripts and WebAssembly modules that have changed only in their functions. */
+export function editsOnlyFunctions(changes: Changes): (file: string) => boolean {
+  const modules = new Map<string, boolean>();
+  return (file) => {
+    if (!file.endsWith(".wasm") || file.includes("node_modules/"))
+      return changes.editsOnlyFunctions(file);
+    if (!modules.has(file)) modules.set(file, editsOnlyWasmFunctions(changes.tops, file));
+    return modules.get(file)!;
+  };
 }

@@ -171,10 +171,35 @@ export class ScriptFiles {
  * Looks up a position of built code, with line and column from 0, in its source map. The result is null if the map has
  * no entry on that line. Its name is "" if the entry has none.
  */
-export type SourceFinder = (line: number, column: number) => SourceLocation | null;
+type SourceFinder = (line: number, column: number) => SourceLocation | null;
 
 /** @returns null if the code at `url` has no source map that can be read */
-export function sourceFinder(folder: SideFolder, mapUrl: string, url: string): SourceFinder | null {
+function sourceFinder(folder: SideFolder, mapUrl: string, url: string): SourceFinder | null {
+  const found = readSourceMap(folder, mapUrl, url);
+  if (found === null) return null;
+  const { map, root, pathBase } = found;
+  return (line, column) => {
+    const entry = map.findEntry(line, column) as Partial<SourceMapping & { name: string }>;
+    if (entry.originalSource === undefined || entry.generatedLine !== line) return null;
+    const source = new URL(root + entry.originalSource, pathBase).href;
+    const file = fileOf(source);
+    return {
+      name: entry.name ?? "",
+      file: file === null ? entry.originalSource : (folder.nameOf(file) ?? folder.neutral(file)),
+      line: entry.originalLine! + 1,
+    };
+  };
+}
+
+/** A source's URL is `root` and its path, relative to `pathBase`. */
+export interface LoadedMap {
+  readonly map: SourceMap;
+  readonly root: string;
+  readonly pathBase: URL;
+}
+
+/** @returns null if the code at `url` has no source map that can be read */
+export function readSourceMap(folder: SideFolder, mapUrl: string, url: string): LoadedMap | null {
   if (mapUrl === "") return null;
   try {
     const dataUrlPrefix = /^data:[^,]*;base64,/.exec(mapUrl)?.[0];
@@ -187,19 +212,8 @@ export function sourceFinder(folder: SideFolder, mapUrl: string, url: string): S
         ? readFileSync(pathBase)
         : Buffer.from(mapUrl.slice(dataUrlPrefix.length), "base64");
     const payload = JSON.parse(text.toString()) as SourceMapPayload;
-    const map = new SourceMap(payload);
     const root = payload.sourceRoot ? payload.sourceRoot.replace(/\/?$/, "/") : "";
-    return (line, column) => {
-      const entry = map.findEntry(line, column) as Partial<SourceMapping & { name: string }>;
-      if (entry.originalSource === undefined || entry.generatedLine !== line) return null;
-      const source = new URL(root + entry.originalSource, pathBase).href;
-      const file = fileOf(source);
-      return {
-        name: entry.name ?? "",
-        file: file === null ? entry.originalSource : (folder.nameOf(file) ?? folder.neutral(file)),
-        line: entry.originalLine! + 1,
-      };
-    };
+    return { map: new SourceMap(payload), root, pathBase };
   } catch {
     // Packages often name a map that they do not contain. Locations then refer to the built file.
     return null;

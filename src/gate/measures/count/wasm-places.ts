@@ -3,13 +3,16 @@
  * it has one, otherwise from the module's source map.
  */
 import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import type { SourceMapping } from "node:module";
+import { join, resolve } from "node:path";
+import { isFile } from "../../../shared/paths.js";
 import { UNNAMED_MODULE } from "../../../shared/unnamed-module.js";
 import { WasmModule } from "../../../shared/wasm/module.js";
 import { inspection } from "../../project/inspection.js";
-import type { SideFolder } from "../../project/folder.js";
+import { isIn, parentsOf } from "../../project/disk.js";
+import { fileOf, type SideFolder } from "../../project/folder.js";
 import type { SourceLocation } from "./messages.js";
-import { sourceFinder } from "./scripts.js";
+import { readSourceMap, type LoadedMap } from "./scripts.js";
 
 interface Source {
   readonly file: string;
@@ -33,19 +36,62 @@ export function wasmPlaces(
   const moduleFile = (path === undefined ? null : folder.nameOf(path)) ?? UNNAMED_MODULE;
   const names = module.names(namedBuildOf(path));
   const mapUrl = module.custom("sourceMappingURL")?.text() ?? "";
-  const findInSourceMap = sourceFinder(folder, mapUrl, path ?? "");
-  const findSource = cachingSourceSearch(folder);
+  const map = readSourceMap(folder, mapUrl, path ?? "");
+  const findSource = cachingSourceSearch(folder, path);
+  const linesBetween = map && mappedLines(map, findSource);
   return module.functions.map(({ body }, index) => {
     const name = names[index]!;
     // AssemblyScript names its wrapper around an exported function "export:" plus the name of that function.
     const declared = findDeclaration(name.replace(/^export:/, ""), findSource);
     if (declared !== null) return declared;
-    // Look up the body's last byte, because earlier ones may be code that was inlined from another function.
-    const lastByteOffset = body.byteOffset - bytes.byteOffset + body.length - 1;
-    // A WASM source map has only line 0, whose columns are byte offsets in the module.
-    const found = findInSourceMap?.(0, lastByteOffset) ?? null;
-    return found === null ? { name, file: moduleFile, line: null } : { ...found, name };
+    const start = body.byteOffset - bytes.byteOffset;
+    const lines = linesBetween?.(start, start + body.length) ?? [];
+    return { name, file: moduleFile, line: null, ...placeAmong(lines, name) };
   });
+}
+
+/** Some lines of one source, counted from 1. */
+type Lines = readonly [source: Source, lines: ReadonlySet<number>];
+
+/** Makes a function that lists the lines from which a range of bytes was compiled, in the sources that exist. */
+function mappedLines({ map, root, pathBase }: LoadedMap, findSource: FindSource) {
+  const sources = new Map<string, Source | undefined>();
+  const sourceOf = (path: string): Source | undefined => {
+    if (!sources.has(path)) {
+      const standard = fileOf(URL.parse(root + path, pathBase)?.href ?? "");
+      // AssemblyScript's paths are relative to where it ran, whatever the map's `sourceRoot` says.
+      sources.set(path, (standard === null ? undefined : findSource(standard)) ?? findSource(path));
+    }
+    return sources.get(path);
+  };
+  return (start: number, end: number): Lines[] => {
+    const found = new Map<Source, Set<number>>();
+    for (let at = end - 1; ;) {
+      // A WASM source map has only line 0, whose columns are byte offsets in the module.
+      const entry = map.findEntry(0, at) as Partial<SourceMapping>;
+      at = (entry.generatedColumn ?? 0) - 1;
+      if (at < start - 1) return [...found];
+      const source =
+        entry.originalSource === undefined ? undefined : sourceOf(entry.originalSource);
+      if (source) found.set(source, (found.get(source) ?? new Set()).add(entry.originalLine! + 1));
+    }
+  };
+}
+
+/**
+ * The declaration of a function in the sources of its code, or else the middle one of its lines. The first and the last
+ * line may be those of a small function that was inlined.
+ */
+function placeAmong(all: readonly Lines[], name: string): Omit<SourceLocation, "name"> | undefined {
+  const mostFirst = all.toSorted(([, a], [, b]) => b.size - a.size);
+  for (const [{ file, text }] of /^[\w$]+$/.test(name) ? mostFirst : []) {
+    const line = declaringLine(text, name);
+    if (line !== null) return { file, line };
+  }
+  const [source, lines] = mostFirst[0] ?? [];
+  return (
+    source && { file: source.file, line: [...lines!].sort((a, b) => a - b)[lines!.size >> 1]! }
+  );
 }
 
 /** A build may strip the function names from NAME.wasm, and keep them in NAME.named.wasm. This loads that file. */
@@ -55,24 +101,32 @@ function namedBuildOf(path: string | undefined): WasmModule | undefined {
   return existsSync(namedFile) ? new WasmModule(readFileSync(namedFile)) : undefined;
 }
 
-/** Searches the folder to which the compiler's paths are relative, if that is known, then the top of the repository. */
-function cachingSourceSearch(folder: SideFolder): FindSource {
-  const { sourceFolder } = inspection;
-  const searchFolders = sourceFolder === null ? [folder.top] : [sourceFolder, folder.top];
-  // The text is null for a file that does not exist.
-  const textByFile = new Map<string, string | null>();
-  const readCached = (file: string): string | null => {
-    if (!textByFile.has(file)) {
+/**
+ * Searches the folder to which the compiler's paths are relative, if that is known, then the folders above the module,
+ * up to the top of the repository.
+ */
+function cachingSourceSearch(folder: SideFolder, modulePath: string | undefined): FindSource {
+  const above = modulePath === undefined ? [] : parentsOf(modulePath).toReversed();
+  const searchFolders = [
+    ...[inspection.sourceFolder ?? []].flat(),
+    ...above.filter((each) => isIn(folder.top, each)),
+    folder.top,
+  ];
+  // Undefined for a file that does not exist.
+  const sources = new Map<string, Source | undefined>();
+  const readCached = (file: string): Source | undefined => {
+    if (!sources.has(file)) {
       const path = join(folder.top, file);
-      textByFile.set(file, existsSync(path) ? readFileSync(path, "utf8") : null);
+      sources.set(file, isFile(path) ? { file, text: readFileSync(path, "utf8") } : undefined);
     }
-    return textByFile.get(file)!;
+    return sources.get(file);
   };
   return (sourcePath) =>
     searchFolders
-      .flatMap((start) => folder.nameOf(join(start, sourcePath)) ?? [])
-      .map((file) => ({ file, text: readCached(file) }))
-      .find((source): source is Source => source.text !== null);
+      .values()
+      .flatMap((start) => [folder.nameOf(resolve(start, sourcePath)) ?? []].flat())
+      .map(readCached)
+      .find((source) => source !== undefined);
 }
 
 /**
@@ -83,14 +137,32 @@ const ASSEMBLYSCRIPT_NAME = /^([^<]+)\/((?:[^/<]*[#.:])?([\w$]+))/;
 
 /** @returns null if the name is not of that form, or its source file is not found */
 export function findDeclaration(name: string, findSource: FindSource): SourceLocation | null {
-  const [, path, qualifiedName, bareName] = ASSEMBLYSCRIPT_NAME.exec(name) ?? [];
+  // The type arguments of a class come before its method: "List<i32>#add".
+  const [, path, qualifiedName, bareName] =
+    ASSEMBLYSCRIPT_NAME.exec(name.replace(/<.*>#/, "#")) ?? [];
   const source = path === undefined ? undefined : findSource(`${path}.ts`);
   if (source === undefined) return null;
-  const escaped = bareName!.replaceAll("$", "\\$");
-  // Matches `function NAME`, or the first line of a method: `NAME(...) {`.
+  const owner = /^(\w+)[#.]/.exec(qualifiedName!)?.[1];
+  const line = declaringLine(source.text, bareName!, owner);
+  return { name: qualifiedName!, file: source.file, line };
+}
+
+/**
+ * The first line with `function NAME` or `fn NAME`, or that opens a method or a C function: `NAME(...) {`.
+ * @param owner its class or namespace, since others in the file may have a member of that name
+ */
+function declaringLine(text: string, name: string, owner?: string): number | null {
+  const escaped = name.replaceAll("$", "\\$");
+  // A call of a method has a dot before its name, so only a function needs the brace to tell it from a call.
+  const brace = owner === undefined ? ".*\\{\\s*$" : "";
   const pattern = new RegExp(
-    `function\\s+${escaped}(?![\\w$])|^[\\w\\s]*\\b${escaped}[(<].*\\{\\s*$`,
+    `\\b(function|fn)\\s+${escaped}(?![\\w$])|^(?!\\s*(if|while|match|return)\\b)[\\w\\s]*\\b${escaped}[(<]${brace}`,
   );
-  const line = source.text.split("\n").findIndex((text) => pattern.test(text));
-  return { name: qualifiedName!, file: source.file, line: line < 0 ? null : line + 1 };
+  const lines = text.split("\n");
+  const opens = new RegExp(`^[\\w\\s@]*\\b(class|namespace)\\s+${owner}\\b`);
+  const start = owner === undefined ? -1 : lines.findIndex((line) => opens.test(line));
+  const found = lines.findIndex(
+    (line, at) => at >= start && (pattern.test(line) || (start >= 0 && line.startsWith("}"))),
+  );
+  return found < 0 || lines[found]!.startsWith("}") ? null : found + 1;
 }

@@ -1,0 +1,23 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { projectWith } from "../../../../test/gate/project.js";
+import { moduleOf, type Parts } from "../../../../test/gate/small-module.js";
+import { editsOnlyWasmFunctions } from "./wasm-edits.js";
+
+it.each<[Parts, boolean]>([
+  [{}, true],
+  [{ hasHelper: true }, true],
+  [{ custom: ["sourceMappingURL", "a.map"] }, true],
+  [{ custom: ["dylink.0", ""] }, false],
+  [{ data: 2 }, false],
+  [{ global: 2 }, false],
+  [{ pages: 2 }, false],
+  [{ callee: 1 }, false],
+  [{ used: 1 }, false],
+])("an edited function with %j is an edit of functions only: %s", (more, expected) => {
+  const tops = { base: projectWith([], {}), head: projectWith([], {}) };
+  writeFileSync(join(tops.base, "a.wasm"), moduleOf({}));
+  writeFileSync(join(tops.head, "a.wasm"), moduleOf({ result: 2, ...more }));
+  expect(editsOnlyWasmFunctions(tops, "a.wasm")).toBe(expected);
+});
