@@ -50,6 +50,26 @@ test.for([
   expect([code, rows["run"]]).toMatchObject([3, { status: "missing-base", failsInBase: true }]);
 });
 
+test.for([
+  ["the head fails, and the base does not", loop(1)],
+  ["both sides fail", `${BROKEN} // old`],
+] as const)("a failure names its side: %s", async ([words, base]) => {
+  const made = new Repository({ "a.bench.js": BENCH, "lib.js": base });
+  made.commit({ "lib.js": BROKEN });
+  const { code, rows } = await gate(made);
+  expect([code, rows["run"]!.note]).toEqual([4, `${words}: missing is not defined`]);
+});
+
+test("a failure that only a whole round reaches names its side too", async (context) => {
+  onlyInFull(context);
+  const limited = (leak: number): string =>
+    `let used = 0;\n${loop(1000).replace("{", `{ if ((used += ${leak}) > 2000) throw new Error("full");`)}`;
+  const made = new Repository({ "a.bench.js": BENCH, "lib.js": limited(0) });
+  made.commit({ "lib.js": limited(1) });
+  const { code, rows } = await made.gate("--base", "HEAD~1");
+  expect([code, rows["run"]!.note]).toEqual([4, "the head fails, and the base does not: full"]);
+});
+
 test("a broken base excuses no broken head", async (context) => {
   onlyInFull(context);
   const made = new Repository({ "a.bench.js": BENCH, "lib.js": "syntax error" });

@@ -1,11 +1,21 @@
-/** Finds the benchmarks that fail only in the base. They must not fail the change that repairs them. */
+/** Finds the side on which a benchmark fails. One that fails only in the base must not fail the change that repairs it. */
 import type { TimingRow } from "../../../records/timing/record.js";
 import { inOneProcess } from "../count/process.js";
 import type { VariantSource } from "../../tasks/processes/messages.js";
+import { measureRound } from "../timing/round.js";
 import { emptyRow, type Target } from "../timing/row.js";
 
 /** More than one call, because a task may fail only on a later input. */
 const EXTENT = { steps: 1e8, ms: 1000 };
+/** A leak may need all calls of a round to reach a limit. This round is longer than a usual one. */
+const LONG_ROUND = {
+  seed: 0,
+  confirms: false,
+  quads: 8,
+  calls: null,
+  probedBlocks: 0,
+  effort: { warmUpMs: 2000, inspects: true },
+} as const;
 
 /** Runs each side of a failed row alone. So a failure that both cause together, as with a shared lock, stays an error. */
 export async function withBaseFailures(
@@ -15,18 +25,42 @@ export async function withBaseFailures(
 ): Promise<readonly TimingRow[]> {
   const runAlone = (source: VariantSource) =>
     inOneProcess([{ ask: "count", source, extent: EXTENT }], signal)[0]!;
+  const failsLate = (source: VariantSource) =>
+    measureRound({ base: source, head: source }, { ...LONG_ROUND, signal }).then(
+      () => false,
+      () => true,
+    );
   const reasons = new Map<string, string>();
+  const sides = new Map<string, string>();
   for (const { id, base, head } of targets) {
     if (head.isTrial || !rows.some((row) => row.id === id && row.status === "failed")) continue;
     const inBase = await runAlone(base);
-    if (inBase.status === "failed" && (await runAlone(head)).status === "done")
-      reasons.set(id, inBase.reason);
+    const inHead = await runAlone(head);
+    let words: string | undefined;
+    if (inBase.status === "failed" && inHead.status === "done") reasons.set(id, inBase.reason);
+    else if (inHead.status === "failed" && inBase.status !== "missing")
+      words = inBase.status === "failed" ? "both sides fail" : onlyIn("head", "base");
+    else if (inBase.status === "done" && inHead.status === "done") {
+      // Two processes of one side may fail together, so it proves nothing if both sides do.
+      const baseFails = await failsLate(base);
+      if (baseFails !== (await failsLate(head)))
+        words = baseFails ? onlyIn("base", "head") : onlyIn("head", "base");
+    }
+    // Ctrl-C makes every process fail.
+    if (words !== undefined && !signal.aborted) sides.set(id, words);
   }
+  const withSide = (row: TimingRow): TimingRow =>
+    row.status === "failed" && sides.has(row.id)
+      ? { ...row, note: `${sides.get(row.id)}: ${row.note}` }
+      : row;
   // Its rows of memory would only repeat the reason.
   return rows
     .filter(({ id, kind }) => kind !== "usage" || !reasons.has(id))
-    .map((row) => (reasons.has(row.id) ? failedInBase(row, reasons.get(row.id)!) : row));
+    .map((row) => (reasons.has(row.id) ? failedInBase(row, reasons.get(row.id)!) : withSide(row)));
 }
+
+const onlyIn = (side: string, other: string): string =>
+  `the ${side} fails, and the ${other} does not`;
 
 /** The row without values or a verdict. */
 export function failedInBase(row: TimingRow, reason: string): TimingRow {
