@@ -4,6 +4,8 @@
  */
 import { afterAll, describe, expect, it } from "vitest";
 import { benchRowSchema } from "../../src/records/bench/record.js";
+import { listTargets } from "../../src/cli/gate/targets.js";
+import { packageRoot } from "../../src/shared/artifacts.js";
 import { chosenIds } from "../../src/cli/bench/benches.js";
 import { KERNELS } from "../../src/cli/list.js";
 import { computeBench, results } from "../../bench/kernels/filter-batch.js";
@@ -34,6 +36,21 @@ describe("benches of kernels", () => {
   it("exist for every kernel that is listed", () => {
     const ids = kernelBenches.map(({ id }) => id);
     for (const { name } of KERNELS) expect(chosenIds(name, ids)).not.toEqual([]);
+  });
+
+  it.each([
+    ["peer-sampling", "peers/uniform"],
+    ["bloom-dedup", "bloom/population"],
+    ["merkle-diff", "merkle/population-diff/fanout-16"],
+  ])("of %s include the round's %s, in bench and gate", async (only, id) => {
+    const ids = chosenIds(
+      only,
+      kernelBenches.map((bench) => bench.id),
+    );
+    expect(ids).toEqual(expect.arrayContaining([id, `scopes/${only}/call`]));
+    const side = { root: packageRoot, variant: null, commit: "" };
+    const targets = await listTargets({ base: side, head: side }, { only, floor: 2 }, null);
+    expect([...new Set(targets.map(({ bench }) => bench))]).toEqual(ids);
   });
 
   it("reject a backend whose filter differs only after duplicate keys", async () => {
