@@ -4,7 +4,7 @@ import type { TimingRecord, TimingRow } from "../../../records/timing/record.js"
 import { shellWord } from "../../../shared/shell.js";
 import { firstInWords } from "../../../shared/words.js";
 
-/** Null unless sources changed, and no benchmark of any kind loads one of them, or no built-in one runs a change. */
+/** Null unless sources changed, and no benchmark of any kind loads one of them or runs their changed code. */
 export function unmeasuredWords(records: readonly TimingRecord[]): string | null {
   const all = records.flatMap((record) => record.rows);
   const unrun = [...new Set(records.flatMap(({ header }) => header.unrun ?? []))];
@@ -15,7 +15,14 @@ export function unmeasuredWords(records: readonly TimingRecord[]): string | null
       kind !== "size" && kind !== "usage" && scope !== "canary" && status === "measured",
   );
   if (rows.length === 0 || rows.some(({ unmeasured }) => unmeasured === undefined)) return null;
-  const { files, count, build } = rows[0]!.unmeasured!;
+  const lists = rows.map(({ unmeasured }) => unmeasured!);
+  const { files, count, build, mayBeLoaded } = lists.find((list) => list.mayBeLoaded) ?? lists[0]!;
+  if (mayBeLoaded) {
+    // Changed data has reached a benchmark whose speed has changed.
+    if (rows.some(({ verdict: { state } }) => state === "regressed" || state === "improved"))
+      return null;
+    return `the change was not measured: no selected benchmark calls changed code in ${firstInWords(files, count)}`;
+  }
   const advice = build === null ? "" : `. If that needs a build, add --build ${shellWord(build)}`;
   return `the change was not measured: no benchmark loads ${firstInWords(files, count)}${advice}`;
 }
