@@ -150,6 +150,11 @@ export interface HostMeasures {
       step: number,
     ): Readonly<Record<string, number | null>>;
   };
+  /**
+   * The series with the share of the planned work that is unfinished. If it stops falling, the simulator reports a
+   * standstill (shared/standstill.ts).
+   */
+  readonly progress?: string;
   /** Series that only serve a summary. Records leave them out. */
   readonly unrecorded?: readonly string[];
   /** The model's own times that wait for a level of coverage, with that level in percent: { timeToEqual: 100 }. */

@@ -12,6 +12,7 @@ import {
   lastValues,
 } from "../shared/items.js";
 import { onOff, share, whole } from "../shared/parameters.js";
+import { diskParameter, onDisk } from "../shared/disk.js";
 import { modelField } from "../shared/fields.js";
 import { evenWork } from "../shared/work.js";
 
@@ -31,6 +32,7 @@ const parameters = {
   missShare: share("share of compact blocks whose receiver lacks some transactions", 0.1),
   missing: whole("transactions missing from an incomplete compact block", [10, 1, 20_000], ""),
   validationMs: whole("time to validate a block", [200, 0, 60_000], "ms"),
+  disk: diskParameter("blocks"),
 };
 
 /** The running totals that each shard keeps. Delays count from the mining of the block. */
@@ -175,8 +177,8 @@ export default defineProtocol({
   returns: { kind: "getdata", ms: 600_000 },
   timerTicks: ({ parameters: given, ticksPerMs }) => given.validationMs * ticksPerMs + 1,
   // Storage options for the model's state: `ahead` prefetches it, and `digest: false` omits it from the trial's hash.
-  fields: () => [
-    modelField("rows", { ahead: true }),
+  fields: (settings) => [
+    modelField("rows", { ahead: true, ...onDisk(settings) }),
     modelField("tallies", { digest: false }),
     modelField("mining", { digest: false }),
   ],

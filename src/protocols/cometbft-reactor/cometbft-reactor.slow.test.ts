@@ -128,13 +128,17 @@ describe("one decision for each height", () => {
 
   it("needs the lock: a validator that precommitted a block prevotes for no other block", async () => {
     const setting = await alone();
-    const trial = (await inlineExecutor("wasm", setting)).runTrial(1);
-    expect(trial.stopped).toBe("coverage");
     const runBroken = await withBrokenRule({
       file: "cometbft-reactor/steps/rounds.ts",
       rule: "if (node.locked != NO_BLOCK) castVote",
       instead: "if (false) castVote",
     });
-    expect(runBroken(setting, 1)).toBe(true);
+    // One seed in twelve has the proposers 0 and 1 first.
+    const seed = Array.from({ length: 60 }, (_, index) => index + 1).find((each) =>
+      runBroken(setting, each),
+    );
+    expect(seed).toBeDefined();
+    const trial = (await inlineExecutor("wasm", setting)).runTrial(seed!);
+    expect(trial.stopped).toBe("coverage");
   });
 });

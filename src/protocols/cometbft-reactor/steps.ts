@@ -7,7 +7,7 @@
  *   (steps/peers.ts).
  */
 import { NONE } from "../../../assembly/internal";
-import { addTallies, c, cells, count, now, settings, shard } from "./model";
+import { addTallies, c, cells, count, now, seeded, settings, shard, sizes } from "./model";
 import { startLoops } from "./steps/peers";
 import { beginRound, progress } from "./steps/rounds";
 
@@ -15,6 +15,14 @@ export { onDataTurn, onPart, onProposal, onStored } from "./steps/blocks";
 export { onBroken, onFlush, onState } from "./steps/peers";
 export { onTimeout } from "./steps/rounds";
 export { onVotes, onVoteTurn } from "./steps/votes";
+
+/** Random stream that orders the proposers. */
+const PROPOSER_ORDER = 4;
+
+/** Draws the order of the proposers. CometBFT orders equal validators by address, which is unrelated to their place. */
+export function start(): void {
+  for (const node of shard.nodes) if (node < sizes.voters) node.turn = seeded.permute(PROPOSER_ORDER, 0, node, sizes.voters);
+}
 
 /** In the first tick, each node starts gossiping with its peers, enters round 0, and votes if it already can. */
 export function eachTick(): void {

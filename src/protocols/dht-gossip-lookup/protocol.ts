@@ -12,6 +12,7 @@ import { choice, real, whole } from "../shared/parameters.js";
 import { Counters } from "../shared/counters.js";
 import { lookupTimePercentile } from "../shared/lookups.js";
 import { f64s, growthAfter, lastOf, ratio } from "../shared/measure.js";
+import { histogramOf } from "../shared/histograms.js";
 import { growingWork } from "../shared/work.js";
 import { modelField } from "../shared/fields.js";
 
@@ -83,6 +84,8 @@ const routingTable = {
 const tallies = {
   ...f64s(SUMS),
   hops: `f64[${HOP_BINS}]`,
+  // 1 once the first fault has begun.
+  hadFault: "f64",
 };
 /** The state of a lookup, which travels in its messages. `wasGone`: the target was down when the lookup began. */
 const lookup = { target: "Node", asker: "Node", began: "u32:31", wasGone: "bool:1", hops: "u32" };
@@ -115,11 +118,22 @@ const model: Model<Name> = {
   timers: { again: "query" },
 };
 
+/** The percentiles of the lookup time. */
+const PERCENTS = [50, 90, 99];
+/** The first histogram has the durations of all successful lookups, and this one those since the first fault. */
+const SINCE_FAULT_HISTOGRAM = 1;
+
 const counters = new Counters({
   // Table sizes are measured on a sample of the live nodes: `observers` counts these, and `contacts` all they know.
   names: ["observers", "contacts", ...SUMS, ...hopCells, "elapsedMs"],
   maxima: ["elapsedMs"],
-  series: (at) => ({
+  series: (at, settings) => ({
+    ...Object.fromEntries(
+      PERCENTS.map((percent) => [
+        `sinceFault${percent}`,
+        histogramOf(settings, SINCE_FAULT_HISTOGRAM).quantile(percent / 100),
+      ]),
+    ),
     begun: at("begun"),
     found: at("found"),
     ended: at("found", "deadEnds"),
@@ -171,15 +185,17 @@ const declared = counters.measures({
     },
   ),
 });
-// The one histogram holds the durations of the successful lookups, for the percentiles.
 const measures: Measures = {
   ...declared,
-  histograms: 1,
-  unrecorded: ["begun", "found", "ended"],
+  histograms: 2,
+  unrecorded: ["begun", "found", "ended", ...PERCENTS.map((percent) => `sinceFault${percent}`)],
   sinceFault: {
-    subject: "the success of lookups is",
+    subject: "the success and time of lookups are",
     // The lookups that are under way at the fault count too.
-    summary: ({ begun, found, ended = [] }, step) => ({
+    summary: ({ begun, found, ended = [], ...series }, step) => ({
+      ...Object.fromEntries(
+        PERCENTS.map((percent) => [`foundMsTo${percent}`, lastOf(series[`sinceFault${percent}`])]),
+      ),
       success: ratio(growthAfter(step, found), lastOf(begun) - ended[step]!),
     }),
   },

@@ -4,7 +4,7 @@
  * - A lookup goes from node to node until it reaches its target, which answers the asker.
  * - A node forgets a contact that does not answer, and asks another one after a time-out.
  */
-import { bornBy, noteValue } from "../../../assembly/internal";
+import { OUTAGES_NOW, bornBy, getU32, hasCutIds, noteValue } from "../../../assembly/internal";
 import { seededNode } from "../shared/steps/keyed-random";
 import { exactTicks, msOf } from "../shared/steps/milliseconds";
 import { isAway } from "../shared/steps/presence";
@@ -22,8 +22,9 @@ const MEASURED_NODE_STRIDE: u32 = 32;
 /** Random streams for the two ends of a lookup. */
 const ASKER: u32 = 0x80000002;
 const TARGET: u32 = 0x80000003;
-/** The index of the histogram of lookup durations. */
+/** The indexes of the histograms of lookup durations: all, and those that end after the first fault has begun. */
 const DURATION_HISTOGRAM: u32 = 0;
+const SINCE_FAULT_HISTOGRAM: u32 = 1;
 
 export function onTurn(node: Node): void {
   swap(node);
@@ -69,6 +70,7 @@ export function onQuery(node: Node, m: Query): void {
 export function onFound(node: Node, m: Found): void {
   if (m.wasGone) return;
   noteValue(c, DURATION_HISTOGRAM, msOf(now - m.began));
+  if (count.hadFault == 1) noteValue(c, SINCE_FAULT_HISTOGRAM, msOf(now - m.began));
   count.found++;
   count.hopSum += m.hops;
   // Bin 0 is for one hop. The last bin also takes longer paths.
@@ -82,6 +84,7 @@ export function start(): void {
 }
 
 export function afterTurns(): void {
+  if (getU32(c, OUTAGES_NOW) != 0 || hasCutIds(c)) count.hadFault = 1;
   if (now >= ticks(settings.after)) beginLookups(now - ticks(settings.after));
 }
 /**

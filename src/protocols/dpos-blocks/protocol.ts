@@ -12,10 +12,11 @@ import { roles, spacingOf } from "./roles.js";
 import { InputError } from "../../shared/errors.js";
 import { defineProtocol } from "../define.js";
 import type { Model, SizeSettings } from "../model.js";
-import type { Parameters } from "../protocol.js";
+import type { Measures, MeasureSettings, Parameters, TimedRun } from "../protocol.js";
 import { choice, onOff, whole } from "../shared/parameters.js";
-import { Counters } from "../shared/counters.js";
-import { f64s, parameterIn, ratio } from "../shared/measure.js";
+import { Counters, type Read } from "../shared/counters.js";
+import { f64s, growthAfter, parameterIn, ratio } from "../shared/measure.js";
+import { STANDSTILL, standstill } from "../shared/standstill.js";
 import { growingWork } from "../shared/work.js";
 import { firstNodes } from "../shared/committees.js";
 
@@ -91,25 +92,38 @@ const TALLIES = [
   "weakVotes", // Savanna: votes that cannot make a block final
 ] as const;
 
+/** Further counters, which are left out of the digest. */
+const FINALITY_TALLIES = [
+  "finalBlocks", // blocks that have become final
+  "finalitySlots", // the sum of the slots from each of them to the block that made it final
+  "isStalled", // 1 if finality had stopped in the latest slot
+] as const;
+
+const finalityMs = (at: Read<"finalitySlots">, settings: MeasureSettings): number =>
+  at("finalitySlots") * parameterIn(settings, parameters, "slotTime");
+
 const counters = new Counters({
   // `observers` is the number of live nodes.
-  names: ["observers", "lagMin", "lagMax", ...TALLIES],
+  names: ["observers", "lagMin", "lagMax", ...TALLIES, ...FINALITY_TALLIES],
   minima: ["lagMin"],
   maxima: ["lagMax"],
   // The record keeps these as series over time.
   stored: ["blocks", "height"],
+  series: (at, settings) => ({
+    finalBlocks: at("finalBlocks"),
+    finalityMs: finalityMs(at, settings),
+  }),
 });
 
-const measures = counters.measures({
+const declared = counters.measures({
   finalityLagMs: counters.formula(
-    (at, settings) =>
-      ratio(at("lagBlocks"), at("lags")) * parameterIn(settings, parameters, "slotTime"),
+    (at, settings) => ratio(finalityMs(at, settings), at("finalBlocks")),
     {
       unit: "ms",
       better: "lower",
       meaning: "from the slot of a block until the block is final, mean",
       population: "final blocks",
-      unfinished: ["missedSlots"],
+      unfinished: ["missedSlots", STANDSTILL],
       label: "time until a block is final",
       says: "a block is final after #",
       never: "no block is final",
@@ -163,7 +177,30 @@ const measures = counters.measures({
     better: "lower",
     meaning: "nodes unaware of a new schedule when it took effect",
   }),
+  [STANDSTILL]: counters.total("isStalled", standstill("finality stops")),
 });
+const measures: Measures = {
+  ...declared,
+  undigested: FINALITY_TALLIES.length,
+  unrecorded: ["finalBlocks", "finalityMs"],
+  sinceFault: {
+    subject: "the time until a block is final is",
+    summary: (series, step) => ({
+      finalityLagMs: ratio(
+        growthAfter(step, series["finalityMs"]),
+        growthAfter(step, series["finalBlocks"]),
+      ),
+    }),
+  },
+};
+
+/**
+ * Finality counts as stopped when no block has become final for a whole schedule and this many slots, which allow for
+ * the delay of votes.
+ */
+const STALL_MARGIN_SLOTS = 20;
+const stallSlots = ({ nodes, parameters: given }: Pick<TimedRun, "nodes" | "parameters">): number =>
+  Math.min(nodes, given["producers"]!) * given["repetitions"]! + STALL_MARGIN_SLOTS;
 
 /** The number of candidates: the initial producers, and those that may replace them. */
 const candidatesOf = (nodes: number, { producers, elections }: Parameters<Name>): number =>
@@ -196,6 +233,7 @@ const model: Model<Name> = {
     candidates: ({ nodes, parameters: given }) => candidatesOf(nodes, given),
     offsetMs: checkedOffset,
     spacing: spacingOf,
+    stallSlots,
     seenBlocks: ({ parameters: given }) => seenBlocks(given),
     votedBlocks: ({ parameters: given }) =>
       given.finality === SAVANNA ? seenBlocks(given) / 4 : 0,
@@ -274,7 +312,8 @@ const model: Model<Name> = {
     confirmations: "u32[1024] scratch",
   },
   // The steps keep the extremes of the lag in `leastLag` and `mostLag`, and report them as `lagMin` and `lagMax`.
-  tallies: { tallies: f64s([...TALLIES, "leastLag", "mostLag"]) },
+  // `finalSlot` is the latest slot in which a block became final.
+  tallies: { tallies: f64s([...TALLIES, ...FINALITY_TALLIES, "leastLag", "mostLag", "finalSlot"]) },
   // The fields of each message, or the name of an earlier message that has the same fields.
   messages: {
     block: { block: "u32" },
@@ -319,7 +358,8 @@ export default defineProtocol({
   choosesPeers: false,
   endless: true,
   rests: () => true,
-  timing: growingWork("slots", "slotTime"),
+  // The legacy rule needs up to two schedules to make a block final, and a standstill takes one more to show.
+  timing: growingWork("slots", "slotTime", undefined, (run) => 3 * stallSlots(run)),
   length: ({ slots }) => slots,
   periodMs: ({ slotTime }) => slotTime,
   timesInMs: true,

@@ -147,22 +147,25 @@ describe("homes that are down", () => {
     expect(last(repaired.repairedKeys)).toBeGreaterThan(0);
   });
 
-  it("lose their hints when the substitute crashes and loses its state", async () => {
-    const environment: EnvironmentSpec = {
-      outages: [
-        { from: "10 s", until: "60 s", share: 0.1 },
-        { from: "45 s", until: "50 s", share: 0.5, state: "lost" },
-      ],
-    };
-    const parameters = { repair: 0, readRepair: 0, hintInterval: 60_000, hints: 16 };
-    const { hintsStored, hintsDelivered, hintsHeld, hintsLost } = await runTrial({
-      seconds: 200,
-      environment,
-      parameters,
-    });
-    const gone = last(hintsStored) - last(hintsDelivered) - last(hintsHeld) - last(hintsLost);
-    expect(gone).toBeGreaterThan(0);
-  });
+  it.each([0, 1])(
+    "lose their hints only if the substitute restarts without its disk: %i",
+    async (disk) => {
+      const environment: EnvironmentSpec = {
+        outages: [
+          { from: "10 s", until: "60 s", share: 0.1 },
+          { from: "45 s", until: "50 s", share: 0.5, state: "lost" },
+        ],
+      };
+      const parameters = { repair: 0, readRepair: 0, hintInterval: 60_000, hints: 16, disk };
+      const { hintsStored, hintsDelivered, hintsHeld, hintsLost } = await runTrial({
+        seconds: 200,
+        environment,
+        parameters,
+      });
+      const gone = last(hintsStored) - last(hintsDelivered) - last(hintsHeld) - last(hintsLost);
+      expect(Math.sign(gone)).toBe(disk);
+    },
+  );
 });
 
 describe("a partition", () => {

@@ -1,6 +1,8 @@
 /** Relay of Ethereum blocks before the Merge; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import { ethModel, ethParameters, ethRelay } from "../shared/eth-relay.js";
+import { diskParameter, onDisk } from "../shared/disk.js";
+import { modelField } from "../shared/fields.js";
 import { withItems } from "../shared/items.js";
 import { whole } from "../shared/parameters.js";
 import { ITEM_ANSWERS } from "../shared/answers.js";
@@ -27,7 +29,12 @@ export default defineProtocol({
       [200, 0, 60_000],
       "ms",
     ),
+    disk: diskParameter("blocks"),
   },
+  fields: (settings) => [
+    modelField("rows", { ahead: true, ...onDisk(settings) }),
+    modelField("tallies"),
+  ],
   // The timer `imported` fires `importMs` after the header check. Its fields, `withItems`, name the executed blocks.
   model: { extends: ethModel, timers: { imported: withItems } },
   // The longest delay of any timer.

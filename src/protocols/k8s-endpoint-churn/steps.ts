@@ -3,31 +3,32 @@
  * - The owner of an endpoint announces its change at once (steps/truth.ts has the changes).
  * - In Kubernetes and Consul it reports to a server, which informs its watchers (steps/hub.ts).
  * - With gossip every node passes the change on (steps/gossip.ts).
+ * - A proxy applies a change at once, unless its rate limit makes it wait (steps/proxy.ts).
  * The servers are called hubs, and have the lowest ids. `node.heard` holds the changes that a node has received, and
  * `node.followed` those that its proxy has applied. `shard.changes` is the schedule of all changes, and
  * `shard.happened` holds those that have really taken place.
  */
-import { isCut, isDownNow, isDue, trackedIndex } from "../../../assembly/internal";
+import { MORTAL, getU32, isCut, isDownNow, isDue, trackedIndex } from "../../../assembly/internal";
 import {
   Event, Exchange, ExchangeAnswer, Mode, Node, Packet, Snapshot, c, countRedundant, nodes, now, period, settings, shard,
 } from "./model";
-import { announceNodes, answerExchange, exchange, gossip, learn, learnAll } from "./steps/gossip";
+import { announceNodes, answerExchange, exchange, gossip, hear, learn, learnAll } from "./steps/gossip";
 import { actHub } from "./steps/hub";
-import { countUpdate } from "./steps/measure";
+import { updateProxy } from "./steps/proxy";
 import { sampleChanges, noteTruth } from "./steps/truth";
 
 export { onList, onReport, onShare } from "./steps/hub";
 export { measure } from "./steps/measure";
+export { onToken } from "./steps/proxy";
 
 /**
  * `isDue(c, node, n, X_PHASE)` is true in one of every n periods. Which one, the "phase", is drawn from the node and
  * the last argument. So these numbers are arbitrary, and only differ for each action. `c` is the engine's context.
  */
-const SYNC_PHASE = 40;
 const REPORT_PHASE = 41;
 const SERVER_UP_PHASE = 43;
 
-/** A period of a node: its proxy applies the changes that the node has received. Then it gossips, or reports to its hub. */
+/** A period of a node: it gossips, or reports to its hub. */
 export function onTurn(node: Node): void {
   const isGossip = settings.mode == Mode.gossip;
   const isHub = !isGossip && node < settings.hubs;
@@ -37,12 +38,8 @@ export function onTurn(node: Node): void {
   const isBack = ticksSinceLastTurn > 2.5 * period;
   node.afterLastTurn = now + 1;
   if (isBack && !isHub) reconnect(node);
-  // Without gossip, the period is the proxy's own interval, so it updates in every turn.
-  const isProxyUpdateDue = !isGossip || isDue(c, node, shard.syncPeriods, SYNC_PHASE);
-  if (isProxyUpdateDue) {
-    countUpdate(node);
-    node.followed.copy(node.heard);
-  }
+  // An outage may have taken the proxy's timer.
+  if (getU32(c, MORTAL) == 1) updateProxy(node);
   if (isGossip) gossip(node);
   else if (!isHub && isReportDue(node)) report(node);
 }
@@ -52,7 +49,7 @@ export function onTurn(node: Node): void {
  * hub.
  */
 function reconnect(node: Node): void {
-  for (let change = 0; change < settings.changes; change++) if (isOwnChange(node, change)) learn(node, change);
+  for (let change = 0; change < settings.changes; change++) if (isOwnChange(node, change)) hear(node, change);
   if (settings.mode == Mode.gossip) {
     const peers = node.choosePeers();
     if (peers.length > 0) exchange(node, peers[0]);
@@ -99,7 +96,7 @@ function canReport(node: Node): bool {
   return isDownNow(c, hub) == 0 && !isCut(c, node, hub);
 }
 
-// --- Messages. `learn` and `learnAll` add to `node.heard`, and return whether anything was new.
+// --- Messages. `learn` and `learnAll` add to `node.heard`, update the proxy, and return whether anything was new.
 
 export function onEvent(node: Node, m: Event): void {
   if (!learn(node, m.change)) countRedundant();

@@ -6,10 +6,10 @@
  * This file starts the lookups that are measured, which are numbered from 0, and those that store records. A running
  * lookup occupies one of its shard's limited "slots".
  */
-import { bornBy, bornTick } from "../../../assembly/internal";
+import { bornBy, bornTick, isDownNow } from "../../../assembly/internal";
 import { seededNode } from "../shared/steps/keyed-random";
 import { exactTicks, msOf } from "../shared/steps/milliseconds";
-import { Again, Node, Purpose, addTallies, cells, now, seeded, settings, shard, sizes, ticks } from "./model";
+import { Again, Node, Purpose, addTallies, c, cells, now, seeded, settings, shard, sizes, ticks } from "./model";
 import { sortIds } from "./steps/ids";
 import { lookUp } from "./steps/lookup";
 import { isLazy, isUpAt, noteOutages } from "./steps/presence";
@@ -84,7 +84,7 @@ function beginLookups(ticksSinceFirst: u32): void {
 function pickLiveNodeInShard(stream: u32, drawId: u32): Node | null {
   for (let attempt = 0; attempt < TRIES; attempt++) {
     const node = seededNode(stream, attempt, drawId) as Node;
-    if (isUpAt(node, now)) return shard.has(node) ? node : null;
+    if (isUpAt(node, now) && isDownNow(c, node) == 0) return shard.has(node) ? node : null;
   }
   return null;
 }

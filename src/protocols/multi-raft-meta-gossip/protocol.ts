@@ -11,6 +11,7 @@ import { histogramOf } from "../shared/histograms.js";
 import { onOff, whole } from "../shared/parameters.js";
 import { Counters } from "../shared/counters.js";
 import { f64s, parameterIn, ratio } from "../shared/measure.js";
+import { STANDSTILL, standstill } from "../shared/standstill.js";
 import { growingWork } from "../shared/work.js";
 import { firstNodes } from "../shared/committees.js";
 
@@ -56,8 +57,8 @@ const TALLIES = ["elections", "refusals", "retries"] as const;
 /** The index of the histogram of write latencies. Histogram 0, the default, holds the delays of gossip. */
 const WRITE_HISTOGRAM = 1;
 
-/** `knowing` counts the live nodes that know a leader for every range. */
-const counters = new Counters({ names: ["knowing", ...TALLIES] });
+/** `knowing` counts the live nodes that know a leader for every range, and `lostRanges` the groups without a majority. */
+const counters = new Counters({ names: ["knowing", ...TALLIES, "lostRanges"] });
 
 /**
  * - `says` is the report's headline, with # for the value. `never` replaces it if the event never happened.
@@ -88,7 +89,7 @@ const counterMeasures = counters.measures({
     better: "lower",
     meaning: "from a client's write until it hears that a majority stored it, mean",
     population: "finished writes",
-    unfinished: ["unfinishedShare"],
+    unfinished: ["unfinishedShare", STANDSTILL],
     label: "write latency",
     says: "a write completes after #",
     never: "no write completes",
@@ -101,7 +102,7 @@ const counterMeasures = counters.measures({
       better: "lower",
       meaning: "from a client's write until it hears that a majority stored it, 99th percentile",
       population: "finished writes",
-      unfinished: ["unfinishedShare"],
+      unfinished: ["unfinishedShare", STANDSTILL],
       label: "p99 write latency",
       says: "99 % of the finished writes take at most #",
       never: "no write completes",
@@ -139,8 +140,26 @@ const counterMeasures = counters.measures({
     meaning: "client requests that timed out",
   }),
   elections: counters.total("elections", { meaning: "leaders elected" }),
+  writtenMsMax: counters.formula(
+    (_, settings) => histogramOf(settings, WRITE_HISTOGRAM).quantile(1),
+    {
+      unit: "ms",
+      better: "lower",
+      meaning: "from a client's write until it hears that a majority stored it, maximum",
+      population: "finished writes",
+      unfinished: ["unfinishedShare", STANDSTILL],
+      label: "longest write latency",
+      says: "the slowest finished write takes #",
+      never: "no write completes",
+      from: "writtenTicksMax",
+    },
+  ),
+  [STANDSTILL]: counters.formula((at, settings) => {
+    const { count } = histogramOf(settings, WRITE_HISTOGRAM);
+    return Number(at("lostRanges") > 0 && count < parameterIn(settings, parameters, "writes"));
+  }, standstill("writes to at least one range stop")),
 });
-const measures: Measures = { ...counterMeasures, histograms: 2 };
+const measures: Measures = { ...counterMeasures, histograms: 2, undigested: 1 };
 
 /** There is one info for the leader of each range, and one for each gossiped capacity. */
 const infoCount = ({ ranges, capacities }: Parameters<Name>): number => ranges + capacities;
@@ -249,8 +268,8 @@ export default defineProtocol({
     "Raft groups of storage nodes commit writes; gossip announces each group's leader and each node's capacity",
   answer: {
     calm: ["writtenMs", "knownMs"],
-    crash: ["writtenMsP99", "written", "knownMs"],
-    pause: ["writtenMsP99", "written", "knownMs"],
+    crash: ["writtenMsMax", "writtenMsP99", "written", "knownMs"],
+    pause: ["writtenMsMax", "writtenMsP99", "written", "knownMs"],
   },
   workload: ["valueBytes", "writes", "writeInterval"],
   source: "cockroachdb/cockroach: pkg/gossip; Ongaro 2014, Consensus: Bridging Theory and Practice",

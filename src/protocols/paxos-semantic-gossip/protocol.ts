@@ -169,6 +169,7 @@ export default defineProtocol({
     ...decisionMessages,
   },
   roles,
+  firstLeader: () => 0,
   roleSizes: ({ acceptors }, nodes) => ({ leader: 1, acceptors: Math.min(nodes, acceptors) - 1 }),
   knows: ({ member }) => {
     const known = { ballot: member("ballot"), decided: member("decided") };

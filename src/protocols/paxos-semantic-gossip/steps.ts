@@ -15,6 +15,7 @@ import { advance, propose } from "./steps/proposals";
 import { restartTimeout } from "./steps/rows";
 
 export { afterMessages, afterTurns, beforeMessages, onPull } from "../shared/steps/decisions";
+export { start } from "../shared/steps/succession";
 export { onPrepare, onPromise } from "./steps/ballots";
 export { onMergeEnds } from "./steps/overlay";
 export { onProposal, onVote } from "./steps/proposals";

@@ -124,7 +124,7 @@ describe("the invariant is violated by", () => {
       "one liar more than a third",
       {
         file: rows,
-        rule: "replica < settings.liars && replica < faultsTolerated()",
+        rule: "turnOf(replica) < Math.min(settings.liars, faultsTolerated())",
         instead: "replica <= faultsTolerated()",
       },
     ],

@@ -6,3 +6,4 @@
  */
 export { afterMessages, afterTurns, beforeMessages } from "../shared/steps/decisions";
 export { eachTick, measure, onMessage, onTurn } from "../shared/steps/pbft";
+export { start } from "../shared/steps/succession";

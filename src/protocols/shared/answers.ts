@@ -24,11 +24,11 @@ export const DETECTOR_ANSWERS = {
   pause: ["falseAlarmsPerNodeHour", "bytesPerNodeSecond"],
 } as const satisfies Answers;
 
-/** For consensus on log entries. A fault delays only a few entries, so runs with faults show p99, not the mean. */
+/** For consensus on log entries. A fault delays only a few entries, so runs with faults lead with the slowest. */
 export const DECISION_ANSWERS = {
   calm: ["decisionMs", "residue", "bytesPerEntry"],
-  crash: ["decisionMsP99", "residue", "bytesPerEntry"],
-  pause: ["decisionMsP99", "residue", "bytesPerEntry"],
+  crash: ["decisionMsMax", "decisionMsP99", "residue", "bytesPerEntry"],
+  pause: ["decisionMsMax", "decisionMsP99", "residue", "bytesPerEntry"],
 } as const satisfies Answers;
 
 /** Nodes estimate a value of the whole cluster. */

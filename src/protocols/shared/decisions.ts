@@ -10,6 +10,7 @@ import { fanout } from "./rumor.js";
 import { real, whole } from "./parameters.js";
 import { Counters, type Read } from "./counters.js";
 import { f64s, measure, parameterIn } from "./measure.js";
+import { STANDSTILL, standstill } from "./standstill.js";
 import { evenWork } from "./work.js";
 
 /** The first parameters of every model, in this order. */
@@ -66,7 +67,11 @@ export const decisionModel: Model<Name> = {
   // Entries are decided in order, so a node stores only how many it knows. "durable" state survives a restart.
   node: { decided: "u32 durable" },
   // The tick at which each voter's timeout expires, and a lower bound of these ticks.
-  firstShard: { alarms: { earliestAlarm: "u32", alarm: "u32[committee]" } },
+  // `turns` has each voter's position in the order of the leaders, for models that have such an order.
+  firstShard: {
+    alarms: { earliestAlarm: "u32", alarm: "u32[committee]" },
+    turns: "u32[committee] scratch",
+  },
   tallies: { decisionTallies: f64s(TALLIES) },
   // News carries the entries from `known` up to `decided`, so its receiver must already have the first `known`.
   messages: { news: { decided: "u32", known: "u32" }, pull: { known: "u32" } },
@@ -86,7 +91,7 @@ const named: NonNullable<Measures["named"]> = {
     meaning: "from a request until the first node learns the decision, mean",
     from: "decisionTicks",
     population: "decisions",
-    unfinished: ["unfinishedShare"],
+    unfinished: ["unfinishedShare", STANDSTILL],
   },
   decisionMsP99: {
     label: "p99 decision latency",
@@ -98,7 +103,7 @@ const named: NonNullable<Measures["named"]> = {
     from: "decisionTicksP99",
     population: "decisions",
     quantile: 0.99,
-    unfinished: ["unfinishedShare"],
+    unfinished: ["unfinishedShare", STANDSTILL],
   },
   learnedMs: {
     label: "time until a node knows a decision",
@@ -108,7 +113,7 @@ const named: NonNullable<Measures["named"]> = {
     meaning: "from a request until a node learns the decision, mean over deliveries",
     from: "learnedTicks",
     population: "deliveries",
-    unfinished: ["residue"],
+    unfinished: ["residue", STANDSTILL],
   },
   learnedMsP99: {
     label: "time until 99 % know a decision",
@@ -120,7 +125,7 @@ const named: NonNullable<Measures["named"]> = {
     never: "fewer than 99 % of the nodes learn every decision",
     population: "nodes",
     quantile: 0.99,
-    unfinished: ["residue"],
+    unfinished: ["residue", STANDSTILL],
   },
   unfinishedShare: measure("share", "planned requests that were not decided", "lower", {
     says: "# of the requests are not decided",
@@ -138,6 +143,18 @@ const named: NonNullable<Measures["named"]> = {
   leaderShare: measure("share", "share of all bytes sent by leaders", "lower", {
     says: "the leader sends # of all bytes",
   }),
+  decisionMsMax: {
+    label: "longest decision latency",
+    never: "nothing is decided",
+    says: "the slowest decision takes #",
+    unit: "ms",
+    better: "lower",
+    meaning: "from a request until the first node learns the decision, maximum",
+    from: "decisionTicksMax",
+    population: "decisions",
+    unfinished: ["unfinishedShare", STANDSTILL],
+  },
+  [STANDSTILL]: standstill("decisions stop"),
 };
 
 /**
@@ -164,6 +181,7 @@ export function decisionMeasures<const Tally extends string>(own: {
     named: { ...named, ...own.named },
     cells: counters.cells,
     histograms: 2,
+    progress: "unfinishedShare",
     derive(cells, _, settings) {
       const at = counters.read(cells);
       const decided = at("decidedMost");
@@ -173,6 +191,7 @@ export function decisionMeasures<const Tally extends string>(own: {
         decided,
         decisionTicks: decision.mean,
         decisionTicksP99: decision.quantile(0.99),
+        decisionTicksMax: decision.quantile(1),
         learnedTicks: learned.mean,
         learnedTicksP99: learned.quantile(0.99),
         unfinishedShare: 1 - decision.count / parameterIn(settings, decisionParameters, "entries"),

@@ -2,10 +2,10 @@
 import type { Roles, RoleState } from "../protocol.js";
 
 /** Whether the node leads its current view. Returns undefined for a node that is not a validator. */
-function leads({ node, nodes, parameters, known }: RoleState): boolean | undefined {
+function leads({ node, nodes, parameters, known, member }: RoleState): boolean | undefined {
   const { view } = known();
   if (view === undefined) return undefined;
-  return Number(view) % Math.min(nodes, parameters["validators"]!) === node;
+  return Number(view) % Math.min(nodes, parameters["validators"]!) === member("turns", node);
 }
 
 export const roles: Roles = {

@@ -209,6 +209,7 @@ export const pbftShared = {
     ...decisionMessages,
   },
   roles,
+  firstLeader: () => 0,
   roleSizes: (given, nodes) => ({ leader: 1, primary: 1, backups: validatorsOf(nodes, given) - 1 }),
   knows: (state) => {
     // Negative for a node that is not a validator.

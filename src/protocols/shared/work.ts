@@ -1,5 +1,5 @@
 /** Trial timing for models whose work items, such as requests or blocks, start at regular intervals. */
-import type { Timing } from "../protocol.js";
+import type { TimedRun, Timing } from "../protocol.js";
 
 /** The workload continues for this many rounds after a fault, so that the fault's effect shows. */
 const AFTER_ROUNDS = 10;
@@ -26,7 +26,14 @@ export function evenWork(count: string, interval: string, start?: string): Timin
 /**
  * Like evenWork, but adds `settles`, the rounds that a fault needs to show its effect. With it, the simulator raises
  * the default number of items until the work outlasts the last fault.
+ * @param afterFault the rounds by which it must do so
  */
-export function growingWork(count: string, interval: string, start?: string): Timing {
-  return { ...evenWork(count, interval, start), settles: () => AFTER_ROUNDS };
+export function growingWork(
+  count: string,
+  interval: string,
+  start?: string,
+  afterFault: (run: TimedRun) => number = () => AFTER_ROUNDS,
+): Timing {
+  const work = evenWork(count, interval, start).work!;
+  return { work: { ...work, afterFault }, settles: () => AFTER_ROUNDS };
 }

@@ -6,6 +6,7 @@
  * unfinished work, such as the share of nodes not reached. If that share is too large, the time is dropped or marked as
  * a lower bound.
  */
+import { STANDSTILL } from "../../protocols/shared/standstill.js";
 import { STORED_TIMES, type Measure } from "./common.js";
 import type { Metrics } from "./counts.js";
 
@@ -24,8 +25,8 @@ export function unfinishedShare(
 }
 
 /**
- * Corrects the times of one trial. A percentile of the nodes becomes null when too few nodes were reached. Any other
- * time with too much unfinished work keeps its value, as a lower bound.
+ * Corrects the times of one trial. A time becomes null when its work has stopped, and a percentile of the nodes also
+ * when too few nodes were reached. Any other time with too much unfinished work keeps its value, as a lower bound.
  * @returns the corrected metrics, and the names of the measures that are only lower bounds
  */
 export function withUnfinished(
@@ -43,7 +44,8 @@ export function withUnfinished(
     const { name, unfinished } = measure;
     if (unfinished === undefined || typeof measured[name] !== "number") continue;
     const shares = unfinished.map((shareName) => shareIn(shareName) - ROUNDING);
-    if (isUnreachedPercentile(measure, shares)) {
+    const hasStopped = unfinished.includes(STANDSTILL) && measured[STANDSTILL] === 1;
+    if (hasStopped || isUnreachedPercentile(measure, shares)) {
       metrics[name] = null;
       // `from` names the raw value, such as a time in ticks, from which the measure was converted.
       metrics[measure.from ?? name] = null;

@@ -71,6 +71,16 @@ export function notesOnCutCommittee(
   });
 }
 
+/** Names the first leader if a fault takes a zone, because the result then depends on which zone that is. */
+export function notesOnFirstLeader({ spec }: WithFaults, leader: number | undefined): string[] {
+  const { outages = [], partitions = [] } = spec;
+  const takesZone = [...outages, ...partitions].some(({ dc }) => dc !== undefined);
+  if (leader === undefined || !takesZone) return [];
+  return [
+    `node ${leader} is the first leader in every trial, so only the loss of its zone replaces the leader`,
+  ];
+}
+
 /** The flag that set the field, or else the field's path. */
 function nameInNote({ sources }: WithFaults, field: string): string {
   return sources.get(field) ?? field;

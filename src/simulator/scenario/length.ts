@@ -90,7 +90,7 @@ function timedRun(planned: Planned, events: Events | undefined): TimedRun {
 
 /**
  * Raises the parameter that counts the model's work items, such as writes or blocks, if an event would otherwise come
- * after the last item and so have no effect.
+ * too late to show its effect.
  * @param chosen parameters that the user chose; they are not changed
  */
 export function withEnoughWork(planned: Planned, chosen: object): Planned["parameters"] {
@@ -99,15 +99,17 @@ export function withEnoughWork(planned: Planned, chosen: object): Planned["param
   const events = eventsOf(planned);
   if (events === undefined || work === undefined || settlingRoundsOf === undefined)
     return parameters;
-  const { count: countName, lasts: lastWorkRoundOf } = work;
+  const { count: countName, lasts: lastWorkRoundOf, afterFault } = work;
   const run = timedRun(planned, events);
-  if (countName in chosen || events.lastStart <= lastWorkRoundOf(run)) return parameters;
+  const neededWorkRound = afterFault ? events.last + afterFault(run) : events.lastStart;
+  if (countName in chosen || neededWorkRound <= lastWorkRoundOf(run)) return parameters;
   // Raising the count by one shows how many rounds each item adds.
   const itemCount = parameters[countName]!;
   const oneMore = { ...run.parameters, [countName]: itemCount + 1 };
   const roundsPerItem = lastWorkRoundOf({ ...run, parameters: oneMore }) - lastWorkRoundOf(run);
   // The work must go on until the model's timers have reacted to the last event.
-  const roundsWithoutWork = events.last + settlingRoundsOf(run) - lastWorkRoundOf(run);
+  const workEnd = Math.max(neededWorkRound, events.last + settlingRoundsOf(run));
+  const roundsWithoutWork = workEnd - lastWorkRoundOf(run);
   const extraItems = Math.ceil(roundsWithoutWork / roundsPerItem);
   const countMax = protocol.parameters[countName]!.max;
   return { ...parameters, [countName]: Math.min(countMax, itemCount + extraItems) };
@@ -126,10 +128,10 @@ interface Timeline {
 
 function timelineOf(planned: Planned): Timeline {
   const { protocol, parameters } = planned;
-  const { settles, work } = protocol.timing ?? {};
+  const { work } = protocol.timing ?? {};
   const events = eventsOf(planned);
   const run = timedRun(planned, events);
-  const settling = events === undefined ? 0 : (settles?.(run) ?? 0);
+  const settling = events === undefined ? 0 : settlingRounds(planned);
   return {
     events,
     lastWork: work?.lasts(run) ?? 0,
@@ -253,6 +255,11 @@ export function lawRounds(planned: Planned): { within: number; from: number } {
     within: deadlineRounds(planned, run),
     from: planned.protocol.timing?.work?.lasts(run) ?? 0,
   };
+}
+
+/** How long the model's timers need to react to an event. */
+export function settlingRounds(planned: Planned): number {
+  return planned.protocol.timing?.settles?.(timedRun(planned, eventsOf(planned))) ?? 0;
 }
 
 /** The deadline that the protocol declares, or else the longest time that it is known to need. */

@@ -5,7 +5,7 @@ import { buildEnvironment } from "../network/environment.js";
 import type { Network } from "../network/network.js";
 import { byFault } from "../settings/faults.js";
 import { committeesOf } from "./committees.js";
-import { notesOnCutCommittee, notesOnFaults } from "./fault-notes.js";
+import { notesOnCutCommittee, notesOnFaults, notesOnFirstLeader } from "./fault-notes.js";
 import type { Label } from "./layer.js";
 import { PRESET_NAMES, PRESETS } from "./presets.js";
 import { checkFaultsFit, withRestarts } from "./programs.js";
@@ -51,6 +51,7 @@ export function withEnvironment(
         ...(network.notes ?? []),
         ...notesOnFaults(faults, environment, cluster, clock),
         ...onCommittee,
+        ...notesOnFirstLeader(faults, protocol.firstLeader?.(parameters)),
       ],
       description: { ...description, ...built.description },
     };

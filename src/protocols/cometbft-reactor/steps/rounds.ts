@@ -90,8 +90,7 @@ export function beginRound(node: Node, round: u32): void {
   if (round > 0) clearRound(node);
   node.round = round;
   enterStep(node, Step.propose);
-  const proposer = (node.height + round) % sizes.voters;
-  if (proposer == node) propose(node);
+  if (isValidator(node) && (node.height + round) % sizes.voters == node.turn) propose(node);
   startTimeout(node, Step.propose, settings.timeoutPropose);
 }
 /** A block that had a quorum of prevotes is proposed again. A new block's content is its round plus 1. */

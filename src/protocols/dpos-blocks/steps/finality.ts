@@ -9,9 +9,10 @@
  * which the chain is final. A new block begins with the values of its parent.
  */
 import { noteBroken } from "../../../../assembly/internal";
-import { Block, Node, c, count, world } from "../model";
+import { hasChurn } from "../../shared/steps/presence";
+import { Block, Node, c, count, sizes, world } from "../model";
 import { ancestorAt, blockOf } from "./chain";
-import { nodeOf, quorum } from "./elections";
+import { nodeOf, producerOf, quorum } from "./elections";
 import { keepsVotes, votesFor } from "./votes";
 
 /** Identifies the invariant `twoFinalBlocks`: its 1-based position under `never` in protocol.ts. */
@@ -107,5 +108,21 @@ export function noteFinal(number: u32): void {
       return;
     }
     world.finalBlocks[heightIndex] = ancestor;
+    count.finalBlocks++;
+    count.finalitySlots += block.slot - blockOf(ancestor).slot;
+    count.finalSlot = block.slot;
   }
+}
+
+/** Whether finality has stopped: it has not advanced for `sizes.stallSlots`, or less than a quorum is awake. */
+export function isStalled(slot: u32): bool {
+  if (count.finalBlocks > 0 && slot - count.finalSlot > sizes.stallSlots) return true;
+  // Under churn, the producers return.
+  if (hasChurn()) return false;
+  let awake = 0;
+  for (let seat = 0; seat < sizes.seats; seat++) {
+    const holder = producerOf(seat, blockOf(world.made));
+    if (holder < sizes.candidates && nodeOf(holder).isAwake) awake++;
+  }
+  return awake < quorum();
 }

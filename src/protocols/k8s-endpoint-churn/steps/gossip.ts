@@ -15,6 +15,7 @@ import { countingDown, decrement, setCountdown } from "../../shared/steps/countd
 import { wireSize } from "../../shared/steps/wire-bytes";
 import { Changes, Exchange, Mode, Node, c, lowestBit, nodes, now, period, settings, shard, sizes } from "../model";
 import { listBytes, recordBytes } from "./bytes";
+import { updateProxy } from "./proxy";
 import { deathOf, goneFor, isEndpoint, returnOf } from "./truth";
 
 /** Random stream that staggers the nodes' full state exchanges. */
@@ -26,18 +27,24 @@ const REPORTER_STRIDE = 7919;
 const INCLUSION_DRAW = 0xf6300000;
 
 /**
- * Records a change at a node and, in gossip mode, queues it for transmission.
+ * Records a change at a node, and passes it to the proxy.
  * @returns whether the change was new
  */
 export function learn(node: Node, change: u32): bool {
   if (node.heard.has(change)) return false;
+  hear(node, change);
+  updateProxy(node);
+  return true;
+}
+/** Records a change at a node and, in gossip mode, queues it for transmission. */
+export function hear(node: Node, change: u32): void {
+  if (node.heard.has(change)) return;
   node.heard.add(change);
   if (settings.mode == Mode.gossip) {
     const word = change >>> 5;
     const bitInWord: u32 = 1 << (change & 31);
     setCountdown(node.transmits[word], sizes.digits, bitInWord, sizes.transmits);
   }
-  return true;
 }
 /**
  * Removes what the node knows from `changes`, and learns the rest.
@@ -46,7 +53,8 @@ export function learn(node: Node, change: u32): bool {
 export function learnAll(node: Node, changes: Changes): bool {
   changes.deleteAll(node.heard);
   if (changes.isEmpty()) return false;
-  for (const change of changes) learn(node, change);
+  for (const change of changes) hear(node, change);
+  updateProxy(node);
   return true;
 }
 

@@ -10,8 +10,9 @@
  */
 import { isCut, isDownNow, trackedNode, trackedIndex } from "../../../../assembly/internal";
 import { wireSize } from "../../shared/steps/wire-bytes";
-import { Hub, List, Mode, Node, Report, Share, c, count, nodes, now, settings, shard, world } from "../model";
+import { Disk, Hub, List, Mode, Node, Report, Share, c, count, nodes, now, settings, shard, world } from "../model";
 import { listBytes, watchBytes } from "./bytes";
+import { updateProxy } from "./proxy";
 import { deathOf, goneFor, perMs, returnOf, ticksOf } from "./truth";
 
 /** The maximum number of watchers that a hub scans to find one that is waiting for a list. */
@@ -54,7 +55,9 @@ function shareMissed(hub: Node): void {
 }
 function enqueue(hub: Node, change: u32): void {
   hub.heard.add(change);
+  world.stored[hub].add(change);
   world.hubs[hub].pending.add(change);
+  updateProxy(hub);
 }
 
 /** A watcher reconnects and requests the full list. */
@@ -66,6 +69,8 @@ export function onList(hub: Node, m: List): void {
 
 /** A tick of a hub that is up. It sends until its uplink is full: first the pending changes, then the lists. */
 export function actHub(hub: Node): void {
+  // A hub that has restarted reads its store from disk.
+  if (settings.disk == Disk.kept) hub.heard.addAll(world.stored[hub]);
   if (hub == 0) detectDeadNodes(hub);
   shareMissed(hub);
   const state = world.hubs[hub];

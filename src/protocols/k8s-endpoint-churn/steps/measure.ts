@@ -15,17 +15,22 @@
  */
 import { MORTAL, OUTAGES_NOW, getU32, isDownNow, isGone, trackedNode } from "../../../../assembly/internal";
 import { countNodesInOutages } from "../../shared/steps/reach";
-import { Changes, Node, addTallies, c, cells, lowestBit, popcount, settings, shard, sizes, world } from "../model";
+import { Changes, Node, addTallies, c, cells, lowestBit, now, period, popcount, settings, shard, sizes, world } from "../model";
 
 /** Bit mask of the odd-numbered changes, which remove an endpoint. */
 const REMOVALS = 0xaaaaaaaa;
 /** The index of the first death in `cells.happened` and `cells.unknown`. */
 const FIRST_DEATH_CELL = 32;
+/** The samples in one period. */
+const STEPS_PER_PERIOD = 10.0;
 
 export function measure(): void {
   if (getU32(c, MORTAL) == 0) measureCounts();
   else measureProxies();
   addTallies(); // Adds the model's running counters to the cells of the same names.
+  for (let change = 0; change < FIRST_DEATH_CELL; change++) {
+    cells.delay[change] = Math.max(cells.delay[change], (shard.delayTicks[change] * STEPS_PER_PERIOD) / period);
+  }
   // The rest is the same in all shards, so only one counts it: nodes that wait for a server (hub), and the true state.
   if (!shard.isFirst) return;
   for (let hub = 0; hub < settings.hubs; hub++) cells.listsWaiting += world.hubs[hub].waiting;
@@ -37,8 +42,14 @@ export function measure(): void {
   for (let subject = 0; subject < settings.subjects; subject++) cells.subjectsDown += isGone(c, trackedNode(c, settings.subjects, subject));
 }
 
-/** Counts the changes that a proxy is about to apply. If no node can fail, a sample then need not visit the nodes. */
+/**
+ * Times and counts the changes that a proxy is about to apply. If no node can fail, a sample then need not visit the
+ * nodes.
+ */
 export function countUpdate(node: Node): void {
+  for (let bits = node.heard.words[0] & ~node.followed.words[0]; bits != 0; bits &= bits - 1) {
+    shard.delayTicks[lowestBit(bits)] = now - shard.changes[lowestBit(bits)].tick;
+  }
   if (getU32(c, MORTAL) == 1) return;
   let applied = 0;
   for (let word = 0; word < sizes.endpointWords; word++) applied += popcount(node.followed.words[word]);
@@ -77,7 +88,7 @@ function measureProxies(): void {
   if (followed != null) countProxies(followed, runLength);
 }
 
-function areEqual(a: Changes, b: Changes): bool {
+export function areEqual(a: Changes, b: Changes): bool {
   for (let word = 0; word < sizes.words; word++) if (a.words[word] != b.words[word]) return false;
   return true;
 }

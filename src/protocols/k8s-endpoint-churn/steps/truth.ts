@@ -60,7 +60,6 @@ function setIntervals(): void {
   const reportFactor = settings.mode == Mode.watch ? 1.0 : 1 + stagger / 2;
   shard.reportPeriods = periodsOf(settings.reportInterval * reportFactor);
   shard.serverUpPeriods = periodsOf(SERVER_UP_MS * stagger);
-  shard.syncPeriods = periodsOf(settings.proxySync);
   shard.exchangePeriods = periodsOf(settings.pushPullInterval) * pushPullFactor(nodes.length);
   // -ln(1 / n) is ln(n). The error bound of the steps' logarithm covers only arguments up to 1.
   const log10Nodes = -Math.log(1 / nodes.length) / LN_10;

@@ -4,6 +4,7 @@
  */
 import { NO_ALARM, setAlarm } from "../../shared/steps/alarms";
 import { requestTick, ticksOf } from "../../shared/steps/decisions";
+import { memberInTurn, turnOf } from "../../shared/steps/succession";
 import { Acceptor, Node, Slot, acceptors, now, settings } from "../model";
 
 /** An acceptor waits at most this many times `ballotTimeout`. */
@@ -15,14 +16,14 @@ export function majority(): u32 {
 
 /** Ballots belong to the acceptors in turn. With three acceptors, acceptor 0 owns the ballots 1, 4, 7 and so on. */
 export function leaderOf(ballot: u32): Acceptor {
-  return acceptors[(ballot - 1) % acceptors.length];
+  return memberInTurn(ballot - 1) as Acceptor;
 }
 /** The lowest ballot that belongs to this acceptor and is above the ballot that it has promised. */
 export function nextBallot(acceptor: Acceptor): u32 {
   const size = acceptors.length;
-  // The ballot `promised + 1` belongs to `nextOwner`. Skip one ballot for each acceptor from there to this one.
-  const nextOwner = acceptor.promised % size;
-  const skipped = (acceptor + size - nextOwner) % size;
+  // The ballot `promised + 1` has the turn `nextTurn`. Skip one ballot for each acceptor from there to this one.
+  const nextTurn = acceptor.promised % size;
+  const skipped = (turnOf(acceptor) + size - nextTurn) % size;
   return acceptor.promised + 1 + skipped;
 }
 /**

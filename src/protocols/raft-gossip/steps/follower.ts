@@ -11,7 +11,7 @@ import { ticksOf } from "../../shared/steps/decisions";
 import { Append, Voter, countRedundant, settings, voters, world } from "../model";
 import { REPAIR_ROUND, decide, passOn, sendEntries } from "./appends";
 import { agreeAt, termAt } from "./log";
-import { watchAgreement } from "./truth";
+import { noteHeard } from "./truth";
 import { follow, isPolled, restartTimeout, tickAfter } from "./voters";
 
 /** Random stream that chooses the voter to ask for missing entries. */
@@ -34,8 +34,7 @@ export function onAppend(voter: Voter, m: Append): void {
   const isSignOfLife = !settings.relay || m.round > voter.heard;
   if (isSignOfLife) {
     voter.heard = m.round;
-    // Measures when all voters first follow one leader.
-    watchAgreement();
+    noteHeard(voter);
     // Put off the next election. A polled timer, as in Consul, is not restarted: it checks `leaseEnd` when it fires.
     voter.leaseEnd = tickAfter(voter, ticksOf(settings.electionTimeoutMin));
     if (!isPolled()) restartTimeout(voter);

@@ -9,6 +9,7 @@
 import { NO_ALARM, setAlarm } from "./alarms";
 import { requestTick, ticksOf } from "./decisions";
 import { Phase, Slot, Validator, Votes, now, settings, validators } from "./pbft.model";
+import { memberInTurn, turnOf } from "./succession";
 
 /** The view-change timeout doubles at most this many times. */
 const DOUBLINGS_MAX = 6;
@@ -26,11 +27,11 @@ export function quorum(): u32 {
   return Math.floor((validators.length + faultsTolerated()) / 2) + 1;
 }
 export function primaryOf(view: u32): Validator {
-  return validators[view % validators.length];
+  return memberInTurn(view) as Validator;
 }
-/** The liars are the validators with the lowest ids: `settings.liars` of them, but at most f. */
+/** The liars are the first primaries: `settings.liars` of them, but at most f. */
 export function isLiar(replica: Validator): bool {
-  return replica < settings.liars && replica < faultsTolerated();
+  return turnOf(replica) < Math.min(settings.liars, faultsTolerated());
 }
 
 // --- Entries under way

@@ -3,6 +3,7 @@
  * trial yields, such as the time to detect a crash. It has a definition (its unit and wording) and, in each run, a
  * summary over the trials (mean, interval, extremes).
  */
+import { STANDSTILL } from "../../../protocols/shared/standstill.js";
 import type {
   GoalRecord,
   RunVariant,
@@ -169,6 +170,16 @@ function mayBeMissing(run: Measured, name: string): boolean {
   return otherwise !== undefined && (valueOf(run, unless)?.max ?? 0) < 1;
 }
 
+/** Whether the work that a measure times has stopped in any trial. */
+export function hasStopped(run: Measured, name: string): boolean {
+  const { unfinished = [] } = definitionOf(run.record, name);
+  return unfinished.includes(STANDSTILL) && endsInStandstill(run);
+}
+
+export function endsInStandstill(run: Measured): boolean {
+  return (meanOf(run, STANDSTILL) ?? 0) > 0;
+}
+
 /** The reasons for a missing value, with their words in a table. */
 const ABSENCES = {
   interrupted: "not yet",
@@ -184,6 +195,8 @@ const ABSENCES = {
   unmeasured: "no value",
   /** The memory of a user's filter could not be measured. */
   unknown: "unknown",
+  /** The work that the measure times had stopped by the end of a trial. */
+  stopped: "standstill",
   /** The event that the measure waits for did not happen. */
   never: "never",
   /** The round limit ended the trials first. */
@@ -195,6 +208,7 @@ export function absenceOf(run: Measured, name: string): keyof typeof ABSENCES {
   // `needs` says whether a node must crash or return. `never` is the phrase for an event that did not happen.
   const { needs, unit, never } = definitionOf(run.record, name);
   if (run.record.status === "partial") return "interrupted";
+  if (hasStopped(run, name)) return "stopped";
   if (mayBeMissing(run, name)) return "needless";
   if (needs !== undefined && run.outage === "none") return "calm";
   if (needs === "crash" && run.outage === "returned") return "returned";
@@ -244,7 +258,7 @@ export function lacks(run: Measured, name: string): boolean {
   const hasAllValues = !hasNoValues && value.count >= run.trials.length;
   if (hasAllValues) return false;
   const why = absenceOf(run, name);
-  if (hasNoValues) return why === "never" || why === "limit";
+  if (hasNoValues) return why === "never" || why === "limit" || why === "stopped";
   // Some trials have a value, so the others should have one too, unless the event did not have to happen.
   return why !== "needless";
 }
@@ -416,6 +430,7 @@ function residueAsCoverage(run: Measured): PhraseParts | undefined {
 export function missingPhrase(run: Measured, measure: Measure): string {
   const why = absenceOf(run, measure.name);
   if (why === "needless") return measure.otherwise!;
+  if (why === "stopped") return phraseOf(run, STANDSTILL);
   // A main measure is omitted only if it needs a kind of fault that the run lacks, so both cases read the same.
   if (why === "calm" || why === "omitted")
     return `no node ${measure.needs === "return" ? "returns" : "crashes"}`;

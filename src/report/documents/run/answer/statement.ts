@@ -15,6 +15,8 @@ import { labelOf } from "../../../measure-words.js";
 import {
   absenceOf,
   COVERAGE_TIMES,
+  endsInStandstill,
+  hasStopped,
   lacks,
   meanOf,
   missingPhrase,
@@ -39,7 +41,7 @@ const STARTS_SENTENCE = true;
 
 /** Whether a missing value might appear with a higher round limit. */
 export function isTooShort(run: Measured, name: string): boolean {
-  return lacks(run, name) && suggestsHigherLimit(run);
+  return lacks(run, name) && suggestsHigherLimit(run) && !endsInStandstill(run);
 }
 
 /** `tryMaxRounds` is the higher round limit to suggest. It is undefined if the limit was high enough. */
@@ -137,6 +139,8 @@ function valueWithCaveat(run: Measured, name: string, names: readonly string[]):
 /** The measure with the worst news, or else the main one. */
 function measureToState(run: Measured, main: string, names: readonly string[]): string {
   if (isAbsenceTheNews(run, main)) return main;
+  const stopped = names.find((name) => hasStopped(run, name));
+  if (stopped !== undefined) return stopped;
   if (hidesResidue(run, names)) return "residue";
   // A failed failover, for example, matters more than the detection time.
   const failed = names.find((name) => meanOf(run, name) === null && isFailure(run, name));

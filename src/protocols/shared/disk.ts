@@ -1,0 +1,15 @@
+/** The parameter `disk`, for models of systems that keep part of their state on disk. */
+import type { FieldSpec } from "../../shared/memory/layout.js";
+import type { ProtocolSettings } from "../protocol.js";
+import { choice } from "./parameters.js";
+
+const KEPT = 0;
+
+/** @param content what the real system stores: "blocks" */
+export const diskParameter = (content: string) =>
+  choice(`whether a node that restarts still has its ${content}`, ["kept", "lost"], KEPT);
+
+/** The options of a field that a restart clears only with disk=lost. */
+export function onDisk({ parameters }: ProtocolSettings): Partial<FieldSpec> {
+  return { durable: parameters["disk"] === KEPT };
+}

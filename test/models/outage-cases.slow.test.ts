@@ -1,0 +1,182 @@
+/** Outages whose true answers are known from a system's source, or from a calculation. */
+import { describe, expect, it } from "vitest";
+import { runContent } from "../../src/report/documents/run/document.js";
+import { outsideDomain } from "../../src/simulator/scenario/domain.js";
+import { plain, recordOf, scenarioOf, type Settings } from "../answers/inline.js";
+import { onlyInFull } from "../sample.js";
+
+const COARSE = { network: { latency: "constant", latencyMs: 10 }, clock: { tickMs: 10 } } as const;
+
+async function answerOf(settings: Settings) {
+  const record = await recordOf({ trials: 1, ...settings });
+  const { summary } = record.arms[0]!;
+  const headline = plain(runContent([record]).answer);
+  return { headline, mean: (name: string) => summary[name]!.mean };
+}
+
+function expectBetween(value: number | null, least: number, most: number): void {
+  expect(value).toBeGreaterThanOrEqual(least);
+  expect(value).toBeLessThanOrEqual(most);
+}
+
+describe("etcd times the election that replaces", () => {
+  const etcd = { preset: "etcd", nodes: 3, trials: 6 };
+
+  // Followers time out after 1 to 2 s of silence.
+  it.each<[string, Settings]>([
+    ["a slow leader", { slow: ["leader:3s@5s..20s"] }],
+    ["a leader whose messages are lost", { cut: ["0:out@5s..20s"] }],
+  ])("%s", async (_, fault) => {
+    const { headline, mean } = await answerOf({ ...etcd, ...fault });
+    expect(headline).toContain("a new leader is elected after");
+    expectBetween(mean("leaderlessMs"), 1000, 2000);
+    expectBetween(mean("noticedMs"), 900, mean("leaderlessMs")!);
+  });
+
+  it("a leader that a returning member deposes", async () => {
+    const { mean } = await answerOf({
+      ...etcd,
+      partition: ["2@5s..20s"],
+      parameters: { preVote: 0 },
+    });
+    expectBetween(mean("leaderlessMs"), 1000, 5000);
+  });
+});
+
+describe("finality of delegated proof of stake", () => {
+  const dpos = { protocol: "dpos-blocks", nodes: 21, ...COARSE };
+  const three = { nodes: 3, parameters: { producers: 3 } };
+
+  it.each<[string, Settings]>([
+    ["one of three producers", { ...three, crash: ["1@60s"] }],
+    ["7 of 21 producers", { parameters: { finality: "savanna" }, crash: ["5..11@480s"] }],
+    ["a link to one of three", { ...three, partition: ["1@60s"] }],
+    ["a current block after a restart of all", { ...three, crash: ["0..2@60s..70s"] }],
+    [
+      "a quorum just before the last slot",
+      { nodes: 3, parameters: { producers: 3, slots: 130 }, crash: ["1@60s"] },
+    ],
+  ])("stops without %s", async (_, settings) => {
+    const { headline, mean } = await answerOf({ ...dpos, ...settings });
+    expect(headline).toMatch(/: finality stops/);
+    expect(mean("finalityLagMs")).toBeNull();
+  });
+
+  it("resumes when the third producer returns", async () => {
+    const { mean } = await answerOf({ ...dpos, ...three, crash: ["1@60s..600s"] });
+    expect(mean("finalityLagMs")).toBeGreaterThan(60_000);
+  });
+
+  it("includes the missed slots", async () => {
+    const { mean } = await answerOf({ ...dpos, parameters: { slots: 2000 }, crash: ["5..10@0s"] });
+    // 330 blocks of 0.5 s, of which 15 of 21 producers make theirs.
+    expect(mean("finalityLagMs")! / ((330 * 500 * 21) / 15)).toBeCloseTo(1, 1);
+  });
+});
+
+describe("a late crash of a leader shows as the longest wait", () => {
+  it.each<[string, Settings]>([
+    ["pbft-broadcast", { nodes: 4 }],
+    ["paxos-semantic-gossip", { nodes: 7 }],
+  ])("%s", async (protocol, size) => {
+    const { headline } = await answerOf({ protocol, ...size, ...COARSE, crash: ["leader@5min"] });
+    expect(headline).toMatch(/the slowest decision takes (1\.9\d*|2(\.0\d*)?) s/);
+  });
+
+  it("multi-raft-meta-gossip", async () => {
+    const { headline, mean } = await answerOf({
+      protocol: "multi-raft-meta-gossip",
+      nodes: 20,
+      trials: 3,
+      ...COARSE,
+      crash: ["3@10s"],
+    });
+    expect(headline).toContain("the slowest finished write takes");
+    // An election takes 3 to 6 s from the last heartbeat, and the range has a write every 1.6 s.
+    expectBetween(mean("writtenMsMax"), 1400, 7000);
+  });
+});
+
+describe("CometBFT", () => {
+  const chain = (nodes: number) => ({
+    preset: "cometbft",
+    nodes,
+    parameters: { validators: nodes },
+  });
+
+  it.for([0, 1, 3])(
+    "without zone %i of four makes a block about every 3 s",
+    async (dc, context) => {
+      if (dc !== 1) onlyInFull(context);
+      const network = { dcs: 4 };
+      const { mean } = await answerOf({ ...chain(40), network, trials: 2, crash: [`dc:${dc}@0s`] });
+      expectBetween(mean("blockIntervalMs"), 2500, 3600);
+    },
+  );
+
+  it("waits for the timeouts in the turn of any validator that is down", async () => {
+    const { mean } = await answerOf({ ...chain(40), crash: ["33@0s"] });
+    expectBetween(mean("blockIntervalMsMax"), 5300, 6000);
+  });
+
+  it("loses the turn of the proposer that a fault targets", async () => {
+    const { mean } = await answerOf({
+      ...chain(20),
+      parameters: { validators: 20, heights: 4 },
+      trials: 3,
+      crash: ["proposer@0s"],
+    });
+    expect(mean("roundsPerHeight")).toBe(5 / 4);
+  });
+});
+
+it.each([
+  ["30%@30s", true],
+  ["0@30s", true],
+  ["1..6@30s", false],
+])("Kubernetes with a crash of %s names its only server: %s", async (crash, isNamed) => {
+  const note = outsideDomain(await scenarioOf({ preset: "kubernetes", nodes: 20, crash: [crash] }));
+  expect(note?.includes("node 0 is the only server") ?? false).toBe(isNamed);
+});
+
+it("a rolling restart makes Dynamo's reads stale only if it loses the disks", async () => {
+  const staleShare = async (disk: string) =>
+    (
+      await answerOf({
+        protocol: "dynamo-kv",
+        nodes: 6,
+        trials: 5,
+        parameters: { hints: 0, disk },
+        restart: ["all@20s..35s"],
+      })
+    ).mean("staleShare");
+  expect(await staleShare("kept")).toBe(0);
+  expect(await staleShare("lost")).toBeGreaterThan(0.01);
+});
+
+it("IPFS does not know of a crash at the start", async () => {
+  const { mean } = await answerOf({
+    preset: "ipfs",
+    nodes: 500,
+    parameters: { lookups: 100, interval: 1000 },
+    crash: ["60%@0s"],
+  });
+  expectBetween(mean("lookupMs"), 20_000, 26_000);
+  expect(mean("success")).toBe(1);
+});
+
+describe.each(["kubernetes", "consul-catalog"])("a proxy of %s", (preset) => {
+  const timeWith = async (parameters: Record<string, number>, trials: number) =>
+    (await answerOf({ preset, nodes: 20, parameters, trials })).mean("knownByAll");
+
+  it("applies a change at once while it is idle", async () => {
+    const idle = { proxySync: 10_000, changeInterval: 60_000, changes: 2 };
+    // Two messages of 5 ms, and a third between servers.
+    expectBetween(await timeWith(idle, 2), 10, 15.01);
+  });
+
+  it("waits for its rate limit while it is busy", async () => {
+    // A plain loop over a bucket of two tokens, one per second, and a change every 500 ms gives 441 ms.
+    expectBetween(await timeWith({ changes: 32 }, 12), 390, 490);
+  });
+});
