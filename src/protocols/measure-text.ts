@@ -152,7 +152,7 @@ export interface HostMeasures {
   };
   /**
    * The series with the share of the planned work that is unfinished. If it stops falling, the simulator reports a
-   * standstill (shared/standstill.ts).
+   * standstill (src/shared/standstill.ts).
    */
   readonly progress?: string;
   /** Series that only serve a summary. Records leave them out. */

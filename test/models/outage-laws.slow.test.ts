@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { Protocol } from "../../src/protocols/protocol.js";
 import { protocols } from "../../src/protocols/registry.js";
-import { STANDSTILL } from "../../src/protocols/shared/standstill.js";
+import { STANDSTILL } from "../../src/shared/standstill.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { plain, recordOf, scenarioOf, type Settings } from "../answers/inline.js";
 import { settingsOf } from "../answers/small-runs.js";
@@ -63,7 +63,8 @@ const forAll = (reason: string, ...ids: string[]): Record<string, string> =>
 
 const DYING_RUMORS = forAll(
   "its rumor dies out, so chance decides whether it has a time to 99 % at all",
-  ...["gossip-p", "rumor-mongering"],
+  "gossip-p",
+  "rumor-mongering",
 );
 
 /** A time of a fault, in seconds or, on a round clock, in rounds. */
@@ -75,11 +76,14 @@ describe("the time of a crash does not hide it", () => {
     ...DYING_RUMORS,
     ...forAll(
       "the detector learns from heartbeats, so it is slower while it has few, and silent without any",
-      ...["chitchat-scuttlebutt", "phi-accrual"],
+      "chitchat-scuttlebutt",
+      "phi-accrual",
     ),
     ...forAll(
       "a crash before the inputs have mixed takes some of them away",
-      ...["push-pull-average", "push-sum", "quantile"],
+      "push-pull-average",
+      "push-sum",
+      "quantile",
     ),
     "bitcoin-tx-trickle": "a crash while a request is under way costs its timeout of a minute",
     "bt-pex": "only the newcomers that join after the crash dial dead peers",
@@ -190,22 +194,46 @@ describe("a restart keeps what the real system has on disk", () => {
   const IN_MEMORY = {
     ...forAll(
       "its source has no storage, and `state: kept` stands for one",
-      ...["config-spread", "dht-gossip-lookup", "flood", "gossip-p", "hyparview-plumtree"],
-      ...["median-counter", "pull", "push", "push-pull", "push-pull-3msg", "push-pull-average"],
-      ...["push-sum", "quantile", "rumor-mongering", "rumor-stream", "sketch"],
+      "config-spread",
+      "dht-gossip-lookup",
+      "flood",
+      "gossip-p",
+      "hyparview-plumtree",
+      "median-counter",
+      "pull",
+      "push",
+      "push-pull",
+      "push-pull-3msg",
+      "push-pull-average",
+      "push-sum",
+      "quantile",
+      "rumor-mongering",
+      "rumor-stream",
+      "sketch",
     ),
     ...forAll(
       "it studies replicas that lose their state, and a note says how they refill",
-      ...["anti-entropy", "replica-sync"],
+      "anti-entropy",
+      "replica-sync",
     ),
     ...forAll(
       "a node learns its peers' state anew",
-      ...["bt-pex", "chitchat-scuttlebutt", "metallb-memberlist", "phi-accrual", "ring-kv"],
-      ...["serf-event", "swim-basic", "swim-lifeguard", "weave-mesh-topology"],
+      "bt-pex",
+      "chitchat-scuttlebutt",
+      "metallb-memberlist",
+      "phi-accrual",
+      "ring-kv",
+      "serf-event",
+      "swim-basic",
+      "swim-lifeguard",
+      "weave-mesh-topology",
     ),
     ...forAll(
       "pending messages and transactions are in memory",
-      ...["bitcoin-erlay", "bitcoin-tx-trickle", "eth-tx-sqrt", "gossipsub"],
+      "bitcoin-erlay",
+      "bitcoin-tx-trickle",
+      "eth-tx-sqrt",
+      "gossipsub",
     ),
     "alertmanager-ha": "the log is saved only every 15 minutes, and at a clean shutdown",
     "cassandra-gossip": "saved endpoints are left out, as its README says",

@@ -133,12 +133,10 @@ describe("one decision for each height", () => {
       rule: "if (node.locked != NO_BLOCK) castVote",
       instead: "if (false) castVote",
     });
-    // One seed in twelve has the proposers 0 and 1 first.
-    const seed = Array.from({ length: 60 }, (_, index) => index + 1).find((each) =>
-      runBroken(setting, each),
-    );
-    expect(seed).toBeDefined();
-    const trial = (await inlineExecutor("wasm", setting)).runTrial(seed!);
+    // With this seed, the order of the proposers and the timing are as described above.
+    const seed = 349;
+    expect(runBroken(setting, seed)).toBe(true);
+    const trial = (await inlineExecutor("wasm", setting)).runTrial(seed);
     expect(trial.stopped).toBe("coverage");
   });
 });

@@ -190,14 +190,20 @@ const measures: Measures = {
   histograms: 2,
   unrecorded: ["begun", "found", "ended", ...PERCENTS.map((percent) => `sinceFault${percent}`)],
   sinceFault: {
-    subject: "the success and time of lookups are",
+    subject: "the success of lookups, and under a fault of nodes or a partition their time, is",
     // The lookups that are under way at the fault count too.
-    summary: ({ begun, found, ended = [], ...series }, step) => ({
-      ...Object.fromEntries(
-        PERCENTS.map((percent) => [`foundMsTo${percent}`, lastOf(series[`sinceFault${percent}`])]),
-      ),
-      success: ratio(growthAfter(step, found), lastOf(begun) - ended[step]!),
-    }),
+    summary({ begun, found, ended = [], ...series }, step) {
+      const successes = growthAfter(step, found);
+      const times = PERCENTS.map(
+        (percent) => [`foundMsTo${percent}`, lastOf(series[`sinceFault${percent}`])] as const,
+      );
+      // The steps do not see a fault of single links. The times then cover the whole trial.
+      const known = times.filter(([, ms]) => successes === 0 || Number.isFinite(ms));
+      return {
+        ...Object.fromEntries(known),
+        success: ratio(successes, lastOf(begun) - ended[step]!),
+      };
+    },
   },
 };
 

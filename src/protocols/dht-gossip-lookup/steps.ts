@@ -4,7 +4,7 @@
  * - A lookup goes from node to node until it reaches its target, which answers the asker.
  * - A node forgets a contact that does not answer, and asks another one after a time-out.
  */
-import { OUTAGES_NOW, bornBy, getU32, hasCutIds, noteValue } from "../../../assembly/internal";
+import { OUTAGES_NOW, PAUSES_NOW, SLOW_NOW, bornBy, getU32, hasCutIds, noteValue } from "../../../assembly/internal";
 import { seededNode } from "../shared/steps/keyed-random";
 import { exactTicks, msOf } from "../shared/steps/milliseconds";
 import { isAway } from "../shared/steps/presence";
@@ -84,7 +84,7 @@ export function start(): void {
 }
 
 export function afterTurns(): void {
-  if (getU32(c, OUTAGES_NOW) != 0 || hasCutIds(c)) count.hadFault = 1;
+  if ((getU32(c, OUTAGES_NOW) | getU32(c, PAUSES_NOW) | getU32(c, SLOW_NOW)) != 0 || hasCutIds(c)) count.hadFault = 1;
   if (now >= ticks(settings.after)) beginLookups(now - ticks(settings.after));
 }
 /**

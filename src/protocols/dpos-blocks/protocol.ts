@@ -16,7 +16,7 @@ import type { Measures, MeasureSettings, Parameters, TimedRun } from "../protoco
 import { choice, onOff, whole } from "../shared/parameters.js";
 import { Counters, type Read } from "../shared/counters.js";
 import { f64s, growthAfter, parameterIn, ratio } from "../shared/measure.js";
-import { STANDSTILL, standstill } from "../shared/standstill.js";
+import { STANDSTILL, standstill } from "../../shared/standstill.js";
 import { growingWork } from "../shared/work.js";
 import { firstNodes } from "../shared/committees.js";
 

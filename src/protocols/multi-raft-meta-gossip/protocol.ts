@@ -11,7 +11,7 @@ import { histogramOf } from "../shared/histograms.js";
 import { onOff, whole } from "../shared/parameters.js";
 import { Counters } from "../shared/counters.js";
 import { f64s, parameterIn, ratio } from "../shared/measure.js";
-import { STANDSTILL, standstill } from "../shared/standstill.js";
+import { STANDSTILL, standstill } from "../../shared/standstill.js";
 import { growingWork } from "../shared/work.js";
 import { firstNodes } from "../shared/committees.js";
 

@@ -10,7 +10,7 @@ import { fanout } from "./rumor.js";
 import { real, whole } from "./parameters.js";
 import { Counters, type Read } from "./counters.js";
 import { f64s, measure, parameterIn } from "./measure.js";
-import { STANDSTILL, standstill } from "./standstill.js";
+import { STANDSTILL, standstill } from "../../shared/standstill.js";
 import { evenWork } from "./work.js";
 
 /** The first parameters of every model, in this order. */

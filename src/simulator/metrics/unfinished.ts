@@ -6,7 +6,7 @@
  * unfinished work, such as the share of nodes not reached. If that share is too large, the time is dropped or marked as
  * a lower bound.
  */
-import { STANDSTILL } from "../../protocols/shared/standstill.js";
+import { STANDSTILL } from "../../shared/standstill.js";
 import { STORED_TIMES, type Measure } from "./common.js";
 import type { Metrics } from "./counts.js";
 

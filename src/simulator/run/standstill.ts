@@ -1,5 +1,5 @@
 /** Finds the standstill of a model that declares `Measures.progress`. */
-import { STANDSTILL } from "../../protocols/shared/standstill.js";
+import { STANDSTILL } from "../../shared/standstill.js";
 import type { Series } from "../metrics/conditions.js";
 import type { Metrics } from "../metrics/counts.js";
 import { roundLength } from "../network/duration.js";

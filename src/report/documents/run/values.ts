@@ -3,7 +3,6 @@
  * trial yields, such as the time to detect a crash. It has a definition (its unit and wording) and, in each run, a
  * summary over the trials (mean, interval, extremes).
  */
-import { STANDSTILL } from "../../../protocols/shared/standstill.js";
 import type {
   GoalRecord,
   RunVariant,
@@ -14,6 +13,7 @@ import type {
 import { roundsToTry } from "../../../records/run/trial-end.js";
 import type { SweptRun } from "../../../records/sweep/record.js";
 import { upperBoundFlag } from "../../../shared/filter-file.js";
+import { STANDSTILL } from "../../../shared/standstill.js";
 import { firstInWords } from "../../../shared/words.js";
 import { undeclaredAnswers } from "../../../simulator/metrics/answer.js";
 import { MACHINE_TIMES, type Measure } from "../../../simulator/metrics/common.js";

@@ -2,12 +2,11 @@
  * The measure that tells whether a model's work, such as deciding or finalising, has stopped by the end of a trial. A
  * time that lists it under `unfinished` has no value in such a trial, and the headline says what has stopped.
  */
-import type { MeasureText } from "../measure-text.js";
 
 export const STANDSTILL = "standstill";
 
 /** @param says the headline: "finality stops" */
-export function standstill(says: string): MeasureText {
+export function standstill(says: string) {
   return {
     unit: "number",
     better: "lower",
@@ -15,5 +14,5 @@ export function standstill(says: string): MeasureText {
     label: "share of trials that end in a standstill",
     says,
     one: says,
-  };
+  } as const;
 }
