@@ -123,13 +123,15 @@ describe("ids do not decide what the real system leaves to chance", () => {
       return;
     }
     const answers = [];
+    // In Ethereum's relay a trial's time jumps by the wait for an announced item, so a median would jump too.
+    const jumps = id.startsWith("eth-");
     // Multi-Raft places the stores of a group in different zones, so only a random share can take its majority.
     const share = id === "multi-raft-meta-gossip" ? "dc:1" : "25%";
     for (const nodes of ["dc:0", "dc:3", share])
       answers.push(await answerOf(protocol, inZones(protocol, nodes)));
     const headlines = answers.map(({ headline }) => headline).join("\n");
     expectAlike(
-      answers.map(({ mean }) => mean),
+      answers.map(({ mean, main }) => (jumps ? mean : main)),
       1.6,
       headlines,
     );
