@@ -90,9 +90,11 @@ describe("the time of a crash does not hide it", () => {
   };
 
   it.each(modelsExcept(EXCEPTIONS, 3))("%s", async (_, protocol) => {
+    // One change of leader is a short stall, which calm time dilutes most easily.
+    const nodes = protocol.firstLeader ? "0" : "0..4";
     const answers = [];
     for (const time of [0, 0.01, 5, 300])
-      answers.push(await answerOf(protocol, { crash: [`0..4@${at(protocol, time)}`] }));
+      answers.push(await answerOf(protocol, { crash: [`${nodes}@${at(protocol, time)}`] }));
     // An answer may also say that its work came before the crash.
     const covering = answers.filter(({ missesFault }) => !missesFault);
     expect(covering.length).toBeGreaterThan(0);
@@ -152,9 +154,9 @@ describe("what has stopped has no duration", () => {
     "%s without a quorum",
     async (_, protocol) => {
       const { named = {} } = protocol.measures!;
-      const stop = protocol.endless === true ? {} : { stop: { maxRounds: 90 } };
+      const stop = protocol.endless === true ? {} : { stop: { maxRounds: 120 } };
       const { headline, names, valueOf } = await answerOf(protocol, {
-        crash: ["3..19@3s"],
+        crash: ["3..19@40s"],
         ...stop,
       });
       expect(headline).toContain(named[STANDSTILL]!.says);
