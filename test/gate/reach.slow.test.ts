@@ -257,11 +257,8 @@ describe("without a terminal", () => {
     [
       "lacks your .env",
       {
-        [FILE]: bench(
-          'import { execSync } from "node:child_process";\nexecSync("node -r ./dotenv.cjs clear.js");',
-        ),
-        "dotenv.cjs": "try { process.loadEnvFile(); } catch {}",
-        "clear.js": `await ${CLEAR};`,
+        [FILE]: bench('import { execSync } from "node:child_process";\nexecSync("node clear.js");'),
+        "clear.js": `try { process.loadEnvFile(); } catch {}\nawait ${CLEAR};`,
         ".env": "DB=test",
       },
     ],

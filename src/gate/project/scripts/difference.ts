@@ -7,7 +7,7 @@ import { isFile } from "../../../shared/paths.js";
 import { manifestIn, readingPackagesOnce } from "../manifests.js";
 import { isWasmInputs } from "../names.js";
 import { chooseScript } from "./choice.js";
-import { argumentsOf, settingsOf } from "./launch.js";
+import { launchOf } from "./launch.js";
 import { commandsOfScript } from "./plain.js";
 import { BENCH_SCRIPT, foldersAbove } from "./runs.js";
 import { hasOtherStarter, unknownStart, type StartFlags } from "./unknown.js";
@@ -60,7 +60,7 @@ function causeOf(suite: string, folders: readonly string[], flags: StartFlags): 
     return "none of your scripts for benchmarks starts it";
   const settings = folders.map((root) => {
     const { run } = chooseScript(root, suite, flags.script);
-    return run === null ? "" : (settingsOf(run) + argumentsOf(run)).replaceAll(root, "");
+    return run === null ? "" : launchOf(run, root, [], true).taken.toSorted().join();
   });
   return new Set(settings).size > 1 ? "a commit's script gives it other settings" : null;
 }

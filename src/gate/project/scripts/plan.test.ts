@@ -196,6 +196,12 @@ it.each<[object, object, RegExp | undefined]>([
   expect(difference?.cause).toEqual(cause && expect.stringMatching(cause));
 });
 
+it("counts the Node options of an .npmrc that the commits lack as a difference", () => {
+  const files = { "bench/a.bench.js": TASK, ...scripts({ bench: RUN }) };
+  const { root } = planFor({ ...files, ".npmrc": "node-options=-r dotenv/config" });
+  expect(differenceOf(["bench/a.bench.js"], root, [planFor(files).root], {}).size).toBe(1);
+});
+
 it.each([
   ["npm run bench --workspaces", 0],
   ["pnpm --filter a bench", 0],

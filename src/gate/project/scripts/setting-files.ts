@@ -1,8 +1,6 @@
 /** Finds the settings that a benchmark would lose from files, such as Vitest's configurations. It reads only text. */
-import { existsSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { isFile } from "../../../shared/paths.js";
-import { namesIn } from "../disk.js";
 import { importedFiles, sourceText } from "../imports.js";
 import { toolOf } from "../tools.js";
 import { configIn, viteProjectAt, WORKSPACE_FILES } from "../vite.js";
@@ -13,7 +11,6 @@ import { foldersAbove, type Run } from "./runs.js";
 /** Vite runs in a process of its own, so such variables do not reach the benchmark. For the text of `codeOf`. */
 const SETS_VARIABLES =
   /["'@]dotenv|loadEnv(File|Config)|process\.env(\.|\[|\s*=(?!=))|assign\(\s*process\.env/;
-const READS_ENV_FILE = /dotenv|loadEnv/;
 
 /** @returns what hearsay would not apply, or null */
 export function lostFileSetting(root: string, file: string, run: Run | null): string | null {
@@ -29,22 +26,9 @@ export function lostFileSetting(root: string, file: string, run: Run | null): st
   if (run && foldersAbove(file, root).some((folder) => isFile(join(folder, ".env.yarn"))))
     return "hearsay does not apply .env.yarn";
   const setUp = [...withImports(file), ...configs.flatMap(quotedFiles)].map(codeOf);
-  if (setUp.some((code) => /\bvi\.hoisted\b/.test(code)))
-    return "hearsay does not run vi.hoisted before the imports";
-  // The guard sees the file's own search for an env file, but not that of a thread or a program which it starts.
-  const readsEnvFile =
-    setUp.some((code) => READS_ENV_FILE.test(code)) ||
-    run?.variables.some(({ text }) => /\.env\b/.test(text));
-  const [missing] = foldersAbove(file, root).flatMap((each) => missingEnvFiles(root, each));
-  return readsEnvFile && missing ? `this run lacks your ${missing}` : null;
-}
-
-/** The names of the user's env files that this folder of a commit lacks, usually because git ignores them. */
-function missingEnvFiles(root: string, folder: string): string[] {
-  return namesIn(resolve(relative(root, folder)))
-    .filter((name) => /^\.env(\.|$)/i.test(name))
-    .filter((name) => !/example|sample/.test(name) && !existsSync(join(folder, name)))
-    .sort();
+  return setUp.some((code) => /\bvi\.hoisted\b/.test(code))
+    ? "hearsay does not run vi.hoisted before the imports"
+    : null;
 }
 
 /** A setting that the file or an import of it reads, and that only the package manager gives a script. */

@@ -20,8 +20,11 @@ const TSX_PIPE = /[\\/]tsx-[^\\/]+[\\/]\d+\.pipe$/;
 const ESBUILD_THREAD = /[\\/]esbuild[\\/]lib[\\/]main\.js$/;
 const LOCAL_HOST = /^(localhost|127\.[\d.]+|::1?|0\.0\.0\.0)$/;
 
-/** Gets an action, such as "connect to localhost:5432", before it happens. It does not return if the action must not. */
-type Report = (action: string) => void;
+/**
+ * Gets an action, such as "connect to localhost:5432", before it happens. It does not return if the action must not.
+ * `isStart` is set for a thread or a program, whose own actions are not seen.
+ */
+type Report = (action: string, isStart?: true) => void;
 
 let isWatched = true;
 
@@ -37,8 +40,8 @@ export function unwatched<T>(work: () => T): T {
 
 /** @param vite the socket of hearsay's own Vite process */
 export function watchReach(onReach: Report, vite?: string | null): void {
-  const report: Report = (action) => {
-    if (isWatched) onReach(action);
+  const report: Report = (...reach) => {
+    if (isWatched) onReach(...reach);
   };
   watchConnections(report, vite);
   watchDatagrams(report);
@@ -99,7 +102,7 @@ function targetOf([first, second]: readonly unknown[]): Target {
 function watchStarts(report: Report): void {
   const check = (commands: readonly (readonly string[])[]): void => {
     const program = harmfulProgram(commands);
-    if (program !== undefined) report(`start the program ${program}`);
+    if (program !== undefined) report(`start the program ${program}`, true);
   };
   interceptCalls(childProcess.ChildProcess.prototype, "spawn", (options) => {
     const { file, args } = options as { file: string; args: string[] };
@@ -114,7 +117,7 @@ function watchStarts(report: Report): void {
     });
   }
   interceptNew(threads, "Worker", (file) => {
-    if (!ESBUILD_THREAD.test(String(file))) report("start a thread");
+    if (!ESBUILD_THREAD.test(String(file))) report("start a thread", true);
   });
 }
 

@@ -1,8 +1,8 @@
 /** Notices the reads of this thread that give a benchmark something else than the user's own run gets. */
 import { registerHooks } from "node:module";
-import { isAbsolute, join, relative, sep } from "node:path";
+import { basename, isAbsolute, join, relative, sep } from "node:path";
 import { isFile } from "../../../shared/paths.js";
-import { isIn, namesIn, statsOf } from "../../project/disk.js";
+import { isIn, namesIn, parentsOf, statsOf } from "../../project/disk.js";
 import { withEnding } from "../../project/imports.js";
 import { inspection } from "../../project/inspection.js";
 import { pointerIn } from "../../project/lfs.js";
@@ -13,6 +13,7 @@ import { writes } from "./writes.js";
 
 /** While a task is timed, no more paths than this are checked, because it may read a new file in every call. */
 const CHECKED_MAX = 1000;
+const ENV_FILE = /^\.env(?!.*(example|sample))(\.|$)/i;
 
 /** Gets the path of a file, relative to its project. */
 type Report = (file: string) => void;
@@ -51,6 +52,17 @@ export function watchMissedFiles(trees: readonly CopiedTree[], report: Report): 
       }
     },
   });
+}
+
+/** The user's env files that the copy lacks in the folders above `file`, each relative to its project. */
+export function missingEnvFiles(trees: readonly CopiedTree[], file: string): string[] {
+  const inTree = ({ original, copy }: CopiedTree): string[] =>
+    parentsOf(file)
+      .filter((folder) => isIn(copy, folder))
+      .map((folder) => relative(copy, folder))
+      .flatMap((folder) => namesIn(join(original, folder)).map((name) => join(folder, name)))
+      .filter((name) => ENV_FILE.test(basename(name)) && !statsOf(join(copy, name)));
+  return inspection.unnoted(() => trees.flatMap(inTree));
 }
 
 /** Reports each file that is read, and is only a Git LFS pointer to its data. */

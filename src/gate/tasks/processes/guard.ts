@@ -3,10 +3,11 @@
  * file is about to do, and halts the process if it must not. So the file can neither catch an error, nor clean up.
  */
 import { syncBuiltinESMExports } from "node:module";
+import { join } from "node:path";
 import type { GuardMode } from "../../project/scripts/applied.js";
 import type { SideGuard } from "../../sides/copies/origins.js";
 import { watchReach } from "../../sides/copies/reach.js";
-import { watchMissedFiles, watchPointers } from "../../sides/copies/reads.js";
+import { missingEnvFiles, watchMissedFiles, watchPointers } from "../../sides/copies/reads.js";
 import type { Reach } from "./stops.js";
 
 /** The parent kills a halted process at once. Without a parent, the process ends itself after this time. */
@@ -25,8 +26,12 @@ interface Guarded {
   readonly vite?: string | null;
 }
 
-/** @param suite gives the file for which the process works now */
-export function installGuard(suite: () => string, { guardMode, guard, vite }: Guarded): void {
+/** @param suite gives the file for which the process works now, relative to `root` */
+export function installGuard(
+  root: string,
+  suite: () => string,
+  { guardMode, guard, vite }: Guarded,
+): void {
   if (isInstalled) return;
   isInstalled = true;
   const report = (reach: Pick<Reach, "action" | "isStopped" | "readsPointer">): void => {
@@ -38,10 +43,15 @@ export function installGuard(suite: () => string, { guardMode, guard, vite }: Gu
     report({ action: `read ${file}`, isStopped: true, readsPointer: true }),
   );
   if (guardMode !== undefined) {
-    watchMissedFiles(trees, (file) => lacks.add(`your ${file}`));
+    const miss = (file: string): void => void lacks.add(`your ${file}`);
+    watchMissedFiles(trees, miss);
     const mayLack = typeof guardMode === "string" ? [] : guardMode.mayLack;
     let hasWarned = guardMode !== "warn";
-    watchReach((action) => {
+    let hasStarted = false;
+    watchReach((action, isStart) => {
+      // A thread or a program would look for an env file unseen, as a script for migrations does.
+      if (isStart && !hasStarted) missingEnvFiles(trees, join(root, suite())).forEach(miss);
+      hasStarted ||= isStart === true;
       const lacksMore = lacks.values().some((each) => !mayLack.includes(each));
       const isStopped = guardMode === "stop" || lacksMore;
       if (isStopped || !hasWarned) report({ action, isStopped });

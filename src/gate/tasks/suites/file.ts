@@ -198,7 +198,7 @@ async function runFile(
   if (!existsSync(join(source.root, source.suite))) return false;
   // Sets the working directory, and starts to watch the file's writes.
   enterSide(join(source.root, loader.folder ?? ""), loader.guard);
-  installGuard(() => source.suite, loader);
+  installGuard(source.root, () => source.suite, loader);
   if (isWasmInputs(source.suite)) return visitWasmInputs(source, loader, listener);
   // `script` watches for the file's end or failure. It also counts "touches", which are signs of activity: the file has
   // declared something, or reached a batch.

@@ -112,7 +112,7 @@ process.on("message", (request: Listen | BenchSearch) => {
     namedProjects = request.projects;
     // Vite and its plugins list folders that no benchmark needs.
     enterSide(process.cwd(), request.guard && { ...request.guard, leftOut: [] });
-    installGuard(() => latestSuite, request);
+    installGuard(process.cwd(), () => latestSuite, request);
     listener.once("error", fail).listen(request.listen, () => process.send!({}));
   } else searchBenches(request).then((found) => process.send!(found), fail);
 });
