@@ -236,6 +236,17 @@ it("takes a compiler that names the source of a benchmark for a build step", () 
   expect([suite, wholeBuild, doubts]).toEqual([["bench.js"], "tsc bench.ts", []]);
 });
 
+it.each(["./run.sh", "dotenv -e .env.bench -- runner"])(
+  "doubts a benchmark that %s starts",
+  (program) => {
+    const { doubts } = planFor({
+      "a.bench.js": TASK,
+      ...scripts({ "bench:a": `${program} a.bench.js` }),
+    });
+    expect(doubts).toEqual([expect.stringContaining("could not be followed")]);
+  },
+);
+
 const BUILD = { build: "tsc" };
 const ONE = { "a.bench.js": TASK };
 const WORKSPACE = {
