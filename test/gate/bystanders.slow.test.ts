@@ -68,18 +68,28 @@ it("skips an unchanged rival, and checks only the edited row", async () => {
   });
 });
 
+const exported = (name: string): string => `new WebAssembly.Instance(
+  new WebAssembly.Module(process.getBuiltinModule("fs").readFileSync(new URL("a.wasm", import.meta.url))),
+  { e: { a() {}, b() {} } }).exports.${name}`;
+
 it.each([
   ["function", { result: 2 }, ["f"]],
   ["function and data", { result: 2, data: 2 }, ["f", "g"]],
 ])("checks the rows that an edit of a WebAssembly module's %s concerns", async (_, edit, usage) => {
-  const exported = (name: string): string => `new WebAssembly.Instance(
-    new WebAssembly.Module(process.getBuiltinModule("fs").readFileSync(new URL("a.wasm", import.meta.url))),
-    { e: { a() {}, b() {} } }).exports.${name}`;
   const tasks = { f: exported("f"), g: exported("g") };
   expect(await gate({ "a.wasm": moduleOf(edit) }, [], undefined, tasks)).toMatchObject({
     usage,
     checked: usage,
   });
+});
+
+it("times a rival whose input an edited WebAssembly function makes at load", async () => {
+  const tasks = {
+    ours: `(globalThis.input = "a".repeat(${exported("f")}()), ${exported("f")})`,
+    theirs: "() => up(globalThis.input)",
+  };
+  const { skipped } = await gate({ "a.wasm": moduleOf({ result: 9 }) }, [], undefined, tasks);
+  expect(skipped).toEqual([]);
 });
 
 it("times a rival whose input an edited function makes, although a row runs that function too", async () => {

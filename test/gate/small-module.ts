@@ -15,6 +15,8 @@ export interface Parts {
   readonly pages?: number;
   /** Adds a third function. */
   readonly hasHelper?: boolean;
+  /** Adds a copy of `g` that returns the global 1. */
+  readonly hasCopy?: boolean;
   readonly custom?: readonly [name: string, content: string];
 }
 
@@ -25,6 +27,7 @@ export function moduleOf(parts: Parts): Uint8Array {
     [0x41, result],
     [0x10, callee, 0x23, used],
     ...(parts.hasHelper ? [[0x41, 63]] : []),
+    ...(parts.hasCopy ? [[0x10, 0, 0x23, 1]] : []),
   ];
   const imported = (name: string): number[] => [...text("e"), ...text(name), 0, 0];
   return Uint8Array.from([

@@ -127,7 +127,7 @@ function functionsThatTimingMisses(phases: PhaseCounts, calls: number): Outside 
 
 /**
  * The counts of all threads since they were last taken.
- * @param wanted "own" limits this thread's counts to named functions outside packages
+ * @param wanted "own" limits this thread's JavaScript to named functions outside packages
  */
 async function takeCounts(wanted?: "own"): Promise<Counts> {
   const workerCounts = await counters!.workers.take();

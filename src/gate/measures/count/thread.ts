@@ -21,7 +21,7 @@ interface ScriptFunctions {
   readonly parsed: Map<string, ParsedFunction>;
 }
 
-/** Which functions to count. "own" means only named JavaScript functions outside node_modules. */
+/** Which JavaScript functions to count. "own" means only named ones outside node_modules. */
 type Wanted = "all" | "own";
 
 export class ThreadCounter {
@@ -73,11 +73,7 @@ export class ThreadCounter {
       const script = this.scripts.get(scriptId);
       return script === null ? [] : this.#countsIn(script, functions, wanted);
     });
-    const wasm = this.#wasm.take();
-    return {
-      functions: wanted === "all" ? [...javaScript, ...wasm] : javaScript,
-      ...this.files.take(),
-    };
+    return { functions: [...javaScript, ...this.#wasm.take()], ...this.files.take() };
   }
 
   /** Converts V8's coverage of one script into a count for each wanted function that has run. */

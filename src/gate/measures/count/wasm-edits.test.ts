@@ -5,7 +5,7 @@ import { projectWith } from "../../../../test/gate/project.js";
 import { moduleOf, type Parts } from "../../../../test/gate/small-module.js";
 import { editsOnlyWasmFunctions } from "./wasm-edits.js";
 
-it.each<[Parts, boolean]>([
+it.each<[Parts, boolean, Parts?]>([
   [{}, true],
   [{ hasHelper: true }, true],
   [{ custom: ["sourceMappingURL", "a.map"] }, true],
@@ -15,9 +15,11 @@ it.each<[Parts, boolean]>([
   [{ pages: 2 }, false],
   [{ callee: 1 }, false],
   [{ used: 1 }, false],
-])("an edited function with %j is an edit of functions only: %s", (more, expected) => {
+  [{ hasCopy: true }, true, { hasCopy: true }],
+  [{ hasCopy: true, used: 1 }, false, { hasCopy: true }],
+])("an edited function with %j is an edit of functions only: %s", (more, expected, base = {}) => {
   const tops = { base: projectWith([], {}), head: projectWith([], {}) };
-  writeFileSync(join(tops.base, "a.wasm"), moduleOf({}));
+  writeFileSync(join(tops.base, "a.wasm"), moduleOf(base));
   writeFileSync(join(tops.head, "a.wasm"), moduleOf({ result: 2, ...more }));
   expect(editsOnlyWasmFunctions(tops, "a.wasm")).toBe(expected);
 });

@@ -28,10 +28,10 @@ export function editsOnlyWasmFunctions(tops: Sides<string>, file: string): boole
     const head = new WasmModule(readFileSync(join(tops.head, file)));
     if (!restOf(base).equals(restOf(head))) return false;
     // A function's digest leaves out which import it calls, and which global it uses.
-    const known = Map.groupBy(usesOf(base), ({ code }) => code);
-    return usesOf(head).every(
-      ({ code, indexes }) => known.get(code)?.some((one) => one.indexes === indexes) ?? true,
-    );
+    const known = usesOf(base);
+    return usesOf(head)
+      .entries()
+      .every(([code, uses]) => !known.has(code) || areSameUses(known.get(code)!, uses));
   } catch {
     // A side lacks the file, or it cannot be decoded.
     return false;
@@ -45,9 +45,15 @@ function restOf({ sections, bytes }: WasmModule): Buffer {
   return Buffer.concat(rest.map(({ start, end }) => bytes.subarray(start, end)));
 }
 
-function usesOf({ functions, imported }: WasmModule): { code: number; indexes: string }[] {
-  return functions.map(({ body }) => ({
-    code: runsOf(body).code,
-    indexes: outerIndexesOf(body, imported[KINDS.function]!).join(),
-  }));
+/** By digest, the imports and globals that each function with that digest uses. */
+function usesOf({ functions, imported }: WasmModule): Map<number, string[]> {
+  const groups = Map.groupBy(functions, ({ body }) => runsOf(body).code);
+  const indexesOf = ({ body }: { body: Uint8Array }): string =>
+    outerIndexesOf(body, imported[KINDS.function]!).join();
+  return new Map(groups.entries().map(([code, group]) => [code, group.map(indexesOf)]));
+}
+
+/** If functions with one digest differ in what they use, each must have kept its own. */
+function areSameUses(base: readonly string[], head: readonly string[]): boolean {
+  return new Set([...base, ...head]).size === 1 || base.join(" ") === head.join(" ");
 }
