@@ -119,6 +119,15 @@ describe("CometBFT", () => {
     expectBetween(mean("blockIntervalMsMax"), 5300, 6000);
   });
 
+  it("shows a halt during its last block", async () => {
+    const { mean } = await answerOf({
+      ...chain(4),
+      parameters: { validators: 4, heights: 5 },
+      partition: ["0..1@5s..25s"],
+    });
+    expect(mean("blockIntervalMsMax")).toBeGreaterThan(19_000);
+  });
+
   it("loses the turn of the proposer that a fault targets", async () => {
     const { mean } = await answerOf({
       ...chain(20),
@@ -178,5 +187,30 @@ describe.each(["kubernetes", "consul-catalog"])("a proxy of %s", (preset) => {
   it("waits for its rate limit while it is busy", async () => {
     // A plain loop over a bucket of two tokens, one per second, and a change every 500 ms gives 441 ms.
     expectBetween(await timeWith({ changes: 32 }, 12), 390, 490);
+  });
+});
+
+it("a live node publishes gossipsub's first message if its origin is down", async () => {
+  const { mean } = await answerOf({
+    preset: "gossipsub-go",
+    nodes: 40,
+    trials: 8,
+    crash: ["0..19@5s"],
+  });
+  expect(mean("residue")).toBe(0);
+});
+
+describe("a crash before the first heartbeat", () => {
+  it("is detected by Akka", async () => {
+    const { mean } = await answerOf({ preset: "akka", nodes: 10, crash: ["3@0s"] });
+    // The expected heartbeat after 1 to 2 s, then 1 + 3 + 5.2 * 0.25 s of silence, and the next check.
+    expectBetween(mean("allKnow"), 6300, 8300);
+  });
+
+  it.each(["chitchat-scuttlebutt", "phi-accrual"])("gets a note in %s", async (protocol) => {
+    const noteAt = async (crash: string[]) =>
+      outsideDomain(await scenarioOf({ protocol, nodes: 10, crash }));
+    expect(await noteAt(["3@0"])).toContain("never detected");
+    expect(await noteAt(["3@5"])).toBeUndefined();
   });
 });

@@ -16,6 +16,7 @@ import {
   SPREAD_PERIODS,
   threshold,
   windowSize,
+  CRASH_BEFORE_HEARTBEAT,
 } from "../shared/arrivals.js";
 import { fanout } from "../shared/rumor.js";
 import { believerField } from "../shared/detector.js";
@@ -277,8 +278,9 @@ export default defineProtocol({
   periodMs: () => 1000,
   timesInMs: true,
   systems,
-  outsideDomain({ nodes, parameters: given }) {
-    if (wholeDigestBytes({ nodes, parameters: given }) <= UDP_BYTES_MAX) return undefined;
+  outsideDomain({ nodes, parameters: given, crashesAtStart }) {
+    if (wholeDigestBytes({ nodes, parameters: given }) <= UDP_BYTES_MAX)
+      return crashesAtStart ? CRASH_BEFORE_HEARTBEAT : undefined;
     const capacity = Math.floor(UDP_BYTES_MAX / given.digestBytes);
     return `a digest of ${nodes + given.deadNodes} nodes, including dead ones, overflows a datagram, which holds ${capacity} entries; real nodes cannot send such a digest, but simulated nodes do`;
   },

@@ -7,7 +7,7 @@
  *   (steps/peers.ts).
  */
 import { NONE } from "../../../assembly/internal";
-import { addTallies, c, cells, count, now, seeded, settings, shard, sizes } from "./model";
+import { addTallies, c, cells, count, now, seeded, settings, shard, sizes, world } from "./model";
 import { startLoops } from "./steps/peers";
 import { beginRound, progress } from "./steps/rounds";
 
@@ -48,4 +48,7 @@ export function measure(): void {
   for (const node of shard.upNodes) if (node.height >= settings.heights) finishedNodes++;
   cells.knowingAll += finishedNodes;
   addTallies();
+  if (!shard.isFirst || count.commits == settings.heights) return;
+  const proposedAt = world.heights[settings.heights - 1].proposedAt;
+  if (proposedAt != null) cells.lastWaitTicks += now - proposedAt;
 }

@@ -15,6 +15,7 @@ import {
   SPREAD_PERIODS,
   threshold,
   windowSize,
+  CRASH_BEFORE_HEARTBEAT,
 } from "../shared/arrivals.js";
 import { CALM_NODE_ROUNDS, detectorFields, detectorLength, subjects } from "../shared/detector.js";
 import { contactTraffic, fanout } from "../shared/rumor.js";
@@ -176,10 +177,12 @@ export default defineProtocol({
     calmNodeRounds: CALM_NODE_ROUNDS / 2,
   },
   systems,
-  outsideDomain: ({ nodes, parameters }) =>
-    parameters.law === AKKA && nodes > AKKA_MONITORS + 1
+  outsideDomain: ({ nodes, parameters, crashesAtStart }) => {
+    if (parameters.law !== AKKA) return crashesAtStart ? CRASH_BEFORE_HEARTBEAT : undefined;
+    return nodes > AKKA_MONITORS + 1
       ? `in Akka, only ${AKKA_MONITORS} nodes watch each node, and the rest learn of a verdict later by gossip; in this model, each node is watched by all ${nodes - 1} others`
-      : undefined,
+      : undefined;
+  },
   model,
   fields: detectorFields,
   traffic,

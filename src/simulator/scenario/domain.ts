@@ -65,6 +65,7 @@ function faultsOf(scenario: Scenario) {
     lowestCrashed: Math.min(
       ...crashes.map(({ nodes }) => (isFixed(nodes) ? rangesOf(nodes)[0]!.first : 0)),
     ),
+    crashesAtStart: crashSpans.some(({ startMs }) => startMs < roundMs),
     hasChurn: churn !== undefined,
     losesDisk: crashes.some(({ diskLost }) => diskLost === true),
   };
