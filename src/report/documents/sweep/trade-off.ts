@@ -107,7 +107,8 @@ export function tradeOffAnswer(designs: Designs): Answer<Combination> {
       ? timeVerdict(best, worst, measure, group)
       : fact.verdict;
     if (verdict !== "better" || !hasPrice) return { ...fact, verdict };
-    return { ...fact, verdict: "changed", ...(!mayOverload(best, worst) && { isGain: true }) };
+    const isGain = areApart(best, worst, outcome) && !mayOverload(best, worst);
+    return { ...fact, verdict: "changed", ...(isGain && { isGain }) };
   };
   const traffic = tradeOff.outcomes.find((name) => isCost(definitionOf(best.record, name)));
   const all = [...new Set([outcome, ...times, ...tradeOff.memory, ...tradeOff.outcomes, ...loads])];
