@@ -17,7 +17,7 @@ import { sample } from "../sample.js";
 const LOCAL = ["notificationDelay", "firstInvMs", "unownedMax", "unownedAddressTime"];
 /** Raft's voters are all on one side, and Dynamo's sloppy quorum finds substitutes on each. */
 const FINISHED_ON_ONE_SIDE: Readonly<Record<string, readonly string[]>> = {
-  "raft-gossip": ["decisionMs", "decisionMsP99"],
+  "raft-gossip": ["decisionMs", "decisionMsP99", "decisionMsMax"],
   "dynamo-kv": ["read", "write"],
 };
 /** Two survivors cannot do the work of these models. In the others they can still reach each other. */

@@ -214,3 +214,12 @@ describe("a crash before the first heartbeat", () => {
     expect(await noteAt(["3@5"])).toBeUndefined();
   });
 });
+
+// In the first minute a lookup asks about one dead node, and waits for its timeout. Later the tables have dropped them.
+it("the lookups that hearsay adds after a crash do not dilute a DHT's stall", async () => {
+  const settings = { protocol: "kad-dht", nodes: 30, trials: 3, parameters: { alpha: 1 } };
+  for (const at of ["0s", "10s", "5min"]) {
+    const { mean } = await answerOf({ ...settings, crash: [`50%@${at}`] });
+    expectBetween(mean("lookupMs"), 1500, 10_000);
+  }
+});

@@ -26,14 +26,17 @@ export function evenWork(count: string, interval: string, start?: string): Timin
 /**
  * Like evenWork, but adds `settles`, the rounds that a fault needs to show its effect. With it, the simulator raises
  * the default number of items until the work outlasts the last fault.
- * @param afterFault the rounds by which it must do so
+ * @param given the rounds by which it must do so. By default these are no more than the usual work lasts, because
+ * later items find the system recovered, and would dilute the means.
  */
 export function growingWork(
   count: string,
   interval: string,
   start?: string,
-  afterFault: (run: TimedRun) => number = () => AFTER_ROUNDS,
+  given?: (run: TimedRun) => number,
 ): Timing {
   const work = evenWork(count, interval, start).work!;
+  const span = evenWork(count, interval).work!.lasts;
+  const afterFault = given ?? ((run: TimedRun) => Math.min(AFTER_ROUNDS, span(run)));
   return { work: { ...work, afterFault }, settles: () => AFTER_ROUNDS };
 }

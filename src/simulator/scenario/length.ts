@@ -108,7 +108,7 @@ export function withEnoughWork(planned: Planned, chosen: object): Planned["param
   const oneMore = { ...run.parameters, [countName]: itemCount + 1 };
   const roundsPerItem = lastWorkRoundOf({ ...run, parameters: oneMore }) - lastWorkRoundOf(run);
   // The work must go on until the model's timers have reacted to the last event.
-  const workEnd = Math.max(neededWorkRound, events.last + settlingRoundsOf(run));
+  const workEnd = afterFault ? neededWorkRound : events.last + settlingRoundsOf(run);
   const roundsWithoutWork = workEnd - lastWorkRoundOf(run);
   const extraItems = Math.ceil(roundsWithoutWork / roundsPerItem);
   const countMax = protocol.parameters[countName]!.max;
