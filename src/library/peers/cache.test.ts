@@ -36,19 +36,19 @@ const TICKS = [
 
 describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
   it.each(Object.entries(DISTRIBUTIONS))("any order gives the round's peers: %s", (_, options) => {
-    const [sampler, reference] = [1, 2].map(
-      () => new PeerSampler({ ...options, nodes: NODES, seed: 9, backend }),
-    );
+    const settings = { ...options, nodes: NODES, seed: 9, backend };
+    const sampler = new PeerSampler(settings);
+    const reference = new PeerSampler(settings);
     for (const [k, replace] of grid([1, 5], [false, true])) {
       TICKS.forEach(([stride, calls], tick) => {
         const nodes = span(1, calls).map((call) => (call * stride) % NODES);
-        const round = [...reference!.round(tick, { k, replace })];
+        const round = [...reference.round(tick, { k, replace })];
         const expected = nodes.map((node) => round.slice(node * k, (node + 1) * k));
-        expect(nodes.map((node) => [...sampler!.peers(node, tick, k, { replace })].join())).toEqual(
+        expect(nodes.map((node) => [...sampler.peers(node, tick, k, { replace })].join())).toEqual(
           expected.map((peers) => peers.filter((peer) => peer !== PeerSampler.NONE).join()),
         );
         if (replace) return;
-        expect(nodes.map((node) => sampler!.peer(node, tick))).toEqual(
+        expect(nodes.map((node) => sampler.peer(node, tick))).toEqual(
           expected.map(([peer]) => peer),
         );
       });

@@ -189,10 +189,10 @@ it.each<[object, object, RegExp | undefined]>([
   [{ bench: "hearsay gate" }, {}, undefined],
   [{ test: "vitest" }, {}, undefined],
 ])("with the user's scripts %j and the commits' %j, the difference is %s", (own, old, cause) => {
-  const [user, ...commits] = [own, old, old].map(
-    (all) => planFor({ "bench/a.bench.js": TASK, "bench/b.bench.js": TASK, ...scripts(all) }).root,
-  );
-  const [difference] = differenceOf(["bench/a.bench.js"], user!, commits, {}).values();
+  const rootWith = (all: object): string =>
+    planFor({ "bench/a.bench.js": TASK, "bench/b.bench.js": TASK, ...scripts(all) }).root;
+  const commits = [rootWith(old), rootWith(old)];
+  const [difference] = differenceOf(["bench/a.bench.js"], rootWith(own), commits, {}).values();
   expect(difference?.cause).toEqual(cause && expect.stringMatching(cause));
 });
 
