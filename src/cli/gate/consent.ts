@@ -106,7 +106,7 @@ function without(leftOut: readonly LeftOut[], { suite, roots }: GuardedFiles): r
 /** How the run differs from the project's own, or "". */
 function differenceText({ lacks }: Reach, difference: Difference | undefined): string {
   const lacking = lacks.length > 0 && `this run lacks ${firstFew(lacks)}`;
-  return [...new Set([lacking, difference?.cause])].filter(Boolean).join(", and ");
+  return [lacking, difference?.cause].filter(Boolean).join(", and ");
 }
 
 function leftOutFor(stop: Reach, difference: Difference | undefined, naming: string): LeftOut {
