@@ -1,6 +1,6 @@
 /**
- * What a filter of `hearsay bench`, or --only, selects: built-in benchmarks, and the module that they need. The benchmarks' own
- * bundle has this file, so it imports no code.
+ * What a filter of `hearsay bench`, or --only, selects: built-in benchmarks, and the module that they need. The
+ * benchmarks' own bundle has this file, so it imports no code.
  */
 import type { BuiltModule } from "../../shared/built-sources.js";
 import type { KernelSuite } from "../frame/kernel-suite.js";

@@ -196,7 +196,7 @@ export function isCounted(rows: readonly Measured[]): boolean {
 function countTable(rows: readonly Measured[]): Table {
   const isTimed = rows.some(({ row }) => row.rounds.length > 0);
   const caption = `Counted steps per call, largest increase first${isTimed ? ", with the change in time from a short timed run" : ""}`;
-  const table = tableOf(caption, rows, [
+  return tableOf(caption, rows, [
     ["Benchmark", ({ name }) => name, "text", "Benchmark"],
     ["Base steps", ({ row }) => formatValue(row.work?.base, "count")],
     ["Head steps", ({ row }) => formatValue(row.work?.head, "count"), "figure", "Steps"],
@@ -204,7 +204,6 @@ function countTable(rows: readonly Measured[]): Table {
     isTimed && ["Time", ({ row }) => changeText(clockChange(row)), "figure", "Time"],
     ["Verdict", verdictText, "verdict", "Verdict"],
   ]);
-  return table;
 }
 
 /** Formats a p-value to four decimals. */

@@ -1,6 +1,7 @@
 /** The findings for a change that has not reached the benchmarks. */
 import { voidingFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
+import { isRegressedOrImproved } from "../../../records/timing/states.js";
 import { shellWord } from "../../../shared/shell.js";
 import { firstInWords } from "../../../shared/words.js";
 
@@ -19,8 +20,7 @@ export function unmeasuredWords(records: readonly TimingRecord[]): string | null
   const { files, count, build, mayBeLoaded } = lists.find((list) => list.mayBeLoaded) ?? lists[0]!;
   if (mayBeLoaded) {
     // Changed data has reached a benchmark whose speed has changed.
-    if (rows.some(({ verdict: { state } }) => state === "regressed" || state === "improved"))
-      return null;
+    if (rows.some(({ verdict }) => isRegressedOrImproved(verdict.state))) return null;
     return `the change was not measured: no selected benchmark calls changed code in ${firstInWords(files, count)}`;
   }
   const advice = build === null ? "" : `. If that needs a build, add --build ${shellWord(build)}`;
