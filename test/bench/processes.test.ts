@@ -91,5 +91,5 @@ it("says that a figure rests on one process, and never calls it clear", () => {
 it("counts as clear exactly the ratios that it does not mark with ?", () => {
   const report = reportOf(rowWith(5, 5.1, 5.2), rowWith(4, 5, 6), rowWith(0.9, 1, 1.1));
   expect(report).toMatch(/clear result 2 of 3/);
-  expect(report.match(/~?[\d.]+×\??(?= a\/| A ratio)/g)).toEqual(["5.1×", "~4.93×", "0.997×?"]);
+  expect(report.match(/~?[\d.]+×\??(?= a\/| These are)/g)).toEqual(["5.1×", "~4.93×", "0.997×?"]);
 });

@@ -121,7 +121,7 @@ describe("a claim needs evidence", () => {
       () => pageOf(benchContent([sureBench])),
     ],
     [
-      /All results were compared/,
+      /All results matched/,
       () => pageOf(benchContent([lone])),
       () => pageOf(benchContent([bench])),
     ],

@@ -22,7 +22,7 @@ test("a trend blames the commit that changed the code, and not those that enlarg
     "--no-report",
   );
   expect(stdout.replace(/\s+/g, " ")).toMatch(
-    new RegExp(`3 times as much work as at \\w+, since ${slower!.slice(0, 7)}`),
+    new RegExp(`3 times as much work as at \\w+, starting at ${slower!.slice(0, 7)}`),
   );
   expect(JSON.parse((await repository.hearsay("history", "trend", "--json")).stdout)).toMatchObject(
     {

@@ -183,8 +183,8 @@ it("names the commits and colours the verdict, and offers quads only when there 
 });
 
 it.each([
-  [4, 9, /^a takes 9 times as much time as at c0, since c1.*does not explain/],
-  [1000, 48, /^a takes 48 times as much time as at c0, since c1.*does not explain/],
+  [4, 9, /^a takes 9 times as much time as at c0, starting at c1.*does not explain/],
+  [1000, 48, /^a takes 48 times as much time as at c0, starting at c1.*does not explain/],
   [1400, 1.4, /^a does 40.% more work/],
 ])(
   "a history of 1000 and %d steps, in %d times the time, follows the clock",

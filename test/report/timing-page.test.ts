@@ -92,7 +92,7 @@ describe("the markup", () => {
     );
     expect(html).toMatch(/Benchmark family-3\/bench-3\/ts is faster: −[56]/);
     expect(html).toContain("200 benchmarks: 1 regressed, 1 improved, 198 equivalent.");
-    expect(readFileSync(files.partial, "utf8")).toContain("Interrupted: the results are valid");
+    expect(readFileSync(files.partial, "utf8")).toContain("Interrupted: some rounds are missing");
     expect(readFileSync(files.small, "utf8")).not.toContain("interrupted");
   });
 });

@@ -32,9 +32,12 @@ export function acceptAdvice(
   const entries = [...byName([...slower, ...changed])].map(
     ([name, named]) => `${indent}- ${entryText(name, named)}`,
   );
-  const caveat = rows.some(({ skipped }) => skipped === "failure")
-    ? " (skipped benchmarks may then need entries too)"
-    : "";
+  const remarks = [
+    slower.length > 0 && "limit in %",
+    rows.some(({ skipped }) => skipped === "failure") &&
+      "skipped benchmarks may then need entries too",
+  ].filter(Boolean);
+  const caveat = remarks.length === 0 ? "" : ` (${remarks.join("; ")})`;
   return {
     lead: `If this is intended, add to ${file.path}, with your reason${caveat}:`,
     lines: /^accept:/m.test(file.text) ? entries : ["accept:", ...entries],

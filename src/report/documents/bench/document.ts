@@ -272,7 +272,9 @@ function ratioBlocks(rows: readonly BenchRow[], hasTimes: boolean): Block[] {
       .map(({ name, note }) => `${name}: ${note}`),
   );
   const lines = [
-    ...(tables.length > 0 ? ["A ratio above 1× means that WASM is faster."] : []),
+    ...(tables.length > 0
+      ? ["These are ratios of times: above 1× WASM is faster, below 1× it is slower."]
+      : []),
     ...markLegend(overviewRatios(rows, !isSingle)),
     ...new Set(missing),
   ];
@@ -326,9 +328,9 @@ function allSpeedupsHeadline(rows: readonly BenchRow[]): Headline {
 /** States which results were compared. A single variant has nothing to be compared with. */
 function comparedWords(rows: readonly BenchRow[]): string {
   const compared = rows.filter(isCompared);
-  if (compared.length === rows.length) return "All results were compared before timing.";
+  if (compared.length === rows.length) return "All results matched before timing.";
   if (compared.length === 0) return "Only one variant ran, so no results were compared.";
-  return `For ${compared.length} of ${plural(rows.length, "benchmark")}, the variants' results were compared before timing.`;
+  return `For ${compared.length} of ${plural(rows.length, "benchmark")}, the variants' results were compared before timing, and matched.`;
 }
 
 /**

@@ -79,7 +79,7 @@ export function kernelRatioChart(
   const speedups = tsRatios(rows);
   const winCount = speedups.filter((each) => isSure(each) && each.ratio > 1).length;
   // DECIDED_BY is the sentence that states the rule of `isSure`: the 95 % interval must exclude 1.
-  const summary = `WASM is faster than TypeScript in ${winCount} of ${speedups.length} benchmarks. ${DECIDED_BY}`;
+  const summary = `WASM is clearly faster than TypeScript in ${winCount} of ${speedups.length} benchmarks. ${DECIDED_BY}`;
   const benchmarkIds = atHeadlineSize.map((row) => row.id);
   const model = ratioDots(
     { id, title: "Time relative to WASM", summary, rows: benchmarkIds, series },

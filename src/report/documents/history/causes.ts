@@ -34,19 +34,19 @@ function lastingSteps(steps: readonly Step[], change: number): Step[] {
   return lasting.sort((a, b) => Math.abs(b.size) - Math.abs(a.size));
 }
 
-/** "since 5ca42ed", "+9 % at 5ca42ed and +4 % by slow creep", or "in 11 steps, the largest +1.5 % at 8a91779". */
+/** "starting at 5ca42ed", "+9 % at 5ca42ed and +4 % by slow creep", or "in 11 steps, the largest +1.5 % at 8a91779". */
 export function causesText(steps: readonly Step[], change: number): string {
   const lasting = lastingSteps(steps, change);
   const whereOf = ({ cause }: Step, preposition: string): string =>
     typeof cause === "string" ? cause : `${preposition} ${causeText(cause)}`;
   if (lasting.length === 0) return "by slow creep";
-  if (lasting.length === 1) return whereOf(lasting[0]!, "since");
+  if (lasting.length === 1) return whereOf(lasting[0]!, "starting at");
   const texts = lasting.map((step) => `${step.text} ${whereOf(step, "at")}`);
   if (texts.length > NAMED_MAX) return `in ${texts.length} steps, the largest ${texts[0]!}`;
   return listInWords(texts);
 }
 
-/** Ends a headline: "… more time" becomes "… more time than at 66aa358, since 5ca42ed." */
+/** Ends a headline: "… more time" becomes "… more time than at 66aa358, starting at 5ca42ed." */
 export function sinceFirst(claim: string, firstCommit: string, causes: string): string {
   // "3 times as much time as", but "12 % more time than".
   const than = / as much \w+$/.test(claim) ? "as" : "than";

@@ -235,7 +235,7 @@ describe("the present state", () => {
       "steps/call",
       "work",
       [2000, 6000, 6200, 2200],
-      /10.% more work than at c0, since a commit in c1\.\.c2\.$/,
+      /10.% more work than at c0, starting at a commit in c1\.\.c2\.$/,
     ],
     [
       "bytes",
@@ -244,7 +244,7 @@ describe("the present state", () => {
       /50.% higher than at c0: \+25.% at a commit in c1..c2 and \+20.% at a commit in c0..c1/,
     ],
     ["bytes", "raw", [100, 300, 100], /back at its first value/],
-    ["messages", "lost", [0, 5], /is 5 higher than at c0, since a commit in c0..c1/],
+    ["messages", "lost", [0, 5], /is 5 higher than at c0, starting at a commit in c0..c1/],
   ])("of %s %s %j", (unit, metric, values, answer) => {
     const { entries } = historyOf(measured(1, values.length, "c0"), () => 0);
     const figures = entries.map(({ key }, at) => {

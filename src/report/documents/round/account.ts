@@ -111,7 +111,7 @@ export function speedupSentence({ speedup, nodes }: TimedRound): string {
 }
 
 export const ONE_PROCESS_NOTE =
-  "Intervals of gossip rounds rest on one process; a new run can fall outside them.";
+  "The round's 95 % intervals come from one process; a new run can fall outside.";
 
 /** "1,000,000 nodes on 2 worker threads". */
 export function sizeText({ nodes, workers }: TimedRound): string {

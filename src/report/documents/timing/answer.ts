@@ -453,7 +453,7 @@ function countWords(all: readonly Measured[]): string {
   return length === 0 ? total : `${total}: ${countsOf(all).join(", ")}`;
 }
 
-const INTERRUPTED = "Interrupted: the results are valid, but some rounds are missing.";
+const INTERRUPTED = "Interrupted: some rounds are missing.";
 
 /** The count of verdicts, and whether anything is missing. */
 export function statusOf(all: readonly Measured[], isPartial: boolean): string[] {

@@ -86,12 +86,12 @@ export function scopesChart(scopes: readonly ScopeRow[]): ChartWithTable | undef
     values: kernels.map((kernel) =>
       dotOf(scopes.find((row) => row.kernel === kernel && row.scope === scope)?.tsOverWasm),
     ),
-  }));
+  })).filter(({ values }) => values.some((dot) => dot !== null));
   const endToEnd = headlineScopes(scopes);
   const faster = endToEnd.filter(
     ({ tsOverWasm: { ci95 } }) => ci95[0] !== null && ci95[0] > 1,
   ).length;
-  const summary = `End to end, WASM is faster in ${faster} of ${endToEnd.length} kernels. ${DECIDED_BY}`;
+  const summary = `End to end, WASM is clearly faster in ${faster} of ${endToEnd.length} kernels. ${DECIDED_BY}`;
   const texts = { id: "scopes-ratios", title: "WASM speed-up by scope", summary };
   return withTable(ratioDots({ ...texts, rows: kernels, series }, SPEEDUP_AXIS), "Kernel");
 }

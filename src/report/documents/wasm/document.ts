@@ -84,7 +84,7 @@ function kernelsContent(records: readonly WasmRecord[], title: string | undefine
     notes: quickNotes(records),
     state: isPartial ? "partial" : "fine",
     status: [
-      `${plural(records.length, "record")}${isPartial ? ", interrupted: the results are valid, but rows are missing" : ""}.`,
+      `${plural(records.length, "record")}${isPartial ? ", interrupted: some rows are missing" : ""}.`,
       checkNote,
     ],
     chart:
@@ -112,18 +112,22 @@ function scopeCase({ kernel, scope, arms: backendTimes }: ScopeRow): JunitCase {
 const TERMINAL_SIZES = 3;
 const TERMINAL_FUNCTIONS = 8;
 
+const PAIRED_NOTE = "Ratios compare paired times, so they can differ from those of the medians.";
+
 function terminalBlocks(parts: WasmParts): Block[] {
   const { starts, variants, scopes, boundary, memory, size, against } = parts;
+  const headlineFirst = [
+    ...headlineScopes(scopes),
+    ...scopes.filter(({ scope }) => scope !== "end-to-end"),
+  ];
   const measured = [
-    scopesTable([
-      ...headlineScopes(scopes),
-      ...scopes.filter(({ scope }) => scope !== "end-to-end"),
-    ]),
-    boundaryTable(boundary),
-    phasesTable(starts),
-    tiersTable(starts, variants),
-    memoryTable(memory),
-  ].flatMap(table);
+    ...table(scopesTable(headlineFirst)),
+    ...(scopes.length > 0 ? [text(PAIRED_NOTE)] : []),
+    ...table(boundaryTable(boundary)),
+    ...table(phasesTable(starts)),
+    ...table(tiersTable(starts, variants)),
+    ...table(memoryTable(memory)),
+  ];
   if (size === null) return measured;
   const sizes = sizeTable(size, against);
   // Without a module to compare with, list the largest functions. With one, list those whose size changed.
