@@ -45,6 +45,13 @@ it.each(["export function g(): i32 {", "int g(void) {", 'pub extern "C" fn g() -
   (line) => expect(placesWith("", "src/a.ts", `\nif g() {\n\n${line}`)[1]!.line).toBe(4),
 );
 
+it.each(["// The function g is hot.\n\n", "/*\nint g(void) {\n*/", 'log("/* in function g");\n\n'])(
+  "finds no declaration in %j",
+  (before) => {
+    expect(placesWith("", "src/a.ts", `${before}\nint g(void) { /* hot */`)[1]!.line).toBe(4);
+  },
+);
+
 it.each([
   ["A#run", 2],
   ["B<src/a/A>#run", 7],

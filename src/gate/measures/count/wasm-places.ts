@@ -84,9 +84,9 @@ function mappedLines({ map, root, pathBase }: LoadedMap, findSource: FindSource)
  */
 function placeAmong(all: readonly Lines[], name: string): Omit<SourceLocation, "name"> | undefined {
   const mostFirst = all.toSorted(([, a], [, b]) => b.size - a.size);
-  for (const [{ file, text }] of /^[\w$]+$/.test(name) ? mostFirst : []) {
-    const line = declaringLine(text, name);
-    if (line !== null) return { file, line };
+  for (const [source] of /^[\w$]+$/.test(name) ? mostFirst : []) {
+    const line = declaringLine(source, name);
+    if (line !== null) return { file: source.file, line };
   }
   const [source, lines] = mostFirst[0] ?? [];
   return (
@@ -143,22 +143,34 @@ export function findDeclaration(name: string, findSource: FindSource): SourceLoc
   const source = path === undefined ? undefined : findSource(`${path}.ts`);
   if (source === undefined) return null;
   const owner = /^(\w+)[#.]/.exec(qualifiedName!)?.[1];
-  const line = declaringLine(source.text, bareName!, owner);
+  const line = declaringLine(source, bareName!, owner);
   return { name: qualifiedName!, file: source.file, line };
+}
+
+const STRING_OR_COMMENT = /(["'])(?:\\.|[^\\\n])*?\1|\/\/.*|\/\*[^]*?\*\//g;
+const codeLines = new WeakMap<Source, readonly string[]>();
+
+/** Its lines without strings and comments, in which a declaration may be mentioned. */
+function codeOf(source: Source): readonly string[] {
+  if (!codeLines.has(source)) {
+    const code = source.text.replace(STRING_OR_COMMENT, (prose) => prose.replace(/.+/g, ""));
+    codeLines.set(source, code.split("\n"));
+  }
+  return codeLines.get(source)!;
 }
 
 /**
  * The first line with `function NAME` or `fn NAME`, or that opens a method or a C function: `NAME(...) {`.
  * @param owner its class or namespace, since others in the file may have a member of that name
  */
-function declaringLine(text: string, name: string, owner?: string): number | null {
+function declaringLine(source: Source, name: string, owner?: string): number | null {
   const escaped = name.replaceAll("$", "\\$");
   // A call of a method has a dot before its name, so only a function needs the brace to tell it from a call.
   const brace = owner === undefined ? ".*\\{\\s*$" : "";
   const pattern = new RegExp(
     `\\b(function|fn)\\s+${escaped}(?![\\w$])|^(?!\\s*(if|while|match|return)\\b)[\\w\\s]*\\b${escaped}[(<]${brace}`,
   );
-  const lines = text.split("\n");
+  const lines = codeOf(source);
   const opens = new RegExp(`^[\\w\\s@]*\\b(class|namespace)\\s+${owner}\\b`);
   const start = owner === undefined ? -1 : lines.findIndex((line) => opens.test(line));
   const found = lines.findIndex(
