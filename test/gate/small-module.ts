@@ -7,7 +7,7 @@ const text = (word: string): number[] => vector([...Buffer.from(word)]);
 export interface Parts {
   /** What `f` returns. */
   readonly result?: number;
-  /** The index of the import that `g` calls, and of the global that it returns: 0 or 1. */
+  /** The index of the function that `g` calls, and of the global that it returns. */
   readonly callee?: number;
   readonly used?: number;
   readonly global?: number;

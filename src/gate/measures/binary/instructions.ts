@@ -231,18 +231,16 @@ export function callsOf(
   return { callees, rest: Buffer.concat([...pieces, body.subarray(pieceStart)]) };
 }
 
-/** The indexes of the globals that a function uses, and of the imports that it calls, in the order of its code. */
-export function outerIndexesOf(body: Uint8Array, importedFunctions: number): number[] {
-  const indexes: number[] = [];
+/** The indexes of the globals that a function uses, and the names of what it calls, in the order of its code. */
+export function usedBy(body: Uint8Array, nameOf: (callee: number) => string): string[] {
+  const used: string[] = [];
   for (const cursor = afterLocals(body); cursor.at < body.length;) {
     const operand = new Cursor(body, cursor.at + 1);
     const opcode = skipInstruction(cursor);
-    if (opcode === OP.globalGet || opcode === OP.globalSet) indexes.push(operand.number());
-    // The other functions follow the imports, and their indexes shift when the module gains one.
-    if (opcode === OP.call || opcode === OP.returnCall)
-      indexes.push(Math.min(operand.number(), importedFunctions));
+    if (opcode === OP.globalGet || opcode === OP.globalSet) used.push(`${operand.number()}`);
+    if (opcode === OP.call || opcode === OP.returnCall) used.push(nameOf(operand.number()));
   }
-  return indexes;
+  return used;
 }
 
 /** A cursor at the first instruction. Each declaration of locals is a count and a type. */

@@ -15,6 +15,8 @@ it.each<[Parts, boolean, Parts?]>([
   [{ pages: 2 }, false],
   [{ callee: 1 }, false],
   [{ used: 1 }, false],
+  [{ callee: 2 }, true, { callee: 2 }],
+  [{ hasHelper: true, callee: 4 }, false, { hasHelper: true, callee: 3 }],
   [{ hasCopy: true }, true, { hasCopy: true }],
   [{ hasCopy: true, used: 1 }, false, { hasCopy: true }],
 ])("an edited function with %j is an edit of functions only: %s", (more, expected, base = {}) => {

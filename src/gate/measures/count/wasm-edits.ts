@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { KINDS, WasmModule, type SectionKind } from "../../../shared/wasm/module.js";
 import type { Sides } from "../../project/names.js";
-import { outerIndexesOf, runsOf } from "../binary/instructions.js";
+import { runsOf, usedBy } from "../binary/instructions.js";
 
 /** These sections have the functions, and choose among them. The counts show which functions run. */
 const OF_FUNCTIONS: readonly SectionKind[] = [
@@ -27,11 +27,12 @@ export function editsOnlyWasmFunctions(tops: Sides<string>, file: string): boole
     const base = new WasmModule(readFileSync(join(tops.base, file)));
     const head = new WasmModule(readFileSync(join(tops.head, file)));
     if (!restOf(base).equals(restOf(head))) return false;
-    // A function's digest leaves out which import it calls, and which global it uses.
-    const known = usesOf(base);
-    return usesOf(head)
-      .entries()
-      .every(([code, uses]) => !known.has(code) || areSameUses(known.get(code)!, uses));
+    // A function's digest leaves out which functions it calls, and which globals it uses.
+    const digests = { base: digestsOf(base), head: digestsOf(head) };
+    const unedited = new Set(digests.base).intersection(new Set(digests.head));
+    const before = usesOf(base, digests.base, unedited);
+    const after = usesOf(head, digests.head, unedited);
+    return unedited.values().every((code) => areSameUses(before.get(code)!, after.get(code)!));
   } catch {
     // A side lacks the file, or it cannot be decoded.
     return false;
@@ -45,12 +46,22 @@ function restOf({ sections, bytes }: WasmModule): Buffer {
   return Buffer.concat(rest.map(({ start, end }) => bytes.subarray(start, end)));
 }
 
-/** By digest, the imports and globals that each function with that digest uses. */
-function usesOf({ functions, imported }: WasmModule): Map<number, string[]> {
-  const groups = Map.groupBy(functions, ({ body }) => runsOf(body).code);
-  const indexesOf = ({ body }: { body: Uint8Array }): string =>
-    outerIndexesOf(body, imported[KINDS.function]!).join();
-  return new Map(groups.entries().map(([code, group]) => [code, group.map(indexesOf)]));
+const digestsOf = ({ functions }: WasmModule): number[] =>
+  functions.map(({ body }) => runsOf(body).code);
+
+/** By digest, the functions and globals that each function with that digest uses. */
+function usesOf(
+  { functions, imported }: WasmModule,
+  digests: readonly number[],
+  unedited: ReadonlySet<number>,
+): Map<number, string[]> {
+  // The module's own functions follow the imports, and their indexes shift when it gains one.
+  const nameOf = (callee: number): string => {
+    const code = digests[callee - imported[KINDS.function]!];
+    return code === undefined ? `import${callee}` : unedited.has(code) ? `${code}` : "edited";
+  };
+  const uses = functions.map(({ body }) => usedBy(body, nameOf).join());
+  return Map.groupBy(uses, (_, at) => digests[at]!);
 }
 
 /** If functions with one digest differ in what they use, each must have kept its own. */
