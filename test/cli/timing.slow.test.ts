@@ -84,7 +84,7 @@ describe("bad input", () => {
     ["explain x gone.jsonl", /there is no record "gone.jsonl"/],
     ["compare wasm ts --shard 4/3", /--shard must be I\/N, such as 1\/3, where 1 <= I <= N/],
     ["compare wasm ts --shard 0/3", /--shard must be I\/N/],
-    ["compare wasm ts --only raw-words --shard 2/9", /--shard can have at most 1 parts/],
+    ["compare wasm ts --only raw-words --shard 2/9", /--shard can have .* at most 1,/],
     ["compare wasm ts --only raw --shard 1/1 --accept none.yaml", /there is no file "none.yaml"/],
     ["merge gone.jsonl -o whole.jsonl", /there is no record "gone.jsonl"/],
     ["merge gone.jsonl", /required option '-o, --output <file>' not specified/],

@@ -28,7 +28,7 @@ export function shardOf(
   const distinct = [...new Set(names)];
   if (count > distinct.length) {
     throw new InputError(
-      `--shard can have at most ${distinct.length} parts, one for each benchmark, got ${index}/${count}`,
+      `--shard can have one part for each file or group of benchmarks, so at most ${distinct.length}, got ${index}/${count}`,
     );
   }
   const known = distinct.flatMap((name) => pastMs.get(name) ?? []);
