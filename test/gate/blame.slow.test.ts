@@ -68,6 +68,9 @@ test("a failure that only a whole round reaches names its side too", async (cont
   made.commit({ "lib.js": limited(1) });
   const { code, rows } = await made.gate("--base", "HEAD~1");
   expect([code, rows["run"]!.note]).toEqual([4, "the head fails, and the base does not: full"]);
+  made.commit({ "lib.js": limited(0) });
+  const repair = await made.gate("--base", "HEAD~1");
+  expect([repair.code, repair.rows["run"]!.note]).toEqual([0, "the base fails: full"]);
 });
 
 test("a broken base excuses no broken head", async (context) => {

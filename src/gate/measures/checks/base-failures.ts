@@ -17,37 +17,40 @@ const LONG_ROUND = {
   effort: { warmUpMs: 2000, inspects: true },
 } as const;
 
+/** Why a side fails. Null if it does not, and undefined if it lacks the benchmark. */
+type Failure = string | null | undefined;
+
 /** Runs each side of a failed row alone. So a failure that both cause together, as with a shared lock, stays an error. */
 export async function withBaseFailures(
   rows: readonly TimingRow[],
   targets: readonly Target[],
   signal: AbortSignal,
 ): Promise<readonly TimingRow[]> {
-  const runAlone = (source: VariantSource) =>
-    inOneProcess([{ ask: "count", source, extent: EXTENT }], signal)[0]!;
-  const failsLate = (source: VariantSource) =>
+  const inFewCalls = async (source: VariantSource): Promise<Failure> => {
+    const result = await inOneProcess([{ ask: "count", source, extent: EXTENT }], signal)[0]!;
+    return result.status === "failed" ? result.reason : result.status === "done" ? null : undefined;
+  };
+  const inRound = (source: VariantSource): Promise<Failure> =>
     measureRound({ base: source, head: source }, { ...LONG_ROUND, signal }).then(
-      () => false,
-      () => true,
+      () => null,
+      (error: Error) => error.message.split("\n")[0],
     );
   const reasons = new Map<string, string>();
   const sides = new Map<string, string>();
   for (const { id, base, head } of targets) {
-    if (head.isTrial || !rows.some((row) => row.id === id && row.status === "failed")) continue;
-    const inBase = await runAlone(base);
-    const inHead = await runAlone(head);
-    let words: string | undefined;
-    if (inBase.status === "failed" && inHead.status === "done") reasons.set(id, inBase.reason);
-    else if (inHead.status === "failed" && inBase.status !== "missing")
-      words = inBase.status === "failed" ? "both sides fail" : onlyIn("head", "base");
-    else if (inBase.status === "done" && inHead.status === "done") {
+    if (!rows.some((row) => row.id === id && row.status === "failed")) continue;
+    let inBase = head.isTrial ? null : await inFewCalls(base);
+    let inHead = head.isTrial ? null : await inFewCalls(head);
+    if (inBase === null && inHead === null && !signal.aborted) {
+      [inBase, inHead] = [await inRound(base), await inRound(head)];
       // Two processes of one side may fail together, so it proves nothing if both sides do.
-      const baseFails = await failsLate(base);
-      if (baseFails !== (await failsLate(head)))
-        words = baseFails ? onlyIn("base", "head") : onlyIn("head", "base");
+      if (inBase !== null && inHead !== null) continue;
     }
     // Ctrl-C makes every process fail.
-    if (words !== undefined && !signal.aborted) sides.set(id, words);
+    if (signal.aborted || inBase === undefined || inHead === undefined) continue;
+    if (inHead !== null)
+      sides.set(id, inBase === null ? "the head fails, and the base does not" : "both sides fail");
+    else if (inBase !== null) reasons.set(id, inBase);
   }
   const withSide = (row: TimingRow): TimingRow =>
     row.status === "failed" && sides.has(row.id)
@@ -58,9 +61,6 @@ export async function withBaseFailures(
     .filter(({ id, kind }) => kind !== "usage" || !reasons.has(id))
     .map((row) => (reasons.has(row.id) ? failedInBase(row, reasons.get(row.id)!) : withSide(row)));
 }
-
-const onlyIn = (side: string, other: string): string =>
-  `the ${side} fails, and the ${other} does not`;
 
 /** The row without values or a verdict. */
 export function failedInBase(row: TimingRow, reason: string): TimingRow {
