@@ -3,14 +3,14 @@ import { isSameWork } from "../../../records/timing/work.js";
 import { workOf } from "./compare.js";
 import type { FunctionCount, RowCounts } from "./messages.js";
 
-type Brief = readonly [name: string, line: number, code: string, steps: number];
+type Brief = readonly [name: string, line: number | null, code: string, steps: number];
 
 function side(functions: readonly Brief[], changes: Partial<RowCounts> = {}): RowCounts {
-  const counts = functions.map(([name, line, code, steps]): FunctionCount => ({
+  const counts = functions.map(([name, line, code, steps], index): FunctionCount => ({
     name,
     file: "a.js",
     line,
-    offset: line,
+    offset: line ?? index,
     code,
     steps,
     skipped: 0,
@@ -39,6 +39,15 @@ it("follows functions that moved or were renamed, and identifies a new one witho
     isRepeatable: true,
     functions: [{ name: "", line: 1, base: 0, head: 3, isEdited: false }],
   });
+});
+
+it("pairs the edited functions of a stripped module only if both sides have equally many", () => {
+  const pairsOf = (...functions: Brief[]) =>
+    workOf({ base: side([["", null, "A", 100]]), head: side(functions) }, null, []).functions.map(
+      (each) => `${each.base} → ${each.head}`,
+    );
+  expect(pairsOf(["", null, "B", 300])).toEqual(["50 → 150"]);
+  expect(pairsOf(["", null, "C", 2], ["", null, "B", 300])).toEqual(["0 → 150", "0 → 1", "50 → 0"]);
 });
 
 it("does not treat equal sums as equal counts", () => {
