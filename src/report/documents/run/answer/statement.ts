@@ -138,8 +138,10 @@ function valueWithCaveat(run: Measured, name: string, names: readonly string[]):
 
 /** The measure with the worst news, or else the main one. */
 function measureToState(run: Measured, main: string, names: readonly string[]): string {
-  if (isAbsenceTheNews(run, main)) return main;
   const stopped = names.find((name) => hasStopped(run, name));
+  // The main measure cannot tell how many trials have stopped if the others did not need its event.
+  const haveOthersGoneOn = stopped !== undefined && meanOf(run, stopped) !== null;
+  if (isAbsenceTheNews(run, main) && !haveOthersGoneOn) return main;
   if (stopped !== undefined) return stopped;
   if (hidesResidue(run, names)) return "residue";
   // A failed failover, for example, matters more than the detection time.
