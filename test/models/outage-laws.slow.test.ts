@@ -75,7 +75,7 @@ describe("the time of a crash does not hide it", () => {
   const EXCEPTIONS = {
     ...DYING_RUMORS,
     ...forAll(
-      "the detector learns from heartbeats, so it is slower while it has few, and silent without any",
+      "the detector learns from heartbeats, so it is slower while it has few; without any, only Akka's raises an alarm",
       "chitchat-scuttlebutt",
       "phi-accrual",
     ),
@@ -117,19 +117,19 @@ describe("ids do not decide what the real system leaves to chance", () => {
     const { network } = await scenarioOf(settingsWith(protocol, inZones(protocol, "dc:0")));
     const namesLeader = String(network.notes).includes("node 0 is the first leader");
     expect(namesLeader).toBe(protocol.firstLeader !== undefined);
-    if (namesLeader || id === "k8s-endpoint-churn") {
+    const hasRole = namesLeader || id === "k8s-endpoint-churn";
+    if (hasRole) {
       // Node 0 has a role, which a note names. The rest of its zone has none.
       const ofZone = await answerOf(protocol, inZones(protocol, "dc:0"));
       const ofNode = await answerOf(protocol, inZones(protocol, "0"));
       expectAlike([ofZone.main, ofNode.main], 1.6, `${ofZone.headline}\n${ofNode.headline}`);
-      return;
     }
     const answers = [];
     // In Ethereum's relay a trial's time jumps by the wait for an announced item, so a median would jump too.
     const jumps = id.startsWith("eth-");
     // Multi-Raft places the stores of a group in different zones, so only a random share can take its majority.
     const share = id === "multi-raft-meta-gossip" ? "dc:1" : "25%";
-    for (const nodes of ["dc:0", "dc:3", share])
+    for (const nodes of hasRole ? ["dc:1", "dc:3"] : ["dc:0", "dc:3", share])
       answers.push(await answerOf(protocol, inZones(protocol, nodes)));
     const headlines = answers.map(({ headline }) => headline).join("\n");
     expectAlike(
@@ -232,13 +232,7 @@ describe("a restart keeps what the real system has on disk", () => {
       "swim-lifeguard",
       "weave-mesh-topology",
     ),
-    ...forAll(
-      "pending messages and transactions are in memory",
-      "bitcoin-erlay",
-      "bitcoin-tx-trickle",
-      "eth-tx-sqrt",
-      "gossipsub",
-    ),
+    ...forAll("pending messages and transactions are in memory", "eth-tx-sqrt", "gossipsub"),
     "alertmanager-ha": "the log is saved only every 15 minutes, and at a clean shutdown",
     "cassandra-gossip": "saved endpoints are left out, as its README says",
     "kad-dht": "libp2p builds its routing table anew; the saved table of BitTorrent is left out",

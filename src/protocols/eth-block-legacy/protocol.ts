@@ -1,8 +1,7 @@
 /** Relay of Ethereum blocks before the Merge; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import { ethModel, ethParameters, ethRelay } from "../shared/eth-relay.js";
-import { diskParameter, onDisk } from "../shared/disk.js";
-import { modelField } from "../shared/fields.js";
+import { diskParameter } from "../shared/disk.js";
 import { withItems } from "../shared/items.js";
 import { whole } from "../shared/parameters.js";
 import { ITEM_ANSWERS } from "../shared/answers.js";
@@ -31,10 +30,10 @@ export default defineProtocol({
     ),
     disk: diskParameter("blocks"),
   },
-  fields: (settings) => [
-    modelField("rows", { ahead: true, ...onDisk(settings) }),
-    modelField("tallies"),
-  ],
+  outsideDomain: ({ cutMs = 0, restartMs = 0 }) =>
+    cutMs + restartMs > 0
+      ? "real nodes download the blocks that they missed; nodes in the model do not, so too many may count as not reached"
+      : undefined,
   // The timer `imported` fires `importMs` after the header check. Its fields, `withItems`, name the executed blocks.
   model: { extends: ethModel, timers: { imported: withItems } },
   // The longest delay of any timer.

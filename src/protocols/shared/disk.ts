@@ -9,7 +9,12 @@ const KEPT = 0;
 export const diskParameter = (content: string) =>
   choice(`whether a node that restarts still has its ${content}`, ["kept", "lost"], KEPT);
 
+/** False with disk=lost, and in a model without the parameter. */
+export function keepsDisk({ parameters }: Pick<ProtocolSettings, "parameters">): boolean {
+  return parameters["disk"] === KEPT;
+}
+
 /** The options of a field that a restart clears only with disk=lost. */
-export function onDisk({ parameters }: ProtocolSettings): Partial<FieldSpec> {
-  return { durable: parameters["disk"] === KEPT };
+export function onDisk(settings: ProtocolSettings): Partial<FieldSpec> {
+  return { durable: keepsDisk(settings) };
 }

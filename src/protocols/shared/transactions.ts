@@ -7,7 +7,7 @@
 import type { FieldSpec } from "../../shared/memory/layout.js";
 import { sum } from "../../shared/statistics/sum.js";
 import type { Model } from "../model.js";
-import type { Measures, Protocol } from "../protocol.js";
+import type { Measures, Protocol, ProtocolSettings } from "../protocol.js";
 import {
   deliveryTimes,
   ITEM_COUNTERS,
@@ -25,6 +25,7 @@ import {
 import { whole, share } from "./parameters.js";
 import { Counters } from "./counters.js";
 import { measure, parameterIn } from "./measure.js";
+import { diskParameter, keepsDisk } from "./disk.js";
 import { modelField } from "./fields.js";
 
 /** The overhead of a message under BIP 324: length (3 bytes), header (1), type (1) and authentication tag (16). */
@@ -51,6 +52,7 @@ export const transactionParameters = {
   checkMs: whole("time to validate a transaction", [0, 0, 60_000], "ms"),
   txBytes: whole("size of a transaction", [400, 60, 400_000], "bytes"),
   hostile: share("share of nodes that announce transactions and never deliver them"),
+  disk: diskParameter("mempool"),
 };
 type Name = keyof typeof transactionParameters;
 
@@ -112,8 +114,8 @@ const counters = new Counters({
 export const transactionCells: Measures["cells"] = counters.cells;
 
 /** The leading fields of every protocol in this family. */
-export function transactionFields(): FieldSpec[] {
-  return [...itemFields(), modelField("relayed", { digest: false })];
+export function transactionFields(settings: ProtocolSettings): FieldSpec[] {
+  return [...itemFields(settings), modelField("relayed", { digest: false })];
 }
 
 /** The kinds of message that announce transactions: inv, and Erlay's. The series `bytesInv` etc. count their bytes. */
@@ -173,6 +175,10 @@ export const transactionRelay = {
   // GETDATA_TX_INTERVAL of node/txdownloadman.h.
   returns: { kind: "getdata", ms: 60_000 },
   fields: transactionFields,
+  outsideDomain: (run) =>
+    (run.restartMs ?? 0) > 0 && keepsDisk(run)
+      ? "Bitcoin Core saves its mempool only at a clean shutdown; for a node that is killed, add --set disk=lost"
+      : undefined,
   // The longest delay of a timer.
   timerTicks: ({ ticksPerMs }) => 60_000 * ticksPerMs,
   wireBytes: () => ({ rumor: FRAME_BYTES, control: FRAME_BYTES }),
