@@ -12,7 +12,7 @@ import {
   firstKey, isHostile, leaveUnanswered, mixed, mulHigh, retiredItems, secondKey,
 } from "../../../../assembly/internal";
 import { Due, Hashes, Items, Link, Node, Request, Whole, c, scratch, settings, sizes } from "./eth.model";
-import { cancelRequest, claim } from "./items";
+import { cancelRequest, claim, dropRequestsOfLastRun } from "./items";
 
 /** A request has an id (REQUEST_BYTES) and a hash per item. An announcement has an item's hash, type and size. */
 const REQUEST_BYTES: u32 = 8;
@@ -72,6 +72,7 @@ function retryRequest(node: Node, failed: Link | null, items: Items): void {
 /** Marks received items as requested, so that the node does not fetch them again while it validates them. */
 export function noteWhole(node: Node, m: Whole): void {
   m.link.known.addAll(m.items);
+  dropRequestsOfLastRun(node);
   node.asked.addAll(m.items);
 }
 

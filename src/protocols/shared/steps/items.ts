@@ -9,10 +9,18 @@ import { Items, Link, Node } from "./item.model";
 export function claim(node: Node, items: Items, open: Items): u32 {
   items.deleteAll(node.have);
   if (items.isEmpty()) return 0;
+  dropRequestsOfLastRun(node);
   items.deleteAll(node.asked);
   items.deleteAll(open);
   open.addAll(items);
   return items.count();
+}
+/** Pending requests share a row with the items on disk, but end with a restart. Call this before adding one. */
+export function dropRequestsOfLastRun(node: Node): void {
+  if (node.hasRun == 1) return;
+  node.hasRun = 1;
+  node.asked.keepOnly(node.have);
+  node.waiting.clear();
 }
 /** A peer did not deliver. Leaves in `items` those that are still missing; the node may ask other peers for them. */
 export function cancelRequest(node: Node, failed: Link | null, items: Items): void {
