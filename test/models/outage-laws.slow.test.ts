@@ -87,6 +87,7 @@ describe("the time of a crash does not hide it", () => {
     ),
     "bitcoin-tx-trickle": "a crash while a request is under way costs its timeout of a minute",
     "bt-pex": "only the newcomers that join after the crash dial dead peers",
+    "dht-gossip-lookup": "the tables start empty, so a node that crashes at once never enters them",
   };
 
   it.each(modelsExcept(EXCEPTIONS, 3))("%s", async (_, protocol) => {

@@ -84,8 +84,6 @@ const routingTable = {
 const tallies = {
   ...f64s(SUMS),
   hops: `f64[${HOP_BINS}]`,
-  // 1 once the first fault has begun.
-  hadFault: "f64",
 };
 /** The state of a lookup, which travels in its messages. `wasGone`: the target was down when the lookup began. */
 const lookup = { target: "Node", asker: "Node", began: "u32:31", wasGone: "bool:1", hops: "u32" };
@@ -118,22 +116,11 @@ const model: Model<Name> = {
   timers: { again: "query" },
 };
 
-/** The percentiles of the lookup time. */
-const PERCENTS = [50, 90, 99];
-/** The first histogram has the durations of all successful lookups, and this one those since the first fault. */
-const SINCE_FAULT_HISTOGRAM = 1;
-
 const counters = new Counters({
   // Table sizes are measured on a sample of the live nodes: `observers` counts these, and `contacts` all they know.
   names: ["observers", "contacts", ...SUMS, ...hopCells, "elapsedMs"],
   maxima: ["elapsedMs"],
-  series: (at, settings) => ({
-    ...Object.fromEntries(
-      PERCENTS.map((percent) => [
-        `sinceFault${percent}`,
-        histogramOf(settings, SINCE_FAULT_HISTOGRAM).quantile(percent / 100),
-      ]),
-    ),
+  series: (at) => ({
     begun: at("begun"),
     found: at("found"),
     ended: at("found", "deadEnds"),
@@ -184,26 +171,28 @@ const declared = counters.measures({
       says: "# of maintenance traffic per node",
     },
   ),
+  foundMsMax: counters.formula((_, settings) => histogramOf(settings, 0).quantile(1), {
+    unit: "ms",
+    better: "lower",
+    meaning: "until a successful lookup finds its target, maximum",
+    population: "successful lookups",
+    unfinished: ["success"],
+    label: "longest time of a successful lookup",
+    says: "the slowest successful lookup takes #",
+    never: "no lookup succeeds",
+  }),
 });
+// The one histogram holds the durations of the successful lookups, for the percentiles.
 const measures: Measures = {
   ...declared,
-  histograms: 2,
-  unrecorded: ["begun", "found", "ended", ...PERCENTS.map((percent) => `sinceFault${percent}`)],
+  histograms: 1,
+  unrecorded: ["begun", "found", "ended"],
   sinceFault: {
-    subject: "the success of lookups, and under a fault of nodes or a partition their time, is",
+    subject: "the success of lookups is",
     // The lookups that are under way at the fault count too.
-    summary({ begun, found, ended = [], ...series }, step) {
-      const successes = growthAfter(step, found);
-      const times = PERCENTS.map(
-        (percent) => [`foundMsTo${percent}`, lastOf(series[`sinceFault${percent}`])] as const,
-      );
-      // The steps do not see a fault of single links. The times then cover the whole trial.
-      const known = times.filter(([, ms]) => successes === 0 || Number.isFinite(ms));
-      return {
-        ...Object.fromEntries(known),
-        success: ratio(successes, lastOf(begun) - ended[step]!),
-      };
-    },
+    summary: ({ begun, found, ended = [] }, step) => ({
+      success: ratio(growthAfter(step, found), lastOf(begun) - ended[step]!),
+    }),
   },
 };
 
@@ -211,7 +200,13 @@ export default defineProtocol({
   title: "Lookups by gossip",
   summary:
     "each node discovers the nodes closest to it, or its whole group, by gossip; lookups follow these contacts",
-  answer: { calm: ["foundMsTo90", "success", "upkeep"] },
+  // The tables soon drop dead contacts, so a fault delays only a few lookups.
+  answer: {
+    calm: ["foundMsTo90", "success", "upkeep"],
+    churn: ["foundMsTo90", "success", "upkeep"],
+    crash: ["foundMsMax", "foundMsTo90", "success", "upkeep"],
+    pause: ["foundMsMax", "foundMsTo90", "success", "upkeep"],
+  },
   workload: ["lookups", "interval"],
   source:
     "Jelasity, Montresor, Babaoglu 2009: T-Man; Gupta, Birman, Linga, Demers, van Renesse 2003: Kelips",

@@ -4,7 +4,7 @@
  * - A lookup goes from node to node until it reaches its target, which answers the asker.
  * - A node forgets a contact that does not answer, and asks another one after a time-out.
  */
-import { OUTAGES_NOW, PAUSES_NOW, SLOW_NOW, bornBy, getU32, hasCutIds, noteValue } from "../../../assembly/internal";
+import { bornBy, noteValue } from "../../../assembly/internal";
 import { seededNode } from "../shared/steps/keyed-random";
 import { exactTicks, msOf } from "../shared/steps/milliseconds";
 import { isAway } from "../shared/steps/presence";
@@ -22,9 +22,8 @@ const MEASURED_NODE_STRIDE: u32 = 32;
 /** Random streams for the two ends of a lookup. */
 const ASKER: u32 = 0x80000002;
 const TARGET: u32 = 0x80000003;
-/** The indexes of the histograms of lookup durations: all, and those that end after the first fault has begun. */
+/** The index of the histogram of lookup durations. */
 const DURATION_HISTOGRAM: u32 = 0;
-const SINCE_FAULT_HISTOGRAM: u32 = 1;
 
 export function onTurn(node: Node): void {
   swap(node);
@@ -70,7 +69,6 @@ export function onQuery(node: Node, m: Query): void {
 export function onFound(node: Node, m: Found): void {
   if (m.wasGone) return;
   noteValue(c, DURATION_HISTOGRAM, msOf(now - m.began));
-  if (count.hadFault == 1) noteValue(c, SINCE_FAULT_HISTOGRAM, msOf(now - m.began));
   count.found++;
   count.hopSum += m.hops;
   // Bin 0 is for one hop. The last bin also takes longer paths.
@@ -84,7 +82,6 @@ export function start(): void {
 }
 
 export function afterTurns(): void {
-  if ((getU32(c, OUTAGES_NOW) | getU32(c, PAUSES_NOW) | getU32(c, SLOW_NOW)) != 0 || hasCutIds(c)) count.hadFault = 1;
   if (now >= ticks(settings.after)) beginLookups(now - ticks(settings.after));
 }
 /**
