@@ -11,7 +11,7 @@ import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { whole } from "../shared/parameters.js";
 import { bitNumbers } from "../shared/knows.js";
 import { Counters } from "../shared/counters.js";
-import { lastOf, measure, numbered } from "../shared/measure.js";
+import { growthAfter, lastOf, measure, numbered, ratio } from "../shared/measure.js";
 import { modelField } from "../shared/fields.js";
 import { retransmitLimit } from "../shared/swim-model.js";
 import { evenWork } from "../shared/work.js";
@@ -163,6 +163,23 @@ const measures: Measures = {
       alertsNeverNotified: Math.max(0, lastOf(alertsReady) - notified),
       notificationDelaySteps: meanDelay(alertsFired, alertsNotified),
     };
+  },
+  sinceFault: {
+    subject: "the number and delay of the notifications of an alert are",
+    summary({ alertsFired = [], alertsNotified = [], notifications }, step) {
+      const withoutEarlier = (counts: readonly number[]): number[] =>
+        counts.map((count) => Math.max(0, count - alertsNotified[step]!));
+      return {
+        notificationsPerAlert: ratio(
+          growthAfter(step, notifications),
+          growthAfter(step, alertsNotified),
+        ),
+        notificationDelaySteps: meanDelay(
+          withoutEarlier(alertsFired),
+          withoutEarlier(alertsNotified),
+        ),
+      };
+    },
   },
 };
 

@@ -1,5 +1,6 @@
 /** Keeps the calm time before the first fault out of a model's shares of failures, and names the span of each. */
 import { finiteOrNull, growthAfter, lastOf } from "../../protocols/shared/measure.js";
+import { STANDSTILL } from "../../shared/standstill.js";
 import { formatDuration } from "../../shared/units.js";
 import { inClockUnit } from "../network/duration.js";
 import type { MeasuredRun } from "./common.js";
@@ -15,7 +16,7 @@ interface SinceFault {
   readonly note?: string;
 }
 
-/** Returns nothing if the trial, or all of its work, ended before the first fault. */
+/** Returns no values if the trial, or all of its work, ended before the first fault. */
 export function sinceFirstFault(run: MeasuredRun, { time, measures }: Series): SinceFault {
   const { outages = [], partitions = [], churn } = run.network.environment ?? {};
   // Churn leaves no calm time.
@@ -41,7 +42,13 @@ export function sinceFirstFault(run: MeasuredRun, { time, measures }: Series): S
     };
   }
   const values = Object.entries(declared.summary(measures, step));
-  if (!values.some(([, value]) => Number.isFinite(value))) return {};
+  if (!values.some(([, value]) => Number.isFinite(value))) {
+    // The headline of such a model states that its work has stopped, or that its times precede the fault.
+    if (run.protocol.measures?.named?.[STANDSTILL] !== undefined) return {};
+    return {
+      note: `${declared.subject} from before the first fault at ${startText}, because no work ended after it`,
+    };
+  }
   return {
     metrics: Object.fromEntries(values.map(([name, value]) => [name, finiteOrNull(value ?? NaN)])),
     note: `${declared.subject} measured from the first fault at ${startText} to the end of the trial at ${endText}`,
