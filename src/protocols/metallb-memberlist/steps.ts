@@ -49,12 +49,12 @@ function nextJoin(speaker: Node, from: u32): u32 {
   return sinceLastAttempt == 0 ? from : from + sizes.joinTicks - sinceLastAttempt;
 }
 
-/** Adds to SWIM's measures the number of owners of each address: the speakers that are up and announce it. */
+/** Adds to SWIM's measures the number of owners of each address: the speakers that announce it. A paused one answers no ARP. */
 export function measure(): void {
   swimMeasure();
   for (let subject = 0; subject < settings.subjects; subject++) {
     const speaker = nodeOfTracked(subject) as Node;
-    if (!shard.has(speaker) || !speaker.isUp) continue;
+    if (!shard.has(speaker) || !speaker.isAwake) continue;
     for (let address = 0; address < settings.addresses; address++) if (announces(speaker, subject, address)) cells.owners[address]++;
   }
 }
