@@ -374,7 +374,12 @@ const outsideDomain: NonNullable<Protocol<ParameterName | "validityFactor">["out
 const redisCluster = defineProtocol({
   title: "Redis Cluster bus",
   summary: "pings carry gossip; a majority of masters turns PFAIL into FAIL, and elects a replica",
-  answer: ({ replicas }) => ({ ...DETECTOR_ANSWERS, crash: mainCrashMeasures(replicas) }),
+  answer: ({ replicas }) => ({
+    ...DETECTOR_ANSWERS,
+    crash: mainCrashMeasures(replicas),
+    // A master that is paused or cut off is replaced too.
+    pause: [...DETECTOR_ANSWERS.pause, ...(replicas > 0 ? ["promotions"] : [])],
+  }),
   source: "redis/redis, src/cluster_legacy.c and cluster_legacy.h",
   follows: "Redis of October 2024, before 8.0",
   parameters: {
