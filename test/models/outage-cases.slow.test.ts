@@ -11,7 +11,7 @@ async function answerOf(settings: Settings) {
   const record = await recordOf({ trials: 1, ...settings });
   const { summary } = record.arms[0]!;
   const headline = plain(runContent([record]).answer);
-  return { headline, mean: (name: string) => summary[name]!.mean };
+  return { record, headline, mean: (name: string) => summary[name]!.mean };
 }
 
 function expectBetween(value: number | null, least: number, most: number): void {
@@ -222,4 +222,100 @@ it("the lookups that hearsay adds after a crash do not dilute a DHT's stall", as
     const { mean } = await answerOf({ ...settings, crash: [`50%@${at}`] });
     expectBetween(mean("lookupMs"), 1500, 10_000);
   }
+});
+
+describe("a node of a relay that restarts", () => {
+  const relay = {
+    nodes: 20,
+    network: { topology: "k-out", degree: 4 },
+    crash: ["0..9@100s..105s"],
+  };
+
+  it.each(["bitcoin-tx-trickle", "bitcoin-erlay"])("keeps its mempool in %s", async (protocol) => {
+    const residueWith = async (parameters: Record<string, string>) =>
+      (
+        await answerOf({
+          ...relay,
+          protocol,
+          parameters: { items: 2, interval: 110_000, ...parameters },
+        } as Settings)
+      ).mean("residue");
+    expect(await residueWith({})).toBe(0);
+    // Half of the nodes lose one of two transactions.
+    expect(await residueWith({ disk: "lost" })).toBe(0.25);
+  });
+
+  it("asks again for the transactions that it was waiting for", async () => {
+    const { mean } = await answerOf({
+      ...relay,
+      protocol: "bitcoin-tx-trickle",
+      trials: 12,
+      network: { topology: "k-out", degree: 8, latency: "constant", latencyMs: 200 },
+      crash: ["10..19@4s..6.5s"],
+    });
+    expect(mean("residue")).toBe(0);
+  });
+
+  it.each([
+    ["bitcoin-tx-trickle", "disk=lost"],
+    ["eth-tx-sqrt", "a peer that reconnects"],
+    ["eth-block-legacy", "the blocks that they missed"],
+  ])("gets a note in %s", async (protocol, note) => {
+    const noteWith = async (crash: string[]) =>
+      outsideDomain(await scenarioOf({ ...relay, protocol, crash } as Settings));
+    expect(await noteWith(relay.crash)).toContain(note);
+    expect(await noteWith(["0..9@100s"])).toBeUndefined();
+  });
+});
+
+it.each(["121s", "5min"])("lookups by gossip show the timeouts after a crash at %s", async (at) => {
+  const { headline } = await answerOf({
+    protocol: "dht-gossip-lookup",
+    nodes: 100,
+    crash: [`50%@${at}`],
+  });
+  expect(headline).toMatch(/the slowest successful lookup takes \d+(\.\d+)? s/);
+});
+
+it("counts the trials that have stopped if no trial elects a leader", async () => {
+  const { headline, mean } = await answerOf({
+    preset: "etcd",
+    nodes: 8,
+    trials: 3,
+    seed: 1,
+    parameters: { voters: 3 },
+    crash: ["37.5%@5s"],
+    stop: { maxRounds: 100 },
+  });
+  expect(mean("leaderlessMs")).toBeNull();
+  expect(headline).toContain("in 1 of 3 trials, decisions stop");
+});
+
+describe("Alertmanager with a peer cut off for five alerts", () => {
+  const cutAt = (span: string, parameters = {}) =>
+    answerOf({
+      preset: "alertmanager",
+      nodes: 3,
+      parameters: { gossipInterval: 2000, ...parameters },
+      partition: [`0@${span}`],
+    });
+
+  it("shows the duplicates of a late partition", async () => {
+    const { mean } = await cutAt("20min..25min");
+    expect(mean("duplicates")).toBe(5);
+    // Three to five more alerts follow the partition.
+    expectBetween(mean("notificationsPerAlert"), 1.5, 1.63);
+  });
+
+  it("states that all alerts came before the partition", async () => {
+    const { record } = await cutAt("5min..10min", { alerts: 2 });
+    expect(JSON.stringify(record)).toContain("are from before the first fault at 5 min");
+  });
+});
+
+it("the addresses of a paused speaker are unreachable until MetalLB detects it", async () => {
+  const { mean } = await answerOf({ preset: "metallb", nodes: 5, pause: ["4@30s..60s"] });
+  // A probe of 1 s, and a suspicion of 4 s.
+  expectBetween(mean("unownedMax"), 4000, 10_000);
+  expect(mean("doublyOwnedMax")).toBeLessThan(2000);
 });
