@@ -176,7 +176,12 @@ const named: Measures["named"] = {
   },
   falsePfails: measure("number", "suspicions of live nodes", "lower", { total: true }),
   elections: measure("number", "elections started by replicas"),
-  promotions: measure("number", "replicas that became masters"),
+  promotions: {
+    ...measure("number", "replicas that became masters"),
+    label: "replicas that became masters",
+    says: "# replicas become masters",
+    one: "# replica becomes a master",
+  },
   mentionsPerPairPeriod: measure("number", "gossip entries received per node pair per second"),
 };
 
