@@ -176,7 +176,12 @@ const named: Measures["named"] = {
   },
   falsePfails: measure("number", "suspicions of live nodes", "lower", { total: true }),
   elections: measure("number", "elections started by replicas"),
-  promotions: measure("number", "replicas that became masters"),
+  promotions: {
+    ...measure("number", "replicas that became masters"),
+    label: "replicas that became masters",
+    says: "# replicas become masters",
+    one: "# replica becomes a master",
+  },
   mentionsPerPairPeriod: measure("number", "gossip entries received per node pair per second"),
 };
 
@@ -374,7 +379,12 @@ const outsideDomain: NonNullable<Protocol<ParameterName | "validityFactor">["out
 const redisCluster = defineProtocol({
   title: "Redis Cluster bus",
   summary: "pings carry gossip; a majority of masters turns PFAIL into FAIL, and elects a replica",
-  answer: ({ replicas }) => ({ ...DETECTOR_ANSWERS, crash: mainCrashMeasures(replicas) }),
+  answer: ({ replicas }) => ({
+    ...DETECTOR_ANSWERS,
+    crash: mainCrashMeasures(replicas),
+    // A master that is paused or cut off is replaced too.
+    pause: [...DETECTOR_ANSWERS.pause, ...(replicas > 0 ? ["promotions"] : [])],
+  }),
   source: "redis/redis, src/cluster_legacy.c and cluster_legacy.h",
   follows: "Redis of October 2024, before 8.0",
   parameters: {
