@@ -258,6 +258,7 @@ describe("a node of a relay that restarts", () => {
 
   it.each([
     ["bitcoin-tx-trickle", "disk=lost"],
+    ["bitcoin-erlay", "is not requested again"],
     ["eth-tx-sqrt", "a peer that reconnects"],
     ["eth-block-legacy", "the blocks that they missed"],
   ])("gets a note in %s", async (protocol, note) => {

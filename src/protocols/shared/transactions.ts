@@ -175,10 +175,13 @@ export const transactionRelay = {
   // GETDATA_TX_INTERVAL of node/txdownloadman.h.
   returns: { kind: "getdata", ms: 60_000 },
   fields: transactionFields,
-  outsideDomain: (run) =>
-    (run.restartMs ?? 0) > 0 && keepsDisk(run)
-      ? "Bitcoin Core saves its mempool only at a clean shutdown; for a node that is killed, add --set disk=lost"
-      : undefined,
+  outsideDomain(run) {
+    if ((run.restartMs ?? 0) === 0) return undefined;
+    const lostAnswers =
+      "a transaction whose link is replaced while it is in transit is not requested again, so too many nodes may count as not reached";
+    if (!keepsDisk(run)) return lostAnswers;
+    return `${lostAnswers}. Bitcoin Core saves its mempool only at a clean shutdown; for a node that is killed, add --set disk=lost`;
+  },
   // The longest delay of a timer.
   timerTicks: ({ ticksPerMs }) => 60_000 * ticksPerMs,
   wireBytes: () => ({ rumor: FRAME_BYTES, control: FRAME_BYTES }),
