@@ -15,7 +15,7 @@ import { artifact, packageRoot } from "../../src/shared/artifacts.js";
 import { commandsOf, words } from "../cli/examples.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 
 const GREET = `export function greeting(id: number, starts: number): string {
   const message = { type: "hello", from: id, starts };
@@ -322,7 +322,8 @@ interface Received {
   readonly params: Debugger.ScriptParsedEventDataType & Debugger.PausedEventDataType;
 }
 
-it("a breakpoint binds in the node's own file, once for each call, and time stands still", async () => {
+it("a breakpoint binds in the node's own file, once for each call, and time stands still", async (context) => {
+  onlyInFull(context);
   const { cwd } = project(nodeWith(ONCE));
   const args = ["--inspect-brk=127.0.0.1:0", artifact("cli", "main.js"), "replay", "./a.node.ts"];
   const [child, printed] = started([...args, ...words(CASE)], cwd, { HEARSAY_CALL_SECONDS: "0.2" });
@@ -393,7 +394,8 @@ it("a breakpoint binds in the node's own file, once for each call, and time stan
   expect(stops).toEqual(["0 true", "1 true", "0 true", "0 true"]);
 });
 
-it("the test of `new node` runs again in watch mode after an edit of a file that the node imports", async () => {
+it("the test of `new node` runs again in watch mode after an edit of a file that the node imports", async (context) => {
+  onlyInFull(context);
   const cwd = emptyFolder();
   for (const name of ["hearsay", "vitest"]) link(cwd, name);
   await hearsayHere(["new", "node", "a"], cwd);

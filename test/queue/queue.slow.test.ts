@@ -55,7 +55,8 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     return JSON.parse(readFileSync(join(folder, out, file!), "utf8")) as SweepRecord;
   };
 
-  it("runs the cases of a hunt, with the result of one machine", async () => {
+  it("runs the cases of a hunt, with the result of one machine", async (context) => {
+    onlyInFull(context);
     const law = 'always: { "one start": (views) => views.every((starts) => starts === 1) }';
     const count = 'const n = (disk.get("n") ?? 0) + 1; disk.set("n", n); return () => n;';
     writeFileSync(
