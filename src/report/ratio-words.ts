@@ -20,6 +20,11 @@ export function isSure({ ci95: [low, high] }: Pick<NamedRatio, "ci95">): boolean
   return low !== null && high !== null && (low > 1 || high < 1);
 }
 
+/** True if the ratio is clear, and above 1. */
+export function isSureGain(ratio: Pick<NamedRatio, "ci95">): boolean {
+  return isSure(ratio) && ratio.ci95[0]! > 1;
+}
+
 export type Ratio = Omit<NamedRatio, "name">;
 
 /** An interval is wide when its upper end is more than this factor from the ratio. */

@@ -10,7 +10,7 @@ import { withTable } from "../../chart-table.js";
 import { findVariant, variantLabel } from "./tables.js";
 import type { ChartWithTable, LineSeries } from "../../chart.js";
 import { formatValue } from "../../format.js";
-import { DECIDED_BY, dotOf, isSure, ratioDots, type NamedRatio } from "../../ratio-words.js";
+import { DECIDED_BY, dotOf, isSureGain, ratioDots, type NamedRatio } from "../../ratio-words.js";
 import { BACKEND_LOOKS, FIRST_FREE_STYLE, KERNEL_NAMES, type TimedWork } from "../../speedups.js";
 import { PART_NAMES } from "../round/parts.js";
 
@@ -77,7 +77,7 @@ export function kernelRatioChart(
     .filter(({ values }) => values.some((value) => value !== null));
   if (series.length === 0) return undefined;
   const speedups = tsRatios(rows);
-  const winCount = speedups.filter((each) => isSure(each) && each.ratio > 1).length;
+  const winCount = speedups.filter(isSureGain).length;
   // DECIDED_BY is the sentence that states the rule of `isSure`: the 95 % interval must exclude 1.
   const summary = `WASM is clearly faster than TypeScript in ${winCount} of ${speedups.length} benchmarks. ${DECIDED_BY}`;
   const benchmarkIds = atHeadlineSize.map((row) => row.id);

@@ -21,7 +21,7 @@ import type {
   ScatterPoint,
 } from "../../chart.js";
 import { formatValue } from "../../format.js";
-import { DECIDED_BY, dotOf, ratioCells, ratioDots } from "../../ratio-words.js";
+import { DECIDED_BY, dotOf, isSureGain, ratioCells, ratioDots } from "../../ratio-words.js";
 import { figureColumns, tableOf, type Table, wholeText } from "../../table.js";
 import { headlineScopes, kernelName, NO_WORK } from "./parts.js";
 import { breakEvenText, SCOPE_LABELS, startLabel, timeText } from "./tables.js";
@@ -88,9 +88,7 @@ export function scopesChart(scopes: readonly ScopeRow[]): ChartWithTable | undef
     ),
   })).filter(({ values }) => values.some((dot) => dot !== null));
   const endToEnd = headlineScopes(scopes);
-  const faster = endToEnd.filter(
-    ({ tsOverWasm: { ci95 } }) => ci95[0] !== null && ci95[0] > 1,
-  ).length;
+  const faster = endToEnd.filter(({ tsOverWasm }) => isSureGain(tsOverWasm)).length;
   const summary = `End to end, WASM is clearly faster in ${faster} of ${endToEnd.length} kernels. ${DECIDED_BY}`;
   const texts = { id: "scopes-ratios", title: "WASM speed-up by scope", summary };
   return withTable(ratioDots({ ...texts, rows: kernels, series }, SPEEDUP_AXIS), "Kernel");
@@ -286,7 +284,7 @@ export function boundaryFinding(boundary: Boundary): string {
   // The finding comes from the fitted lines, so the measured ratios must confirm it. `surelyFasterFrom` is the size
   // from which every ratio shows that WASM is significantly faster.
   const hasSureTsWin = points.some(({ tsOverWasm: { ci95 } }) => ci95[1] !== null && ci95[1] < 1);
-  const hasSureWasmWin = points.some(({ tsOverWasm: { ci95 } }) => ci95[0] !== null && ci95[0] > 1);
+  const hasSureWasmWin = points.some(({ tsOverWasm }) => isSureGain(tsOverWasm));
   const isConfirmed = {
     always: surelyFasterFrom !== null,
     never: hasSureTsWin,
