@@ -2,10 +2,11 @@
  * The "race" chart: each row has a bar for the time of each backend, and the speed-up beside them. All bars share one
  * scale. They are SVG elements, because the page's Content Security Policy forbids style attributes.
  */
+import { isSure } from "../shared/statistics/interval.js";
 import type { DotsModel } from "./chart.js";
 import { escape } from "./escape.js";
 import { formatValue } from "./format.js";
-import { isSure, type Ratio } from "./ratio-words.js";
+import type { Ratio } from "./ratio-words.js";
 import { intervalText, speedupText } from "./speedups.js";
 import { NO_VALUE } from "./table.js";
 

@@ -1,5 +1,5 @@
-/** Time ratios: whether one is significant, and how it appears in tiles, tables and charts. */
-import type { Interval } from "../shared/statistics/interval.js";
+/** How a time ratio appears in tiles, tables and charts. */
+import { isSure, type Interval } from "../shared/statistics/interval.js";
 import { logAxis } from "./chart-axes.js";
 import type { DotsModel } from "./chart.js";
 import type { Fact } from "./facts.js";
@@ -13,16 +13,6 @@ export interface NamedRatio {
   readonly name: string;
   readonly ratio: number;
   readonly ci95: Readonly<Interval>;
-}
-
-/** Whether a ratio is significant, which reports call clear: its interval excludes 1. */
-export function isSure({ ci95: [low, high] }: Pick<NamedRatio, "ci95">): boolean {
-  return low !== null && high !== null && (low > 1 || high < 1);
-}
-
-/** True if the ratio is clear, and above 1. */
-export function isSureGain(ratio: Pick<NamedRatio, "ci95">): boolean {
-  return isSure(ratio) && ratio.ci95[0]! > 1;
 }
 
 export type Ratio = Omit<NamedRatio, "name">;

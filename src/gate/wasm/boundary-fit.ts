@@ -3,6 +3,7 @@
  * the size at which WASM and TypeScript take equal time, and the growth for large sizes.
  */
 import type { Boundary, BoundaryLine } from "../../records/wasm/record.js";
+import { isSureGain } from "../../shared/statistics/interval.js";
 import { medianError } from "../../shared/statistics/quantile.js";
 import { leastSquares, weightedLeastSquares } from "../../shared/statistics/regression.js";
 
@@ -77,8 +78,7 @@ export function crossing(
 function surelyFasterFrom(points: readonly Point[]): number | null {
   let from: number | null = null;
   for (const { bytes, tsOverWasm } of points.toReversed()) {
-    const [low] = tsOverWasm.ci95;
-    if (low === null || low <= 1) break;
+    if (!isSureGain(tsOverWasm)) break;
     from = bytes;
   }
   return from;

@@ -145,3 +145,13 @@ function stddevImpliedByInterval({ count, mean, ci95 }: SampleFigures, otherMean
   const end = (otherMean < mean ? low : high) ?? mean;
   return (Math.abs(end - mean) * Math.sqrt(count)) / studentTQuantile(0.975, count - 1);
 }
+
+/** Whether a ratio is significant, which reports call clear: its interval excludes 1. */
+export function isSure({ ci95: [low, high] }: { readonly ci95: Readonly<Interval> }): boolean {
+  return low !== null && high !== null && (low > 1 || high < 1);
+}
+
+/** True if the ratio is clear, and above 1. */
+export function isSureGain(ratio: { readonly ci95: Readonly<Interval> }): boolean {
+  return isSure(ratio) && ratio.ci95[0]! > 1;
+}

@@ -14,6 +14,7 @@
 import { relative } from "node:path";
 import type { Ratio, TriedChange, Why, WhyStep } from "../../../records/wasm/record.js";
 import { TrialFailure } from "../../../shared/errors.js";
+import { isSureGain } from "../../../shared/statistics/interval.js";
 import { inOneProcess } from "../../measures/count/process.js";
 import type { VariantSource } from "../../tasks/processes/messages.js";
 import type { Profile, Stack } from "../../measures/profile/stacks.js";
@@ -239,7 +240,7 @@ async function confirmChanges(
     changes: changes.map(({ id }) => id),
     gain,
     failure,
-    isKept: gain !== null && gain.ratio >= GAIN_MIN && (gain.ci95[0] ?? 0) > 1,
+    isKept: gain !== null && gain.ratio >= GAIN_MIN && isSureGain(gain),
     isResident: changes.includes(RESIDENT),
     tsOverWasm: null,
     // The lines that the user must add to get these changes: exports in the inputs file, and any AssemblyScript.

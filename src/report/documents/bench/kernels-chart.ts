@@ -5,12 +5,13 @@
  */
 import type { BenchRow } from "../../../records/bench/record.js";
 import type { Part } from "../../../records/round-parts.js";
+import { isSureGain } from "../../../shared/statistics/interval.js";
 import { logAxis, spanAxis } from "../../chart-axes.js";
 import { withTable } from "../../chart-table.js";
 import { findVariant, variantLabel } from "./tables.js";
 import type { ChartWithTable, LineSeries } from "../../chart.js";
 import { formatValue } from "../../format.js";
-import { DECIDED_BY, dotOf, isSureGain, ratioDots, type NamedRatio } from "../../ratio-words.js";
+import { DECIDED_BY, dotOf, ratioDots, type NamedRatio } from "../../ratio-words.js";
 import { BACKEND_LOOKS, FIRST_FREE_STYLE, KERNEL_NAMES, type TimedWork } from "../../speedups.js";
 import { PART_NAMES } from "../round/parts.js";
 

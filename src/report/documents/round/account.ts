@@ -4,11 +4,11 @@
  */
 import type { Part, PartTimes, RoundParts } from "../../../records/round-parts.js";
 import { capitalised } from "../../../shared/capital.js";
-import { pairedRatio } from "../../../shared/statistics/interval.js";
+import { isSure, pairedRatio } from "../../../shared/statistics/interval.js";
 import { geometricMean, mean, sum } from "../../../shared/statistics/sum.js";
 import { formatCount, NS_PER_MS, trimmed } from "../../../shared/units.js";
 import { formatValue, plural } from "../../format.js";
-import { isSure, type Ratio } from "../../ratio-words.js";
+import type { Ratio } from "../../ratio-words.js";
 import {
   BACKEND_LOOKS,
   BACKENDS,

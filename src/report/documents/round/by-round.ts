@@ -1,6 +1,7 @@
 /** Shows in which rounds of a trial the time goes: stacked by part on each backend, beside the replicas' progress. */
 import type { RoundParts } from "../../../records/round-parts.js";
 import { capitalised } from "../../../shared/capital.js";
+import { isSure } from "../../../shared/statistics/interval.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { mean, sum } from "../../../shared/statistics/sum.js";
 import { formatCount, formatDuration } from "../../../shared/units.js";
@@ -8,7 +9,6 @@ import { shareAxis, zeroAxis } from "../../chart-axes.js";
 import { withTable } from "../../chart-table.js";
 import { AXIS_MARGIN, type Axis, type ChartWithTable, type LineSeries } from "../../chart.js";
 import { charts, type Block } from "../../content.js";
-import { isSure } from "../../ratio-words.js";
 import { BACKEND_LOOKS, BACKENDS, FIRST_FREE_STYLE, speedupText } from "../../speedups.js";
 import type { TimedRound } from "./account.js";
 import { PART_NAMES, PARTS, wholeTimes } from "./parts.js";

@@ -1,7 +1,7 @@
 /** Finds the runs of a report that time their kernels, and gives their account (../round) what a run's page adds. */
 import type { RunVariant, TrialRecord } from "../../../records/run/record.js";
-import { pairedRatio } from "../../../shared/statistics/interval.js";
-import { isSure, type NamedRatio } from "../../ratio-words.js";
+import { isSure, pairedRatio } from "../../../shared/statistics/interval.js";
+import type { NamedRatio } from "../../ratio-words.js";
 import { intervalText, KERNEL_NAMES, speedupText } from "../../speedups.js";
 import type { Table } from "../../table.js";
 import { accountOf, accountTable, speedupIn, type TimedRound } from "../round/account.js";

@@ -1,12 +1,12 @@
 /** The time, speed-up and memory of each combination of a timed sweep. */
 import type { SweepRecord, SweptTiming } from "../../../records/sweep/record.js";
+import { isSure } from "../../../shared/statistics/interval.js";
 import { formatBytes, formatDuration, NS_PER_MS } from "../../../shared/units.js";
 import { fittingAxis } from "../../chart-axes.js";
 import { withTable } from "../../chart-table.js";
 import type { ChartWithTable, DotsModel } from "../../chart.js";
 import type { Fact } from "../../facts.js";
 import { formatMean } from "../../format.js";
-import { isSure } from "../../ratio-words.js";
 import {
   BACKEND_LOOKS,
   BACKENDS,

@@ -1,7 +1,8 @@
 /** Sentences that compare the tasks of a group: "typed is 2.1 times as fast as copy (2.0 to 2.2)". */
+import { isSure } from "../../../shared/statistics/interval.js";
 import type { Fact } from "../../facts.js";
 import { factorText } from "../../format.js";
-import { gainText, isSure } from "../../ratio-words.js";
+import { gainText } from "../../ratio-words.js";
 import type { SizedTask } from "./sizes.js";
 import { isCredible, type TimedTask } from "./times.js";
 

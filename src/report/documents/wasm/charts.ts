@@ -11,6 +11,7 @@ import {
   type WasmPhase,
   type WasmStart,
 } from "../../../records/wasm/record.js";
+import { isSure, isSureGain } from "../../../shared/statistics/interval.js";
 import { formatBytes, formatCount } from "../../../shared/units.js";
 import type {
   BarsModel,
@@ -21,7 +22,7 @@ import type {
   ScatterPoint,
 } from "../../chart.js";
 import { formatValue } from "../../format.js";
-import { DECIDED_BY, dotOf, isSureGain, ratioCells, ratioDots } from "../../ratio-words.js";
+import { DECIDED_BY, dotOf, ratioCells, ratioDots } from "../../ratio-words.js";
 import { figureColumns, tableOf, type Table, wholeText } from "../../table.js";
 import { headlineScopes, kernelName, NO_WORK } from "./parts.js";
 import { breakEvenText, SCOPE_LABELS, startLabel, timeText } from "./tables.js";
@@ -283,7 +284,7 @@ export function boundaryFinding(boundary: Boundary): string {
   }[breakEven.wasmFaster];
   // The finding comes from the fitted lines, so the measured ratios must confirm it. `surelyFasterFrom` is the size
   // from which every ratio shows that WASM is significantly faster.
-  const hasSureTsWin = points.some(({ tsOverWasm: { ci95 } }) => ci95[1] !== null && ci95[1] < 1);
+  const hasSureTsWin = points.some(({ tsOverWasm }) => isSure(tsOverWasm) && tsOverWasm.ratio < 1);
   const hasSureWasmWin = points.some(({ tsOverWasm }) => isSureGain(tsOverWasm));
   const isConfirmed = {
     always: surelyFasterFrom !== null,

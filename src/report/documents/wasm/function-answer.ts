@@ -3,10 +3,11 @@
  * much, and at which sizes. The speed-up, `tsOverWasm`, is the TypeScript time divided by the WASM time.
  */
 import type { Boundary, WasmFunction } from "../../../records/wasm/record.js";
+import { isSure } from "../../../shared/statistics/interval.js";
 import { formatCount } from "../../../shared/units.js";
 import { listInWords } from "../../../shared/words.js";
 import type { Fact } from "../../facts.js";
-import { gainText, isSure, type Ratio } from "../../ratio-words.js";
+import { gainText, type Ratio } from "../../ratio-words.js";
 
 /** One measured size. `bytes` is the input size in the function's own unit. Lists of points ascend by size. */
 type Point = Pick<Boundary["points"][number], "bytes" | "tsOverWasm">;

@@ -5,7 +5,8 @@
  * Two results of a function are optional. `why` holds the results of `--why`, which tries other builds of the module.
  * `plain` is the speed-up of a second WASM version, which ports the TypeScript line by line.
  */
-import type { Boundary, Ratio, WasmFunction, WasmRecord } from "../../../records/wasm/record.js";
+import type { Boundary, WasmFunction, WasmRecord } from "../../../records/wasm/record.js";
+import { isSureGain } from "../../../shared/statistics/interval.js";
 import { formatBytes, formatCount } from "../../../shared/units.js";
 import { logAxis, shareAxis, spanAxis } from "../../chart-axes.js";
 import { withTable } from "../../chart-table.js";
@@ -118,7 +119,7 @@ function statusLines(record: WasmRecord, facts: readonly Fact[]): string[] {
   }
   if (fn.isResident) lines.push("The data stayed in the module, so copying was not timed.");
   const largest = points.at(-1);
-  if (largest && fn.why === undefined && !wasmWins(largest.tsOverWasm)) lines.push(whyHint(fn));
+  if (largest && fn.why === undefined && !isSureGain(largest.tsOverWasm)) lines.push(whyHint(fn));
   return lines;
 }
 
@@ -129,10 +130,6 @@ function speedUpChart(fn: WasmFunction, points: readonly Point[]): ChartWithTabl
   });
   const series = [{ label: fn.name, points }, ...builds];
   return ratioChart("ratio-by-size", series, fn.unit, breakEvenOf(points));
-}
-
-function wasmWins({ ratio, ci95 }: Ratio): boolean {
-  return (ci95[0] ?? ratio) > 1;
 }
 
 /** Suggests the --why command, written with no-break spaces so that it stays on one line. */

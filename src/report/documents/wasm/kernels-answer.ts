@@ -1,9 +1,10 @@
 /** The headline and key figures that summarise WASM's speed-up across several kernels. */
 import type { ScopeRow } from "../../../records/wasm/record.js";
 import { capitalised } from "../../../shared/capital.js";
+import { isSure } from "../../../shared/statistics/interval.js";
 import { FACTS_MAX, type Fact } from "../../facts.js";
 import { plural } from "../../format.js";
-import { gainText, isSure, ratioFact, type NamedRatio } from "../../ratio-words.js";
+import { gainText, ratioFact, type NamedRatio } from "../../ratio-words.js";
 import { speedupCell } from "../../speedups.js";
 import { kernelName } from "./parts.js";
 

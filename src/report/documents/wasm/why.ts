@@ -17,13 +17,14 @@ import {
   type Why,
   type WhyStep,
 } from "../../../records/wasm/record.js";
+import { isSure, isSureGain } from "../../../shared/statistics/interval.js";
 import { listInWords } from "../../../shared/words.js";
 import { shareAxis } from "../../chart-axes.js";
 import type { BarsModel } from "../../chart.js";
 import { charts, table, text, type Block } from "../../content.js";
 import type { Fact } from "../../facts.js";
 import { formatRange, formatValue, plural } from "../../format.js";
-import { isSure, ratioCells, ratioFact } from "../../ratio-words.js";
+import { ratioCells, ratioFact } from "../../ratio-words.js";
 import { tableOf, type Table } from "../../table.js";
 import { sizeText, winnerText } from "./function-answer.js";
 
@@ -60,8 +61,7 @@ export function advisedSteps({ why }: WasmFunction): Advised[] {
  */
 export function whyAnswer(fn: WasmFunction): string | null {
   const steps = advisedSteps(fn);
-  const clearlyWins = ({ tsOverWasm: { ci95 } }: Advised): boolean => (ci95[0] ?? 0) > 1;
-  const step = steps.find(clearlyWins) ?? steps.at(-1);
+  const step = steps.find(({ tsOverWasm }) => isSureGain(tsOverWasm)) ?? steps.at(-1);
   if (step === undefined) return null;
   const { tsOverWasm, tried: applied } = step;
   const changes = applied.length > 2 ? plural(applied.length, "change") : titlesOf(step);

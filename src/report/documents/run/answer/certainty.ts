@@ -4,12 +4,11 @@
  */
 import type { Summary } from "../../../../records/run/record.js";
 import { studentTQuantile } from "../../../../shared/statistics/distributions.js";
-import { ratioOfMeans } from "../../../../shared/statistics/interval.js";
+import { isSure, ratioOfMeans } from "../../../../shared/statistics/interval.js";
 import { formatCount } from "../../../../shared/units.js";
 import { firstInWords } from "../../../../shared/words.js";
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import type { Fact } from "../../../facts.js";
-import { isSure } from "../../../ratio-words.js";
 import { isMost, meanOf, definitionOf, valueOf, type Measured } from "../values.js";
 
 export interface Answer<T = Measured> {

@@ -1,10 +1,9 @@
 /** The answer for two runs whose trials are identical. Only their speed can differ. */
 import type { TrialRecord } from "../../../../records/run/record.js";
-import { meanInterval, ratioOfMeans } from "../../../../shared/statistics/interval.js";
+import { isSure, meanInterval, ratioOfMeans } from "../../../../shared/statistics/interval.js";
 import { MACHINE_TIMES } from "../../../../simulator/metrics/common.js";
 import type { Fact } from "../../../facts.js";
 import { plural } from "../../../format.js";
-import { isSure } from "../../../ratio-words.js";
 import { BACKEND_LOOKS } from "../../../speedups.js";
 import { wasTimed, type Run } from "../runs.js";
 import { asksForSpeed } from "../speed.js";

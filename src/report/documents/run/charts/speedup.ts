@@ -1,8 +1,9 @@
 /** The time of a trial on both backends for each run, with the speed-up. */
+import { isSure } from "../../../../shared/statistics/interval.js";
 import { NS_PER_MS } from "../../../../shared/units.js";
 import type { ChartWithTable } from "../../../chart.js";
 import { asSentence } from "../../../format.js";
-import { DECIDED_BY, isSure, type Ratio } from "../../../ratio-words.js";
+import { DECIDED_BY, type Ratio } from "../../../ratio-words.js";
 import { speedupsChart } from "../../../speedups.js";
 import { speedupOf, variantOf, type Run } from "../runs.js";
 

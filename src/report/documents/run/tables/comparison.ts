@@ -2,7 +2,7 @@
 import { LOAD_MEASURES, MACHINE_TIMES } from "../../../../simulator/metrics/common.js";
 import { isSameClass } from "../../../../records/classes.js";
 import type { Summary } from "../../../../records/run/record.js";
-import { ratioOfMeans, type Interval } from "../../../../shared/statistics/interval.js";
+import { isSure, ratioOfMeans, type Interval } from "../../../../shared/statistics/interval.js";
 import { headOf } from "../../../measure-words.js";
 import { BACKEND_LOOKS } from "../../../speedups.js";
 import { comparedNames, isSameMeasure } from "../answer/conditions.js";
@@ -84,11 +84,8 @@ function changeOf(
   if (JSON.stringify(base) === JSON.stringify(other)) return { ...shared, verdict: "same" };
   if (!isPositive(base) || !isPositive(other)) return { ...shared, verdict: "open" };
   const ratio = ratioOfMeans(other, base);
-  const [low, high] = ratio.ci95;
-  // The ratio is significant if its whole interval lies on one side of 1.
-  if (low !== null && low > 1) return { ...shared, ratio, verdict: "higher" };
-  if (high !== null && high < 1) return { ...shared, ratio, verdict: "lower" };
-  return { ...shared, ratio, verdict: "open" };
+  if (!isSure(ratio)) return { ...shared, ratio, verdict: "open" };
+  return { ...shared, ratio, verdict: ratio.ratio > 1 ? "higher" : "lower" };
 }
 
 function isPositive(summary: Summary): summary is Summary & { mean: number } {
