@@ -81,6 +81,13 @@ export function inLines<E extends Error>(
   return Object.assign(new Kind(lines.join("\n")), { lines });
 }
 
+/** The first line of an error's message, or of the thrown value as text if it is not an error. */
+export function firstLineOf(error: unknown): string {
+  // Not `instanceof`, which is false for an error from a `vm` context.
+  const message = (error as Partial<Error> | null | undefined)?.message ?? error;
+  return String(message).split("\n", 1)[0]!;
+}
+
 /** Fails on a bug. `detail` must contain what is needed to repeat it (the seed). */
 export function invariant(condition: boolean, detail: string): asserts condition {
   if (!condition) throw new Error(`hearsay bug: ${detail}`);

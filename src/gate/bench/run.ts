@@ -5,6 +5,7 @@
 import { baseFlaw } from "../../records/timing/flaws.js";
 import type { TimingRow } from "../../records/timing/record.js";
 import type { TaskFacts } from "../../records/timing/task-facts.js";
+import { firstLineOf } from "../../shared/errors.js";
 import type { VariantSource } from "../tasks/processes/messages.js";
 import type { Machine } from "../tasks/processes/pair.js";
 import { childSeed } from "../verdicts/random.js";
@@ -149,7 +150,7 @@ async function nextRound(
     };
   } catch (error) {
     // An error after an interrupt is not the task's fault: Ctrl-C also ends a child process that has only just started.
-    return plan.signal.aborted ? row : failedRow(plan, bench, names, reasonOf(error));
+    return plan.signal.aborted ? row : failedRow(plan, bench, names, firstLineOf(error));
   }
 }
 
@@ -176,5 +177,3 @@ function factsOf({ root }: Plan, bench: ListedBench, name: string): TaskFacts {
     rare: null,
   };
 }
-
-const reasonOf = (error: unknown): string => (error as Error).message.split("\n")[0]!;

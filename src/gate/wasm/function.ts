@@ -5,7 +5,7 @@
 import { basename, dirname, join } from "node:path";
 import type { TimingRow } from "../../records/timing/record.js";
 import type { Boundary, Ratio, WasmFunction, WasmPart, Why } from "../../records/wasm/record.js";
-import { InputError, TrialFailure } from "../../shared/errors.js";
+import { firstLineOf, InputError, TrialFailure } from "../../shared/errors.js";
 import { formatBytes } from "../../shared/units.js";
 import { isPinned } from "../../records/timing/round-evidence.js";
 import { childSeed, shuffled, uniform } from "../verdicts/random.js";
@@ -259,7 +259,7 @@ export async function ask(
   try {
     return (await child.ask({ ask: "survey", source, of })).survey!;
   } catch (error) {
-    throw new TrialFailure((error as Error).message.split("\n")[0]);
+    throw new TrialFailure(firstLineOf(error));
   } finally {
     child.stop();
   }
@@ -272,7 +272,7 @@ async function compareSize(file: SuiteFile, size: number, plan: Plan): Promise<n
   const { mismatch, calls } = await withProcesses({ seed, machine }, (both) =>
     both.compare(pairOfSize(file, size, "ts", "wasm")),
   ).catch((error: Error) => {
-    throw new TrialFailure(error.message.split("\n")[0]);
+    throw new TrialFailure(firstLineOf(error));
   });
   if (mismatch !== null) throw new TrialFailure(mismatch.note);
   return calls;

@@ -1,5 +1,6 @@
 /** Finds the side on which a benchmark fails. One that fails only in the base must not fail the change that repairs it. */
 import type { TimingRow } from "../../../records/timing/record.js";
+import { firstLineOf } from "../../../shared/errors.js";
 import { inOneProcess } from "../count/process.js";
 import type { VariantSource } from "../../tasks/processes/messages.js";
 import { measureRound } from "../timing/round.js";
@@ -33,7 +34,7 @@ export async function withBaseFailures(
   const inRound = (source: VariantSource): Promise<Failure> =>
     measureRound({ base: source, head: source }, { ...LONG_ROUND, signal }).then(
       () => null,
-      (error: Error) => error.message.split("\n")[0],
+      firstLineOf,
     );
   const reasons = new Map<string, string>();
   const sides = new Map<string, string>();

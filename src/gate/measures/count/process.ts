@@ -2,6 +2,7 @@
  * Sends requests to a child process that counts, checks or profiles the benchmarks of one file. The child runs
  * ../counter.ts, which is bundled as measure/counter.js.
  */
+import { firstLineOf } from "../../../shared/errors.js";
 import { startOf, suiteLoader } from "../../tasks/processes/variant-process.js";
 import { AskedProcess, forkChild } from "../../tasks/processes/asked-process.js";
 import { USAGE_FLAGS } from "../usage/messages.js";
@@ -99,7 +100,7 @@ class Child<Value> {
       const { value } = await this.#process.ask({ ...request, loader, isAlone });
       return value === null ? { status: "missing" } : { status: "done", value: value as Value };
     } catch (error) {
-      return { status: "failed", reason: (error as Error).message.split("\n")[0]! };
+      return { status: "failed", reason: firstLineOf(error) };
     }
   }
 

@@ -2,7 +2,7 @@
  * Gives both sides of a round the same Math.random, so that they make the same inputs. But they then also draw the same
  * port or file name. A file that works only without the seed goes without it, and gets a warning.
  */
-import { TrialFailure } from "../../../shared/errors.js";
+import { firstLineOf, TrialFailure } from "../../../shared/errors.js";
 import { NoReply } from "../../tasks/processes/asked-process.js";
 import type { Pair } from "../../tasks/processes/pair.js";
 
@@ -39,7 +39,7 @@ export async function withSameInputs<Result extends Seeding>(
     const wasStopped = signal?.aborted === true || error instanceof TrialFailure;
     if (wasStopped || error instanceof NoReply) throw error;
     if (calls !== null && !COLLISION.test((error as Error).message)) throw error;
-    problem = `a round failed (${(error as Error).message.split("\n")[0]})`;
+    problem = `a round failed (${firstLineOf(error)})`;
   }
   const unseeded = await measure();
   const isPathFixed = sharedPath !== undefined && sharedPath === unseeded.sharedPath;

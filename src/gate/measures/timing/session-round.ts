@@ -1,6 +1,7 @@
 /** One round of a row in a session: its settings, and what follows if its base is flawed or its results differ. */
 import { baseFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRow } from "../../../records/timing/record.js";
+import { firstLineOf } from "../../../shared/errors.js";
 import { isClearlySlower } from "../../verdicts/verdicts.js";
 import { failedInBase } from "../checks/base-failures.js";
 import { WARM_UP_MS_MIN, type RoundPlan, type RoundResult } from "./round.js";
@@ -80,7 +81,7 @@ async function addFirstOfModel(
     return { ...added, row: { ...added.row, status: "measured", note, skipped: "results" } };
   } catch (error) {
     if (!(error instanceof BaseLacksTrial)) throw error;
-    const reason = error.message.split("\n")[0]!;
+    const reason = firstLineOf(error);
     const found = { round: null };
     if (!target.isNewModel) return { row: failedInBase(row, reason), found };
     const note = `the base cannot run it: ${reason}`;

@@ -1,5 +1,6 @@
 /** Runs the single rounds and probes of a session, and keeps them within its budget. session.ts chooses their order. */
 import type { MeasuredRound, TimingRow } from "../../../records/timing/record.js";
+import { firstLineOf } from "../../../shared/errors.js";
 import { withFigures } from "./figures.js";
 import { CONFIRM_ROUNDS } from "../../verdicts/judge.js";
 import { judgeRows } from "../../verdicts/verdicts.js";
@@ -162,7 +163,7 @@ export class SessionRunner {
     } catch (error) {
       // The end of the budget stops the round's processes, and so can Ctrl-C. Neither is a failure of the row.
       if (expiry?.aborted === true || plan.signal.aborted) return false;
-      const reason = (error as Error).message.split("\n")[0]!;
+      const reason = firstLineOf(error);
       const note = confirms ? `failed during the confirmation: ${reason}` : reason;
       state.row = { ...row, status: "failed", note };
       state.figureRows = withFigures(state.figureRows, state.row, {});

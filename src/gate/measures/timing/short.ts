@@ -3,6 +3,7 @@
  * changed is then timed in short rounds, until the timing supports or contradicts its counts.
  */
 import type { TimingRow } from "../../../records/timing/record.js";
+import { firstLineOf } from "../../../shared/errors.js";
 import { needsClock } from "../../verdicts/clock.js";
 import { checkedCount } from "../../verdicts/verdicts.js";
 import { QUADS_MIN } from "./quads.js";
@@ -77,6 +78,6 @@ async function withNextRound(
     return { ...added.row, size: row.size };
   } catch (error) {
     if (signal.aborted) return row;
-    return { ...row, note: `it cannot be timed: ${(error as Error).message.split("\n")[0]}` };
+    return { ...row, note: `it cannot be timed: ${firstLineOf(error)}` };
   }
 }

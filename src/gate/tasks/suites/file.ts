@@ -13,6 +13,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { setFlagsFromString } from "node:v8";
+import { firstLineOf } from "../../../shared/errors.js";
 import { collectOnlyWhenFull } from "../timer/garbage.js";
 import { importScript, registerLoader } from "../../../shared/loader/hooks.js";
 import { isFile } from "../../../shared/paths.js";
@@ -294,7 +295,7 @@ function trackProgress(
 }
 
 function lateFailureNote(error: unknown): string {
-  const reason = (error instanceof Error ? error.message : String(error)).split("\n")[0]!;
+  const reason = firstLineOf(error);
   return `the file failed after running its tasks (${reason}). The cause may be the placeholder timings that hearsay gives it. Any tasks declared after the failure are left out.`;
 }
 

@@ -2,6 +2,7 @@
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { shown } from "../../../shared/check.js";
+import { firstLineOf } from "../../../shared/errors.js";
 import { isFile, relativePath } from "../../../shared/paths.js";
 import { below } from "../../project/folder.js";
 import { isBenchScenario } from "../../project/simulated-files.js";
@@ -85,7 +86,7 @@ async function readVitestSelection(
         warn(`${name}: ignoring ${setting}, so benchmarks may be missing`);
       projectFolders.push(project.root);
     } catch (error) {
-      const reason = (error as Error).message.split("\n")[0]!;
+      const reason = firstLineOf(error);
       warn(`${name} cannot be loaded, so benchmarks are found only by their file names: ${reason}`);
     }
   }

@@ -13,7 +13,7 @@
  */
 import { relative } from "node:path";
 import type { Ratio, TriedChange, Why, WhyStep } from "../../../records/wasm/record.js";
-import { TrialFailure } from "../../../shared/errors.js";
+import { firstLineOf, TrialFailure } from "../../../shared/errors.js";
 import { isSureGain } from "../../../shared/statistics/interval.js";
 import { inOneProcess } from "../../measures/count/process.js";
 import type { VariantSource } from "../../tasks/processes/messages.js";
@@ -260,7 +260,7 @@ async function compareSmallerSizes({ file, sizes, plan }: Subject, task: string)
       if (mismatch !== null) throw new Error(mismatch.note);
     }
   }).catch((error: Error) => {
-    throw new TrialFailure(error.message.split("\n")[0]);
+    throw new TrialFailure(firstLineOf(error));
   });
 }
 

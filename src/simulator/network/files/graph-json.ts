@@ -9,6 +9,7 @@
  *
  * networkx, D3, Cytoscape, vis.js and JSON Graph write variants of the first form. A `Mapping` is a JSON object.
  */
+import { firstLineOf } from "../../../shared/errors.js";
 import { isMapping, type Mapping } from "../../../shared/json.js";
 import { endColumns } from "./columns.js";
 import type { Attributes, EdgeCollector } from "./edge-collector.js";
@@ -105,7 +106,7 @@ function parseDocument(text: string, collector: EdgeCollector): unknown {
     } catch {
       // The error of the whole document is more useful.
     }
-    throw collector.failure(`is not valid JSON: ${(error as Error).message.split("\n", 1)[0]!}`);
+    throw collector.failure(`is not valid JSON: ${firstLineOf(error)}`);
   }
 }
 

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { firstLineOf } from "../../../../shared/errors.js";
 import type { TestSettings } from "../vite/messages.js";
 import { isFile } from "../../../../shared/paths.js";
 import { folderOf, sourceText } from "../../../project/imports.js";
@@ -116,7 +117,7 @@ export async function setUpEnvironment(
     const environment = await findEnvironment(name, file, importFile);
     await environment.setup(globalThis, { ...settings.environmentOptions, ...options });
   } catch (error) {
-    const reason = (error as Error).message.split("\n")[0]!;
+    const reason = firstLineOf(error);
     throw new Error(`its environment ${name} cannot be set up: ${reason}`, { cause: error });
   }
 }
