@@ -193,6 +193,7 @@ it.each([
       commit: `c${at}`,
       createdAt: "",
       value,
+      key: "",
       commits: 1,
     }));
     const series = {

@@ -77,8 +77,8 @@ describe("trendContent", () => {
   });
 
   it("proposes a search only where bisect finds something", () => {
-    const suiteFlags = (key: string) => (Number(key) === 20 ? ["--suite", "a b.js"] : []);
-    expect(pageOf(["x/y"], 40, { suiteFlags })).toMatch(
+    const argumentsOf = (key: string) => (Number(key) === 20 ? ["--suite", "a b.js"] : []);
+    expect(pageOf(["x/y"], 40, { argumentsOf })).toMatch(
       /hearsay bisect x\/y --good \w+ --bad \w+ --suite &#39;a b.js&#39;/,
     );
     const faster = pageOf(["x/y"], 40, {}, -0.06);

@@ -5,6 +5,8 @@ import type { HistoryTimingFlags, StoreFlags, TrendFlags } from "./history.js";
 import { RECORD_FLAGS, type CommandDefinition } from "../frame/command.js";
 import { numberFlag } from "../frame/flags.js";
 
+export const DEFAULT_STORE = "reports/history";
+
 const LAST = { min: 1, max: 1000, integer: true };
 
 const HELP = `
@@ -134,6 +136,6 @@ function storeFlag(command: Command): Command {
   return command.option(
     "--store <where>",
     "history folder, or postgres://user@host/database",
-    "reports/history",
+    DEFAULT_STORE,
   );
 }

@@ -2,28 +2,26 @@
  * The work of `hearsay history`: stores timing records, measures commits, and shows trends. Each commit is compared
  * with the "pinned reference", a fixed commit, so that results stay comparable when the machine changes.
  */
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { InputError } from "../../shared/errors.js";
 import { shown } from "../../shared/check.js";
+import { HIDDEN_ADDRESS, isServer } from "../../shared/postgres/address.js";
 import { renderTimingRecord, rowName, type TimingRecord } from "../../records/timing/record.js";
 import { openStore } from "../../records/history/open.js";
 import type { HistoryEntry } from "../../records/history/findings.js";
 import type { HistoryStore } from "../../records/history/store.js";
 import { ownName, readHead } from "../../records/own-name.js";
-import { argumentsOf, flagsOf } from "../../report/command-text.js";
+import { argumentsOf } from "../../report/command-text.js";
 import { plural, shortCommit } from "../../report/format.js";
 import { readHeading } from "../../report/read-heading.js";
 import { tableOf } from "../../report/table.js";
 import { trendContent } from "../../report/documents/history/document.js";
 import { RECORD_CELLS } from "../../report/documents/history/tables.js";
-import {
-  referencesOf,
-  trendOf,
-  type Branch,
-  type Trend,
-} from "../../report/documents/history/trend.js";
-import { isWork, workChanges, type TimingOf } from "../../report/documents/history/work.js";
+import type { Search } from "../../report/documents/history/find.js";
+import { searchesOf } from "../../report/documents/history/searches.js";
+import { referencesOf, trendOf, type Branch } from "../../report/documents/history/trend.js";
 import { runComparison } from "../gate/comparison.js";
+import { DEFAULT_STORE } from "./command.js";
 import { withGaps } from "./gaps.js";
 import { readInputChanges } from "./input-changes.js";
 import { withScales } from "./scales.js";
@@ -136,7 +134,7 @@ export async function runHistoryTrend(
 async function trendResult(
   history: HistoryStore,
   part: string,
-  { output, ref }: Omit<TrendFlags, "store">,
+  { store, output, ref }: TrendFlags,
   context: Context,
 ): Promise<Result> {
   const entries = await history.entries();
@@ -157,12 +155,13 @@ async function trendResult(
   };
   // Only the page shows subjects.
   const subjects = output === undefined ? undefined : await readSubjects(entries);
-  const suiteFlagsByKey = await readSuiteFlags(history, trend, entries, timingOf);
+  const argumentsByKey = await readArguments(history, searchesOf(trend, timingOf));
   const content = trendContent(trend, entries, {
     isChosen: isChosenByName,
     subjectOf: (commit) => subjects?.get(commit),
     timingOf,
-    suiteFlags: (key) => suiteFlagsByKey.get(key) ?? [],
+    argumentsOf: (key) => argumentsByKey.get(key) ?? [],
+    store: shownStore(store),
   });
   const page = async (): Promise<string> =>
     (await import("../../report/formats/render-page.js")).renderPage(
@@ -176,29 +175,24 @@ async function trendResult(
   };
 }
 
-/** The flags for files, build and script of each record at which a benchmark's time or work shifts, by the record's key. */
-async function readSuiteFlags(
+/** The arguments of the command that measured each record for which the trend offers a search, by the record's key. */
+async function readArguments(
   history: HistoryStore,
-  { series, figures }: Trend,
-  entries: readonly HistoryEntry[],
-  timingOf: TimingOf,
+  searches: readonly Search[],
 ): Promise<ReadonlyMap<string, readonly string[]>> {
-  const workSteps = workChanges(figures.filter(isWork), timingOf).map(({ after }) => after);
-  const gapEnds = new Set(
-    workSteps.flatMap(({ commit, commits }) => (commits === 1 ? [] : commit)),
-  );
-  const keys = [
-    ...series.flatMap(({ points, breaks }) => breaks.map(({ index }) => points[index]!.key)),
-    ...entries.filter(({ head }) => gapEnds.has(head ?? "")).map(({ key }) => key),
-  ];
-  const flags = new Map<string, readonly string[]>();
-  for (const key of new Set(keys)) {
+  const argumentsByKey = new Map<string, readonly string[]>();
+  for (const { key, gap } of searches) {
+    if (gap.commits === 1 || argumentsByKey.has(key)) continue;
     const command = (await history.readUnlessNewer(key))?.header.command ?? "";
-    const args = argumentsOf(command);
-    const refusals = args.filter((arg) => arg === "--no-script" || arg === "--no-build");
-    flags.set(key, [...flagsOf(args, ["--suite", "--build", "--script"]), ...refusals]);
+    argumentsByKey.set(key, argumentsOf(command));
   }
-  return flags;
+  return argumentsByKey;
+}
+
+/** The store as a printed command names it, or undefined for the default. An address is never printed. */
+function shownStore(store: string): string | undefined {
+  if (isServer(store)) return HIDDEN_ADDRESS;
+  return resolve(store) === resolve(DEFAULT_STORE) ? undefined : shownPath(store);
 }
 
 /**
@@ -309,7 +303,7 @@ async function measurePastWithTrend(
   // A range on another branch gets the trend of that branch.
   const tip = plan.commits.at(-1)!;
   const ref = (await isAncestor(process.cwd(), tip, "HEAD")) ? undefined : tip.slice(0, 12);
-  const trend = await trendResult(history, "", { output: page, ref }, context);
+  const trend = await trendResult(history, "", { store: flags.store, output: page, ref }, context);
   const hasWrongOutput = added.some(({ record }) =>
     record.rows.some(({ status }) => status === "incorrect"),
   );

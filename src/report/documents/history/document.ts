@@ -21,7 +21,9 @@ import { changeText } from "../timing/rows.js";
 import { trendChart } from "./chart.js";
 import { figureAnswer, figureChart, isDigest, movedFigures } from "./figure-chart.js";
 import { isOutcomeSeries, type FigureSeries } from "./figures.js";
-import { findCommand, gapCell, gapOfBreak, gapSubject, type SubjectOf } from "./gap.js";
+import { findCommand, type SearchOptions } from "./find.js";
+import { gapCell, gapOfBreak, gapSubject, type SubjectOf } from "./gap.js";
+import { searchesOf, timeSearch } from "./searches.js";
 import { figuresTable, RECORD_CELLS, rowsTable } from "./tables.js";
 import { inputNotes, withoutInputChanges } from "./inputs.js";
 import { inputText, namedSeries, type NamedSeries, type Trend } from "./trend.js";
@@ -31,12 +33,10 @@ import { isWork, workAnswer, workCharts, workTable, type TimingOf } from "./work
 import { COUNT_LIMITS } from "../timing/work.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
-export interface TrendOptions {
+export interface TrendOptions extends SearchOptions {
   readonly title?: string;
   /** Whether the user selected benchmarks by name. If so, the terminal also lists exact figures that never changed. */
   readonly isChosen?: boolean;
-  /** The flags that `hearsay bisect` needs to load the user's suites, given the key of a record. */
-  readonly suiteFlags?: (key: string) => readonly string[];
   /** Finds the brief timing that cross-checks a benchmark's counted work at a commit. */
   readonly timingOf?: TimingOf;
   readonly subjectOf?: SubjectOf;
@@ -64,8 +64,6 @@ export function trendContent(
   const topChart = topFigure
     ? figureChart(topFigure, "figure-0", subjectOf)
     : (timeCharts[0] ?? countedWorkCharts[0]);
-  const flagsAt = (commit: string): readonly string[] =>
-    options.suiteFlags?.(entries.findLast(({ head }) => head === commit)?.key ?? "") ?? [];
   const hasOnlyWork = timedBenchmarks.length === 0 && work.length > 0;
   const sections = [
     ...section("changes", ["Changes", "Step changes"], changeBlocks(trend, options)),
@@ -80,13 +78,13 @@ export function trendContent(
     ...section("rows", "All benchmarks", table(rowsTable(timedBenchmarks))),
     ...section("work", "Counted work", [
       ...(hasOnlyWork ? [] : [text(COUNT_LIMITS, "lead")]),
-      ...table(workTable(work, timingOf, trend.inputChanges, flagsAt)),
+      ...table(workTable(work, timingOf, trend.inputChanges, options)),
       ...charts(
         "narrow",
         countedWorkCharts.filter((chart) => chart !== topChart),
       ),
     ]),
-    ...figureSection(trend, subjectOf, topFigure),
+    ...figureSection(trend, options, topFigure),
     ...section("references", "References", referenceBlocks(trend)),
     ...section("kept", "Records", recordBlocks(entries)),
     ...section("method", "Data and method", methodBlocks(trend)),
@@ -173,16 +171,16 @@ function terminalBlocks(trend: Trend, options: TrendOptions): Block[] {
   return [
     ...table(rowsTable(timedBenchmarks)),
     ...changeBlocks(trend, options),
-    ...commandBlocks(changesOf(timedBenchmarks), options),
     ...(hasChangeWithinCommit ? [text(SAME_COMMIT_NOTE)] : []),
     ...table(workTable(trend.figures.filter(isWork), options.timingOf)),
-    ...table(figuresTable(options.isChosen === true ? figures : changed)),
+    ...table(figuresTable(options.isChosen === true ? figures : changed, options)),
     ...(unchangedCount === 0
       ? []
       : [text(`${plural(unchangedCount, "exact figure")} never changed.`)]),
     ...(recordsWithoutReference === 0
       ? []
       : [text(`${plural(recordsWithoutReference, "record")} not measured against a reference.`)]),
+    ...commandBlocks(trend, options),
   ];
 }
 
@@ -211,40 +209,34 @@ function changeBlocks(
   options: TrendOptions,
 ): readonly Block[] {
   const { subjectOf = () => undefined } = options;
-  const changes = tableOf("Step changes, largest slowdown first", changesOf(namedSeries(all)), [
+  const steps = changesOf(namedSeries(all));
+  const subjectOfStep = ({ change }: Change): string | undefined =>
+    gapSubject(gapOfBreak(change), subjectOf);
+  const changes = tableOf("Step changes, largest slowdown first", steps, [
     ["Benchmark", ({ name }) => name],
     ["Change", ({ change }) => changeText(change.size)],
     ["Where", ({ change }) => gapCell(gapOfBreak(change)), "text"],
     ["p", ({ change }) => (change.p < 1e-4 ? "< 0.0001" : change.p.toFixed(4))],
-    all.some(({ breaks }) => breaks.some(({ commits }) => commits === 1)) && [
-      "Subject",
-      ({ change }) => gapSubject(gapOfBreak(change), subjectOf) ?? "",
-      "text",
-    ],
+    steps.some(subjectOfStep) && ["Subject", (step) => subjectOfStep(step) ?? "", "text"],
     inputChanges.length > 0 && [
       "Changed input",
       ({ series, change }) => inputText(inputChanges, series.row, change.firstBad),
       "text",
     ],
-    ["Find the commit", (change) => commandOf(change, options) ?? "–", "text"],
+    [
+      "Find the commit",
+      ({ series, change }) => findCommand(timeSearch(series, change), options) ?? "–",
+      "text",
+    ],
   ]);
   // The terminal shows only these three columns.
   return table(withShort(changes, { Benchmark: "Benchmark", Change: "Change", Where: "Where" }));
 }
 
-/** The command that finds the commit of a step change, if its gap may have several. */
-function commandOf({ series, change }: Change, { suiteFlags }: TrendOptions): string | undefined {
-  const flags = suiteFlags?.(series.points[change.index]!.key) ?? [];
-  return findCommand(gapOfBreak(change), {
-    benchmark: series.row,
-    isWorse: change.size > 0,
-    flags,
-  });
-}
-
-/** For the terminal: the commands of the first step changes. */
-function commandBlocks(changes: readonly Change[], options: TrendOptions): Block[] {
-  const commands = [...new Set(changes.flatMap((change) => commandOf(change, options) ?? []))];
+/** For the terminal: the commands of the first steps. */
+function commandBlocks(trend: Trend, options: TrendOptions): Block[] {
+  const searches = searchesOf(trend, options.timingOf);
+  const commands = [...new Set(searches.flatMap((search) => findCommand(search, options) ?? []))];
   const lines = commands.slice(0, COMMANDS_MAX).map((command) => text(command, "command"));
   return lines.length === 0 ? [] : [text("To find the commit of a step:"), ...lines];
 }
@@ -254,9 +246,10 @@ const COMMANDS_MAX = 3;
 
 function figureSection(
   trend: Trend,
-  subjectOf: SubjectOf,
+  options: TrendOptions,
   topFigure: FigureSeries | undefined,
 ): readonly Section[] {
+  const { subjectOf = () => undefined } = options;
   const figures = trend.figures.filter((each) => !isWork(each));
   const changed = figures.filter(({ changes }) => changes.length > 0);
   // A digest is a hash of a trial's results, so a chart of its values would mean nothing.
@@ -276,7 +269,9 @@ function figureSection(
       "narrow",
       plotted.map((series, index) => figureChart(series, `figure-${index + 1}`, subjectOf)),
     ),
-    ...table(figuresTable([...changed, ...figures.filter((each) => !changed.includes(each))])),
+    ...table(
+      figuresTable([...changed, ...figures.filter((each) => !changed.includes(each))], options),
+    ),
   ]);
 }
 

@@ -10,7 +10,8 @@ import { rowName, scenarioIdIn } from "../../../records/timing/record.js";
 import { WORK_UNIT } from "../../../records/timing/work.js";
 import type { HistoryEntry, HistoryFigure } from "../../../records/history/findings.js";
 import { inOrder, withEnds, type OrderOf } from "./commit-order.js";
-import type { Gap } from "./gap.js";
+import type { Search } from "./find.js";
+import type { Gap, GapContents } from "./gap.js";
 import { isPartOfFile } from "../timing/listings.js";
 
 /** The outcome of a scenario is a mean over seeds, which any edit may move a little by chance. */
@@ -32,17 +33,27 @@ export interface FigureSeries {
   readonly hasEnded?: boolean;
 }
 
-export interface FigurePoint {
+/** A point at a change also has the contents of the gap since the point before. */
+export interface FigurePoint extends GapContents {
   readonly commit: string;
   /** The date of the first record that has this point, in ISO 8601. */
   readonly createdAt: string;
   readonly value: number;
-  /** At a change, the number of commits since the point before, if the repository can tell. */
-  readonly commits?: number;
+  /** The key of the record that gave the value. */
+  readonly key: string;
 }
 
-export function gapBetween(before: FigurePoint, { commit, commits }: FigurePoint): Gap {
-  return { from: before.commit, to: commit, commits };
+export function gapBetween(before: FigurePoint, { commit, commits, merged }: FigurePoint): Gap {
+  return { from: before.commit, to: commit, commits, merged };
+}
+
+/** Undefined if the figure never changed. A figure has no known direction of "worse", so no change is a slowdown. */
+export function lastChangeSearch({ row, points, changes }: FigureSeries): Search | undefined {
+  const index = changes.at(-1);
+  if (index === undefined) return undefined;
+  const after = points[index]!;
+  const gap = gapBetween(points[index - 1]!, after);
+  return { gap, benchmark: row, key: after.key, isSlowdown: false };
 }
 
 interface SeriesDraft {
@@ -93,8 +104,8 @@ function addBaseAndHead(draft: SeriesDraft, entry: HistoryEntry, figure: History
     isStepCount && earlierBase !== undefined ? rescaled(figure, earlierBase.value) : figure;
   // An edited scenario also changes the outcome of the reference, but the earlier points were measured without the edit.
   if (earlierBase === undefined || !isOutcomeSeries(draft))
-    storePoint(draft, entry.base!, entry.createdAt, values.base);
-  storePoint(draft, entry.head!, entry.createdAt, values.head);
+    storePoint(draft, entry.base!, entry, values.base);
+  storePoint(draft, entry.head!, entry, values.head);
 }
 
 /**
@@ -115,11 +126,11 @@ function rescaled(
 function storePoint(
   { pointsByCommit }: SeriesDraft,
   commit: string,
-  createdAt: string,
+  { key, createdAt }: HistoryEntry,
   value: number,
 ): void {
   const firstCreatedAt = pointsByCommit.get(commit)?.createdAt ?? createdAt;
-  pointsByCommit.set(commit, { commit, createdAt: firstCreatedAt, value });
+  pointsByCommit.set(commit, { commit, createdAt: firstCreatedAt, value, key });
 }
 
 /** Sorts the points into commit order, and finds those that changed. */

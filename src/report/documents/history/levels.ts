@@ -6,6 +6,7 @@ import {
   type Estimate,
 } from "../../../shared/statistics/change-points.js";
 import { median } from "../../../shared/statistics/quantile.js";
+import type { GapContents } from "./gap.js";
 
 export interface TrendPoint {
   /** Commit that was measured. */
@@ -20,7 +21,7 @@ export interface TrendPoint {
 }
 
 /** A step change in a benchmark's time. */
-export interface TrendBreak {
+export interface TrendBreak extends GapContents {
   /** First point of the new level. */
   readonly index: number;
   /** ln(new level / old level). */
@@ -30,8 +31,6 @@ export interface TrendBreak {
   /** The commits just before and just after the change, named as in a bisection even for a speed-up. */
   readonly lastGood: string;
   readonly firstBad: string;
-  /** The number of commits after `lastGood` up to `firstBad`, if the repository can tell. */
-  readonly commits?: number;
 }
 
 /** All sizes and values are log ratios. */

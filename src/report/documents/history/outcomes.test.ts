@@ -10,6 +10,7 @@ function shares(measure: string, values: readonly number[]): FigureSeries {
       commit: String(at).repeat(40),
       createdAt: "",
       value,
+      key: "",
       commits: 1,
     })),
     changes: [...values.keys()].filter((at) => at > 0 && values[at] !== values[at - 1]),

@@ -3,7 +3,8 @@ import type { HistoryEntry } from "../../../records/history/findings.js";
 import { formatValue, minuteText, shortCommit } from "../../format.js";
 import { tableOf, type ColumnDefinition, type Table } from "../../table.js";
 import { figureText } from "./figure-chart.js";
-import { gapBetween, type FigureSeries } from "./figures.js";
+import { lastChangeSearch, type FigureSeries } from "./figures.js";
+import { findCommand, type SearchOptions } from "./find.js";
 import { gapCell } from "./gap.js";
 import { presentChangeText, timeAt } from "./times.js";
 import type { NamedSeries } from "./trend.js";
@@ -26,47 +27,51 @@ export const RECORD_CELLS: readonly ColumnDefinition<HistoryEntry>[] = [
  * that is reported, as a log ratio. The current time is the latest level.
  */
 export function rowsTable(named: readonly NamedSeries[]): Table {
-  return tableOf(
-    "Current time of each benchmark, relative to its first level if it has left that, or else to the reference",
-    named,
+  return tableOf("Current time of each benchmark", named, [
     [
-      [
-        "Benchmark",
-        ({ name, series }) => (series.hasEnded ? `${name} (ended)` : name),
-        "text",
-        "Benchmark",
-      ],
-      ["Current", ({ series }) => presentChangeText(series), "figure", "Current"],
-      ["Time", ({ series }) => timeAt(series, series.current), "figure", "Time"],
-      ["Changes", ({ series }) => String(series.breaks.length), "figure", "Changes"],
-      [
-        "Threshold",
-        ({ series }) => `±${formatValue(Math.expm1(series.floor), "percent")}`,
-        "figure",
-        "Threshold",
-      ],
-      ["Points", ({ series }) => formatValue(series.points.length, "count"), "figure", "Points"],
-      ["Machine", ({ series }) => series.class],
+      "Benchmark",
+      ({ name, series }) => (series.hasEnded ? `${name} (ended)` : name),
+      "text",
+      "Benchmark",
     ],
-  );
+    ["Current", ({ series }) => presentChangeText(series), "figure", "Current"],
+    ["Time", ({ series }) => timeAt(series, series.current), "figure", "Time"],
+    ["Changes", ({ series }) => String(series.breaks.length), "figure", "Changes"],
+    [
+      "Threshold",
+      ({ series }) => `±${formatValue(Math.expm1(series.floor), "percent")}`,
+      "figure",
+      "Threshold",
+    ],
+    ["Points", ({ series }) => formatValue(series.points.length, "count"), "figure", "Points"],
+    ["Machine", ({ series }) => series.class],
+  ]);
 }
 
 /** The exact figures, such as file sizes: for each, its first value if it ever changed, and the current one. */
-export function figuresTable(figures: readonly FigureSeries[]): Table {
+export function figuresTable(figures: readonly FigureSeries[], options: SearchOptions): Table {
+  const commandOf = (series: FigureSeries): string | undefined => {
+    const search = lastChangeSearch(series);
+    return search && findCommand(search, options);
+  };
   return tableOf("All figures, changed ones first", figures, [
-    ["Exact figure", ({ row }) => row],
+    ["Exact figure", ({ row }) => row, "text", "Exact figure"],
     [
       "First",
       (series) => (series.changes.length === 0 ? "" : figureText(series, series.points[0]!)),
+      "figure",
+      "First",
     ],
-    ["Now", (series) => figureText(series, series.points.at(-1)!)],
+    ["Now", (series) => figureText(series, series.points.at(-1)!), "figure", "Now"],
     [
       "Last changed in",
-      ({ points, changes }) => {
-        const last = changes.at(-1);
-        return last === undefined ? "" : gapCell(gapBetween(points[last - 1]!, points[last]!));
+      (series) => {
+        const search = lastChangeSearch(series);
+        return search === undefined ? "" : gapCell(search.gap);
       },
       "text",
+      "Last changed in",
     ],
+    figures.some(commandOf) && ["Find the commit", (series) => commandOf(series) ?? "–", "text"],
   ]);
 }

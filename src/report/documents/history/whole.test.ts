@@ -89,7 +89,7 @@ it("changes of times and of exact figures", () => {
   expect(
     contentLines(
       trendContent(whole, [...entries, ...others], {
-        suiteFlags: (key) => ["--suite", key],
+        argumentsOf: (key) => ["--suite", key],
         subjectOf: (name) =>
           name === commit(5) ? "parser: check every token of a long input twice" : undefined,
       }),

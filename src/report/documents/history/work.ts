@@ -11,7 +11,8 @@ import { changeText } from "../timing/rows.js";
 import { causesText, sinceFirst, worstFirst } from "./causes.js";
 import { figureCauses, figureChart } from "./figure-chart.js";
 import { gapBetween, type FigurePoint, type FigureSeries } from "./figures.js";
-import { findCommand, gapCell, type SubjectOf } from "./gap.js";
+import { findCommand, type Search, type SearchOptions } from "./find.js";
+import { gapCell, type SubjectOf } from "./gap.js";
 import type { Summary } from "./times.js";
 import { inputText, type InputChange } from "./trend.js";
 
@@ -169,20 +170,26 @@ function changeSentence(change: WorkChange, timingOf: TimingOf): string {
   return `${ofTime} Its counted work does not explain that.`;
 }
 
-/** @param flagsAt gives the flags that load the user's suites, as they were when a commit was measured */
+export function workSearch(change: WorkChange): Search {
+  const { name, before, after } = change;
+  return {
+    gap: gapBetween(before, after),
+    benchmark: name,
+    key: after.key,
+    isSlowdown: growthOf(change) > 0,
+    isCounted: !isUnexplained(change),
+  };
+}
+
 export function workTable(
   all: readonly FigureSeries[],
   timingOf?: TimingOf,
   inputs: readonly InputChange[] = [],
-  flagsAt: (commit: string) => readonly string[] = () => [],
+  options: SearchOptions = {},
 ): Table {
   const changes = workChanges(all, timingOf);
   const commandOf = (change: WorkChange): string | undefined =>
-    findCommand(gapBetween(change.before, change.after), {
-      benchmark: change.name,
-      isWorse: growthOf(change) > 0,
-      flags: [...(isUnexplained(change) ? [] : ["--count"]), ...flagsAt(change.after.commit)],
-    });
+    findCommand(workSearch(change), options);
   const isTimed = changes.some(({ logTime }) => logTime !== null);
   // A column is [title, cell text, "text" or "figure" (the alignment), title in the terminal].
   return tableOf("Changes in counted work, largest increase first", changes, [

@@ -1,0 +1,55 @@
+/** The command that finds which commit in a gap caused a step of a trend. */
+import { commandText, flagsOf } from "../../command-text.js";
+import { shortCommit } from "../../format.js";
+import type { Gap } from "./gap.js";
+
+/** A step whose commit is wanted. */
+export interface Search {
+  readonly gap: Gap;
+  readonly benchmark: string;
+  /** The key of the record that measured the end of the gap. */
+  readonly key: string;
+  readonly isSlowdown: boolean;
+  /** Whether to search by counted work. Default: as that record was measured. */
+  readonly isCounted?: boolean;
+}
+
+export interface SearchOptions {
+  /** The arguments of the command that measured a record, given its key. */
+  readonly argumentsOf?: (key: string) => readonly string[];
+  /** The value of --store, unless it is the default. */
+  readonly store?: string | undefined;
+}
+
+/** The flags that decide which code runs, and how. Without them, a search would measure something else. */
+const RUN_FLAGS = ["--suite", "--build", "--script", "--node-flag"];
+const RUN_SWITCHES = ["--no-script", "--no-build", "--own-benches", "--smallest"];
+/** The flags that choose what is measured. `bisect` takes that from the benchmark's name. */
+const CHOICE_FLAGS = ["--only", "--also"];
+
+/**
+ * `bisect` for a slowdown. For any other step, `history measure`, which measures each commit of the main line.
+ * Benchmark names come from users' files, so `commandText` quotes them for the shell.
+ * @returns undefined if neither command can narrow the gap
+ */
+export function findCommand(search: Search, options: SearchOptions): string | undefined {
+  const { gap, benchmark, key, isSlowdown } = search;
+  if (gap.from === gap.to || gap.commits === 1) return undefined;
+  const args = options.argumentsOf?.(key) ?? [];
+  const flags = [
+    ...((search.isCounted ?? args.includes("--count")) ? ["--count"] : []),
+    ...flagsOf(args, RUN_FLAGS),
+    ...args.filter((arg) => RUN_SWITCHES.includes(arg)),
+  ];
+  if (isSlowdown) {
+    // `bisect` tries only descendants of --good, and a merged branch may have forked before the gap.
+    const { from, to } = gap.merged ?? gap;
+    const ends = ["--good", shortCommit(from), "--bad", shortCommit(to)];
+    return commandText(["bisect", benchmark, ...ends, ...flags]);
+  }
+  if (gap.merged !== undefined) return undefined;
+  const range = `${shortCommit(gap.from)}..${shortCommit(gap.to)}`;
+  const store = options.store === undefined ? [] : ["--store", options.store];
+  const choices = flagsOf(args, CHOICE_FLAGS);
+  return commandText(["history", "measure", range, ...flags, ...choices, ...store]);
+}
