@@ -1,4 +1,4 @@
-/** Groups of verdict states. The statistics import this file, so it loads no schema. */
+/** Whether a verdict is a change. The statistics import this file, so it loads no schema. */
 import type { VerdictState } from "./record.js";
 
 /** Whether a verdict has shown a change, in either direction. */
