@@ -1,11 +1,9 @@
 /** `hearsay history`: flags and help. The work is in history.ts. */
-import type { Command } from "commander";
 import { buildFlag, countFlag, timingFlags, ownBenchesFlag } from "../gate/flags.js";
 import type { HistoryTimingFlags, StoreFlags, TrendFlags } from "./history.js";
+import { storeFlag } from "./store-flag.js";
 import { RECORD_FLAGS, type CommandDefinition } from "../frame/command.js";
 import { numberFlag } from "../frame/flags.js";
-
-export const DEFAULT_STORE = "reports/history";
 
 const LAST = { min: 1, max: 1000, integer: true };
 
@@ -131,11 +129,3 @@ export const historyCommand: CommandDefinition = {
     anchorCommand,
   ],
 };
-
-function storeFlag(command: Command): Command {
-  return command.option(
-    "--store <where>",
-    "history folder, or postgres://user@host/database",
-    DEFAULT_STORE,
-  );
-}

@@ -2,10 +2,9 @@
  * The work of `hearsay history`: stores timing records, measures commits, and shows trends. Each commit is compared
  * with the "pinned reference", a fixed commit, so that results stay comparable when the machine changes.
  */
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { InputError } from "../../shared/errors.js";
 import { shown } from "../../shared/check.js";
-import { HIDDEN_ADDRESS, isServer } from "../../shared/postgres/address.js";
 import { renderTimingRecord, rowName, type TimingRecord } from "../../records/timing/record.js";
 import { openStore } from "../../records/history/open.js";
 import type { HistoryEntry } from "../../records/history/findings.js";
@@ -21,10 +20,10 @@ import type { Search } from "../../report/documents/history/find.js";
 import { searchesOf } from "../../report/documents/history/searches.js";
 import { referencesOf, trendOf, type Branch } from "../../report/documents/history/trend.js";
 import { runComparison } from "../gate/comparison.js";
-import { DEFAULT_STORE } from "./command.js";
 import { withGaps } from "./gaps.js";
 import { readInputChanges } from "./input-changes.js";
 import { withScales } from "./scales.js";
+import { shownStore } from "./store-flag.js";
 import { knownCommits, readSubjects } from "./subjects.js";
 import { readShortTimings } from "./short-timings.js";
 import { EXIT } from "../terminal/exit.js";
@@ -187,12 +186,6 @@ async function readArguments(
     argumentsByKey.set(key, argumentsOf(command));
   }
   return argumentsByKey;
-}
-
-/** The store as a printed command names it, or undefined for the default. An address is never printed. */
-function shownStore(store: string): string | undefined {
-  if (isServer(store)) return HIDDEN_ADDRESS;
-  return resolve(store) === resolve(DEFAULT_STORE) ? undefined : shownPath(store);
 }
 
 /**

@@ -7,8 +7,8 @@ import type { Axis, ChartWithTable, ScatterLine, ScatterPoint } from "../../char
 import { formatValue, minuteText, plural, shortCommit } from "../../format.js";
 import { tableOf, type Table } from "../../table.js";
 import { changeText } from "../timing/rows.js";
-import { briefCommit, gapOfBreak, gapText, type SubjectOf } from "./gap.js";
-import type { TrendPoint } from "./levels.js";
+import { briefCommit, gapText, type SubjectOf } from "./gap.js";
+import { gapOfBreak, type TrendPoint } from "./levels.js";
 import { presentChangeText, timeAt } from "./times.js";
 import type { TrendSeries } from "./trend.js";
 

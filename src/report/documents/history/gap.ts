@@ -1,7 +1,6 @@
 /** Describes where a step of a trend lies: in the gap between two measured commits, which may hold many others. */
 import { plural, shortCommit } from "../../format.js";
 import type { CellText } from "../../table.js";
-import type { TrendBreak } from "./levels.js";
 
 /** What the repository knows of a gap. A field is absent if it cannot tell. */
 export interface GapContents {
@@ -19,10 +18,6 @@ export interface Gap extends GapContents {
 
 /** The first line of a commit's message, if the repository knows the commit. */
 export type SubjectOf = (commit: string) => string | undefined;
-
-export function gapOfBreak({ lastGood, firstBad, commits, merged }: TrendBreak): Gap {
-  return { from: lastGood, to: firstBad, commits, merged };
-}
 
 /** A commit as headlines and axes show it. */
 export function briefCommit(commit: string): string {

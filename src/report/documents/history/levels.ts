@@ -6,7 +6,7 @@ import {
   type Estimate,
 } from "../../../shared/statistics/change-points.js";
 import { median } from "../../../shared/statistics/quantile.js";
-import type { GapContents } from "./gap.js";
+import type { Gap, GapContents } from "./gap.js";
 
 export interface TrendPoint {
   /** Commit that was measured. */
@@ -31,6 +31,10 @@ export interface TrendBreak extends GapContents {
   /** The commits just before and just after the change, named as in a bisection even for a speed-up. */
   readonly lastGood: string;
   readonly firstBad: string;
+}
+
+export function gapOfBreak({ lastGood, firstBad, commits, merged }: TrendBreak): Gap {
+  return { from: lastGood, to: firstBad, commits, merged };
 }
 
 /** All sizes and values are log ratios. */

@@ -1,8 +1,7 @@
 /** Lists the steps of a trend for which the report offers a command that finds the commit. */
 import { lastChangeSearch } from "./figures.js";
 import type { Search } from "./find.js";
-import { gapOfBreak } from "./gap.js";
-import type { TrendBreak } from "./levels.js";
+import { gapOfBreak, type TrendBreak } from "./levels.js";
 import type { Trend, TrendSeries } from "./trend.js";
 import { isWork, workChanges, workSearch, type TimingOf } from "./work.js";
 

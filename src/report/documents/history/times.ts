@@ -6,7 +6,8 @@ import { FACTS_MAX, type Fact } from "../../facts.js";
 import { formatValue, plural } from "../../format.js";
 import { changeText } from "../timing/rows.js";
 import { causesText, sinceFirst, worstFirst, type Step } from "./causes.js";
-import { briefCommit, gapOfBreak } from "./gap.js";
+import { briefCommit } from "./gap.js";
+import { gapOfBreak } from "./levels.js";
 import type { NamedSeries, TrendSeries } from "./trend.js";
 
 /** The headline (`answer`), the key figures below it (`facts`), and the notes. */
