@@ -1,7 +1,7 @@
 /** The whole round in real engines, at small sizes. No time is asserted. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { ROUND_FILES } from "../../src/cli/wasm/round/job.js";
 import { jobOf, measureRound, roundFiles, scenarioWith } from "../../src/cli/wasm/round/measure.js";
 import type { Engine } from "../../src/gate/wasm/engines/find.js";
@@ -36,6 +36,21 @@ it("starts a process for each round", async ({ signal }) => {
   const [row] = (await measureRound(1000, plan)).rows;
   expect([row!.processes, row!.points[0]!.ts.ns.length]).toEqual([2, 2]);
   expect(readFileSync(`${program}.starts`, "utf8")).toBe("\n\n");
+});
+
+it("keeps the processes that had finished before an interrupt", async () => {
+  const program = join(emptyFolder(), "third-hangs");
+  const script = `#!/bin/sh
+    echo >> "$0.starts"
+    [ "$(wc -l < "$0.starts")" -eq 3 ] && touch "$0.hangs" && sleep 600
+    exec "${NODE.program}" "$@"`;
+  writeFileSync(program, script, { mode: 0o755 });
+  const stop = new AbortController();
+  const plan = { ...planFor([{ ...NODE, program }, NODE], stop.signal), rounds: 6 };
+  const measured = measureRound(1000, plan);
+  await vi.waitUntil(() => existsSync(`${program}.hangs`), { timeout: 120_000 });
+  stop.abort();
+  expect((await measured).rows).toMatchObject([{ status: "timed", processes: 2 }]);
 });
 
 it("finds a backend whose digest differs", async ({ signal }) => {

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
+import { untilStopped } from "../../../gate/wasm/child-process.js";
 import type { Engine } from "../../../gate/wasm/engines/find.js";
 import { rowOf, type EnginesPlan } from "../../../gate/wasm/engines/measure.js";
 import type { Files, Outcome } from "../../../gate/wasm/engines/messages.js";
@@ -35,7 +36,7 @@ export async function measureRound(
   const files = roundFiles();
   const sizes = [nodes, ...ROUND_SIZES.filter((fewer) => fewer < nodes)];
   const jobs = new Map<number, RoundJob>();
-  const attempt = async (engine: Engine, size: number): Promise<Row> => {
+  const attempt = async (engine: Engine, size: number): Promise<Row | undefined> => {
     const needed = roundBytes(size);
     if (needed > free) {
       const reason = `it needs ${formatBytes(needed)} of memory, but only ${formatBytes(free)} is free`;
@@ -45,21 +46,24 @@ export async function measureRound(
     const job = jobs.get(size) ?? (await jobOf(scenario, plan));
     jobs.set(size, job);
     const outcomes = await runProcesses(engine, files, job, plan);
+    if (outcomes.length === 0) return undefined;
     const row = rowOf(engine, outcomes, [size], plan.seed);
     if (row.status !== "timed") return row;
     return { ...row, processes: outcomes.length, workers: scenario.workers, digest: job.digest };
   };
   const rows: Row[] = [];
-  for (const engine of plan.engines) {
-    plan.onStep(`the whole round in ${engine.label}`);
-    const row = await firstThatRuns(sizes, (size) => attempt(engine, size), plan.signal);
-    if (plan.signal.aborted) break;
-    rows.push(row);
-  }
+  await untilStopped(plan.signal, async () => {
+    for (const engine of plan.engines) {
+      if (plan.signal.aborted) break;
+      plan.onStep(`the whole round in ${engine.label}`);
+      const row = await firstThatRuns(sizes, (size) => attempt(engine, size), plan.signal);
+      if (row !== undefined) rows.push(row);
+    }
+  });
   return { name: ROUND_NAME, unit: "nodes", sizes: [nodes], rows };
 }
 
-/** Runs a process for each round, until one of them fails. */
+/** Runs a process for each round, until one of them fails. After an interrupt, it returns those that had finished. */
 async function runProcesses(
   engine: Engine,
   files: Files,
@@ -71,23 +75,27 @@ async function runProcesses(
     // The order alternates, so that neither backend gains from going first.
     const first = outcomes.length % 2 === 0 ? "wasm" : "ts";
     const work = { bundles: [ROUND_FILES.script], job: { ...job, first } satisfies RoundJob };
-    outcomes.push(...(await runInEngine(engine, files, work, { cwd: ".", signal })));
+    const [outcome] = await runInEngine(engine, files, work, { cwd: ".", signal });
+    if (signal.aborted) break;
+    outcomes.push(outcome!);
   }
   return outcomes;
 }
 
-/** An engine that lacks memory may throw, crash or stall, so any failure leads to the next size. */
+/**
+ * An engine that lacks memory may throw, crash or stall, so any failure leads to the next size.
+ * @returns undefined if an interrupt came before any result
+ */
 async function firstThatRuns(
   [wanted, ...fewer]: readonly number[],
-  attempt: (size: number) => Promise<Row>,
+  attempt: (size: number) => Promise<Row | undefined>,
   signal: AbortSignal,
-): Promise<Row> {
+): Promise<Row | undefined> {
   const first = await attempt(wanted!);
-  if (first.status !== "failed") return first;
+  if (first?.status !== "failed") return first;
   for (const size of fewer) {
-    if (signal.aborted) break;
-    const row = await attempt(size);
-    if (row.status !== "failed") return { ...row, shrunkBecause: first.reason! };
+    const row = signal.aborted ? undefined : await attempt(size);
+    if (row?.status !== "failed") return row && { ...row, shrunkBecause: first.reason! };
   }
   return first;
 }

@@ -41,7 +41,11 @@ export function roundAnswer(round: RoundInEngines): string | undefined {
   const clauses = (["WASM", "TypeScript", null] as const).flatMap((side) => {
     const rows = timed.filter((row) => fasterSide(row) === side);
     if (rows.length === 0) return [];
-    if (side === null) return `neither side is clearly faster in ${listInWords(rows.map(nameOf))}`;
+    if (side === null) {
+      const hasIntervals = rows.some(({ tsOverWasm }) => !tsOverWasm.ci95.includes(null));
+      const finding = hasIntervals ? "neither side is clearly faster" : "one sample cannot decide";
+      return `${finding} in ${listInWords(rows.map(nameOf))}`;
+    }
     const gains = rows.map((row, index) => {
       const factor = gainText([row.tsOverWasm]);
       return `${factor}${index === 0 ? " times as fast" : ""} in ${nameOf(row)}`;
