@@ -204,6 +204,14 @@ export function plural(count: number, noun: string): string {
   return `${formatCount(count)} ${noun}${count === 1 ? "" : "s"}`;
 }
 
+/** "6 rounds" if all counts are equal, or else "1 to 2 rounds". */
+export function pluralRange(counts: readonly number[], noun: string, nouns = `${noun}s`): string {
+  const least = Math.min(...counts);
+  const most = Math.max(...counts);
+  const from = least === most ? "" : `${formatCount(least)} to `;
+  return `${from}${formatCount(most)} ${most === 1 ? noun : nouns}`;
+}
+
 /** "1.04", "2.1", "35". */
 export function factorText(factor: number): string {
   return factor >= 10 ? formatCount(Math.round(factor)) : factor.toFixed(factor < 2 ? 2 : 1);

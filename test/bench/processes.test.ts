@@ -88,6 +88,16 @@ it("says that a figure rests on one process, and never calls it clear", () => {
   }
 });
 
+it("gives the rounds that an interrupted run has, and not those that it planned", () => {
+  const rows = [rowWith(5, 5.1), { ...rowWith(5), id: "a/y" }];
+  const head = { id: "a", createdAt: "2026", status: "partial", command: "hearsay bench" };
+  const record = { ...head, rounds: 6, blockMs: 1, rows, reconciliation: [] };
+  const content = benchContent([record as unknown as BenchRecord]);
+  expect(content.status).toContain("Interrupted after 1 to 2 rounds of 6.");
+  expect(JSON.stringify(content.sections)).toContain("In each of 1 to 2 rounds");
+  expect(content.notes.join()).not.toContain("--rounds");
+});
+
 it("counts as clear exactly the ratios that it does not mark with ?", () => {
   const report = reportOf(rowWith(5, 5.1, 5.2), rowWith(4, 5, 6), rowWith(0.9, 1, 1.1));
   expect(report).toMatch(/clear result 2 of 3/);

@@ -16,7 +16,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const suite: KernelSuite = {
   kernelBenches: ["bloom/add", "bloom/has", "reconcile/tree"].map((id) => ({ id, sizes: [1] })),
   reconciliation: (seed) => [seed as unknown as ReconcileRow],
-  runBenches({ ids, sizes, rounds, blockMs, seed, signal }, hooks) {
+  runBenches({ ids, sizes, rounds, blockMs, seed, signal }) {
     const variants = [
       {
         name: "ts",
@@ -27,9 +27,9 @@ const suite: KernelSuite = {
       },
     ];
     const title = [sizes, rounds, blockMs, seed].join(" ");
-    hooks.onRow({ id: ids.join(), size: 1, operation: "key", title, arms: variants } as BenchRow);
+    const row = { id: ids.join(), size: 1, operation: "key", title, arms: variants } as BenchRow;
     Object.assign(signal, { aborted: seed === 8 });
-    return Promise.resolve();
+    return Promise.resolve([row]);
   },
 };
 const host: Partial<Host> = {

@@ -25,7 +25,7 @@ export interface BenchFlags extends RecordFlags {
   readonly quick?: true;
   readonly full?: true;
   readonly profile?: true;
-  /** False with --no-pin. By default a user's tasks are pinned to one core. Kernels are never pinned. */
+  /** False with --no-pin. By default a user's tasks are pinned to one core. It does not affect kernels. */
   readonly pin?: boolean;
   readonly only?: string;
   readonly nodeFlag?: readonly string[];
@@ -76,13 +76,11 @@ export async function runKernelBenches(
   }
   const rows: BenchRow[] = [];
   const isComplete = await context.watch(async ({ progress, signal }) => {
-    await suite.runBenches(
+    const kernels = await suite.runBenches(
       { ids, sizes, rounds, blockMs, seed, signal, onlyBackends: isOverview },
-      {
-        onStep: (name, index, count) => progress.step(name, index, count),
-        onRow: (row) => rows.push(row),
-      },
+      (name, index, count) => progress.step(name, index, count),
     );
+    rows.push(...kernels);
     if (isOverview) rows.push(...(await measureGossipRounds(flags, { progress, signal })));
     return !signal.aborted;
   });

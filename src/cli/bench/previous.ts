@@ -38,7 +38,7 @@ export function withPrevious(record: BenchRecord, folder: string): BenchRecord {
 
 /**
  * Whether `other` is complete, used the same kind of machine and block duration, and has every row (benchmark and size)
- * of `record`. A row of several processes is not compared with that of a single one, nor any with that of an old record.
+ * of `record`. A row of several processes needs an earlier row of several, and rows of old records never qualify.
  */
 function isComparable(record: BenchRecord, other: BenchRecord): boolean {
   return (

@@ -62,7 +62,7 @@ export const wasmCommand: CommandDefinition = {
       )
       .option(
         "--rounds <count>",
-        "rounds per benchmark (default: 6)",
+        "rounds per benchmark (default: 6; 3 for the gossip round of --engine without FOLDER)",
         numberFlag("--rounds", SAMPLES),
       )
       .option("--against <file>", "module or record to compare sizes with")

@@ -21,7 +21,7 @@ import type { Csv } from "../../formats/csv.js";
 import { formatCount } from "../../../shared/units.js";
 import type { ChartWithTable } from "../../chart.js";
 import { withoutEmpty } from "../../table.js";
-import { factorText, formatValue, plural } from "../../format.js";
+import { factorText, formatValue, plural, pluralRange } from "../../format.js";
 import type { JunitCase } from "../../formats/junit.js";
 import type { Family } from "../../formats/openmetrics.js";
 import { intervalText, speedupsChart } from "../../speedups.js";
@@ -42,8 +42,20 @@ import {
   mainRows,
   tsRatios,
 } from "./kernels-chart.js";
-import { accountBlocks, kernelTimesTable, roundTimesTable, timedRoundOf } from "./overview.js";
-import { oneProcessNotes, restsOnOneProcess, withoutOneProcessIntervals } from "./processes.js";
+import {
+  accountBlocks,
+  kernelTimesTable,
+  roundTimesTable,
+  speedupBlocks,
+  timedRoundOf,
+} from "./overview.js";
+import {
+  interruptedText,
+  kernelRounds,
+  oneProcessNotes,
+  restsOnOneProcess,
+  withoutOneProcessIntervals,
+} from "./processes.js";
 import { reconciliationChart } from "./reconciliation-chart.js";
 import {
   baselineTable,
@@ -97,7 +109,7 @@ export function benchContent(
       ...quickNotes(records),
       ...timingNotes(rows),
       ...(round ? [`${speedupSentence(round).slice(0, -1)}, in one process.`] : []),
-      ...oneProcessNotes(rows),
+      ...oneProcessNotes(rows, records.at(-1)?.status === "partial"),
     ],
     ...stateOf(records, rows),
     chart: mainChart(rows, grouped),
@@ -194,13 +206,10 @@ function stateOf(
       status: `WRONG OUTPUT in ${ids.join(", ")}: variants whose result differs were not timed.`,
     };
   }
-  const isPartial = records.some(({ status }) => status === "partial");
+  const interrupted = records.findLast(({ status }) => status === "partial");
   return {
-    state: isPartial ? "partial" : "fine",
-    status: [
-      ...(isPartial ? [`Interrupted after ${plural(rows.length, "benchmark")}.`] : []),
-      comparedWords(rows),
-    ],
+    state: interrupted ? "partial" : "fine",
+    status: [...(interrupted ? [interruptedText(interrupted)] : []), comparedWords(rows)],
   };
 }
 
@@ -215,7 +224,7 @@ function sectionsOf(records: readonly BenchRecord[], grouped: GroupedRows): Sect
     ...section(
       "parts",
       ["In the round", "The kernels alone and in the round"],
-      accountBlocks(gossipRounds.at(-1), mainKernels, false),
+      speedupBlocks(gossipRounds.at(-1), mainKernels),
     ),
     ...section(
       "throughput",
@@ -246,7 +255,7 @@ function terminalBlocks(records: readonly BenchRecord[], grouped: GroupedRows): 
     const hasAllTimes = times.length > 0 && timed.length === kernels.length;
     return [...times, ...ratioBlocks(kernels, hasAllTimes), ...changeBlocks(previous, timed)];
   }
-  const account = accountBlocks(gossipRounds.at(-1), mainKernels, true);
+  const account = accountBlocks(gossipRounds.at(-1), mainKernels);
   const inAccount = account.length === 0 ? undefined : gossipRounds.at(-1);
   return [
     ...ratioBlocks(detailedKernels, false),
@@ -328,6 +337,7 @@ function allSpeedupsHeadline(rows: readonly BenchRow[]): Headline {
 
 /** States which results were compared. A single variant has nothing to be compared with. */
 function comparedWords(rows: readonly BenchRow[]): string {
+  if (rows.length === 0) return "Nothing was timed.";
   const compared = rows.filter(isCompared);
   if (compared.length === rows.length) return "All results matched before timing.";
   if (compared.length === 0) return "Only one variant ran, so no results were compared.";
@@ -372,21 +382,27 @@ function kernelSections(
   ];
 }
 
-function methodOf([first]: readonly BenchRecord[]): Block[] {
-  if (first === undefined) return [];
-  const { rounds: repetitions, blockMs, rows } = first;
+function methodOf(records: readonly BenchRecord[]): Block[] {
+  const rows = records.flatMap((record) => record.rows);
+  const rounds = records.flatMap(kernelRounds);
+  const blockTimes = new Set(records.map(({ blockMs }) => formatValue(blockMs, "duration")));
+  const freshCount = rows.filter(
+    ({ processes, workers }) => processes && workers === undefined,
+  ).length;
   // Older records lack `busyShare`, the load from other programs. The sentence on tinybench does not apply to them.
   const usedTinybench = rows.some(({ busyShare }) => busyShare !== undefined);
   const sentences = [
     "The results of each benchmark's variants were compared before timing.",
     usedTinybench &&
       "Each variant was warmed up until its speed settled. tinybench collected the samples; on Linux its clock stops while the thread waits for a core.",
-    `In each of ${plural(repetitions, "round")} the variants took turns in random order, for about ${formatValue(blockMs, "duration")} each. The time per operation is the median over rounds.`,
+    rounds.length > 0 &&
+      `In each of ${pluralRange(rounds, "round")} the variants took turns in random order, for about ${[...blockTimes].join(" or ")} each.`,
+    "The time per operation is the median over rounds.",
     usedTinybench &&
       "A kernel's sample is the mean of a batch of consecutive operations. A p99 needs 300 samples; a higher --rounds collects more.",
     "Ratios are geometric means over rounds, with Student's t confidence intervals.",
-    rows.some(({ processes }) => processes !== undefined) &&
-      "Each round of a kernel ran in a fresh process, so its interval includes the differences between processes.",
+    freshCount > 0 &&
+      `Each round of a kernel ran in a fresh process${freshCount < rounds.length ? ", except in records from before 1.9" : ""}, so its interval includes the differences between processes.`,
     wholeRounds(rows).length > 0 &&
       `The whole-round benchmark runs replica-sync with 4 updates and 10 % loss, timed in pairs of trials after a warm-up. Different sizes and numbers of workers are not paired. ${ONE_PROCESS_NOTE}`,
   ];

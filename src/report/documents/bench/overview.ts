@@ -19,25 +19,28 @@ export function timedRoundOf(row: BenchRow | undefined): TimedRound | undefined 
   return { parts: row.parts, nodes: row.size, workers: row.workers!, speedup };
 }
 
-/**
- * Each kernel's speed-up in the round and alone, and why the two differ.
- * @param withTimes whether to give the whole account of the round instead, as the terminal does
- */
-export function accountBlocks(
-  row: BenchRow | undefined,
-  kernels: readonly BenchRow[],
-  withTimes: boolean,
-): Block[] {
-  const round = timedRoundOf(row);
-  if (round === undefined) return [];
-  const alone = new Map<string, Ratio>(
+/** The speed-ups of the kernels in their own benchmarks, by their part of the round. */
+function speedupsAlone(kernels: readonly BenchRow[]): Map<string, Ratio> {
+  return new Map(
     kernels.flatMap((kernel) => {
       const speedup = findVariant(kernel, "ts")?.overWasm;
       return speedup ? [[PART_OF_BENCH.get(kernel.id)!, speedup] as const] : [];
     }),
   );
-  if (alone.size === 0) return table(accountTable(round));
-  if (withTimes) return table(accountTable(round, alone));
+}
+
+/** For the terminal: the times of all parts of the round, beside each kernel's speed-up alone. */
+export function accountBlocks(row: BenchRow | undefined, kernels: readonly BenchRow[]): Block[] {
+  const round = timedRoundOf(row);
+  const alone = speedupsAlone(kernels);
+  return table(round && accountTable(round, alone.size === 0 ? undefined : alone));
+}
+
+/** For the page: each kernel's speed-up in the round and alone, and why the two differ. */
+export function speedupBlocks(row: BenchRow | undefined, kernels: readonly BenchRow[]): Block[] {
+  const round = timedRoundOf(row);
+  const alone = speedupsAlone(kernels);
+  if (round === undefined || alone.size === 0) return accountBlocks(row, kernels);
   const largest = formatBytes(Math.max(...kernels.map(({ workingSetBytes }) => workingSetBytes)));
   const why =
     `Alone, each kernel repeats one cached batch of up to ${largest}. In the round, data is ` +

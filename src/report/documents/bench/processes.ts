@@ -1,6 +1,6 @@
-/** What the bench report makes of a row whose times come from one process. */
-import type { BenchRow } from "../../../records/bench/record.js";
-import { plural } from "../../format.js";
+/** What the bench report says of the number of processes behind its rows. */
+import type { BenchRecord, BenchRow } from "../../../records/bench/record.js";
+import { plural, pluralRange } from "../../format.js";
 
 /** Whether a row times a kernel in a single process. Another process can then differ by a fifth. */
 export function restsOnOneProcess({ processes = 1, workers }: BenchRow): boolean {
@@ -17,8 +17,23 @@ export function withoutOneProcessIntervals(row: BenchRow): BenchRow {
   return { ...row, arms };
 }
 
-export function oneProcessNotes(rows: readonly BenchRow[]): string[] {
+export function oneProcessNotes(rows: readonly BenchRow[], isInterrupted: boolean): string[] {
   const count = rows.filter(restsOnOneProcess).length;
   if (count === 0) return [];
-  return [`Only one process timed ${plural(count, "benchmark")}. For intervals, use --rounds 6.`];
+  const remedy = isInterrupted ? "let the command finish" : "use --rounds 6";
+  return [`Only one process timed ${plural(count, "benchmark")}. For intervals, ${remedy}.`];
+}
+
+/** The rounds that each kernel of a record got. An old record ran all that it planned, in one process. */
+export function kernelRounds({ rows, rounds }: BenchRecord): number[] {
+  const kernels = rows.filter(({ workers }) => workers === undefined);
+  return kernels.map(({ processes }) => processes ?? rounds);
+}
+
+/** What an interrupted record lacks. */
+export function interruptedText(record: BenchRecord): string {
+  const counts = kernelRounds(record);
+  return counts.some((count) => count < record.rounds)
+    ? `Interrupted after ${pluralRange(counts, "round")} of ${record.rounds}.`
+    : "Interrupted: some benchmarks or rounds are missing.";
 }

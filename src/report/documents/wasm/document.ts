@@ -19,7 +19,7 @@ import {
 } from "../../content.js";
 import type { JunitCase } from "../../formats/junit.js";
 import { quickNotes } from "../../heading.js";
-import { formatValue, plural } from "../../format.js";
+import { formatValue, plural, pluralRange } from "../../format.js";
 import type { ScopeRow, WasmRecord } from "../../../records/wasm/record.js";
 import {
   boundaryCharts,
@@ -84,7 +84,7 @@ function kernelsContent(records: readonly WasmRecord[], title: string | undefine
     notes: quickNotes(records),
     state: isPartial ? "partial" : "fine",
     status: [
-      `${plural(records.length, "record")}${isPartial ? ", interrupted: some rows are missing" : ""}.`,
+      `${plural(records.length, "record")}${isPartial ? ", interrupted: some rows or rounds are missing" : ""}.`,
       checkNote,
     ],
     chart:
@@ -201,11 +201,18 @@ function batchSections({ scopes, boundary }: WasmParts): Section[] {
   ];
 }
 
-function startSections({ starts, variants, samples: processCount }: WasmParts): Section[] {
+/** The samples of each start-up. An interrupted run has fewer than it planned. */
+function startCounts({ starts }: WasmParts): number[] {
+  return starts.map(({ phases }) => phases[0]!.ns.length);
+}
+
+function startSections(parts: WasmParts): Section[] {
+  const { starts, variants } = parts;
+  if (starts.length === 0) return [];
   return [
     ...section("phases", "Start-up phases", [
       text(
-        `${processCount} fresh ${processCount === 1 ? "process" : "processes"} per configuration. Cold and warm times are shown side by side and are never averaged.`,
+        `${pluralRange(startCounts(parts), "fresh process", "fresh processes")} per configuration. Cold and warm times are shown side by side and are never averaged.`,
         "lead",
       ),
       ...charts("", startCharts(starts)),
@@ -240,19 +247,24 @@ function memoryAndSizeSections({ memory, size, against }: WasmParts): Section[] 
  * Describes the method of each part that was timed. In the text, A and B are the two sides, WASM and TypeScript, and a
  * "quad" is four timed blocks of calls, in the order ABBA or BAAB.
  */
-function methodOf({ samples: startRounds, rounds: batchRounds }: WasmParts): Block[] {
+function methodOf(parts: WasmParts): Block[] {
+  const { scopes, boundary } = parts;
+  const startRounds = startCounts(parts);
+  const batchRounds = [...scopes, ...boundary.flatMap(({ points }) => points)].map(
+    ({ arms: [wasm] }) => wasm.ns.length,
+  );
   const blocks: Block[] = [{ kind: "downloads" }];
-  if (startRounds !== 0) {
+  if (startRounds.length > 0) {
     blocks.push(
       text(
-        `Start-up was timed in ${plural(startRounds, "round")}. Every round started each configuration once in a fresh process, in random order. Medians have 95 % BCa bootstrap intervals, and ratios are paired by round.`,
+        `Start-up was timed in ${pluralRange(startRounds, "round")}. Every round started each configuration once in a fresh process, in random order. Medians have 95 % BCa bootstrap intervals, and ratios are paired by round.`,
       ),
     );
   }
-  if (batchRounds !== 0) {
+  if (batchRounds.length > 0) {
     blocks.push(
       text(
-        `Scopes and sizes were timed in ${plural(batchRounds, "round")}. In every round, each side ran in a fresh process, with blocks interleaved ABBA or BAAB at random. Each group of four blocks gives a log ratio, and each round gives the median of these. The reported ratio comes from the mean of the medians, with a Student's t confidence interval. Lines are least-squares fits weighted by 1 / variance; their intervals widen where points do not lie on a line.`,
+        `Scopes and sizes were timed in ${pluralRange(batchRounds, "round")}. In every round, each side ran in a fresh process, with blocks interleaved ABBA or BAAB at random. Each group of four blocks gives a log ratio, and each round gives the median of these. The reported ratio comes from the mean of the medians, with a Student's t confidence interval. Lines are least-squares fits weighted by 1 / variance; their intervals widen where points do not lie on a line.`,
       ),
     );
   }

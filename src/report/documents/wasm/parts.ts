@@ -23,10 +23,6 @@ export type WasmParts = Pick<
   readonly size: ModuleSize | null;
   /** The module that `size` is compared with. */
   readonly against: ModuleSize | null;
-  /** The number of processes behind `starts`. */
-  readonly samples: number;
-  /** The number of rounds behind `scopes` and `boundary`. */
-  readonly rounds: number;
 };
 
 /** A run with --only measures only some parts, so each part is taken from the latest record that has it. */
@@ -38,9 +34,6 @@ export function partsOf(records: readonly WasmRecord[]): WasmParts {
   const latestSize = sizeResults.at(-1);
   const earlierModule = sizeResults.length > 1 ? sizeResults[0]!.module : null;
   const startsRecord = records.findLast(({ starts }) => starts.length > 0);
-  const roundsRecord = records.findLast(
-    ({ scopes, boundary }) => scopes.length + boundary.length > 0,
-  );
   return {
     variants: startsRecord?.variants ?? [],
     starts: latestPart("starts"),
@@ -53,8 +46,6 @@ export function partsOf(records: readonly WasmRecord[]): WasmParts {
     size: latestSize?.module ?? null,
     // Compare with the module that --against named, or else with that of the first record that has a size.
     against: latestSize?.against ?? earlierModule,
-    samples: startsRecord?.samples ?? 0,
-    rounds: roundsRecord?.rounds ?? 0,
   };
 }
 
