@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { benchModule, gateRepository } from "../../../test/cli/gate-repository.js";
 import { emptyFolder } from "../../../test/cli/hearsay.js";
 import { hearsayHere } from "../../../test/cli/in-process.js";
-import { Repository } from "../../../test/gate/repository.js";
+import { benchOf, Repository } from "../../../test/gate/repository.js";
 import { measureStep } from "./bisect.js";
 import { createContext } from "../frame/context.js";
 import { SYSTEM } from "../frame/host.js";
@@ -74,4 +74,29 @@ it("finds the commit at which a size passes half of its small growth, and skips 
   expect(code, stderr).toBe(0);
   expect(stdout).toMatch(/ broken\n {4}skipped: commit \w{12} does not build/);
   expect(stdout).toMatch(/\nfirst commit where the benchmark is larger:\n\w+ grown more\n$/);
+});
+
+it("finds a size in a user's project, within a branch that forked before the good commit", async () => {
+  const made = new Repository({
+    "lib.js": "export const work = () => 1;",
+    "x.bench.js": benchOf({ a: "lib.work" }),
+  });
+  made.git("branch", "topic");
+  made.git("branch", "other");
+  const good = made.commit({ "main.md": "" });
+  const mergeWith = (branch: string, files: Record<string, string>): string => {
+    made.git("checkout", "--quiet", branch);
+    const commit = made.commit(files);
+    made.commit({ [`${branch}.md`]: "" });
+    made.git("checkout", "--quiet", "-");
+    made.git("merge", "--quiet", "--no-ff", "-m", `Merge ${branch}`, branch);
+    return commit;
+  };
+  const grown = mergeWith("topic", {
+    "lib.js": `export const work = () => 1; // ${"x".repeat(99)}`,
+  });
+  mergeWith("other", { "notes.md": "" });
+  const search = ["bisect", "size/lib.js raw", "--good", good, "--bad", "HEAD", "--json"];
+  const { stdout, stderr } = await hearsayHere(search, made.folder);
+  expect(JSON.parse(stdout || "{}"), stderr).toMatchObject({ status: "found", suspects: [grown] });
 });

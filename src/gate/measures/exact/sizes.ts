@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 import { brotliCompress, gzip } from "node:zlib";
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
-import type { TimingRow } from "../../../records/timing/record.js";
+import { SIZE_PREFIX, type TimingRow } from "../../../records/timing/record.js";
 import { moversOf } from "../../../records/wasm/movers.js";
 import type { ModuleSize } from "../../../records/wasm/record.js";
 import { isFile } from "../../../shared/paths.js";
@@ -16,8 +16,6 @@ import { sha256 } from "../../../shared/sha256.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { moduleSize } from "../binary/size.js";
 import { emptyRow } from "../timing/row.js";
-
-export const SIZE_PREFIX = "size/";
 
 /** The files of hearsay's own build that are compared by default. */
 export const OWN_FILES = ["dist/hearsay.wasm", "dist/backend-ts.js", "dist/index.js"] as const;

@@ -3,7 +3,7 @@
  */
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
-import { bisect, type Finding, type Step } from "./bisect.js";
+import { bisect, type Finding, type Step } from "./search.js";
 
 function names(count: number): string[] {
   return Array.from({ length: count }, (_, index) => `c${index}`);
