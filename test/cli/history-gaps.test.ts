@@ -32,7 +32,7 @@ async function historyWith(step: Step) {
   };
   const heads = ["a", "b", "c", "d"].map(commit);
   if (isMerge) git("checkout", "--quiet", "-b", "topic", heads[2]!);
-  const inGap = ["x", "y", "z"].map(commit);
+  for (const subject of ["x", "y", "z"]) commit(subject);
   if (isMerge) {
     git("checkout", "--quiet", "-");
     git("merge", "--quiet", "--no-ff", "topic", "-m", "Merge the topic");
@@ -56,8 +56,7 @@ async function historyWith(step: Step) {
   }
   const files = heads.map((_, index) => `${index}.jsonl`);
   await hearsayHere(["history", "add", ...files, "--store", store], cwd);
-  const [fork, from, to, tip] = [heads[2]!, heads[3]!, heads[4]!, inGap[2]!].map(short);
-  return { cwd, git, fork, from, to: to!, tip };
+  return { cwd, git, from: short(heads[3]!), to: short(heads[4]!) };
 }
 
 const short = (hash: string): string => hash.slice(0, 12);
@@ -80,9 +79,9 @@ describe("the gap of a step", () => {
     expect(page).toContain(`at the merge ${to.slice(0, 7)} &quot;Merge the topic&quot;`);
   });
 
-  it("searches a merged slowdown in its branch, from the fork on", async () => {
-    const { cwd, fork, tip } = await historyWith({ percent: 8, isMerge: true });
-    expect((await trendIn(cwd)).commands).toEqual([`bisect a/ts --good ${fork} --bad ${tip}`]);
+  it("leaves a merged slowdown to bisect", async () => {
+    const { cwd, from, to } = await historyWith({ percent: 8, isMerge: true });
+    expect((await trendIn(cwd)).commands).toEqual([`bisect a/ts --good ${from} --bad ${to}`]);
   });
 
   it("has no count if a shallow clone has both ends, but not the whole branch", async () => {
@@ -90,7 +89,7 @@ describe("the gap of a step", () => {
     const clone = emptyFolder();
     git("clone", "--quiet", "--depth", "6", pathToFileURL(cwd).href, clone);
     const { text } = await trendIn(clone, "--store", join(cwd, "reports/history"));
-    expect(text).toContain(`starting at a commit in ${from!.slice(0, 7)}..${to.slice(0, 7)}.`);
+    expect(text).toContain(`starting at a commit in ${from.slice(0, 7)}..${to.slice(0, 7)}.`);
   });
 
   it("is measured into the same store, with the flags of its record", async () => {

@@ -1,5 +1,5 @@
 /** Reads what lies in the gap of each step of a trend. Records do not store that, so old histories get it too. */
-import { gitList } from "../../gate/project/git.js";
+import { parentsBetween } from "../../gate/sides/commits/checkout.js";
 import { gapBetween } from "../../report/documents/history/figures.js";
 import type { GapContents } from "../../report/documents/history/gap.js";
 import { searchesOf } from "../../report/documents/history/searches.js";
@@ -43,20 +43,11 @@ export async function withGaps(trend: Trend, timingOf: TimingOf): Promise<Trend>
 
 /** @returns nothing if `from` is not known as an ancestor of `to`, or if a shallow clone lacks part of the gap */
 async function readGap(from: string, to: string): Promise<GapContents> {
-  const folder = process.cwd();
-  // A line is "<" if only `from` has the commit, or else ">", followed by the commit and its parents.
-  const args = ["rev-list", "--left-right", "--parents", `${from}...${to}`, "--"];
-  const lines = await gitList(folder, args);
-  const isCutOff = (line: string): boolean => !line.includes(" ");
-  if (lines.some((line) => line.startsWith("<") || isCutOff(line))) return {};
-  const parentsOf = new Map(
-    lines.map((line) => line.slice(1).split(" ")).map(([commit, ...parents]) => [commit, parents]),
-  );
-  const commits = parentsOf.size;
-  const [mainLine, branch, ...moreBranches] = parentsOf.get(to) ?? [];
-  if (parentsOf.has(mainLine) || !parentsOf.has(branch)) return { commits };
-  const [fork] = await gitList(folder, ["merge-base", from, branch!]);
-  // A merge of several branches has no single one to search.
-  const merged = moreBranches.length === 0 ? { from: fork!, to: branch! } : { from, to };
-  return { commits, merged };
+  const parents = await parentsBetween(process.cwd(), from, to);
+  const parentLists = [...parents.values()];
+  const isCutOff = parentLists.some(({ length }) => length === 0);
+  if (isCutOff || !parentLists.flat().includes(from)) return from === to ? { commits: 0 } : {};
+  const commits = parents.size;
+  const isMerge = commits > 1 && !parents.has(parents.get(to)![0]!);
+  return isMerge ? { commits, isMerge } : { commits };
 }

@@ -3,7 +3,7 @@
  * `arms` are its variants: WASM, TypeScript, C or a package. A row times either a single kernel or a complete gossip
  * round ("whole round"). The "main" kernels are those that such a round uses.
  *
- * Each timing is repeated. Records and printed text call these repetitions "rounds" too.
+ * Each timing is repeated in "rounds", which are no gossip rounds.
  */
 import {
   charts,

@@ -6,7 +6,7 @@
  * A history entry describes one record, which measured two commits: `base`, the pinned reference build, and `head`.
  * A `HistoryFigure` holds one figure's values at both commits, and the `key` of that record.
  */
-import { rowName, scenarioIdIn } from "../../../records/timing/record.js";
+import { rowName, scenarioIdIn, SIZE_PREFIX } from "../../../records/timing/record.js";
 import { WORK_UNIT } from "../../../records/timing/work.js";
 import type { HistoryEntry, HistoryFigure } from "../../../records/history/findings.js";
 import { inOrder, withEnds, type OrderOf } from "./commit-order.js";
@@ -43,17 +43,19 @@ export interface FigurePoint extends GapContents {
   readonly key: string;
 }
 
-export function gapBetween(before: FigurePoint, { commit, commits, merged }: FigurePoint): Gap {
-  return { from: before.commit, to: commit, commits, merged };
+export function gapBetween(before: FigurePoint, { commit, commits, isMerge }: FigurePoint): Gap {
+  return { from: before.commit, to: commit, commits, isMerge };
 }
 
-/** Undefined if the figure never changed. A figure has no known direction of "worse", so no change is a slowdown. */
-export function lastChangeSearch({ row, points, changes }: FigureSeries): Search | undefined {
+/** Undefined if the figure never changed. Only of a size is it known which direction is worse. */
+export function lastChangeSearch({ row, unit, points, changes }: FigureSeries): Search | undefined {
   const index = changes.at(-1);
   if (index === undefined) return undefined;
   const after = points[index]!;
-  const gap = gapBetween(points[index - 1]!, after);
-  return { gap, benchmark: row, key: after.key, isSlowdown: false };
+  const before = points[index - 1]!;
+  const search = { gap: gapBetween(before, after), benchmark: row, key: after.key };
+  const hasGrown = row.startsWith(SIZE_PREFIX) && unit === "bytes" && after.value > before.value;
+  return hasGrown ? { ...search, isWorse: true, isCounted: false } : { ...search, isWorse: false };
 }
 
 interface SeriesDraft {

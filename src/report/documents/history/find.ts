@@ -1,4 +1,5 @@
 /** The command that finds which commit in a gap caused a step of a trend. */
+import { SIZE_PREFIX } from "../../../records/timing/record.js";
 import { commandText, flagsOf } from "../../command-text.js";
 import { shortCommit } from "../../format.js";
 import type { Gap } from "./gap.js";
@@ -9,7 +10,8 @@ export interface Search {
   readonly benchmark: string;
   /** The key of the record that measured the end of the gap. */
   readonly key: string;
-  readonly isSlowdown: boolean;
+  /** Whether it is a slowdown, or the growth of a file. */
+  readonly isWorse: boolean;
   /** Whether to search by counted work. Default: as that record was measured. */
   readonly isCounted?: boolean;
 }
@@ -28,12 +30,12 @@ const RUN_SWITCHES = ["--no-script", "--no-build", "--own-benches", "--smallest"
 const CHOICE_FLAGS = ["--only", "--also"];
 
 /**
- * `bisect` for a slowdown. For any other step, `history measure`, which measures each commit of the main line.
+ * `bisect` for a slowdown or a file that grew. For any other step, `history measure`, which measures each commit of the main line.
  * Benchmark names come from users' files, so `commandText` quotes them for the shell.
  * @returns undefined if neither command can narrow the gap
  */
 export function findCommand(search: Search, options: SearchOptions): string | undefined {
-  const { gap, benchmark, key, isSlowdown } = search;
+  const { gap, benchmark, key, isWorse } = search;
   if (gap.from === gap.to || gap.commits === 1) return undefined;
   const args = options.argumentsOf?.(key) ?? [];
   const flags = [
@@ -41,13 +43,13 @@ export function findCommand(search: Search, options: SearchOptions): string | un
     ...flagsOf(args, RUN_FLAGS),
     ...args.filter((arg) => RUN_SWITCHES.includes(arg)),
   ];
-  if (isSlowdown) {
-    // `bisect` tries only descendants of --good, and a merged branch may have forked before the gap.
-    const { from, to } = gap.merged ?? gap;
-    const ends = ["--good", shortCommit(from), "--bad", shortCommit(to)];
+  if (isWorse) {
+    const ends = ["--good", shortCommit(gap.from), "--bad", shortCommit(gap.to)];
     return commandText(["bisect", benchmark, ...ends, ...flags]);
   }
-  if (gap.merged !== undefined) return undefined;
+  // `history measure` takes no --size, so it cannot measure the files that a gate was given.
+  if (gap.isMerge || (benchmark.startsWith(SIZE_PREFIX) && flagsOf(args, ["--size"]).length > 0))
+    return undefined;
   const range = `${shortCommit(gap.from)}..${shortCommit(gap.to)}`;
   const store = options.store === undefined ? [] : ["--store", options.store];
   const choices = flagsOf(args, CHOICE_FLAGS);

@@ -6,8 +6,8 @@ import type { CellText } from "../../table.js";
 export interface GapContents {
   /** The number of commits after the gap's start, up to and including its end. */
   readonly commits?: number | undefined;
-  /** Set if the gap is one merge with the commits that it brought in: the fork and the tip of that branch. */
-  readonly merged?: { readonly from: string; readonly to: string } | undefined;
+  /** Whether the gap is one merge, with the commits that it brought in. */
+  readonly isMerge?: true | undefined;
 }
 
 export interface Gap extends GapContents {
@@ -25,16 +25,19 @@ export function briefCommit(commit: string): string {
 }
 
 /** The commit that caused a step, as far as it is known: "5ca42ed", "the merge 5ca42ed", "one of the 74 commits up to 5ca42ed". */
-export function causeText({ from, to, commits, merged }: Gap): string {
+export function causeText({ from, to, commits, isMerge }: Gap): string {
   if (commits === undefined) return `a commit in ${briefCommit(from)}..${briefCommit(to)}`;
   if (commits === 1) return briefCommit(to);
-  if (merged !== undefined) return `the merge ${briefCommit(to)}`;
+  if (isMerge) return `the merge ${briefCommit(to)}`;
   return `one of the ${plural(commits, "commit")} up to ${briefCommit(to)}`;
 }
 
 /** The subject of the commit that caused a step. There is none unless the gap is known to be one commit or one merge. */
-export function gapSubject({ to, commits, merged }: Gap, subjectOf: SubjectOf): string | undefined {
-  return commits === 1 || merged !== undefined ? subjectOf(to) : undefined;
+export function gapSubject(
+  { to, commits, isMerge }: Gap,
+  subjectOf: SubjectOf,
+): string | undefined {
+  return commits === 1 || isMerge ? subjectOf(to) : undefined;
 }
 
 const SAME_COMMIT = ": caused by the machine or its packages, not the code";
@@ -47,10 +50,10 @@ export function gapText(gap: Gap, subjectOf: SubjectOf): string {
 }
 
 /** The same as a table cell. The terminal leaves out its `detail`. */
-export function gapCell({ from, to, commits, merged }: Gap): CellText {
+export function gapCell({ from, to, commits, isMerge }: Gap): CellText {
   if (from === to) return { text: `within ${shortCommit(to)}`, detail: SAME_COMMIT };
   if (commits === 1) return shortCommit(to);
   const count = commits === undefined ? "" : ` (${commits}\u00a0commits)`;
-  if (merged !== undefined) return `merge ${briefCommit(to)}${count}`;
+  if (isMerge) return `merge ${briefCommit(to)}${count}`;
   return `${briefCommit(from)}..${briefCommit(to)}${count}`;
 }

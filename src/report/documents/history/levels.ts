@@ -33,8 +33,8 @@ export interface TrendBreak extends GapContents {
   readonly firstBad: string;
 }
 
-export function gapOfBreak({ lastGood, firstBad, commits, merged }: TrendBreak): Gap {
-  return { from: lastGood, to: firstBad, commits, merged };
+export function gapOfBreak({ lastGood, firstBad, commits, isMerge }: TrendBreak): Gap {
+  return { from: lastGood, to: firstBad, commits, isMerge };
 }
 
 /** All sizes and values are log ratios. */

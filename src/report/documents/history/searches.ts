@@ -7,10 +7,10 @@ import { isWork, workChanges, workSearch, type TimingOf } from "./work.js";
 
 export function timeSearch({ row, points }: TrendSeries, step: TrendBreak): Search {
   const { key } = points[step.index]!;
-  return { gap: gapOfBreak(step), benchmark: row, key, isSlowdown: step.size > 0 };
+  return { gap: gapOfBreak(step), benchmark: row, key, isWorse: step.size > 0 };
 }
 
-/** The steps of times and then of counted work, each from the largest slowdown; then each exact figure's last change. */
+/** The steps of times and then of counted work, largest slowdown first; then each exact figure's last change. */
 export function searchesOf({ series, figures }: Trend, timingOf?: TimingOf): Search[] {
   const ofTimes = series
     .flatMap((each) => each.breaks.map((step) => ({ each, step })))

@@ -176,7 +176,7 @@ export function workSearch(change: WorkChange): Search {
     gap: gapBetween(before, after),
     benchmark: name,
     key: after.key,
-    isSlowdown: growthOf(change) > 0,
+    isWorse: growthOf(change) > 0,
     isCounted: !isUnexplained(change),
   };
 }
