@@ -44,7 +44,7 @@ function disagreementAnswer(functions: readonly FunctionInEngines[]): string | u
     const verdicts = verdictsAt(each, disputedSize);
     const onFunction = functions.length > 1 ? `on ${each.name} ` : "";
     const topic = `${onFunction}at ${sizeText(disputedSize, each.unit)}`;
-    return `The engines disagree ${topic}: WASM is faster in ${enginesWith(verdicts, "WASM")}, TypeScript in ${enginesWith(verdicts, "TypeScript")}.`;
+    return `The engines disagree ${topic}: WASM is ${gainOf(verdicts, "WASM")} in ${enginesWith(verdicts, "WASM")}, TypeScript ${gainOf(verdicts, "TypeScript")} in ${enginesWith(verdicts, "TypeScript")}.`;
   }
   return undefined;
 }
@@ -67,12 +67,12 @@ function answerWithoutDisagreement(
   // The engines agree on each function, so a disagreement here is between functions (kernels).
   if (disagree(verdicts)) return `Which side is faster ${atLargestSize} depends on the kernel.`;
   const side = decided[0]!.side!;
+  const gain = gainOf(verdicts, side);
   if (decided.length < verdicts.length) {
     const cases =
       functions.length > 1 ? `${decided.length} of ${verdicts.length} cases` : engineNames(decided);
-    return `${side} is faster ${atLargestSize} in ${cases}; undecided in ${enginesWith(verdicts, null)}.`;
+    return `${side} is ${gain} ${atLargestSize} in ${cases}; undecided in ${enginesWith(verdicts, null)}.`;
   }
-  const gain = `${gainText(verdicts.map(({ speedup }) => speedup!))} times as fast`;
   const isOneEngine = timed.every(({ label }) => label === timed[0]!.label);
   if (isOneEngine) return `In ${engineNames(timed)}, ${side} is ${gain} ${atLargestSize}.`;
   return `${isComplete ? "The engines" : engineNames(timed)} agree: ${side} is ${gain} ${atLargestSize}.`;
@@ -100,6 +100,12 @@ export function pointAt(
 /** Whether each side wins at least once. Undecided verdicts do not count. */
 function disagree(verdicts: readonly Verdict[]): boolean {
   return new Set(verdicts.flatMap(({ side }) => side ?? [])).size > 1;
+}
+
+/** "1.5 to 3 times as fast", over the verdicts that this side wins. */
+function gainOf(verdicts: readonly Verdict[], winner: "WASM" | "TypeScript"): string {
+  const wins = verdicts.filter(({ side }) => side === winner);
+  return `${gainText(wins.map(({ speedup }) => speedup!))} times as fast`;
 }
 
 function enginesWith(verdicts: readonly Verdict[], wanted: Verdict["side"]): string {

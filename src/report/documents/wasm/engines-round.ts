@@ -5,7 +5,7 @@ import { listInWords } from "../../../shared/words.js";
 import { withTable } from "../../chart-table.js";
 import type { ChartWithTable } from "../../chart.js";
 import { folded, section, table, text, type Block, type Section } from "../../content.js";
-import { plural } from "../../format.js";
+import { plural, pluralRange } from "../../format.js";
 import { DECIDED_BY, dotOf, gainText, ratioCells, ratioDots } from "../../ratio-words.js";
 import { SPEEDUP_AXIS } from "../../speedups.js";
 import { NO_VALUE, tableOf, type Table } from "../../table.js";
@@ -86,8 +86,13 @@ function roundTable({ name, rows }: RoundInEngines): Table {
 function digestLines(round: RoundInEngines): Block[] {
   const bySize = Map.groupBy(timedRows(round), ({ size }) => size);
   return [...bySize].map(([size, rows]) => {
-    const { digest, workers, ts, processes = 1 } = rows[0]!;
-    const trials = `${plural(ts.ns.length, "pair")} of trials on ${plural(workers!, "worker")}, ${processes === 1 ? "all in one process" : "each in a fresh process"}`;
+    const { digest, workers } = rows[0]!;
+    const pairs = pluralRange(
+      rows.map(({ ts }) => ts.ns.length),
+      "pair",
+    );
+    const isFresh = rows.some(({ processes = 1 }) => processes > 1);
+    const trials = `${pairs} of trials on ${plural(workers!, "worker")}, ${isFresh ? "each in a fresh process" : "all in one process"}`;
     const engines = listInWords(rows.map(({ label }) => label));
     return text(
       `With ${formatCount(size)} nodes, both backends gave the digest ${digest} in ${engines} (${trials}).`,

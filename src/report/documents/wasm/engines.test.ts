@@ -54,14 +54,14 @@ function roundBesideNode(others: RoundRow[], kernel = row("Node", [0.5, 2])) {
 it.each([
   ["The engines agree: WASM is 2.0 to 3.0 times as fast at 1,000 keys.", row("Bun", [0.5, 3])],
   [
-    "The engines disagree at 1,000 keys: WASM is faster in Node, TypeScript in Bun.",
+    "The engines disagree at 1,000 keys: WASM is 2.0 times as fast in Node, TypeScript 1.25 times as fast in Bun.",
     row("Bun", [0.5, 0.8]),
   ],
   [
-    "The engines disagree at 10 keys: WASM is faster in Bun, TypeScript in Node.",
+    "The engines disagree at 10 keys: WASM is 2.0 times as fast in Bun, TypeScript 2.0 times as fast in Node.",
     row("Bun", [2, 2]),
   ],
-  ["WASM is faster at 1,000 keys in Node; undecided in Bun.", row("Bun", [0.5, 0.95])],
+  ["WASM is 2.0 times as fast at 1,000 keys in Node; undecided in Bun.", row("Bun", [0.5, 0.95])],
   ["In Node, WASM is 2.0 times as fast at 1,000 keys.", row("Bun", [], { status: "failed" })],
   ["WASM and TypeScript give different results in Bun.", row("Bun", [], { status: "differs" })],
 ])("answers: %s", (answer, bun) => {

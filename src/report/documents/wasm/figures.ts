@@ -24,6 +24,8 @@ interface Quantity {
   readonly measure: string;
   /** The size of the input batch, or null if the quantity has none. */
   readonly batchBytes: number | null;
+  /** What that size counts, unless it is bytes: nodes for a gossip round, or the unit of a user's function. */
+  readonly batchUnit?: string | undefined;
   readonly unit: "ns" | "bytes";
   readonly samples: readonly number[];
 }
@@ -35,6 +37,7 @@ interface TimedBatch {
   /** How it was timed: the scope in the part "scopes", and the engine in "engines". It is empty in "boundary". */
   readonly condition: string;
   readonly batchBytes: number;
+  readonly batchUnit?: string | undefined;
   /** The samples (`ns`) and the median of each backend. */
   readonly wasm: Sampled;
   readonly ts: Sampled;
@@ -54,13 +57,29 @@ function batchesOf(record: WasmRecord): TimedBatch[] {
   for (const { kernel, points } of boundary) {
     for (const { bytes, arms } of points) {
       const [wasm, ts] = arms;
-      batches.push({ part: "boundary", kernel, condition: "", batchBytes: bytes, wasm, ts });
+      batches.push({
+        part: "boundary",
+        kernel,
+        condition: "",
+        batchBytes: bytes,
+        batchUnit: record.function?.unit,
+        wasm,
+        ts,
+      });
     }
   }
-  for (const { name: kernel, rows } of subjectsInEngines(record)) {
+  for (const { name: kernel, unit: batchUnit, rows } of subjectsInEngines(record)) {
     for (const { label: engine, points } of rows) {
       for (const { size, wasm, ts } of points) {
-        batches.push({ part: "engines", kernel, condition: engine, batchBytes: size, wasm, ts });
+        batches.push({
+          part: "engines",
+          kernel,
+          condition: engine,
+          batchBytes: size,
+          batchUnit,
+          wasm,
+          ts,
+        });
       }
     }
   }
@@ -116,6 +135,7 @@ function batchQuantities(batch: TimedBatch): Quantity[] {
     arm: backend,
     of: batch.condition,
     batchBytes: batch.batchBytes,
+    batchUnit: batch.batchUnit,
     measure: "time",
     unit: "ns",
     samples: batch[backend].ns,
@@ -172,14 +192,16 @@ const COLUMNS = [
   "sample",
   "value",
   "unit",
+  "batch_unit",
 ];
 
 export function csvOf(records: readonly WasmRecord[]): Csv {
   const rows = records.flatMap((record) =>
     quantitiesOf(record).flatMap(
-      ({ part, kernel, arm, of, measure, batchBytes, unit, samples }) => {
+      ({ part, kernel, arm, of, measure, batchBytes, batchUnit = "bytes", unit, samples }) => {
         const keyCells = [record.id, record.createdAt, part, kernel, arm, of, measure, batchBytes];
-        return samples.map((value, index) => [...keyCells, index + 1, value, unit]);
+        const units = [unit, batchBytes === null ? null : batchUnit];
+        return samples.map((value, index) => [...keyCells, index + 1, value, ...units]);
       },
     ),
   );
@@ -207,7 +229,7 @@ export function familiesOf(records: readonly WasmRecord[]): Family[] {
   return [
     {
       name: "hearsay_wasm_time_seconds",
-      help: "Median time of a phase, or of one call of a batch.",
+      help: "Median time of a phase, or of one call of a batch. The label bytes is its size: in nodes for a gossip round, and in its own unit for your function.",
       samples: timed.map(({ labels, ns }) => ({ labels, value: ns / 1e9 })),
     },
     {

@@ -22,7 +22,7 @@ import {
 } from "../../content.js";
 import { commandText } from "../../command-text.js";
 import { FACTS_MAX, type Fact } from "../../facts.js";
-import { formatValue } from "../../format.js";
+import { formatValue, pluralRange } from "../../format.js";
 import { ratioCells, ratioFact } from "../../ratio-words.js";
 import { BACKEND_LOOKS } from "../../speedups.js";
 import { tableOf, type Table } from "../../table.js";
@@ -105,9 +105,9 @@ function statusLines(record: WasmRecord, facts: readonly Fact[]): string[] {
   }
   if (points.length > 0) {
     // `ns` holds one time per round.
-    const rounds = Math.min(...points.map(({ arms }) => arms[ARM.wasm].ns.length));
+    const rounds = points.map(({ arms }) => arms[ARM.wasm].ns.length);
     lines.push(
-      `${rounds} ${rounds === 1 ? "round" : "rounds"} in fresh processes, loaded by ${fn.loader}.`,
+      `${pluralRange(rounds, "round")} in fresh processes, loaded by ${fn.loader}.`,
       ...conditionTexts([fn.nodeEnv], fn.isPinned),
     );
   }
