@@ -36,6 +36,11 @@ export function quickNotes(records: readonly Origin[]): string[] {
   return isQuick ? ["This was measured with --quick, which is too short for a verdict."] : [];
 }
 
+/** Sorts by the time of the run. The order of a shell's glob means nothing, because records are named by a hash. */
+export function oldestFirst<T extends { readonly createdAt: string }>(records: readonly T[]): T[] {
+  return records.toSorted((a, b) => Date.parse(a.createdAt) - Date.parse(b.createdAt));
+}
+
 /** One line per distinct machine. */
 export function machineLines(records: readonly Origin[]): string[] {
   return [...new Set(records.map(({ environment }) => machineLine(environment)))];

@@ -98,6 +98,19 @@ it("gives the rounds that an interrupted run has, and not those that it planned"
   expect(content.notes.join()).not.toContain("--rounds");
 });
 
+it("shows and describes the newest record of a benchmark, in any order of files", () => {
+  const head = { id: "a", command: "hearsay bench", rounds: 3, blockMs: 1, reconciliation: [] };
+  const records = [
+    { ...head, createdAt: "2026-01-01", status: "partial", rows: [rowWith(9)] },
+    { ...head, createdAt: "2026-01-02", status: "complete", rows: [rowWith(5, 5.1, 5.2)] },
+  ] as unknown as BenchRecord[];
+  for (const order of [records, records.toReversed()]) {
+    const { answer, state, notes } = benchContent(order);
+    expect(answer).toContain("5.1 times");
+    expect([state, notes]).toEqual(["fine", [expect.stringContaining("the newest is shown")]]);
+  }
+});
+
 it("counts as clear exactly the ratios that it does not mark with ?", () => {
   const report = reportOf(rowWith(5, 5.1, 5.2), rowWith(4, 5, 6), rowWith(0.9, 1, 1.1));
   expect(report).toMatch(/clear result 2 of 3/);

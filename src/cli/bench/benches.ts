@@ -121,7 +121,7 @@ async function measureGossipRounds(
   const rows: BenchRow[] = [];
   for (const [index, cell] of cells.entries()) {
     if (signal.aborted) break;
-    // One repetition of this timing is a pair of trials, one on each backend. --rounds sets the number of pairs.
+    // Here --rounds counts pairs of trials, one on each backend.
     const pairs = flags.rounds ?? cell.trials;
     const name = `whole round, ${formatCount(cell.nodes)} nodes, ${plural(cell.workers, "worker")}`;
     const row = await measureRound({ ...cell, trials: pairs }, signal, (trial) => {

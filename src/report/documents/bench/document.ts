@@ -16,7 +16,7 @@ import {
   type ReportContent,
   type Section,
 } from "../../content.js";
-import { quickNotes } from "../../heading.js";
+import { oldestFirst, quickNotes } from "../../heading.js";
 import type { Csv } from "../../formats/csv.js";
 import { formatCount } from "../../../shared/units.js";
 import type { ChartWithTable } from "../../chart.js";
@@ -29,6 +29,7 @@ import type { BenchRecord, BenchRow } from "../../../records/bench/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import { isSure } from "../../../shared/statistics/interval.js";
 import { median } from "../../../shared/statistics/quantile.js";
+import { sum } from "../../../shared/statistics/sum.js";
 import { isWide, markLegend, ratioFact, type Ratio } from "../../ratio-words.js";
 import { ONE_PROCESS_NOTE, speedupSentence } from "../round/account.js";
 import { winnerText } from "../wasm/function-answer.js";
@@ -51,6 +52,7 @@ import {
 } from "./overview.js";
 import {
   interruptedText,
+  isWholeRound,
   kernelRounds,
   oneProcessNotes,
   restsOnOneProcess,
@@ -89,31 +91,35 @@ interface GroupedRows {
   readonly leadsWithMain: boolean;
 }
 
-/** @param records benches of one or more runs; later ones replace rows of the same bench and size */
+/** @param records benches of one or more runs; newer ones replace rows of the same bench and size */
 export function benchContent(
   records: readonly BenchRecord[],
   { title }: { readonly title?: string } = {},
 ): ReportContent {
-  const rows = latestRows(records).map(withoutOneProcessIntervals);
+  const { sources, ...latest } = latestOf(records);
+  const rows = latest.rows.map(withoutOneProcessIntervals);
   const grouped = groupRows(rows);
   const { gossipRounds } = grouped;
   const round = timedRoundOf(gossipRounds.at(-1));
   return {
-    ...ofRecords(records, sectionsOf(records, grouped)),
+    ...ofRecords(records, sectionsOf(sources, grouped)),
     kind: "bench",
     question:
       title ??
       `How fast are the kernels in WASM, compared with TypeScript${gossipRounds.length > 0 ? "" : ", C and packages"}?`,
     ...headlineOf(rows, grouped),
     notes: [
-      ...quickNotes(records),
+      ...(latest.isAnyReplaced
+        ? ["Of benchmarks that several records have, the newest is shown."]
+        : []),
+      ...quickNotes(sources),
       ...timingNotes(rows),
       ...(round ? [`${speedupSentence(round).slice(0, -1)}, in one process.`] : []),
-      ...oneProcessNotes(rows, records.at(-1)?.status === "partial"),
+      ...oneProcessNotes(rows, sources.at(-1)?.status === "partial"),
     ],
-    ...stateOf(records, rows),
+    ...stateOf(sources, rows),
     chart: mainChart(rows, grouped),
-    terminal: () => terminalBlocks(records, grouped),
+    terminal: () => terminalBlocks(sources, grouped),
     csv: () => csvOf(records),
     cases: () => casesOf(records),
     families: () => metricFamiliesOf(records),
@@ -291,10 +297,20 @@ function ratioBlocks(rows: readonly BenchRow[], hasTimes: boolean): Block[] {
   return [...tables, ...lines.map((line) => text(line))];
 }
 
-function latestRows(records: readonly BenchRecord[]): readonly BenchRow[] {
-  const latest = new Map<string, BenchRow>();
-  for (const { rows } of records) for (const row of rows) latest.set(`${row.id} ${row.size}`, row);
-  return [...latest.values()];
+const rowKey = ({ id, size }: BenchRow): string => `${id} ${size}`;
+
+/** The newest row of each benchmark and size, and the records that have them, each with only those rows. */
+function latestOf(records: readonly BenchRecord[]) {
+  const sorted = oldestFirst(records);
+  const latest = new Map(sorted.flatMap(({ rows }) => rows.map((row) => [rowKey(row), row])));
+  const sources = sorted
+    .map((record) => ({
+      ...record,
+      rows: record.rows.filter((row) => latest.get(rowKey(row)) === row),
+    }))
+    .filter(({ rows }) => rows.length > 0);
+  const isAnyReplaced = sum(records, ({ rows }) => rows.length) > latest.size;
+  return { rows: [...latest.values()], sources: latest.size > 0 ? sources : sorted, isAnyReplaced };
 }
 
 /** The headline gives the median speed-up, and the tiles give the highest and the lowest. */
@@ -386,9 +402,7 @@ function methodOf(records: readonly BenchRecord[]): Block[] {
   const rows = records.flatMap((record) => record.rows);
   const rounds = records.flatMap(kernelRounds);
   const blockTimes = new Set(records.map(({ blockMs }) => formatValue(blockMs, "duration")));
-  const freshCount = rows.filter(
-    ({ processes, workers }) => processes && workers === undefined,
-  ).length;
+  const kernels = rows.filter((row) => !isWholeRound(row));
   // Older records lack `busyShare`, the load from other programs. The sentence on tinybench does not apply to them.
   const usedTinybench = rows.some(({ busyShare }) => busyShare !== undefined);
   const sentences = [
@@ -401,8 +415,9 @@ function methodOf(records: readonly BenchRecord[]): Block[] {
     usedTinybench &&
       "A kernel's sample is the mean of a batch of consecutive operations. A p99 needs 300 samples; a higher --rounds collects more.",
     "Ratios are geometric means over rounds, with Student's t confidence intervals.",
-    freshCount > 0 &&
-      `Each round of a kernel ran in a fresh process${freshCount < rounds.length ? ", except in records from before 1.9" : ""}, so its interval includes the differences between processes.`,
+    kernels.length > 0 &&
+      kernels.every(({ processes }) => processes !== undefined) &&
+      "Each round of a kernel ran in a fresh process, so its interval includes the differences between processes. It cannot cover a change of the machine's speed that outlasts the run.",
     wholeRounds(rows).length > 0 &&
       `The whole-round benchmark runs replica-sync with 4 updates and 10 % loss, timed in pairs of trials after a warm-up. Different sizes and numbers of workers are not paired. ${ONE_PROCESS_NOTE}`,
   ];

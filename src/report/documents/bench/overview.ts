@@ -40,7 +40,7 @@ export function accountBlocks(row: BenchRow | undefined, kernels: readonly Bench
 export function speedupBlocks(row: BenchRow | undefined, kernels: readonly BenchRow[]): Block[] {
   const round = timedRoundOf(row);
   const alone = speedupsAlone(kernels);
-  if (round === undefined || alone.size === 0) return accountBlocks(row, kernels);
+  if (round === undefined || alone.size === 0) return table(round && accountTable(round));
   const largest = formatBytes(Math.max(...kernels.map(({ workingSetBytes }) => workingSetBytes)));
   const why =
     `Alone, each kernel repeats one cached batch of up to ${largest}. In the round, data is ` +

@@ -2,9 +2,14 @@
 import type { BenchRecord, BenchRow } from "../../../records/bench/record.js";
 import { plural, pluralRange } from "../../format.js";
 
+/** Whether a row times a whole gossip round, and not a kernel. */
+export function isWholeRound({ workers }: BenchRow): boolean {
+  return workers !== undefined;
+}
+
 /** Whether a row times a kernel in a single process. Another process can then differ by a fifth. */
-export function restsOnOneProcess({ processes = 1, workers }: BenchRow): boolean {
-  return processes === 1 && workers === undefined;
+export function restsOnOneProcess(row: BenchRow): boolean {
+  return (row.processes ?? 1) === 1 && !isWholeRound(row);
 }
 
 /** Drops the intervals that an old record has computed within one process. They miss about half of the time. */
@@ -26,7 +31,7 @@ export function oneProcessNotes(rows: readonly BenchRow[], isInterrupted: boolea
 
 /** The rounds that each kernel of a record got. An old record ran all that it planned, in one process. */
 export function kernelRounds({ rows, rounds }: BenchRecord): number[] {
-  const kernels = rows.filter(({ workers }) => workers === undefined);
+  const kernels = rows.filter((row) => !isWholeRound(row));
   return kernels.map(({ processes }) => processes ?? rounds);
 }
 

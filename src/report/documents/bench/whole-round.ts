@@ -12,6 +12,7 @@ import { BACKEND_LOOKS, FIRST_FREE_STYLE, SPEEDUP_AXIS, speedupCell } from "../.
 import { tableOf, type Table } from "../../table.js";
 import { findVariant } from "./tables.js";
 import { CURVE_POINTS_MIN } from "./kernels-chart.js";
+import { isWholeRound } from "./processes.js";
 import { rateText, TIME_COLUMNS, timeOf } from "./throughput.js";
 
 const roundText = (row: BenchRow, backend: string) =>
@@ -21,9 +22,7 @@ const speedupOf = (row: BenchRow) => findVariant(row, "ts")?.overWasm;
 
 /** The rows of whole rounds, ordered by nodes (`size`) and workers. Only these rows have `workers`. */
 export function wholeRounds(rows: readonly BenchRow[]): BenchRow[] {
-  return rows
-    .filter(({ workers }) => workers !== undefined)
-    .sort((a, b) => a.size - b.size || a.workers! - b.workers!);
+  return rows.filter(isWholeRound).sort((a, b) => a.size - b.size || a.workers! - b.workers!);
 }
 
 /** The headline, if the round was timed on both backends. */

@@ -18,7 +18,7 @@ import {
   type Section,
 } from "../../content.js";
 import type { JunitCase } from "../../formats/junit.js";
-import { quickNotes } from "../../heading.js";
+import { oldestFirst, quickNotes } from "../../heading.js";
 import { formatValue, plural, pluralRange } from "../../format.js";
 import type { ScopeRow, WasmRecord } from "../../../records/wasm/record.js";
 import {
@@ -56,8 +56,8 @@ export function wasmContent(
   // A record covers hearsay's kernels, a user's function, or a comparison of engines. The headline comes from the
   // engines if there are any, then from the functions.
   let content = kernelsContent(records, title);
-  const functions = records.filter((record) => record.function !== undefined);
-  const engines = records.filter((record) => record.engines !== undefined);
+  const functions = oldestFirst(records).filter((record) => record.function !== undefined);
+  const engines = oldestFirst(records).filter((record) => record.engines !== undefined);
   if (functions.length > 0) content = withFirst(functionsContent(functions, title), content);
   if (engines.length > 0) content = withFirst(enginesContent(engines, title), content);
   return { ...content, notes: [...busyNotes(records, "run"), ...content.notes] };

@@ -1,5 +1,6 @@
 /** Merges `hearsay wasm` records for a report, taking the latest results for each part (start-up, memory, size ...). */
 import type { ModuleSize, ScopeRow, WasmRecord } from "../../../records/wasm/record.js";
+import { oldestFirst } from "../../heading.js";
 import { KERNEL_NAMES } from "../../speedups.js";
 
 /**
@@ -27,13 +28,14 @@ export type WasmParts = Pick<
 
 /** A run with --only measures only some parts, so each part is taken from the latest record that has it. */
 export function partsOf(records: readonly WasmRecord[]): WasmParts {
+  const byAge = oldestFirst(records);
   const latestPart = <K extends "starts" | "scopes" | "boundary" | "memory">(
     part: K,
-  ): WasmRecord[K] => records.findLast((record) => record[part].length > 0)?.[part] ?? [];
+  ): WasmRecord[K] => byAge.findLast((record) => record[part].length > 0)?.[part] ?? [];
   const sizeResults = records.flatMap(({ size }) => size ?? []);
   const latestSize = sizeResults.at(-1);
   const earlierModule = sizeResults.length > 1 ? sizeResults[0]!.module : null;
-  const startsRecord = records.findLast(({ starts }) => starts.length > 0);
+  const startsRecord = byAge.findLast(({ starts }) => starts.length > 0);
   return {
     variants: startsRecord?.variants ?? [],
     starts: latestPart("starts"),
