@@ -153,6 +153,26 @@ describe.each([1, 2])("a file with %s rounds", (rounds) => {
   });
 });
 
+it("lets the benchmarks of a file take turns, and keeps the rounds of all after an interrupt", async () => {
+  const world = new Simulation((own) => ({ g: [own.task("a", 1)], h: [own.task("a", 1)] }));
+  const benches = ["g", "h"].map((id): ListedBench => {
+    return { id, path: [id], batches: [["a"]], suite: "a.bench.js", notes: [] };
+  });
+  const stop = new AbortController();
+  let order = "";
+  const onStep = (name: string): void => {
+    order += name[0]!;
+    if (order.length === 4) stop.abort();
+  };
+  const plan = { root, rounds: 5, seed: 1, signal: stop.signal, machine: world.machine, onStep };
+  const rows = await timeBenches(benches, plan);
+  expect(order).toBe("ghgh");
+  expect(rows.map(({ id, rounds }) => [id[0], rounds.length > 0])).toEqual([
+    ["g", true],
+    ["h", true],
+  ]);
+});
+
 describe("the document of tasks", () => {
   /** Each task takes 1 µs. */
   async function textOf(facts: Record<string, Partial<TaskFacts>>): Promise<string> {

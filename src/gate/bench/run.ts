@@ -37,21 +37,27 @@ export interface BenchesPlan {
 /** `step` counts one step and reports it to `onStep`. */
 type Plan = BenchesPlan & { readonly step: (name: string) => void; readonly sharesBase?: boolean };
 
+/** Pauses after each round of a benchmark, and returns its rows at the end. */
+type Rounds = AsyncGenerator<void, TimingRow[]>;
+
+/** The benchmarks take turns round by round, so that each one's interval spans the whole run's changes in speed. */
 export async function timeBenches(
   benches: readonly ListedBench[],
   given: BenchesPlan,
 ): Promise<TimingRow[]> {
-  const { rounds, signal } = given;
+  const { rounds } = given;
   const planned = sum(benches, (bench) => rounds * pairsOfTasks(taskNamesOf(bench)).length);
   let done = 0;
   const step = (name: string): void => given.onStep(name, done++, Math.max(planned, done));
-  const rows: TimingRow[] = [];
-  for (const bench of benches) {
-    if (signal.aborted) break;
-    const plan = { ...given, step };
-    rows.push(...(await timeInRounds(bench, plan, taskNamesOf(bench))));
+  const all = benches.map((bench) => timeInRounds(bench, { ...given, step }, taskNamesOf(bench)));
+  const finished = new Map<Rounds, TimingRow[]>();
+  while (finished.size < all.length) {
+    for (const each of all.filter((one) => !finished.has(one))) {
+      const next = await each.next();
+      if (next.done === true) finished.set(each, next.value);
+    }
   }
-  return rows;
+  return all.flatMap((each) => finished.get(each)!);
 }
 
 /** A file may declare the tasks of one benchmark in several batches. */
@@ -60,11 +66,7 @@ function taskNamesOf(bench: ListedBench): string[] {
 }
 
 /** Compares each of the named tasks with the first, and returns a row per pair. A single task is paired with itself. */
-async function timeInRounds(
-  bench: ListedBench,
-  plan: Plan,
-  names: readonly string[],
-): Promise<TimingRow[]> {
+async function* timeInRounds(bench: ListedBench, plan: Plan, names: readonly string[]): Rounds {
   const pairs = pairsOfTasks(names);
   const rows: TimingRow[] = [];
   const timePairs = async (machine: Machine, sharesBase = false): Promise<void> => {
@@ -77,7 +79,7 @@ async function timeInRounds(
       if (next !== undefined) rows[at] = next;
     }
   };
-  for (let round = 0; round < plan.rounds; round++) {
+  for (let round = 0; round < plan.rounds && !plan.signal.aborted; round++) {
     // The first round compares results from the first call on. A task whose calls get slower must always start anew.
     const isShared =
       round > 0 && pairs.length > 1 && rows.every((row) => baseFlaw(row) === undefined);
@@ -86,7 +88,8 @@ async function timeInRounds(
     else await timePairs(plan.machine);
     const allFailedInFirstRound = round === 0 && rows.every(({ status }) => status === "failed");
     if (allFailedInFirstRound && names.length !== 1)
-      return timeWorkingTasks(bench, plan, names, rows);
+      return yield* timeWorkingTasks(bench, plan, names, rows);
+    yield;
   }
   return rows;
 }
@@ -95,16 +98,16 @@ async function timeInRounds(
  * Called when every pair has failed, which means that either the first task fails or all others do. It times the first
  * task alone to find out. If that task fails, the others are compared without it.
  */
-async function timeWorkingTasks(
+async function* timeWorkingTasks(
   bench: ListedBench,
   plan: Plan,
   names: readonly string[],
   failedRows: readonly TimingRow[],
-): Promise<TimingRow[]> {
-  const firstAlone = await timeInRounds(bench, plan, [names[0]!]);
+): Rounds {
+  const firstAlone = yield* timeInRounds(bench, plan, [names[0]!]);
   const firstWorks = firstAlone.every(({ status }) => status !== "failed");
   if (firstWorks) return [...firstAlone, ...failedRows];
-  const withoutFirst = await timeInRounds(bench, plan, names.slice(1));
+  const withoutFirst = yield* timeInRounds(bench, plan, names.slice(1));
   return [...firstAlone, ...withoutFirst];
 }
 
