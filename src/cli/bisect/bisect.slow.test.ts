@@ -99,4 +99,13 @@ it("finds a size in a user's project, within a branch that forked before the goo
   const search = ["bisect", "size/lib.js raw", "--good", good, "--bad", "HEAD", "--json"];
   const { stdout, stderr } = await hearsayHere(search, made.folder);
   expect(JSON.parse(stdout || "{}"), stderr).toMatchObject({ status: "found", suspects: [grown] });
+  // This build fails at the fork, so the merge stays the answer.
+  const unbuilt = await hearsayHere(
+    [...search, "--build", "test -e main.md -o -e topic.md"],
+    made.folder,
+  );
+  expect(JSON.parse(unbuilt.stdout || "{}"), unbuilt.stderr).toMatchObject({
+    status: "found",
+    suspects: [made.git("rev-parse", "HEAD^")],
+  });
 });

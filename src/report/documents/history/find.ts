@@ -30,7 +30,7 @@ const RUN_SWITCHES = ["--no-script", "--no-build", "--own-benches", "--smallest"
 const CHOICE_FLAGS = ["--only", "--also"];
 
 /**
- * `bisect` for a slowdown or a file that grew. For any other step, `history measure`, which measures each commit of the main line.
+ * `bisect` for a slowdown or a file that grew. Otherwise `history measure`, which measures each commit of the main line.
  * Benchmark names come from users' files, so `commandText` quotes them for the shell.
  * @returns undefined if neither command can narrow the gap
  */
