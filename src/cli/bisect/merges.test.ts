@@ -21,9 +21,10 @@ function search(
 ): Promise<Bisection> {
   const timeAt = (commit: string): number =>
     [...withAncestors(graph, commit)].reduce((time, each) => time + (costs[each] ?? 0), 0);
-  const [old, all] = [good, bad].map((commit) => withAncestors(graph, commit));
+  const old = withAncestors(graph, good);
+  const all = withAncestors(graph, bad);
   const parents = new Map(
-    Object.entries(graph).filter(([commit]) => all!.has(commit) && !old!.has(commit)),
+    Object.entries(graph).filter(([commit]) => all.has(commit) && !old.has(commit)),
   );
   const measure: Measure = (against, commit) => {
     expect(withAncestors(graph, commit)).toContain(against);
