@@ -23,11 +23,11 @@ import { figureAnswer, figureChart, isDigest, movedFigures } from "./figure-char
 import { isOutcomeSeries, type FigureSeries } from "./figures.js";
 import { findCommand, type SearchOptions } from "./find.js";
 import { gapCell, gapSubject, type SubjectOf } from "./gap.js";
-import { searchesOf, timeSearch } from "./searches.js";
+import { changesOf, searchesOf, timeSearch, type Change } from "./searches.js";
 import { figuresTable, RECORD_CELLS, rowsTable } from "./tables.js";
 import { inputNotes, withoutInputChanges } from "./inputs.js";
-import { inputText, namedSeries, type NamedSeries, type Trend } from "./trend.js";
-import { gapOfBreak, type TrendBreak } from "./levels.js";
+import { inputText, namedSeries, type Trend } from "./trend.js";
+import { gapOfBreak } from "./levels.js";
 import { inHeadlineOrder, timeSummary, type Summary } from "./times.js";
 import { isWork, workAnswer, workCharts, workTable, type TimingOf } from "./work.js";
 import { COUNT_LIMITS } from "../timing/work.js";
@@ -184,18 +184,6 @@ function terminalBlocks(trend: Trend, options: TrendOptions): Block[] {
   ];
 }
 
-/** A step change with its benchmark. It lies between the commits `change.lastGood` and `change.firstBad`. */
-interface Change extends NamedSeries {
-  readonly change: TrendBreak;
-}
-
-/** The step changes, from the largest slowdown to the largest speed-up. */
-function changesOf(timedBenchmarks: readonly NamedSeries[]): readonly Change[] {
-  return timedBenchmarks
-    .flatMap((each) => each.series.breaks.map((change) => ({ ...each, change })))
-    .sort((a, b) => b.change.size - a.change.size);
-}
-
 function statusOf({ references, ...trend }: Trend, entries: readonly HistoryEntry[]): string {
   const series = [...trend.series, ...trend.figures.filter(isWork)];
   const points = sum(series, (each) => each.points.length);
@@ -223,11 +211,7 @@ function changeBlocks(
       ({ series, change }) => inputText(inputChanges, series.row, change.firstBad),
       "text",
     ],
-    [
-      "Find the commit",
-      ({ series, change }) => findCommand(timeSearch(series, change), options) ?? "–",
-      "text",
-    ],
+    ["Find the commit", (step) => findCommand(timeSearch(step), options) ?? "–", "text"],
   ]);
   // The terminal shows only these three columns.
   return table(withShort(changes, { Benchmark: "Benchmark", Change: "Change", Where: "Where" }));

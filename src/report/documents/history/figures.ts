@@ -48,13 +48,13 @@ export function gapBetween(before: FigurePoint, { commit, commits, isMerge }: Fi
 }
 
 /** Undefined if the figure never changed. Only of a size is it known which direction is worse. */
-export function lastChangeSearch({ row, unit, points, changes }: FigureSeries): Search | undefined {
+export function lastChangeSearch({ row, points, changes }: FigureSeries): Search | undefined {
   const index = changes.at(-1);
   if (index === undefined) return undefined;
   const after = points[index]!;
   const before = points[index - 1]!;
   const search = { gap: gapBetween(before, after), benchmark: row, key: after.key };
-  const hasGrown = row.startsWith(SIZE_PREFIX) && unit === "bytes" && after.value > before.value;
+  const hasGrown = row.startsWith(SIZE_PREFIX) && after.value > before.value;
   return hasGrown ? { ...search, isWorse: true, isCounted: false } : { ...search, isWorse: false };
 }
 

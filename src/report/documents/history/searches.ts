@@ -2,22 +2,30 @@
 import { lastChangeSearch } from "./figures.js";
 import type { Search } from "./find.js";
 import { gapOfBreak, type TrendBreak } from "./levels.js";
-import type { Trend, TrendSeries } from "./trend.js";
+import { namedSeries, type NamedSeries, type Trend } from "./trend.js";
 import { isWork, workChanges, workSearch, type TimingOf } from "./work.js";
 
-export function timeSearch({ row, points }: TrendSeries, step: TrendBreak): Search {
-  const { key } = points[step.index]!;
-  return { gap: gapOfBreak(step), benchmark: row, key, isWorse: step.size > 0 };
+/** A step change with its benchmark. It lies between the commits `change.lastGood` and `change.firstBad`. */
+export interface Change extends NamedSeries {
+  readonly change: TrendBreak;
+}
+
+/** The step changes, from the largest slowdown to the largest speed-up. */
+export function changesOf(timedBenchmarks: readonly NamedSeries[]): readonly Change[] {
+  return timedBenchmarks
+    .flatMap((each) => each.series.breaks.map((change) => ({ ...each, change })))
+    .sort((a, b) => b.change.size - a.change.size);
+}
+
+export function timeSearch({ series, change }: Change): Search {
+  const { key } = series.points[change.index]!;
+  return { gap: gapOfBreak(change), benchmark: series.row, key, isWorse: change.size > 0 };
 }
 
 /** The steps of times and then of counted work, largest slowdown first; then each exact figure's last change. */
 export function searchesOf({ series, figures }: Trend, timingOf?: TimingOf): Search[] {
-  const ofTimes = series
-    .flatMap((each) => each.breaks.map((step) => ({ each, step })))
-    .sort((a, b) => b.step.size - a.step.size)
-    .map(({ each, step }) => timeSearch(each, step));
   return [
-    ...ofTimes,
+    ...changesOf(namedSeries(series)).map(timeSearch),
     ...workChanges(figures.filter(isWork), timingOf).map(workSearch),
     ...figures.filter((each) => !isWork(each)).flatMap((each) => lastChangeSearch(each) ?? []),
   ];

@@ -56,8 +56,9 @@ export function wasmContent(
   // A record covers hearsay's kernels, a user's function, or a comparison of engines. The headline comes from the
   // engines if there are any, then from the functions.
   let content = kernelsContent(records, title);
-  const functions = oldestFirst(records).filter((record) => record.function !== undefined);
-  const engines = oldestFirst(records).filter((record) => record.engines !== undefined);
+  const byAge = oldestFirst(records);
+  const functions = byAge.filter((record) => record.function !== undefined);
+  const engines = byAge.filter((record) => record.engines !== undefined);
   if (functions.length > 0) content = withFirst(functionsContent(functions, title), content);
   if (engines.length > 0) content = withFirst(enginesContent(engines, title), content);
   return { ...content, notes: [...busyNotes(records, "run"), ...content.notes] };
