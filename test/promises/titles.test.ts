@@ -22,6 +22,7 @@ const RELEASES = [
   ["1.8.0", 766, "24e2f2d52c"],
   ["1.9.0", 779, "de361fcd01"],
   ["1.9.1", 782, "5f64c231e6"],
+  ["1.10.0", 789, "924cd2acbb"],
 ] as const;
 
 it.each(RELEASES)("the table keeps the titles of %s", (_, length, hash) => {
