@@ -73,6 +73,22 @@ test("a failure that only a whole round reaches names its side too", async (cont
   expect([repair.code, repair.rows["run"]!.note]).toEqual([0, "the base fails: full"]);
 });
 
+test.for([
+  ["head", 0.01, 3],
+  ["base", 3, 0.01],
+] as const)("a slower %s shares a late failure of the other side", async ([, baseMs, headMs]) => {
+  const failingLate = (ms: number): string => `let calls = 0;
+export function run() {
+  if (++calls === 500) throw new Error("full");
+  for (const end = performance.now() + ${ms}; performance.now() < end; );
+  return 1;
+}`;
+  const made = new Repository({ "a.bench.js": BENCH, "lib.js": failingLate(baseMs) });
+  made.commit({ "lib.js": failingLate(headMs) });
+  const { code, rows } = await made.gate("--base", "HEAD~1");
+  expect([code, rows["run"]!.note]).toEqual([4, "both sides fail: full"]);
+});
+
 test("a broken base excuses no broken head", async (context) => {
   onlyInFull(context);
   const made = new Repository({ "a.bench.js": BENCH, "lib.js": "syntax error" });

@@ -164,8 +164,8 @@ describe("in a terminal", () => {
     const { repository, cleared } = await projectOf({
       [FILE]: bench('import fs from "node:fs";\nlet calls = 0;', task),
     });
-    const { stdout } = await repository.hearsay("gate", ...TIMING);
-    expect([cleared(), stdout]).toEqual([[], expect.stringContaining("blocked")]);
+    const { code, stdout } = await repository.hearsay("gate", ...TIMING);
+    expect([code, cleared(), stdout]).toEqual([4, [], expect.stringContaining("blocked")]);
   });
 
   it("measures the other files after a timed call was stopped", async (context) => {
