@@ -31,7 +31,14 @@ async function run(flags: readonly string[], work: Work, replaced: Partial<Host>
   const args = ["try", "--out", out, ...flags];
   const program = new Command();
   let exit: unknown;
-  const definition = { name: "try", summary: "", description: "", common: RECORD_FLAGS, run: work };
+  const definition = {
+    name: "try",
+    summary: "",
+    description: "",
+    flags: (command: Command) => command.option("-t, --only <part>"),
+    common: RECORD_FLAGS,
+    run: work,
+  };
   addCommand(program, definition, { args, host, setExitCode: (code) => (exit = code) });
   await program.parseAsync(args, { from: "user" }).catch((error: unknown) => (exit = error));
   return { ...printed, exit, out };
@@ -60,6 +67,13 @@ it.each([
   expect(existsSync(join(outcome.out, "a.html"))).toBe(
     !flags.some((flag) => flag === "--no-report"),
   );
+});
+
+it.each([
+  [["--only", "a", "-t", "b"], "warning: --only is repeated, and only its last value counts\n"],
+  [["--only", "a", "--only=a"], ""],
+])("warns if %j drops a choice, also with --quiet", async (flags, stderr) => {
+  expect(await run(["--quiet", ...flags], () => ({}))).toMatchObject({ stderr, exit: 0 });
 });
 
 it("prints the requested data also with --quiet", async () => {
