@@ -27,18 +27,31 @@ export const EXCEPTIONS: Record<keyof typeof FAULT_RELATIONS, readonly Exception
   "a few dead nodes": [
     [
       /^cometbft/,
-      ["committedMsP99", "blockIntervalMs", "blockIntervalMsMax"],
+      ["blockIntervalMs", "blockIntervalMsMax"],
       "a dead validator's turn times out, and a quorum needs all others",
     ],
-    [/^dpos/, ["finalityLagMs", "missedSlots"], "one of the three producers is dead"],
+    [
+      /^dpos/,
+      ["finalityStallMsMax", "finalityLagMs", "missedSlots"],
+      "one of the three producers is dead",
+    ],
     [/^k8s.* (defaults|pattern)/, ["deadRequestShare"], "endpoints stay until their lease ends"],
     [/^k8s.* hubs/, ["knownByAll"], "node 1 is a server, whose watchers wait for it"],
     [
+      /^kad-dht defaults/,
+      ["lookupMs"],
+      "a third of the lookups have a dead node among their 8 nearest, and wait 2 s for it",
+    ],
+    [
       /^multi-raft/,
-      ["writtenMs", "writtenMsP99"],
+      ["writtenMs", "writtenMsP99", "writtenMsMax"],
       "the groups of dead leaders must elect new ones",
     ],
-    [/^pbft.* liars/, ["decisionMs", "decisionMsP99"], "the lying primary's successor is dead"],
+    [
+      /^pbft.* liars/,
+      ["decisionMs", "decisionMsP99", "decisionMsMax"],
+      "the lying primary's successor is dead",
+    ],
     [/^push-sum/, ["timeTo99"], "mass that is sent to a dead node is lost"],
     [/^push-sum (?!defaults)/, ["residue"], "mass that is sent to a dead node is lost"],
     [
@@ -51,6 +64,11 @@ export const EXCEPTIONS: Record<keyof typeof FAULT_RELATIONS, readonly Exception
   "a late pause": [],
   "restarts in turn": [
     [/^bt-pex/, ["connectedMsTo90"], "a restarted peer forgets all others"],
+    [
+      /^dpos/,
+      ["finalityStallMsMax"],
+      "a restarted producer misses its turn, and finality needs all three",
+    ],
     [/^multi-raft/, ["writtenMsP99"], "more than 1 % of the writes now wait for an election"],
     [
       /^swim-basic/,
