@@ -11,7 +11,8 @@ const REAL = `exec "${process.execPath}" "${artifact("cli", "main.js")}" "$@"`;
 
 /**
  * Writes its arguments to $STUB_ARGS, each followed by a zero byte. Writes the requested files,
- * unless it exits with 2. Exits with $STUB_CODE.
+ * unless it exits with 2. Exits with $STUB_CODE. The action takes the files that are newer than its start, so the stub
+ * waits for the next tick of the file system's clock, which a real gate outlasts.
  */
 const STUB = `
 printf '%s\\0' "$@" > "$STUB_ARGS"
@@ -20,6 +21,7 @@ for arg in "$@"; do
   case "$arg" in --out=*) out="\${arg#--out=}" ;; esac
 done
 if [ "$STUB_CODE" != 2 ]; then
+  sleep 0.02
   mkdir -p "$out"
   for arg in "$@"; do
     case "$arg" in
