@@ -156,6 +156,24 @@ describe.skipIf(process.platform !== "linux")("on Linux, the installed package",
       expect([code, text]).toEqual([0, expect.stringMatching(/^16,384 .*\d×/m)]);
     });
 
+    // The V8 of Node 24, which the generated jobs install, hides inlined functions from the profiler.
+    it("names an inlined function in a profile", () => {
+      const { run } = projectOf({
+        "hash.js": `export function hash(bytes) {
+          let sum = 7;
+          for (let i = 0; i < bytes.length; i++) sum = Math.imul(sum ^ bytes[i], 16777619);
+          return sum;
+        }`,
+        "a.bench.js": `import { Bench } from "tinybench"; import { hash } from "./hash.js";
+          const inputs = Array.from({ length: 64 }, (_, at) => new Uint8Array(64).fill(at));
+          let at = 0;
+          await new Bench().add("task", () => hash(inputs[at++ & 63])).run();`,
+      });
+      const { stdout, text } = run("hearsay bench a.bench.js --quick --profile");
+      // The table begins with the function that has the most samples.
+      expect(/hash\.js|\(harness\)/.exec(stdout)?.[0], text).toBe("hash.js");
+    });
+
     it("fails a slower pool of threads in a CommonJS file, beside an .env that nobody reads", () => {
       // Piscina's timers and atomics would make its counts vary. A verdict then takes more rounds.
       const { run, commit } = projectOf({
