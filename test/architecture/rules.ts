@@ -33,8 +33,8 @@ export function packageViolations(modules: readonly Module[], places: PackagePla
 
 /** The engine finds the handlers of a protocol in its steps.ts, and those of a family in one of its files. */
 const HANDLERS = /^src\/protocols\/([^/]+\/steps|shared\/steps\/[^/]+)\.ts$/;
-/** Tools read their configuration from the default export, and hearsay a protocol or a node. */
-const WITH_DEFAULT = /\.(config|node|workload)\.ts$|^src\/protocols\/[^/]+\/protocol\.ts$/;
+/** Tools read their configuration or reporter from the default export, and hearsay a protocol or a node. */
+const WITH_DEFAULT = /\.(config|reporter|node|workload)\.ts$|^src\/protocols\/[^/]+\/protocol\.ts$/;
 /** The build writes these. */
 const MODEL_TYPES = /^src\/protocols\/([^/]+\/|shared\/steps\/[^/]+\.)model\.ts$/;
 
