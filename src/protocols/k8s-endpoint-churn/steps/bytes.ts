@@ -15,6 +15,8 @@ import { allEndpoints, isEndpoint, serviceSize } from "./truth";
  * endpoint, so this one message removes all endpoints of the node, or brings them back.
  */
 const NODE_NEWS_BYTES = 80;
+/** Limits the work for each message. */
+const SERVICE_SAMPLES_MAX = 16;
 
 /** How many nodes a tracked node stands for: all nodes that are down or leaving, per tracked node among them. */
 function nodesPerTracked(): f64 {
@@ -39,11 +41,22 @@ export function recordBytes(change: u32): f64 {
  * `watchShare` of the services.
  */
 export function watchBytes(change: u32): f64 {
-  const changedEndpoints = isEndpoint(change) ? 1.0 : settings.endpointsPerNode * nodesPerTracked();
-  // The size of the service is stored for an endpoint's change, and drawn at random for a node's.
-  const serviceEndpoints = isEndpoint(change) ? shard.changes[change].serviceSize : serviceSize(change);
-  const entriesPerEndpoint = settings.mode == Mode.consul ? serviceEndpoints : Math.min(serviceEndpoints, settings.sliceSize);
-  return floorBytes(changedEndpoints * entriesPerEndpoint * settings.endpointBytes * settings.watchShare);
+  const entries = isEndpoint(change) ? resentEntries(shard.changes[change].serviceSize) : entriesOfNodes(change);
+  return floorBytes(entries * settings.endpointBytes * settings.watchShare);
+}
+function resentEntries(serviceEndpoints: u32): f64 {
+  return settings.mode == Mode.consul ? serviceEndpoints : Math.min(serviceEndpoints, settings.sliceSize);
+}
+/**
+ * The entries for all nodes that a tracked node stands for. Each has a random service. With one service for all, their
+ * size would vary too much, and a full uplink would seem to finish more of them in a given time.
+ */
+function entriesOfNodes(change: u32): f64 {
+  const represented = nodesPerTracked();
+  const samples: u32 = Math.min(Math.ceil(represented), SERVICE_SAMPLES_MAX);
+  let entries = 0.0;
+  for (let sample = 0; sample < samples; sample++) entries += resentEntries(serviceSize(change, sample));
+  return settings.endpointsPerNode * represented * (entries / samples);
 }
 
 /** The size of a full list of the endpoints that a node watches. */

@@ -76,7 +76,7 @@ export function sampleChanges(): void {
   const meanGapMs = settings.changeInterval as f64;
   let ms = 0.0;
   for (let index = 0; index < settings.changes; index++) {
-    const chance = uniform(TIMES, index);
+    const chance = uniform(TIMES, index, 0);
     // In a rolling update, a change happens at a random time within its batch. Otherwise it follows the previous one
     // after an exponential gap: ln(chance) is negative, so `ms` grows.
     if (settings.pattern == Pattern.rolling) ms = meanGapMs * (1 + Math.floor(index / batchSize)) + chance * BATCH_MS;
@@ -85,23 +85,23 @@ export function sampleChanges(): void {
     change.tick = 1 + Math.floor(ms * perMs());
     // A random node that is not a hub.
     change.owner = nodes[settings.hubs + seeded.below(OWNERS, 0, index, nodes.length - settings.hubs)];
-    change.serviceSize = serviceSize(index);
+    change.serviceSize = serviceSize(index, 0);
   }
 }
 
 /** A random number between 0 and 1 for a change; the same during the whole trial. */
-function uniform(purpose: u32, change: u32): f64 {
-  return (seeded.word(purpose, 0, change) + 0.5) / 4294967296.0;
+function uniform(purpose: u32, change: u32, sample: u32): f64 {
+  return (seeded.word(purpose, sample, change) + 0.5) / 4294967296.0;
 }
 
-/** Endpoints of the service that a change concerns. Sizes follow Zipf's law with exponent 1. */
-export function serviceSize(change: u32): u32 {
+/** Endpoints of a service that a change concerns; each `sample` gives another. Sizes follow Zipf's law with exponent 1. */
+export function serviceSize(change: u32, sample: u32): u32 {
   // This is ln(services + 1). The error bound of the steps' logarithm covers only arguments up to 1.
   const logServices = -Math.log(1 / (settings.services + 1));
   // Deaths and returns of nodes draw from a stream of their own.
   const stream: u32 = isEndpoint(change) ? SERVICE : SERVICE | 1;
   // The largest service has rank 1. The rank is log-uniform, so a service is chosen in proportion to its size.
-  const rank = Math.floor(Math.exp(uniform(stream, change) * logServices));
+  const rank = Math.floor(Math.exp(uniform(stream, change, sample) * logServices));
   // Approximates 1 + 1/2 + … + 1/services, which makes the sizes of all services add up to all endpoints.
   const harmonicNumber = logServices + EULER_GAMMA;
   return Math.max(1, Math.floor(allEndpoints() / (rank * harmonicNumber)));
