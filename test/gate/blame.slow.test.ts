@@ -73,20 +73,50 @@ test("a failure that only a whole round reaches names its side too", async (cont
   expect([repair.code, repair.rows["run"]!.note]).toEqual([0, "the base fails: full"]);
 });
 
+/** A task that takes `ms`, and fails once `condition` holds. */
+const failingIf = (condition: string, ms: number): string => `let calls = 0, start;
+export function run() {
+  calls++;
+  start ??= performance.now();
+  if (${condition}) throw new Error("full");
+  for (const end = performance.now() + ${ms}; performance.now() < end; );
+  return 1;
+}`;
+
 test.for([
   ["head", 0.01, 3],
   ["base", 3, 0.01],
 ] as const)("a slower %s shares a late failure of the other side", async ([, baseMs, headMs]) => {
-  const failingLate = (ms: number): string => `let calls = 0;
-export function run() {
-  if (++calls === 500) throw new Error("full");
-  for (const end = performance.now() + ${ms}; performance.now() < end; );
-  return 1;
-}`;
+  const failingLate = (ms: number): string => failingIf("calls === 500", ms);
   const made = new Repository({ "a.bench.js": BENCH, "lib.js": failingLate(baseMs) });
   made.commit({ "lib.js": failingLate(headMs) });
   const { code, rows } = await made.gate("--base", "HEAD~1");
   expect([code, rows["run"]!.note]).toEqual([4, "both sides fail: full"]);
+});
+
+test.for([
+  ["after the base", BROKEN, failingIf("calls === 700", 1)],
+  ["after five times the calls", failingIf("calls === 100", 5), failingIf("calls === 500", 5)],
+  [
+    "with time, and is much faster",
+    failingIf("performance.now() - start > 600", 30),
+    failingIf("performance.now() - start > 3000", 0.01),
+  ],
+] as const)("a head that fails %s is no repair", async ([, base, head]) => {
+  const made = new Repository({ "a.bench.js": BENCH, "lib.js": base });
+  made.commit({ "lib.js": head });
+  const { code, rows } = await made.gate("--base", "HEAD~1");
+  expect([code, rows["run"]!.note]).toEqual([4, "both sides fail: full"]);
+});
+
+test("a failed clean-up gets a warning, and is no repair", async () => {
+  const bench = benchOf({ run: "() => lib.run(), { afterAll: () => lib.close?.() }" });
+  const unclean = `${loop(1)}\nexport function close() { throw new Error("still open"); }`;
+  const made = new Repository({ "a.bench.js": bench, "lib.js": BROKEN });
+  made.commit({ "lib.js": unclean });
+  const { code, rows, stderr } = await made.gate("--base", "HEAD~1");
+  expect([code, rows["run"]!.note]).toEqual([4, "both sides fail: still open"]);
+  expect(stderr).toMatch(/the clean-up of run in a\.bench\.js fails: still open/);
 });
 
 test("a broken base excuses no broken head", async (context) => {

@@ -1,28 +1,43 @@
 /** Finds the side on which a benchmark fails. One that fails only in the base must not fail the change that repairs it. */
 import type { TimingRow } from "../../../records/timing/record.js";
 import { firstLineOf } from "../../../shared/errors.js";
+import { sum } from "../../../shared/statistics/sum.js";
+import type { Sides } from "../../project/names.js";
 import type { VariantSource } from "../../tasks/processes/messages.js";
 import type { Pair } from "../../tasks/processes/pair.js";
 import { VariantProcess } from "../../tasks/processes/variant-process.js";
 import { measureRound } from "../timing/round.js";
 import { emptyRow, type Target } from "../timing/row.js";
 
-/** How long a side runs. A task may fail only on a later input, and a leak may need more calls than a usual round has. */
-const ATTEMPTS_MS = [500, 4000];
-/** The time in which a side must make as many calls as the other. */
+/** How long a side runs. The first is longer than tinybench's own run, and the second than a usual round. */
+const ATTEMPTS_MS = [2000, 5000];
+/**
+ * A side is blamed alone if it fails in RUNS runs, and the other survives MARGIN times their calls and their time. A
+ * random failure that both sides share does that in about 1 of (1 + MARGIN) ** RUNS gates.
+ */
+const RUNS = 3;
+const MARGIN = 4;
+/** The time in which a side must reach that margin. */
 const CATCH_UP_MS = 60_000;
-/** A billion calls. */
-const BATCHES_MAX = 30;
+/** A batch of calls doubles until it reaches one of these. */
+const BATCH_MAX = { ms: 20, calls: 2 ** 28 };
 const TRIAL_ROUND = { seed: 0, confirms: false, quads: 8, calls: null, probedBlocks: 0 } as const;
 
 /** Why a side fails. Null if it does not, and undefined if that is unknown, as when it lacks the benchmark. */
 type Failure = string | null | undefined;
 
-interface Attempt {
-  readonly failure: Failure;
-  /** The batches of calls that it began. */
-  readonly batches: number;
+interface Extent {
+  readonly calls: number;
+  readonly ms: number;
 }
+
+/** The extent is what the side has survived. */
+interface Attempt extends Extent {
+  readonly failure: Failure;
+  readonly cleanUpError?: string | undefined;
+}
+
+const UNKNOWN: Sides<Failure> = { base: undefined, head: undefined };
 
 /** Runs each side of a failed row alone. So a failure that both cause together, as with a shared lock, stays an error. */
 export async function withBaseFailures(
@@ -31,76 +46,104 @@ export async function withBaseFailures(
   signal: AbortSignal,
 ): Promise<readonly TimingRow[]> {
   const reasons = new Map<string, string>();
-  const sides = new Map<string, string>();
+  const notes = new Map<string, string>();
   for (const target of targets) {
     const { id, head } = target;
-    if (!rows.some((row) => row.id === id && row.status === "failed")) continue;
-    const [inBase, inHead] = await (head.isTrial ? trialFailures : callFailures)(target, signal);
+    const failed = rows.find((row) => row.id === id && row.status === "failed");
+    if (failed === undefined) continue;
+    const failuresOf = head.isTrial ? trialFailures : callFailures;
+    const { base: inBase, head: inHead } = await failuresOf(target, signal);
     // Ctrl-C makes every process fail.
     if (signal.aborted || inBase === undefined || inHead === undefined) continue;
-    if (inHead !== null)
-      sides.set(id, inBase === null ? "the head fails, and the base does not" : "both sides fail");
-    else if (inBase !== null) reasons.set(id, inBase);
+    if (inHead === null) {
+      if (inBase !== null) reasons.set(id, inBase);
+    } else if (inBase === null) {
+      notes.set(id, `the head fails, and the base does not: ${failed.note}`);
+    } else {
+      // The row may have the base's error, which the head has repaired.
+      notes.set(id, `both sides fail: ${failed.note?.includes(inHead) ? failed.note : inHead}`);
+    }
   }
   const withSide = (row: TimingRow): TimingRow =>
-    row.status === "failed" && sides.has(row.id)
-      ? { ...row, note: `${sides.get(row.id)}: ${row.note}` }
-      : row;
+    row.status === "failed" && notes.has(row.id) ? { ...row, note: notes.get(row.id)! } : row;
   // Its rows of memory would only repeat the reason.
   return rows
     .filter(({ id, kind }) => kind !== "usage" || !reasons.has(id))
     .map((row) => (reasons.has(row.id) ? failedInBase(row, reasons.get(row.id)!) : withSide(row)));
 }
 
-async function trialFailures({ base, head }: Pair, signal: AbortSignal): Promise<Failure[]> {
+async function trialFailures(pair: Pair, signal: AbortSignal): Promise<Sides<Failure>> {
   const inRound = (source: VariantSource): Promise<Failure> =>
     measureRound({ base: source, head: source }, { ...TRIAL_ROUND, signal }).then(
       () => null,
       firstLineOf,
     );
-  const failures = [await inRound(base), await inRound(head)];
+  const base = await inRound(pair.base);
+  const head = await inRound(pair.head);
   // Two processes of one side may fail together, so it proves nothing if both sides do.
-  return failures.includes(null) ? failures : [];
+  return base === null || head === null ? { base, head } : UNKNOWN;
 }
 
-/** A side passes only with as many calls as the other needed to fail. In the same time, a slower side would stop short of them. */
-async function callFailures({ base, head }: Pair, signal: AbortSignal): Promise<Failure[]> {
+/** A failure may come with the calls, with time or at random. So a side is not sound just because the other fails first. */
+async function callFailures(pair: Pair, signal: AbortSignal): Promise<Sides<Failure>> {
   for (const ms of ATTEMPTS_MS) {
-    const run = (source: VariantSource, other?: Attempt) =>
-      callAlone(source, { ms, batches: other?.failure ? other.batches : 0 }, signal);
-    let inBase = await run(base);
-    const inHead = await run(head, inBase);
-    if (inHead.failure && inBase.failure === null && inBase.batches < inHead.batches)
-      inBase = await run(base, inHead);
-    if (inBase.failure !== null || inHead.failure !== null) return [inBase.failure, inHead.failure];
+    const run = (side: keyof Pair, minimum: Extent) => callAlone(pair[side], minimum, signal);
+    const attempts = {
+      base: await run("base", { calls: 0, ms }),
+      head: await run("head", { calls: 0, ms }),
+    };
+    if (attempts.base.failure === null && attempts.head.failure === null) continue;
+    const [failed, other] = attempts.base.failure
+      ? (["base", "head"] as const)
+      : (["head", "base"] as const);
+    if (attempts[failed].failure && attempts[other].failure === null) {
+      const runs = [attempts[failed]];
+      while (runs.length < RUNS) runs.push(await run(failed, { calls: 0, ms: 2 * ms }));
+      if (runs.some(({ failure }) => !failure)) return UNKNOWN;
+      const needed = {
+        calls: MARGIN * sum(runs.map((one) => one.calls)),
+        ms: MARGIN * sum(runs.map((one) => one.ms)),
+      };
+      if (!reaches(attempts[other], needed)) attempts[other] = await run(other, needed);
+    }
+    const { base, head } = attempts;
+    // A head that cannot clean up is no repair.
+    const isHalfRepair = base.failure && head.failure === null && head.cleanUpError;
+    return { base: base.failure, head: isHalfRepair ? head.cleanUpError : head.failure };
   }
-  return [null, null];
+  return { base: null, head: null };
 }
 
-/** Calls a side in a new process, in batches of 1, 2, 4 and so on, until it fails or has reached both minimums. */
+function reaches({ calls, ms }: Extent, minimum: Extent): boolean {
+  return calls >= minimum.calls && ms >= minimum.ms;
+}
+
+/** Calls a side in a new process, until it fails or reaches the minimum. */
 async function callAlone(
   source: VariantSource,
-  minimum: { readonly ms: number; readonly batches: number },
+  minimum: Extent,
   signal: AbortSignal,
 ): Promise<Attempt> {
-  let batches = 0;
-  if (signal.aborted) return { failure: undefined, batches };
+  let survived = { calls: 0, ms: 0 };
+  if (signal.aborted) return { ...survived, failure: undefined };
   const child = new VariantProcess({ source });
   const stop = (): void => child.stop();
   signal.addEventListener("abort", stop);
   try {
     const { missing } = await child.ask({ ask: "prepare", source });
-    if (missing) return { failure: undefined, batches };
+    if (missing) return { ...survived, failure: undefined };
     const start = performance.now();
-    while (batches < BATCHES_MAX) {
-      await child.ask({ ask: "block", calls: 2 ** batches++, collects: false });
+    for (let calls = 1; !reaches(survived, minimum);) {
+      if (survived.ms >= CATCH_UP_MS) return { ...survived, failure: undefined };
+      await child.ask({ ask: "block", calls, collects: false });
       const ms = performance.now() - start;
-      if (ms >= minimum.ms && batches >= minimum.batches) break;
-      if (ms >= CATCH_UP_MS) return { failure: undefined, batches };
+      const isShort = ms - survived.ms < BATCH_MAX.ms && calls < BATCH_MAX.calls;
+      survived = { calls: survived.calls + calls, ms };
+      if (isShort) calls *= 2;
     }
-    return { failure: null, batches };
+    return { ...survived, failure: null, cleanUpError: await child.cleanUp() };
   } catch (error) {
-    return { failure: firstLineOf(error), batches };
+    return { ...survived, failure: firstLineOf(error) };
   } finally {
     await child.close();
     signal.removeEventListener("abort", stop);
