@@ -112,6 +112,20 @@ describe("a watch", () => {
     expect((await bytes({ notice: "5 s" })) / (await bytes({}))).toBeCloseTo(200 / 180, 1);
   });
 
+  const half = { from: "5 s", until: "25 s", first: 100, count: 100 };
+  // Of 199 watchers, 99 are never down. A node that is back also gets a list, as large as the news of two nodes.
+  it.each([
+    ["restart", { outages: [half] }, 99 + 199 + 2],
+    ["are paused", { outages: [{ ...half, effect: "paused" }] }, 199 + 199 + 2],
+  ] as const)("sends the death and return of all nodes that %s", async (_, environment, copies) => {
+    const parameters = { changes: 1, services: 1, leaseDuration: 10_000, subjects: 8 };
+    const { measures } = (await runTrial({ mode: WATCH, seconds: 60, environment, parameters }))
+      .series;
+    // For each of a node's 30 endpoints, a slice of 100 endpoints of 100 bytes.
+    const newsOfNode = 30 * 100 * 100;
+    expect(last(measures.hubBytes) / (100 * newsOfNode)).toBeCloseTo(copies, 0);
+  });
+
   it("is listed again by all nodes that restart, at the rate of the uplink", async () => {
     const environment = { outages: [{ from: "5 s", until: "9 s", first: 100, count: 100 }] };
     const parameters = { changes: 1, changeInterval: 1, hubMbps: 100 };

@@ -5,10 +5,9 @@
  * Deaths and returns are simulated only for a sample of `settings.subjects` nodes, the "tracked" nodes. Each stands for
  * many nodes, so the size of its change is scaled up.
  */
-import { LEAVING_NOW, OUTAGES_NOW, getU32, isGone, trackedNode } from "../../../../assembly/internal";
-import { countNodesInOutages } from "../../shared/steps/reach";
+import { representedNodes } from "../../../../assembly/internal";
 import { Mode, c, settings, shard } from "../model";
-import { allEndpoints, isEndpoint, serviceSize } from "./truth";
+import { allEndpoints, deathOf, isEndpoint, serviceSize } from "./truth";
 
 /**
  * The size of memberlist's message about a dead node (net.go: incarnation and two names). Nodes know the owner of each
@@ -18,21 +17,15 @@ const NODE_NEWS_BYTES = 80;
 /** Limits the work for each message. */
 const SERVICE_SAMPLES_MAX = 16;
 
-/** How many nodes a tracked node stands for: all nodes that are down or leaving, per tracked node among them. */
-function nodesPerTracked(): f64 {
-  let trackedGone = 0;
-  // `isGone` is 1 for a node that is down or leaving, and otherwise 0.
-  for (let i = 0; i < settings.subjects; i++) trackedGone += isGone(c, trackedNode(c, settings.subjects, i));
-  if (trackedGone == 0) return 1;
-  // One bit for each outage that is active or announced. `shard.downNodes` only caches the count.
-  const outageMask = getU32(c, OUTAGES_NOW) | getU32(c, LEAVING_NOW);
-  const allGone = countNodesInOutages(c, shard.downNodes, outageMask);
-  return allGone / trackedGone;
+/** The number of nodes whose death or return this change reports. */
+function nodesOf(change: u32): f64 {
+  const subject: u32 = (change - deathOf(0)) % 32;
+  return representedNodes(c, settings.subjects, subject);
 }
 
 /** The size of a change in a gossip packet. */
 export function recordBytes(change: u32): f64 {
-  return isEndpoint(change) ? settings.endpointBytes : floorBytes(nodesPerTracked() * NODE_NEWS_BYTES);
+  return isEndpoint(change) ? settings.endpointBytes : floorBytes(nodesOf(change) * NODE_NEWS_BYTES);
 }
 
 /**
@@ -52,7 +45,7 @@ function resentEntries(serviceEndpoints: u32): f64 {
  * size would vary too much, and a full uplink would seem to finish more of them in a given time.
  */
 function entriesOfNodes(change: u32): f64 {
-  const represented = nodesPerTracked();
+  const represented = nodesOf(change);
   const samples: u32 = Math.min(Math.ceil(represented), SERVICE_SAMPLES_MAX);
   let entries = 0.0;
   for (let sample = 0; sample < samples; sample++) entries += resentEntries(serviceSize(change, sample));

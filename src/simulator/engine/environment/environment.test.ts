@@ -141,7 +141,7 @@ describe("the plan of an environment", () => {
     };
     expect(namesOf({ duplicateRatio: 0.1 })).toBe("");
     expect(namesOf({ outages: [outage({ from: 1 }, { tracked: true })] })).toBe(
-      "fieldWidths 32, firstLinks 2, relinkedNodes 10, outageHits 10, tracked 2, trackedWeights 8",
+      "fieldWidths 32, firstLinks 2, relinkedNodes 10, outageHits 10, tracked 2, trackedWeights 8, represented 2",
     );
   });
 

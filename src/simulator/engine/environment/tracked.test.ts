@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { trackedNodes, trackedWeights, type Hits } from "./tracked.js";
+import { trackedNodes, weighTracked, type Hits } from "./tracked.js";
 
 type Range = readonly [first: number, end: number, tracked?: boolean];
 
@@ -43,7 +43,7 @@ describe("tracked nodes", () => {
     const ids = trackedNodes(hits, 10);
     expect(ids).toEqual([0, 7, 10, 20, 30, 40, 50, 60, 70, 80]);
     // A weight of 1 is 10 nodes: node 7 alone, three for the other 29 of its side, six for 70.
-    const nodes = trackedWeights(hits, ids).map((weight) => Number((10 * weight).toFixed(2)));
+    const nodes = weighTracked(hits, ids).weights.map((weight) => Number((10 * weight).toFixed(2)));
     expect(nodes).toEqual([9.67, 1, 9.67, 9.67, ...new Array<number>(6).fill(11.67)]);
   });
 });

@@ -23,7 +23,7 @@ interface Group {
   readonly getsFullQuota: boolean;
 }
 
-/** The most partitions used for weighting, so that the key of a stratum (see trackedWeights) is a safe integer. */
+/** The most partitions used for weighting, so that the key of a stratum (see weighTracked) is a safe integer. */
 const PARTITIONS_MAX = 20;
 
 /** The tracked nodes of a trial without faults. assembly/runtime/models/tracked.ts computes the same ids. */
@@ -82,10 +82,13 @@ function groupsOf({ byNode, outages, partitions }: Hits): Group[] {
 }
 
 /**
- * The weight of an alarm about each tracked node, as in stratified sampling. Nodes affected by the same faults form a
- * stratum, whose size is divided among its tracked nodes. The weights are normalised to a mean of 1.
+ * How many nodes each tracked node stands for, as in stratified sampling. Nodes affected by the same faults form a
+ * stratum, whose size is divided among its tracked nodes. The weights of alarms are the same, normalised to a mean of 1.
  */
-export function trackedWeights({ byNode, partitions }: Hits, ids: readonly number[]): number[] {
+export function weighTracked(
+  { byNode, partitions }: Hits,
+  ids: readonly number[],
+): { represented: number[]; weights: number[] } {
   const weightedPartitions = partitions.slice(0, PARTITIONS_MAX);
   // A stratum's key has a bit for each fault that hits its nodes: bit i for outage i, and bit 32 + i for partition i.
   const keyOf = (node: number): number => {
@@ -106,11 +109,14 @@ export function trackedWeights({ byNode, partitions }: Hits, ids: readonly numbe
     stratum.size++;
     representedNodes++;
   }
-  return ids.map((node) => {
-    const { size, trackedCount } = strata.get(keyOf(node))!;
-    // This node stands for size / trackedCount nodes, and the average one for representedNodes / ids.length.
-    return (size * ids.length) / (trackedCount * representedNodes);
-  });
+  const ofIds = ids.map((node) => strata.get(keyOf(node))!);
+  return {
+    represented: ofIds.map(({ size, trackedCount }) => size / trackedCount),
+    // The average tracked node stands for representedNodes / ids.length nodes.
+    weights: ofIds.map(
+      ({ size, trackedCount }) => (size * ids.length) / (trackedCount * representedNodes),
+    ),
+  };
 }
 
 /** Returns `count` evenly spaced entries of a list, or all entries of a shorter list. */
