@@ -17,7 +17,7 @@ const ATTEMPTS_MS = [2000, 5000];
  */
 const RUNS = 3;
 const MARGIN = 4;
-/** The time in which a side must reach that margin. */
+/** After this time, it is enough to have survived MARGIN times the mean run. */
 const CATCH_UP_MS = 60_000;
 /** A batch of calls doubles until it reaches one of these. */
 const BATCH_MAX = { ms: 20, calls: 2 ** 28 };
@@ -54,8 +54,10 @@ export async function withBaseFailures(
     const failuresOf = head.isTrial ? trialFailures : callFailures;
     const { base: inBase, head: inHead } = await failuresOf(target, signal);
     // Ctrl-C makes every process fail.
-    if (signal.aborted || inBase === undefined || inHead === undefined) continue;
-    if (inHead === null) {
+    if (signal.aborted || inBase === undefined) continue;
+    if (inHead === undefined) {
+      if (inBase !== null) notes.set(id, `the base fails, and the head may too: ${failed.note}`);
+    } else if (inHead === null) {
       if (inBase !== null) reasons.set(id, inBase);
     } else if (inBase === null) {
       notes.set(id, `the head fails, and the base does not: ${failed.note}`);
@@ -105,11 +107,17 @@ async function callFailures(pair: Pair, signal: AbortSignal): Promise<Sides<Fail
         ms: MARGIN * sum(runs.map((one) => one.ms)),
       };
       if (!reaches(attempts[other], needed)) attempts[other] = await run(other, needed);
+      const isEnough = reaches(attempts[other], {
+        calls: needed.calls / RUNS,
+        ms: needed.ms / RUNS,
+      });
+      if (attempts[other].failure === null && !isEnough)
+        return { ...UNKNOWN, [failed]: attempts[failed].failure };
     }
     const { base, head } = attempts;
     // A head that cannot clean up is no repair.
-    const isHalfRepair = base.failure && head.failure === null && head.cleanUpError;
-    return { base: base.failure, head: isHalfRepair ? head.cleanUpError : head.failure };
+    const cleanUpError = base.failure && head.failure === null ? head.cleanUpError : undefined;
+    return { base: base.failure, head: cleanUpError ?? head.failure };
   }
   return { base: null, head: null };
 }
@@ -118,7 +126,7 @@ function reaches({ calls, ms }: Extent, minimum: Extent): boolean {
   return calls >= minimum.calls && ms >= minimum.ms;
 }
 
-/** Calls a side in a new process, until it fails or reaches the minimum. */
+/** Calls a side in a new process, until it fails, or reaches the minimum or CATCH_UP_MS. */
 async function callAlone(
   source: VariantSource,
   minimum: Extent,
@@ -133,8 +141,7 @@ async function callAlone(
     const { missing } = await child.ask({ ask: "prepare", source });
     if (missing) return { ...survived, failure: undefined };
     const start = performance.now();
-    for (let calls = 1; !reaches(survived, minimum);) {
-      if (survived.ms >= CATCH_UP_MS) return { ...survived, failure: undefined };
+    for (let calls = 1; !reaches(survived, minimum) && survived.ms < CATCH_UP_MS;) {
       await child.ask({ ask: "block", calls, collects: false });
       const ms = performance.now() - start;
       const isShort = ms - survived.ms < BATCH_MAX.ms && calls < BATCH_MAX.calls;
