@@ -126,6 +126,33 @@ describe("a watch", () => {
     expect(last(measures.hubBytes) / (100 * newsOfNode)).toBeCloseTo(copies, 0);
   });
 
+  it("sends the deaths of a crash that a later rolling restart splits", async () => {
+    const outages = [
+      { from: "5 s", first: 140, count: 60 },
+      { from: "40 s", until: "41 s", first: 20, count: 180, batches: 18 },
+    ];
+    const parameters = { changes: 1, services: 1, leaseDuration: 10_000, subjects: 20 };
+    const { measures } = (
+      await runTrial({ mode: WATCH, seconds: 30, environment: { outages }, parameters })
+    ).series;
+    expect(last(measures.hubBytes) / (139 * 30 * 100 * 100)).toBeCloseTo(60, 0);
+  });
+
+  it("reports outages that stop no tracked node", async () => {
+    const outages = [{ from: "5 s", until: "6 s", first: 20, count: 180, batches: 6 }];
+    const overflows = async (subjects: number) =>
+      (
+        await runTrial({
+          mode: WATCH,
+          seconds: 60,
+          environment: { outages },
+          parameters: { subjects },
+        })
+      ).overflowCounts?.slice(0, 2);
+    expect(await overflows(4)).toEqual([0, 2]);
+    expect(await overflows(6)).toBeUndefined();
+  });
+
   it("is listed again by all nodes that restart, at the rate of the uplink", async () => {
     const environment = { outages: [{ from: "5 s", until: "9 s", first: 100, count: 100 }] };
     const parameters = { changes: 1, changeInterval: 1, hubMbps: 100 };

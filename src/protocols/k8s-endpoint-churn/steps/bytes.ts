@@ -5,9 +5,9 @@
  * Deaths and returns are simulated only for a sample of `settings.subjects` nodes, the "tracked" nodes. Each stands for
  * many nodes, so the size of its change is scaled up.
  */
-import { representedNodes } from "../../../../assembly/internal";
-import { Mode, c, settings, shard } from "../model";
-import { allEndpoints, deathOf, isEndpoint, serviceSize } from "./truth";
+import { Mode, settings, shard } from "../model";
+import { allEndpoints, isEndpoint, serviceSize, subjectOf } from "./truth";
+import { weightOf } from "./weights";
 
 /**
  * The size of memberlist's message about a dead node (net.go: incarnation and two names). Nodes know the owner of each
@@ -17,15 +17,9 @@ const NODE_NEWS_BYTES = 80;
 /** Limits the work for each message. */
 const SERVICE_SAMPLES_MAX = 16;
 
-/** The number of nodes whose death or return this change reports. */
-function nodesOf(change: u32): f64 {
-  const subject: u32 = (change - deathOf(0)) % 32;
-  return representedNodes(c, settings.subjects, subject);
-}
-
 /** The size of a change in a gossip packet. */
 export function recordBytes(change: u32): f64 {
-  return isEndpoint(change) ? settings.endpointBytes : floorBytes(nodesOf(change) * NODE_NEWS_BYTES);
+  return isEndpoint(change) ? settings.endpointBytes : floorBytes(weightOf(subjectOf(change)) * NODE_NEWS_BYTES);
 }
 
 /**
@@ -45,7 +39,7 @@ function resentEntries(serviceEndpoints: u32): f64 {
  * size would vary too much, and a full uplink would seem to finish more of them in a given time.
  */
 function entriesOfNodes(change: u32): f64 {
-  const represented = nodesOf(change);
+  const represented = weightOf(subjectOf(change));
   const samples: u32 = Math.min(Math.ceil(represented), SERVICE_SAMPLES_MAX);
   let entries = 0.0;
   for (let sample = 0; sample < samples; sample++) entries += resentEntries(serviceSize(change, sample));

@@ -14,6 +14,7 @@ import { MORTAL, getU32, isDownNow, isGone, isPaused, pushPullFactor, trackedNod
 import { LN_10 } from "../../shared/steps/phi";
 import { isAway } from "../../shared/steps/presence";
 import { Cap, Mode, Pattern, c, countOverflow, nodes, now, period, seeded, settings, shard, sizes } from "../model";
+import { weighOutages } from "./weights";
 
 /** A rolling update makes its changes in four batches, each spread over one second. */
 const BATCHES = 4;
@@ -38,6 +39,10 @@ export function deathOf(subject: u32): u32 {
 }
 export function returnOf(subject: u32): u32 {
   return deathOf(subject) + 32;
+}
+/** The subject of a death or a return. */
+export function subjectOf(change: u32): u32 {
+  return (change - deathOf(0)) % 32;
 }
 
 /** Ticks per millisecond: the clock's period in ticks, divided by the parameter that gives it in milliseconds. */
@@ -123,6 +128,7 @@ export function noteTruth(): void {
   }
   // The rest records tracked nodes that have died or returned. MORTAL is 0 if no node can fail in this trial.
   if (getU32(c, MORTAL) == 0) return;
+  weighOutages();
   for (let subject = 0; subject < settings.subjects; subject++) {
     const node = trackedNode(c, settings.subjects, subject);
     // A hub has no pods.

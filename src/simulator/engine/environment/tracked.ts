@@ -102,19 +102,19 @@ export function weighTracked(
   // Only strata with a tracked node are represented.
   const strata = new Map(ids.map((node) => [keyOf(node), { size: 0, trackedCount: 0 }]));
   for (const node of ids) strata.get(keyOf(node))!.trackedCount++;
-  let representedNodes = 0;
+  let sampledNodes = 0;
   for (let node = 0; node < byNode.length; node++) {
     const stratum = strata.get(keyOf(node));
     if (stratum === undefined) continue;
     stratum.size++;
-    representedNodes++;
+    sampledNodes++;
   }
   const ofIds = ids.map((node) => strata.get(keyOf(node))!);
   return {
     represented: ofIds.map(({ size, trackedCount }) => size / trackedCount),
-    // The average tracked node stands for representedNodes / ids.length nodes.
+    // The average tracked node stands for sampledNodes / ids.length nodes.
     weights: ofIds.map(
-      ({ size, trackedCount }) => (size * ids.length) / (trackedCount * representedNodes),
+      ({ size, trackedCount }) => (size * ids.length) / (trackedCount * sampledNodes),
     ),
   };
 }
