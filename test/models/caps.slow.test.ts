@@ -262,6 +262,7 @@ const REACHED: readonly [string, string, Settings][] = [
     set({ broadcasts: 1, active: 2, interval: 20_000 }, { nodes: 600 }),
   ],
   ["k8s-endpoint-churn", "deaths", { crash: ["5@1s..2s", "5@3s..4s"] }],
+  ["k8s-endpoint-churn", "untracked", set({ subjects: 1 }, { crash: ["5@1s", "6@2s"] })],
   ["kad-dht", "lookups", set({ lookups: 5000, interval: 0.1 })],
   ["kad-dht", "entries", set({ lookups: 400 }, { nodes: 1000, crash: ["60%@1s"] })],
   [
