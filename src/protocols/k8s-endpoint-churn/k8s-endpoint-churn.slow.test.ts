@@ -138,6 +138,30 @@ describe("a watch", () => {
     expect(last(measures.hubBytes) / (139 * 30 * 100 * 100)).toBeCloseTo(60, 0);
   });
 
+  it.each([4, 8, 32])(
+    "counts the dead endpoints of each crash with %i tracked nodes",
+    async (subjects) => {
+      const deadNodesAt = async (second: number, outages: EnvironmentSpec["outages"]) => {
+        const parameters = { changes: 1, hubs: 2, subjects };
+        const { series } = await runTrial({
+          mode: WATCH,
+          seconds: 90,
+          environment: { outages },
+          parameters,
+        });
+        return series.measures.deadRequestShare![10 * second]! * 200;
+      };
+      // Node 1 is a server, which has no endpoints.
+      expect(await deadNodesAt(30, [{ from: "10 s", first: 1, count: 61 }])).toBeCloseTo(60, 6);
+      // At 80 s, the proxies know of the first crash only.
+      const twoCrashes = [
+        { from: "10 s", first: 20, count: 1 },
+        { from: "70 s", first: 100, count: 60 },
+      ];
+      expect(await deadNodesAt(80, twoCrashes)).toBeCloseTo(60, 6);
+    },
+  );
+
   it("reports outages that stop no tracked node", async () => {
     const outages = [{ from: "5 s", until: "6 s", first: 20, count: 180, batches: 6 }];
     const overflows = async (subjects: number) =>

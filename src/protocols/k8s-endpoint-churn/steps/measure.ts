@@ -13,9 +13,9 @@
  * - two lists, with an entry for each of the first 32 endpoint changes and then one for each death. `cells.happened` is
  *   1 if the bit is set in `shard.happened`, and `cells.unknown` counts the proxies that have not applied the change.
  */
-import { MORTAL, OUTAGES_NOW, getU32, isDownNow, isGone, trackedNode } from "../../../../assembly/internal";
-import { countNodesInOutages } from "../../shared/steps/reach";
+import { MORTAL, getU32, isDownNow, isGone, trackedNode } from "../../../../assembly/internal";
 import { Changes, Node, addTallies, c, cells, lowestBit, now, period, popcount, settings, shard, sizes, world } from "../model";
+import { weightOf } from "./weights";
 
 /** Bit mask of the odd-numbered changes, which remove an endpoint. */
 const REMOVALS = 0xaaaaaaaa;
@@ -135,8 +135,10 @@ function countUnknown(first: u32, changes: u32, proxies: f64): void {
  * as dead, but it answers requests until it is down.
  */
 function nodesDownFor(deaths: u32): f64 {
-  let down: u32 = 0;
-  for (let subject = 0; subject < settings.subjects; subject++) down |= isDownNow(c, trackedNode(c, settings.subjects, subject)) << subject;
-  if (down == 0) return 0;
-  return (countNodesInOutages(c, shard.stoppedNodes, getU32(c, OUTAGES_NOW)) / popcount(down)) * popcount(deaths & down);
+  let down = 0.0;
+  for (let bits = deaths; bits != 0; bits &= bits - 1) {
+    const subject = lowestBit(bits);
+    if (isDownNow(c, trackedNode(c, settings.subjects, subject)) == 1) down += weightOf(subject);
+  }
+  return down;
 }
