@@ -78,7 +78,7 @@ export function pickUnreachableUntracked(c: u32, trackedCount: u32, node: u32): 
  * The number of nodes affected by any outage in the mask, cached until the mask changes.
  * @param memo as in countUnreachable
  */
-export function countNodesInOutages(c: u32, memo: u32, outages: u32): u32 {
+function countNodesInOutages(c: u32, memo: u32, outages: u32): u32 {
   if (getU32(memo, MEMO_MASK) == outages) return getU32(memo, MEMO_COUNT);
   // The address of a table with one word per node: the mask of the outages that affect it.
   const outagesByNode = getU32(c, OUTAGE_HITS_AT);
