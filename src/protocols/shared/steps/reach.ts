@@ -37,7 +37,7 @@ export function isFullyConnected(c: u32): bool {
  */
 export function countUnreachable(c: u32, memo: u32, node: u32): f64 {
   const nodes = toF64(getU32(c, NODES));
-  const down = toF64(countNodesInOutages(c, memo, getU32(c, OUTAGES_NOW)));
+  const down = toF64(countNodesInOutages(c, memo));
   if (!hasCutIds(c)) return down;
   const cut = toF64(countCutOff(c, node));
   return cut + down - (cut * down) / nodes;
@@ -75,10 +75,11 @@ export function pickUnreachableUntracked(c: u32, trackedCount: u32, node: u32): 
 }
 
 /**
- * The number of nodes affected by any outage in the mask, cached until the mask changes.
+ * The number of nodes affected by any outage in progress, cached until those outages change.
  * @param memo as in countUnreachable
  */
-function countNodesInOutages(c: u32, memo: u32, outages: u32): u32 {
+function countNodesInOutages(c: u32, memo: u32): u32 {
+  const outages = getU32(c, OUTAGES_NOW);
   if (getU32(memo, MEMO_MASK) == outages) return getU32(memo, MEMO_COUNT);
   // The address of a table with one word per node: the mask of the outages that affect it.
   const outagesByNode = getU32(c, OUTAGE_HITS_AT);
