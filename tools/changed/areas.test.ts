@@ -5,11 +5,11 @@ import { affectedBy, readUsers } from "./graph.ts";
 
 const GATE = "src/gate/measures/sampler.ts";
 const SIMULATOR = "src/simulator/run/run-scenario.ts";
-const OF_GATE = "test/gate/usage.slow.test.ts";
+const OF_GATE = "test/gate/measures/usage.slow.test.ts";
 const OF_SIMULATOR = "test/models/own-questions.slow.test.ts";
 const OF_BOTH = [
-  "test/gate/scenarios.slow.test.ts",
-  "test/gate/stale.slow.test.ts",
+  "test/gate/measures/scenarios.slow.test.ts",
+  "test/gate/sides/stale.slow.test.ts",
   "test/nodes/gate.slow.test.ts",
   "test/workloads/workloads.slow.test.ts",
   "test/cli/examples.slow.test.ts",

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { emptyFolder } from "../../../../test/cli/hearsay.js";
-import { commitsOf, FILE, shapesOf } from "../../../../test/gate/generated-projects.js";
+import { commitsOf, FILE, shapesOf } from "../../../../test/gate/project/generated-projects.js";
 import { differenceOf } from "./difference.js";
 import { lacksOwnCode } from "./missing.js";
 import { obstacleTo, planOf } from "./plan.js";

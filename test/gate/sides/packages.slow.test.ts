@@ -1,0 +1,86 @@
+/** Both sides of a gate run with their own packages. npm installs only files of the test, so no network is needed. */
+import { execSync } from "node:child_process";
+import { readFileSync, renameSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { sample } from "../../sample.js";
+import { benchOf, keepStages, Repository, skipStages } from "../repository.js";
+
+skipStages("usage", "check");
+
+const json = JSON.stringify;
+const spin = (passes: number): string =>
+  `export function spin() { let n = 0; for (let i = 0; i < ${passes}; i++) n += 2; return n; }\n`;
+const manifest = (name: string, more: object = {}): string =>
+  json({ name, version: "1.0.0", type: "module", exports: "./index.js", ...more });
+
+/** @returns the steps of the head as a multiple of those of the base, and the suspect files */
+async function counted(repository: Repository): Promise<[number, ...string[]]> {
+  const { rows } = await repository.gate("--base", "HEAD~1", "--count");
+  const { base, head, changedFiles } = rows["spin"]!.work!;
+  return [Math.round(head / base), ...changedFiles];
+}
+
+it("applies the patches of each commit to packages of its own, and leaves the user's alone", async () => {
+  keepStages("usage", "check");
+  const patcher = `import fs from "node:fs";
+    for (const name of fs.globSync("patches/*")) fs.copyFileSync(name, "node_modules/dep/index.js");`;
+  const repository = new Repository({
+    "package.json": manifest("top", {
+      dependencies: { dep: "file:dep-1.0.0.tgz" },
+      scripts: { postinstall: "node apply.js" },
+    }),
+    "apply.js": patcher,
+    "dep/package.json": manifest("dep"),
+    "dep/index.js": spin(1000),
+    "a.bench.js": benchOf({ spin: "lib.spin" }, "dep"),
+  });
+  execSync("npm pack ./dep --offline", { cwd: repository.folder, stdio: "ignore" });
+  repository.commit({ "node_modules/dep/index.js": "// The user has not installed yet." });
+  repository.commit({ "patches/dep.patch": spin(3000) });
+  expect(await counted(repository)).toEqual([3, "patches/dep.patch", "node_modules/dep/index.js"]);
+  expect(readFileSync(join(repository.folder, "node_modules/dep/index.js"), "utf8")).toContain(
+    "not installed",
+  );
+});
+
+it("runs benches with a package.json of their own, also if the library was installed as a copy", async () => {
+  const repository = new Repository({
+    "package.json": manifest("top"),
+    "index.js": spin(1000),
+    "bench/package.json": manifest("benches", { dependencies: { top: "file:..", tinybench: "6" } }),
+    "bench/a.bench.js": benchOf({ spin: "lib.spin" }, "top"),
+  });
+  renameSync(
+    join(repository.folder, "node_modules"),
+    join(repository.folder, "bench/node_modules"),
+  );
+  repository.commit({
+    "index.js": spin(2000),
+    "bench/node_modules/top/package.json": manifest("top"),
+    "bench/node_modules/top/index.js": spin(2000),
+  });
+  expect(await counted(repository)).toEqual([2, "index.js"]);
+});
+
+it.each(sample(["js", "cjs"], 1))(
+  "gives an installed plugin (.%s) the workspace's package of the commit",
+  async (ending) => {
+    const repository = new Repository({
+      "package.json": json({ type: "module", workspaces: ["packages/*"] }),
+      "packages/core/package.json": manifest("core"),
+      "packages/core/index.js": spin(1000),
+      "node_modules/plugin/package.json": manifest("plugin", { exports: `./index.${ending}` }),
+      "node_modules/plugin/index.js": 'export * from "core";',
+      "node_modules/plugin/index.cjs": 'exports.spin = require("core").spin;',
+      "a.bench.js": benchOf({ spin: "lib.spin" }, "plugin"),
+    });
+    symlinkSync(
+      join(repository.folder, "packages/core"),
+      join(repository.folder, "node_modules/core"),
+      "junction",
+    );
+    repository.commit({ "packages/core/index.js": spin(2000) });
+    expect(await counted(repository)).toEqual([2, "packages/core/index.js"]);
+  },
+);

@@ -1,0 +1,96 @@
+/** One rule for stale output: each kind of benchmark, in each state of the output that it loads. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { sample } from "../../sample.js";
+import { benchOf, Repository, skipStages, type Files } from "../repository.js";
+
+skipStages("usage", "check");
+
+const library = (cost: number): string => `export const COST = ${cost};
+export const run = () => Array.from({ length: 100 * COST }, (_, at) => at).length > 0;
+let recent = [];
+export const create = (nodes) => void (recent = Array.from({ length: nodes }, () => []));
+export const has = (node, id) => recent[node].includes(id);
+export function addUnseen(node, id) {
+  if (has(node, id)) return false;
+  if (recent[node].push(id) > 16 / COST) recent[node].shift();
+  return true;
+}`;
+const NODE = `import { createSocket } from "node:dgram";
+import { COST } from "./dist/a.js";
+export default { nodes: 5, within: 5, start({ id, nodes, addressOf }) {
+  const socket = createSocket("udp4").bind(7000);
+  setInterval(() => { for (let k = 1; k <= COST; k++) socket.send("a", 7000, addressOf((id + k) % nodes)); }, 1000);
+  return () => ({ id });
+} };`;
+const SCENARIO =
+  "{ name: a, protocol: replica-sync, nodes: 200, stop: { maxRounds: 40 }, parameters: { updates: 16, filter: ./dist/a.js } }";
+const PROGRAM = readFileSync(join(import.meta.dirname, "../../programs/node.wasm"));
+
+/** The build copies `source` to `output`. */
+interface Kind {
+  readonly kind: string;
+  readonly files: Files;
+  readonly source: string;
+  readonly output: string;
+  readonly versions: readonly [Files[string], Files[string]];
+}
+
+const SCRIPT = {
+  source: "src/a.js",
+  output: "dist/a.js",
+  versions: [library(1), library(4)],
+} as const;
+const KINDS: readonly Kind[] = [
+  { ...SCRIPT, kind: "file", files: { "a.bench.js": benchOf({ run: "lib.run" }, "./dist/a.js") } },
+  { ...SCRIPT, kind: "scenario", files: { "a.bench.yaml": SCENARIO } },
+  { ...SCRIPT, kind: "cluster", files: { "a.node.ts": NODE } },
+  // The head's module only gains an empty custom section.
+  {
+    kind: "program",
+    files: {},
+    source: "src/a.c",
+    output: "dist/a.wasm",
+    versions: [PROGRAM, Buffer.concat([PROGRAM, Buffer.of(0, 1, 0)])],
+  },
+];
+
+async function gate({ files, source, output, versions }: Kind, state: string) {
+  const build = `node -e "fs.cpSync('${source}', '${output}')"`;
+  const repository = new Repository({
+    ...files,
+    ".gitignore": state === "ignored" ? "node_modules\ndist" : "node_modules",
+    "package.json": JSON.stringify({ type: "module", scripts: { build } }),
+    [source]: versions[0],
+    [output]: versions[0],
+  });
+  repository.commit({ [source]: versions[1] });
+  const flags = [...Object.keys(files).map((file) => `--suite=${file}`), state].filter((each) =>
+    each.startsWith("--"),
+  );
+  const { code, record } = await repository.gate("--base=HEAD~1", "--count", "--strict", ...flags);
+  const isStale = record.rows.some(({ flaws }) =>
+    flaws?.some(({ detail }) => detail.includes(output)),
+  );
+  return { code, isStale, build: record.header.chosen?.build };
+}
+
+const casesOf = (...states: string[]) =>
+  KINDS.flatMap((kind) => states.map((state) => ({ ...kind, state })));
+
+it.each(sample(casesOf("--no-build", "--build=exit 0"), 4))(
+  "a stale $kind is undecided with $state",
+  async (each) => {
+    expect(await gate(each, each.state)).toEqual({ code: 3, isStale: true, build: undefined });
+  },
+);
+
+it.each(sample(casesOf("ignored", "committed", "--build=npm run build"), 3))(
+  "a $kind measures the change: $state",
+  async (each) => {
+    const { code, isStale, build } = await gate(each, each.state);
+    const chosen = each.state.startsWith("--") ? undefined : "npm run build";
+    expect([code === 1, isStale, build]).toEqual([each.kind !== "program", false, chosen]);
+  },
+);
