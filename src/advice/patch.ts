@@ -2,7 +2,7 @@
 import { readFileSync, realpathSync } from "node:fs";
 import { dirname, isAbsolute, relative, sep } from "node:path";
 import type { Hunk } from "../records/advice/record.js";
-import { isFile } from "../shared/paths.js";
+import { foldersUpFrom, isFile } from "../shared/paths.js";
 import type { Configuration } from "./read/configuration.js";
 import { shortName } from "./read/resolver.js";
 import type { SourceFile } from "./read/text.js";
@@ -113,8 +113,8 @@ export function patchPathsOf(
     });
   const here = realpathSync(".");
   // Use the current folder if possible, or else the innermost folder that contains all changed files.
-  let folder = containsAll(here) ? here : dirname(changed[0]!.path);
-  while (!containsAll(folder) && dirname(folder) !== folder) folder = dirname(folder);
+  const above = foldersUpFrom(dirname(changed[0]!.path));
+  const folder = [here, ...above].find(containsAll) ?? above.at(-1)!;
   const paths = changed.map(
     ({ number, path }) => [number, relative(folder, path).replaceAll(sep, "/")] as const,
   );

@@ -6,6 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { InputError } from "./errors.js";
+import { foldersUpFrom, isFile } from "./paths.js";
 
 /** Folder that holds this package's package.json. */
 export const packageRoot: string = findPackageRoot(dirname(fileURLToPath(import.meta.url)));
@@ -20,12 +21,13 @@ export function artifact(...path: readonly string[]): string {
 }
 
 interface Manifest {
+  readonly name?: string;
   readonly version: string;
   readonly devDependencies: Readonly<Record<string, string>>;
 }
 
-function readManifest(): Manifest {
-  return JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8")) as Manifest;
+function readManifest(folder = packageRoot): Manifest {
+  return JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Manifest;
 }
 
 /** The package's own version, as package.json states it. */
@@ -42,14 +44,9 @@ export function testedVersion(name: string): string {
 }
 
 function findPackageRoot(from: string): string {
-  for (let folder = from; ; folder = dirname(folder)) {
-    const manifest = join(folder, "package.json");
-    if (existsSync(manifest)) {
-      const { name } = JSON.parse(readFileSync(manifest, "utf8")) as { name?: string };
-      if (name === "hearsay") return folder;
-    }
-    if (dirname(folder) === folder) {
-      throw new InputError(`no hearsay package.json above ${from}`);
-    }
-  }
+  const root = foldersUpFrom(from).find(
+    (folder) => isFile(join(folder, "package.json")) && readManifest(folder).name === "hearsay",
+  );
+  if (root === undefined) throw new InputError(`no hearsay package.json above ${from}`);
+  return root;
 }

@@ -1,9 +1,10 @@
 /** The folder that `hearsay new filter` writes: a cache, one Bloom filter in TypeScript and in AssemblyScript, and a benchmark. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, isAbsolute, join, resolve } from "node:path";
+import { isAbsolute, join, resolve } from "node:path";
 import { findCompiler, installAssemblyScript } from "../../gate/tasks/wasm/assemblyscript.js";
 import { commandText } from "../../report/command-text.js";
 import { InputError } from "../../shared/errors.js";
+import { nearestFile } from "../../shared/paths.js";
 
 const CACHE = `// A filter that keeps its own state: each node remembers its last ids. Any code or npm package fits this form.
 let seen: Set<number>[] = [];
@@ -92,9 +93,8 @@ const FILES = { "bloom.ts": TYPESCRIPT, "bloom.as.ts": ASSEMBLYSCRIPT, "cache.ts
 
 /** `npm init` writes "type": "commonjs", and Node then refuses `export` in a .ts file. */
 function isInCommonJsPackage(folder: string): boolean {
-  const manifest = join(folder, "package.json");
-  if (existsSync(manifest)) return /"type"\s*:\s*"commonjs"/.test(readFileSync(manifest, "utf8"));
-  return dirname(folder) !== folder && isInCommonJsPackage(dirname(folder));
+  const manifest = nearestFile(folder, "package.json");
+  return manifest !== undefined && /"type"\s*:\s*"commonjs"/.test(readFileSync(manifest, "utf8"));
 }
 
 /**

@@ -6,7 +6,7 @@ import { InputError } from "../../shared/errors.js";
 import { isRecordFile } from "../../records/own-name.js";
 import { isStream, unfinishedName } from "../../records/whole-file.js";
 import { TERMINAL_COLUMNS } from "../../report/formats/text-table.js";
-import { isFolder, isThere } from "../../shared/paths.js";
+import { foldersUpFrom, isFolder, isThere } from "../../shared/paths.js";
 
 /**
  * Checks that files can be created in `folder`, or in its nearest existing parent, by creating one.
@@ -16,8 +16,7 @@ import { isFolder, isThere } from "../../shared/paths.js";
 export function checkFolderWritable(flag: string, folder: string): void {
   // Probably an unset shell variable. It would mean the current folder.
   if (folder === "") throw new InputError(`${flag} must be a folder, got ""`);
-  let existing = resolve(folder);
-  while (!isThere(existing)) existing = dirname(existing);
+  const existing = foldersUpFrom(resolve(folder)).find(isThere) ?? folder;
   const temporaryFile = unfinishedName(existing);
   try {
     writeFileSync(temporaryFile, "", { flag: "wx" });

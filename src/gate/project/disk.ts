@@ -1,13 +1,13 @@
 /** File operations for working copies. A benchmark may leave links to anywhere in its copy, so `remove` follows none. */
 import fs, { type Stats } from "node:fs";
 import { basename, dirname, join, sep } from "node:path";
+import { foldersUpFrom } from "../../shared/paths.js";
 import { below } from "./folder.js";
 
 export const isIn = (folder: string, path: string): boolean => below(folder, path) !== null;
 
 /** All folders above a path, from the root of the file system down. */
-export const parentsOf = (path: string): string[] =>
-  dirname(path) === path ? [] : [...parentsOf(dirname(path)), dirname(path)];
+export const parentsOf = (path: string): string[] => foldersUpFrom(path).slice(1).reverse();
 
 /** Describes a link itself, not its target. Undefined if the entry is missing or cannot be reached. */
 export function statsOf(path: string | Buffer): Stats | undefined {

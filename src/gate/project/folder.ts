@@ -1,7 +1,8 @@
 /** Gives files relative names, so that they match between the folders of base and head. */
 import { existsSync, realpathSync } from "node:fs";
-import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { isAbsolute, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { foldersUpFrom } from "../../shared/paths.js";
 
 /** The start of every path in a side (see sides/copies/mirror.ts). */
 const MIRROR = /^.*[\\/]hearsay-copies-\d+[\\/]run-[\w-]+[\\/]0(?=[\\/])/;
@@ -47,10 +48,7 @@ export function fileOf(url: string): string | null {
 
 /** The nearest folder at or above this one that has a `.git`, or null if there is none. */
 export function topOf(start: string): string | null {
-  for (let folder = resolve(start); ; folder = dirname(folder)) {
-    if (existsSync(join(folder, ".git"))) return folder;
-    if (dirname(folder) === folder) return null;
-  }
+  return foldersUpFrom(resolve(start)).find((folder) => existsSync(join(folder, ".git"))) ?? null;
 }
 
 /** The path from `folder` to `path`, or null if `path` lies outside the folder. */

@@ -13,7 +13,7 @@ import nodeModule, {
 } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { isFile } from "../paths.js";
+import { isFile, nearestFile } from "../paths.js";
 import { asCompiled, compiled, SourceError, type Compiled } from "./compile.js";
 import { commonJsUrl, generated, generatedSource } from "./generated.js";
 import { syntaxErrorLine } from "./outline.js";
@@ -113,12 +113,8 @@ function firstResolved<T>(candidates: readonly string[], resolve: (name: string)
 /** Whether its ending or its package.json makes a file an ES module. */
 function isTypeModule(file: string): boolean {
   if (/\.[cm][jt]s$/.test(file)) return /m.s$/.test(file);
-  return packageTypeOf(dirname(file)) === "module";
-}
-
-function packageTypeOf(folder: string): unknown {
-  const manifest = manifestOf(folder);
-  return manifest || dirname(folder) === folder ? manifest?.type : packageTypeOf(dirname(folder));
+  const manifest = nearestFile(dirname(file), "package.json");
+  return manifest !== undefined && manifestOf(dirname(manifest))?.type === "module";
 }
 
 function manifestOf(folder: string): { type?: unknown; main?: unknown } | undefined {

@@ -16,9 +16,9 @@ import { pathLabel, readFailure } from "../../shared/text/file.js";
 import type { NodeBundle } from "../../protocols/program.js";
 import { withFewerRenames } from "../../shared/function-names.js";
 import { sha256 } from "../../shared/sha256.js";
-import { relativePath } from "../../shared/paths.js";
+import { foldersUpFrom, nearestFile, relativePath } from "../../shared/paths.js";
 import { esbuild } from "./compile.js";
-import { nearestFile, projectFiles } from "./node-files.js";
+import { projectFiles } from "./node-files.js";
 import { PLACE_NAMES, placeText, preparedSource, type Layout } from "./node-sources.js";
 
 /** The esbuild namespaces of the modules whose source this file generates. */
@@ -347,11 +347,10 @@ function bundleFailure(error: unknown, file: string, folder: string): unknown {
 function installHint(text: string, folder: string): string | undefined {
   const name = /^Could not resolve "((?:@[\w.-]+\/)?\w[\w.-]*)[/"]/.exec(text)?.[1];
   if (name === undefined) return undefined;
-  // Search upwards for the package. Reaching the root folder means that it is not installed.
-  for (let at = folder; !existsSync(join(at, "node_modules", name)); at = dirname(at)) {
-    if (at === dirname(at)) return `; install it: npm install ${name}`;
-  }
-  return undefined;
+  const isInstalled = foldersUpFrom(folder).some((at) =>
+    existsSync(join(at, "node_modules", name)),
+  );
+  return isInstalled ? undefined : `; install it: npm install ${name}`;
 }
 
 /** esbuild's first note, unless it suggests marking the import as external, which users cannot do here. */

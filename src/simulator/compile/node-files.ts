@@ -8,7 +8,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { InputError } from "../../shared/errors.js";
 import { isNodeFile } from "../../shared/node-files.js";
-import { isFile, relativePath } from "../../shared/paths.js";
+import { nearestFile, relativePath } from "../../shared/paths.js";
 import { reading } from "../../shared/text/file.js";
 import { formatBytes } from "../../shared/units.js";
 import { esbuild } from "./compile.js";
@@ -65,12 +65,6 @@ export async function projectFiles(path: string): Promise<ProjectFiles | undefin
   };
   for (const name of listed) copy(resolve(root, name));
   return { root, listed, contents };
-}
-
-/** The file of this name in a folder, or in the closest folder above it. */
-export function nearestFile(folder: string, name: string): string | undefined {
-  if (isFile(join(folder, name))) return join(folder, name);
-  return folder === dirname(folder) ? undefined : nearestFile(dirname(folder), name);
 }
 
 async function readList(path: string): Promise<string[] | undefined> {

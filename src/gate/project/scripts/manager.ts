@@ -1,6 +1,6 @@
 /** Finds a project's package manager, and whether it is installed. */
-import { delimiter, join } from "node:path";
-import { isFile } from "../../../shared/paths.js";
+import { join } from "node:path";
+import { findProgram, isFile } from "../../../shared/paths.js";
 import { LOCKFILES, manifestIn } from "../manifests.js";
 import { foldersAbove } from "./runs.js";
 
@@ -48,8 +48,6 @@ export function missingManager(
   return (name === "yarn" && /^@(?!1\.)/.test(version) ? "@yarnpkg/cli-dist" : name) + version;
 }
 
-function isInstalled(program: string, searchPath = process.env["PATH"] ?? ""): boolean {
-  return searchPath
-    .split(delimiter)
-    .some((each) => ["", ".cmd", ".exe"].some((end) => isFile(join(each, program + end))));
+function isInstalled(program: string, searchPath?: string): boolean {
+  return findProgram([program, `${program}.cmd`, `${program}.exe`], searchPath) !== undefined;
 }

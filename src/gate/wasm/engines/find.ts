@@ -1,11 +1,12 @@
 /** Finds the engines that --engine names among the installed programs. Nothing is downloaded. */
 import { spawnSync } from "node:child_process";
-import { realpathSync, statSync } from "node:fs";
+import { realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, delimiter, join, resolve } from "node:path";
 import { ENGINE_KINDS, type EngineKind, type EngineRow } from "../../../records/wasm/record.js";
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
+import { findProgram, isFile } from "../../../shared/paths.js";
 
 export interface Engine extends Pick<EngineRow, "engine" | "version" | "label"> {
   readonly program: string;
@@ -61,23 +62,13 @@ export function isBrowser(kind: EngineKind): boolean {
 function programOf(kind: EngineKind): string | undefined {
   const { env } = process;
   const folders = [
-    ...(env["PATH"] ?? "").split(delimiter),
+    env["PATH"] ?? "",
     "node_modules/.bin",
     join(homedir(), ".bun/bin"),
     "/Applications",
     ...["ProgramFiles", "ProgramFiles(x86)", "LOCALAPPDATA"].map((name) => env[name] ?? ""),
-  ].filter((folder) => folder !== "");
-  return KINDS[kind].programs
-    .flatMap((program) => folders.map((folder) => resolve(folder, program)))
-    .find(isFile);
-}
-
-function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
+  ];
+  return findProgram(KINDS[kind].programs, folders.join(delimiter));
 }
 
 /**
