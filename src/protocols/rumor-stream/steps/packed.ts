@@ -1,6 +1,5 @@
 /** Helps to send and receive copies as packed messages, in the trials that allow it (`canPack`). */
-import { postPacked } from "../../../../assembly/runtime/messages/packed";
-import { COPY, readLinesAhead } from "../../../../assembly/internal";
+import { COPY, readLinesAhead, sendAll } from "../../../../assembly/lists";
 import { Kind, Node, c, nodes, scratch, sizes } from "../model";
 
 /** The copies in a list. Kernels work on four at a time, so the last entries of each list are padding. */
@@ -21,7 +20,7 @@ export function listCopy(sender: Node, receiver: Node, rumor: u32): void {
 
 export function sendListed(): void {
   const outgoing = scratch.outgoing;
-  postPacked(c, outgoing.senders, outgoing.receivers, outgoing.rumors, outgoing.length, Kind.rumor | COPY);
+  sendAll(c, outgoing.senders, outgoing.receivers, outgoing.rumors, outgoing.length, Kind.rumor | COPY);
   outgoing.length = 0;
 }
 

@@ -1,8 +1,7 @@
 /** Reads the engine's count of bytes, for measures that split it by sender. */
 import {
-  BYTES, CONTROL, COPY, OUTBOX_COUNT, REQUESTED, SENT, SENT_COUNTS_AT, bytesOf, getF64, getU32, toF64,
+  BYTES, CONTROL, COPY, OUTBOX_COUNT, REQUESTED, SENT, SENT_COUNTS_AT, bytesOf, getF64, getU32, sendPosted, toF64,
 } from "../../../../assembly/internal";
-import { sendPosted } from "../../../../assembly/runtime/stages/outbox";
 
 /** The bytes sent by the current shard so far. Only differences within one call of the steps are meaningful. */
 export function postedBytes(c: u32): f64 {

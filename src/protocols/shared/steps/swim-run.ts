@@ -7,9 +7,8 @@
  * true of most nodes, so testing the flag first saves reading the rest of their state.
  */
 import {
-  MORTAL, NONE, bitsNext, countBeliever, field, forgetBelievers, getU32, isDue, measureBeliefs, nextTurn,
+  MORTAL, NONE, SwimField, bitsNext, countBeliever, field, forgetBelievers, getU32, isDue, measureBeliefs, nextTurn,
 } from "../../../../assembly/internal";
-import { SwimField } from "../../../../assembly/runtime/names";
 import {
   exchangeWithLiveMember, onExchange, onExchangeAnswer, onGossip, onGossipBeat, reconnect, setGossipTimer,
 } from "./swim-gossip";
