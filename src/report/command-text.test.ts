@@ -1,7 +1,8 @@
 /** Tests how records store command lines, and how these are parsed again. */
 import { fc, test } from "@fast-check/vitest";
 import { expect, it } from "vitest";
-import { argumentsOf, commandText, flagsOf } from "./command-text.js";
+import { findCommand } from "./documents/history/find.js";
+import { argumentsOf, commandText, commandWithOtherBuild, flagsOf } from "./command-text.js";
 
 test.prop([fc.array(fc.string().filter((text) => !text.includes("://")))])(
   "parses a command line back into its arguments",
@@ -26,5 +27,44 @@ it("finds the named flags in either form", () => {
     "--build=npm run b",
     "--suite",
     "c.js",
+  ]);
+});
+
+it.each([
+  ["npm run build", true],
+  ["yarn build && (cd packages/a && pnpm run build:wasm)", true],
+  ["NPM_TOKEN=abc npm run build", false],
+  ["npm run build -- --token abc", false],
+  ["npm run build && curl -u me:abc files.example", false],
+  ["npm run build\nlogin abc", false],
+  ["--token=abc", false],
+  ["./build.sh abc", false],
+])("stores the build %j: %s", (build, isStored) => {
+  const stored = isStored ? build : "…";
+  const text = commandText(["gate", "--build", build, `--build=${build}`]);
+  expect(argumentsOf(text)).toEqual(["gate", "--build", stored, `--build=${stored}`]);
+});
+
+it("advises a build from the project's scripts, without repeating a token", () => {
+  const args = ["gate", "--build=TOKEN=abc make", "--count"];
+  expect(argumentsOf(commandWithOtherBuild(args, "node gen.js && TOKEN=abc make"))).toEqual([
+    "gate",
+    "--count",
+    "--build",
+    "node gen.js && …",
+  ]);
+});
+
+it("offers a search with a benchmark's whole name, and without the token of an older record", () => {
+  const benchmark = "parse https://me@host";
+  const gap = { from: "a", to: "b", commits: 2, isMerge: false };
+  const command = findCommand(
+    { gap, benchmark, key: "", isWorse: true },
+    { argumentsOf: () => ["gate", "--build", "TOKEN=abc make"] },
+  );
+  expect(argumentsOf(command!)).toEqual([
+    "bisect",
+    benchmark,
+    ...["--good", "a", "--bad", "b", "--build", "…"],
   ]);
 });

@@ -3,16 +3,43 @@
 import { mayHavePassword } from "../shared/postgres/address.js";
 import { shellWord, shellWords } from "../shared/shell.js";
 
+/** Stands for a value that may be secret. */
+const HIDDEN = "…";
+/** A call of a package script, also in another folder: `npm run build` or `(cd packages/a && yarn build)`. */
+const SCRIPT_CALL = /^(\(?cd [\w@./-]+|(npm( --force)?|pnpm|yarn|bun)( run)? \w[\w:.-]*\)?)$/;
+
+/** Whether a build only calls package scripts. Any other shell text may hold a token, in a form that no list covers. */
+export function isPublicBuild(line: string): boolean {
+  return line.split("&&").every((command) => SCRIPT_CALL.test(command.trim()));
+}
+
 /**
  * Joins arguments, quoting them for this system's shell. Drops --queue, because a single machine gives the same
- * results. Redacts any value that may contain a password, such as a --build command.
+ * results. Hides a --build that is not public, and any other value that may contain a password.
  */
 export function commandText(args: readonly string[]): string {
-  const quoted = args
-    .filter((arg, index) => !/^--queue(=|$)/.test(arg) && args[index - 1] !== "--queue")
-    .map((arg) => (mayHavePassword(arg) ? `${/^--[\w-]+=/.exec(arg)?.[0] ?? ""}…` : arg))
-    .map((arg) => shellWord(arg));
+  const quoted = withoutFlag(args, "--queue").map((arg, index, all) => {
+    const prefix = /^--[\w-]+=/.exec(arg)?.[0] ?? "";
+    if (all[index - 1] === "--build") return shellWord(isPublicBuild(arg) ? arg : HIDDEN);
+    const isHidden =
+      prefix === "--build=" ? !isPublicBuild(arg.slice(prefix.length)) : mayHavePassword(arg);
+    return shellWord(isHidden ? prefix + HIDDEN : arg);
+  });
   return ["hearsay", ...quoted].join(" ");
+}
+
+/** The command with a build from the project's scripts. That may include the given --build, which stays hidden. */
+export function commandWithOtherBuild(args: readonly string[], line: string): string {
+  const given = flagsOf(args, ["--build"])
+    .at(-1)
+    ?.replace(/^--build=/, "");
+  const shownLine = given && !isPublicBuild(given) ? line.replaceAll(given, HIDDEN) : line;
+  const others = withoutFlag(args, "--build").filter((arg) => arg !== "--no-build");
+  return `${commandText(others)} --build ${shellWord(mayHavePassword(shownLine) ? HIDDEN : shownLine)}`;
+}
+
+function withoutFlag(args: readonly string[], name: string): string[] {
+  return args.filter((arg, index) => arg.split("=", 1)[0] !== name && args[index - 1] !== name);
 }
 
 /** Parses the output of `commandText` back into arguments. */

@@ -1,5 +1,6 @@
 /** The command that finds which commit in a gap caused a step of a trend. */
 import { SIZE_PREFIX } from "../../../records/timing/record.js";
+import { shellWord } from "../../../shared/shell.js";
 import { commandText, flagsOf } from "../../command-text.js";
 import { shortCommit } from "../../format.js";
 import type { Gap } from "./gap.js";
@@ -33,7 +34,6 @@ export const CHOICE_FLAGS = ["--only", "--also"];
 
 /**
  * `bisect` for a slowdown or a file that grew. Otherwise `history measure`, which measures each commit of the main line.
- * Benchmark names come from users' files, so `commandText` quotes them for the shell.
  * @returns undefined if neither command can narrow the gap
  */
 export function findCommand(search: Search, options: SearchOptions): string | undefined {
@@ -47,7 +47,9 @@ export function findCommand(search: Search, options: SearchOptions): string | un
   ];
   if (isWorse) {
     const ends = ["--good", shortCommit(gap.from), "--bad", shortCommit(gap.to)];
-    return commandText(["bisect", benchmark, ...ends, ...flags]);
+    // The name is no secret, even if it looks like an address with a login.
+    const rest = commandText([...ends, ...flags]).replace(/^hearsay /, "");
+    return `hearsay bisect ${shellWord(benchmark)} ${rest}`;
   }
   // `history measure` takes no --size, so it cannot measure the files that a gate was given.
   if (gap.isMerge || (benchmark.startsWith(SIZE_PREFIX) && flagsOf(args, ["--size"]).length > 0))
