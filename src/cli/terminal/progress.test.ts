@@ -108,3 +108,10 @@ describe("progress", () => {
     );
   });
 });
+
+it("shows a step's line breaks and escape codes as dots", () => {
+  let text = "";
+  const stream = { write: (chunk: string) => (text += chunk) } as unknown as ProgressStream;
+  createProgress(stream, false).step("timing a\nb\x1b[31m", 0, 1);
+  expect(text).toBe("  1/1 timing a·b·[31m\n");
+});

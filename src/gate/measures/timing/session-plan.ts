@@ -44,7 +44,7 @@ export interface SessionPlan extends JudgeRule {
 }
 
 export interface SessionHooks {
-  /** A round begins. Its row is number `index`, from 0, of the `count` rows that now take turns. */
+  /** A round begins. Of the `count` rows that are timed, `index` need no more rounds. */
   onRound(label: string, index: number, count: number): void;
   /** A block has ended. Side A is the base, and B the head. */
   onBlock?(id: string, side: "A" | "B", block: Block): void;
