@@ -24,7 +24,6 @@ export * from "./runtime/network/delay";
 export * from "./runtime/network/links";
 export * from "./runtime/network/loss";
 export * from "./runtime/network/partitions";
-export * from "./runtime/network/tcp";
 export * from "./runtime/network/zones";
 export * from "./runtime/nodes/ahead";
 export * from "./runtime/nodes/lives";

@@ -104,6 +104,7 @@ export function toU32(value: f64): u32 {
  * Element-wise maximum of two rows of `count` words, stored in `to`. SIMD takes four words at a time, and a scalar
  * loop takes the rest.
  * @returns 1 if any element changed
+ * @public Only users' translated steps call it.
  */
 export function raiseU32(to: u32, from: u32, count: u32): u32 {
   let changedBits = i32x4.splat(0);

@@ -14,8 +14,6 @@ export function sawSent(c: u32, m: u32, ticks: u32): void {}
  * @param kind the protocol's number for that type of message, without the engine's flag bits
  */
 export function sawLost(c: u32, from: u32, to: u32, kind: u32): void {}
-/** Like sawLost, for what `node` sends to the peer at index `slot` of those it chose. The kind is not known here. */
-export function sawPushLost(c: u32, node: u32, slot: u32): void {}
 /** A message that is due is lost at its receiver. */
 export function sawGone(c: u32, m: u32): void {}
 /** A message that is due waits for its receiver. */

@@ -8,15 +8,15 @@ const NODES = ["swim", "raft", "crdt"];
 const CASES = 300;
 /** A hunt takes many seconds, and its time varies little. */
 const PAIRS_MAX = 3;
-/** All three nodes must survive these faults. Older copies know them, and this form of the command. */
+/** All three nodes must survive these faults. Older copies know them too. */
 const FAULTS = "crash,partition,cut,pause,slow,loss,duplicates,skew";
-const FLAGS = `--hunt --cases ${CASES} --seed 1 --workers 1 --faults ${FAULTS} --no-report --quiet --json`;
+const FLAGS = `--cases ${CASES} --seed 1 --workers 1 --faults ${FAULTS} --no-report --quiet --json`;
 const PRINT_TIME = `process.on("exit", () => console.error("\\n" + JSON.stringify(process.cpuUsage())))`;
 
 function casesPerSecond(node: string, copy: string): number {
   const file = join(root, "bench/hunt", `${node}.node.ts`);
   const nodeFlags = ["--import", `data:text/javascript,${encodeURIComponent(PRINT_TIME)}`];
-  const { stdout, stderr } = runHearsay(["check", file, ...FLAGS.split(" ")], { copy, nodeFlags });
+  const { stdout, stderr } = runHearsay(["hunt", file, ...FLAGS.split(" ")], { copy, nodeFlags });
   const { verdict, tried } = JSON.parse(stdout) as HuntResult;
   if (verdict !== "passed") throw new Error(`the hunt of ${file} in ${copy} is ${verdict}`);
   const { user, system } = JSON.parse(stderr.trim().split("\n").at(-1)!) as NodeJS.CpuUsage;

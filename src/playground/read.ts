@@ -1,5 +1,5 @@
 /** Parses the command in a URL with the flags, parsers and messages of `hearsay run`. */
-import { addListedFlags, flagLayer, type ScenarioFlags } from "../cli/run/options.js";
+import { addScenarioFlags, flagLayer, type ScenarioFlags } from "../cli/run/options.js";
 import { findProtocol } from "../protocols/registry.js";
 import { PART, valuesOf, type Command } from "../report/playground/address.js";
 import { checkChoice, nearestName, shown } from "../shared/check.js";
@@ -23,7 +23,7 @@ export function scenarioFlags(): ReadonlyMap<string, Parser | undefined> {
       return collector;
     },
   };
-  addListedFlags(collector as unknown as Parameters<typeof addListedFlags>[0]);
+  addScenarioFlags(collector as unknown as Parameters<typeof addScenarioFlags>[0]);
   return flags;
 }
 

@@ -64,7 +64,7 @@ function situationsOf(protocol: Protocol): Readonly<Record<string, Settings>> {
   return {
     nothing: {},
     crash: { environment: { outages: [{ from, first: 0 }] } },
-    pause: { clock, environment: { outages: [{ ...span, first: 0, effect: "paused" }] } },
+    pause: { clock, environment: { outages: [{ ...span, first: 0, effect: "pause" }] } },
     partition: { environment: { partitions: [{ ...span, share: 0.34 }] } },
     loss: { network: { lossRatio: 0.1 } },
     sweep: { parameters: SWEPT[protocol.id] ?? { fanout: [1, 2] } },

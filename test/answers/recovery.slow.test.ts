@@ -35,7 +35,7 @@ function situationsOf(late: number): [string, Settings][] {
       crash: lost,
       outage: outage({ ...span, state: "kept" }),
       restart: outage({ from, until: from + 2, state: "lost", batchSize: 1 }),
-      pause: { clock: { kind: "event" }, ...outage({ ...span, effect: "paused" }) },
+      pause: { clock: { kind: "event" }, ...outage({ ...span, effect: "pause" }) },
       partition: { environment: { partitions: [{ ...span, share: 0.34 }] } },
       permanent: outage({ from }),
       "cut short": { ...lost, stop: { maxRounds: from + 10 } },

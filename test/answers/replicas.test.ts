@@ -22,7 +22,7 @@ it.each([
 it.each([
   [{ until: 8, state: "lost" }, true],
   [{ until: 8, state: "kept" }, false],
-  [{ until: 8, effect: "paused" }, false],
+  [{ until: 8, effect: "pause" }, false],
   [{}, false],
 ] as const)("after %j, the free refill has a note: %s", async (outage, hasNote) => {
   const { notes = [] } = await runOf({

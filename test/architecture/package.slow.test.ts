@@ -253,7 +253,7 @@ test("lead", { timeout: 120_000 }, () =>
       code: 4,
       text: expect.stringContaining("lead-replay.html"),
     });
-    expect(hearsay("check ./lead.node.ts --hunt --fail-fast --no-report")).toMatchObject({
+    expect(hearsay("hunt ./lead.node.ts --fail-fast --no-report")).toMatchObject({
       code: 4,
       text: expect.stringContaining("has 1 failure in 1 kept case"),
     });

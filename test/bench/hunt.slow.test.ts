@@ -7,8 +7,9 @@ import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { sample, testSeed } from "../sample.js";
 
-async function check(file: string, flags: string): Promise<HuntResult> {
-  const args = ["check", file, ...flags.split(" "), "--json", "--out", emptyFolder()];
+/** @param line a command and its flags */
+async function check(file: string, line: string): Promise<HuntResult> {
+  const args = [...line.split(" "), file, "--json", "--out", emptyFolder()];
   const { stdout, stderr } = await hearsayHere(args, packageRoot);
   expect(stdout, stderr).not.toBe("");
   return JSON.parse(stdout) as HuntResult;
@@ -19,16 +20,16 @@ const lawsOf = ({ failures }: HuntResult): string[] => failures.map(({ law }) =>
 it.each(sample(BUGS, 1))(
   "$name breaks its law, and needs both its switch and its faults",
   async ({ file, name, law, schedule }) => {
-    const replay = `--replay ${PROOF_FLAGS} ${schedule}`;
+    const replay = `replay ${PROOF_FLAGS} ${schedule}`;
     expect(lawsOf(await check(file, `${replay} --set ${name}=1`))).toEqual([law]);
     expect(lawsOf(await check(file, replay))).toEqual([]);
-    const calm = `--replay --nodes 4 --seed ${testSeed} --latency uniform:5:50 --set ${name}=1`;
+    const calm = `replay --nodes 4 --seed ${testSeed} --latency uniform:5:50 --set ${name}=1`;
     expect(lawsOf(await check(file, calm))).toEqual([]);
   },
 );
 
 it.each(sample([RAFT, SWIM, CRDT], 1))("%s keeps its laws without a switch", async (file) => {
-  const result = await check(file, "--hunt --cases 18 --seed 1");
+  const result = await check(file, "hunt --cases 18 --seed 1");
   expect(lawsOf(result)).toEqual([]);
   expect(result.tried.cases).toBe(18);
 });
@@ -38,7 +39,7 @@ const EASY = ["deadNotContacted", "oldTimerKills", "gapSkipped"];
 
 it.each(sample(EASY, 1))("a hunt finds %s", async (name) => {
   const { file } = BUGS.find((bug) => bug.name === name)!;
-  const result = await check(file, `--hunt --cases 300 --seed 1 --fail-fast --set ${name}=1`);
+  const result = await check(file, `hunt --cases 300 --seed 1 --fail-fast --set ${name}=1`);
   expect(result.failures).toMatchObject([{ repeats: true, isSmallest: true }]);
   expect(result.failures[0]!.case.faults.length).toBeGreaterThan(0);
 });

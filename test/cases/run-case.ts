@@ -95,9 +95,6 @@ export class MessageSum implements Witness {
   lost(_: number, from: number, to: number, kind: number): void {
     this.#add(mix(mix(from, to), kind));
   }
-  pushLost(_: number, node: number, slot: number): void {
-    this.#add(mix(node, slot));
-  }
   gone(_: number, m: number): void {
     this.#add(mix(1, this.#words[m >>> 2]!));
   }

@@ -23,8 +23,8 @@ import {
 } from "./documents.js";
 import { evaluate, holds } from "./expressions.js";
 import { runGitlab, runGitlabPipeline } from "./gitlab.js";
-import { execute, runAction, runWorkflow, type JobRun, type World } from "./runner.js";
-import { BOT, startService, TOKEN, type Service } from "./services.js";
+import { runAction, runWorkflow, type JobRun, type World } from "./runner.js";
+import { startService, TOKEN, type Service } from "./services.js";
 import { makeWorld, pullRequestEvent } from "./worlds.js";
 import { isFull, sample } from "../sample.js";
 
@@ -33,20 +33,15 @@ const workflow = readYaml("test/ci/shards.yml") as Workflow;
 const gitlab = readYaml("docs/ci/gitlab-ci.yml") as Record<string, unknown>;
 const CHEAP = { rounds: "2", quads: "1", floor: "10", budget: "5m" };
 
-/**
- * The workflow with other inputs for our action. With `only`, it keeps only these jobs, and removes
- * their dependencies.
- */
-function withInputs(inputs: Readonly<Record<string, string>>, only?: string): Workflow {
-  const jobs = Object.entries(workflow.jobs)
-    .filter(([id]) => only === undefined || id === only)
-    .map(([id, { needs, ...job }]) => {
-      const steps = job.steps.map((step): Step => {
-        const isMeasuring = step.uses === "./" && step.with?.["parts"] === undefined;
-        return isMeasuring ? { ...step, with: { ...step.with, ...inputs } } : step;
-      });
-      return [id, { ...job, steps, ...(only === undefined && needs !== undefined && { needs }) }];
+/** The workflow with other inputs for the steps that measure. */
+function withInputs(inputs: Readonly<Record<string, string>>): Workflow {
+  const jobs = Object.entries(workflow.jobs).map(([id, job]) => {
+    const steps = job.steps.map((step): Step => {
+      const isMeasuring = step.uses === "./" && step.with?.["parts"] === undefined;
+      return isMeasuring ? { ...step, with: { ...step.with, ...inputs } } : step;
     });
+    return [id, { ...job, steps }];
+  });
   return { ...workflow, jobs: Object.fromEntries(jobs) as Workflow["jobs"] };
 }
 
@@ -57,6 +52,9 @@ function resultsOf(runs: readonly JobRun[]): Record<string, string> {
 function logsOf(runs: readonly JobRun[]): string {
   return runs.map(({ name, log }) => `# ${name}\n${log}`).join("\n");
 }
+
+const commentOf = ({ outputs }: JobRun): string =>
+  readFileSync(join(outputs["folder"]!, "comment.md"), "utf8");
 
 describe("the files", () => {
   it("have no fault that can be seen without running them", () => {
@@ -129,10 +127,8 @@ describe("expressions", () => {
 });
 
 describe("a pull request on GitHub", () => {
-  it("is measured in two shards, judged as one, and has one comment that the next run updates", async () => {
-    const service = await startService();
-    service.add("stranger", `${COMMENT_MARKER}\nnot ours`);
-    const { world, commits } = makeWorld(service);
+  it("is measured in two shards, is judged as one, and leaves the text of one comment", async () => {
+    const { world, commits } = makeWorld();
     const runs = await runWorkflow(world, withInputs(CHEAP));
     const log = logsOf(runs);
     expect(resultsOf(runs), log).toEqual({
@@ -159,55 +155,37 @@ describe("a pull request on GitHub", () => {
     expect(record.header.commits).toEqual({ base: commits.base, head: commits.merge });
     const ids = record.rows.filter(({ scope }) => scope !== "canary").map(({ id }) => id);
     expect(ids.sort()).toEqual(["b/one/ts", "b/one/wasm", "b/two/ts", "b/two/wasm"]);
-    expect(service.comments.map(({ user, body }) => [user.login, body.split("\n")[0]])).toEqual([
-      ["stranger", COMMENT_MARKER],
-      [BOT, COMMENT_MARKER],
-    ]);
     // Two rounds rarely decide a row.
     const isDecided = record.rows.some(
       ({ scope, verdict }) =>
         scope !== "canary" && (verdict.state === "improved" || verdict.state === "equivalent"),
     );
     const heading = isDecided ? "### ✓ No regression found" : "### ? Nothing decided";
-    const [stranger, own] = service.comments;
-    expect(stranger!.body).toBe(`${COMMENT_MARKER}\nnot ours`);
-    expect(own!.body).toContain(heading);
-    expect(own!.body).toContain("https://github.example/o/r/actions/runs/1");
+    const comment = readFileSync(join(kept, "comment.md"), "utf8");
+    expect(comment.split("\n")[0]).toBe(COMMENT_MARKER);
+    expect(comment).toContain(heading);
     expect(runs.find(({ name }) => name === "judge")!.summary).toContain("| b/two/wasm |");
     expect(log).not.toContain(TOKEN);
-
-    own!.body = `${COMMENT_MARKER}\nold`;
-    const again = await runWorkflow(world, withInputs({}, "judge"));
-    expect(resultsOf(again), logsOf(again)).toEqual({ judge: "success" });
-    expect(service.comments).toHaveLength(2);
-    expect(own!.body).toContain(heading);
-    expect(service.requests.filter((each) => !each.startsWith("GET"))).toEqual([
-      "POST /repos/o/r/issues/1/comments",
-      `PATCH /repos/o/r/issues/comments/${own!.id}`,
-    ]);
   });
 
   it("fails where results differ, and reports it", async () => {
-    const service = await startService();
-    const { world } = makeWorld(service, { head: { digest: "other" } });
+    const { world } = makeWorld({ head: { digest: "other" } });
     const run = await runAction(world, { ...CHEAP, only: "one" });
     expect(run.result, run.log).toBe("failure");
     expect(run.outputs).toMatchObject({ verdict: "wrong", "exit-code": "4" });
-    expect(service.comments[0]!.body).toContain("### ✗");
+    expect(commentOf(run)).toContain("### ✗");
     expect(run.summary).toContain("### ✗");
   });
 
   it("whose shards left no record fails, and its comment reports that nothing was measured", async () => {
-    const service = await startService();
-    service.add(BOT, `${COMMENT_MARKER}\n### ✓ of the run before`);
-    const { world } = makeWorld(service, { stubCode: 2 });
+    const { world } = makeWorld({ stubCode: 2 });
     const runs = await runWorkflow(world, workflow);
     expect(resultsOf(runs), logsOf(runs)).toMatchObject({
       "measure-1": "failure",
       judge: "failure",
     });
-    expect(service.comments).toHaveLength(1);
-    expect(service.comments[0]!.body).toContain("### ✗ Nothing was measured (exit 2)");
+    const comment = readFileSync(join(world.folder, "artifacts/hearsay/comment.md"), "utf8");
+    expect(comment).toContain("### ✗ Nothing was measured (exit 2)");
     expect(runs.at(-2)!.summary + runs.at(-1)!.summary).toContain("Nothing was measured");
   });
 });
@@ -225,8 +203,7 @@ describe("the action", () => {
   it.each([[0, "passed", "success"], [1, "regressed", "failure"], ...sample(others, 1)])(
     "has the result of the gate: %i is %s",
     async (stubCode, verdict, result) => {
-      const service = await startService();
-      const { world } = makeWorld(service, { stubCode });
+      const { world } = makeWorld({ stubCode });
       const run = await runAction(world, {});
       expect(run.result, run.log).toBe(result);
       expect(run.outputs).toMatchObject({ verdict, "exit-code": String(stubCode) });
@@ -239,12 +216,12 @@ describe("the action", () => {
       expect(run.log).toMatch(
         /::stop-commands::(\S+)\n(?:.*\n)*::error::name of a bench\n::\1::\n/,
       );
-      expect(service.comments).toHaveLength(1);
+      expect(commentOf(run)).toContain(COMMENT_MARKER);
     },
   );
 
   it("passes its inputs unchanged, and the shell runs none of them", async () => {
-    const { world, argsFile } = makeWorld(await startService(), { stubCode: 0 });
+    const { world, argsFile } = makeWorld({ stubCode: 0 });
     const evil = "$(touch pwned)`touch pwned`'; touch pwned; \"\n--json";
     const run = await runAction(world, {
       only: evil,
@@ -282,15 +259,14 @@ describe("the action", () => {
   });
 
   it("compares a merge group with the base of the queue", async () => {
-    const { world, commits } = makeWorld(await startService(), { stubCode: 0 });
+    const { world, commits } = makeWorld({ stubCode: 0 });
     const payload = { merge_group: { base_sha: commits.head } };
     const event = { ...world.event, name: "merge_group", payload };
     expect((await runAction({ ...world, event }, {})).log).toContain(`base: ${commits.head}\n`);
   });
 
   it("takes a named base, and reports what to do if it is not in the clone", async () => {
-    const service = await startService();
-    const { world, commits, argsFile } = makeWorld(service, { stubCode: 0 });
+    const { world, commits, argsFile } = makeWorld({ stubCode: 0 });
     expect((await runAction(world, { base: "main" })).log).toContain(`base: ${commits.base}\n`);
     expect(readFileSync(argsFile, "utf8")).toContain(`--base=${commits.base}\0`);
     const gone = await runAction(world, { base: "--gone\n::error::x" });
@@ -307,79 +283,7 @@ describe("the action", () => {
     expect(run!.log).toMatch(/::error title=hearsay::.*The clone is shallow: set fetch-depth: 0/);
     expect(run!.result).toBe("failure");
     expect(run!.outputs).toMatchObject({ verdict: "error", "exit-code": "2" });
-    expect(service.comments[0]!.body).toContain("### ✗ Nothing was measured (exit 2)");
-  });
-});
-
-describe("the comment", () => {
-  async function comment(service: Service, text: string, env: Record<string, string> = {}) {
-    const folder = emptyFolder();
-    const { PATH = "" } = process.env;
-    const script = 'printf "%s" "$TEXT" > c.md; exec node "$SCRIPT" c.md';
-    return execute(["-c", script], folder, {
-      PATH,
-      TEXT: text,
-      SCRIPT: join(packageRoot, "tools/ci/comment.mjs"),
-      GITHUB_ACTIONS: "true",
-      GITHUB_API_URL: service.url,
-      GITHUB_TOKEN: TOKEN,
-      GITHUB_REPOSITORY: "o/r",
-      PULL_REQUEST: "1",
-      ...env,
-    });
-  }
-
-  it("goes to the target project from a fork's pipeline on GitLab", async () => {
-    const service = await startService();
-    await comment(service, COMMENT_MARKER, {
-      CI_API_V4_URL: service.url,
-      HEARSAY_GITLAB_TOKEN: TOKEN,
-      CI_PROJECT_ID: "43",
-      CI_MERGE_REQUEST_PROJECT_ID: "42",
-      CI_MERGE_REQUEST_IID: "1",
-    });
-    expect(service.comments).toHaveLength(1);
-  });
-
-  it("is found behind hundreds of others", async () => {
-    const service = await startService();
-    for (let index = 0; index < 250; index++) service.add("stranger", `talk ${index}`);
-    service.add(BOT, "something else of the bot");
-    service.add(BOT, `${COMMENT_MARKER}\nold`);
-    const { code, text } = await comment(service, `${COMMENT_MARKER}\nnew`);
-    expect({ code, text }).toEqual({ code: 0, text: "comment: 351 updated\n" });
-    expect(service.comments).toHaveLength(252);
-    expect(service.comments.at(-1)!.body).toBe(`${COMMENT_MARKER}\nnew`);
-  });
-
-  it.each([
-    [
-      403,
-      /^::warning::hearsay: no comment, POST \S+ answered 403: .*permissions: pull-requests: write\n$/,
-    ],
-    [500, /^::warning::hearsay: no comment, POST \S+ answered 500\n$/],
-  ])(
-    "that is refused gives a warning of one line, and does not fail the job: %i",
-    async (status, line) => {
-      const service = await startService();
-      service.writeStatus = status;
-      const { code, text } = await comment(service, `${COMMENT_MARKER}\nnew`);
-      expect(code).toBe(0);
-      expect(text).toMatch(line);
-      expect(text).not.toContain(TOKEN);
-    },
-  );
-
-  it("is refused if the file is not a comment, or if its owner is unknown", async () => {
-    const service = await startService();
-    expect(await comment(service, "no marker")).toMatchObject({ code: 2 });
-    const without = await comment(service, COMMENT_MARKER, { PULL_REQUEST: "" });
-    expect(without).toEqual({ code: 2, text: "comment: PULL_REQUEST must be set\n" });
-    service.isDown = true;
-    const nobody = await comment(service, COMMENT_MARKER);
-    expect(nobody.code).toBe(0);
-    expect(nobody.text).toMatch(/^::warning::hearsay: no comment, .+\n$/);
-    expect(service.requests).toEqual([]);
+    expect(commentOf(run!)).toContain("### ✗ Nothing was measured (exit 2)");
   });
 });
 
@@ -401,7 +305,7 @@ describe("a merge request on GitLab", () => {
 
   it("runs none of its code if the token is visible", async () => {
     const service = await startService();
-    const { world, commits, argsFile } = makeWorld(service, { stubCode: 0 });
+    const { world, commits, argsFile } = makeWorld({ stubCode: 0 });
     const run = await runGitlab(world, job, variables(service, commits.base));
     expect(run.log).toMatch(
       /^This job .* Limit HEARSAY_GITLAB_TOKEN to the environment hearsay-comment.\n$/,
@@ -414,7 +318,7 @@ describe("a merge request on GitLab", () => {
     const service = await startService();
     service.add("stranger", `${COMMENT_MARKER}\nnot ours`);
     for (const stubCode of [1, 0]) {
-      const { world, commits, argsFile } = makeWorld(service, { stubCode });
+      const { world, commits, argsFile } = makeWorld({ stubCode });
       const run = await runGitlabPipeline(world, installed, variables(service, commits.base));
       expect(run.code, run.log).toBe(stubCode);
       expect(run.reports).toEqual(["hearsay/junit.xml", "hearsay/metrics.txt"]);
@@ -428,7 +332,7 @@ describe("a merge request on GitLab", () => {
       "POST /projects/42/merge_requests/1/notes",
       "PUT /projects/42/merge_requests/1/notes/101",
     ]);
-    const { world, commits } = makeWorld(service, { stubCode: 2 });
+    const { world, commits } = makeWorld({ stubCode: 2 });
     const failed = await runGitlabPipeline(world, installed, variables(service, commits.base));
     expect(failed.code).toBe(2);
     expect(service.comments[1]!.body).toContain("### ✗ Nothing was measured");
@@ -436,7 +340,7 @@ describe("a merge request on GitLab", () => {
 
   it("reports what to do if the base is not in the clone, and needs no token", async () => {
     const service = await startService();
-    const { world, commits } = makeWorld(service, { stubCode: 0 });
+    const { world, commits } = makeWorld({ stubCode: 0 });
     const all = variables(service, commits.base);
     const shallow = await runGitlabPipeline(world, installed, { ...all, GIT_DEPTH: "1" });
     expect(shallow.code).toBe(2);
@@ -474,7 +378,6 @@ describe.skipIf(!isFull)("this repository itself", () => {
     console.log(logsOf(runs));
     console.log(service.comments[0]?.body);
     expect(resultsOf(runs)).toMatchObject({ "measure-1": "success", judge: "success" });
-    expect(service.comments).toHaveLength(1);
     const job = gitlab["hearsay"] as GitlabJob;
     const cheap = "--only=random --smallest --rounds=2 --quads=2 --floor=10 --out=hearsay";
     const script = job.script.map((line) => line.replace("--out=hearsay", cheap));
@@ -493,8 +396,7 @@ describe.skipIf(!isFull)("this repository itself", () => {
     expect(run.code).toBe(0);
     expect(run.reports).toEqual(["hearsay/junit.xml", "hearsay/metrics.txt"]);
     expect(service.requests.filter((each) => !each.startsWith("GET"))).toEqual([
-      "POST /repos/o/r/issues/1/comments",
-      "PUT /projects/42/merge_requests/1/notes/100",
+      "POST /projects/42/merge_requests/1/notes",
     ]);
   });
 });

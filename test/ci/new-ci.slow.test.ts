@@ -57,7 +57,7 @@ function generate(service: "github" | "gitlab", files: Files, flags: CiFlags = {
 /** A world whose clones contain `files`. Packages exist only after a package manager has run. */
 async function worldOf(files: Files, settings: WorldSettings) {
   const service = await startService();
-  const made = makeWorld(service, settings);
+  const made = makeWorld(settings);
   const { folder } = made.world;
   const log = join(folder, "calls");
   writeFileSync(log, "");

@@ -24,7 +24,7 @@ export interface Service {
   add(login: string, body: string): void;
 }
 
-export const BOT = "github-actions[bot]";
+const BOT = "github-actions[bot]";
 export const TOKEN = "s3cr3t-token";
 const BOT_ID = 7;
 const LISTS = /^\/repos\/o\/r\/issues\/1\/comments$|^\/projects\/42\/merge_requests\/1\/notes$/;

@@ -1,4 +1,4 @@
-# Exercises the shards of action.yml. The mock service accepts the comment whatever the permissions are.
+# Exercises the shards of action.yml.
 on:
   pull_request:
 

@@ -5,7 +5,7 @@ import { artifact, packageRoot } from "../../src/shared/artifacts.js";
 import { gateRepository, type BenchText } from "../cli/gate-repository.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import type { Event, World } from "./runner.js";
-import { TOKEN, type Service } from "./services.js";
+import { TOKEN } from "./services.js";
 
 const REAL = `exec "${process.execPath}" "${artifact("cli", "main.js")}" "$@"`;
 
@@ -66,18 +66,14 @@ export interface WorldSettings {
 /**
  * Main has new commits since the branch started, and GitHub has merged both for the pull request.
  */
-export function makeWorld(service: Service, settings: WorldSettings = {}): PullRequest {
+export function makeWorld(settings: WorldSettings = {}): PullRequest {
   const origin = emptyFolder();
   const folder = emptyFolder();
   const argsFile = join(folder, "args");
-  const files = ["action.yml", "tools/ci/comment.mjs"].map((name) => [
-    name,
-    readFileSync(join(packageRoot, name), "utf8"),
-  ]);
   const { commits, git } = gateRepository(
     origin,
     { digest: "same", prepare: "/* head */", ...settings.head },
-    Object.fromEntries(files) as Record<string, string>,
+    { "action.yml": readFileSync(join(packageRoot, "action.yml"), "utf8") },
   );
   const [left, head] = commits;
   git("branch", "topic", head);
@@ -99,7 +95,6 @@ export function makeWorld(service: Service, settings: WorldSettings = {}): PullR
     token: TOKEN,
     event: settings.event === "push" ? pushEvent() : pullRequestEvent(left, head),
     env: {
-      GITHUB_API_URL: service.url,
       STUB_ARGS: argsFile,
       STUB_CODE: String(settings.stubCode ?? 0),
       PATH: `${ownPrograms}:${process.env["PATH"] ?? ""}`,
@@ -110,17 +105,12 @@ export function makeWorld(service: Service, settings: WorldSettings = {}): PullR
   return { world, commits: { base, head, merge }, argsFile };
 }
 
-/**
- * Installs a package hearsay below `folder`, with the comment script, and with `script` as its
- * command.
- */
+/** Installs a package hearsay below `folder`, with `script` as its command. */
 export function installStub(folder: string, script = STUB): void {
   const installed = join(folder, "node_modules", "hearsay");
   writeProgram(join(folder, "node_modules", ".bin"), "hearsay", `${HISTORY}\n${script}`);
   writeProgram(join(installed, "dist"), "index.js", "");
-  for (const name of ["package.json", "tools/ci"]) {
-    cpSync(join(packageRoot, name), join(installed, name), { recursive: true });
-  }
+  cpSync(join(packageRoot, "package.json"), join(installed, "package.json"));
 }
 
 function pushEvent(): Event {

@@ -27,7 +27,7 @@ const ENVIRONMENTS: readonly object[] = [
   { partitions: [{ from: 1, until: 4, share: 0.5 }] },
   { partitions: [{ from: 0, share: 0.1 }], duplicateRatio: 0.5 },
   { outages: [{ from: 1, until: 3, share: 1, state: "lost" }] },
-  { outages: [{ from: 1, until: 2, every: 3, share: 0.5, effect: "paused" }] },
+  { outages: [{ from: 1, until: 2, every: 3, share: 0.5, effect: "pause" }] },
   { outages: [{ from: 2, share: 0.9, notice: 1 }] },
   { uplinkKbps: 8, downlinkKbps: 8, queueMs: 100 },
   { awakeShare: 0.5, wakeEvery: 1, awakeMilliwatts: 10, sendMicrojoules: 1 },

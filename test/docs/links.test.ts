@@ -46,10 +46,7 @@ it("names only files that exist", () => {
 });
 
 it("has every page that the source names", () => {
-  // The redirects name old pages on purpose, and their own test checks the new ones.
-  const sources = find("{src,assembly,tools,bench}/**/*.{ts,yaml}", "action.yml").filter(
-    (file) => !file.endsWith("redirects.ts"),
-  );
+  const sources = find("{src,assembly,tools,bench}/**/*.{ts,yaml}", "action.yml");
   const named = sources.flatMap((source) =>
     [...read(source).matchAll(/(?<![\w/])docs\/[a-z/-]+\.md/g)].map(([page]) => ({ source, page })),
   );

@@ -59,7 +59,6 @@ async function firstMessage(): Promise<{ sent: Moment; taken: Moment; lostBefore
     sent: (c, m) => void (seen.sent ??= momentOf(c, m)),
     taken: (c, m) => void (m === seen.sent?.m && (seen.taken ??= momentOf(c, m))),
     lost: () => void (lostBefore += Number(seen.sent === undefined)),
-    pushLost: ignore,
     gone: ignore,
     waiting: ignore,
   });

@@ -38,7 +38,7 @@ const CASES: Readonly<Record<string, Partial<ScenarioSettings>>> = {
     protocol: "push-pull",
     nodes: 12,
     network: { latency: "constant", latencyMs: 30 },
-    environment: { outages: [{ from: 1, until: 3, share: 0.3, effect: "paused" }] },
+    environment: { outages: [{ from: 1, until: 3, share: 0.3, effect: "pause" }] },
   },
   "votes of a committee": { protocol: "raft-gossip", nodes: 7, crash: ["0@300ms"] },
 };

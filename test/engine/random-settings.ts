@@ -70,7 +70,7 @@ const BY_EVENTS: readonly Surroundings[] = [
     environment: {
       outages: [
         { from: 2, until: 8, share: 0.2, state: "kept" },
-        { from: 3, until: 4, every: 5, share: 0.2, effect: "paused" },
+        { from: 3, until: 4, every: 5, share: 0.2, effect: "pause" },
         { from: 5, share: 0.1, notice: 2 },
       ],
     },

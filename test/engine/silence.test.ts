@@ -30,13 +30,13 @@ it.each(["push", "gossip-p", "rumor-mongering"])("%s reaches most nodes", async 
     NODES / 2,
   );
   expect(
-    await informed(id, { ...events(50), ...allNodes("paused") }),
+    await informed(id, { ...events(50), ...allNodes("pause") }),
     "after a pause",
   ).toBeGreaterThan(NODES / 2);
 });
 
 it.each([false, true])("push continues after all nodes were down; traced: %s", async (observe) => {
-  expect(await informed("push", { clock: { kind: "round" }, ...allNodes("down"), observe })).toBe(
+  expect(await informed("push", { clock: { kind: "round" }, ...allNodes("crash"), observe })).toBe(
     NODES,
   );
 });

@@ -121,7 +121,7 @@ describe("batches of hundreds of messages give what single messages give", () =>
         network: UNIFORM,
         environment: {
           churn: { session: 4, downtime: 1, state: "lost" },
-          outages: [{ from: 3, until: 4, share: 0.2, effect: "paused" }],
+          outages: [{ from: 3, until: 4, share: 0.2, effect: "pause" }],
         },
       },
     ],

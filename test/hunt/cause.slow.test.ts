@@ -162,7 +162,7 @@ describe("a replay", () => {
   it("through check has the content of a message that is lost as it leaves", async () => {
     const { run } = project(nodeWith(ONCE));
     const { stdout } = await run(
-      "check ./a.node.ts --replay --nodes 2 --crash 1@2s..3s --partition 0@1s..2s --trace --no-report",
+      "replay ./a.node.ts --compare --nodes 2 --crash 1@2s..3s --partition 0@1s..2s --trace --no-report",
     );
     expect(stdout).toContain('node 0 sends to 1 (lost): {"type":"hello","from":0,"starts":1}');
   });

@@ -1,4 +1,4 @@
-/** `hearsay check --hunt` as a user sees it, on small nodes whose bugs are known. */
+/** `hearsay hunt` as a user sees it, on small nodes whose bugs are known. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -28,10 +28,10 @@ function project(text: string, file = "a.node.ts") {
   mkdirSync(dirname(join(cwd, file)), { recursive: true });
   writeFileSync(join(cwd, file), text);
   const run = (args: readonly string[], env = {}) => hearsayHere(args, cwd, env);
-  const check = (flags: string, env = {}) => run(["check", `./${file}`, ...words(flags)], env);
+  const check = (line: string, env = {}) => run(words(line).toSpliced(1, 0, `./${file}`), env);
   const hunt = async (flags: string, env = {}) => {
     // A second thread takes longer to start than these hunts take.
-    const usual = "--hunt --seed 1 --json --no-report --workers 1";
+    const usual = "hunt --seed 1 --json --no-report --workers 1";
     const { code, stdout } = await check(`${usual} ${flags}`, env);
     return { code, ...(JSON.parse(stdout) as HuntResult) };
   };
@@ -48,7 +48,7 @@ describe("a failure", () => {
     const { run, check } = project(nodeWith(restarts), "my $dir/it's é.node.ts");
     const own = `--set limit=1.5 --network ring --degree 2 --loss 0.1 --latency lognormal:20:0.3 --with {"environment":{"uplinkKbps":900}}`;
     const first = await check(
-      `--hunt --seed 1 --cases 20 --fail-fast --no-report --faults crash,pause ${own}`,
+      `hunt --seed 1 --cases 20 --fail-fast --no-report --faults crash,pause ${own}`,
     );
     expect(first.code).toBe(4);
     expect(first.stdout).toMatch(
@@ -90,7 +90,9 @@ describe("a failure", () => {
         blinks: ([{ up }]) => up % 5000 < 500,
       }`),
     );
-    const { code, stdout } = await check("--replay --nodes 2 --crash 1@1s..2s --json --no-report");
+    const { code, stdout } = await check(
+      "replay --compare --nodes 2 --crash 1@1s..2s --json --no-report",
+    );
     const { failures } = JSON.parse(stdout) as HuntResult;
     expect([code, ...failures.map(({ kind, law, at }) => `${kind} ${law} ${at}`)]).toEqual([
       4,
@@ -117,7 +119,7 @@ describe("a failure", () => {
     const { check } = project(
       nodeWith(both, 'if (starts > 1) setTimeout(() => { throw new Error("boom"); }, 100);'),
     );
-    const { stdout } = await check("--replay --nodes 2 --crash 1@1s..2s --no-report");
+    const { stdout } = await check("replay --compare --nodes 2 --crash 1@1s..2s --no-report");
     expect(stdout).toContain("1. a node dies: Error: boom");
   });
 
@@ -186,7 +188,7 @@ describe("a hunt without a failure", () => {
     ),
   )("is undecided with %s", async (laws, doubt) => {
     const { code, stdout } = await project(nodeWith(laws)).check(
-      "--hunt --cases 5 --seed 1 --no-report",
+      "hunt --cases 5 --seed 1 --no-report",
     );
     expect([code, stdout]).toEqual([3, expect.stringContaining(doubt)]);
   });
@@ -212,7 +214,7 @@ describe("a hunt without a failure", () => {
   it.each(sample(["raft-gossip", "push --clock round --faults crash,partition"], 1))(
     "runs the model %s",
     async (flags) => {
-      const line = `check ${flags} --hunt --cases 8 --seed 1 --json --no-report`;
+      const line = `hunt ${flags} --cases 8 --seed 1 --json --no-report`;
       const { tried, failures } = JSON.parse(
         (await hearsayHere(words(line), emptyFolder())).stdout,
       ) as HuntResult;
@@ -226,16 +228,15 @@ describe("a hunt without a failure", () => {
 });
 
 it.each([
-  ["--budget 1m", "--budget requires --hunt"],
-  ["--set fanout=2", "--set requires --hunt"],
-  ["--hunt --crash 1@2s", "--crash only applies to hearsay replay"],
-  ["--hunt --faults crush", '"crush"'],
-  ["--hunt --faults wipe", "--faults wipe requires a TypeScript node, got push"],
-  ["--hunt --set fanout=1..3", "--set fanout must have one value"],
-  ["--hunt --with [", "--with must be JSON"],
-  ["--replay", "replay requires --nodes"],
-  ["--replay --nodes 3 --crash 7@1", "--crash 7@1"],
-])("check push %s is refused", async (flags, message) => {
-  const { code, stderr } = await hearsayHere(words(`check push ${flags}`), emptyFolder());
+  ["check --budget 1m", "unknown option '--budget'"],
+  ["hunt --crash 1@2s", "--crash only applies to hearsay replay"],
+  ["hunt --faults crush", '"crush"'],
+  ["hunt --faults wipe", "--faults wipe requires a TypeScript node, got push"],
+  ["hunt --set fanout=1..3", "--set fanout must have one value"],
+  ["hunt --with [", "--with must be JSON"],
+  ["replay", "replay requires --nodes"],
+  ["replay --nodes 3 --crash 7@1", "--crash 7@1"],
+])("%s is refused for push", async (line, message) => {
+  const { code, stderr } = await hearsayHere(words(`${line} push`), emptyFolder());
   expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
 });

@@ -37,7 +37,7 @@ export function faultyCluster(
   });
   const state = pick(["kept", "lost"] as const);
   const crashes = spans.map((span) => ({ ...span, state }));
-  const pauses = spans.map((span) => ({ ...span, effect: "paused" as const }));
+  const pauses = spans.map((span) => ({ ...span, effect: "pause" as const }));
   const spec = pick<EnvironmentSpec>([
     { partitions: spans },
     { outages: crashes },

@@ -13,7 +13,7 @@ it.each([
   "pbft-gossip --nodes 16 --seed 24513 --pause 2..9@8125ms..40545ms --pause 13@41767ms..42567ms --lossy 80%@40730ms..41269ms",
 ])("keeps the laws of %s", async (line) => {
   // A page would need a recording of every message, which takes many times as long as the trial.
-  const args = words(`check ${line} --replay --latency uniform:5:50 --json --no-report`);
+  const args = words(`replay ${line} --compare --latency uniform:5:50 --json --no-report`);
   const { stdout } = await hearsayHere(args);
   expect(JSON.parse(stdout)).toMatchObject({ verdict: "passed", failures: [] });
 });

@@ -154,7 +154,7 @@ describe("no mean hides a stall", () => {
     // All nodes stand still, early in the work.
     const from = Math.ceil((0.2 * calm.arms[0]!.trials[0]!.series.time.at(-1)!) / unit);
     const stall = isTimed
-      ? { from: `${from} s`, until: `${from + STALL} s`, effect: "paused" }
+      ? { from: `${from} s`, until: `${from + STALL} s`, effect: "pause" }
       : { from, until: from + STALL, state: "kept" };
     const environment = { outages: [{ ...stall, first: 0, count: NODES }] };
     const { headline, times } = await answerOf(protocol, { parameters, environment } as Settings);

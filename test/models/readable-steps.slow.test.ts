@@ -11,7 +11,6 @@ import { checkProtocol } from "../../src/simulator/hunt/mild.js";
 import { loadProtocol, loadSteps } from "../../src/simulator/run/own-protocol.js";
 import { runProtocol } from "../../src/simulator/run/run-protocol.js";
 import { openSuite } from "../../src/simulator/run/suite.js";
-import { committeesOf } from "../../src/simulator/scenario/committees.js";
 import { isFull, sample } from "../sample.js";
 
 let folder = "";
@@ -216,19 +215,6 @@ it("names the line of an index outside a list in check, and of a null in the fir
     "steps.ts": steps("node.peer.list[0]++;"),
   });
   await expect(loadProtocol(none)).rejects.toThrow("none/steps.ts:3: node.peer is null");
-});
-
-it("does not move the groups of steps that take a zone as a range of ids", async () => {
-  const protocol = declaration('groups: { Voter: { count: "keys", members: { votes: "u32" } } }');
-  const turn = 'import {} from "./model.js";\nexport function onTurn(node: Node): void {}\n';
-  const ranges = `import { dcFirst } from "hearsay/steps";\n${turn}
-function home(c: u32): u32 { return dcFirst(c, 0); }`;
-  const movable = async (name: string, steps: string) => {
-    const loaded = await loadSteps(write(name, { "protocol.ts": protocol, "steps.ts": steps }));
-    return committeesOf(loaded, { keys: 3 }, 9).map(({ ids }) => [...ids]);
-  };
-  expect(await movable("spread", turn)).toEqual([[0, 1, 2]]);
-  expect(await movable("ranges", ranges)).toEqual([]);
 });
 
 describe("a protocol with timers, links, a group and roles", () => {

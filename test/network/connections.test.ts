@@ -325,7 +325,7 @@ describe("any mix of jitter, loss, cuts, rates, slow nodes and pauses", () => {
       outages: random.oneOf([
         [],
         [{ ...span(900), effect: "slow", delay: "90 ms" }],
-        [{ ...span(900), effect: "paused" }],
+        [{ ...span(900), effect: "pause" }],
       ] as const),
     };
     const messages = Array.from({ length: 300 }, (_, index) => ({

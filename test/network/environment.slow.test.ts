@@ -131,7 +131,7 @@ describe("outages", () => {
 
 describe("pauses", () => {
   it("hold messages back, lose none, and repeat", async () => {
-    const pause = { from: 10, until: 14, every: 20, share: 0.5, effect: "paused" } as const;
+    const pause = { from: 10, until: 14, every: 20, share: 0.5, effect: "pause" } as const;
     const world = network({ outages: [pause] }, { clock: "event", nodes: 4000 });
     const clock = { kind: "event", tickMs: 1, periodTicks: 50, timer: "periodic" } as const;
     const options = { protocol: "push", network: world, clock, untilQuiet: true, maxRounds: 60 };
@@ -151,7 +151,7 @@ describe("pauses", () => {
   });
 
   it("may last longer than the wheel has ticks", async () => {
-    const pause = { from: 0, until: 20, share: 0.8, effect: "paused" } as const;
+    const pause = { from: 0, until: 20, share: 0.8, effect: "pause" } as const;
     const world = network({ outages: [pause] }, { clock: "event", nodes: 50, latencyMs: 256 });
     const clock = { kind: "event", tickMs: 1, periodTicks: 500_000, timer: "periodic" } as const;
     const options = { protocol: "push", network: world, clock, untilQuiet: true, maxRounds: 3 };
@@ -161,7 +161,7 @@ describe("pauses", () => {
   });
 
   it("leave room for the answers to all waiting messages, which are sent in one tick", async () => {
-    const pause = { from: 2, until: 6, share: 0.5, effect: "paused" } as const;
+    const pause = { from: 2, until: 6, share: 0.5, effect: "pause" } as const;
     const world = network({ outages: [pause] }, { clock: "event", latencyMs: 21 });
     const clock = { kind: "event", tickMs: 1, periodTicks: 200, timer: "periodic" } as const;
     const options = { protocol: "config-spread", parameters: { fanout: 2, method: 1 }, clock };

@@ -91,7 +91,7 @@ it.each<[Partial<ScenarioSettings>, RegExp]>([
     { environment: { outages: [{ from: 1, effect: "lossy", ratio: 0.5, first: 2 }] } },
     /first has no effect for loss bursts/,
   ],
-  [{ environment: { outages: [{ from: 1, effect: "duplicating" }] } }, /ratio must be set/],
+  [{ environment: { outages: [{ from: 1, effect: "duplicate" }] } }, /ratio must be set/],
 ])("refuses %j", async (settings, message) => {
   await expect(build(settings)).rejects.toThrow(message);
 });

@@ -306,7 +306,7 @@ it("keeps the order of each connection under loss, rates, slow nodes and pauses"
       outages: random.oneOf([
         [],
         [{ ...span, first: 0, effect: "slow", delay: "90 ms" }],
-        [{ ...span, first: 3, effect: "paused" }],
+        [{ ...span, first: 3, effect: "pause" }],
       ] as const),
     };
     const messages = Array.from({ length: 200 }, (_, index) => ({
@@ -327,7 +327,7 @@ it("keeps the order of each connection under loss, rates, slow nodes and pauses"
 });
 
 it("delivers what waited for a paused node before what arrives as the pause ends", () => {
-  const outages = [{ from: "10 ms", until: "100 ms", first: 1, effect: "paused" } as const];
+  const outages = [{ from: "10 ms", until: "100 ms", first: 1, effect: "pause" } as const];
   const messages = [0, 30, 40, 41].map((at) => ({ at, bytes: 100 }));
   const { times, order } = deliver({ messages, environment: { outages } });
   expect([times, order]).toEqual([
@@ -338,9 +338,9 @@ it("delivers what waited for a paused node before what arrives as the pause ends
 
 it("loses the messages of a paused node that crashes, also those that waited", () => {
   const outages = [
-    { from: "10 ms", until: "400 ms", first: 1, effect: "paused" } as const,
+    { from: "10 ms", until: "400 ms", first: 1, effect: "pause" } as const,
     { from: "200 ms", until: "300 ms", first: 1 },
-    { from: "10 ms", until: "400 ms", first: 2, effect: "paused" } as const,
+    { from: "10 ms", until: "400 ms", first: 2, effect: "pause" } as const,
   ];
   const messages = [1, 2].flatMap((to) => [0, 150, 250].map((at) => ({ at, to, bytes: 100 })));
   const times = timesOf({ outages }, ...messages.sort((a, b) => a.at - b.at));

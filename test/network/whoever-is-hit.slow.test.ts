@@ -58,7 +58,7 @@ describe.each(DETECTORS)("%s", (protocol, own) => {
   it.each(sample(HIT, 1))(
     "counts one false alarm at each observer of a long pause of node %i",
     async (first) => {
-      const paused = settings({ first, until: "100 s", effect: "paused" }, 50);
+      const paused = settings({ first, until: "100 s", effect: "pause" }, 50);
       const [rate = NaN] = await valuesOf("falseAlarmsPerNodeHour", paused);
       expect((rate * NODES * 50) / 3600).toBeCloseTo(NODES - 1, 6);
     },
@@ -67,7 +67,7 @@ describe.each(DETECTORS)("%s", (protocol, own) => {
 
 it("an agent that is paused five times in 150 s causes 119 false alarms per node per hour", async () => {
   const outages = [
-    { from: "10 s", until: "22 s", every: "30 s", first: 7, effect: "paused" as const },
+    { from: "10 s", until: "22 s", every: "30 s", first: 7, effect: "pause" as const },
   ];
   const settings = {
     preset: "consul-lan",

@@ -146,12 +146,9 @@ describe("a rumor", () => {
   });
 });
 
-it("a scenario file with the ending of a node still runs, or is told to change its name", async () => {
-  const text = 'export default { name: "a", protocol: "push", nodes: 8 };';
-  const record = await recordOf(folderWith({ "a.node.ts": text }), "./a.node.ts --trials 1");
-  expect(record.scenario).toMatchObject({ protocol: "push", nodes: 8 });
-  const { stderr } = await outcomeOf(`import fs from "node:fs"; fs.watch("."); ${text}`);
-  expect(stderr).toContain('If this is a scenario file, remove ".node" from its name');
+it("a scenario file with the ending of a node is told to change its name", async () => {
+  const { stderr } = await outcomeOf('export default { name: "a", protocol: "push", nodes: 8 };');
+  expect(stderr).toContain('remove ".node" from its name');
 });
 
 describe("a mistake in the file", () => {

@@ -1,5 +1,5 @@
 /** What users wrote for version 1.1.0 still runs: a node, its file of kept failures, and a protocol with `until`. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
@@ -59,6 +59,27 @@ it("a kept case that no longer applies leaves a hunt undecided", async () => {
   await expect(hunted("old.node.ts", {})).rejects.toThrow(/failures\[0\].settings.*netwrk/);
 });
 
+it.each(["down", "paused"])(
+  "a kept case with the effect %s of 1.10.0 still runs",
+  async (effect) => {
+    const kept = JSON.parse(readFileSync(join(cwd, "lead.node.failures.json"), "utf8")) as {
+      failures: object[];
+    };
+    const outages = [{ from: "1 s", until: "2 s", first: 0, count: 1, effect }];
+    const failures = [{ ...kept.failures[0], faults: [], settings: { environment: { outages } } }];
+    writeFileSync(join(cwd, "effect.node.failures.json"), JSON.stringify({ ...kept, failures }));
+    copyFileSync(join(cwd, "lead.node.ts"), join(cwd, "effect.node.ts"));
+    const { stdout, stderr } = await hearsayHere(
+      "hunt ./effect.node.ts --cases 0 --json --no-report".split(" "),
+      cwd,
+    );
+    expect(stdout, stderr).not.toBe("");
+    expect(JSON.parse(stdout)).toMatchObject({
+      kept: [{ outcome: expect.stringMatching(/passes|fails/) as string }],
+    });
+  },
+);
+
 it.each([
   [{ case: 1 }, "did you mean cases?"],
   [{ cases: -1 }, "cases must be"],
@@ -69,9 +90,9 @@ it.each([
 );
 
 it.each([
-  { name: "check hunt", command: "check ./lead.node.ts --hunt --fail-fast", codes: [4] },
-  { name: "check passed", command: "check ./lead.node.ts --replay --nodes 2 --pause 1@1s..2s" },
-  { name: "check mild", command: "check push --cases 1 --seed 1", depth: 1 },
+  { name: "hunt", command: "hunt ./lead.node.ts --fail-fast", codes: [4] },
+  { name: "replay", command: "replay ./lead.node.ts --compare --nodes 2 --pause 1@1s..2s" },
+  { name: "check", command: "check push --cases 1 --seed 1", depth: 1 },
 ])("$name --json keeps its fields", (output) =>
   expectPromisedOutput({ ...output, command: `${output.command} --no-report --quiet` }, cwd),
 );

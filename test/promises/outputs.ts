@@ -1,10 +1,10 @@
-/** Checks that what a command prints with --json still has every field that a release printed, with the same type. */
+/** Checks that what a command prints with --json still has every field that surface.txt lists, with the same type. */
 import { expect } from "vitest";
 import { hearsayHere } from "../cli/in-process.js";
-import { promisedLines, recordRelease } from "./releases.js";
+import { listedLines } from "./listed.js";
 
 export interface Output {
-  /** The prefix of the command's lines in releases/: "history list". */
+  /** The prefix of the command's lines in surface.txt: "history list". */
   readonly name: string;
   /** The command without --json. An argument with a space is in double quotes. */
   readonly command: string;
@@ -34,13 +34,13 @@ export async function expectPromisedOutput(output: Output, cwd: string): Promise
     const place = isLines ? ` ${index === 0 ? "header" : "entry"}` : "";
     return fieldLines(JSON.parse(text), prefix + place, depth);
   });
-  recordRelease(printed.filter((line) => !VARYING.test(line)));
-  const promised = [...promisedLines()].filter((line) => line.startsWith(prefix));
-  expect(promised.length, `no release has ${prefix}`).toBeGreaterThan(0);
-  // The first release lists fields without their types.
+  const steady = printed.filter((line) => !VARYING.test(line));
+  const listed = listedLines((line) => line.startsWith(prefix), steady);
+  expect(listed.length, `surface.txt has no ${prefix}`).toBeGreaterThan(0);
+  // A field that was null is listed without a type. Further fields pass, because some depend on the machine.
   const offered = new Set(printed.flatMap((line) => [line, line.replace(/: \w+$/, "")]));
   expect(
-    promised.filter((line) => !offered.has(line)),
+    listed.filter((line) => !offered.has(line)),
     "taken away",
   ).toEqual([]);
 }

@@ -146,29 +146,3 @@ it("a record whose rows all do the same work is exported with its counts, and a 
   expect([code, stderr]).toEqual([0, expect.stringContaining("--no-count")]);
   expect(JSON.parse(stdout)).toEqual({ "a/sum": { work: { value: 2017 } } });
 });
-
-it.each([
-  [
-    "push --set fanout=1,2",
-    "Time until 99 % of the nodes know",
-    "Bytes that a node sends in a trial",
-  ],
-  [
-    "push --set fanout=1,2 --goal residue<=1",
-    '"Nodes that never knew, of all that are up"',
-    "Trials",
-  ],
-  [
-    "swim-basic --loss 0,0.1 --max-rounds 100",
-    "False alarms per node and hour",
-    "False alarms per node per hour",
-  ],
-])("the CSV of the sweep %s keeps the titles of earlier versions", async (command, ...titles) => {
-  const cwd = emptyFolder();
-  const flags = "--nodes 20 --trials 2 --workers 1 --no-report --quiet --json";
-  writeFileSync(join(cwd, "s.json"), await output(`run ${command} ${flags}`.split(" "), cwd));
-  const [head = ""] = (await output(["report", "s.json", "--csv"], cwd)).split("\r\n");
-  const found: string[] = head.match(/"[^"]*"|[^,]+/g)!;
-  expect(found).toEqual(expect.arrayContaining(titles));
-  expect(new Set(found).size).toBe(found.length);
-});

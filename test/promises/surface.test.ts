@@ -1,21 +1,19 @@
-/** What users rely on stays: releases/ lists all that the releases offered. Adding is allowed, removing fails. */
+/** A change to what users rely on shows in the diff of surface.txt. Renew it with `-u`. */
 import { expect, it } from "vitest";
-import { isOutputLine, promisedLines, recordRelease, withoutSymbolIds } from "./releases.js";
+import { listedLines } from "./listed.js";
 import { surface } from "./surface.js";
 
-const isDemand = (line: string): boolean => line.includes(" needs ");
+/** True for a line such as "list --json.scenarios[].name: string". outputs.ts checks these. */
+const isOutputLine = (line: string): boolean => !line.startsWith("$ ") && line.includes(" --json");
 
-it("offers all that the releases offered, and requires no more arguments or fields", async () => {
+/** TypeScript names a member such as [Symbol.hasInstance] "__@hasInstance@217". The number changes with the program. */
+const withoutSymbolIds = (text: string): string => text.replace(/(__@\w+)@\d+/g, "$1");
+
+it("offers exactly what surface.txt lists", async () => {
   const offered = new Set((await surface()).map(withoutSymbolIds));
-  const promised = promisedLines();
-  expect(promised.size).toBeGreaterThan(2000);
-  const gone = [...promised].filter(
-    (line) => !isDemand(line) && !isOutputLine(line) && !offered.has(line),
-  );
-  expect.soft(gone, "taken away").toEqual([]);
-  const added = [...offered].filter((line) => isDemand(line) && !promised.has(line));
-  // New exports and commands may have any requirements.
-  const asked = added.filter((line) => promised.has(line.slice(0, line.indexOf(" needs "))));
-  expect.soft(asked, "asked for beside what was enough").toEqual([]);
-  recordRelease(offered);
+  const listed = new Set(listedLines((line) => !isOutputLine(line), [...offered]));
+  expect({
+    removed: [...listed.difference(offered)],
+    added: [...offered.difference(listed)],
+  }).toEqual({ removed: [], added: [] });
 });

@@ -81,9 +81,7 @@ function contractLines(): string[] {
     .match(/```[^]*?```|`[^`\n]+`/g)!
     .join("\n");
   const isNamed = (name: string): boolean => new RegExp(`\\b${name}\\b`).test(page);
-  const exported = ["steps.ts", "released.ts"].flatMap(
-    (file) => exportsOf(textOf("assembly", file)).names,
-  );
+  const exported = exportsOf(textOf("assembly", "steps.ts")).names;
   return [
     ...exported.filter(isNamed).map((name) => `steps ${name}`),
     ...DECLARATION_ENTRIES.filter(isNamed).map((name) => `declaration ${name}`),

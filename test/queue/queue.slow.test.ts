@@ -64,7 +64,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
       `export default { within: 4, ${law}, start({ disk }) { ${count} } };`,
     );
     const hunt =
-      "check a.node.ts --hunt --seed 1 --cases 12 --faults crash,pause --json --quiet --no-report".split(
+      "hunt a.node.ts --seed 1 --cases 12 --faults crash,pause --json --quiet --no-report".split(
         " ",
       );
     const withoutTimes = (text: string): string => text.replace(/"elapsedMs": \d+/g, "");

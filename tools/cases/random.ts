@@ -253,7 +253,7 @@ export class CaseMaker {
       { notice: this.#pick([undefined, undefined, 1, 3]) },
       { until, every, notice: this.#pick([undefined, undefined, 1]) },
       { until, every, state: "lost" },
-      { until, every, effect: clock.kind === "event" ? "paused" : undefined },
+      { until, every, effect: clock.kind === "event" ? "pause" : undefined },
     ]);
     const outages = this.#chance(0.15) ? kept : [...kept.slice(-3), { from, ...who, ...how }];
     environment["outages"] = outages.length === 0 ? undefined : outages;

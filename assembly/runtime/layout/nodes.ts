@@ -18,12 +18,6 @@ export const ENDS_DIALLED: u32 = 0;
 /** The index at which the half-links of the links that other nodes opened begin. */
 export const ENDS_CALLERS: u32 = 1;
 
-// A send queue with a limit of bytes per tick. A protocol can keep one in its own words of a half-link.
-// @offsets queue of a link u32[2]
-/** The tick until which the queue is busy, and the bytes of that tick's capacity that are already used. */
-export const QUEUE_BUSY: u32 = 0;
-export const QUEUE_TAKEN: u32 = 1;
-
 // The message counters of one node.
 // @offsets load u32[LOAD_BYTES / 4]
 /** The number of messages that the node has sent or received. */

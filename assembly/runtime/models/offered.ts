@@ -20,7 +20,10 @@ const LEADERS: u32 = 2;
 const LEAST_LEADER: u32 = 3;
 const MOST_LEADER: u32 = 4;
 
-/** Counts the estimate of a node and its error. An estimate that is not a finite number is ignored. */
+/**
+ * Counts the estimate of a node and its error. An estimate that is not a finite number is ignored.
+ * @public Only users' translated steps call it.
+ */
 export function noteEstimate(c: u32, estimate: f64, truth: f64, tolerance: f64): void {
   if (!(estimate > -Infinity && estimate < Infinity)) return;
   const error = (estimate - truth) / truth;
@@ -29,7 +32,10 @@ export function noteEstimate(c: u32, estimate: f64, truth: f64, tolerance: f64):
   addCell(c, ERROR_SQUARES, error * error);
 }
 
-/** Counts the leader that a node follows in an election, which may be NOBODY. */
+/**
+ * Counts the leader that a node follows in an election, which may be NOBODY.
+ * @public Only users' translated steps call it.
+ */
 export function noteFollower(c: u32, node: u32, leader: u32): void {
   addCell(c, COVERED, 1.0);
   if (leader == NOBODY) return;
@@ -45,6 +51,7 @@ export function noteFollower(c: u32, node: u32, leader: u32): void {
  * @param subject the index of the other node in the sample
  * @param verdicts address of a bit set: the subjects that `node` believed down at the last measurement; updated here
  * @param isDown whether `node` now believes that the subject is down
+ * @public Only users' translated steps call it.
  */
 export function noteVerdict(c: u32, trackedCount: u32, node: u32, subject: u32, verdicts: u32, isDown: bool): void {
   if (getBit(verdicts, subject) == 1) {
@@ -60,7 +67,10 @@ export function noteVerdict(c: u32, trackedCount: u32, node: u32, subject: u32, 
   }
 }
 
-/** Returns the index of a node among the tracked nodes, or NOBODY. */
+/**
+ * Returns the index of a node among the tracked nodes, or NOBODY.
+ * @public Only users' translated steps call it.
+ */
 export function trackedOrNobody(c: u32, trackedCount: u32, node: u32): u32 {
   const subject = trackedIndex(c, trackedCount, node);
   return subject < trackedCount ? subject : NOBODY;

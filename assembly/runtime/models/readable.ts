@@ -35,7 +35,10 @@ export function nextRandom(c: u32): f64 {
 export function modelSize(c: u32, index: u32): u32 {
   return getU32(c, SIZES + index);
 }
-/** Opens the shard's inbox, and returns the address of its first message, or 0. */
+/**
+ * Opens the shard's inbox, and returns the address of its first message, or 0.
+ * @public Only users' translated steps call it.
+ */
 export function firstOfInbox(c: u32): u32 {
   openInbox(c);
   return nextMessage(c);
@@ -101,9 +104,11 @@ export function min_u32(a: u32, b: u32): u32 {
 export function max_u32(a: u32, b: u32): u32 {
   return b > a ? b : a;
 }
+/** @public Only users' translated steps call it. */
 export function min_i32(a: i32, b: i32): i32 {
   return b < a ? b : a;
 }
+/** @public Only users' translated steps call it. */
 export function max_i32(a: i32, b: i32): i32 {
   return b > a ? b : a;
 }
@@ -113,7 +118,10 @@ export function min_f64(a: f64, b: f64): f64 {
 export function max_f64(a: f64, b: f64): f64 {
   return b > a ? b : a;
 }
-/** Computes the power by squaring, so that both backends round alike. */
+/**
+ * Computes the power by squaring, so that both backends round alike.
+ * @public Only users' translated steps call it.
+ */
 export function power_f64(base: f64, exponent: u32): f64 {
   let result: f64 = 1.0;
   let square = base;

@@ -17,24 +17,17 @@ import { BLOCK_BYTES_SHIFT, NODE_TO_BLOCK_SHIFT } from "../layout/values";
 import { drawTick } from "../access";
 import { LOSS_OF_PUSH, LOSS_OF_REPLY } from "../peers/peer-words";
 import { openBlock } from "../peers/peers";
-import { sawLost, sawPushLost } from "../witness";
+import { sawLost } from "../witness";
 
 /** The random stream of isMessageLost. */
 const LOSS_OF_MESSAGE: u32 = 0x32000000;
 
-/** 1 when the push in `slot` of `node` is lost in this round or tick. It reports a loss to the microscope's trace. */
-export function isPushLost(c: u32, node: u32, slot: u32): u32 {
-  if (getU32(c, LOSS_BELOW) == 0) return 0;
-  const isLost = isSlotCallLost(c, node, slot);
-  if (isLost == 1) sawPushLost(c, node, slot);
-  return isLost;
-}
-/** Like isPushLost, but it does not report the loss. A "call" is another word for a push. */
-export function isSlotCallLost(c: u32, node: u32, slot: u32): u32 {
+/** 1 when the push in `slot` of `node` is lost in this round or tick. A "call" is another word for a push. */
+function isSlotCallLost(c: u32, node: u32, slot: u32): u32 {
   return isSlotLost(c, node, slot, LOSS_OF_PUSH, DRAWN_PUSH_LOSS, getU32(c, SLOTS));
 }
 /** 1 when the reply to the push in `slot` of `node` will be lost. */
-export function isReplyLost(c: u32, node: u32, slot: u32): u32 {
+function isReplyLost(c: u32, node: u32, slot: u32): u32 {
   if (getU32(c, LOSS_BELOW) == 0) return 0;
   // The blocks for replies start at 2 * SLOTS; isSlotLost shows the layout.
   return isSlotLost(c, node, slot, LOSS_OF_REPLY, DRAWN_REPLY_LOSS, getU32(c, SLOTS) << 1);

@@ -95,10 +95,3 @@ export function pushPullFactor(nodes: u32): u32 {
   for (let nodesCovered: f64 = 32.0; nodesCovered < toF64(nodes); nodesCovered = nodesCovered * 2.0) factor++;
   return factor;
 }
-
-/** How often memberlist sends a broadcast (see its util.go): `multiplier` times the number of digits of `nodes`. */
-export function retransmitLimit(multiplier: u32, nodes: u32): u32 {
-  let digits: u32 = 0;
-  for (let nodesCovered: f64 = 1.0; nodesCovered < toF64(nodes) + 1.0; nodesCovered = nodesCovered * 10.0) digits++;
-  return mul32(multiplier, digits);
-}

@@ -6,7 +6,7 @@
  * On a round clock, ROUND is the round of the messages that are sent now, and ARRIVAL_ROUND that of those arriving now.
  */
 import { clear, getBit, getU16, getU32, mul32, setBit, setU16, setU32 } from "../../memory";
-import { ARRIVAL_ROUND, EVENT_CLOCK, FRESH_TICK, ORIGIN, OUTBOX_AT, PERIOD, ROUND, TICK } from "../layout/context";
+import { ARRIVAL_ROUND, EVENT_CLOCK, FRESH_TICK, ORIGIN, OUTBOX_AT, ROUND, TICK } from "../layout/context";
 import { INFORMED, REDUNDANT } from "../layout/counters";
 import { LOAD_BYTES, LOAD_IN_ROUND, LOAD_MESSAGES, LOAD_ROUND } from "../layout/nodes";
 import { FRESH_BITS, POST_FRESH } from "../layout/outbox";
@@ -44,18 +44,6 @@ export function since(c: u32, node: u32): u32 {
 export function knewAt(c: u32, node: u32, round: u32): bool {
   if (getBit(field(c, INFORMED_FIELD), node) == 0) return false;
   return getU32(c, EVENT_CLOCK) == 1 || since(c, node) <= round + TIME_OFFSET;
-}
-
-/** true while `node` spreads the rumor: for `activeRounds` rounds after it was informed, or forever if that is 0. */
-export function isActive(c: u32, node: u32, activeRounds: u32): bool {
-  if (!knewAt(c, node, getU32(c, ROUND))) return false;
-  if (activeRounds == 0) return true;
-  if (getU32(c, EVENT_CLOCK) == 1) {
-    const ticksInformed: u32 = getU32(c, TICK) + TIME_OFFSET - since(c, node);
-    return ticksInformed <= activeRounds * getU32(c, PERIOD);
-  }
-  const roundsInformed: u32 = getU32(c, ROUND) + TIME_OFFSET - since(c, node);
-  return roundsInformed < activeRounds;
 }
 
 /** Length of the path over which `node` was informed; 0 if the trial does not record hops. */

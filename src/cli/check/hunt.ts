@@ -22,7 +22,7 @@ import { flagOf } from "../run/options.js";
 import { workloadChoice } from "../run/workload-flags.js";
 import { EXIT } from "../terminal/exit.js";
 import { checkFolderWritable, checkRecordWritable } from "../terminal/files.js";
-import { casesOf, seedOf, type CheckFlags } from "./flags.js";
+import { casesOf, refuseScheduledFaults, seedOf, type CheckFlags } from "./flags.js";
 import { huntPages } from "./pages.js";
 import { givenSettings } from "./settings.js";
 
@@ -32,6 +32,7 @@ const PROGRESS_INTERVAL_MS = 200;
 
 /** @param name the code under test: a built-in protocol, or the path of a protocol folder or a program */
 export async function runHunt(name: string, flags: CheckFlags, context: Context): Promise<Result> {
+  refuseScheduledFaults(flags);
   const options: HuntOptions = {
     seed: seedOf(flags, context),
     cases: casesOf(flags, 0),

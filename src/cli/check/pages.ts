@@ -29,15 +29,16 @@ interface MicroscopeOutput {
 
 /**
  * @param id the id of the tested protocol
- * @param replayRecording set for a replay. With --microscope, it gets a page even if the case passes
+ * @param replay set for a replay. With --microscope, it gets a page even if the case passes
  */
 export async function huntPages(
   result: HuntResult,
   id: string,
-  { out, report, microscope, replay }: CheckFlags,
+  { out, report, microscope }: CheckFlags,
   context: Context,
-  replayRecording?: Recording,
+  replay?: { readonly recording: Recording | undefined },
 ): Promise<Pick<Result, "files" | "pages">> {
+  const replayRecording = replay?.recording;
   if (report === false && microscope !== true) return {};
   const createdAt = context.now().toISOString();
   const microscopeOutput = (recording: Recording, label: string): MicroscopeOutput => {
@@ -70,7 +71,7 @@ export async function huntPages(
 
   const origin = { command: commandText(context.args), environment: await context.environment() };
   const reportPage = {
-    file: join(out, `${id}-${replay === true ? "replay" : "hunt"}.html`),
+    file: join(out, `${id}-${replay === undefined ? "hunt" : "replay"}.html`),
     content: () => huntContent(result, closeups, origin),
     createdAt,
   };

@@ -106,7 +106,7 @@ describe("heartbeats on a clock", () => {
   });
 
   it("convict nodes that stop for 6 s", async () => {
-    const stop = { from: "300 s", until: "306 s", first: 0, effect: "paused" } as const;
+    const stop = { from: "300 s", until: "306 s", first: 0, effect: "pause" } as const;
     const { falseAlarms, falseBeliefs } = await watch({ outages: [stop] }, 320);
     // The node represents only itself, so its weight is 16 writers in 100 nodes.
     expect(last(falseAlarms) / (16 / 100)).toBeGreaterThan(10);

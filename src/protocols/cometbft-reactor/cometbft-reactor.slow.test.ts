@@ -115,7 +115,7 @@ describe("one decision for each height", () => {
    */
   const alone = (): Promise<InlineOptions> => {
     const outages = [
-      { from: "150 ms", until: "200 ms", first: 0, count: 1, effect: "paused" as const },
+      { from: "150 ms", until: "200 ms", first: 0, count: 1, effect: "pause" as const },
       { from: "20 ms", until: "255 ms", first: 1, count: 1, state: "kept" as const },
     ];
     const partitions = [{ from: "200 ms", until: "2900 ms", share: 0.25 }];

@@ -116,7 +116,7 @@ describe("a watch", () => {
   // Of 199 watchers, 99 are never down. A node that is back also gets a list, as large as the news of two nodes.
   it.each([
     ["restart", { outages: [half] }, 99 + 199 + 2],
-    ["are paused", { outages: [{ ...half, effect: "paused" }] }, 199 + 199 + 2],
+    ["are paused", { outages: [{ ...half, effect: "pause" }] }, 199 + 199 + 2],
   ] as const)("sends the death and return of all nodes that %s", async (_, environment, copies) => {
     const parameters = { changes: 1, services: 1, leaseDuration: 10_000, subjects: 8 };
     const { measures } = (await runTrial({ mode: WATCH, seconds: 60, environment, parameters }))

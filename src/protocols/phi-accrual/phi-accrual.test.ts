@@ -117,7 +117,7 @@ describe("an accepted pause", () => {
 
   it("of 3 s hides a pause of 3 s, but not one of 6 s", async () => {
     const alarms = async (seconds: number, acceptedPause: number) => {
-      const outages = [{ from: 20, until: 20 + seconds, first: 0, effect: "paused" } as const];
+      const outages = [{ from: 20, until: 20 + seconds, first: 0, effect: "pause" } as const];
       const parameters = { ...akka, acceptedPause };
       const series = await runTrial({ parameters, environment: { outages }, maxRounds: 30 });
       return series.falseAlarms!.at(-1)!;

@@ -154,7 +154,7 @@ describe("laws under crashes, restarts, partitions, pauses and losses", () => {
 
   it("allow that late votes elect a leader of an earlier term, which lacks newer decisions", async () => {
     // Node 0 asks first, and is paused before the votes come. The others elect a leader of term 2.
-    const effect = "paused" as const;
+    const effect = "pause" as const;
     const outages = [
       { from: "1 ms", until: "330 ms", first: 1, count: 2, effect },
       { from: "320 ms", until: "2 s", first: 0, count: 1, effect },

@@ -194,7 +194,7 @@ describe("verdicts about nodes that are up", () => {
   });
 
   it("are given for nodes that pause for longer than the timeout, and cleared when they continue", async () => {
-    const pause = { share: 0.1, effect: "paused" } as const;
+    const pause = { share: 0.1, effect: "pause" } as const;
     for (const [until, isLate] of [
       [40, false],
       [62, true],
@@ -289,7 +289,7 @@ describe("failure reports", () => {
 
   it("give the same bytes on both backends, whatever their form", async () => {
     // Paused nodes are reported, return, and are reported again two windows later.
-    const outages = [{ from: 2, until: 10, every: 16, share: 0.2, effect: "paused" }] as const;
+    const outages = [{ from: 2, until: 10, every: 16, share: 0.2, effect: "pause" }] as const;
     for (const reportMegabytes of Object.values(FORMS)) {
       const parameters = { reportMegabytes, nodeTimeout: 5000 };
       const settings = { nodes: 60, seconds: 30, environment: { outages }, parameters };
@@ -323,7 +323,7 @@ describe("tracked subjects", () => {
 
   it("are suspected as often when they only pause", async (context) => {
     onlyInFull(context);
-    const outages = [{ from: 30, until: 50, share: 0.2, effect: "paused" }] as const;
+    const outages = [{ from: 30, until: 50, share: 0.2, effect: "pause" }] as const;
     const trialsWith = async (columns: number): Promise<number[]> => {
       const parameters = { subjects: 16, columns };
       const environment = { outages };

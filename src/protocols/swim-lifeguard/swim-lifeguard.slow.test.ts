@@ -115,7 +115,7 @@ describe("false alarms", () => {
   });
 
   it("are fewer with Lifeguard when some nodes are slow", async () => {
-    const slow = { from: 3, until: 11, every: 8.3, share: 0.25, effect: "paused" } as const;
+    const slow = { from: 3, until: 11, every: 8.3, share: 0.25, effect: "pause" } as const;
     const rest = { environment: { outages: [slow] }, nodes: 128, maxRounds: 100 };
     const plain = {
       subjects: 64,

@@ -9,8 +9,6 @@ export interface Witness {
   sent(c: number, m: number, ticks: number): void;
   /** The network loses a message as it is sent. `kind` is the protocol's number for that type of message. */
   lost(c: number, from: number, to: number, kind: number): void;
-  /** Like `lost`, for what `node` sends to the peer at index `slot` of the peers that it chose. */
-  pushLost(c: number, node: number, slot: number): void;
   /** A message that is due is lost at its receiver. */
   gone(c: number, m: number): void;
   /** A message that is due has to wait for its receiver. */
@@ -34,9 +32,6 @@ export function sawSent(c: number, m: number, ticks: number): void {
 }
 export function sawLost(c: number, from: number, to: number, kind: number): void {
   witness?.lost(c, from, to, kind);
-}
-export function sawPushLost(c: number, node: number, slot: number): void {
-  witness?.pushLost(c, node, slot);
 }
 export function sawGone(c: number, m: number): void {
   witness?.gone(c, m);

@@ -89,9 +89,9 @@ describe("random cases", () => {
   });
 
   it("have kinds that any spelling names", () => {
-    const given = ["lossy", "loss", "duplicate", "duplicates", "duplicating", "paused"];
+    const given = ["lossy", "loss", "duplicate", "duplicates", "pause"];
     expect(checkFaultKinds("faults", given).join(" ")).toBe(
-      "loss loss duplicates duplicates duplicates pause",
+      "loss loss duplicates duplicates pause",
     );
     expect(() => checkFaultKinds("faults", ["restart"])).toThrow(
       /one of crash, .*lossy, duplicate.*got "restart"/,

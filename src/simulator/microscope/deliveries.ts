@@ -139,10 +139,6 @@ class DeliveryWatch implements Witness {
   lost(): void {
     this.deliveries.lost++;
   }
-  /** Like `lost`, for a message that a node sends to a peer that it chose. */
-  pushLost(): void {
-    this.deliveries.lost++;
-  }
 
   /** The engine also reports a message that is lost at its receiver, or has to wait for it. */
   readonly gone = ignore;

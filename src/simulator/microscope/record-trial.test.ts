@@ -25,7 +25,7 @@ const faults = {
   duplicateRatio: 0.2,
   outages: [
     { from: 1, until: 3, share: 0.3, state: "lost" },
-    { from: 2, until: 4, share: 0.3, effect: "paused" },
+    { from: 2, until: 4, share: 0.3, effect: "pause" },
   ],
   partitions: [{ from: 2, until: 5, share: 0.4 }],
 } satisfies Settings["environment"];

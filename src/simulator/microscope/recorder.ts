@@ -59,12 +59,6 @@ const LAST_EVENTS = 20_000;
 /** Limits the distinct message names. Each has a button on the page, and names with an id would give thousands. */
 const NAMES_MAX = 40;
 
-/**
- * The placeholder kind of a lost push, which `finish` fills in. A push is a message that a node sends on its turn, to
- * one of the peers that it chose.
- */
-const UNKNOWN_KIND = "";
-
 /** Two conversions from the engine's numbers to the terms of a recording: ticks to times, and kinds to names. */
 export interface Clock {
   /** Time of a tick in the unit of the recording. */
@@ -113,8 +107,6 @@ export class Recorder implements Witness {
   #lastArrival:
     | { readonly seen: Mutable<SeenMessage> | undefined; readonly isDuplicate: boolean }
     | undefined;
-  /** Kinds of messages that nodes send on their turn. A lost push is one of them. */
-  readonly #pushedKinds = new Set<string>();
 
   /** @param dropsOldest whether a full recording drops its oldest events and continues, instead of stopping */
   constructor(
@@ -145,22 +137,12 @@ export class Recorder implements Witness {
       this.#word(m, MESSAGE_TO),
     );
     seen.arrives = this.#clock.timeOf(tick + ticks);
-    const isPush = this.#handling === undefined;
-    if (isPush) this.#pushedKinds.add(kind);
     this.#addInFlight(tick + ticks, { seen, key: this.#keyOf(m) });
   }
 
   /** The network loses a message as it is sent. */
   lost(c: number, from: number, to: number, kind: number): void {
     const seen = this.#recordMessage(this.#word(c, CONTEXT.TICK), this.#kindOf(kind), from, to);
-    seen.lost = "on its way";
-  }
-
-  /** Like `lost`, for a push, whose kind the engine does not know. `slot` is an index into the node's chosen peers. */
-  pushLost(c: number, node: number, slot: number): void {
-    const peersAddress = this.#word(c, CONTEXT.PEERS_AT);
-    const to = this.#word(peersAddress, slot);
-    const seen = this.#recordMessage(this.#word(c, CONTEXT.TICK), UNKNOWN_KIND, node, to);
     seen.lost = "on its way";
   }
 
@@ -262,13 +244,6 @@ export class Recorder implements Witness {
 
   /** All events in order of time. */
   finish(): readonly SeenEvent[] {
-    // The kind of a lost push is known only if all pushes were of one kind.
-    const pushedKinds = [...this.#pushedKinds];
-    const kind = pushedKinds.length === 1 ? pushedKinds[0]! : "message";
-    for (const event of this.events) {
-      if ("message" in event && event.kind === UNKNOWN_KIND)
-        (event as Mutable<SeenMessage>).kind = kind;
-    }
     return this.from === undefined ? this.events : renumberMessages(this.events);
   }
 

@@ -56,9 +56,9 @@ it("outages have times", async () => {
     { first: 3, until: 5, every: 3.5, notice: 1, state: "lost" },
     { first: 3, until: 5, every: "9 s" },
     { first: 3, every: 9 },
-    { first: 3, effect: "paused" },
-    { first: 3, effect: "paused", notice: 1 },
-    { first: 3, effect: "paused", state: "lost" },
+    { first: 3, effect: "pause" },
+    { first: 3, effect: "pause", notice: 1 },
+    { first: 3, effect: "pause", state: "lost" },
     { first: 3, count: 8, from: "2 s", until: "5 s", batches: 3 },
     { first: 3, count: 2, until: 5, batches: 2 },
     { first: 3, count: 2, until: 5, batches: 3 },
@@ -102,7 +102,7 @@ it("partitions, links, energy and churn", async () => {
 it("a network without zones on a round clock allows less", async () => {
   const specs = [
     ...outages({ dc: 0 }, { dc: 1 }, { share: 0.5 }, { share: 0.5, of: "dcs" }),
-    ...outages({ first: 1, effect: "paused" }, { first: "a" }, { first: 1, from: "1 s" }),
+    ...outages({ first: 1, effect: "pause" }, { first: "a" }, { first: 1, from: "1 s" }),
     { awakeShare: 0.5, wakeEvery: 4 },
     { awakeMilliwatts: 3 },
     { downlinkKbps: 9, queueMs: 5 },

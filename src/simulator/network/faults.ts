@@ -15,13 +15,7 @@ import { formatShare, quantityIn } from "../../shared/units.js";
 import { SettingsReader, type FieldNamer, type FieldNames } from "../settings/read.js";
 import type { ValuesOf } from "../settings/setting.js";
 import { OUTAGE, PARTITION } from "../settings/environment.js";
-import {
-  effectOf,
-  EFFECTS,
-  isOfLinks,
-  type Effect,
-  type EFFECT_SETTINGS,
-} from "../settings/faults.js";
+import { EFFECTS, isOfLinks, type Effect, type EFFECT_SETTINGS } from "../settings/faults.js";
 import { LATENCY_MS_MAX } from "../settings/table.js";
 import type { Span } from "./batches.js";
 import {
@@ -197,10 +191,10 @@ function dcIds(
 }
 
 export function outageOf(spec: OutageSpec, field: FieldNamer, surroundings: Surroundings): Outage {
-  const reader = new SettingsReader(OUTAGE, { ...spec, effect: effectOf(spec) }, field);
+  const reader = new SettingsReader(OUTAGE, spec, field);
   // A node that restarts has either "kept" its state, "lost" its memory, or had its disk "wiped" too.
   const state = reader.choice("state");
-  const effect = reader.choice("effect") as Effect;
+  const effect = reader.choice("effect");
   checkState(spec, state, effect, field);
   checkClock(effect, field, surroundings);
   reader.refuseUnused();

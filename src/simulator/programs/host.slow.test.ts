@@ -181,7 +181,7 @@ describe("nodes get", () => {
   });
 
   it("their start at the end of a pause, before the messages that waited", () => {
-    const outages = [{ from: "0 ms", until: "250 ms", first: 1, effect: "paused" } as const];
+    const outages = [{ from: "0 ms", until: "250 ms", first: 1, effect: "pause" } as const];
     const { calls } = scripted({ nodes: 2, environment: { outages } }, (event, node, api) => {
       if (event === "start" && node === 0) api.send(1, 0, 2, 0);
     });

@@ -100,7 +100,7 @@ describe("programs", () => {
   });
 
   it("lose their state in an outage, but not in a pause", () => {
-    const outages = [{ from: 1 }, { from: 2, effect: "paused" }] as const;
+    const outages = [{ from: 1 }, { from: 2, effect: "pause" }] as const;
     expect(withRestarts({ outages, churn: { session: 5 } })).toEqual({
       outages: [{ from: 1, state: "lost" }, outages[1]],
       churn: { session: 5, state: "lost" },

@@ -1,12 +1,11 @@
 /** Latencies and losses over TCP as whole ticks, and the selection of peers as words. */
 import { describe, expect, it } from "vitest";
-import { RESENDS_MAX } from "../../../../assembly/runtime/layout/values.js";
 import { completeGraph, settingsOf } from "../../../../bench/inline-trial.js";
 import { DELAY_TICKS_MAX } from "../../network/latency.js";
 import type { Latency, Network, SelectionRule } from "../../network/network.js";
 import { delayTables } from "./delays.js";
 import { planSelection } from "./selection.js";
-import { planResends } from "./tcp.js";
+import { planResends, RESENDS_MAX } from "./tcp.js";
 
 const clock = { kind: "event", tickMs: 2, periodTicks: 50, timer: "periodic" } as const;
 const times = (...ms: number[]): Float64Array => Float64Array.from(ms);

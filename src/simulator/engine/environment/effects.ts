@@ -18,11 +18,8 @@ interface Applied {
   readonly amount: ((outage: Outage, ticksOf: (time: Duration) => number) => number) | null;
   /** Whether the amount is a delay in ticks, added once for an affected sender and once for an affected receiver. */
   readonly delaysByAmount: boolean;
-  /**
-   * Whether each fast path can run a trial with this effect. `bits` runs whole rounds on one bit per node, and
-   * `batches` sends many messages at once.
-   */
-  readonly paths: { readonly bits: boolean; readonly batches: boolean };
+  /** Whether the bit path, which runs whole rounds on one bit per node, can run a trial with this effect. */
+  readonly suitsBits: boolean;
 }
 
 /** Loss and duplication affect all links, and lossy.ts applies them. The amount is the ratio times 2^32. */
@@ -30,7 +27,7 @@ const OF_LINKS: Applied = {
   activeWord: null,
   amount: ({ ratio }) => Math.round(ratio! * 2 ** 32),
   delaysByAmount: false,
-  paths: { bits: false, batches: true },
+  suitsBits: false,
 };
 
 /** Effects on nodes that run as real programs. src/simulator/programs/faults.ts applies them. */
@@ -38,7 +35,7 @@ const OF_PROGRAMS: Applied = {
   activeWord: null,
   amount: null,
   delaysByAmount: false,
-  paths: { bits: false, batches: true },
+  suitsBits: false,
 };
 
 export const APPLIED: Readonly<Record<Effect, Applied>> = {
@@ -46,19 +43,19 @@ export const APPLIED: Readonly<Record<Effect, Applied>> = {
     activeWord: CONTEXT.OUTAGES_NOW,
     amount: null,
     delaysByAmount: false,
-    paths: { bits: true, batches: true },
+    suitsBits: true,
   },
   pause: {
     activeWord: CONTEXT.PAUSES_NOW,
     amount: null,
     delaysByAmount: false,
-    paths: { bits: false, batches: true },
+    suitsBits: false,
   },
   slow: {
     activeWord: CONTEXT.SLOW_NOW,
     amount: ({ delay }, ticksOf) => Math.max(1, ticksOf(delay!)),
     delaysByAmount: true,
-    paths: { bits: false, batches: true },
+    suitsBits: false,
   },
   // Shifts a node's wall clock.
   skew: { ...OF_PROGRAMS, amount: ({ offsetMs }) => offsetMs! },

@@ -13,7 +13,6 @@ import {
   PASSES_OUT,
   PLANNED_CUT_WORDS,
 } from "../../../../assembly/runtime/layout/network.js";
-import { RESENDS_MAX } from "../../../../assembly/runtime/layout/values.js";
 import { lettersOf } from "../../../protocols/model.js";
 import { connectedKinds, type Protocol } from "../../../protocols/protocol.js";
 import { checkNumber, shown } from "../../../shared/check.js";
@@ -29,6 +28,8 @@ import type { PlannedOutage, PlannedPartition } from "./planned-faults.js";
 
 /** Linux's minimum retransmission timeout (TCP_RTO_MIN, include/net/tcp.h). Round trips are assumed to be shorter. */
 const FIRST_RESEND_MS = 200;
+/** The message pool is planned for this many resends. Even at 20 % loss, only 0.03 % of the segments need that many. */
+export const RESENDS_MAX = 5;
 /** The default connection timeout. Linux waits 15 minutes, but most applications give up after 5 to 60 s. */
 const DEFAULT_BREAK_AFTER = { ms: 30_000, rounds: 30 };
 /** Leaves room to add several timeouts to a tick within 31 bits. */

@@ -50,7 +50,7 @@ describe("a trial that does not fit", () => {
 
   it("gets a smaller pool if only the messages of pauses or delays take the memory", () => {
     const nodes = 4e6;
-    const pause = { from: "1 s", until: "8 s", share: 1, effect: "paused" } as const;
+    const pause = { from: "1 s", until: "8 s", share: 1, effect: "pause" } as const;
     const place = { nodes, zones: undefined, clock: "event" } as const;
     const { environment } = buildEnvironment({ outages: [pause] }, place);
     const options = { protocol: "push-pull", parameters: { fanout: 3 }, nodes, clock: EVENTS };
