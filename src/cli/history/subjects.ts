@@ -24,7 +24,7 @@ export async function knownCommits(
     ...new Set(entries.flatMap(({ base, head }) => [base ?? "", head ?? ""])),
   ].filter(isCommitHash);
   const known = new Map<string, KnownCommit>();
-  const log = ["log", "--no-walk", "--ignore-missing", "--no-show-signature", "--format=%H %cI %s"];
+  const log = ["log", "--no-walk", "--ignore-missing", "--format=%H %cI %s"];
   for (let at = 0; at < commits.length; at += COMMITS_PER_CALL) {
     const args = [...log, ...commits.slice(at, at + COMMITS_PER_CALL), "--"];
     // A trend can be drawn outside a repository too.

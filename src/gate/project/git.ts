@@ -8,8 +8,11 @@ import { topOf } from "./folder.js";
 
 const run = promisify(execFile);
 
-/** Passed as arguments, because git before version 2.31 reads no settings from the environment. */
-const NO_HOOKS = ["-c", `core.hooksPath=${devNull}`];
+/**
+ * No hook runs, and no signature is mixed into the output of `log` or `show`. They are passed as arguments, because git
+ * before version 2.31 reads no settings from the environment.
+ */
+const SETTINGS = ["-c", `core.hooksPath=${devNull}`, "-c", "log.showSignature=false"];
 
 /** Lists a folder that is ignored as a whole with a trailing slash. */
 export const LIST_IGNORED = [
@@ -32,7 +35,7 @@ export async function git(
   env: NodeJS.ProcessEnv = {},
 ): Promise<string> {
   const options = { cwd: folder, env: { ...envIn(folder), ...env }, maxBuffer: 2 ** 28 };
-  return (await run("git", [...NO_HOOKS, ...args], options)).stdout;
+  return (await run("git", [...SETTINGS, ...args], options)).stdout;
 }
 
 /** Runs git and splits its output: at NUL characters with `-z`, otherwise into lines. */

@@ -20,7 +20,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { gateRepository } from "../../../../test/cli/gate-repository.js";
 import { emptyFolder } from "../../../../test/cli/hearsay.js";
 import { Repository } from "../../../../test/gate/repository.js";
-import { buildCommit, isAncestor } from "./checkout.js";
+import { buildCommit, isAncestor, readSubject } from "./checkout.js";
 
 it("builds commits in parallel, while others are removed", async () => {
   const repository = mkdtempSync(join(tmpdir(), "hearsay-test-"));
@@ -215,4 +215,15 @@ it("names an ignored lockfile, also if the install fails, but not a deleted one"
   );
   made.git("rm", "package-lock.json");
   expect(await ignoredIn(base)).toEqual([]);
+});
+
+it("reads a signed commit's subject without its signature", async () => {
+  const made = new Repository({});
+  const signature = "gpgsig -----BEGIN SSH SIGNATURE-----\n \n -----END SSH SIGNATURE-----";
+  const signed = made.git("cat-file", "commit", "HEAD").replace("\n\n", `\n${signature}\n\n`);
+  made.write({ signed });
+  const commit = made.git("hash-object", "-w", "-t", "commit", "signed");
+  made.git("config", "log.showSignature", "true");
+  expect(made.git("log", "-1", "--format=%h %s", commit)).toContain("\n");
+  expect(await readSubject(made.folder, commit)).toMatch(/^\w+ change$/);
 });
