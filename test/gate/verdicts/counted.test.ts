@@ -187,3 +187,16 @@ it.each([
   expect(text).toContain(sentence);
   expect(text).not.toContain("undecided");
 });
+
+it.each<[string, number, number, boolean, boolean]>([
+  ["has tripled", 855, 100_577, true, true],
+  ["has grown a little", 400, 100_122, true, false],
+  ["has taken over the work of a helper", 855, 100_000, true, false],
+  ["is only called more often", 855, 100_577, false, false],
+])("an equivalent benchmark's function that %s", (_, steps, head, isEdited, isNamed) => {
+  const functions = [{ ...mix, base: 278, head: steps, isEdited }];
+  const record = recordOf({ a: { ...edited, base: 100_000, head, isEqual: false, functions } });
+  const comment = renderTimingComment([record]);
+  expect(record.rows[0]!.verdict.state).toBe("equivalent");
+  expect(/mix .* 278 → \d+ steps, now 0.85\d? % of a/.test(comment)).toBe(isNamed);
+});

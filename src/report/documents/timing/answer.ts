@@ -45,7 +45,7 @@ import {
 import { suspectsOf, suspectWords } from "./suspects.js";
 import { staleSimulationWords, unmeasuredWords } from "./unmeasured.js";
 import { grownUsage, usageText } from "./usage.js";
-import { CLOCK_CHECK, COUNT_LIMITS } from "./work.js";
+import { grownFunctionWords, CLOCK_CHECK, COUNT_LIMITS } from "./work.js";
 
 /** The opening sentences of every format. `findings` follow the answer, and `notes` qualify the measurement. */
 export function wordsOf(
@@ -254,6 +254,7 @@ function findingsOf(
   if (isGainTheAnswer) findings.push(changeWords(faster, "faster"));
   if (nonClusterRows.length > 0 && !hasBadResult && !isTooNoisy)
     findings.push(noRegressionWords(judged.filter(isCompared)));
+  findings.push(hasBadResult ? null : grownFunctionWords(judged));
   findings.push(unmeasured ? null : unloadedWords(judged), oneSidedWords(judged, "missing-base"));
   findings.push(...growthWords(rows, "advisory"));
   if (!isGainTheAnswer) findings.push(orCount(changeWords(faster, "faster")));

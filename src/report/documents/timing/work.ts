@@ -110,6 +110,32 @@ export function causeWords(measured: OfRow): string | undefined {
   return cause && `${directionOf(measured) === MORE ? "more" : "less"} work in ${placeText(cause)}`;
 }
 
+/** A function's work has clearly grown if it has risen by this factor, and by more steps than a small check takes. */
+const CLEAR_GROWTH = { factor: 1.5, steps: 50 };
+
+/** Names an edited function that has grown much, but is too small a part of its benchmark to change the verdict. */
+export function grownFunctionWords(all: readonly Measured[]): string | null {
+  const grown = primaryRows(all)
+    .filter((measured) => !isVoid(measured) && measured.row.verdict.state !== "regressed")
+    .flatMap(({ name, row: { work } }) =>
+      (work?.functions ?? [])
+        .filter((one) => hasClearlyGrown(one, work!))
+        .map((one) => ({ one, name, share: one.head / work!.head })),
+    )
+    .sort((a, b) => b.share - a.share);
+  if (grown.length === 0) return null;
+  const { one, name, share } = grown[0]!;
+  const others = [...new Set(grown.map((each) => placeText(each.one)))].slice(1);
+  const more = others.length === 0 ? "" : `. Work also grew in ${firstInWords(others)}`;
+  return `the edited function ${placeText(one)} does more work: ${stepsText(one)}, now ${formatValue(share, "percent")} of ${name}${more}`;
+}
+
+function hasClearlyGrown({ base, head, isEdited }: FunctionWork, total: RowWork): boolean {
+  // Work that has only moved here, as when a helper is inlined, leaves the total as it was.
+  const added = Math.min(head - base, total.head - total.base);
+  return isEdited && added >= Math.max(CLEAR_GROWTH.steps, (CLEAR_GROWTH.factor - 1) * base);
+}
+
 /** One row per benchmark. Rows for additional metrics would repeat the same counts. */
 function primaryRows(all: readonly Measured[]): readonly Measured[] {
   return all.filter(({ row }) => row.metric === "wall" || row.kind === "count");
