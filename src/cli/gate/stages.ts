@@ -21,8 +21,10 @@ const COMMANDS_WITH = {
   verdicts: ["gate", "compare", "bisect"],
   /** Answers sooner: smaller sizes, a tolerance, protocols last, and less effort after a regression. */
   shortcuts: ["gate"],
-  /** Times a kernel whose results change. In a history, its times would not belong to one series. */
+  /** Times a built-in kernel whose results change, and compares the outcome of the round. */
   otherResults: ["gate", "compare"],
+  /** Measures any benchmark whose results change, so that a slowdown in the same commit reaches the trend. */
+  anyResults: ["history", "anchor"],
   /** Finds out whether a benchmark fails only in the base. That fails no gate, and moves a history's reference. */
   baseFailures: ["gate", "history", "anchor"],
   /** Answers for one change: it excuses rivals and a broken base, suggests accept entries, and fits one screen. */

@@ -15,7 +15,13 @@ import { EXIT } from "../terminal/exit.js";
 import { withStore } from "./history.js";
 import { commitsIn, measurePast, newProgress } from "./past.js";
 import { measurePush } from "./push.js";
-import { anchor, followReference, wasNamed, type Reference } from "./reference.js";
+import {
+  anchor,
+  followReference,
+  givesOtherResult,
+  wasNamed,
+  type Reference,
+} from "./reference.js";
 import {
   measurePair,
   pinnedReference,
@@ -101,7 +107,7 @@ async function sessionFor(
 function resultOf(measured: Measured | undefined, { state }: Session): Result {
   if (measured === undefined || state.isInterrupted) return { exit: EXIT.interrupted };
   const { record, file, key } = measured;
-  const hasFailed = record.rows.some(({ status }) => status === "incorrect" || status === "failed");
+  const hasFailed = record.rows.some((row) => givesOtherResult(row) || row.status === "failed");
   return {
     written: [file],
     json: () => renderTimingRecord(record),
@@ -144,9 +150,7 @@ async function measureRange(
   const ref = (await isAncestor(process.cwd(), tip, "HEAD")) ? undefined : tip.slice(0, 12);
   const trend = await readTrend(history, "", ref, context);
   const result = await trendResult(history, trend, { store: flags.store, output }, context);
-  const hasWrongOutput = progress.added.some(({ rows }) =>
-    rows.some(({ status }) => status === "incorrect"),
-  );
+  const hasWrongOutput = progress.added.some(({ rows }) => rows.some(givesOtherResult));
   const done = `${plural(added, "commit")} measured, ${known} already recorded, ${skipped} skipped`;
   const exitIfComplete = hasWrongOutput ? EXIT.wrong : EXIT.fine;
   return {

@@ -21,6 +21,7 @@ import {
   anchor,
   confirm,
   followReference,
+  givesOtherResult,
   measuredAncestor,
   recordsOf,
   selectionOf,
@@ -80,7 +81,7 @@ export async function measurePush(
   const records = await recordsOf(history, [head]);
   const hasFailed = records.some(({ header: { commits }, rows }) => {
     const mustAgree = commits.base === (named ?? head);
-    return rows.some(({ status }) => status === "failed" || (mustAgree && status === "incorrect"));
+    return rows.some((row) => row.status === "failed" || (mustAgree && givesOtherResult(row)));
   });
   const trend = await readTrend(history, "", undefined, context);
   const found = slowdownsIn(push, trend);

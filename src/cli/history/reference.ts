@@ -29,9 +29,14 @@ export async function wasNamed(history: HistoryStore): Promise<boolean> {
   return args[1] === "anchor" || flagsOf(args, ["--reference"]).length > 0;
 }
 
+export function givesOtherResult({ status, hasOtherResults }: TimingRow): boolean {
+  return status === "incorrect" || hasOtherResults === true;
+}
+
 /** Why the reference cannot serve the row's benchmark, if so. A file's new sections do not count. */
-function shortcomingIn({ id, kind, status, skipped, failsInBase }: TimingRow): string | undefined {
-  if (status === "incorrect" || skipped === "results") return `gives another result for ${id}`;
+function shortcomingIn(row: TimingRow): string | undefined {
+  const { id, kind, status, skipped, failsInBase } = row;
+  if (givesOtherResult(row) || skipped === "results") return `gives another result for ${id}`;
   if (status !== "missing-base" || kind === "size") return undefined;
   return `${failsInBase ? "cannot run" : "lacks"} ${id}`;
 }

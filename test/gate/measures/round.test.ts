@@ -200,3 +200,20 @@ it("the loop of a kernel does not convert its result", () => {
   const result = { toString: (): string => expect.unreachable() };
   expect([generatedLoop()(() => result, 5), generatedLoop()(() => 2, 5)]).toEqual([0, 10]);
 });
+
+it.each<[string, (side: string, place: number) => boolean, boolean]>([
+  ["only in the head", (side) => side === "B", true],
+  ["only in the base", (side) => side === "A", false],
+  ["on both sides", () => true, false],
+  ["on the side that comes first", (_, place) => place === 0, false],
+  ["on the side that comes second", (_, place) => place === 1, false],
+])("blames the head rightly for a clean-up that throws %s", async (_, throws, fails) => {
+  let count = 0;
+  const start: Machine["start"] = (options) => ({
+    ...machine.start(options),
+    cleanUp: () => Promise.resolve(throws(options.source!.root!, count++ % 2) ? "open" : undefined),
+  });
+  const plan = { seed: 1, confirms: false, quads: 1, calls: null, probedBlocks: 0 };
+  const round = measureRound(pair(), { ...plan, machine: { ...machine, start } });
+  expect(await round.then(() => false, Boolean)).toBe(fails);
+});

@@ -119,6 +119,16 @@ test("a failed clean-up gets a warning, and is no repair", async () => {
   expect(stderr).toMatch(/the clean-up of run in a\.bench\.js fails: still open/);
 });
 
+test("a clean-up that fails only in the head fails the gate", async () => {
+  const bench = benchOf({ run: "() => lib.run(), { afterAll: () => lib.close?.() }" });
+  const made = new Repository({ "a.bench.js": bench, "lib.js": loop(1) });
+  made.commit({
+    "lib.js": `${loop(1)}\nexport function close() { throw new Error("still open"); }`,
+  });
+  const { code, rows } = await made.gate("--base", "HEAD~1");
+  expect([code, rows["run"]!.note]).toEqual([4, expect.stringContaining("still open")]);
+});
+
 test("a broken base excuses no broken head", async (context) => {
   onlyInFull(context);
   const made = new Repository({ "a.bench.js": BENCH, "lib.js": "syntax error" });

@@ -22,7 +22,7 @@ import { randomRound, rowOf, workOf } from "../random-rows.js";
 interface Case {
   /** Head divided by base. */
   readonly steps: number;
-  readonly time: number | "fails";
+  readonly time: number | "fails" | "collides";
   /** The width of a round's noise, as a share of its time. */
   readonly noise?: number;
   readonly floor?: number;
@@ -58,6 +58,7 @@ async function gate({
     probePair: () => expect.unreachable(),
     measureRound: (_, { seed }) => {
       if (time === "fails") return Promise.reject(new Error("it ended\nat line 1"));
+      if (time === "collides") return Promise.reject(new Error("listen EADDRINUSE"));
       const times = { change: time - 1, drift: noise * time, quads: 8 };
       const found = { status: "measured", note: null, size: 1, blockCalls: 8 } as const;
       const unknown = { halving: null, overhead: null, allocated: null };
@@ -109,7 +110,7 @@ it.each<[string, Case, string, number]>([
     5,
   ],
   ["deferred work", { steps: 0.5, time: 0.5, work: after }, "inconclusive counts", 2],
-  ["a row that cannot be timed", { steps: 0.5, time: "fails" }, "inconclusive counts", 0],
+  ["a row that cannot be timed", { steps: 0.5, time: "collides" }, "inconclusive counts", 0],
   ["a row after the budget", { steps: 1, time: 1, isOver: true }, "inconclusive counts", 0],
 ])("judges %s, also from the record", async (_, given, verdict, rounds) => {
   const record = await gate(given);
@@ -121,6 +122,11 @@ it.each<[string, Case, string, number]>([
   expect(endingOf(record)).toBe(verdict.startsWith("regressed") ? "regressed" : "passed");
   expect(row!.work!.head).toBe(1000 * given.steps);
   expect(judgedAgain(record)).toEqual(record);
+});
+
+it("fails a row that throws only when it is timed", async () => {
+  const record = await gate({ steps: 0.5, time: "fails" });
+  expect([record.rows[0]!.note, endingOf(record)]).toEqual(["it ended", "wrong"]);
 });
 
 it("finds 1 % more work although rounds vary by ±8 %, and hides no slowdown of a third", async () => {

@@ -38,7 +38,7 @@ it("a file that also fails without the seed has failed", async () => {
   await expect(twoRounds("broken", fail)).rejects.toThrow("EADDRINUSE");
 });
 
-it("a crash in a later round is not retried", async () => {
-  const outcome: Outcome = (seed) => (seed === 2 ? expect.unreachable("a crash") : {});
+it.each([1, 2])("a crash in round %i is not retried with other inputs", async (round) => {
+  const outcome: Outcome = (seed) => (seed === round ? expect.unreachable("a crash") : {});
   await expect(twoRounds("flaky", outcome)).rejects.toThrow("a crash");
 });

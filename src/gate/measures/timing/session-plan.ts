@@ -39,7 +39,7 @@ export interface SessionPlan extends JudgeRule {
    * counts, and after a regression in one of them nothing else is counted or timed.
    */
   readonly countLater?: ((targets: readonly Target[]) => Promise<readonly Target[]>) | undefined;
-  /** Set to time hearsay's own benchmarks between two builds even if their results differ. */
+  /** Set to time the benchmarks even if their results differ. */
   readonly timesOtherResults?: boolean;
 }
 

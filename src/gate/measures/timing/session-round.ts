@@ -184,17 +184,17 @@ function despiteEmptyBase(row: TimingRow): TimingRow {
 }
 
 /** If the results of base and head differ, the plan may still have the row timed, provided its backends agree. */
-async function addDespiteOtherResults(
-  { row, target }: RowState,
+export async function addDespiteOtherResults(
+  { row, target }: Pick<RowState, "row" | "target">,
   next: NextRound,
-  { timesOtherResults }: SessionPlan,
+  { timesOtherResults }: Pick<SessionPlan, "timesOtherResults">,
   world: SessionWorld,
 ): ReturnType<typeof addRound> {
   const measure = (round: RoundPlan) => world.measureRound(target, round);
   const added = await addRound(row, next, measure);
   const differsFromTheStart = added.row.status === "incorrect" && row.rounds.length === 0;
   if (!differsFromTheStart || timesOtherResults !== true) return added;
-  for (const side of ["head", "base"] as const) {
+  for (const side of target.head.suite === undefined ? (["head", "base"] as const) : []) {
     if (await world.backendsAgree(target[side])) continue;
     const note = `results differ, and in the ${side} WASM and TypeScript disagree`;
     return { ...added, row: { ...added.row, note } };

@@ -2,17 +2,22 @@
  * The timing cross-check of `--count`. That option judges benchmarks by their step counts. Each benchmark that may have
  * changed is then timed in short rounds, until the timing supports or contradicts its counts.
  */
+import { baseFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRow } from "../../../records/timing/record.js";
 import { firstLineOf } from "../../../shared/errors.js";
 import { needsClock } from "../../verdicts/clock.js";
 import { checkedCount } from "../../verdicts/verdicts.js";
 import { QUADS_MIN } from "./quads.js";
-import { addRound, type Target } from "./row.js";
+import type { Target } from "./row.js";
+import { mayBeCollision } from "./same-inputs.js";
 import { MACHINE } from "./session.js";
-import { SHORT_EFFORT } from "./session-round.js";
+import { addDespiteOtherResults, SHORT_EFFORT } from "./session-round.js";
 import type { SessionHooks, SessionPlan, SessionWorld } from "./session-plan.js";
 
-export interface ShortPlan extends Pick<SessionPlan, "targets" | "seed" | "budgetMs" | "signal"> {
+export interface ShortPlan extends Pick<
+  SessionPlan,
+  "targets" | "seed" | "budgetMs" | "signal" | "timesOtherResults"
+> {
   /** The results so far: one row for each target, with its counts in `work`. Rows of other kinds stay as they are. */
   readonly rows: readonly TimingRow[];
   /** The significance level of the early tests for a large change (verdicts/clear.ts). */
@@ -38,7 +43,7 @@ export async function timeCounted(
     while (!signal.aborted && needsRound(row, plan)) {
       hooks.onRound(`timing ${id}`, at, waiting.length);
       const before = row.rounds.length;
-      row = await withNextRound(row, targets.get(id)!, { seed: plan.seed, signal }, world);
+      row = await withNextRound(row, targets.get(id)!, { ...plan, signal }, world);
       // `onRow` expects only the new round.
       hooks.onRow?.({ ...row, rounds: row.rounds.slice(before) });
     }
@@ -63,21 +68,25 @@ function urgency({ verdict, work }: TimingRow): number {
   return work!.functions.length > 0 ? URGENCY.editedFunctions : URGENCY.rest;
 }
 
-/** A row that cannot be timed keeps its counts, and gets a note. */
+/** If a failure may be due to a flawed base, or to two processes at once, the row keeps its counts and gets a note. */
 async function withNextRound(
   row: TimingRow,
   target: Target,
-  { seed, signal }: Pick<ShortPlan, "seed" | "signal">,
+  plan: ShortPlan,
   world: SessionWorld,
 ): Promise<TimingRow> {
+  const { seed, signal } = plan;
   try {
     // A short round: few quads (groups of four timed batches of calls), and no check for dead code.
     const next = { seed, signal, quads: QUADS_MIN, effort: SHORT_EFFORT };
-    const added = await addRound(row, next, (plan) => world.measureRound(target, plan));
+    const added = await addDespiteOtherResults({ row, target }, next, plan, world);
     // Keep the size at which the steps were counted, which is the benchmark's smallest.
     return { ...added.row, size: row.size };
   } catch (error) {
     if (signal.aborted) return row;
-    return { ...row, note: `it cannot be timed: ${firstLineOf(error)}` };
+    const reason = firstLineOf(error);
+    return mayBeCollision(error) || baseFlaw(row) !== undefined
+      ? { ...row, note: `it cannot be timed: ${reason}` }
+      : { ...row, status: "failed", note: reason };
   }
 }

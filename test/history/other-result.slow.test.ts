@@ -1,0 +1,26 @@
+/** A push that changes a benchmark's result must not hide its slowdown. */
+import { expect, it } from "vitest";
+import { benchOf, Repository, skipStages } from "../gate/repository.js";
+import { filesOf } from "./team.js";
+
+skipStages("usage", "check");
+
+it.each([
+  [8000, 1],
+  [2000, 0],
+])(
+  "a push with another result and %i turns in place of 2,000 exits with %i",
+  async (turns, exit) => {
+    const bench = {
+      "a.bench.js": benchOf({ parse: "() => lib.parse(), { digest: (all) => all }" }),
+    };
+    const made = new Repository({ ...filesOf({ parse: { turns: 2000 } }), ...bench });
+    const push = (before: string) =>
+      made.hearsay("history", "measure", "--push", before, "--count", "--fail-on-slowdown");
+    await push("0".repeat(40));
+    made.commit({ ...filesOf({ parse: { turns, result: 2 } }), ...bench });
+    const { code, stdout, stderr } = await push("HEAD~");
+    expect(stderr).toContain("gives another result");
+    expect([code, stdout.includes("This push is slower")]).toEqual([exit, exit === 1]);
+  },
+);
