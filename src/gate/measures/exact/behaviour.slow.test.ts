@@ -17,7 +17,7 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
 function folder(
   name: string,
   messages: Readonly<Record<string, number>>,
-  { end = "", digestKind = "" } = {},
+  { end = "" } = {},
 ): string {
   const path = join(root, name);
   mkdirSync(join(path, "dist", "cli"), { recursive: true });
@@ -36,7 +36,7 @@ function folder(
          network.lossRatio > 0 && outages.length > 0 && partitions.length > 0;
        if (!scenarios.every(isRough)) process.exit(9);
        console.log(JSON.stringify(scenarios.map(({ name, nodes, trials }) => ({
-         scenario: { name }, ${digestKind === "" ? "" : `digestKind: "${digestKind}",`}
+         scenario: { name },
          arms: [{ trials: Array.from({ length: trials }, (_, seed) => ({
            digest: "00000010ffffffff", rounds: 1,
            metrics: { messages: sent[name] * (seed + 1), bytes: nodes } })) }],
@@ -92,20 +92,6 @@ describe("behaviourRows", () => {
     expect(await linesOf(both, both, "random/")).toEqual([]);
     const bare = join(root, "bare");
     expect(await linesOf(bare, bare)).toEqual([]);
-  });
-
-  it("do not compare digests of different kinds", async () => {
-    const messages = { push: 5 };
-    const old = folder("j", messages);
-    const newer = folder("k", messages, { digestKind: "course" });
-    const rows = await behaviourRows(old, newer, "");
-    expect(rows.slice(0, 3).map(({ verdict }) => verdict.state)).toEqual(Array(3).fill("same"));
-    expect(rows[3]).toMatchObject({ metric: "digest", status: "missing-base", exact: null });
-    expect(rows[3]).toMatchObject({ digests: { base: null }, unit: "32 bits of course" });
-    // The same protocol on both sides: nothing is averaged over seeds.
-    expect(rows.flatMap(({ rounds }) => rounds)).toEqual([]);
-    expect((await behaviourRows(newer, newer, ""))[3]!.verdict.state).toBe("same");
-    expect((await behaviourRows(old, old, ""))[3]!.unit).toBe("32 bits");
   });
 
   it("report which side lacks a protocol", async () => {

@@ -12,6 +12,7 @@ import { dirname, join } from "node:path";
 import { isDeepStrictEqual, promisify } from "node:util";
 import { packageRoot } from "../../../shared/artifacts.js";
 import { isolatedEnv } from "../../../shared/git-env.js";
+import { DIGEST_KIND } from "../../../records/run/record.js";
 import type { MeasuredRound, TimingRow } from "../../../records/timing/record.js";
 import { valueRound } from "../timing/figures.js";
 import { isProgram } from "../../tasks/processes/messages.js";
@@ -54,8 +55,6 @@ export const BEHAVIOUR_PREFIX = "protocol/";
 /** The outcome of one trial. */
 interface Behaviour {
   readonly digest: string;
-  /** What the digest covers. Undefined in older commits, whose digests cover only the final state. */
-  readonly digestKind: string | undefined;
   /** The values by metric. A time is null if its event, such as reaching 99 % of the nodes, never happened. */
   readonly values: Readonly<Record<string, number | null>>;
 }
@@ -65,7 +64,8 @@ const UNITS = {
   rounds: "rounds",
   messages: "messages",
   bytes: "bytes",
-  digest: "32 bits",
+  // Digests that cover different data have different units, so that no trend compares them.
+  digest: `32 bits of ${DIGEST_KIND}`,
 } as const;
 /**
  * Metrics of programs. `latencyMsTo99` is for those that spread a rumor. The others are for failure detectors:
@@ -93,7 +93,6 @@ interface ListOutput {
 }
 export interface RunOutput {
   readonly scenario: { readonly name: string };
-  readonly digestKind?: string;
   /** One entry per variant of the scenario. The scenarios of this file have a single variant. */
   readonly arms: readonly {
     readonly trials: readonly {
@@ -178,7 +177,7 @@ export async function behaviourRows(
   const changed = [...names].filter((name) => {
     const before = firstTrialOf(baseOneSeed, name);
     const after = firstTrialOf(headOneSeed, name);
-    return before && after && hasChanged(before, after);
+    return before && after && !isDeepStrictEqual(before, after);
   });
   const averaged = changed.slice(0, AVERAGED_MAX);
   const [baseAllSeeds, headAllSeeds] = await Promise.all([
@@ -288,17 +287,13 @@ export async function runCommand(cliPath: string, args: readonly string[]): Prom
 }
 
 /** One for each trial. */
-function behavioursIn(
-  { digestKind, arms: variants }: RunOutput,
-  isOfProgram: boolean,
-): Behaviour[] {
+function behavioursIn({ arms: variants }: RunOutput, isOfProgram: boolean): Behaviour[] {
   return (variants[0]?.trials ?? []).map(({ digest, rounds, metrics }) => {
     const { messages = 0, bytes = 0 } = metrics;
     const digestPrefix = Number.parseInt(digest.slice(0, 8), 16);
     const extraValues = isOfProgram ? programValues(metrics) : {};
     return {
       digest,
-      digestKind,
       values: { rounds, messages, bytes, digest: digestPrefix, ...extraValues },
     };
   });
@@ -314,13 +309,6 @@ function programValues(metrics: Behaviour["values"]): Behaviour["values"] {
   return { firstKnows, allKnow, falseAlarmsPerNodeHour: roundedAlarms };
 }
 
-function hasChanged(before: Behaviour, after: Behaviour): boolean {
-  if (before.digestKind === after.digestKind) return !isDeepStrictEqual(before, after);
-  // The digests cover different data, so compare everything else.
-  const [baseValues, headValues] = [before, after].map(({ values }) => ({ ...values, digest: 0 }));
-  return !isDeepStrictEqual(baseValues, headValues);
-}
-
 /**
  * One row for each metric of a protocol. A row's `exact` has the values with one seed, and its `rounds` have those with
  * all seeds. `baseTrials` and `headTrials` are empty unless the protocol was run with all seeds.
@@ -334,28 +322,23 @@ function rowsOf(
 ): readonly TimingRow[] {
   const base = firstTrialOf(baseOneSeed, name);
   const head = firstTrialOf(headOneSeed, name);
-  const hasSameDigestKind = !base || !head || base.digestKind === head.digestKind;
   const metrics = Object.keys(base?.values ?? head?.values ?? UNITS);
   return metrics.map((metric): TimingRow => {
     const isDigest = metric === "digest";
-    // Digests that cover different data are not compared: the digest's row then treats the base as missing.
-    const baseOfRow = isDigest && !hasSameDigestKind ? undefined : base;
-    const status = statusOf(baseOfRow, head, headOneSeed.failure);
-    const baseValue = baseOfRow?.values[metric] ?? null;
+    const status = statusOf(base, head, headOneSeed.failure);
+    const baseValue = base?.values[metric] ?? null;
     const headValue = head?.values[metric] ?? null;
     const valuesNote = status === "measured" ? unreachedNote(baseValue, headValue) : null;
-    // The rows of all metrics also store the full digests, and omit the base's in that case.
-    const fullBaseDigest = hasSameDigestKind ? base?.digest : undefined;
     const rowWithoutVerdict = {
       id: `${BEHAVIOUR_PREFIX}${name}`,
       metric,
       size: NODES,
       status,
-      unit: isDigest ? digestUnit(head ?? baseOfRow) : ALL_UNITS[metric]!,
+      unit: ALL_UNITS[metric]!,
       note: status === "failed" ? headOneSeed.failure : valuesNote,
       scope: "end-to-end" as const,
       kind: "exact" as const,
-      digests: { base: fullBaseDigest || null, head: head?.digest ?? null },
+      digests: { base: base?.digest ?? null, head: head?.digest ?? null },
       // These three fields apply only to timed rows.
       blockCalls: 0,
       overhead: null,
@@ -386,12 +369,6 @@ function unreachedNote(base: number | null, head: number | null): string | null 
   if (base !== null && head !== null) return null;
   if (base === null && head === null) return "never reached in the base or the head";
   return `never reached in the ${base === null ? "base" : "head"}`;
-}
-
-/** Digests that cover different data have different units, so that no trend compares them. */
-function digestUnit(behaviour: Behaviour | undefined): string {
-  const kind = behaviour?.digestKind;
-  return kind === undefined ? UNITS.digest : `${UNITS.digest} of ${kind}`;
 }
 
 /**

@@ -54,8 +54,10 @@ it.each([
   expect(areEqual(a, b)).toBe(false);
 });
 
+const literalOf = (hex: string): string => JSON.stringify(toModuleText(Buffer.from(hex, "hex")));
+
 it("lists what a statement may use", () => {
-  const code = '(k) => { k.insert(LIMIT, "cities.csv", "0061736d01000000ff"); import("./a.js"); }';
+  const code = `(k) => { k.insert(LIMIT, "cities.csv", ${literalOf("0061736d01000000ff")}); import("./a.js"); }`;
   const { names, words, imports, modules } = shape(code);
   expect({ names, imports, modules }).toEqual({
     names: ["LIMIT"],
@@ -65,8 +67,7 @@ it("lists what a statement may use", () => {
   expect(words).toEqual(expect.arrayContaining(["insert", "cities.csv"]));
 });
 
-it("reads every byte of a module's text as it reads hex", () => {
+it("reads every byte of a module's text", () => {
   const hex = `0061736d01000000${Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)).toString("hex")}`;
-  const text = JSON.stringify(toModuleText(Buffer.from(hex, "hex")));
-  expect(shape(`var a = ${text};`)).toEqual(shape(`var a = "${hex}";`));
+  expect(shape(`var a = ${literalOf(hex)};`).modules).toEqual([hex]);
 });
