@@ -1,5 +1,5 @@
 /** What users wrote for version 1.1.0 still runs: a node, its file of kept failures, and a protocol with `until`. */
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
@@ -59,6 +59,9 @@ it("a kept case that no longer applies leaves a hunt undecided", async () => {
   await expect(hunted("old.node.ts", {})).rejects.toThrow(/failures\[0\].settings.*netwrk/);
 });
 
+/** The outcome of a kept case that was not refused. */
+const RAN = { outcome: expect.stringMatching(/passes|fails/) as string };
+
 it.each(["down", "paused"])(
   "a kept case with the effect %s of 1.10.0 still runs",
   async (effect) => {
@@ -68,17 +71,32 @@ it.each(["down", "paused"])(
     const outages = [{ from: "1 s", until: "2 s", first: 0, count: 1, effect }];
     const failures = [{ ...kept.failures[0], faults: [], settings: { environment: { outages } } }];
     writeFileSync(join(cwd, "effect.node.failures.json"), JSON.stringify({ ...kept, failures }));
-    copyFileSync(join(cwd, "lead.node.ts"), join(cwd, "effect.node.ts"));
+    cpSync(join(cwd, "lead.node.ts"), join(cwd, "effect.node.ts"));
     const { stdout, stderr } = await hearsayHere(
       "hunt ./effect.node.ts --cases 0 --json --no-report".split(" "),
       cwd,
     );
     expect(stdout, stderr).not.toBe("");
     expect(JSON.parse(stdout)).toMatchObject({
-      kept: [{ outcome: expect.stringMatching(/passes|fails/) as string }],
+      kept: [RAN],
     });
   },
 );
+
+it("a kept case of 1.10.0 with a period on a round clock still runs", async () => {
+  const kept = { law: "any", nodes: 4, seed: 1, unit: "rounds", faults: [] };
+  const failures = [{ ...kept, settings: { clock: { periodMs: 5 } } }];
+  cpSync(join(cwd, "my-majority"), join(cwd, "in-rounds"), { recursive: true });
+  writeFileSync(
+    join(cwd, "in-rounds.failures.json"),
+    JSON.stringify({ schema: "hearsay.failures/1", failures }),
+  );
+  const { stdout } = await hearsayHere(
+    "hunt ./in-rounds --cases 0 --json --no-report".split(" "),
+    cwd,
+  );
+  expect(JSON.parse(stdout)).toMatchObject({ kept: [RAN] });
+});
 
 it.each([
   [{ case: 1 }, "did you mean cases?"],

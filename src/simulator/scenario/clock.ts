@@ -12,6 +12,7 @@ import type { Protocol } from "../../protocols/protocol.js";
 import { CLOCK } from "../settings/table.js";
 import type { Label } from "./layer.js";
 import type { PlainSettings } from "./schema.js";
+import type { Origin } from "./merge-layers.js";
 import type { ClockSettings, Scenario } from "./scenario.js";
 
 type Parameters = Readonly<Record<string, number>>;
@@ -26,13 +27,12 @@ interface UserInput {
 
 /**
  * Unless the user chose a clock, takes the event clock if messages take time, and otherwise the protocol's first clock.
- * @param label names a field in a message as the user set it: by its flag, or by its place in a file
  */
 export function resolveClock(
   protocol: Protocol,
   input: UserInput,
   spec: NetworkSpec,
-  label: Label,
+  { label, namesEventClock }: Origin,
 ): { readonly clock: ClockSettings; readonly notes: readonly string[] } {
   const { clock = {} } = input.settings;
   const hasLatency = spec.latency !== "round"; // "round" means that messages arrive within their round.
@@ -46,7 +46,12 @@ export function resolveClock(
         `${label("clock.kind")} must be "event" when latency is ${spec.latency}, got "round"`,
       );
     }
-    rejectPeriodFlag(clock.periodMs, label, "needs an event clock (--clock event, or a latency)");
+    // A file's period stays unused if the file is for an event clock, and a flag or a sweep runs it in rounds.
+    if (clock.periodMs !== undefined && (isPeriodFlag(label) || !namesEventClock)) {
+      throw new InputError(
+        `${label("clock.periodMs")} needs an event clock (--clock event, or a latency)`,
+      );
+    }
     const rounds = { tickMs: 0, periodTicks: protocol.roundTicks, timer: "periodic" } as const;
     return { clock: { kind, ...rounds }, notes: [] };
   }
@@ -67,12 +72,7 @@ export function resolveClock(
   return { clock: { kind, tickMs, periodTicks, timer }, notes: [...scaling, ...faultTimes] };
 }
 
-/** Rejects an inapplicable period if it comes from a flag. In a file it is accepted, so that older files still run. */
-function rejectPeriodFlag(periodMs: number | undefined, label: Label, why: string): void {
-  const field = label("clock.periodMs");
-  const isFromFlag = field.startsWith("--");
-  if (periodMs !== undefined && isFromFlag) throw new InputError(`${field} ${why}`);
-}
+const isPeriodFlag = (label: Label): boolean => label("clock.periodMs").startsWith("--");
 
 /** A period that the user has set in place of the model's own. */
 interface PeriodOverride {
@@ -95,9 +95,9 @@ function checkPeriodOverride(
   const userPeriodMs = clock.periodMs;
   if (userPeriodMs === undefined || modelPeriodMs === undefined) return undefined;
   const periodName = periodParameter(protocol, parameters);
-  if (periodName !== undefined) {
+  if (periodName !== undefined && isPeriodFlag(label)) {
     const why = `is set by a parameter of ${protocol.id}: --set ${periodName}=${userPeriodMs}`;
-    rejectPeriodFlag(userPeriodMs, label, why);
+    throw new InputError(`${label("clock.periodMs")} ${why}`);
   }
   return userPeriodMs === modelPeriodMs ? undefined : { userPeriodMs, modelPeriodMs, periodName };
 }

@@ -26,6 +26,13 @@ const built = (settings: Settings): Promise<Scenario> =>
 const messageOf = (settings: Settings, prefix = ""): string =>
   orRefusal(() => resolveScenario([layerOf(settings, prefix)]).notes.join("\n"));
 
+it("a file for an event clock keeps its period, and still runs in rounds", () => {
+  const file = layerOf({ clock: { kind: "event", periodMs: 5 } });
+  expect(() => resolveScenario([file, layerOf({ clock: { kind: "round" } }, "--")])).not.toThrow();
+  const sweep = layerOf({ clock: { kind: ["round", "event"], periodMs: 5 } });
+  expect(resolveVariants([sweep]).variants).toHaveLength(2);
+});
+
 const event = (clock: Settings["clock"]): Settings => ({ clock: { kind: "event", ...clock } });
 const serf = (periodMs: number): Settings => ({ protocol: "serf-event", clock: { periodMs } });
 const linked = (network: Settings["network"]): Settings => ({ protocol: "gossipsub", network });
@@ -43,7 +50,11 @@ it.each<[string, Settings, string]>([
     { clock: { kind: "round" }, network: { latency: "constant", latencyMs: 5 } },
     'clock.kind must be "event" when latency is constant, got "round"',
   ],
-  ["a period on a round clock", { clock: { periodMs: 5 } }, ""],
+  [
+    "a period on a round clock",
+    { clock: { periodMs: 5 } },
+    "clock.periodMs needs an event clock (--clock event, or a latency)",
+  ],
   ["the period of a model", serf(200), ""],
   [
     "another period",

@@ -33,6 +33,8 @@ export interface Origin {
   readonly label: Label;
   /** True unless the user has set a latency, a network file or the tick. */
   readonly hasShippedTimes: boolean;
+  /** Whether any layer asks for an event clock or a latency, even if a later layer or a variant has rounds. */
+  readonly namesEventClock: boolean;
   /** The names of the parameters that the user has set. */
   readonly userParameters: readonly string[];
   /** The top-level fields in which the user has set something. */
@@ -137,6 +139,7 @@ function originOf(layers: readonly SettingsLayer[]): Origin {
   return {
     label: labelOf(layers),
     hasShippedTimes: !userSettings.some(setsTimes),
+    namesEventClock: layers.some(({ settings }) => namesEventClock(settings)),
     userParameters: userSettings.flatMap(({ parameters = {} }) => Object.keys(parameters)),
     userFields: userSettings
       .flatMap((settings) => Object.entries<unknown>(settings))
@@ -149,6 +152,10 @@ function originOf(layers: readonly SettingsLayer[]): Origin {
 function setsTimes({ network = {}, clock }: Settings): boolean {
   const hasLatency = Object.keys(network).some((name) => /^(latency|file)/.test(name));
   return hasLatency || clock?.tickMs !== undefined;
+}
+
+function namesEventClock({ network, clock }: Settings): boolean {
+  return [clock?.kind ?? [], network?.latency ?? []].flat().some((kind) => kind !== "round");
 }
 
 function isEmptyCollection(value: unknown): boolean {
