@@ -6,6 +6,8 @@ import {
   type SweepRecord,
   type SweptRun,
 } from "../../src/records/sweep/record.js";
+import { upgradeSweep } from "../../src/records/upgrade/sweep.js";
+import { upgradeRun } from "../../src/records/upgrade/run.js";
 import type { ReportContent } from "../../src/report/content.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
@@ -69,16 +71,18 @@ export async function recordOfScenario(scenario: Scenario): Promise<RunRecord> {
       ),
     ]),
   );
-  return recordSchema.parse({
-    ...blank,
-    scenario: scenarioRecord(scenario),
-    ...measureTexts(scenario),
-    outsideDomain: outsideDomain(scenario),
-    arms: [{ ...blank.arms[0]!, trials, summary }],
-    agreement: { digestsEqual: null },
-    comparison: { speedup: null },
-    goals: goalResults(scenario, trials),
-  });
+  return upgradeRun(
+    recordSchema.parse({
+      ...blank,
+      scenario: scenarioRecord(scenario),
+      ...measureTexts(scenario),
+      outsideDomain: outsideDomain(scenario),
+      arms: [{ ...blank.arms[0]!, trials, summary }],
+      agreement: { digestsEqual: null },
+      comparison: { speedup: null },
+      goals: goalResults(scenario, trials),
+    }),
+  );
 }
 
 export async function sweepRecordOf(...scenarios: readonly Settings[]): Promise<SweepRecord> {
@@ -88,8 +92,10 @@ export async function sweepRecordOf(...scenarios: readonly Settings[]): Promise<
   const runs = new Map<string, SweptRun>();
   for (const task of tasks) runs.set(task.key, sweptRun(task, await trialsOf(task.scenario), 0));
   const { environment } = blank;
-  return sweepRecordSchema.parse(
-    sweepRecord({ title: suite.title, command: "", environment, ranges, tasks, runs }),
+  return upgradeSweep(
+    sweepRecordSchema.parse(
+      sweepRecord({ title: suite.title, command: "", environment, ranges, tasks, runs }),
+    ),
   );
 }
 

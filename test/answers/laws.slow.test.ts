@@ -59,7 +59,7 @@ describe("without a crash or a cut, a message on a connection arrives", () => {
       trials: 1,
       parameters,
     });
-    const latencyMs = record.arms[0]!.trials[0]!.metrics[record.scenario.answer![0]!];
+    const latencyMs = record.arms[0]!.trials[0]!.metrics[record.scenario.answer[0]!];
     expect(latencyMs).toBeGreaterThan((15 * 8e6) / 47_500);
     expect(latencyMs).toBeLessThan(3200);
   });

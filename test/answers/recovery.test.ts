@@ -1,6 +1,7 @@
 /** Times under a fault include the recovery, in headlines, goals, sweeps and `tune`. The expected rounds come from a plain loop. */
 import { expect, it } from "vitest";
 import type { RunRecord } from "../../src/records/run/record.js";
+import { upgradeRun } from "../../src/records/upgrade/run.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { raceTrial } from "../../src/simulator/run/sweeps/tune.js";
 import { hearsayHere } from "../cli/in-process.js";
@@ -92,7 +93,7 @@ it.each([
 it("an old record keeps its time, and admits that it precedes the fault", async () => {
   const record = await recordOf(LATE_CRASH);
   const { recovery: _, ...scenario } = record.scenario;
-  const { answer, facts } = runContent([{ ...record, scenario }]);
+  const { answer, facts } = runContent([upgradeRun({ ...record, scenario })]);
   expect(facts![0]!.value).toBe(stored(record, "timeTo100"));
   expect(answer).toContain("measured before the fault ends");
 });

@@ -2,8 +2,6 @@
  * Rules for all answers: they use a declared measure, values keep their unit, and only comparable
  * runs are ranked.
  */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { completeProtocol } from "../../src/protocols/define.js";
 import type { Protocol } from "../../src/protocols/protocol.js";
@@ -11,6 +9,8 @@ import type { Answers } from "../../src/protocols/measure-text.js";
 import { findProtocol, protocols } from "../../src/protocols/registry.js";
 import type { RunRecord } from "../../src/records/run/record.js";
 import type { SweepRecord } from "../../src/records/sweep/record.js";
+import { upgradeRun } from "../../src/records/upgrade/run.js";
+import { upgradeSweep } from "../../src/records/upgrade/sweep.js";
 import type { ReportContent } from "../../src/report/content.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
@@ -106,16 +106,12 @@ it("refuses a declared answer with a name that does not exist", () => {
   for (const protocol of protocols) checkAnswer(protocol, protocol.id);
 });
 
-/** Converts a record to the form that an earlier release wrote. */
+/** The record as it is read, had an earlier release written it. */
 function asOld<T extends RunRecord | SweepRecord>(record: T): T {
   const { answer: _, omitted: __, workload: ___, stop: ____, ...scenario } = record.scenario;
-  if (record.kind === "run") return { ...record, scenario };
-  return {
-    ...record,
-    scenario,
-    measures: undefined,
-    runs: record.runs.map((run) => ({ ...run, scenario: undefined })),
-  };
+  if (record.kind === "run") return upgradeRun({ ...record, scenario }) as T;
+  const runs = record.runs.map((run) => ({ ...run, scenario: undefined }));
+  return upgradeSweep({ ...record, scenario, measures: undefined, runs }) as T;
 }
 
 describe("a measure that means nothing for a run", () => {
@@ -151,10 +147,6 @@ describe("a measure that means nothing for a run", () => {
   it("is not used as the answer of an old record", async () => {
     const record = await recordOf(raft);
     expect(runContent([asOld(record)]).answer).toBe(runContent([record]).answer);
-    const stored = JSON.parse(
-      readFileSync(join(import.meta.dirname, "../promises/stored/run-1.json"), "utf8"),
-    ) as RunRecord;
-    expect(runContent([stored]).data["records"]).toEqual([stored]);
   });
 });
 

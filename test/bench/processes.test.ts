@@ -2,8 +2,14 @@
 import { expect, it } from "vitest";
 import { rowOf, type ProcessResult } from "../../bench/kernels/row.js";
 import { uniform } from "../../src/gate/verdicts/random.js";
-import { benchRowSchema, type BenchRecord, type BenchRow } from "../../src/records/bench/record.js";
+import {
+  benchRowSchema,
+  type BenchRecord,
+  type BenchRow,
+  type StoredBench,
+} from "../../src/records/bench/record.js";
 import { untimedVariant } from "../../src/records/bench/variant.js";
+import { upgradeBench } from "../../src/records/upgrade/bench.js";
 import { benchContent } from "../../src/report/documents/bench/document.js";
 import { terminalText } from "../terminal.js";
 
@@ -37,11 +43,14 @@ function processWith(ratio: number, isSettled = true): ProcessResult {
 const rowWith = (...ratios: number[]): BenchRow => rowOf(ratios.map((each) => processWith(each)));
 const ratioIn = ({ arms }: BenchRow) => arms[1]!.overWasm;
 
-function reportOf(...rows: BenchRow[]): string {
+function reportOf(...rows: StoredBench["rows"]): string {
   const named = rows.map((row, at) => ({ ...row, id: `a/${at}` }));
   const head = { id: "a", createdAt: "2026", status: "complete", command: "hearsay bench" };
   const record = { ...head, rounds: 6, blockMs: 1, rows: named, reconciliation: [] };
-  return terminalText(benchContent([record as unknown as BenchRecord])).replace(/\s+/g, " ");
+  return terminalText(benchContent([upgradeBench(record as unknown as StoredBench)])).replace(
+    /\s+/g,
+    " ",
+  );
 }
 
 it("gives Student's interval over the processes", () => {

@@ -1,6 +1,7 @@
 /** A verdict on designs names what the best one costs, and a filter that forgets too early. */
 import { describe, expect, it } from "vitest";
 import { sweepRecordSchema } from "../../src/records/sweep/record.js";
+import { upgradeSweep } from "../../src/records/upgrade/sweep.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
@@ -16,7 +17,7 @@ describe.each([
   };
 
   it("are compared by their traffic too, and one that forgets is named and not better", async () => {
-    const record = sweepRecordSchema.parse(JSON.parse(await run("2,30 --json")));
+    const record = upgradeSweep(sweepRecordSchema.parse(JSON.parse(await run("2,30 --json"))));
     const { answer, facts = [], notes } = sweepContent([record]);
     expect(answer).toMatch(/ cuts .*\. It costs .*traffic/);
     expect(facts.find(({ measure }) => measure === "bytesPerNode")?.verdict).toBe("worse");

@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import { recordSchema } from "../../src/records/run/record.js";
 import { sweepRecordSchema } from "../../src/records/sweep/record.js";
+import { upgradeSweep } from "../../src/records/upgrade/sweep.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import { makeRecord } from "../report/fixture.js";
@@ -45,7 +46,7 @@ it("both backends count the same overflows, with any number of workers", async (
 it("a sweep judges only the combinations without an overflow", async () => {
   const command = `run ${UPDATES} --set slots=64,512 --trials 30 --json`;
   const { code, stdout } = await run(command, "--goal", "bytesPerNode <= 50 kB");
-  const record = sweepRecordSchema.parse(JSON.parse(stdout));
+  const record = upgradeSweep(sweepRecordSchema.parse(JSON.parse(stdout)));
   expect(record.runs.map(({ goals }) => goals![0]!.state)).toEqual(["undecided", "missed"]);
   expect(sweepContent([record]).answer).toMatch(NOTE);
   expect(code).toBe(1);
@@ -55,7 +56,9 @@ it.each([[[]], [["--goal", "bytesPerNode <= 1 MB"]]])(
   "tune does not choose the setting that an overflow makes cheapest, with the goals %j",
   async (goals) => {
     const command = `tune ${UPDATES} --set slots=64,512 --least bytesPerNode --json`;
-    const record = sweepRecordSchema.parse(JSON.parse((await run(command, ...goals)).stdout));
+    const record = upgradeSweep(
+      sweepRecordSchema.parse(JSON.parse((await run(command, ...goals)).stdout)),
+    );
     const [small, large] = record.runs.map(({ key }) => key);
     expect(record.tune).toMatchObject({ choice: large, undecided: [small] });
     expect(sweepContent([record]).answer).toMatch(NOTE);

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { recordSchema } from "../../src/records/run/record.js";
 import { sweepRecordSchema, type SweepRecord } from "../../src/records/sweep/record.js";
+import { upgradeSweep } from "../../src/records/upgrade/sweep.js";
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
 import { skipOnWindows } from "../windows.js";
@@ -14,7 +15,10 @@ const SMALL_SWEEP = "run push --nodes 100 --set fanout=1,2 --trials 2".split(" "
 function sweepIn(cwd: string): { readonly file: string; readonly record: SweepRecord } {
   const [name = ""] = readdirSync(join(cwd, "reports")).filter((each) => each.endsWith(".json"));
   const file = join(cwd, "reports", name);
-  return { file, record: sweepRecordSchema.parse(JSON.parse(readFileSync(file, "utf8"))) };
+  return {
+    file,
+    record: upgradeSweep(sweepRecordSchema.parse(JSON.parse(readFileSync(file, "utf8")))),
+  };
 }
 
 describe("run with ranges", () => {
@@ -72,7 +76,9 @@ describe("run with ranges", () => {
       2,
       expect.stringMatching(/^hearsay: .* cannot be written \(ENOENT\)\n$/),
     ]);
-    expect(sweepRecordSchema.parse(JSON.parse(stdout)).runs.length).toBeGreaterThan(0);
+    expect(upgradeSweep(sweepRecordSchema.parse(JSON.parse(stdout))).runs.length).toBeGreaterThan(
+      0,
+    );
   });
 
   it.each([
@@ -107,7 +113,7 @@ it("applies --degree to the topologies of a sweep that have one, and reads a sha
   const line =
     "run anti-entropy --nodes 20 --network complete,ring --degree 3 --set initialShare=94% --trials 1 --no-report --json";
   const { stdout } = await hearsayHere(line.split(" "), emptyFolder());
-  const { scenario, runs } = sweepRecordSchema.parse(JSON.parse(stdout));
+  const { scenario, runs } = upgradeSweep(sweepRecordSchema.parse(JSON.parse(stdout)));
   expect(scenario.parameters["initialShare"]).toBe(0.94);
   expect(scenario.network).not.toHaveProperty("degree");
   expect(runs[1]!.scenario?.network).toMatchObject({ topology: "ring", degree: 3 });

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { sweepRecordSchema } from "../../src/records/sweep/record.js";
+import { upgradeSweep } from "../../src/records/upgrade/sweep.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import { summarize } from "../../src/simulator/metrics/summary.js";
 import { Turns } from "../../src/simulator/run/sweeps/turns.js";
@@ -17,7 +18,7 @@ it("times each number of workers on both backends, and reports what it measured"
     "run push --nodes 5000 --workers 1,2 --backend wasm,ts --trials 3 --json --no-report",
   );
   expect(code, stderr).toBe(0);
-  const record = sweepRecordSchema.parse(JSON.parse(stdout));
+  const record = upgradeSweep(sweepRecordSchema.parse(JSON.parse(stdout)));
   const { digest } = record.runs[0]!;
   const timing = { elapsedMs: { wasm: { count: 3 }, ts: { count: 3 } }, speedup: { rounds: 3 } };
   expect(record.runs).toMatchObject(
@@ -66,7 +67,7 @@ it("resumes within a pass, and ends with the results of an uninterrupted sweep",
     };
     const catchInterrupt = () => ({ signal, release: () => undefined });
     const ran = await hearsayHere(line.split(" "), cwd, {}, undefined, { catchInterrupt });
-    const { runs, status } = sweepRecordSchema.parse(JSON.parse(ran.stdout));
+    const { runs, status } = upgradeSweep(sweepRecordSchema.parse(JSON.parse(ran.stdout)));
     const times = runs.map(({ trialValues }) => trialValues!["elapsedMs"]!);
     return { code: ran.code, status, times, digests: runs.map(({ digest }) => digest) };
   };
@@ -108,7 +109,9 @@ it("runs a suite's different sweeps, each with the time of its kernel beside the
     "run kernel-designs --nodes 200 --trials 3 --json --no-report",
   );
   expect(code, stderr).toBe(0);
-  const records = (JSON.parse(stdout) as unknown[]).map((each) => sweepRecordSchema.parse(each));
+  const records = (JSON.parse(stdout) as unknown[]).map((each) =>
+    upgradeSweep(sweepRecordSchema.parse(each)),
+  );
   expect(records.map(({ tradeOff }) => [tradeOff!.times, tradeOff!.outcomes[0]])).toEqual([
     [["kernelMsDedup"], "falsePositiveRate"],
     [["kernelMsMerkleDiff", "kernelMsMerkleUpdate"], "bytesPerNode"],
@@ -148,7 +151,7 @@ it("judges goals on kernel times, and tunes by them", async () => {
     "tune replica-sync --nodes 500 --set compareEvery=0,1 --least kernelMsMerkleDiff --trials 5 --json --no-report",
   );
   expect(code, stderr).toBe(0);
-  const { tune, runs } = sweepRecordSchema.parse(JSON.parse(stdout));
+  const { tune, runs } = upgradeSweep(sweepRecordSchema.parse(JSON.parse(stdout)));
   expect([tune!.choice, tune!.undecided]).toEqual([runs[0]!.key, []]);
 });
 
@@ -166,7 +169,7 @@ it.each([0.05, 0.4])("tune reports a busy machine above a tenth of waiting: %d",
   const { stdout } = await hearsay(
     "tune push --nodes 100 --set fanout=1,8 --least elapsedMs --trials 5 --json --no-report",
   );
-  const record = sweepRecordSchema.parse(JSON.parse(stdout));
+  const record = upgradeSweep(sweepRecordSchema.parse(JSON.parse(stdout)));
   expect(record.tune!.waitedShare).toEqual(share > 0.1 ? expect.closeTo(share) : undefined);
   expect(/was busy.* 40\s%/s.test(terminalText(sweepContent([record])))).toBe(share > 0.1);
 });

@@ -3,6 +3,7 @@
  * same row or sentence. The raw values of CSV, OpenMetrics and JUnit give the figures that the terminal prints.
  */
 import { readdirSync } from "node:fs";
+import { upgradeSweep } from "../../src/records/upgrade/sweep.js";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import {
@@ -46,7 +47,7 @@ const CASES: readonly Case[] = [
   ...SEEDS.flatMap((seed): Case[] => [
     [`views ${seed}`, of("views", randomViews(seed))],
     [`validation ${seed}`, of("validate", randomValidations(seed))],
-    [`sweep ${seed}`, of("sweep", [randomSweep(seed)])],
+    [`sweep ${seed}`, of("sweep", [upgradeSweep(randomSweep(seed))])],
   ]),
 ];
 

@@ -1,5 +1,5 @@
 /** Records of sweeps, validations and overlays with invented figures, a page for each seed. */
-import type { SweepRecord, SweptRun, SweptSetting } from "../../src/records/sweep/record.js";
+import type { StoredSweep, SweptRun, SweptSetting } from "../../src/records/sweep/record.js";
 import type { ValidatedCase, ValidateRecord } from "../../src/records/validate/record.js";
 import type { Overlay, ViewsRecord, ViewTrial } from "../../src/records/views/record.js";
 import { Random, times } from "../random.js";
@@ -39,7 +39,7 @@ function settingsOf(random: Random, isLarge: boolean): SweptSetting[] {
   return times(random.pick(1, 1, 2, 2, 3), () => all.splice(random.int(0, all.length - 1), 1)[0]!);
 }
 
-export function randomSweep(seed: number): SweepRecord {
+export function randomSweep(seed: number): StoredSweep {
   const random = new Random(seed);
   const settings = settingsOf(random, seed % 16 === 15);
   const clock = random.pick("round", "event");

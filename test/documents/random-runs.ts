@@ -5,10 +5,12 @@ import type {
   GoalRecord,
   Observed,
   RunRecord,
-  ScenarioRecord,
+  StoredRun,
+  StoredScenario,
   Summary,
   TrialRecord,
 } from "../../src/records/run/record.js";
+import { upgradeRun } from "../../src/records/upgrade/run.js";
 import { deflated, summarizeValues } from "../report/fixture.js";
 import { Random, times } from "../random.js";
 
@@ -106,7 +108,14 @@ export function randomRuns(
     ...fixed,
   };
   const count = seed % 150 === 7 ? 41 : random.pick(1, 1, 2, 2, 2, 3, 3, 4, 4, 5, 6, 7, 8, 9);
-  return times(fixed.count ?? count, (index) => recordOf(page, index));
+  return times(fixed.count ?? count, (index) => upgraded(recordOf(page, index), family));
+}
+
+/** The built-in models whose names the runs have spread a rumor, so other families are read like a user's protocol. */
+function upgraded(stored: StoredRun, family: Family): RunRecord {
+  if (family === "rumor") return upgradeRun(stored);
+  const record = upgradeRun({ ...stored, scenario: { ...stored.scenario, steps: "" } });
+  return { ...record, scenario: { ...record.scenario, steps: stored.scenario.steps } };
 }
 
 export function environmentOf(random: Random): Environment {
@@ -146,7 +155,7 @@ export function goalOf(random: Random, measure: string, unit: string): GoalRecor
   };
 }
 
-function recordOf(page: Page, index: number): RunRecord {
+function recordOf(page: Page, index: number): StoredRun {
   const { random, family } = page;
   const scenario = scenarioOf(page, index);
   const isOdd = random.chance(0.12);
@@ -188,7 +197,7 @@ function recordOf(page: Page, index: number): RunRecord {
 export function scenarioOf(
   page: Pick<Page, "random" | "varies" | "group" | "clock" | "against" | "answer" | "extras">,
   index: number,
-): ScenarioRecord {
+): StoredScenario {
   const { random, varies, group, answer } = page;
   const step = (what: Page["varies"]): number =>
     varies === what ? index % group : varies === "all" ? random.pick(0, 0, 0, 1) : 0;
@@ -231,7 +240,7 @@ function columnOf({ random, levels, noise, gaps }: Page, count: number, unit: nu
   return times(count, (trial) => mean * (1 + spread * [-1, 1, 0][trial]!));
 }
 
-function metricsOf(page: Page, scenario: ScenarioRecord, count: number) {
+function metricsOf(page: Page, scenario: StoredScenario, count: number) {
   const { random, family, gaps } = page;
   const isEvent = scenario.clock.kind === "event";
   const plain = (unit = 1): number[] => columnOf(page, count, unit);
@@ -283,7 +292,7 @@ function metricsOf(page: Page, scenario: ScenarioRecord, count: number) {
   } satisfies Record<string, (number | null)[]>;
 }
 
-function trialsOf(page: Page, scenario: ScenarioRecord, count: number): TrialRecord[] {
+function trialsOf(page: Page, scenario: StoredScenario, count: number): TrialRecord[] {
   const { random, family } = page;
   const columns = Object.entries(metricsOf(page, scenario, count));
   const unit = (scenario.clock.kind === "event" ? 500 : 1) * (random.chance(0.08) ? 10 : 1);

@@ -6,6 +6,7 @@ import { validateContent } from "../../src/report/documents/validate/document.js
 import { validateRecordSchema } from "../../src/records/validate/record.js";
 import { viewsContent, viewsSection } from "../../src/report/documents/views/document.js";
 import { viewsRecordSchema } from "../../src/records/views/record.js";
+import { upgradeSweep } from "../../src/records/upgrade/sweep.js";
 import { overlaysTable } from "../../src/report/documents/views/tables.js";
 import { htmlTable } from "../../src/report/table.js";
 import type { ReportContent } from "../../src/report/content.js";
@@ -23,7 +24,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
   sweep: {
     pages: 200,
     make(seed) {
-      const record = sweepRecordSchema.parse(randomSweep(seed));
+      const record = upgradeSweep(sweepRecordSchema.parse(randomSweep(seed)));
       const content = sweepContent([record]);
       return [content, terminalText(content)];
     },

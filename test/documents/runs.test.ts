@@ -74,6 +74,7 @@ it("has no broken text, and the stored wordings, in a thousand generated runs", 
 
 it("counts the runs that meet their goals when no measure answers the question", () => {
   const fixed = { hasGoals: true, varies: "fanout", clock: "round" } as const;
-  const records = randomRuns(1, { ...fixed, answer: ["unknown"], count: 3 });
+  const records = randomRuns(1, { ...fixed, count: 3 });
+  for (const { scenario } of records) scenario.answer = ["unknown"];
   expect(answerOf(prepareRuns(records)).sentence).toMatch(/^(All|\d of) 3 runs meet the goals\.$/);
 });

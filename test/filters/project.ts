@@ -3,6 +3,7 @@ import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { recordSchema, type RunRecord } from "../../src/records/run/record.js";
+import { upgradeRun } from "../../src/records/upgrade/run.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { emptyFolder, type Outcome } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
@@ -28,7 +29,7 @@ export async function recordOf(folder: string, flags: string): Promise<RunRecord
     `run replica-sync ${flags} --json --no-report`,
   );
   expect(code, stderr).toBe(0);
-  return recordSchema.parse(JSON.parse(stdout));
+  return upgradeRun(recordSchema.parse(JSON.parse(stdout)));
 }
 
 export const meanIn = ({ arms }: RunRecord, name: string): number | null =>

@@ -40,7 +40,7 @@ async function answerOf(protocol: Protocol, situation: Settings) {
     record.arms[0]!.trials.map(({ metrics }) => metrics[name] ?? Infinity).sort(
       (a, b) => a - b,
     )[1]!;
-  const names = record.scenario.answer!;
+  const names = record.scenario.answer;
   const missesFault = /before the (event|fault)/.test(headline);
   const mean = record.arms[0]!.summary[names[0]!]!.mean ?? Infinity;
   const measures = [...modelMeasures(protocol), ...COMMON_MEASURES];

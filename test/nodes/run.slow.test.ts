@@ -40,7 +40,7 @@ it("the starter runs by the command that `new node` prints, and is never overwri
   const { stdout } = await hearsayHere(["new", "node", "mine"], cwd);
   const line = /^Benchmark it: hearsay run (.*)$/m.exec(stdout)![1]!;
   const record = await recordOf(cwd, `${line} --nodes 20 --trials 2`);
-  expect(record.scenario.answer![0]).toBe("allNodesKnowAllCountsAfterFault");
+  expect(record.scenario.answer[0]).toBe("allNodesKnowAllCountsAfterFault");
   for (const ms of valuesOf(record, "allNodesKnowAllCountsAfterFault"))
     expect(ms).toBeGreaterThan(1000);
   expect(record.arms[0]!.summary["cpuMsPerNode"]!.mean).toBeGreaterThan(0);

@@ -10,9 +10,11 @@ import type {
   Observed,
   Picture,
   RunRecord,
+  StoredRun,
   Summary,
   TrialRecord,
 } from "../../src/records/run/record.js";
+import { upgradeRun } from "../../src/records/upgrade/run.js";
 
 type Mode = "push" | "pull" | "push-pull";
 
@@ -271,54 +273,56 @@ export function makeRecord(settings: RunSettings): RunRecord {
   const speed = 2.2 + random();
   const variants = [variantOf("wasm", timed(3.2)), variantOf("ts", timed(3.2 * speed))];
   const observe = settings.observe ?? true;
-  return recordSchema.parse({
-    schema: RECORD_SCHEMA,
-    kind: "run",
-    id: `20260314T091500-${name.replace(/[^a-z0-9-]/gi, "").slice(0, 20)}`,
-    createdAt: "2026-03-14T09:15:00.000Z",
-    status: "complete",
-    command: "hearsay run demo --nodes 1e6 --trials 8 --seed 1",
-    scenario: {
-      name,
-      protocol: mode,
-      title: name,
-      parameters: { fanout: 1, ...settings.parameters },
-      nodes,
-      network: {
-        topology: "complete",
-        latency: clock === "event" ? "cities" : "round",
-        ...(clock === "event" ? { citiesPreset: "public" } : {}),
-        lossRatio,
+  return upgradeRun(
+    recordSchema.parse({
+      schema: RECORD_SCHEMA,
+      kind: "run",
+      id: `20260314T091500-${name.replace(/[^a-z0-9-]/gi, "").slice(0, 20)}`,
+      createdAt: "2026-03-14T09:15:00.000Z",
+      status: "complete",
+      command: "hearsay run demo --nodes 1e6 --trials 8 --seed 1",
+      scenario: {
+        name,
+        protocol: mode,
+        title: name,
+        parameters: { fanout: 1, ...settings.parameters },
+        nodes,
+        network: {
+          topology: "complete",
+          latency: clock === "event" ? "cities" : "round",
+          ...(clock === "event" ? { citiesPreset: "public" } : {}),
+          lossRatio,
+        },
+        clock: { kind: clock, tickMs: clock === "event" ? 10 : 0, periodTicks: 100 },
+        seed,
+        trials,
       },
-      clock: { kind: clock, tickMs: clock === "event" ? 10 : 0, periodTicks: 100 },
-      seed,
-      trials,
-    },
-    environment: {
-      node: "26.10.0",
-      v8: "14.6.202",
-      os: "Linux 6.1.0",
-      arch: "x64",
-      cpu: "AMD EPYC 7B13",
-      cores: 2,
-      memoryBytes: 8_589_934_592,
-      commit: "0123456789abcdef0123456789abcdef01234567",
-      dirty: false,
-      wasmHash: "0011223344556677",
-      flags: [],
-      class: "aabbccddeeff",
-    },
-    arms: variants,
-    observed: observe ? observedOf(settings, simulated[0]!) : null,
-    agreement: { digestsEqual: true },
-    comparison: {
-      speedup: {
-        ratio: speed,
-        ci95: trials > 1 ? [speed * 0.96, speed * 1.05] : [null, null],
-        rounds: trials,
+      environment: {
+        node: "26.10.0",
+        v8: "14.6.202",
+        os: "Linux 6.1.0",
+        arch: "x64",
+        cpu: "AMD EPYC 7B13",
+        cores: 2,
+        memoryBytes: 8_589_934_592,
+        commit: "0123456789abcdef0123456789abcdef01234567",
+        dirty: false,
+        wasmHash: "0011223344556677",
+        flags: [],
+        class: "aabbccddeeff",
       },
-    },
-  } satisfies RunRecord);
+      arms: variants,
+      observed: observe ? observedOf(settings, simulated[0]!) : null,
+      agreement: { digestsEqual: true },
+      comparison: {
+        speedup: {
+          ratio: speed,
+          ci95: trials > 1 ? [speed * 0.96, speed * 1.05] : [null, null],
+          rounds: trials,
+        },
+      },
+    } satisfies StoredRun),
+  );
 }
 
 /** The demo's shape: three protocols by rounds and one by milliseconds, both backends, pictures. */
@@ -333,7 +337,8 @@ export function demoRecords(nodes: number, trials = 5): RunRecord[] {
 
 /** The same run, as if its command had named both backends. Its page then shows the simulator's speed. */
 export function askingForSpeed(record: RunRecord): RunRecord {
-  return { ...record, command: `${record.command} --backend both` };
+  const comparison = { ...record.comparison, timed: true };
+  return { ...record, command: `${record.command} --backend both`, comparison };
 }
 
 /** The record with a picture of `nodes` nodes, sampled from the steps of its own picture, so it is as hard to compress. */
@@ -404,7 +409,7 @@ export function partialRecord(): RunRecord {
     status: "partial",
     arms: [record.arms[0]!],
     agreement: { digestsEqual: null },
-    comparison: { speedup: null },
+    comparison: { speedup: null, timed: false },
   };
 }
 
@@ -439,7 +444,7 @@ export function comparedRecords(): RunRecord[] {
       const record = makeRecord({ name, mode, nodes: 512, trials: 4, lossRatio, observe: false });
       const title = `${mode}, ${lossRatio * 100} % loss`;
       const against = lossRatio === 0 ? {} : { against: `${mode}-0` };
-      const answer = ["roundsTo99", "messagesPerNode"];
+      const answer = ["messagesPerNode"];
       return { ...record, scenario: { ...record.scenario, title, answer, ...against } };
     }),
   );

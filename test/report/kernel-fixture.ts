@@ -1,6 +1,7 @@
 /** Records like those of the demo: a run that times its kernels, the same on one worker, and three rumors. */
 import type { PartTimes } from "../../src/records/round-parts.js";
 import type { RunRecord, RunVariant } from "../../src/records/run/record.js";
+import { MACHINE_TIMES } from "../../src/simulator/metrics/common.js";
 import { compareTimes } from "../../src/simulator/run/speedup.js";
 import { demoRecords } from "./fixture.js";
 
@@ -37,7 +38,8 @@ export function timedRecord(
     waitedMs: 0,
   });
   const scenario = { ...base.scenario, name, title: name, answer };
-  const comparison = compareTimes(timesOf(0), timesOf(1), false);
+  const isTimed = answer.some((each) => MACHINE_TIMES.includes(each));
+  const comparison = { ...compareTimes(timesOf(0), timesOf(1), false), timed: isTimed };
   return { ...base, scenario, arms: variants, comparison };
 }
 

@@ -9,6 +9,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { InputError } from "../../src/shared/errors.js";
 import { recordSchema, type Observed, type RunRecord } from "../../src/records/run/record.js";
+import { upgradeRun } from "../../src/records/upgrade/run.js";
 import { buildNetwork } from "../../src/simulator/network/build.js";
 import { completeNetwork } from "../../src/simulator/network/complete.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../src/simulator/network/environment.js";
@@ -134,11 +135,13 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     const network = within(CRASHES, cities, "event");
     const options = { protocol: "push", nodes: NODES, network, clock: EVENTS };
     ({ observed } = await observedTrial("wasm", { ...options, maxRounds: 7 }, 5));
-    const world: RunRecord = recordSchema.parse({ ...record, observed });
+    const world: RunRecord = upgradeRun(recordSchema.parse({ ...record, observed }));
     const old = { ...record, schema: "hearsay.record/1" };
     writeFileSync(
       file,
-      renderReport([world, recordSchema.parse(old)], { generatedAt: "2026-03-14T09:20:00.000Z" }),
+      renderReport([world, upgradeRun(recordSchema.parse(old))], {
+        generatedAt: "2026-03-14T09:20:00.000Z",
+      }),
     );
     browser = await launch(executable!);
   });

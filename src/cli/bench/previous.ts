@@ -1,7 +1,13 @@
 /** Adds the times of the last comparable run in the output folder to a new bench record. */
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { benchRecordSchema, type BenchRecord, type BenchRow } from "../../records/bench/record.js";
+import {
+  benchRecordSchema,
+  roundsOf,
+  type BenchRecord,
+  type BenchRow,
+} from "../../records/bench/record.js";
+import { upgradeBench } from "../../records/upgrade/bench.js";
 import { packageRoot } from "../../shared/artifacts.js";
 
 export function withPrevious(record: BenchRecord, folder: string): BenchRecord {
@@ -38,7 +44,7 @@ export function withPrevious(record: BenchRecord, folder: string): BenchRecord {
 
 /**
  * Whether `other` is complete, used the same kind of machine and block duration, and has every row (benchmark and size)
- * of `record`. A row of several processes needs an earlier row of several, and rows of old records never qualify.
+ * of `record`. A row of several processes needs an earlier row of several, and a kernel needs a process for each round.
  */
 function isComparable(record: BenchRecord, other: BenchRecord): boolean {
   return (
@@ -46,9 +52,11 @@ function isComparable(record: BenchRecord, other: BenchRecord): boolean {
     other.blockMs === record.blockMs &&
     other.environment.class === record.environment.class &&
     other.environment.cores === record.environment.cores &&
-    record.rows.every(
-      (row) => (sameRow(other, row)?.processes ?? 0) >= Math.min(2, row.processes ?? 1),
-    )
+    record.rows.every((row) => {
+      const earlier = sameRow(other, row);
+      if (earlier === undefined || earlier.processes < Math.min(2, row.processes)) return false;
+      return earlier.workers !== undefined || earlier.processes >= roundsOf(earlier);
+    })
   );
 }
 
@@ -58,7 +66,7 @@ function sameRow({ rows }: BenchRecord, { id, size }: BenchRow): BenchRow | unde
 
 function readBench(file: string): BenchRecord | undefined {
   try {
-    return benchRecordSchema.parse(JSON.parse(readFileSync(file, "utf8")));
+    return upgradeBench(benchRecordSchema.parse(JSON.parse(readFileSync(file, "utf8"))));
   } catch {
     // The folder may hold other files with such a name.
     return undefined;

@@ -12,6 +12,7 @@ import { fromSamples, type ForeignRun } from "../../records/foreign/record.js";
 import { blocksOfSide } from "../../records/timing/estimate.js";
 import { rowName, type TimingRecord } from "../../records/timing/record.js";
 import { RECORD_SCHEMA } from "../../records/head.js";
+import { upgradeBench } from "../../records/upgrade/bench.js";
 import { mappingIn } from "../../shared/json.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { loadForeign } from "../import/files.js";
@@ -33,7 +34,10 @@ export function loadTimes(path: string): StoredTimes {
   const kind = kindOf(text);
   if (kind === "measure") return timesOfTimingRecord(path, loadWholeTiming(path));
   if (kind === "bench")
-    return timesOfBenchRecord(path, checked(shown(path), benchRecordSchema, JSON.parse(text)));
+    return timesOfBenchRecord(
+      path,
+      upgradeBench(checked(shown(path), benchRecordSchema, JSON.parse(text))),
+    );
   if (kind === "run") {
     throw new InputError(
       `${shown(path)} is a run record: use hearsay report A B to compare two runs`,

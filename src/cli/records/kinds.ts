@@ -51,8 +51,10 @@ interface Records {
 
 export type Kind = keyof Records;
 
-/** A record with its kind. */
-export type TaggedRecord = { [K in Kind]: { readonly kind: K; readonly record: Records[K] } }[Kind];
+/** A record with its kind. `original` is the record as its file has it, before any upgrade. */
+export type TaggedRecord = {
+  [K in Kind]: { readonly kind: K; readonly record: Records[K]; readonly original?: object };
+}[Kind];
 
 /** Unwraps records whose kind the caller already knows. */
 const recordsIn = <K extends Kind>(tagged: readonly TaggedRecord[]): Records[K][] =>
@@ -72,7 +74,9 @@ const DEFAULT_RENDERERS: Readonly<Record<Format, Renderer>> = {
   csv: async (tagged, options) =>
     (await import("../../report/formats/csv.js")).csvText((await contentOf(tagged, options)).csv()),
   json: async (tagged) =>
-    (await import("../../records/record-text.js")).recordText(recordsIn(tagged)),
+    (await import("../../records/record-text.js")).recordText(
+      tagged.map(({ original, record }) => original ?? record),
+    ),
   junit: async (tagged, options) => {
     const content = await contentOf(tagged, options);
     const { renderJunit } = await import("../../report/formats/junit.js");

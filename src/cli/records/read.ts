@@ -1,4 +1,4 @@
-/** Reads records from a file or stdin, and validates each against the schema of its kind. */
+/** Reads records from a file or stdin, validates each against the schema of its kind, and gives it today's form. */
 import { statSync } from "node:fs";
 import { InputError } from "../../shared/errors.js";
 import { isMapping, mappingIn } from "../../shared/json.js";
@@ -55,12 +55,13 @@ type Schemas = Awaited<ReturnType<typeof schemasByKind>>;
 function validateRecord(name: string, value: unknown, schemas: Schemas): TaggedRecord {
   const declaredKind = (value as { kind?: unknown } | null)?.kind;
   const isKnown = typeof declaredKind === "string" && Object.hasOwn(schemas, declaredKind);
-  const { parse: schema, as: kind } = schemas[isKnown ? (declaredKind as keyof Schemas) : "run"];
-  const result = schema.safeParse(value);
+  const reader = schemas[isKnown ? (declaredKind as keyof Schemas) : "run"];
+  const result = reader.parse.safeParse(value);
   if (result.success) {
     // --json adds a report's key figures as `facts`. Drop them, because each report computes them anew.
-    const { facts: _, ...record } = result.data as { facts?: unknown };
-    return { kind, record } as TaggedRecord;
+    const { facts: _, ...original } = result.data as { facts?: unknown };
+    const record = "upgrade" in reader ? reader.upgrade(original as never) : original;
+    return { kind: reader.as, record, original } as TaggedRecord;
   }
   refuseNewer(name, value, result.error);
   const { path, message } = result.error.issues[0]!;
@@ -71,8 +72,8 @@ function validateRecord(name: string, value: unknown, schemas: Schemas): TaggedR
 }
 
 /**
- * For each kind that a record may declare: its zod schema (`parse`), and the kind that commands treat it as (`as`).
- * A "fidelity" record is a validation whose expected values were measured on real systems.
+ * For each kind that a record may declare: its zod schema (`parse`), the kind that commands treat it as (`as`), and an
+ * `upgrade` if it has had other forms. A "fidelity" record is a validation whose expected values come from real systems.
  */
 export async function schemasByKind() {
   const { recordSchema } = await import("../../records/run/record.js");
@@ -83,11 +84,14 @@ export async function schemasByKind() {
   const { viewsRecordSchema } = await import("../../records/views/record.js");
   const { validateRecordSchema } = await import("../../records/validate/record.js");
   const { wasmRecordSchema } = await import("../../records/wasm/record.js");
+  const { upgradeRun } = await import("../../records/upgrade/run.js");
+  const { upgradeSweep } = await import("../../records/upgrade/sweep.js");
+  const { upgradeBench } = await import("../../records/upgrade/bench.js");
   return {
-    run: { parse: recordSchema, as: "run" },
-    sweep: { parse: sweepRecordSchema, as: "sweep" },
+    run: { parse: recordSchema, as: "run", upgrade: upgradeRun },
+    sweep: { parse: sweepRecordSchema, as: "sweep", upgrade: upgradeSweep },
     advise: { parse: adviceRecordSchema, as: "advise" },
-    bench: { parse: benchRecordSchema, as: "bench" },
+    bench: { parse: benchRecordSchema, as: "bench", upgrade: upgradeBench },
     validate: { parse: validateRecordSchema, as: "validate" },
     views: { parse: viewsRecordSchema, as: "views" },
     wasm: { parse: wasmRecordSchema, as: "wasm" },

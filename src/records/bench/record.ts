@@ -116,6 +116,13 @@ export const benchRecordSchema = z.strictObject({
 });
 
 export type BenchVariant = z.infer<typeof benchVariantSchema>;
-export type BenchRow = z.infer<typeof benchRowSchema>;
 export type ReconcileRow = z.infer<typeof reconcileRowSchema>;
-export type BenchRecord = z.infer<typeof benchRecordSchema>;
+/** What any release wrote. `upgradeBench` gives it today's form. */
+export type StoredBench = z.infer<typeof benchRecordSchema>;
+export type BenchRow = StoredBench["rows"][number] & { processes: number };
+export type BenchRecord = Omit<StoredBench, "rows"> & { rows: BenchRow[] };
+
+/** The rounds for which a row has times. */
+export function roundsOf({ arms }: BenchRow): number {
+  return Math.max(0, ...arms.map(({ nsPerOperation }) => nsPerOperation.length));
+}

@@ -12,14 +12,8 @@ export function connectionOverflows(count = 0): NonNullable<TrialRecord["overflo
 }
 
 /** The overflows of several trials, with one entry for each cap. The field is absent if there are none. */
-export function mergeOverflows(
-  trials: readonly Pick<TrialRecord, "overflows" | "busyClosed" | "fullTableMessages">[],
-): OverflowsField {
-  // Records before version 1.4 have only `busyClosed`.
-  const all = trials.flatMap(
-    ({ overflows, busyClosed, fullTableMessages }) =>
-      overflows ?? (fullTableMessages === undefined ? connectionOverflows(busyClosed) : []),
-  );
+export function mergeOverflows(trials: readonly OverflowsField[]): OverflowsField {
+  const all = trials.flatMap(({ overflows = [] }) => overflows);
   const byCap = [...Map.groupBy(all, ({ meaning }) => meaning).values()];
   const overflows = byCap.map((same) => ({ ...same[0]!, count: sum(same, ({ count }) => count) }));
   return overflows.length === 0 ? {} : { overflows };

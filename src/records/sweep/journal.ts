@@ -7,13 +7,14 @@ import { dirname } from "node:path";
 import * as z from "zod";
 import { jsonIn } from "../../shared/json.js";
 import { trialSchema } from "../run/record.js";
+import { upgradeSweptRun, upgradeTrial } from "../upgrade-results.js";
 import { sweptRunSchema, type SweptRun } from "./record.js";
 import { makeFolder, writing } from "../whole-file.js";
 
 /** The trial of one seed on one backend. */
 const turnResultSchema = z.strictObject({
   backend: z.enum(["wasm", "ts"]),
-  record: trialSchema,
+  record: trialSchema.overwrite(upgradeTrial),
   /** The time for which it waited for a core. */
   waitedMs: z.number(),
   workers: z.int().min(1),
@@ -55,7 +56,7 @@ export function openSweepJournal(file: string, machineClass: string): SweepJourn
   // If the last line was cut off, the first append has to start a new line.
   let separator = text === "" || text.endsWith("\n") ? "" : "\n";
   return {
-    done: new Map(linesOf(sweptRunSchema).map((run) => [run.key, run])),
+    done: new Map(linesOf(sweptRunSchema).map((run) => [run.key, upgradeSweptRun(run)])),
     turns: linesOf(turnLineSchema).filter((turn) => turn.machineClass === machineClass),
     append(entry) {
       const line = JSON.stringify("results" in entry ? { ...entry, machineClass } : entry);

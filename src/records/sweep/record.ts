@@ -12,6 +12,7 @@ import {
   overflowSchema,
   scenarioSchema,
   summarySchema,
+  type ScenarioRecord,
 } from "../run/record.js";
 
 export const SWEEP_SCHEMA = "hearsay.sweep/1";
@@ -153,4 +154,9 @@ export type SweptSetting = z.infer<typeof sweptSettingSchema>;
 export type TimeCurve = z.infer<typeof curveSchema>;
 export type SweptTiming = z.infer<typeof timingSchema>;
 export type SweptRun = z.infer<typeof sweptRunSchema>;
-export type SweepRecord = z.infer<typeof sweepRecordSchema>;
+/** What any release wrote. `upgradeSweep` gives it today's form. */
+export type StoredSweep = z.infer<typeof sweepRecordSchema>;
+
+export interface SweepRecord extends StoredSweep {
+  scenario: ScenarioRecord;
+}

@@ -7,7 +7,7 @@ import { dirname } from "node:path";
 import { withFolderLock } from "../folder-lock.js";
 import { isRecordFile, ownName } from "../own-name.js";
 import { replaceWhole } from "../whole-file.js";
-import { sweepRecordSchema, type SweepRecord } from "./record.js";
+import { sweepRecordSchema, type StoredSweep, type SweepRecord } from "./record.js";
 import { sum } from "../../shared/statistics/sum.js";
 
 /**
@@ -23,18 +23,18 @@ export function storeSweep(wanted: string, record: SweepRecord): string {
 }
 
 /** Whether `record` is the same sweep as `stored`, optimises the same measure (`least`), and got at least as far. */
-function supersedes(record: SweepRecord, stored: SweepRecord | undefined): boolean {
+function supersedes(record: SweepRecord, stored: StoredSweep | undefined): boolean {
   const isSame = stored?.id === record.id && stored.tune?.least === record.tune?.least;
   return isSame && progressOf(record) >= progressOf(stored);
 }
 
 /** The number of trials; infinite when nothing is left to do. A search that ran out of time has undecided settings. */
-function progressOf({ status, tune, runs }: SweepRecord): number {
+function progressOf({ status, tune, runs }: StoredSweep): number {
   if (status === "complete" && (tune?.undecided.length ?? 0) === 0) return Infinity;
   return sum(runs, ({ trials }) => trials);
 }
 
-function readSweep(file: string): SweepRecord | undefined {
+function readSweep(file: string): StoredSweep | undefined {
   if (!isRecordFile(file)) return undefined;
   try {
     return sweepRecordSchema.safeParse(JSON.parse(readFileSync(file, "utf8"))).data;

@@ -52,6 +52,7 @@ const bench: BenchRecord = {
   rows: [
     {
       id: "a/b",
+      processes: 2,
       title: "t",
       scope: "call",
       operation: "op",

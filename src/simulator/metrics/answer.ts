@@ -77,7 +77,7 @@ function isPossible({ needs }: Pick<Measure, "needs">, faults: Faults): boolean 
 const HEADLINE_MEASURES_MAX = 2;
 
 /**
- * Default headline measures for a protocol that declares none, and for old records of such protocols. A protocol
+ * Default headline measures for a protocol that declares none. A protocol
  * without its own measures counts as a rumor protocol, and one with a failure detector's measures as a detector.
  * Otherwise the answer is its first measures, then its traffic.
  * @param isEndless true if the protocol keeps running, as membership does, instead of spreading something and ending

@@ -4,7 +4,6 @@ import { MACHINE_TIMES, type Measure } from "./common.js";
 /** The part of a recorded scenario that describes its faults. src/records/run/record.ts defines the fields. */
 export interface FaultedScenario {
   readonly recovery?: Recovery | null | undefined;
-  readonly events?: readonly { name: string; from: number; until: number | null }[] | undefined;
 }
 
 interface Recovery {
@@ -23,12 +22,6 @@ export function judgedName({ recovery }: FaultedScenario, name: string): string 
 export function isMoment({ name, condition }: Measure): boolean {
   if (condition !== undefined) return condition.part === "first" || condition.part === "lasting";
   return /^(timeTo([\d_]+|Equal)(Lasting)?|firstAgreement)$/.test(name);
-}
-
-/** When the last fault ends, or begins if it is permanent; 0 without one. Records before 1.6 have only `events`. */
-function faultEndOf({ recovery, events = [] }: FaultedScenario): number {
-  const ends = events.filter(({ name }) => name !== "").map(({ from, until }) => until ?? from);
-  return recovery?.faultEnd ?? Math.max(0, ...ends);
 }
 
 /** A trial's value of a measure, its length, and whether the round limit ended it. */
@@ -50,11 +43,10 @@ export function isBeforeFaultEnd(
   if (value === null || MACHINE_TIMES.includes(name)) return false;
   const { kind, tickMs, periodTicks } = scenario.clock;
   const roundLength = kind === "event" ? tickMs * periodTicks : 1;
-  const faultEnd = faultEndOf(scenario);
+  const { faultEnd = 0, spreadStart = 0, lastWork = Infinity } = scenario.recovery ?? {};
   const trialEnd = rounds * roundLength;
   const isTime = (unit === "ms" || unit === "rounds") && !total;
   if (!isTime) return isAtLimit && trialEnd < faultEnd;
-  const { spreadStart = 0, lastWork = Infinity } = scenario.recovery ?? {};
   const workStart = population === undefined ? Infinity : lastWork;
   const latestStart = isMoment(measure) ? spreadStart : workStart;
   const end = latestStart + value * (unit === "rounds" ? roundLength : 1);

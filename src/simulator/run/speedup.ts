@@ -20,7 +20,7 @@ export function compareTimes(
   wasm: BackendTimes,
   ts: BackendTimes,
   isInLockstep: boolean,
-): RunRecord["comparison"] {
+): Omit<RunRecord["comparison"], "timed"> {
   const pairs = Math.min(wasm.elapsedMs.length, ts.elapsedMs.length);
   const paired = pairedRatio(ts.elapsedMs.slice(0, pairs), wasm.elapsedMs.slice(0, pairs));
   const speedup = paired && { ...paired, ...(isInLockstep && { inLockstep: true as const }) };

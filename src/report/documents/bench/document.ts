@@ -25,7 +25,7 @@ import { factorText, formatValue, plural, pluralRange } from "../../format.js";
 import type { JunitCase } from "../../formats/junit.js";
 import type { Family } from "../../formats/openmetrics.js";
 import { intervalText, speedupsChart } from "../../speedups.js";
-import type { BenchRecord, BenchRow } from "../../../records/bench/record.js";
+import { roundsOf, type BenchRecord, type BenchRow } from "../../../records/bench/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import { isSure } from "../../../shared/statistics/interval.js";
 import { median } from "../../../shared/statistics/quantile.js";
@@ -56,7 +56,6 @@ import {
   kernelRounds,
   oneProcessNotes,
   restsOnOneProcess,
-  withoutOneProcessIntervals,
 } from "./processes.js";
 import { reconciliationChart } from "./reconciliation-chart.js";
 import {
@@ -97,7 +96,7 @@ export function benchContent(
   { title }: { readonly title?: string } = {},
 ): ReportContent {
   const { sources, ...latest } = latestOf(records);
-  const rows = latest.rows.map(withoutOneProcessIntervals);
+  const { rows } = latest;
   const grouped = groupRows(rows);
   const { gossipRounds } = grouped;
   const round = timedRoundOf(gossipRounds.at(-1));
@@ -416,7 +415,7 @@ function methodOf(records: readonly BenchRecord[]): Block[] {
       "A kernel's sample is the mean of a batch of consecutive operations. A p99 needs 300 samples; a higher --rounds collects more.",
     "Ratios are geometric means over rounds, with Student's t confidence intervals.",
     kernels.length > 0 &&
-      kernels.every(({ processes }) => processes !== undefined) &&
+      kernels.every((row) => row.processes >= roundsOf(row)) &&
       "Each round of a kernel ran in a fresh process, so its interval includes the differences between processes. It cannot cover a change of the machine's speed that outlasts the run.",
     wholeRounds(rows).length > 0 &&
       `The whole-round benchmark runs replica-sync with 4 updates and 10 % loss, timed in pairs of trials after a warm-up. Different sizes and numbers of workers are not paired. ${ONE_PROCESS_NOTE}`,

@@ -1,5 +1,5 @@
 /** What the bench report says of the number of processes behind its rows. */
-import type { BenchRecord, BenchRow } from "../../../records/bench/record.js";
+import { roundsOf, type BenchRecord, type BenchRow } from "../../../records/bench/record.js";
 import { plural, pluralRange } from "../../format.js";
 
 /** Whether a row times a whole gossip round, and not a kernel. */
@@ -9,17 +9,7 @@ export function isWholeRound({ workers }: BenchRow): boolean {
 
 /** Whether a row times a kernel in a single process. Another process can then differ by a fifth. */
 export function restsOnOneProcess(row: BenchRow): boolean {
-  return (row.processes ?? 1) === 1 && !isWholeRound(row);
-}
-
-/** Drops the intervals that an old record has computed within one process. They miss about half of the time. */
-export function withoutOneProcessIntervals(row: BenchRow): BenchRow {
-  if (!restsOnOneProcess(row)) return row;
-  const arms = row.arms.map(({ overWasm, ...variant }): BenchRow["arms"][number] => ({
-    ...variant,
-    overWasm: overWasm && { ratio: overWasm.ratio, ci95: [null, null] },
-  }));
-  return { ...row, arms };
+  return row.processes === 1 && !isWholeRound(row);
 }
 
 export function oneProcessNotes(rows: readonly BenchRow[], isInterrupted: boolean): string[] {
@@ -29,10 +19,10 @@ export function oneProcessNotes(rows: readonly BenchRow[], isInterrupted: boolea
   return [`Only one process timed ${plural(count, "benchmark")}. For intervals, ${remedy}.`];
 }
 
-/** The rounds that each kernel of a record got. An old record ran all that it planned, in one process. */
-export function kernelRounds({ rows, rounds }: BenchRecord): number[] {
+/** The rounds that each kernel of a record got. A kernel without times still had a process in each. */
+export function kernelRounds({ rows }: BenchRecord): number[] {
   const kernels = rows.filter((row) => !isWholeRound(row));
-  return kernels.map(({ processes }) => processes ?? rounds);
+  return kernels.map((row) => Math.max(row.processes, roundsOf(row)));
 }
 
 /** What an interrupted record lacks. */

@@ -9,7 +9,6 @@ import { checkChoice } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 import { judgedName } from "../../../simulator/metrics/judged.js";
 import { measureValues, storedTime } from "../../../simulator/metrics/measures.js";
-import { withDeclarations } from "../../../simulator/metrics/old-records.js";
 import {
   bareValue,
   choiceAt,
@@ -87,8 +86,7 @@ function withUniqueNames(settings: readonly Setting[]): Setting[] {
 }
 
 function runResults(records: readonly RunRecord[]): Result[] {
-  // `withDeclarations` adds the definitions of measures that old records lack, and `definitionOf` looks one up.
-  return prepareRuns(records.map(withDeclarations))
+  return prepareRuns(records)
     .filter(({ trials }) => trials.length > 0)
     .map((run) => ({
       ...run,

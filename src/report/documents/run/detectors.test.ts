@@ -3,6 +3,7 @@
  */
 import { describe, expect, it } from "vitest";
 import type { RunRecord } from "../../../records/run/record.js";
+import { upgradeRun } from "../../../records/upgrade/run.js";
 import { makeRecord, withMeasures } from "../../../../test/report/fixture.js";
 import { detectorsChart } from "./charts/trade-offs.js";
 import { prepareRuns, spreadsNothing } from "./runs.js";
@@ -19,7 +20,7 @@ function detecting(name: string, figures: Readonly<Record<string, number | null>
     ...variant,
     trials: variant.trials.map((trial) => ({ ...trial, series: { ...trial.series, time } })),
   }));
-  return { ...record, arms: variants };
+  return upgradeRun({ ...record, arms: variants });
 }
 
 describe("detectors", () => {

@@ -11,7 +11,9 @@ import {
 import { terminalText } from "../../../../test/terminal.js";
 import { answerFor } from "../../../browser/playground/answer.js";
 import type { RunRecord, TrialRecord } from "../../../records/run/record.js";
+import { upgradeRun } from "../../../records/upgrade/run.js";
 import { sum } from "../../../shared/statistics/sum.js";
+import { askingForSpeed } from "../../../../test/report/fixture.js";
 import type { LinesModel } from "../../chart.js";
 import type { ReportContent } from "../../content.js";
 import { renderPage } from "../../formats/render-page.js";
@@ -42,11 +44,11 @@ it.each([
   [undefined, "--backend both", true],
   [undefined, "--backend=ts,wasm", true],
 ])("with timed: %s and the flags “%s”, shows a speed-up: %s", (timed, flags, isShown) => {
-  const record = {
+  const record = upgradeRun({
     ...timedRecord("sync", variants, ["roundsTo99"]),
     command: `hearsay run sync ${flags}`,
     comparison: { ...lead.comparison, timed },
-  };
+  });
   expect(/\d×|as fast as/.test(terminalText(runContent([record])))).toBe(isShown);
   // Another run's timing changes nothing.
   const round = timedRoundOf(prepareRuns([record, lead])[0]!)!;
@@ -104,7 +106,7 @@ it("widens the interval of every part on a busy machine, as the record does for 
   const calm = accountIn(lead).map(({ speedup }) => speedup!.ci95 as [number, number]);
   const [low, high] = calm.at(-1)!;
   const speedup = { ...lead.comparison.speedup!, ci95: [low / 4, 2 * high] as [number, number] };
-  const busy = { ...lead, comparison: { speedup, waitedShare: 0.75 } };
+  const busy = { ...lead, comparison: { speedup, waitedShare: 0.75, timed: true } };
   expect(accountIn(busy).map((row) => row.speedup!.ci95)).toEqual(
     calm.map(([from, to]) => [from / 4, 2 * to]),
   );
@@ -220,7 +222,7 @@ it("gives no ratio when the digests differ", () => {
 
 it("keeps the model's answer where time is not the question, and has the same account", () => {
   const record = timedRecord("sync", variants, ["timeTo99"]);
-  const content = runContent([{ ...record, command: "hearsay run sync --backend both" }]);
+  const content = runContent([askingForSpeed(record)]);
   expect(content.answer).toMatch(/^99\s% know after/);
   expect(terminalText(content)).toMatch(/Peer sampling +1 ms +5 % +6 ms +6\.0×/);
   expect(chartIn(content, "time-by-round")).toEqual(chartIn(runContent([lead]), "time-by-round"));

@@ -45,7 +45,7 @@ export function hasKernelTimes(run: Run): boolean {
  */
 export function kernelRun(runs: readonly Run[]): Run | undefined {
   const [first, second] = runs.filter((run) => {
-    const mainMeasure = run.record.scenario.answer?.[0];
+    const mainMeasure = run.record.scenario.answer[0];
     // A run has a speed-up only if both backends ran and agree.
     return mainMeasure === "elapsedMs" && hasKernelTimes(run) && speedupOf(run) !== null;
   });

@@ -12,8 +12,6 @@ import type {
 import { cutShort, lateEvents } from "../../../records/run/trial-end.js";
 import { GRAPH_PER_TRIAL, PLACES_NOTE } from "../../../shared/random-graphs.js";
 import { formatCount, trimmed } from "../../../shared/units.js";
-import { MACHINE_TIMES } from "../../../simulator/metrics/common.js";
-import { argumentsOf, flagsOf } from "../../command-text.js";
 import { printable } from "../../escape.js";
 import { formatValue } from "../../format.js";
 import { choiceAt, type Result, type Value } from "../results.js";
@@ -88,14 +86,8 @@ function inOrderOfSize(records: readonly RunRecord[]): readonly RunRecord[] {
   );
 }
 
-/** Whether the run was timed (src/simulator/run/timing.ts). Records before 1.8 have only signs of it. */
-export function wasTimed({ record }: Run): boolean {
-  const { comparison, scenario, goals = [], command } = record;
-  if (comparison.timed !== undefined) return comparison.timed;
-  const measures = [...(scenario.answer ?? []), ...goals.map(({ measure }) => measure)];
-  const backend = flagsOf(argumentsOf(command), ["--backend"]).at(-1) ?? "";
-  return /both|,/.test(backend) || measures.some((name) => MACHINE_TIMES.includes(name));
-}
+/** Whether the run was timed (src/simulator/run/timing.ts). */
+export const wasTimed = ({ record }: Run): boolean => record.comparison.timed;
 
 /** The variants whose times may be shown. Two would imply a speed-up, so a run that was not timed has one. */
 export function variantsWithTimes(run: Run): RunVariant[] {
@@ -149,7 +141,7 @@ export function hasTypeScriptNodes({ record: { measures = {} } }: Run): boolean 
 /** Whether the model spreads no rumor, so that its coverage (the share of informed nodes) means nothing. */
 export function spreadsNothing({ trials, record }: Run): boolean {
   // `omitted` lists the measures that do not apply to the model. "timeTo50" is the time to inform half of the nodes.
-  if (record.scenario.omitted?.includes("timeTo50") === true) return true;
+  if (record.scenario.omitted.includes("timeTo50")) return true;
   // A rumor starts at one node, whereas these models report full coverage from the start or from the first step.
   const isCoveredAtOnce = ({ series: { coverage } }: TrialRecord): boolean =>
     coverage[0] === 1 || (coverage[0] === 0 && coverage[1] === 1);

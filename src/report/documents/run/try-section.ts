@@ -1,6 +1,6 @@
 /** "Try it here": the playground within a report, and the run that it starts with. */
 import { basename } from "node:path";
-import type { RunRecord, ScenarioRecord } from "../../../records/run/record.js";
+import { DIGEST_KIND, type RunRecord, type ScenarioRecord } from "../../../records/run/record.js";
 import { argumentsOf } from "../../command-text.js";
 import { section, type Section } from "../../content.js";
 import { escape } from "../../escape.js";
@@ -80,8 +80,7 @@ function addressFromCommand(record: RunRecord): Address | undefined {
 
 /** The digest of the first trial, with which the playground checks that it has reproduced the run. */
 function expectedDigest({ scenario, arms, digestKind }: RunRecord): string | undefined {
-  // The playground computes a "course" digest, which hashes every step. Older records hash only the final state.
-  if (digestKind !== "course") return undefined;
+  if (digestKind !== DIGEST_KIND) return undefined;
   const firstTrial = arms
     .flatMap(({ trials }) => trials)
     .find(({ seed }) => seed === scenario.seed);

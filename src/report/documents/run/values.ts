@@ -15,11 +15,10 @@ import type { SweptRun } from "../../../records/sweep/record.js";
 import { upperBoundFlag } from "../../../shared/filter-file.js";
 import { STANDSTILL } from "../../../shared/standstill.js";
 import { firstInWords } from "../../../shared/words.js";
-import { undeclaredAnswers } from "../../../simulator/metrics/answer.js";
 import { MACHINE_TIMES, type Measure } from "../../../simulator/metrics/common.js";
 import { isRejoin } from "../../../simulator/metrics/healing.js";
 import { judgedName } from "../../../simulator/metrics/judged.js";
-import { measureValues, storedTime } from "../../../simulator/metrics/measures.js";
+import { storedTime } from "../../../simulator/metrics/measures.js";
 import { measureIn } from "../../../simulator/metrics/stored.js";
 import { isCentred, possibleInterval, summarize } from "../../../simulator/metrics/summary.js";
 import { TOLERATED_SHARE, unfinishedShare } from "../../../simulator/metrics/unfinished.js";
@@ -81,7 +80,7 @@ function suggestedMaxRounds({ stop, endless }: ScenarioRecord): number | undefin
 /** Measures that the run is judged by, the most important first; only those that apply to it. */
 export function answerNames(run: Measured): string[] {
   // The scenario lists its main measures in `answer`, and those that do not apply to its model in `omitted`.
-  const { answer = defaultAnswerNames(run), omitted = [] } = run.record.scenario;
+  const { answer, omitted } = run.record.scenario;
   return answer.filter((name, at) => {
     // Unless it is listed first, a wall-time measure only enables the speed table.
     if (at > 0 && MACHINE_TIMES.includes(name)) return false;
@@ -92,24 +91,12 @@ export function answerNames(run: Measured): string[] {
   });
 }
 
-/** The main measures of a record that lists none, which is an old record of a protocol that is not built in. */
-function defaultAnswerNames(run: Measured): readonly string[] {
-  const { scenario, measures = {} } = run.record;
-  const isDetector = valueOf(run, "falseAlarmsPerNodeHour") !== undefined;
-  const names = isDetector ? ["allKnow", "falseAlarmsPerNodeHour"] : Object.keys(measures);
-  const definitions = names.map((name) => definitionOf(run.record, name));
-  // The measures for a run without a crash, and for a run with one.
-  const { calm, crash = calm } = undeclaredAnswers(definitions, scenario.endless === true);
-  const hasCrash = isDetector ? run.outage !== "none" : "outages" in scenario.network;
-  return hasCrash ? crash : calm;
-}
-
 /** The times to reach 100 %, 99.9 %, ... of the nodes. A summary stores them under other names, such as roundsTo99. */
 export const COVERAGE_TIMES = ["timeTo100", "timeTo99_9", "timeTo99", "timeTo90", "timeTo50"];
 
 /** The measures that tables show, the main ones first. Stored numbers that have no definition are left out. */
 export function shownNames(run: Measured): string[] {
-  const { omitted = [] } = run.record.scenario;
+  const { omitted } = run.record.scenario;
   const storedNames = Object.keys(run.variant?.summary ?? {});
   const modelsOwnNames = Object.keys(run.record.measures ?? {});
   const mainNames = answerNames(run);
@@ -150,11 +137,7 @@ export function valueOf(run: Measured, name: string): Summary | undefined {
   const nameWithUnit = storedTime(name, run.record.scenario.clock.kind);
   if (nameWithUnit !== undefined && Object.hasOwn(summary, nameWithUnit))
     return summary[nameWithUnit];
-  // An old record may store only the raw value from which the measure is converted. `from` names that value.
-  const measure = measureIn(run.record, name);
-  if (measure?.from === undefined || !Object.hasOwn(summary, measure.from)) return undefined;
-  const values = measureValues(run.record, measure);
-  return values.length > 0 ? summarize(values) : undefined;
+  return undefined;
 }
 
 export function meanOf(run: Measured, name: string): number | null {
@@ -212,7 +195,7 @@ export function absenceOf(run: Measured, name: string): keyof typeof ABSENCES {
   if (mayBeMissing(run, name)) return "needless";
   if (needs !== undefined && run.outage === "none") return "calm";
   if (needs === "crash" && run.outage === "returned") return "returned";
-  if (run.record.scenario.omitted?.includes(name) === true) return "omitted";
+  if (run.record.scenario.omitted.includes(name)) return "omitted";
   if (name === "filterBytesPerNode") return "unknown";
   const awaitsEvent = unit === "ms" || unit === "rounds" || never !== undefined;
   if (!awaitsEvent) return "unmeasured";

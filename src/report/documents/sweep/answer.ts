@@ -3,7 +3,6 @@
  * the values of its settings. With goals, the headline names the cheapest combination that meets them. Without goals,
  * it ranks combinations ("X is the fastest") or states an effect ("going from fanout 1 to 8 saves ...").
  */
-import { worded, type Warning } from "../../../records/run/warnings.js";
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { firstInWords, listInWords } from "../../../shared/words.js";
 import { groupedBy, inOrder, numberAt, valueWords, wordsOf } from "../results.js";
@@ -74,7 +73,7 @@ export function answerOf(
     notes: [
       ...answer.notes,
       ...forgettingNotes(all, nameOf),
-      ...warningNotes(all, storedWarnings, nameOf, found.chosen),
+      ...warningNotes(all, ({ run }) => run.warnings ?? [], nameOf, found.chosen),
       ...(late.length === 0 ? [] : [where + LATE]),
       // `lacking` lists the combinations that the headline reports as having no value, so no note repeats that.
       ...limitNotes(all, (each) => availableNames(each, names), nameOf, answer.lacking),
@@ -87,11 +86,6 @@ export function answerOf(
       ...periodNotes(all, nameOf),
     ],
   };
-}
-
-/** Old records have only `unsure`. */
-function storedWarnings({ run: { warnings, unsure } }: Combination): Warning[] {
-  return warnings ?? (unsure === undefined ? [] : [worded(unsure)]);
 }
 
 function sweptAnswer(

@@ -7,7 +7,6 @@ import type { SweepRecord, SweptRun, SweptSetting } from "../../../records/sweep
 import { formatCount } from "../../../shared/units.js";
 import { listInWords } from "../../../shared/words.js";
 import { worstState } from "../../../simulator/metrics/goals.js";
-import { withDeclarations } from "../../../simulator/metrics/old-records.js";
 import { summarize } from "../../../simulator/metrics/summary.js";
 import { groupedBy, inOrder, valueWords, wordsOf, type Result, type Value } from "../results.js";
 import type { Contest as ContestOf } from "../run/answer/goal-answer.js";
@@ -52,7 +51,7 @@ export function rangedOf({ settings, scenario }: SweepRecord): Ranged[] {
 function isDesignChoice(field: string, { workload }: ScenarioRecord): boolean {
   const [, parameter] = /^parameters\.(.*)$/.exec(field) ?? [];
   if (parameter === undefined) return field === "protocol" || field === "scenario";
-  return !Object.hasOwn(workload ?? {}, parameter);
+  return !Object.hasOwn(workload, parameter);
 }
 
 export function combinationsOf(sweep: SweepRecord): Combination[] {
@@ -62,18 +61,9 @@ export function combinationsOf(sweep: SweepRecord): Combination[] {
 
 function combinationOf(sweep: SweepRecord, ranged: readonly Ranged[], run: SweptRun): Combination {
   // A run stores only the entries in which its scenario differs from the sweep's.
-  const scenario = {
-    ...sweep.scenario,
-    ...(run.scenario ?? oldScenario(sweep, run)),
-  } as ScenarioRecord;
+  const scenario = { ...sweep.scenario, ...run.scenario } as ScenarioRecord;
   const measures = sweep.measures?.[scenario.protocol] ?? {};
-  // `withDeclarations` fills in the descriptions of measures that old records lack.
-  const record = withDeclarations<Measured["record"]>({
-    scenario,
-    measures,
-    status: "complete",
-    arms: [],
-  });
+  const record: Measured["record"] = { scenario, measures, status: "complete", arms: [] };
   const { goals = [] } = run;
   const settings = new Map(sweep.settings.map(({ field }, at) => [field, run.values[at]!]));
   return {
@@ -111,39 +101,13 @@ function hasLateEvent(scenario: ScenarioRecord, run: SweptRun): boolean {
  */
 function withEmptySummaries(combination: Combination): Combination {
   const { record, goals, run } = combination;
-  const { answer = [], files } = record.scenario;
+  const { answer, files } = record.scenario;
   const ofOwnFilter = files?.["filter"] ? ["filterBytesPerNode"] : [];
   const requiredNames = [...answer, ...ofOwnFilter, ...goals.map(({ measure }) => measure)];
   const empty = requiredNames
     .filter((name) => valueOf(combination, name) === undefined)
     .map((name) => [name, summarize([])] as const);
   return { ...combination, variant: { summary: { ...run.summary, ...Object.fromEntries(empty) } } };
-}
-
-/** Old records have one scenario for the whole sweep. Rebuilds the entries in which a run's scenario differs. */
-function oldScenario(
-  { settings, scenario }: SweepRecord,
-  { values, summary, nodes }: SweptRun,
-): Partial<ScenarioRecord> {
-  // For the prefix "network.", the swept field "network.lossRatio" gives { lossRatio: this run's value }.
-  const sweptValuesUnder = (prefix: string) =>
-    Object.fromEntries(
-      settings.flatMap(({ field }, at) =>
-        field.startsWith(prefix) ? [[field.slice(prefix.length), values[at]!]] : [],
-      ),
-    );
-  // The run's clock is not stored, but the names of its measures reveal it.
-  const names = Object.keys(summary);
-  const hasEventClock =
-    names.includes("bytesPerNodeSecond") || names.some((name) => name.startsWith("latencyMsTo"));
-  const protocolIndex = settings.findIndex(({ field }) => field === "protocol");
-  return {
-    nodes,
-    protocol: protocolIndex < 0 ? scenario.protocol : String(values[protocolIndex]),
-    parameters: { ...scenario.parameters, ...sweptValuesUnder("parameters.") },
-    network: { ...scenario.network, ...sweptValuesUnder("network.") },
-    clock: { ...scenario.clock, kind: hasEventClock ? "event" : "round" },
-  };
 }
 
 /** The end of the longest trial, in rounds or ms. */

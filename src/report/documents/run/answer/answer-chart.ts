@@ -98,7 +98,7 @@ function hasBaselines(runs: readonly Run[]): boolean {
 function sweptChart(runs: readonly Run[]): ChartWithTable | undefined {
   const rumorRuns = runs.filter((run) => !spreadsNothing(run));
   const sweeps = sweepsOf(rumorRuns);
-  const asksForResidue = rumorRuns.some(({ record }) => record.scenario.answer?.[0] === "residue");
+  const asksForResidue = rumorRuns.some(({ record }) => record.scenario.answer[0] === "residue");
   const [growth] = CLOCKS.flatMap((clock) => growthChart(growthOf(sweeps, clock)) ?? []);
   return growth ?? (asksForResidue ? reliabilityChart(sweeps) : undefined);
 }

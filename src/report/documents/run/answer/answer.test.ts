@@ -10,6 +10,7 @@ import {
   withMeasures,
 } from "../../../../../test/report/fixture.js";
 import type { RunRecord } from "../../../../records/run/record.js";
+import { upgradeRun } from "../../../../records/upgrade/run.js";
 import { factText } from "../../../facts.js";
 import { bytesChart } from "../charts/bytes.js";
 import { copiesChart } from "../charts/copies.js";
@@ -36,7 +37,7 @@ function answer(records: readonly RunRecord[]): {
 function bare(name: string, clock: "round" | "event" = "event"): RunRecord {
   const settings = { name, mode: "push", nodes: 64, trials: 3, clock, observe: false } as const;
   const record = makeRecord(settings);
-  const alone = { agreement: { digestsEqual: null }, comparison: { speedup: null } };
+  const alone = { agreement: { digestsEqual: null }, comparison: { speedup: null, timed: false } };
   return { ...record, ...alone, arms: [record.arms[0]!] };
 }
 
@@ -269,6 +270,7 @@ describe("what is not certain", () => {
     const speedup = (low: number, high: number): readonly string[] => {
       const comparison = {
         speedup: { ratio: 3.71, ci95: [low, high] as [number, number], rounds: 2 },
+        timed: true,
       };
       return runContent([{ ...record!, command: "hearsay run push --backend both", comparison }])
         .notes;
@@ -283,7 +285,7 @@ describe("what is not certain", () => {
     const [record] = demoRecords(500, 2);
     const alone = { ...record!, arms: [record!.arms[0]!, { ...record!.arms[1]!, trials: [] }] };
     expect(statusText(prepareRuns([record!]))).toContain("equal digests");
-    expect(statusText(prepareRuns([alone]))).toContain("one backend ran");
+    expect(statusText(prepareRuns([upgradeRun(alone)]))).toContain("one backend ran");
   });
 
   it("is reported for a run that was interrupted, and for no run", () => {

@@ -1,5 +1,5 @@
 /** Notes for operators: why a failover was late or missing. */
-import { storedCauses } from "../../../../simulator/metrics/old-records.js";
+import { storedCauses } from "../../../../simulator/metrics/stored-causes.js";
 import { causeText } from "../../../causes.js";
 import type { Run } from "../runs.js";
 

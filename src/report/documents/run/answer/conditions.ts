@@ -61,8 +61,8 @@ export function isSameMeasure(a: Measured, b: Measured, name: string): boolean {
 
 /** Whether two runs have the same workload. Only fields that both models declare are compared. */
 export function isSameWork({ record: a }: Measured, { record: b }: Measured): boolean {
-  const other = b.scenario.workload ?? {};
-  return Object.entries(a.scenario.workload ?? {}).every(
+  const other = b.scenario.workload;
+  return Object.entries(a.scenario.workload).every(
     ([name, value]) => other[name] === undefined || other[name] === value,
   );
 }

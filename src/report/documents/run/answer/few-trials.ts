@@ -27,7 +27,7 @@ function dyingOutNote(run: Measured, trials: number): string {
   if (share > 0)
     return `the rumor dies out in ${Math.round(share * trials)} of ${trials} trials: ${cellText(run, "diedOut")}`;
   // A scenario omits this measure if its rumor cannot die out.
-  if (run.record.scenario.omitted?.includes("diedOut") === true) return "";
+  if (run.record.scenario.omitted.includes("diedOut")) return "";
   const [, highestRisk] = diedOut!.ci95;
   return `the rumor did not die out in any of the ${trials} trials, but the risk may be up to ${percent(highestRisk!)}; only more --trials can rule that out`;
 }

@@ -192,9 +192,7 @@ export const RESIDUE_SHOWN = 0.01;
 
 /** The share of nodes that were not reached; 0 where that means nothing for the run. */
 export function residueOf(run: Measured): number {
-  return run.record.scenario.omitted?.includes("residue") === true
-    ? 0
-    : (meanOf(run, "residue") ?? 0);
+  return run.record.scenario.omitted.includes("residue") ? 0 : (meanOf(run, "residue") ?? 0);
 }
 
 /**

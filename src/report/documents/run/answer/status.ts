@@ -24,9 +24,7 @@ function agreementText(runs: readonly Run[]): string {
   const differing = runs.filter(({ record }) => record.agreement.digestsEqual === false);
   if (differing.length > 0)
     return `. WRONG OUTPUT: the backends' digests differ in ${labelList(differing)}`;
-  const compared = runs.filter(
-    ({ record }) => record.agreement.digestsEqual === true && hasBothBackends(record),
-  );
+  const compared = runs.filter(({ record }) => record.agreement.digestsEqual === true);
   if (compared.length === runs.length) return ". Both backends gave equal digests";
   if (compared.length > 0) return ". Where both backends ran, they gave equal digests";
   // TypeScript nodes run the same code on both backends, so a single backend needs no mention for them.
@@ -35,7 +33,6 @@ function agreementText(runs: readonly Run[]): string {
     : "";
 }
 
-/** Whether both backends ran. `digestsEqual` cannot tell: older records set it even when only one backend ran. */
 export function hasBothBackends({ arms: variants }: Pick<RunRecord, "arms">): boolean {
   return variants.filter(({ trials }) => trials.length > 0).length > 1;
 }

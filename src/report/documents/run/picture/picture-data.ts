@@ -57,18 +57,10 @@ export function readPictures(runs: readonly Run[]): Pictures {
   return { shown, leftOut };
 }
 
-/**
- * The records that the page embeds for download, stripped of pictures that exceeded the budget.
- * @param stored maps each run's record to the original from its file. The report fills in fields that old records
- * lack, but the download should be the original.
- */
-export function recordsWithin(
-  runs: readonly Run[],
-  { leftOut }: Pictures,
-  stored?: ReadonlyMap<RunRecord, RunRecord>,
-): RunRecord[] {
+/** The records that the page embeds for download, stripped of pictures that exceeded the budget. */
+export function recordsWithin(runs: readonly Run[], { leftOut }: Pictures): RunRecord[] {
   return runs.map((run) => {
-    const record = stored?.get(run.record) ?? run.record;
+    const { record } = run;
     if (!leftOut.includes(run) || record.observed === null) return record;
     const { picture: _, losses: __, ...observed } = record.observed;
     return { ...record, observed };

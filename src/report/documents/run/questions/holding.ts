@@ -57,7 +57,7 @@ export function isRepetition(run: Measured, name: string): boolean {
   if (condition.part !== "first") return !historyOf(run, condition).stopsHolding;
   // The time at which a condition first holds may also be reported under a built-in name, such as "timeTo99". It is
   // then redundant if the headline measures (`answer`) have it under its other name.
-  return (run.record.scenario.answer ?? []).some((other) => {
+  return run.record.scenario.answer.some((other) => {
     const otherCondition = definitionOf(run.record, other).condition;
     return (
       other !== name && otherCondition?.part === "first" && otherCondition.name === condition.name

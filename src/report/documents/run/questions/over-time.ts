@@ -79,7 +79,7 @@ function ownCourseOf<T extends Measured>(
 
 /** Whether coverage, the share of informed nodes, does not apply to the run's model. */
 function omitsCoverage({ record }: Measured): boolean {
-  return record.scenario.omitted?.includes(COVERAGE) === true;
+  return record.scenario.omitted.includes(COVERAGE);
 }
 
 /** A run's curve is computed from the trials of one backend (an "arm"). A sweep stores finished curves instead. */

@@ -41,7 +41,7 @@ export function measureKey(run: Measured, name: string): string {
 
 /** Whether a recorded value does not apply to its run, such as rumor messages in a leader election. */
 export function isMeaningless(run: Measured, name: string): boolean {
-  const isInapplicable = run.record.scenario.omitted?.includes(name) === true;
+  const isInapplicable = run.record.scenario.omitted.includes(name);
   return isInapplicable && meanOf(run, name) !== null;
 }
 

@@ -142,7 +142,7 @@ function allMessages(run: Run, divisor: number): number | null {
 /** @param shownElsewhere measures to omit because another table shows them */
 export function costTable(runs: readonly Run[], shownElsewhere: readonly string[] = []): Table {
   const lacksRumorCounts = runs.some(
-    (run) => isProgram(run) || run.record.scenario.omitted?.includes("messages"),
+    (run) => isProgram(run) || run.record.scenario.omitted.includes("messages"),
   );
   const hasSockets = runs.some((run) => meanOf(run, "writesPerNode") !== null);
   const hasBusiestShare = runs.some(({ record }) => record.observed?.load.topShare !== undefined);
