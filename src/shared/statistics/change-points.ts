@@ -1,10 +1,11 @@
 /**
  * Cuts a series of measurements into levels, each flat or with a steady slope, by weighted least squares with a penalty
- * for each cut and each slope (optimal partitioning).
+ * for each cut and each slope (partition.ts).
  *
  * A point's variance is that of its own interval plus a variance between runs, which no single interval shows.
  */
 import { studentTCdf, studentTQuantile } from "./distributions.js";
+import { bestPartition, LineSums } from "./partition.js";
 import { median } from "./quantile.js";
 import { sum } from "./sum.js";
 
@@ -36,8 +37,6 @@ export interface LevelFit {
 const LEVEL_POINTS_MIN = 3;
 /** Fewer points cannot rule out a change. */
 export const POINTS_MIN = 2 * LEVEL_POINTS_MIN;
-/** With fewer points, a step and a slope look alike. */
-const SLOPE_POINTS_MIN = 8;
 /** The chance of a false cut in a series, shared among its points. */
 const FALSE_CUT_CHANCE = 0.025;
 /** The same for the first fit. It only serves to measure the noise, which a missed step would inflate. */
@@ -66,13 +65,10 @@ export function fitLevels(series: readonly Estimate[], isFirstKnown = false): Le
   const points = series.map(({ value, error }, index) => ({ value, error, index }));
   const typicalError = Math.max(median(points.map(({ error }) => error)), ERROR_MIN);
   // In reports/sample-trend, runs differ by about one more typical error. A short series may hide that.
-  const leastBetween = (isEnough: (between: number) => boolean): number => {
-    let between = typicalError;
-    while (!isEnough(between)) between *= 1.05;
-    return between;
-  };
+  const leastBetween = (isEnough: (between: number) => boolean): number =>
+    leastMultiple(typicalError, isEnough);
   // The first fit takes the noise from neighbouring points, which steps and outliers hardly affect.
-  let between = leastBetween((each) => !(neighbourSquare(points, each) > MEDIAN_SQUARE));
+  let between = leastBetween((each) => explainsNeighbours(points, each));
   let freedom = Infinity;
   let segments: readonly Segment[] = [];
   for (let refit = 0; refit <= REFITS_MAX; refit++) {
@@ -97,6 +93,22 @@ export function fitLevels(series: readonly Estimate[], isFirstKnown = false): Le
       pointsNeeded(to.value - levels.at(-1)!.to.value, spikes, points.length),
   );
   return { levels: [...levels, ...moving], noise: Math.hypot(typicalError, between), freedom };
+}
+
+/**
+ * The first of `start`, 1.05 times that, and so on, that is enough. All later ones must be enough too. Points without an
+ * interval need about 200 such steps, so it takes them in strides.
+ */
+function leastMultiple(start: number, isEnough: (value: number) => boolean): number {
+  if (isEnough(start)) return start;
+  let tooSmall = start;
+  for (let stride = 64; stride >= 1;) {
+    let value = tooSmall;
+    for (let step = 0; step < stride; step++) value *= 1.05;
+    if (isEnough(value)) stride >>= 1;
+    else tooSmall = value;
+  }
+  return tooSmall * 1.05;
 }
 
 /** A point that has gone less of the way to the latest one is not where that change began. */
@@ -153,13 +165,15 @@ const weightOf = ({ error }: Estimate, between: number): number => 1 / (error **
 const shapeOf = (segments: readonly Segment[]): string =>
   segments.map(({ points, slopes }) => [points[0]!.index, points.length, slopes]).join();
 
-/** The lower median of the squared difference of neighbours, in units of its variance. */
-function neighbourSquare(points: readonly Point[], between: number): number {
-  const squares = points.slice(1).map((point, at) => {
-    const variance = 1 / weightOf(point, between) + 1 / weightOf(points[at]!, between);
-    return (point.value - points[at]!.value) ** 2 / variance;
-  });
-  return squares.length < 2 ? 0 : squares.sort((a, b) => a - b)[(squares.length - 1) >> 1]!;
+/** Whether `between` explains how neighbours differ: half of them differ no more than the median of normal noise. */
+function explainsNeighbours(points: readonly Point[], between: number): boolean {
+  const pairs = points.length - 1;
+  let larger = 0;
+  for (let at = 0; at < pairs; at++) {
+    const variance = 1 / weightOf(points[at + 1]!, between) + 1 / weightOf(points[at]!, between);
+    if ((points[at + 1]!.value - points[at]!.value) ** 2 / variance > MEDIAN_SQUARE) larger++;
+  }
+  return pairs < 2 || larger <= pairs / 2;
 }
 
 /** Fits again without the segments that are too short, until none is left. */
@@ -241,29 +255,12 @@ function runsOfSpikes(
   return runs.filter(({ points }) => points.length === least);
 }
 
-/** Minimises the weighted squares plus the penalties, by dynamic programming. */
 function bestSegments(points: readonly Point[], between: number, penalty: number): Segment[] {
   const weights = points.map((point) => weightOf(point, between));
-  // best[n] describes the best fit of the first n points: its cost, and its last segment.
-  const best = [{ cost: 0, start: 0, slopes: false }];
-  for (let end = 1; end <= points.length; end++) {
-    const sums = new LineSums();
-    let last = { cost: Infinity, start: 0, slopes: false };
-    for (let start = end - 1; start >= 0; start--) {
-      sums.add(points[start]!, weights[start]!);
-      const saving = end - start < SLOPE_POINTS_MIN ? 0 : sums.slopeGain - penalty;
-      const slopes = saving > 0;
-      const cost = best[start]!.cost + penalty + sums.yy - Math.max(0, saving);
-      if (cost < last.cost) last = { cost, start, slopes };
-    }
-    best.push(last);
-  }
-  const segments: Segment[] = [];
-  for (let end = points.length; end > 0; end = best[end]!.start) {
-    const { start, slopes } = best[end]!;
-    segments.unshift({ points: points.slice(start, end), slopes });
-  }
-  return segments;
+  return bestPartition(points, weights, penalty).map(({ start, end, slopes }) => ({
+    points: points.slice(start, end),
+    slopes,
+  }));
 }
 
 /** A segment's line, and the weighted squares that it leaves. */
@@ -279,32 +276,4 @@ function lineOf({ points, slopes }: Segment, between: number): { level: Level; c
   const last = points.at(-1)!.index;
   const level = { first, last, from: at(first), to: at(last) };
   return { level, cost: yy - (slopes ? sums.slopeGain : 0) };
-}
-
-/** The weighted means of index (x) and value (y), and the sums of products around them, by Welford's update. */
-class LineSums {
-  weight = 0;
-  x = 0;
-  y = 0;
-  xx = 0;
-  xy = 0;
-  yy = 0;
-
-  add({ index, value }: Point, weight: number): void {
-    const dx = index - this.x;
-    const dy = value - this.y;
-    const share = weight / (this.weight + weight);
-    const spread = this.weight * share;
-    this.weight += weight;
-    this.x += share * dx;
-    this.y += share * dy;
-    this.xx += spread * dx * dx;
-    this.xy += spread * dx * dy;
-    this.yy += spread * dy * dy;
-  }
-
-  /** How much less a sloping line leaves of the weighted squares than a flat one. */
-  get slopeGain(): number {
-    return this.xy ** 2 / this.xx;
-  }
 }
