@@ -2,8 +2,9 @@
 import fc from "fast-check";
 import * as oracle from "simple-statistics";
 import { describe, expect, it } from "vitest";
-import { bcaInterval } from "./bootstrap.js";
+import { bcaInterval, medianInterval } from "./bootstrap.js";
 import { studentTCdf } from "./distributions.js";
+import { median } from "./quantile.js";
 import {
   benjaminiHochberg,
   detectableMean,
@@ -219,5 +220,15 @@ describe("BCa bootstrap", () => {
     const options = { level: 0.95, resamples: 5000, random: xorshift(5) };
     const [low, high] = bcaInterval(values, (sample) => oracle.median([...sample]), options);
     expect(Math.abs(low + high - 10)).toBeLessThan(0.5);
+  });
+
+  it("of a median is exactly the same when it counts ranks", () => {
+    const random = xorshift(11);
+    const options = () => ({ level: 0.95, resamples: 300, random: xorshift(5) });
+    for (let count = 2; count <= 25; count++) {
+      const distinct = Array.from({ length: count }, random);
+      for (const values of [distinct, distinct.map((value) => Math.round(3 * value))])
+        expect(medianInterval(values, options())).toEqual(bcaInterval(values, median, options()));
+    }
   });
 });

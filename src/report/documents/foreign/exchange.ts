@@ -9,7 +9,7 @@ import { blocksOfSide } from "../../../records/timing/estimate.js";
 import { InputError } from "../../../shared/errors.js";
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import { WORK_METRIC, WORK_UNIT } from "../../../records/timing/work.js";
-import { bcaInterval } from "../../../shared/statistics/bootstrap.js";
+import { medianInterval } from "../../../shared/statistics/bootstrap.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { isPartOfFile } from "../timing/listings.js";
 
@@ -75,7 +75,7 @@ function figuresOf({ rows }: TimingRecord): Omit<Exported, "text"> & { figures: 
     measured.length > 0 ? measured : exportable.flatMap((row) => stepCountFigure(row) ?? []);
   if (figures.length === 0) throw new InputError("the record has no timings for the head");
   const untimed = exportable.filter(
-    (row) => measuredFigure(row) === null && stepCountFigure(row) !== null,
+    (row) => stepCountFigure(row) !== null && measuredFigure(row) === null,
   );
   return { figures, omitted: exportable.length - figures.length, untimed: untimed.length };
 }
@@ -116,7 +116,7 @@ function wallTimeFigure(row: TimingRow): Figure | null {
   const ci95 =
     medians.length < 2
       ? null
-      : bcaInterval(medians, median, { level: 0.95, resamples: RESAMPLES, random: seededRandom() });
+      : medianInterval(medians, { level: 0.95, resamples: RESAMPLES, random: seededRandom() });
   return { row, value: median(medians), ci95 };
 }
 
