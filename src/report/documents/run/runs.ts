@@ -156,7 +156,10 @@ function titleOf({ title, name }: ScenarioRecord): string {
 /** Each run's title. Equal titles get the settings that differ, then how the runs were made, and then a number. */
 function uniqueLabels(records: readonly RunRecord[]): string[] {
   const scenarios = records.map(({ scenario }) => scenario);
-  const labels = scenarios.map((scenario) => detailedLabel(scenario, scenarios));
+  const differing = new Map(
+    [...Map.groupBy(scenarios, titleOf)].map(([title, all]) => [title, differingFields(all)]),
+  );
+  const labels = scenarios.map((each) => detailedLabel(each, differing.get(titleOf(each))!));
   const withOrigins = labels.map((label, index) => {
     const namesakes = records.filter((_, other) => labels[other] === label);
     const record = records[index]!;
@@ -166,15 +169,21 @@ function uniqueLabels(records: readonly RunRecord[]): string[] {
   return numberRepeats(withOrigins);
 }
 
-/** A run's title, followed by the settings in which it differs from runs with the same title. The clock is left out. */
-function detailedLabel(scenario: ScenarioRecord, all: readonly ScenarioRecord[]): string {
-  const title = titleOf(scenario);
-  const namesakes = all.filter((other) => titleOf(other) === title);
+/** The settings that are not the same in all scenarios. The clock is left out. */
+function differingFields(scenarios: readonly ScenarioRecord[]): Set<string> {
+  const all = scenarios.map(settingsOf);
+  const fields = [...new Set(all.flatMap((settings) => [...settings.keys()]))];
+  const differs = (field: string): boolean =>
+    all.some((settings) => settings.get(field) !== all[0]!.get(field));
+  return new Set(fields.filter((field) => !field.startsWith("clock.") && differs(field)));
+}
+
+/** A run's title, followed by those of its settings that are among `fields`. */
+function detailedLabel(scenario: ScenarioRecord, fields: ReadonlySet<string>): string {
   const details = [...settingsOf(scenario)]
-    .filter(([field]) => !field.startsWith("clock."))
-    .filter(([field, value]) => namesakes.some((other) => settingsOf(other).get(field) !== value))
+    .filter(([field]) => fields.has(field))
     .map(([field, value]) => settingText(field, choiceAt(field, scenario) ?? value));
-  return truncateLabel(printable([title, ...details].join(", ")));
+  return truncateLabel(printable([titleOf(scenario), ...details].join(", ")));
 }
 
 /** ["a", "b", "a"] gives ["a (1)", "b", "a (2)"]. */
