@@ -1,6 +1,7 @@
 /** The library as a program calls it: single calls and small sizes, compared with the fastest alternative. */
 import { execFileSync } from "node:child_process";
 import { BloomFilter as NpmFilter } from "bloomfilter";
+import xxhash from "xxhash-wasm";
 import type * as Suite from "../kernels/suite.js";
 import { loadBuilt, median, root, type Library } from "../built.ts";
 import { figure, inTurn, ratio, runsText, type Sizes, type Table } from "./table.ts";
@@ -54,12 +55,53 @@ function filterRows({ BloomFilter }: Library): Row[] {
     row("the same, keys with one é", keysOf("méssage", 50_000), 50_000),
     row("the same, Cyrillic keys", keysOf("сообщение", 50_000), 50_000),
     row("the same, Chinese keys", keysOf("消息编号", 50_000), 50_000),
+    row("the same, 1,000 keys of 200 characters", keysOf("m".repeat(196), 1000), 1000),
     row("creating a filter for 1,000 keys", [], 1000),
   ];
 }
 
+function scalableRows({ BloomFilter, ScalableBloomFilter }: Library): Row[] {
+  const keys = keysOf("message", 100_000);
+  const ours = new ScalableBloomFilter({ falsePositiveRate: RATE });
+  const theirs = new BloomFilter({ items: keys.length, falsePositiveRate: RATE });
+  ours.addMany(keys);
+  theirs.addMany(keys);
+  const common = { baseline: "`BloomFilter`", operations: keys.length };
+  return [
+    {
+      ...common,
+      work: "`ScalableBloomFilter` of 100,000 keys: `hasMany`, for each key",
+      sides: [() => ours.hasMany(keys)[0]!, () => theirs.hasMany(keys)[0]!],
+    },
+    {
+      ...common,
+      work: "the same, `has`",
+      sides: [
+        () => keys.reduce((found, key) => found + +ours.has(key), 0),
+        () => keys.reduce((found, key) => found + +theirs.has(key), 0),
+      ],
+    },
+  ];
+}
+
+async function hashRow({ xxh64 }: Library): Promise<Row> {
+  const theirs = await xxhash();
+  const keys = keysOf("user", 1000);
+  return {
+    work: "`xxh64` of a short text",
+    baseline: "xxhash-wasm",
+    operations: keys.length,
+    // Reading a digit makes V8 join the pieces of the string.
+    sides: [
+      () => keys.reduce((sum, key) => sum + xxh64(key).charCodeAt(9), 0),
+      () => keys.reduce((sum, key) => sum + theirs.h64ToString(key).charCodeAt(9), 0),
+    ],
+  };
+}
+
 function peerRows({ PeerSampler }: Library): Row[] {
-  const sampler = new PeerSampler({ nodes: NODES });
+  const uniform = new PeerSampler({ nodes: NODES });
+  const weights = Float64Array.from({ length: NODES }, (_, node) => 1 + (node % 10));
   const plain = (node: number): number[] => {
     const peers: number[] = [];
     while (peers.length < 3) {
@@ -69,7 +111,7 @@ function peerRows({ PeerSampler }: Library): Row[] {
     }
     return peers;
   };
-  const row = (work: string, stride: number, ticksPerCall = 0): Row => {
+  const row = (work: string, stride: number, ticksPerCall = 0, sampler = uniform): Row => {
     let tick: number = 0;
     let last: ArrayLike<number> = [];
     const ours = (): number => {
@@ -93,6 +135,7 @@ function peerRows({ PeerSampler }: Library): Row[] {
     row("sampling 3 peers, nodes in sequence", 1),
     row("the same, nodes in scattered order", 7919),
     row("the same, one node in each tick", 7919, 1),
+    row("the same, with weights", 7919, 1, new PeerSampler({ nodes: NODES, weights })),
   ];
 }
 
@@ -118,6 +161,45 @@ function treeRow({ MerkleTree }: Library): Row {
   return { work, baseline: "comparing two Maps", operations: 1, sides: [byTrees, byMaps] };
 }
 
+function changedTreeRows({ MerkleTree }: Library): Row[] {
+  const keys = keysOf("user", 5000);
+  const versions = keys.map(() => 1);
+  const [secure, plain, keeping] = [{ hash: "sha256" } as const, {}, { keepKeys: true }].map(
+    (options) => new MerkleTree({ leaves: 1024, ...options }),
+  );
+  const build = (tree: typeof plain) => (): number => {
+    tree!.build(keys, versions);
+    return tree!.root().length;
+  };
+  const setAll = (): number => {
+    secure!.setAll(keys, versions, versions);
+    return secure!.root().length;
+  };
+  const common = { baseline: "`build`", operations: keys.length };
+  return [
+    { ...common, work: "`setAll` with `sha256`, for each key", sides: [setAll, build(secure)] },
+    {
+      ...common,
+      work: "`build` with `keepKeys`, for each key",
+      sides: [build(keeping), build(plain)],
+    },
+  ];
+}
+
+function overlayRow({ PeerSamplingService }: Library): Row {
+  const service = new PeerSamplingService({ nodes: NODES, protocol: "cyclon" });
+  const round = (): number => {
+    service.run(1);
+    return service.round;
+  };
+  return {
+    work: "`measures()` of a Cyclon overlay of 10,000 nodes",
+    baseline: "one round",
+    operations: 1,
+    sides: [() => service.measures().pathLength.mean, round],
+  };
+}
+
 /** Milliseconds that an import takes in a new process, without a cache of compiled code. */
 function importTime(name: string): number {
   const code = `const start = performance.now(); await import("${name}"); console.log(performance.now() - start);`;
@@ -140,8 +222,12 @@ export async function libraryCalls({ pairs }: Sizes): Promise<Table> {
   const rows: string[][] = [];
   for (const { work, baseline, operations, sides } of [
     ...filterRows(library),
+    ...scalableRows(library),
+    await hashRow(library),
     ...peerRows(library),
+    overlayRow(library),
     treeRow(library),
+    ...changedTreeRows(library),
   ]) {
     const timed = await timeFunctions(sides, { ...PLAN, rounds: pairs });
     const [ours, theirs] = timed.map(({ ns, isSettled }) =>

@@ -4,9 +4,11 @@
  */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
+import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { BloomFilter } from "./bloom-filter.js";
-import type { FilterKey, FilterKeys } from "./keys.js";
+import { HASH_BYTES } from "./filter.js";
+import { keyBuffer, type FilterKey, type FilterKeys, type KeyBuffer } from "./keys.js";
 import { BLOCK_BITS, CLASSIC_BLOCK_BITS, shapeFor, type BloomShape } from "./sizing.js";
 
 export interface ScalableBloomFilterOptions {
@@ -29,19 +31,32 @@ const SPLIT_RATE_MIN = 1e-5;
 const CLASSIC_ITEMS_MIN = 1024;
 const ITEMS = { min: 1, max: 2 ** 24, integer: true };
 
+/** A Bloom filter that accepts hashes, so that a key is hashed once for all slices. */
+class Slice extends BloomFilter {
+  override insertHashes(hashesAt: number, count: number): void {
+    super.insertHashes(hashesAt, count);
+  }
+
+  override queryHashes(hashesAt: number, count: number, resultsAt: number): void {
+    super.queryHashes(hashesAt, count, resultsAt);
+  }
+}
+
 export class ScalableBloomFilter {
   readonly #firstSliceItems: number;
   readonly #rate: number;
-  readonly #backend: BackendName;
+  readonly #space: Workspace;
+  readonly #buffer: KeyBuffer;
   /** The slices, oldest first. After `dispose` this is undefined, and the getter `#liveSlices` throws. */
-  #slicesUntilDisposed: BloomFilter[] | undefined = [];
+  #slicesUntilDisposed: Slice[] | undefined = [];
   #keysInLastSlice = 0;
 
   constructor(options: ScalableBloomFilterOptions = {}) {
     warnOfUnknown("ScalableBloomFilter", options, ["items", "falsePositiveRate", "backend"]);
     this.#firstSliceItems = checkNumber("items", options.items ?? 1024, ITEMS);
     this.#rate = checkNumber("falsePositiveRate", options.falsePositiveRate ?? 0.01, RATE);
-    this.#backend = options.backend ?? "wasm";
+    this.#space = workspace(options.backend ?? "wasm");
+    this.#buffer = keyBuffer(this.#space);
     this.#grow();
   }
 
@@ -64,28 +79,36 @@ export class ScalableBloomFilter {
   }
 
   has(key: FilterKey): boolean {
-    return this.#liveSlices.some((slice) => slice.has(key));
+    this.#buffer.hashOne(key);
+    return this.#hasHash(this.#buffer.hashesAt, 0);
   }
 
   /** Adds the key unless `has` reports it already, and returns whether it was added. */
   addUnseen(key: FilterKey): boolean {
     if (this.has(key)) return false;
-    const last = this.#liveSlices.at(-1)!;
-    last.add(key);
-    this.#keysInLastSlice++;
-    if (this.#keysInLastSlice >= last.items) this.#grow();
+    this.#addHash(this.#buffer.hashesAt);
     return true;
   }
 
   addMany(keys: FilterKeys): void {
     if (this.#slicesUntilDisposed === undefined) throwDisposed("filter");
-    for (const key of keys) this.add(key);
+    this.#buffer.hashInChunks(keys, (count) => {
+      // Full slices no longer change, so they can answer for the whole chunk beforehand.
+      const full = this.#liveSlices.length - 1;
+      const found = this.#queryChunk(count, full);
+      for (let i = 0; i < count; i++) {
+        const hashAt = this.#buffer.hashesAt + i * HASH_BYTES;
+        if (found[i] === 0 && !this.#hasHash(hashAt, full)) this.#addHash(hashAt);
+      }
+    });
   }
 
   /** Returns 1 for each key that may be in the filter, in the order of the keys. */
   hasMany(keys: FilterKeys): Uint8Array {
     if (this.#slicesUntilDisposed === undefined) throwDisposed("filter");
-    return Uint8Array.from(Array.from(keys, (key) => Number(this.has(key))));
+    return this.#buffer.collectAnswers(keys, (count) => {
+      this.#space.u8.set(this.#queryChunk(count, this.#liveSlices.length), this.#buffer.resultsAt);
+    });
   }
 
   clear(): void {
@@ -99,8 +122,38 @@ export class ScalableBloomFilter {
     this.#slicesUntilDisposed = undefined;
   }
 
-  get #liveSlices(): BloomFilter[] {
+  get #liveSlices(): Slice[] {
     return this.#slicesUntilDisposed ?? throwDisposed("filter");
+  }
+
+  /** Asks the slices from `firstSlice` on. The newest comes first, because it has the most keys. */
+  #hasHash(hashAt: number, firstSlice: number): boolean {
+    const slices = this.#liveSlices;
+    const { resultsAt } = this.#buffer;
+    for (let slice = slices.length - 1; slice >= firstSlice; slice--) {
+      slices[slice]!.queryHashes(hashAt, 1, resultsAt);
+      if (this.#space.u8[resultsAt] === 1) return true;
+    }
+    return false;
+  }
+
+  /** Returns 1 for each of the buffer's `count` hashes that one of the first `sliceCount` slices may have. */
+  #queryChunk(count: number, sliceCount: number): Uint8Array {
+    const { hashesAt, resultsAt } = this.#buffer;
+    const { u8 } = this.#space;
+    const found = new Uint8Array(count);
+    for (let slice = 0; slice < sliceCount; slice++) {
+      this.#liveSlices[slice]!.queryHashes(hashesAt, count, resultsAt);
+      for (let i = 0; i < count; i++) found[i]! |= u8[resultsAt + i]!;
+    }
+    return found;
+  }
+
+  #addHash(hashAt: number): void {
+    const last = this.#liveSlices.at(-1)!;
+    last.insertHashes(hashAt, 1);
+    this.#keysInLastSlice++;
+    if (this.#keysInLastSlice >= last.items) this.#grow();
   }
 
   #grow(): void {
@@ -108,7 +161,7 @@ export class ScalableBloomFilter {
       items: this.#firstSliceItems,
       falsePositiveRate: this.#rate,
     });
-    this.#liveSlices.push(new BloomFilter({ items, kind, bits, backend: this.#backend }));
+    this.#liveSlices.push(new Slice({ items, kind, bits, backend: this.#space.backend }));
     this.#keysInLastSlice = 0;
   }
 }

@@ -43,6 +43,18 @@ describe("measures of an overlay", () => {
     expect(inDegree(graph).mean).toBe(3 / 5);
   });
 
+  it("find the paths from more sources than one search takes", () => {
+    // A line of 70 nodes, and one node apart.
+    const line = Array.from({ length: 70 }, (_, node) => (node === 0 ? [] : [node - 1]));
+    const graph = graphOf([...line, []]);
+    const farthest = line.reduce((sum, _, node) => sum + Math.max(node, 69 - node), 0);
+    expect(pathLength(graph, graph.live)).toEqual({
+      mean: 71 / 3,
+      eccentricityMean: farthest / 71,
+      sources: 71,
+    });
+  });
+
   const randomViews = fc
     .integer({ min: 2, max: 12 })
     .chain((nodes) =>

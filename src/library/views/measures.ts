@@ -5,11 +5,12 @@
  * The graph stores its links in flat arrays. Node v links to outTargets[outOffsets[v] .. outOffsets[v + 1]), the live
  * peers in its view. `inSources` and `inOffsets` list the nodes that link to v in the same way.
  */
+import { popcount } from "../../shared/kernels/memory.js";
 import { componentsOf, type Components } from "./components.js";
 import type { OutGraph, ViewGraph } from "./graph.js";
 
-/** The distance of a node that the search has not reached. */
-const UNVISITED = -1;
+/** One search serves this many sources, with a bit for each. */
+const SEARCH_SOURCES = 32;
 const NO_NODE = -1;
 
 export interface InDegree {
@@ -92,43 +93,17 @@ export function clustering(graph: ViewGraph, sample: Uint32Array): number {
 
 /** Breadth-first search over undirected links from every node of `sources`. */
 export function pathLength(graph: ViewGraph, sources: Uint32Array): PathLength {
-  const queue = new Uint32Array(graph.live.length);
-  const distances = new Int32Array(graph.nodes);
   let sum = 0;
   let reached = 0;
   let eccentricitySum = 0;
-  for (const source of sources) {
-    distances.fill(UNVISITED);
-    distances[source] = 0;
-    queue[0] = source;
-    let queueLength = 1;
-    for (let at = 0; at < queueLength; at++) {
-      const node = queue[at]!;
-      // The distance of the node's unvisited neighbours.
-      const distance = distances[node]! + 1;
-      queueLength = enqueueUnvisited(
-        graph.outTargets,
-        graph.outOffsets,
-        node,
-        distance,
-        distances,
-        queue,
-        queueLength,
-      );
-      queueLength = enqueueUnvisited(
-        graph.inSources,
-        graph.inOffsets,
-        node,
-        distance,
-        distances,
-        queue,
-        queueLength,
-      );
-      sum += distances[node]!;
+  for (let first = 0; first < sources.length; first += SEARCH_SOURCES) {
+    const some = sources.subarray(first, first + SEARCH_SOURCES);
+    for (const [at, { pairs, sourceBits }] of searchLevels(graph, some).entries()) {
+      sum += (at + 1) * pairs;
+      reached += pairs;
+      // A source reaches new nodes at each distance up to its eccentricity.
+      eccentricitySum += popcount(sourceBits);
     }
-    // The queue now holds the source and then every node that it reaches, with the farthest one last.
-    reached += queueLength - 1;
-    eccentricitySum += distances[queue[queueLength - 1]!]!;
   }
   return {
     mean: reached === 0 ? 0 : sum / reached,
@@ -137,24 +112,47 @@ export function pathLength(graph: ViewGraph, sources: Uint32Array): PathLength {
   };
 }
 
-/** Enqueues a node's unvisited neighbours from one adjacency list, and returns the new queue length. */
-function enqueueUnvisited(
-  targets: Uint32Array,
-  offsets: Uint32Array,
-  node: number,
-  distance: number,
-  distances: Int32Array,
-  queue: Uint32Array,
-  queued: number,
-): number {
-  let queueLength = queued;
-  for (let entry = offsets[node]!; entry < offsets[node + 1]!; entry++) {
-    const peer = targets[entry]!;
-    if (distances[peer] !== UNVISITED) continue;
-    distances[peer] = distance;
-    queue[queueLength++] = peer;
+/** For each distance from 1 on: the number of pairs of a source and a node that far apart, and those pairs' sources. */
+function searchLevels(graph: ViewGraph, sources: Uint32Array) {
+  // For each node, the sources that have reached it before the current distance, and those that have reached it by now.
+  const before = new Int32Array(graph.nodes);
+  const seen = new Int32Array(graph.nodes);
+  // The nodes at which these two differ, and the difference.
+  const queue = new Uint32Array(graph.live.length);
+  const frontier = new Uint32Array(graph.live.length);
+  const frontierBits = new Int32Array(graph.live.length);
+  let queued = 0;
+  const reach = (nodes: Uint32Array, from: number, to: number, bits: number): void => {
+    for (let at = from; at < to; at++) {
+      const node = nodes[at]!;
+      const known = seen[node]!;
+      if (known === before[node] && (bits & ~known) !== 0) queue[queued++] = node;
+      seen[node] = known | bits;
+    }
+  };
+  const { outOffsets, outTargets, inOffsets, inSources } = graph;
+  const levels: { pairs: number; sourceBits: number }[] = [];
+  for (let at = 0; at < sources.length; at++) reach(sources, at, at + 1, 1 << at);
+  for (let pairsLeft = sources.length * graph.live.length; queued > 0;) {
+    const count = queued;
+    const level = { pairs: 0, sourceBits: 0 };
+    for (let at = 0; at < count; at++) {
+      const node = (frontier[at] = queue[at]!);
+      const bits = (frontierBits[at] = seen[node]! & ~before[node]!);
+      before[node] = seen[node]!;
+      level.pairs += popcount(bits);
+      level.sourceBits |= bits;
+    }
+    levels.push(level);
+    pairsLeft -= level.pairs;
+    queued = 0;
+    for (let at = 0; at < count && pairsLeft > 0; at++) {
+      const node = frontier[at]!;
+      reach(outTargets, outOffsets[node]!, outOffsets[node + 1]!, frontierBits[at]!);
+      reach(inSources, inOffsets[node]!, inOffsets[node + 1]!, frontierBits[at]!);
+    }
   }
-  return queueLength;
+  return levels.slice(1);
 }
 
 /** Connected components of live nodes. */
