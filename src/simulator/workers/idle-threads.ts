@@ -1,21 +1,22 @@
 /**
  * Keeps the threads of closed pools for the next pool, because starting a thread takes 0.2 s. Two kinds are kept:
  * - A spare is a whole pool whose trials all succeeded, and that never ran a user's program.
- * - The warm thread is a pool of one thread that has loaded a user's program. hearsay inspects a program by running one
- *   small trial of it, and a hunt (a search for failing trials) that starts right afterwards can reuse that thread.
+ * - The warm pool stays for a moment, and serves only untimed trials. It comes from an untimed run, which a program
+ *   often follows with the next, or from the small trial that inspects a user's program, which a hunt may follow.
  */
 import type { Piscina } from "piscina";
 
 /** A thread pool, and the total size of the WebAssembly memories sent to it, which it may retain until it exits. */
 export interface Threads {
   readonly piscina: Piscina;
+  readonly count: number;
   bytes: number;
 }
 
-/** A pool with more threads or bytes than this is not kept as a spare. */
+/** A pool with more threads or bytes than this is not kept after a run. */
 const SPARE_THREADS_MAX = 4;
 const SPARE_BYTES_MAX = 2 ** 28;
-/** How long the warm thread is kept. */
+/** How long the warm pool is kept. */
 const WARM_MS = 2000;
 
 export class IdleThreads {
@@ -30,24 +31,29 @@ export class IdleThreads {
 
   /**
    * Hands over an idle pool of `count` threads, if there is one.
-   * @param mayBeWarm true if the caller does not time its trials, so the warm thread will do
+   * @param mayBeWarm true if the caller does not time its trials, so the warm pool will do
    */
   take(count: number, mayBeWarm: boolean): Threads | undefined {
-    if (mayBeWarm && count === 1 && this.#warm !== undefined) return this.#takeWarm();
+    if (mayBeWarm && this.#warm?.threads.count === count) return this.#takeWarm();
     const spare = this.#spares.get(count);
     this.#spares.delete(count);
     return spare;
   }
 
-  /** @returns false if the threads are not kept, and the caller must end them */
-  offerSpare(count: number, threads: Threads): boolean {
-    const isSmall = count <= SPARE_THREADS_MAX && threads.bytes <= SPARE_BYTES_MAX;
-    if (!this.keepsSpares || !isSmall || this.#spares.has(count)) return false;
-    this.#spares.set(count, threads);
+  /**
+   * @param mayStayWarm true if the threads ran only untimed trials, and none of a user's code
+   * @returns false if the threads are not kept, and the caller must end them
+   */
+  offer(threads: Threads, mayStayWarm: boolean): boolean {
+    const { count, bytes } = threads;
+    if (count > SPARE_THREADS_MAX || bytes > SPARE_BYTES_MAX) return false;
+    if (this.keepsSpares && !this.#spares.has(count)) this.#spares.set(count, threads);
+    else if (mayStayWarm) this.keepWarm(threads);
+    else return false;
     return true;
   }
 
-  /** Keeps a warm thread for WARM_MS, destroying the previous one. */
+  /** Keeps a warm pool for WARM_MS, destroying the previous one. */
   keepWarm(threads: Threads): void {
     this.#destroyWarm();
     this.#warm = { threads, timer: setTimeout(() => this.#destroyWarm(), WARM_MS).unref() };

@@ -49,7 +49,7 @@ function startThreads(count: number): Threads {
     // With --inspect-brk each thread would wait for a debugger of its own.
     ...(isDebugged() && { execArgv: [] }),
   });
-  return { piscina, bytes: 0 };
+  return { piscina, count, bytes: 0 };
 }
 
 /**
@@ -71,7 +71,7 @@ export class WorkerPool {
   /** Whether the threads were handed to `idleThreads`, so that this pool may no longer use them. */
   #isPassedOn = false;
 
-  /** @param mayBeWarm allows reusing the warm thread, which is fine for untimed trials */
+  /** @param mayBeWarm allows reusing the warm pool, which is fine for untimed trials */
   constructor(threads: number, mayBeWarm = false) {
     this.threads = threads;
     this.#pool = idleThreads.take(threads, mayBeWarm) ?? startThreads(threads);
@@ -122,11 +122,12 @@ export class WorkerPool {
     }
   }
 
-  async close(): Promise<void> {
+  /** @param mayStayWarm allows keeping the threads for a pool that is created with `mayBeWarm` */
+  async close(mayStayWarm = false): Promise<void> {
     if (this.#isPassedOn) return;
     const { piscina } = this.#pool;
     const isReusable = this.#uncleanTrials === 0 && !this.#isDestroyed;
-    if (isReusable && idleThreads.offerSpare(this.threads, this.#pool)) {
+    if (isReusable && idleThreads.offer(this.#pool, mayStayWarm)) {
       this.#isPassedOn = true;
       return;
     }
