@@ -1,14 +1,16 @@
 /** Reads what lies in the gap of each step of a trend. Records do not store that, so old histories get it too. */
-import { parentsBetween } from "../../gate/sides/commits/checkout.js";
+import { gitList } from "../../gate/project/git.js";
 import { gapBetween } from "../../report/documents/history/figures.js";
 import type { GapContents } from "../../report/documents/history/gap.js";
 import { searchesOf } from "../../report/documents/history/searches.js";
 import type { Trend } from "../../report/documents/history/trend.js";
 import type { TimingOf } from "../../report/documents/history/work.js";
-import { isCommitHash } from "./subjects.js";
 
-/** Adds its gap's contents to each step of a time, and to each point at which a figure changed. */
-export async function withGaps(trend: Trend, timingOf: TimingOf): Promise<Trend> {
+/**
+ * Adds its gap's contents to each step of a time, and to each point at which a figure changed.
+ * @param tip the commit whose ancestors the trend shows
+ */
+export async function withGaps(trend: Trend, timingOf: TimingOf, tip: string): Promise<Trend> {
   const { series, figures } = trend;
   const gaps = [
     ...searchesOf(trend, timingOf).map(({ gap }) => gap),
@@ -16,12 +18,11 @@ export async function withGaps(trend: Trend, timingOf: TimingOf): Promise<Trend>
       changes.map((index) => gapBetween(points[index - 1]!, points[index]!)),
     ),
   ];
-  const contents = new Map<string, GapContents>();
-  for (const { from, to } of gaps) {
-    if (contents.has(`${from} ${to}`) || !isCommitHash(from) || !isCommitHash(to)) continue;
-    // A trend can be drawn outside a repository too.
-    contents.set(`${from} ${to}`, await readGap(from, to).catch(() => ({})));
-  }
+  if (gaps.length === 0) return trend;
+  const ancestry = await readAncestry(tip);
+  const contents = new Map(
+    gaps.map(({ from, to }) => [`${from} ${to}`, gapOf(ancestry, from, to)]),
+  );
   return {
     ...trend,
     series: series.map((each) => ({
@@ -41,9 +42,36 @@ export async function withGaps(trend: Trend, timingOf: TimingOf): Promise<Trend>
   };
 }
 
+interface Ancestry {
+  /** Each commit, followed by its parents. Children come before their parents. */
+  readonly lines: readonly (readonly string[])[];
+  readonly positions: ReadonlyMap<string, number>;
+}
+
+/** One call of git serves all gaps, because starting a process is slow once a long history fills the heap. */
+async function readAncestry(tip: string): Promise<Ancestry> {
+  const args = ["rev-list", "--topo-order", "--parents", tip, "--"];
+  // A trend can be drawn outside a repository too.
+  const lines = (await gitList(process.cwd(), args).catch(() => [])).map((line) => line.split(" "));
+  return { lines, positions: new Map(lines.map(([commit], at) => [commit!, at])) };
+}
+
 /** @returns nothing if `from` is not known as an ancestor of `to`, or if a shallow clone lacks part of the gap */
-async function readGap(from: string, to: string): Promise<GapContents> {
-  const parents = await parentsBetween(process.cwd(), from, to);
+function gapOf({ lines, positions }: Ancestry, from: string, to: string): GapContents {
+  if (!positions.has(from) || !positions.has(to)) return {};
+  // The parents of each commit that `to` has and `from` lacks.
+  const parents = new Map<string, string[]>();
+  const pending = new Set([to]);
+  const earlier = new Set([from]);
+  for (let at = Math.min(positions.get(from)!, positions.get(to)!); pending.size > 0; at++) {
+    const [commit = "", ...own] = lines[at]!;
+    const isPending = pending.delete(commit);
+    if (earlier.has(commit)) for (const parent of own) earlier.add(parent);
+    else if (isPending) {
+      parents.set(commit, own);
+      for (const parent of own) pending.add(parent);
+    }
+  }
   const parentLists = [...parents.values()];
   const isCutOff = parentLists.some(({ length }) => length === 0);
   if (isCutOff || !parentLists.flat().includes(from)) return from === to ? { commits: 0 } : {};

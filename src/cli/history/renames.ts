@@ -39,7 +39,10 @@ export async function withCurrentNames(history: HistoryStore) {
     },
   };
   return {
-    points: points.map((point) => ({ ...point, row: nameIn(point.key, point.row) })),
+    points:
+      renames.length === 0
+        ? points
+        : points.map((point) => ({ ...point, row: nameIn(point.key, point.row) })),
     figures: figures.map((figure) => ({ ...figure, id: nameIn(figure.key, figure.id) })),
     records,
   };

@@ -59,20 +59,29 @@ export async function readRatios(
     if (record !== undefined) cpus.set(name, record.header.environment.cpu);
   }
   const commits = await knownCommits(entries);
-  const { orderOf, lacksCommits, ...branch } = await readBranch(ref, entries, commits, context);
+  const { orderOf, lacksCommits, tip, ...branch } = await readBranch(
+    ref,
+    entries,
+    commits,
+    context,
+  );
   const ratios = {
     ...trendOf({ entries, points, figures, cpus }, orderOf, branch),
     ...(lacksCommits && { lacksCommits }),
   };
-  return { ratios, entries, figures, records, commits };
+  return { ratios, entries, figures, records, commits, tip };
 }
 
 export async function readTrend(...args: Parameters<typeof readRatios>): Promise<ReadTrend> {
-  const { ratios, entries, figures, records, commits } = await readRatios(...args);
+  const { ratios, entries, figures, records, commits, tip } = await readRatios(...args);
   const timingOf = await readShortTimings(records, entries, figures);
   const inputChanges = await readInputChanges(records, ratios, entries, timingOf);
   const trend = {
-    ...(await withGaps({ ...ratios, series: await withScales(records, ratios.series) }, timingOf)),
+    ...(await withGaps(
+      { ...ratios, series: await withScales(records, ratios.series) },
+      timingOf,
+      tip,
+    )),
     ...(inputChanges.length > 0 && { inputChanges }),
   };
   return { trend, entries, timingOf, commits, isChosen: args[1] !== "" };
@@ -153,6 +162,7 @@ async function readBranch(
   const early = lacksCommits === "shallow" ? entries.slice(0, Math.max(0, firstKnown)) : [];
   return {
     ref: ref ?? "HEAD",
+    tip,
     earlier: new Set(
       early.flatMap(({ base, head }) => [base!, head!]).filter((one) => !isKnown(one)),
     ),

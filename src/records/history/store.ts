@@ -117,7 +117,16 @@ export class HistoryStore {
 
   /** The results of the timed benchmarks of all records. */
   async points(): Promise<readonly HistoryPoint[]> {
-    return (await this.#all()).flatMap(({ points }) => points.map(withoutPosition));
+    return (await this.#all()).flatMap(({ points }) =>
+      points.map(({ key, row, delta, low, high, floor }) => ({
+        key,
+        row,
+        delta,
+        low,
+        high,
+        floor,
+      })),
+    );
   }
 
   /** The exact results of all records, such as counts and file sizes. */

@@ -90,6 +90,7 @@ export function joined(
 }
 
 function shifted(point: TrendPoint, by: number): TrendPoint {
+  if (by === 0) return point;
   return { ...point, value: point.value + by, low: point.low + by, high: point.high + by };
 }
 

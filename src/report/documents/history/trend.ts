@@ -144,14 +144,15 @@ export function trendOf(
   );
   const timingsByRecord = Map.groupBy(points, ({ key }) => key);
   const timings = used.flatMap((entry) =>
-    (timingsByRecord.get(entry.key) ?? []).map((timing) => ({ ...timing, entry })),
+    (timingsByRecord.get(entry.key) ?? []).map((timing) => ({ timing, entry })),
   );
-  const pointOf = ({ entry, key, delta: value, low, high }: (typeof timings)[number]) => {
+  const pointOf = ({ entry, timing }: (typeof timings)[number]) => {
+    const { key, delta: value, low, high } = timing;
     const { head, createdAt, class: name } = entry;
     const machine = cpus?.get(name) ?? name;
     return dated({ commit: head!, createdAt, key, value, low, high, machine });
   };
-  const all = [...Map.groupBy(timings, ({ row }) => row)].flatMap(([row, ofRow]) => {
+  const all = [...Map.groupBy(timings, ({ timing }) => timing.row)].flatMap(([row, ofRow]) => {
     const byBase = Map.groupBy(ofRow, ({ entry }) => entry.base);
     const stretches = [...referenceCommits].flatMap((reference): Stretch[] => {
       const ordered = inOrder(byBase.get(reference)?.map(pointOf) ?? [], orderOf);
@@ -166,7 +167,9 @@ export function trendOf(
       .flatMap((group) => {
         const own = group.flatMap(({ reference }) => byBase.get(reference)!);
         // A timing gives its threshold as a relative change, such as 0.02. A series needs the log ratio.
-        const threshold = Math.log1p(own.reduce((most, { floor }) => Math.max(most, floor), 0));
+        const threshold = Math.log1p(
+          own.reduce((most, { timing }) => Math.max(most, timing.floor), 0),
+        );
         const series = joined(group, threshold, orderOf, isOnBranch);
         const start = group[0]!.reference;
         return series ? [{ start, class: own.at(-1)!.entry.class, ...series }] : [];
