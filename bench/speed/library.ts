@@ -190,7 +190,7 @@ function overlayRow({ PeerSamplingService }: Library): Row {
   const service = new PeerSamplingService({ nodes: NODES, protocol: "cyclon" });
   const round = (): number => {
     service.run(1);
-    return service.round;
+    return service.rounds;
   };
   return {
     work: "`measures()` of a Cyclon overlay of 10,000 nodes",

@@ -21,7 +21,7 @@ import { projectWith } from "../project.js";
 
 const FILES = {
   "work.js": `import * as k from "hearsay/kernels";
-    const keys = ["a", "é😀", "long".repeat(9000)];
+    const keys = ["a", "é😀", "é😀\\ud800.".repeat(20), "long".repeat(9000)];
     const ids = (from) => BigUint64Array.from({ length: 50 }, (_, at) => BigInt(from + at));
     const all = ["wasm", "ts"].map((backend) => {
       const filter = new k.BloomFilter({ items: 20, backend, unknown: 1 });
@@ -29,7 +29,7 @@ const FILES = {
       filter.addMany(keys);
       const trees = ["xxh64", "sha256"].map((hash) => {
         const tree = new k.MerkleTree({ leaves: 16, hash, backend });
-        tree.build(keys, [1, 2, 3]);
+        tree.build(keys, [1, 2, 3, 4]);
         return [tree.serialise(), k.MerkleTree.load(tree.serialise()).root()];
       });
       return [
@@ -129,7 +129,7 @@ it.each(["esbuild", "vite"])(
   async (bundler) => {
     const cwd = project();
     const expected = output(cwd, ["print.js"]);
-    expect(expected).toContain('"1,1,1,0"');
+    expect(expected).toContain('"1,1,1,1,0"');
     if (bundler === "vite")
       output(cwd, [join(packageRoot, "node_modules/vite/bin/vite.js"), "build"]);
     else

@@ -123,6 +123,11 @@ export interface Branch {
   readonly dates?: ReadonlyMap<string, string>;
 }
 
+function dated<Point extends Dated>(point: Point, branch: Branch | undefined): Point {
+  const committedAt = branch?.dates?.get(point.commit);
+  return committedAt === undefined ? point : { ...point, committedAt };
+}
+
 /** @param orderOf gives a commit's position in the repository's history */
 export function trendOf(
   { entries, points, figures, cpus }: Findings,
@@ -131,10 +136,6 @@ export function trendOf(
 ): Trend {
   const isOnBranch = ({ commit }: { commit: string }): boolean =>
     !branch?.foreign.has(commit) || branch.earlier?.has(commit) === true;
-  const dated = <Point extends Dated>(point: Point): Point => {
-    const committedAt = branch?.dates?.get(point.commit);
-    return committedAt === undefined ? point : { ...point, committedAt };
-  };
   const references = referencesOf(entries);
   const referenceCommits = new Set(references.map(({ commit }) => commit));
   // A "calibrate" record only tests the measurement itself.
@@ -150,7 +151,7 @@ export function trendOf(
     const { key, delta: value, low, high } = timing;
     const { head, createdAt, class: name } = entry;
     const machine = cpus?.get(name) ?? name;
-    return dated({ commit: head!, createdAt, key, value, low, high, machine });
+    return dated({ commit: head!, createdAt, key, value, low, high, machine }, branch);
   };
   const all = [...Map.groupBy(timings, ({ timing }) => timing.row)].flatMap(([row, ofRow]) => {
     const byBase = Map.groupBy(ofRow, ({ entry }) => entry.base);
@@ -185,7 +186,7 @@ export function trendOf(
   const figureSeries = figureTrends(used, figures, orderOf, (some) => {
     const kept = some.filter(({ commit }) => !branch?.foreign.has(commit));
     leftOut += some.length - kept.length;
-    return kept.map(dated);
+    return kept.map((point) => dated(point, branch));
   });
   return {
     references,
