@@ -67,6 +67,15 @@ describe.skipIf(!hasPostgres("tests of the history in PostgreSQL"))("in PostgreS
   describe("the store", () => {
     storeLaws(() => openStore(url, "write"));
 
+    it("stores a record after the server has ended its idle connection", async () => {
+      const store = await openStore(`${url}?options=-c idle_session_timeout=300`, "write");
+      const others = "SELECT pid FROM pg_stat_activity WHERE datname = current_database()";
+      await expect.poll(() => query(url, others)).toHaveLength(1);
+      const { entry } = await store.add(randomRecord([{ id: "a/ts", percent: 5 }]));
+      await store.close();
+      expect((await read()).keys).toEqual([entry.key]);
+    });
+
     it("keeps the records of the command line", async () => {
       const cwd = emptyFolder();
       const input = randomText([{ id: "a/ts", percent: 5 }]);

@@ -80,6 +80,18 @@ export function storeLaws(open: () => Promise<HistoryStore>): void {
     await store.close();
   });
 
+  it("keeps names with NUL or half a surrogate pair, and goes on", async () => {
+    const names = ["a\0b/ts", "c\ud800/ts"];
+    let store = await open();
+    for (const id of names) await store.add(randomRecord([{ id, percent: 5 }]));
+    await store.add(record("later", 9));
+    expect(await store.rebuild()).toBe(3);
+    await store.close();
+    store = await open();
+    expect((await store.points()).map(({ row }) => row)).toEqual(expect.arrayContaining(names));
+    await store.close();
+  });
+
   it("finds a record by a unique prefix of its key or id", async () => {
     const store = await open();
     const { entry } = await store.add(record("same-1", 1));

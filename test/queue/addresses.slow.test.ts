@@ -86,6 +86,17 @@ describe.skipIf(!hasPostgres("tests of addresses"))("an address", () => {
     }
   });
 
+  it("names what psql supports, and hearsay does not", async () => {
+    for (const address of [
+      admin.replace(port, `${port},127.0.0.1:${port}`),
+      `host=127.0.0.1,127.0.0.1 port=${port}`,
+    ]) {
+      expect((await list(address)).stderr).toContain("must name one host");
+    }
+    const socket = `postgres://tester@/test1?host=${server.folder}&port=${port}`;
+    expect((await list(socket, { PGSSLMODE: "require" })).stderr).toContain("a socket has no TLS");
+  });
+
   it("appears in no record, page or command of a sweep or a search", async () => {
     const cwd = emptyFolder();
     startHearsay(["runner", "--queue", bare, "--threads", "1"], cwd, { PGPASSWORD: WORD });
@@ -121,6 +132,8 @@ describe.skipIf(!hasPostgres("tests of addresses"))("an address", () => {
     const { uid, gid } = statSync(server.folder);
     chownSync(key, uid, gid);
     await query(admin, "ALTER SYSTEM SET ssl = on");
+    const rules = join(server.folder, "data", "pg_hba.conf");
+    writeFileSync(rules, `hostssl all plain all reject\n${readFileSync(rules, "utf8")}`);
     server.stop();
     server.start();
     const tlsOf = async (settings: string): Promise<unknown> => {
@@ -137,6 +150,10 @@ describe.skipIf(!hasPostgres("tests of addresses"))("an address", () => {
       /^ +--store: sslmode=require does not check .*verify-full.*\n$/,
     );
     for (const mode of ["disable", "no-verify"]) expect(await noteOf(mode)).toBe("");
+    const plain = await list(`${admin.replace("tester", "plain")}?sslmode=prefer`);
+    expect(plain.stderr).toContain("rejected this user over TLS");
+    const numeric = `host=db hostaddr=127.0.0.1 port=${port} sslmode=verify-full sslrootcert=${certificate}`;
+    expect((await list(numeric)).stderr).toContain("checked against hostaddr");
     expect(await tlsOf("disable")).toBe(false);
     for (const mode of ["prefer", "require", `verify-ca&sslrootcert=${certificate}`]) {
       expect(await tlsOf(mode), mode).toBe(true);

@@ -1,5 +1,6 @@
 /** Sweeps on runners: the same results as on one machine, whatever happens to runners and database on the way. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import type { Socket } from "node:net";
 import { join } from "node:path";
 import pg from "pg";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
@@ -74,6 +75,81 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     runner.child.kill();
     expect((await runner.end).text).toContain("ran 12 trials");
     expect([queued.code, withoutTimes(queued.text)]).toEqual([4, withoutTimes(alone.stdout)]);
+  });
+
+  it("gives the record of a local run, also if a node dies with NUL in its error", async () => {
+    const die = `if (id === 1) throw new Error("bad \\0 \\ud800");`;
+    writeFileSync(
+      join(folder, "a.node.ts"),
+      `export default { start({ id }) { ${die} return () => 1; } };`,
+    );
+    const runner = start("runner", "--queue", url, "--threads", "1");
+    const withoutTimes = (out: string, name: string): string =>
+      JSON.stringify(recordOf(out, name).runs, (key, value: unknown) =>
+        /^(elapsedMs|nsPerNodeRound|cpuMsPerNode|kernelMs)$/.test(key) ? undefined : value,
+      );
+    for (const [name, line] of [
+      ["a", "a.node.ts --nodes 4,6"],
+      ["swim", "swim --nodes 4,6"],
+      // A sweep over topologies also measures the load of their peer selection.
+      ["replica-[\\w-]+", "replica-sync --nodes 20 --network full,ring"],
+    ] as const) {
+      const sweep = `run ${line} --trials 1 --max-rounds 20`.split(" ");
+      const alone = run(...sweep, "--out", "alone");
+      const queued = await start(...sweep, "--out", "queued", "--queue", url).end;
+      expect([alone.code, queued.code], queued.text).toEqual([0, 0]);
+      expect(withoutTimes("queued", name)).toBe(withoutTimes("alone", name));
+    }
+    expect(withoutTimes("queued", "a")).toContain(String.raw`\u0000`);
+    runner.child.kill();
+    expect((await runner.end).code).toBe(130);
+  });
+
+  it("fails only the trial whose error is unexpected, or whose result is refused", async () => {
+    const runner = start("runner", "--queue", url, "--threads", "1");
+    await runner.printed("running trials");
+    const [queue] = await query("SELECT name FROM hearsay_queue.queue WHERE name LIKE '%/256'");
+    await query(
+      `INSERT INTO hearsay_queue.job (name, data) VALUES ('${String(queue!["name"])}', '{"title": "odd", "key": "k"}')`,
+    );
+    await runner.printed("odd: ");
+    await query(
+      "ALTER TABLE hearsay_queue.job ADD CONSTRAINT small CHECK (length(output::text) < 500)",
+    );
+    const sweep = "run push --nodes 20,30 --trials 1 --no-report --queue".split(" ");
+    expect((await start(...sweep, url).end).text).toContain("small");
+    runner.child.kill();
+    expect((await runner.end).code).toBe(130);
+  });
+
+  it("waits while a host name cannot be resolved, and replaces a silent connection", async () => {
+    const notes: string[] = [];
+    const database = await QueueDatabase.open(url, {
+      name: "sender",
+      engine: "9.9.9-00000000",
+      note: (line) => notes.push(line),
+      signal: new AbortController().signal,
+    });
+    const errors = [Object.assign(new Error("getaddrinfo"), { code: "EAI_AGAIN" })];
+    await database.use(() =>
+      errors.length > 0 ? Promise.reject(errors.pop()!) : Promise.resolve(),
+    );
+    let attempts = 0;
+    await database.use(async (boss) => {
+      if (++attempts > 1) return boss.getDb().executeSql("SELECT 1");
+      const client = await (boss.getDb() as unknown as { pool: pg.Pool }).pool.connect();
+      client.on("error", () => undefined);
+      // The wait is shortened. The limit itself, and what follows it, are those of every connection.
+      const socket = (client as unknown as pg.Client).connection.stream as Socket;
+      expect(socket.timeout).toBe(30_000);
+      socket.setTimeout(50);
+      return client.query("SELECT pg_sleep(20)").finally(() => client.release(true));
+    });
+    await database.close();
+    expect(notes.filter((line) => line.startsWith("waiting"))).toEqual([
+      "waiting for the queue's database: the host name cannot be resolved",
+      "waiting for the queue's database: no server is responding at this host and port",
+    ]);
   });
 
   it("shows the warnings of its runners' trials", async () => {
@@ -227,6 +303,28 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     expect(run("runner", "--queue", url, "--until-empty")).toMatchObject({ code: 0 });
     expect(run("queue", "--queue", url).stdout).toMatch(/\nfailed: a trial: .*"gone"/);
     await database.close();
+  });
+
+  it("shows and retries the jobs that 1.10.0 stored, whose results are objects", async () => {
+    const engine = "1.10.0-00000000";
+    const user = { name: "sender", engine, note: () => undefined };
+    const database = await QueueDatabase.open(url, {
+      ...user,
+      signal: new AbortController().signal,
+    });
+    const data = { key: "k", title: "old", settings: { protocol: "push" }, trial: 0, parcels: {} };
+    await database.use(async (boss) => {
+      await boss.insert(`${engine}/256`, [{ data }, { data }, { data }]);
+      for (const output of [{ trial: { seed: 1 } }, { failure: "too large", isLimit: true }]) {
+        const [job] = await boss.fetch(`${engine}/256`);
+        await boss.complete(`${engine}/256`, job!.id, output);
+      }
+    });
+    await database.close();
+    const show = async (...more: string[]) =>
+      (await hearsayHere(["queue", "--queue", url, ...more])).stdout;
+    expect(await show()).toMatch(/1\.10\.0-00000000 +1 +0 +1 +1 +0\n.*failed: old: too large/s);
+    expect(await show("--retry")).toMatch(/1\.10\.0-00000000 +2 +0 +1 +0 +0\n/);
   });
 
   it("reports what it waits for, recreates a deleted queue, and ends when its trials are cancelled", async (context) => {

@@ -65,9 +65,7 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
 
 function outcomeLine(title: string, outcome: TrialOutcome): string {
   if ("failure" in outcome) return `${title}: ${outcome.failure}`;
-  // A job of `run` or `tune` returns a trial's record. A job of `hunt` returns its seed directly.
-  const seed = "trial" in outcome ? outcome.trial.seed : outcome.seed;
-  return `${title}, seed ${seed}`;
+  return `${title}, seed ${outcome.seed}`;
 }
 
 /**

@@ -42,6 +42,11 @@ export function checkVersion(name: string, version: number): void {
   throw new InputError(`${name} was written by a newer version of hearsay: update hearsay`);
 }
 
+/** A column of text holds neither NUL nor a lone surrogate. */
+function isStorable(row: object): boolean {
+  return Object.values(row).every((value) => !/[\0\p{Cs}]/u.test(String(value)));
+}
+
 /** Reads and writes the index. The caller must first check that the tables are hearsay's own. */
 export class IndexTables {
   readonly #database: Database;
@@ -108,6 +113,8 @@ export class IndexTables {
   }
 
   async #add({ entry, points, figures }: Findings): Promise<void> {
+    // What the index lacks is read from its record, which has such characters as JSON escapes.
+    if (![entry, ...points, ...figures].every(isStorable)) return;
     const { key, id, createdAt, purpose, base, head, rows } = entry;
     await this.#insert("records", [key, id, createdAt, purpose, base, head, entry.class, rows]);
     for (const { position, row, delta, low, high, floor } of points) {

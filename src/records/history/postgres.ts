@@ -1,8 +1,7 @@
 /** A history in PostgreSQL. postgres-schema.ts finds, creates and migrates its tables. */
-import type { Client } from "pg";
 import { InputError } from "../../shared/errors.js";
 import { connect } from "../../shared/postgres/connect.js";
-import { statementFailure } from "../../shared/postgres/failure.js";
+import { isAway, statementFailure } from "../../shared/postgres/failure.js";
 import { checkedText, type Archive } from "./archive.js";
 import type { Database, SqlRow, SqlValue } from "./database.js";
 import { IndexTables } from "./index-tables.js";
@@ -11,7 +10,7 @@ import type { HistoryStorage } from "./store.js";
 
 /** @throws InputError with a message that omits the address, which may contain a password */
 export async function postgresStorage(address: string): Promise<HistoryStorage> {
-  const database = databaseOf((await connect("--store", address)).client);
+  const database = await openDatabase(address);
   // Which schemas hold the records, and which holds the index. Each is given as a prefix for table names, such as
   // `"hearsay_history".`. Earlier versions of hearsay use another schema, so records can be in two until `prepare`.
   let layout: Layout;
@@ -35,14 +34,25 @@ export async function postgresStorage(address: string): Promise<HistoryStorage> 
   };
 }
 
-function databaseOf(client: Client): Database {
+/** A measurement may outlast its connection. Outside a transaction every statement can be repeated, on a new one. */
+async function openDatabase(address: string): Promise<Database> {
+  let { client } = await connect("--store", address);
+  let isInTransaction = false;
   const query = async (sql: string, values: readonly SqlValue[] = []): Promise<SqlRow[]> => {
     let count = 0;
     // Turn `?` placeholders into $1, $2 and so on, except inside quoted names.
     const numbered = sql.replace(/"[^"]*"|\?/g, (found) => (found === "?" ? `$${++count}` : found));
+    const send = () => client.query<Record<string, SqlValue>>(numbered, [...values]);
     try {
-      return (await client.query<Record<string, SqlValue>>(numbered, [...values])).rows;
+      const { rows } = await send().catch(async (error: unknown) => {
+        if (isInTransaction || !isAway(error)) throw error;
+        await client.end();
+        ({ client } = await connect("--store", address));
+        return send();
+      });
+      return rows;
     } catch (error) {
+      if (error instanceof InputError) throw error;
       throw new InputError(`--store: ${statementFailure(error)}`);
     }
   };
@@ -53,6 +63,7 @@ function databaseOf(client: Client): Database {
     },
     transaction: async (work) => {
       await query("BEGIN");
+      isInTransaction = true;
       try {
         await work();
         await query("COMMIT");
@@ -60,6 +71,8 @@ function databaseOf(client: Client): Database {
         // A server that is gone has aborted the transaction already.
         await query("ROLLBACK").catch(() => undefined);
         throw error;
+      } finally {
+        isInTransaction = false;
       }
     },
     close: () => client.end(),

@@ -56,6 +56,13 @@ export function urlOf(address: string): string | undefined {
   return pairs === undefined ? undefined : urlOfPairs(pairs);
 }
 
+/** Whether a URL lists hosts, as in postgres://a:5432,b:5432/app or postgres:///app?host=a,b. pg takes only one. */
+export function hasSeveralHosts(url: string): boolean {
+  const inQuery = new URLSearchParams(/\?(.*)/s.exec(url)?.[1]).get("host");
+  const inAuthority = /^\w+:\/\/(?:[^/]*@)?([^/?]*)/.exec(url)?.[1];
+  return (inQuery || inAuthority || process.env["PGHOST"] || "").includes(",");
+}
+
 /** The unescaped value of each keyword; undefined unless the whole text consists of pairs. */
 function parsePairs(address: string): Record<string, string> | undefined {
   const matches = [...address.matchAll(PAIR)];

@@ -1,11 +1,14 @@
 /** Connects to PostgreSQL with the optional pg package. Connection strings are interpreted as psql does. */
+import { Socket } from "node:net";
 import type { Client, ClientConfig } from "pg";
 import { InputError } from "../errors.js";
-import { urlOf } from "./address.js";
-import { connectionFailure, NO_PASSWORD, NO_TLS } from "./failure.js";
+import { hasSeveralHosts, urlOf } from "./address.js";
+import { connectionFailure, NO_PASSWORD, NO_TLS, unlikePsql } from "./failure.js";
 import { storedPassword, type Login } from "./password-file.js";
 
 const CONNECT_MS = 10_000;
+/** A connection without traffic for this long counts as lost. A limit per statement would also end a slow upload. */
+const SILENCE_MS = 30_000;
 /**
  * The values of `sslmode`:
  *
@@ -40,17 +43,18 @@ export interface Connection {
 export async function connect(flag: string, address: string): Promise<Connection> {
   const url = urlOf(address);
   if (url === undefined) throw new InputError(`${flag} must be postgres://USER@HOST/DATABASE`);
+  if (hasSeveralHosts(url)) throw new InputError(`${flag} must name one host, got several`);
   const { default: pg } = await import("pg").catch(() => {
     throw new InputError(`${flag} postgres:// requires the pg package: npm install pg`);
   });
   const tls = planTls(flag, url);
   const config = configOf(flag, () => new pg.Client(tls.url));
-  return open(flag, pg.Client, config, tls);
+  return open({ flag, address }, pg.Client, config, tls);
 }
 
 /** Opens the connection. If TLS is optional and the server lacks it, tries again without. */
 async function open(
-  flag: string,
+  { flag, address }: { readonly flag: string; readonly address: string },
   PgClient: typeof Client,
   config: ClientConfig,
   tls: TlsPlan,
@@ -65,9 +69,11 @@ async function open(
   } catch (error) {
     client.connection.stream.destroy();
     if (tls.isOptional && (error as Error).message === NO_TLS) {
-      return open(flag, PgClient, { ...config, ssl: false }, tls);
+      return open({ flag, address }, PgClient, { ...config, ssl: false }, tls);
     }
-    throw new InputError(`${flag} cannot be reached: ${connectionFailure(error)}`);
+    const wasTlsOptional = tls.isOptional && config.ssl !== false;
+    const cause = unlikePsql(error, { address, host: client.host, wasTlsOptional });
+    throw new InputError(`${flag} cannot be reached: ${cause ?? connectionFailure(error)}`);
   }
 }
 
@@ -130,6 +136,13 @@ function modeForPg(mode: string, hasCaFile: boolean): string {
   return mode;
 }
 
+function watchedSocket(): Socket {
+  const socket = new Socket();
+  return socket.setTimeout(SILENCE_MS, () =>
+    socket.destroy(Object.assign(new Error("no answer"), { code: "ETIMEDOUT" })),
+  );
+}
+
 /**
  * Builds the client settings. The password is looked up only when the server asks for it.
  * @param parse creates a throwaway client, so that pg resolves the address and environment variables
@@ -152,5 +165,5 @@ function configOf(flag: string, parse: () => Client): ClientConfig {
     if (found === undefined) throw Object.assign(new Error("no password"), { code: NO_PASSWORD });
     return found;
   };
-  return { ...parsed, password, connectionTimeoutMillis: CONNECT_MS };
+  return { ...parsed, password, stream: watchedSocket, connectionTimeoutMillis: CONNECT_MS };
 }

@@ -28,11 +28,39 @@ const REASONS: Readonly<Record<string, string>> = {
   "57P03": "the server is starting or stopping",
 };
 
+/** Whether the database does not answer, but may come back. */
+export function isAway(error: unknown): boolean {
+  const { code = "", message = "" } = error as { code?: string; message?: string };
+  // Classes of SQLSTATE: 08 connection, 57P server shuts down or starts, 53 too many connections.
+  // The others are system errors, such as ECONNREFUSED and EAI_AGAIN.
+  if (code !== "") return /^(08|57P|53|E(?!RR_)[A-Z_]+$)/.test(code);
+  return /terminated|timeout|closed|not opened|ended|not queryable/i.test(message);
+}
+
 /** Describes a failed statement. The server's own message is safe to show, because it names only tables. */
 export function statementFailure(error: unknown): string {
   const { code = "", message = "", syscall } = error as Partial<NodeJS.ErrnoException>;
   const isServerMessage = syscall === undefined && message !== "" && !/CERT|TLS|SSL/.test(code);
   return REASONS[code] ?? (isServerMessage ? message : connectionFailure(error));
+}
+
+/**
+ * The cause of a failed attempt, if psql would have connected.
+ * @param host as pg has resolved it
+ * @param wasTlsOptional whether the attempt used TLS, which sslmode did not require
+ */
+export function unlikePsql(
+  error: unknown,
+  { address, host, wasTlsOptional }: { address: string; host: string; wasTlsOptional: boolean },
+): string | undefined {
+  const { code, message } = error as Partial<NodeJS.ErrnoException>;
+  if (message === NO_TLS && host.startsWith("/"))
+    return "a socket has no TLS, but sslmode or PGSSLMODE requires it: use sslmode=disable";
+  if (code === "ERR_TLS_CERT_ALTNAME_INVALID" && /\bhostaddr\s*=/.test(address))
+    return "the certificate is checked against hostaddr, not host: leave hostaddr out, or use sslmode=verify-ca";
+  if (code === "28000" && wasTlsOptional)
+    return "the server rejected this user over TLS; if it allows only connections without TLS, use sslmode=disable";
+  return undefined;
 }
 
 /** Describes a failed connection attempt. */

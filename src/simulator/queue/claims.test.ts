@@ -116,7 +116,7 @@ describe("a sender", () => {
 
   it("adds trials in batches, and removes earlier jobs that ended without a result first", async () => {
     const { sender, log } = senderWith([
-      { id: "1", state: "completed", output: { trial: {} } },
+      { id: "1", state: "completed", output: { trial: "{}" } },
       { id: "2", state: "completed", output: { failure: "" } },
       { id: "3", state: "cancelled", output: null },
       { id: "1000", state: "failed", output: null },

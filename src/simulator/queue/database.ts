@@ -7,7 +7,7 @@ import type { ClientConfig } from "pg";
 import type { ConstructorOptions, PgBoss } from "pg-boss";
 import { InputError } from "../../shared/errors.js";
 import { connect } from "../../shared/postgres/connect.js";
-import { statementFailure } from "../../shared/postgres/failure.js";
+import { isAway, statementFailure } from "../../shared/postgres/failure.js";
 import { PARCEL_QUEUE, PARCEL_QUEUE_OPTIONS, queueName, SIZES_MIB, TRIAL_QUEUE } from "./jobs.js";
 import { hasQueue, SCHEMA } from "./schema.js";
 
@@ -181,11 +181,7 @@ async function startBoss(config: ClientConfig, { name, engine }: QueueUser): Pro
  */
 function kindOf(error: unknown): "away" | "empty" | "other" {
   const { code = "", message = "" } = error as { code?: string; message?: string };
-  // Classes of SQLSTATE: 08 connection, 57P server shuts down or starts, 53 too many connections.
-  if (/^(08|57P|53)/.test(code)) return "away";
-  // A system error, such as ECONNREFUSED.
-  if (/^E[A-Z]+$/.test(code)) return "away";
-  if (/terminated|timeout|closed|not opened|ended/i.test(message)) return "away";
+  if (isAway(error)) return "away";
   // No such table, schema, function or database.
   if (["42P01", "3F000", "42883", "3D000"].includes(code)) return "empty";
   return /queue .* (does not exist|not found)/i.test(message) ? "empty" : "other";

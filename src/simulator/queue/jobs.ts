@@ -4,9 +4,10 @@
  * randomised search for bugs).
  */
 import { packageVersion } from "../../shared/artifacts.js";
-import type { TrialRecord } from "../../records/run/record.js";
+import { LimitReached } from "../../shared/errors.js";
 import { sha256 } from "../../shared/sha256.js";
 import type { Examination } from "../hunt/examination.js";
+import type { Scenario } from "../scenario/scenario.js";
 import type { PlainSettings } from "../scenario/schema.js";
 
 /** The ids of a run's input files ("parcels"). Each is stored once in the queue, under a hash of its content. */
@@ -29,6 +30,8 @@ export interface TrialJob {
   /** The label that `hearsay queue` shows: the scenario's name, or settings such as "fanout 3, 5 % loss". */
   readonly title: string;
   readonly settings: PlainSettings;
+  /** What the sender has decided from more than the settings: from their origin, and from the sweep's other runs. */
+  readonly decided?: Pick<Scenario, "hasShippedTimes" | "countsLoad">;
   /** The index of the trial in its run. */
   readonly trial: number;
   readonly parcels: Parcels;
@@ -36,15 +39,21 @@ export interface TrialJob {
   readonly hunt?: Omit<Examination, "protocol">;
 }
 
-/** The result of a job. */
+/** The result of a job. It is JSON text, because PostgreSQL reorders the keys of an object, and rejects NUL in one. */
 export type TrialOutcome =
   // The record of a run's trial.
-  | { readonly trial: TrialRecord }
-  // The outcome of a hunt's case, as JSON text. As an object, PostgreSQL would reorder its keys, and reject some
-  // characters that the nodes' states in it may contain.
+  | { readonly seed: number; readonly trial: string }
+  // The outcome of a hunt's case.
   | { readonly seed: number; readonly examined: string }
   // Why the job can never succeed. `isLimit` is set if it reached a limit, such as that on memory.
   | { readonly failure: string; readonly isLimit?: true };
+
+/** The outcome of a job that has thrown. The message may quote a node's data, so it loses what PostgreSQL rejects. */
+export function failureOutcome(error: unknown): TrialOutcome {
+  const message = error instanceof Error ? error.message : String(error);
+  const failure = message.replace(/[\0\p{Cs}]/gu, "\ufffd");
+  return { failure, ...(error instanceof LimitReached && { isLimit: true }) };
+}
 
 /** The failure of a job whose parcels are missing. A sender that is still waiting adds the job and its parcels anew. */
 export const FILES_MISSING = "the queue no longer has the files of this run: rerun the command";

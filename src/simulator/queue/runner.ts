@@ -5,14 +5,14 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { InputError, LimitReached, TrialFailure } from "../../shared/errors.js";
+import { InputError } from "../../shared/errors.js";
 import type { TrialRecord } from "../../records/run/record.js";
 import { readBuilt } from "../../protocols/built.js";
 import { addProtocol } from "../../protocols/registry.js";
 import { unlessAborted } from "../../shared/aborted.js";
 import { Lanes } from "../hunt/lanes.js";
 import { loadProgram } from "../run/own-program.js";
-import { runOneTrial, withoutSeries } from "../run/side-by-side.js";
+import { runOneTrial } from "../run/side-by-side.js";
 import { TrialExecutor } from "../run/trials.js";
 import { scenarioOf } from "../scenario/resolve.js";
 import type { PlainSettings } from "../scenario/schema.js";
@@ -20,6 +20,7 @@ import { WorkerPool } from "../workers/pool.js";
 import { Claims, type Claim } from "./claims.js";
 import type { QueueDatabase } from "./database.js";
 import {
+  failureOutcome,
   FILES_MISSING,
   PARCEL_QUEUE,
   uuidOf,
@@ -88,8 +89,17 @@ async function runJobs(
     const wasAborted = outcome === undefined;
     if (wasAborted) await claims.giveBack(claim);
     else {
-      await claims.end(claim, outcome);
-      onEnd(claim.data.title, outcome);
+      const stored = await claims.end(claim, outcome).then(
+        () => outcome,
+        // The database may refuse an outcome, such as one that is too large.
+        async (error: unknown) => {
+          signal.throwIfAborted();
+          const failure = failureOutcome(error);
+          await claims.end(claim, failure);
+          return failure;
+        },
+      );
+      onEnd(claim.data.title, stored);
     }
   }
 }
@@ -120,16 +130,16 @@ class JobExecutor {
   async run({ data }: Claim, signal: AbortSignal): Promise<TrialOutcome | undefined> {
     try {
       if (data.hunt !== undefined) return await this.#runHuntCase(data, data.hunt, signal);
-      // The series of samples are left out, because summaries do not need them.
-      return { trial: withoutSeries(await this.#runTrial(data, signal)) };
+      const trial = await this.#runTrial(data, signal);
+      return { seed: trial.seed, trial: JSON.stringify(trial) };
     } catch (error) {
       if (signal.aborted) return undefined;
       // Replace the pool, because a thread of the failed trial may still be running.
       await this.#pool.close();
       this.#pool = new WorkerPool(1);
       this.#prepared = undefined;
-      if (!(error instanceof InputError || error instanceof TrialFailure)) throw error;
-      return { failure: error.message, ...(error instanceof LimitReached && { isLimit: true }) };
+      // Any error fails only its trial. If it ended the runner, the trial would go on to end the next one.
+      return failureOutcome(error);
     }
   }
 
@@ -158,7 +168,7 @@ class JobExecutor {
   async #runTrial(job: TrialJob, signal: AbortSignal): Promise<TrialRecord> {
     if (this.#prepared?.key !== job.key) {
       const settings = await this.#localSettings(job);
-      const scenario = { ...(await scenarioOf(settings)), workers: 1 };
+      const scenario = { ...(await scenarioOf(settings)), ...job.decided, workers: 1 };
       this.#prepared = {
         key: job.key,
         scenario,

@@ -28,8 +28,8 @@ export interface Finished {
   readonly id: string;
   readonly state: "completed" | "cancelled" | "failed";
   readonly output: {
-    /** The record of the trial, not yet validated. */
-    readonly trial?: unknown;
+    /** The record of the trial as JSON text, not yet validated. */
+    readonly trial?: string;
     /** For a trial of `hearsay hunt`, its outcome as JSON text. */
     readonly examined?: string;
     /** Why the trial cannot succeed. Its job is still "completed", so that pg-boss does not retry it. */

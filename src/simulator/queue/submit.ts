@@ -9,6 +9,7 @@ import { trialSchema, type TrialRecord } from "../../records/run/record.js";
 import { memoryOfNodes } from "../programs/instances.js";
 import type { RunTrials } from "../run/side-by-side.js";
 import type { SweepTask } from "../run/sweeps/sweep.js";
+import { mappingIn } from "../../shared/json.js";
 import { formatBytes } from "../../shared/units.js";
 import type { QueueDatabase } from "./database.js";
 import {
@@ -110,10 +111,12 @@ function jobMakersOf(
     const { key, scenario, settings } = task;
     const { queue, parcels } = queueAndParcelsOf(scenario, settings, sender);
     const title = titleOf(task);
+    const { hasShippedTimes = false, countsLoad } = scenario;
+    const decided = { hasShippedTimes, ...(countsLoad && { countsLoad }) };
     jobMakers.set(scenario, (trial) => ({
       id: jobId(key, trial),
       queue,
-      data: { key, title, settings, trial, parcels },
+      data: { key, title, settings, decided, trial, parcels },
     }));
   }
   return jobMakers;
@@ -163,8 +166,9 @@ export function checkFinished({ state, output }: Finished, name: string): void {
 
 function trialOf(finished: Finished, name: string): TrialRecord {
   checkFinished(finished, name);
-  const trial = trialSchema.safeParse(finished.output?.trial);
-  if (!trial.success)
+  const trial = mappingIn(finished.output?.trial ?? "");
+  if (!trialSchema.safeParse(trial).success)
     throw new TrialFailure(`${name}: the queue contains a result that is not a valid trial result`);
-  return trial.data;
+  // The schema's own result would have its keys in another order than a local trial.
+  return trial as TrialRecord;
 }
