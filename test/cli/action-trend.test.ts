@@ -9,7 +9,7 @@ import { hearsayHere } from "./in-process.js";
 const commit = (at: number): string => `${at}a`.padEnd(40, "f");
 
 /** Twenty runs. From the twelfth on, `benchesOf` is told that the code takes twice as long. */
-function dataJs(benchesOf: (factor: number, at: number) => object[], idOf = commit): string {
+function dataJs(benchesOf: (factor: number, at: number) => object[], idOf = commit, more = (_at: number): object => ({})): string {
   const runs = Array.from({ length: 20 }, (_, at) => ({
     commit: {
       id: idOf(at),
@@ -18,6 +18,7 @@ function dataJs(benchesOf: (factor: number, at: number) => object[], idOf = comm
     },
     date: Date.UTC(2026, 0, at),
     benches: benchesOf((at < 12 ? 1 : 2) * (1 + ((at * 0.618) % 1) / 100), at),
+    ...more(at),
   }));
   const data = { repoUrl: "https://git.example/o/r", entries: { Benchmark: runs } };
   return `window.BENCHMARK_DATA = ${JSON.stringify(data, null, 2)}`;
@@ -70,6 +71,33 @@ it.each([
   const { series } = JSON.parse((await report(text, "--json")).stdout) as Trend;
   expect(series).not.toHaveLength(0);
   expect(series.flatMap(({ breaks }) => breaks)).toEqual([]);
+});
+
+it.each([
+  ["customSmallerIsBetter", "MB/s", 1, /^a \(MB\/s\) is [\d.]+ % worse/],
+  ["customBiggerIsBetter", "kB", -1, /^a \(1\/kB\) is [\d.]+ % worse/],
+  ["customBiggerIsBetter", "s", 1, /^a \(1\/s\) is [\d.]+ % better/],
+  ["customBiggerIsBetter", "ops/s", -1, /^a takes [\d.]+ % more time/],
+  ["customSmallerIsBetter", "ms", 1, /^a takes [\d.]+ % more time/],
+  // The action calls all results of JMH smaller-is-better, also a throughput.
+  ["jmh", "ops/s", -1, /^a takes [\d.]+ % more time/],
+])("follows the direction of %s for %s", async (tool, unit, power, answer) => {
+  const benchesOf = (factor: number) => [{ name: "a", unit, value: 100 * factor ** power }];
+  expect((await report(dataJs(benchesOf, commit, () => ({ tool })))).stdout).toMatch(answer);
+});
+
+it("orders by commit, and shows a Go result with several metrics once", async () => {
+  const benchesOf = (factor: number) => [
+    { name: "BenchmarkA", unit: "ns/op\t 64 B/op", value: 100 * factor },
+    { name: "BenchmarkA - ns/op", unit: "ns/op", value: 100 * factor },
+    { name: "BenchmarkA - B/op", unit: "B/op", value: 64 },
+  ];
+  const text = dataJs(benchesOf, commit, (at) => (at < 5 ? { date: Date.UTC(2026, 5, at) } : {}));
+  const { series } = JSON.parse((await report(text, "--json")).stdout) as Trend;
+  expect(series.map(({ row, breaks }) => [row, breaks.length]).toSorted()).toEqual([
+    ["BenchmarkA - B/op (size)", 0],
+    ["BenchmarkA", 1],
+  ]);
 });
 
 it("shows no change for a flat series whose first run was fast", async () => {

@@ -1,5 +1,6 @@
 /** The trend of a team that uses github-action-benchmark, for `hearsay report data.js`. */
 import {
+  commitTimeOf,
   otherUnitsOf,
   readActionHistory,
   resultsOf,
@@ -36,13 +37,14 @@ function readTrend(name: string, text: string) {
       [...Map.groupBy(own, ({ commit }) => commit.id).values()].map((reruns) => ({
         ...reruns[0]!,
         suite,
-        results: reruns.flatMap(({ benches }) => resultsOf(benches)),
+        madeAt: commitTimeOf(reruns[0]!),
+        results: reruns.flatMap(resultsOf),
       })),
     )
-    .sort((a, b) => a.date - b.date);
+    .sort((a, b) => a.madeAt - b.madeAt || a.date - b.date);
   const scales = new Map<string, NonNullable<TrendSeries["scale"]>>();
   const points: HistoryPoint[] = [];
-  const entries = runs.map(({ suite, commit, date, results }, at): HistoryEntry => {
+  const entries = runs.map(({ suite, commit, madeAt, results }, at): HistoryEntry => {
     const key = String(at);
     const byName = Map.groupBy(results, (result) => result.name);
     for (const [title, own] of byName) {
@@ -52,7 +54,7 @@ function readTrend(name: string, text: string) {
       const delta = Math.log(cost / scales.get(row)!.atZero);
       points.push({ key, row, delta, low: delta, high: delta, floor: FLOOR });
     }
-    const createdAt = new Date(date).toISOString();
+    const createdAt = new Date(madeAt).toISOString();
     const sides = { base: NO_REFERENCE, head: commit.id };
     return { key, id: key, createdAt, purpose: "history", ...sides, class: "", rows: byName.size };
   });

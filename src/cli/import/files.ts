@@ -1,6 +1,6 @@
 /** Reads the results of other benchmark tools ("foreign" results): a file, or the folder that Criterion.rs writes. */
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { ForeignRun } from "../../records/foreign/record.js";
@@ -48,7 +48,7 @@ function criterionFolders(path: string): string[] {
       );
     }
     const folder = pending.shift()!;
-    if (folder.endsWith("new") && existsSync(join(folder, "benchmark.json"))) found.push(folder);
+    if (basename(folder) === "new" && existsSync(join(folder, "benchmark.json"))) found.push(folder);
     for (const entry of readdirSync(folder, { withFileTypes: true })) {
       if (entry.isDirectory() && entry.name !== "node_modules")
         pending.push(join(folder, entry.name));
@@ -62,10 +62,12 @@ function filesOf(root: string, folder: string): CriterionFiles {
     const file = join(folder, name);
     return existsSync(file) ? parseJson(shown(file), readRecordText(file)) : null;
   };
+  const raw = join(folder, "raw.csv");
   return {
     place: shown(join(root, relative(root, dirname(folder)))),
     benchmark: read("benchmark.json"),
     estimates: read("estimates.json"),
     sample: read("sample.json"),
+    raw: existsSync(raw) ? readRecordText(raw) : null,
   };
 }

@@ -2,6 +2,7 @@
  * Compares two result files from other benchmarking tools. They were measured separately, so any difference may be
  * machine drift, and every verdict is only advisory.
  */
+import { isDeepStrictEqual } from "node:util";
 import type { ForeignBench, ForeignRun } from "../../records/foreign/record.js";
 import { ratioOfMeans } from "../../shared/statistics/interval.js";
 
@@ -15,7 +16,7 @@ export interface ForeignRow {
   readonly ci95: readonly [number, number] | null;
   readonly state: "advisory";
   /** Where the confidence interval lies relative to the floor, the smallest change that matters. */
-  readonly reading: "slower" | "faster" | "within" | "undecided" | "only base" | "only head";
+  readonly reading: "slower" | "faster" | "within" | "undecided" | "only base" | "only head" | "same samples";
   /** The files do not say in which order the samples of the two sides were taken, so drift cannot be cancelled out. */
   readonly note: "low quality: order lost";
 }
@@ -24,9 +25,12 @@ export interface ForeignRow {
 export function compareForeign(base: ForeignRun, head: ForeignRun, floor: number): ForeignRow[] {
   const bases = new Map(base.benches.map((bench) => [bench.id, bench]));
   const heads = new Map(head.benches.map((bench) => [bench.id, bench]));
-  return [...new Set([...bases.keys(), ...heads.keys()])].map((id) =>
-    rowOf(id, bases.get(id) ?? null, heads.get(id) ?? null, floor),
-  );
+  return [...new Set([...bases.keys(), ...heads.keys()])].map((id): ForeignRow => {
+    const row = rowOf(id, bases.get(id) ?? null, heads.get(id) ?? null, floor);
+    // Criterion's folder keeps the old results of the benchmarks that a filter has left out.
+    const isLeftOver = head.tool === "Criterion.rs" && isDeepStrictEqual(row.base, row.head);
+    return isLeftOver ? { ...row, ci95: null, reading: "same samples" } : row;
+  });
 }
 
 function rowOf(

@@ -13,6 +13,7 @@ const runSchema = z.object({
   }),
   /** When it ran, in ms since 1970. */
   date: z.number().min(0).max(1e14),
+  tool: z.string().nullish(),
   benches: z.array(z.object({ name: z.string(), unit: z.string().nullish(), value: z.unknown() })),
 });
 const historySchema = z.object({
@@ -48,6 +49,28 @@ function nsIn(unit: string): number | undefined {
   return shortUnitMs(short) === undefined ? undefined : quantityIn("ns", `1 ${short}`);
 }
 
+interface Cost {
+  readonly cost: number;
+  readonly format: "nanoseconds" | "bytes" | "number";
+  /** Tells the result from others of its benchmark. */
+  readonly suffix: string;
+}
+
+/**
+ * With the tools customSmallerIsBetter and customBiggerIsBetter, the user chooses the direction (the action's
+ * src/write.ts). If the unit suggests the other one, the cost is the plain value, or its reciprocal.
+ */
+function directedCostOf(value: number, unit: string, tool: Run["tool"]): Cost | undefined {
+  const byUnit = costOf(value, unit);
+  if (byUnit === undefined) return undefined;
+  const isRate = costOf(2, unit)!.cost < costOf(1, unit)!.cost;
+  if (isRate && tool === "customSmallerIsBetter")
+    return { cost: value, format: "number", suffix: ` (${unit})` };
+  if (!isRate && tool === "customBiggerIsBetter")
+    return { cost: 1 / value, format: "number", suffix: ` (1/${unit})` };
+  return { ...byUnit, suffix: byUnit.format === "bytes" ? " (size)" : "" };
+}
+
 /**
  * A value as a cost, of which less is better: a rate such as ops/sec becomes the time of one operation.
  * @returns undefined unless the unit is a time, a rate or a size
@@ -77,11 +100,17 @@ function costOf(
  * The times, rates and sizes of a run, each with a name of its own. Namesakes can only be told apart by their position,
  * which means nothing once their number changes. So that number is part of the name.
  */
-export function resultsOf(benches: Run["benches"]) {
+export function resultsOf({ benches, tool }: Run) {
+  // For Go, the action stores a line with several results whole, and then each again as "NAME - UNIT" (src/extract.ts).
+  const repeated = new Set(
+    benches.flatMap(({ name, unit }) =>
+      unit?.includes("\t") ? `${name} - ${unit.split("\t", 1)[0]!.trim()}` : [],
+    ),
+  );
   const known = benches.flatMap(({ name, value, unit }) => {
-    const result = costOf(Number(value), unit ?? "");
-    const title = `${name || "unnamed"}${result?.format === "bytes" ? " (size)" : ""}`;
-    return result ? [{ ...result, name: title }] : [];
+    const result = directedCostOf(Number(value), unit ?? "", tool);
+    if (result === undefined || repeated.has(name)) return [];
+    return [{ ...result, name: `${name || "unnamed"}${result.suffix}` }];
   });
   return [...Map.groupBy(known, ({ name }) => name)]
     .flatMap(([name, all]) =>
@@ -90,6 +119,11 @@ export function resultsOf(benches: Run["benches"]) {
         : all.map((one, at) => ({ ...one, name: `${name} (${at + 1} of ${all.length})` })),
     )
     .filter(({ cost }) => cost > 0 && cost < Infinity);
+}
+
+/** When the run's commit was made, in ms since 1970. An old commit may be measured late. */
+export function commitTimeOf({ commit, date }: Run): number {
+  return Date.parse(commit.timestamp ?? "") || date;
 }
 
 /** The units that `resultsOf` leaves out. */

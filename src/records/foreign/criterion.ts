@@ -6,6 +6,7 @@
  *   writes.
  */
 import * as z from "zod";
+import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { checked, jsonLinesOf, parseJson } from "../json-text.js";
 import {
@@ -39,12 +40,14 @@ export function readCriterionMessages(name: string, text: string): ToolResults {
   return { tool: "Criterion.rs", benches };
 }
 
-/** The three files of one benchmark; sample.json may be missing. */
+/** The files of one benchmark; sample.json and raw.csv may be missing. */
 export interface CriterionFiles {
   readonly place: string;
   readonly benchmark: unknown;
   readonly estimates: unknown;
   readonly sample: unknown;
+  /** The text of raw.csv, the only file that names the unit. Its lines end with VALUE,UNIT,ITERATIONS. */
+  readonly raw: string | null;
 }
 
 const benchmark = z.object({ full_id: z.string() });
@@ -58,6 +61,9 @@ const estimates = z.object({ mean: estimate, median: estimate, std_dev: estimate
 export function readCriterionFolder(files: readonly CriterionFiles[]): ToolResults {
   const benches = files.map((each): ForeignBench => {
     const { full_id: id } = checked(each.place, benchmark, each.benchmark);
+    const unit = each.raw?.trim().split(",").at(-2) ?? "ns";
+    if (unit !== "ns")
+      throw new InputError(`${each.place}: the unit must be ns, got ${shown(unit)} in raw.csv`);
     if (each.sample !== null) {
       const { iters, times } = checked(each.place, sample, each.sample);
       const nsPerUnit = 1;

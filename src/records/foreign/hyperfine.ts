@@ -18,6 +18,8 @@ const measurement = z.object({
 });
 const resultV2 = z.object({
   command: z.string().min(1),
+  /** From --command-name. Version 1 writes it in place of the command. */
+  name: z.string().nullish(),
   parameters,
   measurements: z.array(measurement).min(1),
 });
@@ -81,8 +83,8 @@ function resultsOfV1(fileName: string, value: unknown): CommandResult[] {
 
 function resultsOfV2(fileName: string, value: unknown): CommandResult[] {
   const { results } = checked(fileName, z.object({ results: z.array(resultV2).min(1) }), value);
-  return results.map(({ command, parameters, measurements }) => ({
-    command,
+  return results.map(({ command, name, parameters, measurements }) => ({
+    command: name || command,
     parameters,
     ns: measurements.map(
       ({ time_wall_clock: { value: time, unit } }) => time * nsOf(fileName, unit),

@@ -55,3 +55,16 @@ it("counts blank lines in the place of a wrong message of cargo-criterion", () =
     "f line 3",
   );
 });
+
+it("takes the name that hyperfine 2 has beside the command", () => {
+  const measurements = [{ time_wall_clock: { value: 1, unit: "second" } }];
+  const results = [{ command: "./old", name: "parse", measurements }];
+  expect(means({ schema_version: 2, results })).toEqual({ parse: 1e9 });
+});
+
+it("reads a table that tinybench has printed in colour", () => {
+  const green = (text: string): string => `\u001b[32m${text}\u001b[39m`;
+  const table = `│ (index) │ Task name │ Latency avg (ns) │ Samples │
+│ 0       │ ${green("'sort'")}    │ ${green("'1327 ± 0.92%'")} │ ${green("75330")}   │`;
+  expect(means(table)).toEqual({ sort: 1327 });
+});

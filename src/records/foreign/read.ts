@@ -1,4 +1,5 @@
 /** Reads another tool's results. The tool is detected from the file's content, not its name. */
+import { stripVTControlCharacters } from "node:util";
 import { InputError } from "../../shared/errors.js";
 import { normalName } from "../../shared/text/decode.js";
 import { checked, JSON_CHARS_MAX, parseToolJson } from "../json-text.js";
@@ -56,7 +57,7 @@ export function readForeign(
     );
   }
   // tinybench's results can be a table printed by console.table, which always has this column.
-  const printed = text.includes("│ (index) │") ? printedRows(text) : null;
+  const printed = text.includes("│ (index) │") ? printedRows(stripVTControlCharacters(text)) : null;
   if (printed !== null) return checkedRun(name, readTinybenchTable(name, printed), report);
 
   // Every other format is a single JSON value.

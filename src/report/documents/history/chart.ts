@@ -2,6 +2,7 @@
  * Charts one benchmark's trend: its time relative to a fixed reference build, as a point with error bars per commit,
  * and a line for each level. Values are log ratios, which `Math.expm1` turns into relative changes.
  */
+import { capitalised } from "../../../shared/capital.js";
 import type { ChangeAxis } from "../../chart-axes.js";
 import type { Axis, ChartWithTable, ScatterLine, ScatterPoint } from "../../chart.js";
 import { formatValue, plural, shortCommit } from "../../format.js";
@@ -10,7 +11,7 @@ import { changeText } from "../timing/rows.js";
 import { dayOf, type Dated } from "./commit-order.js";
 import { briefCommit, gapText, linked, type CommitFacts } from "./gap.js";
 import { gapOfBreak, type TrendPoint } from "./levels.js";
-import { hasReference, machineText, presentChangeText, timeAt } from "./times.js";
+import { hasReference, machineText, presentChangeText, quantityOf, timeAt } from "./times.js";
 import type { TrendSeries } from "./trend.js";
 
 /** With more points than this, error bars would obscure them. */
@@ -53,7 +54,7 @@ export function trendChart(
   const marks = Map.groupBy(points.map(markOf), ({ x }) =>
     areMarked ? points[x - 1]!.machine! : "measured commit",
   );
-  const label = `${scale?.format === "bytes" ? "memory" : "time"} relative to the ${hasReference(series) ? "reference" : "first run"}`;
+  const label = `${quantityOf(series)} relative to the ${hasReference(series) ? "reference" : "first run"}`;
   const y: ChangeAxis = {
     label,
     format: "change",
@@ -155,7 +156,7 @@ export function listedTitle(title: string, { length }: readonly Dated[]): string
 function pointsTable(series: TrendSeries, title: string, commits: CommitFacts): Table {
   const { points, breaks, scale } = series;
   const levelStarts = new Set(breaks.map(({ index }) => points[index]));
-  const timeTitle = scale?.format === "bytes" ? "Memory" : "Time";
+  const timeTitle = capitalised(quantityOf(series));
   const hasIntervals = points.some(({ low, high }) => low < high);
   return tableOf(listedTitle(title, points), points.slice(-DETAILED_POINTS), [
     ["Commit", ({ commit }) => linked(shortCommit(commit), commits, commit)],

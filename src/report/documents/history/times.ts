@@ -54,10 +54,17 @@ export function presentChangeText(series: TrendSeries): string {
   return changeText(change === 0 ? current - start : change);
 }
 
+/** What a series measures. Another tool's history may have plain values, of which less is better. */
+export function quantityOf({ scale }: TrendSeries): "time" | "memory" | "value" {
+  if (scale?.format === "number") return "value";
+  return scale?.format === "bytes" ? "memory" : "time";
+}
+
 /** @param size ln(new time / old time) */
 function claimOf({ name, series }: NamedSeries, size: number): string {
   const amount = formatValue(Math.abs(Math.expm1(size)), "percent");
-  const what = series.scale?.format === "bytes" ? "memory" : "time";
+  const what = quantityOf(series);
+  if (what === "value") return `${name} is ${amount} ${size > 0 ? "worse" : "better"}`;
   return `${name} takes ${amount} ${size > 0 ? "more" : "less"} ${what}`;
 }
 
