@@ -57,7 +57,7 @@ it("advises a build from the project's scripts, without repeating a token", () =
 
 it("offers a search with a benchmark's whole name, and without the token of an older record", () => {
   const benchmark = "parse https://me@host";
-  const gap = { from: "a", to: "b", commits: 2, isMerge: false };
+  const gap = { from: "a", to: "b", commits: 2 };
   const command = findCommand(
     { gap, benchmark, key: "", isWorse: true },
     { argumentsOf: () => ["gate", "--build", "TOKEN=abc make"] },

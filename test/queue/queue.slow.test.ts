@@ -5,6 +5,7 @@ import { join } from "node:path";
 import pg from "pg";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import type { SweepRecord } from "../../src/records/sweep/record.js";
+import { LOAD_MEASURES } from "../../src/simulator/metrics/common.js";
 import { QueueDatabase } from "../../src/simulator/queue/database.js";
 import { emptyFolder, hearsay, startHearsay } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
@@ -88,18 +89,24 @@ describe.skipIf(!isThere)("a queue of runs", () => {
       JSON.stringify(recordOf(out, name).runs, (key, value: unknown) =>
         /^(elapsedMs|nsPerNodeRound|cpuMsPerNode|kernelMs)$/.test(key) ? undefined : value,
       );
-    for (const [name, line] of [
-      ["a", "a.node.ts --nodes 4,6"],
-      ["swim", "swim --nodes 4,6"],
-      // A sweep over topologies also measures the load of their peer selection.
-      ["replica-[\\w-]+", "replica-sync --nodes 20 --network full,ring"],
-    ] as const) {
+    const runBoth = async (line: string): Promise<void> => {
       const sweep = `run ${line} --trials 1 --max-rounds 20`.split(" ");
       const alone = run(...sweep, "--out", "alone");
       const queued = await start(...sweep, "--out", "queued", "--queue", url).end;
       expect([alone.code, queued.code], queued.text).toEqual([0, 0]);
+    };
+    for (const subject of ["a.node.ts", "swim"]) await runBoth(`${subject} --nodes 4,6`);
+    for (const name of ["a", "swim"])
       expect(withoutTimes("queued", name)).toBe(withoutTimes("alone", name));
-    }
+    // This sweep also measures the load of each topology. Only a local one is timed.
+    await runBoth("replica-sync --nodes 20 --network complete,ring");
+    const [local, queued] = ["alone", "queued"].map((out) =>
+      recordOf(out, "replica-[\\w-]+").runs.map(({ summary }) =>
+        LOAD_MEASURES.map((name) => summary[name]?.mean),
+      ),
+    );
+    expect(local![0]![0]).toBeTypeOf("number");
+    expect(queued).toEqual(local);
     expect(withoutTimes("queued", "a")).toContain(String.raw`\u0000`);
     runner.child.kill();
     expect((await runner.end).code).toBe(130);

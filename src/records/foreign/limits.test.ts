@@ -112,7 +112,7 @@ it("pytest, hyperfine, Criterion.rs and others", async () => {
   const point = (value: number) => ({ point_estimate: value });
   const estimates = { mean: point(3), median: point(2), std_dev: point(1) };
   const { benches } = readForeignFolder("f", [
-    { place: "p", benchmark: { full_id: "a" }, estimates, sample: null },
+    { place: "p", benchmark: { full_id: "a" }, estimates, sample: null, raw: null },
   ]);
   expect(lineOf(Object.values(benches[0]!))).toBe("[a, [], 1, 3, 1, 2, null, null]");
 });
