@@ -6,27 +6,25 @@ on:
     branches: ["main"]
 
 permissions:
-  contents: write
+  contents: read
 
 jobs:
   history:
     runs-on: ubuntu-latest
     timeout-minutes: 75
-    env:
-      BRANCH: hearsay-history
-      GIT_AUTHOR_NAME: github-actions[bot]
-      GIT_AUTHOR_EMAIL: 41898282+github-actions[bot]@users.noreply.github.com
-      GIT_COMMITTER_NAME: github-actions[bot]
-      GIT_COMMITTER_EMAIL: 41898282+github-actions[bot]@users.noreply.github.com
     steps:
       - uses: actions/checkout@v6
         with:
+          # This also fetches the branch with the records.
           fetch-depth: 0
+          persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: "24"
+          # The cache would need a lockfile of npm in the root.
+          package-manager-cache: false
       - run: npm ci
-      - name: Measure, and add the records to the history
+      - name: Measure
         env:
           BEFORE: ${{ github.event.before }}
         run: |
@@ -35,27 +33,19 @@ jobs:
           echo "::stop-commands::$resume"
           trap 'echo "::$resume::"' EXIT
           store="$(mktemp -d)/history"
-          if git fetch origin "$BRANCH"; then
-            start=FETCH_HEAD
-          else
-            start=$(git commit-tree -m "history: begins" "$(git hash-object -t tree -w --stdin < /dev/null)")
+          mkdir -p "$store/records"
+          if start=$(git rev-parse --verify --quiet refs/remotes/origin/hearsay-history); then
+            git archive --output="$store.tar" "$start"
+            tar -xf "$store.tar" -C "$store"
           fi
-          git worktree add --quiet --detach "$store" "$start"
+          cp -Rl "$store" "$store.before"
           finish() {
             echo "::$resume::"
             cat "$RUNNER_TEMP/hearsay/annotation.txt" 2> /dev/null || true
-            message="history: $(git rev-parse --short=12 HEAD)"
-            cd "$store"
-            mkdir -p records
-            # Each record is a separate file, so concurrent runs never conflict. Skip the project's git hooks.
-            git add --force records
-            git -c core.hooksPath=/dev/null commit --quiet --allow-empty -m "$message"
-            for _ in $(seq 20); do
-              if git push --quiet --no-verify origin "HEAD:refs/heads/$BRANCH"; then return; fi
-              git pull --quiet --rebase --autostash origin "$BRANCH" || break
+            mkdir -p "$RUNNER_TEMP/hearsay/records"
+            for file in "$store"/records/*.jsonl; do
+              if [ -f "$file" ] && [ ! -e "$store.before/records/${file##*/}" ]; then cp "$file" "$RUNNER_TEMP/hearsay/records"; fi
             done
-            echo "The records could not be pushed to $BRANCH."
-            exit 2
           }
           # A job that fails or is stopped keeps its records. Only "wait" lets the shell react to a signal at once.
           trap finish EXIT
@@ -69,3 +59,54 @@ jobs:
           path: ${{ runner.temp }}/hearsay/trend.html
           if-no-files-found: ignore
           overwrite: true
+      - uses: actions/upload-artifact@v6
+        if: ${{ always() }}
+        with:
+          name: hearsay-records
+          path: ${{ runner.temp }}/hearsay/records
+          if-no-files-found: ignore
+          overwrite: true
+
+  push:
+    if: ${{ always() }}
+    needs: history
+    runs-on: ubuntu-latest
+    # This job has write access, so it runs no code of the project or of its dependencies.
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v7
+        with:
+          # Unlike a name, a pattern may match nothing.
+          pattern: hearsay-records
+          merge-multiple: true
+          path: records
+      - name: Add the records to the history
+        env:
+          TOKEN: ${{ github.token }}
+          GIT_AUTHOR_NAME: github-actions[bot]
+          GIT_AUTHOR_EMAIL: 41898282+github-actions[bot]@users.noreply.github.com
+          GIT_COMMITTER_NAME: github-actions[bot]
+          GIT_COMMITTER_EMAIL: 41898282+github-actions[bot]@users.noreply.github.com
+        run: |
+          cd "$(mktemp -d)"
+          mkdir records
+          # The project's code made this folder, so links are left out.
+          if [ -d "$GITHUB_WORKSPACE/records" ]; then find "$GITHUB_WORKSPACE/records" -maxdepth 1 -type f -name '*.jsonl' -exec cp {} records \; ; fi
+          if [ -z "$(ls records)" ]; then exit 0; fi
+          git init --quiet --initial-branch=history
+          login=$(printf 'x-access-token:%s' "$TOKEN" | base64 | tr -d '\n')
+          remote() { git -c "http.extraheader=Authorization: Basic $login" "$@"; }
+          # Each record is a separate file, so concurrent runs never conflict. The first run finds no branch.
+          for attempt in $(seq 20); do
+            if remote fetch --quiet --depth=1 "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" refs/heads/hearsay-history; then
+              git reset --quiet FETCH_HEAD
+            elif [ "$attempt" -gt 1 ]; then
+              break
+            fi
+            git add --force --ignore-removal records
+            git commit --quiet --allow-empty -m "history: $GITHUB_SHA [skip ci]"
+            if remote push --quiet "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" HEAD:refs/heads/hearsay-history; then exit 0; fi
+          done
+          echo "The records could not be pushed to the branch hearsay-history."
+          exit 2

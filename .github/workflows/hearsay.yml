@@ -8,9 +8,9 @@ on:
 permissions:
   contents: read
 
-# A new push cancels the previous run for the same change.
+# A new push cancels the previous run for the same change. A re-run cancels nothing.
 concurrency:
-  group: hearsay-${{ github.ref }}
+  group: hearsay-${{ github.run_attempt == '1' && github.ref || github.run_id }}
   cancel-in-progress: true
 
 jobs:
@@ -26,7 +26,9 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: "24"
+          # The cache would need a lockfile of npm in the root.
+          package-manager-cache: false
       - run: npm ci
       - name: Measure
         env:
@@ -48,8 +50,9 @@ jobs:
 
   comment:
     # Pull requests from forks get a read-only token: see `hearsay new ci github --forks`.
+    # It also runs after a timeout, so that the verdict of an earlier commit does not stay.
     if: >-
-      ${{ !cancelled() && github.event_name == 'pull_request'
+      ${{ always() && github.event_name == 'pull_request'
       && github.event.pull_request.head.repo.full_name == github.repository }}
     needs: hearsay
     runs-on: ubuntu-latest
@@ -59,6 +62,7 @@ jobs:
     env:
       GH_TOKEN: ${{ github.token }}
       NUMBER: ${{ github.event.pull_request.number }}
+      HEAD_SHA: ${{ github.event.pull_request.head.sha }}
     steps:
       - uses: actions/download-artifact@v7
         # There is no artifact when nothing was measured.
@@ -67,6 +71,11 @@ jobs:
           name: hearsay
       - name: Create or update the comment
         run: |
+          set -o pipefail
+          export GH_HOST="${GITHUB_SERVER_URL#*://}"
+          # A pull request with a newer commit is left alone.
+          head=$(gh api "repos/$GITHUB_REPOSITORY/pulls/$NUMBER" --jq .head.sha)
+          if [ "$head" != "$HEAD_SHA" ]; then exit 0; fi
           {
             echo '<!-- hearsay: paired measuring -->'
             if [ -s comment.md ]; then
@@ -79,7 +88,7 @@ jobs:
           export MARKER
           issues="repos/$GITHUB_REPOSITORY/issues"
           mine='.[] | select(.user.login == "github-actions[bot]" and (.body | startswith(env.MARKER))) | .id'
-          id=$(gh api --paginate "$issues/$NUMBER/comments" --jq "$mine" | head -n 1)
+          id=$(gh api --paginate "$issues/$NUMBER/comments" --jq "$mine" | sed -n 1p)
           if [ -n "$id" ]; then
             gh api --silent --method PATCH "$issues/comments/$id" --field body=@post.md
           else

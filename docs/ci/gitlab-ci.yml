@@ -21,7 +21,11 @@ hearsay:
   before_script:
     - |
       if [ -n "${HEARSAY_GITLAB_TOKEN:-}" ]; then
-        echo "This job runs the change's code, which could read the token. Limit HEARSAY_GITLAB_TOKEN to the environment hearsay-comment."
+        echo "This job runs the project's code, which could read the token. Limit HEARSAY_GITLAB_TOKEN to the environment hearsay-comment."
+        exit 2
+      fi
+      if [ -n "${HEARSAY_HISTORY_TOKEN:-}" ]; then
+        echo "This job runs the project's code, which could read the token. Limit HEARSAY_HISTORY_TOKEN to the environment hearsay-history."
         exit 2
       fi
     - npm ci
@@ -65,11 +69,11 @@ hearsay-comment:
   interruptible: true
   allow_failure: true
   environment: { name: hearsay-comment, action: prepare }
-  variables:
-    GIT_STRATEGY: empty
   cache: []
   before_script: []
   after_script: []
+  variables:
+    GIT_STRATEGY: empty
   script:
     - |
       if [ -z "${HEARSAY_GITLAB_TOKEN:-}" ]; then
@@ -104,7 +108,10 @@ hearsay-comment:
       const text = readFileSync("post.md", "utf8").replace(/^\//gm, "\\/");
       const marker = text.split("\n")[0];
       const project = env.CI_MERGE_REQUEST_PROJECT_ID || env.CI_PROJECT_ID;
-      const notes = "/projects/" + project + "/merge_requests/" + number + "/notes";
+      const request = "/projects/" + project + "/merge_requests/" + number;
+      // A merge request with a newer commit is left alone. In a merged results pipeline, CI_COMMIT_SHA is the merge.
+      if ((await api(request)).sha !== (env.CI_MERGE_REQUEST_SOURCE_BRANCH_SHA || env.CI_COMMIT_SHA)) process.exit(0);
+      const notes = request + "/notes";
       const user = await api("/user");
       let own;
       for (let page = 1; !own; page++) {

@@ -25,7 +25,7 @@ import { evaluate, holds } from "./expressions.js";
 import { runGitlab, runGitlabPipeline } from "./gitlab.js";
 import { runAction, runWorkflow, type JobRun, type World } from "./runner.js";
 import { startService, TOKEN, type Service } from "./services.js";
-import { makeWorld, pullRequestEvent } from "./worlds.js";
+import { installStub, makeWorld, pullRequestEvent } from "./worlds.js";
 import { isFull, sample } from "../sample.js";
 
 const action = readYaml("action.yml") as Action;
@@ -219,6 +219,13 @@ describe("the action", () => {
       expect(commentOf(run)).toContain(COMMENT_MARKER);
     },
   );
+
+  it("reports an error, and no regression, if hearsay cannot start", async () => {
+    const { world } = makeWorld({ stubCode: 0 });
+    const prepare = (workspace: string): void => installStub(workspace, "exit 1");
+    const run = await runAction({ ...world, prepare }, { fail: "false" });
+    expect([run.result, run.outputs["verdict"]]).toEqual(["failure", "error"]);
+  });
 
   it("passes its inputs unchanged, and the shell runs none of them", async () => {
     const { world, argsFile } = makeWorld({ stubCode: 0 });

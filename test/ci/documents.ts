@@ -179,16 +179,20 @@ export function workflowFaults(workflow: Workflow, action: Action): string[] {
   return faults;
 }
 
-/** A job that a pull request can start may have its code or a token that writes, but not both. */
+/** A job may have the project's code, with that of its dependencies, or a token that writes to the repository. */
 export function tokenFaults({ on, permissions, jobs }: Workflow): string[] {
-  if (!Object.keys(on).some((event) => /^(pull_request|merge_group|workflow_run)/.test(event)))
-    return [];
+  const isForChange = Object.keys(on).some((event) =>
+    /^(pull_request|merge_group|workflow_run)/.test(event),
+  );
   return Object.entries(jobs).flatMap(([id, job]) => {
     const granted = job.permissions ?? permissions;
-    const mayWrite = granted === undefined || JSON.stringify(granted).includes("write");
+    const isForPush = !isForChange || job.if?.startsWith("github.event_name == 'push' &&") === true;
+    // After a push, a job may build what it publishes.
+    const mayWrite =
+      granted === undefined ||
+      JSON.stringify(isForPush ? [granted["contents"]] : granted).includes("write");
     const hasCode = job.steps.some(({ uses }) => uses?.startsWith("actions/checkout"));
-    const isForPush = job.if?.startsWith("github.event_name == 'push' &&") === true;
-    return mayWrite && hasCode && !isForPush ? [`job ${id} has code and a write token`] : [];
+    return mayWrite && hasCode ? [`job ${id} has code and a write token`] : [];
   });
 }
 

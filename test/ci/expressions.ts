@@ -1,6 +1,7 @@
 /**
  * Expressions of GitHub Actions, as far as our files use them: literals, contexts, == != && || ! (
  * ), status functions. Comparison is loose, as in the runner: it ignores case, and null is "".
+ * Source: docs.github.com/actions/reference/workflows-and-actions/expressions.
  */
 
 export type Value = string | number | boolean | null | { readonly [key: string]: Value };

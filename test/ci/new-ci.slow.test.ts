@@ -1,6 +1,6 @@
 /** The files of `hearsay new ci`, run step by step in fresh clones. hearsay, package managers and `gh` are stubs. */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { load } from "js-yaml";
@@ -69,10 +69,21 @@ async function worldOf(files: Files, settings: WorldSettings) {
     writeProgram(join(folder, "bin"), name, `${exec}; ${install}`);
   }
   writeProgram(join(folder, "bin"), "corepack", "");
+  // gh asks the host in GH_HOST (cli/go-gh, pkg/auth/auth.go).
   const gh = `echo "gh $*" >> "${log}"
-    case "$*" in *@post.md) cat post.md >> "${log}" ;; */pulls*) echo 7 ;; *--paginate*) echo "$OLD" ;; esac`;
+    [ "$GH_HOST" = "\${GITHUB_SERVER_URL#*://}" ] || exit 4
+    case "$*" in
+      *@post.md) cat post.md >> "${log}" ;;
+      */pulls/*) echo "\${NEWER:-$HEAD_SHA}" ;;
+      */pulls*) echo 7 ;;
+      *--paginate*) echo "$OLD"; exit "\${LIST_CODE:-0}" ;;
+    esac`;
   writeProgram(join(folder, "bin"), "gh", gh);
-  const world: World = { ...made.world, prepare: (workspace) => write(workspace, files) };
+  // The jobs that push find the origin under their service's address.
+  mkdirSync(join(folder, "o"));
+  for (const name of ["r", "r.git"]) symlinkSync(made.world.origin, join(folder, "o", name));
+  const env = { ...made.world.env, GITHUB_SERVER_URL: `file://${folder}` };
+  const world: World = { ...made.world, env, prepare: (workspace) => write(workspace, files) };
   const args = (): string[] => readFileSync(made.argsFile, "utf8").split("\0");
   return { ...made, world, service, args, calls: () => readFileSync(log, "utf8") };
 }
@@ -136,6 +147,17 @@ describe("GitHub", () => {
     );
   });
 
+  it.each([
+    ["the pull request has a newer commit", { NEWER: "abc" }, "success"],
+    ["the comments cannot be listed", { LIST_CODE: "1" }, "failure"],
+  ])("writes no comment if %s", async (_, env, comment) => {
+    const { world, calls } = await worldOf(NPM, { stubCode: 0 });
+    const workflow = generate("github", NPM).workflow("hearsay");
+    const jobs = await results({ ...world, env: { ...world.env, ...env } }, workflow);
+    expect(jobs).toEqual({ hearsay: "success", comment });
+    expect(calls()).not.toContain("post.md");
+  });
+
   it("comments on the pull request of a fork from a workflow without its code", async () => {
     const { top, workflow } = generate("github", NPM);
     expect(writeCi("github", { forks: true }, top)).toMatch(
@@ -151,7 +173,8 @@ describe("GitHub", () => {
     });
     const run = {
       event: "pull_request",
-      conclusion: "success",
+      // As after a timeout.
+      conclusion: "cancelled",
       head_repository: repo,
       head_branch: "$(x)",
     };
@@ -169,13 +192,20 @@ describe("GitHub", () => {
     const history = generate("github", NPM, { history: true }).workflow("hearsay-history");
     expect(history.on).toEqual({ push: { branches: ["trunk"] } });
     expect(JSON.stringify(history)).not.toContain("concurrency");
-    const { world } = await worldOf(NPM, { stubCode: 0, event: "push" });
-    const jobs = await Promise.all([1, 2, 3].map(() => results(world, history)));
-    expect(jobs).toEqual(Array(3).fill({ history: "success" }));
+    expect(history.jobs["history"]!.steps[0]!.with).toMatchObject({ "persist-credentials": false });
+    const { world, argsFile } = await worldOf(NPM, { stubCode: 0, event: "push" });
+    // Each run has its own artifacts.
+    const push = () => results({ ...world, folder: emptyFolder() }, history);
+    const jobs = await Promise.all([1, 2, 3].map(push));
+    expect(jobs).toEqual(Array(3).fill({ history: "success", push: "success" }));
     const files = execFileSync("git", ["ls-tree", "-r", "--name-only", "hearsay-history"], {
       cwd: world.origin,
     });
     expect(String(files)).toMatch(/^(records\/\S+\.jsonl\n){3}$/);
+    // The next run reads these, and passes on only its own.
+    await results(world, history);
+    expect(readFileSync(`${argsFile}.records`, "utf8")).toMatch(/^(\S+\n){4}$/);
+    expect(readdirSync(join(world.folder, "artifacts", "hearsay-records"))).toHaveLength(1);
   });
 
   it.each([
@@ -197,13 +227,62 @@ describe("GitHub", () => {
 
 describe("GitLab", () => {
   it.each([
-    [{}, { exit_codes: 1 }],
+    [{}, { exit_codes: 113 }],
     [{ failOnSlowdown: true } as const, undefined],
   ])("has a history job that warns of a slowdown, or fails: %j", (flags, allowed) => {
     const { read } = generate("gitlab", NPM, { history: true, ...flags });
     const file = load(read(".gitlab/hearsay-history.yml")) as Record<string, Files>;
     expect(gitlabFaults(file)).toEqual([]);
     expect(file["hearsay-history"]!["allow_failure"]).toEqual(allowed);
+  });
+
+  it("pushes only to its own branch, without hooks, and tells a slowdown from a broken job", async () => {
+    const { read } = generate("gitlab", NPM, { history: true });
+    const jobs = Object.values(
+      load(read(".gitlab/hearsay-history.yml")) as Record<string, GitlabJob>,
+    );
+    const { world, argsFile } = await worldOf(NPM, { stubCode: 1, event: "push" });
+    const prepare = (workspace: string): void => {
+      write(workspace, NPM);
+      for (const hook of ["post-checkout", "reference-transaction"])
+        writeProgram(join(workspace, ".git", "hooks"), hook, "exit 1");
+    };
+    const git = (...args: string[]) => String(execFileSync("git", args, { cwd: world.origin }));
+    const topic = git("rev-parse", "topic");
+    const variables = {
+      BRANCH: "topic",
+      CI_PROJECT_URL: `file://${world.folder}/o/r`,
+      HEARSAY_HISTORY_TOKEN: TOKEN,
+    };
+    const codeWith = async (more: object) =>
+      (await runGitlabPipeline({ ...world, prepare }, jobs, { ...variables, ...more })).code;
+    expect([await codeWith({ STUB_PAGE: "1" }), await codeWith({})]).toEqual([113, 1]);
+    expect(git("rev-parse", "topic")).toBe(topic);
+    expect(git("ls-tree", "-r", "--name-only", "hearsay-history")).toMatch(/^(records\/\S+\n){2}$/);
+    expect(readFileSync(`${argsFile}.records`, "utf8")).toMatch(/^(\S+\n){2}$/);
+    const exposed = await runGitlab(world, jobs[0]!, variables);
+    expect([exposed.code, exposed.log]).toEqual([2, expect.stringContaining("Limit HEARSAY_HIST")]);
+  });
+
+  it("writes no note if the merge request has a newer commit", async () => {
+    const jobs = load(generate("gitlab", NPM).read(".gitlab/hearsay.yml")) as Record<
+      string,
+      GitlabJob
+    >;
+    const { world, commits, service } = await worldOf(NPM, { stubCode: 0 });
+    service.head = "newer";
+    const notesOf = async (commit: string) => {
+      await runGitlabPipeline(world, Object.values(jobs), {
+        CI_API_V4_URL: service.url,
+        CI_PROJECT_ID: "42",
+        CI_MERGE_REQUEST_IID: "1",
+        CI_MERGE_REQUEST_DIFF_BASE_SHA: commits.base,
+        CI_COMMIT_SHA: commit,
+        HEARSAY_GITLAB_TOKEN: TOKEN,
+      });
+      return service.comments.length;
+    };
+    expect([await notesOf("older"), await notesOf("newer")]).toEqual([0, 1]);
   });
 
   it("gets the job of the docs, which cannot be the only job of a pipeline", async () => {
@@ -326,6 +405,30 @@ describe("a project", () => {
     ["bun install --frozen-lockfile", { "package.json": USES, "bun.lock": "" }],
   ])("is installed with %j", (line, files) => {
     expect(generate("github", files).read(".github/workflows/hearsay.yml")).toContain(line);
+  });
+
+  const runtime = (version: string) => ({ devEngines: { runtime: { name: "node", version } } });
+  it.each<[object, string, string, boolean]>([
+    [runtime("^22"), "20", "22", false],
+    [runtime(">=20 <23"), "", "22", false],
+    [runtime(">=26"), "", "26", false],
+    [runtime("^20 || ^22 || >=24"), "", "24", false],
+    [{ engines: { node: ">=18" } }, "v22.19.0\n", "22.19.0", false],
+    [{ engines: { node: "22.x" } }, "", "22", false],
+    [{}, "lts/*", "24", false],
+    [{}, "22.12.0", "22", true],
+    [runtime("^20"), "", "24", true],
+  ])("with %j and the .nvmrc %j gets Node %s", (manifest, nvmrc, node, isWarned) => {
+    const files = { "package.json": { ...USES, ...manifest }, ...(nvmrc && { ".nvmrc": nvmrc }) };
+    const { text, workflow } = generate("github", files);
+    expect(workflow("hearsay").jobs["hearsay"]!.steps[1]!.with).toEqual({
+      "node-version": node,
+      "package-manager-cache": false,
+    });
+    expect(text.includes("warning")).toBe(isWarned);
+    expect(generate("gitlab", files).read(".gitlab/hearsay.yml")).toContain(
+      `image: node:${node}\n`,
+    );
   });
 
   it("is refused with a broken package.json, or a suite that a workflow would evaluate", () => {

@@ -18,7 +18,7 @@ it("are those that new ci writes", async () => {
   }
 });
 
-it("never run a pull request's code with a token that can write", () => {
+it("never run the project's code with a token that can write", () => {
   const read = (name: string) => readYaml(`.github/workflows/${name}`) as Workflow;
   const workflows = readdirSync(join(packageRoot, ".github/workflows")).map(read);
   expect(workflows.flatMap(tokenFaults)).toEqual([]);

@@ -2,7 +2,7 @@
  * Simulates the features of a GitHub Actions runner that our files use: jobs in the order of their
  * needs, matrices, conditions, expressions, files for outputs, environment and summaries, composite
  * actions, artifacts. Each job has a fresh clone. Steps run in bash as the runner calls it.
- * `setup-node` provides the Node that runs the tests.
+ * `setup-node` provides the Node that runs the tests. "Docs" is docs.github.com/actions/reference/workflows-and-actions.
  */
 import { spawn } from "node:child_process";
 import {
@@ -15,7 +15,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { basename, join, matchesGlob, resolve } from "node:path";
 import {
   isOurAction,
   readYaml,
@@ -108,6 +108,7 @@ interface JobPlan {
   readonly failed: boolean;
 }
 
+/** Docs, workflow-syntax, `needs`: a job is skipped after one that did not succeed, unless its `if` names a status. */
 async function runJob(world: World, { id, job, workflow, failed }: JobPlan): Promise<JobRun[]> {
   const scope: Scope = {
     contexts: { github: githubOf(world) },
@@ -235,7 +236,7 @@ async function runShell(
   for (const path of Object.values(files)) writeFileSync(path, "");
   const { PATH = "", HOME = "", NODE_COMPILE_CACHE = "" } = process.env;
   const { code, text } = await execute(
-    // As the runner starts it: with pipefail where `shell: bash` is written, else without.
+    // Docs, workflow-syntax, `shell`: with pipefail where `shell: bash` is written, else without.
     [
       "--noprofile",
       "--norc",
@@ -273,7 +274,7 @@ async function runShell(
   return code === 0;
 }
 
-/** Parses NAME=VALUE lines. We do not use the form with a delimiter, so it is refused. */
+/** Parses NAME=VALUE lines (docs, workflow-commands, "Environment files"). We do not use the form with a delimiter, so it is refused. */
 function assignments(file: string): Record<string, string> {
   const lines = readFileSync(file, "utf8")
     .split("\n")
@@ -323,7 +324,7 @@ async function runUses(machine: Machine, frame: Frame, run: StepRun): Promise<bo
   }
 }
 
-/** Checks out only the pushed commits, to the requested depth. */
+/** Checks out only the pushed commits. A depth of 0 also fetches all branches and tags (README of actions/checkout). */
 async function checkout(machine: Machine, depth: string): Promise<boolean> {
   const { world, workspace } = machine;
   const limit = depth === "0" ? "" : `--depth ${Number(depth)}`;
@@ -351,12 +352,15 @@ function artifactFolder({ world }: Machine, name: string): string {
   return join(world.folder, "artifacts", name);
 }
 
+/** README of actions/upload-artifact: a folder is uploaded without its own name, and an empty one counts as no files. */
 function upload(machine: Machine, given: Outputs): boolean {
   const { name = "artifact" } = given;
   const path = resolve(machine.workspace, given["path"] ?? "");
   // Characters that the service refuses on all systems.
   if (/["/\\:<>|*?\r\n]/.test(name)) return false;
-  if (!existsSync(path)) return given["if-no-files-found"] === "ignore";
+  const isEmpty =
+    !existsSync(path) || (statSync(path).isDirectory() && readdirSync(path).length === 0);
+  if (isEmpty) return given["if-no-files-found"] === "ignore";
   const folder = artifactFolder(machine, name);
   const isFile = statSync(path).isFile();
   cpSync(path, isFile ? join(folder, basename(path)) : folder, { recursive: true });
@@ -366,19 +370,23 @@ function upload(machine: Machine, given: Outputs): boolean {
   return true;
 }
 
-/** Downloads one artifact by its name, or each matching artifact into its own folder. */
-function download(machine: Machine, { name: only, pattern = "*", path = "" }: Outputs): boolean {
+/**
+ * README of actions/download-artifact: a name must exist. Each match of a pattern gets its own folder, unless
+ * `merge-multiple` is set.
+ */
+function download(machine: Machine, given: Outputs): boolean {
+  const { name: only, pattern = "*", path = "" } = given;
   if (only !== undefined) {
     if (!existsSync(artifactFolder(machine, only))) return false;
     cpSync(artifactFolder(machine, only), join(machine.workspace, path), { recursive: true });
     return true;
   }
   const all = artifactFolder(machine, "");
-  const [start = "", end = ""] = pattern.split("*");
   const names = existsSync(all) ? readdirSync(all) : [];
   mkdirSync(join(machine.workspace, path), { recursive: true });
-  for (const name of names.filter((each) => each.startsWith(start) && each.endsWith(end))) {
-    cpSync(join(all, name), join(machine.workspace, path, name), { recursive: true });
+  for (const name of names.filter((each) => matchesGlob(each, pattern))) {
+    const own = given["merge-multiple"] === "true" ? "" : name;
+    cpSync(join(all, name), join(machine.workspace, path, own), { recursive: true });
   }
   return true;
 }

@@ -1,4 +1,5 @@
-/** A local HTTP mock of GitHub's comments and GitLab's notes. It records every request. */
+/** A local HTTP mock of GitHub's comments and GitLab's notes. It records every request.
+ * Sources: docs.github.com/rest/issues/comments, and doc/api/{notes,merge_requests}.md of GitLab. */
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { onTestFinished } from "vitest";
@@ -13,8 +14,10 @@ interface Comment {
 }
 
 export interface Service {
-  readonly url: string;
+  url: string;
   readonly comments: Comment[];
+  /** The latest commit of the merge request. */
+  head?: string;
   /** "POST /repos/o/r/issues/1/comments" */
   readonly requests: string[];
   /** The status of replies to writes; 201 unless a test sets another. */
@@ -41,7 +44,7 @@ export async function startService(): Promise<Service> {
     comments.push(comment);
     return comment;
   };
-  const service = { url: "", comments, requests, writeStatus: 201, isDown: false, add };
+  const service: Service = { url: "", comments, requests, writeStatus: 201, isDown: false, add };
   const answer = async (request: IncomingMessage): Promise<readonly [number, unknown]> => {
     const { pathname, searchParams } = new URL(request.url ?? "", "http://x");
     const { method = "" } = request;
@@ -49,6 +52,7 @@ export async function startService(): Promise<Service> {
     const { authorization, "private-token": privateToken } = request.headers;
     if (authorization !== `Bearer ${TOKEN}` && privateToken !== TOKEN) return [401, {}];
     if (pathname === "/user") return [200, { id: BOT_ID }];
+    if (pathname === "/projects/42/merge_requests/1") return [200, { sha: service.head }];
     if (method === "GET" && LISTS.test(pathname)) {
       const size = Number(searchParams.get("per_page"));
       const from = (Number(searchParams.get("page")) - 1) * size;

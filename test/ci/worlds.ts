@@ -40,12 +40,14 @@ exit "$STUB_CODE"`;
  */
 const NPX = `shift; name="$1"; shift; exec "$(git rev-parse --show-toplevel)/node_modules/.bin/$name" "$@"`;
 
-/** A stub of `history measure` that stores a record, and with $STUB_STOPS then stops the job's shell. */
+/** A stub of `history measure` that stores a record, and lists the store. With $STUB_STOPS it stops the job's shell. */
 const HISTORY = `
 if [ "$1" = history ]; then
   store="\${3#--store=}"
   mkdir -p "$store/records" && echo $$ > "$store/index.sqlite" && echo $$ > "$store/records/$$.jsonl"
   if [ -n "\${STUB_STOPS:-}" ]; then kill -TERM "$PPID"; fi
+  ls "$store/records" > "$STUB_ARGS.records"
+  if [ -n "\${STUB_PAGE:-}" ]; then mkdir -p hearsay-trend && touch hearsay-trend/trend.html; fi
 fi`;
 
 export interface PullRequest {

@@ -18,7 +18,7 @@ import { withVerdicts } from "../../src/gate/verdicts/verdicts.js";
 import type { TimingRow } from "../../src/records/timing/record.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import type { GitlabJob, Workflow } from "../ci/documents.js";
-import { runGitlab } from "../ci/gitlab.js";
+import { runGitlabPipeline } from "../ci/gitlab.js";
 import { runWorkflow, type World } from "../ci/runner.js";
 import { writeProgram } from "../ci/worlds.js";
 import { emptyFolder } from "../cli/hearsay.js";
@@ -68,7 +68,9 @@ export interface Job {
 export class Team {
   readonly repository: Repository;
   readonly folder = emptyFolder();
-  readonly origin = join(this.folder, "origin.git");
+  readonly origin = join(this.folder, "o", "r.git");
+  /** The folder of the latest push's jobs. Each run has its own artifacts. */
+  latestRun = "";
   /** The share of timings that are 15 % too slow. */
   outliers = 0;
   readonly #random = lcg(1);
@@ -90,8 +92,9 @@ export class Team {
     const ref = `refs/pushes/${++this.#pushes}`;
     this.#pushed = repository.git("rev-parse", "HEAD");
     repository.git("push", "--quiet", "--force", origin, "HEAD:refs/heads/main", `HEAD:${ref}`);
+    this.latestRun = emptyFolder();
     const world: World = {
-      folder,
+      folder: this.latestRun,
       origin,
       token: "",
       event: { name: "push", payload: { before }, ref },
@@ -99,6 +102,7 @@ export class Team {
         PATH: `${folder}/bin:${process.env["PATH"]!}`,
         CALLS: `${folder}/calls`,
         TMPDIR: folder,
+        GITHUB_SERVER_URL: `file://${folder}`,
       },
       prepare(workspace) {
         const tinybench = join("node_modules", "tinybench");
@@ -110,8 +114,8 @@ export class Team {
     if (service === "github") {
       const workflow = load(historyFile(project, failsOnSlowdown).text) as Workflow;
       return async () => {
-        const [run] = await runWorkflow(world, workflow);
-        return { ...run!, isFine: run!.result === "success" };
+        const runs = await runWorkflow(world, workflow);
+        return { ...runs[0]!, isFine: runs.every(({ result }) => result === "success") };
       };
     }
     const jobs = load(gitlabHistoryFile(project, failsOnSlowdown).text) as Record<
@@ -119,8 +123,12 @@ export class Team {
       GitlabJob
     >;
     return async () => {
-      const variables = { CI_COMMIT_BEFORE_SHA: before };
-      const { code, log } = await runGitlab(world, jobs["hearsay-history"]!, variables);
+      const variables = {
+        CI_COMMIT_BEFORE_SHA: before,
+        CI_PROJECT_URL: `file://${folder}/o/r`,
+        HEARSAY_HISTORY_TOKEN: "token",
+      };
+      const { code, log } = await runGitlabPipeline(world, Object.values(jobs), variables);
       return { isFine: code === 0, log, summary: "" };
     };
   }

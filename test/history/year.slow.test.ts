@@ -99,7 +99,7 @@ it("names the three slowdowns of a year, and nothing else", async () => {
       expect.stringMatching(`${row} takes .* since ${at.slice(0, 7)}`),
     ]),
   );
-  expect(existsSync(join(team.folder, "artifacts/hearsay-trend/trend.html"))).toBe(true);
+  expect(existsSync(join(team.latestRun, "artifacts/hearsay-trend/trend.html"))).toBe(true);
 
   const clone = emptyFolder();
   repository.git("clone", "--quiet", "--branch=main", `file://${team.origin}`, clone);

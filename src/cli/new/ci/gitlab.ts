@@ -6,10 +6,12 @@ import {
   commentScript,
   gateCommand,
   HISTORY_MINUTES,
+  historyRef,
   historyScript,
   huntMinutes,
   huntScript,
   indented,
+  pushScript,
   word,
 } from "./script.js";
 
@@ -21,17 +23,37 @@ const CHANGE_RULES = `  rules:
         $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH
         && $CI_COMMIT_REF_PROTECTED != "true"`;
 
-/** The environment scope for the API token. GitLab passes such a variable only to jobs that name the environment. */
-const ENVIRONMENT = "hearsay-comment";
+/** The environment scope of each token. GitLab passes such a variable only to jobs that name the environment. */
+const ENVIRONMENTS = {
+  HEARSAY_GITLAB_TOKEN: "hearsay-comment",
+  HEARSAY_HISTORY_TOKEN: "hearsay-history",
+} as const;
 
 /**
- * Stops a job that runs untrusted code if it can see the token. Unsetting the variable would not help, because child
+ * Stops a job that runs untrusted code if it can see a token. Unsetting the variable would not help, because child
  * processes can read their parent's original environment.
  */
-const REFUSE_TOKEN = `if [ -n "\${HEARSAY_GITLAB_TOKEN:-}" ]; then
-  echo "This job runs the change's code, which could read the token. Limit HEARSAY_GITLAB_TOKEN to the environment ${ENVIRONMENT}."
+const REFUSE_TOKENS = Object.entries(ENVIRONMENTS)
+  .map(
+    ([token, environment]) => `if [ -n "\${${token}:-}" ]; then
+  echo "This job runs the project's code, which could read the token. Limit ${token} to the environment ${environment}."
   exit 2
-fi`;
+fi`,
+  )
+  .join("\n");
+
+/** The settings of a job that has a token. It must not inherit a checkout, a cache or scripts. */
+function withToken(token: keyof typeof ENVIRONMENTS): string {
+  return `  environment: { name: ${ENVIRONMENTS[token]}, action: prepare }
+  cache: []
+  before_script: []
+  after_script: []
+  variables:
+    GIT_STRATEGY: empty`;
+}
+
+/** The history job's exit code for a slower push. `allow_failure` covers the whole job, and a failed install gives 1. */
+const SLOWER_CODE = 113;
 
 const INSTALL_LFS = "git lfs version || { apt-get update -qq && apt-get install -y -qq git-lfs; }";
 /** The runner fetches only the head's files, and in another container. */
@@ -54,7 +76,7 @@ ${name}-hunt:
   # GitLab creates no pipeline for this stage alone, so the job never takes the place of your tests.
   stage: .post
   needs: []
-  image: node:24
+  image: node:${project.node}
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event" || $CI_PIPELINE_SOURCE == "schedule"
     - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH
@@ -76,42 +98,80 @@ ${beforeScript(project)}
 }
 
 export function gitlabHistoryFile(project: Project, failsOnSlowdown = false): CiFile {
-  const { name, folder, top, usesLfs } = project;
-  const flags = '--push="$CI_COMMIT_BEFORE_SHA" --out=hearsay-trend --fail-on-slowdown';
+  const { name, folder, top } = project;
   const warning = `
   # A slowdown marks the job with a warning, and does not fail the pipeline.
   allow_failure:
-    exit_codes: 1`;
+    exit_codes: ${SLOWER_CODE}`;
+  const records = posix.join(folder, "hearsay-records");
+  const push = pushScript(project, {
+    folder: `"$CI_PROJECT_DIR"/${word(records)}`,
+    url: '"$CI_PROJECT_URL.git"',
+    token: '"$HEARSAY_HISTORY_TOKEN"',
+    commit: "$CI_COMMIT_SHA",
+  });
+  const rules = `  rules:
+    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH`;
+  const advice = `Set HEARSAY_HISTORY_TOKEN to an access token with the scope write_repository, and limit it to the environment ${ENVIRONMENTS.HEARSAY_HISTORY_TOKEN}.`;
   const text = `# Written by \`hearsay new ci gitlab --history\`. Measures each push against a reference commit, and adds
 # the record to a branch. Runs may overlap.
 ${name}-history:
   # GitLab creates no pipeline for this stage alone, so the job never takes the place of your tests.
   stage: .post
   needs: []
-  image: node:24
-  rules:
-    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  image: node:${project.node}
+${rules}
   timeout: ${HISTORY_MINUTES} minutes${failsOnSlowdown ? "" : warning}
   variables:
     GIT_DEPTH: "0"${submodules(top)}
-    BRANCH: ${name}-history
-    GIT_AUTHOR_NAME: hearsay
-    GIT_AUTHOR_EMAIL: hearsay@noreply.invalid
-    GIT_COMMITTER_NAME: hearsay
-    GIT_COMMITTER_EMAIL: hearsay@noreply.invalid
+    # A job that reaches its own timeout uploads no artifacts.
+    RUNNER_SCRIPT_TIMEOUT: ${HISTORY_MINUTES - 5}m
   before_script:
 ${beforeScript(project)}
   script:
     - |
-      ${indented(6, (usesLfs ? `${INSTALL_LFS}\ngit lfs fetch origin HEAD\n` : "") + historyScript(project, flags))}
+      ${indented(6, measureScript(project))}
   artifacts:
     when: always
     expire_in: 30 days
-    paths: [${JSON.stringify(posix.join(folder, "hearsay-trend/trend.html"))}]
+    paths: [${JSON.stringify(posix.join(folder, "hearsay-trend/trend.html"))}, ${JSON.stringify(`${records}/`)}]
+
+# This job has a token with write access, so it checks out and installs nothing.
+${name}-history-push:
+  stage: .post
+  needs: [${name}-history]
+  when: always
+  image: node:24
+${rules}
+${withToken("HEARSAY_HISTORY_TOKEN")}
+    GIT_AUTHOR_NAME: hearsay
+    GIT_AUTHOR_EMAIL: hearsay@noreply.invalid
+    GIT_COMMITTER_NAME: hearsay
+    GIT_COMMITTER_EMAIL: hearsay@noreply.invalid
+  script:
+    - |
+      if [ -z "\${HEARSAY_HISTORY_TOKEN:-}" ]; then
+        echo "${advice}"
+        exit 2
+      fi
+      ${indented(6, push)}
 `;
   const file = includedFile(project, `.gitlab/${name}-history.yml`, text);
-  const advice = `The job pushes to the branch ${name}-history. Allow that under Settings > CI/CD > Job token permissions.`;
-  return { ...file, next: `${file.next}\n${advice}` };
+  return { ...file, next: `${file.next}\nThe records go to the branch ${name}-history. ${advice}` };
+}
+
+function measureScript(project: Project): string {
+  const flags = '--push="$CI_COMMIT_BEFORE_SHA" --out=hearsay-trend --fail-on-slowdown';
+  const git = "git -c core.hooksPath=/dev/null";
+  const lfs = project.usesLfs ? `${INSTALL_LFS}\ngit lfs fetch origin HEAD\n` : "";
+  return `${lfs}# The first run finds no branch.
+${git} fetch origin +${historyRef(project, "heads")}:${historyRef(project, "remotes/origin")} || true
+${historyScript(project, flags, "hearsay-records")} || {
+  code=$?
+  # Only a run that has written its page can have found a slowdown.
+  if [ "$code" = 1 ] && [ -f hearsay-trend/trend.html ]; then code=${SLOWER_CODE}; fi
+  exit "$code"
+}`;
 }
 
 /** Pairs a file's text with the advice to print: how to include the file in .gitlab-ci.yml. */
@@ -120,7 +180,7 @@ function includedFile(project: Project, path: string, text: string): CiFile {
   const addJobAdvice = `
 The job never starts a pipeline by itself, so it runs only alongside another job. Add one, such as:
 test:
-  image: node:24
+  image: node:${project.node}
   script: [${[...project.install, "npm test"].join(", ")}]`;
   const hasJobs = existsSync(join(project.top, ".gitlab-ci.yml"));
   return { path, text, next: hasJobs ? include : include + addJobAdvice };
@@ -130,7 +190,7 @@ function submodules(top: string): string {
   return existsSync(join(top, ".gitmodules")) ? "\n    GIT_SUBMODULE_STRATEGY: recursive" : "";
 }
 
-/** The YAML items of `before_script`. They run REFUSE_TOKEN, install dependencies, and enter the package's folder. */
+/** The YAML items of `before_script`. They run REFUSE_TOKENS, install dependencies, and enter the package's folder. */
 function beforeScript({ folder, installFolder, install }: Project): string {
   const cd = (to: string): string[] => (to === "" ? [] : [`cd ${word(`./${to}`)}`]);
   const commands = [
@@ -140,7 +200,7 @@ function beforeScript({ folder, installFolder, install }: Project): string {
   ];
   // Quote a command if it has characters that YAML might interpret.
   const items = commands.map((line) => (/^[\w ./-]+$/.test(line) ? line : JSON.stringify(line)));
-  return [indented(6, `|\n${REFUSE_TOKEN}`), ...items].map((item) => `    - ${item}`).join("\n");
+  return [indented(6, `|\n${REFUSE_TOKENS}`), ...items].map((item) => `    - ${item}`).join("\n");
 }
 
 function gateJob(project: Project): string {
@@ -153,7 +213,7 @@ ${name}:
   stage: .post
   # It does not wait for other jobs.
   needs: []
-  image: node:24
+  image: node:${project.node}
 ${CHANGE_RULES}
   interruptible: true
   timeout: 30 minutes
@@ -209,12 +269,7 @@ ${name}-comment:
 ${CHANGE_RULES}
   interruptible: true
   allow_failure: true
-  environment: { name: ${ENVIRONMENT}, action: prepare }
-  variables:
-    GIT_STRATEGY: empty
-  cache: []
-  before_script: []
-  after_script: []
+${withToken("HEARSAY_GITLAB_TOKEN")}
   script:
     - |
       if [ -z "\${HEARSAY_GITLAB_TOKEN:-}" ]; then
@@ -252,7 +307,10 @@ async function api(path, method = "GET", body) {
 const text = readFileSync("post.md", "utf8").replace(/^\//gm, "\\/");
 const marker = text.split("\n")[0];
 const project = env.CI_MERGE_REQUEST_PROJECT_ID || env.CI_PROJECT_ID;
-const notes = "/projects/" + project + "/merge_requests/" + number + "/notes";
+const request = "/projects/" + project + "/merge_requests/" + number;
+// A merge request with a newer commit is left alone. In a merged results pipeline, CI_COMMIT_SHA is the merge.
+if ((await api(request)).sha !== (env.CI_MERGE_REQUEST_SOURCE_BRANCH_SHA || env.CI_COMMIT_SHA)) process.exit(0);
+const notes = request + "/notes";
 const user = await api("/user");
 let own;
 for (let page = 1; !own; page++) {

@@ -53,42 +53,80 @@ function measureCommand(
 /** The time limit of the history job, in minutes. It leaves time to install, and for a build after the budget. */
 export const HISTORY_MINUTES = 75;
 
+/** The branch with the records. Its name is written into the scripts, because GitLab's settings override a job's variables. */
+export function historyRef({ name }: Project, prefix: "heads" | "remotes/origin"): string {
+  return word(`refs/${prefix}/${name}-history`);
+}
+
 /**
- * The shell script of the history job: it checks the branch with the records out, measures, and pushes. It pushes in a
- * trap, so that a job that fails or is stopped keeps its records.
+ * The shell script of the job that measures for the history. It has no token that can write, and leaves the new records
+ * in a folder for `pushScript`. The store is no checkout, so the project's git hooks do not run.
  * @param flags further flags of `history measure`, as shell text
- * @param atExit shell code that runs before the push
+ * @param folder for the new records, as shell text
+ * @param atExit further shell code for the end of the job
  */
-export function historyScript(project: Project, flags: string, atExit = ""): string {
+export function historyScript(
+  project: Project,
+  flags: string,
+  folder: string,
+  atExit = "",
+): string {
   const measure = measureCommand(project, [
     `history measure --store="$store" --budget=50m${project.counts ? " --count" : ""}`,
     flags,
   ]);
   return `store="$(mktemp -d)/history"
-if git fetch origin "$BRANCH"; then
-  start=FETCH_HEAD
-else
-  start=$(git commit-tree -m "history: begins" "$(git hash-object -t tree -w --stdin < /dev/null)")
+mkdir -p "$store/records"
+if start=$(git rev-parse --verify --quiet ${historyRef(project, "remotes/origin")}); then
+  git archive --output="$store.tar" "$start"
+  tar -xf "$store.tar" -C "$store"
 fi
-git worktree add --quiet --detach "$store" "$start"
+cp -Rl "$store" "$store.before"
 finish() {${atExit && indented(2, `\n${atExit}`)}
-  message="history: $(git rev-parse --short=12 HEAD)"
-  cd "$store"
-  mkdir -p records
-  # Each record is a separate file, so concurrent runs never conflict. Skip the project's git hooks.
-  git add --force records
-  git -c core.hooksPath=/dev/null commit --quiet --allow-empty -m "$message"
-  for _ in $(seq 20); do
-    if git push --quiet --no-verify origin "HEAD:refs/heads/$BRANCH"; then return; fi
-    git pull --quiet --rebase --autostash origin "$BRANCH" || break
+  mkdir -p ${folder}
+  for file in "$store"/records/*.jsonl; do
+    if [ -f "$file" ] && [ ! -e "$store.before/records/\${file##*/}" ]; then cp "$file" ${folder}; fi
   done
-  echo "The records could not be pushed to $BRANCH."
-  exit 2
 }
 # A job that fails or is stopped keeps its records. Only "wait" lets the shell react to a signal at once.
 trap finish EXIT
 ${measure} &
 wait $!`;
+}
+
+/** What `pushScript` takes from its service. Each is shell text. */
+export interface PushSettings {
+  /** The folder with the new records. */
+  readonly folder: string;
+  readonly url: string;
+  readonly token: string;
+  readonly commit: string;
+}
+
+/** The shell script of the job that adds the new records to their branch. It runs no code of the project. */
+export function pushScript(project: Project, { folder, url, token, commit }: PushSettings): string {
+  const ref = historyRef(project, "heads");
+  return `cd "$(mktemp -d)"
+mkdir records
+# The project's code made this folder, so links are left out.
+if [ -d ${folder} ]; then find ${folder} -maxdepth 1 -type f -name '*.jsonl' -exec cp {} records \\; ; fi
+if [ -z "$(ls records)" ]; then exit 0; fi
+git init --quiet --initial-branch=history
+login=$(printf 'x-access-token:%s' ${token} | base64 | tr -d '\\n')
+remote() { git -c "http.extraheader=Authorization: Basic $login" "$@"; }
+# Each record is a separate file, so concurrent runs never conflict. The first run finds no branch.
+for attempt in $(seq 20); do
+  if remote fetch --quiet --depth=1 ${url} ${ref}; then
+    git reset --quiet FETCH_HEAD
+  elif [ "$attempt" -gt 1 ]; then
+    break
+  fi
+  git add --force --ignore-removal records
+  git commit --quiet --allow-empty -m "history: ${commit} [skip ci]"
+  if remote push --quiet ${url} HEAD:${ref}; then exit 0; fi
+done
+echo "The records could not be pushed to the branch ${project.name}-history."
+exit 2`;
 }
 
 /** The minutes of hunting in each subject (a node, program or protocol): for a change, and on a schedule. */
@@ -109,15 +147,16 @@ export function huntMinutes({ hunted }: Project): number {
 export function huntScript({ build, hunted, hearsay }: Project, event: string): string {
   return `${build === undefined ? "" : `${build}\n`}if [ "${event}" = schedule ]; then
   # A new seed each time.
-  limits="--budget=${BUDGET_MINUTES.schedule}m"
+  limits=(--budget=${BUDGET_MINUTES.schedule}m)
 else
   # A fixed seed, so that a change does not fail by chance.
-  limits="--seed=1 --cases=300 --budget=${BUDGET_MINUTES.change}m"
+  limits=(--seed=1 --cases=300 --budget=${BUDGET_MINUTES.change}m)
 fi
 worst=0
-for subject in ${hunted.map(word).join(" ")}; do
+subjects=(${hunted.map(word).join(" ")})
+for subject in "\${subjects[@]}"; do
   code=0
-  ${hearsay} hunt "$subject" $limits --out=hearsay-hunt || code=$?
+  ${hearsay} hunt "$subject" "\${limits[@]}" --out=hearsay-hunt || code=$?
   if [ "$code" -gt "$worst" ]; then worst=$code; fi
 done
 exit "$worst"`;
