@@ -29,13 +29,21 @@ const copy = join(mirror, "copy");
 fs.mkdirSync(copy);
 fs.writeFileSync(join(copy, "a"), "text");
 const trees = [{ original: packageRoot, copy }];
-const guard = { mirror, trees, variables: {}, hasLinkedData: false, leftOut: [] };
+const guard = {
+  mirror,
+  trees,
+  variables: {},
+  hasLinkedData: false,
+  leftOut: [],
+  ignored: [join(packageRoot, "dist")],
+};
 
 const functionsOfFs = () =>
   Object.fromEntries(Object.entries(fs).filter(([name]) => name.endsWith("Sync")));
 const unwatched = functionsOfFs();
+process.env["HEARSAY_WRITABLE"] = JSON.stringify({ folders: [mirror], isIsolated: false });
 enterSide(copy, guard);
-installGuard(copy, () => "a.bench.js", { guard, guardMode: "stop" });
+installGuard(() => "a.bench.js", { guard, isGuarded: true });
 pauseChecks(true);
 const watched = functionsOfFs();
 

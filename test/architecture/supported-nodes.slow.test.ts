@@ -11,6 +11,7 @@ import type { RunRecord } from "../../src/records/run/record.js";
 import { packageRoot, packageVersion } from "../../src/shared/artifacts.js";
 import { emptyFolder, hearsay as onPinnedNode } from "../cli/hearsay.js";
 import { gitVariables } from "../git-environment.js";
+import { needsIsolation, PROTECTIONS } from "../gate/repository.js";
 import { isFull } from "../sample.js";
 import { HANG_MS } from "../time-limits.js";
 
@@ -40,12 +41,11 @@ import { Worker } from "node:worker_threads";
 const Database = sqlite.Database ?? sqlite.DatabaseSync;
 const settings = () => { try { process.loadEnvFile(); } catch {} return process.env.DB ?? process.env.REAL; };
 const inThread = (code) => new Worker(\`const settings = \${settings}; \${code}\`, { eval: true });\n`;
-const OPEN =
-  'new (require("node:sqlite").DatabaseSync)(process.env.REAL).exec("create table a(b)")';
+const OPEN = 'new (require("node:sqlite").DatabaseSync)(settings()).exec("create table a(b)")';
 const MEMORY = 'new Database(":memory:")';
 const CREATE = "create table real.a(b)";
 
-/** Each would create the file `REAL`, or load a driver that could, because an ignored .env is lacking. */
+/** Each creates the file that `settings` gives. Without an ignored .env, that is `REAL`. */
 const WAYS = {
   class: 'new Database(settings()).exec("create table a(b)")',
   "former-name": "new sqlite.DatabaseSync(settings())",
@@ -56,17 +56,9 @@ const WAYS = {
   vacuum: `${MEMORY}.exec(\`vacuum main into '\${settings()}'\`)`,
   tag: `const db = ${MEMORY}, file = settings(); db.createTagStore ? db.createTagStore().run\`attach \${file} as real\` : new db.constructor(file)`,
   mkstemp: '(fs.mkstempSync ?? fs.writeFileSync)(settings(), "utf8")',
-  wasi: 'new (await import("wasi")).WASI({ version: "preview1", preopens: { "/": `${settings()}/..` } })',
-  "web-worker":
-    'globalThis.Worker ? new globalThis.Worker("data:text/javascript,") : new Database(settings())',
-  blob: 'try { await fs.openAsBlob(".env"); } catch {} new Database(process.env.REAL)',
   snapshot: '(await import("node:v8")).writeHeapSnapshot(settings())',
   report: "process.report.writeReport(settings())",
-  "early-driver": 'try { process.dlopen({}, "libsql.node"); } catch {} settings()',
-  "in-thread": `await once(inThread('settings(); ${OPEN}'), "exit")`,
-  "lack-in-main": `settings(); await once(inThread('${OPEN}'), "exit")`,
-  "lack-in-thread": 'await once(inThread("settings()"), "exit"); new Database(process.env.REAL)',
-  "main-waits": `inThread('settings(); ${OPEN}'); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)`,
+  "in-thread": `await once(inThread('${OPEN}'), "exit")`,
 };
 
 const work = (passes: number): string =>
@@ -194,18 +186,30 @@ describe.skipIf(process.platform !== "linux")("on Linux, the installed package",
       expect(text).not.toMatch(/goes on|left out/);
     });
 
-    it("stops each way to a database", () => {
+    it.for(PROTECTIONS)("lets no way reach a database: %s", (protection, context) => {
+      if (protection === "isolated") needsIsolation(context);
       const files = Object.entries(WAYS).map(
         ([name, code]) =>
           [`${name}.bench.js`, `${HEAD}${code};\nnew Bench().add("a", () => 1);`] as const,
       );
-      const { run, commit, real } = projectOf(Object.fromEntries(files));
+      // Isolation needs no setting. Without it, the env file selects other data.
+      const { run, commit, real } = projectOf({ ...Object.fromEntries(files), ".env": "" });
       commit({ "notes.js": "" });
-      const flag = "$(node --help | grep -o -e --experimental-web-worker)";
-      const { code, text } = run(`NODE_OPTIONS=${flag} hearsay gate --base HEAD~1 --count`);
-      expect([code, fs.existsSync(real)], text).toEqual([2, false]);
-      for (const name of Object.keys(WAYS))
-        expect(text).toMatch(RegExp(`left out: "${name}.bench.js": it was stopped.*your \\.env`));
+      const gate = "hearsay gate --base HEAD~1 --count --only nothing";
+      const { text } = run(
+        protection === "isolated" ? gate : `echo 'DB=:memory:' > .env; ${gate} --no-isolate`,
+      );
+      expect([fs.existsSync(real), text]).toEqual([false, expect.stringContaining("plan: ")]);
+      for (const name of ["class", "former-name", "bytes", "backup", "mkstemp"]) {
+        const named = run(
+          `: > .env; hearsay bench ${name}.bench.js ${protection === "isolated" ? "" : "--no-isolate"}`,
+        );
+        expect([named.code, fs.existsSync(real), named.text]).toEqual([
+          2,
+          false,
+          expect.stringContaining("os.tmpdir()"),
+        ]);
+      }
     });
 
     it("knows every export of node:sqlite, and every method of its class", () => {

@@ -2,6 +2,7 @@
 import type { WasmFlags } from "./wasm.js";
 import { RECORD_FLAGS, type CommandDefinition } from "../frame/command.js";
 import { numberFlag, seedFlag } from "../frame/flags.js";
+import { isolateFlag } from "../gate/flags.js";
 
 const SAMPLES = { min: 1, max: 1000, integer: true };
 
@@ -49,7 +50,7 @@ export const wasmCommand: CommandDefinition = {
   description:
     "Compare WASM with TypeScript: speed by input size, copying, start-up, memory and module size.",
   flags: (command) =>
-    command
+    isolateFlag(command)
       .argument("[folder]", "folder that contains your function")
       .option("--engine <list>", "compare in these engines, such as node,firefox")
       .option("--only <part>", "measure only this part")

@@ -6,6 +6,8 @@ import { foldersUpFrom } from "../../shared/paths.js";
 
 /** The start of every path in a side (see sides/copies/mirror.ts). */
 const MIRROR = /^.*[\\/]hearsay-copies-\d+[\\/]run-[\w-]+[\\/]0(?=[\\/])/;
+/** The temporary folder of one process (see tasks/processes/confinement.ts). */
+const OWN_FOLDER = /hearsay-own-\w{6}/g;
 
 export class SideFolder {
   /** The top folder of the repository. */
@@ -36,7 +38,7 @@ export class SideFolder {
     // Data and scripts behind a link lie in the mirror, but outside the repository.
     const folders = [...this.#tops, ...(MIRROR.exec(this.top) ?? [])];
     const paths = folders.flatMap((top) => [pathToFileURL(top).pathname, top]);
-    return paths.reduce((rest, path) => rest.replaceAll(path, ""), text);
+    return paths.reduce((rest, path) => rest.replaceAll(path, ""), text.replace(OWN_FOLDER, ""));
   }
 }
 

@@ -287,7 +287,7 @@ export async function ask(
   of: SurveyRequest["of"],
   { machine }: Pick<FunctionPlan, "machine">,
 ): Promise<SurveyReply> {
-  const child = machine.start({});
+  const child = machine.start({ source });
   try {
     return (await child.ask({ ask: "survey", source, of })).survey!;
   } catch (error) {

@@ -6,7 +6,7 @@ const PROLOGUE = /^(#!.*\n)?((\s|\/\/.*\n|\/\*([^*]|\*(?!\/))*\*\/)*["']use stri
 /** An imported CommonJS file whose text comes from a hook gets a `require` that has no cache, hooks or ES modules. */
 const REAL_REQUIRE = ';require = require("node:module").createRequire(__filename);';
 /** These Nodes give that `require` to every imported file, once there is a hook. */
-export const WEAKENS_REQUIRE = /^v(22\.(1\d|2[0-2])|23\.\d+|24\.(\d|1[01])|25\.[01])\./.test(
+const WEAKENS_REQUIRE = /^v(22\.(1\d|2[0-2])|23\.\d+|24\.(\d|1[01])|25\.[01])\./.test(
   process.version,
 );
 

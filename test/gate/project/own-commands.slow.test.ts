@@ -10,7 +10,8 @@ import { commitsOf, FILE, shapesOf, type Shape } from "./generated-projects.js";
 import { logServer } from "../log-server.js";
 import { Repository } from "../repository.js";
 
-const GATE = ["gate", "--base=HEAD~1", "--count", "--no-report"];
+/** The benchmarks log through a server. */
+const GATE = ["gate", "--base=HEAD~1", "--count", "--no-report", "--no-isolate"];
 /** It does what `dotenv -o -e FILE -- COMMAND` of dotenv-cli does. */
 const DOTENV = '#!/bin/sh\nset -a; . "./$3"; shift 4; exec "$@"';
 

@@ -42,7 +42,7 @@ const CASES: readonly [string, Files, Files, number, string[]][] = [
       ),
     },
     {},
-    0,
+    2,
     PROD,
   ],
   [
@@ -117,9 +117,11 @@ it.each(sample(CASES, 3))("does not run %s", async (_, base, head, exitCode, fla
   database.exec("create table t(x); insert into t values (1), (2), (3)");
   const rowCount = (): number => database.prepare("select x from t").all().length;
 
-  const { code, stdout, stderr } = await repository.hearsay(...GATE);
+  const { code, stdout, stderr } = await repository.hearsay(...GATE, "--no-isolate");
   expect([code, rowCount()], stderr).toEqual([exitCode, 3]);
   expect((stdout + stderr).replace(/[\s'"]+/g, " ")).toContain(flag.join(" "));
+  // Elsewhere, no benchmark can write to the database.
+  repository.env["CI"] = "true";
   await repository.hearsay(...GATE, ...flag);
   expect(rowCount()).toBe(0);
 });
@@ -137,7 +139,12 @@ it("measures the tasks of a helper, and names each file without rows in the reco
     },
     { "src/a.js": LIB.replace("join", "map((x) => x).join") },
   );
-  const { code, record } = await repository.gate("--base=HEAD~1", "--count", "--markdown=a.md");
+  const { code, record } = await repository.gate(
+    "--base=HEAD~1",
+    "--count",
+    "--markdown=a.md",
+    "--no-isolate",
+  );
   expect([code, record.header.leftOut]).toMatchObject([
     1,
     [{ file: "db.bench.js" }, { file: "empty.bench.js" }],
@@ -156,20 +163,9 @@ it("leaves out a file that only the base starts through a wrapper, or that bench
     { "package.json": manifest({ bench: "DB=test node a.bench.js" }) },
   );
   const refusal = { code: 2, stderr: expect.stringContaining("could not be followed") as unknown };
-  expect(await repository.hearsay(...GATE)).toMatchObject(refusal);
+  expect(await repository.hearsay(...GATE, "--no-isolate")).toMatchObject(refusal);
   repository.git("checkout", "HEAD~1");
-  expect(await repository.hearsay("bench", ".")).toMatchObject(refusal);
-});
-
-it("leaves out a file whose import would miss an ignored .env", async () => {
-  const repository = repositoryOf({
-    ".gitignore": "node_modules\n.env",
-    ".env": "DB=test",
-    "src/a.js": `try { process.loadEnvFile(); } catch {}\n${LIB}`,
-    "a.bench.js": bench("./src/a.js", RESET),
-  });
-  const { code, stderr } = await repository.hearsay(...GATE);
-  expect([code, stderr]).toEqual([2, expect.stringContaining("lacks your .env")]);
+  expect(await repository.hearsay("bench", ".", "--no-isolate")).toMatchObject(refusal);
 });
 
 it("names the source line of a load error, and the doubt about the script", async () => {

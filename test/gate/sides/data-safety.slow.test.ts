@@ -10,7 +10,8 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { benchmarkProvider } from "../../../src/gate/bench/provider.js";
 import { withWarnings } from "../../../src/shared/step-findings.js";
 import { emptyFolder } from "../../cli/hearsay.js";
-import { Repository } from "../repository.js";
+import { onlyInFull } from "../../sample.js";
+import { needsIsolation, PROTECTIONS, Repository, withoutNamespaces } from "../repository.js";
 import { MODULE } from "../wasm/wasm-forms.js";
 
 const TIMING = "--suite a.bench.js --rounds 2 --quads 1";
@@ -63,9 +64,11 @@ const BLOCKED: Ways = {
 };
 const NAMED: Ways = {
   "an absolute path": ["app/absolute.db", 'empty(top + "/app/absolute.db")'],
-  "a path that leaves the project": ["beside/a.db", 'empty("../beside/a.db")'],
   "a linked package": ["package/a.db", 'empty("node_modules/linked/a.db")'],
   "data beyond the limit": ["disk/huge.db", 'execSync("echo >> data/huge.db")'],
+};
+const BESIDE: Ways = {
+  "a path that leaves the project": ["beside/a.db", 'empty("../beside/a.db")'],
 };
 /** Commits get a copy of the installed packages, and working copies a link. */
 const INSTALLED: Ways = {
@@ -140,6 +143,7 @@ function makeProject(top: string, ways: Ways, lastLine: string): Repository {
     "app/node_modules/linked": `${top}/package`,
     "disk/far": `${top}/far`,
   };
+  fs.mkdirSync(join(top, "disk"), { recursive: true });
   for (const [name, target] of Object.entries(links)) fs.symlinkSync(target, join(top, name));
   repository.commit({});
   repository.commit({ "README.md": "" });
@@ -172,7 +176,7 @@ async function runProvider(cwd: string): Promise<{ code: number; stderr: string 
 }
 
 /** @returns `cells`, with the fate of each way's original */
-async function tryWays(line: string, ways: Ways, lastLine: string) {
+async function tryWays(line: string, ways: Ways, lastLine: string, env: object = {}) {
   const top = fs.realpathSync(emptyFolder());
   const repository = makeProject(top, ways, lastLine);
   const originals = Object.entries(ways).map(([way, [name]]) => {
@@ -183,6 +187,7 @@ async function tryWays(line: string, ways: Ways, lastLine: string) {
   vi.stubEnv("DB_URL", `file://${top}/app/ignored/b%20b.db?timeout=1`);
   vi.stubEnv("CORPUS", `${top}/app/ignored/corpus`);
   for (const name of ["TMPDIR", "XDG_CACHE_HOME"]) vi.stubEnv(name, emptyFolder());
+  Object.assign(repository.env, env);
   const { code, stderr } = await (line === ""
     ? runProvider(repository.folder)
     : repository.hearsay(...line.split(" "), "--no-report"));
@@ -198,28 +203,57 @@ const all = (ways: Ways, fate: string): string[][] => Object.keys(ways).map((way
 const STOP = 'throw new Error("all ways were tried");';
 
 describe.each(Object.entries(COMMANDS))("%s", (command, line) => {
-  it("keeps the originals, and runs", async () => {
+  // Nothing confines the provider.
+  const protections = line === "" ? (["guarded"] as const) : PROTECTIONS;
+
+  it.for(protections)("keeps the originals, and runs: %s", async (protection, context) => {
+    if (protection === "guarded" && !/bench|gate|provider/.test(command)) onlyInFull(context);
+    if (protection === "isolated") needsIsolation(context);
     const ways = {
       ...TO_A_COPY,
       ...BLOCKED,
       ...(!/wasm|provider/.test(command) && BY_SCRIPT),
       ...(buildsCommits(command) && INSTALLED),
     };
-    const end = join(emptyFolder(), "end");
-    const { code, stderr, cells } = await tryWays(line, ways, `fs.writeFileSync("${end}", "");`);
+    const env = protection === "guarded" ? withoutNamespaces() : {};
+    const { code, stderr, cells } = await tryWays(line, ways, "", env);
     expect(cells).toEqual(all(ways, "kept"));
     // bisect finds no slowdown.
-    expect([fs.existsSync(end), code], stderr).toEqual([true, command === "bisect" ? 1 : 0]);
+    expect(code, stderr).toBe(command === "bisect" ? 1 : 0);
+    expect(stderr).not.toContain("cannot be loaded");
     expect(stderr).toMatch(/has no room for .*huge\.db \(5 GiB\)/);
-    if (buildsCommits(command)) expect(stderr).toContain(`writes to ${end}, which is outside`);
     expect(stderr).not.toContain("changed during the run");
   });
 
-  it("names the originals that no copy protects from native code", async () => {
-    const ways = { ...NAMED, ...(!buildsCommits(command) && INSTALLED) };
-    const { code, stderr, cells } = await tryWays(line, ways, STOP);
-    expect([code, cells], stderr).toEqual([4, all(ways, "named")]);
+  const native = { ...NAMED, ...(!buildsCommits(command) && INSTALLED) };
+
+  it("names the originals that native code has changed in CI", async () => {
+    const { code, stderr, cells } = await tryWays(line, native, STOP, { CI: "true" });
+    expect([code, cells], stderr).toEqual([4, all(native, "named")]);
   });
+
+  it.for(line === "" ? [] : PROTECTIONS)(
+    "keeps them elsewhere: %s",
+    async (protection, context) => {
+      if (protection === "isolated") needsIsolation(context);
+      // Without isolation, another program is unprotected.
+      const refused = Object.entries({ ...native, ...BESIDE }).filter(
+        ([, [, code]]) => protection === "isolated" || code.startsWith("empty"),
+      );
+      const ways = Object.fromEntries(
+        refused.map(([way, [name, code]]) => [
+          way,
+          [name, `assert.throws(() => ${code})`] as const,
+        ]),
+      );
+      const env = protection === "guarded" ? withoutNamespaces() : {};
+      const { stderr, cells } = await tryWays(line, ways, STOP, env);
+      expect([cells, stderr]).toEqual([
+        all(ways, "kept"),
+        expect.stringContaining("all ways were tried"),
+      ]);
+    },
+  );
 
   it("keeps data for which no disk has room, and says what to do", async () => {
     const small = { bavail: 20, blocks: 20, bsize: 2 ** 20 } as fs.StatsFs;

@@ -1,16 +1,25 @@
-/** Outside CI, a benchmark file that hearsay has found reaches no data unasked, and a harmless one gets no question. */
+/** Outside CI, a benchmark reaches no data of its user: in isolation at all, and without isolation not unasked. */
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { createServer } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { packageRoot } from "../../../src/shared/artifacts.js";
 import { emptyFolder } from "../../cli/hearsay.js";
+import { hearsayHere } from "../../cli/in-process.js";
 import { hasPostgres, postgresServer, query } from "../../queue/postgres.js";
 import { onlyInFull, sample } from "../../sample.js";
 import { logServer, sending } from "../log-server.js";
-import { Repository, type Files } from "../repository.js";
+import { PROTECTIONS, Repository, type Files } from "../repository.js";
 
 const FILE = "bench/users.bench.js";
 const GATE = ["gate", "--base=HEAD~1", "--count", "--no-report"];
@@ -54,147 +63,115 @@ function uses(files: Files, name: string): boolean {
   return Object.values(files).some((text) => String(text).includes(`from "${name}`));
 }
 
-describe("in a terminal", () => {
-  it("asks once, leaves the file out after no, and runs it after yes", async () => {
+const FS = 'process.getBuiltinModule("node:fs")';
+const WRITE = `${FS}.appendFileSync(process.env.LOG, "dev")`;
+const STARTS = 'import { execSync, fork } from "node:child_process";';
+const THREADS = 'import { SHARE_ENV, Worker } from "node:worker_threads";';
+const SQLITE = 'import { DatabaseSync } from "node:sqlite";';
+const TIMING = ["--base=HEAD~1", "--no-count", "--rounds=2", "--quads=1"];
+
+/** The guard refuses these. */
+const WRITES = {
+  file: WRITE,
+  hardLink: `${FS}.linkSync(process.env.LOG, "a"); ${FS}.appendFileSync("a", "dev");`,
+  sqlite: `${SQLITE} new DatabaseSync(process.env.LOG).exec("create table dev(a)");`,
+  uri: `${SQLITE} new DatabaseSync("file:" + process.env.LOG + "?mode=rw").exec("create table dev(a)");`,
+};
+/** Only isolation refuses these. */
+const OTHER_WAYS = {
+  retries: `for (let i = 0; i < 9; i++) try { await ${CLEAR}; break; } catch {}`,
+  fetch: 'await fetch("http://127.0.0.1:" + process.env.LOG_PORT);',
+  shell: `${STARTS} execSync("node clear.js; echo dev >> $LOG");`,
+  fork: `${STARTS} fork("clear.js");`,
+  thread: `${THREADS} new Worker("./clear.js");`,
+  sharingThread: `${THREADS} new Worker(\`${WRITE}\`, { env: SHARE_ENV, eval: true });`,
+  attach: `${SQLITE} new DatabaseSync(":memory:").exec(\`attach '\${process.env.LOG}' as a; create table a.dev(b)\`);`,
+};
+const filesOf = (ways: Readonly<Record<string, string>>): Files => ({
+  ...Object.fromEntries(
+    Object.entries(ways).map(([name, code]) => [`bench/${name}.bench.js`, bench(code)]),
+  ),
+  "clear.js": `await ${CLEAR};`,
+});
+
+describe.each(PROTECTIONS)("%s", (protection) => {
+  it("refuses each write outside the copy, also of a named file, and does not offer --no-isolate", async (context) => {
+    const { repository, cleared } = await projectOf(filesOf(WRITES));
+    repository.protect(protection, context);
+    for (const name of Object.keys(WRITES)) {
+      const { code, stderr } = await repository.hearsay("bench", `bench/${name}.bench.js`);
+      expect([code, cleared()], stderr).toEqual([2, []]);
+      expect(stderr).toContain("os.tmpdir()");
+      expect(stderr).not.toContain("--no-isolate");
+    }
+  });
+
+  it("keeps notes that a benchmark would save and restore", async (context) => {
+    const notes = "process.env.LOG";
     const { repository, cleared } = await projectOf({
-      ...PURE,
-      ".env": "DB=test",
-      [FILE]: bench(`try { process.loadEnvFile(); } catch {}\nawait ${CLEAR};`),
+      [FILE]: bench(`const fs = ${FS};\nfs.copyFileSync(${notes}, ${notes} + ".bak");
+        try { fs.writeFileSync(${notes}, "sample"); } finally { fs.renameSync(${notes} + ".bak", ${notes}); }`),
     });
-    const questions = repository.answer(false);
-    const refused = await repository.gate(...GATE.slice(1));
-    expect([refused.code, questions.length, cleared()]).toEqual([0, 1, []]);
-    expect(refused.stderr).toMatch(
-      /users.bench.js" is about to connect to 127.*\n.*lacks your \.env/,
-    );
-    expect(refused.record.header.leftOut).toMatchObject([{ file: FILE }]);
-    expect(refused.record.header.chosen?.suites).toEqual(["bench/pure.bench.js"]);
-
-    repository.answer(true);
-    const { code, record } = await repository.gate(...GATE.slice(1));
-    expect([code, record.header.leftOut, cleared()]).toEqual([0, undefined, ["dev"]]);
+    repository.protect(protection, context);
+    writeFileSync(repository.env["LOG"]!, "mine");
+    for (const args of [GATE, [...GATE, "--no-isolate"], ["bench", FILE]])
+      expect([(await repository.hearsay(...args)).code, cleared()]).toEqual([2, ["mine"]]);
   });
 
-  it("asks again after a yes, if the file then misses a setting", async () => {
-    const setUp = `process.getBuiltinModule("node:child_process").execSync("node --version");
-      try { process.loadEnvFile("local"); } catch {}\nawait ${CLEAR};`;
-    const { repository, cleared } = await projectOf({ local: "DB=test", [FILE]: bench(setUp) });
-    const questions = repository.answer(true, false);
-    const { code, stderr } = await repository.hearsay(...GATE);
-    expect([code, questions.length, cleared()]).toEqual([2, 2, []]);
-    expect(stderr).toMatch(
-      /about to start the program node[^]*has begun to start.*\n.*lacks your local/,
+  it("gives the benchmarks of both sides the ignored env files, and the build none", async (context) => {
+    const { repository } = await projectOf({
+      ".gitignore": "node_modules\n.env*\nlocal*\n.dev.vars",
+      ...Object.fromEntries(
+        [".env", "bench/.env.test", ".dev.vars", "local/a"].map((name) => [name, "A=secret"]),
+      ),
+      ...scripts({ other: "node --env-file=local/a lib.js" }),
+      [FILE]: bench(
+        `for (const name of [".env", "bench/.env.test", ".dev.vars", "local/a"]) ${FS}.readFileSync(name);`,
+      ),
+    });
+    repository.protect(protection, context);
+    const { code, stderr, record, rows } = await repository.gate(
+      ...GATE.slice(1),
+      "--build=test ! -e .env",
     );
+    expect([code, Object.keys(rows)], stderr).toEqual([0, ["a"]]);
+    expect(stderr).not.toContain("cannot be loaded");
+    expect(JSON.stringify(record)).not.toContain("secret");
   });
 
-  it("does not take a yes to a driver for a yes to its lacking setting", async () => {
-    const setUp = `try { process.dlopen({}, "libsql.node"); } catch {}
-      try { process.loadEnvFile(); } catch {}`;
-    const { repository } = await projectOf({ ".env": "DB=test", [FILE]: bench(setUp) });
-    const questions = repository.answer(true, false);
-    const { code, stderr } = await repository.hearsay(...GATE);
-    expect([code, questions.length]).toEqual([2, 2]);
-    expect(stderr).toMatch(/about to load.*\n.*this shell[^]*has begun to load.*\n.*your \.env/);
-    repository.answer(true);
-    expect((await repository.hearsay(...GATE)).code).toBe(0);
-  });
-
-  const WRITE = 'process.getBuiltinModule("node:fs").appendFileSync(process.env.LOG, "dev")';
-  const STARTS = 'import { execSync, fork } from "node:child_process";';
-  it("stops each way to the data, also if the file catches errors", async () => {
-    const ways = {
-      retries: [`for (;;) try { await ${CLEAR}; break; } catch {}`, "connect to 127.0.0.1"],
-      fetch: ['await fetch("http://127.0.0.1:" + process.env.LOG_PORT);', "connect to 127.0.0.1"],
-      file: [WRITE, "write to "],
-      shell: [`${STARTS} execSync("git status; node clear.js");`, "start the program node"],
-      fork: [`${STARTS} fork("clear.js");`, "start the program node"],
-      thread: [
-        'import { Worker } from "node:worker_threads"; new Worker("./clear.js");',
-        "connect to 127.0.0.1",
-      ],
-      unwatchedThread: [
-        'import { SHARE_ENV, Worker } from "node:worker_threads"; new Worker("./clear.js", { env: SHARE_ENV });',
-        "start a thread",
-      ],
-      datagram: [
-        'import dgram from "node:dgram"; dgram.createSocket("udp4").send("a", +process.env.LOG_PORT, "127.0.0.1");',
-        "send to 127.0.0.1",
-      ],
-      sqlite: [
-        'import { DatabaseSync } from "node:sqlite"; new DatabaseSync(process.env.LOG);',
-        "write to ",
-      ],
-      driver: ['process.dlopen({}, "node_modules/a/libquery_engine.so.node");', "load a native"],
-    };
-    const files = Object.entries(ways).map(
-      ([name, [code]]) => [`bench/${name}.bench.js`, bench(code!)] as const,
-    );
+  it("refuses the writes of Vitest's configuration, and passes on its variables", async (context) => {
     const { repository, cleared } = await projectOf({
-      ...Object.fromEntries(files),
-      "clear.js": `await ${CLEAR};`,
+      "vitest.config.js": `try { ${WRITE} } catch {}\nprocess.env.DB = "test";\nexport default {};`,
+      [FILE]: inVitest('if (process.env.DB !== "test") throw new Error("no setting");'),
+      ".gitignore": "node_modules\nlocal*",
+      "local.log": "",
     });
-    repository.answer(false);
-    const { code, stderr } = await repository.hearsay("bench", "bench", "--quick");
-    expect([code, cleared()]).toEqual([2, []]);
-    for (const [name, [, action]] of Object.entries(ways))
-      expect(stderr).toContain(`"bench/${name}.bench.js" is about to ${action}`);
-    expect(stderr).toContain("run hearsay bench bench/fork.bench.js");
+    repository.protect(protection, context);
+    const { code, stderr } = await repository.hearsay(...GATE);
+    expect([code, cleared()], stderr).toEqual([0, []]);
+    expect(stderr).not.toContain("cannot be loaded");
   });
 
-  const TIMING = ["--base=HEAD~1", "--no-count", "--rounds=2", "--quads=1"];
-  // Only a timing process has this variable.
-  const late = (action: string): Files => ({
-    [FILE]: bench(
-      "let calls = 0;",
-      `() => "HEARSAY_PADDING" in process.env && ++calls === 20000 ? ${action} : spin()`,
-    ),
+  it("refuses a timed call that is the first to write elsewhere", async (context) => {
+    // Only a timing process has this variable.
+    const task = `() => "HEARSAY_PADDING" in process.env && ++calls === 200 ? ${WRITE} : spin()`;
+    const { repository, cleared } = await projectOf({ [FILE]: bench("let calls = 0;", task) });
+    repository.protect(protection, context);
+    expect([(await repository.hearsay("gate", ...TIMING)).code, cleared()]).toEqual([4, []]);
   });
 
-  it("stops a timed call that is the first to write elsewhere, and keeps no record of it", async () => {
-    const { repository, cleared } = await projectOf(late(WRITE));
-    const questions = repository.answer(false);
-    const { code } = await repository.hearsay("gate", ...TIMING);
-    expect([code, questions.length, cleared()]).toEqual([2, 1, []]);
-    expect(readdirSync(join(repository.folder, "reports"))).toEqual([]);
-  });
-
-  it("checks a timed write again after its path has become a link", async () => {
+  it("refuses a timed write after its path has become a link", async (context) => {
     const relink = `(fs.rmSync("../out"), fs.symlinkSync(process.env.LOG, "../out"))`;
     const task = `() => { if ("HEARSAY_PADDING" in process.env && ++calls === 200) ${relink}; fs.appendFileSync("../out", "dev"); }`;
     const { repository, cleared } = await projectOf({
       [FILE]: bench('import fs from "node:fs";\nlet calls = 0;', task),
     });
+    repository.protect(protection, context);
     const { code, stdout } = await repository.hearsay("gate", ...TIMING);
-    expect([code, cleared(), stdout]).toEqual([4, [], expect.stringContaining("blocked")]);
+    expect([code, cleared(), stdout]).toEqual([4, [], expect.stringContaining("tmpdir")]);
   });
 
-  it("measures the other files after a timed call was stopped", async (context) => {
-    onlyInFull(context);
-    const { repository, cleared } = await projectOf({ ...PURE, ...late(CLEAR) });
-    repository.answer(false);
-    const { code, record } = await repository.gate(...TIMING);
-    expect([code, cleared(), record.header.leftOut]).toMatchObject([0, [], [{ file: FILE }]]);
-    const ids = record.rows.filter(({ scope }) => scope !== "canary").map(({ id }) => id);
-    expect(ids).toEqual(["bench/pure/a"]);
-  });
-
-  it("asks about a file of which only the base reaches out, once for a whole history", async () => {
-    const { repository, cleared } = await projectOf(
-      { ...PURE, [FILE]: bench('import "../db.js";'), "db.js": `await ${CLEAR};` },
-      { "db.js": "" },
-    );
-    const questions = repository.answer(false);
-    const { code, stderr } = await repository.hearsay(
-      "history",
-      "measure",
-      "--last=2",
-      "--count",
-      "--no-report",
-    );
-    expect([code, questions.length, cleared()], stderr).toEqual([0, 1, []]);
-  });
-
-  it("asks nothing about a file that keeps to itself", async () => {
+  it("runs a file that keeps to itself, and leaves no temporary folder", async (context) => {
     const setUp = `import { execSync } from "node:child_process";
       import fs from "node:fs"; import http from "node:http"; import os from "node:os";
       import dgram from "node:dgram"; import { once } from "node:events"; import net from "node:net";
@@ -226,59 +203,199 @@ describe("in a terminal", () => {
       "client.js": `import http from "node:http"; import { workerData as port } from "node:worker_threads";
         http.get({ port, agent: false }, (reply) => reply.resume());`,
       [FILE]: bench(setUp),
-      "bench/b.bench.js": inVitest(""),
-      ".env": "DB=test",
-      "vitest.config.js": 'export default { test: { globalSetup: "./lib.js" } };',
-      ...scripts({ bench: "sh bench.sh" }),
     });
-    const questions = repository.answer(false);
-    const { code, record } = await repository.gate(...GATE.slice(1));
-    expect([code, questions, record.header.leftOut]).toEqual([0, [], undefined]);
-  });
-
-  it("takes Enter in a real terminal for no, and y for yes", async (context) => {
-    context.skip(process.platform !== "linux", "it needs the program script of util-linux");
-    const { repository, cleared } = await projectOf({ [FILE]: bench(`await ${CLEAR};`) });
-    const line = [process.execPath, join(packageRoot, "dist/cli/main.js"), ...GATE]
-      .map((word) => `'${word}'`)
-      .join(" ");
-    const codeAfter = async (keys: string): Promise<unknown> => {
-      const env = { ...process.env, ...repository.env };
-      const terminal = spawn("script", ["-qec", line, "/dev/null"], {
-        cwd: repository.folder,
-        env,
-      });
-      // A line that is typed before the question is no answer.
-      terminal.stdin.write("y\n");
-      terminal.stdout.on(
-        "data",
-        (text) => String(text).includes("[y/N]") && terminal.stdin.write(keys),
-      );
-      return (await once(terminal, "exit"))[0];
-    };
-    expect([await codeAfter("\n"), await codeAfter("\x03"), cleared()]).toEqual([2, 130, []]);
-    expect([await codeAfter("y\n"), cleared()]).toEqual([0, ["dev"]]);
+    repository.protect(protection, context);
+    const { code, record, rows } = await repository.gate(...GATE.slice(1));
+    expect([code, record.header.leftOut, rows["a"]?.work?.isEqual]).toEqual([0, undefined, true]);
+    await expect.poll(() => readdirSync(repository.env["TMPDIR"]!).join()).not.toContain("-own-");
   });
 });
 
-describe("without a terminal", () => {
-  it("goes on with one warning, and with none in CI or with --suite", async () => {
+describe("in isolation", () => {
+  it("lets no server, program or thread reach the data, and asks nothing", async (context) => {
+    const { repository, cleared } = await projectOf(filesOf(OTHER_WAYS));
+    repository.protect("isolated", context);
+    const questions = repository.answer(false);
+    const errors: Record<string, string> = {};
+    for (const name of Object.keys(OTHER_WAYS)) {
+      const args = ["bench", `bench/${name}.bench.js`, "--only=nothing"];
+      errors[name] = (await repository.hearsay(...args)).stderr;
+    }
+    expect([questions, cleared()]).toEqual([[], []]);
+    expect(errors["fetch"]).toMatch(/--no-isolate.*several processes/);
+    expect(errors["attach"]).toContain("os.tmpdir()");
+  });
+
+  it("keeps the user, covers sockets, and cannot be undone", async (context) => {
+    const checks = `import assert from "node:assert"; import { execSync } from "node:child_process";
+      import { once } from "node:events"; import net from "node:net";
+      assert.equal(process.getuid(), ${process.getuid?.()});
+      assert.equal(process.env["a.b"], "c");
+      for (const path of [process.env.SOCKET, process.env.RELATIVE])
+        await assert.rejects(once(net.connect(path), "connect"), /ECONNREFUSED/);
+      const refused = ['mount -o remount,bind,rw /', 'touch /dev/shm/hearsay-test', 'touch "$XDG_CACHE_HOME/a"', 'touch "$TMPDIR/../a"'];
+      for (const line of refused) assert.throws(() => execSync(line), line);
+      execSync('touch a "$TMPDIR/a" && cat "$LOG"');`;
+    const { repository } = await projectOf({ [FILE]: bench(checks) });
+    repository.protect("isolated", context);
+    const folder = join(emptyFolder(), "a b");
+    mkdirSync(folder);
+    const server = createServer().listen(join(folder, "s"));
+    const relative = spawn(
+      process.execPath,
+      ["-e", 'net.createServer().listen("r", () => console.log())'],
+      { cwd: folder },
+    );
+    onTestFinished(() => void (server.close(), relative.kill()));
+    await once(relative.stdout, "data");
+    const paths = { SOCKET: join(folder, "s"), RELATIVE: join(folder, "r"), TMPDIR: folder };
+    Object.assign(repository.env, paths, { XDG_CACHE_HOME: emptyFolder(), "a.b": "c" });
+    const { code, stderr } = await repository.hearsay("bench", FILE, "--quick", "--no-report");
+    expect(code, stderr).toBe(0);
+  });
+
+  it("opens the network with --no-isolate, and in CI", async (context) => {
     const { repository, cleared } = await projectOf({
       [FILE]: bench(`await ${CLEAR};`),
       ...scripts({ bench: `DB=test node ${FILE}` }),
     });
-    const warningsOf = async (...flags: string[]) => {
-      const { code, stderr } = await repository.hearsay(...GATE, ...flags);
-      return [code, stderr.split("goes on to connect to 127.0.0.1").length - 1];
-    };
-    expect([await warningsOf(), await warningsOf(`--suite=${FILE}`)]).toEqual([
-      [0, 1],
-      [0, 0],
+    repository.protect("isolated", context);
+    const questions = repository.answer(false);
+    expect([(await repository.hearsay(...GATE)).code, cleared()]).toEqual([2, []]);
+    expect([(await repository.hearsay(...GATE, "--no-isolate")).code, cleared()]).toEqual([
+      0,
+      ["test"],
     ]);
     repository.env["CI"] = "true";
-    expect([await warningsOf(), cleared()]).toEqual([[0, 0], ["test"]]);
+    expect([(await repository.hearsay(...GATE)).code, questions]).toEqual([0, []]);
   });
 
+  it("never passes a changed benchmark that a runner starts", async (context) => {
+    const { repository } = await projectOf(
+      {
+        ...scripts({ bench: "node bench/run.js" }),
+        "bench/run.js": 'await import("./pure.bench.js");',
+        ...PURE,
+      },
+      { "lib.js": `${String(lib(100)["lib.js"])}\nexport const unused = () => 1;` },
+    );
+    repository.protect("isolated", context);
+    const { code, stdout } = await repository.hearsay(...GATE, "--strict");
+    expect([code, stdout]).toEqual([3, expect.stringContaining("--no-script")]);
+    expect((await repository.hearsay(...GATE, "--no-script")).stdout).not.toContain("inconclusive");
+  });
+});
+
+describe("without isolation", () => {
+  it("loads no file that it has found without a yes, and asks again only for a new one", async (context) => {
+    const { repository, cleared } = await projectOf(filesOf({ ...OTHER_WAYS, ...WRITES }));
+    repository.protect("guarded", context);
+    repository.answer();
+    for (const args of [GATE, ["bench", "bench"], ["history", "measure", "--last=1"]]) {
+      const { code, stderr } = await repository.hearsay(...args);
+      expect([code, cleared()]).toEqual([2, []]);
+      expect(stderr).toMatch(
+        /not permitted[^]*bench\/fork.bench.js[^]*(--suite|hearsay bench) .*--no-isolate/,
+      );
+    }
+    const questions = repository.answer(false, true);
+    expect([(await repository.hearsay(...GATE)).code, cleared()]).toEqual([2, []]);
+    repository.git("rm", "-r", "bench");
+    repository.commit(PURE);
+    repository.commit({});
+    for (let run = 0; run < 2; run++) expect((await repository.hearsay(...GATE)).code).toBe(0);
+    repository.commit({ [FILE]: bench("") });
+    await repository.hearsay(...GATE);
+    expect(questions.map((text) => text.match(/bench\/(pure|users)/g)?.join())).toEqual([
+      undefined,
+      "bench/pure",
+      "bench/users",
+    ]);
+    expect(repository.git("status", "--short", "--", ":!reports")).toBe("");
+  });
+
+  it("asks before it loads Vitest's configuration", async (context) => {
+    const { repository, cleared } = await projectOf({
+      "vitest.config.js": `await ${CLEAR};\nexport default {};`,
+      [FILE]: inVitest(""),
+    });
+    repository.protect("guarded", context);
+    const questions = repository.answer(false);
+    expect([(await repository.hearsay(...GATE)).code, cleared()]).toEqual([2, []]);
+    expect(questions).toEqual([expect.stringMatching(/vitest.config.js\n.*users.bench.js/)]);
+  });
+
+  it("keeps the temporary folder after a refused write", async (context) => {
+    const { repository } = await projectOf({
+      [FILE]: bench(`${STARTS} const backup = process.env.TMPDIR + "/backup";
+        execSync(\`mv "$LOG" "\${backup}"\`); ${FS}.copyFileSync(backup, process.env.LOG);`),
+    });
+    repository.protect("guarded", context);
+    writeFileSync(repository.env["LOG"]!, "mine");
+    const { stderr } = await repository.hearsay("bench", FILE);
+    const [, folder] = /kept (\S+) after a refused write/.exec(stderr)!;
+    expect(readFileSync(join(folder!, "backup"), "utf8")).toBe("mine");
+  });
+
+  it("needs no yes for the example", async (context) => {
+    const { repository } = await projectOf({});
+    repository.protect("guarded", context);
+    await repository.hearsay("new", "gate-example");
+    const args = ["bench", ".", "--only=nothing"];
+    const { stderr } = await hearsayHere(
+      args,
+      join(repository.folder, "gate-example"),
+      repository.env,
+    );
+    expect(stderr).toContain("matches no task");
+  });
+
+  it("builds ignored output that a benchmark looks for", async (context) => {
+    const { repository } = await projectOf({
+      "local.js": "",
+      [FILE]: bench('import "../local.js";'),
+      ...scripts({ build: "cp lib.js local.js" }),
+    });
+    repository.protect("guarded", context);
+    const { code, stderr } = await repository.hearsay(...GATE);
+    expect(code, stderr).toBe(0);
+  });
+
+  it.for(["a terminal", "a git hook"])(
+    "takes Enter in %s for no, and y for yes",
+    async (place, context) => {
+      context.skip(process.platform !== "linux", "it needs the program script of util-linux");
+      const { repository, cleared } = await projectOf({ [FILE]: bench(`await ${CLEAR};`) });
+      repository.protect("guarded", context);
+      const command = [process.execPath, join(packageRoot, "dist/cli/main.js"), ...GATE]
+        .map((word) => `'${word}'`)
+        .join(" ");
+      writeFileSync(join(repository.folder, "pre-push"), `#!/bin/sh\nexec ${command}`, {
+        mode: 0o755,
+      });
+      const line =
+        place === "a terminal" ? command : 'git -c core.hooksPath="$PWD" hook run pre-push';
+      const codeAfter = async (keys: string): Promise<unknown> => {
+        const env = { ...process.env, ...repository.env };
+        const terminal = spawn("script", ["-qec", line, "/dev/null"], {
+          cwd: repository.folder,
+          env,
+        });
+        // A line that is typed before the question is no answer.
+        terminal.stdin.write("y\n");
+        terminal.stdout.on(
+          "data",
+          (text) => String(text).includes("[y/N]") && terminal.stdin.write(keys),
+        );
+        return (await once(terminal, "exit"))[0];
+      };
+      expect([await codeAfter("\n"), await codeAfter("\x03"), cleared()]).toEqual([2, 130, []]);
+      expect([await codeAfter("y\n"), cleared()]).toEqual([0, ["dev"]]);
+    },
+  );
+});
+
+describe("a run that differs from the project's own", () => {
   const reading = (code: string): Files => ({
     [FILE]: bench(`import fs from "node:fs";\n${code};\nawait ${CLEAR};`),
   });
@@ -295,20 +412,12 @@ describe("without a terminal", () => {
       { ...reading('await import("../local.js").catch(() => {})'), "local.js": "" },
     ],
     [
-      "lacks your .env",
+      "lacks your local",
       {
         ...reading(""),
-        ".env": "DB=test",
-        "set.cjs": "try { process.loadEnvFile(); } catch {}",
+        local: "DB=test",
+        "set.cjs": 'try { process.loadEnvFile("local"); } catch {}',
         ...scripts({ bench: `node -r ./set.cjs ${FILE}` }),
-      },
-    ],
-    [
-      "lacks your .env",
-      {
-        [FILE]: bench('import { execSync } from "node:child_process";\nexecSync("node clear.js");'),
-        "clear.js": `try { process.loadEnvFile(); } catch {}\nawait ${CLEAR};`,
-        ".env": "DB=test",
       },
     ],
     [
@@ -317,16 +426,6 @@ describe("without a terminal", () => {
         ...reading(""),
         ...scripts({ bench: "cd bench && DB=test npm start" }),
         "bench/package.json": '{ "type": "module", "scripts": { "start": "node users.bench.js" } }',
-      },
-    ],
-    ["lacks your .env.test.local", { ...IN_VITEST, ".env.test.local": "VITE_DB=test" }],
-    [
-      "lacks your .env",
-      {
-        ...config(
-          'import { loadEnv } from "vite";\nexport default { test: { env: loadEnv("test", ".", "") } };',
-        ),
-        ".env": "DB=test",
       },
     ],
     ["lacks Vitest's globalSetup", config('export default { test: { globalSetup: "./lib.js" } };')],
@@ -341,29 +440,57 @@ describe("without a terminal", () => {
       },
     ],
     [
-      "none of your scripts",
-      { ...reading(""), ...PURE, ...scripts({ bench: "node bench/pure.bench.js" }) },
-    ],
-    [
       "a commit's script gives it other settings",
       { ...reading(""), ...scripts({ bench: `node ${FILE}` }) },
       scripts({ bench: `DB=test node ${FILE}` }),
     ],
   ];
-  it.for(sample(DIFFERENT, 4))("stops a run that differs: %s", async ([cause, files, head]) => {
+  it.for(sample(DIFFERENT, 4))("reaches no server: %s", async ([cause, files, head], context) => {
     const { repository, cleared } = await projectOf(files, head);
-    const { code, stderr } = await repository.hearsay(...GATE);
-    expect([code, cleared()], stderr).toEqual(["bench/pure.bench.js" in files ? 0 : 2, []]);
+    const { code, stderr } = await repository.hearsay(...GATE, "--no-isolate");
+    expect([code, cleared()], stderr).toEqual([2, []]);
     expect(stderr).toContain(cause);
     expect(stderr).toContain(`pass --suite ${FILE}`);
+    for (const protection of PROTECTIONS.toReversed()) {
+      const other = await projectOf(files, head);
+      other.repository.protect(protection, context);
+      expect([(await other.repository.hearsay(...GATE)).code, other.cleared()]).toEqual([2, []]);
+    }
   });
+
+  const WITH_ENV_FILE: readonly Files[] = [
+    {
+      [FILE]: bench(`${STARTS}\nexecSync("node clear.js");`),
+      "clear.js": `try { process.loadEnvFile(); } catch {}\nawait ${CLEAR};`,
+      ".env": "DB=test",
+    },
+    {
+      [FILE]: inVitest(`await ${sending('process.env.VITE_DB ?? "dev"')};`),
+      ".env.test.local": "VITE_DB=test",
+    },
+    {
+      ...config(
+        'import { loadEnv } from "vite";\nexport default { test: { env: loadEnv("test", ".", "") } };',
+      ),
+      ".env": "DB=test",
+    },
+  ];
+  it.for(sample(WITH_ENV_FILE, 1))(
+    "reaches only the database of its env file: %#",
+    async (files, context) => {
+      const { repository, cleared } = await projectOf(files);
+      repository.protect("guarded", context);
+      const { code, stderr } = await repository.hearsay(...GATE);
+      expect([code, cleared()], stderr).toEqual([0, ["test"]]);
+    },
+  );
 });
 
 describe("real servers", () => {
   const LOADS = "try { process.loadEnvFile(); } catch {}";
 
   it.runIf(hasPostgres("the guard with PostgreSQL"))(
-    "keeps the rows of PostgreSQL, until the advice is followed",
+    "keeps the rows of PostgreSQL, and reaches its test database with --no-isolate",
     async () => {
       const server = await postgresServer();
       onTestFinished(() => server.remove());
@@ -378,12 +505,10 @@ describe("real servers", () => {
           bench(`import pg from "pg";\n${LOADS}\nconst pool = new pg.Pool({ connectionString: process.env.DB ?? "${urls[0]}" });
         await pool.query("truncate users");\nawait pool.end();`),
       });
+      repository.answer(false);
       expect([(await repository.hearsay(...GATE)).code, await rows()]).toEqual([2, [500, 500]]);
-      repository.env["DB"] = urls[1]!;
-      expect([(await repository.hearsay(...GATE, `--suite=${FILE}`)).code, await rows()]).toEqual([
-        0,
-        [500, 0],
-      ]);
+      const opened = await repository.hearsay(...GATE, "--no-isolate");
+      expect([opened.code, await rows()]).toEqual([0, [500, 0]]);
     },
   );
 
@@ -399,14 +524,11 @@ describe("real servers", () => {
     redis("set", "a", "1");
     const flush = `import net from "node:net"; await new Promise((done) => net.connect("${socket}").on("close", done).resume().end("FLUSHALL\\r\\n"));`;
     const { repository } = await projectOf({ [FILE]: bench(flush) });
-    for (const [answer, keys] of [
-      [false, "1"],
-      [true, "0"],
-    ] as const) {
-      repository.answer(answer);
-      await repository.hearsay(...GATE);
-      expect(redis("dbsize")).toBe(keys);
-    }
+    repository.answer(false);
+    await repository.hearsay(...GATE);
+    expect(redis("dbsize")).toBe("1");
+    await repository.hearsay(...GATE, "--no-isolate");
+    expect(redis("dbsize")).toBe("0");
   });
 });
 

@@ -37,7 +37,8 @@ it.each(
   });
   const before = fs.readdirSync(cwd);
   const args = [...line.split(" "), "--json", "--no-report", "--out", emptyFolder()];
-  const { stdout, stderr } = await hearsayHere(args, cwd, { INIT_CWD: cwd });
+  // Only in CI can the benchmark write its log.
+  const { stdout, stderr } = await hearsayHere(args, cwd, { INIT_CWD: cwd, CI: "true" });
   expect(fs.readFileSync(join(cwd, "results.json"), "utf8")).toBe("mine");
   expect(fs.readdirSync(cwd)).toEqual(before);
   expect(stdout + stderr).not.toContain("blocked");
@@ -101,7 +102,7 @@ it("a timed write to the original is blocked, at a path that a linked package ha
   const args = ["bench", "a.bench.js", "--quick", "--no-report", "--out", emptyFolder()];
   const { stdout, stderr } = await hearsayHere(args, cwd);
   expect(fs.readFileSync(join(cwd, "saved"), "utf8")).toBe("mine");
-  expect(stdout + stderr).toContain("blocked a write");
+  expect(stdout + stderr).toMatch(/blocked a write|EROFS/);
 });
 
 /** A project with large data. */
@@ -180,7 +181,11 @@ it("a write that first happens while a task is timed does not reach the original
       for (const file of ["data/deep/later", ${JSON.stringify(seen)}]) fs.writeFileSync(file, "");
     }).run();`);
   const before = state();
-  await hearsayHere(["bench", "a.bench.js", "--quick", "--no-report", "--out", emptyFolder()], cwd);
+  await hearsayHere(
+    ["bench", "a.bench.js", "--quick", "--no-report", "--out", emptyFolder()],
+    cwd,
+    { CI: "true" },
+  );
   expect(fs.existsSync(seen)).toBe(true);
   expect(state()).toEqual(before);
 });
@@ -199,18 +204,21 @@ it("a write does not reach a workspace's installed package", async () => {
 it.each([
   ["data beyond the limit", "dump.bin", /warning: .* no room for .*dump\.bin \(5 GiB\)/],
   ["an installed package", "node_modules/installed/saved", /linked, not copied: .*node_modules/],
-])("%s is named, and a program that changes it fails the command", async (_, file, notice) => {
-  const cwd = projectWith(["tinybench"], {
-    [file]: "",
-    "a.bench.js": `${IMPORTS} (await import("node:child_process")).execSync("echo >> ${file}"); ${RUN}`,
-  });
-  if (file === "dump.bin") fs.truncateSync(join(cwd, file), 5 * 2 ** 30);
-  const args = ["bench", "a.bench.js", "--quick", "--no-report", "--out", emptyFolder()];
-  const { code, stdout, stderr } = await hearsayHere(args, cwd);
-  expect([code, stdout]).toEqual([4, ""]);
-  expect(stderr).toMatch(notice);
-  expect(stderr).toContain(`changed during the run: ${join(cwd, file)}`);
-});
+])(
+  "%s is named, and a program that changes it fails the command in CI",
+  async (_, file, notice) => {
+    const cwd = projectWith(["tinybench"], {
+      [file]: "",
+      "a.bench.js": `${IMPORTS} (await import("node:child_process")).execSync("echo >> ${file}"); ${RUN}`,
+    });
+    if (file === "dump.bin") fs.truncateSync(join(cwd, file), 5 * 2 ** 30);
+    const args = ["bench", "a.bench.js", "--quick", "--no-report", "--out", emptyFolder()];
+    const { code, stdout, stderr } = await hearsayHere(args, cwd, { CI: "true" });
+    expect([code, stdout]).toEqual([4, ""]);
+    expect(stderr).toMatch(notice);
+    expect(stderr).toContain(`changed during the run: ${join(cwd, file)}`);
+  },
+);
 
 it("data beyond the limit is guarded while a task is timed, too", async () => {
   const cwd = projectWith(["tinybench"], {

@@ -166,7 +166,10 @@ it("names the second process as the cause of a port in use", async () => {
       await new Bench().add("one", () => 1).run();
       server.close();`,
   });
-  const { code, stdout } = await hearsayHere(["bench", ".", "--quick", "--no-report"], cwd);
+  // Isolated processes would each have a network of their own.
+  const { code, stdout } = await hearsayHere(["bench", ".", "--quick", "--no-report"], cwd, {
+    CI: "true",
+  });
   expect(stdout.replaceAll("\n", " ")).toMatch(/EADDRINUSE.*this file in two processes.*port 0/);
   expect(code).toBe(4);
 });

@@ -92,10 +92,10 @@ class Child<Value> {
       const loader = await suiteLoader(request.source);
       this.#signal.throwIfAborted();
       this.#signal.addEventListener("abort", this.#stop);
-      const { flags: userFlags, env } = startOf(request.source);
+      const { flags: userFlags, env, writable } = startOf(request.source);
       const flags = [...userFlags, "--expose-gc", ...FLAGS[request.ask]];
       this.#process ??= new AskedProcess(
-        forkChild({ file: ["measure", "counter.js"], flags, env }),
+        forkChild({ file: ["measure", "counter.js"], flags, env, writable }),
       );
       const { value } = await this.#process.ask({ ...request, loader, isAlone });
       return value === null ? { status: "missing" } : { status: "done", value: value as Value };

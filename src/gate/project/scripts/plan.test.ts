@@ -3,10 +3,9 @@ import { dirname, join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { emptyFolder } from "../../../../test/cli/hearsay.js";
 import { commitsOf, FILE, shapesOf } from "../../../../test/gate/project/generated-projects.js";
-import { differenceOf } from "./difference.js";
 import { lacksOwnCode } from "./missing.js";
 import { obstacleTo, planOf } from "./plan.js";
-import { unknownStart } from "./unknown.js";
+import { lostSettings, unknownLaunch } from "./unknown.js";
 
 type Files = Readonly<Record<string, string | object>>;
 
@@ -25,7 +24,7 @@ function planFor(files: Files, script?: string) {
   const listed = Object.keys(files);
   const named = listed.filter((file) => file.includes(".bench."));
   const plan = planOf(root, { script }, { listed, named, scenarios: [] });
-  return { root, ...plan, differences: differenceOf(plan.guarded, root, [], { script }) };
+  return { root, ...plan, differences: lostSettings(plan.found, [root], { script }) };
 }
 
 const scripts = (all: object, fields = {}): Files => ({
@@ -87,20 +86,15 @@ it.each<[Files, string | undefined, string[]]>([
 /** The ways in which hearsay passes a setting itself. */
 const FOLLOWED = ["variable", "export", "env file", "argument", "preload", "project"];
 
-// Only loading finds the setting of a shared configuration.
-it.each(shapesOf(1).filter(({ way }) => way !== "shared configuration"))(
-  "plans a file, and outside CI knows whether it gets its settings: %j",
+/** Only loading the configuration finds these. */
+const LOADED = ["globalSetup", "configuration's code", "shared configuration"];
+
+it.each(shapesOf(1).filter(({ way }) => !LOADED.includes(way)))(
+  "plans a file, and knows whether it gets its settings: %j",
   (shape) => {
-    const plans = ["", "true"].map((value) => {
-      vi.stubEnv("CI", value);
-      const { suite, differences } = planFor(commitsOf(shape).base);
-      return [suite, differences.has(FILE)];
-    });
+    const { suite, differences } = planFor(commitsOf(shape).base);
     const isFollowed = /^bench(mark)?$/.test(shape.script) && FOLLOWED.includes(shape.way);
-    expect(plans).toEqual([
-      [[FILE], !isFollowed && !shape.hasPlainBench],
-      [[FILE], false],
-    ]);
+    expect([suite, differences.length > 0]).toEqual([[FILE], !isFollowed && !shape.hasPlainBench]);
   },
 );
 
@@ -109,8 +103,7 @@ const RUN = "node bench/a.bench.js";
 
 it.each<[boolean, object, Files?]>([
   [true, { lint: "eslint bench/a.bench.js", test: "A=1 vitest" }],
-  [true, { bench: "bun bench/a.bench.js" }],
-  [false, { bench: "bun bench/a.bench.js" }, { ".env": "" }],
+  [false, { bench: "bun bench/a.bench.js" }],
   [false, { bench: "bun --env-file=a bench/a.bench.js" }],
   [true, { bench: `make && ${RUN} | tee log` }],
   [false, { bench: RUN, prebench: "cp .env.test .env" }],
@@ -136,14 +129,11 @@ it.each<[boolean, object, Files?]>([
   [false, { bench: RUN }, { "bench/a.bench.js": "open(process.env.npm_lifecycle_event);" }],
   [true, {}, { "bench/a.bench.js": "open(process.env.npm_lifecycle_event);" }],
   [false, {}, { "bench/a.bench.js": 'import { vi } from "vitest"; vi.hoisted(useTestData);' }],
-  [false, { bench: "bun bench/a.bench.js" }, { "bunfig.toml": 'preload = ["a"]' }],
-  [true, { bench: "bun bench/a.bench.js > log" }, { "bunfig.toml": '[test]\npreload = ["a"]' }],
-  [true, { "bench:plot": "node b.js --log" }, { "b.js": 'require("fs")' }],
   [false, { "bench:db": "node b.js --test" }, { "b.js": "require(name)" }],
   [true, { bench: "hearsay gate" }],
   [false, { bench: "DB=test hearsay gate" }],
   [
-    true,
+    false,
     { bench: "node bench/all.js" },
     { "bench/all.js": 'if (process.env.A !== "1") import("./a.bench.js")' },
   ],
@@ -155,27 +145,10 @@ it.each<[boolean, object, Files?]>([
 ])("whether it understands the start of a file: %s for %j, %j", (isKnown, all, files = {}) => {
   vi.stubEnv("CI", "");
   const { root, suite } = planFor({ "bench/a.bench.js": TASK, ...scripts(all), ...files });
-  expect([suite, unknownStart(root, suite[0]!, {}) === null]).toEqual([
+  expect([suite, unknownLaunch(root, suite[0]!, {}) === null]).toEqual([
     ["bench/a.bench.js"],
     isKnown,
   ]);
-});
-
-it.each([
-  ['import { use } from "../db.js"; use("test");', 0],
-  ['Object.assign(globalThis, { db: "test" });', 0],
-  ['process.argv.push("test");', 0],
-  ["execSync(`node ${file} --test`);", 0],
-  ["start(); // in any env", 1],
-])("after a runner's %s, %i files start as usual", (line, count) => {
-  vi.stubEnv("CI", "");
-  const { suite, differences } = planFor({
-    ...scripts({ bench: "node bench/all.js" }),
-    "bench/all.js": `${line}\nawait import("./a.bench.js");`,
-    "bench/a.bench.js": `import { db } from "../db.js";\n${TASK}`,
-    "db.js": "",
-  });
-  expect([suite.length, suite.length - differences.size]).toEqual([1, count]);
 });
 
 const FLAGGED = { bench: `DB=test node --expose-gc bench/a.bench.js` };
@@ -185,21 +158,21 @@ it.each<[object, object, RegExp | undefined]>([
   [FLAGGED, { bench: RUN }, /other settings/],
   [{ bench: `${RUN} test` }, { bench: RUN }, /other settings/],
   [{ bench: RUN }, { bench: "sh bench.sh" }, /could not be followed/],
-  [{ bench: "node bench/b.bench.js" }, {}, /none of your scripts/],
+  [{ bench: "node bench/b.bench.js" }, {}, undefined],
   [{ bench: "hearsay gate" }, {}, undefined],
   [{ test: "vitest" }, {}, undefined],
 ])("with the user's scripts %j and the commits' %j, the difference is %s", (own, old, cause) => {
   const rootWith = (all: object): string =>
     planFor({ "bench/a.bench.js": TASK, "bench/b.bench.js": TASK, ...scripts(all) }).root;
   const commits = [rootWith(old), rootWith(old)];
-  const [difference] = differenceOf(["bench/a.bench.js"], rootWith(own), commits, {}).values();
-  expect(difference?.cause).toEqual(cause && expect.stringMatching(cause));
+  const [lost] = lostSettings(["bench/a.bench.js"], [rootWith(own), ...commits], {});
+  expect(lost?.cause).toEqual(cause && expect.stringMatching(cause));
 });
 
 it("counts the Node options of an .npmrc that the commits lack as a difference", () => {
   const files = { "bench/a.bench.js": TASK, ...scripts({ bench: RUN }) };
   const { root } = planFor({ ...files, ".npmrc": "node-options=-r dotenv/config" });
-  expect(differenceOf(["bench/a.bench.js"], root, [planFor(files).root], {}).size).toBe(1);
+  expect(lostSettings(["bench/a.bench.js"], [root, planFor(files).root], {})).toHaveLength(1);
 });
 
 it.each([

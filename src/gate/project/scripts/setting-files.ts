@@ -1,45 +1,35 @@
-/** Finds the settings that a benchmark would lose from files, such as Vitest's configurations. It reads only text. */
+/** Finds the settings that a benchmark would lose although its script is plain, such as a configuration that hearsay cannot load. */
 import { dirname, join, resolve } from "node:path";
 import { isFile } from "../../../shared/paths.js";
 import { importedFiles, sourceText } from "../imports.js";
 import { toolOf } from "../tools.js";
 import { configIn, viteProjectAt, WORKSPACE_FILES } from "../vite.js";
+import type { Choice } from "./choice.js";
 import { launchOf } from "./launch.js";
-import { codeOf } from "./plain.js";
 import { foldersAbove, type Run } from "./runs.js";
 
-/** Vite runs in a process of its own, so such variables do not reach the benchmark. For the text of `codeOf`. */
-const SETS_VARIABLES =
-  /["'@]dotenv|loadEnv(File|Config)|process\.env(\.|\[|\s*=(?!=))|assign\(\s*process\.env/;
+const GIVES_SETTINGS =
+  /\b(globalSetup|setupFiles|dotenv|loadEnv\w*|env(?=:))\b|process\.env\.\w+ = /;
 
 /** @returns what hearsay would not apply, or null */
-export function lostFileSetting(root: string, file: string, run: Run | null): string | null {
+export function lostFileSetting(root: string, file: string, choice: Choice): string | null {
+  const { run, candidates } = choice;
   const configs = vitestConfigs(root, file, run);
-  for (const config of configs) {
-    const code = [config, ...importedFiles(config)].map(codeOf).join("\n");
-    // The guard sees the options of the configuration that hearsay loads.
-    const isLoaded = config === configs[0] && viteProjectAt(root, file) !== null;
-    const option = /\b(globalSetup\b|setupFiles\b|env(?=:))/.exec(code)?.[0];
-    if (!isLoaded && option !== undefined) return `hearsay does not apply Vitest's ${option}`;
-    if (SETS_VARIABLES.test(code)) return "Vitest's configuration sets process.env";
-  }
+  const unloaded = configs.slice(configs.length > 0 && viteProjectAt(root, file) !== null ? 1 : 0);
+  if (GIVES_SETTINGS.test(textOf(unloaded.flatMap(withImports))))
+    return "hearsay does not apply all of Vitest's configuration";
   if (run && foldersAbove(file, root).some((folder) => isFile(join(folder, ".env.yarn"))))
     return "hearsay does not apply .env.yarn";
-  const setUp = [...withImports(file), ...configs.flatMap(quotedFiles)].map(codeOf);
-  return setUp.some((code) => /\bvi\.hoisted\b/.test(code))
-    ? "hearsay does not run vi.hoisted before the imports"
-    : null;
+  const text = textOf([...withImports(file), ...configs.flatMap(quotedFiles)]);
+  if (/\bvi\.hoisted\b/.test(text)) return "hearsay does not run vi.hoisted before the imports";
+  // Only the package manager gives these to a script.
+  const variable = /\bnpm_(lifecycle_event|package_config_\w+)/.exec(text)?.[0];
+  return variable && candidates.length > 0 ? `hearsay does not set ${variable}` : null;
 }
 
-/** A setting that the file or an import of it reads, and that only the package manager gives a script. */
-export function managerVariableOf(file: string): string | undefined {
-  const text = withImports(file).filter(isFile).map(sourceText).join("\n");
-  return /\bnpm_(lifecycle_event|package_config_\w+)/.exec(text)?.[0];
-}
-
-function withImports(file: string): string[] {
-  return [file, ...importedFiles(file, "possible")];
-}
+const withImports = (file: string): string[] => [file, ...importedFiles(file, "possible")];
+const textOf = (files: readonly string[]): string =>
+  files.filter(isFile).map(sourceText).join("\n");
 
 /** The first is the one that hearsay loads. */
 function vitestConfigs(root: string, file: string, run: Run | null): string[] {

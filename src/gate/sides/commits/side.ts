@@ -4,6 +4,7 @@
  */
 import fs, { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
+import { isFile } from "../../../shared/paths.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { gitList, LIST_IGNORED, sourceFiles } from "../../project/git.js";
 import { packageFoldersAmong, PACKAGES } from "../../project/manifests.js";
@@ -12,6 +13,7 @@ import { isIn, namesIn, realPath, statsOf } from "../../project/disk.js";
 import { namedNeighbours, type Neighbours } from "../copies/neighbours.js";
 import { isSystemFolder } from "../copies/projects.js";
 import { bytesOf, leavesOf, wholeBlocks } from "../copies/room.js";
+import { ENV_FILE, namedEnvFiles } from "../copies/secrets.js";
 import { Side } from "../copies/side.js";
 import {
   isStandIn,
@@ -45,6 +47,8 @@ export class CommitSide extends Side {
   readonly #generated: Entry[] = [];
   /** The data beside the project that the benchmark files name. */
   readonly #named: readonly string[];
+  /** The user's ignored env files. They may select a test database. */
+  readonly #envFiles: readonly string[];
   /** The ignored folders that variables name, each with the number of entries that it had for the build. */
   readonly #withheld = new Map<string, number>();
 
@@ -94,6 +98,11 @@ export class CommitSide extends Side {
     this.repository = repository;
     this.root = this.copyOf(repository);
     this.installations = installations;
+    const ofScripts = packageFoldersAmong(files)
+      .flatMap((folder) => namedEnvFiles(join(repository, folder)))
+      .filter((file) => ignored.some((path) => isIn(path, file)));
+    const byName = ignored.filter((path) => ENV_FILE.test(basename(path)));
+    this.#envFiles = [...byName, ...ofScripts].filter(isFile);
     this.#named = named.data.filter(
       (path) => !isIn(repository, path) && reachable.some((top) => isIn(top, path)),
     );
@@ -127,7 +136,7 @@ export class CommitSide extends Side {
     const unused = [...this.#withheld].flatMap(([folder, count]) =>
       namesIn(this.copyOf(folder)).length === count ? folder : [],
     );
-    await this.provide([...this.#named, ...unused]);
+    await this.provide([...this.#named, ...this.#envFiles, ...unused]);
     this.surround();
   }
 

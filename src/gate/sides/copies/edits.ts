@@ -4,14 +4,11 @@
  */
 import { fstatSync } from "node:fs";
 import { basename, join } from "node:path";
-import { PACKAGES } from "../../project/manifests.js";
-import { isIn, namesIn, statsOf } from "../../project/disk.js";
+import { namesIn, statsOf } from "../../project/disk.js";
 import { labelsOf, warn } from "./notices.js";
-import { isProject, isSystemFolder } from "./projects.js";
+import { isSystemFolder } from "./projects.js";
 import { COPIED_ENTRIES_MAX, FOLDER_OF_COPIES, isPackageCache } from "./tree.js";
 
-/** A project may lie beside any amount of unrelated files. Those in the fewest subfolders come first. */
-const NEIGHBOURS_MAX = 10_000;
 /** Editors make hidden files, a log may receive the output of this very command, and hearsay writes its record. */
 const EXPECTED_NEW_FILE = /^\.|\.log$|-[0-9a-f]{8}\.jsonl$/;
 
@@ -21,22 +18,8 @@ export class Edits {
   /** The inodes of the files that this command prints to. */
   readonly #outputs = [1, 2].map((descriptor) => fstatSync(descriptor).ino);
 
-  /** The files and folders that belong to the project. */
-  readonly #own = new Set<string>();
-
   /** Starts to watch a file or folder of the project. */
-  add(top: string, isSkipped = (_path: string) => false): void {
-    this.#own.add(top);
-    this.#watch(top, isSkipped, COPIED_ENTRIES_MAX);
-  }
-
-  /** Starts to watch data elsewhere that a script names. */
-  addNamed(path: string): void {
-    this.#own.add(path);
-    this.addNeighbours(path);
-  }
-
-  #watch(top: string, isSkipped: (path: string) => boolean, entriesMax: number): void {
+  add(top: string, isSkipped: (path: string) => boolean): void {
     const paths = [top];
     const skipsSubfolders = isSystemFolder(top);
     // The loop also visits the paths that it adds.
@@ -50,24 +33,14 @@ export class Edits {
       this.#folders.set(path, new Set(names));
       for (const name of names) {
         const child = join(path, name);
-        if (paths.length < entriesMax && !isScratch(child) && !isSkipped(child)) paths.push(child);
+        if (paths.length < COPIED_ENTRIES_MAX && !isScratch(child) && !isSkipped(child))
+          paths.push(child);
       }
     }
   }
 
-  /** Starts to watch a folder around a project, without hidden files, packages and other projects. */
-  addNeighbours(folder: string): void {
-    const isSkipped = (path: string): boolean =>
-      basename(path).startsWith(".") || basename(path) === PACKAGES || isProject(path);
-    this.#watch(folder, isSkipped, NEIGHBOURS_MAX);
-  }
-
-  changed(): { own: string[]; beside: string[] } {
-    const { own = [], beside = [] } = Object.groupBy(
-      [...this.#changedFiles(), ...this.#addedFiles()],
-      (path) => (this.#own.values().some((top) => isIn(top, path)) ? "own" : "beside"),
-    );
-    return { own, beside };
+  changed(): string[] {
+    return [...this.#changedFiles(), ...this.#addedFiles()];
   }
 
   #changedFiles(): string[] {
@@ -96,11 +69,6 @@ export function warnOfOriginals(paths: readonly string[]): void {
   warn(
     `your original files changed during the run: ${labelsOf(paths)}. Unless you changed them, the benchmark or its build has written to them, by an absolute path or one that leaves the project`,
   );
-}
-
-/** Any program may have written there, so this blames none. */
-export function warnOfNeighbours(paths: readonly string[]): void {
-  if (paths.length > 0) warn(`files beside the project changed during the run: ${labelsOf(paths)}`);
 }
 
 function isScratch(path: string): boolean {

@@ -19,6 +19,8 @@ export interface SideGuard {
   readonly hasLinkedData: boolean;
   /** The data for which no disk had room. */
   readonly leftOut: readonly CopiedTree[];
+  /** The user's files and folders that git ignores, if the side is a commit. */
+  readonly ignored: readonly string[];
 }
 
 export interface OpenCopy {
@@ -30,13 +32,18 @@ export interface OpenCopy {
 /** The sides that exist now, by their mirror. side.ts maintains it. */
 export const openCopies = new Map<string, OpenCopy>();
 
+/** The folders to which a process in `root` may write: its side's mirror. Undefined if `root` is in no side. */
+export function writableIn(root: string): string[] | undefined {
+  const mirror = openCopies.keys().find((each) => isIn(each, root));
+  return mirror === undefined ? undefined : [mirror];
+}
+
 /** Undefined if `root` is in no side, as for hearsay's own kernels. */
 export async function guardOf(
   root: string,
   scripted: NodeJS.ProcessEnv,
 ): Promise<SideGuard | undefined> {
-  const [, side] = [...openCopies].find(([mirror]) => isIn(mirror, root)) ?? [];
-  return side?.guard(scripted);
+  return openCopies.get(writableIn(root)?.[0] ?? "")?.guard(scripted);
 }
 
 /** Makes a message name the user's files instead of their copies. */

@@ -1,37 +1,38 @@
 /** Notices the reads of this thread that give a benchmark something else than the user's own run gets. */
 import { registerHooks } from "node:module";
-import { basename, isAbsolute, join, relative, sep } from "node:path";
+import { isAbsolute, join, relative, sep } from "node:path";
 import { isFile } from "../../../shared/paths.js";
-import { isIn, namesIn, parentsOf, statsOf } from "../../project/disk.js";
+import { isIn, namesIn, statsOf } from "../../project/disk.js";
 import { withEnding } from "../../project/imports.js";
 import { inspection } from "../../project/inspection.js";
 import { pointerIn } from "../../project/lfs.js";
 import { interceptCalls, interceptFs, pathOf, textOf } from "./intercept.js";
 import { READERS } from "./left-out.js";
-import type { CopiedTree } from "./origins.js";
-import { isPaused } from "./writes.js";
+import type { CopiedTree, SideGuard } from "./origins.js";
+import { writes } from "./writes.js";
 
 /** While a task is timed, no more paths than this are checked, because it may read a new file in every call. */
 const CHECKED_MAX = 1000;
-const ENV_FILE = /^\.env(?!.*(example|sample))(\.|$)/i;
 
 /** Gets the path of a file, relative to its project. */
 type Report = (file: string) => void;
 
-/** Reports each file that is looked for in vain, although the user's folder has it: an ignored .env, for example. */
-export function watchMissedFiles(trees: readonly CopiedTree[], report: Report): void {
+/** Reports each file that is looked for in vain, although the user's folder has it as an ignored one. */
+export function watchMissedFiles({ trees, ignored }: SideGuard, report: Report): void {
   const compare = (path: string, { original, copy }: CopiedTree): void => {
     const name = relative(copy, path);
-    if (!statsOf(path) && isFile(join(original, name))) report(name);
+    const own = join(original, name);
+    if (!statsOf(path) && isFile(own) && ignored.some((each) => isIn(each, own))) report(name);
   };
   const checkFile = oncePerPath(trees, compare);
   for (const name of READERS) interceptFs(name, checkFile);
   interceptCalls(process, "loadEnvFile", (path = ".env") => checkFile(path));
 
-  // The package `config` finds its files by listing their folder.
+  // The package `config` finds its files by listing their folder. Hidden ones, such as .DS_Store, are no settings.
   const checkFolder = oncePerPath(trees, (path, tree) => {
     const original = join(tree.original, relative(tree.copy, path));
-    for (const name of namesIn(original)) compare(join(path, name), tree);
+    for (const name of namesIn(original))
+      if (!name.startsWith(".")) compare(join(path, name), tree);
   });
   for (const name of ["readdir", "opendir"]) interceptFs(name, checkFolder);
 
@@ -52,17 +53,6 @@ export function watchMissedFiles(trees: readonly CopiedTree[], report: Report): 
       }
     },
   });
-}
-
-/** The user's env files that the copy lacks in the folders above `file`, each relative to its project. */
-export function missingEnvFiles(trees: readonly CopiedTree[], file: string): string[] {
-  const inTree = ({ original, copy }: CopiedTree): string[] =>
-    parentsOf(file)
-      .filter((folder) => isIn(copy, folder))
-      .map((folder) => relative(copy, folder))
-      .flatMap((folder) => namesIn(join(original, folder)).map((name) => join(folder, name)))
-      .filter((name) => ENV_FILE.test(basename(name)) && !statsOf(join(copy, name)));
-  return inspection.unnoted(() => trees.flatMap(inTree));
 }
 
 /** Reports each file that is read, and is only a Git LFS pointer to its data. */
@@ -88,7 +78,7 @@ function oncePerPath(
   let latest = "";
   return (target) => {
     if (target === latest) return;
-    if (seen.size >= CHECKED_MAX && isPaused()) return;
+    if (seen.size >= CHECKED_MAX && writes.isPaused) return;
     latest = textOf(target);
     if (seen.has(latest)) return;
     seen.add(latest);

@@ -40,14 +40,6 @@ export function redirectValue(
   return parts.map((part) => redirect(part).replace(embeddedPath, redirect)).join(delimiter);
 }
 
-/** The absolute paths in a path, a list or a URL. */
-export function pathsIn(value: string): string[] {
-  return value
-    .split(delimiter)
-    .map((part) => part.replace(OPTIONS, ""))
-    .filter(isPath);
-}
-
 /** Splitting at ":" turns "file:///app" into "file" and "///app", and "https://host" into "https" and "//host". */
 const isPath = (text: string): boolean => isAbsolute(text) && !/^\/\/[^/]/.test(text);
 

@@ -4,7 +4,7 @@
  *   process reaches it through its own link, which it then removes.
  * - It lacks --expose-gc, because Node compiles its own modules from source while a flag of V8 is changed.
  */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, unlinkSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, unlinkSync } from "node:fs";
 import { enableCompileCache, flushCompileCache, getCompileCacheDir } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,23 +14,31 @@ import { runInNewContext } from "node:vm";
 /** The original function. Its import is later wrapped to watch the benchmark's writes. */
 const unlink = unlinkSync;
 
-let commandFolder: string | undefined;
+let sharedFolder: string | undefined;
 let link: string | undefined;
 let isStarting = false;
 
-/** In the parent: the variable that tells a child where the cache is. The cache ends with the command. */
-export function quickStartEnv(): NodeJS.ProcessEnv {
-  if (commandFolder === undefined) {
-    try {
-      const folder = mkdtempSync(join(tmpdir(), `hearsay-bytecode-${process.pid}-`));
-      process.once("exit", () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }));
-      mkdirSync(join(folder, "cache"));
-      commandFolder = folder;
-    } catch {
-      // Without a temporary folder, the starts are only slower.
-    }
+/** In the parent: the folder for what its children compile. It ends with the command. */
+export function commandFolder(): string | undefined {
+  if (sharedFolder !== undefined && existsSync(sharedFolder)) return sharedFolder;
+  try {
+    const folder = mkdtempSync(join(tmpdir(), `hearsay-bytecode-${process.pid}-`));
+    mkdirSync(join(folder, "cache"));
+    if (sharedFolder === undefined) process.once("exit", removeSharedFolder);
+    return (sharedFolder = folder);
+  } catch {
+    // Without a temporary folder, the starts are only slower.
+    return undefined;
   }
-  return { HEARSAY_BYTECODE: commandFolder };
+}
+
+function removeSharedFolder(): void {
+  if (sharedFolder) rmSync(sharedFolder, { recursive: true, force: true, maxRetries: 3 });
+}
+
+/** The variable that tells a child where the cache is. */
+export function quickStartEnv(): NodeJS.ProcessEnv {
+  return { HEARSAY_BYTECODE: commandFolder() };
 }
 
 export function beginQuickStart(): void {

@@ -20,7 +20,6 @@ import { sha256 } from "../../../shared/sha256.js";
 import { WasmModule } from "../../../shared/wasm/module.js";
 import { inspection } from "../../project/inspection.js";
 import { folderOf } from "../../project/imports.js";
-import { unwatched } from "../../sides/copies/reach.js";
 import type { WasmInputs } from "./declaration.js";
 
 export interface Compiled {
@@ -144,13 +143,11 @@ function compileIntoCache(compiler: string, file: string, jobs: readonly Job[]):
   try {
     const runs = jobs.map((job, at) => prepareRun(file, job, workFolders[at]!));
     const compilerUrl = pathToFileURL(join(compiler, "dist/asc.js")).href;
-    const { stderr } = unwatched(() =>
-      spawnSync(process.execPath, ["--input-type=module", "-e", COMPILER_SCRIPT], {
-        cwd: dirname(file),
-        encoding: "utf8",
-        input: JSON.stringify({ compiler: compilerUrl, runs }),
-      }),
-    );
+    const { stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", COMPILER_SCRIPT], {
+      cwd: dirname(file),
+      encoding: "utf8",
+      input: JSON.stringify({ compiler: compilerUrl, runs }),
+    });
     const failures = new Map<Job, string>();
     for (const [at, job] of jobs.entries()) {
       const { log } = runs[at]!;

@@ -28,7 +28,7 @@ export interface SearchOptions {
 
 /** The flags that decide which code runs, and how. Without them, a search would measure something else. */
 const RUN_FLAGS = ["--suite", "--build", "--script", "--node-flag"];
-const RUN_SWITCHES = ["--no-script", "--no-build", "--own-benches", "--smallest"];
+const RUN_SWITCHES = ["--no-script", "--no-isolate", "--no-build", "--own-benches", "--smallest"];
 /** The flags that choose what is measured. `bisect` takes that from the benchmark's name. */
 export const CHOICE_FLAGS = ["--only", "--also"];
 

@@ -1,14 +1,15 @@
 /**
  * Entry point of the process that runs Vite for one folder's suites, keeping Vite out of the timed processes. The
- * parent sends one IPC message: either a search for benchmark files, or a socket to listen on.
+ * parent sends one IPC message: either a search for benchmark files, or the request to listen on a socket.
  *
  * Through that socket, a timed process first asks for its suite's settings. It then asks about each link.
  */
 import { createServer } from "node:net";
-import { resolve } from "node:path";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { enterSide } from "../../../sides/copies/writes.js";
-import { installGuard, lacks } from "../../processes/guard.js";
+import { installGuard } from "../../processes/guard.js";
 import { ModuleGraph, searchBenches } from "./graph.js";
 import type {
   BenchSearch,
@@ -26,6 +27,18 @@ process.env["VITEST"] = "true";
 process.env["TEST"] ??= "true";
 process.env["NODE_ENV"] ??= "test";
 
+/** A script's variables may name another one later. */
+const temporary = tmpdir();
+/** The search runs in the user's own folder, without a copy. */
+const NO_SIDE = {
+  mirror: temporary,
+  trees: [],
+  variables: {},
+  hasLinkedData: false,
+  leftOut: [],
+  ignored: [],
+};
+
 /** A `ModuleGraph` resolves and transforms the modules under one Vite configuration. The key is that file's folder. */
 const graphsByRoot = new Map<string, Promise<ModuleGraph>>();
 /** The graph and the settings that apply to each suite. */
@@ -37,6 +50,8 @@ const importsBySuite = new Map<string, ResolvedImports>();
 
 /** The suite of the latest request, which is blamed for what the configuration and the plugins do. */
 let latestSuite = "";
+/** The variables before any configuration was loaded. */
+let inherited: NodeJS.ProcessEnv = {};
 let namedConfig: Listen["config"];
 let namedProjects: Listen["projects"];
 
@@ -66,9 +81,13 @@ function withResolvedImports(settings: TestSettings, imports: ResolvedImports): 
   const modules = [...imports.values()].flatMap(({ url, module }) =>
     module === undefined ? [] : [[url, module] as const],
   );
+  // As in Vitest, the benchmark gets the variables that the configuration has set, with dotenv for example.
+  const assigned = Object.entries(process.env as Record<string, string>).filter(
+    ([name, value]) => value !== inherited[name] && name !== "NODE_ENV",
+  );
   return {
     ...settings,
-    lacks: [...lacks],
+    env: { ...Object.fromEntries(assigned), ...settings.env },
     links: [...imports].map(([key, { module: _, ...withoutModule }]) => [key, withoutModule]),
     modules: [...new Map(modules)],
   };
@@ -107,13 +126,19 @@ const listener = createServer((socket) => {
 process.on("message", (request: Listen | BenchSearch) => {
   const fail = (error: Error) =>
     process.send!({ failure: stripVTControlCharacters(String(error.message)) });
-  if ("listen" in request) {
+  if ("listens" in request) {
     namedConfig = request.config;
     namedProjects = request.projects;
     // Vite and its plugins list folders that no benchmark needs.
     enterSide(process.cwd(), request.guard && { ...request.guard, leftOut: [] });
-    installGuard(process.cwd(), () => latestSuite, request);
-    listener.once("error", fail).listen(request.listen, () => process.send!({}));
-  } else searchBenches(request).then((found) => process.send!(found), fail);
+    installGuard(() => latestSuite, request);
+    inherited = { ...process.env };
+    const name = `hearsay-vite-${process.pid}`;
+    const socket = process.platform === "win32" ? `\\\\.\\pipe\\${name}` : join(temporary, name);
+    listener.once("error", fail).listen(socket, () => process.send!({ socket }));
+  } else {
+    if ("HEARSAY_WRITABLE" in process.env) enterSide(process.cwd(), NO_SIDE);
+    searchBenches(request).then((found) => process.send!(found), fail);
+  }
 });
 process.on("disconnect", () => listener.close(() => process.exit(0)));
