@@ -94,8 +94,17 @@ export class IndexTables {
       "figures",
     );
     return entries.map((entry) => ({
-      entry,
-      points: points.get(entry.key) ?? [],
+      entry: { ...entry },
+      // SQLite's rows are hash tables. A million points need a fraction of the memory as literals.
+      points: (points.get(entry.key) ?? []).map(({ position, row, delta, low, high, floor }) => ({
+        key: entry.key,
+        position,
+        row,
+        delta,
+        low,
+        high,
+        floor,
+      })),
       figures: figures.get(entry.key) ?? [],
     }));
   }
@@ -152,14 +161,15 @@ export class IndexTables {
   ): Promise<Map<string, Placed<Row>[]>> {
     const rows = await this.#select<Placed<Row>>(
       `position, ${columns}`,
-      `${table} ORDER BY position`,
+      `${table} ORDER BY key, position`,
     );
     return Map.groupBy(rows, ({ key }) => key);
   }
 
   /** The caller must select columns whose names and types match the fields of `Row`; this is not checked. */
   async #select<Row>(columns: string, from: string): Promise<Row[]> {
-    const rows = await this.#database.all(`SELECT ${columns} FROM ${this.#tablePrefix}${from}`);
-    return rows.map((row) => ({ ...row }) as Row);
+    return (await this.#database.all(
+      `SELECT ${columns} FROM ${this.#tablePrefix}${from}`,
+    )) as Row[];
   }
 }
