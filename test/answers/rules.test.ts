@@ -128,7 +128,6 @@ describe("a measure that means nothing for a run", () => {
     );
     expect(units).toMatchObject({
       timeTo99: "ms",
-      latencyMsTo99: "ms",
       leaderlessMs: "ms",
       leaderlessTicks: "ticks",
     });

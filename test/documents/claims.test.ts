@@ -90,7 +90,7 @@ const cut = [partialRecord()];
 const suite = suiteRecords();
 const once = [makeRecord({ name: "push", mode: "push", nodes: 64, trials: 1 })];
 const goal = {
-  text: "roundsTo99 <= 9",
+  text: "timeTo99 <= 9",
   unit: "time",
   value: 9,
   ci95: [8, 10],

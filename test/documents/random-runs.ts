@@ -249,14 +249,14 @@ function metricsOf(page: Page, scenario: StoredScenario, count: number) {
     return plain(unit).map((value, trial) => (trial < missing ? null : value));
   };
   const fault = (unit: number): number[] => plain(random.pick(0, unit));
-  const [to, unit] = isEvent ? ["latencyMsTo", 500] : ["roundsTo", 1];
+  const unit = isEvent ? 500 : 1;
   const residue = fault(random.pick(1e-8, 1e-5, 1e-3));
   const to99 = gappy(unit);
   const own = {
     rumor: {
-      [`${to}99`]: to99,
-      [`${to}99_9`]: gappy(unit),
-      [`${to}100`]: gappy(2 * unit),
+      timeTo99: to99,
+      timeTo99_9: gappy(unit),
+      timeTo100: gappy(2 * unit),
       redundancy: plain(0.25),
       ...(isEvent && page.group === 8 ? { deliveredMsTo99: to99 } : {}),
     },

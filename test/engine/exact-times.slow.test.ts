@@ -5,7 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor } from "../../bench/inline-trial.js";
 import type { Metrics } from "../../src/simulator/metrics/counts.js";
-import { COVERAGE_PERCENTS, timeToName } from "../../src/simulator/metrics/coverage.js";
+import { COVERAGE_PERCENTS, timeToMeasure } from "../../src/simulator/metrics/coverage.js";
 import { protocols } from "../../src/protocols/registry.js";
 import { trialRecord } from "../../src/simulator/run/trial-record.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
@@ -20,7 +20,7 @@ async function metricsOf(given: Omit<ScenarioSettings, "name">, origin?: number)
   return trialRecord(scenario, executor.runTrial(1, origin)).metrics;
 }
 const timesOf = (metrics: Metrics): (number | null | undefined)[] =>
-  COVERAGE_PERCENTS.map((percent) => metrics[timeToName("event", percent)]);
+  COVERAGE_PERCENTS.map((percent) => metrics[timeToMeasure(percent)]);
 
 describe("times to shares of the nodes", () => {
   it("are those at which nodes were informed", async () => {

@@ -61,7 +61,7 @@ describe("a protocol in the portable form", () => {
     const record = await runProtocol(own, { nodes: 10_000, trials: 3 });
     expect(record.agreement.digestsEqual).toBe(true);
     // log3 n + ln ln n (Karp et al. 2000).
-    expect(Math.abs(record.arms[0]!.summary["roundsTo99"]!.mean! - 10.6)).toBeLessThan(2);
+    expect(Math.abs(record.arms[0]!.summary["timeTo99"]!.mean! - 10.6)).toBeLessThan(2);
     let compiled = 0;
     const again = await compileFolder(own, () => {
       compiled++;

@@ -106,13 +106,12 @@ function trialOf(settings: RunSettings, simulated: Simulated, nsPerNodeRound: nu
   const { nodes, clock = "round" } = settings;
   const { informed, sent, requests, lost, seed } = simulated;
   const unit = clock === "event" ? PERIOD_MS : 1;
-  const prefix = clock === "event" ? "latencyMsTo" : "roundsTo";
   const copies = sent.reduce((sum, each) => sum + each, 0);
   const bytes = copies * RUMOR_BYTES + requests * REQUEST_BYTES;
   const last = informed.at(-1) ?? 1;
   const milestones = [50, 90, 99, 99.9, 100].map((percent): [string, number | null] => {
     const at = informed.findIndex((each) => each * 1000 >= Math.round(percent * 10) * nodes);
-    return [`${prefix}${String(percent).replace(".", "_")}`, at < 0 ? null : (at + 1) * unit];
+    return [`timeTo${String(percent).replace(".", "_")}`, at < 0 ? null : (at + 1) * unit];
   });
   return {
     seed,
@@ -453,8 +452,8 @@ export function comparedRecords(): RunRecord[] {
 /** Push-pull and pull meet the goal, push misses it. */
 export function goalRecords(): RunRecord[] {
   const goal = {
-    text: "roundsTo99 <= 12",
-    measure: "roundsTo99",
+    text: "timeTo99 <= 12",
+    measure: "timeTo99",
     of: "mean",
     comparison: "<=",
     limit: 12,
@@ -462,7 +461,7 @@ export function goalRecords(): RunRecord[] {
   } as const;
   return (["push-pull", "pull", "push"] as const).map((mode) => {
     const record = makeRecord({ name: mode, mode, nodes: 512, trials: 4, observe: false });
-    const { mean, ci95 } = record.arms[0]!.summary["roundsTo99"]!;
+    const { mean, ci95 } = record.arms[0]!.summary["timeTo99"]!;
     const isMet = mode !== "push";
     const state = isMet ? "met" : "missed";
     const trials = { trials: 4, trialsMissed: isMet ? 0 : 4 };

@@ -11,6 +11,7 @@ import { recordSchema } from "../run/record.js";
 import type { RunRecord, RunVariant, StoredRun } from "../run/record.js";
 import { upgradeTrial } from "../upgrade-results.js";
 import { upgradeScenario } from "./scenario.js";
+import { withTimeNames } from "./times.js";
 
 export function upgradeRun(stored: StoredRun): RunRecord {
   const withTrials = stored.arms.filter(({ trials }) => trials.length > 0);
@@ -36,8 +37,11 @@ function upgradeVariant(
   arm: RunVariant,
   record: Pick<RunRecord, "scenario" | "measures">,
 ): RunVariant {
-  const trials = arm.trials.map(upgradeTrial);
-  const isStored = (name: string): boolean => Object.hasOwn(arm.summary, name);
+  const trials = arm.trials
+    .map(upgradeTrial)
+    .map((trial) => ({ ...trial, metrics: withTimeNames(trial.metrics, record.measures) }));
+  const summary = withTimeNames(arm.summary, record.measures);
+  const isStored = (name: string): boolean => Object.hasOwn(summary, name);
   const names = [...Object.keys(record.measures ?? {}), ...SHARED_MEASURES.keys()];
   const converted = names
     .flatMap((name) => measureIn(record, name) ?? [])
@@ -46,7 +50,7 @@ function upgradeVariant(
       const values = measureValues({ ...record, arms: [{ trials }] }, measure);
       return [measure.name, summarize(values)] as const;
     });
-  return { ...arm, trials, summary: { ...arm.summary, ...Object.fromEntries(converted) } };
+  return { ...arm, trials, summary: { ...summary, ...Object.fromEntries(converted) } };
 }
 
 /** Before 1.8, a record had only signs of it: the command, or a time among its main measures or goals. */

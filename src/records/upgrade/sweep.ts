@@ -3,6 +3,7 @@ import type { StoredScenario } from "../run/record.js";
 import type { StoredSweep, SweepRecord, SweptRun } from "../sweep/record.js";
 import { upgradeSweptRun } from "../upgrade-results.js";
 import { upgradeScenario } from "./scenario.js";
+import { withTimeNames } from "./times.js";
 
 export function upgradeSweep(stored: StoredSweep): SweepRecord {
   const storedTexts = new Map(Object.entries(stored.measures ?? {}));
@@ -17,7 +18,12 @@ export function upgradeSweep(stored: StoredSweep): SweepRecord {
     const added = Object.entries(scenario).filter(
       ([field, value]) => value !== given[field as keyof StoredScenario],
     );
-    return { ...run, scenario: { ...own, ...Object.fromEntries(added) } };
+    return {
+      ...run,
+      summary: withTimeNames(run.summary, measures),
+      ...(run.trialValues && { trialValues: withTimeNames(run.trialValues, measures) }),
+      scenario: { ...own, ...Object.fromEntries(added) },
+    };
   });
   // Only fields that every run overrides may be added to the shared scenario.
   const { answer, omitted, workload } = upgradeScenario({ scenario: stored.scenario }, {}).scenario;

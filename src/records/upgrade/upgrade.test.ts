@@ -43,6 +43,18 @@ it("leaves the original alone, and gives a valid record that needs no second upg
   expectStable(bench, benchRecordSchema, upgradeBench);
 });
 
+it("renames the times to coverage, but not a model's own measure of such a name", () => {
+  const [arm] = upgradeRun(run).arms;
+  expect(arm!.summary["timeTo99"]).toEqual(run.arms[0]!.summary["roundsTo99"]);
+  expect(arm!.trials[0]!.metrics["timeTo99"]).toBe(run.arms[0]!.trials[0]!.metrics["roundsTo99"]);
+  const { runs } = upgradeSweep(sweep);
+  expect(runs[0]!.summary["timeTo99"]).toEqual(sweep.runs[0]!.summary["roundsTo99"]);
+  expect(JSON.stringify([arm, runs])).not.toContain("roundsTo");
+
+  const measures = { roundsTo99: { unit: "number", meaning: "of my own" } } as const;
+  expect(upgradeRun({ ...run, measures }).arms[0]!.summary).toHaveProperty("roundsTo99");
+});
+
 describe("a run", () => {
   it("gets its main measures from its model, but nothing that only a run could tell", () => {
     const { scenario, arms, digestKind } = upgradeRun(run);

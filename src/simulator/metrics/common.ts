@@ -8,7 +8,7 @@
 import type { Protocol } from "../../protocols/protocol.js";
 import type { MeasureText } from "../../protocols/measure-text.js";
 import { isRumorModel } from "../../protocols/shared/kinds.js";
-import { COVERAGE_PERCENTS, timeToName } from "./coverage.js";
+import { COVERAGE_PERCENTS, timeToMeasure } from "./coverage.js";
 import { KERNEL_TIME_TEXTS } from "./kernel-times.js";
 import type { Effect } from "../settings/faults.js";
 
@@ -101,11 +101,6 @@ const needsSpreadWithEnd: Absence = (run) =>
   (run.protocol.endless === true
     ? `does not apply: ${run.protocol.id} runs continuously`
     : undefined);
-
-/** The name of a time-to-coverage measure, such as "timeTo99_9". */
-export function timeToMeasure(percent: number): string {
-  return `timeTo${String(percent).replace(".", "_")}`;
-}
 
 /** What the covered nodes of a rumor model do. Measures with this verb get shorter texts. */
 const RUMOR_VERB = "know";
@@ -343,23 +338,6 @@ export const COMMON: readonly CommonMeasure[] = [
     return { name, ...text, absence: needsKernelTimes };
   }),
 ];
-
-/**
- * Records store each time to coverage also under a name with its unit. For example, the entries roundsTo99 and
- * latencyMsTo99 both have `standsFor: "timeTo99"`.
- */
-export const STORED_TIMES: readonly (Measure & { readonly standsFor: string })[] = [
-  ...storedTimesOn("round", "rounds"),
-  ...storedTimesOn("event", "ms"),
-];
-
-function storedTimesOn(clock: "round" | "event", unit: "rounds" | "ms") {
-  return COVERAGE_PERCENTS.map((percent) => {
-    const standsFor = timeToMeasure(percent);
-    const measure = spreadMeasures().find(({ name }) => name === standsFor)!;
-    return { ...measure, name: timeToName(clock, percent), unit, standsFor };
-  });
-}
 
 /** The measures of how long the machine took. Only these differ between backends and between numbers of workers. */
 export const MACHINE_TIMES: readonly string[] = [

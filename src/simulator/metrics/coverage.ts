@@ -1,13 +1,15 @@
 /** How far and how fast the rumor spread: coverage, residue, and the times at which shares were reached. */
-import type { ClockKind, Metrics, TrialCounts } from "./counts.js";
+import type { Metrics, TrialCounts } from "./counts.js";
 
 /** Shares of nodes, in percent, whose times are reported. */
 export const COVERAGE_PERCENTS: readonly number[] = [50, 90, 99, 99.9, 100];
 
-/** Name of the measure "time to `percent` % of nodes": roundsTo99, latencyMsTo99_9. */
-export function timeToName(clock: ClockKind, percent: number): string {
-  return `${clock === "round" ? "roundsTo" : "latencyMsTo"}${String(percent).replace(".", "_")}`;
+/** The name of a time-to-coverage measure, such as "timeTo99_9". */
+export function timeToMeasure(percent: number): string {
+  return `timeTo${String(percent).replace(".", "_")}`;
 }
+
+export const COVERAGE_TIMES: readonly string[] = COVERAGE_PERCENTS.map(timeToMeasure);
 
 /** Shares are compared as whole numbers (99.9 % is 999 per mille), so that no rounding error can miss one. */
 export function isCovered(informed: number, live: number, percent: number): boolean {
@@ -29,18 +31,15 @@ export function timeTo(counts: TrialCounts, percent: number): number | null {
   return time[firstIndex] ?? null;
 }
 
-/**
- * coverage (share of nodes informed at the end), residue (share never informed) and, for each of
- * COVERAGE_PERCENTS, roundsTo… on a round clock or latencyMsTo… on an event clock.
- */
-export function coverageMetrics(counts: TrialCounts, clock: ClockKind): Metrics {
+/** coverage (share of nodes informed at the end), residue (share never informed) and COVERAGE_TIMES. */
+export function coverageMetrics(counts: TrialCounts): Metrics {
   const informed = counts.informed.at(-1) ?? 1;
   const live = counts.live?.at(-1) ?? counts.nodes;
   // When no node is up, there is no share.
   const shareOf = (count: number): number | null => (live > 0 ? count / live : null);
   const metrics: Metrics = { coverage: shareOf(informed), residue: shareOf(live - informed) };
   for (const percent of COVERAGE_PERCENTS) {
-    metrics[timeToName(clock, percent)] = timeTo(counts, percent);
+    metrics[timeToMeasure(percent)] = timeTo(counts, percent);
   }
   return metrics;
 }

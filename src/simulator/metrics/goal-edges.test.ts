@@ -143,8 +143,7 @@ describe("a measure", () => {
     waitTicks: 6,
     waitSteps: 2,
     alarms: 12,
-    roundsTo99: 8,
-    latencyMsTo99: 70,
+    timeTo99: 8,
     no: null,
   };
   const trial = { rounds: 4, elapsedMs: 5, nsPerNodeRound: 6, metrics, series };
@@ -158,7 +157,7 @@ describe("a measure", () => {
     ["wait", "ms", "no", [null, null]],
     // 4 tracked nodes for half an hour, and 2 for another half.
     ["rate", "per hour", "alarms", [4, null]],
-    ["timeTo99", "time", "", [70, 8]],
+    ["timeTo99", "time", "", [8, 8]],
     ["rounds", "rounds", "", [4, 4]],
     ["elapsedMs", "ms", "", [5, 5]],
     ["nsPerNodeRound", "ns", "", [6, 6]],

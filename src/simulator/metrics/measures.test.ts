@@ -79,7 +79,7 @@ describe("values of a record", () => {
             rounds: 36,
             elapsedMs: 1,
             nsPerNodeRound: 1,
-            metrics: { falseAlarms: 12, allKnowSteps: 2, latencyMsTo99: 70 },
+            metrics: { falseAlarms: 12, allKnowSteps: 2, timeTo99: 70 },
             series: { time: [0, 1_800_000, 3_600_000], measures: { subjectsDown: [0, 0, 4] } },
           },
         ],

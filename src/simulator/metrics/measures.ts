@@ -15,11 +15,11 @@ import type { Program } from "../../protocols/program.js";
 import { DETECTOR_MEASURES } from "../../protocols/shared/detector.js";
 import { MS_PER_HOUR } from "../../shared/units.js";
 import type { Metrics } from "./counts.js";
+import { COVERAGE_TIMES } from "./coverage.js";
 import {
   COMMON,
   needsEventClock,
   spreadMeasures,
-  STORED_TIMES,
   type Measure,
   type MeasuredRun,
 } from "./common.js";
@@ -257,7 +257,7 @@ export interface TrialSetting {
   readonly parameters: Readonly<Record<string, unknown>>;
 }
 
-/** Computes the values of the measures that the trial does not already store under their own names. */
+/** Gives the times to coverage, and the measures that the trial does not already store under their own names. */
 export function namedMetrics(
   measures: readonly Measure[],
   trial: MeasuredTrial,
@@ -265,7 +265,7 @@ export function namedMetrics(
 ): Metrics {
   const isStored = (name: string): boolean =>
     Object.hasOwn(trial, name) || Object.hasOwn(trial.metrics, name);
-  const missing = measures.filter(({ name }) => !isStored(name));
+  const missing = measures.filter(({ name }) => COVERAGE_TIMES.includes(name) || !isStored(name));
   return Object.fromEntries(missing.map((each) => [each.name, valueOf(each, trial, setting)]));
 }
 
@@ -273,8 +273,7 @@ export function namedMetrics(
  * One measure of one trial; null where the trial does not have it. The value is the first of these that applies:
  * 1. a metric of the same name;
  * 2. a field of the trial itself, such as `rounds` or a kernel's time;
- * 3. a time that is stored under another name on each clock;
- * 4. the metric `from`, converted to the measure's unit.
+ * 3. the metric `from`, converted to the measure's unit.
  */
 export function valueOf(
   { name, unit, from = name }: Measure,
@@ -287,8 +286,6 @@ export function valueOf(
   if (name === "cpuMsPerNode") return trial[name] ?? null;
   const kernelTime = kernelTimesOf(trial)[name];
   if (kernelTime !== undefined) return kernelTime;
-  const storedName = storedTime(name, setting.clock.kind);
-  if (storedName !== undefined) return metrics[storedName] ?? null;
   return convertMetric(from, unit, trial, setting);
 }
 
@@ -312,15 +309,6 @@ function convertMetric(
     return hours > 0 ? value / hours : null;
   }
   return value;
-}
-
-/**
- * The metric that stores a time on this clock: "roundsTo99" for the measure timeTo99 on a round clock. Each stored
- * time names its measure in `standsFor`. Undefined for a measure that is not such a time.
- */
-export function storedTime(name: string, clock: "round" | "event"): string | undefined {
-  const unit = clock === "round" ? "rounds" : "ms";
-  return STORED_TIMES.find((each) => each.standsFor === name && each.unit === unit)?.name;
 }
 
 /**

@@ -48,34 +48,34 @@ const anyTrial: fc.Arbitrary<TrialCounts> = fc
 
 describe("coverage", () => {
   it("reads the times off a hand-counted trial", () => {
-    expect(coverageMetrics(trial, "round")).toEqual({
+    expect(coverageMetrics(trial)).toEqual({
       coverage: 1,
       residue: 0,
-      roundsTo50: 3,
-      roundsTo90: 4,
-      roundsTo99: 4,
-      roundsTo99_9: 4,
-      roundsTo100: 4,
+      timeTo50: 3,
+      timeTo90: 4,
+      timeTo99: 4,
+      timeTo99_9: 4,
+      timeTo100: 4,
     });
   });
 
   it("has no time for a share never reached, and names milliseconds on an event clock", () => {
     const stopped = { ...trial, time: [0, 40, 80, 120, 160], informed: [1, 2, 4, 7, 9] };
-    expect(coverageMetrics(stopped, "event")).toEqual({
+    expect(coverageMetrics(stopped)).toEqual({
       coverage: 0.9,
       residue: 0.1,
-      latencyMsTo50: 120,
-      latencyMsTo90: 160,
-      latencyMsTo99: null,
-      latencyMsTo99_9: null,
-      latencyMsTo100: null,
+      timeTo50: 120,
+      timeTo90: 160,
+      timeTo99: null,
+      timeTo99_9: null,
+      timeTo100: null,
     });
   });
 
   it("has no share and no time when no node is up", () => {
     const down = { ...trial, informed: [1, 1, 0, 0, 0], live: [10, 10, 0, 0, 0] };
-    const metrics = coverageMetrics(down, "round");
-    expect(metrics).toMatchObject({ coverage: null, residue: null, roundsTo99: null });
+    const metrics = coverageMetrics(down);
+    expect(metrics).toMatchObject({ coverage: null, residue: null, timeTo99: null });
   });
 
   it("counts the origin's own share as reached at time 0, with or without an entry for it", () => {
@@ -97,7 +97,7 @@ describe("coverage", () => {
 
   it("finds no earlier time than a plain search, in rising order; shares add up to one", () => {
     const check = fc.property(anyTrial, (counts) => {
-      const metrics = coverageMetrics(counts, "round");
+      const metrics = coverageMetrics(counts);
       expect(Number(metrics["coverage"]) + Number(metrics["residue"])).toBeCloseTo(1, 14);
       let last = 0;
       for (const percent of [50, 90, 99, 99.9, 100]) {

@@ -5,10 +5,10 @@
  */
 import type { MeasureText } from "../../protocols/measure-text.js";
 import { conditionNames } from "../../shared/condition-names.js";
-import { COMMON, spreadMeasures, timeToMeasure, type MeasuredRun } from "./common.js";
+import { COMMON, spreadMeasures, type MeasuredRun } from "./common.js";
 import { hasFaults, settlingTimes } from "./conditions.js";
 import type { Metrics, TrialCounts } from "./counts.js";
-import { COVERAGE_PERCENTS, isCovered } from "./coverage.js";
+import { COVERAGE_PERCENTS, isCovered, timeToMeasure } from "./coverage.js";
 
 /** The run's times to a level of coverage, with that level in percent. Without a fault there are none to follow up. */
 export function coverageLevels(run: MeasuredRun): [name: string, percent: number][] {

@@ -2,7 +2,7 @@
  * Looks up a stored measure by name, in the record's own descriptions or else in the table of
  * common measures.
  */
-import { STORED_TIMES, type Measure } from "./common.js";
+import type { Measure } from "./common.js";
 import { countedIn, onClock, SHARED_MEASURES } from "./measures.js";
 
 /** The part of a record that explains its names. */
@@ -24,8 +24,7 @@ export function measureIn(
 
 /** The unit of any stored trial value, for machine-readable output; "" if it is unknown. */
 export function unitIn(record: Described, name: string): string {
-  // A time to coverage is also stored under a name with its unit, such as roundsTo99.
-  const measure = measureIn(record, name) ?? STORED_TIMES.find((each) => each.name === name);
+  const measure = measureIn(record, name);
   if (measure !== undefined) return measure.unit;
   // Otherwise it may be a raw value from which a measure is converted. That measure then names it in `from`.
   const allMeasures = [

@@ -7,8 +7,9 @@
  * a lower bound.
  */
 import { STANDSTILL } from "../../shared/standstill.js";
-import { STORED_TIMES, type Measure } from "./common.js";
+import type { Measure } from "./common.js";
 import type { Metrics } from "./counts.js";
+import { COVERAGE_TIMES } from "./coverage.js";
 
 /** The share of unfinished work that is ignored, because a little is still in flight when any trial ends. */
 export const TOLERATED_SHARE = 0.01;
@@ -77,7 +78,5 @@ function toleratedShareOf({ quantile = 0 }: Measure): number {
  * the deliveries that never happened. The measure "residue" gives their share.
  */
 export function asStreamMeasure(measure: Measure): Measure {
-  // STORED_TIMES lists the aliases of the times to coverage, each with the name that it stands for.
-  const isTimeToCoverage = STORED_TIMES.some(({ standsFor }) => standsFor === measure.name);
-  return isTimeToCoverage ? { ...measure, unfinished: ["residue"] } : measure;
+  return COVERAGE_TIMES.includes(measure.name) ? { ...measure, unfinished: ["residue"] } : measure;
 }

@@ -3,7 +3,7 @@ import { spreadsStream } from "../../protocols/shared/items.js";
 import type { ScenarioRecord } from "../../records/run/record.js";
 import { conditionNames } from "../../shared/condition-names.js";
 import { hasFaults, lastFaultEnd } from "../metrics/conditions.js";
-import { modelMeasures, storedTime } from "../metrics/measures.js";
+import { modelMeasures } from "../metrics/measures.js";
 import { coverageLevels } from "../metrics/recovery.js";
 import { roundLength } from "../network/duration.js";
 import { lawRounds } from "../scenario/length.js";
@@ -38,11 +38,7 @@ function lastWorkOf(scenario: Scenario): number {
 
 function lastingNames(scenario: Scenario): Record<string, string> {
   const names: Record<string, string> = {};
-  for (const [name] of coverageLevels(scenario)) {
-    const { lasting } = conditionNames(name);
-    names[name] = lasting;
-    names[storedTime(name, scenario.clock.kind) ?? name] = lasting;
-  }
+  for (const [name] of coverageLevels(scenario)) names[name] = conditionNames(name).lasting;
   // A user's condition that stands for a time to coverage (`sameAs`) is compared with it, so it must be judged alike.
   for (const { name, condition } of modelMeasures(scenario.protocol)) {
     if (condition?.part === "first" && name !== condition.name && name.startsWith("timeTo"))

@@ -118,8 +118,15 @@ describe("the record of a trial", () => {
     expect(recordOf([4, 1, 0]).metrics["joulesPerReached"]).toBeNull();
   });
 
+  it("has the value of a user's gauge that hides a time to coverage", () => {
+    const named = { timeTo100: { unit: "number", meaning: "mine", isDeclared: true } } as const;
+    const summary = () => ({ timeTo100: 2 });
+    const model = withModel({ measures: { cells: [], derive: () => ({}), named, summary } });
+    expect(trialRecord(model, finished({ informed: [4, 9, 9] })).metrics["timeTo100"]).toBe(2);
+  });
+
   it("has the measures of a model, but no time for a share that was never reached", () => {
-    const summary = () => ({ own: 7, latencyMsTo50: 1, latencyMsTo100: 2 });
+    const summary = () => ({ own: 7, timeTo50: 1, timeTo100: 2 });
     const model = withModel({
       measures: { cells: [], derive: () => ({}), summary },
       kinds: { ping: "" },

@@ -96,7 +96,7 @@ describe("behaviour", () => {
     world.metrics = (name, isHead) =>
       name.endsWith("watch.wasm")
         ? { firstKnows: isHead ? null : 5, falseAlarmsPerNodeHour: isHead ? 1.23456 : 0 }
-        : { latencyMsTo99: isHead ? 40 : null };
+        : { timeTo99: isHead ? 40 : null };
     expect(ownProtocols(base!)).toEqual(["p", "rumor.wasm", "watch.wasm"]);
     const rows = await behaviourRows(base!, head!, "", "a user's", answer);
     expect([...settingsOf(), ...shown(rows), hashOf(lineOf(rows))].join("\n")).toMatchSnapshot();

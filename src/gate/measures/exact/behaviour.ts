@@ -300,10 +300,11 @@ function behavioursIn({ arms: variants }: RunOutput, isOfProgram: boolean): Beha
 }
 
 function programValues(metrics: Behaviour["values"]): Behaviour["values"] {
-  const { latencyMsTo99 = null, firstKnows = null, allKnow = null } = metrics;
+  const { timeTo99 = null, firstKnows = null, allKnow = null } = metrics;
   const alarms = metrics["falseAlarmsPerNodeHour"];
   const isFailureDetector = alarms !== undefined;
-  if (!isFailureDetector) return { latencyMsTo99 };
+  // Histories know the row by this name.
+  if (!isFailureDetector) return { latencyMsTo99: timeTo99 };
   // A rate is not a whole number, so only four digits are compared.
   const roundedAlarms = alarms ? Number(alarms.toPrecision(4)) : alarms;
   return { firstKnows, allKnow, falseAlarmsPerNodeHour: roundedAlarms };

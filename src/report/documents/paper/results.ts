@@ -8,7 +8,7 @@ import type { SweepRecord } from "../../../records/sweep/record.js";
 import { checkChoice } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 import { judgedName } from "../../../simulator/metrics/judged.js";
-import { measureValues, storedTime } from "../../../simulator/metrics/measures.js";
+import { measureValues } from "../../../simulator/metrics/measures.js";
 import {
   bareValue,
   choiceAt,
@@ -103,13 +103,8 @@ function sweepResults(sweep: SweepRecord): Result[] {
     const settings = new Map([...scenarioSettings(scenario, sweep.id), ...each.settings]);
     if (valuesByMeasure === undefined) return { ...each, settings, valuesOf: undefined };
     const missingValues = Array<null>(each.trials.length).fill(null);
-    const valuesOf = (asked: string): readonly (number | null)[] => {
-      const name = judgedName(scenario, asked);
-      // A time such as timeTo99 may be stored under a name with its unit, such as roundsTo99. Other measures have no
-      // second name, and "" matches nothing.
-      const nameWithUnit = storedTime(name, scenario.clock.kind) ?? "";
-      return valuesByMeasure[name] ?? valuesByMeasure[nameWithUnit] ?? missingValues;
-    };
+    const valuesOf = (name: string): readonly (number | null)[] =>
+      valuesByMeasure[judgedName(scenario, name)] ?? missingValues;
     return { ...each, settings, valuesOf };
   });
 }

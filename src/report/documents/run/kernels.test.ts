@@ -45,7 +45,7 @@ it.each([
   [undefined, "--backend=ts,wasm", true],
 ])("with timed: %s and the flags “%s”, shows a speed-up: %s", (timed, flags, isShown) => {
   const record = upgradeRun({
-    ...timedRecord("sync", variants, ["roundsTo99"]),
+    ...timedRecord("sync", variants, ["timeTo99"]),
     command: `hearsay run sync ${flags}`,
     comparison: { ...lead.comparison, timed },
   });

@@ -50,7 +50,7 @@ function grown(
   return [1, 2, 3, 4].map((power) => {
     const record = makeRecord({ ...small, name: `${name}-1e${power}`, mode });
     const nodes = 10 ** power;
-    const changed = withMetrics(record, { roundsTo100: rounds(nodes), roundsTo99_9: 3 });
+    const changed = withMetrics(record, { timeTo100: rounds(nodes), timeTo99_9: 3 });
     return { ...changed, scenario: { ...changed.scenario, nodes } };
   });
 }
@@ -140,8 +140,8 @@ function lossy(record: RunRecord): RunRecord {
 /** Runs with given times and costs. */
 function priced(costs: readonly (readonly [time: number | null, bytes: number])[]): RunRecord[] {
   const base = makeRecord(small);
-  return costs.map(([roundsTo99, messagesPerNode], index) => {
-    const record = withMetrics(base, { roundsTo99, messagesPerNode, residue: 0 });
+  return costs.map(([timeTo99, messagesPerNode], index) => {
+    const record = withMetrics(base, { timeTo99, messagesPerNode, residue: 0 });
     return {
       ...record,
       scenario: { ...record.scenario, name: `run-${index}`, title: `run-${index}` },
@@ -248,8 +248,8 @@ describe("reliability and loss", () => {
   it("reports time and copies beyond those without loss", () => {
     const records = [0, 0.1, 0.2, 0.3].map((lossRatio) => {
       const record = makeRecord({ ...small, name: `push-${lossRatio}`, lossRatio });
-      const roundsTo100 = lossRatio === 0.3 ? null : 10 + 100 * lossRatio;
-      return withMetrics(record, { roundsTo100, messagesPerNode: 4 + lossRatio, residue: 0 });
+      const timeTo100 = lossRatio === 0.3 ? null : 10 + 100 * lossRatio;
+      return withMetrics(record, { timeTo100, messagesPerNode: 4 + lossRatio, residue: 0 });
     });
     const [time, copies, ...missed] = lossCharts(sweepsOf(prepareRuns(records)), "round");
     expect(time!.model.summary).toMatch(

@@ -275,5 +275,5 @@ export function quoted(label: string): string {
  */
 export function hasStream(run: Run): boolean {
   const timeFromOwnCreation = meanOf(run, "deliveredMsTo99");
-  return timeFromOwnCreation !== null && timeFromOwnCreation === meanOf(run, "latencyMsTo99");
+  return timeFromOwnCreation !== null && timeFromOwnCreation === meanOf(run, "timeTo99");
 }

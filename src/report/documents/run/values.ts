@@ -18,7 +18,6 @@ import { firstInWords } from "../../../shared/words.js";
 import { MACHINE_TIMES, type Measure } from "../../../simulator/metrics/common.js";
 import { isRejoin } from "../../../simulator/metrics/healing.js";
 import { judgedName } from "../../../simulator/metrics/judged.js";
-import { storedTime } from "../../../simulator/metrics/measures.js";
 import { measureIn } from "../../../simulator/metrics/stored.js";
 import { isCentred, possibleInterval, summarize } from "../../../simulator/metrics/summary.js";
 import { TOLERATED_SHARE, unfinishedShare } from "../../../simulator/metrics/unfinished.js";
@@ -91,7 +90,7 @@ export function answerNames(run: Measured): string[] {
   });
 }
 
-/** The times to reach 100 %, 99.9 %, ... of the nodes. A summary stores them under other names, such as roundsTo99. */
+/** The times to reach 100 %, 99.9 %, ... of the nodes. */
 export const COVERAGE_TIMES = ["timeTo100", "timeTo99_9", "timeTo99", "timeTo90", "timeTo50"];
 
 /** The measures that tables show, the main ones first. Stored numbers that have no definition are left out. */
@@ -132,12 +131,7 @@ export function valueOf(run: Measured, name: string): Summary | undefined {
   const judged = judgedName(run.record.scenario, name);
   // A sweep stores no summary of a measure without values.
   if (judged !== name) return summary[judged] ?? summarize([]);
-  if (Object.hasOwn(summary, name)) return summary[name];
-  // A time to coverage is stored under a name with the clock's unit: timeTo99 as roundsTo99.
-  const nameWithUnit = storedTime(name, run.record.scenario.clock.kind);
-  if (nameWithUnit !== undefined && Object.hasOwn(summary, nameWithUnit))
-    return summary[nameWithUnit];
-  return undefined;
+  return Object.hasOwn(summary, name) ? summary[name] : undefined;
 }
 
 export function meanOf(run: Measured, name: string): number | null {

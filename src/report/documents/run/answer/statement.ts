@@ -9,7 +9,7 @@
  * - `isCut`: the headline of the whole run needs a caveat about the limit.
  */
 import { formatDuration, MS_PER_HOUR } from "../../../../shared/units.js";
-import { timeToMeasure } from "../../../../simulator/metrics/common.js";
+import { timeToMeasure } from "../../../../simulator/metrics/coverage.js";
 import { COVERAGE_PERCENTS } from "../../../../simulator/metrics/coverage.js";
 import { labelOf } from "../../../measure-words.js";
 import {

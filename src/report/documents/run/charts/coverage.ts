@@ -1,7 +1,6 @@
 /** S-curves: share of nodes informed over rounds or simulated time. */
 import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
-import { timeToName } from "../../../../simulator/metrics/coverage.js";
 import { shareAxis } from "../../../chart-axes.js";
 import { seriesCurve } from "../lines/curves.js";
 import { reachWords } from "../questions/reach-words.js";
@@ -35,7 +34,7 @@ export function coverageChart(runs: readonly Run[], clock: Clock): ChartWithTabl
 function coverageSummary(runs: readonly Run[], clock: Clock): string {
   const timesTo99 = runs
     .flatMap((run) => {
-      const at = meanOf(run, timeToName(clock, 99));
+      const at = meanOf(run, "timeTo99");
       return at === null ? [] : [{ label: run.label, at }];
     })
     .sort((a, b) => a.at - b.at);

@@ -18,9 +18,9 @@ describe("a crowded chart", () => {
   it("keeps the fastest, the slowest and some between in colour, each with its own look", () => {
     const plotted = highlightFewLines(chartOf(runs), runs).series;
     const focus = new Set(plotted.filter(({ isFaint }) => !isFaint).map(({ label }) => label));
-    const times = runs.map((run) => meanOf(run, "roundsTo99") ?? Infinity);
+    const times = runs.map((run) => meanOf(run, "timeTo99") ?? Infinity);
     const own = runs.filter(({ label }) => focus.has(label));
-    const shown = own.map((run) => meanOf(run, "roundsTo99") ?? Infinity);
+    const shown = own.map((run) => meanOf(run, "timeTo99") ?? Infinity);
     expect(focus.size).toBe(6);
     expect(Math.min(...shown)).toBe(Math.min(...times));
     expect(Math.max(...shown)).toBe(Math.max(...times));

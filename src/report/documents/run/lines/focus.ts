@@ -1,6 +1,5 @@
 /** Highlights a few lines in a crowded chart and greys out the rest. */
 import type { LinesModel } from "../../../chart.js";
-import { timeToName } from "../../../../simulator/metrics/coverage.js";
 import { meanOf, type Measured } from "../values.js";
 
 /** With more lines than this a reader cannot distinguish them. */
@@ -34,7 +33,7 @@ function highlightedLabels(runs: readonly Measured[]): string[] {
   const ranked = runs
     .map((run) => ({
       label: run.label,
-      time: meanOf(run, timeToName(run.record.scenario.clock.kind, 99)) ?? Infinity,
+      time: meanOf(run, "timeTo99") ?? Infinity,
     }))
     // Test for equality first, because Infinity - Infinity is NaN.
     .sort((a, b) => (a.time === b.time ? 0 : a.time - b.time));

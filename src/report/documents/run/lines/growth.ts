@@ -2,7 +2,7 @@
 import { studentTQuantile } from "../../../../shared/statistics/distributions.js";
 import { leastSquares, type Line } from "../../../../shared/statistics/regression.js";
 import { knownRounds, type KnownRounds } from "./known-rounds.js";
-import { timeToName } from "../../../../simulator/metrics/coverage.js";
+import { timeToMeasure } from "../../../../simulator/metrics/coverage.js";
 import { judgedName } from "../../../../simulator/metrics/judged.js";
 import type { Run } from "../runs.js";
 import { meanOf } from "../values.js";
@@ -55,7 +55,7 @@ function fitGrowth(
   sweep: Sweep,
   display: Pick<Growth, "style" | "clock" | "percent">,
 ): Growth | undefined {
-  const measure = timeToName(display.clock, display.percent);
+  const measure = timeToMeasure(display.percent);
   const sizes = sweep.runs.flatMap((run) => timesAtSize(run, measure) ?? []);
   // The fit has one point for each trial.
   const log2Nodes = sizes.flatMap(({ nodes, times }) => times.map(() => Math.log2(nodes)));

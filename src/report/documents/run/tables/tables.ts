@@ -4,7 +4,7 @@
  */
 import { MACHINE_TIMES } from "../../../../simulator/metrics/common.js";
 import type { Summary } from "../../../../records/run/record.js";
-import { COVERAGE_PERCENTS, timeToName } from "../../../../simulator/metrics/coverage.js";
+import { COVERAGE_PERCENTS, timeToMeasure } from "../../../../simulator/metrics/coverage.js";
 import { COMMON_MEASURES, measurePhrase } from "../../../../simulator/metrics/measures.js";
 import { possibleInterval } from "../../../../simulator/metrics/summary.js";
 import { formatCount } from "../../../../shared/units.js";
@@ -34,7 +34,7 @@ export function spreadTable(
   const percents = COVERAGE_PERCENTS.filter(
     (percent) =>
       !shownElsewhere.includes(`timeTo${percent}`) &&
-      clockRuns.some((run) => valueOf(run, timeToName(clock, percent)) !== undefined),
+      clockRuns.some((run) => valueOf(run, timeToMeasure(percent)) !== undefined),
   );
   const format = clock === "round" ? "number" : "duration";
   const unit = clock === "round" ? "Rounds" : "Simulated time";
@@ -43,7 +43,7 @@ export function spreadTable(
     ["Run", ({ label }) => label],
     ...percents.map((percent): ColumnDefinition<Run> => [
       `${percent} %`,
-      (run) => coverageTimeText(run, valueOf(run, timeToName(clock, percent)), format),
+      (run) => coverageTimeText(run, valueOf(run, timeToMeasure(percent)), format),
     ]),
     [atEnd, (run) => formatValue(meanOf(run, "coverage"), "percent")],
     ["Trials", ({ trials }) => formatCount(trials.length)],
