@@ -8,7 +8,13 @@ import type { TrialRecord } from "./run/record.js";
 describe("JSON", () => {
   it("is read in the encoding that its byte order mark names", () => {
     const files = [[], [65], [0xef, 0xbb, 0xbf, 65], [0xff, 0xfe, 65, 0], [0xfe, 0xff, 0, 65]];
-    expect(files.map((bytes) => textOf(Uint8Array.from(bytes)))).toEqual(["", "A", "A", "A", "A"]);
+    expect(files.map((bytes) => textOf(Uint8Array.from(bytes), "f"))).toEqual([
+      "",
+      "A",
+      "A",
+      "A",
+      "A",
+    ]);
   });
 
   it("may be nested 64 levels deep", () => {

@@ -252,7 +252,8 @@ describe("reading", () => {
 
   it("reads NaN and Infinity, and files with a byte order mark or in UTF-16", () => {
     const text = readFileSync(sample("google-complexity.json"), "utf8");
-    const ids = (bytes: Uint8Array) => readForeign("f", textOf(bytes)).benches.map(({ id }) => id);
+    const ids = (bytes: Uint8Array) =>
+      readForeign("f", textOf(bytes, "f")).benches.map(({ id }) => id);
     const nan = text.replace('"real_time": 1000.0', '"real_time": NaN');
     expect(ids(Buffer.from(nan))).toEqual(["BM_Sort/2048"]);
     const all = ["BM_Sort/1024", "BM_Sort/2048"];

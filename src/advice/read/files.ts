@@ -158,7 +158,10 @@ export class Reading {
       let text = "";
       // A file that is too large or unreadable counts as empty. `attempt` returns the error, which is ignored, so its
       // first argument, the place to blame for an error, can be any text.
-      attempt(Text.of(this.files[0]!), () => (text = readTextFile(path, LIMITS)));
+      attempt(
+        Text.of(this.files[0]!),
+        () => (text = readTextFile(path, { ...LIMITS, isExact: false })),
+      );
       const file = new SourceFile(path, this.files.length + 1, text);
       const [found] = RECORD.test(file.text) ? [] : findOutsideComments(file, pattern);
       if (found === undefined) continue;

@@ -41,5 +41,6 @@ function readTimingText(file: string): string {
 /** @throws InputError, one line, when it cannot be read or is too large */
 export function readRecordText(file: string): string {
   if (!existsSync(file)) throw new InputError(`there is no record ${shown(file)}`);
-  return readTextFile(file, { label: shown(file) });
+  // The record of a killed run may end anywhere.
+  return readTextFile(file, { label: shown(file), isWhole: false });
 }

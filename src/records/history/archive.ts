@@ -40,7 +40,10 @@ export function folderArchive(folder: string): Archive {
     get: (key) => {
       const file = fileOf(key);
       // `textOf` turns CRLF back into LF, so the hash still matches after Git for Windows has checked the file out.
-      const text = textOf(withInputErrors(file, () => readFileSync(file)));
+      const text = textOf(
+        withInputErrors(file, () => readFileSync(file)),
+        pathLabel(file),
+      );
       return Promise.resolve(checkedText(pathLabel(file), key, text));
     },
   };

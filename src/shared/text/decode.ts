@@ -1,50 +1,45 @@
-/** Decodes users' text files: UTF-8, UTF-16 or Windows-1252, with or without a byte-order mark, and any line endings. */
-import { isUtf8 } from "node:buffer";
+/** Decodes users' text files: UTF-8, or UTF-16 with a byte-order mark, and any line endings. */
+import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
+import { InputError } from "../errors.js";
 
-const NEWLINE = 10;
-const WINDOWS = new TextDecoder("windows-1252");
+/** The encoding of a file that begins with these bytes. */
+export const encodingOf = (start: Uint8Array): string => getBOMEncoding(start) ?? "utf-8";
 
-/** Detects UTF-16 from a byte-order mark, or from a zero byte in the first character. */
-export function utf16Of([first, second]: Uint8Array): "utf-16le" | "utf-16be" | undefined {
-  if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
-  return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : undefined;
+/**
+ * A function that decodes the bytes of a file, whole or piece by piece, and throws InputError for invalid ones.
+ * @param label the file's name in messages
+ */
+export function decoderOf(encoding: string, label: () => string, fatal = true) {
+  const decoder = new TextDecoder(encoding, { fatal });
+  return (bytes: Uint8Array, isLast = true): string => {
+    try {
+      return decoder.decode(bytes, { stream: !isLast });
+    } catch {
+      throw new InputError(`${label()} is not valid ${encoding.toUpperCase()}: save it as UTF-8`);
+    }
+  };
 }
 
-/** The text without byte-order marks. Lines end in "\n". */
-export function textOf(bytes: Uint8Array): string {
-  const encoding = utf16Of(bytes);
-  const decoded =
-    encoding === undefined
-      ? decodeByLine(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
-      : new TextDecoder(encoding).decode(bytes);
-  // Python's csv module writes "\r\r\n" on Windows. Concatenated files may contain several byte-order marks.
-  const text = decoded.includes("\r") ? decoded.replace(/\r{0,2}\n|\r/g, "\n") : decoded;
-  return text.includes("\ufeff") ? text.replace(/^\ufeff+/gm, "") : text;
-}
-
-/** One line: UTF-8, or Windows-1252 where the bytes are not UTF-8. */
-export function lineText(bytes: Buffer): string {
-  return isUtf8(bytes) ? bytes.toString("utf8") : WINDOWS.decode(bytes);
+export interface Decoding {
+  /** False if the bytes may be cut off within a character, which is then left out. */
+  readonly isWhole?: boolean;
+  /** False for a text that is only searched for ASCII words. Invalid bytes then become U+FFFD. */
+  readonly isExact?: boolean;
 }
 
 /**
- * Chooses the encoding per line, so that a truncated character or one Windows-1252 line does not garble the whole file.
- * Invalid UTF-8 is halved at line ends until each part is valid, or is a single line.
+ * The text without byte-order marks. Lines end in "\n".
+ * @throws InputError for any other encoding
  */
-function decodeByLine(bytes: Buffer): string {
-  if (isUtf8(bytes)) return bytes.toString("utf8");
-  const newlineAt = newlineNearMiddle(bytes);
-  const isSingleLine = newlineAt === -1 || newlineAt === bytes.length - 1;
-  if (isSingleLine) return WINDOWS.decode(bytes);
-  const cut = newlineAt + 1;
-  return decodeByLine(bytes.subarray(0, cut)) + decodeByLine(bytes.subarray(cut));
-}
-
-/** The index of the last newline in the first half, or else of the first in the second half. -1 if there is none. */
-function newlineNearMiddle(bytes: Buffer): number {
-  const middle = bytes.length >> 1;
-  const inFirstHalf = bytes.lastIndexOf(NEWLINE, middle - 1);
-  return inFirstHalf === -1 ? bytes.indexOf(NEWLINE, middle) : inFirstHalf;
+export function textOf(
+  bytes: Uint8Array,
+  label: string,
+  { isWhole, isExact }: Decoding = {},
+): string {
+  const decoded = decoderOf(encodingOf(bytes), () => label, isExact)(bytes, isWhole);
+  // Python's csv module writes "\r\r\n" on Windows. Concatenated files may contain several byte-order marks.
+  const text = decoded.includes("\r") ? decoded.replace(/\r{0,2}\n|\r/g, "\n") : decoded;
+  return text.includes("\ufeff") ? text.replace(/^\ufeff+/gm, "") : text;
 }
 
 /** Normalises Unicode so that identical-looking names match. macOS writes "ü" as "u" plus a combining accent. */
@@ -68,5 +63,8 @@ export function binaryKind(head: Buffer): string | undefined {
     return "is UTF-32: save it as UTF-8";
   }
   if (start.startsWith("\0asm")) return "is a WebAssembly module, not text";
-  return textOf(head).includes("\0") ? "is not text" : undefined;
+  const hasZeros = new TextDecoder(encodingOf(head)).decode(head).includes("\0");
+  return hasZeros
+    ? "is not text, or is UTF-16 without a byte-order mark: save it as UTF-8"
+    : undefined;
 }

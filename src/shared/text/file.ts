@@ -2,10 +2,10 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import zlib from "node:zlib";
 import { InputError } from "../errors.js";
-import { binaryKind, textOf } from "./decode.js";
+import { binaryKind, textOf, type Decoding } from "./decode.js";
 import { expandsTooFar, packingOf, unpackedBytesMax } from "./packed.js";
 
-export interface TextLimits {
+export interface TextLimits extends Decoding {
   /** Name of the file in messages; its path by default. */
   readonly label?: string;
   /** Maximum number of bytes of the file, and of its content when it is compressed. */
@@ -23,7 +23,7 @@ const PATH_CHARS_MAX = 200;
 export function readTextFile(file: string, limits: TextLimits = {}): string {
   const { label = pathLabel(file), bytesMax = TEXT_BYTES_MAX } = limits;
   try {
-    return contentOf(readBytes(file, label, bytesMax), label, bytesMax);
+    return contentOf(readBytes(file, label, bytesMax), label, limits);
   } catch (error) {
     throw readFailure(error, label);
   }
@@ -43,7 +43,7 @@ export async function readTextStream(
       bytesRead += chunk.length;
       if (bytesRead > bytesMax) throw tooLarge(label, bytesMax);
     }
-    return contentOf(Buffer.concat(chunks), label, bytesMax);
+    return contentOf(Buffer.concat(chunks), label, { bytesMax });
   } catch (error) {
     throw readFailure(error, label);
   }
@@ -72,11 +72,11 @@ function readBytes(file: string, label: string, bytesMax: number): Buffer {
   }
 }
 
-export function contentOf(stored: Buffer, label: string, bytesMax = TEXT_BYTES_MAX): string {
-  const bytes = decompress(stored, label, bytesMax);
+export function contentOf(stored: Buffer, label: string, limits: TextLimits = {}): string {
+  const bytes = decompress(stored, label, limits.bytesMax ?? TEXT_BYTES_MAX);
   const whyNotText = binaryKind(bytes.subarray(0, HEAD_BYTES));
   if (whyNotText !== undefined) throw new InputError(`${label} ${whyNotText}`);
-  const text = textOf(bytes);
+  const text = textOf(bytes, label, limits);
   // Strip a code fence copied from Markdown, preserving line numbers.
   return text.startsWith("```") ? text.replace(/^```.*/, "").replace(/\n```\s*$/, "\n") : text;
 }

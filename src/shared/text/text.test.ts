@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { afterAll, describe, expect, it } from "vitest";
-import { pathLabel, readTextFile, readTextStream } from "./file.js";
+import { contentOf, pathLabel, readTextFile, readTextStream } from "./file.js";
 import { parseYaml } from "./yaml.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-text-"));
@@ -23,11 +23,9 @@ describe("a text file", () => {
   it.each([
     ["UTF-8 with a mark", Buffer.from(`\ufeff${TEXT}`)],
     ["UTF-16 with a mark", wide(`\ufeff${TEXT}`)],
-    ["big-endian UTF-16 without a mark", wide(TEXT).swap16()],
-    ["Windows-1252", Buffer.from(TEXT, "latin1")],
-    ["two encodings", Buffer.concat([Buffer.from("Büro\n"), Buffer.from("München\n", "latin1")])],
+    ["big-endian UTF-16 with a mark", wide(`\ufeff${TEXT}`).swap16()],
     ["two files, joined", Buffer.from("\ufeffBüro\r\n\ufeffMünchen\r")],
-    ["gzip", gzipSync(wide(TEXT))],
+    ["gzip", gzipSync(wide(`\ufeff${TEXT}`))],
     ["zstd", zstdCompressSync(TEXT)],
   ])("is read from %s, also on stdin", async (_, bytes) => {
     expect(read(bytes)).toBe(TEXT);
@@ -43,11 +41,22 @@ describe("a text file", () => {
   it.each([
     ["f is UTF-32: save it as UTF-8", Buffer.from("\xff\xfe\0\0a\0\0\0", "latin1")],
     ["f is not text", Buffer.from("\x89PNG\r\n\x1a\n\0\0", "latin1")],
+    ["UTF-16 without a byte-order mark: save it as UTF-8", wide(TEXT)],
+    ["f is not valid UTF-8: save it as UTF-8", Buffer.from(TEXT, "latin1")],
+    ["f is not valid UTF-8", Buffer.from("café", "latin1")],
+    ["f is not valid UTF-16LE", wide("\ufeffa\ud800b")],
     ["f is too large: 1001 bytes, the limit is 1000 bytes", Buffer.alloc(1001, "a")],
     ["f (unpacked) is too large: the limit is 1000 bytes", gzipSync("a".repeat(1001))],
     ["f cannot be read: the compressed file is truncated", gzipSync(TEXT).subarray(0, 15)],
   ])("is refused: %s", (message, bytes) => {
     expect(() => read(bytes)).toThrow(message);
+  });
+
+  it("may be cut off within a character, or have invalid bytes, only if its reader allows it", () => {
+    expect(contentOf(Buffer.from("aü").subarray(0, 2), "f", { isWhole: false })).toBe("a");
+    const latin = Buffer.from("üa", "latin1");
+    expect(() => contentOf(latin, "f", { isWhole: false })).toThrow("save it as UTF-8");
+    expect(contentOf(latin, "f", { isExact: false })).toBe("\ufffda");
   });
 
   it("is refused on a stream that never ends", async () => {

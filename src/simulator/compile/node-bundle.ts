@@ -280,7 +280,7 @@ interface Manifest {
 function manifestOf(folder: string): Manifest {
   const file = join(folder, "package.json");
   if (!existsSync(file)) return {};
-  return JSON.parse(readFileSync(file, "utf8").replace(/^\uFEFF/, "")) as Manifest;
+  return JSON.parse(new TextDecoder().decode(readFileSync(file))) as Manifest;
 }
 
 function isNative(folder: string): boolean {

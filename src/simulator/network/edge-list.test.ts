@@ -216,7 +216,7 @@ describe("a file that is not an edge list", () => {
     [
       "a.png",
       Buffer.from("89504e470d0a1a0a0000", "hex"),
-      "a.png is not text; expected an edge list, GraphML, GML or JSON",
+      "a.png is not text, or is UTF-16 without a byte-order mark: save it as UTF-8; expected an edge list, GraphML, GML or JSON",
     ],
   ])("%s %#", async (name, content, message) => {
     expect(await failure(fileOf(name, content))).toBe(message);

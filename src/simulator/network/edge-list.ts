@@ -126,7 +126,7 @@ async function readEdges(
   { latency = false }: EdgeListOptions,
   attempt: number,
 ): Promise<FoundEdges | undefined> {
-  const start = textOf(head);
+  const start = textOf(head, label, { isWhole });
   // A document is a format that is not read line by line, such as GraphML or JSON.
   const document = documentKind(start, label);
   if (document !== undefined) return readDocument(document, chunks, label, latency);

@@ -47,7 +47,6 @@ describe("loadSuite", () => {
 
   const YAML = "name: a\ntitle: Büro München\nprotocol: push\n";
   it.each([
-    ["1252.yaml", Buffer.from(YAML, "latin1")],
     ["utf16.yaml", Buffer.from(`\ufeff${YAML.replaceAll("\n", "\r\n")}`, "utf16le")],
     [
       "bom.json",

@@ -64,6 +64,6 @@ export async function readDocument(
   }
   const collector = new EdgeCollector(label, wantsLatency);
   const reader = await loadReader();
-  reader(textOf(Buffer.concat(parts)), collector);
+  reader(textOf(Buffer.concat(parts), label), collector);
   return collector.finish();
 }

@@ -8,7 +8,7 @@ import { Writable, type Transform } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip, createZstdDecompress, type Zlib } from "node:zlib";
 import { InputError } from "../../../shared/errors.js";
-import { binaryKind, utf16Of } from "../../../shared/text/decode.js";
+import { binaryKind, decoderOf, encodingOf } from "../../../shared/text/decode.js";
 import { readFailure } from "../../../shared/text/file.js";
 import { expandsTooFar, packingOf, unpackedBytesMax } from "../../../shared/text/packed.js";
 
@@ -178,13 +178,13 @@ function converterOf(start: Buffer, label: string): Converter {
   if (binary !== undefined) {
     throw new InputError(`${label} ${binary}; expected an edge list, GraphML, GML or JSON`);
   }
-  const encoding = utf16Of(start);
-  const decoder = encoding === undefined ? undefined : new TextDecoder(encoding);
+  const encoding = encodingOf(start);
+  // UTF-8 stays as it is, for speed. Its readers decode the lines that are not plain numbers.
+  const decode = encoding === "utf-8" ? undefined : decoderOf(encoding, () => label);
   /** Carriage returns at the end of a chunk. The next chunk shows whether a "\n" follows. */
   let pendingReturns: Buffer = Buffer.alloc(0);
   return (chunk, isLast) => {
-    const bytes =
-      decoder === undefined ? chunk : Buffer.from(decoder.decode(chunk, { stream: !isLast }));
+    const bytes = decode === undefined ? chunk : Buffer.from(decode(chunk, isLast));
     if (pendingReturns.length === 0 && !bytes.includes(RETURN)) return bytes;
     const text = Buffer.concat([pendingReturns, bytes]);
     const end = isLast ? text.length : text.length - undecidedReturns(text);

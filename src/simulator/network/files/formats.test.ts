@@ -135,10 +135,7 @@ describe("a network of five nodes and six edges", () => {
       "utf-16-big.csv",
       Buffer.from(`\ufeffsource\ttarget\n${named.replaceAll(",", "\t")}`, "utf16le").swap16(),
     ],
-    [
-      "latin.csv",
-      Buffer.from(named.replaceAll("host-1", "caf\xe9").replaceAll("host-2", "caf\xea"), "latin1"),
-    ],
+    ["accents.csv", named.replaceAll("host-1", "café").replaceAll("host-2", "cafê")],
     ["old-mac.csv", spaced.replaceAll("\n", "\r")],
     ["packed.gz", gzipSync(spaced)],
     ["packed.zst", zstdCompressSync(spaced)],

@@ -325,7 +325,9 @@ it("files above a megabyte are judged by their first lines", async () => {
     "matrix without its last line": `${rows.replace(/\n.*$/, "")}\n${filler}`,
     "sixteen columns": `${square(16, (row, column) => row + column)}\n${filler}`,
     list: `a b c\nb c\n${filler}c d a\nd`,
-    "UTF-16": Buffer.from(`a b\n${filler}b é`, "utf16le"),
+    "UTF-16": Buffer.from(`\ufeffa b\n${filler}b é`, "utf16le"),
+    "Windows-1252 after the head": Buffer.from(`a b\n${filler}b é`, "latin1"),
+    "a head that ends within a character": `a b\n${`#${"é".repeat(4999)}\n`.repeat(110)}b é`,
   };
   const names = Object.keys(files) as (keyof typeof files)[];
   expect(await outcomesOf(names, (name) => read(files[name]))).toMatchSnapshot();

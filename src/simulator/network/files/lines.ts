@@ -1,7 +1,6 @@
 /** Splits chunks of bytes into lines, without copying each line, and decodes the text of a line. */
-import { isUtf8 } from "node:buffer";
 import { InputError } from "../../../shared/errors.js";
-import { lineText } from "../../../shared/text/decode.js";
+import { decoderOf } from "../../../shared/text/decode.js";
 
 const NEWLINE = 10;
 /** Enough for a line that lists a million neighbours. */
@@ -18,9 +17,6 @@ export class LineSplitter {
   #pending: Buffer = Buffer.alloc(0);
   /** Number of the line that is being read, from 1. */
   line = 0;
-  /** The numbers of the first non-ASCII line in UTF-8, and of the first in another encoding; 0 while there is none. */
-  #utf8Line = 0;
-  #otherLine = 0;
 
   /**
    * @param label the file's name in messages
@@ -55,20 +51,8 @@ export class LineSplitter {
   /** "FILE:LINE" of the line that is being read. */
   readonly place = (): string => `${this.#label}:${this.line}`;
 
-  /** Decodes a line as UTF-8, or else as Windows-1252. A file with both is refused, as one name could become two. */
-  decode(bytes: Buffer): string {
-    const text = bytes.toString("utf8");
-    // ASCII has one character per byte, and no invalid bytes, which decode to U+FFFD. It fits either encoding.
-    const isAscii = text.length === bytes.length && !text.includes("\ufffd");
-    if (isAscii) return text;
-    if (isUtf8(bytes)) this.#utf8Line ||= this.line;
-    else this.#otherLine ||= this.line;
-    if (this.#utf8Line > 0 && this.#otherLine > 0) {
-      const lines = `line ${this.#utf8Line} is UTF-8 and line ${this.#otherLine} is not`;
-      throw new InputError(`${this.#label}: ${lines}; save the file in one encoding`);
-    }
-    return lineText(bytes);
-  }
+  /** Decodes the line that is being read. */
+  readonly decode = decoderOf("utf-8", this.place);
 
   #readLine(text: Buffer, start: number, end: number): void {
     this.line++;
