@@ -5,7 +5,7 @@ import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { isRecordFile } from "../../records/own-name.js";
 import { isStream, unfinishedName } from "../../records/whole-file.js";
-import { TERMINAL_COLUMNS } from "../../report/formats/text-table.js";
+import { TERMINAL_COLUMNS, widthOf } from "../../report/formats/text-table.js";
 import { foldersUpFrom, isFolder, isThere } from "../../shared/paths.js";
 
 /**
@@ -61,7 +61,7 @@ export function wroteText(files: readonly string[], isTerminal = process.stdout.
   const lines = files.map((file) => `wrote ${shownPath(file)}`);
   if (!isTerminal || files.length < 2) return lines.join("\n");
   const together = `wrote ${files.map(shownPath).join(" and ")}`;
-  if (files.length === 2 && together.length <= TERMINAL_COLUMNS) return together;
+  if (files.length === 2 && widthOf(together) <= TERMINAL_COLUMNS) return together;
   // Shorten the line by counting the records: "wrote 3 records and push.html". Other files, such as exports, must be
   // named, so then each file gets its own line after all.
   const areRecordsAndPages = files.every((file) => /\.(jsonl?|html)$/.test(file));

@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from "node:util";
 import { expect, it } from "vitest";
 import { table, text, type Block } from "../content.js";
 import { figureColumns, withShort, type Table } from "../table.js";
-import { renderBlocks } from "./terminal.js";
+import { factLines, renderBlocks } from "./terminal.js";
 
 /** @param columns the terminal's width, or undefined for a pipe */
 function linesOf(blocks: readonly Block[], columns?: number): string[] {
@@ -91,4 +91,14 @@ it("prints no control code of a name", () => {
     text("d\x07", "note"),
   ];
   expect(linesOf(blocks)).toEqual(["·    ms", "a·b   1", "c·", "  d·"]);
+});
+
+it("aligns the values of facts whose names have wide characters", () => {
+  const facts = ["解析する", "parse"].map((name) => ({
+    name,
+    value: 1,
+    unit: "number",
+    text: "1",
+  }));
+  expect(factLines(facts)).toEqual(["  解析する  1", "  parse     1"]);
 });

@@ -17,7 +17,15 @@ import {
   type MarkedText,
   type Table,
 } from "../table.js";
-import { alignedLines, GAP, TERMINAL_COLUMNS, widest, wrapLines, wrapped } from "./text-table.js";
+import {
+  alignedLines,
+  GAP,
+  TERMINAL_COLUMNS,
+  widest,
+  widthOf,
+  wrapLines,
+  wrapped,
+} from "./text-table.js";
 import { sum } from "../../shared/statistics/sum.js";
 
 /** Where the text goes. Only a terminal gets colours; NO_COLOR and FORCE_COLOR are respected. */
@@ -113,25 +121,25 @@ export function factLines(given: readonly Fact[]): string[] {
   return lines.map(withPlainSpaces);
 }
 
-/** The length of the longest name that may share a line with its value. */
+/** The width of the widest name that may share a line with its value. */
 function nameColumnWidth(rows: readonly FactRow[]): number {
   const longestValue = widest(rows.map(({ pieces }) => pieces.join(GAP)));
   const lengthMax = Math.max(FACT_NAME_MAX, FACT_WIDTH - longestValue);
-  return widest(rows.map(({ name }) => name).filter((name) => name.length <= lengthMax));
+  return widest(rows.map(({ name }) => name).filter((name) => widthOf(name) <= lengthMax));
 }
 
 /** The lines of one fact. A value that is too long for its column gets a line for each piece. */
 function factRowLines({ name, pieces }: FactRow, nameWidth: number): string[] {
   const wholeValue = pieces.join(GAP);
-  const texts = wholeValue.length <= FACT_WIDTH - nameWidth ? [wholeValue] : pieces;
+  const texts = widthOf(wholeValue) <= FACT_WIDTH - nameWidth ? [wholeValue] : pieces;
   const margin = " ".repeat(INDENT.length + nameWidth + GAP.length);
   const [first = "", ...rest] = texts.flatMap((text) =>
     wrapLines(unbroken(text), TERMINAL_COLUMNS, margin),
   );
-  if (name.length > nameWidth) return [indented(name), first, ...rest];
+  if (widthOf(name) > nameWidth) return [indented(name), first, ...rest];
   // The name overwrites the start of the first line's blank margin.
   const label = INDENT + name;
-  return [label + first.slice(label.length), ...rest];
+  return [label + first.slice(widthOf(label)), ...rest];
 }
 
 function indented(text: string): string {
@@ -276,7 +284,7 @@ const TITLE_MIN = 13;
 function wrapTitles(columns: readonly Column[], rows: Grid, width: number): Grid {
   const titles = columns.map(({ title }) => title);
   const valueWidths = columns.map((_, index) => widest(rows.map((row) => row[index]!)));
-  const fullWidths = titles.map((title, index) => Math.max(valueWidths[index]!, title.length));
+  const fullWidths = titles.map((title, index) => Math.max(valueWidths[index]!, widthOf(title)));
   if (widthWithGaps(fullWidths) <= width) return [titles];
   const wrappedTitles = titles.map((title, index) => {
     const withUnitAttached = title.replaceAll(" %", "\u00a0%");

@@ -56,3 +56,23 @@ describe("texts for a terminal", () => {
     expect(wrapLines("one two three four", 9, "- ")).toEqual(["- one two", "  three", "  four"]);
   });
 });
+
+describe("a character takes its width in a terminal", () => {
+  it("in a table", () => {
+    const columns: Column[] = [
+      { title: "Name", align: "left" },
+      { title: "ms", align: "right" },
+    ];
+    const rows = ["解析する", "🚀 fast", "cafe\u0301"].map((name) => [name, "1"]);
+    expect(renderTable(columns, rows).split("\n")).toEqual([
+      "Name      ms",
+      "解析する   1",
+      "🚀 fast    1",
+      "cafe\u0301       1",
+    ]);
+  });
+
+  it("in wrapped text", () => {
+    expect(wrapLines("解析 解析 ab", 10, "名 ")).toEqual(["名 解析", "   解析 ab"]);
+  });
+});
