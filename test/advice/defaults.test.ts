@@ -80,14 +80,18 @@ it("notes that a bare command of etcd does not show its variables", () => {
   expect(hasNote({ "a.sh": command, "a.env": "ETCD_HEARTBEAT_INTERVAL=50" })).toBe(false);
 });
 
-it("notes a key in a subfolder, when the server's own file lacks it", () => {
-  const { notes } = read({ "./": "", "a.conf": ENABLED, "old/a.conf": "cluster-node-timeout 9" });
-  const note = notes.find(
-    ({ text }) =>
-      text === "This file mentions a relevant setting, but hearsay did not read the file.",
-  );
-  expect(note?.at?.place).toMatch(/old.a\.conf:1:9$/);
-});
+it.each(["utf8", "latin1"] as const)(
+  "notes a key in a subfolder in %s, when the server's own file lacks it",
+  (encoding) => {
+    const old = Buffer.from("cluster-node-timeout 9\n# Büro", encoding);
+    const { notes } = read({ "./": "", "a.conf": ENABLED, "old/a.conf": old });
+    const note = notes.find(
+      ({ text }) =>
+        text === "This file mentions a relevant setting, but hearsay did not read the file.",
+    );
+    expect(note?.at?.place).toMatch(/old.a\.conf:1:9$/);
+  },
+);
 
 it.each([
   ["image: redis", "does not show where"],

@@ -94,11 +94,6 @@ it("prints no control code of a name", () => {
 });
 
 it("aligns the values of facts whose names have wide characters", () => {
-  const facts = ["解析する", "parse"].map((name) => ({
-    name,
-    value: 1,
-    unit: "number",
-    text: "1",
-  }));
+  const facts = ["解析する", "parse"].map((name) => ({ name, value: 1, unit: "number" }) as const);
   expect(factLines(facts)).toEqual(["  解析する  1", "  parse     1"]);
 });
