@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { VariantProcess } from "../../../src/gate/tasks/processes/variant-process.js";
 import type { Reply } from "../../../src/gate/tasks/processes/messages.js";
 import { listedBenches } from "../../../src/gate/tasks/suites/list.js";
@@ -62,6 +62,7 @@ describe("vitest lists the same tasks", () => {
       const bench = (name, declare = real) => declare(name, () => 1, once);`;
     const cwd = projectWith(["vitest@4", "happy-dom"], {
       ...SHARED,
+      "vitest.config.js": "export default { test: { allowOnly: true } };",
       "forms.bench.ts": `${head}
         import { one } from "./barrel"; import { two } from "old";
         bench("top " + one + two);
@@ -80,7 +81,7 @@ describe("vitest lists the same tasks", () => {
       "only.bench.js": `${head} bench("a"); describe.only("d", () => bench("b"));`,
       "dom.bench.js": `// @vitest-${"environment"} happy-dom\n${head} bench(document.createElement("p").tagName);`,
     });
-    runVitest(cwd, "--outputJson", "out.json", "--allowOnly");
+    runVitest(cwd, "--outputJson", "out.json");
     const { files } = JSON.parse(readFileSync(join(cwd, "out.json"), "utf8")) as {
       files: {
         groups: { fullName: string; benchmarks: { name: string; sampleCount?: number }[] }[];
@@ -170,7 +171,7 @@ it("scripts for tinybench and mitata have the tasks that Node would run", async 
 it("a task runs at its own place in the file, which cleans up afterwards", async () => {
   const log =
     'import { appendFileSync } from "node:fs"; const log = (text) => void appendFileSync("log", text + " ");';
-  const cwd = projectWith(["tinybench", "vitest@4"], {
+  const cwd = projectWith(["tinybench", "vitest"], {
     "a.bench.js": `${log} import { Bench } from "tinybench"; let size;
       for (size of [1, 2]) await new Bench({ name: "of " + size }).add("t", () => log(size), { digest: () => (log("timed"), 0) }).run();
       log("end");`,
@@ -184,6 +185,72 @@ it("a task runs at its own place in the file, which cleans up afterwards", async
   rmSync(join(cwd, "log"));
   await prepared(cwd, "b.bench.js", "b/d", "t");
   expect(readFileSync(join(cwd, "log"), "utf8")).toBe("outer inner timed undo end ");
+});
+
+it("Vitest 4 runs the hooks of a describe only with CodSpeed's plugin", async () => {
+  const file = `import { beforeAll, bench, describe } from "vitest"; let state = "not prepared";
+    describe("d", () => { beforeAll(() => { state = "prepared"; }); bench("t", () => { throw new Error(state); }); });`;
+  const plain = projectWith(["vitest@4"], { "a.bench.js": file });
+  await expect(prepared(plain, "a.bench.js", "a/d", "t")).rejects.toThrow(/^not prepared/);
+  const [listing] = await listedBenches(plain, ["a.bench.js"]);
+  expect(listing!.notes).toEqual([expect.stringContaining("ignored: beforeAll in a describe")]);
+  const config = 'export default { plugins: [{ name: "codspeed:vitest" }] };';
+  const cwd = projectWith(["vitest@4"], { "a.bench.js": file, "vitest.config.js": config });
+  await expect(prepared(cwd, "a.bench.js", "a/d", "t")).rejects.toThrow(/^prepared/);
+});
+
+it.each([
+  ["vitest", 'test.only("t", ({ bench }) => bench("a", () => 1).run());'],
+  ["vitest@4", 'describe.only("t", () => bench("a", () => 1));'],
+])("with %s, .only is named, and fails in CI", async (tool, text) => {
+  const cwd = projectWith([tool], {
+    "a.bench.js": `import { bench, describe, test } from "vitest"; ${text}`,
+  });
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv("CI", "");
+  const [listing] = await listedBenches(cwd, ["a.bench.js"]);
+  expect(listing).toMatchObject({
+    batches: [["a"]],
+    notes: [expect.stringContaining('"t" has .only')],
+  });
+  vi.stubEnv("CI", "true");
+  await expect(listed(cwd)).rejects.toThrow('"t" has .only');
+});
+
+it("refuses by name what it cannot imitate", async () => {
+  const cwd = projectWith(["tinybench", "mitata", "vitest"], {
+    "a.bench.js":
+      'import { Bench } from "tinybench"; await new Bench({ concurrency: "task" }).add("t", async () => 1).run();',
+    "b.bench.js":
+      'import { bench } from "mitata"; bench("t", function* () { yield { concurrency: 2, bench: async () => 1 }; });',
+    "vitest.config.js": "export default { test: { provide: { size: 9 } } };",
+    "c.bench.js": 'import { bench, inject } from "vitest"; bench("t " + inject("size"), () => 1);',
+  });
+  for (const name of ["a", "b"])
+    await expect(prepared(cwd, `${name}.bench.js`, name, "t")).rejects.toThrow("concurrency");
+  await expect(listed(cwd)).rejects.toThrow("inject() needs test.provide");
+});
+
+it("tasks with a digest begin at the same input, whatever their hooks draw", async () => {
+  const cwd = projectWith(["tinybench"], {
+    "a.bench.js": `import { Bench } from "tinybench"; let input = 0;
+      const options = { beforeEach: () => void input++, digest: (result) => result };
+      await new Bench().add("a", () => input, options).add("b", () => input, options).add("first", () => 1, options).run();`,
+  });
+  const digests = [];
+  for (const name of ["a", "b", "first"])
+    digests.push((await prepared(cwd, "a.bench.js", "a", name)).digest);
+  expect(digests).toEqual(Array(3).fill(digests[2]));
+});
+
+it("mitata's objects and long texts as arguments are named by their position", async () => {
+  const cwd = projectWith(["mitata"], {
+    "a.bench.js": `import { bench } from "mitata";
+      bench("t", () => 1).args("x", [{ n: 1 }, { n: 2 }, [1, 2], "x".repeat(99)]);`,
+  });
+  expect(await listed(cwd)).toEqual(
+    ["#1", "#2", "#4", "1,2"].map((label) => `a.bench.js > x=${label} > t`),
+  );
 });
 
 it("with vite and without it, Node runs the same code as real ES modules", async () => {

@@ -8,7 +8,8 @@ import type { Batch } from "../../../src/gate/tasks/suites/collector.js";
 import { uniqueNames } from "../../../src/gate/tasks/suites/file.js";
 import { declaredSuites, type ReadSuite } from "../../../src/gate/tasks/suites/list.js";
 import { prepareTask } from "../../../src/gate/tasks/suites/task.js";
-import { reportingBench, type BenchClass } from "../../../src/gate/tasks/suites/tools/tinybench.js";
+import { reportingBench } from "../../../src/gate/tasks/suites/tools/tinybench.js";
+import type { BenchClass } from "../../../src/gate/tasks/suites/tools/tinybench-task.js";
 import { suiteFiles } from "../../../src/gate/project/split.js";
 
 const root = mkdtempSync(join(tmpdir(), "hearsay-declared-"));
@@ -66,11 +67,16 @@ it("a repeated name gets a number", () => {
   expect(batches).toEqual(["g:a,b", "g:c", "g (2):a,a (2)", ":x", "(2):x"]);
 });
 
-it("a Bench reports its tasks when it runs, notes its options, and calls each task once", async () => {
+it("a Bench reports its tasks when it runs, notes its options, and makes one call per phase", async () => {
   const log: string[] = [];
   const batches: Batch[] = [];
   const collector = {
-    visit: (batch: Batch) => void batches.push(batch),
+    async visit(batch: Batch): Promise<void> {
+      batches.push(batch);
+      const variant = await prepareTask(batch.tasks[0]!);
+      log.push("timed");
+      await variant.dispose();
+    },
     note: (line: string) => void log.push(line.split(" (")[0]!),
     wants: () => false,
     touch: () => undefined,
@@ -82,11 +88,10 @@ it("a Bench reports its tasks when it runs, notes its options, and calls each ta
   expect(log.splice(0)).toEqual(["ignored: time", "ignored: subtractTimerOverhead"]);
   bench.add("t", hook("run"), { beforeAll: hook("before"), afterAll: hook("after"), async: false });
   bench.add("removed", hook("removed"));
-  (bench as Bench).remove("removed");
+  (bench as unknown as Bench).remove("removed");
   await bench.run();
-  const once = "setup before run after teardown";
-  expect(log.splice(0).join(" ")).toBe(once);
+  expect(log.join(" ")).toBe(
+    "setup before run after teardown setup before run timed run after teardown",
+  );
   expect(batches.map(({ path, tasks }) => [...path, tasks.length])).toEqual([["g", 1]]);
-  await (await prepareTask(batches[0]!.tasks[0]!)).dispose();
-  expect(log.join(" ")).toBe(once);
 });

@@ -70,7 +70,11 @@ it("runs suites of benchmark.js: at once, chained, deferred, with setup, alone, 
   expect(await logOf(cwd, "b.bench.js", "b/first", "later")).toEqual(["start", "done"]);
   const before = ["start", "done", "fastest later"];
   expect(await logOf(cwd, "b.bench.js", "b/second", "shared")).toEqual([...before, "inner"]);
-  expect(await logOf(cwd, "b.bench.js", "b/second", "closure")).toEqual([...before, "outer"]);
+  expect(await logOf(cwd, "b.bench.js", "b/second", "closure")).toEqual([
+    ...before,
+    "inner",
+    "outer",
+  ]);
 });
 
 it("runs a file for mitata before version 1, whose bench() returns nothing", async () => {

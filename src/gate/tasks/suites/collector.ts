@@ -30,7 +30,6 @@ export interface Collector {
 const DURATION_OPTIONS = ["time", "iterations", "warmup", "warmupTime"];
 /** Options that have an effect in tinybench and none here, with what happens instead. */
 const IGNORED_OPTIONS: Readonly<Record<string, string>> = {
-  concurrency: "calls run one at a time",
   now: "hearsay reads its own clock",
   timestampProvider: "hearsay reads its own clock",
   subtractTimerOverhead: "the clock is read once per block of calls",

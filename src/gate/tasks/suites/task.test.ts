@@ -36,3 +36,23 @@ it("does not take a long call for a wait that fell into a hook", async () => {
   const timer = new BlockTimer(await prepareTask(task, false, () => ns / 1e6), clock);
   expect((await timer.block(1000)).ns).toBeCloseTo(1000);
 });
+
+it("refuses a hook that returns a promise only in later calls", async () => {
+  let calls = 0;
+  const beforeEach = () => (++calls === 3 ? Promise.resolve() : undefined);
+  const variant = await prepareTask({ name: "x", run: () => 1, options: { beforeEach } });
+  expect(() => variant.loop()(variant.run, 5)).toThrow("declare it async");
+});
+
+it("never runs a task's hooks without the task, whose work they may check", async () => {
+  let bytes = 0;
+  const queue: number[] = [];
+  const options = {
+    beforeEach: () => queue.push((bytes += 1000)),
+    afterEach: () => expect(queue).toEqual([]),
+  };
+  const run = () => ((bytes += 48), queue.pop());
+  const clock = { ...PROCESS_CLOCK, allocatedBytes: () => bytes, heapBytes: () => bytes };
+  const timer = new BlockTimer(await prepareTask({ name: "x", run, options }), clock);
+  expect((await timer.inspect(4)).allocated).toBe(48);
+});

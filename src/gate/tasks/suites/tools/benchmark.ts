@@ -1,13 +1,13 @@
 /**
- * Adapter for the user's benchmark.js, and for benny, which builds on it. It replaces the library's `run`, so that the
- * library measures nothing. Each benchmark becomes a task that hearsay can time, and the tasks of one `run` are
- * reported to the collector as a batch. The collector either times that batch, or lets the user's file go on to the
- * next.
+ * Adapter for the user's benchmark.js, and for benny, which builds on it. It replaces a benchmark's `run`, so that the
+ * library measures nothing. The library still runs its suites, and emits their events. The benchmarks of one `run` are
+ * reported to the collector as a batch.
  */
 import { createRequire, registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
 import { inspection } from "../../../project/inspection.js";
 import type { Batch, Collector } from "../collector.js";
+import { Replay } from "../replay.js";
 import { Stop } from "../script.js";
 import type { SuiteTask } from "../task.js";
 import { afterUntimedCall, beforeUntimedCalls } from "../untimed-calls.js";
@@ -18,7 +18,10 @@ type Code = string | BenchFunction;
 
 // The parts of benchmark.js that are used here.
 interface Emitter {
-  emit(event: string | { type: string; target: object }): unknown;
+  readonly events?: Readonly<Partial<Record<string, readonly unknown[]>>>;
+  emit(event: string | object): unknown;
+  on(type: string, listener: () => void): unknown;
+  off(type: string, listener: () => void): unknown;
 }
 interface Benchmark extends Emitter, Readonly<Record<"fn" | "setup" | "teardown", Code>> {
   readonly id: number | string;
@@ -26,6 +29,7 @@ interface Benchmark extends Emitter, Readonly<Record<"fn" | "setup" | "teardown"
   /** Whether `fn` is deferred: it gets an object, and calls that object's `resolve` when it is done. */
   readonly defer: boolean;
   readonly async: boolean;
+  readonly aborted: boolean;
   readonly stats: object;
   readonly times: object;
 }
@@ -34,12 +38,14 @@ interface Suite extends Emitter, ArrayLike<Benchmark> {
 }
 interface Library {
   readonly prototype: Benchmark;
-  readonly Suite: { readonly prototype: { add(...args: unknown[]): unknown } };
+  readonly Suite: { readonly prototype: Record<"add" | "run", (...args: unknown[]) => unknown> };
+  readonly Event: new (type: string) => { readonly cancelled: boolean };
 }
 interface RunOptions {
   readonly async?: boolean;
 }
 
+const PLACEHOLDER_MS = 1;
 const MAIN_FILE = /^file:.*\/node_modules\/benchmark\/benchmark\.js$/;
 
 /** @returns a function that returns the tasks that the file has added and not run */
@@ -60,100 +66,159 @@ export function collectBenchmarkJs(collector: Collector): () => Batch[] {
   return () => adapter.unrunBatches();
 }
 
+/** Lets the library run a batch. It can be paused only with the option `async`. */
+type RunBatch = (options: RunOptions) => unknown;
+
 /** Patches benchmark.js, and reports each run of a suite or a single benchmark to the collector. */
 class Adapter {
   readonly #collector: Collector;
-  readonly #unrunSuites = new Set<Suite>();
-  /** The library's no-op `setup`. A benchmark with any other has a setup of its own. */
-  #defaultSetup: Code | undefined;
+  readonly #unrunSuites = new Map<Suite, RunBatch>();
+  /** The ids of the benchmarks that were run. A clone keeps its id. */
+  readonly #runIds = new Set<Benchmark["id"]>();
+  /** The benchmarks that the library is running, with their batch. */
+  readonly #running = new Map<Benchmark, Replay<Benchmark> | null>();
   /** Chains the `async` suites, so that one ends before the next begins. benchmark.js would interleave them. */
-  #lastAsyncRun: Promise<void> = Promise.resolve();
+  #lastAsyncRun: Promise<unknown> = Promise.resolve();
 
   constructor(collector: Collector) {
     this.#collector = collector;
   }
 
-  patch({ prototype, Suite }: Library): void {
-    const originalAdd = Reflect.get(Suite.prototype, "add");
+  patch({ prototype, Suite, Event }: Library): void {
+    const { add, run } = Suite.prototype;
     const handleRun = this.#handleRun.bind(this);
     const noteAdded = (suite: Suite): void => {
-      this.#unrunSuites.add(suite);
+      this.#unrunSuites.set(suite, (options) => run.call(suite, options));
       this.#collector.touch();
     };
-    this.#defaultSetup = prototype.setup;
+    const runBenchmark = (one: Benchmark, options?: RunOptions): void => {
+      const takeTurn = (): unknown => turnOf(one, new Event("start"), this.#running.get(one));
+      if (this.#running.has(one)) takeTurn();
+      else handleRun(one, [one], takeTurn, options);
+    };
     Object.assign(Suite.prototype, {
       add(this: Suite, ...args: unknown[]): unknown {
         noteAdded(this);
-        return originalAdd.apply(this, args);
+        return add.apply(this, args);
       },
       run(this: Suite, options?: RunOptions): Suite {
-        handleRun(this, Array.from(this), options);
+        handleRun(this, Array.from(this), (given) => run.call(this, given), options);
         return this;
       },
     });
     Object.assign(prototype, {
       run(this: Benchmark, options?: RunOptions): Benchmark {
-        handleRun(null, [this], options);
+        runBenchmark(this, options);
         return this;
       },
     });
   }
 
-  /** The suites that have tasks but were never run. */
+  /** The suites of which nothing was run, not even through a filter or a clone. */
   unrunBatches(): Batch[] {
-    return [...this.#unrunSuites].map((suite) => this.#batchOf(suite, Array.from(suite)));
+    return [...this.#unrunSuites]
+      .filter(([suite]) => !Array.from(suite).some(({ id }) => this.#runIds.has(id)))
+      .map(([suite, run]) => this.#batchOf(suite, Array.from(suite), run).batch);
   }
 
-  #hasSetup(benchmark: Benchmark): boolean {
-    return benchmark.setup !== this.#defaultSetup;
-  }
-
-  #batchOf(suite: Suite | null, benchmarks: readonly Benchmark[]): Batch {
-    const tasks = benchmarks.map((one) => taskOf(one, this.#hasSetup(one)));
-    return { path: suite?.name ? [String(suite.name)] : [], tasks };
-  }
-
-  /**
-   * Stands in for the library's `run`. It reports the batch, then calls each task once and emits the usual events,
-   * because a listener may start the next suite.
-   * @param suite null for a benchmark that is run by itself
-   */
-  #handleRun(
-    suite: Suite | null,
+  /** @param owner a suite, or a benchmark that is run by itself */
+  #batchOf(
+    owner: Suite | Benchmark,
     benchmarks: readonly Benchmark[],
+    run: RunBatch,
+  ): { readonly batch: Batch; readonly replay: Replay<Benchmark> } {
+    const runAsync = (): Promise<void> =>
+      new Promise((resolve) => {
+        this.#begin(owner, benchmarks, replay, resolve);
+        run({ async: true });
+      });
+    const replay = new Replay<Benchmark>(runAsync, this.#collector);
+    const isPrepared = [owner, ...benchmarks].some(hasListeners) || benchmarks.some(hasHooks);
+    const tasks = benchmarks.map((one) => taskOf(one, isPrepared ? replay : null));
+    const path = "length" in owner && owner.name ? [String(owner.name)] : [];
+    return { batch: { path, tasks }, replay };
+  }
+
+  /** Marks the benchmarks as running until their owner is complete. */
+  #begin(
+    owner: Emitter,
+    benchmarks: readonly Benchmark[],
+    replay: Replay<Benchmark> | null,
+    onComplete?: () => void,
+  ): void {
+    for (const one of benchmarks) this.#running.set(one, replay);
+    const end = (): void => {
+      owner.off("complete", end);
+      for (const one of benchmarks) this.#running.delete(one);
+      onComplete?.();
+    };
+    // It goes before the file's listeners, which may run the same benchmarks again.
+    owner.on("complete", end);
+    const listeners = owner.events!["complete"] as unknown[];
+    listeners.unshift(listeners.pop());
+  }
+
+  /** Reports the batch, and then lets the library run it, because a listener may start the next suite. */
+  #handleRun(
+    owner: Suite | Benchmark,
+    benchmarks: readonly Benchmark[],
+    run: RunBatch,
     options: RunOptions = {},
   ): void {
-    if (suite !== null) this.#unrunSuites.delete(suite);
-    const batch = this.#batchOf(suite, benchmarks);
-    /** Offers the batch to the collector. Returns a promise for the end of the timing, or undefined if it declines. */
-    const offerForTiming = (): Promise<void> | undefined => {
-      suite?.emit({ type: "start", target: benchmarks[0] ?? suite });
-      return this.#collector.visit(batch);
-    };
-    const emitComplete = (): unknown =>
-      suite?.emit({ type: "complete", target: benchmarks.at(-1) ?? suite });
-    const once = (one: Benchmark): unknown => callOnce(one, this.#hasSetup(one));
-    const isAsync = benchmarks.some((one) => one.defer || (options.async ?? one.async));
-    if (!isAsync) {
-      const isBeingTimed = offerForTiming() !== undefined;
-      // A synchronous `run` cannot wait for the timing. Stop the file, as its next lines may change what the tasks use.
-      if (isBeingTimed) throw new Stop("its tasks are timed");
-      for (const one of benchmarks) {
-        once(one);
-        suite?.emit({ type: "cycle", target: one });
-      }
-      emitComplete();
+    if (benchmarks.length === 0) return;
+    for (const { id } of benchmarks) this.#runIds.add(id);
+    const { batch, replay } = this.#batchOf(owner, benchmarks, run);
+    if (benchmarks.some((one) => one.defer || (options.async ?? one.async))) {
+      this.#lastAsyncRun = this.#lastAsyncRun.then(async () => {
+        await this.#collector.visit(batch);
+        await replay.finish();
+      });
       return;
     }
-    this.#lastAsyncRun = this.#lastAsyncRun.then(async () => {
-      await offerForTiming();
-      for (const one of benchmarks) {
-        await once(one);
-        suite?.emit({ type: "cycle", target: one });
-      }
-      emitComplete();
-    });
+    // A synchronous `run` cannot wait for the timing. Stop the file, as its next lines may change what the tasks use.
+    if (this.#collector.visit(batch) !== undefined) throw new Stop("its tasks are timed");
+    this.#begin(owner, benchmarks, null);
+    run(options);
   }
+}
+
+function hasListeners({ events = {} }: Emitter): boolean {
+  return Object.values(events).some((listeners) => listeners!.length > 0);
+}
+
+/** A benchmark without such a hook inherits the library's no-op from its prototype. */
+function hasHook(benchmark: Benchmark, name: "setup" | "teardown"): boolean {
+  return benchmark[name] !== Reflect.get(Object.getPrototypeOf(benchmark) as object, name);
+}
+
+function hasHooks(benchmark: Benchmark): boolean {
+  return hasHook(benchmark, "setup") || hasHook(benchmark, "teardown");
+}
+
+/**
+ * Stands in for a benchmark's `run`: one sample between its events. The task that hearsay times is paused
+ * before "complete". If something follows each of its samples, it first takes one, as all but the first sample see that.
+ */
+function turnOf(
+  benchmark: Benchmark,
+  start: { readonly cancelled: boolean },
+  replay: Replay<Benchmark> | null | undefined,
+): unknown {
+  const target = replay?.target;
+  const complete = (): unknown => Object.assign(benchmark, { running: false }).emit("complete");
+  if (target === benchmark) replay!.arrive();
+  Object.assign(benchmark, { running: true, aborted: false }).emit(start);
+  if (start.cancelled || benchmark.aborted) return complete();
+  const isFollowed = hasHook(benchmark, "teardown") || Boolean(benchmark.events?.["cycle"]?.length);
+  if (target === benchmark) {
+    return Promise.resolve(isFollowed && sampleOnce(benchmark, true))
+      .then(() => replay!.pause())
+      .then(() => setTimes(benchmark, PLACEHOLDER_MS))
+      .then(complete);
+  }
+  // A call before the timing uses up inputs, and trains V8. It is made only if a hook may depend on it.
+  const sampled = sampleOnce(benchmark, target === undefined || isFollowed || hasHooks(benchmark));
+  return sampled instanceof Promise ? sampled.then(complete) : complete();
 }
 
 /** A benchmark whose `setup` has run. `run` makes one call. */
@@ -162,33 +227,29 @@ interface Prepared {
   readonly teardown: () => unknown;
 }
 
-/**
- * Converts a benchmark to a task. With a setup, a teardown or a "start" listener, the task gets a `start` function,
- * which hearsay calls just before it times the task.
- */
-function taskOf(benchmark: Benchmark, hasSetup: boolean): SuiteTask {
-  const { name = `<Test #${benchmark.id}>`, setup, teardown } = benchmark;
+/** @param replay null if nothing in the batch prepares a task, so that the library need not run first */
+function taskOf(benchmark: Benchmark, replay: Replay<Benchmark> | null): SuiteTask {
+  const { name = `<Test #${benchmark.id}>`, setup } = benchmark;
   const task = {
     name: String(name),
     run: runOf(benchmark, functionOf(benchmark.fn)),
     options: {},
     self: benchmark,
   };
-  const { events = {} } = benchmark as { events?: object };
-  // A benchmark without a teardown of its own inherits the library's no-op from its prototype.
-  const hasTeardown =
-    teardown !== Reflect.get(Object.getPrototypeOf(benchmark) as object, "teardown");
-  if (!hasSetup && !hasTeardown && !("start" in events)) return task;
-  const setupReadsCount = hasSetup && /\bthis\.count\b/.test(textOf(setup));
-  if (setupReadsCount) {
-    return { ...task, ownLoop: (calls) => sampleMs(benchmark, calls) };
-  }
-  const start: SuiteTask["start"] = () => {
-    benchmark.emit("start");
-    const prepared = prepare(benchmark, hasSetup);
-    return Promise.resolve({ run: prepared.run, options: { afterAll: prepared.teardown } });
+  if (replay === null) return task;
+  const setupReadsCount = /\bthis\.count\b/.test(textOf(setup));
+  const start: SuiteTask["start"] = async () => {
+    if (!(await replay.advanceTo(benchmark)))
+      throw new Error("benchmark.js does not run it: a listener has cancelled or aborted it");
+    if (setupReadsCount) return {};
+    const { run, teardown } = prepare(benchmark);
+    return { run, options: { afterAll: teardown } };
   };
-  return { ...task, start };
+  return {
+    ...task,
+    start,
+    ...(setupReadsCount && { ownLoop: (calls) => sampleMs(benchmark, calls) }),
+  };
 }
 
 /**
@@ -198,7 +259,7 @@ function taskOf(benchmark: Benchmark, hasSetup: boolean): SuiteTask {
 async function sampleMs(benchmark: Benchmark, calls: number): Promise<number> {
   // Ask `setup` for one extra call, because `prepare` may use one up to test the code that it generates.
   Object.assign(benchmark, { count: calls + 1 });
-  const { run, teardown } = prepare(benchmark, true);
+  const { run, teardown } = prepare(benchmark);
   const start = performance.now();
   for (let call = 0; call < calls; call++) {
     const result = run.call(benchmark);
@@ -228,14 +289,14 @@ function runOf(benchmark: Benchmark, work: BenchFunction): () => unknown {
  *     return [function (deferred) { list.sort(); },   // the body of `fn`
  *             function () { list.length = 0; }];      // the body of `teardown`
  */
-function prepare(benchmark: Benchmark, hasSetup: boolean): Prepared {
+function prepare(benchmark: Benchmark): Prepared {
   const { fn, setup, teardown } = benchmark;
   const toPrepared = (taskCode: Code, teardownCode: Code): Prepared => ({
     run: runOf(benchmark, functionOf(taskCode)),
     teardown: () => functionOf(teardownCode).call(benchmark),
   });
   const [setupBody, taskBody, teardownBody] = [setup, fn, teardown].map(bodyOf);
-  const declaresLocals = hasSetup && /\b(var|let|const|function)\b/.test(setupBody ?? "");
+  const declaresLocals = /\b(var|let|const|function)\b/.test(setupBody ?? "");
   if (declaresLocals && taskBody !== undefined) {
     const parameter = firstParameterOf(fn) ?? "deferred";
     const joined = `${setupBody}\n;return [function (${parameter}) {${taskBody}\n}, function () {${teardownBody ?? ""}\n}];`;
@@ -255,22 +316,20 @@ function prepare(benchmark: Benchmark, hasSetup: boolean): Prepared {
   return toPrepared(fn, teardown);
 }
 
-/** Fills in the benchmark's statistics from a single call, so that the file's listeners can print and sort them. */
-function callOnce(benchmark: Benchmark, hasSetup: boolean): unknown {
-  beforeUntimedCalls();
+/** Takes a sample of one call, or of none. It returns a promise if that call is deferred. */
+function sampleOnce(benchmark: Benchmark, isCalled: boolean): unknown {
   const start = performance.now();
   const finish = (): void => {
-    // benchmark.js's `period` is the seconds per call.
-    const period = Math.max(performance.now() - start, 1e-6) / 1000;
-    afterUntimedCall(String(benchmark.name ?? benchmark.id), period * 1000);
-    Object.assign(benchmark, { count: 1, cycles: 1, hz: 1 / period });
-    Object.assign(benchmark.stats, { mean: period, sample: [period] });
-    Object.assign(benchmark.times, { period, cycle: period, elapsed: period });
-    benchmark.emit("complete");
+    const ms = performance.now() - start;
+    afterUntimedCall(String(benchmark.name ?? benchmark.id), ms);
+    setTimes(benchmark, ms);
+    benchmark.emit("cycle");
   };
-  benchmark.emit("start");
+  if (!isCalled) return finish();
+  beforeUntimedCalls();
   try {
-    const { run, teardown } = prepare(benchmark, hasSetup);
+    Object.assign(benchmark, { count: 2 });
+    const { run, teardown } = prepare(benchmark);
     const result = run.call(benchmark);
     if (benchmark.defer) return (result as Promise<void>).then(teardown).then(finish, finish);
     teardown();
@@ -278,6 +337,15 @@ function callOnce(benchmark: Benchmark, hasSetup: boolean): unknown {
     // The task fails again when it is timed, and gets a row with the reason.
   }
   return finish();
+}
+
+/** Fills in the benchmark's statistics, so that the file's listeners can print and sort them. */
+function setTimes(benchmark: Benchmark, ms: number): void {
+  // benchmark.js's `period` is the seconds per call.
+  const period = Math.max(ms, 1e-6) / 1000;
+  Object.assign(benchmark, { count: 1, cycles: 1, hz: 1 / period });
+  Object.assign(benchmark.stats, { mean: period, sample: [period] });
+  Object.assign(benchmark.times, { period, cycle: period, elapsed: period });
 }
 
 function functionOf(code: Code | undefined = ""): BenchFunction {

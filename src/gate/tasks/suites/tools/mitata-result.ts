@@ -26,7 +26,13 @@ export interface ReportedTrial {
   readonly runs: readonly { readonly name: string; readonly args: object }[];
 }
 
-export function mitataResult(trials: readonly ReportedTrial[]): object {
+export interface MitataResult {
+  readonly layout: object;
+  readonly context: object;
+  readonly benchmarks: readonly object[];
+}
+
+export function mitataResult(trials: readonly ReportedTrial[]): MitataResult {
   // Index 0 (null) is for benchmarks outside any group.
   const groupNames = [...new Set([null, ...trials.map(({ groupName }) => groupName)])];
   const benchmarks = trials.map(({ alias, groupName, args, flags, runs }) => {

@@ -6,8 +6,9 @@
 import { inspection } from "../../../project/inspection.js";
 import type { Batch, Collector } from "../collector.js";
 import { standIn } from "../modules.js";
+import { refuseConcurrency } from "../replay.js";
 import type { SuiteTask } from "../task.js";
-import { mitataResult, type ReportedTrial } from "./mitata-result.js";
+import { mitataResult, type MitataResult, type ReportedTrial } from "./mitata-result.js";
 
 type Arguments = Readonly<Record<string, unknown>>;
 type Work = (...parameters: unknown[]) => unknown;
@@ -23,6 +24,12 @@ interface Trial {
   /** "inner" asks for a garbage collection before each sample. */
   readonly _gc: unknown;
   readonly flags?: number;
+  run?(): Promise<unknown>;
+}
+interface RunOptions {
+  readonly filter?: RegExp;
+  /** Gets the result of each trial, before the next one begins. */
+  readonly observe?: (result: object) => object;
 }
 interface Mitata {
   /** Versions before 1 return nothing. */
@@ -46,6 +53,7 @@ interface Yielded extends Readonly<Record<number, () => unknown>> {
 
 /** mitata's functions that group the benchmarks declared in their callback. */
 const GROUPS = ["group", "summary", "boxplot", "barplot", "lineplot"];
+const LABEL_CHARS_MAX = 60;
 
 /**
  * Makes the benchmark file's imports of mitata give the replaced functions. Its `run()` passes tasks to `collector`.
@@ -53,6 +61,7 @@ const GROUPS = ["group", "summary", "boxplot", "barplot", "lineplot"];
  */
 export function collectMitata(collector: Collector): () => Batch[] {
   const declared: Declared[] = [];
+  const runByThemselves = new Set<Declared>();
   /** The names of the groups whose callbacks are running, outermost first. */
   let path: readonly string[] = [];
   let unnamedGroupCount = 0;
@@ -67,10 +76,18 @@ export function collectMitata(collector: Collector): () => Batch[] {
     const result = declareMembers();
     return result instanceof Promise ? result.then(leave) : leave();
   };
-  const run = async ({ filter = /(?:)/ }: { readonly filter?: RegExp } = {}): Promise<object> => {
-    const chosen = declared.splice(0).filter(({ trial }) => filter.test(trial._name));
+  const runTrials = async (chosen: readonly Declared[]): Promise<MitataResult> => {
     for (const batch of batchesOf(chosen, collector)) await collector.visit(batch);
     return mitataResult(chosen.map(reportedTrial));
+  };
+  const runAlone = async (one: Declared): Promise<object> =>
+    (await runTrials([one])).benchmarks[0]!;
+  const run = async ({ filter = /(?:)/, observe }: RunOptions = {}): Promise<object> => {
+    const chosen = declared.splice(0).filter(({ trial }) => filter.test(trial._name));
+    if (observe === undefined) return runTrials(chosen);
+    const benchmarks: object[] = [];
+    for (const one of chosen) benchmarks.push(observe(await runAlone(one)));
+    return { ...mitataResult(chosen.map(reportedTrial)), benchmarks };
   };
   // `standIn` replaces the listed exports of the package with those that the callback returns.
   standIn("mitata", ["bench", "baseline", "run", ...GROUPS], (real: Mitata) => {
@@ -82,8 +99,13 @@ export function collectMitata(collector: Collector): () => Batch[] {
         _args: {},
         _gc: false,
       };
-      const trial = real.bench(...args) ?? trialForOldVersions;
-      declared.push({ path, trial });
+      const trial: Trial = real.bench(...args) ?? trialForOldVersions;
+      const one = { path, trial };
+      declared.push(one);
+      trial.run = () => {
+        runByThemselves.add(one);
+        return runAlone(one);
+      };
       collector.touch(); // A sign that the file is still declaring benchmarks.
       return trial;
     };
@@ -94,7 +116,11 @@ export function collectMitata(collector: Collector): () => Batch[] {
       baseline: bench,
     };
   });
-  return () => batchesOf(declared.splice(0), collector);
+  return () =>
+    batchesOf(
+      declared.splice(0).filter((one) => !runByThemselves.has(one)),
+      collector,
+    );
 }
 
 /** The name among the arguments of a group function, if any. Versions before 1 also take an object with the name. */
@@ -127,11 +153,11 @@ function batchesOf(declared: readonly Declared[], collector: Collector): Batch[]
     if (trial._gc === "inner") collector.note("ignored: gc (V8 decides when garbage is collected)");
     return combinations(trial._args).map((args) => {
       const label = Object.entries(args)
-        .map(([key, value]) => `${key}=${String(value)}`)
+        .map(([key, value]) => `${key}=${labelOf(value, trial._args[key]!)}`)
         .join(" ");
       return {
         path: label === "" ? path : [...path, label],
-        task: taskOf(runName(trial, args), trial.f, args, collector),
+        task: taskOf(runName(trial, args), trial.f, args),
       };
     });
   });
@@ -140,6 +166,17 @@ function batchesOf(declared: readonly Declared[], collector: Collector): Batch[]
     path: members[0]!.path,
     tasks: members.map(({ task }) => task),
   }));
+}
+
+/** An argument's text, or its position such as "#2" if that text is long or does not tell it from other values. */
+function labelOf(value: unknown, values: readonly unknown[]): string {
+  const text = String(value);
+  const isAmbiguous =
+    text.includes("[object ") ||
+    values.some((other) => !Object.is(other, value) && String(other) === text);
+  return isAmbiguous || text.length > LABEL_CHARS_MAX
+    ? `#${values.findIndex((one) => Object.is(one, value)) + 1}`
+    : text;
 }
 
 /** Every way to choose one value per argument. */
@@ -155,7 +192,7 @@ function combinations(args: Trial["_args"]): Arguments[] {
  * mitata has three forms of benchmark: a generator that does the setup and yields the function to time, a plain
  * function, and a function that loops over its `state` parameter.
  */
-function taskOf(name: string, work: Work, args: Arguments, collector: Collector): SuiteTask {
+function taskOf(name: string, work: Work, args: Arguments): SuiteTask {
   const get = (key: string): unknown => args[key];
   // mitata's `do_not_optimize(value)` keeps V8 from removing the work, so the function need not return a result.
   // `unnoted` marks this look at the source as hearsay's own work, which is not recorded as the benchmark's.
@@ -167,9 +204,7 @@ function taskOf(name: string, work: Work, args: Arguments, collector: Collector)
       const steps = work({ get }) as AsyncGenerator<Work | Yielded, void>;
       const { value } = await steps.next();
       if (value === undefined) throw new Error(`${name} yields no function`);
-      if (Number((value as Yielded).concurrency ?? args["concurrency"]) > 1) {
-        collector.note("ignored: concurrency (calls run one at a time)");
-      }
+      if (Number((value as Yielded).concurrency ?? args["concurrency"]) > 1) refuseConcurrency();
       const { run, options } = yieldedTask(value);
       return { run, options: { ...options, afterAll: () => steps.next() } };
     };

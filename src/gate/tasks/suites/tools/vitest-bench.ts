@@ -3,20 +3,15 @@
  * each call to a task that hearsay can time, and tells the user through `collector.note` which options have no effect.
  */
 import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { inspection } from "../../../project/inspection.js";
 import { noteIgnored, type Collector } from "../collector.js";
 import { resultOf, type BenchResult } from "../results.js";
-import {
-  prepareTask,
-  withSetup,
-  type SetupOptions,
-  type SuiteTask,
-  type TaskOptions,
-} from "../task.js";
-import { beforeUntimedCalls } from "../untimed-calls.js";
+import type { SuiteTask, TaskOptions } from "../task.js";
+import { batchOf, turnsOf, type BenchClass, type BenchOptions } from "./tinybench-task.js";
 
 type Run = () => unknown;
-type Options = TaskOptions & SetupOptions;
+type Options = TaskOptions & BenchOptions;
 
 /**
  * bench(name, run), bench(name, options, run) of version 5, bench(name, run, options) of earlier
@@ -37,12 +32,42 @@ export function taskOfVitest([name, ...rest]: BenchArguments, collector: Collect
   const source = inspection.unnoted(() => String(run));
   if (/\bexpect\(/.test(source)) collector.note("ignored: expect (assertions are not run)");
   const title = typeof name === "function" ? name.name || "<anonymous>" : String(name);
-  // One object holds both the task's own options and its `setup` and `teardown`.
-  return withSetup({ name: title, run, options }, options);
+  return { name: title, run, options };
+}
+
+const TASK_HOOKS = ["beforeAll", "beforeEach", "afterEach", "afterAll"];
+
+/**
+ * The tasks of one `describe`, declared with the function `bench`. Vitest gives each a Bench of its own, and warms each
+ * up just before it runs it.
+ * @param passesHooks false before version 5, where the options go only to the Bench, which ignores a task's hooks
+ */
+export function tasksOfGroup(
+  declared: readonly SuiteTask[],
+  Bench: BenchClass,
+  passesHooks: boolean,
+  collector: Collector,
+): readonly SuiteTask[] {
+  const turns = declared.flatMap((task) => {
+    const ignored = passesHooks ? [] : TASK_HOOKS.filter((name) => name in task.options);
+    for (const name of ignored)
+      collector.note(`ignored: the option ${name} (this version of Vitest ignores it too)`);
+    const kept = Object.entries(task.options).filter(([name]) => !ignored.includes(name));
+    return turnsOf(Bench, [{ ...task, options: Object.fromEntries(kept) }], task.options).turns;
+  });
+  const run = async (): Promise<void> => {
+    for (const { task } of turns) {
+      await task.warmup();
+      // tinybench 2 does not await `teardown`, which can end during this pause.
+      await sleep(0);
+      await task.run();
+    }
+  };
+  return batchOf(turns, run, collector).tasks;
 }
 
 /**
- * A chainable no-op that replaces `expect`. The user's file sees only the time of a single call per task, on which its
+ * A chainable no-op that replaces `expect`. The user's file sees only placeholder times, on which its
  * timing assertions would fail. The proxy has no `then`, so that awaiting it does not hang.
  */
 export const passingExpect: unknown = new Proxy(() => undefined, {
@@ -50,11 +75,13 @@ export const passingExpect: unknown = new Proxy(() => undefined, {
   apply: () => passingExpect,
 });
 
+const PLACEHOLDER_MS = 1;
+
 /** What the fixture's `bench(...)` and `bench.from(...)` return. */
 interface Registration {
   /** Null for `bench.from`, which reads the stored result of an earlier run. */
   readonly task: SuiteTask | null;
-  run(options?: SetupOptions): Promise<unknown>;
+  run(options?: BenchOptions): Promise<unknown>;
 }
 
 /**
@@ -68,15 +95,20 @@ interface Registration {
  */
 export function benchFixture(
   visit: (tasks: readonly SuiteTask[]) => Promise<void> | undefined,
+  Bench: BenchClass,
   collector: Collector,
 ): object {
-  const runAll = async (given: readonly SuiteTask[], options: SetupOptions = {}) => {
+  const runAll = async (
+    given: readonly SuiteTask[],
+    options: BenchOptions = {},
+  ): Promise<BenchResult[]> => {
     noteIgnored(options, collector);
-    const tasks = given.map((task) => withSetup(task, options));
-    await visit(tasks);
-    const results: BenchResult[] = [];
-    for (const task of tasks) results.push(resultOf(task.name, [await msOfOneCall(task)]));
-    return results;
+    const { bench, turns } = turnsOf(Bench, given, options);
+    const batch = batchOf(turns, () => bench.run(), collector);
+    await visit(batch.tasks);
+    // The lines after a benchmark may need its effects. A task that fails does so again when it is timed.
+    await Promise.allSettled([batch.finish()]);
+    return given.map(({ name }) => resultOf(name, [PLACEHOLDER_MS]));
   };
   const bench = (...args: BenchArguments): Registration => {
     const task = taskOfVitest(args, collector);
@@ -89,25 +121,13 @@ export function benchFixture(
         typeof source === "function" ? source() : JSON.parse(readFileSync(source, "utf8")),
       ),
   });
-  const compare = async (...all: readonly (Registration | SetupOptions)[]): Promise<object> => {
+  const compare = async (...all: readonly (Registration | BenchOptions)[]): Promise<object> => {
     const registrations = all.filter((one): one is Registration => "task" in one);
     const tasks = registrations.flatMap(({ task }) => task ?? []);
-    const options = all.find((one): one is SetupOptions => !("task" in one));
+    const options = all.find((one): one is BenchOptions => !("task" in one));
     const results = await runAll(tasks, options);
     // `results` lacks those of `bench.from`. Any result can stand in for one, since only `passingExpect` receives it.
     return { get: (name: string) => results.find((one) => one.name === name) ?? results[0] };
   };
   return Object.assign(bench, { from, compare });
-}
-
-/** Calls the task once, because the lines after a benchmark may need its result or its effects. */
-async function msOfOneCall(task: SuiteTask): Promise<number> {
-  beforeUntimedCalls();
-  const start = performance.now();
-  try {
-    await (await prepareTask(task)).dispose();
-  } catch {
-    // The task fails again when it is timed, and the error is reported then.
-  }
-  return performance.now() - start;
 }

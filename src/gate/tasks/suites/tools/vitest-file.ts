@@ -5,14 +5,22 @@
  *
  * Vitest also says "task" for a file, a `describe` or a test. Here, such a `VitestTask` is called a node.
  */
+import { isInCi } from "../../../project/ci.js";
 import { inspection } from "../../../project/inspection.js";
 import { endQuickStart } from "../../processes/quick-start.js";
 import type { Collector } from "../collector.js";
 import { standIn } from "../modules.js";
 import type { SuiteTask } from "../task.js";
 import type { TestSettings } from "../vite/messages.js";
-import { benchFixture, passingExpect, taskOfVitest, type BenchArguments } from "./vitest-bench.js";
-import { loadVitest, refuseMocks, setUpEnvironment } from "./vitest-runtime.js";
+import type { BenchClass } from "./tinybench-task.js";
+import {
+  benchFixture,
+  passingExpect,
+  taskOfVitest,
+  tasksOfGroup,
+  type BenchArguments,
+} from "./vitest-bench.js";
+import { loadBench, loadVitest, refuseMocks, setUpEnvironment } from "./vitest-runtime.js";
 import type { Declare, VitestRuntime, VitestTask } from "./vitest-types.js";
 
 export interface VitestFile {
@@ -41,9 +49,12 @@ export async function runVitestFile(source: VitestFile, collector: Collector): P
   });
   noteIgnoredSettings(settings, collector);
   const config = runnerConfig(settings);
-  const vitest = await loadVitest(file, config);
+  const vitest = await loadVitest(file, config, settings);
   endQuickStart();
-  const runner = new BenchRunner(config, vitest, importFile, collector);
+  await setUpEnvironment(file, settings, importFile);
+  // tinybench extends the environment's EventTarget.
+  const Bench = await loadBench(vitest);
+  const runner = new BenchRunner(config, { ...vitest, Bench }, source, collector);
   const benchAndExpect = { bench: runner.benchFunction(), expect: passingExpect };
   const isInstalled = vitest.url !== null;
   // `standIn` makes an import of "vitest" give the module at the URL, with these exports overridden. If vitest is not
@@ -61,7 +72,6 @@ export async function runVitestFile(source: VitestFile, collector: Collector): P
   for (const [name, value] of Object.entries({ ...vitest.exports, ...benchAndExpect })) {
     if (!(name in globalThis)) Object.assign(globalThis, { [name]: value });
   }
-  await setUpEnvironment(file, settings, importFile);
   const [collected] = await vitest.startTests([file], runner);
   runner.checkErrors(collected!, []);
 }
@@ -82,7 +92,8 @@ function runnerConfig(settings: TestSettings): object {
     root: process.cwd(),
     setupFiles: settings.setupFiles,
     sequence: { hooks: settings.hookOrder, setupFiles: "list" },
-    allowOnly: true,
+    // Vitest then marks each `.only` as failed, which `checkOnly` looks for.
+    allowOnly: false,
     passWithNoTests: true,
     maxConcurrency: 5,
     testTimeout: 0,
@@ -101,7 +112,8 @@ const RUN_ONCE_IN_ORDER = { concurrent: false, shuffle: false, fails: false, ret
 class BenchRunner {
   readonly config: object;
   readonly importFile: VitestFile["importFile"];
-  readonly #vitest: VitestRuntime;
+  readonly #vitest: VitestRuntime & { readonly Bench: BenchClass };
+  readonly #settings: TestSettings;
   readonly #collector: Collector;
   /** The task of each `bench` call, by its placeholder: a test that is declared so that Vitest's runner reaches it. */
   readonly #taskByPlaceholder = new Map<VitestTask, SuiteTask>();
@@ -117,26 +129,30 @@ class BenchRunner {
 
   constructor(
     config: object,
-    vitest: VitestRuntime,
-    importFile: VitestFile["importFile"],
+    vitest: VitestRuntime & { readonly Bench: BenchClass },
+    { importFile, settings }: VitestFile,
     collector: Collector,
   ) {
     this.config = config;
     this.importFile = importFile;
     this.#vitest = vitest;
+    this.#settings = settings;
     this.#collector = collector;
   }
 
   /** Makes the `bench` function of Vitest up to version 4. Each call declares a placeholder test. */
   benchFunction(): object {
-    const { test } = this.#vitest.exports;
+    const { Bench, major, exports } = this.#vitest;
+    const { test } = exports;
     const benchDeclaredBy =
       (declare: Declare) =>
       (...args: BenchArguments): void => {
         const task = taskOfVitest(args, this.#collector);
-        declare(task.name, (context) =>
-          this.#reportBatch(context.task, this.#batches.get(context.task)!),
-        );
+        declare(task.name, ({ task: placeholder }) => {
+          const declared = this.#batches.get(placeholder)!;
+          const tasks = tasksOfGroup(declared, Bench, major >= 5, this.#collector);
+          return this.#reportBatch(placeholder, tasks);
+        });
         // `declare` does not return the new test, but Vitest has just passed it to `extendTaskContext`.
         this.#taskByPlaceholder.set(this.#lastDeclaredTest!, task);
       };
@@ -154,7 +170,11 @@ class BenchRunner {
   /** Called for each declared test. Gives the test the `bench` fixture of Vitest 5. */
   extendTaskContext(context: { readonly task: VitestTask }): object {
     this.#lastDeclaredTest = context.task;
-    const bench = benchFixture((tasks) => this.#reportBatch(context.task, tasks), this.#collector);
+    const bench = benchFixture(
+      (tasks) => this.#reportBatch(context.task, tasks),
+      this.#vitest.Bench,
+      this.#collector,
+    );
     return Object.assign(context, {
       bench,
       expect: passingExpect,
@@ -164,6 +184,7 @@ class BenchRunner {
 
   /** If the collector singles out a batch (`wants`), only the tests of that batch run. Otherwise all tests run. */
   onCollected([file]: readonly VitestTask[]): void {
+    this.#checkOnly(file!);
     this.#planGroup(file!, []);
     const wanted = [...this.#paths].filter(([, path]) => this.#collector.wants(path));
     if (wanted.length > 0) keepOnly(file!, new Set(wanted.map(([test]) => test)));
@@ -186,6 +207,18 @@ class BenchRunner {
     for (const child of node.tasks ?? []) this.checkErrors(child, [...path, child.name]);
   }
 
+  /** A forgotten `.only` hides the other benchmarks, so Vitest refuses it in CI. */
+  #checkOnly(node: VitestTask): void {
+    if (node.result?.errors?.[0]?.message?.includes("Unexpected .only") === true) {
+      const cause = `"${node.name}" has .only, which skips the other benchmarks`;
+      if (!(this.#settings.allowOnly ?? !isInCi()))
+        throw new Error(`${cause}: remove it, or set test.allowOnly`);
+      this.#collector.note(cause);
+      node.result = undefined;
+    }
+    for (const child of node.tasks ?? []) this.#checkOnly(child);
+  }
+
   #hasRunBench(node: VitestTask): boolean {
     return (
       this.#reportedTests.has(node) || (node.tasks ?? []).some((child) => this.#hasRunBench(child))
@@ -197,6 +230,8 @@ class BenchRunner {
    * the first runs, and reports the tasks of them all.
    */
   #planGroup(group: VitestTask, path: readonly string[]): void {
+    if (this.#vitest.major < 5 && this.#settings.hasCodspeed !== true)
+      this.#dropUnusedHooks(group, path.length === 0);
     const active = group.tasks!.filter(({ mode }) => mode === "run" || mode === "queued");
     const batch = active.flatMap((node) => this.#taskByPlaceholder.get(node) ?? []);
     const firstPlaceholder = active.find((node) => this.#taskByPlaceholder.has(node));
@@ -210,6 +245,18 @@ class BenchRunner {
       // Before version 5, `vitest bench` does not run ordinary tests.
       else if (this.#vitest.major < 5) node.mode = "skip";
       else this.#paths.set(node, [...path, node.name]);
+    }
+  }
+
+  /** Before version 5, `vitest bench` runs only the hooks around the whole file. */
+  #dropUnusedHooks(group: VitestTask, isFile: boolean): void {
+    for (const [kind, hooks] of Object.entries(this.#vitest.getHooks!(group))) {
+      if (hooks.length === 0 || (isFile && kind.endsWith("All"))) continue;
+      hooks.length = 0;
+      const place = isFile ? "" : " in a describe";
+      this.#collector.note(
+        `ignored: ${kind}${place} (this version of Vitest ignores it too; use the option setup)`,
+      );
     }
   }
 

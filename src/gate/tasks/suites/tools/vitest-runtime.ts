@@ -8,6 +8,8 @@ import { isFile } from "../../../../shared/paths.js";
 import { folderOf, sourceText } from "../../../project/imports.js";
 import { OtherTool } from "../../../project/tools.js";
 import { majorOf } from "../../../project/vite.js";
+import { realUrlOf } from "../modules.js";
+import type { BenchClass } from "./tinybench-task.js";
 import type { VitestRuntime } from "./vitest-types.js";
 import { needsVitest, withoutVitest } from "./without-vitest.js";
 
@@ -35,19 +37,33 @@ const importFromDist = async <T>(folder: string, file: string): Promise<T> =>
  * Loads the Vitest that `file` would import, or a minimal substitute if none is installed.
  * @param config the resolved configuration, as a Vitest runner expects it
  */
-export async function loadVitest(file: string, config: object): Promise<VitestRuntime> {
+export async function loadVitest(
+  file: string,
+  config: object,
+  { ignored }: TestSettings,
+): Promise<VitestRuntime> {
   const folder = folderOf("vitest", file);
   if (folder === null) return withoutVitest();
   const major = majorOf(folder);
-  imitateWorker(file, config);
+  imitateWorker(
+    file,
+    config,
+    ignored.filter((name) => PROVIDERS.includes(name)),
+  );
   if (major < 1)
     throw new OtherTool(
       "is written for vitest 0, which hearsay does not run: use vitest 1 or newer",
     );
-  const { startTests } = await withWeakTimers(() => importRunner(folder, major));
+  const { startTests, getHooks } = await withWeakTimers(() => importRunner(folder, major));
   if (startTests === undefined) throw new Error(`hearsay cannot use the runner of vitest ${major}`);
   const url = pathToFileURL(join(folder, "dist", "index.js")).href;
-  return { major, url, startTests, exports: await importFromDist(folder, "index.js") };
+  return { major, url, startTests, getHooks, exports: await importFromDist(folder, "index.js") };
+}
+
+/** The tinybench that Vitest runs tasks with. Without Vitest, it is hearsay's own. */
+export async function loadBench({ url }: VitestRuntime): Promise<BenchClass> {
+  const tinybench = realUrlOf("tinybench", url ?? import.meta.url);
+  return ((await import(tinybench)) as { Bench: BenchClass }).Bench;
 }
 
 /**
@@ -66,24 +82,32 @@ async function withWeakTimers<T>(load: () => Promise<T>): Promise<T> {
   }
 }
 
+/** The options that give values to `inject`. */
+const PROVIDERS = ["globalSetup", "provide"];
+
+/** An object that throws when it is read. */
+function refusing(reason: string): object {
+  return new Proxy(
+    {},
+    {
+      get: (): never => {
+        throw new Error(reason);
+      },
+    },
+  );
+}
+
 /** Sets the globals that Vitest's functions expect to find in one of its workers. */
-function imitateWorker(file: string, config: object): void {
+function imitateWorker(file: string, config: object, providers: readonly string[]): void {
+  const noInject = `inject() needs test.${providers[0]}, which works only in vitest's own processes`;
   const state = {
     config,
     ctx: {},
     filepath: file,
-    providedContext: {},
+    providedContext: providers.length === 0 ? {} : refusing(noInject),
     environment: { name: "node" },
   };
-  const mocker = new Proxy(
-    {},
-    {
-      get: (): never => {
-        throw new Error(NO_MOCKS);
-      },
-    },
-  );
-  Object.assign(globalThis, { __vitest_worker__: state, __vitest_mocker__: mocker });
+  Object.assign(globalThis, { __vitest_worker__: state, __vitest_mocker__: refusing(NO_MOCKS) });
 }
 
 /**

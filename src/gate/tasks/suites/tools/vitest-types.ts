@@ -6,9 +6,9 @@ export interface VitestTask {
   mode: string;
   /** Absent for a test. */
   readonly tasks?: readonly VitestTask[];
-  readonly result?: {
-    readonly errors?: readonly { readonly message?: string; readonly stack?: string }[];
-  };
+  result?:
+    | { readonly errors?: readonly { readonly message?: string; readonly stack?: string }[] }
+    | undefined;
 }
 
 export type Declare = (name: string, body: (context: { task: VitestTask }) => unknown) => void;
@@ -21,6 +21,8 @@ export interface VitestRuntime {
     readonly test: Declare & Readonly<Record<"skip" | "only" | "todo", Declare>>;
     readonly vi: { isFakeTimers(): boolean };
   };
+  /** The hooks of a file or `describe`, by their kind. Present before version 5. */
+  readonly getHooks?: ((group: VitestTask) => Record<string, unknown[]>) | undefined;
   /** @param runner a `VitestRunner`, vitest's interface for custom runners */
   startTests(files: readonly string[], runner: object): Promise<readonly VitestTask[]>;
 }

@@ -1,0 +1,83 @@
+/** Generated benchmark files have the same tasks under their own tool and under hearsay, and each finds the same state. */
+import { spawnSync } from "node:child_process";
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { VariantProcess } from "../../../src/gate/tasks/processes/variant-process.js";
+import { listedBenches } from "../../../src/gate/tasks/suites/list.js";
+import { Random, times } from "../../random.js";
+import { isFull, testSeed } from "../../sample.js";
+import { projectWith } from "../project.js";
+import { generatedSuite } from "./generated-suites.js";
+
+/** What a task has found in one call. */
+interface State {
+  readonly task: string;
+}
+
+/** mitata measures each task for 0.6 s of this clock. */
+const FAST_CLOCK = "data:text/javascript,let ms = 0; performance.now = () => (ms += 100);";
+
+function runOwnTool(cwd: string, tool: string, files: readonly string[]): void {
+  const vitest = [join("node_modules", "vitest", "vitest.mjs"), "bench", "--run"];
+  const flags = tool === "mitata" ? ["--expose-gc", "--import", FAST_CLOCK] : [];
+  const commands = tool.startsWith("vitest") ? [vitest] : files.map((file) => [...flags, file]);
+  const { PATH, NODE_COMPILE_CACHE } = process.env;
+  for (const args of commands) {
+    const env = { PATH, NODE_COMPILE_CACHE, NO_COLOR: "1" };
+    const run = spawnSync(process.execPath, args, { cwd, env, encoding: "utf8" });
+    expect(run.status, run.stdout + run.stderr).toBe(0);
+  }
+}
+
+function loggedStates(cwd: string, file: string): State[] {
+  const lines = readFileSync(join(cwd, `${file}.log`), "utf8")
+    .trim()
+    .split("\n");
+  return lines.map((line) => JSON.parse(line) as State);
+}
+
+/** The state in the last call of a timed block, for each task of the file. */
+async function timedStates(root: string, suite: string): Promise<State[]> {
+  const states: State[] = [];
+  for (const { id, batches } of await listedBenches(root, [suite], () => undefined)) {
+    for (const variant of batches.flat()) {
+      rmSync(join(root, `${suite}.log`), { force: true });
+      const child = new VariantProcess();
+      try {
+        const source = { root, suite, bench: id, variant, smallest: false };
+        await child.ask({ ask: "prepare", source });
+        await child.ask({ ask: "block", calls: 4, collects: false });
+        states.push(loggedStates(root, suite).at(-1)!);
+        expect(await child.cleanUp()).toBeUndefined();
+      } finally {
+        child.stop();
+      }
+    }
+  }
+  return states;
+}
+
+const sorted = (states: Iterable<State>): State[] =>
+  [...states].sort((a, b) => a.task.localeCompare(b.task));
+
+it.for([
+  ["tinybench@2", 8],
+  ["tinybench", 10],
+  ["vitest@4", 3],
+  ["vitest", 3],
+  ["benchmark", 6],
+  ["mitata", 3],
+] as const)("%s", async ([tool, count]) => {
+  const random = new Random(`${testSeed} ${tool}`);
+  const files = times(isFull ? 5 * count : count, (at) => `case-${at}.bench.js`);
+  const texts = Object.fromEntries(files.map((file) => [file, generatedSuite(tool, file, random)]));
+  const cwd = projectWith([tool], texts);
+  runOwnTool(cwd, tool, files);
+  for (const file of files) {
+    // A task's last call is a measured one.
+    const expected = new Map(loggedStates(cwd, file).map((state) => [state.task, state]));
+    const found = await timedStates(cwd, file).catch((error: unknown) => [{ task: String(error) }]);
+    expect.soft(sorted(found), texts[file]).toEqual(sorted(expected.values()));
+  }
+});
