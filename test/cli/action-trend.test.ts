@@ -9,7 +9,11 @@ import { hearsayHere } from "./in-process.js";
 const commit = (at: number): string => `${at}a`.padEnd(40, "f");
 
 /** Twenty runs. From the twelfth on, `benchesOf` is told that the code takes twice as long. */
-function dataJs(benchesOf: (factor: number, at: number) => object[], idOf = commit, more = (_at: number): object => ({})): string {
+function dataJs(
+  benchesOf: (factor: number, at: number) => object[],
+  idOf = commit,
+  more = (_at: number): object => ({}),
+): string {
   const runs = Array.from({ length: 20 }, (_, at) => ({
     commit: {
       id: idOf(at),

@@ -378,12 +378,16 @@ describe("comparing", () => {
 
   it("tells Criterion's leftovers, baselines and other units from new times", async () => {
     const cwd = emptyFolder();
-    for (const name of ["a", "b"]) cpSync(sample("criterion"), join(cwd, name), { recursive: true });
+    for (const name of ["a", "b"])
+      cpSync(sample("criterion"), join(cwd, name), { recursive: true });
     const bench = join(cwd, "b", "sums", "wrapping", "100");
     cpSync(join(bench, "new"), join(bench, "parser-new"), { recursive: true });
     writeFileSync(join(bench, "new", "sample.json"), '{"iters":[1,1,1],"times":[9000,9001,9002]}');
     const raw = (unit: string): void =>
-      writeFileSync(join(bench, "new", "raw.csv"), `group,sample_measured_value,unit,iteration_count\nsums,9000,${unit},1\n`);
+      writeFileSync(
+        join(bench, "new", "raw.csv"),
+        `group,sample_measured_value,unit,iteration_count\nsums,9000,${unit},1\n`,
+      );
     raw("ns");
     const { stdout } = await hearsayHere(["compare", "a", "b"], cwd);
     expect(stdout).toMatch(/\/100 .* slower\n.*\/1000 .* same samples\n/);

@@ -48,7 +48,8 @@ function criterionFolders(path: string): string[] {
       );
     }
     const folder = pending.shift()!;
-    if (basename(folder) === "new" && existsSync(join(folder, "benchmark.json"))) found.push(folder);
+    if (basename(folder) === "new" && existsSync(join(folder, "benchmark.json")))
+      found.push(folder);
     for (const entry of readdirSync(folder, { withFileTypes: true })) {
       if (entry.isDirectory() && entry.name !== "node_modules")
         pending.push(join(folder, entry.name));

@@ -16,7 +16,14 @@ export interface ForeignRow {
   readonly ci95: readonly [number, number] | null;
   readonly state: "advisory";
   /** Where the confidence interval lies relative to the floor, the smallest change that matters. */
-  readonly reading: "slower" | "faster" | "within" | "undecided" | "only base" | "only head" | "same samples";
+  readonly reading:
+    | "slower"
+    | "faster"
+    | "within"
+    | "undecided"
+    | "only base"
+    | "only head"
+    | "same samples";
   /** The files do not say in which order the samples of the two sides were taken, so drift cannot be cancelled out. */
   readonly note: "low quality: order lost";
 }

@@ -104,7 +104,9 @@ const validate: ValidateRecord = {
 describe("JUnit", () => {
   it("fails where digests differ, and marks what was interrupted", () => {
     expect(runJunit([demo!])).toMatch(/tests="1" failures="0" errors="0" skipped="0"/);
-    expect(runJunit([wrong])).toContain('<failure message="the digests of the backends differ"/>');
+    expect(runJunit([wrong])).toContain(
+      '<failure message="the digests of the backends differ">the digests of the backends differ</failure>',
+    );
     expect(runJunit([partialRecord()])).toContain('<error message="interrupted');
   });
 
@@ -113,13 +115,17 @@ describe("JUnit", () => {
     expect(benches).toMatch(
       /<testsuites .*tests="3" failures="1" errors="0" skipped="1" time="0.000000003">/,
     );
-    expect(benches).toContain('<failure message="wrong &lt;&amp;&gt;"/>');
+    expect(benches).toContain(
+      '<failure message="wrong &lt;&amp;&gt;">wrong &lt;&amp;&gt;</failure>',
+    );
     const cases = renderJunit("hearsay validate", validateContent([validate]).cases());
     expect(cases).toMatch(
       /<testsuites .*tests="3" failures="1" errors="0" skipped="1" time="4.5">/,
     );
-    expect(cases).toContain('<failure message="mean is 7, not 5 within 0.5"/>');
-    expect(cases).toContain('<skipped message="too large"/>');
+    expect(cases).toContain(
+      '<failure message="mean is 7, not 5 within 0.5">mean is 7, not 5 within 0.5</failure>',
+    );
+    expect(cases).toContain('<skipped message="too large">too large</skipped>');
   });
 
   it("closes every tag and escapes every name", () => {

@@ -34,7 +34,9 @@ function countsOf(cases: readonly JunitCase[]): string {
 function caseOf({ suite, name, seconds, outcome, message }: JunitCase): string {
   const open = `    <testcase classname="${escape(suite)}" name="${escape(name)}" time="${decimal(seconds)}"`;
   if (outcome === "passed") return `${open}/>\n`;
-  return `${open}>\n      <${outcome} message="${escape(message)}"/>\n    </testcase>\n`;
+  // GitLab shows the element's content, and others its attribute.
+  const reason = escape(message);
+  return `${open}>\n      <${outcome} message="${reason}">${reason}</${outcome}>\n    </testcase>\n`;
 }
 
 /** Formats without an exponent, because not all JUnit readers accept one. */

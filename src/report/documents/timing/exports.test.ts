@@ -271,11 +271,15 @@ describe("JUnit", () => {
   it("has a failure for a regression, an error for wrong results and crashes, and a skip for an open row", () => {
     const text = junit([open]);
     expect(text).toMatch(/<testsuites .*tests="5" failures="1" errors="0" skipped="1"/);
-    expect(text).toMatch(/<failure message="\+[45]\.\d+.% time, 95 % interval .*, floor ±2.%"\/>/);
+    expect(text).toMatch(/<failure message="\+[45]\.\d+.% time, 95 % interval .*, floor ±2.%">/);
     expect(text).toContain('<testsuite name="a/slow" tests="1"');
-    expect(text).toMatch(/<skipped message="inconclusive: budget: can detect [\d.]+.%"\/>/);
-    expect(junit([failed])).toContain('<error message="failed: its process ended"/>');
-    expect(junit([changed])).toContain('<skipped message="behaviour changed: 41 → 43 messages"/>');
+    expect(text).toMatch(/<skipped message="inconclusive: budget: can detect [\d.]+.%">/);
+    expect(junit([failed])).toContain(
+      '<error message="failed: its process ended">failed: its process ended</error>',
+    );
+    expect(junit([changed])).toContain(
+      '<skipped message="behaviour changed: 41 → 43 messages">behaviour changed: 41 → 43 messages</skipped>',
+    );
   });
 
   it("passes when a slowdown is accepted, and fails when only the whole run fails", () => {
@@ -292,9 +296,13 @@ describe("JUnit", () => {
     const strict = junit([{ header: open.header, rows }], { accepted, strict: true });
     expect(strict).toContain('<failure message="a benchmark was inconclusive');
     const gone = withRow({ status: "missing-head", note: "not there" });
-    expect(junit([gone])).toContain('<skipped message="missing-head: not there"/>');
+    expect(junit([gone])).toContain(
+      '<skipped message="missing-head: not there">missing-head: not there</skipped>',
+    );
     const wanted = junit([gone], { requireAll: true });
-    expect(wanted).toContain('<failure message="missing-head: not there"/>');
+    expect(wanted).toContain(
+      '<failure message="missing-head: not there">missing-head: not there</failure>',
+    );
   });
 });
 
