@@ -65,6 +65,11 @@ it("offers a search with a benchmark's whole name, and without the token of an o
   expect(argumentsOf(command!)).toEqual([
     "bisect",
     benchmark,
-    ...["--good", "a", "--bad", "b", "--build", "…"],
+    "--good",
+    "a",
+    "--bad",
+    "b",
+    "--build",
+    "…",
   ]);
 });

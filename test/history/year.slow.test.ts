@@ -21,7 +21,7 @@ function warningsOf({ log }: Job): string[] {
   return log.split(`\n::${token}::\n`)[1]!.match(/^::warning .*/gm) ?? [];
 }
 
-it("names the three slowdowns of a year, and nothing else", async () => {
+it("names the slowdowns of a year, and nothing else", async () => {
   const code: Record<string, Code> = { parse: { turns: 1000 }, scan: { turns: 1000 } };
   const tasks = ["parse", "scan"];
   const team = new Team(filesOf(code));
@@ -76,7 +76,7 @@ it("names the three slowdowns of a year, and nothing else", async () => {
 
   // The changed result makes this commit the reference. A force-push then replaces it, and brings a slowdown.
   code["scan"] = { turns: 3000, result: 2 };
-  await pushed();
+  const otherScan = await pushed();
   repository.git("reset", "--quiet", "--hard", "HEAD~");
   code["print"] = { turns: 2000 };
   const slowPrint = await pushed();
@@ -94,11 +94,16 @@ it("names the three slowdowns of a year, and nothing else", async () => {
     ["a/print", slowPrint, 2],
     ["a/scan", slowScan, 1.2],
   ] as const;
-  expect(warnings).toEqual(
-    planted.map(([row, at]): unknown => [
-      expect.stringMatching(`${row} takes .* since ${at.slice(0, 7)}`),
-    ]),
-  );
+  const takes = ([row, at]: (typeof planted)[number]) => `${row} takes .* since ${at.slice(0, 7)}`;
+  // A changed result does not hide that the work has grown, in the dropped commit and in its replacement.
+  const works = (at: string) => `a/scan does 3 times as much work since ${at.slice(0, 7)}`;
+  const expected = [
+    takes(planted[0]),
+    works(otherScan),
+    `${takes(planted[1])}.*${works(slowPrint)}`,
+    takes(planted[2]),
+  ];
+  expect(warnings).toEqual(expected.map((text): unknown => [expect.stringMatching(text)]));
   expect(existsSync(join(team.latestRun, "artifacts/hearsay-trend/trend.html"))).toBe(true);
 
   const clone = emptyFolder();
