@@ -4,7 +4,6 @@ import type { Client, ClientConfig } from "pg";
 import { InputError } from "../errors.js";
 import { hasSeveralHosts, urlOf } from "./address.js";
 import { connectionFailure, NO_PASSWORD, NO_TLS, unlikePsql } from "./failure.js";
-import { storedPassword, type Login } from "./password-file.js";
 
 const CONNECT_MS = 10_000;
 /** A connection without traffic for this long counts as lost. A limit per statement would also end a slow upload. */
@@ -136,6 +135,20 @@ function modeForPg(mode: string, hasCaFile: boolean): string {
   return mode;
 }
 
+interface Login {
+  readonly host: string;
+  readonly port: number;
+  readonly database: string;
+  readonly user: string;
+}
+
+/** Looks in ~/.pgpass, where "localhost" stands for a socket. pg's own support prints a deprecation warning. */
+async function storedPassword(login: Login): Promise<string | undefined> {
+  const { default: pgpass } = await import("pgpass");
+  const host = login.host.startsWith("/") ? "localhost" : login.host;
+  return new Promise((resolve) => pgpass({ ...login, host }, resolve));
+}
+
 function watchedSocket(): Socket {
   const socket = new Socket();
   return socket.setTimeout(SILENCE_MS, () =>
@@ -160,8 +173,8 @@ function configOf(flag: string, parse: () => Client): ClientConfig {
         : `${flag}: the sslcert, sslkey or sslrootcert file cannot be read (${code})`,
     );
   }
-  const password = (): string => {
-    const found = parsed.password ?? storedPassword(parsed);
+  const password = async (): Promise<string> => {
+    const found = parsed.password ?? (await storedPassword(parsed));
     if (found === undefined) throw Object.assign(new Error("no password"), { code: NO_PASSWORD });
     return found;
   };
