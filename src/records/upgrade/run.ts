@@ -42,7 +42,9 @@ function upgradeVariant(
     .map((trial) => ({ ...trial, metrics: withTimeNames(trial.metrics, record.measures) }));
   const summary = withTimeNames(arm.summary, record.measures);
   const isStored = (name: string): boolean => Object.hasOwn(summary, name);
-  const names = [...Object.keys(record.measures ?? {}), ...SHARED_MEASURES.keys()];
+  // A record that describes its measures may store the raw values of others, which do not apply to it.
+  const described = Object.keys(record.measures ?? {});
+  const names = described.length > 0 ? described : [...SHARED_MEASURES.keys()];
   const converted = names
     .flatMap((name) => measureIn(record, name) ?? [])
     .filter(({ name, from = name }) => trials.length > 0 && isStored(from) && !isStored(name))
