@@ -30,6 +30,3 @@ export interface TrialCounts {
 
 /** Measures by name, as a record stores them; null where a trial has none. */
 export type Metrics = Record<string, number | null>;
-
-/** Whether time counts rounds or simulated milliseconds. */
-export type ClockKind = "round" | "event";
