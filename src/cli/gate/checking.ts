@@ -7,14 +7,14 @@ import type { TimingRow } from "../../records/timing/record.js";
 import { Interrupted } from "../../shared/errors.js";
 import type { Context } from "../frame/context.js";
 import { isKnown, usageOf } from "./usage.js";
-import { budgetLeftMs, type Run, type Untimed } from "./run.js";
+import { budgetLeftMs, type Run, type Findings } from "./run.js";
 import { withScriptFlaws } from "./guesses.js";
 
 /** The share of the remaining budget that this check may use. */
 const CHECK_SHARE = 0.25;
 
 /** Measures memory use and load time, and checks the benchmarks for flaws. */
-export async function check(counted: Omit<Untimed, "usage">, run: Run): Promise<Untimed> {
+export async function check(counted: Omit<Findings, "usage">, run: Run): Promise<Findings> {
   const { options, context } = run;
   const { stages, onlyUsage } = options;
   let { targets } = counted;

@@ -12,7 +12,7 @@ import { suspicionOf } from "./suspects.js";
 export type Ending = "passed" | "regressed" | "undecided" | "wrong" | "missing" | "interrupted";
 
 export interface EndingFlags {
-  /** If set, an inconclusive row, or a canary that changed, makes the outcome "undecided". */
+  /** If set, an inconclusive row, a change that was not built, or a canary that changed, makes the outcome "undecided". */
   readonly strict?: true;
   /** If set, an undecided row that looks slower makes the outcome "undecided". */
   readonly failOnSuspect?: true;
@@ -57,7 +57,21 @@ export function endingOf(
   );
   const isStable = header.canaries.every(({ stable }) => stable);
   const lacksData = header.leftOut?.some(({ isInconclusive }) => isInconclusive) === true;
-  return strict === true && (hasInconclusive || lacksData || !isStable) ? "undecided" : "passed";
+  // Another shard may have loaded what this one has not.
+  const missesChange =
+    header.shard.count === 1 && unmeasuredLists(rows).some((list) => list.isUnbuilt);
+  const isUndecided = hasInconclusive || lacksData || missesChange || !isStable;
+  return strict === true && isUndecided ? "undecided" : "passed";
+}
+
+/** The changed files that each benchmark has missed. Empty if any benchmark has missed none. */
+export function unmeasuredLists(
+  rows: readonly TimingRow[],
+): NonNullable<TimingRow["unmeasured"]>[] {
+  const lists = rows
+    .filter(({ kind, scope }) => kind !== "size" && kind !== "usage" && scope !== "canary")
+    .flatMap(({ status, unmeasured }) => (status === "measured" ? [unmeasured] : []));
+  return lists.every((list) => list !== undefined) ? lists : [];
 }
 
 /** Whether no benchmark's speed was measured, although the base runs at least one. */

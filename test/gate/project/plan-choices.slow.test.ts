@@ -34,7 +34,7 @@ it("adds the scripts' files with their arguments, repeats no row, and only warns
       "package.json": manifest({
         bench: "node bench/main.js 100 && node bench/old.js",
         "bench:prod": "node bench/prod.js",
-        build: "exit 1",
+        build: "exit 0",
       }),
       "bench/keys.bench.js": benchOf({ keys: "() => Object.keys(lib)" }, "../src/a.js").replace(
         "Bench()",

@@ -67,32 +67,14 @@ const CASES: readonly [string, Files, Files, number, string[]][] = [
     BUILD,
   ],
   [
-    "a build for missing data",
+    "a script's step for a source that nothing loads",
     {
-      "package.json": manifest({ build: "node reset.js" }),
-      "a.bench.js": bench("./src/a.js", '(await import("node:fs")).readFileSync("words.txt");'),
+      "package.json": manifest({ make: "node reset.js", bench: "npm run make && node a.bench.js" }),
+      "a.bench.js": bench("./src/a.js"),
     },
-    {},
-    2,
-    BUILD,
-  ],
-  [
-    "a build for code that may be written by hand",
-    {
-      "package.json": manifest({ build: "node reset.js" }),
-      "lib/b.js": LIB,
-      "a.bench.js": bench("./lib/b.js"),
-    },
-    { "src/a.js": "a()" },
-    0,
-    BUILD,
-  ],
-  [
-    "a build for a source that nothing loads",
-    { "package.json": manifest({ build: "node reset.js" }), "a.bench.js": bench("./src/a.js") },
     { "ts/a.ts": "a()" },
-    0,
-    BUILD,
+    2,
+    ["--build", "npm run make"],
   ],
 ];
 

@@ -70,7 +70,10 @@ it("refuses output that the script would have built again, and does not run that
   repository.commit({ "src/a.js": spin(200) });
   for (const flag of ["--count", "--no-count"]) {
     const { code, stderr } = await repository.hearsay("gate", "--base", "HEAD~1", flag);
-    expect([code, stderr]).toEqual([2, expect.stringMatching(/--build ['"]npm run make['"]/)]);
+    expect([code, stderr]).toEqual([
+      2,
+      expect.stringMatching(/--no-build.*--build ['"]npm run make['"]/),
+    ]);
   }
   const built = await repository.gate(...COUNT, "--build", "npm run make");
   expect([built.code, built.rows["run"]!.work!.unloaded]).toEqual([1, undefined]);
@@ -79,7 +82,7 @@ it("refuses output that the script would have built again, and does not run that
   expect(workflow).toContain("npm run make");
 });
 
-it("names changed sources that no row loads, and does not pass a row that loads their old output", async () => {
+it("names changed sources that no row loads, which fails --strict", async () => {
   const repository = new Repository({
     "src/a.js": spin(100),
     "src/b.js": spin(100),
@@ -88,14 +91,14 @@ it("names changed sources that no row loads, and does not pass a row that loads 
     "b.bench.js": benchOf({ built: "lib.run" }, "./dist/b.js"),
   });
   repository.commit({ "src/b.js": spin(200) });
-  const { rows } = await repository.gate(...COUNT, "--markdown", "comment.md");
-  expect(rows["source"]!.verdict.reason).toBe("same-work");
-  expect(rows["built"]).toMatchObject({
-    verdict: { state: "inconclusive" },
-    flaws: [{ kind: "stale" }],
-  });
+  const { code } = await repository.gate(...COUNT, "--strict", "--markdown", "comment.md");
+  expect(code).toBe(3);
   const comment = readFileSync(join(repository.folder, "comment.md"), "utf8").replaceAll("\\", "");
   expect(comment).toContain("**The change was not measured: no benchmark loads src/b.js");
+  repository.commit({ "src/a.js": spin(50), "src/b.js": spin(400) });
+  const part = await repository.hearsay("gate", ...COUNT, "--strict", "--no-report");
+  expect([part.code, part.stdout]).toEqual([3, expect.stringContaining("A part of the change")]);
+  expect((await repository.gate(...COUNT, "--strict", "--build=exit 0")).code).toBe(0);
 });
 
 it("makes the calls of warmupIterations, and names edited code that still does not run", async () => {
@@ -179,13 +182,7 @@ it("keeps the project's build beside the script's step, and knows what a build d
     "same-work",
   );
   repository.commit({ "src/index.js": spin(2000) });
-  const { code, stderr } = await repository.hearsay(
-    "gate",
-    "--base=HEAD~1",
-    "--no-count",
-    "--build=node data.js",
-  );
-  expect([code, stderr]).toEqual([2, expect.stringContaining(build)]);
+  expect((await repository.gate(...COUNT, "--strict", "--build=node data.js")).code).toBe(3);
   const built = await repository.gate(...COUNT, "--build", build);
   expect([built.code, built.rows["run"]!.flaws]).toMatchObject([1, [{ kind: "result" }]]);
   await repository.hearsay("new", "ci", "github", "--script", "bench");
@@ -193,14 +190,14 @@ it("keeps the project's build beside the script's step, and knows what a build d
   for (const flag of [`--build='${build}'`, "--script=bench"]) expect(workflow).toContain(flag);
 });
 
-it("does not pass a row whose embedded module was not built again", async () => {
+it("does not pass a row with --strict whose embedded module was not built again", async () => {
   const repository = new Repository({
     "assembly/a.ts": spin(100),
     "lib.js": `new WebAssembly.Instance(new WebAssembly.Module(Buffer.from("0061736d01000000", "hex")));\n${spin(100)}`,
     "a.bench.js": benchOf({ run: "lib.run" }),
   });
   repository.commit({ "assembly/a.ts": spin(200) });
-  expect((await repository.gate(...COUNT)).rows["run"]!.flaws).toMatchObject([{ kind: "stale" }]);
+  expect((await repository.gate(...COUNT, "--strict")).code).toBe(3);
 });
 
 it("takes a variant's ignored env file only with --script, and names that on the page", async () => {

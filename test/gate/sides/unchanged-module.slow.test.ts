@@ -22,5 +22,5 @@ it("says that the module is unchanged after a comment, but only if it was built"
   const built = await answerWith("cp first.bin dist/first.wasm");
   expect(built).toMatch(/module is unchanged.*src\/first\.rs/);
   expect(built).not.toMatch(/no benchmark loads|not measured/i);
-  expect(await answerWith("true")).toContain("not built again");
+  expect(await answerWith("true")).toContain("not measured");
 });

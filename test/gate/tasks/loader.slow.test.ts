@@ -242,12 +242,11 @@ it("counts the steps of plain JavaScript at the user's line, and compiles a file
   expect([first.length, written()]).toEqual([3, first]);
 });
 
-it.for(sample(["absent", "old/lib/part", "./absent.json"], 2))(
-  "neither runs nor advises a build for %s",
+it.for(sample(["absent", "old/lib/part"], 2))(
+  "advises no build for %s",
   async (specifier) => {
     const repository = new Repository({
       ...PACKAGES,
-      "package.json": '{ "type": "module", "scripts": { "build": "tsc" } }',
       "a.bench.js": benchOf({}, specifier),
     });
     const { code, stderr } = await run(repository, `${COUNT} a.bench.js`);
@@ -256,24 +255,19 @@ it.for(sample(["absent", "old/lib/part", "./absent.json"], 2))(
   },
 );
 
-it.for([
-  ["head", 1],
-  ["base", 3],
-] as const)("when the %s lacks built code, loads %i of the head's files", async ([side, count]) => {
-  const files = { "a.js": "", "b.js": "", "c.js": "" };
-  const roots = { base: new Repository(files).folder, head: new Repository(files).folder };
-  const read = vi.fn((root: string, id: string) =>
+it.for(["head", "base"] as const)("a %s that cannot be loaded asks for the build", async (side) => {
+  const roots = {
+    base: new Repository({ "a.js": "" }).folder,
+    head: new Repository({ "a.js": "" }).folder,
+  };
+  const read = (root: string, id: string) =>
     root === roots[side]
-      ? Promise.reject(new Error("Cannot find module './dist/a.js'"))
-      : Promise.resolve({ benches: [{ id, path: [], batches: [] }], notes: [], neverEnds: false }),
-  );
-  const [{ status }] = await Promise.allSettled([
-    declaredSuites(roots.base, roots.head, ["*.js"], () => {}, read, { files: [], buildsFor: "" }),
-  ]);
-  expect([status, read.mock.calls.length]).toEqual([
-    side === "head" ? "rejected" : "fulfilled",
-    2 * count,
-  ]);
+      ? Promise.reject(new Error("run is not a function"))
+      : Promise.resolve({ benches: [{ id, path: [], batches: [] }], notes: [], neverEnds: false });
+  const added = { files: ["a.js"], mayBuild: true };
+  await expect(
+    declaredSuites(roots.base, roots.head, ["a.js"], () => {}, read, added),
+  ).rejects.toThrow("run is not a function");
 });
 
 it("runs the files of @dapplion/benchmark with Mocha's globals", async () => {

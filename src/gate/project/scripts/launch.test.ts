@@ -1,11 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { isDeepStrictEqual } from "node:util";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { emptyFolder } from "../../../../test/cli/hearsay.js";
 import { appliedLaunch, appliedScripts, applyScripts } from "./applied.js";
-import { buildInputs } from "./build-inputs.js";
 import { isAutomaticStep } from "./build.js";
 import { chosenRuns } from "./choice.js";
 import { planOf } from "./plan.js";
@@ -272,26 +270,6 @@ it.each<[Texts, string]>([
   const root = project({ build: "tsc", ...scripts });
   expect(planOf(root, {}).wholeBuild).toBe(line);
   expect(planOf(root, { build: line }).wholeBuild).toBe(line);
-});
-
-it.each<[object, Texts, boolean]>([
-  [{ description: "a", files: ["a"] }, {}, false],
-  [{ devDependencies: { hearsay: "1", "@eslint/js": "1" } }, {}, false],
-  [{}, { lint: "eslint .", "build:docs": "typedoc" }, false],
-  [{ devDependencies: { assemblyscript: "1" } }, {}, true],
-  [{ browserslist: "ie 11" }, {}, true],
-  [{}, { "wasm:a": "asc -O0" }, true],
-  [{}, { postbuild: "wasm-opt" }, true],
-  [{}, { bench: `DEBUG=1 npm run build && ${RUN}` }, true],
-])("whether %j and the scripts %j can affect a build: %s", (fields, edits, affects) => {
-  const scripts = { bench: `npm run build && ${RUN}`, build: "run-p wasm:*", "wasm:a": "asc" };
-  const inputsOf = (manifest: object) => {
-    const root = project({}, { "package.json": JSON.stringify(manifest) });
-    return buildInputs(root, root, planOf(root, {}).wholeBuild!);
-  };
-  const before = inputsOf({ scripts });
-  const after = inputsOf({ ...fields, scripts: { ...scripts, ...edits } });
-  expect(!isDeepStrictEqual(before, after)).toBe(affects);
 });
 
 function launchIn(scripts: Texts, script?: string | false, files: Texts = {}) {

@@ -3,7 +3,6 @@ import { dirname, join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { emptyFolder } from "../../../../test/cli/hearsay.js";
 import { commitsOf, FILE, shapesOf } from "../../../../test/gate/project/generated-projects.js";
-import { lacksOwnCode } from "./missing.js";
 import { obstacleTo, planOf } from "./plan.js";
 import { lostSettings, unknownLaunch } from "./unknown.js";
 
@@ -291,24 +290,5 @@ it.each<[Files, string | null, string | null]>([
   });
   expect(obstacles).toEqual(
     causes.map((cause): unknown => cause && expect.stringContaining(cause)),
-  );
-});
-
-it.each([
-  ["Cannot find module './dist/a.js' imported from a.bench.js", true],
-  ["Cannot find module 'core/lib/a'", true],
-  [
-    'Failed to resolve entry for package "core". It may have incorrect exports in its package.json.',
-    true,
-  ],
-  ["ENOENT: no such file or directory, open 'build/a.wasm'", true],
-  ["./a.wasm cannot be read: no such file", true],
-  ["ENOENT: no such file or directory, open 'data/words'", false],
-  ["edges.csv cannot be read: no such file", false],
-  ["Cannot find module './data/a.json' imported from a.bench.js", false],
-  ["Cannot find package 'lodash' imported from a.bench.js", false],
-])("whether a build may mend %s: %s", (error, isCode) => {
-  expect(lacksOwnCode(`"a.bench.js" cannot be loaded: ${error}`, planFor(WORKSPACE).root)).toBe(
-    isCode,
   );
 });

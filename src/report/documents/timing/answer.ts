@@ -43,7 +43,7 @@ import {
   type RowState,
 } from "./rows.js";
 import { suspectsOf, suspectWords } from "./suspects.js";
-import { staleSimulationWords, unmeasuredWords } from "./unmeasured.js";
+import { partlyUnmeasuredWords, staleSimulationWords, unmeasuredWords } from "./unmeasured.js";
 import { grownUsage, usageText } from "./usage.js";
 import { grownFunctionWords, CLOCK_CHECK, COUNT_LIMITS } from "./work.js";
 
@@ -255,7 +255,10 @@ function findingsOf(
   if (nonClusterRows.length > 0 && !hasBadResult && !isTooNoisy)
     findings.push(noRegressionWords(judged.filter(isCompared)));
   findings.push(hasBadResult ? null : grownFunctionWords(judged));
-  findings.push(unmeasured ? null : unloadedWords(judged), oneSidedWords(judged, "missing-base"));
+  findings.push(
+    unmeasured ? null : (partlyUnmeasuredWords(rows) ?? unloadedWords(judged)),
+    oneSidedWords(judged, "missing-base"),
+  );
   findings.push(...growthWords(rows, "advisory"));
   if (!isGainTheAnswer) findings.push(orCount(changeWords(faster, "faster")));
   if (!hasFailedCluster && !hasSuspectOutcome) findings.push(orCount(clusterWords(rows)));

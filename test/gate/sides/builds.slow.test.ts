@@ -1,7 +1,9 @@
-/** One rule for stale output: each kind of benchmark, in each state of the output that it loads. */
+/** When the gate builds: each kind of benchmark, in each state of the output that it loads. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { unmeasuredWords } from "../../../src/report/documents/timing/unmeasured.js";
+import { emptyFolder } from "../../cli/hearsay.js";
 import { sample } from "../../sample.js";
 import { benchOf, Repository, skipStages, type Files } from "../repository.js";
 
@@ -70,9 +72,7 @@ async function gate({ files, source, output, versions }: Kind, state: string) {
     each.startsWith("--"),
   );
   const { code, record } = await repository.gate("--base=HEAD~1", "--count", "--strict", ...flags);
-  const isStale = record.rows.some(({ flaws }) =>
-    flaws?.some(({ detail }) => detail.includes(output)),
-  );
+  const isStale = unmeasuredWords([record])?.includes(source) === true;
   return { code, isStale, build: record.header.chosen?.build };
 }
 
@@ -92,5 +92,64 @@ it.each(sample(casesOf("ignored", "committed", "--build=npm run build"), 3))(
     const { code, isStale, build } = await gate(each, each.state);
     const chosen = each.state.startsWith("--") ? undefined : "npm run build";
     expect([code === 1, isStale, build]).toEqual([each.kind !== "program", false, chosen]);
+  },
+);
+
+const COUNT = ["--base=HEAD~1", "--count"];
+const manifest = (scripts: object): string => JSON.stringify({ type: "module", scripts });
+const copy = (from: string, to: string): string => `node -e "fs.cpSync('${from}', '${to}')"`;
+const withBuild = (scripts: object, more: Files = {}): Repository =>
+  new Repository({
+    "package.json": manifest(scripts),
+    "a.bench.js": benchOf({ run: "lib.run" }, "./index.js"),
+    "index.js": library(1),
+    ...more,
+  });
+
+it.each(["lib/main.js", "main.txt"])(
+  "builds for %s, whatever its output is called",
+  async (source) => {
+    const repository = withBuild({ build: copy(source, "index.js") }, { [source]: library(1) });
+    repository.commit({ [source]: library(4) });
+    expect((await repository.gate(...COUNT)).code).toBe(1);
+  },
+);
+
+it("does not build if the benchmarks load every edit but tests and documents", async () => {
+  const repository = withBuild({ build: "exit 1" });
+  repository.commit({ "index.js": library(4), "README.md": "a", "test/a.js": "a()" });
+  expect((await repository.gate(...COUNT)).code).toBe(1);
+  repository.commit({ "other.js": "a()" });
+  await expect(repository.gate(...COUNT)).rejects.toThrow("does not build");
+});
+
+it.each([
+  { build: "exit 0", postbuild: "exit 0" },
+  { build: "exit 0", "build:wasm": copy("main.js", "index.js") },
+])("names both flags for the build %j, which must not run unasked", async (scripts) => {
+  const repository = withBuild(scripts, { "main.js": library(1) });
+  repository.commit({ "main.js": library(4) });
+  const { code, stderr } = await repository.hearsay("gate", ...COUNT);
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/--no-build.*--build .npm run build/)]);
+});
+
+it.each([[[]], [["--build=npm run build"]]])(
+  "builds a base again that has failed once: %j",
+  async (flags) => {
+    const build = `import fs from "node:fs";
+const { MARK } = process.env;
+if (fs.readFileSync("main.js", "utf8").includes("COST = 1") && !fs.existsSync(MARK)) {
+  fs.writeFileSync(MARK, "");
+  throw new Error("ECONNRESET");
+}
+fs.copyFileSync("main.js", "index.js");`;
+    const repository = withBuild(
+      { build: "node build.js" },
+      { "build.js": build, "main.js": library(1) },
+    );
+    repository.commit({ "main.js": library(4) });
+    Object.assign(repository.env, { CI: "true", MARK: join(emptyFolder(), "failed") });
+    const { code, stderr } = await repository.gate(...COUNT, ...flags);
+    expect(code, stderr).toBe(1);
   },
 );

@@ -1,0 +1,140 @@
+/**
+ * Finds the changed files that no benchmark loads. They may be the input of a build, so they lead to one if the project
+ * has one. Otherwise the answer names them.
+ */
+import { join } from "node:path";
+import type { FileUse } from "../../gate/measures/count/pair.js";
+import { ownProtocols } from "../../gate/measures/exact/behaviour.js";
+import type { Target } from "../../gate/measures/timing/row.js";
+import { isBinary, isCodeFile, isNativeSource } from "../../gate/project/built.js";
+import type { Sides } from "../../gate/project/names.js";
+import { planOf } from "../../gate/project/scripts/plan.js";
+import { pathsNamedIn, SCENARIO_FILE } from "../../gate/project/simulated-files.js";
+import { Changes, isBenchmarkOf } from "../../gate/sides/changes/suspects.js";
+import { untouchedByBuild } from "../../gate/sides/changes/untouched.js";
+import { LoadFailure } from "../../gate/tasks/suites/list.js";
+import { SCENARIO_PREFIX, type TimingRow } from "../../records/timing/record.js";
+import { FILES_MAX, type RowWork } from "../../records/timing/work.js";
+import { printable } from "../../report/escape.js";
+import { firstInWords } from "../../shared/words.js";
+import { clusterFiles } from "./exact.js";
+import type { Run } from "./run.js";
+
+/** A build that has not run may turn a changed file into one that the benchmarks load. */
+export class NeedsBuild extends LoadFailure {}
+
+/** The fields that the rows get. */
+export interface UnloadedEdits {
+  readonly unloaded?: RowWork["unloaded"];
+  readonly unmeasured?: TimingRow["unmeasured"];
+}
+
+/** Whether the comparison must know what the benchmarks load, which only a count shows. */
+export async function needsLoadedFiles(run: Run): Promise<boolean> {
+  if (!run.scripts.mayBuild && !run.options.stages.review) return false;
+  return (await changesIn(run)).buildInputs(isBenchmarkIn(run)).length > 0;
+}
+
+/**
+ * @param targets those of this shard, after they were counted
+ * @throws NeedsBuild
+ */
+export async function findUnloadedEdits(
+  targets: readonly Target[],
+  run: Run,
+): Promise<UnloadedEdits> {
+  const { mayBuild, hasMoreSteps, build } = run.built!;
+  const changes = await changesIn(run);
+  const isBench = isBenchmarkIn(run);
+  const compared = targets.filter(({ known }) => known?.status === undefined);
+  const uses = [
+    ...compared.flatMap(({ use }) => use ?? []),
+    ...simulatedFiles(run).map((file) => useOfSimulated(changes, run.sides.head.root, file)),
+  ];
+  const loaded = new Set(uses.flatMap((use) => [...use.loaded]));
+  const inputs = changes.buildInputs(isBench);
+  // AssemblyScript that is loaded as TypeScript may be the source of a module too.
+  const unbuilt = inputs.filter((file) => !loaded.has(file) || isNativeSource(file));
+  if (mayBuild && unbuilt.length > 0) throw needsBuild(unbuilt);
+
+  // A row that was not counted, or that starts another process, may load any file.
+  const isComplete = compared.every(({ use }) => use?.isComplete) && uses.length > 0;
+  const edits = build === false ? inputs : changes.sources(isBench);
+  const files = edits.filter(
+    (file) => !loaded.has(file) && !uses.some(({ later }) => later.has(file)),
+  );
+  if (!isComplete || files.length === 0) return {};
+
+  const isOwnCode = (file: string): boolean =>
+    isBinary(file) || (isCodeFile(file) && changes.isProjectFile(file, isBench));
+  const changedCode = uses
+    .flatMap((use) => [...use.loaded.difference(new Set(use.unchanged))])
+    .filter(isOwnCode);
+  const untouched = untouchedByBuild(changes.tops.head);
+  const isOutput = (file: string): boolean => isOwnCode(file) && untouched?.has(file) === false;
+  const isBuilt = typeof build === "string" && !hasMoreSteps;
+  // Which of the sources have gone into this output is unknown.
+  if (isBuilt && changedCode.some(isOutput)) return {};
+
+  const unloaded = { files: files.slice(0, FILES_MAX), count: files.length };
+  const output = [...loaded].filter((file) => isOutput(file) && !file.includes("node_modules/"));
+  if (isBuilt && files.every(isNativeSource) && output.some((file) => file.endsWith(".wasm")))
+    return { unloaded: { ...unloaded, isModuleUnchanged: true } };
+  const isPartial = files.length < edits.length || changedCode.length > 0;
+  if (hasMoreSteps && !isPartial) throw needsBuild(files);
+  // A selection of benchmarks is expected to miss a part of the change.
+  const isSelection = run.options.only !== "" || run.options.shard !== undefined;
+  if (isPartial && (isBuilt || isSelection)) return { unloaded };
+  const unmeasured = {
+    ...unloaded,
+    build: isBuilt ? null : publicBuild(run),
+    ...((!isBuilt || output.length === 0) && { isUnbuilt: true as const }),
+    ...(isPartial && { isPartial }),
+  };
+  return { unloaded, unmeasured };
+}
+
+function needsBuild(files: readonly string[]): NeedsBuild {
+  return new NeedsBuild(printable(`no benchmark loads the changed ${firstInWords(files)}`));
+}
+
+/** The scenarios, clusters and programs of the comparison. */
+function simulatedFiles({ sides: { base, head }, scenarios, options }: Run): string[] {
+  return [
+    ...scenarios.map((id) => id.slice(SCENARIO_PREFIX.length)),
+    ...clusterFiles({ base: base.root, head: head.root }, options),
+    ...ownProtocols(head.root),
+  ];
+}
+
+/** A file that is simulated has no log of what it loads. So the files that it names stand for those. */
+function useOfSimulated(changes: Changes, root: string, file: string): FileUse {
+  const { reached, suspects, mayLoadAnyScript } = changes.reachedFrom(entriesOf(root, file));
+  const unchanged = changes.unchangedFiles().filter((each) => reached.has(each));
+  const later = new Set(mayLoadAnyScript ? suspects : []);
+  return { loaded: reached, unchanged, later, isComplete: true };
+}
+
+/** Whether a changed file may reach this scenario. */
+export async function isScenarioAffected(roots: Sides<string>, file: string): Promise<boolean> {
+  const changes = await Changes.between(roots.base, roots.head);
+  return changes.reachedFrom(entriesOf(roots.head, file)).suspects.length > 0;
+}
+
+function entriesOf(root: string, file: string): readonly string[] {
+  const path = join(root, file);
+  return SCENARIO_FILE.test(file) ? pathsNamedIn(path) : [path];
+}
+
+/** The build for a record. It leaves out --build and the steps of scripts, which may contain a password. */
+function publicBuild({ sides, options: { suite } }: Run): string | null {
+  return planOf(sides.head.root, { suite, script: false }).wholeBuild;
+}
+
+function isBenchmarkIn({ allTargets }: Run): (file: string) => boolean {
+  return isBenchmarkOf([...new Set(allTargets.flatMap(({ head }) => head.suite ?? []))]);
+}
+
+function changesIn({ sides }: Run): Promise<Changes> {
+  return Changes.between(sides.base.root, sides.head.root);
+}
