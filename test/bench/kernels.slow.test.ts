@@ -49,7 +49,7 @@ describe("benches of kernels", () => {
     );
     expect(ids).toEqual(expect.arrayContaining([id, `scopes/${only}/call`]));
     const side = { root: packageRoot, variant: null, commit: "" };
-    const targets = await listTargets({ base: side, head: side }, { only, floor: 2 }, null);
+    const targets = await listTargets({ base: side, head: side }, { only: [only], floor: 2 }, null);
     expect([...new Set(targets.map(({ bench }) => bench))]).toEqual(ids);
   });
 

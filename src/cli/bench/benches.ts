@@ -27,7 +27,7 @@ export interface BenchFlags extends RecordFlags {
   readonly profile?: true;
   /** False with --no-pin. By default a user's tasks are pinned to one core. It does not affect kernels. */
   readonly pin?: boolean;
-  readonly only?: string;
+  readonly only?: readonly string[];
   readonly nodeFlag?: readonly string[];
   /** False with --no-script. */
   readonly script?: string | false;

@@ -30,7 +30,7 @@ describe("a commit of a bisection", () => {
       suite: ["bench/x.bench.js"],
       build: "test ! -e fails || (echo error: no; exit 1)",
     };
-    const flags = { only: "", row: "bench/x/a", quads: 1, floor: 2, seed: 1, out: "reports" };
+    const flags = { row: "bench/x/a", quads: 1, floor: 2, seed: 1, out: "reports" };
     const all = { ...flags, ...suite, report: false, quiet: true } as const;
     const step = (...commits: [string, string]): ReturnType<typeof measureStep> =>
       measureStep(

@@ -35,7 +35,6 @@ async function run(flags: readonly string[], work: Work, replaced: Partial<Host>
     name: "try",
     summary: "",
     description: "",
-    flags: (command: Command) => command.option("-t, --only <part>"),
     common: RECORD_FLAGS,
     run: work,
   };
@@ -67,13 +66,6 @@ it.each([
   expect(existsSync(join(outcome.out, "a.html"))).toBe(
     !flags.some((flag) => flag === "--no-report"),
   );
-});
-
-it.each([
-  [["--only", "a", "-t", "b"], "warning: --only is repeated, and only its last value counts\n"],
-  [["--only", "a", "--only=a"], ""],
-])("warns if %j drops a choice, also with --quiet", async (flags, stderr) => {
-  expect(await run(["--quiet", ...flags], () => ({}))).toMatchObject({ stderr, exit: 0 });
 });
 
 it("prints the requested data also with --quiet", async () => {

@@ -41,9 +41,6 @@ const NEED_CURRENT_BUILD = [
   "wasm",
 ];
 
-/** Flags that choose what is measured. Other tools add up their values, so one that is dropped gets a warning. */
-const SELECTING_FLAGS = ["only", "also", "engine"];
-
 type CommonFlag = keyof typeof COMMON_FLAGS;
 
 /** The common flags of a command that writes a record and a page. */
@@ -101,7 +98,6 @@ export function addCommand(
     requireSubcommand(command);
     return;
   }
-  const choices = watchChoices(command);
   command.action(async (...given: unknown[]) => {
     if (NEED_CURRENT_BUILD.includes(name)) requireCurrentBuild(invocation.host, "simulator");
     const flags = command.opts<OutputFlags>();
@@ -110,10 +106,6 @@ export function addCommand(
     // because a progress line may be on screen. Warnings are printed even with --quiet.
     const waitNotices = context.progress();
     const warnings = createProgress(invocation.host.stderr, /* isQuiet */ false, context.clock);
-    for (const [flag, values] of choices) {
-      if (values.size > 1)
-        warnings.note(`warning: --${flag} is repeated, and only its last value counts`);
-    }
     const result = await withWaits(
       (line, kind) => waitNotices[kind](line),
       () =>
@@ -124,14 +116,6 @@ export function addCommand(
     ).finally(() => clearProgress(invocation.host.stderr));
     invocation.setExitCode(await deliver(result, flags, context));
   });
-}
-
-/** The values of each of SELECTING_FLAGS, filled while the command line is parsed. */
-function watchChoices(command: Command): Map<string, Set<string>> {
-  const choices = new Map(SELECTING_FLAGS.map((flag) => [flag, new Set<string>()]));
-  for (const [flag, values] of choices)
-    command.on(`option:${flag}`, (value: string) => values.add(value));
-  return choices;
 }
 
 /** @throws InputError if the sources have changed since the module was built */

@@ -35,21 +35,21 @@ function asked(
 
 it("compares named files together with any bench, but not with other exact rows", async () => {
   const size = ["a.js"];
-  expect(await asked({ only: "random", size })).toHaveLength(3);
-  expect(await asked({ only: "size/a", size })).toHaveLength(3);
-  await expect(asked({ only: "size/b", size })).rejects.toThrow(
+  expect(await asked({ only: ["random"], size })).toHaveLength(3);
+  expect(await asked({ only: ["size/a"], size })).toHaveLength(3);
+  await expect(asked({ only: ["size/b"], size })).rejects.toThrow(
     '--only "size/b" matches no benchmark',
   );
 });
 
 it("takes a limit in percent, and accepts growth by exactly that much", async () => {
-  const flags = { only: "", size: ["a.js"], sizeLimit: 5 };
+  const flags = { size: ["a.js"], sizeLimit: 5 };
   const states = [105, 106].map(async (bytes) => (await asked(flags, bytes))[0]!.verdict.state);
   expect(await Promise.all(states)).toEqual(["advisory", "regressed"]);
 });
 
 it("refuses a limit that applies to no file", async () => {
-  const flags = { only: "", suite: ["x.bench.js"], sizeLimit: 5 };
+  const flags = { suite: ["x.bench.js"], sizeLimit: 5 };
   await expect(asked(flags)).rejects.toThrow("--size-limit requires --size FILE");
 });
 
@@ -65,7 +65,7 @@ it("times the messages of a program that a commit changed, on the side that has 
   };
   const base = side("a", { same: "node", changed: "node" });
   const head = side("b", { same: "node", changed: "watch", fresh: "watch" });
-  const flags = { only: "protocol/", floor: 5, suite: [] };
+  const flags = { only: ["protocol/"], floor: 5, suite: [] };
   const printed = await listTargets({ base, head }, flags, null);
   expect(printed.map((one) => [one.id, one.base.suite, one.head.suite])).toEqual([
     ["protocol/changed.wasm/message", "changed.wasm", "changed.wasm"],
@@ -76,5 +76,5 @@ it("times the messages of a program that a commit changed, on the side that has 
 });
 
 it("advises --suite when a build has neither benchmarks nor protocols", async () => {
-  await expect(asked({ suite: [], only: "protocol/" })).rejects.toThrow("with --suite FILE");
+  await expect(asked({ suite: [], only: ["protocol/"] })).rejects.toThrow("with --suite FILE");
 });

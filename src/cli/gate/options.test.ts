@@ -5,7 +5,7 @@ import { optionsOf } from "./options.js";
 import { BUILT_IN } from "./plan.js";
 import type { Options } from "./run.js";
 
-const FLAGS = { only: "", quads: 1, floor: 2, seed: 1, out: "reports", report: false };
+const FLAGS = { quads: 1, floor: 2, seed: 1, out: "reports", report: false };
 const SIDE = { root: ".", variant: null, commit: "c" };
 
 function gateOptions(flags: { count?: boolean }, baseFailure?: string): Options {

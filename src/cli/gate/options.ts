@@ -13,8 +13,10 @@ export function optionsOf(
   { plan: { suite }, baseFailure }: ReadySides,
   context: Context,
 ): Options {
+  // An empty value, as a CI job may pass it, selects everything.
+  const parts = given.only?.includes("") ? undefined : given.only;
   // A project without benchmark files has only protocols to compare.
-  const only = suite?.length === 0 ? given.only || BEHAVIOUR_PREFIX : given.only;
+  const only = suite?.length === 0 ? (parts ?? [BEHAVIOUR_PREFIX]) : parts;
   const flags = { ...given, ...(suite && { suite }), only };
   // A head that stands in for the base needs no timing, so --no-count does not apply.
   if (baseFailure !== undefined && flags.count === false) delete flags.count;
@@ -28,7 +30,7 @@ export function optionsOf(
     stages: {
       ...usual,
       count,
-      exact: usual.exact || (usual.namedExact && isExactName(only)),
+      exact: usual.exact || (usual.namedExact && only?.some(isExactName) === true),
       usage: usual.usage || flags.also?.includes("usage") === true,
     },
     skipsSameCode: usual.count && count,
@@ -41,7 +43,7 @@ function afterRegressionOf(flags: TimingFlags): Options["afterRegression"] {
   // Shards may be merged under an accept file.
   if (flags.rounds !== undefined || flags.shard !== undefined) return undefined;
   // Even an estimate for each of hearsay's own benchmarks takes minutes.
-  const runsAllBuiltInBenches = flags.suite === undefined && flags.only === "";
+  const runsAllBuiltInBenches = flags.suite === undefined && flags.only === undefined;
   return runsAllBuiltInBenches && flags.count === undefined ? "stop" : "estimate";
 }
 

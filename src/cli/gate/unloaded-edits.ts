@@ -83,7 +83,7 @@ export async function findUnloadedEdits(
   const isPartial = files.length < edits.length || changedCode.length > 0;
   if (hasMoreSteps && !isPartial) throw needsBuild(files);
   // A selection of benchmarks is expected to miss a part of the change.
-  const isSelection = run.options.only !== "" || run.options.shard !== undefined;
+  const isSelection = run.options.only !== undefined || run.options.shard !== undefined;
   if (isPartial && (isBuilt || isSelection)) return { unloaded };
   const unmeasured = {
     ...unloaded,

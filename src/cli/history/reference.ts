@@ -1,4 +1,5 @@
 /** Decides when the reference moves, and what takes the place of one that cannot be measured. */
+import { isSelected } from "../../gate/project/names.js";
 import { BuildFailure } from "../../gate/sides/commits/checkout.js";
 import type { HistoryStore } from "../../records/history/store.js";
 import { rowName, type TimingRecord, type TimingRow } from "../../records/timing/record.js";
@@ -201,15 +202,15 @@ export async function confirm(
   }
 }
 
-/** A value of --only that selects these rows of a measured commit, and few others. */
+/** Values of --only that select these rows of a measured commit, and few others. */
 export async function selectionOf(
   names: readonly string[],
   commit: string,
   { history, flags }: Session,
-): Promise<string> {
+): Promise<readonly string[] | undefined> {
   const rows = (await recordsOf(history, [commit])).flatMap((record) => record.rows);
   const ids = rows.filter((row) => names.includes(rowName(row))).map(({ id }) => id);
   let start = ids[0] ?? "";
   while (!ids.every((id) => id.startsWith(start))) start = start.slice(0, -1);
-  return start.includes(flags.only) ? start : flags.only;
+  return start !== "" && isSelected(start, flags.only) ? [start] : flags.only;
 }

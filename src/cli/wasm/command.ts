@@ -1,7 +1,7 @@
 /** `hearsay wasm`: flags and help. The work is in wasm.ts (the kernels), function.ts (a user's folder) and engines.ts. */
 import type { WasmFlags } from "./wasm.js";
 import { RECORD_FLAGS, type CommandDefinition } from "../frame/command.js";
-import { numberFlag, seedFlag } from "../frame/flags.js";
+import { appendFlag, numberFlag, seedFlag } from "../frame/flags.js";
 import { isolateFlag } from "../gate/flags.js";
 
 const SAMPLES = { min: 1, max: 1000, integer: true };
@@ -52,8 +52,12 @@ export const wasmCommand: CommandDefinition = {
   flags: (command) =>
     isolateFlag(command)
       .argument("[folder]", "folder that contains your function")
-      .option("--engine <list>", "compare in these engines, such as node,firefox")
-      .option("--only <part>", "measure only this part")
+      .option(
+        "--engine <list>",
+        "compare in these engines, such as node,firefox",
+        (list: string, earlier?: string) => (earlier === undefined ? list : `${earlier},${list}`),
+      )
+      .option("--only <part>", "measure only this part", appendFlag)
       .option("--why", "explain the speed difference, and try faster builds")
       .option("--quick", "fewer processes and rounds")
       .option(

@@ -52,7 +52,7 @@ import { earlyAnswer } from "../../report/documents/wasm/kernels-answer.js";
 /** The parsed flags. */
 export interface WasmFlags extends RecordFlags {
   readonly engine?: string;
-  readonly only?: string;
+  readonly only?: readonly string[];
   readonly quick?: true;
   readonly why?: true;
   /** False with --no-pin. */
@@ -104,16 +104,15 @@ const MEMORY_ROUNDS_MAX = 3;
 
 /** @throws InputError for flags that do not fit together */
 export function chosenParts(flags: WasmFlags): readonly WasmPart[] {
-  const parts: readonly WasmPart[] =
-    flags.only === undefined ? WASM_PARTS : [checkChoice("--only", flags.only, WASM_PARTS)];
+  const parts = flags.only?.map((part) => checkChoice("--only", part, WASM_PARTS)) ?? WASM_PARTS;
   if (flags.against !== undefined && !parts.includes("size")) {
     throw new InputError(
-      `--against compares module sizes, so it cannot be used with --only ${flags.only}`,
+      `--against compares module sizes, so it cannot be used with --only ${parts.join(", ")}`,
     );
   }
   if (flags.why === true && !parts.includes("boundary")) {
     throw new InputError(
-      `--why needs the boundary timings, so it cannot be used with --only ${flags.only}`,
+      `--why needs the boundary timings, so it cannot be used with --only ${parts.join(", ")}`,
     );
   }
   return parts;
@@ -129,12 +128,12 @@ export async function runWasm(
   }
   const parts = chosenParts(flags);
   const machine = withPinning(sampler.machine, flags.pin);
-  const targets = recordTargets("wasm", flags.only ?? "all", flags);
+  const targets = recordTargets("wasm", flags.only?.join("-") ?? "all", flags);
   // Read --against first, so that a wrong file is reported before anything is timed.
   const against = flags.against === undefined ? null : await readAgainst(flags.against, sampler);
   const effort = EFFORTS[flags.quick === true ? "quick" : "normal"];
   const usualSamples =
-    flags.only === "phases" && !flags.quick ? PHASES_ONLY_SAMPLES : effort.samples;
+    flags.only?.includes("phases") && !flags.quick ? PHASES_ONLY_SAMPLES : effort.samples;
   const { seed, samples = usualSamples, rounds = effort.rounds } = flags;
   const measured = await context.watch(
     (watched) =>

@@ -75,7 +75,7 @@ describe("behaviour", () => {
       ...(name === "b" && seed === 3 && isHead ? {} : { bytes: 9 }),
     });
     const [base, head] = ["base", "head"].map((name) => folder({ "dist/cli/main.js": "" }, name));
-    const rows = await behaviourRows(base!, head!, "", "ours", answer);
+    const rows = await behaviourRows(base!, head!, undefined, "ours", answer);
     const some = shown(rows.filter(({ id }) => /\/[abij]$/.test(id)));
     expect([...settingsOf(), ...some, hashOf(lineOf(rows))].join("\n")).toMatchSnapshot();
   });
@@ -98,7 +98,7 @@ describe("behaviour", () => {
         ? { firstKnows: isHead ? null : 5, falseAlarmsPerNodeHour: isHead ? 1.23456 : 0 }
         : { timeTo99: isHead ? 40 : null };
     expect(ownProtocols(base!)).toEqual(["p", "rumor.wasm", "watch.wasm"]);
-    const rows = await behaviourRows(base!, head!, "", "a user's", answer);
+    const rows = await behaviourRows(base!, head!, undefined, "a user's", answer);
     expect([...settingsOf(), ...shown(rows), hashOf(lineOf(rows))].join("\n")).toMatchSnapshot();
   });
 });
@@ -130,9 +130,7 @@ describe("sizes", () => {
     [1002, 0.0012345, "regressed over the limit of 0.123 %"],
   ])("from 1000 to %i bytes with the limit %s are %s", async (bytes, limit, wanted) => {
     const [base, head] = [1000, bytes].map((length) => folder({ a: "x".repeat(length) }));
-    const [{ verdict }] = (await sizeRows(base!, head!, { files: ["a"], limit, part: "" })) as [
-      TimingRow,
-    ];
+    const [{ verdict }] = (await sizeRows(base!, head!, { files: ["a"], limit })) as [TimingRow];
     expect([`${verdict.state} ${verdict.note ?? ""}`.trim(), verdict.delta]).toEqual([
       wanted,
       Math.log(bytes / 1000),
@@ -146,14 +144,14 @@ describe("sizes", () => {
     const parts = [texts[0]!.subarray(0, 3000), texts[1]!];
     const sum = (pack: (bytes: Buffer) => Buffer): number =>
       parts.reduce((total, bytes) => total + pack(bytes).length, 0);
-    const rows = await sizeRows(base, head, { files: ["*.wasm"], limit: null, part: "" });
+    const rows = await sizeRows(base, head, { files: ["*.wasm"], limit: null });
     expect(rows.map(({ exact }) => exact!.head)).toEqual([
       3001,
       sum((bytes) => gzipSync(bytes, { level: 9 })),
       sum(brotliCompressSync),
     ]);
     expect(lineOf(rows[0])).toMatchSnapshot();
-    await expect(sizeRows(base, head, { files: [root], limit: null, part: "" })).rejects.toThrow(
+    await expect(sizeRows(base, head, { files: [root], limit: null })).rejects.toThrow(
       "must be a relative path",
     );
   });
@@ -170,7 +168,6 @@ describe("sizes", () => {
     const rows = await sizeRows(folder({ "a.wasm": built(0) }), folder({ "a.wasm": built(1) }), {
       files: ["a.wasm"],
       limit: null,
-      part: "",
     });
     expect(
       [

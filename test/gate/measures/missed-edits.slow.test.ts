@@ -38,3 +38,10 @@ it("names the edit in the shard that misses it, but not for both shards", async 
   expect(missing.map(({ code, rows }) => [code, Object.keys(rows)])).toEqual([[0, ["other"]]]);
   expect(unmeasuredWords(shards.map(({ record }) => record))).toBeNull();
 });
+
+it("takes every value of a repeated --only, and refuses one that matches nothing", async () => {
+  const gate = gateOf(lib(200));
+  const { code, rows } = await gate("--only=edited", "--only=other");
+  expect([code, Object.keys(rows)]).toEqual([1, ["edited", "other"]]);
+  await expect(gate("--only=absent", "--only=other")).rejects.toThrow('"absent" matches no');
+});

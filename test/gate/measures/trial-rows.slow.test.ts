@@ -50,7 +50,7 @@ it.each(sample([...millionNodeBenches, ...conditionBenches], 2))(
   async (bench) => {
     const targets = await listTargets(
       { base: side, head: side },
-      { only: bench.id, floor: 2 },
+      { only: [bench.id], floor: 2 },
       null,
     );
     const backends = bench.id === "rounds/million-replica-sync" ? ["wasm", "ts"] : ["wasm"];
@@ -94,7 +94,7 @@ it.each([
   const only = "rounds/replica-sync/wasm";
   const [target] = await listTargets(
     { base: side, head: side },
-    { only, floor: 2, ...flags },
+    { only: [only], floor: 2, ...flags },
     null,
   );
   const child = new VariantProcess();

@@ -242,18 +242,15 @@ it("counts the steps of plain JavaScript at the user's line, and compiles a file
   expect([first.length, written()]).toEqual([3, first]);
 });
 
-it.for(sample(["absent", "old/lib/part"], 2))(
-  "advises no build for %s",
-  async (specifier) => {
-    const repository = new Repository({
-      ...PACKAGES,
-      "a.bench.js": benchOf({}, specifier),
-    });
-    const { code, stderr } = await run(repository, `${COUNT} a.bench.js`);
-    expect([code, stderr]).toEqual([2, expect.stringContaining("Cannot find")]);
-    expect(stderr).not.toMatch(/each commit|--build/);
-  },
-);
+it.for(sample(["absent", "old/lib/part"], 2))("advises no build for %s", async (specifier) => {
+  const repository = new Repository({
+    ...PACKAGES,
+    "a.bench.js": benchOf({}, specifier),
+  });
+  const { code, stderr } = await run(repository, `${COUNT} a.bench.js`);
+  expect([code, stderr]).toEqual([2, expect.stringContaining("Cannot find")]);
+  expect(stderr).not.toMatch(/each commit|--build/);
+});
 
 it.for(["head", "base"] as const)("a %s that cannot be loaded asks for the build", async (side) => {
   const roots = {

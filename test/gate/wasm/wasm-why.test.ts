@@ -80,7 +80,7 @@ async function explained({ gains, wrong, copying = 0.1, asksWhy, hasPlain = fals
     return { pid: 0, ask, stop: () => undefined, close: () => Promise.resolve() };
   };
   const machine = { ...new Simulation().machine, start };
-  const flags = { seed: 1, out: folder, report: false, only: "boundary", quick: true } as const;
+  const flags = { seed: 1, out: folder, report: false, only: ["boundary"], quick: true } as const;
   const { json } = await runFunction(
     own,
     { ...flags, ...(asksWhy ?? { why: true }) },

@@ -212,14 +212,14 @@ it("prints the speed-ups first, and keeps them as the headline after Ctrl-C", as
 
 it("stores how busy the machine was, and warns above a tenth", async () => {
   for (const waitedShare of [0.1, 0.4]) {
-    const record = await measured({ only: "boundary", quick: true }, { waitedShare });
+    const record = await measured({ only: ["boundary"], quick: true }, { waitedShare });
     expect(record.waitedShare).toBe(waitedShare);
     expect(/was busy.*\s40\s%/s.test(summaryOf(record))).toBe(waitedShare > 0.1);
   }
 });
 
 it("answers for the boundary with the kernels, not with the row that does no work", async () => {
-  const { answer, chart } = wasmContent([await measured({ only: "boundary", quick: true })]);
+  const { answer, chart } = wasmContent([await measured({ only: ["boundary"], quick: true })]);
   expect(answer).toMatch(/^WASM is 3\.8 times as fast as TypeScript in 3 kernels, for 64.KiB\.$/);
   expect(chart!.table.columns.slice(1).map(({ title }) => title)).toEqual([
     "peer sampling",
@@ -231,7 +231,7 @@ it("answers for the boundary with the kernels, not with the row that does no wor
 it("measures single parts, and reports the latest of each", async () => {
   const records: WasmRecord[] = [];
   for (const only of ["scopes", "memory", "size", "phases", "boundary"]) {
-    records.push(await measured({ only, samples: 1, rounds: only === "scopes" ? 2 : 1 }));
+    records.push(await measured({ only: [only], samples: 1, rounds: only === "scopes" ? 2 : 1 }));
   }
   const sized = (growth: number, against: ModuleSize | null = null): WasmRecord => ({
     ...records[2]!,
@@ -262,7 +262,7 @@ it.each([
   ["memory", 3, [0, 0, 0, 3]],
 ])("keeps the rows of %s that were complete after %i requests", async (only, stopsAt, counts) => {
   const { status, starts, scopes, boundary, memory } = await measured(
-    { quick: true, only },
+    { quick: true, only: [only] },
     { stopsAt },
   );
   expect([status, [starts, scopes, boundary, memory].map(({ length }) => length)]).toEqual([
@@ -272,7 +272,9 @@ it.each([
 });
 
 it.each(["phases", "scopes", "boundary"])("fails on different results in %s", async (only) => {
-  await expect(measured({ quick: true, only }, { wrongAt: 9 })).rejects.toThrow(TrialFailure);
+  await expect(measured({ quick: true, only: [only] }, { wrongAt: 9 })).rejects.toThrow(
+    TrialFailure,
+  );
 });
 
 describe("a function of a user", () => {

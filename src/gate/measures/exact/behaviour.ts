@@ -17,6 +17,7 @@ import type { MeasuredRound, TimingRow } from "../../../records/timing/record.js
 import { valueRound } from "../timing/figures.js";
 import { isProgram } from "../../tasks/processes/messages.js";
 import { plainVerdict } from "../../verdicts/verdicts.js";
+import { isSelected } from "../../project/names.js";
 
 const execFileAsync = promisify(execFile);
 
@@ -154,13 +155,13 @@ function isNodeProgram(file: string): boolean {
 /**
  * One row for each protocol and metric of either side.
  * @param base the root of a built hearsay checkout, or of a user's repository
- * @param idFilter selects the rows whose id contains this text
+ * @param only selects the rows whose id contains one of these texts
  * @param unchanged protocols to leave out
  */
 export async function behaviourRows(
   base: string,
   head: string,
-  idFilter: string,
+  only: readonly string[] | undefined,
   owner: Owner = "ours",
   runCli: Ask = runCommand,
   unchanged: readonly string[] = [],
@@ -168,7 +169,7 @@ export async function behaviourRows(
   const baseSide: Side = { root: base, owner, runCli };
   const headSide: Side = { root: head, owner, runCli };
   const isChosen = (name: string): boolean =>
-    `${BEHAVIOUR_PREFIX}${name}`.includes(idFilter) && !unchanged.includes(name);
+    isSelected(`${BEHAVIOUR_PREFIX}${name}`, only) && !unchanged.includes(name);
   const [baseOneSeed, headOneSeed] = await Promise.all([
     runWithOneSeed(baseSide, isChosen),
     runWithOneSeed(headSide, isChosen),

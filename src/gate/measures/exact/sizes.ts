@@ -16,6 +16,7 @@ import { sha256 } from "../../../shared/sha256.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { moduleSize } from "../binary/size.js";
 import { emptyRow } from "../timing/row.js";
+import { isSelected } from "../../project/names.js";
 
 /** The files of hearsay's own build that are compared by default. */
 export const OWN_FILES = ["dist/hearsay.wasm", "dist/backend-ts.js", "dist/index.js"] as const;
@@ -30,8 +31,8 @@ export interface SizePlan {
   readonly files: readonly string[];
   /** Growth above this ratio (0.05 is 5 %) is a regression. If null, growth is only reported. */
   readonly limit: number | null;
-  /** A filter: only the rows whose id contains this text are made. */
-  readonly part: string;
+  /** Selects the rows whose id contains one of these texts. */
+  readonly only?: readonly string[] | undefined;
 }
 
 type Sizes = Pick<ModuleSize, "rawBytes" | "gzipBytes" | "brotliBytes"> & {
@@ -46,7 +47,7 @@ type Sizes = Pick<ModuleSize, "rawBytes" | "gzipBytes" | "brotliBytes"> & {
 export async function sizeRows(
   base: string,
   head: string,
-  { files, limit, part: idFilter }: SizePlan,
+  { files, limit, only }: SizePlan,
 ): Promise<readonly TimingRow[]> {
   const rows: TimingRow[] = [];
   const cache: CompressedSizeCache = new Map();
@@ -55,7 +56,7 @@ export async function sizeRows(
       throw new InputError(`--size must be a relative path, got ${shown(pattern)}`);
     }
     const id = `${SIZE_PREFIX}${pattern}`;
-    if (!id.includes(idFilter)) continue;
+    if (!isSelected(id, only)) continue;
     const sides = [base, head].map((root) => readSizes(root, pattern, cache));
     const [before = null, after = null] = await Promise.all(sides);
     if (before === null && after === null) {

@@ -34,8 +34,8 @@ export interface ScenarioPlan extends FilePlan {
   readonly scenarioCount: number;
   /** Whether one regression is enough. */
   readonly confirmsOne: boolean;
-  /** If set, the only row to judge. */
-  readonly metric?: string | undefined;
+  /** If there are any, only these rows are judged. */
+  readonly metrics?: readonly string[];
   /** The floor of a time on this machine. */
   readonly floorOf: (metric: string) => number;
 }
@@ -62,7 +62,7 @@ export function scenarioComparison(
     },
     rowsOf: (rounds) => {
       const all = [...timeRows(rounds, warmUpTrials, plan), ...outcomeRows(rounds, plan)];
-      const chosen = all.filter(({ metric }) => metric === plan.metric);
+      const chosen = all.filter(({ metric }) => plan.metrics?.includes(metric));
       const rows = (chosen.length > 0 ? chosen : all).map((row) => ({ ...row, size: nodes }));
       return withVerdicts(isSamplerChange ? rows.map(excuseFilter) : rows, rule);
     },
