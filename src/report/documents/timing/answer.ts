@@ -211,9 +211,8 @@ function findingsOf(
   const hasSuspectOutcome = !hasFailedCluster && rows.some(({ looksWorse }) => looksWorse);
   const nonClusterRows = all.filter(({ row }) => row.kind !== "cluster");
   const wrong = nonClusterRows.filter(isWrong);
-  const unstableCanary = records
-    .flatMap(({ header }) => header.canaries)
-    .find(({ stable }) => !stable);
+  const canaries = records.flatMap(({ header }) => header.canaries);
+  const unstableCanary = canaries.find(({ stable }) => !stable);
   const foundNoChange = judged.length > 0 && slower.length + faster.length === 0;
   const isTooNoisy = unstableCanary !== undefined && foundNoChange;
   // A suspect is an undecided benchmark that looks slower.
@@ -255,10 +254,7 @@ function findingsOf(
   if (nonClusterRows.length > 0 && !hasBadResult && !isTooNoisy)
     findings.push(noRegressionWords(judged.filter(isCompared)));
   findings.push(hasBadResult ? null : grownFunctionWords(judged));
-  findings.push(
-    unmeasured ? null : (partlyUnmeasuredWords(rows) ?? unloadedWords(judged)),
-    oneSidedWords(judged, "missing-base"),
-  );
+  findings.push(unmeasured ? null : unloadedWords(judged), oneSidedWords(judged, "missing-base"));
   findings.push(...growthWords(rows, "advisory"));
   if (!isGainTheAnswer) findings.push(orCount(changeWords(faster, "faster")));
   if (!hasFailedCluster && !hasSuspectOutcome) findings.push(orCount(clusterWords(rows)));
@@ -365,6 +361,8 @@ function noRegressionWords(rows: readonly Measured[]): string {
 
 /** Names the changed source files that no benchmark loads. Each shard of a run has its own list. */
 function unloadedWords(rows: readonly Measured[]): string | null {
+  const unmeasuredPart = partlyUnmeasuredWords(rows.map(({ row }) => row));
+  if (unmeasuredPart !== null) return unmeasuredPart;
   const lists = rows.flatMap(({ row: { work } }) => (work === undefined ? [] : [work.unloaded]));
   const [shortest] = lists.toSorted((a, b) => (a?.count ?? 0) - (b?.count ?? 0));
   if (shortest === undefined || lists.includes(undefined)) return null;
