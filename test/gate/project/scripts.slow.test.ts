@@ -124,8 +124,10 @@ it("lets each side run its own benchmark file if that imports only data", async 
 
 it("finds the tasks of a CommonJS tinybench that is required", async () => {
   const repository = new Repository({
-    "old/node_modules/tinybench/index.js":
-      "exports.Bench = class { add() {} getTask() {} async run() { return []; } };",
+    "old/node_modules/tinybench/index.js": readFileSync(
+      join(packageRoot, "tools/vitest-4/node_modules/tinybench/dist/index.cjs"),
+      "utf8",
+    ),
     ".gitignore": "/node_modules",
     "old/a.bench.cjs": 'new (require("tinybench").Bench)().add("join", () => [1, 2].join());',
   });
