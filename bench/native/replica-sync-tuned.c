@@ -1,6 +1,6 @@
 // The rule of replica-sync.c, as fast as we can write it for one thread with AVX2. It sends no messages, keeps no statistics, and knows
 // its settings when it is compiled. It does the model's hashing with the real XXH64, and no node reuses another's hash: one for each push
-// that arrives; for each write the old item, the new item and the 16 leaves; and one root for each node that wrote.
+// that arrives; for each write the new item and the 16 leaves; and one root for each node that wrote.
 // At the end it checks every root against a plain XXH64.
 // gcc -O3 -march=native -o tuned replica-sync-tuned.c && ./tuned [NODES [SEED]]
 #if !defined(__AVX2__) || !defined(__BMI__)
@@ -170,9 +170,9 @@ INLINE void fetchWrite(u32 write) {
   FETCH(leavesOf(node, key >> 4)); FETCH(leavesOf(node, key >> 4) + 8); FETCH(versionOf(node, key)); FETCH(innerOf(node));
 }
 INLINE void replaceItem(u32 write) {
-  u32 node = write >> 3, key = keyOf(write & 7); u64 old = *versionOf(node, key), version = (write & 7) + 1;
+  u32 node = write >> 3, key = keyOf(write & 7); u64 version = (write & 7) + 1;
   *versionOf(node, key) = version;
-  leavesOf(node, key >> 4)[key & 15] += itemHash(key, version) - itemHash(key, old);
+  leavesOf(node, key >> 4)[key & 15] = itemHash(key, version);
   touch(1, versionOf(node, key)); touch(1, leavesOf(node, key >> 4)); touch(1, leavesOf(node, key >> 4) + 8); touch(1, innerOf(node)); touch(1, roots + node);
 }
 // Applies the `count` writes of `list`. The items of a write are replaced 8 writes before its leaves are hashed.
@@ -355,7 +355,7 @@ static void roofline(void) {
   double fetched = COST(all / 2, __builtin_prefetch(PAIR_AT(i + 32)); __builtin_prefetch(PAIR_AT(i + 32) + 8); sum += PAIR_AT(i)[0] + PAIR_AT(i)[8]) / 2;
   static u16 pushes[BUCKET];
   double key = COST(200, hashPushes(i & 1, pushes, BUCKET); asm volatile("" ::: "memory")) / BUCKET;
-  double write = COST(250000, for (int j = 0; j < 4; j++) sum += itemHash(i + j, sum >> 63 | i) - itemHash(i + j, at[j][0]);
+  double write = COST(250000, for (int j = 0; j < 4; j++) sum += itemHash(i + j, sum >> 63 | i);
     hashes[0] = hashFour(at, 16); asm volatile("" ::: "memory")) / 4;
   double root = COST(250000, hashes[0] = hashFour(at, 4); asm volatile("" ::: "memory")) / 4;
   double memory = ((lines[0] + lines[1]) * changed + lines[2] * fetched) / 1e6;

@@ -16,6 +16,7 @@ const KERNEL_BENCHES = new Map([
   ["bloom-dedup", ["bloom/"]],
   ["iblt-rateless", ["reconcile/rateless/"]],
   ["merkle-diff", ["merkle/diff", "merkle/population-diff"]],
+  ["node-sets", ["engine/sets"]],
   ["peer-sampling", ["peers/uniform", "peers/distinct", "peers/neighbours", "peers/sampler-"]],
   ["peer-sampling-weighted", ["peers/weighted", "peers/group"]],
   ["permutation", ["peers/round-robin"]],

@@ -34,10 +34,14 @@ export function hasBit(words: ArrayLike<number>, bit: number): boolean {
   return ((words[bit >>> 5]! >>> (bit & 31)) & 1) === 1;
 }
 
-/** Numbers of the bits that are set: "0 2 5". */
-export function bitNumbers(words: ArrayLike<number>): string {
+/**
+ * Numbers of the bits that are set: "0 2 5".
+ * @param width the low bits of each word that belong to the set
+ */
+export function bitNumbers(words: ArrayLike<number>, width = 32): string {
   const numbers: number[] = [];
-  for (let bit = 0; bit < words.length * 32; bit++) if (hasBit(words, bit)) numbers.push(bit);
+  for (let bit = 0; bit < words.length * width; bit++)
+    if ((words[Math.floor(bit / width)]! >>> (bit % width)) & 1) numbers.push(bit);
   return numbers.join(" ");
 }
 

@@ -1,0 +1,101 @@
+/**
+ * Four interleaved bit sets for each node. Member m of set s is bit m & 7 of byte s of the node's u32 cell m >>> 3, and
+ * set 3 is stored XOR set 0. TypeScript version of assembly/kernels/node-sets.ts.
+ */
+import { getU8, u32 } from "./memory.js";
+
+/**
+ * Adds members[i] to some sets of nodes[i], in order, and writes the sets that had it before at `hadAt`.
+ * @returns the members that were new to set 0, plus 2^16 times those that were new to set 2
+ */
+export function addToCells(
+  cellsAt: number,
+  rowBytes: number,
+  nodesAt: number,
+  membersAt: number,
+  flagsAt: number,
+  count: number,
+  always: number,
+  ifFlagged: number,
+  hadAt: number,
+): number {
+  const words = u32;
+  const cells = cellsAt >>> 2;
+  const rowWords = rowBytes >>> 2;
+  const nodes = nodesAt >>> 2;
+  const members = membersAt >>> 2;
+  const results = hadAt >>> 2;
+  let total = 0;
+  // `| 0` saves V8 the check of each sum for overflow.
+  for (let i = 0; i < count; i = (i + 1) | 0) {
+    const member = words[(members + i) | 0]! | 0;
+    const chosen = always | (ifFlagged & -getU8(flagsAt, i));
+    const cell = (cells + Math.imul(words[(nodes + i) | 0]!, rowWords) + (member >>> 3)) | 0;
+    const before = words[cell]! | 0;
+    const had = (before >> (member & 7)) & 0x010101;
+    words[cell] = before | (chosen << (member & 7));
+    words[(results + i) | 0] = had;
+    total = (total + (chosen & ~had & 0x010001)) | 0;
+  }
+  return total;
+}
+
+/** Sets the bit at `marksAt` of each node in [first, end) whose set is not empty. A node has one cell. */
+export function markHolders(
+  cellsAt: number,
+  set: number,
+  first: number,
+  end: number,
+  marksAt: number,
+): void {
+  const words = u32;
+  const shift = set << 3;
+  for (let node = first; node < end; node += 32) {
+    const cells = ((cellsAt >>> 2) + node) | 0;
+    let marks = 0;
+    // Adding 255 carries into bit 8 unless the byte is 0.
+    for (let i = 0; i < 32; i++)
+      marks |= ((((plainCell((cells + i) | 0) >> shift) & 0xff) + 0xff) >> 8) << i;
+    words[(marksAt >>> 2) + (node >>> 5)]! |= marks;
+  }
+}
+
+/** The cell at this word index, with set 3 as it is meant. */
+function plainCell(cell: number): number {
+  const word = u32[cell]! | 0;
+  return word ^ (word << 24);
+}
+
+/**
+ * Empties a set of the entries [first, end) of a list of nodes, and lists its members as (index << 16) + member.
+ * It stops early after the node with which the list reaches `limit` entries.
+ * @returns the length of the list
+ */
+export function takeMembers(
+  cellsAt: number,
+  rowBytes: number,
+  set: number,
+  nodesAt: number,
+  first: number,
+  end: number,
+  limit: number,
+  listAt: number,
+): number {
+  const words = u32;
+  const list = listAt >>> 2;
+  const rowWords = rowBytes >>> 2;
+  const shift = set << 3;
+  let listed = 0;
+  for (let i = first; i < end && listed < limit; i++) {
+    const row = ((cellsAt >>> 2) + Math.imul(words[(nodesAt >>> 2) + i]!, rowWords)) | 0;
+    for (let word = 0; word < rowWords; word++) {
+      const cell = (row + word) | 0;
+      let bits = (plainCell(cell) >> shift) & 0xff;
+      if (bits === 0) continue;
+      words[cell]! ^= bits << shift;
+      for (; bits !== 0; bits &= bits - 1)
+        words[list + listed++] = (i << 16) + 8 * word + 31 - Math.clz32(bits & -bits);
+    }
+  }
+  return listed;
+}
