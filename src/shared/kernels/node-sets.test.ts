@@ -31,8 +31,11 @@ describe.each(["wasm", "ts"] as const)("sets of nodes on %s", (name) => {
   const { kernels } = space;
   const owner = {};
   const allocate = () => space.allocate(owner, 8192);
-  const [cellsAt, nodesAt, membersAt] = [allocate(), allocate(), allocate()];
-  const [flagsAt, outAt] = [allocate(), allocate()];
+  const cellsAt = allocate();
+  const nodesAt = allocate();
+  const membersAt = allocate();
+  const flagsAt = allocate();
+  const outAt = allocate();
   const words = (at: number, length: number) => space.u32.subarray(at / 4, at / 4 + length);
   const cells = (rowBytes: number) => space.u8.subarray(cellsAt, cellsAt + NODES * rowBytes);
   afterAll(() => space.release(owner));
