@@ -22,6 +22,7 @@ const suite: KernelSuite = {
         name: "ts",
         status: seed === 7 ? "wrong" : "timed",
         note: "another sum",
+        nsPerOperation: [] as number[],
         overWasm: null,
         summary: null,
       },
