@@ -25,7 +25,10 @@ export async function valueLines(): Promise<string[]> {
   return lines;
 }
 
-/** One line for each export and member. Lines with "needs" name required arguments. */
+/**
+ * One line for each export and member. Lines with "needs" name required arguments. If several entries have the same
+ * export, only the first lists its members.
+ */
 export function libraryLines(): string[] {
   const files = entries("types");
   const program = ts.createProgram({
@@ -40,11 +43,16 @@ export function libraryLines(): string[] {
     },
   });
   const checker = program.getTypeChecker();
+  const firstEntries = new Map<string, string>();
   return files.flatMap(({ name, file }) => {
     const module = checker.getSymbolAtLocation(program.getSourceFile(file)!)!;
-    return checker
-      .getExportsOfModule(module)
-      .flatMap((symbol) => exportLines(checker, symbol).map((line) => `${name} ${line}`));
+    return checker.getExportsOfModule(module).flatMap((symbol) => {
+      const lines = exportLines(checker, symbol);
+      const first = firstEntries.get(lines.join());
+      if (first !== undefined) return [`${name} ${symbol.getName()} is as in ${first}`];
+      firstEntries.set(lines.join(), name);
+      return lines.map((line) => `${name} ${line}`);
+    });
   });
 }
 

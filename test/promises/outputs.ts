@@ -54,8 +54,10 @@ function fieldLines(value: unknown, path: string, depth: number): string[] {
   const line = `${path}: ${typeof value}`;
   if (typeof value !== "object" || depth === 0 || OPAQUE.test(path)) return [line];
   const fields = Object.entries(value);
+  // Every measure has the same statistics, so they are listed once.
+  const parent = path.replace(/\.summary\.\w+$/, ".summary.*");
   return [
     line,
-    ...fields.flatMap(([name, each]) => fieldLines(each, `${path}.${name}`, depth - 1)),
+    ...fields.flatMap(([name, each]) => fieldLines(each, `${parent}.${name}`, depth - 1)),
   ];
 }

@@ -40,6 +40,7 @@ export async function surface(): Promise<string[]> {
     scenario: scenarioSettingsSchema,
     ...Object.fromEntries(Object.entries(records).map(([kind, each]) => [`record ${kind}`, each])),
   };
+  const firstPaths = new Map<string, string>();
   return [
     ...libraryLines(),
     ...(await valueLines()),
@@ -50,7 +51,7 @@ export async function surface(): Promise<string[]> {
       name === "bug" ? [] : [`exit ${code} ${name}`],
     ),
     ...Object.entries(files).flatMap(([name, schema]) =>
-      fieldLines(z.toJSONSchema(schema, { io: "input" }) as Field, name),
+      fieldLines(z.toJSONSchema(schema, { io: "input" }) as Field, name, firstPaths),
     ),
     ...Object.keys(suiteSettingsSchema.shape).map((name) => `suite.${name}`),
     ...builtinNames().map((name) => `built-in scenario ${name}`),
@@ -120,21 +121,27 @@ interface Field {
   readonly const?: unknown;
 }
 
-function fieldLines(field: Field, path: string): string[] {
+/** @param firstPaths where each type of object was first listed. Its other places only refer to that path */
+function fieldLines(field: Field, path: string, firstPaths: Map<string, string>): string[] {
   const { properties = {}, items, prefixItems = [], additionalProperties, anyOf = [] } = field;
   // stored.test.ts checks that records of earlier versions have all required fields.
   const required = path.startsWith("record ") ? [] : (field.required ?? []);
+  if (field.properties !== undefined) {
+    const type = JSON.stringify([properties, additionalProperties, required]);
+    const first = firstPaths.get(type) ?? path;
+    if (first !== path) return [`${path} is like ${first}`];
+    firstPaths.set(type, path);
+  }
+  const inner = (each: Field, step: string): string[] => fieldLines(each, path + step, firstPaths);
   const entries = [...prefixItems, ...(typeof items === "object" ? [items] : [])];
   const values = field.enum ?? ("const" in field ? [field.const] : []);
   const lines = [
     path,
     ...required.map((name) => `${path} needs ${name}`),
-    ...Object.entries(properties).flatMap(([name, each]) => fieldLines(each, `${path}.${name}`)),
-    ...entries.flatMap((each) => fieldLines(each, `${path}[]`)),
-    ...(typeof additionalProperties === "object"
-      ? fieldLines(additionalProperties, `${path}.*`)
-      : []),
-    ...anyOf.flatMap((each) => fieldLines(each, path)),
+    ...Object.entries(properties).flatMap(([name, each]) => inner(each, `.${name}`)),
+    ...entries.flatMap((each) => inner(each, "[]")),
+    ...(typeof additionalProperties === "object" ? inner(additionalProperties, ".*") : []),
+    ...anyOf.flatMap((each) => inner(each, "")),
     ...values.map((value) => `${path} = ${JSON.stringify(value)}`),
   ];
   return [...new Set(lines)];
