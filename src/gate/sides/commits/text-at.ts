@@ -2,6 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { WORKING_TREE } from "../../../records/timing/record.js";
+import { textOf } from "../../../shared/text/decode.js";
 import { git } from "../../project/git.js";
 
 /** A file's text in a commit, without a byte-order mark and with LF line endings. Null if there is no such file. */
@@ -15,7 +16,7 @@ export async function textAt(
       ? readFile(join(repository, file), "utf8")
       : git(repository, ["cat-file", "--filters", `${commit}:${file}`]);
   return reading.then(
-    (text) => text.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n"),
+    (text) => textOf(Buffer.from(text), file),
     () => null,
   );
 }
