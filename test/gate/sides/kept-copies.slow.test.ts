@@ -188,7 +188,7 @@ it.each([
   expect(warnings).toEqual([expect.stringContaining(`run: ${cwd}/${file}. Unless`)]);
 });
 
-it("names files beside the project once, and not as its originals", async () => {
+it("does not report the files of other programs beside the project", async () => {
   const around = fs.realpathSync(emptyFolder());
   const cwd = join(around, "project");
   fs.renameSync(await project(), cwd);
@@ -201,8 +201,7 @@ it("names files beside the project once, and not as its originals", async () => 
           await watched(() => fs.promises.writeFile(join(around, name), "of another program"));
       }),
   );
-  expect(warnings).toEqual([expect.stringContaining(`run: ${around}/a, ${around}/b`)]);
-  expect(warnings[0]).not.toContain("original");
+  expect(warnings).toEqual([]);
 });
 
 it("prints an error before it removes the copies", async () => {
@@ -445,16 +444,6 @@ it("a commit goes where the ignored data that a variable may name has room too",
   const checkout = await buildCommit(folder, "HEAD", { build: null });
   await checkout.remove();
   expect(checkout.root.startsWith(cache)).toBe(true);
-});
-
-it("warns of a change several folders above the project", async () => {
-  const top = await project({ "tmp/a.db": "mine", "packages/lib/.git/HEAD": "" });
-  const warnings: string[] = [];
-  await withWarnings(
-    (text) => warnings.push(text),
-    () => inCopy(join(top, "packages/lib"), (copy) => shell("echo > ../../tmp/a.db", copy)),
-  );
-  expect(warnings).toEqual([expect.stringContaining(`run: ${top}/tmp/a.db`)]);
 });
 
 it("a variable that names the other folder's database leads to a copy of all its files", async () => {

@@ -161,8 +161,8 @@ describe.each(PROTECTIONS)("%s", (protection) => {
   });
 
   it("refuses a timed write after its path has become a link", async (context) => {
-    const relink = `(fs.rmSync("../out"), fs.symlinkSync(process.env.LOG, "../out"))`;
-    const task = `() => { if ("HEARSAY_PADDING" in process.env && ++calls === 200) ${relink}; fs.appendFileSync("../out", "dev"); }`;
+    const relink = `(fs.rmSync("out"), fs.symlinkSync(process.env.LOG, "out"))`;
+    const task = `() => { if ("HEARSAY_PADDING" in process.env && ++calls === 200) ${relink}; fs.appendFileSync("out", "dev"); }`;
     const { repository, cleared } = await projectOf({
       [FILE]: bench('import fs from "node:fs";\nlet calls = 0;', task),
     });
@@ -342,11 +342,10 @@ describe("without isolation", () => {
     repository.protect("guarded", context);
     await repository.hearsay("new", "gate-example");
     const args = ["bench", ".", "--only=nothing"];
-    const { stderr } = await hearsayHere(
-      args,
-      join(repository.folder, "gate-example"),
-      repository.env,
-    );
+    const cwd = join(repository.folder, "gate-example");
+    const { stderr } = await hearsayHere(args, cwd, repository.env, undefined, {
+      canAsk: () => false,
+    });
     expect(stderr).toContain("matches no task");
   });
 

@@ -230,6 +230,8 @@ it("counts the steps of plain JavaScript at the user's line, and compiles a file
     "b.bench.js": benchOf({ plain: "() => lib.run()" }, "./plain.js"),
   });
   repository.commit(libraries(200));
+  // Elsewhere, what a benchmark's process compiles lasts only for one command.
+  repository.env["CI"] = "true";
   const { code, rows } = await repository.gate("--base", "HEAD~1", "--count");
   expect([code, rows["compiled"]!.work!.head]).toEqual([1, rows["plain"]!.work!.head]);
   expect(JSON.stringify(rows["compiled"]!.work)).toContain(
