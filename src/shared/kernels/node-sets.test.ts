@@ -98,7 +98,8 @@ describe.each(["wasm", "ts"] as const)("sets of nodes on %s", (name) => {
   it("takes the members of whole sets, until the list reaches its limit", () => {
     const nodes = [4, 0, 95, 5, 2, 1, 30, 31];
     for (const [set, rowBytes, limit] of grid([1, 3], [4, 16, 48], [1, 7, 40, 500])) {
-      const sets = randomSets(new Random(limit + set), 2 * rowBytes);
+      const bound = limit === 7 ? 2 * rowBytes : 1 + Math.floor(1.34 * rowBytes);
+      const sets = randomSets(new Random(limit + set), bound);
       cells(rowBytes).set(encode(sets, rowBytes));
       words(nodesAt, nodes.length).set(nodes);
       const expected: number[] = [];
@@ -108,7 +109,7 @@ describe.each(["wasm", "ts"] as const)("sets of nodes on %s", (name) => {
         members.clear();
       }
       const list = [nodesAt, 1, nodes.length, limit] as const;
-      const length = kernels.takeMembers(cellsAt, rowBytes, set, ...list, outAt);
+      const length = kernels.takeMembers(cellsAt, rowBytes, set, bound, ...list, outAt);
       expect([...words(outAt, length)]).toEqual(expected);
       expect([...cells(rowBytes)]).toEqual(encode(sets, rowBytes));
     }

@@ -69,12 +69,14 @@ function plainCell(cell: number): number {
 /**
  * Empties a set of the entries [first, end) of a list of nodes, and lists its members as (index << 16) + member.
  * It stops early after the node with which the list reaches `limit` entries.
+ * @param bound all members are below it
  * @returns the length of the list
  */
 export function takeMembers(
   cellsAt: number,
   rowBytes: number,
   set: number,
+  bound: number,
   nodesAt: number,
   first: number,
   end: number,
@@ -84,11 +86,12 @@ export function takeMembers(
   const words = u32;
   const list = listAt >>> 2;
   const rowWords = rowBytes >>> 2;
+  const usedWords = (bound + 7) >>> 3;
   const shift = set << 3;
   let listed = 0;
   for (let i = first; i < end && listed < limit; i++) {
     const row = ((cellsAt >>> 2) + Math.imul(words[(nodesAt >>> 2) + i]!, rowWords)) | 0;
-    for (let word = 0; word < rowWords; word++) {
+    for (let word = 0; word < usedWords; word++) {
       const cell = (row + word) | 0;
       let bits = (plainCell(cell) >> shift) & 0xff;
       if (bits === 0) continue;
