@@ -25,6 +25,8 @@ export interface SideGuard {
 
 export interface OpenCopy {
   readonly trees: readonly CopiedTree[];
+  /** The values in the user's env files, each with the name of its variable. */
+  readonly secrets: ReadonlyMap<string, string>;
   /** @param scripted the variables that the project's script adds */
   guard(scripted: NodeJS.ProcessEnv): Promise<SideGuard>;
 }
@@ -46,15 +48,16 @@ export async function guardOf(
   return openCopies.get(writableIn(root)?.[0] ?? "")?.guard(scripted);
 }
 
-/** Makes a message name the user's files instead of their copies. */
-export function withOriginalPaths(message: string): string {
+/** Makes a message name the user's files instead of their copies, and variables instead of their secret values. */
+export function shownMessage(message: string): string {
   let text = message;
-  for (const [mirror, { trees }] of openCopies) {
+  for (const [mirror, { trees, secrets }] of openCopies) {
     for (const { original, copy } of trees) {
       text = text.replaceAll(pathToFileURL(copy).href, () => pathToFileURL(original).href);
       text = text.replaceAll(copy, () => original);
     }
     text = text.replaceAll(mirror, "");
+    for (const [value, name] of secrets) text = text.replaceAll(value, () => `$${name}`);
   }
   return text;
 }

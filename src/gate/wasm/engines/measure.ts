@@ -3,7 +3,7 @@
  * function. They share it, because a browser takes longer to start than to measure one.
  */
 import type { EngineRow, FunctionInEngines } from "../../../records/wasm/record.js";
-import { withOriginalPaths } from "../../sides/copies/origins.js";
+import { shownMessage } from "../../sides/copies/origins.js";
 import { childSeed, shuffled, uniform } from "../../verdicts/random.js";
 import type { FunctionSources } from "../../tasks/wasm/messages.js";
 import { meanRatio, sampled } from "../sampled.js";
@@ -97,7 +97,7 @@ export function rowOf(
       isBrowser(engine) && failure.status === "failed" && neededOfNode(failure.reason);
     if (missingNodeApi)
       return { ...rowWithoutResults, status: "skipped", reason: `it needs ${missingNodeApi}` };
-    const reason = withOriginalPaths(failure.reason).split("\n")[0]!.slice(0, REASON_CHARS_MAX);
+    const reason = shownMessage(failure.reason).split("\n")[0]!.slice(0, REASON_CHARS_MAX);
     return { ...rowWithoutResults, status: failure.status, reason };
   }
   const timed = outcomes.filter((outcome) => outcome.status === "timed");
