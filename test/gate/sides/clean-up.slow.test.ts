@@ -13,7 +13,8 @@ const aside = () => execSync('mv "$DATA" "$TMPDIR/backup" || true');
 const back = () => execSync('mv "$TMPDIR/backup" "$DATA" || true');`;
 
 async function runUnisolated(code: string) {
-  const [data, temporary] = [join(emptyFolder(), "notes"), emptyFolder()];
+  const data = join(emptyFolder(), "notes");
+  const temporary = emptyFolder();
   writeFileSync(data, "mine");
   const repository = new Repository({
     "a.bench.js": `${START}\n${code}`.replaceAll("$DATA", data),
