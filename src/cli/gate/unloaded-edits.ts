@@ -3,7 +3,7 @@
  * has one. Otherwise the answer names them.
  */
 import { join } from "node:path";
-import type { FileUse } from "../../gate/measures/count/pair.js";
+import type { FileUse } from "../../gate/sides/changes/log.js";
 import { ownProtocols } from "../../gate/measures/exact/behaviour.js";
 import type { Target } from "../../gate/measures/timing/row.js";
 import { isBinary, isCodeFile, isNativeSource } from "../../gate/project/built.js";
