@@ -48,7 +48,7 @@ const queue = {
     options: Record<string, unknown> & { onEnd: (...given: unknown[]) => void },
   ) {
     printed.push(options["slots"], options["memoryMib"], options["untilEmpty"]);
-    options.onEnd("a", { trial: { seed: 7 } });
+    options.onEnd("a", { seed: 7, trial: "{}" });
     options.onEnd("b", { failure: "it died" });
   },
 } satisfies Record<keyof QueueOperations, unknown>;

@@ -9,7 +9,7 @@ const OF_GATE = "test/gate/measures/usage.slow.test.ts";
 const OF_SIMULATOR = "test/models/own-questions.slow.test.ts";
 const OF_BOTH = [
   "test/gate/measures/scenarios.slow.test.ts",
-  "test/gate/sides/stale.slow.test.ts",
+  "test/gate/sides/builds.slow.test.ts",
   "test/nodes/gate.slow.test.ts",
   "test/workloads/workloads.slow.test.ts",
   "test/cli/examples.slow.test.ts",

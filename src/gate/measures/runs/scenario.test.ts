@@ -106,7 +106,8 @@ it.each([
       () => ({ metrics: { commits } }),
       2,
     );
-    const record = { header: { rows: rows.length, canaries: [] }, rows } as unknown as TimingRecord;
+    const header = { rows: rows.length, canaries: [], shard: { index: 0, count: 1 } };
+    const record = { header, rows } as unknown as TimingRecord;
     expect(endingOf(record, { failOnSuspect: true })).toBe(ending);
   },
 );
