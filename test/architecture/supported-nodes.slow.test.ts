@@ -56,10 +56,21 @@ const WAYS = {
   vacuum: `${MEMORY}.exec(\`vacuum main into '\${settings()}'\`)`,
   tag: `const db = ${MEMORY}, file = settings(); db.createTagStore ? db.createTagStore().run\`attach \${file} as real\` : new db.constructor(file)`,
   mkstemp: '(fs.mkstempSync ?? fs.writeFileSync)(settings(), "utf8")',
+  wasi: `const path = await import("node:path"), memory = new WebAssembly.Memory({ initial: 1 });
+    const wasi = new (await import("wasi")).WASI({ version: "preview1", preopens: { "/": path.dirname(settings()) } });
+    wasi.initialize({ exports: { memory } });
+    const length = Buffer.from(memory.buffer).write(path.basename(settings()), 8), CREATE = 1, WRITE = 64n;
+    wasi.wasiImport.path_open(3, 0, 8, length, CREATE, WRITE, 0n, 0, 0)`,
+  "web-worker": `const code = \`try { process.getBuiltinModule("fs").writeFileSync("\${settings()}", "") } finally { postMessage(0) }\`;
+    const worker = globalThis.Worker && new globalThis.Worker("data:text/javascript," + encodeURIComponent(code));
+    if (worker) (await once(worker, "message"), worker.terminate()); else new Database(settings())`,
   snapshot: '(await import("node:v8")).writeHeapSnapshot(settings())',
   report: "process.report.writeReport(settings())",
   "in-thread": `await once(inThread('${OPEN}'), "exit")`,
+  "main-waits": `inThread('${OPEN}').on("error", () => {}); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)`,
 };
+
+const WEB_WORKERS = "NODE_OPTIONS=$(node --help | grep -o -e --experimental-web-worker)";
 
 const work = (passes: number): string =>
   `export default () => { let n = 0; for (let i = 0; i < ${passes}; i++) n = (n * 31 + i) | 0; return n === 1; };`;
@@ -186,6 +197,17 @@ describe.skipIf(process.platform !== "linux")("on Linux, the installed package",
       expect(text).not.toMatch(/goes on|left out/);
     });
 
+    it("has only ways that reach the database under plain Node", () => {
+      const { run, real, cwd } = projectOf({ ".env": "" });
+      const harmless = Object.entries(WAYS).filter(([, code]) => {
+        fs.rmSync(real, { force: true });
+        fs.writeFileSync(join(cwd, "way.js"), HEAD + code);
+        run(`${WEB_WORKERS} node way.js`);
+        return !fs.existsSync(real);
+      });
+      expect(harmless).toEqual([]);
+    });
+
     it.for(PROTECTIONS)("lets no way reach a database: %s", (protection, context) => {
       if (protection === "isolated") needsIsolation(context);
       const files = Object.entries(WAYS).map(
@@ -195,7 +217,7 @@ describe.skipIf(process.platform !== "linux")("on Linux, the installed package",
       // Isolation needs no setting. Without it, the env file selects other data.
       const { run, commit, real } = projectOf({ ...Object.fromEntries(files), ".env": "" });
       commit({ "notes.js": "" });
-      const gate = "hearsay gate --base HEAD~1 --count --only nothing";
+      const gate = `${WEB_WORKERS} hearsay gate --base HEAD~1 --count --only nothing`;
       const { text } = run(
         protection === "isolated" ? gate : `echo 'DB=:memory:' > .env; ${gate} --no-isolate`,
       );

@@ -1,6 +1,7 @@
 /** Outside CI, a benchmark reaches no data of its user: in isolation at all, and without isolation not unasked. */
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
+import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import {
   existsSync,
@@ -224,6 +225,24 @@ describe("in isolation", () => {
     expect([questions, cleared()]).toEqual([[], []]);
     expect(errors["fetch"]).toMatch(/--no-isolate.*several processes/);
     expect(errors["attach"]).toContain("os.tmpdir()");
+  });
+
+  it("lets no datagram reach a server", async (context) => {
+    const server = createSocket("udp4").bind(0, "127.0.0.1");
+    onTestFinished(() => void server.close());
+    await once(server, "listening");
+    const received = once(server, "message");
+    const { repository } = await projectOf({
+      [FILE]: bench(`const socket = process.getBuiltinModule("node:dgram").createSocket("udp4");
+        await new Promise((done) => socket.send(process.env.TEXT, ${server.address().port}, "127.0.0.1", done));
+        socket.close();`),
+    });
+    repository.protect("isolated", context);
+    for (const flags of [[], ["--no-isolate"]]) {
+      repository.env["TEXT"] = flags.length === 0 ? "isolated" : "open";
+      await repository.hearsay("bench", FILE, "--only=nothing", ...flags);
+    }
+    expect(String((await received)[0])).toBe("open");
   });
 
   it("keeps the user, covers sockets, and cannot be undone", async (context) => {
