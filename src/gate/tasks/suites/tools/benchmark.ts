@@ -133,8 +133,7 @@ class Adapter {
         run({ async: true });
       });
     const replay = new Replay<Benchmark>(runAsync, this.#collector);
-    const isPrepared = [owner, ...benchmarks].some(hasListeners) || benchmarks.some(hasHooks);
-    const tasks = benchmarks.map((one) => taskOf(one, isPrepared ? replay : null));
+    const tasks = benchmarks.map((one) => taskOf(one, replay));
     const path = "length" in owner && owner.name ? [String(owner.name)] : [];
     return { batch: { path, tasks }, replay };
   }
@@ -182,17 +181,9 @@ class Adapter {
   }
 }
 
-function hasListeners({ events = {} }: Emitter): boolean {
-  return Object.values(events).some((listeners) => listeners!.length > 0);
-}
-
 /** A benchmark without such a hook inherits the library's no-op from its prototype. */
 function hasHook(benchmark: Benchmark, name: "setup" | "teardown"): boolean {
   return benchmark[name] !== Reflect.get(Object.getPrototypeOf(benchmark) as object, name);
-}
-
-function hasHooks(benchmark: Benchmark): boolean {
-  return hasHook(benchmark, "setup") || hasHook(benchmark, "teardown");
 }
 
 /**
@@ -217,7 +208,8 @@ function turnOf(
       .then(complete);
   }
   // A call before the timing uses up inputs, and trains V8. It is made only if a hook may depend on it.
-  const sampled = sampleOnce(benchmark, target === undefined || isFollowed || hasHooks(benchmark));
+  const isCalled = target === undefined || isFollowed || hasHook(benchmark, "setup");
+  const sampled = sampleOnce(benchmark, isCalled);
   return sampled instanceof Promise ? sampled.then(complete) : complete();
 }
 
@@ -227,16 +219,8 @@ interface Prepared {
   readonly teardown: () => unknown;
 }
 
-/** @param replay null if nothing in the batch prepares a task, so that the library need not run first */
-function taskOf(benchmark: Benchmark, replay: Replay<Benchmark> | null): SuiteTask {
+function taskOf(benchmark: Benchmark, replay: Replay<Benchmark>): SuiteTask {
   const { name = `<Test #${benchmark.id}>`, setup } = benchmark;
-  const task = {
-    name: String(name),
-    run: runOf(benchmark, functionOf(benchmark.fn)),
-    options: {},
-    self: benchmark,
-  };
-  if (replay === null) return task;
   const setupReadsCount = /\bthis\.count\b/.test(textOf(setup));
   const start: SuiteTask["start"] = async () => {
     if (!(await replay.advanceTo(benchmark)))
@@ -246,7 +230,10 @@ function taskOf(benchmark: Benchmark, replay: Replay<Benchmark> | null): SuiteTa
     return { run, options: { afterAll: teardown } };
   };
   return {
-    ...task,
+    name: String(name),
+    run: runOf(benchmark, functionOf(benchmark.fn)),
+    options: {},
+    self: benchmark,
     start,
     ...(setupReadsCount && { ownLoop: (calls) => sampleMs(benchmark, calls) }),
   };
