@@ -23,3 +23,18 @@ export const callSchema = placeSchema.extend({
 
 export type Place = z.infer<typeof placeSchema>;
 export type Call = z.infer<typeof callSchema>;
+
+/** A function with the share of its self time: in base and head, or in the only version. */
+export type FunctionShares = Place & { readonly shares: readonly number[] };
+
+/** Stands in for the call tree that early releases did not store: each function is a root. */
+export function flatCalls(
+  functions: readonly FunctionShares[],
+  ns: readonly number[] = [],
+): Call[] {
+  return functions.map(({ shares, ...place }) => ({
+    ...place,
+    parent: -1,
+    totals: shares.map((share, at) => share * (ns[at] ?? 1)),
+  }));
+}

@@ -2,13 +2,12 @@
  * Implements `hearsay calibrate`: measures HEAD against itself. Any difference is noise, and goes into the benchmark's
  * noise floor, the smallest change that later comparisons count on this class of machine.
  */
-import { withRun } from "../../records/timing/floors.js";
+import { floorsFile, readFloors, withRun } from "../../records/timing/floors.js";
 import { rowName, type TimingRecord } from "../../records/timing/record.js";
 import { withFolderLock } from "../../records/folder-lock.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import { isJudged } from "../../gate/verdicts/verdicts.js";
 import { checkExports } from "../gate/exports.js";
-import { floorsFile, readFloors } from "../gate/targets.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { commitSides } from "../gate/commits.js";

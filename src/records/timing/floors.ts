@@ -2,9 +2,13 @@
  * Noise floors: the smallest change of a benchmark that counts as real. They come from A/A runs, which compare two
  * builds of the same commit on one class of machine. A floor is three robust standard deviations of ln(head / base).
  */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import * as z from "zod";
+import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { median } from "../../shared/statistics/quantile.js";
+import { readTextFile } from "../../shared/text/file.js";
 
 /** Fewer values are not enough to estimate a spread. */
 const FLOOR_VALUES_MIN = 10;
@@ -27,6 +31,32 @@ export function parseFloors(name: string, text: string): Floors {
   } catch {
     throw new InputError(`${name} is not a noise floor file: create one with hearsay calibrate`);
   }
+}
+
+/** The file with the floors of one class of machine. */
+export function floorsFile(folder: string, environmentClass: string): string {
+  return join(folder, `floors-${environmentClass}.json`);
+}
+
+/**
+ * The noise that `hearsay calibrate` measured in this class of environment, or null if there is none.
+ * @param machineClass the class with the kind of memory pages, which that of a user's benchmarks leaves out
+ */
+export function readFloors(
+  folder: string,
+  environmentClass: string,
+  machineClass = environmentClass,
+): Floors | null {
+  // Version 1.4.0 stored those of a user's benchmarks under the machine's class.
+  for (const wanted of new Set([environmentClass, machineClass])) {
+    // Early versions wrote one floors.json, for the class that was measured last.
+    for (const file of [floorsFile(folder, wanted), join(folder, "floors.json")]) {
+      if (!existsSync(file)) continue;
+      const floors = parseFloors(shown(file), readTextFile(file));
+      if (floors.class === wanted) return floors;
+    }
+  }
+  return null;
 }
 
 /**

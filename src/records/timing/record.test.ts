@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { randomRecord } from "../../../test/cli/measured.js";
 import { InputError } from "../../shared/errors.js";
 import { floorOf, parseFloors } from "./floors.js";
+import { readProfile } from "./profile.js";
 import { parseTimingRecord, renderTimingRecord, type TimingRecord } from "./record.js";
 
 const { header, rows } = randomRecord([], { commits: { base: "a", head: null } });
@@ -60,6 +61,19 @@ describe("measure record", () => {
       expect((error as Error).message).not.toContain("\n");
     }
   });
+});
+
+it("a profile without a call tree gets each function as a root, in the times of its row", () => {
+  const functions = [
+    { name: "f", file: "a.js", line: 1, base: 30, head: 10 },
+    { name: "g", file: "a.js", line: 2, base: 10, head: 10 },
+  ];
+  const stored = { files: { base: "b", head: "h" }, functions };
+  const { calls } = readProfile(stored, (side) => (side === "base" ? 4 : null));
+  expect(calls).toMatchObject([
+    { name: "f", parent: -1, totals: [3, 10] },
+    { name: "g", parent: -1, totals: [1, 10] },
+  ]);
 });
 
 describe("floors", () => {

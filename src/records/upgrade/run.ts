@@ -7,6 +7,8 @@ import { MACHINE_TIMES } from "../../simulator/metrics/common.js";
 import { measureValues, SHARED_MEASURES } from "../../simulator/metrics/measures.js";
 import { measureIn } from "../../simulator/metrics/stored.js";
 import { summarize } from "../../simulator/metrics/summary.js";
+import { flatCalls } from "../profile.js";
+import { meanShares } from "../run/profile.js";
 import { recordSchema } from "../run/record.js";
 import type { RunRecord, RunVariant, StoredRun } from "../run/record.js";
 import { upgradeTrial } from "../upgrade-results.js";
@@ -19,7 +21,7 @@ export function upgradeRun(stored: StoredRun): RunRecord {
   const { digestsEqual } = stored.agreement;
   return {
     ...record,
-    arms: stored.arms.map((arm) => upgradeVariant(arm, record)),
+    arms: stored.arms.map((arm) => upgradeVariant(withCallTree(arm), record)),
     // Early releases claimed an agreement even when only one backend ran.
     agreement: { digestsEqual: digestsEqual && withTrials.length < 2 ? null : digestsEqual },
     comparison: { ...stored.comparison, timed: stored.comparison.timed ?? wasTimed(record) },
@@ -53,6 +55,13 @@ function upgradeVariant(
       return [measure.name, summarize(values)] as const;
     });
   return { ...arm, trials, summary: { ...summary, ...Object.fromEntries(converted) } };
+}
+
+/** Early releases stored only the largest functions of each trial's profile. */
+function withCallTree(arm: RunVariant): RunVariant {
+  const calls = arm.profile === undefined ? flatCalls(meanShares(arm)) : [];
+  if (calls.length === 0) return arm;
+  return { ...arm, profile: { of: "trial", files: [], sampleCount: 0, calls } };
 }
 
 /** Before 1.8, a record had only signs of it: the command, or a time among its main measures or goals. */

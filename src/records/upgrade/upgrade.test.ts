@@ -67,6 +67,22 @@ describe("a run", () => {
     expect(arms[0]!.trials[0]!.digest).toBe(run.arms[0]!.trials[0]!.digest);
   });
 
+  it("with profiles of trials and no call tree gets each function as a root, with its mean share", () => {
+    const [arm] = run.arms;
+    const trials = [0.25, 0.75].map((share) => ({
+      ...arm!.trials[0]!,
+      profile: [{ name: "f", place: "a.ts:1", share }],
+    }));
+    const profiled = { ...run, arms: [{ ...arm!, trials }] };
+    expect(upgradeRun(profiled).arms[0]!.profile).toMatchObject({
+      of: "trial",
+      sampleCount: 0,
+      calls: [{ name: "f", parent: -1, totals: [0.5] }],
+    });
+    expect(upgradeRun(run).arms[0]).not.toHaveProperty("profile");
+    expectStable(profiled, recordSchema, upgradeRun);
+  });
+
   it("of a user's protocol is not described by the built-in model of that name", () => {
     const measures = { joined: { unit: "number", meaning: "nodes that joined" } } as const;
     const upgraded = upgradeRun({ ...withScenario({ steps: "0".repeat(32) }), measures });

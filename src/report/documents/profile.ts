@@ -1,5 +1,5 @@
 /** Shows the CPU profiles of `run`, `bench` and `gate`: a flame graph, the largest functions, and the files. */
-import type { Call, Place } from "../../records/profile.js";
+import type { FunctionShares } from "../../records/profile.js";
 import { capitalised } from "../../shared/capital.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { PHASES } from "../../shared/trial-phases.js";
@@ -23,8 +23,8 @@ import { tableOf, type ColumnDefinition, type Table } from "../table.js";
 export interface ShownProfile extends Omit<FlameGraph, "hasTimes"> {
   /** What the shares are shares of. */
   readonly whole: "a call" | "the rounds" | "a trial";
-  /** The largest first, with the share of its self time: in base and head, or in the only version. */
-  readonly functions: readonly (Place & { readonly shares: readonly number[] })[];
+  /** The largest first. */
+  readonly functions: readonly FunctionShares[];
   /** The time of the whole in each version. The profile of a trial has none of its own. */
   readonly ns?: readonly number[] | undefined;
   /** Paths of the .cpuprofile files. */
@@ -47,18 +47,6 @@ const SAMPLES_MIN = 400;
 const percent = (share: number): string =>
   share > 0 && share < SHARE_MIN ? "< 1 %" : `${Math.round(100 * share)} %`;
 
-/** Stands in for the call tree that an old record lacks: each function is a root. */
-export function flatCalls(
-  functions: ShownProfile["functions"],
-  ns: readonly number[] = [],
-): Call[] {
-  return functions.map(({ shares, ...place }) => ({
-    ...place,
-    parent: -1,
-    totals: shares.map((share, at) => share * (ns[at] ?? 1)),
-  }));
-}
-
 function cautionOf({ sampleCount }: ShownProfile): string {
   const isRough = sampleCount > 0 && sampleCount < SAMPLES_MIN;
   return isRough ? `, from only ${plural(sampleCount, "sample")}` : "";
@@ -66,9 +54,8 @@ function cautionOf({ sampleCount }: ShownProfile): string {
 
 export function functionTable(profile: ShownProfile): Table {
   const { title, whole, functions, ns, isComparison } = profile;
-  type Row = ShownProfile["functions"][number];
   const sides = isComparison ? ["Base", "Head"] : ["Time"];
-  const columns = sides.flatMap((side, at): (ColumnDefinition<Row> | false)[] => [
+  const columns = sides.flatMap((side, at): (ColumnDefinition<FunctionShares> | false)[] => [
     ns !== undefined && [side, ({ shares }) => formatValue(shares[at]! * ns[at]!, "nanoseconds")],
     // Two more columns would not fit beside the paths in a terminal.
     !isComparison && ["Share", ({ shares }) => percent(shares[at]!)],
@@ -170,7 +157,7 @@ function profileLead(profile: ShownProfile): NonNullable<PageContent["lead"]> {
   const most = named[0]?.share;
   if (most === undefined)
     return { question, answer: `${title}: no function was sampled.`, notes: [] };
-  // Two standard errors: a count of samples has a variance of about its size. An old record has no count.
+  // Two standard errors: a count of samples has a variance of about its size. A count of 0 is unknown.
   const isTied = (share: number): boolean =>
     sampleCount > 0 && most - share <= 2 * Math.sqrt((most + share) / sampleCount);
   const largest = named.filter(({ share }, at) => at === 0 || isTied(share));

@@ -179,13 +179,15 @@ it("takes results, spread and cost from the headline run, and only the map from 
   expect(JSON.stringify(runContent(kernelRecords()).tables)).toContain("push-pull-cities");
 });
 
-const profiled = withTrials((trial) => ({
-  ...trial,
-  profile: [
-    { name: "small", place: "a.ts:1", share: 0.1 },
-    { name: "large", place: "a.ts:2", share: 0.3 },
-  ],
-}));
+const profiled = upgradeRun(
+  withTrials((trial) => ({
+    ...trial,
+    profile: [
+      { name: "small", place: "a.ts:1", share: 0.1 },
+      { name: "large", place: "a.ts:2", share: 0.3 },
+    ],
+  })),
+);
 
 it("leads with a profile, and keeps the run's own answer and facts", () => {
   const content = runContent([profiled]);
