@@ -5,7 +5,8 @@ import { afterAll, expect, it } from "vitest";
 import { findProgram, foldersUpFrom, nearestFile } from "./paths.js";
 
 const top = mkdtempSync(join(tmpdir(), "hearsay-paths-"));
-const [outer, inner] = [join(top, "a"), join(top, "a", "b")];
+const outer = join(top, "a");
+const inner = join(outer, "b");
 mkdirSync(join(inner, "tool"), { recursive: true });
 for (const file of [join(top, "tool"), join(outer, "tool"), join(inner, "other")])
   writeFileSync(file, "");
