@@ -68,6 +68,14 @@ it("skips an unchanged rival, and checks only the edited row", async () => {
   });
 });
 
+it("spares the next row of a Bench with a hook that calls no edited function", async () => {
+  const tasks = { ours: "lib.ours, { beforeAll() {} }", theirs: TASKS.theirs };
+  expect(await gate(EDIT, [], undefined, tasks)).toMatchObject({
+    usage: ["ours"],
+    skipped: ["theirs"],
+  });
+});
+
 const exported = (name: string): string => `new WebAssembly.Instance(
   new WebAssembly.Module(process.getBuiltinModule("fs").readFileSync(new URL("a.wasm", import.meta.url))),
   { e: { a() {}, b() {} } }).exports.${name}`;

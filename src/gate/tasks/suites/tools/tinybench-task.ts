@@ -215,7 +215,9 @@ export class Turn {
       return this.#declared.run.call(this.task);
     };
     if (!this.#isMeasuring && (!this.#needsCalls || this.#options.digest)) return undefined;
-    if (!this.#needsCalls && target !== undefined && target !== this) {
+    // hearsay has made the target's calls. One more would be counted as set-up of the next task.
+    if (!this.#needsCalls && target === this) return undefined;
+    if (!this.#needsCalls && target !== undefined) {
       // If the task fails, it does so again when it is timed.
       this.#postponed.push(() => Promise.allSettled([Promise.resolve().then(call)]));
       return undefined;
