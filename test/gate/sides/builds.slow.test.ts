@@ -115,6 +115,16 @@ it.each(["lib/main.js", "main.txt"])(
   },
 );
 
+it("does not pass --strict without a build, whatever the language of the source", async () => {
+  const repository = withBuild({}, { "src/index.jst": library(1) });
+  repository.commit({ "src/index.jst": library(4), "src/README.md": "a" });
+  const { code, record } = await repository.gate(...COUNT, "--strict");
+  expect([code, unmeasuredWords([record])]).toEqual([
+    3,
+    "the change was not measured: no benchmark loads src/index.jst",
+  ]);
+});
+
 it("does not build if the benchmarks load every edit but tests and documents", async () => {
   const repository = withBuild({ build: "exit 1" });
   repository.commit({ "index.js": library(4), "README.md": "a", "test/a.js": "a()" });
