@@ -18,6 +18,7 @@ const CAUSES: Readonly<Record<Flaw["kind"], string>> = {
   iterator: "its work is unfinished",
   // The benchmark leaves promises, callbacks or requests pending.
   open: "its work is unfinished",
+  order: "it relies on an earlier task",
   foreign: "it loads no code from the repository",
   stale: "it loads built files that may be out of date",
   script: "its script may run it differently",

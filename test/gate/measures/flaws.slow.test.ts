@@ -21,6 +21,7 @@ export const streamed = () => text(createReadStream("lib.js"));
 export const list = (n) => Array.from({ length: n }, (_, i) => (i * 7919) % 1009);
 export const sum = (items) => { let all = 0; for (const item of items) all += item; return all; };
 export const [a, b, c, d, e, pool] = [500, 500, 500, 500, 100, 100].map(list);
+export const [long, topped] = [100_000, 500].map(list), store = new Map();
 export const byValue = (x, y) => x - y;
 export function drain(queue) { let all = 0; while (queue.length > 0) all += queue.pop(); return all; }
 export function* doubled(items) { for (const item of items) yield 2 * item; }
@@ -75,6 +76,14 @@ const TASKS: Readonly<Record<string, readonly [kind: string | false, run: string
   ],
   "one iterator": ["used-up", "() => lib.sum(lib.once)"],
   "all at once": ["used-up", "() => lib.d.splice(0)"],
+  "slow drain": ["used-up", "() => { lib.long.splice(111, 10); }"],
+  "refilled pool": [
+    false,
+    "() => { if (lib.topped.splice(0, 10).length === 0) lib.topped.push(...lib.list(500)); }",
+  ],
+  set: [false, "() => { for (const key of lib.keys) lib.store.set(key, 1); }"],
+  get: ["order", "() => lib.store.get(lib.keys[7])"],
+  iterate: ["order", "() => { lib.sum(lib.store.values()); }"],
   "pool of inputs": ["used-up", "() => lib.pool.pop()"],
   generator: ["iterator", "() => lib.doubled(lib.list(9))"],
   helpers: ["iterator", "async () => lib.list(9).values().map((x) => x)"],
@@ -123,6 +132,15 @@ test("unequal and unfinished calls are told from ordinary ones", async () => {
   expect(Object.fromEntries(found)).toEqual(
     Object.fromEntries(entries.map(([name, [kind]]) => [name, kind])),
   );
+});
+
+test("bench gives no time for a task that relies on an earlier one, and does not blame the optimiser", async () => {
+  const tasks = { set: TASKS["set"]![1], iterate: "() => lib.sum(lib.store.values())" };
+  const cwd = projectWith(["tinybench"], { "lib.js": LIB, "a.bench.js": benchOf(tasks) });
+  const { stdout } = await hearsayHere(["bench", "a.bench.js", "--quick", "--no-report"], cwd);
+  expect(stdout).toContain("The time of iterate is left out: it relies on an earlier task.");
+  expect(stdout).toMatch(/^ +set +\d/m);
+  expect(stdout).not.toMatch(/^ +iterate +\d|optimiser/m);
 });
 
 test("bench takes folders, a name and flags for Node, and gives a flawed task no ratio", async () => {

@@ -2,18 +2,18 @@
  * Random benchmark files that use the hooks, options and events of one tool, as its source declares them. Each hook and
  * listener changes a shared state, and each task logs the state that it finds.
  *
- * Left out is what hearsay isolates on purpose: effects of one task's function on another task, and of one Vitest
- * group on another.
+ * Left out is what hearsay isolates on purpose: effects of one group on another.
  */
 import { times, type Random } from "../../random.js";
 
 /**
  * Defines the globals of a generated file. `mark` adds to the state. `step` keeps only a task's latest steps, because
  * the number of calls is the tool's choice.
+ * @param isReliant whether task "b" has more work once task "a" has been called
  */
-const prelude = (file: string): string => `
+const prelude = (file: string, isReliant: boolean): string => `
 const marks = [], steps = {};
-let logged;
+let logged, hasCalledA = false;
 Object.assign(globalThis, {
   round: 0,
   later: () => new Promise((done) => setImmediate(done)),
@@ -22,7 +22,10 @@ Object.assign(globalThis, {
   step: (name, ...words) => void (steps[name] = [...(steps[name] ?? []), words.join(" ")].slice(-3)),
   lastStep: (name) => steps[name]?.at(-1),
   seen(name, ...more) {
-    const line = JSON.stringify({ task: name + " in round " + round, marks, steps: steps[name], more });
+    hasCalledA ||= name === "a";
+    const isFilled = ${isReliant} && hasCalledA && name === "b";
+    for (let item = 0; isFilled && item < 1000; item++);
+    const line = JSON.stringify({ task: name + " in round " + round, isFilled, marks, steps: steps[name], more });
     if (line !== logged) process.getBuiltinModule("fs").appendFileSync("${file}.log", line + "\\n");
     logged = line;
   },
@@ -272,5 +275,16 @@ export function generatedSuite(
   file: string,
   random: Random,
 ): string {
-  return `${prelude(file)}\n${GENERATORS[tool](random)}\n`;
+  return `${prelude(file, false)}\n${GENERATORS[tool](random)}\n`;
+}
+
+const RELIANT_MITATA = `import { bench, run } from "mitata";
+  for (const name of ["a", "b"]) bench(name, function* () { yield () => seen(name); });
+  await run({ format: "quiet" });`;
+
+/** A file in which "b" relies on the function of "a". mitata's generated tasks are seldom in one group. */
+export function reliantSuite(tool: keyof typeof GENERATORS, file: string, random: Random): string {
+  let text = tool === "mitata" ? RELIANT_MITATA : "";
+  while (!/seen\(("b"|name)/.test(text)) text = GENERATORS[tool](random);
+  return `${prelude(file, true)}\n${text}\n`;
 }

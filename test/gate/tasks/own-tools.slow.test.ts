@@ -3,16 +3,19 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { callFlaws } from "../../../src/gate/measures/checks/pair.js";
 import { VariantProcess } from "../../../src/gate/tasks/processes/variant-process.js";
 import { listedBenches } from "../../../src/gate/tasks/suites/list.js";
 import { Random, times } from "../../random.js";
 import { isFull, testSeed } from "../../sample.js";
 import { projectWith } from "../project.js";
-import { generatedSuite } from "./generated-suites.js";
+import { generatedSuite, reliantSuite } from "./generated-suites.js";
 
 /** What a task has found in one call. */
 interface State {
   readonly task: string;
+  /** Whether the task relies on an earlier one, whose function has run. */
+  readonly isFilled?: boolean;
 }
 
 /** mitata measures each task for 0.6 s of this clock. */
@@ -37,7 +40,9 @@ function loggedStates(cwd: string, file: string): State[] {
   return lines.map((line) => JSON.parse(line) as State);
 }
 
-/** The state in the last call of a timed block, for each task of the file. */
+const RELIANT = "reliant.bench.js";
+
+/** The state in the last call of a timed block, for each task of the file. A refused task may lack the earlier calls. */
 async function timedStates(root: string, suite: string): Promise<State[]> {
   const states: State[] = [];
   for (const { id, batches } of await listedBenches(root, [suite], () => undefined)) {
@@ -48,8 +53,12 @@ async function timedStates(root: string, suite: string): Promise<State[]> {
         const source = { root, suite, bench: id, variant, smallest: false };
         await child.ask({ ask: "prepare", source });
         await child.ask({ ask: "block", calls: 4, collects: false });
-        states.push(loggedStates(root, suite).at(-1)!);
+        const state = loggedStates(root, suite).at(-1)!;
         expect(await child.cleanUp()).toBeUndefined();
+        const [flaw] =
+          suite === RELIANT ? await callFlaws([source], new AbortController().signal) : [];
+        const isRefused = flaw ? flaw.kind === "order" : false;
+        states.push({ ...state, isFilled: state.isFilled !== isRefused });
       } finally {
         child.stop();
       }
@@ -72,6 +81,8 @@ it.for([
   const random = new Random(`${testSeed} ${tool}`);
   const files = times(isFull ? 5 * count : count, (at) => `case-${at}.bench.js`);
   const texts = Object.fromEntries(files.map((file) => [file, generatedSuite(tool, file, random)]));
+  texts[RELIANT] = reliantSuite(tool, RELIANT, random);
+  files.push(RELIANT);
   const cwd = projectWith([tool], texts);
   runOwnTool(cwd, tool, files);
   for (const file of files) {

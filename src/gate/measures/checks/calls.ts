@@ -14,11 +14,13 @@ import { threadCounter } from "../count/side.js";
 import type { ThreadCounter } from "../count/thread.js";
 import { SideFolder } from "../../project/folder.js";
 import type { VariantSource } from "../../tasks/processes/messages.js";
+import type { Batch } from "../../tasks/suites/collector.js";
 import { needsOwnTurn, type SuiteTask } from "../../tasks/suites/task.js";
 import {
   allObjects,
   deletesNothing,
   restoreOrderAndCall,
+  runsDry,
   watchCollections,
   type Change,
 } from "./collections.js";
@@ -32,6 +34,8 @@ export interface CheckedCalls {
   readonly flaw: CallFlaw | false;
   /** What the first calls returned. */
   readonly summaries: readonly ResultSummary[];
+  /** Whether the task could be observed, and other tasks precede it in its batch. */
+  readonly mayRelyOnOthers?: boolean;
 }
 
 /**
@@ -93,7 +97,7 @@ interface ObservedTask {
 export async function checkCalls(
   { source, calls }: { readonly source: VariantSource; readonly calls: number },
   find: () => Promise<SuiteTask | null>,
-  batchOfTask: () => unknown,
+  batchOfTask: () => Batch,
 ): Promise<CheckedCalls | null> {
   const counter = threadCounter(source.root!);
   counter.reseed();
@@ -145,7 +149,7 @@ export async function checkCalls(
       ? await findUnreadIterator(firstCall.results.latest, results.latest)
       : await findFlaw({ task, call, counter, results, firstCall });
     if (!isSlow && flaw === false) await call(calls - summaries.length);
-    return { flaw, summaries };
+    return { flaw, summaries, mayRelyOnOthers: !isSlow && batch.tasks[0] !== task };
   } finally {
     await dispose();
   }
@@ -186,7 +190,13 @@ async function findUsedUpInput(observed: ObservedTask): Promise<string | null> {
   const laterCounts = counter.take();
   // If later calls differ from each other, the task cycles through inputs of different sizes. That is no flaw.
   const areLaterCallsAlike = batchSteps === batchSize * stepsOf(laterCounts);
-  return areLaterCallsAlike ? await findSkippedWork(observed, laterCounts, batchSize) : null;
+  const skipped = areLaterCallsAlike
+    ? await findSkippedWork(observed, laterCounts, batchSize)
+    : null;
+  if (skipped !== null) return skipped;
+  return (await runsDry(firstCall.changes, call))
+    ? "the calls drain a collection that is never refilled"
+    : null;
 }
 
 /**
@@ -226,7 +236,7 @@ async function findSkippedWork(
  * Calls the task in batches of doubling size.
  * @returns the size of the next batch
  */
-async function callUntilWarm(call: (count: number) => unknown): Promise<number> {
+export async function callUntilWarm(call: (count: number) => unknown): Promise<number> {
   const start = performance.now();
   let calls = WARM_UP.callsMin;
   // A batch takes about as long as all earlier ones together, so none may begin after half of the time.
@@ -236,7 +246,7 @@ async function callUntilWarm(call: (count: number) => unknown): Promise<number> 
   return calls;
 }
 
-function isEmpty(value: unknown): boolean {
+export function isEmpty(value: unknown): boolean {
   return value === undefined || value === null || (value as { length?: unknown }).length === 0;
 }
 

@@ -4,6 +4,7 @@
  */
 import type { Runtime, Session } from "node:inspector";
 import { types } from "node:util";
+import { sum } from "../../../shared/statistics/sum.js";
 import { post } from "../count/scripts.js";
 
 /**
@@ -15,6 +16,10 @@ const WATCHED_ITEMS = 16;
 const LOST_ITEMS_MIN = WATCHED_ITEMS / 2;
 /** A list that had at most this many distinct values overwritten is a table being filled, such as one of all zeros. */
 const PLACEHOLDER_VALUES_MAX = 2;
+/** A collection that keeps shrinking is followed for this long. */
+const DRAIN_MS_MAX = 1000;
+/** It has stopped once this many calls in a row have left its size as it was. */
+const STEADY_CALLS = 64;
 
 /** Calls the task `count` times. */
 type Call = (count: number) => unknown;
@@ -27,6 +32,8 @@ export interface Change {
   readonly first: readonly unknown[];
   /** Whether the collection was reordered, as opposed to losing items. */
   readonly isReordered: boolean;
+  /** Its size after that call. */
+  readonly sizeAfter: number;
 }
 
 /** A collection as it was before the task's first call. */
@@ -55,15 +62,15 @@ export function watchCollections(objects: readonly object[]): () => Change[] {
 }
 
 function changeSince({ list, size, originalItems }: Snapshot): Change | undefined {
-  const hasShrunk = sizeOf(list) <= size - LOST_ITEMS_MIN;
-  if (hasShrunk) return { list, first: originalItems, isReordered: false };
+  const change = { list, first: originalItems, sizeAfter: sizeOf(list) };
+  if (change.sizeAfter <= size - LOST_ITEMS_MIN) return { ...change, isReordered: false };
   const overwrittenItems = originalItems.filter((item, at) => !Object.is(item, list[at]));
   const isUnchangedOrFilledIn = new Set(overwrittenItems).size <= PLACEHOLDER_VALUES_MAX;
   if (isUnchangedOrFilledIn) return undefined;
   const isReordered = overwrittenItems.every((item) => Array.prototype.includes.call(list, item));
   // A drained ring buffer keeps its length, but its slots are cleared.
   const isCleared = originalItems.every((_, at) => list[at] === undefined);
-  return isReordered || isCleared ? { list, first: originalItems, isReordered } : undefined;
+  return isReordered || isCleared ? { ...change, isReordered } : undefined;
 }
 
 /** What the task's calls did to the reordered lists, once these had their original leading items back. */
@@ -107,6 +114,24 @@ export async function restoreOrderAndCall(
     return !shuffled.includes(entry) && !isRefilled;
   });
   return { isUsed: changedAgain.length > 0, isSortedInPlace };
+}
+
+/**
+ * Whether the calls go on taking items from the collections that the first call shrank, until few are left and nothing
+ * changes any more. A pool that is refilled does not.
+ */
+export async function runsDry(changes: readonly Change[], call: Call): Promise<boolean> {
+  const shrunk = changes.filter(({ isReordered }) => !isReordered);
+  const itemsLeft = (): number => sum(shrunk, ({ list }) => sizeOf(list));
+  const end = performance.now() + DRAIN_MS_MAX;
+  for (let steady = 0; shrunk.length > 0 && performance.now() < end;) {
+    const before = itemsLeft();
+    await call(1);
+    if (itemsLeft() > before) return false;
+    steady = itemsLeft() === before ? steady + 1 : 0;
+    if (steady === STEADY_CALLS) return before < sum(shrunk, ({ sizeAfter }) => sizeAfter) / 2;
+  }
+  return false;
 }
 
 /** Whether further calls try to delete from a map or set that the first call drained, and never change it. */

@@ -23,6 +23,7 @@ export type Outcome<Value> =
 const FLAGS = {
   count: COUNT_FLAGS,
   check: COUNT_FLAGS,
+  observe: COUNT_FLAGS,
   results: [],
   usage: USAGE_FLAGS,
   "built-ins": [],

@@ -121,11 +121,12 @@ function answerOf(tasks: readonly Task[], comparisons: readonly Comparison[]): s
     return `${problemCount} of ${plural(tasks.length, "task")} failed or gave different results.`;
   if (timed.length === 0) return "Nothing was timed.";
   if (comparisons.length === 1 && timed.length === 2) return `${comparisons[0]!.headline}.`;
-  const [flawed, ...more] = timed.filter(({ flaw }) => flaw !== undefined);
+  const [flawed, ...more] = tasks.filter(({ flaw }) => flaw !== undefined);
   if (flawed !== undefined) {
     const others =
       more.length === 0 ? "" : ` See the warnings for ${plural(more.length, "more task")}.`;
-    return `The time of ${flawed.name} is misleading: ${causeOfFlaw(flawed.flaw!)}.${others}`;
+    const state = isTimed(flawed) ? "misleading" : "left out";
+    return `The time of ${flawed.name} is ${state}: ${causeOfFlaw(flawed.flaw!)}.${others}`;
   }
   const implausiblyFast = timed.filter((task) => !isCredible(task));
   if (implausiblyFast.length > 0) {

@@ -10,6 +10,8 @@ const WARNINGS: Readonly<Record<Flaw["kind"], (detail: string) => string>> = {
     "it returns an iterator that is never consumed, so its work is not timed. Consume it in the task.",
   open: (detail) =>
     `each call leaves ${detail} open, so the time may not include that work. Await the work in the task.`,
+  order: (detail) =>
+    `it relies on an earlier task, but each task is timed alone: ${detail}. Make its input in a hook, or at the top of the file.`,
   foreign: (detail) =>
     `no benchmark loads any of the repository's source code, although ${detail}. Does an import resolve to an installed copy?`,
   stale: (detail) => `${detail}.`,

@@ -101,7 +101,11 @@ function tasksOfGroup(title: string, rows: readonly TimingRow[]): Task[] {
     tasks.set(head.name, { ...head, title, problem, time });
   }
   const flaws = flawsByTaskName(rows);
-  return [...tasks.values()].map((task) => ({ ...task, flaw: flaws.get(task.name) }));
+  return [...tasks.values()].map((task) => {
+    const flaw = flaws.get(task.name);
+    // A task that lacked its input has no time.
+    return { ...task, flaw, time: flaw?.kind === "order" ? null : task.time };
+  });
 }
 
 /** A row's flaw names a side, base or head. It belongs to the task on that side. */

@@ -73,14 +73,18 @@ export function taskWarnings(rows: readonly TimingRow[], sidesDiffer = true): st
   ];
 }
 
-/** A row's base and head, if it measures the wall time of a user's tasks. */
+/** A row's base and head, if it measures the wall time of a user's tasks. One that lacked its input has no time. */
 function sidesOf(row: TimingRow): Side[] {
   if (row.tasks === undefined || row.kind !== "wall" || row.metric !== "wall") return [];
   const wasBusy = isBusy(waitedShareOfRow(row));
-  return [
-    { ...row.tasks.base, wasBusy, rounds: blocksOfSide(row, "A") },
-    { ...row.tasks.head, wasBusy, rounds: blocksOfSide(row, "B") },
-  ];
+  const { tasks, flaws = [] } = row;
+  return (["base", "head"] as const)
+    .filter((name) => !flaws.some(({ kind, side }) => kind === "order" && side === name))
+    .map((name) => ({
+      ...tasks[name],
+      wasBusy,
+      rounds: blocksOfSide(row, name === "base" ? "A" : "B"),
+    }));
 }
 
 /** The warnings for benchmarks that do not measure what they claim to. Those with the same warning share a line. */
