@@ -189,7 +189,7 @@ describe("kill -9", () => {
     const [name] = readdirSync(join(cwd, "out"));
     const file = join("out", name!);
     expect(readFileSync(join(cwd, file), "utf8").startsWith(printed)).toBe(true);
-    const explained = await hearsayHere(["explain", "canary/js-integer", file], cwd);
+    const explained = await hearsayHere(["explain", "b/one/ts", file], cwd);
     expect(explained.code).toBe(0);
     expect(explained.stderr).toMatch(/^"out.*" is partial: [1-5] of 5 rows, \d+ rounds\n$/);
     const merged = await hearsayHere(["merge", file, "-o", "whole.jsonl"], cwd);

@@ -132,7 +132,9 @@ it("calls a row the same work only when all that it loaded or read is the same",
   ];
   expect(found).toEqual(wanted.filter((line) => chosen.includes(line.split(":")[0]!)));
   const timed = await repository.gate("--base", "HEAD~1", "--strict", "--suite", "none.bench.js");
-  expect([timed.code, timed.record.rows.flatMap(({ rounds }) => rounds)]).toEqual([0, []]);
+  // This file alone does not load the changed typed.ts, so --strict fails.
+  expect([timed.code, timed.record.rows.flatMap(({ rounds }) => rounds)]).toEqual([3, []]);
+  expect(timed.rows["none"]!.unmeasured?.files).toEqual(["typed.ts"]);
   expect(timed.rows["none"]!.verdict).toMatchObject({ state: "equivalent", reason: "same-work" });
 });
 
