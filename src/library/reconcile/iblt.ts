@@ -14,7 +14,7 @@ import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import { xxh64Of } from "../hash-of.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { cellsOf, CELL_BYTES, readCells, writeCells } from "./cells.js";
-import { idArray, type Difference, type Ids } from "./id-set.js";
+import { idArray, inBlocks, type Difference, type Ids } from "./id-set.js";
 import { MessageReader, MessageWriter, unzigzag, zigzag } from "./message.js";
 
 /** Maximum cells per partition. Up to this size, cell indexes are sampled without bias. */
@@ -202,11 +202,9 @@ export class Iblt {
   #add(ids: Ids, sign: number): void {
     const list = idArray("ids", ids);
     const space = this.#space;
-    const owner = {};
-    const at = space.allocate(owner, list.byteLength);
-    space.u8.set(new Uint8Array(list.buffer, list.byteOffset, list.byteLength), at);
-    space.kernels.ibltAdd(...this.#tableArguments(), at, list.length, sign);
-    space.release(owner);
+    inBlocks(space, list, (at, count) =>
+      space.kernels.ibltAdd(...this.#tableArguments(), at, count, sign),
+    );
   }
 
   #tableArguments(): [tableAt: number, partCells: number, hashes: number, seed: number] {

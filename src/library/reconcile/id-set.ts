@@ -5,6 +5,7 @@
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { Workspace } from "../../shared/kernels/workspace.js";
+import { ITEMS_MAX, itemBuffer } from "../merkle/items.js";
 import { bigintOf } from "./message.js";
 
 /** Maximum number of ids in one set. Each takes 8 bytes in the caller's array, and up to 32 in a method's memory. */
@@ -64,7 +65,21 @@ export function idArray(field: string, ids: Ids): BigUint64Array {
     }
     list.push(id);
   }
-  return BigUint64Array.from(list);
+  return new BigUint64Array(list);
+}
+
+/** Passes ids to a kernel in blocks, through a shared buffer: an allocation would cost more than adding a few ids. */
+export function inBlocks(
+  space: Workspace,
+  ids: BigUint64Array,
+  use: (idsAt: number, count: number) => void,
+): void {
+  const { keysAt } = itemBuffer(space);
+  for (let from = 0; from < ids.length; from += ITEMS_MAX) {
+    const block = ids.length <= ITEMS_MAX ? ids : ids.subarray(from, from + ITEMS_MAX);
+    new BigUint64Array(space.u8.buffer, keysAt, block.length).set(block);
+    use(keysAt, block.length);
+  }
 }
 
 /** Copies sorted ids into memory that `owner` holds. */

@@ -12,7 +12,7 @@ import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { checkBits, ELEMENT_BYTES, Field, type FieldBits } from "./field.js";
-import { idArray, type Ids } from "./id-set.js";
+import { idArray, inBlocks, type Ids } from "./id-set.js";
 import { decodeSyndromes } from "./sketch-decoder.js";
 
 /** Decoding takes about 100 c^2 field multiplications: 1 s at capacity 1024 (measured), so 4 s at this limit. */
@@ -63,12 +63,10 @@ export class PinSketch {
         `elements[${wrong}] must be from 1 to 2^${this.bits} - 1, got ${list[wrong]}`,
       );
     }
-    const { space } = this.#field;
-    const owner = {};
-    const at = space.allocate(owner, list.byteLength);
-    space.u8.set(new Uint8Array(list.buffer, list.byteOffset, list.byteLength), at);
-    this.#field.addSyndromes(this.#syndromesAt, this.capacity, at, list.length);
-    space.release(owner);
+    const field = this.#field;
+    inBlocks(field.space, list, (at, count) =>
+      field.addSyndromes(this.#syndromesAt, this.capacity, at, count),
+    );
   }
 
   /**
