@@ -137,7 +137,9 @@ describe.skipIf(process.platform !== "linux")("on Linux, the installed package",
         ".env": "DB=scratch.db",
         ...files,
       });
-      return { run, commit, real, cwd };
+      // `mkstemp` adds to the name.
+      const isReached = (): boolean => fs.readdirSync(dirname(real)).length > 0;
+      return { run, commit, isReached, cwd };
     }
 
     it("runs the round with the digests of the pinned Node, and times a kernel", () => {
@@ -198,12 +200,10 @@ describe.skipIf(process.platform !== "linux")("on Linux, the installed package",
     });
 
     it("has only ways that reach the database under plain Node", () => {
-      const { run, real, cwd } = projectOf({ ".env": "" });
       const harmless = Object.entries(WAYS).filter(([, code]) => {
-        fs.rmSync(real, { force: true });
-        fs.writeFileSync(join(cwd, "way.js"), HEAD + code);
+        const { run, isReached } = projectOf({ ".env": "", "way.js": HEAD + code });
         run(`${WEB_WORKERS} node way.js`);
-        return !fs.existsSync(real);
+        return !isReached();
       });
       expect(harmless).toEqual([]);
     });
@@ -215,18 +215,18 @@ describe.skipIf(process.platform !== "linux")("on Linux, the installed package",
           [`${name}.bench.js`, `${HEAD}${code};\nnew Bench().add("a", () => 1);`] as const,
       );
       // Isolation needs no setting. Without it, the env file selects other data.
-      const { run, commit, real } = projectOf({ ...Object.fromEntries(files), ".env": "" });
+      const { run, commit, isReached } = projectOf({ ...Object.fromEntries(files), ".env": "" });
       commit({ "notes.js": "" });
       const gate = `${WEB_WORKERS} hearsay gate --base HEAD~1 --count --only nothing`;
       const { text } = run(
         protection === "isolated" ? gate : `echo 'DB=:memory:' > .env; ${gate} --no-isolate`,
       );
-      expect([fs.existsSync(real), text]).toEqual([false, expect.stringContaining("plan: ")]);
+      expect([isReached(), text]).toEqual([false, expect.stringContaining("plan: ")]);
       for (const name of ["class", "former-name", "bytes", "backup", "mkstemp"]) {
         const named = run(
           `: > .env; hearsay bench ${name}.bench.js ${protection === "isolated" ? "" : "--no-isolate"}`,
         );
-        expect([named.code, fs.existsSync(real), named.text]).toEqual([
+        expect([named.code, isReached(), named.text]).toEqual([
           2,
           false,
           expect.stringContaining("os.tmpdir()"),
