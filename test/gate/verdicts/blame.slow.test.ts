@@ -110,7 +110,10 @@ test.for([
 });
 
 test("a failed clean-up gets a warning, and is no repair", async () => {
-  const bench = benchOf({ run: "() => lib.run(), { afterAll: () => lib.close?.() }" });
+  // After the warm-up, the same error would already fail the task, as in the next test.
+  const bench = benchOf({
+    run: '() => lib.run(), { afterAll: (mode) => mode === "run" && lib.close?.() }',
+  });
   const unclean = `${loop(1)}\nexport function close() { throw new Error("still open"); }`;
   const made = new Repository({ "a.bench.js": bench, "lib.js": BROKEN });
   made.commit({ "lib.js": unclean });
