@@ -64,7 +64,13 @@ it.for(sample(shapesOf(testSeed), 5))(
     const own = takeLog();
     expect(own).toContain(`users ${value}`);
 
-    const { code, stderr } = await repository.hearsay(...GATE);
+    // Here the head has changed its build, which therefore needs a flag.
+    const gate = shape.install === "old build" ? [...GATE, "--no-build"] : GATE;
+    if (gate !== GATE) {
+      const refused = await repository.hearsay(...GATE);
+      expect([refused.code, own]).toEqual([2, expect.arrayContaining(takeLog())]);
+    }
+    const { code, stderr } = await repository.hearsay(...gate);
     const ofGate = takeLog();
     expect(own, stderr).toEqual(expect.arrayContaining(ofGate));
     if (!/^bench(mark)?$/.test(script)) expect(ofGate).not.toContain(`users ${value}`);
@@ -79,7 +85,7 @@ it.for(sample(shapesOf(testSeed), 5))(
       /pass (--script (?!with one of)[\w:]+)|export the settings.* pass (--suite \S+)/.exec(
         stderr,
       )!;
-    const hearsay = `"${process.execPath}" "${join(packageRoot, "dist/cli/main.js")}" ${GATE.join(" ")}`;
+    const hearsay = `"${process.execPath}" "${join(packageRoot, "dist/cli/main.js")}" ${gate.join(" ")}`;
     run(
       flags
         ? `${hearsay} ${flags}`
