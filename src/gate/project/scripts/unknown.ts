@@ -73,12 +73,11 @@ export function unknownLaunch(
     const cause = `script ${shown(run.script)} uses ${engine}, but hearsay measures in Node`;
     return { cause, remedy: "To accept that, pass --no-script" };
   }
-  if (run && !isFollowed(run))
-    return { cause: `script ${shown(run.script)} could not be followed`, remedy: BY_HAND };
+  if (run && !isFollowed(run)) return notFollowed(run.script);
   const other = otherStarter(root, file, choice, script);
   if (other !== undefined) {
     const remedy = run && !script ? BY_HAND.replace("--no-script", flagFor(run.script)) : BY_HAND;
-    return { cause: `script ${shown(other)} could not be followed`, remedy };
+    return notFollowed(other, remedy);
   }
   // If nobody has chosen, any of the scripts may be the usual one.
   const rivals = run && !run.isInferred ? [] : candidates.filter((each) => !otherEngineOf(each));
@@ -86,7 +85,9 @@ export function unknownLaunch(
     !isFollowed(each) ||
     settingsOf(each) + argumentsOf(each) !== (run ? settingsOf(run) + argumentsOf(run) : "");
   if (run?.isDisputed || rivals.some(hasEffect)) {
-    const choices = [...new Set(candidates.map((each) => flagFor(each.script)))];
+    // Choosing any other script would leave the launch unknown.
+    const choices = [...new Set(candidates.filter(isFollowed).map((each) => flagFor(each.script)))];
+    if (choices.length === 0) return notFollowed(candidates[0]!.script);
     return {
       cause: "no script was chosen",
       remedy: `Pass ${choices.join(" or ")}; ${OMITS}`,
@@ -100,6 +101,10 @@ export function unknownLaunch(
   }
   const lost = lostFileSetting(root, file, choice);
   return lost === null ? null : { cause: lost, remedy: BY_HAND };
+}
+
+function notFollowed(script: string, remedy = BY_HAND): UnknownLaunch {
+  return { cause: `script ${shown(script)} could not be followed`, remedy };
 }
 
 /** `unknownLaunch` as a sentence. */
