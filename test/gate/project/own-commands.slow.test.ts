@@ -82,9 +82,7 @@ it.for(sample(shapesOf(testSeed), 5))(
     // The first advice runs the file with its setting.
     expect(stderr).toContain(FILE);
     const [, flags, prefixed] =
-      /pass (--script (?!with one of)[\w:]+)|export the settings.* pass (--suite \S+)/.exec(
-        stderr,
-      )!;
+      /pass (--script (?!with one of)[\w:]+)|export the settings.* pass (--suite .+)/.exec(stderr)!;
     const hearsay = `"${process.execPath}" "${join(packageRoot, "dist/cli/main.js")}" ${gate.join(" ")}`;
     run(
       flags

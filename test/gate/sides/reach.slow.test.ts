@@ -476,6 +476,20 @@ describe("a run that differs from the project's own", () => {
     }
   });
 
+  it("times no file without its global setup, even a named one in CI, unless --no-script is passed", async () => {
+    const { repository, cleared } = await projectOf(
+      config('export default { test: { globalSetup: "./lib.js" } };'),
+    );
+    repository.env["CI"] = "true";
+    for (const args of [["bench", FILE], GATE]) {
+      const { code, stderr } = await repository.hearsay(...args);
+      expect([code, cleared()]).toEqual([2, []]);
+      expect(stderr).toMatch(/lacks Vitest's globalSetup.*users.bench.js --no-script/);
+    }
+    const { code, stderr } = await repository.hearsay(...GATE, "--no-script");
+    expect([code, cleared()], stderr).toEqual([0, ["dev"]]);
+  });
+
   const WITH_ENV_FILE: readonly Files[] = [
     {
       [FILE]: bench(`${STARTS}\nexecSync("node clear.js");`),
