@@ -113,7 +113,7 @@ export function patchPathsOf(
     });
   const here = realpathSync(".");
   // Use the current folder if possible, or else the innermost folder that contains all changed files.
-  const above = foldersUpFrom(dirname(changed[0]!.path));
+  const above = changed[0] === undefined ? [] : foldersUpFrom(dirname(changed[0].path));
   const folder = [here, ...above].find(containsAll) ?? above.at(-1)!;
   const paths = changed.map(
     ({ number, path }) => [number, relative(folder, path).replaceAll(sep, "/")] as const,
