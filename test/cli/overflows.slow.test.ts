@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import { recordSchema } from "../../src/records/run/record.js";
 import { sweepRecordSchema } from "../../src/records/sweep/record.js";
+import { upgradeRun } from "../../src/records/upgrade/run.js";
 import { upgradeSweep } from "../../src/records/upgrade/sweep.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
@@ -69,5 +70,5 @@ it("a record from before 1.4 with closed busy connections gets the same note", (
   const record = makeRecord({ name: "push", mode: "push", nodes: 2, trials: 1, observe: false });
   expect(runContent([record]).answer).not.toMatch(NOTE);
   record.arms[0]!.trials[0]!.busyClosed = 3;
-  expect(runContent([record]).answer).toMatch(NOTE);
+  expect(runContent([upgradeRun(record)]).answer).toMatch(NOTE);
 });
