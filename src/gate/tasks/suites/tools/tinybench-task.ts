@@ -88,11 +88,11 @@ export class Turn {
     add(declared.name, this.#standIn, declared.options);
     isAdded = true;
     const task = (this.task = bench.getTask(declared.name)!);
-    const [warmup, run, runSync] = [task.warmup, task.run, task.runSync].map((method) =>
-      method?.bind(task),
-    );
-    task.warmup = () => this.#warmUp(warmup!);
-    task.run = () => this.#run(run!);
+    const warmup = task.warmup?.bind(task);
+    const run = task.run.bind(task);
+    const runSync = task.runSync?.bind(task);
+    task.warmup = () => this.#warmUp(warmup);
+    task.run = () => this.#run(run);
     if (runSync) task.runSync = () => this.#untimed(runSync, true);
   }
 
