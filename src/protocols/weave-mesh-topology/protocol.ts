@@ -206,7 +206,7 @@ export default defineProtocol({
   limitations: ({ nodes, hasChurn, cutMs, restartMs, pauseMs }) => [
     nodes > PEERS_MAX && {
       measures: [],
-      why: `Weave's short peer ids have 12 bits, so they collide when there are more than ${PEERS_MAX} peers`,
+      why: `Weave's short peer ids have 12 bits, so they collide when there are more than ${PEERS_MAX} peers, which affects its fast data path but not its gossip`,
     },
     (hasChurn || Math.max(cutMs, restartMs, pauseMs) > LINK_TIMEOUT_MS) && {
       measures: [TIMES],
