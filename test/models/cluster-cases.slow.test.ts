@@ -1,6 +1,7 @@
 /** Faults in clusters whose true answers are known from a system's source, or from a calculation. */
 import { describe, expect, it } from "vitest";
 import { recordOf, scenarioOf, type Settings } from "../answers/inline.js";
+import { CUT_UNTIL, FAULT_FROM, plainSwim, type PlainSwim } from "./plain-swim.js";
 
 const COARSE = { network: { latency: "constant", latencyMs: 20 }, clock: { tickMs: 20 } } as const;
 
@@ -92,6 +93,39 @@ describe("Dynamo", () => {
   });
 });
 
+describe("SWIM with a sample of tracked nodes, and with all of them", () => {
+  const nodes = 1000;
+  const calm = { nodes, periods: 60, suspicionPeriods: 12, lossRatio: 0, crashed: 0, cutOff: 0 };
+  const BYTES = "bytesPerNodeSecond";
+  const ALARMS = "falseAlarmsPerNodeHour";
+
+  // The figures that must be printed. Any other may be withheld.
+  it.each<[Partial<PlainSwim>, string[]]>([
+    [{ crashed: 100 }, [BYTES, ALARMS]],
+    [{ lossRatio: 0.01 }, [BYTES, ALARMS]],
+    [{ lossRatio: 0.05 }, [ALARMS]],
+    [{ lossRatio: 0.1 }, [BYTES]],
+    [{ cutOff: 333 }, [BYTES]],
+  ])("agree within a fifth for %j", async (faults, printed) => {
+    const cluster = { ...calm, ...faults };
+    const { periods, suspicionPeriods, lossRatio, crashed, cutOff } = cluster;
+    const { metrics } = await trialOf({
+      protocol: "swim-basic",
+      nodes,
+      parameters: { suspicionPeriods },
+      network: { ...COARSE.network, lossRatio },
+      clock: COARSE.clock,
+      stop: { minRounds: periods, maxRounds: periods },
+      environment: { outages: crashed > 0 ? [{ from: FAULT_FROM, first: 0, count: crashed }] : [] },
+      partition: cutOff > 0 ? [`0..${cutOff - 1}@${FAULT_FROM}..${CUT_UNTIL}`] : [],
+    });
+    for (const [name, value] of Object.entries(plainSwim(cluster))) {
+      if (metrics[name] !== null || printed.includes(name))
+        expectBetween(metrics[name], 0.8 * value, 1.2 * value);
+    }
+  });
+});
+
 it("a Cassandra node that restarts does not wait to detect an earlier crash", async () => {
   const crash = ["1@60s", "2@65s..70s"];
   const settings = { protocol: "cassandra-gossip", preset: "cassandra", nodes: 6, crash };
@@ -169,6 +203,18 @@ it.each<[string, Settings, Settings, Settings]>([
     { protocol: "dynamo-kv", nodes: 10, ...few },
     { crash: ["1..3@1s"] },
     { crash: ["1..2@1s"] },
+  ],
+  [
+    "hintsHeldMax",
+    { protocol: "dynamo-kv", nodes: 10, ...few },
+    { crash: ["1@1s..11s"] },
+    { crash: ["1@1s..31s"] },
+  ],
+  [
+    "bytesPerNodeSecond",
+    { preset: "consul-lan", nodes: 1000, ...COARSE, ...few },
+    { network: { ...COARSE.network, lossRatio: 0.2 } },
+    { network: { ...COARSE.network, lossRatio: 0.05 } },
   ],
   ["falseBeliefsAtEnd", ring, { partition: ["0@5s..75s"] }, { partition: ["0@5s..125s"] }],
   ["healthyAccused", { preset: "consul-lan", nodes: 5, ...few }, { pause: ["1@5s..9s"] }, {}],

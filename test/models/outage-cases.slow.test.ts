@@ -332,39 +332,32 @@ describe("a node of a relay that restarts", () => {
     crash: ["0..9@100s..105s"],
   };
 
-  it.each(["bitcoin-tx-trickle", "bitcoin-erlay"])("keeps its mempool in %s", async (protocol) => {
-    const residueWith = async (parameters: Record<string, string>) =>
-      (
-        await answerOf({
-          ...relay,
-          protocol,
-          parameters: { items: 2, interval: 110_000, ...parameters },
-        } as Settings)
-      ).mean("residue");
-    expect(await residueWith({})).toBe(0);
-    // Half of the nodes lose one of two transactions.
-    expect(await residueWith({ disk: "lost" })).toBe(0.25);
-  });
+  it.each(["bitcoin-tx-trickle", "bitcoin-erlay"])(
+    "keeps its mempool only through a clean shutdown in %s",
+    async (protocol) => {
+      const residueWith = async (fault: Settings, more: Record<string, string> = {}) => {
+        const parameters = { items: 2, interval: 110_000, ...more };
+        return (await answerOf({ ...relay, protocol, parameters, ...fault } as Settings)).mean(
+          "residue",
+        );
+      };
+      // Half of the nodes lose one of two transactions.
+      expect(await residueWith({})).toBe(0.25);
+      expect(await residueWith({}, { disk: "kept" })).toBe(0);
+      expect(await residueWith({ crash: [], restart: ["0..9:5@95s..100s"] })).toBe(0);
+    },
+  );
 
   it("asks again for the transactions that it was waiting for", async () => {
     const { mean } = await answerOf({
       ...relay,
       protocol: "bitcoin-tx-trickle",
+      parameters: { disk: "kept" },
       trials: 12,
       network: { topology: "k-out", degree: 8, latency: "constant", latencyMs: 200 },
       crash: ["10..19@4s..6.5s"],
     });
     expect(mean("residue")).toBe(0);
-  });
-
-  it.each([
-    ["bitcoin-tx-trickle", "disk=lost"],
-    ["bitcoin-erlay", "disk=lost"],
-  ])("gets a note in %s", async (protocol, note) => {
-    const noteWith = async (crash: string[]) =>
-      limitationOf(await scenarioOf({ ...relay, protocol, crash } as Settings))?.why;
-    expect(await noteWith(relay.crash)).toContain(note);
-    expect(await noteWith(["0..9@100s"])).toBeUndefined();
   });
 });
 

@@ -318,7 +318,7 @@ describe("a restart keeps what the real system has on disk", () => {
   it.each(sample(withDisk, 2).map((each) => [each.id, each] as const))(
     "%s does worse with disk=lost",
     async (_, protocol) => {
-      const kept = await answerOf(protocol, restart("lost"));
+      const kept = await answerOf(protocol, restart("lost", { disk: "kept" }));
       const lost = await answerOf(protocol, restart("lost", { disk: "lost" }));
       expect(kept.names.filter((name) => lost.valueOf(name) > kept.valueOf(name))).not.toEqual([]);
     },

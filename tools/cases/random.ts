@@ -246,7 +246,7 @@ export class CaseMaker {
     const { from, until } = this.#span(0);
     const first = this.#pick([0, 0, 1, this.#stream.below(nodes)]);
     const who = this.#chance(0.5)
-      ? { share: this.#share(), tracked: this.#pick([undefined, true]) }
+      ? { share: this.#share(), tracked: this.#pick([false, true]) }
       : { first, count: this.#spread(1, Math.max(1, (nodes - first) >>> 1)) };
     const every = this.#chance(0.3) ? until - from + this.#rounds() : undefined;
     const how = this.#pick([

@@ -14,6 +14,7 @@ import {
   memberBytes,
   refusedMiB,
 } from "./swim.js";
+import { newsBeyondSample } from "./swim-sample.js";
 import { CONFIRMATIONS_MAX, periodsOf, pushPullScale, swimModel, ticksOf } from "./swim-model.js";
 import { onOff, whole } from "./parameters.js";
 import { ALARM_IS_RAISED, BELIEFS_ARE_TRUE, DEAD_ARE_DOWN, groupsAgree } from "./laws.js";
@@ -194,6 +195,13 @@ export const memberlistModel = {
     probeTimeoutWarning(run),
     refusedState(run),
     lastingSplitWarning(run),
+    newsBeyondSample(run, {
+      alarm: alarmBytes(run),
+      alive: aliveBytes(run),
+      packet: run.parameters.udpBufferSize,
+      gossipPackets:
+        (run.parameters.gossipNodes * run.parameters.probeInterval) / run.parameters.gossipInterval,
+    }),
     run.pauseMs > 0 && {
       measures: ["slowAlarmsPerNodeHour", "healthyAccused"],
       why: "after a pause, a real process still fires a missed timer, and so may suspect other members",

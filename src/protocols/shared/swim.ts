@@ -144,7 +144,7 @@ const SWIM_MEASURES: Measures["named"] = {
   }),
   failedProbeRatio: measure("share", "unanswered probes", "lower", { population: "probes" }),
   falseSuspicions: measure("number", "suspicions of live nodes", "lower", { total: true }),
-  refutations: measure("number", "suspicions that the suspect refuted"),
+  refutations: measure("number", "suspicions that a tracked node refuted"),
   healthyAccused: measure(
     "number",
     "verdicts about nodes that are neither down nor slow",

@@ -26,7 +26,7 @@ import {
 import { whole, share } from "./parameters.js";
 import { Counters } from "./counters.js";
 import { measure, parameterIn } from "./measure.js";
-import { diskParameter, keepsDisk } from "./disk.js";
+import { diskParameter, KEPT, LOST } from "./disk.js";
 import { modelField } from "./fields.js";
 import { REACH, TIMES, type Limitation, type LimitedRun } from "../limitations.js";
 import { largeUnderLoss } from "./large-messages.js";
@@ -57,7 +57,7 @@ export const transactionParameters = {
   checkMs: whole("time to validate a transaction", [0, 0, 60_000], "ms"),
   txBytes: whole("size of a transaction", [400, 60, 400_000], "bytes"),
   hostile: share("share of nodes that announce transactions and never deliver them"),
-  disk: diskParameter("mempool"),
+  disk: diskParameter("mempool; by default not after a crash"),
 };
 type Name = keyof typeof transactionParameters;
 
@@ -204,7 +204,11 @@ export function bitcoinAnswers(...others: string[]): Answers {
 /** Declaration entries shared by all protocols in this family. */
 export const transactionRelay = {
   ...itemRelay,
-  defaultsAt: itemDefaults,
+  // Bitcoin Core saves its mempool only at a clean shutdown (init.cpp).
+  defaultsAt: (nodes, given, isFaultless, returnsFromCrash) => ({
+    ...itemDefaults(nodes, given, isFaultless),
+    disk: returnsFromCrash ? LOST : KEPT,
+  }),
   // The engine hands an unanswered getdata back to its sender, which then asks another peer.
   returns: { kind: "getdata", ms: REQUEST_TIMEOUT_MS },
   fields: transactionFields,
@@ -218,11 +222,6 @@ export const transactionRelay = {
       run.measured.residue! < 0.01 && {
         measures: [REACH, "timeTo99_9", "timeTo100"],
         why: "a real node requests a transaction again if its link is replaced while it is in transit; a node in the model does not",
-      },
-    run.restartMs > 0 &&
-      keepsDisk(run) && {
-        measures: [],
-        why: "Bitcoin Core saves its mempool only at a clean shutdown; for a node that is killed, add --set disk=lost",
       },
   ],
   // The longest delay of a timer.

@@ -11,6 +11,7 @@ import {
   swimShared,
   swimParameters,
 } from "../shared/swim.js";
+import { newsBeyondSample } from "../shared/swim-sample.js";
 import { choice, whole } from "../shared/parameters.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { swimModel } from "../shared/swim-model.js";
@@ -72,7 +73,15 @@ export default defineProtocol({
     // The periods that a trial needs after a crash: a probe finds it, and pings spread the suspicion, then the verdict.
     settles: ({ nodes, parameters }) => parameters.suspicionPeriods + 20 + 2 * Math.log2(nodes),
   },
-  limitations: (run) => [probeTimeoutWarning(run)],
+  limitations: (run) => [
+    probeTimeoutWarning(run),
+    newsBeyondSample(run, {
+      alarm: UPDATE_BYTES,
+      alive: UPDATE_BYTES,
+      packet: run.parameters.piggybackMax * UPDATE_BYTES,
+      gossipPackets: 0,
+    }),
+  ],
   measures: swimMeasures,
   // The paper promises that every crash is eventually detected. It does not promise that live members stay listed,
   // because it removes a member for good, even after a wrong verdict.

@@ -19,7 +19,10 @@ export function withhold(scenario: Scenario, trial: TrialRecord, result: TrialRe
   const blind = blindToChurn(scenario).filter((name) => name in metrics);
   const doubts = [
     trial.unsure,
-    limitationOf(scenario, { measured: metrics, series: result.series.measures }),
+    limitationOf(scenario, {
+      measured: { ...metrics, rounds: trial.rounds },
+      series: result.series.measures,
+    }),
     blind.length > 0 && { measures: withheldNames(scenario, blind, []), why: BLIND_TO_CHURN },
     metrics["filterBytesPerNode"] === null && UNKNOWN_MEMORY,
   ].flatMap((each) => each || []);

@@ -70,7 +70,7 @@ it.each([
   ["17", true, undefined],
 ])("the crash %s is an outage or is refused", (text, hasNames, outage) => {
   const place = { nodes: 20, names: hasNames ? ["anna"] : undefined, roles: ["leader"] };
-  expect(parseFault("crash", text, place)).toEqual(outage && { ...outage, tracked: true });
+  expect(parseFault("crash", text, place)).toEqual(outage);
 });
 
 it.each(["leader", "leader:50%"])("the role %s is refused as a second group", (role) => {

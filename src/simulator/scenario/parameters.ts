@@ -26,6 +26,7 @@ interface Cluster {
   readonly nodes: number;
   readonly preset: string | undefined;
   readonly isFaultless?: boolean;
+  readonly returnsFromCrash?: boolean;
 }
 
 /** Checks the values that were asked for, and returns a number for every parameter. */
@@ -162,12 +163,12 @@ export function mostFor(spec: ParameterSpec, nodes: number): number {
 export function fitToNodes(
   protocol: Protocol,
   { parameters, asked }: ParameterDraft,
-  { nodes, preset, isFaultless }: Cluster,
+  { nodes, preset, isFaultless, returnsFromCrash }: Cluster,
   label: Label,
 ): string[] {
   const notes: string[] = [];
   const defaultsForSize = [
-    protocol.defaultsAt?.(nodes, parameters, isFaultless),
+    protocol.defaultsAt?.(nodes, parameters, isFaultless, returnsFromCrash),
     ...systemsUnder(protocol.systems ?? [], preset).map((system) => system.defaultsAt?.(nodes)),
   ];
   for (const [name, value] of defaultsForSize.flatMap((values) => Object.entries(values ?? {}))) {

@@ -162,8 +162,6 @@ function parseOutage(
   const hasEnd = spanAndOthers.until !== undefined;
   const outage = {
     ...spanAndOthers,
-    // A failure detector tracks only a sample of the nodes. This makes the sample include nodes of this outage.
-    tracked: true,
     ...(effect !== "crash" && { effect }), // A crash is the default.
     // A process that starts again has lost its memory. After --wipe its disk is empty too.
     ...(EFFECTS[effect].endsProcess && hasEnd && ({ state: "lost" } as const)),

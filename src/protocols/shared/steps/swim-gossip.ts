@@ -57,7 +57,7 @@ export function onGossipBeat(node: Node, m: GossipBeat): void {
     // packQueue writes news to `scratch.packet`, and `attach` copies it into the sent message. The 0 is the size of the
     // message without news.
     const bytes = packQueue(node, 0, FIRST_GOSSIP_PACKET + i);
-    if (scratch.packet.count == 0) return;
+    if (bytes == 0) return;
     attach(node.send.gossip(scratch.peers[i], {}, { bytes }));
   }
 }

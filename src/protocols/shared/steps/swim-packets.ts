@@ -53,13 +53,14 @@ export function packQueue(node: Node, ownBytes: u32, packetId: u32): u32 {
     const getsIn = needed <= freeBytes || (freeBytes >= bytes && coin(c, FIT_STREAM | (packetId << 8) | s, node) * needed < freeBytes);
     if (getsIn) {
       addPiece(s, member.status, member.incarnation, member.accuser);
-      packedBytes += Math.floor(Math.min(representedBytes, freeBytes));
       member.transmits--;
       if (member.transmits == 0) {
         node.queued.delete(s);
         if (sizes.lacksTransmits == 1) countOverflow(Cap.transmits);
       }
     } else count.newsCrowdedOut++;
+    // If it loses the draw, the other updates that it represents fill the space.
+    if (freeBytes >= bytes) packedBytes += Math.floor(Math.min(representedBytes, freeBytes));
     freeBytes = Math.max(freeBytes - representedBytes, 0.0);
   }
   return packedBytes;
