@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import pg from "pg";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import type { SweepRecord } from "../../src/records/sweep/record.js";
@@ -345,6 +346,8 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     await admin.connect();
     await admin.query(`DROP DATABASE ${name} WITH (FORCE)`);
     await queued.printed("came back empty");
+    // The first attempts to recreate the queue find no database.
+    await delay(2500);
     await admin.query(`CREATE DATABASE ${name}`);
     await admin.end();
     await queued.printed("the queue is available again");

@@ -94,11 +94,14 @@ export class QueueDatabase implements QueueAccess {
     const { note, signal } = this.#user;
     let hasReportedLoss = false;
     for (;;) {
+      const boss = this.#boss;
       try {
-        const result = await work(this.#boss);
+        const result = await work(boss);
         if (hasReportedLoss) note("the queue is available again");
         return result;
       } catch (error) {
+        // Another statement has recreated the queue meanwhile, and closed these connections.
+        if (boss !== this.#boss) continue;
         const kind = kindOf(error);
         if (kind === "other") throw failureOf(error);
         signal.throwIfAborted();
@@ -113,7 +116,7 @@ export class QueueDatabase implements QueueAccess {
   }
 
   async close(): Promise<void> {
-    await this.#boss.stop({ graceful: false }).catch(() => undefined);
+    await stopBoss(this.#boss);
   }
 
   /** Joins the recreation that is in progress, or starts one if the queue is missing. True if it succeeds. */
@@ -126,10 +129,12 @@ export class QueueDatabase implements QueueAccess {
 
   /** @returns false if the database is not ready yet */
   async #recreate(): Promise<boolean> {
-    await this.close();
+    // It stays open until it has a successor, because statements retry with it.
+    const former = this.#boss;
     try {
       this.#boss = await startBoss(this.#config, this.#user);
       this.#isMissing = false;
+      await stopBoss(former);
       return true;
     } catch (error) {
       if (kindOf(error) === "other") throw failureOf(error);
@@ -170,9 +175,13 @@ async function startBoss(config: ClientConfig, { name, engine }: QueueUser): Pro
     return boss;
   } catch (error) {
     // Stop pg-boss, or its timers and connections would keep the process alive.
-    await boss.stop({ graceful: false }).catch(() => undefined);
+    await stopBoss(boss);
     throw error;
   }
+}
+
+async function stopBoss(boss: PgBoss): Promise<void> {
+  await boss.stop({ graceful: false }).catch(() => undefined);
 }
 
 /**
