@@ -6,7 +6,7 @@
  *     word endpointWords             deaths of the "tracked" nodes, a sample of up to 32 that stands for all nodes
  *     the last word                  returns of the tracked nodes
  *
- * The results go to `cells`, the counters from which protocol.ts derives the measures:
+ * The results go to `cells`, the counters from which measures.ts derives the measures:
  * - `live` and `current`: the proxies that are up, and those of them that have applied all changes;
  * - `stale`: the changes that proxies have not applied ("unknown" changes), summed over the proxies;
  * - `deadRequests`: the endpoints that proxies still use although they are gone, summed likewise;
