@@ -421,7 +421,8 @@ function residueAsCoverage(run: Measured): PhraseParts | undefined {
 /** The phrase for a measure without a value: "not all nodes learn of a crash within 260 s". */
 export function missingPhrase(run: Measured, measure: Measure): string {
   const why = absenceOf(run, measure.name);
-  if (why === "withheld") return `the ${labelOf(measure)} is ${NOT_MODELLED}`;
+  // A label may be a plural.
+  if (why === "withheld") return `the figure for the ${labelOf(measure)} is ${NOT_MODELLED}`;
   if (why === "needless") return measure.otherwise!;
   if (why === "stopped") return phraseOf(run, STANDSTILL);
   // A main measure is omitted only if it needs a kind of fault that the run lacks, so both cases read the same.
