@@ -106,6 +106,7 @@ describe("SWIM with a sample of tracked nodes, and with all of them", () => {
     [{ lossRatio: 0.05 }, [ALARMS]],
     [{ lossRatio: 0.1 }, [BYTES]],
     [{ cutOff: 333 }, [BYTES]],
+    [{ cutOff: 3 }, [BYTES]],
   ])("agree within a fifth for %j", async (faults, printed) => {
     const cluster = { ...calm, ...faults };
     const { periods, suspicionPeriods, lossRatio, crashed, cutOff } = cluster;
@@ -124,6 +125,13 @@ describe("SWIM with a sample of tracked nodes, and with all of them", () => {
         expectBetween(metrics[name], 0.8 * value, 1.2 * value);
     }
   });
+});
+
+// A plain simulation of memberlist's rules, with all nodes tracked, gave 16,000 to 16,300 bytes per second.
+it("memberlist sends the refutations of a short partition after its end", async () => {
+  const cut = { preset: "consul-lan", nodes: 800, partition: ["30%@10s..15s"], ...COARSE };
+  const stop = { minRounds: 90, maxRounds: 90 };
+  expectBetween(await valueOf("bytesPerNodeSecond", { ...cut, stop }), 13_000, 19_000);
 });
 
 it("a Cassandra node that restarts does not wait to detect an earlier crash", async () => {

@@ -344,7 +344,9 @@ describe("a node of a relay that restarts", () => {
       // Half of the nodes lose one of two transactions.
       expect(await residueWith({})).toBe(0.25);
       expect(await residueWith({}, { disk: "kept" })).toBe(0);
-      expect(await residueWith({ crash: [], restart: ["0..9:5@95s..100s"] })).toBe(0);
+      for (const restart of ["0..9:5@95s..100s", "0..9:10@100s..105s", "7@100s..105s"])
+        expect(await residueWith({ crash: [], restart: [restart] }), restart).toBe(0);
+      expect(await residueWith({ nodes: 100, crash: ["7@100s..105s"] })).toBeCloseTo(0.005);
     },
   );
 

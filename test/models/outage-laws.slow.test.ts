@@ -291,6 +291,11 @@ describe("a restart keeps what the real system has on disk", () => {
       "weave-mesh-topology",
     ),
     ...forAll("pending messages and transactions are in memory", "eth-tx-sqrt", "gossipsub"),
+    ...forAll(
+      "the mempool is saved only at a clean shutdown",
+      "bitcoin-erlay",
+      "bitcoin-tx-trickle",
+    ),
     "alertmanager-ha": "the log is saved only every 15 minutes, and at a clean shutdown",
     "cassandra-gossip": "its saved endpoints start as down, and it learns their state anew",
     "kad-dht": "libp2p builds its routing table anew; the saved table of BitTorrent is left out",

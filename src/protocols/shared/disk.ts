@@ -11,7 +11,7 @@ export const diskParameter = (content: string) =>
   choice(`whether a node that restarts still has its ${content}`, ["kept", "lost"], KEPT);
 
 /** False with disk=lost, and in a model without the parameter. */
-function keepsDisk({ parameters }: Pick<ProtocolSettings, "parameters">): boolean {
+export function keepsDisk({ parameters }: Pick<ProtocolSettings, "parameters">): boolean {
   return parameters["disk"] === KEPT;
 }
 

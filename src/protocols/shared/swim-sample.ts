@@ -1,7 +1,7 @@
 /**
  * Where a sample of tracked nodes cannot stand for all members of a SWIM cluster. A node sends an update about a tracked
  * node in one go, even if the updates that it stands for would fill several packets (steps/swim-packets.ts). That is
- * right only while there is little such news. News about the nodes of an outage waits for room, so it needs no limit.
+ * right only while there is little such news. News of outages and partitions waits for room, so its traffic is right.
  */
 import { sum } from "../../shared/statistics/sum.js";
 import { type Limitation, type LimitedRun, TRAFFIC } from "../limitations.js";
@@ -27,21 +27,22 @@ interface NewsSizes {
  * With all of 1000 nodes tracked, false alarms set in between 1.6 and 2.1 (docs/model-validation.md).
  */
 const BEARABLE_LOAD = 1.75;
-const WRONG_IF_OVERLOADED = [
+/** The last wrong verdict of a cluster is seldom about a node of a small sample. */
+const HEALING = ["rejoin", "falseBeliefsAtEnd"];
+const VERDICTS = [
   ...FALSE_ALARMS,
-  "falseBeliefsAtEnd",
+  ...HEALING,
   "healthyAccused",
   "newsCrowdedOut",
   "allKnow",
   "awareShare",
-  "rejoin",
 ];
 
 /** The failed probes that are not due to an outage. Under churn, those of absent nodes make news too. */
 function accusations({ faults, hasChurn, measured, parameters, series }: Run): number {
   const { falseSuspicions, rounds } = measured;
   const ofOutages = sum(faults, ({ kind, nodes, startMs, endMs, repeats }) => {
-    if (kind === "partition" || (kind === "crash" && endMs === Infinity)) return 0;
+    if (kind === "crash" && endMs === Infinity) return 0;
     // A node is probed once in a period. After a crash, only the last probe ends when it is up again.
     const periods = kind === "crash" ? 1 : (endMs - startMs) / parameters.probeInterval + 1;
     return nodes * (repeats ? rounds! : Math.min(periods, rounds!));
@@ -49,26 +50,38 @@ function accusations({ faults, hasChurn, measured, parameters, series }: Run): n
   return (hasChurn ? lastOf(series["failedProbes"]) : falseSuspicions!) - ofOutages;
 }
 
-export function newsBeyondSample(run: Run, sizes: NewsSizes): Limitation | undefined {
-  const { nodes, parameters, measured, cutMs } = run;
-  const { rounds, requests, bytesPerNode } = measured;
-  const weight = nodes / parameters.subjects;
-  if (!rounds || weight <= 2) return undefined;
-
+/** @param shareThatFits of the updates for which a tracked one stands, in one packet */
+function wrongUnderLoad(run: Run, sizes: NewsSizes, shareThatFits: number): string[] {
+  const { rounds, requests, bytesPerNode } = run.measured;
   // All in bytes that one node sends. Each accusation is passed on, and so is its refutation.
   const news = Math.max(0, accusations(run)) * (sizes.alarm + sizes.alive) * retransmitLimit(run);
-  const periods = Math.min(rounds, cutMs / parameters.probeInterval || Infinity);
-  const room = periods * sizes.packet * (requests! / nodes / rounds + sizes.gossipPackets);
+  const room = sizes.packet * (requests! / run.nodes + rounds! * sizes.gossipPackets);
   // Updates that do not fit come in bursts, between which the packets are empty.
-  const shareThatFits = sizes.packet / (weight * sizes.alive);
   const counted = room * (1 - Math.exp((-shareThatFits * news) / room));
   const uncounted = shareThatFits < 1 ? Math.min(news, room) - counted : 0;
+  return [
+    ...(news > BEARABLE_LOAD * room ? VERDICTS : []),
+    ...(uncounted > bytesPerNode! / 4 ? [TRAFFIC] : []),
+  ];
+}
 
-  const isOverloaded = news > BEARABLE_LOAD * room;
-  const missesTraffic = uncounted > bytesPerNode! / 4;
-  if (!isOverloaded && !missesTraffic) return undefined;
-  return {
-    measures: [...(isOverloaded ? WRONG_IF_OVERLOADED : []), ...(missesTraffic ? [TRAFFIC] : [])],
-    why: `suspicions of live nodes make more news than a sample of ${parameters.subjects} tracked nodes can represent`,
-  };
+function wrongMeasures(run: Run, sizes: NewsSizes): string[] {
+  const { nodes, parameters, measured, cutMs } = run;
+  const weight = nodes / parameters.subjects;
+  if (!measured["rounds"] || weight <= 2) return [];
+  const shareThatFits = sizes.packet / (weight * sizes.alive);
+  if (cutMs === 0) return wrongUnderLoad(run, sizes, shareThatFits);
+  if (measured["falseSuspicions"] === 0) return [];
+  if (shareThatFits < 1) return VERDICTS;
+  return weight > 4 ? HEALING : [];
+}
+
+export function newsBeyondSample(run: Run, sizes: NewsSizes): Limitation | false {
+  const measures = wrongMeasures(run, sizes);
+  return (
+    measures.length > 0 && {
+      measures,
+      why: `suspicions of live nodes make more news than a sample of ${run.parameters.subjects} tracked nodes can represent`,
+    }
+  );
 }

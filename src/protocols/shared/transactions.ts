@@ -26,7 +26,7 @@ import {
 import { whole, share } from "./parameters.js";
 import { Counters } from "./counters.js";
 import { measure, parameterIn } from "./measure.js";
-import { diskParameter, KEPT, LOST } from "./disk.js";
+import { diskParameter, keepsDisk, KEPT, LOST } from "./disk.js";
 import { modelField } from "./fields.js";
 import { REACH, TIMES, type Limitation, type LimitedRun } from "../limitations.js";
 import { largeUnderLoss } from "./large-messages.js";
@@ -217,7 +217,9 @@ export const transactionRelay = {
     missingTail(run),
     largeUnderLoss(run.parameters.txBytes, run.lossRatio, [TIMES]),
     // A larger residue consists mostly of the transactions that nodes missed while they were down, as real ones do.
+    // With lost disks, it consists of those that they had.
     run.restartMs > 0 &&
+      keepsDisk(run) &&
       run.measured.residue! > 0 &&
       run.measured.residue! < 0.01 && {
         measures: [REACH, "timeTo99_9", "timeTo100"],

@@ -5,7 +5,7 @@
  * - A node that hears an accusation of itself refutes it with a later incarnation (swim-news.ts).
  * - Only pings and acks carry news. The least-sent update goes first (swim-packets.ts).
  */
-import { weighTracked } from "../shared/steps/swim-tracked";
+import { findRepresentatives } from "../shared/steps/swim-tracked";
 import { period, settings, shard } from "./model";
 
 export {
@@ -13,6 +13,6 @@ export {
 } from "../shared/steps/swim-run";
 
 export function start(): void {
-  weighTracked();
+  findRepresentatives();
   shard.suspicionTicks[0] = settings.suspicionPeriods * period;
 }

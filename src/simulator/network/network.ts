@@ -145,7 +145,7 @@ export interface Outage {
   readonly diskLost?: true;
   /** A rolling restart: this many groups of the ids fail in turn. `from` and `until` are those of the first group. */
   readonly batches?: number;
-  /** The nodes per batch, for a restart by role. The last batches are empty if few nodes have the role. */
+  /** The nodes per batch, for a restart by role or in one batch. The last batches are empty if few nodes have the role. */
   readonly batchSize?: number;
   /** The engine splits a rolling restart into outages of its batches. In those, this is the whole restart. */
   readonly partOf?: Outage;

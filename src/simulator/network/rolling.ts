@@ -54,7 +54,7 @@ export function batchesOf(
   const affectedMax = isFixed(affected) ? sizeOf(affected) : mostAffectedByRole(affected, cluster);
   const batchSize = checkNumber(field("batchSize"), given.batchSize, OUTAGE.batchSize.range);
   const batches = Math.ceil(affectedMax / batchSize);
-  if (batches <= 1) return {};
+  if (batches <= 1) return { batchSize };
   // A range of ids is divided by the number of batches. A role needs the size too: its nodes are not known yet.
   return affected.kind === "role" ? { batches, batchSize } : { batches };
 }

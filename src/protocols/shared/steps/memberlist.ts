@@ -3,7 +3,7 @@
  * periods. The timeout starts at a multiple of the minimum, and shrinks logarithmically as other members confirm the
  * suspicion.
  */
-import { weighTracked } from "./swim-tracked";
+import { findRepresentatives } from "./swim-tracked";
 import { nodes, period, settings, shard, sizes } from "./memberlist.model";
 
 const LN_10 = 2.302585092994046;
@@ -15,8 +15,7 @@ const ROUNDING = 1e-9;
  * `sizes.confirmations` is the number of confirmations at which the timeout reaches its minimum.
  */
 export function startMemberlist(): void {
-  // Nodes keep beliefs only about a sample of "tracked" members. This computes how many members each one represents.
-  weighTracked();
+  findRepresentatives();
   const nodeScale = Math.max(Math.log(nodes.length) / LN_10, 1.0);
   // memberlist truncates the scale to three decimals.
   const thousandths = Math.floor(nodeScale * 1000.0 + 1000.0 * ROUNDING);

@@ -9,7 +9,7 @@
  */
 import { coin } from "./coin";
 import { ACCUSER_MASK, applyUpdate } from "./swim-news";
-import { isHitByOutage, newsWeight } from "./swim-tracked";
+import { hasNewsAtOnce, newsWeight } from "./swim-tracked";
 import { Cap, Gossip, Member, Message, Node, Packet, Status, c, count, countOverflow, scratch, sizes } from "./swim.model";
 
 /** Random stream that decides whether an update fits into a packet. */
@@ -43,9 +43,9 @@ export function packQueue(node: Node, ownBytes: u32, packetId: u32): u32 {
     // An "alarm" is a suspect or dead update.
     const bytes = member.status == Status.alive ? sizes.aliveBytes : sizes.alarmBytes;
     const representedBytes = bytes * newsWeight(s);
-    // The free space that the update needs to get in for certain. An outage creates news about all its nodes at once,
-    // and these updates compete for the packet. Other news comes one by one, so the space of one update is enough.
-    const needed: f64 = isHitByOutage(s) ? representedBytes : bytes;
+    // The free space that the update needs to get in for certain. Updates that arise at once compete for the packet.
+    // For other news, the space of one update is enough.
+    const needed: f64 = hasNewsAtOnce(s) ? representedBytes : bytes;
     // The update gets in:
     // - always, if `needed` bytes are free;
     // - else with the probability freeBytes / needed, if at least its own `bytes` are free.

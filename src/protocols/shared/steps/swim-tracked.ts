@@ -8,15 +8,10 @@
  * `c` is the address of the engine's context. Its words named …_AT hold the address of a table, or 0 if there is none.
  */
 import {
-  OUTAGES_NOW, OUTAGE_HITS_AT, TRACKED_WEIGHTS_AT, cutRanges, getF64, getU32, rangeEnd, rangeFirst, trackedNode, trackedIndex,
+  OUTAGES_NOW, OUTAGE_HITS_AT, TRACKED_WEIGHTS_AT, cutRanges, getF64, getU32, rangeEnd, rangeFirst, representedNodes, trackedNode,
+  trackedIndex,
 } from "../../../../assembly/internal";
-import { Cap, Node, c, countOverflow, lowestBit, nodes, settings, shard, sizes } from "./swim.model";
-
-/**
- * Nodes are grouped by outage in `shard.groups`. Group i, from 0 to 31, has the nodes whose lowest-numbered outage is
- * i. This last group has the nodes that no outage hits.
- */
-const NO_OUTAGE_GROUP = 32;
+import { Cap, Node, c, countOverflow, lowestBit, settings, shard, sizes } from "./swim.model";
 
 export function nodeOfTracked(s: u32): Node {
   return trackedNode(c, settings.subjects, s) as Node;
@@ -33,33 +28,28 @@ export function hasOutages(): bool {
 function outagesOf(node: Node): u32 {
   return hasOutages() ? getU32(getU32(c, OUTAGE_HITS_AT), node) : 0;
 }
-function groupOf(node: Node): u32 {
-  const outages = outagesOf(node);
-  return outages == 0 ? NO_OUTAGE_GROUP : lowestBit(outages);
-}
-export function isHitByOutage(s: u32): bool {
+function isHitByOutage(s: u32): bool {
   return outagesOf(nodeOfTracked(s)) != 0;
 }
+/** Outages and partitions create news about many members at once. Other news comes one by one. */
+export function hasNewsAtOnce(s: u32): bool {
+  return shard.cutCount > 0 || isHitByOutage(s);
+}
 
-/**
- * Computes the weights for `newsWeight`. A group of 1000 nodes (`members`) of which 10 are tracked (`subjects`) gets
- * weight 100. With the option `backgroundLoad` off, updates about untracked nodes take no space, so every weight is 1.
- */
-export function weighTracked(): void {
-  if (!hasOutages()) shard.groups[NO_OUTAGE_GROUP].members = nodes.length;
-  else for (const node of nodes) shard.groups[groupOf(node)].members++;
+/** Notes the first tracked node of each outage, for `representativeOf`. A node belongs to the lowest-numbered of its outages. */
+export function findRepresentatives(): void {
   for (let s = 0; s < settings.subjects; s++) {
-    const group = shard.groups[groupOf(nodeOfTracked(s))];
-    if (group.subjects == 0) group.firstSubject = s;
-    group.subjects++;
-  }
-  for (const group of shard.groups) {
-    group.weight = group.subjects > 0 && sizes.backgroundLoad == 1 ? group.members / group.subjects : 1.0;
+    if (!isHitByOutage(s)) continue;
+    const group = shard.groups[lowestBit(outagesOf(nodeOfTracked(s)))];
+    if (group.firstSubject == null) group.firstSubject = s;
   }
 }
-/** The weight for packet sizes: an update about tracked node `s` takes the space of this many updates. */
+/**
+ * The weight for packet sizes: an update about tracked node `s` takes the space of this many updates. With the option
+ * `backgroundLoad` off, updates about untracked nodes take no space.
+ */
 export function newsWeight(s: u32): f64 {
-  return shard.groups[groupOf(nodeOfTracked(s))].weight;
+  return sizes.backgroundLoad == 1 ? representedNodes(c, settings.subjects, s) : 1.0;
 }
 /**
  * The weight for shares: how much tracked node `s` counts when estimating, say, the share of dead members. The mean is
