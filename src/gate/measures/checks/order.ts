@@ -15,7 +15,7 @@ import { spiedTask } from "./spy.js";
 export interface WarmCalls {
   /** The mean per call. */
   readonly steps: number;
-  /** Whether all calls take the same steps. */
+  /** Whether the calls take the same steps, apart from rare ones such as the first after a hook. */
   readonly areAlike: boolean;
   /** Whether some result was neither empty nor false. */
   readonly findsSomething: boolean;
@@ -23,6 +23,8 @@ export interface WarmCalls {
 
 /** A slower task is called only once. */
 const CALL_MS_MAX = 100;
+/** Calls are alike if a further one is within this share of their mean. */
+const ALIKE_WITHIN = 0.01;
 
 /** The tasks that this process has called. */
 const called = new WeakSet<SuiteTask>();
@@ -67,7 +69,8 @@ async function warmCalls(task: SuiteTask, counter: ThreadCounter): Promise<WarmC
     await call(calls);
     const steps = stepsOf(counter.take()) / calls;
     await call(1);
-    return { steps, areAlike: steps === stepsOf(counter.take()), findsSomething };
+    const areAlike = Math.abs(stepsOf(counter.take()) - steps) <= ALIKE_WITHIN * steps;
+    return { steps, areAlike, findsSomething };
   } finally {
     await dispose();
   }
