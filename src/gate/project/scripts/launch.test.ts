@@ -261,6 +261,8 @@ it.each<[Texts, string]>([
   [{ bench: `node data.js && ${RUN}` }, "npm run build && node data.js"],
   [{ bench: `yarn build && node data.js && ${RUN}` }, "yarn build && node data.js"],
   [{ bench: `tsc && ${RUN}` }, "npx tsc"],
+  [{ bench: `. ./settings && ${RUN}` }, "npm run build"],
+  [{ bench: `. ./settings && make && ${RUN}` }, "npm run build && . ./settings && make"],
   [{ bench: RUN, prebench: "npm run build" }, "npm run prebench"],
   [{ bench: RUN, prebench: "make data" }, "npm run build && npm run prebench"],
   [{ bench: `npm run asbuild && ${RUN}`, asbuild: "asc" }, "npm run asbuild && npm run build"],
