@@ -73,7 +73,10 @@ it.for(sample(shapesOf(testSeed), 5))(
     const { code, stderr } = await repository.hearsay(...gate);
     const ofGate = takeLog();
     expect(own, stderr).toEqual(expect.arrayContaining(ofGate));
-    if (!/^bench(mark)?$/.test(script)) expect(ofGate).not.toContain(`users ${value}`);
+    // Vitest's configuration applies to its files, whichever script runs them.
+    const isOfScript = shape.way !== "configuration's code";
+    if (isOfScript && !/^bench(mark)?$/.test(script))
+      expect(ofGate).not.toContain(`users ${value}`);
     if (ofGate.includes("seed default")) expect(stderr).toMatch(/plan: .*postinstall/);
     const hasRun = ofGate.some((line) => line.startsWith("users"));
     expect(code, stderr).toBe(hasRun || hasPlainBench ? 0 : 2);
