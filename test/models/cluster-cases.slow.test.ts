@@ -224,6 +224,12 @@ it.each<[string, Settings, Settings, Settings]>([
     { network: { ...COARSE.network, lossRatio: 0.2 } },
     { network: { ...COARSE.network, lossRatio: 0.05 } },
   ],
+  [
+    "rejoin",
+    { preset: "consul-lan", nodes: 100, partition: ["30%@5s..15s"], ...COARSE },
+    {},
+    { parameters: { subjects: 64 } },
+  ],
   ["falseBeliefsAtEnd", ring, { partition: ["0@5s..75s"] }, { partition: ["0@5s..125s"] }],
   ["healthyAccused", { preset: "consul-lan", nodes: 5, ...few }, { pause: ["1@5s..9s"] }, {}],
   ["spreadMsTo99", serf, { crash: ["10..19@1s"] }, { crash: ["10..19@30s"] }],

@@ -5,7 +5,7 @@
  */
 import { sum } from "../../shared/statistics/sum.js";
 import { type Limitation, type LimitedRun, TRAFFIC } from "../limitations.js";
-import { FALSE_ALARMS } from "./detector.js";
+import { FALSE_ALARMS, subjects } from "./detector.js";
 import { lastOf } from "./measure.js";
 import { retransmitLimit } from "./swim-model.js";
 
@@ -50,13 +50,14 @@ function accusations({ faults, hasChurn, measured, parameters, series }: Run): n
   return (hasChurn ? lastOf(series["failedProbes"]) : falseSuspicions!) - ofOutages;
 }
 
-/** @param shareThatFits of the updates for which a tracked one stands, in one packet */
-function wrongUnderLoad(run: Run, sizes: NewsSizes, shareThatFits: number): string[] {
+/** @param weight the nodes for which a tracked one stands */
+function wrongUnderLoad(run: Run, sizes: NewsSizes, weight: number): string[] {
   const { rounds, requests, bytesPerNode } = run.measured;
   // All in bytes that one node sends. Each accusation is passed on, and so is its refutation.
   const news = Math.max(0, accusations(run)) * (sizes.alarm + sizes.alive) * retransmitLimit(run);
   const room = sizes.packet * (requests! / run.nodes + rounds! * sizes.gossipPackets);
   // Updates that do not fit come in bursts, between which the packets are empty.
+  const shareThatFits = sizes.packet / (weight * sizes.alive);
   const counted = room * (1 - Math.exp((-shareThatFits * news) / room));
   const uncounted = shareThatFits < 1 ? Math.min(news, room) - counted : 0;
   return [
@@ -69,19 +70,18 @@ function wrongMeasures(run: Run, sizes: NewsSizes): string[] {
   const { nodes, parameters, measured, cutMs } = run;
   const weight = nodes / parameters.subjects;
   if (!measured["rounds"] || weight <= 2) return [];
-  const shareThatFits = sizes.packet / (weight * sizes.alive);
-  if (cutMs === 0) return wrongUnderLoad(run, sizes, shareThatFits);
+  if (cutMs === 0) return wrongUnderLoad(run, sizes, weight);
   if (measured["falseSuspicions"] === 0) return [];
-  if (shareThatFits < 1) return VERDICTS;
-  return weight > 4 ? HEALING : [];
+  return weight > 4 ? VERDICTS : HEALING;
 }
 
 export function newsBeyondSample(run: Run, sizes: NewsSizes): Limitation | false {
   const measures = wrongMeasures(run, sizes);
+  const remedy = run.nodes <= 2 * subjects.max ? `; add --set subjects=${subjects.max}` : "";
   return (
     measures.length > 0 && {
       measures,
-      why: `suspicions of live nodes make more news than a sample of ${run.parameters.subjects} tracked nodes can represent`,
+      why: `suspicions of live nodes make more news than a sample of ${run.parameters.subjects} tracked nodes can represent${remedy}`,
     }
   );
 }
