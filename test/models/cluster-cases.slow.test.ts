@@ -134,6 +134,31 @@ it("memberlist sends the refutations of a short partition after its end", async 
   expectBetween(await valueOf("bytesPerNodeSecond", { ...cut, stop }), 13_000, 19_000);
 });
 
+// Means of memberlist 0.2.2 itself with its LAN defaults: all nodes in one process on Go's fake clock, with a transport in memory.
+// A verdict is one node's mark of a living node as dead.
+it.each([
+  [{ nodes: 300, pause: ["0..149@10s..20s"] }, 1921, 7185],
+  [{ nodes: 300, pause: ["0..59@10s..21s"] }, 2586, 4215],
+  [{ nodes: 120, partition: ["0..4@10s..25s"] }, 761, 1340],
+  [{ nodes: 120, partition: ["0..39@10s..20s"] }, 5828, 5513],
+])("a minute of %j has the verdicts and traffic of memberlist", async (fault, verdicts, bytes) => {
+  const { arms } = await recordOf({
+    protocol: "swim-lifeguard",
+    preset: "consul-lan",
+    parameters: { reconnectInterval: 0 },
+    stop: { minRounds: 60, maxRounds: 60 },
+    // A single trial's verdicts have a standard deviation of up to a third of the mean.
+    trials: 40,
+    ...fault,
+  });
+  const { trials } = arms[0]!;
+  const mean = (name: string): number =>
+    trials.reduce((sum, { metrics }) => sum + metrics[name]!, 0) / trials.length;
+  const nodeHours = fault.nodes / 60;
+  expectBetween(mean("falseAlarmsPerNodeHour") * nodeHours, 0.8 * verdicts, 1.2 * verdicts);
+  expectBetween(mean("bytesPerNodeSecond"), 0.8 * bytes, 1.2 * bytes);
+});
+
 it("a Cassandra node that restarts does not wait to detect an earlier crash", async () => {
   const crash = ["1@60s", "2@65s..70s"];
   const settings = { protocol: "cassandra-gossip", preset: "cassandra", nodes: 6, crash };
