@@ -1,6 +1,5 @@
 /**
  * `node .ci/count.mjs STATUS REPORT...` prints the failed tests and the sum of vitest's reports. It fails unless all went well.
- * It is JavaScript, because it also runs when the pinned Node could not be installed.
  */
 import { existsSync, readFileSync } from "node:fs";
 

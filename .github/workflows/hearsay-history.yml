@@ -20,7 +20,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: "24"
+          node-version: "26"
           # The cache would need a lockfile of npm in the root.
           package-manager-cache: false
       - run: npm ci

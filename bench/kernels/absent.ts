@@ -14,9 +14,7 @@ export async function packageOf<T extends object>(
   load: () => Promise<T>,
 ): Promise<T> {
   try {
-    const loaded = await load();
-    // Node 22 finds only some names of a CommonJS package.
-    return { ...(loaded as { default?: object }).default, ...loaded };
+    return await load();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") throw error;
     return stub(name) as T;

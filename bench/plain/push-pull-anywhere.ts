@@ -78,10 +78,9 @@ function crash(): number {
   return uninformed;
 }
 
-/** Processor time of this thread, as the other sides have. Node 22.18 only has that of the process. */
+/** Processor time of this thread, as the other sides have. */
 function processorMs(): number {
-  const { user, system } =
-    "threadCpuUsage" in process ? process.threadCpuUsage() : (process as NodeJS.Process).cpuUsage();
+  const { user, system } = process.threadCpuUsage();
   return (user + system) / 1e3;
 }
 

@@ -5,7 +5,7 @@ hearsay:
   stage: .post
   # It does not wait for other jobs.
   needs: []
-  image: node:24
+  image: node:26
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     # For a project that has only branch pipelines.
@@ -59,7 +59,7 @@ hearsay-comment:
   stage: .post
   needs: [hearsay]
   when: always
-  image: node:24
+  image: node:26
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     # For a project that has only branch pipelines.

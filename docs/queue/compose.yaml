@@ -16,7 +16,7 @@ services:
       interval: 2s
       retries: 30
   runner:
-    image: node:24
+    image: node:26
     depends_on: { database: { condition: service_healthy } }
     environment:
       PGPASSWORD: ${QUEUE_PASSWORD:?choose a password}

@@ -142,7 +142,7 @@ const GOOD: Observed = {
   onBattery: null,
   pins: true,
   memory: { availableShare: 0.8, pressure: 0 },
-  node: { version: "26.1.0", wanted: "26.1.0" },
+  node: "26.1.0",
 };
 
 describe("the doctor", () => {
@@ -165,7 +165,6 @@ describe("the doctor", () => {
     ["memory", { memory: { availableShare: 0.05, pressure: null } }, "bad"],
     ["clock", { clock: { stepNs: 1e6, costNs: 60 } }, "bad"],
     ["flags", { flags: ["--jitless"] }, "bad"],
-    ["Node", { node: { version: "24.0.0", wanted: "26.1.0" } }, "warn"],
   ] satisfies [string, Partial<Observed>, string][])("%s: %o", (name, change, level) => {
     const spoilt = diagnose({ ...GOOD, ...change }).filter((finding) => finding.level !== "ok");
     expect(spoilt.map((finding) => [finding.name, finding.level])).toEqual([[name, level]]);

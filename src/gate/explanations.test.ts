@@ -53,7 +53,7 @@ const GOOD = {
   flags: [],
   pins: true,
   memory: { availableShare: 0.6, pressure: 0 },
-  node: { version: "26.1.0", wanted: "26.1.0" },
+  node: "26.1.0",
 } as unknown as Observed;
 const BAD = {
   machine: { governor: "powersave", boost: true, smt: true, load: 2.25, container: "docker" },
@@ -67,7 +67,7 @@ const BAD = {
   flags: ["--jitless"],
   pins: false,
   memory: { availableShare: 0.04, pressure: 3 },
-  node: { version: "26.1.0", wanted: "26.2.0" },
+  node: "26.1.0",
 } as unknown as Observed;
 const EDGE = {
   machine: { governor: null, boost: null, smt: null, load: null, container: null },
@@ -81,7 +81,7 @@ const EDGE = {
   flags: ["--expose-gc"],
   pins: true,
   memory: { availableShare: null, pressure: null },
-  node: { version: "26.1.0", wanted: null },
+  node: "26.1.0",
 } as unknown as Observed;
 
 it.each([

@@ -124,7 +124,7 @@ it("the doctor accepts each value at its limit, and nothing beyond", () => {
       flags: [],
       pins: true,
       memory: { availableShare: 0.1, pressure: 1 + beyond },
-      node: { version: "1", wanted: null },
+      node: "1",
     }) as unknown as Observed;
   const named = (seen: Observed): string =>
     diagnose(seen)

@@ -409,15 +409,16 @@ describe("a project", () => {
 
   const runtime = (version: string) => ({ devEngines: { runtime: { name: "node", version } } });
   it.each<[object, string, string, boolean]>([
-    [runtime("^22"), "20", "22", false],
-    [runtime(">=20 <23"), "", "22", false],
-    [runtime(">=26"), "", "26", false],
-    [runtime("^20 || ^22 || >=24"), "", "24", false],
-    [{ engines: { node: ">=18" } }, "v22.19.0\n", "22.19.0", false],
-    [{ engines: { node: "22.x" } }, "", "22", false],
-    [{}, "lts/*", "24", false],
-    [{}, "22.12.0", "22", true],
-    [runtime("^20"), "", "24", true],
+    [runtime("^26"), "20", "26", false],
+    [runtime(">=20 <27"), "", "26", false],
+    [runtime(">=28"), "", "28", false],
+    [runtime("^20 || ^22 || >=24"), "", "26", false],
+    [{ engines: { node: ">=18" } }, "v26.3.0\n", "26.3.0", false],
+    [{ engines: { node: "27.x" } }, "", "27", false],
+    [{}, "lts/*", "26", false],
+    [{}, "22.30.0", "26", true],
+    [runtime(">=20 <25"), "", "26", true],
+    [runtime("^24"), "", "26", true],
   ])("with %j and the .nvmrc %j gets Node %s", (manifest, nvmrc, node, isWarned) => {
     const files = { "package.json": { ...USES, ...manifest }, ...(nvmrc && { ".nvmrc": nvmrc }) };
     const { text, workflow } = generate("github", files);

@@ -1,4 +1,4 @@
-/** Ends the process with one line if `npm ci` has not run. It is plain JavaScript, so that Node 20 can start it. */
+/** Ends the process with one line if `npm ci` has not run. */
 import { createRequire } from "node:module";
 
 try {

@@ -1,5 +1,4 @@
 /** Collects machine data for `hearsay doctor`: system files, CPU usage over half a second, and clock resolution. */
-import { join } from "node:path";
 import { JIFFIES_INDEX, jiffiesOf, readMachine, type Read } from "../../records/machine.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { canShareCore, CORES, readDisturbance, type Cores } from "../tasks/timer/cores.js";
@@ -37,7 +36,7 @@ export async function observe(
     ),
     onBattery: batteryOf(read),
     memory: memoryOf(read),
-    node: { version: process.versions.node, wanted: pinnedNode(root, read) },
+    node: process.versions.node,
     pins: canShareCore(system),
   };
 }
@@ -109,10 +108,4 @@ function memoryOf(read: Read): Observed["memory"] {
     availableShare: Number.isFinite(share) ? share : null,
     pressure: stalled === undefined ? null : Number(stalled),
   };
-}
-
-/** The Node version that tools/runtime/package.json pins; null if there is none. */
-function pinnedNode(root: string, read: Read): string | null {
-  const manifest = read(join(root, "tools/runtime/package.json"));
-  return /"node-[^"]+"\s*:\s*"(\d+\.\d+\.\d+)"/.exec(manifest ?? "")?.[1] ?? null;
 }

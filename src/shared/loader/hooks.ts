@@ -18,7 +18,7 @@ import { asCompiled, compiled, SourceError, type Compiled } from "./compile.js";
 import { commonJsUrl, generated, generatedSource } from "./generated.js";
 import { syntaxErrorLine } from "./outline.js";
 import { fileNamed, isAlias, isRelative, projectOf, spellingsOf, TYPESCRIPT } from "./project.js";
-import { isRequired, loadWithRealRequire, textOf, withRealRequire } from "./require.js";
+import { isRequired, textOf, withRealRequire } from "./require.js";
 import { COMMON_NAMES, commonNamesImport, withoutMissingImports } from "./syntax.js";
 
 export interface LoaderOptions {
@@ -76,7 +76,7 @@ export function registerLoader(options: LoaderOptions = {}): ModuleHooks {
     if (source !== undefined) return generated(source);
     const file = fileOf(url);
     if (JAVASCRIPT.test(file) && !IN_PACKAGE.test(file)) loaded.set(file, null);
-    if (!TYPESCRIPT.test(file)) return loadWithRealRequire(url, context, next);
+    if (!TYPESCRIPT.test(file)) return next(url, context);
     return unnoted(() => {
       // Given a format, Node only reads the file. Another format comes from the project's own compiler.
       const isModule = isTypeModule(file) || HAS_MODULE_SYNTAX.test(readFileSync(file, "utf8"));

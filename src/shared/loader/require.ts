@@ -1,14 +1,10 @@
 /** Keeps `require` whole in a thread that has module hooks. */
-import type { LoadFnOutput, LoadHookSync } from "node:module";
+import type { LoadFnOutput } from "node:module";
 
 /** What must stay at the start of a script. */
 const PROLOGUE = /^(#!.*\n)?((\s|\/\/.*\n|\/\*([^*]|\*(?!\/))*\*\/)*["']use strict["'])?/;
 /** An imported CommonJS file whose text comes from a hook gets a `require` that has no cache, hooks or ES modules. */
 const REAL_REQUIRE = ';require = require("node:module").createRequire(__filename);';
-/** These Nodes give that `require` to every imported file, once there is a hook. */
-const WEAKENS_REQUIRE = /^v(22\.(1\d|2[0-2])|23\.\d+|24\.(\d|1[01])|25\.[01])\./.test(
-  process.version,
-);
 
 /** Whether a hook was called for `require()` rather than `import`. */
 export function isRequired({ conditions }: { readonly conditions: Iterable<string> }): boolean {
@@ -22,10 +18,3 @@ export function textOf({ source }: LoadFnOutput): string {
 export function withRealRequire(code: string): string {
   return code.replace(PROLOGUE, `$&${REAL_REQUIRE}`);
 }
-
-export const loadWithRealRequire: LoadHookSync = (url, context, next) => {
-  const found = next(url, context);
-  const isWeakened =
-    WEAKENS_REQUIRE && found.format === "commonjs" && found.source && !isRequired(context);
-  return isWeakened ? { ...found, source: withRealRequire(textOf(found)) } : found;
-};

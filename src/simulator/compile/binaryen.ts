@@ -12,7 +12,7 @@ const BINARYEN: string = "assemblyscript/binaryen";
  * keeps the budget that it was compiled with.
  */
 const FLAG = "--wasm-tiering-budget";
-/** V8's default in Node 22 to 26. */
+/** V8's default in Node 26. */
 const BUDGET_DEFAULT = 13_000_000;
 /**
  * Binaryen is 10 MB of WebAssembly. With the default, V8 spends more time on optimising it than Binaryen spends on a

@@ -278,7 +278,7 @@ export function checkInternals(patches: PatchSet, checks = haveChecksPassed ? {}
     }
     // The test returned false or threw.
     const problem = `Node ${process.versions.node} cannot run TypeScript nodes`;
-    const advice = "use Node 22, 24 or 26";
+    const advice = "use Node 26";
     throw Object.assign(new InputError(`${problem}: ${part} changed in this version; ${advice}`), {
       cause,
     });

@@ -98,7 +98,7 @@ class Storage<T> extends AsyncLocalStorage<T> {
   constructor(...values: ConstructorParameters<typeof AsyncLocalStorage<T>>) {
     super(...values);
     running().keepsContext = true;
-    // Before Node 24, a storage that stays enabled slows down each later promise of the thread.
+    // A store must not stay in the thread's context after the trial.
     running().world.patches.atRestore(() => this.disable());
   }
 }

@@ -50,6 +50,6 @@ export function checkQueues(drainAll = drain): void {
   if (seen.join(", ") === EXPECTED_ORDER) return;
   throw new InputError(
     `Node ${process.versions.node} cannot run TypeScript nodes: process._tickCallback() does not ` +
-      "run nextTick and promise callbacks in order; use Node 22, 24 or 26",
+      "run nextTick and promise callbacks in order; use Node 26",
   );
 }

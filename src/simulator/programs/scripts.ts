@@ -376,9 +376,8 @@ export class ScriptHost implements Runner {
 // oxlint-disable-next-line no-restricted-properties -- It spaces the checks of memory, and has no effect on the trial.
 const realMs = (): number => performance.now();
 
-/** This thread's CPU time. Before Node 22.19, only the time of the whole process is available. */
+/** This thread's CPU time. */
 function threadMs(): number {
-  const { user, system } =
-    "threadCpuUsage" in process ? process.threadCpuUsage() : (process as NodeJS.Process).cpuUsage();
+  const { user, system } = process.threadCpuUsage();
   return (user + system) / US_PER_MS;
 }

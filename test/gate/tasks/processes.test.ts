@@ -79,7 +79,8 @@ it("a moment is read again until the thread did not wait in between", () => {
 
 it("garbage is collected after each MiB", () => {
   const world = { heapBytes: 0, collections: 0 };
-  const heap = () => ({ used_heap_size: world.heapBytes, external_memory: 7 }) as HeapInfo;
+  const heap = () =>
+    ({ total_allocated_bytes: world.heapBytes, external_memory: 7 }) as unknown as HeapInfo;
   const collectGarbage = collector(
     () => allocatedBytes(heap),
     () => void world.collections++,

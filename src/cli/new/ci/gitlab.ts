@@ -141,7 +141,7 @@ ${name}-history-push:
   stage: .post
   needs: [${name}-history]
   when: always
-  image: node:24
+  image: node:26
 ${rules}
 ${withToken("HEARSAY_HISTORY_TOKEN")}
     GIT_AUTHOR_NAME: hearsay
@@ -265,7 +265,7 @@ ${name}-comment:
   stage: .post
   needs: [${name}]
   when: always
-  image: node:24
+  image: node:26
 ${CHANGE_RULES}
   interruptible: true
   allow_failure: true

@@ -53,7 +53,7 @@ function phaseOf(path: readonly Frame[]): PhaseName | "idle" | undefined {
   const leaf = path.at(-1);
   const has = (name: string, file: string): boolean =>
     path.some((frame) => frame.name === name && frame.file.endsWith(file));
-  // Before Node 26, V8 may charge the inlined waiting to its caller.
+  // V8 may charge the inlined waiting to its caller.
   if (leaf?.file === TEAM && leaf.name === "serve") return PHASES.waiting;
   if (has("clear", `${ENGINE}trial-run.ts`) || has("sortPhases", ".ts")) return PHASES.setUp;
   // The stopwatch is paused while the host reads the nodes' state for a measure.

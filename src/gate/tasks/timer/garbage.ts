@@ -44,14 +44,12 @@ export function collectOnlyWhenFull(): void {
 
 /**
  * Bytes that V8 has allocated since the process began, including buffers outside the heap. Freed bytes are not
- * subtracted, except before Node 25, where the result is only the current size.
+ * subtracted.
  */
 export function allocatedBytes(statistics: () => HeapInfo = getHeapStatistics): number {
-  const { total_allocated_bytes, used_heap_size, external_memory } = statistics() as HeapInfo & {
-    /** Versions before Node 25 do not report it. There the growth of the heap is used. */
-    total_allocated_bytes?: number;
-  };
-  return (total_allocated_bytes ?? used_heap_size) + external_memory;
+  // Node's types lack the field.
+  const heap = statistics() as HeapInfo & { total_allocated_bytes: number };
+  return heap.total_allocated_bytes + heap.external_memory;
 }
 
 /** The garbage collector, also in a process that was started without --expose-gc, such as vitest's own. */

@@ -29,7 +29,7 @@ function compileUndici(): Callback {
   const source = undiciSource();
   if (source === undefined) {
     const name = `the built-in fetch or WebSocket of Node ${process.versions.node}`;
-    throw refusal(name, "use Node 22, 24 or 26");
+    throw refusal(name, "use Node 26");
   }
   // The parameters shadow the real globals with the node's own. `withFewerRenames` only speeds up the source.
   const code = `(function (module, require, globalThis, process, WebAssembly) {${withFewerRenames(source)}\n})`;

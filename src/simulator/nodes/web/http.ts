@@ -152,9 +152,6 @@ export function replaceHttp(patches: PatchSet, name: Name): void {
   }
   const { connect } = net;
   patches.replace(process.getBuiltinModule("node:net"), { connect, createConnection: connect });
-  // Early Node 22 releases keep a direct reference to the real `net.connect` here.
-  if (Reflect.get(real.Agent.prototype, "createConnection").name === "connect")
-    patches.replace(real.Agent.prototype, { createConnection: connect });
   const dateHeader = (): string => new Date(wallMs()).toUTCString();
   replaceHttpInternals(patches, dateHeader);
   real.setMaxIdleHTTPParsers(Number.MAX_SAFE_INTEGER);

@@ -198,7 +198,7 @@ it("refuses a Node whose private members have changed", () => {
   const patches = new PatchSet();
   patches.replace(http, { _connectionListener: () => undefined });
   expect(() => checkInternals(patches, CHECKS)).toThrow(
-    /^Node .* cannot run TypeScript nodes: the parser of node:http changed in this version; use Node 22, 24 or 26$/,
+    /^Node .* cannot run TypeScript nodes: the parser of node:http changed in this version; use Node 26$/,
   );
   expect(() => checkInternals(patches, CHECKS)).not.toThrow();
 });
