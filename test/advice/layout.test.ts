@@ -1,5 +1,5 @@
 /** Which host of a Redis Cluster must not fail. The first three layouts were tried on real servers of Valkey 9.1.0. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { balanceMasters, layoutOf, lossesOf, type Layout } from "../../src/advice/layout.js";
 import { readConfiguration } from "../../src/advice/read/index.js";
@@ -32,7 +32,7 @@ it.each([
   expect([fatal(layout), fatal(balanceMasters(layout))]).toEqual([before, after]);
 });
 
-it("removes all risks whenever some choice of masters does", () => {
+it("removes all risks whenever some choice of masters does", async () => {
   const shard = fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 2, maxLength: 3 });
   const isSafe = (shards: readonly number[][], masters: readonly number[]): boolean =>
     shards.length > masters.length
@@ -40,7 +40,7 @@ it("removes all risks whenever some choice of masters does", () => {
       : masters.every(
           (host) => 2 * masters.filter((each) => each === host).length < masters.length,
         );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(shard, { minLength: 3, maxLength: 6 }), (shards) => {
       const canBeSafe = shards.every((hosts) => new Set(hosts).size > 1) && isSafe(shards, []);
       expect(fatal(balanceMasters(layoutIn(clusterNodes(shards))!)) === "").toBe(canBeSafe);

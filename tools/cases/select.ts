@@ -47,15 +47,13 @@ export function placesOf(script: Script): Place[] {
   return script.declarations.flatMap((declaration) => {
     const text = script.text.slice(declaration.start, declaration.end);
     const ofConstant = declaration.names.length > 0 ? probesAt(declaration.start, 3) : undefined;
-    return (
-      errorsIn(declaration.file, text)
-        // esbuild writes a member of an enum as its number and a comment.
-        .filter(({ end }) => !/^ \/\* \w+ \*\//.test(text.slice(end)) || !/\d/.test(text[end - 1]!))
-        .map((error) => {
-          const probes = ofConstant ?? probesAt(declaration.start + error.start, 1);
-          return { declaration, error, probes };
-        })
-    );
+    return errorsIn(declaration.file, text)
+      // esbuild writes a member of an enum as its number and a comment.
+      .filter(({ end }) => !/^ \/\* \w+ \*\//.test(text.slice(end)) || !/\d/.test(text[end - 1]!))
+      .map((error) => {
+        const probes = ofConstant ?? probesAt(declaration.start + error.start, 1);
+        return { declaration, error, probes };
+      });
   });
 }
 

@@ -64,13 +64,11 @@ export function switchesCode(root: string, file: string, bytes: Buffer): boolean
 export function pathsNamedIn(scenario: string): string[] {
   const textsIn = (value: unknown): string[] =>
     typeof value === "string" ? [value] : Object.values(value ?? {}).flatMap(textsIn);
-  return (
-    textsIn(parseYaml(scenario, readTextFile(scenario)).value)
-      // A program in `mix` has a suffix, as in "old.wasm:30%".
-      .flatMap((text) => [text, text.replace(/[:@][^/]*$/, "")])
-      .map((text) => resolve(dirname(scenario), text))
-      .filter((path) => existsSync(path))
-  );
+  return textsIn(parseYaml(scenario, readTextFile(scenario)).value)
+    // A program in `mix` has a suffix, as in "old.wasm:30%".
+    .flatMap((text) => [text, text.replace(/[:@][^/]*$/, "")])
+    .map((text) => resolve(dirname(scenario), text))
+    .filter((path) => existsSync(path));
 }
 
 /** The same for arguments of `hearsay run`, such as `--set filter=./mine.ts`. A scenario file stands for its values. */

@@ -135,7 +135,7 @@ describe.each(["wasm", "ts"] as const)("MerkleTree on %s", (backend) => {
     updated.dispose();
   });
 
-  test.prop([forms, anyItems, fc.infiniteStream(fc.nat())])(
+  test.prop([forms, anyItems, fc.iterator(fc.nat())])(
     "does not depend on the order of inserts",
     (form, items, order) => {
       const all = build({ ...form, backend }, items);

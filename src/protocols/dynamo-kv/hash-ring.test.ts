@@ -1,5 +1,5 @@
 /** The ring without a table: every position has one owner, every node has its tokens, and neighbours are distinct. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { NODES, SEED } from "../../../assembly/runtime/layout/context.js";
 import { tsBackend } from "../../shared/kernels/ts.js";
@@ -29,8 +29,8 @@ function open({ nodes, seed }: { readonly nodes: number; readonly seed: number }
 }
 
 describe("a hash ring", () => {
-  it("gives each node one position in each round, and gives neighbouring positions to different nodes", () => {
-    fc.assert(
+  it("gives each node one position in each round, and gives neighbouring positions to different nodes", async () => {
+    await fc.assert(
       fc.property(setting, ({ nodes, tokens, window, seed }) => {
         open({ nodes, seed });
         const near = Math.min(window, nodes);

@@ -1,5 +1,5 @@
 /** Compares the counted walk of anti-entropy with the library's Merkle trees over the same keys. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { tsBackend } from "../../shared/kernels/ts.js";
 import { threefry } from "../../shared/kernels/random.js";
@@ -34,7 +34,7 @@ function replicas(seed: number, place: number, depth: number, clocks: number[][]
 }
 
 describe("the counted walk", () => {
-  it("visits the same nodes and costs the same bytes as a walk down real trees", () => {
+  it("visits the same nodes and costs the same bytes as a walk down real trees", async () => {
     const inputs = fc.record({
       seed: word,
       place: word,
@@ -46,7 +46,7 @@ describe("the counted walk", () => {
       }),
       old: fc.uniqueArray(word, { maxLength: 50 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(inputs, ({ seed, place, depth, clocks, old }) => {
         const [a, b] = replicas(seed, place, depth, clocks, old) as [MerkleTree, MerkleTree];
         const { leaves, differingPerLevel, hashesCompared } = a.diff(b);

@@ -1,5 +1,5 @@
 /** Compares vector clocks in one word with a reference: sets of versions, each with the history that it has replaced. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { countOf, knowsAll, liveVersions, mergeClocks, writeClock } from "./steps/vector-clock.js";
 import "../../../test/seed.js";
@@ -39,8 +39,8 @@ const step = fc.oneof(
 );
 
 describe("a clock in a word", () => {
-  it("keeps the versions that sets of events keep, whatever replicas write and exchange", () => {
-    fc.assert(
+  it("keeps the versions that sets of events keep, whatever replicas write and exchange", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const sets: Replica[] = [EMPTY, EMPTY, EMPTY, EMPTY];
         const clocks = [0, 0, 0, 0];
@@ -67,9 +67,9 @@ describe("a clock in a word", () => {
     );
   });
 
-  it("merges in any order to the same word, which includes the writes of both clocks", () => {
+  it("merges in any order to the same word, which includes the writes of both clocks", async () => {
     const clock = fc.integer({ min: 0, max: 0xffffffff });
-    fc.assert(
+    await fc.assert(
       fc.property(clock, clock, clock, (a, b, c) => {
         expect(mergeClocks(a, b)).toBe(mergeClocks(b, a));
         expect(mergeClocks(mergeClocks(a, b), c)).toBe(mergeClocks(a, mergeClocks(b, c)));

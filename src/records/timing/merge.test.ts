@@ -1,5 +1,5 @@
 /** Split and merge give the same bytes, and parts of other runs are refused. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { randomRecord } from "../../../test/cli/measured.js";
 import { InputError } from "../../shared/errors.js";
@@ -24,9 +24,9 @@ const withHeader = (record: TimingRecord, header: Partial<TimingHeader>): Timing
 });
 
 describe("split and merge", () => {
-  it("give the same bytes, whatever the number and order of parts", () => {
+  it("give the same bytes, whatever the number and order of parts", async () => {
     const text = renderTimingRecord(whole);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: SAMPLED.length }), fc.gen(), (count, generate) => {
         const parts = splitRecord(whole, count);
         const order = generate(fc.shuffledSubarray, parts, { minLength: count });

@@ -1,5 +1,5 @@
 /** Distributions against printed tables, closed forms, simple-statistics and each other. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as oracle from "simple-statistics";
 import { describe, expect, it } from "vitest";
 import {
@@ -35,7 +35,7 @@ describe("Student t", () => {
     expect(studentTQuantile(0.995, freedom)).toBeCloseTo(t995, 3);
   });
 
-  it("equals the closed forms at 1, 2 and 4 degrees of freedom", () => {
+  it("equals the closed forms at 1, 2 and 4 degrees of freedom", async () => {
     const finite = fc.double({ min: -1e6, max: 1e6, noNaN: true });
     const check = fc.property(finite, (t) => {
       const s = t / Math.sqrt(4 + t * t);
@@ -43,7 +43,7 @@ describe("Student t", () => {
       expect(studentTCdf(t, 2)).toBeCloseTo(0.5 + t / (2 * Math.sqrt(2 + t * t)), 13);
       expect(studentTCdf(t, 4)).toBeCloseTo(0.5 + (3 / 4) * (s - s ** 3 / 3), 13);
     });
-    fc.assert(check);
+    await fc.assert(check);
   });
 
   it("keeps its digits far out in the tail", () => {
@@ -62,7 +62,7 @@ describe("Student t", () => {
     }
   });
 
-  it("inverts its own CDF, rises with p and is symmetric", () => {
+  it("inverts its own CDF, rises with p and is symmetric", async () => {
     const probability = fc.double({ min: 1e-9, max: 1 - 1e-9, noNaN: true });
     const freedom = fc.double({ min: 0.5, max: 1e6, noNaN: true });
     const check = fc.property(probability, probability, freedom, (p, other, f) => {
@@ -71,16 +71,16 @@ describe("Student t", () => {
       expect(studentTCdf(t, f) + studentTCdf(-t, f)).toBeCloseTo(1, 14);
       if (other > p) expect(studentTQuantile(other, f)).toBeGreaterThanOrEqual(t);
     });
-    fc.assert(check);
+    await fc.assert(check);
   });
 
-  it("approaches the normal distribution from outside as the degrees of freedom grow", () => {
+  it("approaches the normal distribution from outside as the degrees of freedom grow", async () => {
     const check = fc.property(fc.double({ min: 0.01, max: 6, noNaN: true }), (z) => {
       const tails = [1, 5, 50, 500, 5e4, Infinity].map((freedom) => studentTCdf(-z, freedom));
       expect(tails).toEqual(tails.toSorted((a, b) => b - a));
       expect(tails.at(-1)).toBe(normalCdf(-z));
     });
-    fc.assert(check);
+    await fc.assert(check);
   });
 
   it("gives infinite ends and NaN outside its domain", () => {
@@ -109,20 +109,20 @@ describe("normal", () => {
     for (const [z, tail] of values) expect(relativeError(normalCdf(z), tail)).toBeLessThan(1e-12);
   });
 
-  it("agrees with simple-statistics as far as its digits go", () => {
+  it("agrees with simple-statistics as far as its digits go", async () => {
     const check = fc.property(fc.double({ min: -3, max: 3, noNaN: true }), (z) => {
       const expected = (1 + oracle.errorFunction(z / Math.SQRT2)) / 2;
       expect(Math.abs(normalCdf(z) - expected)).toBeLessThan(2e-7);
     });
-    fc.assert(check);
+    await fc.assert(check);
   });
 
-  it("quantile and CDF, written from two sources, invert each other", () => {
+  it("quantile and CDF, written from two sources, invert each other", async () => {
     const check = fc.property(fc.double({ min: -35, max: 5, noNaN: true }), (z) => {
       const scale = z > 0 ? 1e-9 : 1e-13; // Above zero, 1 - p has lost digits.
       expect(Math.abs(normalQuantile(normalCdf(z)) - z)).toBeLessThan(scale * Math.max(1, -z));
     });
-    fc.assert(check, { numRuns: 1000 });
+    await fc.assert(check, { numRuns: 1000 });
   });
 
   it("gives infinite ends and NaN outside its domain", () => {
@@ -146,7 +146,7 @@ describe("beta and gamma", () => {
     expect(logGamma(0)).toBeNaN();
   });
 
-  it("the incomplete beta at whole arguments is a binomial tail", () => {
+  it("the incomplete beta at whole arguments is a binomial tail", async () => {
     const whole = fc.integer({ min: 1, max: 20 });
     const share = fc.double({ min: 0, max: 1, noNaN: true });
     const check = fc.property(whole, whole, share, (a, b, x) => {
@@ -157,7 +157,7 @@ describe("beta and gamma", () => {
         tail += binomial(trials, k) * x ** k * (1 - x) ** (trials - k);
       expect(regularizedBeta(x, a, b)).toBeCloseTo(tail, 12);
     });
-    fc.assert(check);
+    await fc.assert(check);
     expect([regularizedBeta(0, 2, 3), regularizedBeta(1, 2, 3)]).toEqual([0, 1]);
     for (const bad of [-0.1, 1.1, NaN]) expect(regularizedBeta(bad, 2, 3)).toBeNaN();
   });

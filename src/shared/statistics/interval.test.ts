@@ -1,5 +1,5 @@
 /** Intervals and quantiles against hand-worked samples, simple-statistics and their properties. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as oracle from "simple-statistics";
 import { describe, expect, it } from "vitest";
 import { normalQuantile } from "./distributions.js";
@@ -26,17 +26,17 @@ describe("mean interval", () => {
     expect(ci95[1]).toBeCloseTo(4.963243, 6);
   });
 
-  it("agrees with simple-statistics", () => {
+  it("agrees with simple-statistics", async () => {
     const check = fc.property(sample, (values) => {
       const scale = Math.max(...values.map(Math.abs));
       const { mean, stddev } = meanInterval(values);
       closeTo(mean, oracle.mean(values), scale);
       closeTo(stddev, oracle.sampleStandardDeviation(values), scale);
     });
-    fc.assert(check);
+    await fc.assert(check);
   });
 
-  it("moves and scales with the sample", () => {
+  it("moves and scales with the sample", async () => {
     const check = fc.property(
       sample,
       value,
@@ -50,23 +50,26 @@ describe("mean interval", () => {
         closeTo(moved.ci95[0], factor * Number(plain.ci95[0]) + shift, 20 * scale);
       },
     );
-    fc.assert(check);
+    await fc.assert(check);
   });
 
-  it("is a point for equal values, and has no ends for a single value", () => {
+  it("is a point for equal values, and has no ends for a single value", async () => {
     const check = fc.property(value, fc.integer({ min: 2, max: 20 }), (sampled, count) => {
       const x = sampled + 0; // -0 and 0 are one value here
       const equal = meanInterval(new Array<number>(count).fill(x));
       expect(equal).toEqual({ mean: x, stddev: 0, ci95: [x, x] });
       expect(meanInterval([x])).toEqual({ mean: x, stddev: null, ci95: [null, null] });
     });
-    fc.assert(check);
+    await fc.assert(check);
     expect(() => meanInterval([])).toThrow("mean of no values");
   });
 
-  it("covers the true mean of normal samples in about 95 of 100 cases", () => {
+  it("covers the true mean of normal samples in about 95 of 100 cases", async () => {
     const words = fc.noBias(fc.integer({ min: 0, max: 0xffffffff }));
-    const trials = fc.sample(fc.tuple(words, words, words, words), { numRuns: 4000, seed: 1 });
+    const trials = await fc.sample(fc.tuple(words, words, words, words), {
+      numRuns: 4000,
+      seed: 1,
+    });
     const covered = trials.filter((trial) => {
       const deviates = trial.map((word) => normalQuantile((word + 0.5) / 2 ** 32));
       const [low, high] = meanInterval(deviates).ci95;
@@ -87,7 +90,7 @@ describe("paired ratio", () => {
     expect(found?.rounds).toBe(3);
   });
 
-  it("lies within its interval and the pairs' ratios; swapping the sides inverts it", () => {
+  it("lies within its interval and the pairs' ratios; swapping the sides inverts it", async () => {
     const check = fc.property(pairs, (both) => {
       const a = both.map(([first]) => first);
       const b = both.map(([, second]) => second);
@@ -104,7 +107,7 @@ describe("paired ratio", () => {
         (product: number) => Number.isNaN(product) || Math.abs(product - 1) < 1e-9,
       );
     });
-    fc.assert(check);
+    await fc.assert(check);
   });
 
   it("leaves the interval open for one pair and leaves out pairs without a ratio", () => {
@@ -127,7 +130,7 @@ describe("quantile", () => {
       expect(got[i]).toBeCloseTo(expected, 12);
   });
 
-  it("has the median of simple-statistics, and stays between the ends, rising", () => {
+  it("has the median of simple-statistics, and stays between the ends, rising", async () => {
     const share = fc.double({ min: 0, max: 1, noNaN: true });
     const check = fc.property(sample, share, share, (values, p, other) => {
       const sorted = values.toSorted((a, b) => a - b);
@@ -138,7 +141,7 @@ describe("quantile", () => {
       if (other > p)
         expect(quantile(sorted, other)).toBeGreaterThanOrEqual(quantile(sorted, p) - slack);
     });
-    fc.assert(check);
+    await fc.assert(check);
   });
 
   it("refuses an empty sample and a probability outside 0 .. 1", () => {

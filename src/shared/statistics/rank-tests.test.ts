@@ -1,5 +1,5 @@
 /** Tests and bounds against published examples, simple-statistics and their properties. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as oracle from "simple-statistics";
 import { describe, expect, it } from "vitest";
 import { bcaInterval, medianInterval } from "./bootstrap.js";
@@ -46,8 +46,8 @@ describe("sign flips", () => {
     expect(signFlipP([0, 0], unused)).toBe(1);
   });
 
-  it("mirrored p-values overlap only where sums equal the observed one", () => {
-    fc.assert(
+  it("mirrored p-values overlap only where sums equal the observed one", async () => {
+    await fc.assert(
       fc.property(fc.array(whole, { minLength: 1, maxLength: 10 }), (values) => {
         const p = signFlipP(values, unused);
         const q = signFlipP(
@@ -86,11 +86,11 @@ describe("Kolmogorov-Smirnov", () => {
     expect(ksDistance([1, 2], [3])).toBe(1);
   });
 
-  it("is the largest difference of the shares at or below any value", () => {
+  it("is the largest difference of the shares at or below any value", async () => {
     const values = fc.array(whole, { minLength: 1, maxLength: 15 });
     const shareTo = (sample: readonly number[], limit: number): number =>
       sample.filter((value) => value <= limit).length / sample.length;
-    fc.assert(
+    await fc.assert(
       fc.property(values, values, (a, b) => {
         const gaps = [...a, ...b].map((value) => Math.abs(shareTo(a, value) - shareTo(b, value)));
         expect(ksDistance(a, b)).toBeCloseTo(Math.max(...gaps), 12);
@@ -147,8 +147,8 @@ function chanceBeyond(limit: number, m: number, n: number): number {
 }
 
 describe("margins", () => {
-  it("one-sided p-values are those of simple-statistics' t", () => {
-    fc.assert(
+  it("one-sided p-values are those of simple-statistics' t", async () => {
+    await fc.assert(
       fc.property(fc.array(whole, { minLength: 3, maxLength: 20 }), whole, (values, margin) => {
         const estimate = meanEstimate(values);
         fc.pre(estimate.standardError > 0);

@@ -1,5 +1,5 @@
 /** The fitted line against hand-worked points, simple-statistics, its properties, and the coverage of its interval. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as oracle from "simple-statistics";
 import { describe, expect, it } from "vitest";
 import { normalQuantile } from "./distributions.js";
@@ -49,7 +49,7 @@ describe("least squares", () => {
     expect(() => leastSquares([1, 2], [1, Infinity])).toThrow("not finite");
   });
 
-  it("agrees with simple-statistics", () => {
+  it("agrees with simple-statistics", async () => {
     const check = fc.property(cloud, (points) => {
       const line = leastSquares(
         points.map(([x]) => x),
@@ -59,10 +59,10 @@ describe("least squares", () => {
       const scale = spread(points.map(([, y]) => y)) / spread(points.map(([x]) => x));
       expect(Math.abs(line.slope - m)).toBeLessThanOrEqual(1e-6 * Math.max(scale, Math.abs(m)));
     });
-    fc.assert(check);
+    await fc.assert(check);
   });
 
-  it("follows the axes when y is shifted and scaled, and x is scaled", () => {
+  it("follows the axes when y is shifted and scaled, and x is scaled", async () => {
     const check = fc.property(cloud, fc.integer({ min: 1, max: 64 }), (points, factor) => {
       const xs = points.map(([x]) => x);
       const ys = points.map(([, y]) => y);
@@ -80,7 +80,7 @@ describe("least squares", () => {
       near(stretched.ci95[0]!, (line.ci95[0]! * 8) / two);
       near(stretched.ci95[1]!, (line.ci95[1]! * 8) / two);
     });
-    fc.assert(check);
+    await fc.assert(check);
   });
 
   it("covers the true slope in 95 of 100 samples", () => {
@@ -118,7 +118,7 @@ describe("weighted least squares", () => {
     expect(-0.75 - shifted.interceptCi95[0]!).toBeCloseTo(12.706205 * Math.sqrt(0.25 * 2.25), 5);
   });
 
-  it("with equal weights is the plain line, whatever their scale", () => {
+  it("with equal weights is the plain line, whatever their scale", async () => {
     const check = fc.property(
       cloud,
       fc.double({ min: 1e-3, max: 1e3, noNaN: true }),
@@ -135,7 +135,7 @@ describe("weighted least squares", () => {
         );
       },
     );
-    fc.assert(check, { seed: 7 });
+    await fc.assert(check, { seed: 7 });
   });
 
   it("counts a point of weight 3 as three points, and follows the heavy ones", () => {

@@ -1,5 +1,5 @@
 /** Metrics of hand-counted trials, and the laws that hold for every trial. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { summarySchema } from "../../records/run/record.js";
 import { sum } from "../../shared/statistics/sum.js";
@@ -95,7 +95,7 @@ describe("coverage", () => {
     }
   });
 
-  it("finds no earlier time than a plain search, in rising order; shares add up to one", () => {
+  it("finds no earlier time than a plain search, in rising order; shares add up to one", async () => {
     const check = fc.property(anyTrial, (counts) => {
       const metrics = coverageMetrics(counts);
       expect(Number(metrics["coverage"]) + Number(metrics["residue"])).toBeCloseTo(1, 14);
@@ -111,7 +111,7 @@ describe("coverage", () => {
         last = found ?? Infinity;
       }
     });
-    fc.assert(check);
+    await fc.assert(check);
   });
 });
 
@@ -129,7 +129,7 @@ describe("traffic", () => {
     });
   });
 
-  it("accepted + redundant + lost = sent", () => {
+  it("accepted + redundant + lost = sent", async () => {
     const check = fc.property(anyTrial, (counts) => {
       const metrics = trafficMetrics(counts, { rumor: 1, control: 0 });
       const accepted = Number(counts.informed.at(-1)) - 1;
@@ -140,7 +140,7 @@ describe("traffic", () => {
       );
       expect(metrics["bytes"]).toBe(metrics["messages"]);
     });
-    fc.assert(check);
+    await fc.assert(check);
   });
 });
 
@@ -178,7 +178,7 @@ describe("load", () => {
     expect(() => loadDistribution(new Uint32Array(0))).toThrow("no nodes");
   });
 
-  it("equals sorting, over the whole range of u32; every node is in one bin", () => {
+  it("equals sorting, over the whole range of u32; every node is in one bin", async () => {
     const small = fc.uint32Array({ max: 40, minLength: 1, maxLength: 60 });
     const wide = fc.uint32Array({ minLength: 1, maxLength: 60 });
     const check = fc.property(fc.oneof(small, wide), (counts) => {
@@ -199,7 +199,7 @@ describe("load", () => {
         expect(bin).toBe([...counts].filter((count) => count >= from && count < to).length);
       }
     });
-    fc.assert(check);
+    await fc.assert(check);
   });
 });
 
@@ -235,7 +235,7 @@ describe("summary", () => {
     expect(() => summarize([1, NaN])).toThrow("neither finite nor null");
   });
 
-  it("does not depend on the order of trials and keeps its quantiles in order", () => {
+  it("does not depend on the order of trials and keeps its quantiles in order", async () => {
     const samples = fc.array(fc.option(fc.integer({ min: 0, max: 1000 })), { maxLength: 40 });
     const check = fc.property(samples, (values) => {
       const summary = summarize(values);
@@ -246,6 +246,6 @@ describe("summary", () => {
       const ladder = [min, p50, p90, p99, max].map(Number);
       expect(ladder).toEqual(ladder.toSorted((a, b) => a - b));
     });
-    fc.assert(check);
+    await fc.assert(check);
   });
 });

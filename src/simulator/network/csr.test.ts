@@ -1,5 +1,5 @@
 /** Rows from edge lists: hand-worked cases, and random lists against a plain set of pairs. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { buildCsr, csrBytes, firstDeadEnd, components } from "./csr.js";
 import type { Csr } from "./network.js";
@@ -46,9 +46,9 @@ describe("buildCsr", () => {
     expect([...csr.latencyMs!]).toEqual([20, 10, 30, 30]);
   });
 
-  it("holds the same pairs as a set, whatever the list", () => {
+  it("holds the same pairs as a set, whatever the list", async () => {
     const pair = fc.tuple(fc.nat(11), fc.nat(11));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pair, { maxLength: 80 }), fc.boolean(), (pairs, symmetric) => {
         const csr = buildCsr(edgesOf(12, pairs), { symmetric });
         const expected = new Set<number>();
@@ -81,9 +81,9 @@ describe("facts of a graph", () => {
     expect(components(buildCsr(edges, { symmetric: true })).largestComponent).toBe(3);
   });
 
-  it("agrees with a walk over the graph on the largest component", () => {
+  it("agrees with a walk over the graph on the largest component", async () => {
     const pair = fc.tuple(fc.nat(19), fc.nat(19));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pair, { maxLength: 25 }), (pairs) => {
         const csr = buildCsr(edgesOf(20, pairs), { symmetric: true });
         const rows = rowsOf(csr);

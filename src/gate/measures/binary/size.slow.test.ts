@@ -2,7 +2,7 @@
  * Tests that the sizes of real modules add up, and that damaged modules are refused in one line.
  */
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { artifact } from "../../../shared/artifacts.js";
 import { InputError } from "../../../shared/errors.js";
@@ -135,7 +135,7 @@ describe("the size of a module", () => {
     expect(() => moduleSize("x", bytes)).not.toThrow("\n");
   });
 
-  it("is refused or adds up when the module is truncated or has a changed byte", () => {
+  it("is refused or adds up when the module is truncated or has a changed byte", async () => {
     const holds = (bytes: Uint8Array): void => {
       try {
         expect(sum(moduleSize("x", bytes).sections)).toBe(bytes.length);
@@ -149,7 +149,7 @@ describe("the size of a module", () => {
     const check = fc.property(fc.nat(whole.length - 1), fc.nat(255), (at, byte) => {
       holds(whole.with(at, byte));
     });
-    fc.assert(check, { numRuns: 2000 });
+    await fc.assert(check, { numRuns: 2000 });
     expect(() => moduleSize("x", module.subarray(0, module.length - 1))).toThrow("bytes, but only");
   });
 });

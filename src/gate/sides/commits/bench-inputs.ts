@@ -42,14 +42,12 @@ export async function inputsAmong(
   );
   if (data.length === 0) return [];
   const [base, head] = await Promise.all([usesIn(roots[0], suite), usesIn(roots[1], suite)]);
-  return (
-    data
-      .filter((file) => head.named.some((path) => contains(path, file) || `${path}.json` === file))
-      // What git ignores is output of the build.
-      .filter((file) => base.files.includes(file) || head.files.includes(file))
-      .filter((file) => !base.isOfLibrary(file) && !head.isOfLibrary(file))
-      .map((file) => posix.relative(head.place, file))
-  );
+  return data
+    .filter((file) => head.named.some((path) => contains(path, file) || `${path}.json` === file))
+    // What git ignores is output of the build.
+    .filter((file) => base.files.includes(file) || head.files.includes(file))
+    .filter((file) => !base.isOfLibrary(file) && !head.isOfLibrary(file))
+    .map((file) => posix.relative(head.place, file));
 }
 
 async function usesIn(root: string, suite: string) {

@@ -21,7 +21,7 @@ export function withConstants(bundle: string, mapText: string, inputs: readonly 
   const bundled = new Set(inputs.map((file) => pathToFileURL(file).href));
   const linesBySource = new Map<string, string[] | undefined>();
   payload.sources.forEach((source, at) => {
-    if (!bundled.has(new URL(source, pathToFileURL("./")).href)) return;
+    if (source === null || !bundled.has(new URL(source, pathToFileURL("./")).href)) return;
     linesBySource.set(source, payload.sourcesContent[at]?.split("\n"));
   });
   const wasConstant = (line: number): boolean => {

@@ -2,7 +2,7 @@
  * Tests results that need many runs: sweeps, growth with its line, the Pareto front, reliability,
  * loss.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { makeRecord, suiteRecords, type RunSettings } from "../../../../test/report/fixture.js";
 import type { RunRecord } from "../../../records/run/record.js";
@@ -179,7 +179,7 @@ describe("speed against cost", () => {
     expect(chartsOf(records)[0]!.table.rows.at(-1)!.slice(0, 2)).toEqual(["run-6", "never"]);
   });
 
-  it("has exactly the runs on the front that no other run beats", () => {
+  it("has exactly the runs on the front that no other run beats", async () => {
     const cost = fc.tuple(fc.integer({ min: 1, max: 9 }), fc.integer({ min: 1, max: 9 }));
     const check = fc.property(fc.array(cost, { minLength: 4, maxLength: 12 }), (costs) => {
       isOnFront(priced(costs)).forEach((onFront, index) => {
@@ -188,7 +188,7 @@ describe("speed against cost", () => {
         expect(onFront).toBe(!isBeaten);
       });
     });
-    fc.assert(check, { numRuns: 40 });
+    await fc.assert(check, { numRuns: 40 });
   });
 
   it("compares only four or more runs with the same nodes, clock and loss", () => {

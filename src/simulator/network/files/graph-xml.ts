@@ -31,8 +31,7 @@ export function readXml(text: string, collector: EdgeCollector): void {
     throw collector.failure(`is not valid XML: ${message.split("\n", 1)[0]!}`);
   };
   parser.onopentag = ({ name, attributes }) => {
-    const attribute = (key: string): string =>
-      String((attributes as Record<string, string>)[key] ?? "");
+    const attribute = (key: string): string => attributes[key] ?? "";
     const tagWithoutNamespace = name.replace(/^.*:/, "");
     switch (tagWithoutNamespace) {
       case "key":
@@ -48,7 +47,7 @@ export function readXml(text: string, collector: EdgeCollector): void {
         collector.node(attribute("id"));
         break;
       case "edge": {
-        const { source = "", target = "", ...rest } = attributes as Record<string, string>;
+        const { source = "", target = "", ...rest } = attributes;
         openEdge = { source, target, properties: rest };
         break;
       }
