@@ -27,7 +27,8 @@ import { tls } from "./tls.js";
 const IDLE_PARSERS = 1000;
 /** The exports that nodes take unchanged from the real module. */
 const REAL_EXPORTS =
-  "Agent IncomingMessage OutgoingMessage ServerResponse validateHeaderName validateHeaderValue maxHeaderSize";
+  `Agent IncomingMessage OutgoingMessage ServerResponse maxHeaderSize validateHeaderName validateHeaderValue
+  isValidHeaderName isValidHeaderValue websocketMask websocketUnmask`.split(/\s+/);
 
 /**
  * The progress of the latest request on one connection to the server, for its timeouts. `serveHttp` keeps it up to
@@ -176,7 +177,7 @@ export function httpModule(name: Name, ownModule: () => unknown): object {
   };
   const request = (...values: unknown[]) =>
     withOwnAgent(() => real.request(...(values as [string])));
-  const realKeys = REAL_EXPORTS.split(" ").filter((key) => key in real);
+  const realKeys = REAL_EXPORTS.filter((key) => key in real);
   const commonExports = {
     ...Object.fromEntries(realKeys.map((key) => [key, Reflect.get(real, key) as unknown])),
     Server: SERVERS[name],

@@ -169,6 +169,22 @@ describe("between nodes", () => {
     expect([printed(0), printed(1)]).toEqual(Array(2).fill([`true CloseEvent ${WebSocket.name}`]));
   });
 
+  // A library that finds a function uses it, as `ws` does with websocketMask. So none that Node adds may stay a stub.
+  it("node:http refuses no function but the one for proxies", async () => {
+    const { refusals } = await runNodes((_, need) => {
+      for (const member of Object.values(need("node:http"))) {
+        try {
+          if (typeof member === "function") Reflect.apply(member, undefined, [Symbol("wrong")]);
+        } catch {
+          // The argument is wrong, so that nothing is started. Refusals are recorded all the same.
+        }
+      }
+    });
+    expect(JSON.stringify(refusals).match(/\w+(?= of node:http)/g)).toEqual([
+      "setGlobalProxyFromEnv",
+    ]);
+  });
+
   it("an error of a request's listener ends only its node", async () => {
     const { crashes } = await runNodes(
       ({ id }, need) => {
