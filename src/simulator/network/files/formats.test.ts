@@ -152,6 +152,20 @@ it.each(["graph [ node [ id 1 ]", "graph [ edge [ source 1 target 2 ]\n"])(
   (text) => expect(read("cut.gml", text)).rejects.toThrow('a "]" is missing'),
 );
 
+it.each(["125", "<![CDATA[125]]>", "\n <![CDATA[125]]>\n", "1<!-- a comment -->25"])(
+  "reads the GraphML value %j whole",
+  async (value) => {
+    const key = '<key id="d1" for="edge" attr.name="latency_ms"/>';
+    const edge = `<edge source="a" target="b"><data key="d1">${value}</data></edge>`;
+    const { csr } = await read(
+      "a.graphml",
+      `<graphml>${key}<graph>${edge}</graph></graphml>`,
+      true,
+    );
+    expect(csr.latencyMs?.[0]).toBe(125);
+  },
+);
+
 it.each([
   ["ping_ms", 5],
   ["avgPing_ms", 5],

@@ -26,6 +26,7 @@ export function readXml(text: string, collector: EdgeCollector): void {
   let openEdge: OpenEdge | undefined;
   /** The name of the property whose <data> element is open. */
   let openProperty: string | undefined;
+  let dataText = "";
 
   parser.onerror = ({ message }) => {
     throw collector.failure(`is not valid XML: ${message.split("\n", 1)[0]!}`);
@@ -60,12 +61,17 @@ export function readXml(text: string, collector: EdgeCollector): void {
         break;
     }
   };
-  parser.ontext = (value) => {
-    if (openEdge !== undefined && openProperty !== undefined)
-      openEdge.properties[openProperty] = value.trim();
+  // One value may come in several pieces.
+  parser.ontext = parser.oncdata = (piece) => {
+    if (openEdge !== undefined && openProperty !== undefined) dataText += piece;
   };
   parser.onclosetag = (name) => {
-    if (name.endsWith("data")) openProperty = undefined;
+    if (name.endsWith("data")) {
+      if (openEdge !== undefined && openProperty !== undefined && dataText !== "")
+        openEdge.properties[openProperty] = dataText.trim();
+      openProperty = undefined;
+      dataText = "";
+    }
     const closesEdge = /^(.*:)?edge$/.test(name);
     if (!closesEdge || openEdge === undefined) return;
     collector.edge(openEdge.source, openEdge.target, openEdge.properties);
