@@ -13,19 +13,15 @@ import { hashOfClass } from "./classes.js";
 import { getsHugePages, readMachine } from "./machine.js";
 import type { Environment } from "./head.js";
 
-/** The first Node with which hearsay can ask for huge pages. */
-const NODE_WITH_FFI = 26;
-
 export function readEnvironment(): Environment {
   const cpu = os.cpus()[0]?.model.trim() ?? "unknown";
   // Bun also reports versions of Node and V8: those that it imitates.
   const { bun } = process.versions;
   const { node, v8 } = bun === undefined ? process.versions : { node: "", v8: "" };
-  const [major] = node.split(".");
   const flags = [...process.execArgv];
   const hugePages = getsHugePages(asksForHugePages());
   // Only the exception is named, so that a machine with the usual settings keeps the class of its older records.
-  const isDenied = !hugePages && process.platform === "linux" && Number(major) >= NODE_WITH_FFI;
+  const isDenied = !hugePages && process.platform === "linux" && bun === undefined;
   return {
     node,
     v8,

@@ -47,7 +47,7 @@ const WAYS = {
   attach: `${MEMORY}.exec(\`select 1; /* a */ ATTACH DATABASE '\${settings()}' AS real; ${CREATE}\`)`,
   parameter: `${MEMORY}.prepare("attach ? as real").run(settings())`,
   vacuum: `${MEMORY}.exec(\`vacuum main into '\${settings()}'\`)`,
-  tag: `const db = ${MEMORY}, file = settings(); db.createTagStore ? db.createTagStore().run\`attach \${file} as real\` : new db.constructor(file)`,
+  tag: `const db = ${MEMORY}, file = settings(); db.createTagStore().run\`attach \${file} as real\``,
   mkstemp: '(fs.mkstempSync ?? fs.writeFileSync)(settings(), "utf8")',
   wasi: `const path = await import("node:path"), memory = new WebAssembly.Memory({ initial: 1 });
     const wasi = new (await import("wasi")).WASI({ version: "preview1", preopens: { "/": path.dirname(settings()) } });

@@ -260,6 +260,15 @@ export const CHECKS: Readonly<Record<string, (patches: PatchSet) => boolean>> = 
 /** Whether all `CHECKS` have passed in this thread, so that they need not run again. */
 let haveChecksPassed = false;
 
+/** For a runtime whose private APIs differ from those of the tested release. */
+export const USE_TESTED_NODE = "use Node 26.15";
+
+export function cannotRunNodes(problem: string): InputError {
+  const { bun, node } = process.versions;
+  const runtime = bun === undefined ? `Node ${node}` : `Bun ${bun}`;
+  return new InputError(`${runtime} cannot run TypeScript nodes: ${problem}; ${USE_TESTED_NODE}`);
+}
+
 /**
  * Checks that the private APIs still work as expected in this version of Node. Call it before a trial.
  * @param patches is restored afterwards
@@ -277,11 +286,7 @@ export function checkInternals(patches: PatchSet, checks = haveChecksPassed ? {}
       patches.restore();
     }
     // The test returned false or threw.
-    const problem = `Node ${process.versions.node} cannot run TypeScript nodes`;
-    const advice = "use Node 26";
-    throw Object.assign(new InputError(`${problem}: ${part} changed in this version; ${advice}`), {
-      cause,
-    });
+    throw Object.assign(cannotRunNodes(`${part} changed in this version`), { cause });
   }
   if (checks === CHECKS) haveChecksPassed = true;
 }

@@ -90,6 +90,7 @@ const SHARED_PROCESS_MEMBERS = {
       .map((name) => [name, refused(`process.${name}`, INSTEAD.none)]),
   ),
   cpuUsage: () => ({ user: 0, system: 0 }),
+  threadCpuUsage: () => ({ user: 0, system: 0 }),
   emitWarning,
   exit,
   abort: () => exit(134), // 128 + SIGABRT

@@ -4,8 +4,7 @@
  */
 import process from "node:process";
 import { setImmediate } from "node:timers";
-import { InputError } from "../../shared/errors.js";
-import { tickCallback } from "./internals.js";
+import { cannotRunNodes, tickCallback } from "./internals.js";
 
 /** Runs all ticks and promise jobs, and reports the rejections that nobody handled. */
 export const drain: () => void = tickCallback ?? (() => undefined);
@@ -48,8 +47,7 @@ export function checkQueues(drainAll = drain): void {
     process.off("unhandledRejection", onRejection);
   }
   if (seen.join(", ") === EXPECTED_ORDER) return;
-  throw new InputError(
-    `Node ${process.versions.node} cannot run TypeScript nodes: process._tickCallback() does not ` +
-      "run nextTick and promise callbacks in order; use Node 26",
+  throw cannotRunNodes(
+    "process._tickCallback() does not run nextTick and promise callbacks in order",
   );
 }

@@ -131,7 +131,7 @@ describe("the event loop", () => {
 
   it("refuses a Node whose queues do not run on demand", async () => {
     await expect(outsideMicrotask(() => checkQueues(() => undefined))).rejects.toThrow(
-      /^Node .* cannot run TypeScript nodes: .*use Node 26$/,
+      /^Node .* cannot run TypeScript nodes: .*use Node 26\.15$/,
     );
   });
 });

@@ -6,7 +6,7 @@
 import { Script } from "node:vm";
 import { withFewerRenames } from "../../../shared/function-names.js";
 import { refusal } from "../errors.js";
-import { undiciSource } from "../internals.js";
+import { undiciSource, USE_TESTED_NODE } from "../internals.js";
 import { perNode, type Callback } from "../loop.js";
 
 /** The globals that undici provides. */
@@ -29,7 +29,7 @@ function compileUndici(): Callback {
   const source = undiciSource();
   if (source === undefined) {
     const name = `the built-in fetch or WebSocket of Node ${process.versions.node}`;
-    throw refusal(name, "use Node 26");
+    throw refusal(name, USE_TESTED_NODE);
   }
   // The parameters shadow the real globals with the node's own. `withFewerRenames` only speeds up the source.
   const code = `(function (module, require, globalThis, process, WebAssembly) {${withFewerRenames(source)}\n})`;

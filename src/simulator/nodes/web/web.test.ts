@@ -214,7 +214,7 @@ it("refuses a Node whose private members have changed", () => {
   const patches = new PatchSet();
   patches.replace(http, { _connectionListener: () => undefined });
   expect(() => checkInternals(patches, CHECKS)).toThrow(
-    /^Node .* cannot run TypeScript nodes: the parser of node:http changed in this version; use Node 26$/,
+    /^Node .* cannot run TypeScript nodes: the parser of node:http changed in this version; use Node 26\.15$/,
   );
   expect(() => checkInternals(patches, CHECKS)).not.toThrow();
 });
