@@ -65,10 +65,11 @@ async function worldOf(files: Files, settings: WorldSettings) {
   const note = `echo "$(basename "$0") $* in /$(git rev-parse --show-prefix)" >> "${log}"`;
   for (const name of ["npm", "pnpm"]) {
     const exec = `if [ "$1" = exec ]; then exec npx "$@"; fi`;
-    const install = `${note}; cp -R "${folder}/packages/node_modules" .`;
+    const install = `${note}; [ "$2" = --global ] || cp -R "${folder}/packages/node_modules" .`;
     writeProgram(join(folder, "bin"), name, `${exec}; ${install}`);
   }
-  writeProgram(join(folder, "bin"), "corepack", "");
+  // Node 26 has no corepack.
+  writeProgram(join(folder, "bin"), "corepack", "exit 127");
   // gh asks the host in GH_HOST (cli/go-gh, pkg/auth/auth.go).
   const gh = `echo "gh $*" >> "${log}"
     [ "$GH_HOST" = "\${GITHUB_SERVER_URL#*://}" ] || exit 4
@@ -117,7 +118,9 @@ describe("GitHub", () => {
           ...SUITES.map((each) => `--suite=${each}`),
         ]),
       );
-      expect(calls()).toMatch(/^pnpm install --frozen-lockfile in \/\ngh /);
+      expect(calls()).toMatch(
+        /^npm install .* corepack in \/\npnpm install --frozen-lockfile in \/\ngh /,
+      );
       expect(calls()).toContain(`<!-- ${name}: paired measuring -->\n\n**${PACKAGE}**\n\nstub 1\n`);
     },
   );
@@ -411,6 +414,10 @@ describe("a project", () => {
   it.each<[object, string, string, boolean]>([
     [runtime("^26"), "20", "26", false],
     [runtime(">=20 <27"), "", "26", false],
+    [runtime("20 - 26"), "", "26", false],
+    [runtime(">=22 <26.5"), "", "26.0", false],
+    [runtime(">26"), "", "27", false],
+    [runtime("^20 || ^28"), "", "28", false],
     [runtime(">=28"), "", "28", false],
     [runtime("^20 || ^22 || >=24"), "", "26", false],
     [{ engines: { node: ">=18" } }, "v26.3.0\n", "26.3.0", false],
