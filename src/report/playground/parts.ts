@@ -21,7 +21,7 @@ export interface OwnModule {
  * - `data-module=""`: the WASM module of all built-in protocols.
  */
 function packedElement(attribute: string, content: Uint8Array | string): string {
-  const text = deflateRawSync(content).toString("base64");
+  const text = deflateRawSync(content, { level: 9 }).toString("base64");
   return `<script type="application/octet-stream" ${attribute}>${text}</script>`;
 }
 
