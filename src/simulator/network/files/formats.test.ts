@@ -167,6 +167,26 @@ it.each(["125", "<![CDATA[125]]>", "\n <![CDATA[125]]>\n", "1<!-- a comment -->2
 );
 
 it.each([
+  [
+    "a.graphml",
+    `<graphml><key id="d" for="edge" attr.name="latency_ms"><default>125</default></key>
+    <key id="n" for="node" attr.name="latency_ms"><default>7</default></key>
+    <graph><node id="a"><data key="n">8</data></node>
+    <edge source="a" target="b"/><edge source="b" target="c"><data key="d">50</data></edge></graph></graphml>`,
+  ],
+  [
+    "a.gexf",
+    `<gexf><graph><attributes class="edge"><attribute id="0" title="latency_ms"><default>125</default></attribute></attributes>
+    <attributes class="node"><attribute id="0" title="size"><default>7</default></attribute></attributes>
+    <edges><edge source="a" target="b"/>
+    <edge source="b" target="c"><attvalues><attvalue for="0" value="50"/></attvalues></edge></edges></graph></gexf>`,
+  ],
+])("gives an edge of %s its default, and nothing of the nodes", async (name, text) => {
+  const { csr } = await read(name, text, true);
+  expect([...csr.latencyMs!]).toEqual([125, 125, 50, 50]);
+});
+
+it.each([
   ["ping_ms", 5],
   ["avgPing_ms", 5],
   ["round-trip ms", 5],

@@ -19,12 +19,32 @@ interface OpenEdge {
   readonly properties: Record<string, string>;
 }
 
+/** The properties that a file declares for its edges. A property of nodes may have the same id or name. */
+class EdgeProperties {
+  /** The values of an edge that does not give its own. */
+  readonly defaults: Record<string, string> = {};
+  /** GEXF says for a whole group of declarations what they describe. */
+  groupClass = "";
+  /** The name in the last declaration, or undefined if that one is for nodes. */
+  latest: string | undefined;
+  readonly #namesById = new Map<string, string>();
+
+  declare(attribute: (key: string) => string): void {
+    const isForEdges = ["edge", "all", ""].includes(attribute("for") || this.groupClass);
+    this.latest = isForEdges ? attribute("attr.name") || attribute("title") : undefined;
+    if (this.latest !== undefined) this.#namesById.set(attribute("id"), this.latest);
+  }
+
+  nameOf(id: string): string {
+    return this.#namesById.get(id) ?? id;
+  }
+}
+
 export function readXml(text: string, collector: EdgeCollector): void {
   const parser = sax.parser(true, { position: false });
-  const propertyNamesById: Record<string, string> = {};
-  const propertyName = (id: string): string => propertyNamesById[id] ?? id;
+  const declared = new EdgeProperties();
   let openEdge: OpenEdge | undefined;
-  /** The name of the property whose <data> element is open. */
+  /** The name of the property whose <data> or <default> element is open. */
   let openProperty: string | undefined;
   let dataText = "";
 
@@ -35,9 +55,15 @@ export function readXml(text: string, collector: EdgeCollector): void {
     const attribute = (key: string): string => attributes[key] ?? "";
     const tagWithoutNamespace = name.replace(/^.*:/, "");
     switch (tagWithoutNamespace) {
+      case "attributes":
+        declared.groupClass = attribute("class");
+        break;
       case "key":
       case "attribute":
-        propertyNamesById[attribute("id")] = attribute("attr.name") || attribute("title");
+        declared.declare(attribute);
+        break;
+      case "default":
+        openProperty = declared.latest;
         break;
       case "graph":
         if ([attribute("edgedefault"), attribute("defaultedgetype")].includes("directed")) {
@@ -49,26 +75,26 @@ export function readXml(text: string, collector: EdgeCollector): void {
         break;
       case "edge": {
         const { source = "", target = "", ...rest } = attributes;
-        openEdge = { source, target, properties: rest };
+        openEdge = { source, target, properties: { ...declared.defaults, ...rest } };
         break;
       }
       case "data":
-        openProperty = propertyName(attribute("key"));
+        if (openEdge !== undefined) openProperty = declared.nameOf(attribute("key"));
         break;
       case "attvalue":
         if (openEdge !== undefined)
-          openEdge.properties[propertyName(attribute("for"))] = attribute("value");
+          openEdge.properties[declared.nameOf(attribute("for"))] = attribute("value");
         break;
     }
   };
   // One value may come in several pieces.
   parser.ontext = parser.oncdata = (piece) => {
-    if (openEdge !== undefined && openProperty !== undefined) dataText += piece;
+    if (openProperty !== undefined) dataText += piece;
   };
   parser.onclosetag = (name) => {
-    if (name.endsWith("data")) {
-      if (openEdge !== undefined && openProperty !== undefined && dataText !== "")
-        openEdge.properties[openProperty] = dataText.trim();
+    if (/^(.*:)?(data|default)$/.test(name)) {
+      if (openProperty !== undefined && dataText !== "")
+        (openEdge?.properties ?? declared.defaults)[openProperty] = dataText.trim();
       openProperty = undefined;
       dataText = "";
     }
