@@ -423,6 +423,13 @@ describe("a project", () => {
     [{ engines: { node: ">=18" } }, "v26.3.0\n", "26.3.0", false],
     [{ engines: { node: "27.x" } }, "", "27", false],
     [{}, "lts/*", "26", false],
+    [{ engines: { node: "24.x" } }, "lts/krypton", "26", true],
+    [
+      { devEngines: { runtime: ["^24", "^26"].map((version) => ({ name: "node", version })) } },
+      "",
+      "26",
+      false,
+    ],
     [{}, "22.30.0", "26", true],
     [runtime(">=20 <25"), "", "26", true],
     [runtime("^24"), "", "26", true],

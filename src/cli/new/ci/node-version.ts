@@ -10,11 +10,16 @@ const MAJOR = 26;
 const LATEST = 999;
 
 /**
- * @param wanted what the project asks for, such as "^26", ">=20 <27" or "v26.3.0". An alias such as "lts/*" allows all.
+ * @param wishes what the project asks for, such as "^26", ">=20 <27" or "v26.3.0". The first range decides; an alias
+ * such as "lts/*" is none.
  * @returns a version that is both a tag of the image `node` and an input of actions/setup-node
  */
-export function nodeVersionFor(wanted = ""): { version: string; warnings: string[] } {
-  const range = validRange(wanted) ?? "*";
+export function nodeVersionFor(wishes: readonly (string | undefined)[]): {
+  version: string;
+  warnings: string[];
+} {
+  const wanted = wishes.find((wish) => wish && validRange(wish) !== null) ?? "*";
+  const range = validRange(wanted)!;
   const [oldest] = range.split("||").flatMap((part) => minVersion(`${part} >=${MAJOR}`) ?? []);
   if (oldest === undefined) {
     const warning = `The job uses the latest Node ${MAJOR}, because hearsay does not run on ${shown(wanted)}. The install fails if your project forbids that.`;
