@@ -17,7 +17,6 @@ export interface SyntaxNode {
   readonly type: string;
   readonly start: number;
   readonly end: number;
-  readonly kind?: string;
   readonly name?: string;
   readonly value?: unknown;
   readonly source?: SyntaxNode | null;

@@ -14,6 +14,7 @@ import {
   pushScript,
   word,
 } from "./script.js";
+import { NODE_MAJOR } from "./node-version.js";
 
 /** Runs a job for each change: a merge request, or a push to an unprotected branch other than the default one. */
 const CHANGE_RULES = `  rules:
@@ -141,7 +142,7 @@ ${name}-history-push:
   stage: .post
   needs: [${name}-history]
   when: always
-  image: node:26
+  image: node:${NODE_MAJOR}
 ${rules}
 ${withToken("HEARSAY_HISTORY_TOKEN")}
     GIT_AUTHOR_NAME: hearsay
@@ -265,7 +266,7 @@ ${name}-comment:
   stage: .post
   needs: [${name}]
   when: always
-  image: node:26
+  image: node:${NODE_MAJOR}
 ${CHANGE_RULES}
   interruptible: true
   allow_failure: true

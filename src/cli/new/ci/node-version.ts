@@ -5,7 +5,7 @@ import satisfies from "semver/functions/satisfies.js";
 import { shown } from "../../../shared/check.js";
 
 /** The oldest major version on which hearsay runs. */
-const MAJOR = 26;
+export const NODE_MAJOR = 26;
 /** Stands for the latest minor or patch release, which a shorter tag selects. */
 const LATEST = 999;
 
@@ -20,10 +20,10 @@ export function nodeVersionFor(wishes: readonly (string | undefined)[]): {
 } {
   const wanted = wishes.find((wish) => wish && validRange(wish) !== null) ?? "*";
   const range = validRange(wanted)!;
-  const [oldest] = range.split("||").flatMap((part) => minVersion(`${part} >=${MAJOR}`) ?? []);
+  const [oldest] = range.split("||").flatMap((part) => minVersion(`${part} >=${NODE_MAJOR}`) ?? []);
   if (oldest === undefined) {
-    const warning = `The job uses the latest Node ${MAJOR}, because hearsay does not run on ${shown(wanted)}. The install fails if your project forbids that.`;
-    return { version: String(MAJOR), warnings: [warning] };
+    const warning = `The job uses the latest Node ${NODE_MAJOR}, because hearsay does not run on ${shown(wanted)}. The install fails if your project forbids that.`;
+    return { version: String(NODE_MAJOR), warnings: [warning] };
   }
   const { major, minor, version } = oldest;
   if (satisfies(`${major}.${LATEST}.0`, range)) return { version: `${major}`, warnings: [] };

@@ -40,6 +40,8 @@ class EdgeProperties {
   }
 }
 
+const withoutNamespace = (tag: string): string => tag.replace(/^.*:/, "");
+
 export function readXml(text: string, collector: EdgeCollector): void {
   const parser = sax.parser(true, { position: false });
   const declared = new EdgeProperties();
@@ -53,8 +55,7 @@ export function readXml(text: string, collector: EdgeCollector): void {
   };
   parser.onopentag = ({ name, attributes }) => {
     const attribute = (key: string): string => attributes[key] ?? "";
-    const tagWithoutNamespace = name.replace(/^.*:/, "");
-    switch (tagWithoutNamespace) {
+    switch (withoutNamespace(name)) {
       case "attributes":
         declared.groupClass = attribute("class");
         break;
@@ -92,14 +93,14 @@ export function readXml(text: string, collector: EdgeCollector): void {
     if (openProperty !== undefined) dataText += piece;
   };
   parser.onclosetag = (name) => {
-    if (/^(.*:)?(data|default)$/.test(name)) {
+    const tag = withoutNamespace(name);
+    if (tag === "data" || tag === "default") {
       if (openProperty !== undefined && dataText !== "")
         (openEdge?.properties ?? declared.defaults)[openProperty] = dataText.trim();
       openProperty = undefined;
       dataText = "";
     }
-    const closesEdge = /^(.*:)?edge$/.test(name);
-    if (!closesEdge || openEdge === undefined) return;
+    if (tag !== "edge" || openEdge === undefined) return;
     collector.edge(openEdge.source, openEdge.target, openEdge.properties);
     openEdge = undefined;
   };
