@@ -29,6 +29,8 @@ process.env["NODE_ENV"] ??= "test";
 
 /** A script's variables may name another one later. */
 const temporary = tmpdir();
+/** The only folder in which isolated processes reach a socket of another. */
+const shared = process.env["HEARSAY_CACHE"] ?? temporary;
 /** The search runs in the user's own folder, without a copy. */
 const NO_SIDE = {
   mirror: temporary,
@@ -133,8 +135,9 @@ process.on("message", (request: Listen | BenchSearch) => {
     enterSide(process.cwd(), request.guard && { ...request.guard, leftOut: [] });
     installGuard(() => latestSuite, request);
     inherited = { ...process.env };
-    const name = `hearsay-vite-${process.pid}`;
-    const socket = process.platform === "win32" ? `\\\\.\\pipe\\${name}` : join(temporary, name);
+    const name = `vite-${process.pid}`;
+    const socket =
+      process.platform === "win32" ? `\\\\.\\pipe\\hearsay-${name}` : join(shared, name);
     listener.once("error", fail).listen(socket, () => process.send!({ socket }));
   } else {
     if ("HEARSAY_WRITABLE" in process.env) enterSide(process.cwd(), NO_SIDE);
