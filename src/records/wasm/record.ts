@@ -228,6 +228,8 @@ const whySchema = z.strictObject({
     wasm: sideProfileSchema.nullable(),
     ts: sideProfileSchema.nullable(),
   }),
+  /** The hot lines that convert integers to f64 and back, each as "file:line". */
+  conversions: z.array(z.string()).optional(),
 });
 
 const toolchainSchema = z.enum(["rust", "emscripten", "go", "assemblyscript"]);

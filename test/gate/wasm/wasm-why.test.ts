@@ -98,7 +98,7 @@ async function explained({ gains, wrong, copying, asksWhy, hasPlain = false }: W
   const kept = record.function!.why?.steps.filter(({ isKept }) => isKept) ?? [];
   const content = wasmContent([record]);
   const text = terminalText(content).replaceAll(/\S*hearsay-why-\w+/g, ".");
-  return { content, text, kept: kept.map(({ changes }) => changes.join("+")) };
+  return { record, content, text, kept: kept.map(({ changes }) => changes.join("+")) };
 }
 
 it("combines the best change of each group, and prints its edits and prices", async () => {
@@ -110,6 +110,13 @@ it("combines the best change of each group, and prints its edits and prices", as
     0.5, 1.5, 2.16,
   ]);
   expect(text.replaceAll(/Add to\s+\S*\//g, "Add to ")).toMatchSnapshot();
+});
+
+it("names no winner while a hot line converts integers to f64", async () => {
+  const { record } = await explained({ gains: { unchecked: 1.5 } });
+  expect(wasmContent([record]).answer).toContain("TypeScript is 1.33 times as fast");
+  record.function!.why!.conversions = ["f.as.ts:10"];
+  expect(wasmContent([record]).answer).toMatch(/^Hot code .* f\.as\.ts:10\. .*WASM may then win/);
 });
 
 it("tries the bounds checks again when another cost is gone", async () => {

@@ -243,6 +243,18 @@ export function usedBy(body: Uint8Array, nameOf: (callee: number) => string): st
   return used;
 }
 
+/** Each instruction's opcode, and its offset in the body. */
+export function* instructionsOf(body: Uint8Array) {
+  const openBlocks: number[] = [];
+  for (const cursor = afterLocals(body); cursor.at < body.length;) {
+    const at = cursor.at;
+    const opcode = skipInstruction(cursor);
+    if (OPENS_BLOCK.has(opcode)) openBlocks.push(opcode);
+    if (opcode === OP.end || opcode === OP.delegate) openBlocks.pop();
+    yield { opcode, at, isInLoop: openBlocks.includes(OP.loop) };
+  }
+}
+
 /** A cursor at the first instruction. Each declaration of locals is a count and a type. */
 function afterLocals(body: Uint8Array): Cursor {
   const cursor = new Cursor(body);

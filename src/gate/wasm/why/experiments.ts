@@ -40,6 +40,7 @@ import {
   type Change,
   type Settings,
 } from "../../tasks/wasm/changes.js";
+import { hotConversions } from "./conversions.js";
 import { timeParts } from "./time-parts.js";
 
 /** The minimum speed-up worth recommending. Code placement alone can cause smaller ones. */
@@ -137,7 +138,8 @@ export async function findWhy(
     const { ratio, failure } = await attempt(() => timeTasks(subject, "against ts", [task, "ts"]));
     Object.assign(step, { tsOverWasm: ratio, failure, isKept: failure === null });
   }
-  return { size, tried, steps, profiles };
+  const conversions = hotConversions(file.root, written, profiles.wasm);
+  return { size, tried, steps, profiles, ...(conversions.length > 0 && { conversions }) };
 }
 
 function changeOf({ id }: Pick<Change, "id">): Change {

@@ -66,7 +66,7 @@ export function functionsContent(
   return {
     question: title ?? `Is ${name} faster in WASM or in TypeScript?`,
     answer: isTimed
-      ? (whyAnswer(fn) ?? functionAnswer(points, unit))
+      ? (whyAnswer(fn, points.at(-1)!.tsOverWasm) ?? functionAnswer(points, unit))
       : `${name} was not timed by size.`,
     facts,
     notes: [...causesOf(fn, points), ...notes].map((line) => `Warning: ${line}`),

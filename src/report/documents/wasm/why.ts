@@ -58,11 +58,15 @@ export function advisedSteps({ why }: WasmFunction): Advised[] {
 
 /**
  * The headline. Prefers the less invasive recommendation if that is enough for WASM to win.
- * @returns null if no change was confirmed
+ * @param asWritten the speed-up at the largest size, without any change
+ * @returns null if no change was confirmed, and no line needs an edit first
  */
-export function whyAnswer(fn: WasmFunction): string | null {
+export function whyAnswer(fn: WasmFunction, asWritten: Ratio): string | null {
   const steps = advisedSteps(fn);
   const step = steps.find(({ tsOverWasm }) => isSureGain(tsOverWasm)) ?? steps.at(-1);
+  const conversions = conversionsText(fn);
+  if (conversions !== null && !isSureGain(step?.tsOverWasm ?? asWritten))
+    return `${conversions} Mend that first: WASM may then win.`;
   if (step === undefined) return null;
   const { tsOverWasm, tried: applied } = step;
   const changes = applied.length > 2 ? plural(applied.length, "change") : titlesOf(step);
@@ -70,6 +74,14 @@ export function whyAnswer(fn: WasmFunction): string | null {
   const start = isSure(tsOverWasm) && tsOverWasm.ratio < 1 ? "Even with" : "With";
   return `${start} ${changes}, ${result} at ${sizeText(fn.why!.size, fn.unit)}.`;
 }
+
+function conversionsText({ why }: WasmFunction): string | null {
+  if (why?.conversions === undefined) return null;
+  return `Hot code converts integers to f64 and back, at ${listInWords(why.conversions)}.`;
+}
+
+const INTEGER_FUNCTIONS =
+  "In AssemblyScript, the functions of Math compute in f64. For integers, write min(), max(), abs(), clz() and * instead.";
 
 /** The key figures: the speed-up of each recommended build or, without one, the work that takes WASM the most time. */
 export function whyFacts(fn: WasmFunction): Fact[] {
@@ -107,6 +119,7 @@ export function adviceBlocks(fn: WasmFunction): Block[] {
     const price = change.price === null ? "" : `. Trade-off: ${change.price}`;
     return failure ? [text(`${change.title}: ${failure}${price}`, "note")] : [];
   });
+  const conversions = conversionsText(fn);
   const noAdviceText =
     why.tried.length > 0 ? "No variant was confirmed as faster." : "No variant was tried.";
   const reason =
@@ -117,6 +130,7 @@ export function adviceBlocks(fn: WasmFunction): Block[] {
     ...failures,
     ...(steps.length === 0 ? [text(noAdviceText + reason, "lead")] : []),
     ...steps.flatMap((step, at) => stepBlocks(step, steps[at - 1])),
+    ...(conversions === null ? [] : [text(conversions, "lead"), text(INTEGER_FUNCTIONS)]),
   ];
 }
 
