@@ -38,6 +38,8 @@ const taskFactsSchema = z.strictObject({
   isEmpty: z.boolean(),
   /** Set when hooks run around each call, so that each call is timed alone. */
   isTimedAlone: z.literal(true).optional(),
+  /** Set when each call reports its own time. */
+  reportsTime: z.literal(true).optional(),
   rare: rareCallsSchema.nullable(),
   ...amountsSchema.shape,
   /**

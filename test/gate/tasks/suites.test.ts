@@ -46,6 +46,15 @@ describe("tasks of one process", () => {
     expect((await timed(world, { name: "a", run, options: {} })).map(msOf)).toEqual([[0.125]]);
   });
 
+  it("that time themselves keep that time on a busy machine", async () => {
+    const world = new Simulation();
+    const moment = () => ({ ms: world.ms, waitedNs: 0.75 * world.ms * 1e6 });
+    const run = () => ((world.ms += 1), { overriddenDuration: 0.25, overriddenIterationCost: 1 });
+    const tasks = [{ name: "a", run, options: {} }, world.task("b", 1)];
+    const found = await timeInOneProcess(tasks, PLAN, { ...world.clock, moment });
+    expect((found as readonly TimedTask[]).map(msOf)).toEqual([[0.25], [0.25]]);
+  });
+
   it.each([400, 1000, 3000])("include a long call in every %i", async (every) => {
     const world = new Simulation();
     let calls = 0;

@@ -116,6 +116,7 @@ async function openTask(
     returnsNothing: variant.returnsNothing,
     isEmpty: false,
     ...(variant.isTimedAlone && { isTimedAlone: true }),
+    ...(variant.costMs !== undefined && { reportsTime: true }),
     rare: null,
     ...variant.amounts,
     ...(loader.hidesNodeEnv !== true && { nodeEnv: process.env["NODE_ENV"] ?? null }),

@@ -138,9 +138,11 @@ function baseTime(timedRows: readonly TimingRow[]): TaskTime {
 /** The time of a row's other task. `ratio` is its time divided by the first task's. */
 function headTime(row: TimingRow, firstTaskTime: TaskTime): TaskTime {
   const { ratio, ci95 } = pairEstimate(row)!;
+  const alone = timeEstimate(blocksOfSide(row, "B"));
   return {
-    ns: firstTaskTime.ns * ratio,
-    reach: timeEstimate(blocksOfSide(row, "B")).reach,
+    // A time that the task reports need not drift with the machine, as the first task's does.
+    ns: row.tasks!.head.reportsTime ? alone.ns : firstTaskTime.ns * ratio,
+    reach: alone.reach,
     ratioReach: ci95 === null ? Infinity : Math.log(ci95[1] / ratio),
     allocated: row.evidence?.allocated?.head ?? null,
   };
