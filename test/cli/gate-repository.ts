@@ -10,8 +10,8 @@ export interface GateRepository {
 }
 
 /**
- * With BUILD_HANGS=FILE in its environment the build makes FILE, starts a process that writes into
- * its folder forever, and never returns.
+ * With BUILD_HANGS=FILE in its environment the build starts a process that writes into its folder forever, puts that
+ * process's id into FILE there, and never returns.
  */
 const BUILD = `
 import { spawn } from "node:child_process";
@@ -19,7 +19,7 @@ import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 if (process.env.BUILD_HANGS) {
   const writer = 'let i = 0; const fs = require("node:fs"); for (;;) { fs.mkdirSync("junk", { recursive: true }); fs.writeFileSync("junk/" + (i++ % 50), ""); }';
   const child = spawn(process.execPath, ["-e", writer], { stdio: "ignore" });
-  writeFileSync(process.env.BUILD_HANGS + "." + process.pid, String(child.pid));
+  writeFileSync(process.env.BUILD_HANGS, String(child.pid));
   setInterval(() => {}, 1000);
 } else {
   mkdirSync("dist/bench", { recursive: true });

@@ -1,6 +1,6 @@
 /** Ctrl-C while gate builds its commits and while it measures them: no folder stays, and the exit code is 130. */
 import { once } from "node:events";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, globSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
@@ -66,10 +66,10 @@ describe("Ctrl-C", () => {
     async (signal) => {
       const cwd = emptyFolder();
       gateRepository(cwd);
-      const marks = emptyFolder();
-      const { child, tmp, exited, text } = startGate(cwd, { BUILD_HANGS: join(marks, "build") });
+      const { child, tmp, exited, text } = startGate(cwd, { BUILD_HANGS: "compiler" });
+      const marks = join(tmp, "hearsay-copies-*", "*", "0", realpathSync(cwd), "compiler");
       const pids = (): number[] =>
-        readdirSync(marks).map((name) => Number(readFileSync(join(marks, name), "utf8")));
+        globSync(marks).map((file) => Number(readFileSync(file, "utf8")));
       await until(() => pids().length === 2 && !pids().includes(0));
       const compilers = pids();
       expect(compilers.every(isRunning)).toBe(true);

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { packageRoot } from "../../../src/shared/artifacts.js";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { onlyInFull } from "../../sample.js";
-import { benchOf, keepStages, Repository, skipStages, type Files } from "../repository.js";
+import { benchOf, keepStages, Repository, skipStages, type Files, withoutNamespaces } from "../repository.js";
 
 skipStages("usage", "check");
 
@@ -102,6 +102,8 @@ new Bench().add("run", (await import("../lib/a.js")).run);`,
   repository.write({ "a.db": `ROWS=${join(repository.folder, "data", "rows.db")}` });
   vi.stubEnv("STEP_LOG", log);
   onTestFinished(() => void vi.unstubAllEnvs());
+  // Namespaces would discard what a step logs.
+  Object.assign(repository.env, withoutNamespaces());
   const { code, stderr } = await repository.hearsay("gate", ...COUNT, "--no-report");
   expect([code, stderr.match(/^ +building \w{12}/gm)?.length], stderr).toEqual([1, checkouts]);
   expect([log, join(repository.folder, "lib")].filter((path) => existsSync(path))).toEqual([]);

@@ -104,7 +104,7 @@ it.each(sample(CASES, 3))("does not run %s", async (_, base, head, exitCode, fla
   expect((stdout + stderr).replace(/[\s'"]+/g, " ")).toContain(flag.join(" "));
   // Elsewhere, no benchmark can write to the database.
   repository.env["CI"] = "true";
-  await repository.hearsay(...GATE, ...flag);
+  await repository.hearsay(...GATE, ...flag, "--no-isolate");
   expect(rowCount()).toBe(0);
 });
 

@@ -119,7 +119,7 @@ describe.each(PROTECTIONS)("%s", (protection) => {
       expect([(await repository.hearsay(...args)).code, cleared()]).toEqual([2, ["mine"]]);
   });
 
-  it("gives the benchmarks of both sides the ignored env files, and the build none", async (context) => {
+  it("gives the benchmarks of both sides the ignored env files, and the build too", async (context) => {
     const { repository } = await projectOf({
       ".gitignore": "node_modules\n.env*\nlocal*\n.dev.vars",
       ...Object.fromEntries(
@@ -133,7 +133,7 @@ describe.each(PROTECTIONS)("%s", (protection) => {
     repository.protect(protection, context);
     const { code, stderr, record, rows } = await repository.gate(
       ...GATE.slice(1),
-      "--build=test ! -e .env",
+      "--build=test -e .env",
     );
     expect([code, Object.keys(rows)], stderr).toEqual([0, ["a"]]);
     expect(stderr).not.toContain("cannot be loaded");

@@ -19,6 +19,7 @@ import { isProgram } from "../../tasks/processes/messages.js";
 import { isOwnRepository } from "../../tasks/suites/find.js";
 import { plainVerdict } from "../../verdicts/verdicts.js";
 import { isSelected } from "../../project/names.js";
+import { shownMessage } from "../../sides/copies/origins.js";
 
 const execFileAsync = promisify(execFile);
 
@@ -247,7 +248,10 @@ async function runProtocols(
     return { byProtocol, failure: null };
   } catch (error) {
     const { stderr = "", message } = error as Error & { stderr?: string };
-    const lastLine = (stderr.trim() === "" ? message : stderr.trim()).split("\n").at(-1) ?? "";
+    const lastLine =
+      shownMessage(stderr.trim() || message)
+        .split("\n")
+        .at(-1) ?? "";
     return { byProtocol: new Map(), failure: `its command line failed: ${lastLine}` };
   } finally {
     await rm(folder, { recursive: true, force: true });

@@ -47,7 +47,7 @@ export class CommitSide extends Side {
   readonly #generated: Entry[] = [];
   /** The data beside the project that the benchmark files name. */
   readonly #named: readonly string[];
-  /** The user's ignored env files. They may select a test database. */
+  /** The user's ignored env files. They may select a test database, or the folder that a build replaces. */
   readonly #envFiles: readonly string[];
   /** The ignored folders that variables name, each with the number of entries that it had for the build. */
   readonly #withheld = new Map<string, number>();
@@ -133,13 +133,19 @@ export class CommitSide extends Side {
     this.#withheld.set(folder, namesIn(this.copyOf(folder)).length);
   }
 
-  /** Adds what only the benchmarks may see, since nothing guards the writes of an install or a build. */
+  /** Call it after the installs. Without the env files, a build could fall back on a folder that holds real data. */
+  startBuild(): Promise<void> {
+    return this.provide(this.#envFiles);
+  }
+
+  /** Adds what only the benchmarks may see, since an install or a build may write to it, or take it for its own output. */
   async endBuild(): Promise<void> {
     const tops = this.#generated.filter(({ path }) => statsOf(this.copyOf(path)) === undefined);
     await this.add({ tops, packages: [], programs: [] });
     const unused = [...this.#withheld].flatMap(([folder, count]) =>
       namesIn(this.copyOf(folder)).length === count ? folder : [],
     );
+    // A build that cleans its folder may have removed the env files.
     await this.provide([...this.#named, ...this.#envFiles, ...unused]);
     this.surround();
   }

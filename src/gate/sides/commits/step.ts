@@ -2,6 +2,7 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { stripVTControlCharacters } from "node:util";
+import { shownMessage } from "../copies/origins.js";
 
 export interface StepOptions {
   readonly cwd: string;
@@ -13,7 +14,7 @@ export interface StepOptions {
 
 /**
  * The step runs in a process group of its own, so that its compilers end with it.
- * @throws Error with its output
+ * @throws Error with its output, less its secrets
  */
 export async function runStep(program: string, options: StepOptions): Promise<void> {
   const { cwd, env, args, signal } = options;
@@ -52,8 +53,9 @@ export async function runStep(program: string, options: StepOptions): Promise<vo
   try {
     if (signal?.aborted === true) killStep();
     const [code, killedBy] = (await once(child, "close")) as [number | null, string | null];
-    if (code !== 0)
-      throw new Error(output.trim() || `no output, and ${killedBy ?? `exit code ${code}`}`);
+    if (code === 0) return;
+    const text = shownMessage(stripVTControlCharacters(output)).trim();
+    throw new Error(text || `no output, and ${killedBy ?? `exit code ${code}`}`);
   } finally {
     signal?.removeEventListener("abort", killStep);
     process.off("exit", killStep);

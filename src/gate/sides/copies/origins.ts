@@ -1,6 +1,7 @@
 /** Maps the folder in which a side runs back to the user's original folders. */
 import { pathToFileURL } from "node:url";
 import { isIn } from "../../project/disk.js";
+import { maskOf, type Variables } from "./masking.js";
 
 /** A project or other data of the user, and what replaces it for one side. */
 export interface CopiedTree {
@@ -25,8 +26,8 @@ export interface SideGuard {
 
 export interface OpenCopy {
   readonly trees: readonly CopiedTree[];
-  /** The values in the user's env files, each with the name of its variable. */
-  readonly secrets: ReadonlyMap<string, string>;
+  /** The variables of the user's env files. */
+  readonly secrets: readonly Variables[];
   /** @param scripted the variables that the project's script adds */
   guard(scripted: NodeJS.ProcessEnv): Promise<SideGuard>;
 }
@@ -51,13 +52,29 @@ export async function guardOf(
 /** Makes a message name the user's files instead of their copies, and variables instead of their secret values. */
 export function shownMessage(message: string): string {
   let text = message;
-  for (const [mirror, { trees, secrets }] of openCopies) {
+  for (const [mirror, { trees }] of openCopies) {
     for (const { original, copy } of trees) {
       text = text.replaceAll(pathToFileURL(copy).href, () => pathToFileURL(original).href);
       text = text.replaceAll(copy, () => original);
     }
     text = text.replaceAll(mirror, "");
-    for (const [value, name] of secrets) text = text.replaceAll(value, () => `$${name}`);
   }
-  return text;
+  return secretMask()(text);
+}
+
+/** Masks the environment's values, and those in the env files of the open sides. */
+export function secretMask(): (text: string) => string {
+  return maskOf([...openCopies.values()].flatMap(({ secrets }) => secrets));
+}
+
+/** The fields of a process's reply that hold messages. Other texts are names, paths and hashes, which must stay. */
+const MESSAGE_FIELD = /^(failure|cleanUpError|refusal|reason|notes|warnings|input)$/;
+
+/** Applies `shownMessage` to every message in a process's reply, at any depth. It changes the reply. */
+export function withShownMessages<T>(reply: T, isMessage = false): T {
+  if (typeof reply === "string") return isMessage ? (shownMessage(reply) as T) : reply;
+  if (typeof reply !== "object" || reply === null) return reply;
+  for (const field in reply)
+    reply[field] = withShownMessages(reply[field], isMessage || MESSAGE_FIELD.test(field));
+  return reply;
 }

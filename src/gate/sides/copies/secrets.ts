@@ -1,28 +1,20 @@
-/** Finds the files that usually hold passwords or tokens. Benchmarks get the env files among them, and a kept copy holds none. */
-import { existsSync, readFileSync } from "node:fs";
+/** Finds the files that usually hold passwords or tokens. Builds and benchmarks get the env files among them, and a kept copy holds none. */
+import { readFileSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { parseEnv } from "node:util";
 import { isFile } from "../../../shared/paths.js";
 import { manifestIn, PACKAGES } from "../../project/manifests.js";
 import { realPath } from "../../project/disk.js";
+import type { Variables } from "./masking.js";
 import type { Entry } from "./tree.js";
 
 export const ENV_FILE = /^\.env|\.env($|\.)|^\.dev\.vars/;
 const MANAGER_FILE = /^\.(npmrc|yarnrc)/;
 const ENV_FILE_FLAG = /--env-file[\w-]*[= ]+(?:"([^"]+)"|'([^']+)'|(\S+))/g;
 
-/** Shorter values, such as "true" or a port, occur in messages by chance. */
-const SECRET_CHARS_MIN = 8;
-
-/** The values in these files that a message must not show, with their names. The longest comes first. Paths are no secrets. */
-export function secretValues(files: readonly string[]): Map<string, string> {
-  const pairs = files.flatMap((file) =>
-    Object.entries(variablesIn(file))
-      .map(([name, value = ""]) => [value, name] as const)
-      .filter(([value]) => value.length >= SECRET_CHARS_MIN)
-      .filter(([value]) => !existsSync(resolve(dirname(file), value))),
-  );
-  return new Map(pairs.sort(([a], [b]) => b.length - a.length));
+/** The variables in these env files, whose values a message must not show. */
+export function readEnvFiles(files: readonly string[]): Variables[] {
+  return files.map((file) => ({ values: variablesIn(file), folder: dirname(file) }));
 }
 
 function variablesIn(file: string): NodeJS.Dict<string> {

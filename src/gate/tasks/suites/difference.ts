@@ -92,11 +92,13 @@ interface Tally {
 /**
  * Describes the first difference in a note such as this:
  * "results differ for 2 of 8 calls, first in call 3, at result.rows[2]: the base gives 1, the head gives 2"
+ * @param mask takes secrets out of each text of a result, before that is shortened
  * @returns null when all calls that both sides made have equal results
  */
 export async function findDifference(
   base: SideResults,
   head: SideResults,
+  mask = (text: string): string => text,
 ): Promise<ResultDifference | null> {
   const tally = tallyDifferences(base.digests, head.digests);
   if (tally === null) return null;
@@ -104,7 +106,11 @@ export async function findDifference(
   const digests = { base: base.digests[call]!, head: head.digests[call]! };
   const baseResult = await base.show(call);
   const headResult = await head.show(call);
-  const { path, baseText, headText, likelyCause } = compareResults(baseResult, headResult, digests);
+  const { path, baseText, headText, likelyCause } = compareResults(
+    decodeShape(baseResult, mask),
+    decodeShape(headResult, mask),
+    digests,
+  );
   const where = whereText(tally, baseResult.input ?? headResult.input, path);
   const values = `${base.name} gives ${baseText}, ${head.name} gives ${headText}`;
   return {
@@ -141,13 +147,11 @@ interface Mismatch {
 
 /** Finds where two results differ. If either was too large to keep, their digests stand in for the values. */
 function compareResults(
-  base: ShownResult,
-  head: ShownResult,
+  baseShape: Shape | null,
+  headShape: Shape | null,
   digests: ResultDifference["digests"],
 ): Mismatch {
   const digestTexts = [`digest ${digests.base}`, `digest ${digests.head}`] as const;
-  const baseShape = decodeShape(base);
-  const headShape = decodeShape(head);
   const hasShapes = baseShape !== null && headShape !== null;
   const difference = hasShapes ? firstDifference(baseShape, headShape) : null;
   const [baseText, headText] = difference?.values ?? digestTexts;
@@ -155,8 +159,13 @@ function compareResults(
   return { path: difference?.path, baseText, headText, likelyCause };
 }
 
-function decodeShape({ shape }: ShownResult): Shape | null {
-  return shape === null ? null : (deserialize(Buffer.from(shape, "base64")) as Shape);
+function decodeShape({ shape }: ShownResult, mask: (text: string) => string): Shape | null {
+  const maskAll = (part: Shape): Shape => {
+    if (typeof part !== "object") return typeof part === "string" ? mask(part) : part;
+    const items = part.items instanceof Float64Array ? part.items : part.items.map(maskAll);
+    return { ...part, keys: part.keys.map(mask), items };
+  };
+  return shape === null ? null : maskAll(deserialize(Buffer.from(shape, "base64")) as Shape);
 }
 
 /**

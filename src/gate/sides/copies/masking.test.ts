@@ -1,0 +1,63 @@
+import { afterEach, expect, it, vi } from "vitest";
+import { maskOf } from "./masking.js";
+import { withShownMessages } from "./origins.js";
+
+afterEach(() => vi.unstubAllEnvs());
+
+it.for([
+  ["redis://:a@cache:6379/0", "redis://…@cache:6379/0"],
+  ["https://t0ken@host/a.git failed", "https://…@host/a.git failed"],
+  ["'mysql://app:p/w@1@db/app' and a@b", "'mysql://…@db/app' and a@b"],
+  ["amqp://me@corp:1@queue", "amqp://…@queue"],
+])("hides the login of %s", ([text, expected]) => {
+  expect(maskOf()(text!)).toBe(expected);
+});
+
+it.for([
+  "file:///app/node_modules/@scope/a/index.js",
+  "file:///C:/app/node_modules/@scope/a/index.js",
+  "http://mirror.example:4873/@scope/a",
+  "http://[::2]:4873/@scope/a",
+  "https://example.com/a@1.2.3",
+])("leaves %s", (text) => {
+  expect(maskOf()(text)).toBe(text);
+});
+
+it("hides a variable's value in each form, and leaves names, hashes, paths and short values", () => {
+  const variables = {
+    DB: "postgres://app:open%20sesame@db/app",
+    KEY: "first line of a key\nsecond line of a key",
+    WORD: 'quoted "word"/1',
+    WORD_START: 'quoted "word"',
+    PORT: "5432",
+    FOLDER: import.meta.dirname,
+    GITHUB_JOB: "benchmark",
+    GITHUB_SHA: "0123456789abcdef",
+    NODE_ENV: "production",
+  };
+  for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+  const { DB, WORD, FOLDER } = variables;
+  const forms = [DB, "open sesame", "second line of a key", WORD, JSON.stringify(WORD)];
+  expect([...forms, encodeURIComponent(WORD)].map(maskOf())).toEqual([
+    "$DB",
+    "$DB",
+    "$KEY",
+    "$WORD",
+    '"$WORD"',
+    "$WORD",
+  ]);
+  const harmless = `benchmark 0123456789abcdef production 5432 ${FOLDER}`;
+  expect(maskOf()(harmless)).toBe(harmless);
+});
+
+const replyWith = (text: string) => ({
+  failure: text,
+  warnings: { key: text },
+  task: { name: "t0ken-of-the-job", notes: [text] },
+  value: [{ reason: text, digest: null }],
+});
+
+it("masks the messages of a reply, and not its names", () => {
+  vi.stubEnv("TOKEN", "t0ken-of-the-job");
+  expect(withShownMessages(replyWith("t0ken-of-the-job"))).toEqual(replyWith("$TOKEN"));
+});
