@@ -15,8 +15,8 @@ it("writes a clean repository, whose last commit does more work in one function"
   const example = { cwd: join(cwd, "gate-example"), encoding: "utf8" } as const;
   const { code, stdout } = hearsay(["gate", "--base", "HEAD~1", "--count"], example);
   expect(code).toBe(1);
-  expect(stdout).toMatch(/inbox\/dropDuplicates.*regressed/);
+  expect(stdout).toMatch(/Benchmark inbox\/dropDuplicates does more work/);
   expect(stdout).toContain("isKnown (src/inbox.js:10)");
-  expect(stdout).not.toMatch(/mergeViews.*regressed/);
+  expect(stdout).toContain("1 regressed, 1 equivalent");
   expect(spawnSync("git", ["status", "--porcelain"], example).stdout).toBe("");
 });

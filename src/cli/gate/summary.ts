@@ -1,8 +1,9 @@
 /** The terminal summary of a timing record. All but the brief one of a gate end with a hint for more details. */
 import type { Accepted } from "../../records/timing/accept.js";
 import type { TimingRecord } from "../../records/timing/record.js";
-import { briefContent } from "../../report/documents/timing/brief.js";
+import { briefContent, soleRegressionOf } from "../../report/documents/timing/brief.js";
 import { pairedContent } from "../../report/documents/timing/document.js";
+import { measuredRows } from "../../report/documents/timing/rows.js";
 import { renderTerminal, type Screen } from "../../report/formats/terminal.js";
 import { shownPath } from "../terminal/files.js";
 import { stagesOf } from "./stages.js";
@@ -14,7 +15,8 @@ export function renderTimingSummary(
   accepted: readonly Accepted[] = [],
   screen: Screen = process.stdout,
 ): string {
-  if (screen.isTTY === true && stagesOf(record.header.purpose).review)
+  const isBrief = screen.isTTY === true || soleRegressionOf(measuredRows([record], accepted));
+  if (isBrief && stagesOf(record.header.purpose).review)
     return renderTerminal(briefContent(record, accepted), screen);
   const summary = renderTerminal(pairedContent([record], { accepted }), screen);
   const isTimed = record.rows.some(

@@ -61,7 +61,8 @@ function entryText(name: string, rows: readonly TimingRow[]): string {
     `benchmark: ${JSON.stringify(name)}`,
     limit > 0 && `limit: ${limit}`,
     hasOtherResults && "results: changed",
-    "reason: intended",
+    // An empty reason is refused, so the entry cannot be pasted without a thought.
+    'reason: ""',
   ];
   return `{ ${fields.filter(Boolean).join(", ")} }`;
 }

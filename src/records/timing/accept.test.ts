@@ -114,7 +114,8 @@ describe("an entry without commits", () => {
     async (...ids) => {
       const rows = ids.map((id) => ({ ...time, id }));
       const { lines } = acceptAdvice(rows, [], { path: "f", text: "" })!;
-      const accepted = await apply(parseAccept("f", lines.join("\n"), ""), rows);
+      const text = lines.join("\n").replaceAll('reason: ""', "reason: r");
+      const accepted = await apply(parseAccept("f", text, ""), rows);
       expect(accepted.map(({ outcome }) => outcome)).toEqual(ids.map(() => "accepted"));
     },
   );
@@ -124,7 +125,9 @@ describe("an entry without commits", () => {
     async (before) => {
       const rows = [...timed.rows, memory];
       const file = { path: "f", text: before };
-      const entries = parseAccept("f", before + acceptAdvice(rows, [], file)!.lines.join("\n"), "");
+      const pasted = before + acceptAdvice(rows, [], file)!.lines.join("\n");
+      expect(() => parseAccept("f", pasted, "")).toThrow("must say why");
+      const entries = parseAccept("f", pasted.replaceAll('reason: ""', "reason: r"), "");
       expect(entries.slice(-2).map(({ benchmark }) => benchmark)).toEqual(["a", 'b: "#1"']);
       const accepted = await apply(entries, rows);
       expect(

@@ -59,7 +59,8 @@ export function functionTable(profile: ShownProfile): Table {
   return tableOf(`${title}: self time in ${whole}${cautionOf(profile)}`, shown, [
     ["Function", placeText],
     ...columns,
-    shown.some(({ wasmIndex }) => wasmIndex !== undefined) && [
+    // Only a function without a place in the source needs its index to be found.
+    shown.some(({ wasmIndex, line }) => wasmIndex !== undefined && line === null) && [
       "Index",
       ({ wasmIndex }) => String(wasmIndex ?? ""),
     ],

@@ -10,6 +10,7 @@ import { causeOfFlaw, resultFlaw, voidingFlaw } from "../../../records/timing/fl
 import {
   isOfScenario,
   ignoredLockWords,
+  ROUND_METRIC,
   type TimingHeader,
   type TimingRecord,
   type TimingRow,
@@ -19,7 +20,7 @@ import { firstInWords } from "../../../shared/words.js";
 import { busyRowNotes } from "../../busy.js";
 import type { PageContent } from "../../content.js";
 import { warningNotes } from "../run/answer/incidents.js";
-import { asSentence, plural, shortCommit } from "../../format.js";
+import { asSentence, formatValue, plural, shortCommit } from "../../format.js";
 import { clusterWords, failedClusters } from "./clusters.js";
 import { decidingWords } from "./deciding.js";
 import { growthWords, listingsOf } from "./listings.js";
@@ -30,6 +31,7 @@ import {
   quotedChangeText,
   failsRun,
   formatOf,
+  intervalText,
   isSteady,
   isUnconfirmed,
   isWrong,
@@ -44,9 +46,10 @@ import {
   type RowState,
 } from "./rows.js";
 import { suspectsOf, suspectWords } from "./suspects.js";
+import { soleSimulation } from "./tables.js";
 import { partlyUnmeasuredWords, staleSimulationWords, unmeasuredWords } from "./unmeasured.js";
 import { grownUsage, usageText } from "./usage.js";
-import { grownFunctionWords, CLOCK_CHECK, COUNT_LIMITS } from "./work.js";
+import { causeSentences, grownFunctionWords, CLOCK_CHECK, COUNT_LIMITS } from "./work.js";
 
 /** The opening sentences of every format. `findings` follow the answer, and `notes` qualify the measurement. */
 export function wordsOf(
@@ -76,12 +79,41 @@ export function briefWords(
   record: TimingRecord,
   all: readonly Measured[],
 ): Pick<PageContent, "answer" | "notes" | "status"> {
-  const { canaries, status } = record.header;
   const count = countWords(all);
-  const sentences = new Set([
-    ...withWarnings(findingsOf([record], all, count), [record.header]),
+  return briefOf(record, all, [...findingsOf([record], all, count), count]);
+}
+
+/** The same if one row fails the run. Its verdict, its limit and its cause then stand together, before all else. */
+export function soleRegressionWords(
+  record: TimingRecord,
+  all: readonly Measured[],
+  sole: Measured,
+): Pick<PageContent, "answer" | "notes" | "status"> {
+  const { floor, ci95 } = sole.row.verdict;
+  const count = countWords(all);
+  // The table of parts has a round's interval, and says more than a count of its outcomes.
+  const isRound = isSoleRound(sole, all);
+  const interval = isRound || ci95 === null ? "" : `; the 95 % interval is ${intervalText(ci95)}`;
+  const limit = `The limit is ${formatValue(floor, "percent")}${interval}`;
+  const findings = [
+    `${changeWords([sole], "slower", all)!}. ${limit}`,
+    ...partWords(all),
+    ...causeSentences(sole),
+    ...findingsOf([record], all, count),
     count,
-  ]);
+  ];
+  const hasGain = countedRows(all).some(({ row }) => stateOf(row) === "improved");
+  const needsCount = hasGain || (!isRound && countedRows(all).length > 1);
+  return briefOf(
+    record,
+    all,
+    findings.filter((finding) => needsCount || finding !== count),
+  );
+}
+
+function briefOf(record: TimingRecord, all: readonly Measured[], given: readonly string[]) {
+  const { canaries, status } = record.header;
+  const sentences = new Set(withWarnings(given, [record.header]));
   const [answer, ...findings] = [...sentences].map((each) => asSentence(`${each}.`));
   const notes = [
     ...findings,
@@ -227,7 +259,7 @@ function findingsOf(
   const findings: (string | null | undefined)[] = [];
   if (hasFailedCluster) findings.push(orCount(clusterWords(rows)));
   findings.push(...wrongWords(wrong));
-  if (!areSlowdownsAccepted) findings.push(orCount(changeWords(slower, "slower")));
+  if (!areSlowdownsAccepted) findings.push(orCount(changeWords(slower, "slower", all)));
   findings.push(
     ...growthWords(rows, "regressed").map(orCount),
     hasSuspectOutcome ? clusterWords(rows) : null,
@@ -237,7 +269,7 @@ function findingsOf(
     flawWords(judged, "was not compared", voidingFlaw),
     flawWords(judged, "may be broken", resultFlaw),
   );
-  if (areSlowdownsAccepted) findings.push(orCount(changeWords(slower, "slower")));
+  if (areSlowdownsAccepted) findings.push(orCount(changeWords(slower, "slower", all)));
   findings.push(all.some(failsRun) ? orCount(usageRiseWords(rows)) : usageRiseWords(rows));
   if (isTooNoisy) findings.push(tooNoisyWords(unstableCanary));
   const allowed = judged.filter(({ mayHaveOtherResults }) => mayHaveOtherResults);
@@ -251,13 +283,13 @@ function findingsOf(
   const isGainTheAnswer =
     records.every(({ header }) => header.purpose === "compare") &&
     faster.length + inState("equivalent").length === judged.length;
-  if (isGainTheAnswer) findings.push(changeWords(faster, "faster"));
+  if (isGainTheAnswer) findings.push(changeWords(faster, "faster", all));
   if (nonClusterRows.length > 0 && !hasBadResult && !isTooNoisy)
     findings.push(noRegressionWords(judged.filter(isCompared)));
   findings.push(hasBadResult ? null : grownFunctionWords(judged));
   findings.push(unmeasured ? null : unloadedWords(judged), oneSidedWords(judged, "missing-base"));
   findings.push(...growthWords(rows, "advisory"));
-  if (!isGainTheAnswer) findings.push(orCount(changeWords(faster, "faster")));
+  if (!isGainTheAnswer) findings.push(orCount(changeWords(faster, "faster", all)));
   if (!hasFailedCluster && !hasSuspectOutcome) findings.push(orCount(clusterWords(rows)));
   findings.push(...partWords(all), ...skippedWords(judged));
   const idsOf = (some: readonly TimingRow[]): string => firstInWords(some.map(({ id }) => id));
@@ -391,7 +423,11 @@ const CHANGE_PHRASES = {
  * "benchmark a is slower: +20 % time (1 µs → 1.2 µs)", or "3 benchmarks do less work; the best is b: −5 % steps".
  * @param rows the largest change first
  */
-function changeWords(rows: readonly Measured[], direction: "slower" | "faster"): string | null {
+function changeWords(
+  rows: readonly Measured[],
+  direction: "slower" | "faster",
+  all: readonly Measured[],
+): string | null {
   const [largest] = rows;
   if (largest === undefined) return null;
   const { name, row } = largest;
@@ -399,9 +435,15 @@ function changeWords(rows: readonly Measured[], direction: "slower" | "faster"):
   const times = sidesText(row);
   const amount = `${quotedChangeText(row.verdict)} ${quantity}${times === null ? "" : ` (${times})`}`;
   const { one, many } = CHANGE_PHRASES[quantity][direction];
-  if (rows.length === 1) return `benchmark ${name} ${one}: ${amount}`;
+  const subject = isSoleRound(largest, all) ? "a round" : `benchmark ${name}`;
+  if (rows.length === 1) return `${subject} ${one}: ${amount}`;
   const extreme = direction === "slower" ? "worst" : "best";
   return `${rows.length} benchmarks ${many}; the ${extreme} is ${name}: ${amount}`;
+}
+
+/** Whether this is the time per round of the only scenario, which then needs no name. */
+function isSoleRound({ row }: Measured, all: readonly Measured[]): boolean {
+  return row.metric === ROUND_METRIC && soleSimulation(tableRows(all)) !== undefined;
 }
 
 function behaviourWords(rows: readonly TimingRow[]): string | null {

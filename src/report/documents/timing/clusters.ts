@@ -4,6 +4,7 @@
  * several seeds.
  */
 import { isOfScenario, type TimingRow } from "../../../records/timing/record.js";
+import { firstInWords } from "../../../shared/words.js";
 import { formatValue, type Format } from "../../format.js";
 import { changeText, metricLabel, stateOf } from "./rows.js";
 
@@ -65,6 +66,9 @@ export function clusterWords(all: readonly TimingRow[]): string | undefined {
     return `the ${suspect.id.replace("/", " ")} may be worse, but ${suspect.verdict.rounds} seeds are too few to decide: ${clusterText(suspect)}`;
   const undecided = rows.filter((row) => stateOf(row) === "inconclusive").length;
   const compared = rows.filter((row) => stateOf(row) !== "advisory").length;
+  const areAllEqual = rows.every(({ exact }) => exact !== null && exact.base === exact.head);
+  if (areAllEqual)
+    return `every ${noun} is unchanged: ${firstInWords([...new Set(rows.map(metricLabel))])}`;
   if (undecided === 0) return `no ${noun} ${worsened} (${compared} compared)`;
   return `${undecided} of ${rows.length} ${noun}s could not be decided`;
 }

@@ -5,7 +5,7 @@ import { isOfScenario, ROUND_METRIC } from "../../../records/timing/record.js";
 import { formatValue } from "../../format.js";
 import { tableOf, withShort, type Table } from "../../table.js";
 import { PART_NAMES, PARTS } from "../round/parts.js";
-import { changeText, pairedTime, type Measured } from "./rows.js";
+import { pairedTime, type Measured } from "./rows.js";
 import { cellsOf } from "./tables.js";
 
 interface Split {
@@ -49,15 +49,16 @@ function largestChangeWords(splits: readonly Split[]): string[] {
       const floor = Math.log1p(part.row.verdict.floor);
       if (ci95 === null || (ci95[0] <= floor && ci95[1] >= -floor)) return [];
       const ns = pairedTime(part.row, "head")! - pairedTime(part.row, "base")!;
-      return { part, delta, effect: ns / pairedTime(round.row, "base")! };
+      return { part, delta, ns, effect: ns / pairedTime(round.row, "base")! };
     }),
   );
   const [largest] = changed.sort((a, b) => Math.abs(b.effect) - Math.abs(a.effect));
   if (largest === undefined) return [];
-  const { part, delta, effect } = largest;
-  return [
-    `the largest change is in ${nameOf(part)}: ${changeText(delta)}, which is ${formatValue(effect, "change")} of its round`,
-  ];
+  const { part, delta, ns } = largest;
+  const factor = Number(Math.exp(delta!).toPrecision(3));
+  const time = formatValue(Math.abs(ns), "nanoseconds");
+  const effect = ns > 0 ? `adds ${time} to` : `saves ${time} of`;
+  return [`${nameOf(part)} takes ${factor} times as long, which ${effect} a round`];
 }
 
 /** An optimisation should leave every byte as it was, and the outcomes may not show that it does not. */

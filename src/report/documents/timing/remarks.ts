@@ -77,21 +77,12 @@ export function remarkBlocks(judged: readonly Measured[], accepted: readonly Acc
     ...warningLines(judged),
     ...digestLines(timed.map(({ row }) => row)),
     ...accepted.map(acceptedText),
-    ...overheadLines(timed),
   ].map((line) => text(line));
 }
 
 /** What a reader must know to understand the figures of these rows. */
 export function warningLines(rows: readonly Measured[]): string[] {
   return [...timedRows(rows).flatMap(exponentLines), ...taskWarnings(rows.map(({ row }) => row))];
-}
-
-/** A row's overhead is the share of its time that the timing loop takes when it makes empty calls. */
-function overheadLines(timed: readonly Measured[]): string[] {
-  const overheads = timed.map(({ row }) => row.overhead).filter((share) => share !== null);
-  if (overheads.length === 0) return [];
-  const largest = Math.max(0, ...overheads);
-  return [`Loop overhead was at most ${(100 * largest).toFixed(2)} % of the measured time.`];
 }
 
 /** Lists each reason for a verdict or failure once, with the benchmark's name or the number of benchmarks affected. */

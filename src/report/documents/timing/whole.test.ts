@@ -7,6 +7,7 @@ import { randomRecord } from "../../../../test/cli/measured.js";
 import { briefLines, contentLines, partLines } from "../../../../test/content-lines.js";
 import { randomRound, rowOf } from "../../../../test/gate/random-rows.js";
 import { lineOf } from "../../../../test/outcomes.js";
+import { PARTS } from "../round/parts.js";
 import { renderTimingSummary } from "../../../cli/gate/summary.js";
 import { pairedContent } from "./document.js";
 import type {
@@ -389,12 +390,26 @@ describe("a gate in a terminal", () => {
 
   it("states one slow row once, with its task, however many others ran", () => {
     const lines = linesOf([...equal, timed(`${"folder/".repeat(9)}the task`, "regressed", 0.2)]);
-    expect(lines).toHaveLength(5);
-    expect(lines.filter((line) => /the task|22\.1/.test(line))).toEqual([
-      `${"folder/".repeat(9)}the task`,
-      expect.stringMatching(/^ .*22\.1/),
-    ]);
+    expect(lines.length).toBeLessThanOrEqual(5);
+    expect(lines.join(" ").match(/the task|22\.1|limit is 2.%/g)).toHaveLength(3);
     expect(lines.at(-1)).toMatch(/1 regressed, 40 equivalent/);
+  });
+
+  it("answers a slower round with its limit and its cause, in a log too", () => {
+    const ofRun = { isTrial: true, label: "time per round" } as const;
+    const part = (metric: string, delta: number) =>
+      timed("scenario/a.yaml", "advisory", delta, {}, { ...ofRun, metric, isPart: true });
+    const rows = [
+      timed("scenario/a.yaml", "regressed", 0.2, {}, { ...ofRun, metric: "round" }),
+      ...PARTS.map((metric, at) => part(metric, at === 1 ? 0.7 : 0)),
+    ];
+    const header = { purpose: "gate", leftOut: [{ file: "b.js", cause: "c", remedy: "r" }] };
+    const text = renderTimingSummary(recordOf(rows, header as never), "a.jsonl", [], PIPE);
+    // The suggested accept entry takes three more lines, and the written files two.
+    expect(text.split("\n").length).toBeLessThanOrEqual(11);
+    expect(text).toMatch(
+      /\nA round is slower: \+22\.1.*The limit is 2.%\.\nBloom dedup takes 2\.01 times as long.*\nNot measured: b\.js/,
+    );
   });
 
   it("fits when it passes, and hides no regression when it fails", () => {

@@ -185,6 +185,18 @@ function findingOf(measured: Measured, functionsMax: number): Finding {
   return { heading: `${heading}; counts do not show the cause`, lines: [...lines, ...files] };
 }
 
+/** What the counts say about one changed row, without its name. */
+export function causeSentences(measured: Measured): string[] {
+  const [finding] = workFindings([measured], 1);
+  if (finding === undefined) return [];
+  const lead = finding.showsCause
+    ? "the work grew most in"
+    : `steps do not show the cause (${workText(measured)}):`;
+  const [first, ...others] = finding.lines;
+  if (first === undefined) return [lead.slice(0, -1)];
+  return [`${lead} ${[first, ...others].join("; ")}`];
+}
+
 function stepsText({ base, head }: Pick<FunctionWork, "base" | "head">): string {
   return `${formatValue(base, "count")} → ${formatValue(head, "count")} steps`;
 }
