@@ -260,6 +260,40 @@ function mitata(random: Random): string {
     ${random.chance(0.3) ? `round = 3; await ${trial("alone")}.run(); round = 4;` : ""}`;
 }
 
+function nodeBench(random: Random): string {
+  const hooks = (place: string): string =>
+    some(random, 0.4, ["before", "after", "beforeEach", "afterEach"])
+      .map((kind) => {
+        const body = `mark("${kind} of the ${place}", name, JSON.stringify(params));`;
+        return `${kind}(${functionOf(random, "{ name, params }", body, true)});`;
+      })
+      .join("\n");
+  const declare = (name: string): string => {
+    const call = `seen("${name}", b.name, b.params);`;
+    const body = random.pick(
+      `b.start(); ${call} b.end(1);`,
+      `${call} b.record({ operations: 2, duration_ns: 1000n });`,
+    );
+    const modifier = name === "c" ? random.pick("", ".skip") : "";
+    const params = random.pick("{}", "{ size: 1 }");
+    return `bench${modifier}("${name}", { samples: 2, warmup: 0, params: ${params} }, ${functionOf(random, "b", body, true)});`;
+  };
+  const grouped = (name: string): string => {
+    const body = `${hooks(`group of ${name}`)} ${declare(name)}`;
+    const group = `${random.pick("suite", "describe")}("of ${name}", ${functionOf(random, "", body, true)});`;
+    return random.pick(declare(name), group);
+  };
+  const names = "after, afterEach, before, beforeEach, bench, describe, suite";
+  const [start, end] = random.pick(
+    [`import { ${names} } from "node:bench";`, ""],
+    [
+      `import { createRunner } from "node:bench"; const { ${names}, run } = createRunner();`,
+      "for await (const _ of run());",
+    ],
+  );
+  return `${start} round = 1; ${hooks("file")} ${namesOf(random).map(grouped).join("\n")} ${end}`;
+}
+
 /** By the name of the package, as `projectWith` takes it. */
 export const GENERATORS = {
   "tinybench@2": (random: Random) => tinybench(random, 2),
@@ -268,6 +302,7 @@ export const GENERATORS = {
   vitest: (random: Random) => vitest(random, 5),
   benchmark: benchmarkJs,
   mitata,
+  "node:bench": nodeBench,
 };
 
 export function generatedSuite(

@@ -20,10 +20,14 @@ interface State {
 
 /** mitata measures each task for 0.6 s of this clock. */
 const FAST_CLOCK = "data:text/javascript,let ms = 0; performance.now = () => (ms += 100);";
+const FLAGS: Readonly<Record<string, readonly string[]>> = {
+  mitata: ["--expose-gc", "--import", FAST_CLOCK],
+  "node:bench": ["--experimental-bench"],
+};
 
 function runOwnTool(cwd: string, tool: string, files: readonly string[]): void {
   const vitest = [join("node_modules", "vitest", "vitest.mjs"), "bench", "--run"];
-  const flags = tool === "mitata" ? ["--expose-gc", "--import", FAST_CLOCK] : [];
+  const flags = FLAGS[tool] ?? [];
   const commands = tool.startsWith("vitest") ? [vitest] : files.map((file) => [...flags, file]);
   const { PATH, NODE_COMPILE_CACHE } = process.env;
   for (const args of commands) {
@@ -77,13 +81,14 @@ it.for([
   ["vitest", 3],
   ["benchmark", 6],
   ["mitata", 3],
+  ["node:bench", 4],
 ] as const)("%s", async ([tool, count]) => {
   const random = new Random(`${testSeed} ${tool}`);
   const files = times(isFull ? 5 * count : count, (at) => `case-${at}.bench.js`);
   const texts = Object.fromEntries(files.map((file) => [file, generatedSuite(tool, file, random)]));
   texts[RELIANT] = reliantSuite(tool, RELIANT, random);
   files.push(RELIANT);
-  const cwd = projectWith([tool], texts);
+  const cwd = projectWith(tool.startsWith("node:") ? [] : [tool], texts);
   runOwnTool(cwd, tool, files);
   for (const file of files) {
     // A task's last call is a measured one.
