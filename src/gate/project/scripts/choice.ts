@@ -51,11 +51,20 @@ export function chosenRuns(
   manager = "npm",
 ): Run[] {
   const runOf = (suite: string) => chooseScript(root, suite, flag, manager).run ?? [];
-  if (suites.length > 0) return suites.flatMap(runOf);
+  if (suites.length > 0) return withoutOwnSteps(suites.flatMap(runOf));
   const byFile = Map.groupBy(benchRuns(root, manager), (run) => namedFiles(run).join());
   return [...byFile].flatMap(([file, runs]) =>
     isFile(file) ? runOf(file) : (chooseAmong(runs, flag) ?? []),
   );
+}
+
+/** A file of the plan is never the build step of another, even if its text does not show its tool. */
+function withoutOwnSteps(runs: readonly Run[]): Run[] {
+  const lines = new Set(runs.map(({ line }) => line));
+  return runs.map((run) => {
+    const steps = run.build?.split(" && ").filter((step) => !lines.has(step)) ?? [];
+    return { ...run, build: steps.join(" && ") || null };
+  });
 }
 
 /** @param runs those of the nearest package.json come first */

@@ -292,3 +292,19 @@ it.each<[Files, string | null, string | null]>([
     causes.map((cause): unknown => cause && expect.stringContaining(cause)),
   );
 });
+
+const CHAIN = scripts({ benchmark: "node gen.js && node run/short.js && node run/long.js" });
+
+it("takes each file of a chain whose helper imports the tool, and none of them for a build step", () => {
+  const file = 'import measure from "./suite.js";\nmeasure("a", () => 1);';
+  const files = { "run/short.js": file, "run/long.js": file, "run/suite.js": TASK };
+  expect(planFor({ ...CHAIN, ...files })).toMatchObject({
+    suite: ["run/short.js", "run/long.js"],
+    wholeBuild: "node gen.js",
+  });
+});
+
+it("takes no named file for a build step, even if its text shows no tool", () => {
+  const { root } = planFor({ ...CHAIN, "run/short.js": "", "run/long.js": "" });
+  expect(planOf(root, { suite: ["run/short.js", "run/long.js"] }).wholeBuild).toBe("node gen.js");
+});
