@@ -36,9 +36,9 @@ export function givesOtherResult({ status, hasOtherResults }: TimingRow): boolea
 
 /** Why the reference cannot serve the row's benchmark, if so. A file's new sections do not count. */
 function shortcomingIn(row: TimingRow): string | undefined {
-  const { id, kind, status, skipped, failsInBase } = row;
+  const { id, kind, status, skipped, failsInBase, failsInHead } = row;
   if (givesOtherResult(row) || skipped === "results") return `gives another result for ${id}`;
-  if (status !== "missing-base" || kind === "size") return undefined;
+  if (status !== "missing-base" || kind === "size" || failsInHead) return undefined;
   return `${failsInBase ? "cannot run" : "lacks"} ${id}`;
 }
 

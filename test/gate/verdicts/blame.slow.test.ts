@@ -60,6 +60,34 @@ test.for([
   expect([code, rows["run"]!.note]).toEqual([4, `${words}: missing is not defined`]);
 });
 
+const twoTasks = (rival: string): string => benchOf({ run: "() => lib.run()", rival });
+const THROWS = "() => lib.absent()";
+
+test("a task that already fails in the base gets a warning, and fails only --strict", async () => {
+  const made = new Repository({ "a.bench.js": twoTasks(THROWS), "lib.js": loop(1) });
+  made.commit({ "README.md": "new" });
+  const { code, rows } = await made.gate("--base", "HEAD~1");
+  expect([code, rows["rival"]]).toMatchObject([0, { failsInBase: true, failsInHead: true }]);
+  made.commit({ "lib.js": loop(2) });
+  expect((await gate(made)).code).toBe(1);
+  made.commit({ "a.bench.js": `${twoTasks(THROWS)}// The base now runs the head's file.` });
+  expect((await gate(made, "--strict")).code).toBe(3);
+});
+
+test("a task that fails on both sides only in the head's file fails the gate", async () => {
+  const made = new Repository({ "a.bench.js": twoTasks("() => lib.run(2)"), "lib.js": loop(1) });
+  made.commit({ "a.bench.js": twoTasks(THROWS) });
+  const { code, rows } = await gate(made);
+  expect([code, rows["rival"]!.status]).toEqual([4, "failed"]);
+});
+
+test("a new benchmark file that the base cannot run names the cause", async () => {
+  const made = new Repository({ "lib.js": loop(1) });
+  made.commit({ "tool.js": "", "a.bench.js": `import "./tool.js";\n${BENCH}` });
+  const { code, rows } = await gate(made);
+  expect([code, rows["run"]!.note]).toEqual([0, expect.stringMatching(/Cannot find .*tool\.js/)]);
+});
+
 test("a failure that only a whole round reaches names its side too", async (context) => {
   onlyInFull(context);
   const limited = (leak: number): string =>

@@ -1,10 +1,11 @@
-/** Finds the side on which a benchmark fails. One that fails only in the base must not fail the change that repairs it. */
+/** Finds the side on which a benchmark fails. One that already fails in the base is not the head's fault. */
 import type { TimingRow } from "../../../records/timing/record.js";
 import { firstLineOf } from "../../../shared/errors.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import type { Sides } from "../../project/names.js";
 import type { VariantSource } from "../../tasks/processes/messages.js";
 import type { Pair } from "../../tasks/processes/pair.js";
+import { Stopped } from "../../tasks/processes/stops.js";
 import { VariantProcess } from "../../tasks/processes/variant-process.js";
 import { measureRound } from "../timing/round.js";
 import { emptyRow, type Target } from "../timing/row.js";
@@ -47,6 +48,7 @@ export async function withBaseFailures(
 ): Promise<readonly TimingRow[]> {
   const reasons = new Map<string, string>();
   const notes = new Map<string, string>();
+  const failingInBoth = new Set<Target>();
   for (const target of targets) {
     const { id, head } = target;
     const failed = rows.find((row) => row.id === id && row.status === "failed");
@@ -64,14 +66,29 @@ export async function withBaseFailures(
     } else {
       // The row may have the base's error, which the head has repaired.
       notes.set(id, `both sides fail: ${failed.note?.includes(inHead) ? failed.note : inHead}`);
+      failingInBoth.add(target);
     }
   }
-  const withSide = (row: TimingRow): TimingRow =>
-    row.status === "failed" && notes.has(row.id) ? { ...row, note: notes.get(row.id)! } : row;
-  // Its rows of memory would only repeat the reason.
-  return rows
-    .filter(({ id, kind }) => kind !== "usage" || !reasons.has(id))
-    .map((row) => (reasons.has(row.id) ? failedInBase(row, reasons.get(row.id)!) : withSide(row)));
+  // If nothing runs, the cause is probably not in the tasks, and a pass would mean nothing.
+  const runsAny = targets.some(
+    (target) => !failingInBoth.has(target) && target.known?.status !== "missing-head",
+  );
+  const oldFailures = new Set(
+    [...failingInBoth].filter((target) => runsAny && runsOwnFile(target)).map(({ id }) => id),
+  );
+  return rows.map((row) => {
+    const note = notes.get(row.id);
+    if (reasons.has(row.id)) return failedInBase(row, reasons.get(row.id)!);
+    if (note === undefined) return row;
+    if (oldFailures.has(row.id)) return { ...failedInBase(row, note), note, failsInHead: true };
+    return row.status === "failed" ? { ...row, note } : row;
+  });
+}
+
+/** Whether the base runs its own version of a user's file. The head's version may have brought the failure. */
+function runsOwnFile({ base, known }: Target): boolean {
+  const { shared, sharedInputs } = known?.bench ?? {};
+  return typeof base.suite === "string" && (shared ?? sharedInputs) === undefined;
 }
 
 async function trialFailures(pair: Pair, signal: AbortSignal): Promise<Sides<Failure>> {
@@ -150,7 +167,7 @@ async function callAlone(
     }
     return { ...survived, failure: null, cleanUpError: await child.cleanUp() };
   } catch (error) {
-    return { ...survived, failure: firstLineOf(error) };
+    return { ...survived, failure: error instanceof Stopped ? undefined : firstLineOf(error) };
   } finally {
     await child.close();
     signal.removeEventListener("abort", stop);
