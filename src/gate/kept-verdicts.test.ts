@@ -106,17 +106,19 @@ describe("a machine is unstable", () => {
     };
   };
 
-  it("when more than 1 % of the time of all rounds was lost", () => {
+  it("when more than 1 % of the time of all rounds was lost to a quota", () => {
     const rows = [
       disturbed(0.04, 0.04),
-      disturbed(0.044, null),
+      disturbed(0.5, null),
+      disturbed(null, 0.044),
       disturbed(null, 0.5),
       rowOf("a", 4),
     ];
     const verdicts = rows.map((row) => withVerdicts([row], { looks: [4], seed: 1 })[0]!.verdict);
     expect(verdicts).toMatchObject([
       { state: "equivalent", note: null },
-      { state: "inconclusive", note: "unstable: other machines took 1.1 % of the time" },
+      { state: "equivalent", note: null },
+      { state: "inconclusive", note: "unstable: a quota throttled it 1.1 % of the time" },
       { state: "inconclusive", note: "unstable: a quota throttled it 12.5 % of the time" },
       { state: "equivalent", note: null },
     ]);

@@ -1,73 +1,58 @@
-/** Checks benchmarks for flaws, such as work that is optimised away, before they are timed. */
+/** Checks benchmarks for flaws, such as an input that the first call uses up, before they are timed. */
 import { isUsersTask } from "../../gate/measures/checks/pair.js";
-import { emptyRow, type Target } from "../../gate/measures/timing/row.js";
-import { ifSound } from "../../gate/verdicts/verdicts.js";
-import { baseFlaw } from "../../records/timing/flaws.js";
-import type { TimingRow } from "../../records/timing/record.js";
+import { Reliance } from "../../gate/measures/checks/reliance.js";
+import type { Target } from "../../gate/measures/timing/row.js";
+import type { SessionPlan } from "../../gate/measures/timing/session-plan.js";
+import { throwIfStopped } from "../../gate/tasks/processes/stops.js";
+import type { Flaw } from "../../records/timing/flaw-schema.js";
 import { Interrupted } from "../../shared/errors.js";
-import type { Context } from "../frame/context.js";
-import { isKnown, usageOf } from "./usage.js";
+import { isKnown } from "./usage.js";
 import { budgetLeftMs, type Run, type Findings } from "./run.js";
 import { withScriptFlaws } from "./guesses.js";
 
-/** The share of the remaining budget that this check may use. */
+/** The share of the remaining budget that the checks of `--count` may use. */
 const CHECK_SHARE = 0.25;
 
-/** Measures memory use and load time, and checks the benchmarks for flaws. */
+/** Adds the flaws that must be known from the start. A timing session checks each row when its turn comes. */
 export async function check(counted: Omit<Findings, "usage">, run: Run): Promise<Findings> {
-  const { options, context } = run;
-  const { stages, onlyUsage } = options;
+  const { stages, onlyUsage, count } = run.options;
   let { targets } = counted;
-  // An increase is judged as a regression only with --also usage.
-  const isJudged = options.also?.includes("usage") === true;
-  const usage = stages.usage
-    ? await usageOf(targets, { isJudged, isOnly: onlyUsage, budgetMs: budgetLeftMs(run) }, context)
-    : [];
-  if (stages.check) targets = await withChecks(targets, budgetLeftMs(run), context);
+  if (stages.check && count === true) targets = await withChecks(targets, run);
   if (stages.verdicts) targets = await withScriptFlaws(targets, run);
+  const usage = stages.usage ? targets.filter((target) => !isKnown(target)) : [];
   // With `onlyUsage`, keep only the targets whose result is known without timing: equal work, or not comparable.
   return { ...counted, usage, targets: onlyUsage ? targets.filter(isKnown) : targets };
 }
 
-/** Checks the bystanders whose timing failed. An old flaw may be the cause, such as unfinished work that piles up. */
-export async function withLateChecks(
-  rows: readonly TimingRow[],
+/** The check for a timing session, or undefined if no target needs one. */
+export function checkInTurn(
   all: readonly Target[],
-  signal: AbortSignal,
-  context: Context,
-): Promise<readonly TimingRow[]> {
-  const failed = new Set(rows.filter(({ status }) => status === "failed").map(({ id }) => id));
-  const targets = all.filter(({ id, isBystander }) => isBystander && failed.has(id));
-  if (targets.length === 0) return rows;
-  const { checkTargets } = await context.sampler();
-  const flaws = await checkTargets({ targets, signal, onFile: () => undefined });
-  const flawed = targets
-    .map((target) => ifSound({ ...emptyRow(target), flaws: [...flaws.get(target.id)!] }, {}))
-    .filter((row) => baseFlaw(row) !== undefined);
-  return rows.map((row) => flawed.find(({ id }) => id === row.id) ?? row);
+  { options, context }: Run,
+): SessionPlan["check"] {
+  if (!options.stages.check || !all.some(needsCheck)) return undefined;
+  const reliance = relianceOf(all.filter(needsCheck));
+  return async (target, signal) => {
+    if (!needsCheck(target)) return target;
+    const { checkTargets } = await context.sampler();
+    const flawsById = await checkTargets({ targets: [target], reliance, signal });
+    throwIfStopped();
+    return withFlaws(target, flawsById.get(target.id));
+  };
 }
 
-/**
- * Returns all targets (benchmarks to compare between base and head) with their flaws added to `known`, which holds
- * the findings from before timing. Checks only the user's own tasks that still have to be timed.
- */
-async function withChecks(
-  allTargets: readonly Target[],
-  budgetMs: number | null,
-  context: Context,
-): Promise<readonly Target[]> {
-  // A target `isKnown` if it needs no timing: it cannot be compared, or base and head execute the same steps.
-  const targetsToCheck = allTargets.filter(
-    (one) => isUsersTask(one.base) && isUsersTask(one.head) && !isKnown(one) && !one.isBystander,
-  );
-  if (targetsToCheck.length === 0) return allTargets;
-  const { checkTargets } = await context.sampler();
-  const flawsById = await context.watch(async ({ progress, signal }) => {
+/** `--count` has the verdicts of all rows before it times any. */
+async function withChecks(all: readonly Target[], run: Run): Promise<readonly Target[]> {
+  const targets = all.filter(needsCheck);
+  if (targets.length === 0) return all;
+  const budgetMs = budgetLeftMs(run);
+  const { checkTargets } = await run.context.sampler();
+  const flawsById = await run.context.watch(async ({ progress, signal }) => {
     // One signal that fires when the check's share of the budget is used up, or none if there is no budget.
     const timeouts =
       budgetMs === null ? [] : [AbortSignal.timeout(Math.ceil(budgetMs * CHECK_SHARE))];
     const flaws = await checkTargets({
-      targets: targetsToCheck,
+      targets,
+      reliance: relianceOf(targets),
       signal: AbortSignal.any([signal, ...timeouts]),
       onFile: (file, done, files) => progress.step(`checking ${file}`, done, files),
     });
@@ -76,8 +61,19 @@ async function withChecks(
       progress.note("  the budget ran out before all benchmarks were checked");
     return flaws;
   });
-  return allTargets.map((target) => {
-    const flaws = [...(target.known?.flaws ?? []), ...(flawsById.get(target.id) ?? [])];
-    return flaws.length === 0 ? target : { ...target, known: { ...target.known, flaws } };
-  });
+  return all.map((target) => withFlaws(target, flawsById.get(target.id)));
+}
+
+/** Only the user's own tasks are checked, and only if they are timed. */
+function needsCheck(target: Target): boolean {
+  return isUsersTask(target.base) && isUsersTask(target.head) && !isKnown(target);
+}
+
+function relianceOf(targets: readonly Target[]): Reliance {
+  return new Reliance(targets.flatMap(({ base, head }) => [base, head]));
+}
+
+function withFlaws(target: Target, found: readonly Flaw[] = []): Target {
+  const flaws = [...(target.known?.flaws ?? []), ...found];
+  return found.length === 0 ? target : { ...target, known: { ...target.known, flaws } };
 }

@@ -1,6 +1,6 @@
 /**
  * Runs checks that reveal a misleading time, after the tasks were timed:
- * - It counts the work of a call with V8's optimiser off: the steps of executed code, and the calls of slow built-in
+ * - It counts the work of a warm call with V8's optimiser off: the steps of executed code, and the calls of slow built-in
  *   functions. Much work in very little time suggests that V8 has optimised the work away.
  * - It looks for flaws in the way a task is called, such as an input that the first call uses up.
  */
@@ -113,7 +113,7 @@ async function checkFile(tasks: readonly TaskToCheck[], signal: AbortSignal): Pr
   // `inOneProcess` sends its requests one after another, so `Promise.all` only collects the outcomes.
   const stepCounts = await Promise.all(
     inOneProcess<RowCounts>(
-      tasks.map(({ source, calls }) => ({ ask: "count", source, extent: { calls } })),
+      tasks.map(({ source, calls }) => ({ ask: "count", source, extent: { calls }, isWarm: true })),
       signal,
     ),
   );

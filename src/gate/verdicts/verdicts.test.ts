@@ -20,17 +20,27 @@ function withStolenTime(row: TimingRow): TimingRow {
   return { ...row, rounds: row.rounds.map((round) => ({ ...round, evidence })) };
 }
 
-it("stolen time cancels a small gain, but equivalence only in older records", () => {
-  const equal = withStolenTime(rowOf("a", 8));
-  expect(verdictOf(equal).state).toBe("equivalent");
-  expect(verdictOf(equal, STORED).obstacle).toBe("unstable");
-  expect(verdictOf(withStolenTime(rowOf("a", 8, { change: -0.04 }))).obstacle).toBe("unstable");
+it.each([
+  [0, "equivalent"],
+  [-0.04, "improved"],
+  [0.05, "regressed"],
+])("with stolen time, a change of %d is still %s", (change, state) => {
+  const row = withStolenTime(rowOf("a", 8, { change, confirms: change > 0 ? 8 : 0 }));
+  expect([verdictOf(row).state, verdictOf(row, STORED).state]).toEqual([state, state]);
 });
 
-it("stolen time cancels a confirmed regression only in older records", () => {
-  const slower = withStolenTime(rowOf("a", 8, { change: 0.05, confirms: 8 }));
-  expect(verdictOf(slower).state).toBe("regressed");
-  expect(verdictOf(slower, { ...STORED, revision: 2 }).obstacle).toBe("unstable");
+it("a row that relies on an earlier task never passes, and regresses by a clear rise of its work", () => {
+  const reliant = (head: number, change: number, isRepeatable = true): TimingRow => ({
+    ...rowOf("a", 8, { change }),
+    work: workOf({ base: 100, head, isEqual: false, changedFileCount: 1, isRepeatable }),
+    flaws: [{ side: "base", kind: "order", detail: "" }],
+  });
+  for (const row of [reliant(110, 0), reliant(50, -0.5), reliant(275, 0, false)])
+    expect(verdictOf(row)).toMatchObject({ state: "inconclusive", delta: null });
+  for (const status of ["measured", "dead-code"] as const)
+    expect(withVerdicts([{ ...reliant(275, 0), status }], RULE)).toMatchObject([
+      { status: "measured", rounds: [], verdict: { state: "regressed", delta: Math.log(2.75) } },
+    ]);
 });
 
 it("a flaw of the base excuses a small slowdown, but a clear one only in older records", () => {

@@ -49,7 +49,8 @@ export function pairEstimate(row: TimingRow): PairEstimate | null {
  * as a cross-check, and the reason "clock" means that this timing determined its verdict.
  */
 export function isOfSteps({ kind, verdict }: TimingRow): boolean {
-  return kind === "count" && verdict.reason !== "clock";
+  if (kind === "count") return verdict.reason !== "clock";
+  return verdict.reason === "counts" && verdict.state === "regressed";
 }
 
 /** The log time ratio from a counted benchmark's cross-check, or null if there is no usable timing. */

@@ -1,7 +1,7 @@
 /** Which rows a gate spares. The counts are real, and nothing is timed. */
 import { expect, it } from "vitest";
 import { SAMPLER, type Sampler } from "../../../src/gate/measures/sampler.js";
-import { emptyRow, type Target } from "../../../src/gate/measures/timing/row.js";
+import { emptyRow } from "../../../src/gate/measures/timing/row.js";
 import { canaryTargets } from "../../../src/gate/measures/timing/session.js";
 import { parseTimingRecord } from "../../../src/records/timing/record.js";
 import { hearsayHere } from "../../cli/in-process.js";
@@ -18,13 +18,7 @@ const EDIT = lib({ ours: 2 });
 const TASKS = { ours: "lib.ours", other: "lib.other", theirs: "() => up(lib.text)" };
 const names = (some: readonly { id: string }[]): string[] => some.map(({ id }) => id.slice(2));
 
-/** @param flawed the row whose base has a flaw, which makes its timing fail */
-async function gate(
-  edit: Files,
-  flags: string[] = [],
-  flawed?: string,
-  tasks: Record<string, string> = TASKS,
-) {
+async function gate(edit: Files, flags: string[] = [], tasks: Record<string, string> = TASKS) {
   const made = new Repository({
     ...lib({}),
     "package.json": '{ "type": "module", "devDependencies": { "up": "1" } }',
@@ -35,10 +29,6 @@ async function gate(
   });
   made.write(edit);
   const seen = { usage: [] as string[], checked: [] as string[] };
-  const rowOf = (target: Target) => ({
-    ...emptyRow(target),
-    ...(target.id === flawed && { status: "failed" as const }),
-  });
   const sampler: Sampler = {
     ...SAMPLER,
     usageRows: ({ targets }) => {
@@ -47,10 +37,12 @@ async function gate(
     },
     checkTargets: ({ targets }) => {
       seen.checked.push(...names(targets));
-      const flaw = { side: "base", kind: "used-up", detail: "" } as const;
-      return Promise.resolve(new Map(targets.map(({ id }) => [id, id === flawed ? [flaw] : []])));
+      return Promise.resolve(new Map());
     },
-    measureSession: ({ targets }) => Promise.resolve([...canaryTargets(), ...targets].map(rowOf)),
+    measureSession: async ({ targets, check, signal }) => {
+      for (const target of targets) await check?.(target, signal);
+      return [...canaryTargets(), ...targets].map((target) => emptyRow(target));
+    },
   };
   const args = ["gate", "--json", "--no-report", ...flags];
   const host = { sampler: () => Promise.resolve(sampler) };
@@ -59,18 +51,18 @@ async function gate(
   return { ...seen, code, skipped: names(rows.filter(({ skipped }) => skipped === "rival")) };
 }
 
-it("skips an unchanged rival, and checks only the edited row", async () => {
+it("skips an unchanged rival, and measures the memory of only the edited row", async () => {
   expect(await gate(EDIT)).toEqual({
     code: 0,
     usage: ["ours"],
-    checked: ["ours"],
+    checked: ["ours", "other"],
     skipped: ["theirs"],
   });
 });
 
 it("spares the next row of a Bench with a hook that calls no edited function", async () => {
   const tasks = { ours: "lib.ours, { beforeAll() {} }", theirs: TASKS.theirs };
-  expect(await gate(EDIT, [], undefined, tasks)).toMatchObject({
+  expect(await gate(EDIT, [], tasks)).toMatchObject({
     usage: ["ours"],
     skipped: ["theirs"],
   });
@@ -83,27 +75,27 @@ const exported = (name: string): string => `new WebAssembly.Instance(
 it.each([
   ["function", { result: 2 }, ["f"]],
   ["function and data", { result: 2, data: 2 }, ["f", "g"]],
-])("checks the rows that an edit of a WebAssembly module's %s concerns", async (_, edit, usage) => {
-  const tasks = { f: exported("f"), g: exported("g") };
-  expect(await gate({ "a.wasm": moduleOf(edit) }, [], undefined, tasks)).toMatchObject({
-    usage,
-    checked: usage,
-  });
-});
+])(
+  "measures the rows that an edit of a WebAssembly module's %s concerns",
+  async (_, edit, usage) => {
+    const tasks = { f: exported("f"), g: exported("g") };
+    expect(await gate({ "a.wasm": moduleOf(edit) }, [], tasks)).toMatchObject({ usage });
+  },
+);
 
 it("times a rival whose input an edited WebAssembly function makes at load", async () => {
   const tasks = {
     ours: `(globalThis.input = "a".repeat(${exported("f")}()), ${exported("f")})`,
     theirs: "() => up(globalThis.input)",
   };
-  const { skipped } = await gate({ "a.wasm": moduleOf({ result: 9 }) }, [], undefined, tasks);
+  const { skipped } = await gate({ "a.wasm": moduleOf({ result: 9 }) }, [], tasks);
   expect(skipped).toEqual([]);
 });
 
 it("times a rival whose input an edited function makes, although a row runs that function too", async () => {
   const tasks = { ...TASKS, make: "() => lib.make(1)" };
-  expect(await gate(lib({ made: 9 }), [], undefined, tasks)).toMatchObject({
-    checked: expect.not.arrayContaining(["theirs"]) as unknown,
+  expect(await gate(lib({ made: 9 }), [], tasks)).toMatchObject({
+    usage: expect.not.arrayContaining(["theirs"]) as unknown,
     skipped: [],
   });
 });
@@ -115,13 +107,9 @@ it.each(["beforeAll", "beforeEach"])(
       ours: `lib.ours, { ${hook}() { globalThis.input = "a".repeat(lib.ours()); } }`,
       theirs: '() => up(globalThis.input ?? "")',
     };
-    expect((await gate(EDIT, [], undefined, tasks)).skipped).toEqual([]);
+    expect((await gate(EDIT, [], tasks)).skipped).toEqual([]);
   },
 );
-
-it("does not blame the head for an old flaw of an unchecked row", async () => {
-  expect(await gate(EDIT, [], "a/other")).toMatchObject({ code: 0, checked: ["ours", "other"] });
-});
 
 it.each<[string, Files, string[]]>([
   ["a changed constant", lib({ ours: 2, size: 9 }), []],

@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { callFlaws } from "../../../src/gate/measures/checks/pair.js";
+import { parseTimingRecord } from "../../../src/records/timing/record.js";
 import { packageRoot } from "../../../src/shared/artifacts.js";
 import { hearsayHere } from "../../cli/in-process.js";
 import { sample } from "../../sample.js";
@@ -141,6 +142,54 @@ test("bench gives no time for a task that relies on an earlier one, and does not
   expect(stdout).toContain("The time of iterate is left out: it relies on an earlier task.");
   expect(stdout).toMatch(/^ +set +\d/m);
   expect(stdout).not.toMatch(/^ +iterate +\d|optimiser/m);
+});
+
+const storeOf = (passes: number): string => `const rows = [];
+export const add = (at) => (rows[at] = "row " + at);
+export function search() { let found = 0; for (const row of rows) for (let pass = 1; pass <= ${passes}; pass++) found += pass === 1 ? row.length : 0; return found; }
+export const first = () => rows[0].length;
+export const firstGap = () => { let gaps = 0; for (let at = 0; at < 100 && !rows[at]; at++) gaps++; return gaps; };`;
+const TWO_BENCHES = `import { Bench } from "tinybench";
+import * as lib from "./lib.js";
+let at = 0;
+await new Bench({ name: "write" }).add("add", () => lib.add(at++ % 100)).run();
+await new Bench({ name: "read" }).add("search", lib.search).run();`;
+
+test("a task that relies on an earlier Bench does not pass, and regresses by its work", async () => {
+  const repository = new Repository({ "lib.js": storeOf(1), "a.bench.js": TWO_BENCHES });
+  repository.commit({ "lib.js": storeOf(3) });
+  const { code, rows } = await repository.gate("--base", "HEAD~1");
+  expect([code, rows["search"]]).toMatchObject([
+    1,
+    { flaws: [{ kind: "order" }, { kind: "order" }], verdict: { state: "regressed" } },
+  ]);
+});
+
+test("a task relies on an earlier one if it does less work after it, or fails without it", async () => {
+  const root = projectWith(["tinybench"], {
+    "lib.js": storeOf(1),
+    "a.bench.js": benchOf({
+      add: "() => lib.add(0)",
+      gap: "() => lib.firstGap()",
+      first: "() => lib.first()",
+    }),
+  });
+  const file = { root, suite: "a.bench.js", bench: "a", smallest: false };
+  const sources = ["gap", "first"].map((variant) => ({ ...file, variant }));
+  expect(await callFlaws(sources, new AbortController().signal)).toMatchObject([
+    { kind: "order" },
+    { kind: "order", detail: expect.stringContaining("alone, it fails") as string },
+  ]);
+});
+
+test("bench counts the calls of a full cache", async () => {
+  const cwd = projectWith(["tinybench"], {
+    "lib.js": `${LIB}\nlet at = 0;\nexport const next = () => cached(2000 + (at++ & 63));`,
+    "a.bench.js": benchOf({ memo: "() => lib.next()" }),
+  });
+  const { stdout } = await hearsayHere(["bench", "a.bench.js", "--quick", "--json"], cwd);
+  const { counted } = parseTimingRecord("stdout", stdout).rows[0]!.tasks!.head;
+  expect(counted!.steps).toBeLessThan(100);
 });
 
 test("bench takes folders, a name and flags for Node, and gives a flawed task no ratio", async () => {

@@ -82,13 +82,13 @@ it("names the function in every format, and claims no time", () => {
 it.each([
   [0.2, "regressed"],
   [0.05, "inconclusive"],
-])("with a little stolen time, a change of %d is %s", (change, state) => {
+])("with a little throttling, a change of %d is %s", (change, state) => {
   const row = rowOf("a", 8, { change, confirms: 8 });
   const none = { ms: 0, majorBlocks: [] };
   const evidence = { order: { blocks: 1, overlaps: 0 }, collections: { base: none, head: none } };
   const rounds = row.rounds.map((round) => ({
     ...round,
-    evidence: { ...evidence, waited: 0, steal: 0.015, throttled: 0 },
+    evidence: { ...evidence, waited: 0, steal: 0, throttled: 0.015 },
   }));
   const rule = { looks: [8], seed: 1 };
   expect(withVerdicts([{ ...row, rounds }], rule)[0]!.verdict.state).toBe(state);
@@ -104,7 +104,7 @@ it("shows the estimate so far of a row with too few rounds, and the budget that 
   const text = terminalText(pairedContent([{ header: timed, rows }]));
   expect(text).toMatch(/^a +\d+ ns +\d+ ns +\+(10|9\.9)[\d.]* % +\+\d.* to \+\d.*inconclusive$/m);
   expect(text).toContain("To decide 1 benchmark, use --budget 3m.");
-  const note = "unstable: other machines took 1.3 % of the time";
+  const note = "unstable: a quota throttled it 1.3 % of the time";
   const disturbed = rows.map((row) => ({ ...row, verdict: { ...row.verdict, note } }));
   expect(terminalText(pairedContent([{ header: timed, rows: disturbed }]))).toContain(
     "To decide 1 benchmark, use --budget 3m.",

@@ -12,6 +12,7 @@ import { FunctionText } from "../count/blocks.js";
 import { stepsOf, type Counts } from "../count/messages.js";
 import { threadCounter } from "../count/side.js";
 import type { ThreadCounter } from "../count/thread.js";
+import { callUntilWarm } from "../count/warm-up.js";
 import { SideFolder } from "../../project/folder.js";
 import type { VariantSource } from "../../tasks/processes/messages.js";
 import type { Batch } from "../../tasks/suites/collector.js";
@@ -34,8 +35,6 @@ export interface CheckedCalls {
   readonly flaw: CallFlaw | false;
   /** What the first calls returned. */
   readonly summaries: readonly ResultSummary[];
-  /** Whether the task could be observed, and other tasks precede it in its batch. */
-  readonly mayRelyOnOthers?: boolean;
 }
 
 /**
@@ -43,8 +42,6 @@ export interface CheckedCalls {
  * checked only for an unread iterator.
  */
 const OPEN_WORK = { calls: 16, callMsMax: 100 };
-/** The warm-up makes calls for about `ms`, in batches that double. An input that runs out later goes unnoticed. */
-const WARM_UP = { ms: 50, callsMin: 8, callsMax: 2 ** 20 };
 /**
  * Later calls are suspect if they do this many times less work. Re-sorting 100 sorted items takes a fifth of the
  * comparisons.
@@ -149,7 +146,7 @@ export async function checkCalls(
       ? await findUnreadIterator(firstCall.results.latest, results.latest)
       : await findFlaw({ task, call, counter, results, firstCall });
     if (!isSlow && flaw === false) await call(calls - summaries.length);
-    return { flaw, summaries, mayRelyOnOthers: !isSlow && batch.tasks[0] !== task };
+    return { flaw, summaries };
   } finally {
     await dispose();
   }
@@ -230,20 +227,6 @@ async function findSkippedWork(
     return "the first call sorts the input in place, so later calls find it already sorted";
   const doLaterDeletesMiss = await deletesNothing(changes, call, batchSize);
   return doLaterDeletesMiss ? "the first call deletes the keys, so later calls find none" : null;
-}
-
-/**
- * Calls the task in batches of doubling size.
- * @returns the size of the next batch
- */
-export async function callUntilWarm(call: (count: number) => unknown): Promise<number> {
-  const start = performance.now();
-  let calls = WARM_UP.callsMin;
-  // A batch takes about as long as all earlier ones together, so none may begin after half of the time.
-  for (; calls < WARM_UP.callsMax && performance.now() - start < WARM_UP.ms / 2; calls *= 2) {
-    await call(calls);
-  }
-  return calls;
 }
 
 export function isEmpty(value: unknown): boolean {

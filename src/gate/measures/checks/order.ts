@@ -1,76 +1,102 @@
 /**
- * A task may rely on the function of an earlier task, as "get" does after "set". Its own tool has run that function,
- * but a process that times the task has not. This observes its calls in either state, in a child process.
+ * A task may rely on the function of an earlier task of its file, as "get" does after "set". Its own tool and a count
+ * have run that function, but a process that times the task has not. This observes its calls in either state, in a
+ * child process.
  */
-import type { VariantSource } from "../../tasks/processes/messages.js";
-import type { Batch } from "../../tasks/suites/collector.js";
+import { openBatch } from "../../tasks/suites/file.js";
 import type { SuiteTask } from "../../tasks/suites/task.js";
-import { stepsOf } from "../count/messages.js";
+import { stepsOf, taskKey, type OpenRequest, type WarmCalls } from "../count/messages.js";
 import { threadCounter } from "../count/side.js";
 import type { ThreadCounter } from "../count/thread.js";
-import { callUntilWarm, isEmpty } from "./calls.js";
+import type { Walk } from "../count/walk.js";
+import { callUntilWarm } from "../count/warm-up.js";
+import { isEmpty } from "./calls.js";
 import { spiedTask } from "./spy.js";
 
-/** What the calls of a task do after a warm-up. */
-export interface WarmCalls {
-  /** The mean per call. */
-  readonly steps: number;
-  /** Whether the calls take the same steps, apart from rare ones such as the first after a hook. */
-  readonly areAlike: boolean;
-  /** Whether some result was neither empty nor false. */
-  readonly findsSomething: boolean;
-}
-
-/** A slower task is called only once. */
+/** A slower task gets no warm-up, and batches of one call. */
 const CALL_MS_MAX = 100;
-/** Calls are alike if a further one is within this share of their mean. */
-const ALIKE_WITHIN = 0.01;
-
-/** The tasks that this process has called. */
-const called = new WeakSet<SuiteTask>();
+/** Alone, a task may be so much slower that it cannot make the same calls. */
+const ALONE_MS_MAX = 2000;
 
 /**
- * @returns false if the task is too slow to be observed, and null if it is missing
+ * Calls the file's tasks in their order, until it has reached all that are `wanted`.
+ * @returns the calls of each task that has run after another, by its `taskKey`
  */
-export async function observeCalls(
-  { source, isAfterOthers }: { readonly source: VariantSource; readonly isAfterOthers: boolean },
-  find: () => Promise<SuiteTask | null>,
-  batchOfTask: () => Batch,
-): Promise<WarmCalls | false | null> {
+export async function observeInOrder(
+  { source, wanted }: Extract<OpenRequest, { ask: "in-order" }>,
+  startWalk: () => Walk,
+): Promise<Record<string, WarmCalls>> {
   const counter = threadCounter(source.root!);
   counter.reseed();
-  const task = await find();
-  if (task === null) return null;
-  const { tasks } = batchOfTask();
-  for (const earlier of isAfterOthers ? tasks.slice(0, tasks.indexOf(task)) : []) {
+  const ahead = new Set(wanted);
+  const observed: Record<string, WarmCalls> = {};
+  let isFirst = true;
+  for await (const { bench, task } of startWalk().tasks()) {
+    const key = taskKey({ bench, variant: task.name });
+    ahead.delete(key);
+    if (isFirst && ahead.size === 0) break;
     // A task that fails gets a row of its own.
-    if (!called.has(earlier)) await warmCalls(earlier, counter).catch(() => undefined);
+    const calls = await warmCalls(task, counter).catch(() => undefined);
+    if (calls !== undefined && !isFirst) observed[key] = calls;
+    if (ahead.size === 0) break;
+    isFirst = false;
   }
-  return warmCalls(task, counter);
+  return observed;
 }
 
-async function warmCalls(task: SuiteTask, counter: ThreadCounter): Promise<WarmCalls | false> {
-  called.add(task);
+/**
+ * Opens the task as a timing does, and makes as many calls as it got in order. So its own caches are equally full.
+ * @returns null if the task is missing
+ */
+export async function observeAlone({
+  source,
+  loader,
+  calls,
+}: Extract<OpenRequest, { ask: "alone" }>): Promise<WarmCalls | null> {
+  const counter = threadCounter(source.root!);
+  counter.reseed();
+  const batch = await openBatch({ ...source, root: source.root!, suite: source.suite! }, loader);
+  if (batch === null) return null;
+  try {
+    const task = batch.tasks.find(({ name }) => name === source.variant)!;
+    return await warmCalls(task, counter, calls);
+  } finally {
+    await batch.close();
+  }
+}
+
+/** @param callsWanted the size of a batch. By default, the warm-up's time decides it. */
+async function warmCalls(
+  task: SuiteTask,
+  counter: ThreadCounter,
+  callsWanted?: number,
+): Promise<WarmCalls> {
   let findsSomething = false;
   let start = performance.now();
   const { call, dispose } = await spiedTask(
     task,
     {
-      beforeFirstCall: () => void (start = performance.now()),
+      beforeFirstCall() {
+        counter.reseed();
+        start = performance.now();
+      },
       onResult: (result) => void (findsSomething ||= !isEmpty(result) && result !== false),
     },
     (work) => counter.scripts.unnoted(work),
   );
   try {
-    if (performance.now() - start > CALL_MS_MAX) return false;
-    const calls = await callUntilWarm(call);
+    const isSlow = callsWanted === 1 || performance.now() - start > CALL_MS_MAX;
+    const limits =
+      callsWanted === undefined ? undefined : { ms: ALONE_MS_MAX, callsMax: 2 * callsWanted };
+    const calls = isSlow ? 1 : (await callUntilWarm(call, limits)) / 2;
     counter.take("own");
     findsSomething = false;
-    await call(calls);
-    const steps = stepsOf(counter.take()) / calls;
-    await call(1);
-    const areAlike = Math.abs(stepsOf(counter.take()) - steps) <= ALIKE_WITHIN * steps;
-    return { steps, areAlike, findsSomething };
+    const stepsPerCall = async (): Promise<number> => {
+      await call(calls);
+      return stepsOf(counter.take()) / calls;
+    };
+    const steps = [await stepsPerCall(), await stepsPerCall()];
+    return { calls, stepsMin: Math.min(...steps), stepsMax: Math.max(...steps), findsSomething };
   } finally {
     await dispose();
   }

@@ -4,20 +4,17 @@
  * child processes, which the tasks of one file share until one of them modifies shared data.
  */
 import type { Flaw } from "../../../records/timing/flaw-schema.js";
-import { formatCount } from "../../../shared/units.js";
 import type { VariantRequest } from "../count/messages.js";
 import { inOneProcess, type Outcome } from "../count/process.js";
 import { isProgram, type VariantSource } from "../../tasks/processes/messages.js";
 import { isWasmInputs } from "../../project/names.js";
 import type { Target } from "../timing/row.js";
 import type { CallFlaw, CheckedCalls } from "./calls.js";
-import type { WarmCalls } from "./order.js";
+import { Reliance } from "./reliance.js";
 import { changedResult, type ResultSummary } from "./results.js";
 
 /** Bounds on the number of calls whose results are compared. Benchmarks often cycle through 64 inputs. */
 const COMPARED_CALLS = { least: 4, most: 64 };
-/** A task relies on the earlier ones if it takes this many times more steps after them. */
-const MORE_STEPS_FACTOR = 1.25;
 
 /**
  * Whether the user wrote the task's function. `suite` is the path of the benchmark file. If that file is a whole
@@ -31,14 +28,17 @@ export interface CheckPlan {
   /** A target is one task on both sides, base and head. */
   readonly targets: readonly Target[];
   readonly signal: AbortSignal;
+  /** It knows the sides of all targets, and may serve several plans. */
+  readonly reliance: Reliance;
   /** Reports progress before each file is checked. `done` and `all` count files. */
-  readonly onFile: (file: string, done: number, all: number) => void;
+  readonly onFile?: (file: string, done: number, all: number) => void;
 }
 
 /** @returns the flaws of each target, by its id */
 export async function checkTargets({
   targets,
   signal,
+  reliance,
   onFile,
 }: CheckPlan): Promise<ReadonlyMap<string, readonly Flaw[]>> {
   const found = new Map<string, Flaw[]>();
@@ -46,13 +46,13 @@ export async function checkTargets({
     ...Map.groupBy(targets, ({ base, head }) => `${base.suite} ${head.suite}`).values(),
   ];
   for (const [done, targetsOfFile] of files.entries()) {
-    onFile(targetsOfFile[0]!.head.suite!, done, files.length);
+    onFile?.(targetsOfFile[0]!.head.suite!, done, files.length);
     const check = (side: Flaw["side"]) => {
       const requests = targetsOfFile.map(
         (target) =>
           ({ ask: "check", source: target[side], calls: callsToCompare(target) }) as const,
       );
-      return checkSide(requests, signal);
+      return checkSide(requests, reliance, signal);
     };
     const [base, head] = await Promise.all([check("base"), check("head")]);
     // The checks make unequal numbers of calls, which may change later results. So they can only rule a difference out.
@@ -88,40 +88,22 @@ export async function callFlaws(
   signal: AbortSignal,
 ): Promise<(CallFlaw | false | null)[]> {
   const requests = sources.map((source) => ({ ask: "check", source, calls: 0 }) as const);
-  return (await checkSide(requests, signal)).map((one) => one?.flaw ?? null);
+  return (await checkSide(requests, new Reliance(sources), signal)).map((one) => one?.flaw ?? null);
 }
 
 /** @param requests for tasks of one file, in its order */
 async function checkSide(
   requests: readonly Extract<VariantRequest, { ask: "check" }>[],
+  reliance: Reliance,
   signal: AbortSignal,
 ): Promise<(CheckedCalls | null)[]> {
   const checked = await valuesOf(inOneProcess<CheckedCalls>(requests, signal));
-  const observe = (places: readonly number[], isAfterOthers: boolean) => {
-    const sources = places.map((at) => requests[at]!.source);
-    const asked = sources.map((source) => ({ ask: "observe", source, isAfterOthers }) as const);
-    return valuesOf(inOneProcess<WarmCalls | false>(asked, signal));
-  };
-  const places = checked.flatMap((one, at) => (one?.mayRelyOnOthers && !one.flaw ? [at] : []));
-  for (const [index, afterOthers] of (await observe(places, true)).entries()) {
-    if (!afterOthers) continue;
-    const at = places[index]!;
-    const [alone] = await observe([at], false);
-    const detail = alone && lackOf(alone, afterOthers);
-    if (detail) checked[at] = { ...checked[at]!, flaw: { kind: "order", detail } };
+  for (const [at, { source }] of requests.entries()) {
+    const { flaw = false, summaries = [] } = checked[at] ?? {};
+    const detail = flaw ? null : await reliance.of(source, signal);
+    if (detail !== null) checked[at] = { summaries, flaw: { kind: "order", detail } };
   }
   return checked;
-}
-
-/**
- * Less work after the others is no sign: they have filled a cache, or used up an input. Nor is other work, if the calls
- * differ anyway.
- * @returns a description of what the task lacks without the earlier ones, or null
- */
-function lackOf(alone: WarmCalls, afterOthers: WarmCalls): string | null {
-  if (alone.areAlike && afterOthers.steps > MORE_STEPS_FACTOR * alone.steps)
-    return `a call takes ${formatCount(Math.round(afterOthers.steps))} steps after the others, but ${formatCount(alone.steps)} alone`;
-  return afterOthers.findsSomething && !alone.findsSomething ? "alone, its result is empty" : null;
 }
 
 /**

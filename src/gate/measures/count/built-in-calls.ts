@@ -4,6 +4,7 @@
  * calls them and still takes almost no time, V8 has removed those calls.
  */
 import type { ReadyVariant } from "./side.js";
+import { callUntilWarm } from "./warm-up.js";
 
 /** The functions to count, as space-separated names. `isQuick` exempts some of their calls. */
 const EXPENSIVE_BUILT_INS: readonly (readonly [owner: object, names: string])[] = [
@@ -36,7 +37,7 @@ export async function countBuiltIns(variant: ReadyVariant, calls: number): Promi
   if (isPartlyTimed) return false;
   const loop = variant.newLoop();
   // The first runs may fill a cache, so they are not counted.
-  await loop(variant.run, calls);
+  await callUntilWarm((count) => loop(variant.run, count));
   const counter = { builtInCalls: 0 };
   const restorers = EXPENSIVE_BUILT_INS.flatMap(([owner, names]) =>
     names.split(" ").map((name) => wrapBuiltIn(owner, name, counter)),

@@ -23,7 +23,8 @@ export type Outcome<Value> =
 const FLAGS = {
   count: COUNT_FLAGS,
   check: COUNT_FLAGS,
-  observe: COUNT_FLAGS,
+  "in-order": COUNT_FLAGS,
+  alone: COUNT_FLAGS,
   results: [],
   usage: USAGE_FLAGS,
   "built-ins": [],

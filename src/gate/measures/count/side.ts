@@ -21,6 +21,7 @@ import {
 } from "./messages.js";
 import { outsideOf } from "./outside.js";
 import { ThreadCounter } from "./thread.js";
+import { callUntilWarm } from "./warm-up.js";
 import { WorkerCounts } from "./workers.js";
 
 /** Calls `run` this many times. It also runs the benchmark's hooks, such as a setup before each call. */
@@ -57,7 +58,7 @@ let counters: { readonly thread: ThreadCounter; readonly workers: WorkerCounts }
  * @param prepare loads the benchmark at its smallest size, and calls it once. It gives null if this side does not have it
  */
 export async function countRow(
-  { source, extent }: CountRequest,
+  { source, extent, isWarm }: CountRequest,
   prepare: (onSetUp: () => Promise<void>) => Promise<ReadyVariant | null>,
 ): Promise<RowCounts | null> {
   const thread = threadCounter(source.root!);
@@ -75,6 +76,7 @@ export async function countRow(
     // The loop is generated code of hearsay. `unnoted` keeps it from being counted.
     const loop = thread.scripts.unnoted(() => variant.newLoop());
     const call = (count: number): unknown => loop(variant.run, count);
+    if (isWarm) await callUntilWarm(call);
 
     const sinceSetUp = await takeCounts("own");
     const loading = setUp === undefined ? sinceSetUp : sumCounts([setUp, sinceSetUp]);

@@ -35,13 +35,20 @@ export class Walk {
    * @returns null if the file ends without declaring it
    */
   async find(bench: string | null, name: string | null): Promise<SuiteTask | null> {
+    for await (const next of this.tasks()) {
+      if (next.bench === bench && next.task.name === name) return next.task;
+    }
+    return null;
+  }
+
+  /** The tasks from the current batch on. The file stays paused at the batch of the latest one. */
+  async *tasks(): AsyncGenerator<{ bench: string; task: SuiteTask }> {
     for (;;) {
       const stop = await this.#nextStop.promise;
-      if (stop === null) return null;
+      if (stop === null) return;
       if (stop instanceof Error) throw stop;
       this.batch = stop.batch;
-      const task = stop.batch.tasks.find((one) => one.name === name);
-      if (stop.bench === bench && task !== undefined) return task;
+      for (const task of stop.batch.tasks) yield { bench: stop.bench, task };
       this.#nextStop = Promise.withResolvers();
       stop.release();
     }

@@ -39,6 +39,8 @@ export interface SessionPlan extends JudgeRule {
    * counts, and after a regression in one of them nothing else is counted or timed.
    */
   readonly countLater?: ((targets: readonly Target[]) => Promise<readonly Target[]>) | undefined;
+  /** Gives the target back with its flaws. It is called when the target's turn comes, so a skipped row costs nothing. */
+  readonly check?: ((target: Target, signal: AbortSignal) => Promise<Target>) | undefined;
   /** Set to time the benchmarks even if their results differ. */
   readonly timesOtherResults?: boolean;
 }
