@@ -141,8 +141,10 @@ async function measureRange(
   const added = new Set(progress.added.map(({ header }) => header.commits.head)).size;
   const skipped = progress.skipped.size;
   const known = progress.known.size;
+  const left = progress.left.size;
   if (added + known === 0 && !state.isInterrupted) {
-    throw new InputError(`none of ${plural(skipped, "commit")} could be measured`);
+    const cause = context.clock() < session.deadline && left === 0 ? "" : " within --budget";
+    throw new InputError(`none of ${plural(skipped + left, "commit")} could be measured${cause}`);
   }
   const output = flags.report ? trendPage(flags.out) : undefined;
   // A range on another branch gets the trend of that branch.
@@ -152,10 +154,12 @@ async function measureRange(
   const result = await trendResult(history, trend, { store: flags.store, output }, context);
   const hasWrongOutput = progress.added.some(({ rows }) => rows.some(givesOtherResult));
   const done = `${plural(added, "commit")} measured, ${known} already recorded, ${skipped} skipped`;
+  const rest =
+    left === 0 ? "" : `\n--budget was too short for ${left} more. Run the command again to resume.`;
   const exitIfComplete = hasWrongOutput ? EXIT.wrong : EXIT.fine;
   return {
     ...result,
-    summary: async () => `${await result.summary!()}\n${done}.`,
+    summary: async () => `${await result.summary!()}\n${done}.${rest}`,
     exit: state.isInterrupted ? EXIT.interrupted : exitIfComplete,
   };
 }

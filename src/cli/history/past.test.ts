@@ -14,6 +14,12 @@ it("does not record a commit whose budget ended before its scenario was timed", 
   expect(reasonFor(time, outcome)).toBe(`${id} needs a larger --budget to be timed`);
 });
 
+it("names the budget, and not a note about the machine", () => {
+  const verdict = { delta: null, note: "unstable: a canary moved" };
+  const row = { id: "parse", exact: null, isCutShort: true, verdict };
+  expect(reasonFor(row)).toBe("parse needs a larger --budget to be timed");
+});
+
 it("records a commit that has a time, or a result of another benchmark", () => {
   expect(reasonFor({ ...time, verdict: { delta: 0.1 } }, outcome)).toBeNull();
   expect(reasonFor(time, outcome, { ...outcome, id: "parse" })).toBeNull();
