@@ -1,11 +1,11 @@
 /**
- * What the guard for real data adds to a timed call of node:fs: node dist/bench/guard-cost.js
- * Blocks of calls take turns with and without it in one process. The ratio is the median over the pairs of blocks.
+ * What the checks of reads add to a timed call of node:fs: node dist/bench/guard-cost.js
+ * Blocks of calls take turns with and without them in one process. The ratio is the median over the pairs of blocks.
  */
 import fs from "node:fs";
 import { join } from "node:path";
 import { getHeapStatistics } from "node:v8";
-import { enterSide, pauseChecks } from "../../src/gate/sides/copies/writes.js";
+import { pauseChecks } from "../../src/gate/sides/copies/reads.js";
 import { installGuard } from "../../src/gate/tasks/processes/guard.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { median, printRow, temporaryFolder } from "../built.js";
@@ -20,8 +20,6 @@ const CALLS = {
   "the same to write": 'fs.closeSync(fs.openSync("a", "r+"))',
   readFileSync: 'fs.readFileSync("a", "utf8")',
   readdirSync: 'fs.readdirSync(".")',
-  appendFileSync: 'fs.appendFileSync("a", "")',
-  "utimesSync, with ..": 'fs.utimesSync("../copy/a", 1, 1)',
 };
 
 const mirror = fs.realpathSync(temporaryFolder("guard"));
@@ -33,7 +31,6 @@ const guard = {
   mirror,
   trees,
   variables: {},
-  hasLinkedData: false,
   leftOut: [],
   ignored: [join(packageRoot, "dist")],
 };
@@ -41,8 +38,7 @@ const guard = {
 const functionsOfFs = () =>
   Object.fromEntries(Object.entries(fs).filter(([name]) => name.endsWith("Sync")));
 const unwatched = functionsOfFs();
-process.env["HEARSAY_WRITABLE"] = JSON.stringify({ folders: [mirror], isIsolated: false });
-enterSide(copy, guard);
+process.chdir(copy);
 installGuard(() => "a.bench.js", { guard, isGuarded: true });
 pauseChecks(true);
 const watched = functionsOfFs();

@@ -8,18 +8,10 @@ import type { RunRecord } from "../../src/records/run/record.js";
 import { packageRoot, packageVersion } from "../../src/shared/artifacts.js";
 import { emptyFolder, hearsay as inClone } from "../cli/hearsay.js";
 import { gitVariables } from "../git-environment.js";
-import { needsIsolation, PROTECTIONS } from "../gate/repository.js";
+import { needsIsolation, PROTECTIONS, withoutNamespaces } from "../gate/repository.js";
 import { HANG_MS } from "../time-limits.js";
 
-/** What src/gate/sides/copies/sqlite.ts was written for. Before adding a name, find out whether it can open a file. */
-const KNOWN_IN_SQLITE =
-  `Database DatabaseSync Statement StatementSync Session constants backup constructor
-  open close prepare exec function createTagStore location aggregate createSession applyChangeset createModule
-  enableLoadExtension enableDefensive loadExtension serialize deserialize setAuthorizer`.split(
-    /\s+/,
-  );
-
-/** Without "Sync". Before adding a name, see whether it belongs in WRITERS or READERS of src/gate/sides/copies. */
+/** Without "Sync". Before adding a name, see whether it belongs in READERS of src/gate/sides/copies/left-out.ts. */
 const KNOWN_IN_FS =
   `access appendFile chmod chown close copyFile cp createReadStream createWriteStream exists fchmod fchown fdatasync
   fstat fsync ftruncate futimes glob lchmod lchown link lstat lutimes mkdir mkdtemp mkdtempDisposable mkstemp open
@@ -201,35 +193,15 @@ describe.skipIf(process.platform !== "linux")("on Linux, the installed package",
       ([name, code]) =>
         [`${name}.bench.js`, `${HEAD}${code};\nnew Bench().add("a", () => 1);`] as const,
     );
-    // Isolation needs no setting. Without it, the env file selects other data.
     const { run, commit, isReached } = projectOf({ ...Object.fromEntries(files), ".env": "" });
     commit({ "notes.js": "" });
-    const gate = `${WEB_WORKERS} hearsay gate --base HEAD~1 --count --only nothing`;
+    const path = protection === "isolated" ? "" : `PATH='${withoutNamespaces("")["PATH"]}'"$PATH"`;
     const { text } = run(
-      protection === "isolated" ? gate : `echo 'DB=:memory:' > .env; ${gate} --no-isolate`,
+      `${path} ${WEB_WORKERS} hearsay gate --base HEAD~1 --count --only nothing`,
     );
     expect([isReached(), text]).toEqual([false, expect.stringContaining("plan: ")]);
-    for (const name of ["class", "former-name", "bytes", "backup", "mkstemp"]) {
-      const named = run(
-        `: > .env; hearsay bench ${name}.bench.js ${protection === "isolated" ? "" : "--no-isolate"}`,
-      );
-      expect([named.code, isReached(), named.text]).toEqual([
-        2,
-        false,
-        expect.stringContaining("os.tmpdir()"),
-      ]);
-    }
-  });
-
-  it("knows every export of node:sqlite, and every method of its class", () => {
-    const names =
-      "[...Object.keys(sqlite), ...Object.getOwnPropertyNames(sqlite.DatabaseSync.prototype)]";
-    const { stdout } = projectOf({}).run(
-      `node -p '((sqlite) => ${names})(require("node:sqlite")).join()'`,
-    );
-    const found = stdout.trim().split(",");
-    expect(found).toContain("backup");
-    expect(found.filter((name) => !KNOWN_IN_SQLITE.includes(name))).toEqual([]);
+    if (protection === "restricted")
+      expect(Object.keys(WAYS).filter((name) => !text.includes(`"${name}.bench.js"`))).toEqual([]);
   });
 
   it("knows every function of node:fs", () => {

@@ -47,9 +47,7 @@ export async function hearsayHere(
   if (cwd !== undefined) process.chdir(cwd);
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
   try {
-    // On a machine without namespaces, hearsay asks before it loads the files that it has found.
-    const terminal = { canAsk: () => true, ask: () => Promise.resolve(true) };
-    const code = await main(args, { environment, ...terminal, ...host });
+    const code = await main(args, { environment, ...host });
     return { code, ...texts };
   } finally {
     Object.assign(process.stdout, { isTTY, columns: width });

@@ -27,6 +27,8 @@ const COMMANDS_WITH = {
   anyResults: ["history", "anchor"],
   /** Finds out whether a benchmark fails only in the base. That fails no gate, and moves a history's reference. */
   baseFailures: ["gate", "history", "anchor"],
+  /** Measures the other files after one was refused, and then fails. The other commands end at once. */
+  refusals: ["gate", "compare"],
   /** Answers for one change: it excuses rivals and a broken base, suggests accept entries, and fits one screen. */
   review: ["gate"],
 } satisfies Record<string, Purpose[]>;

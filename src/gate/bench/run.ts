@@ -14,6 +14,7 @@ import { addRound, pairOf } from "../measures/timing/row.js";
 import type { ListedBench } from "../tasks/suites/list.js";
 import { pairId, pairsOfTasks, QUADS } from "../project/names.js";
 import { emptyTaskRow } from "./quick.js";
+import { takesTurns } from "../tasks/processes/turns.js";
 import { withSharedFirst } from "./shared-first.js";
 import { viteProjectOf } from "../project/vite.js";
 import { sum } from "../../shared/statistics/sum.js";
@@ -82,7 +83,10 @@ async function* timeInRounds(bench: ListedBench, plan: Plan, names: readonly str
   for (let round = 0; round < plan.rounds && !plan.signal.aborted; round++) {
     // The first round compares results from the first call on. A task whose calls get slower must always start anew.
     const isShared =
-      round > 0 && pairs.length > 1 && rows.every((row) => baseFlaw(row) === undefined);
+      round > 0 &&
+      pairs.length > 1 &&
+      !takesTurns(bench) &&
+      rows.every((row) => baseFlaw(row) === undefined);
     const first = { name: names[0]!, seed: childSeed(plan.seed, `${bench.id} ${round}`) };
     if (isShared) await withSharedFirst(plan.machine, first, (machine) => timePairs(machine, true));
     else await timePairs(plan.machine);

@@ -133,6 +133,7 @@ function compareWithClock(
 ): Finding {
   const logRatios = row.rounds.map(roundLogRatio);
   if (logRatios.length === 1) {
+    if (row.rounds[0]!.evidence?.isInTurns) return "open";
     // A round consists of repeated comparisons ("quads"), whose spread gives its error. One steady round can confirm
     // equivalence. A change requires a second round, which runs in new processes.
     const halfWidth = 3 * medianError(row.rounds[0]!.quads.map(quadLogRatio));

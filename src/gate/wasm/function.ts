@@ -310,8 +310,9 @@ export async function ask(
 async function compareSize(file: SuiteFile, size: number, plan: Plan): Promise<number> {
   plan.onStep(`comparing results at size ${size}`);
   const { seed, machine } = plan;
-  const { mismatch, calls } = await withProcesses({ seed, machine }, (both) =>
-    both.compare(pairOfSize(file, size, "ts", "wasm")),
+  const pair = pairOfSize(file, size, "ts", "wasm");
+  const { mismatch, calls } = await withProcesses({ seed, machine, pair }, (both) =>
+    both.compare(pair),
   ).catch((error: Error) => {
     throw new TrialFailure(firstLineOf(error));
   });

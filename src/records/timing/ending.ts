@@ -9,7 +9,14 @@ import type { TimingRecord, TimingRow } from "./record.js";
 import { suspicionOf } from "./suspects.js";
 
 /** The outcome. "wrong" means a wrong result or a failed measurement. Exit codes are in src/cli/gate/outcome.ts. */
-export type Ending = "passed" | "regressed" | "undecided" | "wrong" | "missing" | "interrupted";
+export type Ending =
+  | "passed"
+  | "regressed"
+  | "undecided"
+  | "wrong"
+  | "missing"
+  | "refused"
+  | "interrupted";
 
 export interface EndingFlags {
   /** If set, an inconclusive row, a change that was not built, or a canary that changed, makes the outcome "undecided". */
@@ -41,6 +48,7 @@ export function endingOf(
   if (rows.length !== header.rows || nonCanaries.length === 0) return "wrong";
   const unexcused = rows.filter((row) => !isExcused(accepted, row));
   if (unexcused.some(({ verdict }) => verdict.state === "regressed")) return "regressed";
+  if (header.leftOut?.some(({ isRefused }) => isRefused)) return "refused";
   if (requireAll === true && rows.some(({ status }) => status === "missing-head")) return "missing";
   if (failedToMeasureSpeed(nonCanaries, header.purpose === "gate")) return "wrong";
   if (

@@ -39,7 +39,8 @@ export function pairEstimate(row: TimingRow): PairEstimate | null {
   }
   const quadLogRatios = row.rounds[0]!.quads.map(quadLogRatio);
   const centre = median(quadLogRatios);
-  if (quadLogRatios.length < 2) return { ratio: Math.exp(centre), ci95: null };
+  if (quadLogRatios.length < 2 || row.rounds[0]!.evidence?.isInTurns)
+    return { ratio: Math.exp(centre), ci95: null };
   const reach = reachOfMedian(quadLogRatios);
   return { ratio: Math.exp(centre), ci95: [Math.exp(centre - reach), Math.exp(centre + reach)] };
 }

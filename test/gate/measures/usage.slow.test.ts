@@ -144,9 +144,8 @@ test("base and head take turns to start first", async (context) => {
     "lib.js": lib("base", 0),
   });
   repository.commit({ "lib.js": lib("head", 600) });
-  // Only there can a benchmark write the log.
-  repository.env["CI"] = "true";
-  await repository.gate("--base", "HEAD~1", "--count", "--also", "usage");
+  // Only with the flag can a benchmark write the log.
+  await repository.gate("--base", "HEAD~1", "--count", "--also", "usage", "--no-isolate");
   const [bases, heads] = [/(?<=base )\d+/g, /(?<=head )\d+/g].map((pids) =>
     readFileSync(log, "utf8").match(pids)!.map(Number),
   );

@@ -102,8 +102,6 @@ it.each(sample(CASES, 3))("does not run %s", async (_, base, head, exitCode, fla
   const { code, stdout, stderr } = await repository.hearsay(...GATE, "--no-isolate");
   expect([code, rowCount()], stderr).toEqual([exitCode, 3]);
   expect((stdout + stderr).replace(/[\s'"]+/g, " ")).toContain(flag.join(" "));
-  // Elsewhere, no benchmark can write to the database.
-  repository.env["CI"] = "true";
   await repository.hearsay(...GATE, ...flag, "--no-isolate");
   expect(rowCount()).toBe(0);
 });

@@ -1,6 +1,6 @@
 /**
  * Each way to reach an original, by each command that runs users' benchmarks. Every cell compares a checksum.
- * The table in docs/gate-reference.md promises what this one shows. One run of a command tries all ways of a group.
+ * The table in docs/your-benchmarks.md promises what this one shows. One run of a command tries all ways of a group.
  */
 import { createHash } from "node:crypto";
 import fs from "node:fs";
@@ -56,12 +56,6 @@ const BY_SCRIPT: Ways = {
   ],
   "a folder in an env file": ["app/ignored/set/a.db", 'empty(process.env.FOLDER + "/a.db")'],
 };
-const BLOCKED: Ways = {
-  "an absolute path": ["app/absolute.db", 'blocked(top + "/app/absolute.db")'],
-  "a path that leaves the project": ["beside/a.db", 'blocked("../beside/a.db")'],
-  "a linked package": ["package/a.db", 'blocked("node_modules/linked/a.db")'],
-  "data beyond the limit": ["disk/huge.db", 'blocked("data/huge.db")'],
-};
 const NAMED: Ways = {
   "an absolute path": ["app/absolute.db", 'empty(top + "/app/absolute.db")'],
   "a linked package": ["package/a.db", 'empty("node_modules/linked/a.db")'],
@@ -69,6 +63,11 @@ const NAMED: Ways = {
 };
 const BESIDE: Ways = {
   "a path that leaves the project": ["beside/a.db", 'empty("../beside/a.db")'],
+};
+const REFUSED: Ways = {
+  "an absolute path": NAMED["an absolute path"]!,
+  ...BESIDE,
+  "data beyond the limit": ["disk/huge.db", 'fs.writeFileSync("data/huge.db", "")'],
 };
 /** Commits get a copy of the installed packages, and working copies a link. */
 const INSTALLED: Ways = {
@@ -100,15 +99,11 @@ const FILES = {
 };
 
 const scriptOf = (top: string, code: string): string => `
-  import assert from "node:assert"; import fs from "node:fs"; import "./node_modules/.client/index.cjs";
+  import fs from "node:fs"; import "./node_modules/.client/index.cjs";
   import { execSync } from "node:child_process"; import { DatabaseSync } from "node:sqlite";
   const top = ${JSON.stringify(top)};
   const empty = (path) =>
     new DatabaseSync(path, { timeout: 60_000 }).exec("PRAGMA synchronous = OFF; DELETE FROM t");
-  function blocked(path) {
-    assert(fs.readSync(fs.openSync(path), Buffer.alloc(1)));
-    assert.throws(() => fs.writeFileSync(path, ""), /blocked a write/);
-  }
   ${code}`;
 
 /** Of the size and the first blocks, which hold all rows. */
@@ -203,57 +198,56 @@ const all = (ways: Ways, fate: string): string[][] => Object.keys(ways).map((way
 const STOP = 'throw new Error("all ways were tried");';
 
 describe.each(Object.entries(COMMANDS))("%s", (command, line) => {
-  // Nothing confines the provider.
-  const protections = line === "" ? (["guarded"] as const) : PROTECTIONS;
+  // The provider takes no flag, and its machine's variables are this process's.
+  const protections = line === "" ? (["isolated"] as const) : PROTECTIONS;
+  const native = { ...NAMED, ...(!buildsCommits(command) && INSTALLED) };
 
   it.for(protections)("keeps the originals, and runs: %s", async (protection, context) => {
-    if (protection === "guarded" && !/bench|gate|provider/.test(command)) onlyInFull(context);
-    if (protection === "isolated") needsIsolation(context);
-    const ways = {
-      ...TO_A_COPY,
-      ...BLOCKED,
+    const isIsolated = protection === "isolated";
+    if (isIsolated) needsIsolation(context);
+    else if (!/bench|gate|wasm/.test(command)) onlyInFull(context);
+    const { "another program": _, ...withoutProgram } = TO_A_COPY;
+    const ways: Record<string, Ways[string]> = {
+      // The originals lie in the temporary folder, so namespaces discard these writes.
+      ...(isIsolated ? { ...TO_A_COPY, ...native, ...BESIDE } : withoutProgram),
       ...(!/wasm|provider/.test(command) && BY_SCRIPT),
       ...(buildsCommits(command) && INSTALLED),
     };
-    const env = protection === "guarded" ? withoutNamespaces() : {};
+    // An overlay would copy the whole file into memory.
+    delete ways["data beyond the limit"];
+    const env = { CI: "true", ...(!isIsolated && withoutNamespaces()) };
     const { code, stderr, cells } = await tryWays(line, ways, "", env);
     expect(cells).toEqual(all(ways, "kept"));
     // bisect finds no slowdown.
     expect(code, stderr).toBe(command === "bisect" ? 1 : 0);
     expect(stderr).not.toContain("cannot be loaded");
-    expect(stderr).toMatch(/has no room for .*huge\.db \(5 GiB\)/);
     expect(stderr).not.toContain("changed during the run");
   });
 
-  const native = { ...NAMED, ...(!buildsCommits(command) && INSTALLED) };
+  if (line !== "") {
+    it("names the originals that have changed with --no-isolate", async () => {
+      const { code, stderr, cells } = await tryWays(`${line} --no-isolate`, native, STOP);
+      expect([code, cells], stderr).toEqual([4, all(native, "named")]);
+      expect(stderr).toMatch(/has no room for .*huge\.db \(5 GiB\)/);
+    });
 
-  it("names the originals that native code has changed in CI", async () => {
-    const { code, stderr, cells } = await tryWays(line, native, STOP, { CI: "true" });
-    expect([code, cells], stderr).toEqual([4, all(native, "named")]);
-  });
-
-  it.for(line === "" ? [] : PROTECTIONS)(
-    "keeps them elsewhere: %s",
-    async (protection, context) => {
-      if (protection === "isolated") needsIsolation(context);
-      // Without isolation, another program is unprotected.
-      const refused = Object.entries({ ...native, ...BESIDE }).filter(
-        ([, [, code]]) => protection === "isolated" || code.startsWith("empty"),
-      );
-      const ways = Object.fromEntries(
-        refused.map(([way, [name, code]]) => [
-          way,
-          [name, `assert.throws(() => ${code})`] as const,
-        ]),
-      );
-      const env = protection === "guarded" ? withoutNamespaces() : {};
-      const { stderr, cells } = await tryWays(line, ways, STOP, env);
-      expect([cells, stderr]).toEqual([
-        all(ways, "kept"),
-        expect.stringContaining("all ways were tried"),
-      ]);
-    },
-  );
+    it("refuses writes elsewhere without namespaces", async (context) => {
+      if (!/bench|gate|wasm/.test(command)) onlyInFull(context);
+      for (const [way, each] of Object.entries(REFUSED)) {
+        const { code, stderr, cells } = await tryWays(
+          line,
+          { [way]: each },
+          "",
+          withoutNamespaces(),
+        );
+        expect([code, cells, stderr]).toEqual([
+          command === "wasm" ? 4 : 2,
+          [[way, "kept"]],
+          expect.stringMatching(/refused .*--no-isolate/),
+        ]);
+      }
+    });
+  }
 
   it("keeps data for which no disk has room, and says what to do", async () => {
     const small = { bavail: 20, blocks: 20, bsize: 2 ** 20 } as fs.StatsFs;

@@ -254,9 +254,8 @@ it("removes the copies of a killed command", async () => {
     "a.bench.js": `import fs from "node:fs"; import "tinybench"; fs.writeFileSync("c", "");
       fs.writeFileSync(${JSON.stringify(started)}, ""); await new Promise((done) => setTimeout(done, 5000));`,
   });
-  const child = startHearsay(["bench", "a.bench.js"], cwd, {
+  const child = startHearsay(["bench", "a.bench.js", "--no-isolate"], cwd, {
     TMPDIR: process.env["TMPDIR"]!,
-    CI: "true",
   });
   await expect.poll(() => fs.existsSync(started)).toBe(true);
   child.kill("SIGKILL");

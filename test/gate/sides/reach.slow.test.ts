@@ -1,26 +1,28 @@
-/** Outside CI, a benchmark reaches no data of its user: in isolation at all, and without isolation not unasked. */
+/** A benchmark reaches no data of its user without --no-isolate, and a refusal withholds its result. */
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import {
   existsSync,
-  mkdirSync,
+  mkdtempSync,
   readdirSync,
   readFileSync,
+  realpathSync,
+  rmSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { isolatedCommand } from "../../../src/gate/sides/isolation.js";
 import { packageRoot } from "../../../src/shared/artifacts.js";
 import { emptyFolder } from "../../cli/hearsay.js";
-import { hearsayHere } from "../../cli/in-process.js";
 import { hasPostgres, postgresServer, query } from "../../queue/postgres.js";
 import { onlyInFull, sample } from "../../sample.js";
 import { logServer, sending } from "../log-server.js";
-import { PROTECTIONS, Repository, type Files } from "../repository.js";
+import { needsIsolation, PROTECTIONS, Repository, type Files } from "../repository.js";
 
 const FILE = "bench/users.bench.js";
 const GATE = ["gate", "--base=HEAD~1", "--count", "--no-report"];
@@ -38,7 +40,7 @@ const lib = (passes: number): Files => ({
 });
 const PURE = { "bench/pure.bench.js": bench("", "() => spin()") };
 
-/** Two commits, a server that logs the databases which are cleared, and a home folder outside the temporary one. */
+/** Two commits, a server that logs the databases which are cleared. */
 async function projectOf(files: Files, head: Files = {}) {
   const ignored = "node_modules\n.env*\nlocal*";
   const repository = new Repository({ ".gitignore": ignored, ...lib(100), ...files });
@@ -56,6 +58,9 @@ async function projectOf(files: Files, head: Files = {}) {
     LOG_PORT: await logServer(log),
     LOG: log,
     TMPDIR: emptyFolder(),
+    HOME: home,
+    // It changes no rule.
+    CI: "true",
   });
   return { repository, cleared: () => [...new Set(readFileSync(log, "utf8").match(/.+/g))] };
 }
@@ -71,14 +76,12 @@ const THREADS = 'import { SHARE_ENV, Worker } from "node:worker_threads";';
 const SQLITE = 'import { DatabaseSync } from "node:sqlite";';
 const TIMING = ["--base=HEAD~1", "--no-count", "--rounds=2", "--quads=1"];
 
-/** The guard refuses these. */
 const WRITES = {
   file: WRITE,
   hardLink: `${FS}.linkSync(process.env.LOG, "a"); ${FS}.appendFileSync("a", "dev");`,
   sqlite: `${SQLITE} new DatabaseSync(process.env.LOG).exec("create table dev(a)");`,
   uri: `${SQLITE} new DatabaseSync("file:" + process.env.LOG + "?mode=rw").exec("create table dev(a)");`,
 };
-/** Only isolation refuses these. */
 const OTHER_WAYS = {
   retries: `for (let i = 0; i < 9; i++) try { await ${CLEAR}; break; } catch {}`,
   fetch: 'await fetch("http://127.0.0.1:" + process.env.LOG_PORT);',
@@ -96,14 +99,44 @@ const filesOf = (ways: Readonly<Record<string, string>>): Files => ({
 });
 
 describe.each(PROTECTIONS)("%s", (protection) => {
-  it("refuses each write outside the copy, also of a named file, and does not offer --no-isolate", async (context) => {
-    const { repository, cleared } = await projectOf(filesOf(WRITES));
+  it("lets no write, server, program or thread reach the data", async (context) => {
+    const { repository, cleared } = await projectOf(filesOf({ ...WRITES, ...OTHER_WAYS }));
     repository.protect(protection, context);
-    for (const name of Object.keys(WRITES)) {
-      const { code, stderr } = await repository.hearsay("bench", `bench/${name}.bench.js`);
-      expect([code, cleared()], stderr).toEqual([2, []]);
-      expect(stderr).toContain("os.tmpdir()");
-      expect(stderr).not.toContain("--no-isolate");
+    const refused: string[] = [];
+    for (const name of Object.keys({ ...WRITES, ...OTHER_WAYS })) {
+      const args = ["bench", `bench/${name}.bench.js`, "--only=nothing"];
+      if (/refused .*--no-isolate/.test((await repository.hearsay(...args)).stderr))
+        refused.push(name);
+    }
+    expect(cleared()).toEqual([]);
+    // Namespaces discard the writes. A hard link cannot leave its mount.
+    const discarded = ["file", "sqlite", "uri", "sharingThread", "attach"];
+    expect(refused).toEqual(
+      Object.keys({ ...WRITES, ...OTHER_WAYS }).filter(
+        (name) => protection === "restricted" || !discarded.includes(name),
+      ),
+    );
+  });
+
+  it("fails for a file that catches a refusal, and measures the others", async (context) => {
+    const ownServer = `const { once } = await import("node:events"), net = await import("node:net");
+      const server = net.createServer((each) => each.end()).listen(0).unref();
+      await once(net.connect(server.address().port).resume(), "close");`;
+    // The kernel's counters miss a refusal once the benchmark has reached a server of its own.
+    const setUp = `${protection === "isolated" ? ownServer : ""} await ${CLEAR}.catch(() => null);`;
+    const { repository, cleared } = await projectOf({ ...PURE, [FILE]: bench(setUp) });
+    repository.protect(protection, context);
+    const { code, stderr, record } = await repository.gate(...GATE.slice(1));
+    expect([code, cleared(), record.header.leftOut]).toMatchObject([
+      2,
+      [],
+      [{ file: FILE, isRefused: true }],
+    ]);
+    expect(record.rows.map(({ id }) => id)).toContain("bench/pure/a");
+    expect(stderr).toMatch(/refused .*127\.0\.0\.1.*--no-isolate/);
+    for (const line of ["bench bench --quick --no-report", "history measure --last=1"]) {
+      const other = await repository.hearsay(...line.split(" "));
+      expect([other.code, other.stderr]).toEqual([2, expect.stringContaining("--no-isolate")]);
     }
   });
 
@@ -115,8 +148,9 @@ describe.each(PROTECTIONS)("%s", (protection) => {
     });
     repository.protect(protection, context);
     writeFileSync(repository.env["LOG"]!, "mine");
-    for (const args of [GATE, [...GATE, "--no-isolate"], ["bench", FILE]])
-      expect([(await repository.hearsay(...args)).code, cleared()]).toEqual([2, ["mine"]]);
+    const code = protection === "isolated" ? 0 : 2;
+    for (const args of [GATE, ["bench", FILE, "--quick", "--no-report"]])
+      expect([(await repository.hearsay(...args)).code, cleared()]).toEqual([code, ["mine"]]);
   });
 
   it("gives the benchmarks of both sides the ignored env files, and the build too", async (context) => {
@@ -140,9 +174,19 @@ describe.each(PROTECTIONS)("%s", (protection) => {
     expect(JSON.stringify(record)).not.toContain("secret");
   });
 
-  it("refuses the writes of Vitest's configuration, and passes on its variables", async (context) => {
+  it("keeps Vitest's configuration from the data", async (context) => {
     const { repository, cleared } = await projectOf({
-      "vitest.config.js": `try { ${WRITE} } catch {}\nprocess.env.DB = "test";\nexport default {};`,
+      "vitest.config.js": `try { ${WRITE} } catch {}\nawait ${CLEAR};\nexport default {};`,
+      [FILE]: inVitest(""),
+    });
+    repository.protect(protection, context);
+    const { code, stderr } = await repository.hearsay(...GATE);
+    expect([code, cleared(), stderr]).toEqual([2, [], expect.stringContaining("--no-isolate")]);
+  });
+
+  it("passes on the variables of Vitest's configuration", async (context) => {
+    const { repository, cleared } = await projectOf({
+      "vitest.config.js": `process.env.DB = "test";\nexport default {};`,
       [FILE]: inVitest('if (process.env.DB !== "test") throw new Error("no setting");'),
       ".gitignore": "node_modules\nlocal*",
       "local.log": "",
@@ -153,25 +197,49 @@ describe.each(PROTECTIONS)("%s", (protection) => {
     expect(stderr).not.toContain("cannot be loaded");
   });
 
-  it("refuses a timed call that is the first to write elsewhere", async (context) => {
+  it("refuses a timed call that is the first to connect", async (context) => {
     // Only a timing process has this variable.
-    const task = `() => "HEARSAY_PADDING" in process.env && ++calls === 200 ? ${WRITE} : spin()`;
+    const task = `() => "HEARSAY_PADDING" in process.env && ++calls === 200 ? void ${CLEAR}.catch(() => null) : spin()`;
     const { repository, cleared } = await projectOf({ [FILE]: bench("let calls = 0;", task) });
     repository.protect(protection, context);
-    expect([(await repository.hearsay("gate", ...TIMING)).code, cleared()]).toEqual([4, []]);
+    expect([(await repository.hearsay("gate", ...TIMING)).code, cleared()]).toEqual([2, []]);
   });
 
-  it("refuses a timed write after its path has become a link", async (context) => {
+  it("keeps the data from a timed write whose path has become a link", async (context) => {
     const relink = `(fs.rmSync("out"), fs.symlinkSync(process.env.LOG, "out"))`;
     const task = `() => { if ("HEARSAY_PADDING" in process.env && ++calls === 200) ${relink}; fs.appendFileSync("out", "dev"); }`;
     const { repository, cleared } = await projectOf({
       [FILE]: bench('import fs from "node:fs";\nlet calls = 0;', task),
     });
     repository.protect(protection, context);
-    const { code, stdout } = await repository.hearsay("gate", ...TIMING);
-    expect([code, cleared(), stdout]).toEqual([4, [], expect.stringContaining("tmpdir")]);
+    const { stderr } = await repository.hearsay("gate", ...TIMING);
+    expect([cleared(), stderr.includes("refused a symbolic link")]).toEqual([
+      [],
+      protection === "restricted",
+    ]);
   });
 
+  it("compiles TypeScript, and runs a file with several tasks that writes to its own folders", async (context) => {
+    const { repository } = await projectOf({
+      "kind.ts": "export enum Kind { A }",
+      [FILE]: `${bench(`import "../kind.ts"; import fs from "node:fs"; import os from "node:os"; ${SQLITE}
+        for (const path of [fs.mkdtempSync(os.tmpdir() + "/a-") + "/a", "out.txt"]) fs.writeFileSync(path, "");
+        for (const path of [":memory:", "own.db"]) new DatabaseSync(path).exec("create table if not exists a (b)");`)}
+        await new Bench().add("b", () => spin()).add("c", () => spin()).run();`,
+    });
+    repository.protect(protection, context);
+    const { code, stderr } = await repository.hearsay(
+      "bench",
+      FILE,
+      "--quick",
+      "--no-report",
+      "--only=c",
+    );
+    expect(code, stderr).toBe(0);
+  });
+});
+
+describe("in isolation", () => {
   it("runs a file that keeps to itself, and leaves no temporary folder", async (context) => {
     const setUp = `import { execSync } from "node:child_process";
       import fs from "node:fs"; import http from "node:http"; import os from "node:os";
@@ -205,26 +273,42 @@ describe.each(PROTECTIONS)("%s", (protection) => {
         http.get({ port, agent: false }, (reply) => reply.resume());`,
       [FILE]: bench(setUp),
     });
-    repository.protect(protection, context);
+    repository.protect("isolated", context);
     const { code, record, rows } = await repository.gate(...GATE.slice(1));
     expect([code, record.header.leftOut, rows["a"]?.work?.isEqual]).toEqual([0, undefined, true]);
     await expect.poll(() => readdirSync(repository.env["TMPDIR"]!).join()).not.toContain("-own-");
   });
-});
 
-describe("in isolation", () => {
-  it("lets no server, program or thread reach the data, and asks nothing", async (context) => {
-    const { repository, cleared } = await projectOf(filesOf(OTHER_WAYS));
+  it("refuses a write that it cannot discard", async (context) => {
+    const folder = mkdtempSync(join(packageRoot, "dist", "data-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    context.skip(/^(\/var)?\/tmp\//.test(folder), "the clone lies in a temporary folder");
+    const { repository } = await projectOf({ [FILE]: bench(`${FS}.mkdirSync("${folder}/a");`) });
     repository.protect("isolated", context);
-    const questions = repository.answer(false);
-    const errors: Record<string, string> = {};
-    for (const name of Object.keys(OTHER_WAYS)) {
-      const args = ["bench", `bench/${name}.bench.js`, "--only=nothing"];
-      errors[name] = (await repository.hearsay(...args)).stderr;
-    }
-    expect([questions, cleared()]).toEqual([[], []]);
-    expect(errors["fetch"]).toMatch(/--no-isolate.*several processes/);
-    expect(errors["attach"]).toContain("os.tmpdir()");
+    const { code, stderr } = await repository.hearsay("bench", FILE);
+    expect([code, readdirSync(folder), stderr]).toEqual([
+      2,
+      [],
+      expect.stringMatching(/EROFS.*--no-isolate/),
+    ]);
+  });
+
+  it("hides a container's socket in a volume", async (context) => {
+    const volume = emptyFolder();
+    const inside = emptyFolder();
+    needsIsolation(context);
+    const server = 'net.createServer().listen(process.argv[1] + "/s", () => console.log())';
+    const steps = 'mount --bind "$1" "$2" && exec "$3" -e "$4" "$2"';
+    const words = [volume, inside, process.execPath, server];
+    const container = spawn("unshare", ["-rnm", "sh", "-c", steps, "sh", ...words]);
+    onTestFinished(() => void container.kill());
+    await once(container.stdout, "data");
+    const own = realpathSync(emptyFolder());
+    isolatedCommand([own]);
+    // An overlay on the temporary folder would hide the socket too, so the table of mounts must tell.
+    expect(readFileSync(join(own, ".stage.fstab"), "utf8")).toContain(
+      `/dev/null ${realpathSync(volume)}/s `,
+    );
   });
 
   it("lets no datagram reach a server", async (context) => {
@@ -245,48 +329,57 @@ describe("in isolation", () => {
     expect(String((await received)[0])).toBe("open");
   });
 
-  it("keeps the user, covers sockets, and cannot be undone", async (context) => {
+  it("keeps the user, discards writes, and cannot be undone", async (context) => {
+    const memory = mkdtempSync("/dev/shm/hearsay-");
+    onTestFinished(() => rmSync(memory, { recursive: true }));
     const checks = `import assert from "node:assert"; import { execSync } from "node:child_process";
-      import { once } from "node:events"; import net from "node:net";
       assert.equal(process.getuid(), ${process.getuid?.()});
       assert.equal(process.env["a.b"], "c");
-      for (const path of [process.env.SOCKET, process.env.RELATIVE])
-        await assert.rejects(once(net.connect(path), "connect"), /ECONNREFUSED/);
-      const refused = ['mount -o remount,bind,rw /', 'touch /dev/shm/hearsay-test', 'touch "$XDG_CACHE_HOME/a"', 'touch "$TMPDIR/../a"'];
-      for (const line of refused) assert.throws(() => execSync(line), line);
-      execSync('touch a "$TMPDIR/a" && cat "$LOG"');`;
+      for (const line of ["mount -o remount,bind,rw /", "umount -l /tmp"]) assert.throws(() => execSync(line), line);
+      execSync('mkdir ${memory}/a "$HOME/a" "$TMPDIR/../a" && touch a "$TMPDIR/a" && cat "$LOG"');`;
     const { repository } = await projectOf({ [FILE]: bench(checks) });
     repository.protect("isolated", context);
-    const folder = join(emptyFolder(), "a b");
-    mkdirSync(folder);
+    repository.env["a.b"] = "c";
+    const { code, stderr } = await repository.hearsay("bench", FILE, "--quick", "--no-report");
+    expect(code, stderr).toBe(0);
+    const folders = [memory, repository.env["HOME"]!, repository.env["TMPDIR"]!];
+    expect(folders.filter((folder) => existsSync(join(folder, "a")))).toEqual([]);
+  });
+
+  it("covers sockets, also those with a relative name", async (context) => {
+    const folder = mkdtempSync(join(packageRoot, "dist", "a b"));
     const server = createServer().listen(join(folder, "s"));
     const relative = spawn(
       process.execPath,
       ["-e", 'net.createServer().listen("r", () => console.log())'],
       { cwd: folder },
     );
-    onTestFinished(() => void (server.close(), relative.kill()));
+    onTestFinished(
+      () => void (server.close(), relative.kill(), rmSync(folder, { recursive: true })),
+    );
     await once(relative.stdout, "data");
-    const paths = { SOCKET: join(folder, "s"), RELATIVE: join(folder, "r"), TMPDIR: folder };
-    Object.assign(repository.env, paths, { XDG_CACHE_HOME: emptyFolder(), "a.b": "c" });
-    const { code, stderr } = await repository.hearsay("bench", FILE, "--quick", "--no-report");
-    expect(code, stderr).toBe(0);
+    const connects = `import net from "node:net"; import { once } from "node:events";
+      await once(net.connect(process.env.SOCKET).unref(), "connect").catch(() => null);`;
+    const { repository } = await projectOf({ [FILE]: bench(connects) });
+    repository.protect("isolated", context);
+    for (const name of ["s", "r"]) {
+      repository.env["SOCKET"] = join(folder, name);
+      const { code, stderr } = await repository.hearsay("bench", FILE, "--quick", "--no-report");
+      expect([code, stderr]).toEqual([2, expect.stringContaining(`(${join(folder, name)})`)]);
+    }
   });
 
-  it("opens the network with --no-isolate, and in CI", async (context) => {
+  it("opens the network with --no-isolate", async (context) => {
     const { repository, cleared } = await projectOf({
       [FILE]: bench(`await ${CLEAR};`),
       ...scripts({ bench: `DB=test node ${FILE}` }),
     });
     repository.protect("isolated", context);
-    const questions = repository.answer(false);
     expect([(await repository.hearsay(...GATE)).code, cleared()]).toEqual([2, []]);
     expect([(await repository.hearsay(...GATE, "--no-isolate")).code, cleared()]).toEqual([
       0,
       ["test"],
     ]);
-    repository.env["CI"] = "true";
-    expect([(await repository.hearsay(...GATE)).code, questions]).toEqual([0, []]);
   });
 
   it("never passes a changed benchmark that a runner starts", async (context) => {
@@ -305,112 +398,38 @@ describe("in isolation", () => {
   });
 });
 
-describe("without isolation", () => {
-  it("loads no file that it has found without a yes, and asks again only for a new one", async (context) => {
-    const { repository, cleared } = await projectOf(filesOf({ ...OTHER_WAYS, ...WRITES }));
-    repository.protect("guarded", context);
-    repository.answer();
-    for (const args of [GATE, ["bench", "bench"], ["history", "measure", "--last=1"]]) {
-      const { code, stderr } = await repository.hearsay(...args);
-      expect([code, cleared()]).toEqual([2, []]);
-      expect(stderr).toMatch(
-        /not permitted[^]*bench\/fork.bench.js[^]*(--suite|hearsay bench) .*--no-isolate/,
-      );
-    }
-    const questions = repository.answer(false, true);
-    expect([(await repository.hearsay(...GATE)).code, cleared()]).toEqual([2, []]);
-    repository.git("rm", "-r", "bench");
-    repository.commit(PURE);
-    repository.commit({});
-    for (let run = 0; run < 2; run++) expect((await repository.hearsay(...GATE)).code).toBe(0);
-    repository.commit({ [FILE]: bench("") });
-    await repository.hearsay(...GATE);
-    expect(questions.map((text) => text.match(/bench\/(pure|users)/g)?.join())).toEqual([
-      undefined,
-      "bench/pure",
-      "bench/users",
-    ]);
-    expect(repository.git("status", "--short", "--", ":!reports")).toBe("");
+describe("without namespaces", () => {
+  it.for([
+    ["fsync", `${FS}.fsyncSync(${FS}.openSync("a", "w"))`],
+    ["an add-on", 'process.dlopen({}, "a.node")'],
+    ["a program", 'process.getBuiltinModule("node:child_process").execSync("true")'],
+    ["a write", WRITE],
+  ])("refuses a file that does without %s if it must", async ([what, code], context) => {
+    const { repository } = await projectOf({ [FILE]: bench(`try { ${code} } catch {}`) });
+    repository.protect("restricted", context);
+    const result = await repository.hearsay("bench", FILE);
+    expect([result.code, result.stderr]).toEqual([2, expect.stringContaining(`refused ${what}`)]);
   });
 
-  it("asks before it loads Vitest's configuration", async (context) => {
+  it("confines a script's preload", async (context) => {
     const { repository, cleared } = await projectOf({
-      "vitest.config.js": `await ${CLEAR};\nexport default {};`,
-      [FILE]: inVitest(""),
+      "set-up.js": `await ${CLEAR};`,
+      [FILE]: bench(""),
+      ...scripts({ bench: `node --import ./set-up.js ${FILE}` }),
     });
-    repository.protect("guarded", context);
-    const questions = repository.answer(false);
+    repository.protect("restricted", context);
     expect([(await repository.hearsay(...GATE)).code, cleared()]).toEqual([2, []]);
-    expect(questions).toEqual([expect.stringMatching(/vitest.config.js\n.*users.bench.js/)]);
   });
+});
 
-  it("keeps the temporary folder after a refused write", async (context) => {
-    const { repository } = await projectOf({
-      [FILE]: bench(`${STARTS} const backup = process.env.TMPDIR + "/backup";
-        execSync(\`mv "$LOG" "\${backup}"\`); ${FS}.copyFileSync(backup, process.env.LOG);`),
-    });
-    repository.protect("guarded", context);
-    writeFileSync(repository.env["LOG"]!, "mine");
-    const { stderr } = await repository.hearsay("bench", FILE);
-    const [, folder] = /kept (\S+) after a refused write/.exec(stderr)!;
-    expect(readFileSync(join(folder!, "backup"), "utf8")).toBe("mine");
+it("builds ignored output that a found file looks for, with --no-isolate", async () => {
+  const { repository } = await projectOf({
+    "local.js": "",
+    [FILE]: bench('import "../local.js";'),
+    ...scripts({ build: "cp lib.js local.js" }),
   });
-
-  it("needs no yes for the example", async (context) => {
-    const { repository } = await projectOf({});
-    repository.protect("guarded", context);
-    await repository.hearsay("new", "gate-example");
-    const args = ["bench", ".", "--only=nothing"];
-    const cwd = join(repository.folder, "gate-example");
-    const { stderr } = await hearsayHere(args, cwd, repository.env, undefined, {
-      canAsk: () => false,
-    });
-    expect(stderr).toContain("matches no task");
-  });
-
-  it("builds ignored output that a benchmark looks for", async (context) => {
-    const { repository } = await projectOf({
-      "local.js": "",
-      [FILE]: bench('import "../local.js";'),
-      ...scripts({ build: "cp lib.js local.js" }),
-    });
-    repository.protect("guarded", context);
-    const { code, stderr } = await repository.hearsay(...GATE);
-    expect(code, stderr).toBe(0);
-  });
-
-  it.for(["a terminal", "a git hook"])(
-    "takes Enter in %s for no, and y for yes",
-    async (place, context) => {
-      context.skip(process.platform !== "linux", "it needs the program script of util-linux");
-      const { repository, cleared } = await projectOf({ [FILE]: bench(`await ${CLEAR};`) });
-      repository.protect("guarded", context);
-      const command = [process.execPath, join(packageRoot, "dist/cli/main.js"), ...GATE]
-        .map((word) => `'${word}'`)
-        .join(" ");
-      writeFileSync(join(repository.folder, "pre-push"), `#!/bin/sh\nexec ${command}`, {
-        mode: 0o755,
-      });
-      const line =
-        place === "a terminal" ? command : 'git -c core.hooksPath="$PWD" hook run pre-push';
-      const codeAfter = async (keys: string): Promise<unknown> => {
-        const env = { ...process.env, ...repository.env };
-        const terminal = spawn("script", ["-qec", line, "/dev/null"], {
-          cwd: repository.folder,
-          env,
-        });
-        // A line that is typed before the question is no answer.
-        terminal.stdin.write("y\n");
-        terminal.stdout.on(
-          "data",
-          (text) => String(text).includes("[y/N]") && terminal.stdin.write(keys),
-        );
-        return (await once(terminal, "exit"))[0];
-      };
-      expect([await codeAfter("\n"), await codeAfter("\x03"), cleared()]).toEqual([2, 130, []]);
-      expect([await codeAfter("y\n"), cleared()]).toEqual([0, ["dev"]]);
-    },
-  );
+  const { code, stderr } = await repository.hearsay(...GATE, "--no-isolate");
+  expect(code, stderr).toBe(0);
 });
 
 describe("a run that differs from the project's own", () => {
@@ -476,17 +495,16 @@ describe("a run that differs from the project's own", () => {
     }
   });
 
-  it("times no file without its global setup, even a named one in CI, unless --no-script is passed", async () => {
+  it("times no file without its global setup, even a named one, unless --no-script is passed", async () => {
     const { repository, cleared } = await projectOf(
       config('export default { test: { globalSetup: "./lib.js" } };'),
     );
-    repository.env["CI"] = "true";
     for (const args of [["bench", FILE], GATE]) {
-      const { code, stderr } = await repository.hearsay(...args);
+      const { code, stderr } = await repository.hearsay(...args, "--no-isolate");
       expect([code, cleared()]).toEqual([2, []]);
       expect(stderr).toMatch(/lacks Vitest's globalSetup.*users.bench.js --no-script/);
     }
-    const { code, stderr } = await repository.hearsay(...GATE, "--no-script");
+    const { code, stderr } = await repository.hearsay(...GATE, "--no-script", "--no-isolate");
     expect([code, cleared()], stderr).toEqual([0, ["dev"]]);
   });
 
@@ -509,10 +527,9 @@ describe("a run that differs from the project's own", () => {
   ];
   it.for(sample(WITH_ENV_FILE, 1))(
     "reaches only the database of its env file: %#",
-    async (files, context) => {
+    async (files) => {
       const { repository, cleared } = await projectOf(files);
-      repository.protect("guarded", context);
-      const { code, stderr } = await repository.hearsay(...GATE);
+      const { code, stderr } = await repository.hearsay(...GATE, "--no-isolate");
       expect([code, cleared()], stderr).toEqual([0, ["test"]]);
     },
   );
@@ -537,7 +554,6 @@ describe("real servers", () => {
           bench(`import pg from "pg";\n${LOADS}\nconst pool = new pg.Pool({ connectionString: process.env.DB ?? "${urls[0]}" });
         await pool.query("truncate users");\nawait pool.end();`),
       });
-      repository.answer(false);
       expect([(await repository.hearsay(...GATE)).code, await rows()]).toEqual([2, [500, 500]]);
       const opened = await repository.hearsay(...GATE, "--no-isolate");
       expect([opened.code, await rows()]).toEqual([0, [500, 0]]);
@@ -556,7 +572,6 @@ describe("real servers", () => {
     redis("set", "a", "1");
     const flush = `import net from "node:net"; await new Promise((done) => net.connect("${socket}").on("close", done).resume().end("FLUSHALL\\r\\n"));`;
     const { repository } = await projectOf({ [FILE]: bench(flush) });
-    repository.answer(false);
     await repository.hearsay(...GATE);
     expect(redis("dbsize")).toBe("1");
     await repository.hearsay(...GATE, "--no-isolate");
@@ -585,7 +600,6 @@ describe("Git LFS", () => {
           "export const unique = (all) => all.length > 9 ? all.filter(() => true).length : all.length;",
       },
     );
-    repository.env["CI"] = "true";
     const flags = ["--base=HEAD~1", "--count", "--suite=bench/*.bench.js"];
     const { code, record, stderr } = await repository.gate(...flags, "--strict");
     expect([code, record.header.leftOut]).toMatchObject([3, [{ file: FILE }]]);

@@ -8,6 +8,7 @@ import { listedBenches } from "../../../src/gate/tasks/suites/list.js";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { hearsayHere } from "../../cli/in-process.js";
 import { projectWith, type Files } from "../project.js";
+import { withoutNamespaces } from "../repository.js";
 import { sample } from "../../sample.js";
 
 const IMPORTS = 'import fs from "node:fs"; import { Bench } from "tinybench";';
@@ -16,6 +17,13 @@ const RUN = 'await new Bench().add("a", () => 1).run();';
 async function notesOf(cwd: string, file: string): Promise<string> {
   const [bench] = await withWorkingCopies([cwd], [file], ([root]) => listedBenches(root!, [file]));
   return bench!.notes.join("\n");
+}
+
+/** Runs a.bench.js under Node's permission model, and expects that it is refused a write to this file. */
+async function expectRefusal(cwd: string, file: string): Promise<void> {
+  const args = ["bench", "a.bench.js", "--quick", "--no-report"];
+  const { code, stderr } = await hearsayHere(args, cwd, withoutNamespaces());
+  expect([code, stderr]).toEqual([2, expect.stringMatching(`refused a write .*${file}`)]);
 }
 
 it.each(
@@ -37,26 +45,24 @@ it.each(
   });
   const before = fs.readdirSync(cwd);
   const args = [...line.split(" "), "--json", "--no-report", "--out", emptyFolder()];
-  // Only in CI can the benchmark write its log.
-  const { stdout, stderr } = await hearsayHere(args, cwd, { INIT_CWD: cwd, CI: "true" });
+  // Only with this flag can the benchmark write its log.
+  const { code, stderr } = await hearsayHere([...args, "--no-isolate"], cwd, { INIT_CWD: cwd });
   expect(fs.readFileSync(join(cwd, "results.json"), "utf8")).toBe("mine");
   expect(fs.readdirSync(cwd)).toEqual(before);
-  expect(stdout + stderr).not.toContain("blocked");
+  expect(code, stderr).toBe(0);
   const folders = new Set(fs.readFileSync(outside, "utf8").trim().split("\n"));
   expect([...folders].map((folder) => fs.existsSync(folder))).toEqual([false, false]);
-  expect(stdout + stderr).toContain(`writes to ${outside}, which is outside the project`);
-  if (args[0] === "bench") expect(stdout).toContain(`both sides write ${outside}`);
 });
 
-it("a write to the original is blocked, and links lead into the copy", async () => {
+it("a write to the original is refused, also after the last task, and links lead into the copy", async () => {
   const cwd = projectWith(["tinybench"], { "data/saved": "mine" });
   const saved = join(cwd, "data", "saved");
   fs.symlinkSync(join(cwd, "data"), join(cwd, "link"));
   const write = `await fs.promises.writeFile(${JSON.stringify(saved)}, "");`;
-  fs.writeFileSync(join(cwd, "late.js"), `${IMPORTS} fs.rmSync("link/saved"); ${RUN} ${write}`);
-  fs.writeFileSync(join(cwd, "early.js"), `${IMPORTS} ${write} ${RUN}`);
-  expect(await notesOf(cwd, "late.js")).toContain(`blocked a write to ${saved}`);
-  await expect(notesOf(cwd, "early.js")).rejects.toThrow(`blocked a write to ${saved}`);
+  for (const code of [`fs.rmSync("link/saved"); ${RUN} ${write}`, `${write} ${RUN}`]) {
+    fs.writeFileSync(join(cwd, "a.bench.js"), IMPORTS + code);
+    await expectRefusal(cwd, saved);
+  }
   expect(fs.readFileSync(saved, "utf8")).toBe("mine");
 });
 
@@ -74,12 +80,14 @@ it("a project of any size runs: files too large to copy can be read, but not cha
   const bytes = 5 * 2 ** 30;
   const cwd = projectWith(["tinybench"], {
     "data.bin": "",
-    "a.js": `${IMPORTS} fs.writeFileSync("size", String(fs.statSync("data.bin").size)); ${RUN} fs.truncateSync("data.bin");`,
+    "a.js": `${IMPORTS} if (fs.statSync("data.bin").size !== ${bytes}) throw new Error("not read"); ${RUN}`,
+    "a.bench.js": `${IMPORTS} ${RUN} fs.truncateSync("data.bin");`,
   });
   const data = join(cwd, "data.bin");
   // A sparse file takes no space.
   fs.truncateSync(data, bytes);
-  expect(await notesOf(cwd, "a.js")).toContain(`blocked a write to ${data}`);
+  expect(await notesOf(cwd, "a.js")).toBe("");
+  await expectRefusal(cwd, "data.bin");
   expect(fs.statSync(data).size).toBe(bytes);
 });
 
@@ -87,22 +95,23 @@ it("data behind a link that is too large to copy cannot be changed either", asyn
   const data = join(fs.realpathSync(emptyFolder()), "data.bin");
   fs.writeFileSync(data, "");
   fs.truncateSync(data, 5 * 2 ** 30);
-  const cwd = projectWith(["tinybench"], { "a.js": `${IMPORTS} ${RUN} fs.truncateSync("link");` });
+  const cwd = projectWith(["tinybench"], {
+    "a.bench.js": `${IMPORTS} ${RUN} fs.truncateSync("link");`,
+  });
   fs.symlinkSync(data, join(cwd, "link"));
-  expect(await notesOf(cwd, "a.js")).toContain(`blocked a write to ${data}`);
+  await expectRefusal(cwd, "link");
+  expect(fs.statSync(data).size).toBe(5 * 2 ** 30);
 });
 
-it("a timed write to the original is blocked, at a path that a linked package has derived", async () => {
+it("a timed write to the original is refused, at a path that a linked package has derived", async () => {
   const cwd = projectWith(["tinybench"], {
     saved: "mine",
     "node_modules/root/index.js": 'module.exports = require("node:path").join(__dirname, "../..");',
     "a.bench.js": `${IMPORTS} import root from "root"; let calls = 0;
       await new Bench().add("a", () => ++calls === 50_000 ? fs.writeFileSync(root + "/saved", "") : calls).run();`,
   });
-  const args = ["bench", "a.bench.js", "--quick", "--no-report", "--out", emptyFolder()];
-  const { stdout, stderr } = await hearsayHere(args, cwd);
+  await expectRefusal(cwd, "saved");
   expect(fs.readFileSync(join(cwd, "saved"), "utf8")).toBe("mine");
-  expect(stdout + stderr).toMatch(/blocked a write|EROFS/);
 });
 
 /** A project with large data. */
@@ -181,11 +190,7 @@ it("a write that first happens while a task is timed does not reach the original
       for (const file of ["data/deep/later", ${JSON.stringify(seen)}]) fs.writeFileSync(file, "");
     }).run();`);
   const before = state();
-  await hearsayHere(
-    ["bench", "a.bench.js", "--quick", "--no-report", "--out", emptyFolder()],
-    cwd,
-    { CI: "true" },
-  );
+  await hearsayHere(["bench", "a.bench.js", "--quick", "--no-report", "--no-isolate"], cwd);
   expect(fs.existsSync(seen)).toBe(true);
   expect(state()).toEqual(before);
 });
@@ -205,7 +210,7 @@ it.each([
   ["data beyond the limit", "dump.bin", /warning: .* no room for .*dump\.bin \(5 GiB\)/],
   ["an installed package", "node_modules/installed/saved", /linked, not copied: .*node_modules/],
 ])(
-  "%s is named, and a program that changes it fails the command in CI",
+  "%s is named, and a program that changes it fails the command with --no-isolate",
   async (_, file, notice) => {
     const cwd = projectWith(["tinybench"], {
       [file]: "",
@@ -213,7 +218,7 @@ it.each([
     });
     if (file === "dump.bin") fs.truncateSync(join(cwd, file), 5 * 2 ** 30);
     const args = ["bench", "a.bench.js", "--quick", "--no-report", "--out", emptyFolder()];
-    const { code, stdout, stderr } = await hearsayHere(args, cwd, { CI: "true" });
+    const { code, stdout, stderr } = await hearsayHere([...args, "--no-isolate"], cwd);
     expect([code, stdout]).toEqual([4, ""]);
     expect(stderr).toMatch(notice);
     expect(stderr).toContain(`changed during the run: ${join(cwd, file)}`);
@@ -227,8 +232,7 @@ it("data beyond the limit is guarded while a task is timed, too", async () => {
       await new Bench().add("a", () => ++calls === 50_000 && fs.truncateSync("dump.bin")).run();`,
   });
   fs.truncateSync(join(cwd, "dump.bin"), 5 * 2 ** 30);
-  const args = ["bench", "a.bench.js", "--quick", "--no-report", "--out", emptyFolder()];
-  expect((await hearsayHere(args, cwd)).code).toBe(4);
+  await expectRefusal(cwd, "dump.bin");
   expect(fs.statSync(join(cwd, "dump.bin")).size).toBe(5 * 2 ** 30);
 });
 

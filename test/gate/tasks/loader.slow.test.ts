@@ -1,5 +1,5 @@
 /** The forms of TypeScript that load without Vite, by the kinds of file that users write. */
-import { readdirSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { declaredSuites } from "../../../src/gate/tasks/suites/list.js";
@@ -215,7 +215,7 @@ it("names the user's line of an error in a compiled file", async () => {
   expect(stderr).toContain("s.ts:5: create failed: no");
 });
 
-it("counts the steps of plain JavaScript at the user's line, and compiles a file once", async () => {
+it("counts the steps of plain JavaScript at the user's line, and leaves nothing in the user's cache", async () => {
   keepStages("usage", "check");
   const cache = emptyFolder();
   vi.stubEnv("XDG_CACHE_HOME", cache);
@@ -230,18 +230,13 @@ it("counts the steps of plain JavaScript at the user's line, and compiles a file
     "b.bench.js": benchOf({ plain: "() => lib.run()" }, "./plain.js"),
   });
   repository.commit(libraries(200));
-  // Elsewhere, what a benchmark's process compiles lasts only for one command.
-  repository.env["CI"] = "true";
   const { code, rows } = await repository.gate("--base", "HEAD~1", "--count");
   expect([code, rows["compiled"]!.work!.head]).toEqual([1, rows["plain"]!.work!.head]);
   expect(JSON.stringify(rows["compiled"]!.work)).toContain(
     '"name":"run","file":"compiled.ts","line":5',
   );
-  const folder = join(cache, "hearsay", "scripts");
-  const written = () => readdirSync(folder).map((name) => statSync(join(folder, name)).mtimeMs);
-  const first = written();
-  await run(repository, `${COUNT} a.bench.ts`);
-  expect([first.length, written()]).toEqual([3, first]);
+  // What a benchmark's process compiles lasts only for one command.
+  expect(existsSync(join(cache, "hearsay", "scripts"))).toBe(false);
 });
 
 it.for(sample(["absent", "old/lib/part"], 2))("advises no build for %s", async (specifier) => {

@@ -156,10 +156,10 @@ it("names an earlier task that delays each round of the later ones", async () =>
   expect(notes).toEqual([expect.stringContaining('the slow task "huge" runs again')]);
 });
 
-it("names the second process as the cause of a port in use", async () => {
+it("runs a file that listens on a fixed port, with --no-isolate", async () => {
   const portFile = JSON.stringify(join(emptyFolder(), "port"));
   const cwd = projectWith(["tinybench"], {
-    // The first process to find no file chooses the port, and all others take the same.
+    // The first process chooses the port, and all others take the same.
     "a.bench.js": `import { Bench } from "tinybench";
       import fs from "node:fs";
       import { createServer } from "node:net";
@@ -170,10 +170,7 @@ it("names the second process as the cause of a port in use", async () => {
       await new Bench().add("one", () => 1).run();
       server.close();`,
   });
-  // Isolated processes would each have a network of their own.
-  const { code, stdout } = await hearsayHere(["bench", ".", "--quick", "--no-report"], cwd, {
-    CI: "true",
-  });
-  expect(stdout.replaceAll("\n", " ")).toMatch(/EADDRINUSE.*this file in two processes.*port 0/);
-  expect(code).toBe(4);
+  const args = ["bench", ".", "--quick", "--no-report", "--no-isolate"];
+  const { code, stderr } = await hearsayHere(args, cwd);
+  expect(code, stderr).toBe(0);
 });

@@ -3,6 +3,7 @@
  * ../counter.ts, which is bundled as measure/counter.js.
  */
 import { firstLineOf } from "../../../shared/errors.js";
+import { protection } from "../../project/protection.js";
 import { startOf, suiteLoader } from "../../tasks/processes/variant-process.js";
 import { AskedProcess, forkChild } from "../../tasks/processes/asked-process.js";
 import { USAGE_FLAGS } from "../usage/messages.js";
@@ -54,7 +55,10 @@ export function inOneProcess<Value>(
     if (isLast) await child.close();
     return outcome;
   };
-  let previous: Promise<unknown> = Promise.resolve();
+  // A process must not hold its turn while it waits for a request that depends on another process.
+  let previous: Promise<unknown> = Promise.allSettled(
+    protection.wanted === "in turns" ? requests.map((request) => Promise.resolve(request)) : [],
+  );
   return requests.map((request, at) => {
     const outcome = previous.then(async () => send(await request, at === requests.length - 1));
     previous = outcome;

@@ -16,20 +16,14 @@ async function twoRounds(suite: string, outcome: Outcome) {
     return Promise.resolve(outcome(seed) as RoundResult);
   };
   const pair = pairOf({ root: "", suite, bench: "a" }, "x", "x");
-  await withSameInputs(pair, { seed: 1, calls: null }, measure);
-  const { seedNote } = await withSameInputs(
-    pair,
-    { seed: 2, calls: { base: 1, head: 1 } },
-    measure,
-  );
+  await withSameInputs(pair, { seed: 1 }, measure);
+  const { seedNote } = await withSameInputs(pair, { seed: 2 }, measure);
   return [seeds, seedNote !== undefined];
 }
 
 it.each<[string, Outcome, (number | undefined)[], boolean]>([
   ["random inputs", () => ({}), [1, 2], false],
   ["a random port", (seed) => (seed ? fail() : {}), [1, undefined, undefined], true],
-  ["a random path", (seed) => (seed ? { sharedPath: "a" } : {}), [1, undefined, undefined], true],
-  ["a fixed path", () => ({ sharedPath: "a" }), [1, undefined, 2], false],
 ])("the seeds and the warning of a file with %s", async (name, outcome, seeds, warns) => {
   expect(await twoRounds(name, outcome)).toEqual([seeds, warns]);
 });

@@ -6,6 +6,8 @@ export interface LeftOut {
   readonly cause: string;
   /** Set if it should have been measured, but its data was missing. */
   readonly isInconclusive?: true | undefined;
+  /** Set if it was refused. The command then fails. */
+  readonly isRefused?: true | undefined;
   /** How to run it. */
   readonly remedy?: string;
 }

@@ -16,8 +16,6 @@ export interface SideGuard {
   readonly trees: readonly CopiedTree[];
   /** The new values of the variables that name an original. */
   readonly variables: Readonly<Record<string, string>>;
-  /** Whether the side has links to data beyond the limit of a copy. */
-  readonly hasLinkedData: boolean;
   /** The data for which no disk had room. */
   readonly leftOut: readonly CopiedTree[];
   /** The user's files and folders that git ignores, if the side is a commit. */
@@ -25,6 +23,8 @@ export interface SideGuard {
 }
 
 export interface OpenCopy {
+  /** Whether the side has links to data beyond the limit of a copy. */
+  readonly hasLinkedData: boolean;
   readonly trees: readonly CopiedTree[];
   /** The variables of the user's env files. */
   readonly secrets: readonly Variables[];

@@ -9,10 +9,15 @@ import { pointerIn } from "../../project/lfs.js";
 import { interceptCalls, interceptFs, pathOf, textOf } from "./intercept.js";
 import { READERS } from "./left-out.js";
 import type { CopiedTree, SideGuard } from "./origins.js";
-import { writes } from "./writes.js";
 
 /** While a task is timed, no more paths than this are checked, because it may read a new file in every call. */
 const CHECKED_MAX = 1000;
+let isTiming = false;
+
+/** Limits the checks while a task is timed, because resolving a path takes microseconds. */
+export function pauseChecks(isOn: boolean): void {
+  isTiming = isOn;
+}
 
 /** Gets the path of a file, relative to its project. */
 type Report = (file: string) => void;
@@ -78,7 +83,7 @@ function oncePerPath(
   let latest = "";
   return (target) => {
     if (target === latest) return;
-    if (seen.size >= CHECKED_MAX && writes.isPaused) return;
+    if (seen.size >= CHECKED_MAX && isTiming) return;
     latest = textOf(target);
     if (seen.has(latest)) return;
     seen.add(latest);

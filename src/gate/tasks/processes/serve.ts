@@ -2,8 +2,8 @@
 import { takeLoaderWarnings } from "../../../shared/loader/warnings.js";
 import { VariantServer } from "./variant-server.js";
 import { compileLogFlags } from "../timer/compile-log.js";
-import type { Reply, Request, SuiteLoader } from "./messages.js";
-import { exit } from "../suites/script.js";
+import type { Request, SuiteLoader } from "./messages.js";
+import { answerRequests } from "./answering.js";
 import { watchInstances } from "../timer/tiers.js";
 
 // Processes that a benchmark forks must not all draw the same numbers.
@@ -16,15 +16,10 @@ if (process.env["HEARSAY_PROBE"] === "1") {
   process.execArgv = process.execArgv.filter((flag) => !compileLogFlags.includes(flag));
 }
 
-function send(reply: Reply): void {
-  process.send!({ ...reply, warnings: takeLoaderWarnings() });
-}
-
-process.on("message", (request: Request & SuiteLoader) => {
-  void server
-    .answer(request)
-    .then(send, (error: unknown) =>
-      send({ failure: String((error as Error | null)?.message ?? error) }),
-    );
-});
-process.on("disconnect", () => void server.close().finally(() => exit(0)));
+answerRequests(
+  async (request: Request & SuiteLoader): Promise<object> => {
+    const reply = await server.answer(request);
+    return { ...reply, warnings: takeLoaderWarnings() };
+  },
+  () => server.close(),
+);

@@ -2,7 +2,6 @@
  * Compiles a user's AssemblyScript file to a WASM module and its bindings: the generated JavaScript that copies arrays
  * and strings into and out of the module. The result is cached by the content of its sources.
  */
-import { spawnSync } from "node:child_process";
 import {
   existsSync,
   mkdirSync,
@@ -16,6 +15,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { packageRoot, testedVersion } from "../../../shared/artifacts.js";
 import { cacheFolder } from "../../../shared/cache-folder.js";
+import { runOwnProgram } from "../../../shared/own-thread.js";
 import { sha256 } from "../../../shared/sha256.js";
 import { WasmModule } from "../../../shared/wasm/module.js";
 import { inspection } from "../../project/inspection.js";
@@ -143,7 +143,10 @@ function compileIntoCache(compiler: string, file: string, jobs: readonly Job[]):
   try {
     const runs = jobs.map((job, at) => prepareRun(file, job, workFolders[at]!));
     const compilerUrl = pathToFileURL(join(compiler, "dist/asc.js")).href;
-    const { stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", COMPILER_SCRIPT], {
+    // The user's flags may name a transform or an output file, so the compiler is restricted like this process.
+    const limits = process.execArgv.filter((flag) => /^--(permission|allow-fs-)/.test(flag));
+    const args = [...limits, "--input-type=module", "-e", COMPILER_SCRIPT];
+    const { stderr } = runOwnProgram(process.execPath, args, {
       cwd: dirname(file),
       encoding: "utf8",
       input: JSON.stringify({ compiler: compilerUrl, runs }),

@@ -18,7 +18,8 @@ import { crossings, watchCrossings, wrapExport } from "./crossings.js";
 import { argumentsOf, argumentsTwice } from "./calls.js";
 import { readInputs, taskOf } from "./inputs.js";
 import type { TimedBackend } from "./declaration.js";
-import { enterSide } from "../../sides/copies/writes.js";
+import { installGuard } from "../processes/guard.js";
+import { enterSide } from "../../sides/copies/enter.js";
 import type { FunctionSources, SurveyReply, SurveyRequest } from "./messages.js";
 import { timeWithoutOwnWork } from "./own-work.js";
 import { inputsImports, notingImports } from "./packages.js";
@@ -29,8 +30,8 @@ import { nameOf, residentOf, type WasmInputs } from "./declaration.js";
 
 export async function survey(request: SurveyRequest, loader: SuiteLoader): Promise<SurveyReply> {
   const { root, suite } = request.source;
-  // Make `root` the working directory, and guard against writes, before any user code is loaded.
   enterSide(root, loader.guard);
+  installGuard(() => suite, loader);
   const { urlOf } = await startLoader(suite, loader);
   // Instrument WebAssembly before the user's file can instantiate a module.
   if (request.of === "shares") watchCrossings();

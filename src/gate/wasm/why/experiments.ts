@@ -276,7 +276,8 @@ async function confirmChanges(
 /** Compares results at the smaller sizes. The first timing round covers the largest. */
 async function compareSmallerSizes({ file, sizes, plan }: Subject, task: string): Promise<void> {
   if (sizes.length === 1 || plan.signal.aborted) return;
-  await withProcesses(plan, async (both) => {
+  const pair = pairOfSize(file, sizes[0]!, task, "wasm");
+  await withProcesses({ ...plan, pair }, async (both) => {
     for (const size of sizes.slice(0, -1)) {
       const { mismatch } = await both.compare(pairOfSize(file, size, task, "wasm"));
       if (mismatch !== null) throw new Error(mismatch.note);

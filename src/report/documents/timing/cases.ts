@@ -114,6 +114,7 @@ const RUN_FAILURES: Readonly<Partial<Record<Ending, CaseResult>>> = {
     "failure",
     "a benchmark was inconclusive or the noise check failed (--strict, --fail-on-suspect)",
   ],
+  refused: ["error", "a benchmark file was refused, and not measured"],
   missing: ["failure", "the head lacks a benchmark (--require-all)"],
 };
 

@@ -149,6 +149,8 @@ function stateOfRun(
   if (isPartial) return "partial";
   const timedAndCountedRows = judgedRows(all);
   const records = [...new Set(all.map(({ record }) => record))];
+  if (records.some(({ header }) => header.leftOut?.some(({ isRefused }) => isRefused)))
+    return "missed";
   const isNothingDecided = isUndecided(timedAndCountedRows) || unmeasuredWords(records) !== null;
   const undecidedThatLookSlower = suspectsOf(all);
   return isNothingDecided || undecidedThatLookSlower.length > 0 ? "undecided" : "fine";

@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { inspection } from "../../../project/inspection.js";
 import type { Batch, Collector } from "../collector.js";
 import { Replay } from "../replay.js";
-import { Stop } from "../script.js";
+import { stopIfTimed } from "../script.js";
 import type { SuiteTask } from "../task.js";
 import { afterUntimedCall, beforeUntimedCalls } from "../untimed-calls.js";
 
@@ -174,8 +174,7 @@ class Adapter {
       });
       return;
     }
-    // A synchronous `run` cannot wait for the timing. Stop the file, as its next lines may change what the tasks use.
-    if (this.#collector.visit(batch) !== undefined) throw new Stop("its tasks are timed");
+    stopIfTimed(this.#collector.visit(batch), "run()", "run({ async: true })");
     this.#begin(owner, benchmarks, null);
     run(options);
   }

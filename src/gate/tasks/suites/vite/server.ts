@@ -8,7 +8,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { enterSide } from "../../../sides/copies/writes.js";
+import { enterSide } from "../../../sides/copies/enter.js";
 import { installGuard } from "../../processes/guard.js";
 import { ModuleGraph, searchBenches } from "./graph.js";
 import type {
@@ -27,19 +27,8 @@ process.env["VITEST"] = "true";
 process.env["TEST"] ??= "true";
 process.env["NODE_ENV"] ??= "test";
 
-/** A script's variables may name another one later. */
-const temporary = tmpdir();
-/** The only folder in which isolated processes reach a socket of another. */
-const shared = process.env["HEARSAY_CACHE"] ?? temporary;
-/** The search runs in the user's own folder, without a copy. */
-const NO_SIDE = {
-  mirror: temporary,
-  trees: [],
-  variables: {},
-  hasLinkedData: false,
-  leftOut: [],
-  ignored: [],
-};
+/** The only folder in which isolated processes reach a socket of another. A script's variables may change both later. */
+const shared = process.env["HEARSAY_CACHE"] ?? tmpdir();
 
 /** A `ModuleGraph` resolves and transforms the modules under one Vite configuration. The key is that file's folder. */
 const graphsByRoot = new Map<string, Promise<ModuleGraph>>();
@@ -140,7 +129,7 @@ process.on("message", (request: Listen | BenchSearch) => {
       process.platform === "win32" ? `\\\\.\\pipe\\hearsay-${name}` : join(shared, name);
     listener.once("error", fail).listen(socket, () => process.send!({ socket }));
   } else {
-    if ("HEARSAY_WRITABLE" in process.env) enterSide(process.cwd(), NO_SIDE);
+    installGuard(() => "", {});
     searchBenches(request).then((found) => process.send!(found), fail);
   }
 });
