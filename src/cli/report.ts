@@ -1,11 +1,11 @@
 /** `hearsay report`: renders stored records as an HTML page or in another format. */
-import { dirname, extname, join } from "node:path";
+import { extname } from "node:path";
 import { readHead } from "../records/own-name.js";
 import { replaceWhole } from "../records/whole-file.js";
 import { InputError } from "../shared/errors.js";
 import { checkFileWritable, shownPath } from "./terminal/files.js";
 import { readRecords } from "./records/read.js";
-import { isIndex, pageName, writeIndex } from "./terminal/report-index.js";
+import { pageName, writeIndex, writeNamedPage } from "./terminal/report-index.js";
 import {
   contentOf,
   FORMATS,
@@ -19,6 +19,7 @@ import { partsOf, renderJoined, renderOverview } from "./records/mixed.js";
 import type { Choice } from "../report/documents/paper/figure.js";
 import { checkChoice } from "../shared/check.js";
 import { appendFlag } from "./frame/flags.js";
+import { DEFAULT_FOLDER, outputFile } from "./frame/output.js";
 import type { PaperFormat } from "./records/paper.js";
 import type { Context } from "./frame/context.js";
 import type { Result } from "./frame/result.js";
@@ -110,7 +111,7 @@ export const reportCommand: CommandDefinition = {
   flags: (command) =>
     command
       .argument("<record...>", "record files, or - for stdin")
-      .option("-o, --output <file>", "output file")
+      .option("-o, --output <file>", "output file, or FOLDER/")
       .option("--title <text>", "title of the page, figure or table")
       .option("--html", "one self-contained HTML page")
       .option("--md", "Markdown")
@@ -142,22 +143,25 @@ async function report(
   context: Context,
 ): Promise<Result> {
   const format = formatOf(flags);
-  const target =
-    flags.output ?? (format === "html" ? pageName(join("reports", "report.html")) : undefined);
+  const target = targetOf(flags.output, format);
   if (target !== undefined) checkFileWritable("--output", target);
   const { text, headline } = await renderFiles(files, format, flags, context);
   if (target === undefined) {
     return { output: typeof text === "string" ? text.replace(/\n?$/, "\n") : text };
   }
-  replaceWhole(target, text);
-  const folder = dirname(target);
-  // Update the folder's index of pages if the folder is the default one, or already has such an index.
-  const isListed = flags.output === undefined || isIndex(join(folder, "index.html"));
-  if (format === "html" && isListed) writeIndex(folder);
+  (format === "html" ? writeNamedPage : replaceWhole)(target, text);
+  if (flags.output === undefined) writeIndex(DEFAULT_FOLDER);
   const result = { written: [target], summary: () => headline };
   if (flags.open !== true || (await context.openFile(target))) return result;
   const advice = `--open: no browser was found; open ${shownPath(target)} yourself`;
   return { ...result, exit: new InputError(advice) };
+}
+
+/** Undefined for stdout. A name that hearsay chooses replaces nothing but an earlier page. */
+function targetOf(output: string | undefined, format: AnyFormat): string | undefined {
+  if (output === undefined && format !== "html") return undefined;
+  const extension = { tidy: "csv", junit: "xml", openmetrics: "txt" }[format as string] ?? format;
+  return outputFile(output ?? `${DEFAULT_FOLDER}/`, `report.${extension}`, pageName);
 }
 
 /** @returns the output, and for a trend or a comparison of runs what the terminal shows of it */
@@ -233,7 +237,7 @@ function namedFormat(flags: ReportFlags): AnyFormat | undefined {
     const all = NAMED_FORMATS.map((format) => `--${format}`).join(", ");
     throw new InputError(`only one format can be chosen from ${all}, got ${got}`);
   }
-  const extension = extname(flags.output ?? "")
+  const extension = extname(outputFile(flags.output ?? "", "report"))
     .slice(1)
     .toLowerCase();
   const [, advice] = UNWRITABLE.find(([endings]) => endings.test(extension)) ?? [];

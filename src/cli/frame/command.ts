@@ -12,10 +12,11 @@ import { withWaits } from "../../shared/waits.js";
 import { clearProgress, createProgress } from "../terminal/progress.js";
 import { createContext, type Context } from "./context.js";
 import type { Host } from "./host.js";
+import { DEFAULT_FOLDER, outputPlaces } from "./output.js";
 import { deliver, type OutputFlags, type Result } from "./result.js";
 
 const COMMON_FLAGS = {
-  out: ["-o, --out <folder>", "output folder for records and reports", "reports"],
+  out: ["-o, --out <folder>", "output folder, or NAME.html for the page", DEFAULT_FOLDER],
   report: ["--no-report", "do not write an HTML report"],
   json: ["--json", "print only JSON on stdout"],
   quiet: ["--quiet", "suppress progress and summary"],
@@ -65,6 +66,8 @@ export interface CommandDefinition {
   readonly common?: readonly CommonFlag[];
   /** The headings of the help, each with its flags. Other flags come first, under "Options". */
   readonly groups?: Readonly<Record<string, string>>;
+  /** Groups that the command's help leaves out, by the word under which `hearsay help` shows them. */
+  readonly topics?: Readonly<Record<string, string>>;
   /** Subcommands, of a command without `run`. */
   readonly commands?: readonly CommandDefinition[];
   /**
@@ -111,7 +114,9 @@ export function addCommand(
   }
   command.action(async (...given: unknown[]) => {
     if (NEED_CURRENT_BUILD.includes(name)) requireCurrentBuild(invocation.host, "simulator");
-    const flags = command.opts<OutputFlags>();
+    const flags = command.opts<Partial<RecordFlags>>();
+    if (flags.out !== undefined)
+      Object.assign(flags, outputPlaces(flags.out, flags.report !== false));
     const context = createContext(invocation.host, invocation.args, flags.quiet === true);
     // While it runs, a command may announce that it is waiting, or warn. Both are printed through a progress display,
     // because a progress line may be on screen. Warnings are printed even with --quiet.

@@ -97,7 +97,7 @@ const measureCommand: CommandDefinition = {
         numberFlag("--last", LAST),
       )
       .option("--reference <ref>", "pin this commit, and keep it until anchor")
-      .option("--push <before>", "as a CI job: measure the push after this commit")
+      .option("--push <before>", "in CI: measure the commits pushed since BEFORE")
       .option("--fail-on-slowdown", "with --push: exit 1 if the push is slower"),
   common: RECORD_FLAGS,
   groups: TIMING_GROUPS,

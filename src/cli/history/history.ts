@@ -6,13 +6,14 @@ import { table } from "../../report/content.js";
 import { RECORD_CELLS } from "../../report/documents/history/tables.js";
 import { renderBlocks } from "../../report/formats/terminal.js";
 import { tableOf } from "../../report/table.js";
+import { outputFile } from "../frame/output.js";
 import type { Context } from "../frame/context.js";
 import { type Result, jsonText } from "../frame/result.js";
 import { loadWholeTimings } from "../gate/files.js";
 import { renderTimingSummary } from "../gate/summary.js";
 import { checkFileWritable, shownPath } from "../terminal/files.js";
 import { refuseIfOnBranch } from "./branch.js";
-import { readTrend, trendResult } from "./trend.js";
+import { ownTrendName, readTrend, TREND_PAGE, trendResult } from "./trend.js";
 
 export interface StoreFlags {
   readonly store: string;
@@ -89,10 +90,11 @@ export async function runHistoryTrend(
   flags: TrendFlags,
   context: Context,
 ): Promise<Result> {
-  const { store, output, ref } = flags;
+  const { store, ref } = flags;
+  const output = flags.output && outputFile(flags.output, TREND_PAGE, ownTrendName);
   if (output !== undefined) checkFileWritable("--output", output);
   return withStore(store, "read", async (history) =>
-    trendResult(history, await readTrend(history, part, ref, context), flags, context),
+    trendResult(history, await readTrend(history, part, ref, context), { store, output }, context),
   );
 }
 

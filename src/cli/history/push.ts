@@ -220,7 +220,7 @@ async function report(
   trend: ReadTrend,
   { history, flags, context }: Session,
 ): Promise<Result> {
-  const output = flags.report ? trendPage(flags.out) : undefined;
+  const output = flags.report ? trendPage(flags.out, flags.page) : undefined;
   const { content, ...result } = await trendResult(history, trend, { ...flags, output }, context);
   const title = "This push is slower";
   const listed = slowdowns.slice(0, LISTED_MAX);

@@ -130,12 +130,16 @@ async function readArguments(
   return argumentsByKey;
 }
 
-/** The path of the trend page. It may replace an earlier trend page, but no other file. */
-export function trendPage(folder: string): string {
-  return ownName(
-    join(folder, "trend.html"),
-    (file) => readHeading(readHead(file))?.kind === "history",
-  );
+export const TREND_PAGE = "trend.html";
+
+/** A trend page may replace an earlier one, but no other file. */
+export function ownTrendName(wanted: string): string {
+  return ownName(wanted, (file) => readHeading(readHead(file))?.kind === "history");
+}
+
+/** @param page the file that -o names, if it does */
+export function trendPage(folder: string, page?: string): string {
+  return page ?? ownTrendName(join(folder, TREND_PAGE));
 }
 
 /**

@@ -1,5 +1,8 @@
 /** `hearsay playground`: writes the page that runs the built-in models in a browser. */
 import type { CommandDefinition } from "../frame/command.js";
+import { outputFile } from "../frame/output.js";
+
+const PAGE = "playground.html";
 
 const HELP = `
 The page is a single file that works offline, from disk or on any static host.
@@ -18,10 +21,10 @@ export const playgroundCommand: CommandDefinition = {
   description: "Write one static page that runs every built-in model in a browser.",
   flags: (command) =>
     command
-      .option("-o, --output <file>", "output file", "playground.html")
+      .option("-o, --output <file>", "output file, or FOLDER/", PAGE)
       .option("--docs <url>", "target of the Docs link (default: the installed README)"),
   common: ["quiet"],
   help: HELP,
   run: async (_, { output, docs }: { readonly output: string; readonly docs?: string }) =>
-    (await import("./playground.js")).writePlayground(output, docs),
+    (await import("./playground.js")).writePlayground(outputFile(output, PAGE), docs),
 };

@@ -37,6 +37,13 @@ export function writePage(wanted: string, html: string): string {
   });
 }
 
+/** Writes a page to the file that the user named. It is listed only if its folder has an index already. */
+export function writeNamedPage(file: string, html: string | Iterable<string>): string {
+  replaceWhole(file, html);
+  if (isIndex(join(dirname(file), INDEX))) writeIndex(dirname(file));
+  return file;
+}
+
 /** A free name for an earlier page: "push.html" of 2025-01-31T12:00:00.123Z becomes "push-20250131T120000Z.html". */
 function datedName(file: string, createdAt: string): string {
   const time = createdAt.replaceAll(/\.\d+|\W/g, "");
@@ -60,7 +67,7 @@ export function writeIndex(folder: string): void {
 }
 
 /** Whether the file is an index page that hearsay wrote. */
-export function isIndex(file: string): boolean {
+function isIndex(file: string): boolean {
   return readHead(file).includes(`<title>${INDEX_TITLE}</title>`);
 }
 
