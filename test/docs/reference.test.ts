@@ -1,7 +1,7 @@
 /** The reference in docs/reference is written from the program itself, by `npm run docs`. */
 import { expect, it } from "vitest";
 import { ENTRIES, type Entry, type Topic } from "../../src/cli/list.js";
-import { createProgram } from "../../src/cli/program.js";
+import { createProgram, HELP_TOPICS, topicHelp } from "../../src/cli/program.js";
 import { expectGeneratedPage } from "./generated.js";
 
 function expectPage(name: string, title: string, lead: string, parts: readonly string[]): void {
@@ -29,7 +29,10 @@ const optionsIn = (help: string): string[] => (help.match(OPTION) ?? []).map(unw
 function helpByCommand(): Map<string, string> {
   const program = createProgram([], () => undefined);
   const commands = program.commands.flatMap((command) => [command, ...command.commands]);
-  return new Map(
+  const topics = Object.entries(HELP_TOPICS).map(
+    ([word, heading]) => [`help ${word}`, topicHelp(program, heading)] as const,
+  );
+  const helps = new Map(
     commands.map((command) => {
       const { parent } = command;
       const name = parent === program ? command.name() : `${parent!.name()} ${command.name()}`;
@@ -38,6 +41,7 @@ function helpByCommand(): Map<string, string> {
       return [name, help.replace(/^ {2}-h, --help .*\n/m, "")];
     }),
   );
+  return new Map([...helps, ...topics]);
 }
 
 function commandSection(name: string, helps: ReadonlyMap<string, string>): string {

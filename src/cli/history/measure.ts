@@ -146,7 +146,7 @@ async function measureRange(
     const cause = context.clock() < session.deadline && left === 0 ? "" : " within --budget";
     throw new InputError(`none of ${plural(skipped + left, "commit")} could be measured${cause}`);
   }
-  const output = flags.report ? trendPage(flags.out) : undefined;
+  const output = flags.report ? trendPage(flags.out, flags.page) : undefined;
   // A range on another branch gets the trend of that branch.
   const { isAncestor } = await context.git();
   const ref = (await isAncestor(process.cwd(), tip, "HEAD")) ? undefined : tip.slice(0, 12);

@@ -6,6 +6,10 @@ import { WORKLOAD_FLAGS } from "./workload-flags.js";
 import { RECORD_FLAGS, type CommandDefinition } from "../frame/command.js";
 
 const HELP = `
+More options:
+  hearsay help faults   crash, pause, slow down or partition nodes
+  hearsay help nodes    workloads, logs and counts of your own nodes
+
 SCENARIO is one of these:
   - a built-in scenario (hearsay list scenarios)
   - a protocol with its defaults (hearsay list protocols)
@@ -50,6 +54,7 @@ export const runCommand: CommandDefinition = {
   flags: addRunFlags,
   common: RECORD_FLAGS,
   groups: GROUPS,
+  topics: { faults: "Faults:", nodes: "Your own nodes:" },
   help: HELP,
   run: async (context, scenario: string, flags: RunFlags) => {
     const { withRepeatLine } = await import("./failed-trial.js");

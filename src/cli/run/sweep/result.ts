@@ -5,6 +5,7 @@ import { EXIT } from "../../terminal/exit.js";
 import type { Context } from "../../frame/context.js";
 import { type Result, jsonText } from "../../frame/result.js";
 import { renderTerminal } from "../../../report/formats/terminal.js";
+import type { Fact } from "../../../report/facts.js";
 import type { ReportContent } from "../../../report/content.js";
 
 /**
@@ -15,7 +16,7 @@ export function sweepResult(record: SweepRecord, preferredFile: string, context:
   const content = async (): Promise<ReportContent> =>
     (await import("../../../report/documents/sweep/document.js")).sweepContent([record]);
   const printed: Result = {
-    summary: async () => renderTerminal(await content(), context.stdout),
+    summary: async () => renderTerminal(withClearFacts(await content()), context.stdout),
     json: async () => jsonText({ ...record, facts: (await content()).facts }),
   };
   try {
@@ -26,6 +27,13 @@ export function sweepResult(record: SweepRecord, preferredFile: string, context:
   } catch (error) {
     return { ...printed, exit: error as Error };
   }
+}
+
+/** The terminal's table has all values, so below it only the clear differences are worth a line. */
+function withClearFacts(content: ReportContent): ReportContent {
+  const isChance = ({ verdict, before, goal }: Fact): boolean =>
+    verdict === "undecided" && before !== undefined && goal === undefined;
+  return { ...content, facts: (content.facts ?? []).filter((fact) => !isChance(fact)) };
 }
 
 /** The results of several sweeps as one. --json prints an array, and the worst exit code counts. */

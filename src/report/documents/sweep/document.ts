@@ -57,6 +57,7 @@ export function sweepContent(
   const { sentence, facts, notes, judged = [], chosen = [] } = finalAnswer(record, all, names);
   const missed = missedCount(record, all);
   const timed = timedCombinations(all);
+  const isAboutSpeed = facts[0]?.measure === "elapsedMs";
   const speedTables = timed.length === 0 ? [] : [speedTable(record, timed)];
   const designs = designsOf(record, all);
   const files = fileListsOf(record, all);
@@ -68,14 +69,14 @@ export function sweepContent(
       ...(designs ? tradeOffCharts(designs, chosen, headline) : []),
       ...names.flatMap((name) => parameterCharts(record, all, name, chosen)),
     ],
-    isAboutSpeed: facts[0]?.measure === "elapsedMs",
+    isAboutSpeed,
   });
   const rerunBlocks = rerunBlocksOf(record);
   const results = resultsTable(record, all, tableNames(record, all, names));
   const status = statusOf(record, missed);
   const contest = designs ? undefined : contestsOf(rangedOf(record), all)[0];
-  // The table of designs is the answer, and has their times. So the terminal needs the speed table only for backends.
-  const hasOnlyOneTable = designs !== undefined && record.backend !== "both";
+  // The terminal has the time per trial only if that is what the sweep compares.
+  const showsSpeed = record.backend === "both" || (isAboutSpeed && designs === undefined);
   const resultsSection = section(
     "results",
     ["Results", `All ${formatCount(all.length)} combinations`],
@@ -107,9 +108,9 @@ export function sweepContent(
     terminal: () => [
       ...terminalResults(record, all, names),
       ...(files ? otherDifferences(files, headline) : []).map((line) => text(line)),
-      ...(hasOnlyOneTable ? [] : speedTables.flatMap((each) => firstRows(each, ROWS_MAX))),
+      ...(showsSpeed ? speedTables.flatMap((each) => firstRows(each, ROWS_MAX)) : []),
       ...rerunBlocks,
-      text(status, "lead"),
+      ...(status === "" ? [] : [text(status, "lead")]),
     ],
     data: { records },
     csv: () => sweepCsv(record, all, names),
@@ -179,7 +180,9 @@ function pickHeadlineChart(given: {
   };
 }
 
+/** Empty if nothing is amiss. */
 function statusOf({ runs, status }: SweepRecord, missed: number): string {
+  if (missed === 0 && status === "complete") return "";
   const missedText = missed > 0 ? `, ${formatCount(missed)} with a missed goal` : "";
   const partialText = status === "partial" ? ". Interrupted: run the same command to resume" : "";
   return `${plural(runs.length, "combination")}${missedText}${partialText}.`;
@@ -284,6 +287,8 @@ function questionOf(record: SweepRecord): string {
   const asked = choices.length > 0 ? choices : settings;
   const names = firstInWords(asked.map(({ name }) => name));
   const goals = [...new Set((runs[0]?.goals ?? []).map(({ text: goal }) => goal))];
+  if (goals.length === 0 && names === "nodes")
+    return `${title}: what changes with the number of nodes?`;
   if (goals.length === 0)
     return `${title}: what ${asked.length > 1 ? "do" : "does"} ${names} change?`;
   return `${title}: which ${names} gives ${firstInWords(goals)}?`;

@@ -248,13 +248,6 @@ export function detailTable(run: Run): Table {
   return meansTable(`Other measures of this run${zeros}`, "Other measures", run, names);
 }
 
-/** Leaves room for the table of time by part. It omits breakdowns, such as the traffic by kind of message. */
-export function briefDetailTable(run: Run): Table {
-  const isOwnFigure = (name: string): boolean =>
-    !isCommon(name) && definitionOf(run.record, name).better !== undefined;
-  return meansTable("", "Other measures", run, detailNames(run).filter(isOwnFigure));
-}
-
 /**
  * Every measure that applies to a run. Simulated values appear once, and wall times once per backend.
  * @param hasTimes whether to include wall times
