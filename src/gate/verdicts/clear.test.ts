@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { normalQuantile } from "../../shared/statistics/distributions.js";
 import { uniform } from "./random.js";
 import { CLEAR_RATE, clearChange, clearLevelOf } from "./clear.js";
-import { judge } from "./judge.js";
+import { judge, RULE_REVISION } from "./judge.js";
 
 const WOBBLE = [0.02, -0.03, 0.01, 0, -0.01, 0.03, -0.02, 0.01];
 const around = (factor: number): number[] => WOBBLE.map((noise) => Math.log(factor) + noise);
@@ -33,7 +33,25 @@ it("a small change, a round that disagrees and an older record need the usual co
   for (const row of rows) expect(row).toMatchObject({ state: "inconclusive", awaits: true });
 });
 
-it("says that two rounds are too few, however large the change", () => {
+it.each([2, 3, 4, 5, 6, 7])("a slowdown fails with a fixed %i rounds, if it recurs", (count) => {
+  const fixed = { ...rule, looks: [count], revision: RULE_REVISION };
+  const judgedWith = (rounds: number[], confirmRounds: number[]) =>
+    judge([{ id: "a", rounds, confirmRounds, floor: 0.02 }], fixed)[0]!;
+  // One disturbed round leaves a t-test of so few without a result.
+  const rounds = around(1.2).slice(0, count).with(0, Math.log(30));
+  expect(judgedWith(rounds, []).awaits).toBe(true);
+  expect(judgedWith(rounds, around(1.2)).state).toBe("regressed");
+  expect(judgedWith(rounds, around(1))).toMatchObject({ state: "inconclusive", awaits: false });
+  expect(judgedWith(around(1).slice(0, count), []).awaits).toBe(false);
+});
+
+it("a trial that is 60 % slower fails after a fixed four rounds", () => {
+  const row = { id: "a", rounds: around(1.6).slice(0, 4), confirmRounds: [], floor: 0.05 };
+  const fixed = { ...rule, looks: [4], revision: RULE_REVISION };
+  expect(judge([{ ...row, isTrial: true }], fixed)[0]!.state).toBe("regressed");
+});
+
+it("says in an older record that two rounds are too few, however large the change", () => {
   expect(judged(around(48).slice(0, 2), { looks: [2] }).note).toBe("2 rounds are too few");
 });
 

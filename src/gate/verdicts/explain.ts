@@ -21,8 +21,9 @@ import {
 } from "../../shared/statistics/margin.js";
 import { callsOfRow } from "./block-size.js";
 import { growthLines, valuesOf } from "../../records/timing/figure-values.js";
-import { CLEAR_FACTORS, TRIAL_TEST } from "./clear.js";
+import { CLEAR_FACTORS, CLEAR_RATE, TRIAL_TEST } from "./clear.js";
 import {
+  CONFIRM_ROUNDS,
   confirmLow,
   detectable,
   fullLookRoundCounts,
@@ -120,6 +121,7 @@ function decisionLines(
   }
   if (judgement.within !== undefined) return toleranceLines(judgement);
   if (judgement.isOfTrial) return trialLines(judgement, trialLevelOf(row, rule));
+  if (judgement.isOfFreshRounds) return freshLines(judgement);
   if (judgement.isClear) return clearLines(judgement, rule);
   return lookLines(row, judgement, rule, testedRowCount);
 }
@@ -132,6 +134,16 @@ function toleranceLines({ estimate, within }: Judgement): string[] {
     `Delta = ${fourDigits(mean)}, the mean of the middle ${count} rounds; SE = ${fourDigits(standardError)}, df = ${count - 1}`,
     `95 % interval ${intervalOf(estimate!).map(percent).join(" to ")}`,
     `p = P(T >= (${fourDigits(bound)} - |Delta|) / SE) = ${fourDigits(pWithin(estimate!, bound))}, needs at most ${TOLERANCE_TEST.level}`,
+  ];
+}
+
+function freshLines({ estimate, pRegressed }: Judgement): string[] {
+  const { mean, standardError, count } = estimate!;
+  return [
+    `slower in each of its rounds, which were too few for a proof, so ${CONFIRM_ROUNDS} fresh rounds decided`,
+    `Delta = ${fourDigits(mean)}, the mean of their middle ${count}; SE = ${fourDigits(standardError)}, df = ${count - 1}`,
+    `95 % interval ${intervalOf(estimate!).map(percent).join(" to ")}`,
+    `p regressed = ${fourDigits(pRegressed!)}, needs at most ${CLEAR_RATE}`,
   ];
 }
 
