@@ -2,9 +2,8 @@
 import type { Job, Reply } from "../browser/playground/jobs.js";
 import { RECORDED_NODES_MAX } from "../records/microscope/record.js";
 import { BYTES_MAX, valuesOf } from "../report/playground/address.js";
-import { backendWarmUp, warmUpTrials } from "../shared/statistics/steady.js";
+import { warmUpTrials } from "../shared/statistics/steady.js";
 import { formatBytes, formatCount } from "../shared/units.js";
-import type { TrialResult } from "../simulator/engine/trial-run.js";
 import { checkRecordSize } from "../simulator/run/record-size.js";
 import { Session } from "../simulator/run/run-scenario.js";
 import { isTimed } from "../simulator/run/timing.js";
@@ -65,10 +64,9 @@ export async function runJob(job: Job, send: Send): Promise<void> {
 }
 
 async function warmUp({ backends, seed }: Scenario, trials: Trials): Promise<void> {
-  let last: TrialResult | undefined;
   for (const backend of backends) {
     const runTrial = () => trials.run(backend, seed);
-    last = await warmUpTrials(runTrial, backendWarmUp(backend, last), () => performance.now());
+    await warmUpTrials(runTrial, backend, () => performance.now());
   }
 }
 

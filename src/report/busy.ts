@@ -10,15 +10,22 @@ import { plural } from "./format.js";
  * @param noun what those things are
  */
 export function busyNotes(
-  timed: readonly { readonly waitedShare?: number | undefined }[],
+  timed: readonly {
+    readonly waitedShare?: number | undefined;
+    readonly clock?: "running" | undefined;
+  }[],
   noun: string,
   areRatiosSound = false,
 ): string[] {
-  const busy = timed.map(({ waitedShare }) => waitedShare).filter(isBusy);
+  const busy = timed.filter(({ waitedShare }) => isBusy(waitedShare));
   if (busy.length === 0) return [];
   const during =
     timed.length === 1 ? "" : ` during ${busy.length} of ${plural(timed.length, noun)}`;
-  const percent = Math.round(100 * Math.max(...busy));
+  const percent = Math.round(100 * Math.max(...busy.map(({ waitedShare }) => waitedShare!)));
+  if (busy.every(({ clock }) => clock === "running"))
+    return [
+      `The machine was busy, so these are running times, without the wait for a core (up to ${percent}\u00a0%).`,
+    ];
   if (areRatiosSound)
     return [
       `The machine was busy (up to ${percent}\u00a0% waiting), so absolute times are unreliable.`,
@@ -45,7 +52,7 @@ export function waitedShareOfRow({ rounds }: TimingRow): number | undefined {
 export function busyRowNotes(rows: readonly TimingRow[]): string[] {
   const timed = rows
     .filter((row) => row.scope !== "canary" && (row.metric === "wall" || row.unit === "ns/round"))
-    .map((row) => ({ row, waitedShare: waitedShareOfRow(row) }))
+    .map((row) => ({ row, waitedShare: waitedShareOfRow(row), clock: row.rounds[0]?.clock }))
     .filter(({ waitedShare }) => waitedShare !== undefined);
   // Two sides that take turns on one core are disturbed alike.
   const areRatiosSound = timed

@@ -50,7 +50,7 @@ function onWorkers(scenario: Scenario, workersMax: number): Scenario {
 }
 
 /** Counts the cores that other processes leave idle now. The load average would include a run that has just ended. */
-async function idleMachine(): Promise<Machine> {
+export async function idleMachine(): Promise<Machine> {
   const othersMs = (): number =>
     sum(cpus(), ({ times }) => times.user + times.nice + times.sys) - processCpuMs();
   const startMs = performance.now();

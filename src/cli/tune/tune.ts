@@ -81,7 +81,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
   noteAll(suite, sweep.variants, tasks, context);
 
   const trialsMax = Math.max(trialsMin, trialLimit(tasks[0]!.scenario));
-  const { race, runs, waitedShare, interrupted } = await context.watch((watched) =>
+  const { race, runs, waitedShare, clock, interrupted } = await context.watch((watched) =>
     search({ tasks, least: objective, trialsMin, trialsMax }, flags, {
       ...watched,
       wasmHash: environment.wasmHash,
@@ -105,7 +105,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
     ...sweepFields,
     status: interrupted ? "partial" : "complete",
     measures: withRateText(sweepFields.measures, objective),
-    tune: { ...tune, ...(isBusy(waitedShare) && { waitedShare }) },
+    tune: { ...tune, ...(isBusy(waitedShare) && { waitedShare, clock }) },
   };
   const file = join(flags.out, `tune-${suite.name}-${sweepId(tasks)}.json`);
   const result = sweepResult(record, file, context);

@@ -1,8 +1,9 @@
 /** `hearsay wasm`: flags and help. The work is in wasm.ts (the kernels), function.ts (a user's folder) and engines.ts. */
 import type { WasmFlags } from "./wasm.js";
+import { InputError } from "../../shared/errors.js";
 import { RECORD_FLAGS, type CommandDefinition } from "../frame/command.js";
 import { appendFlag, numberFlag, seedFlag } from "../frame/flags.js";
-import { isolateFlag } from "../gate/flags.js";
+import { isolateFlag, runFlag } from "../gate/flags.js";
 
 const SAMPLES = { min: 1, max: 1000, integer: true };
 
@@ -20,6 +21,7 @@ proved faster, their trade-offs, and where the time goes.
 the path of such a program, or all. It downloads nothing.
 Without FOLDER it begins with the gossip round of a million nodes (100,000 with
 --quick). With replica-sync as FOLDER it times only that round.
+--run times your own load instead, on one worker unless it has --workers.
 
 --only chooses one part:
   scopes    the kernel alone, with copying, and as a user calls it
@@ -39,6 +41,7 @@ Examples:
   hearsay wasm ./my-function --quick --why
   hearsay wasm ./my-function --engine all
   hearsay wasm --engine all
+  hearsay wasm --engine all --run "replica-sync --nodes 2e5 --set updates=16"
   hearsay wasm
   hearsay wasm --only boundary --quick
   hearsay wasm --only size --against old.wasm --no-report
@@ -56,6 +59,11 @@ export const wasmCommand: CommandDefinition = {
         "--engine <list>",
         "compare in these engines, such as node,firefox",
         (list: string, earlier?: string) => (earlier === undefined ? list : `${earlier},${list}`),
+      )
+      .option(
+        "--run <text>",
+        'with --engine, a round as for run: "replica-sync --nodes 2e5"',
+        runFlag,
       )
       .option("--only <part>", "measure only this part", appendFlag)
       .option("--why", "explain the speed difference, and try faster builds")
@@ -78,6 +86,7 @@ export const wasmCommand: CommandDefinition = {
   run: async (context, folder: string | undefined, flags: WasmFlags) => {
     if (flags.engine !== undefined)
       return (await import("./engines.js")).runEngines(folder, flags, context);
+    if (flags.run !== undefined) throw new InputError("--run needs --engine, as in --engine node");
     return folder === undefined
       ? (await import("./wasm.js")).runWasm(flags, context)
       : (await import("./function.js")).runFunction(folder, flags, context);

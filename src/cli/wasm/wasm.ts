@@ -51,6 +51,7 @@ import { earlyAnswer } from "../../report/documents/wasm/kernels-answer.js";
 
 /** The parsed flags. */
 export interface WasmFlags extends RecordFlags {
+  readonly run?: readonly string[];
   readonly engine?: string;
   readonly only?: readonly string[];
   readonly quick?: true;

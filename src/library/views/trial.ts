@@ -3,7 +3,7 @@
  * variant measures the graph; the others run so that digests (hashes of all views) and times can be compared.
  */
 import type { BackendName } from "../../shared/kernels/backend.js";
-import { backendWarmUp, warmUpTrials } from "../../shared/statistics/steady.js";
+import { warmUpTrials } from "../../shared/statistics/steady.js";
 import { PeerSamplingService, type HealingStep, type ViewMeasures } from "./service.js";
 import type { OverlaySettings } from "./presets.js";
 
@@ -88,11 +88,10 @@ export function runOverlay(plan: OverlayPlan): OverlayTrial {
 
 /** Repeats the trial on each backend until its speed has settled. */
 export async function warmUpOverlay(plan: OverlayPlan): Promise<void> {
-  let last: VariantResult | undefined;
   for (const backend of plan.backends) {
-    const measuresGraph = last === undefined && plan.nodes < FEW_NODES;
+    const measuresGraph = backend === plan.backends[0] && plan.nodes < FEW_NODES;
     const runTrial = () => Promise.resolve(runVariant(plan, backend, { measuresGraph }));
-    last = await warmUpTrials(runTrial, backendWarmUp(backend, last), plan.now);
+    await warmUpTrials(runTrial, backend, plan.now);
   }
 }
 

@@ -17,6 +17,8 @@ const turnResultSchema = z.strictObject({
   record: trialSchema.overwrite(upgradeTrial),
   /** The time for which it waited for a core. */
   waitedMs: z.number(),
+  /** Set if its times exclude that wait. */
+  clock: z.literal("running").optional(),
   workers: z.int().min(1),
   memoryBytes: z.number(),
   isInLockstep: z.boolean(),

@@ -112,6 +112,8 @@ const tuneSchema = z.strictObject({
   repeat: z.string().nullable(),
   /** Set if the machine was busy during timed trials: the share of their time in which they waited for a core. */
   waitedShare: z.number().optional(),
+  /** Set with it if their times exclude that wait. */
+  clock: z.literal("running").optional(),
 });
 
 /** What to show of the designs that a sweep varies. It is taken from the model's `tradeOffs`. */

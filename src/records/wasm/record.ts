@@ -352,6 +352,8 @@ const enginesSchema = z.strictObject({
  * has one point, with the nodes that the engine ran. A sample is one trial's mean time per round.
  */
 const wholeRoundSchema = enginesSchema.extend({
+  /** The text of --run. Without it, this is the round of `npm start`. */
+  run: z.string().optional(),
   rows: z.array(
     engineRowSchema.extend({
       /** The processes that the samples come from. Old records lack it, and had one. */
@@ -392,6 +394,8 @@ export const wasmRecordSchema = z.strictObject({
   wholeRound: wholeRoundSchema.optional(),
   /** The share of its time in which a probe between the measurements waited for a core. Absent in old records. */
   waitedShare: z.number().min(0).max(1).optional(),
+  /** Set if the record has only whole rounds, and their times exclude the wait for a core. */
+  clock: z.literal("running").optional(),
   /** With --engine: NODE_ENV in all engines, or null if it was not set. */
   nodeEnv: z.string().nullable().optional(),
 });

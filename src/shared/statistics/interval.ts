@@ -151,6 +151,18 @@ export function isSure({ ci95: [low, high] }: { readonly ci95: Readonly<Interval
   return low !== null && high !== null && (low > 1 || high < 1);
 }
 
+/**
+ * True if the whole interval lies beyond a change of `floor`. A part of a round counts as changed only then: its interval
+ * covers noise, but not the few per cent by which a change of other code, or of the process, moves it.
+ */
+export function isBeyondFloor(
+  { ci95 }: { readonly ci95: Readonly<Interval> },
+  floor = 0.05,
+): boolean {
+  const [low, high] = ci95;
+  return low !== null && high !== null && (low > 1 + floor || high < 1 / (1 + floor));
+}
+
 /** True if the ratio is clear, and above 1. */
 export function isSureGain(ratio: { readonly ci95: Readonly<Interval> }): boolean {
   return isSure(ratio) && ratio.ci95[0]! > 1;

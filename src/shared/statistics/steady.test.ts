@@ -1,6 +1,6 @@
 /** The warm-up of whole trials, on a simulated clock. */
 import { expect, it } from "vitest";
-import { backendWarmUp, HOLD_MS, TRIAL_WARM_UP, warmUpTrials } from "./steady.js";
+import { warmUpTrials } from "./steady.js";
 
 /** @returns the running time of each trial of the warm-up */
 async function warmUpWith(trialMs: (ranMs: number) => number, slowdown: number): Promise<number[]> {
@@ -12,7 +12,7 @@ async function warmUpWith(trialMs: (ranMs: number) => number, slowdown: number):
     ranMs += ms;
     return Promise.resolve({ elapsedMs: slowdown * ms, waitedMs: (slowdown - 1) * ms });
   };
-  await warmUpTrials(runTrial, { ...TRIAL_WARM_UP, holdMs: HOLD_MS }, () => slowdown * ranMs);
+  await warmUpTrials(runTrial, "ts", () => slowdown * ranMs);
   return times;
 }
 
@@ -22,19 +22,20 @@ it.each([1, 5])("outlasts plateaus on a machine that is %d times as slow", async
 });
 
 it.each([
-  [80, 16],
-  [800, 1],
-])("after WASM trials of %d ms, gives TypeScript %d trials", async (wasmMs, expected) => {
-  let ranMs = 0;
-  let count = 0;
-  const runTrial = () => {
-    const compilingMs = count++ === 0 ? 1000 : 0;
-    const elapsedMs = 2 * wasmMs + compilingMs;
-    ranMs += elapsedMs;
-    return Promise.resolve({ elapsedMs });
-  };
-  await warmUpTrials(runTrial, backendWarmUp("ts", { elapsedMs: wasmMs }), () => ranMs);
-  expect(count).toBe(expected);
+  ["wasm", 400, 3],
+  ["wasm", 1500, 1],
+  ["ts", 300, 8],
+  ["ts", 1200, 3],
+] as const)("gives %s trials of %d ms %d repetitions, however busy", async (backend, ms, count) => {
+  for (const waitedMs of [0, 4 * ms]) {
+    let wallMs = 0;
+    const runTrial = () => {
+      wallMs += ms + waitedMs;
+      return Promise.resolve({ elapsedMs: ms, waitedMs, clock: "running" as const });
+    };
+    const { ns } = await warmUpTrials(runTrial, backend, () => wallMs);
+    expect(ns).toEqual(Array.from({ length: count }, () => ms * 1e6));
+  }
 });
 
 it("needs only one long trial", async () => {

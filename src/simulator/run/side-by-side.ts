@@ -2,6 +2,7 @@
  * Runs trials of many scenarios in parallel. Each slot has its own thread and memory, and takes the next requested
  * trial as soon as it is free. All slots share one pool and the compiled module.
  */
+import type { WaitedTime } from "../../shared/busy.js";
 import { TrialFailure } from "../../shared/errors.js";
 import type { TrialRecord } from "../../records/run/record.js";
 import { WorkerPool } from "../workers/pool.js";
@@ -30,7 +31,7 @@ export interface SideBySide<W extends WantedTrial> {
    */
   readonly next: (last: W | undefined) => W | undefined;
   /** Receives each finished trial, in any order. A timed one comes with the time in which it waited for a core. */
-  readonly keep: (wanted: W, trial: TrialRecord, waitedMs?: number) => void;
+  readonly keep: (wanted: W, trial: TrialRecord, wait?: Omit<WaitedTime, "elapsedMs">) => void;
   readonly signal?: AbortSignal | undefined;
   /** The most trials that may wait for their results on runners. On this machine, the slots are the only limit. */
   readonly ahead?: number;

@@ -14,18 +14,14 @@ it("pairs the trials that both backends finished", () => {
   expect(waitedShare).toBeUndefined();
 });
 
-it("includes the true ratio when only TypeScript waited for a core", () => {
-  // The true ratio is 3, and each TypeScript trial waited three times as long as it ran.
-  const ts = { elapsedMs: [12, 24, 48], waitedMs: 63 };
-  const { speedup, waitedShare } = compareTimes(WASM, ts, false);
-  expect(speedup!.ci95).toEqual([expect.closeTo(3), expect.closeTo(12)]);
-  expect(waitedShare).toBe(0.75);
-});
-
-it("includes the true ratio when only WASM waited for a core", () => {
-  const wasm = { elapsedMs: [2, 4, 8], waitedMs: 7 };
-  const { speedup } = compareTimes(wasm, { elapsedMs: [3, 6, 12], waitedMs: 0 }, false);
-  expect(speedup!.ci95).toEqual([expect.closeTo(1.5), expect.closeTo(3)]);
+it("gives the measured ratio on a busy machine, with the share of waiting and the clock", () => {
+  // Each TypeScript trial waited three times as long as it ran.
+  const ts = { elapsedMs: [3, 6, 12], waitedMs: 63, clock: "running" } as const;
+  expect(compareTimes(WASM, ts, false)).toMatchObject({
+    speedup: { ci95: [expect.closeTo(3), expect.closeTo(3)] },
+    waitedShare: 0.75,
+    clock: "running",
+  });
 });
 
 it("reports a busy machine for a single backend", () => {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { scenarioOf } from "../scenario/resolve.js";
-import { isTimed } from "./timing.js";
+import { isTimed, timedIfShown } from "./timing.js";
 
 it.each([
   [{}, false],
@@ -14,4 +14,12 @@ it.each([
   [{ protocol: "replica-sync", trials: 1 }, false],
 ])("times %j: %s", async (settings: object, expected) => {
   expect(isTimed(await scenarioOf({ protocol: "push", nodes: 20, ...settings }))).toBe(expected);
+});
+
+it.each([
+  ["replica-sync", true],
+  ["push", false],
+])("times a printed run of %s on one backend: %s", async (protocol, expected) => {
+  const scenario = await scenarioOf({ protocol, nodes: 20, backend: "ts" });
+  expect(isTimed(timedIfShown(scenario))).toBe(expected);
 });

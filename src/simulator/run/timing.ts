@@ -8,10 +8,16 @@ import type { Scenario } from "../scenario/scenario.js";
 /** A run is timed if it asks for both backends, compares them on the kernels, or names a wall time as a measure. */
 export function isTimed(scenario: Scenario): boolean {
   const { answer = [], goals = [], settings } = scenario;
-  if (scenario.isTimed === true || settings?.backend === "both") return true;
+  if (scenario.isTimed !== undefined) return scenario.isTimed;
+  if (settings?.backend === "both") return true;
   if (timesKernels(scenario) && canCompareBackends(scenario)) return true;
   const measures = [...answer, ...goals.map(({ measure }) => measure)];
   return measures.some((name) => MACHINE_TIMES.includes(name));
+}
+
+/** For a command that prints the run. It shows the parts of a round wherever a model times them, even on one backend. */
+export function timedIfShown(scenario: Scenario): Scenario {
+  return timesKernels(scenario) ? { ...scenario, isTimed: true } : scenario;
 }
 
 /**

@@ -7,6 +7,7 @@ import { pathsNamedIn } from "../../../src/gate/project/simulated-files.js";
 import { parseTimingRecord, type TimingRecord } from "../../../src/records/timing/record.js";
 import { renderTimingComment } from "../../../src/report/documents/timing/comment.js";
 import { pairedContent } from "../../../src/report/documents/timing/document.js";
+import { countsWaits } from "../../../src/shared/running-clock.js";
 import { onlyInFull, sample } from "../../sample.js";
 import { Repository, type Files } from "../repository.js";
 
@@ -91,6 +92,13 @@ it("runs the head's scenario on both sides, so a lighter load hides nothing", as
   expect(pairedContent([record]).facts).toContainEqual(
     expect.objectContaining({ name: `False positives when full: ${ID}`, verdict: "worse" }),
   );
+});
+
+it("fails a much slower filter with only three rounds", async () => {
+  const { code, record } = await edited(settings(256, 40)).gate("--rounds", "3");
+  expect([code, regressedIn(record)]).toEqual([1, expect.arrayContaining(["dedup"])]);
+  const clock = countsWaits ? "running" : undefined;
+  expect(record.rows.find(({ metric }) => metric === "round")!.rounds[0]!.clock).toBe(clock);
 });
 
 it("compares the two files if the scenario switches to one that the base has too", async () => {

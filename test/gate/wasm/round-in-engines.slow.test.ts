@@ -32,6 +32,27 @@ it("gives the digest of hearsay run in every engine", async ({ signal }) => {
   expect(rows).toMatchObject(ENGINES.map(({ engine }) => ({ engine, ...timed })));
 });
 
+it("--run times that load, with its graph and its faults", () => {
+  const load =
+    "replica-sync --nodes 300 --network k-out --degree 8 --crash 10%@3..6 --seed 5 --backend ts";
+  const printed = (...args: string[]): unknown =>
+    JSON.parse(hearsay([...args, "--no-report", "--json"], { cwd: emptyFolder() }).stdout);
+  const { arms } = printed("run", ...load.split(" "), "--trials", "1") as RunRecord;
+  expect(printed("wasm", "--engine", "node", "--rounds", "1", "--run", load)).toMatchObject({
+    wholeRound: { run: load, rows: [{ workers: 1, digest: arms[0]!.trials[0]!.digest }] },
+    engines: [],
+  });
+});
+
+it.each<[RegExp, ...string[]]>([
+  [/needs --engine/, "--run", "push"],
+  [/in --run.*several values/, "--engine", "node", "--run", "push --nodes 10,20"],
+  [/your own code/, "--engine", "node", "--run", "replica-sync --set filter=./a.js"],
+])("refuses with %s", (message, ...args) => {
+  const { code, stderr } = hearsay(["wasm", ...args], { cwd: emptyFolder() });
+  expect([code, stderr]).toEqual([2, expect.stringMatching(message)]);
+});
+
 it("starts a process for each round", async ({ signal }) => {
   const program = join(emptyFolder(), "counted-node");
   writeFileSync(program, `#!/bin/sh\necho >> "$0.starts"\nexec "${NODE.program}" "$@"`, {
@@ -59,8 +80,9 @@ it("keeps the processes that had finished before an interrupt", async () => {
 });
 
 it("finds a backend whose digest differs", async ({ signal }) => {
-  const job = await jobOf(await scenarioWith(1000), { signal });
-  const files = roundFiles();
+  const scenario = await scenarioWith(1000);
+  const job = await jobOf(scenario, { signal });
+  const files = roundFiles(scenario);
   // Another prime gives other hashes in the trees.
   const ts = files[ROUND_FILES.ts]!.replace("0x165667b19e3779f9n", "3n");
   const work = { bundles: [ROUND_FILES.script], job };

@@ -1,9 +1,8 @@
 /**
- * Times the gossip round of `npm start` in several engines, with a fresh process for each pair of trials (script.ts).
+ * Times a gossip round in several engines, with a fresh process for each pair of trials (script.ts).
  * hearsay first runs the trial itself, and every trial in every engine must give that digest.
  */
 import { readFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { untilStopped } from "../../../gate/wasm/child-process.js";
 import type { Engine } from "../../../gate/wasm/engines/find.js";
 import { rowOf, type EnginesPlan } from "../../../gate/wasm/engines/measure.js";
@@ -16,37 +15,49 @@ import { turnLength } from "../../../shared/lockstep.js";
 import { MAIN_ROUND, ROUND_SIZES, roundBytes, workersBeside } from "../../../shared/main-round.js";
 import { formatBytes } from "../../../shared/units.js";
 import { usefulWorkers } from "../../../simulator/engine/plan/prepare.js";
+import { networkOfTrial } from "../../../simulator/network/graphs.js";
+import { peakBytes } from "../../../simulator/run/threads.js";
 import { TrialExecutor } from "../../../simulator/run/trials.js";
 import { scenarioOf } from "../../../simulator/scenario/resolve.js";
 import type { Scenario } from "../../../simulator/scenario/scenario.js";
 import { WorkerPool } from "../../../simulator/workers/pool.js";
-import { ROUND_FILES, ROUND_NAME, type RoundJob } from "./job.js";
+import { idleMachine } from "../../run/default-workers.js";
+import { ROUND_FILES, ROUND_NAME, settingsText, type RoundJob } from "./job.js";
 
 type Row = RoundInEngines["rows"][number];
 
-/** @param free the bytes of memory that may be used */
+/**
+ * @param load a user's scenario, or the nodes of the main round, which an engine that fails runs with fewer
+ * @param free the bytes of memory that may be used
+ */
 export async function measureRound(
-  nodes: number,
+  load: Scenario | number,
   plan: EnginesPlan,
   free = freeBytes(),
 ): Promise<RoundInEngines> {
-  const files = roundFiles();
-  const sizes = [nodes, ...ROUND_SIZES.filter((fewer) => fewer < nodes)];
-  const jobs = new Map<number, RoundJob>();
+  const own = typeof load === "number" ? undefined : load;
+  const nodes = typeof load === "number" ? load : load.nodes;
+  const sizes = [nodes, ...(own ? [] : ROUND_SIZES.filter((fewer) => fewer < nodes))];
+  const prepared = new Map<number, { workers: number; files: Files; job: RoundJob }>();
+  const prepare = async (size: number) => {
+    const scenario = own ?? (await scenarioWith(size, free));
+    const job = await jobOf(scenario, plan);
+    return { workers: scenario.workers, files: roundFiles(scenario), job };
+  };
   const attempt = async (engine: Engine, size: number): Promise<Row | undefined> => {
-    const needed = roundBytes(size);
+    // Each backend has a memory.
+    const needed = own ? roundBytes(0, own.workers) + 2 * peakBytes([own]) : roundBytes(size);
     if (needed > free) {
       const reason = `it needs ${formatBytes(needed)} of memory, but only ${formatBytes(free)} is free`;
       return rowOf(engine, [{ status: "failed", reason }], [size], plan.seed);
     }
-    const scenario = await scenarioWith(size, free);
-    const job = jobs.get(size) ?? (await jobOf(scenario, plan));
-    jobs.set(size, job);
+    if (!prepared.has(size)) prepared.set(size, await prepare(size));
+    const { workers, files, job } = prepared.get(size)!;
     const outcomes = await runProcesses(engine, files, job, plan);
     if (outcomes.length === 0) return undefined;
     const row = rowOf(engine, outcomes, [size], plan.seed);
     if (row.status !== "timed") return row;
-    return { ...row, processes: outcomes.length, workers: scenario.workers, digest: job.digest };
+    return { ...row, processes: outcomes.length, workers, digest: job.digest };
   };
   const rows: Row[] = [];
   await untilStopped(plan.signal, async () => {
@@ -57,7 +68,7 @@ export async function measureRound(
       if (row !== undefined) rows.push(row);
     }
   });
-  return { name: ROUND_NAME, unit: "nodes", sizes: [nodes], rows };
+  return { name: own?.protocol.id ?? ROUND_NAME, unit: "nodes", sizes: [nodes], rows };
 }
 
 /** Runs a process for each round, until one of them fails. After an interrupt, it returns those that had finished. */
@@ -97,8 +108,13 @@ async function firstThatRuns(
   return first;
 }
 
-export function roundFiles(): Files {
+export function roundFiles(scenario: Scenario): Files {
+  const { protocol, parameters, nodes, clock, stop, workers, observe, seed } = scenario;
+  const { graphs: _, ...network } = networkOfTrial(scenario.network, seed);
+  const settings = { parameters, nodes, network, clock, stop, workers, observe };
+  const json = settingsText({ ...settings, protocol: protocol.id });
   return {
+    [ROUND_FILES.settings]: `export const json = ${JSON.stringify(json)};`,
     [ROUND_FILES.script]: readFileSync(artifact("measure", "engine-round.js"), "utf8"),
     [ROUND_FILES.thread]: `import { serve } from "./${ROUND_FILES.script}"; serve();`,
     [ROUND_FILES.wasm]: `export const hex = "${readFileSync(artifact("hearsay.wasm"), "hex")}";`,
@@ -106,9 +122,9 @@ export function roundFiles(): Files {
   };
 }
 
-/** The main round, with a worker for each core that it can use. */
+/** The main round, with a worker for each idle core that it can use. */
 export async function scenarioWith(nodes: number, free = freeBytes()): Promise<Scenario> {
-  const machine = { cores: availableParallelism(), freeBytes: free };
+  const machine = { ...(await idleMachine()), freeBytes: free };
   const workers = workersBeside(roundBytes(nodes), machine);
   const scenario = await scenarioOf({ ...MAIN_ROUND, nodes, workers, observe: false });
   return { ...scenario, workers: usefulWorkers(scenario) };
@@ -119,15 +135,19 @@ export async function jobOf(
   scenario: Scenario,
   { signal }: Pick<EnginesPlan, "signal">,
 ): Promise<RoundJob> {
-  const { parameters, nodes, network, clock, stop, workers, observe, seed } = scenario;
+  const { workers, seed } = scenario;
   const pool = new WorkerPool(workers);
   try {
     const executor = new TrialExecutor(scenario, pool, { workers });
     const trial = await executor.runTrial("wasm", seed, () => undefined, signal);
-    const settings = { parameters, nodes, network, clock, stop, workers, observe };
     // A trial that is too short for lockstep is one turn.
     const roundsPerTurn = turnLength(trial) ?? Number.MAX_SAFE_INTEGER;
-    return { settings, seed, digest: trial.digest, first: "wasm", roundsPerTurn };
+    return {
+      seed,
+      digest: trial.digest,
+      first: "wasm",
+      roundsPerTurn,
+    };
   } finally {
     await pool.close();
   }

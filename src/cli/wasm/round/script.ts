@@ -7,17 +7,19 @@ import type { Outcome, SizeTimes } from "../../../gate/wasm/engines/messages.js"
 import { findProtocol } from "../../../protocols/registry.js";
 import { fromHex } from "../../../shared/bytes.js";
 import { findSteps, type Backend, type BackendName } from "../../../shared/kernels/backend.js";
+import { useClock } from "../../../shared/kernels/clock.js";
 import { instanceBackend, moduleImports } from "../../../shared/kernels/instance.js";
 import type { Bundle } from "../../../shared/kernels/ts.js";
 import { inSteps, runInLockstep, type Pacing } from "../../../shared/lockstep.js";
-import { HOLD_MS, TRIAL_WARM_UP, warmUpTrials } from "../../../shared/statistics/steady.js";
+import { clockOfTrial, waitedNs } from "../../../shared/running-clock.js";
+import { warmUpTrials } from "../../../shared/statistics/steady.js";
 import { NS_PER_MS } from "../../../shared/units.js";
 import { resetControl, servePauses } from "../../../simulator/engine/control.js";
 import { pickOrigin } from "../../../simulator/engine/environment/origin.js";
 import { prepareTrial } from "../../../simulator/engine/plan/prepare.js";
 import type { TrialResult, TrialTask } from "../../../simulator/engine/trial-run.js";
 import { executeTrial, helpTrial } from "../../../simulator/engine/trial.js";
-import { ROUND_FILES, ROUND_NAME, type RoundJob } from "./job.js";
+import { parseSettings, ROUND_FILES, type RoundJob, type RoundSettings } from "./job.js";
 import { answerRequests, startThread } from "./threads.js";
 
 /** One thread's share of a trial. Only its first request has the `setup`, because sending a memory is costly. */
@@ -33,7 +35,7 @@ interface Setup {
   readonly module: WebAssembly.Module;
 }
 
-type Trial = Pick<TrialResult, "digest" | "rounds" | "elapsedMs">;
+type Trial = Pick<TrialResult, "digest" | "rounds" | "elapsedMs" | "waitedMs" | "clock">;
 /** Runs one trial on all threads of a backend. */
 type RunTrial = (onPause: Pacing["onPause"]) => Promise<Trial>;
 
@@ -41,7 +43,6 @@ class WrongDigest extends Error {}
 
 const BACKENDS = ["wasm", "ts"] as const;
 
-const protocol = findProtocol(ROUND_NAME)!;
 const now = (): number => performance.now();
 const urlOf = (file: string): URL => new URL(file, import.meta.url);
 
@@ -60,27 +61,23 @@ export async function measure(job: RoundJob, sendHeartbeat: () => Promise<void>)
 async function timePair(job: RoundJob, sendHeartbeat: () => Promise<void>): Promise<SizeTimes> {
   const { hex } = (await import(urlOf(ROUND_FILES.wasm).href)) as { hex: string };
   const module = await WebAssembly.compile(fromHex(hex));
-  const sides = { wasm: startSide("wasm", module, job), ts: startSide("ts", module, job) };
-  const runPair = async (order: readonly BackendName[]) => {
-    const trials = {} as Record<BackendName, Trial>;
-    const steps = order.map((name) =>
-      inSteps(async (onPause) => {
-        const pause: typeof onPause = (next) => sendHeartbeat().then(() => onPause(next));
-        trials[name] = await sides[name](pause);
-      }),
-    );
-    await runInLockstep(steps);
-    return trials;
-  };
-  // V8 optimises in stages, so TypeScript must keep its speed for a while before it counts as settled.
-  // The trials are whole, because late rounds run other code than early ones.
-  const warmUp = async () => (await runPair(BACKENDS)).ts;
-  await warmUpTrials(warmUp, { ...TRIAL_WARM_UP, holdMs: HOLD_MS }, now);
-  const trials = await runPair(job.first === BACKENDS[0] ? BACKENDS : BACKENDS.toReversed());
+  const { json } = (await import(urlOf(ROUND_FILES.settings).href)) as { json: string };
+  const settings = parseSettings(json);
+  const start = (name: BackendName) => startSide(name, module, settings, job);
+  const sides = { wasm: start("wasm"), ts: start("ts") };
+  for (const name of BACKENDS) await warmUpTrials(() => sides[name](sendHeartbeat), name, now);
+  const trials = {} as Record<BackendName, Trial>;
+  const order = job.first === BACKENDS[0] ? BACKENDS : BACKENDS.toReversed();
+  const steps = order.map((name) =>
+    inSteps(async (onPause) => {
+      trials[name] = await sides[name]((next) => sendHeartbeat().then(() => onPause(next)));
+    }),
+  );
+  await runInLockstep(steps);
   for (const name of BACKENDS) checkDigest(name, trials[name], job);
   const wasmNs = nsPerRound(trials.wasm);
   const tsNs = nsPerRound(trials.ts);
-  return { size: job.settings.nodes, wasmNs, tsNs, tsOverWasm: tsNs / wasmNs };
+  return { size: settings.nodes, wasmNs, tsNs, tsOverWasm: tsNs / wasmNs };
 }
 
 function nsPerRound({ elapsedMs, rounds }: Trial): number {
@@ -95,16 +92,23 @@ function checkDigest(name: BackendName, { digest }: Trial, job: RoundJob): void 
 }
 
 /** Allocates a backend's memory, and starts its threads. */
-function startSide(name: BackendName, module: WebAssembly.Module, job: RoundJob): RunTrial {
-  const { settings, seed, roundsPerTurn } = job;
-  const { plan, memory } = prepareTrial({ ...settings, protocol });
+function startSide(
+  name: BackendName,
+  module: WebAssembly.Module,
+  settings: RoundSettings,
+  { seed, roundsPerTurn }: RoundJob,
+): RunTrial {
+  const { plan, memory } = prepareTrial({
+    ...settings,
+    protocol: findProtocol(settings.protocol)!,
+  });
   const controlAt = plan.fields.control!.at;
   const origin = pickOrigin(settings.network, seed);
   const threads = Array.from({ length: plan.workers }, () =>
     startThread<Request, Trial | undefined>(urlOf(ROUND_FILES.thread)),
   );
   let setup: Setup | undefined = { name, memory, module };
-  const task = { plan, seed, ...origin, roundsPerTurn, digestEachRound: false };
+  const task = { plan, seed, ...origin, roundsPerTurn, digestEachRound: false, timesRounds: true };
   return async (onPause) => {
     resetControl(memory.buffer, controlAt);
     const stopServingPauses = servePauses(memory.buffer, controlAt, onPause);
@@ -120,10 +124,13 @@ export function serve(): void {
   let side: { readonly backend: Backend; readonly memory: WebAssembly.Memory };
   answerRequests(async ({ task, setup }: Request): Promise<Trial | undefined> => {
     if (setup !== undefined) side = { backend: await backendOf(setup), memory: setup.memory };
-    const trial = [{ ...task, now }, protocol, side.backend, side.memory] as const;
+    const timing = { ...clockOfTrial(task.plan.workers), waitedNs };
+    useClock(timing.now);
+    const protocol = findProtocol(task.plan.protocolId)!;
+    const trial = [{ ...task, ...timing }, protocol, side.backend, side.memory] as const;
     if (task.worker !== 0) return void helpTrial(...trial);
-    const { digest, rounds, elapsedMs } = executeTrial(...trial);
-    return { digest, rounds, elapsedMs };
+    const { digest, rounds, elapsedMs, waitedMs = 0, clock } = executeTrial(...trial);
+    return { digest, rounds, elapsedMs, waitedMs, ...(clock && { clock }) };
   });
 }
 

@@ -27,6 +27,8 @@ export interface Opened extends Pick<RunRecord, "scenario" | "measures"> {
   readonly workers: number;
   /** Absent in 1.10, which takes the backend only from a scenario file. */
   readonly backends?: readonly string[];
+  /** Whether it understands `isTimed`. Up to 2.0, none does. */
+  readonly supportsTiming?: true;
 }
 
 export interface Trial
@@ -34,6 +36,7 @@ export interface Trial
     Pick<TrialRecord, "digest" | "rounds" | "metrics" | "lowerBounds" | "verdict">,
     WarningFields {
   readonly elapsedMs?: number;
+  readonly clock?: "running" | undefined;
   readonly kernelMs?: Readonly<Record<string, number>> | undefined;
 }
 
@@ -43,7 +46,9 @@ export interface RunSource {
   readonly hearsay?: string | undefined;
   /** The arguments of `hearsay run`. */
   readonly args: readonly string[];
-  /** These first trials are not timed, so both sides may run them at once. */
+  /** Whether to warm up and time the trials as `hearsay run` does. */
+  readonly isTimed?: boolean;
+  /** Instead, if a side does not support that: these first trials are not timed, so both sides may run them at once. */
   readonly warmUpTrials?: number;
   /** Whether to measure the load of peer selection, even if the scenario does not ask for it. */
   readonly countsLoad?: boolean;

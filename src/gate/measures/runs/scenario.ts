@@ -16,17 +16,15 @@ import {
 } from "./compare.js";
 import type { RunSource, Trial } from "./messages.js";
 import { outcomeRow } from "./outcome-row.js";
-import { runPair, type RunPair } from "./processes.js";
+import { runPair, supportTiming, type RunPair } from "./processes.js";
 import { changesOnlySampler, excuseFilter } from "./sampler-change.js";
 
 /** The round, a filter and a sampler. */
 export const TIMED_ROWS_MAX = 3;
 /** The false alarm rate of a run's outcomes, which all scenarios, measures and rounds share (Bonferroni). */
 const OUTCOME_RATE = 0.05;
-/** From this size on, one trial is enough for a warm-up, and one for a time. */
-const LARGE_NODES = 100_000;
-/** From this length on, a first trial in WASM is only 2 to 6 % slower than later ones (measured), on both sides. */
-const LONG_TRIAL_MS = 1000;
+/** A process times up to this many trials, until they have this many nodes together. */
+const PROCESS = { trialsMax: 4, nodes: 200_000 };
 /** Even a run with few --rounds has this many seeds. */
 const SEEDS_MIN = 8;
 /** The kernel that a parameter's file replaces, where their names differ. */
@@ -53,29 +51,27 @@ export function scenarioComparison(
   countsLoad = false,
 ): Comparison {
   const { roots, rule, signal } = plan;
-  const trials = Math.max(nodes < LARGE_NODES ? 4 : 2, Math.ceil(SEEDS_MIN / rule.looks.at(-1)!));
-  const timedTrials = Math.ceil(trials / 2);
-  let warmUpTrials = trials - timedTrials;
+  const timedTrials = Math.max(
+    Math.min(PROCESS.trialsMax, Math.ceil(PROCESS.nodes / nodes)),
+    Math.ceil(SEEDS_MIN / rule.looks.at(-1)!),
+  );
+  let isTimed: boolean | undefined;
   let isSamplerChange: boolean | undefined;
   return {
     run: async (index, order) => {
+      // The sides must be treated alike. If one is a commit up to 2.0, both get one further trial as their warm-up.
+      isTimed ??= await supportTiming(plan.sources, signal);
+      const warmUpTrials = isTimed ? 0 : 1;
+      const trials = warmUpTrials + timedTrials;
       const seed = (plan.seed + index * trials) >>> 0;
       const seeded = (source: RunSource): RunSource => {
-        const args = [
-          ...source.args,
-          "--seed",
-          String(seed),
-          "--trials",
-          String(warmUpTrials + timedTrials),
-        ];
-        return { ...source, args, warmUpTrials, countsLoad };
+        const args = [...source.args, "--seed", String(seed), "--trials", String(trials)];
+        return { ...source, args, isTimed: isTimed!, warmUpTrials, countsLoad };
       };
       const sources = { base: seeded(plan.sources.base), head: seeded(plan.sources.head) };
       const check = (head: readonly Trial[]) => checkTrials(head, sources.head.args);
       const pair = await runPair(sources, order, check, signal);
       isSamplerChange ??= await changesOnlySampler(pair.opened, roots);
-      // With a fixed number of rounds, the seeds must not depend on the machine's speed.
-      if (rule.looks.length > 1 && !needsWarmUp(pair)) warmUpTrials = 0;
       return pair;
     },
     rowsOf: (rounds) => {
@@ -86,12 +82,6 @@ export function scenarioComparison(
     },
     next: (rows, roundCount) => nextRound(rows, roundCount, plan),
   };
-}
-
-function needsWarmUp({ opened, trials }: RunPair): boolean {
-  const { scenario, backends } = opened.head;
-  const isOnlyWasm = backends?.[0] === "wasm" && (scenario.files ?? scenario.steps) === undefined;
-  return !isOnlyWasm || trials.head.some(({ elapsedMs = 0 }) => elapsedMs < LONG_TRIAL_MS);
 }
 
 /** A time before its first round. */

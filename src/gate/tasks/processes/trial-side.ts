@@ -9,9 +9,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { allThreadsNs, countsWaits, probedWaitShare } from "../../../shared/core-wait.js";
+import { allThreadsNs, probedWaitShare } from "../../../shared/core-wait.js";
 import { inSteps, type Pacing, type Phase, type Step } from "../../../shared/lockstep.js";
-import { TRIAL_WARM_UP, warmUp } from "../../../shared/statistics/steady.js";
+import { countsWaits } from "../../../shared/running-clock.js";
+import { warmUpTrials } from "../../../shared/statistics/steady.js";
 import { NS_PER_MS } from "../../../shared/units.js";
 import type { TimedTrial, TrialReply, TrialRequest, VariantSource } from "./messages.js";
 
@@ -69,12 +70,18 @@ export class TrialSide {
   async #open(source: VariantSource): Promise<TrialReply> {
     const { WorkerPool } = await load<PoolModule>(source, "workers/pool.js");
     this.#captured = await captureTrial(source);
-    const timeTrial = async (): Promise<number> => {
+    // The record has wall times, as for the timed trials.
+    const ns: number[] = [];
+    const runTrial = async () => {
       await this.#runAndStoreResult();
-      return this.#lastTrial!.elapsedMs * NS_PER_MS;
+      const { elapsedMs } = this.#lastTrial!;
+      ns.push(elapsedMs * NS_PER_MS);
+      return { elapsedMs, waitedMs: elapsedMs * (this.#waitedShare ?? 0) };
     };
+    const backend = source.variant === "ts" ? "ts" : "wasm";
+    const { state } = await warmUpTrials(runTrial, backend, () => performance.now());
     return {
-      warmUp: await warmUp(timeTrial, TRIAL_WARM_UP, () => performance.now()),
+      warmUp: { state, ns },
       trial: this.#lastTrial!,
       supportsPacing: WorkerPool.supportsPacing === true,
     };

@@ -16,7 +16,7 @@ import {
   speedupCell,
   speedupRangeText,
 } from "../../speedups.js";
-import { tableOf, withRepeated, type ColumnDefinition, type Table } from "../../table.js";
+import { tableOf, type ColumnDefinition, type Table } from "../../table.js";
 import { PART_NAMES, PARTS, wholeTimes } from "./parts.js";
 
 /** A run whose rounds were timed by part. */
@@ -26,8 +26,6 @@ export interface TimedRound {
   readonly workers: number;
   /** The speed-up of the whole round. Absent if one backend ran, or if the backends disagree. */
   readonly speedup?: Ratio | undefined;
-  /** On a busy machine, the factors by which the ends of that interval were moved. The parts waited too. */
-  readonly widening?: Ratio["ci95"];
   /** The parts in which both backends call the same file of the user's. They have no speed-up. */
   readonly fileParts?: readonly Part[];
 }
@@ -46,7 +44,6 @@ export interface AccountRow {
 export function accountOf({
   parts,
   speedup,
-  widening = [1, 1],
   fileParts,
 }: Omit<TimedRound, "nodes" | "workers">): AccountRow[] {
   const times = parts.backends.map(({ byTrial }) => partMeans(byTrial));
@@ -58,21 +55,11 @@ export function accountOf({
     percent: percents[index]!,
     speedup:
       speedup && !fileParts?.includes(part)
-        ? widened(
-            speedupIn(parts, (byTrial) => byTrial[part]),
-            widening,
-          )
+        ? speedupIn(parts, (byTrial) => byTrial[part])
         : undefined,
   }));
   const ms = times.map((each) => sum(each));
   return [...rows, { part: "whole", name: "the whole round", ms, percent: 100, speedup }];
-}
-
-function widened(ratio: Ratio | undefined, factors: Ratio["ci95"]): Ratio | undefined {
-  if (ratio === undefined) return undefined;
-  const endAt = (at: 0 | 1): number | null =>
-    ratio.ci95[at] === null || factors[at] === null ? null : ratio.ci95[at] * factors[at];
-  return { ...ratio, ci95: [endAt(0), endAt(1)] };
 }
 
 /** TypeScript's time divided by WASM's, paired by seed. Undefined if either has no time. */
@@ -131,7 +118,7 @@ export function accountTable(round: TimedRound, alone?: ReadonlyMap<string, Rati
   const trials = plural(backends[0]!.byTrial.model.length, "trial");
   const intervals = round.speedup === undefined ? "" : ", with 95 % intervals in brackets";
   const caption = `Time of a round by part, for ${sizeText(round)}: geometric means over ${trials}${intervals}`;
-  const table = tableOf(caption, accountOf(round), [
+  return tableOf(caption, accountOf(round), [
     ["Part", ({ name }) => capitalised(name), "text", "Time of a round"],
     timeColumns[0]!,
     ["Share", ({ percent }) => `${percent}\u00a0%`, "figure", "Share"],
@@ -150,8 +137,6 @@ export function accountTable(round: TimedRound, alone?: ReadonlyMap<string, Rati
       "Alone",
     ],
   ]);
-  const second = backends[1];
-  return second ? withRepeated(table, BACKEND_LOOKS[second.backend].label) : table;
 }
 
 /** The time of a row on each backend, in nanoseconds. Both must have run. */

@@ -1,5 +1,6 @@
 /** Tests the account of a round in reports of runs: its figures add up, and it has ratios only for equal work. */
 import { expect, it } from "vitest";
+import { busyRunNotes } from "../../busy.js";
 import { partsTable } from "../../../../tools/speedup-ranges.ts";
 import {
   alone,
@@ -102,14 +103,11 @@ it.each([7.3, 0])("adds up to the whole if one trial has %s times the sampling",
   expect(parts[0]!.ms[0]).toBeGreaterThan(0);
 });
 
-it("widens the interval of every part on a busy machine, as the record does for the whole", () => {
-  const calm = accountIn(lead).map(({ speedup }) => speedup!.ci95 as [number, number]);
-  const [low, high] = calm.at(-1)!;
-  const speedup = { ...lead.comparison.speedup!, ci95: [low / 4, 2 * high] as [number, number] };
-  const busy = { ...lead, comparison: { speedup, waitedShare: 0.75, timed: true } };
-  expect(accountIn(busy).map((row) => row.speedup!.ci95)).toEqual(
-    calm.map(([from, to]) => [from / 4, 2 * to]),
-  );
+it("keeps the speed-ups of a busy machine, and names its clock", () => {
+  const comparison = { ...lead.comparison, waitedShare: 0.75, clock: "running" as const };
+  const busy = { ...lead, comparison };
+  expect(accountIn(busy)).toEqual(accountIn(lead));
+  expect(busyRunNotes([busy])).toEqual([expect.stringMatching(/running times.*75\s%/)]);
 });
 
 it("pairs trials by seed if an interrupted run lacks one", () => {

@@ -23,16 +23,7 @@ function computeRound(run: Run): TimedRound | undefined {
   if (parts === undefined) return undefined;
   const { nodes } = run.record.scenario;
   const round = { parts, nodes, workers: run.variant!.workers, fileParts: filePartsOf(run.record) };
-  const recorded = speedupOf(run);
-  if (recorded === null) return round;
-  const speedup = speedupIn(parts, wholeTimes);
-  const isWidened = run.record.comparison.waitedShare !== undefined;
-  if (!isWidened || speedup === undefined) return { ...round, speedup };
-  const [low, high] = speedup.ci95.map((end, at) => {
-    const widened = recorded.ci95[at] ?? null;
-    return end === null || widened === null ? null : widened / end;
-  });
-  return { ...round, speedup: { ...speedup, ci95: recorded.ci95 }, widening: [low!, high!] };
+  return speedupOf(run) === null ? round : { ...round, speedup: speedupIn(parts, wholeTimes) };
 }
 
 export function hasKernelTimes(run: Run): boolean {

@@ -16,8 +16,10 @@ type Row = RoundInEngines["rows"][number];
 /** A timed engine. `size` is the number of nodes that it ran. */
 type Timed = Row & Row["points"][number];
 
+const MAIN_TRIAL =
+  "This is the trial of npm start, with peer sampling, Bloom dedup and Merkle diffing.";
 const METHOD =
-  "This is the trial of npm start, with peer sampling, Bloom dedup and Merkle diffing. In a process of the engine, each backend has its own worker threads and shared memory. After a warm-up the two backends take turns, a round or a few at a time; a trial under 250 ms is one turn. A time is the median over the trials of the mean time per round, without set-up. A speed-up is the geometric mean over the pairs of trials, with a Student's t confidence interval. Every trial must give the digest that hearsay run gives.";
+  "In a process of the engine, each backend has its own worker threads and shared memory. After a warm-up the two backends take turns, a round or a few at a time; a trial under 250 ms is one turn. A time is the median over the trials of the mean time per round, without set-up. A speed-up is the geometric mean over the pairs of trials, with a Student's t confidence interval. Every trial must give the digest that hearsay run gives.";
 
 function timedRows(round: RoundInEngines | undefined): Timed[] {
   return (round?.rows ?? []).flatMap((row) => row.points.map((point) => ({ ...row, ...point })));
@@ -63,10 +65,10 @@ export function shrunkNotes(round: RoundInEngines | undefined): string[] {
   });
 }
 
-function roundTable({ name, rows }: RoundInEngines): Table {
+function roundTable({ name, run, rows }: RoundInEngines): Table {
   const cell = (textOf: (point: Row["points"][number]) => string) => (row: Row) =>
     row.points.map(textOf)[0] ?? NO_VALUE;
-  return tableOf<Row>(`Time of a whole round of ${name}`, rows, [
+  return tableOf<Row>(`Time of a whole round of ${run ?? name}`, rows, [
     ["Engine", ({ label }) => label, "text", "engine"],
     ["Nodes", cell(({ size }) => formatCount(size)), "figure", "nodes"],
     ["Workers", ({ workers }) => String(workers ?? NO_VALUE)],
@@ -113,7 +115,7 @@ export function roundSection(round: RoundInEngines | undefined, number: string):
   return section(`whole-round${number}`, `The whole round ${number}`.trim(), [
     ...table(roundTable(round)),
     ...digestLines(round),
-    folded("Method", [text(METHOD)]),
+    folded("Method", [text(round.run === undefined ? `${MAIN_TRIAL} ${METHOD}` : METHOD)]),
   ]);
 }
 

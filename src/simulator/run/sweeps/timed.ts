@@ -109,7 +109,7 @@ function timingOf({ task, trials }: Cell): SweptTiming {
   const timesOf = (name: BackendName): BackendTimes => {
     const own = trials.flat().filter(({ backend }) => backend === name);
     const elapsedMs = own.map(({ record }) => record.elapsedMs);
-    return { elapsedMs, waitedMs: sum(own, ({ waitedMs }) => waitedMs) };
+    return { elapsedMs, waitedMs: sum(own, ({ waitedMs }) => waitedMs), clock: own[0]?.clock };
   };
   const { workers, memoryBytes, isInLockstep } = trials[0]![0]!;
   const times = task.scenario.backends.map(

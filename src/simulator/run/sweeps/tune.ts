@@ -4,6 +4,7 @@
  */
 import type { TrialRecord } from "../../../records/run/record.js";
 import type { SweptRun } from "../../../records/sweep/record.js";
+import { waitedShareOf, type WaitedTime } from "../../../shared/busy.js";
 import { InputError } from "../../../shared/errors.js";
 import { pathLabel } from "../../../shared/text/file.js";
 import { MACHINE_TIMES, type Measure } from "../../metrics/common.js";
@@ -47,6 +48,7 @@ export interface Tuned {
   readonly runs: ReadonlyMap<string, SweptRun>;
   /** The share of the trials' time that went to waiting for a core. It is 0 unless they were timed on this machine. */
   readonly waitedShare: number;
+  readonly clock: WaitedTime["clock"];
 }
 
 interface SettingTrial extends WantedTrial {
@@ -77,6 +79,7 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
   // `RaceAhead` hands out trials before earlier results are known, and passes on only those that the race asks for.
   const speculativeRace = new RaceAhead(race, { settings: tasks.length, trialsMax }, passToRace);
   const total = { elapsedMs: 0, waitedMs: 0 };
+  let isRunningTime = true;
   const raceFinished = new AbortController();
   const stopSignal = AbortSignal.any([signal, raceFinished.signal]);
   try {
@@ -89,7 +92,8 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
         const trial = speculativeRace.next();
         return trial && { ...trial, scenario: scenarios[trial.setting]! };
       },
-      keep(trial, record, waitedMs = 0) {
+      keep(trial, record, { waitedMs = 0, clock } = {}) {
+        isRunningTime &&= clock === "running";
         total.elapsedMs += record.elapsedMs;
         total.waitedMs += waitedMs;
         speculativeRace.keep(trial, record);
@@ -101,8 +105,9 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
     // The race has finished or its time is over, so the result uses the trials so far.
     if (!stopSignal.aborted) throw error;
   }
-  const waitedShare = total.waitedMs / total.elapsedMs || 0;
-  return { race, runs: runsByKey(tasks, trialsBySetting, race), waitedShare };
+  const clock = isRunningTime ? "running" : undefined;
+  const waitedShare = waitedShareOf({ ...total, clock });
+  return { race, runs: runsByKey(tasks, trialsBySetting, race), waitedShare, clock };
 }
 
 /**

@@ -84,6 +84,7 @@ export class Turns {
         backend,
         record: trialRecord(scenario, result),
         waitedMs: result.waitedMs ?? 0,
+        clock: result.clock,
         workers: plan.workers,
         memoryBytes: plan.memoryBytes,
         isInLockstep: pair.isInLockstep,
@@ -109,7 +110,7 @@ export function inTurns(scenarios: readonly Scenario[]): RunTrials {
       await turns.warmUp(scenarios);
       for (let wanted = next(undefined); wanted !== undefined; wanted = next(wanted)) {
         const [first] = await turns.run(wanted);
-        keep(wanted, first!.record, first!.waitedMs);
+        keep(wanted, first!.record, first);
       }
     } finally {
       await turns.close();

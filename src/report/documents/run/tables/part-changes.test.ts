@@ -73,6 +73,10 @@ it("leaves out the scenarios of one command, and a run whose backends disagree",
   expect(cellsOf([madeOn(1), { ...other, agreement: { digestsEqual: false } }])).toBeUndefined();
 });
 
+it("does not mark a part that has surely changed, but by less than its floor", () => {
+  expect(cellsOf([madeOn(1), madeOn(2, 0.12)])![3]).toMatch(/\? −4 %$/);
+});
+
 it("names the run that had a busy machine", () => {
   const comparison = { speedup: null, waitedShare: 0.5, timed: false };
   const { table, notes } = runContent([madeOn(1), { ...madeOn(2), comparison }]);

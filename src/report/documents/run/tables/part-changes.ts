@@ -1,5 +1,10 @@
 /** One table for runs that were made at different times: the time of each part of a round, and its change. */
-import { isSure, meanInterval, ratioOfMeans } from "../../../../shared/statistics/interval.js";
+import {
+  isBeyondFloor,
+  isSure,
+  meanInterval,
+  ratioOfMeans,
+} from "../../../../shared/statistics/interval.js";
 import { capitalised } from "../../../../shared/capital.js";
 import { NS_PER_MS } from "../../../../shared/units.js";
 import { formatValue, minuteText } from "../../../format.js";
@@ -15,6 +20,7 @@ import { variantOf, wasTimed, type Run } from "../runs.js";
 /** One part of one run, on one backend. */
 interface PartTime {
   readonly name: string;
+  readonly isWhole: boolean;
   readonly ms: number;
   readonly byTrial: readonly number[];
 }
@@ -42,7 +48,7 @@ export function partChangesTable(given: readonly Run[]): Table | undefined {
   });
   if (rows.length === 0) return undefined;
   const described = runs.map((run) => runText(run, runs, isRepeat)).join("; ");
-  const caption = `Time of a round by part, as geometric means, which need not add up. Runs, in UTC: ${described}. The change is from the first to the last, and includes any change in the machine's speed. With ? it may be chance`;
+  const caption = `Time of a round by part, as geometric means, which need not add up. Runs, in UTC: ${described}. The change is from the first to the last, and includes any change in the machine's speed. With ? it may be chance, or for a part below 5\u00a0%`;
   return tableOf(caption, rows, [
     ["Part", ({ times }) => capitalised(times[0]!.name), "text", "Time of a round"],
     ["Backend", ({ backend }) => backend, "text", { title: "", isHeading: true }],
@@ -70,7 +76,7 @@ function partTimes(runs: readonly Run[], backend: (typeof BACKENDS)[number]): Pa
     return accountOf({ parts }).map(({ part, name }) => {
       const times = part === "whole" ? wholeTimes(byTrial) : byTrial[part];
       // The account scales its parts to their sum, which would spread one part's change over the others.
-      return { name, ms: meanTime(times), byTrial: times };
+      return { name, isWhole: part === "whole", ms: meanTime(times), byTrial: times };
     });
   });
 }
@@ -78,7 +84,8 @@ function partTimes(runs: readonly Run[], backend: (typeof BACKENDS)[number]): Pa
 function changeText(before: PartTime, after: PartTime): string {
   if (before.ms === 0 || after.ms === 0) return NO_VALUE;
   const sampleOf = ({ byTrial }: PartTime) => ({ count: byTrial.length, ...meanInterval(byTrial) });
-  const isClear = isSure(ratioOfMeans(sampleOf(after), sampleOf(before)));
+  const ratio = ratioOfMeans(sampleOf(after), sampleOf(before));
+  const isClear = after.isWhole ? isSure(ratio) : isBeyondFloor(ratio);
   return `${isClear ? "" : "? "}${formatValue(after.ms / before.ms - 1, "change")}`;
 }
 
