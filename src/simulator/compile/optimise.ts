@@ -77,7 +77,7 @@ export function optimise(
 }
 
 /** The WebAssembly proposals that the modules may use. */
-function featuresOf({ Features }: typeof Binaryen): number {
+export function featuresOf({ Features }: typeof Binaryen): number {
   const { SIMD128, Atomics, BulkMemory, BulkMemoryOpt } = Features;
   const { SignExt, NontrappingFPToInt, MutableGlobals } = Features;
   return (
