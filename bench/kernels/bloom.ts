@@ -64,6 +64,44 @@ const RULES: readonly Rule[] = [
     result: results,
   },
   {
+    id: "hashed",
+    title: "A filter per node: query and insert of (node, hash) pairs",
+    operation: "pair",
+    sizes: [400, 4_000, 100_000, 1_000_000],
+    isPopulation: true,
+    run: (own) => {
+      emptied(own);
+      const { kernels, filterAt, blocks, nodesAt, keysAt, size, resultsAt } = own;
+      return kernels.populationAddHashes(
+        filterAt,
+        0,
+        blocks,
+        nodesAt,
+        keysAt,
+        size,
+        resultsAt,
+        0,
+        0,
+      );
+    },
+    nextGeneration({ kernels, filterAt, filterBytes, nodesAt, keysAt, size, resultsAt }) {
+      const olderAt = filterAt + filterBytes / 2;
+      kernels.populationAddHashes(olderAt, 0, 1, nodesAt, keysAt, size / 2, resultsAt, 0, 0);
+      return kernels.populationAddHashes(
+        filterAt,
+        olderAt,
+        1,
+        nodesAt,
+        keysAt,
+        size,
+        resultsAt,
+        0,
+        0,
+      );
+    },
+    result: results,
+  },
+  {
     id: "classic-insert",
     title: "Classic filter, six probes: insert",
     operation: "key",

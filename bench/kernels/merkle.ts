@@ -296,7 +296,7 @@ function populationBench(what: "update" | "diff"): KernelBench {
       const masksAt = space.allocate(fixture, nodes * 8);
       return {
         run: () => forest.diff(firstAt!, secondAt!, nodes, comparedAt!),
-        // The round lists the leaves, and the C version marks them in a mask for each pair.
+        // The timed call lists the leaves, and the C version marks them in a mask for each pair.
         digest: () => {
           space.u8.fill(0, masksAt, masksAt + nodes * 8);
           forest.diff(firstAt!, secondAt!, nodes, comparedAt!, masksAt);

@@ -66,17 +66,19 @@ static void split_add_unseen(void) {
     result[i] = (uint8_t)add(block + block_of(hash[i], all), mask_of((uint32_t)hash[i]));
 }
 
-static void population(void) {
+static inline __attribute__((always_inline)) void add_pairs(int are_hashes) {
   words8 *restrict block = (words8 *)filter;
   const uint32_t *restrict message = messages, *restrict node = nodes;
   uint8_t *restrict result = results;
   memset(filter, 0, (size_t)size * blocks * 32);
   for (uint32_t i = 0, count = size, own = blocks; i < count; i++) {
-    uint64_t hash = xxh64_of8(message[i], 0);
+    uint64_t hash = are_hashes ? (uint64_t)(message[i] * 0x9e3779b1) << 32 | message[i] : xxh64_of8(message[i], 0);
     size_t at = (size_t)node[i] * own + block_of(hash, own);
     result[i] = (uint8_t)add(block + at, mask_of((uint32_t)hash));
   }
 }
+static void population(void) { add_pairs(0); }
+static void hashed(void) { add_pairs(1); }
 
 static inline uint32_t mixed(uint32_t h) {
   h = (h ^ (h >> 16)) * 0x85ebca6bU;
@@ -189,7 +191,7 @@ int main(int argc, char **argv) {
   if (argc != 3) return 2;
   const char *kernel = argv[1];
   size = (uint32_t)strtoul(argv[2], NULL, 10);
-  int is_population = is(kernel, "population");
+  int is_population = is(kernel, "population") || is(kernel, "hashed");
   int is_double = is(kernel, "rotating-add") || is(kernel, "union");
   /* 16 bits a key, 32 in two filters; a population has one key and two blocks a node. */
   blocks = is_population ? 2 : is_double ? (size + 7) / 8 : (size + 15) / 16;
@@ -213,7 +215,7 @@ int main(int argc, char **argv) {
   if (is(kernel, "split-insert")) measure(split_insert, size, filter, bytes);
   else if (is(kernel, "split-query")) measure(split_query, size, results, size);
   else if (is(kernel, "split-add-unseen")) measure(split_add_unseen, size, results, size);
-  else if (is_population) measure(population, size, results, size);
+  else if (is_population) measure(is(kernel, "hashed") ? hashed : population, size, results, size);
   else if (is(kernel, "classic-insert")) measure(classic_insert, size, filter, bytes);
   else if (is(kernel, "classic-query")) measure(classic_query, size, results, size);
   else if (is(kernel, "blocked-insert")) measure(blocked_insert, size, filter, bytes);

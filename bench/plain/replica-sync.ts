@@ -1,23 +1,19 @@
 /**
  * The rule of bench/native/replica-sync.c as a JavaScript programmer would write it: typed arrays, one thread, a cheap
- * generator, no read-ahead. Trees hash with BigInts, which V8 compiles to machine words. Node only removes the types.
+ * generator, no read-ahead. Node only removes the types.
  * node bench/plain/replica-sync.ts 1e6
  */
 const KEYS = 64;
 const UPDATES = 8;
 const FANOUT = 3;
 const EVERY = 4;
-/** Hashes of a tree, and where its inner nodes and its leaves begin. */
-const TREE = 69;
+/** The sums of a tree, and where those of its inner nodes begin. Its leaves are the versions. */
+const TREE = 5;
 const INNER = 1;
-const LEAF = 5;
-const P1 = 0x9e3779b185ebca87n;
-const P2 = 0xc2b2ae3d27d4eb4fn;
 
 const nodes = Number(process.argv[2] ?? 1e6);
 const pairs = nodes * UPDATES;
-const trees = new Int32Array(nodes * TREE * 2);
-const wide = new BigUint64Array(trees.buffer);
+const trees = new Int32Array(nodes * TREE);
 const versions = new Uint16Array(nodes * KEYS);
 const filters = new Int32Array(nodes * 16);
 const state = new Int32Array(1);
@@ -37,23 +33,11 @@ function below(bound: number): number {
   return ((mix((state[0]! += 0x9e3779b9) | 0) >>> 0) * bound * 2 ** -32) | 0;
 }
 
-function hash(from: number, count: number, to: number): void {
-  let h = 0n;
-  for (let i = 0; i < count; i++) {
-    h = BigInt.asUintN(64, h + BigInt.asUintN(64, wide[from + i]! * P2));
-    const turned = BigInt.asUintN(64, BigInt.asUintN(64, h << 31n) | BigInt.asUintN(64, h >> 33n));
-    h = BigInt.asUintN(64, turned * P1);
-  }
-  wide[to] = h;
-}
-
 function store(node: number, key: number, version: number): void {
-  const tree = node * TREE;
+  const change = mix(key * 65536 + version) - mix(key * 65536 + versions[node * KEYS + key]!);
   versions[node * KEYS + key] = version;
-  trees[(tree + LEAF + key) * 2] = mix(key * 65536 + version);
-  trees[(tree + LEAF + key) * 2 + 1] = mix(~key * 65536 + version);
-  hash(tree + LEAF + (key & 48), 16, tree + INNER + (key >> 4));
-  hash(tree + INNER, 4, tree);
+  trees[node * TREE + INNER + (key >> 4)]! += change;
+  trees[node * TREE]! += change;
 }
 
 function unseen(node: number, update: number): number {
@@ -66,10 +50,6 @@ function unseen(node: number, update: number): number {
     filters[block + i]! |= bit;
   }
   return missing === 0 ? 0 : 1;
-}
-
-function differ(a: number, b: number): boolean {
-  return trees[a * 2] !== trees[b * 2] || trees[a * 2 + 1] !== trees[b * 2 + 1];
 }
 
 function sample(hots: number, round: number): number {
@@ -105,11 +85,10 @@ function diff(round: number): number {
     const peer = peers[node]!;
     const a = node * TREE;
     const b = peer * TREE;
-    if (!differ(a, b)) continue;
+    if (trees[a] === trees[b]) continue;
     for (let group = 0; group < 4; group++) {
-      if (!differ(a + INNER + group, b + INNER + group)) continue;
+      if (trees[a + INNER + group] === trees[b + INNER + group]) continue;
       for (let key = group * 16; key < group * 16 + 16; key++) {
-        if (!differ(a + LEAF + key, b + LEAF + key)) continue;
         if (versions[peer * KEYS + key]! <= versions[node * KEYS + key]!) continue;
         pulled[2 * pulls] = node;
         pulled[2 * pulls++ + 1] = key;
@@ -139,8 +118,7 @@ function timed(part: keyof typeof ms, work: () => number): number {
   return result;
 }
 
-for (let key = 0; key < KEYS; key++) store(0, key, 0);
-for (let node = 1; node < nodes; node++) trees.copyWithin(node * TREE * 2, 0, TREE * 2);
+trees.fill(0);
 versions.fill(0);
 filters.fill(0);
 

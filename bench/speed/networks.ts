@@ -16,12 +16,15 @@ const NETWORKS = [
   "--preset public-p2p",
 ];
 
-/** @throws Error when the digests of one worker and two differ */
+/**
+ * The first trial of a process is a warm-up: meanwhile V8 compiles, on the core that a second worker needs.
+ * @throws Error when their digests differ
+ */
 function secondsOf(flags: string, turn: number): { one: number; two: number } {
   const load = flags.includes("--preset") ? UPDATES : BURST;
   const trialWith = (workers: number) => () => {
-    const how = `--trials 1 --seed ${turn + 1} --workers ${workers}`;
-    return recordOf(MAIN_ROUND.protocol, `${load} ${flags} ${how}`).arms[0]!.trials[0]!;
+    const how = `--trials 2 --seed ${turn + 1} --workers ${workers}`;
+    return recordOf(MAIN_ROUND.protocol, `${load} ${flags} ${how}`).arms[0]!.trials[1]!;
   };
   const { one, two } = inTurn(turn, { one: trialWith(1), two: trialWith(2) });
   if (one.digest !== two.digest) throw new Error(`${flags}: the digests differ`);
@@ -38,7 +41,7 @@ export function realNetworks({ nodes = MAIN_ROUND.nodes, pairs }: Sizes): Table 
   return {
     caption:
       `The trial of \`npm start\` with ${count(nodes)} nodes and further flags, on WASM. A preset has its own loss.\n` +
-      `Seconds for the first trial of a process, without set-up (${runsText(pairs)}).`,
+      `Seconds for the second trial of a process, without set-up (${runsText(pairs)}).`,
     head: ["flags", "one worker", "two workers", "one worker / two", "one worker / the first row"],
     rows: NETWORKS.map((flags, row) => [
       flags === "" ? "none" : `\`${flags}\``,

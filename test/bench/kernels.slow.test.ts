@@ -53,9 +53,9 @@ describe("benches of kernels", () => {
   });
 
   it.each([
-    ["peer-sampling", "peers/uniform"],
-    ["bloom-dedup", "bloom/population"],
-    ["merkle-diff", "merkle/population-diff/fanout-16"],
+    ["peer-sampling", "peers/hashed"],
+    ["bloom-dedup", "bloom/hashed"],
+    ["merkle-diff", "merkle/summed-diff"],
   ])("of %s include the round's %s, in bench and gate", async (only, id) => {
     const ids = chosenIds(
       only,

@@ -26,7 +26,7 @@ it("names the choices of a scenario file, also in stored and old records", async
   const record = JSON.parse(readFileSync(join(folder, files[1]!), "utf8")) as RunRecord;
   const { choices, ...old } = record.scenario;
   expect([choices, old.parameters["filter"]]).toEqual([
-    { filter: "rotating", leafCost: "ids", sampling: "network" },
+    { filter: "rotating", leafCost: "ids", sampling: "network", treeHash: "sum" },
     2,
   ]);
 

@@ -42,7 +42,7 @@ it("compares designs that differ in one setting, and gives each its whole price"
   const record = upgradeSweep(sweepRecordSchema.parse(JSON.parse(stdout)));
   const { answer, facts = [], csv } = sweepContent([record]);
   expect(answer).toMatch(
-    /^With leaves\s\d+, exact cuts false positives.* 2 times the memory per node/,
+    /^With leaves\s\d+, exact cuts false positives.* 2\.5 times the memory per node/,
   );
   expect([facts[0]!.of, facts[0]!.before!.of]).toEqual([
     "exact",

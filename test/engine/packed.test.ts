@@ -149,7 +149,7 @@ describe("a run", () => {
       environment: { partitions: [{ ...SPAN, first: 5e5, count: 1e5 }] },
     });
     const plan = planTrial({ ...(await smallerForCheck(large))!, observe: false });
-    expect(plan).toMatchObject({ nodes: 70_000, shards: 9, shardShift: 13, packedShift: 12 });
+    expect(plan).toMatchObject({ nodes: 70_000, shards: 12, shardShift: 13, packedShift: 11 });
     expect(plan.environment).toMatchObject({
       partitions: [{ first: 35_000, end: 42_000 }],
       outages: [{ nodes: { ranges: [{ first: 69_999, end: 70_000 }] } }],

@@ -31,9 +31,9 @@ function blockRate(blockWords: number): number {
 
 it("the built-in kernel as a file gives the built-in's digest and rate, on both backends and two workers", async () => {
   const folder = projectWith({
-    "same.as.ts": `import { populationAddUnseen } from "./assembly/kernels/bloom";
+    "same.as.ts": `import { populationAddHashes } from "./assembly/kernels/bloom";
       export function addUnseen(rows: u32, bytes: u32, nodes: u32, ids: u32, count: u32, unseen: u32): void {
-        populationAddUnseen(rows, 0, bytes >>> 5, nodes, ids, count, unseen);
+        populationAddHashes(rows, 0, bytes >>> 5, nodes, ids, count, unseen, 0, 0);
       }`,
   });
   const run =

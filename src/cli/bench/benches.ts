@@ -16,7 +16,7 @@ import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { effortOf } from "../frame/flags.js";
 import { benchContent } from "../../report/documents/bench/document.js";
-import { PART_OF_BENCH } from "../../report/documents/bench/kernels-chart.js";
+import { ROUND_BENCHES } from "../../report/documents/bench/kernels-chart.js";
 import { moduleFor, nameIn, OVERVIEW, selects } from "./filter.js";
 import { withPrevious } from "./previous.js";
 
@@ -138,7 +138,7 @@ async function measureGossipRounds(
 
 /** The benchmark ids that a filter selects. It is "kernels" (all), "overview", a kernel's name, or part of an id. */
 export function chosenIds(filter: string, ids: readonly string[]): readonly string[] {
-  if (filter === OVERVIEW) return [...PART_OF_BENCH.keys()];
+  if (filter === OVERVIEW) return ROUND_BENCHES.map(({ id }) => id);
   const found = ids.filter((id) => selects(filter, id));
   if (found.length > 0) return found;
   const families = [...new Set(ids.map((id) => id.split("/")[0]!))];

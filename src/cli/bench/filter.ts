@@ -5,7 +5,7 @@
 import type { BuiltModule } from "../../shared/built-sources.js";
 import type { KernelSuite } from "../frame/kernel-suite.js";
 
-/** This filter selects the kernels of a gossip round (PART_OF_BENCH), and also times whole gossip rounds. */
+/** This filter selects the kernels of a gossip round (ROUND_BENCHES), and also times whole gossip rounds. */
 export const OVERVIEW = "overview";
 
 /** Maps a kernel's name to the id prefixes of its benchmarks, where the ids do not contain the name. */
@@ -15,9 +15,13 @@ export const KERNEL_BENCHES = new Map([
   ["clock", ["rounds/replica-sync"]],
   ["bloom-dedup", ["bloom/"]],
   ["iblt-rateless", ["reconcile/rateless/"]],
-  ["merkle-diff", ["merkle/diff", "merkle/population-diff"]],
+  ["merkle-diff", ["merkle/diff", "merkle/population-diff", "merkle/summed-diff"]],
+  ["merkle-sums", ["merkle/summed-"]],
   ["node-sets", ["engine/sets"]],
-  ["peer-sampling", ["peers/uniform", "peers/distinct", "peers/neighbours", "peers/sampler-"]],
+  [
+    "peer-sampling",
+    ["peers/hashed", "peers/uniform", "peers/distinct", "peers/neighbours", "peers/sampler-"],
+  ],
   ["peer-sampling-weighted", ["peers/weighted", "peers/group"]],
   ["permutation", ["peers/round-robin"]],
   ["rumor-buckets", ["rumor/buckets"]],

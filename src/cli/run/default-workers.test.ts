@@ -34,7 +34,7 @@ it.each([
 
 it("takes only idle cores, and only those for which there is memory", async () => {
   expect(await fitted([{}], 1)).toMatchObject([{ workers: 1 }]);
-  expect(await fitted([{}], 16, 1e9)).toMatchObject([{ workers: 2 }]);
+  expect(await fitted([{}], 16, 5e8)).toMatchObject([{ workers: 2 }]);
 });
 
 it("has no note on workers that the user did not ask for", async () => {

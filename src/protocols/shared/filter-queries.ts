@@ -152,10 +152,9 @@ export class FilterQueries {
       );
     const otherAt = kind === "rotating" ? this.#trial.words("otherFilters").byteOffset : 0;
     const blocks = words / BLOCK_WORDS;
-    return (
-      count -
-      kernels.populationAddUnseen(rowsAt, otherAt, blocks, nodesAt, idsAt, count, this.#answersAt)
-    );
+    const batch = [rowsAt, otherAt, blocks, nodesAt, idsAt, count, this.#answersAt] as const;
+    if (this.#filter.takesHashes) return count - kernels.populationAddHashes(...batch, 0, 0);
+    return count - kernels.populationAddUnseen(...batch);
   }
 
   #countKept(count: number, has: (node: number, id: number, round: number) => boolean): number {

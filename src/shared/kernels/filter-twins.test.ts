@@ -87,6 +87,26 @@ it("filters of a population", () => {
   expect(digest).toMatchSnapshot();
 });
 
+it("filters of a population that takes hashes: a hash sets the bits that it sets in a single filter", () => {
+  const cases = grid([...COUNTS, 4], [1, 3], [false, true]);
+  const digest = onTwins(cases, (a, [count, blocks, hasOther]) => {
+    const bytes = 5 * 32 * blocks;
+    const hashes = a.words(count);
+    const pairs = [a.put(a.words(count, () => a.below(5))), a.put(hashes), count] as const;
+    const results = a.noise(count);
+    const other = hasOther ? dense(a, bytes) : 0;
+    a.kernels.populationAddHashes(dense(a, bytes), other, blocks, ...pairs, results, 0, 0);
+    const first = a.zeros(bytes);
+    const single = a.zeros(bytes);
+    const allAtFirst = [a.zeros(4 * count), pairs[1], count] as const;
+    a.kernels.populationAddHashes(first, 0, blocks, ...allAtFirst, results, 0, 0);
+    const wide = [...hashes].flatMap((hash) => [hash, Math.imul(hash, 0x9e3779b1)]);
+    a.kernels.splitInsert(single, blocks, a.put(wide), count);
+    expect([...a.u32(first, bytes / 4)]).toEqual([...a.u32(single, bytes / 4)]);
+  });
+  expect(digest).toMatchSnapshot();
+});
+
 it("counting filters, with counters from 0 to 15", () => {
   const digest = onTwins(grid(COUNTS, [1, 3], [6, 400]), (a, [count, probes, size]) => {
     const hashes = a.noise(8 * count);

@@ -80,7 +80,7 @@ it.for(["wasm", "ts"])("only ts measures an edit of a twin: %s", async (backend,
       symlinkSync(root + "/node_modules", "dist/node_modules");
       writeFileSync("dist/bench/kernels.js", "export const kernelBenches = [];");
       const bundle = readFileSync("dist/backend-ts.js", "utf8");
-      const edited = bundle.replace(/function populationAddUnseen.*/, "$&" + readFileSync("${twin}"));
+      const edited = bundle.replace(/function populationAddHashes.*/, "$&" + readFileSync("${twin}"));
       writeFileSync("dist/backend-ts.js", edited);`,
   });
   made.write({ [twin]: "Math.abs(count);" });

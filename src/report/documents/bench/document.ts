@@ -144,7 +144,7 @@ function mainChart(rows: readonly BenchRow[], grouped: GroupedRows): ChartWithTa
 
 function distributionCharts({ kernels, mainKernels }: GroupedRows): (ChartWithTable | undefined)[] {
   return (kernels.length <= DETAILED_ROWS_MAX ? kernels : mainKernels).map((row) => {
-    const name = kernelName(row.id);
+    const name = mainKernels.includes(row) ? kernelName(row.id) : undefined;
     const title = name === undefined ? row.id : `${capitalised(name)} alone`;
     return distributionChart(row, `${title}, size ${formatCount(row.size)}`);
   });

@@ -15,13 +15,27 @@ import { DECIDED_BY, dotOf, ratioDots, type NamedRatio } from "../../ratio-words
 import { BACKEND_LOOKS, FIRST_FREE_STYLE, KERNEL_NAMES, type TimedWork } from "../../speedups.js";
 import { PART_NAMES } from "../round/parts.js";
 
-/** The benchmarks that time the kernels of a replica-sync round alone, by id. */
-export const PART_OF_BENCH: ReadonlyMap<string, Part> = new Map([
-  ["peers/uniform", "sampling"],
-  ["bloom/population", "dedup"],
-  ["merkle/population-diff/fanout-16", "merkleDiff"],
-  ["merkle/population-update/fanout-16", "merkleUpdate"],
-]);
+/**
+ * The benchmarks that time the kernels of a replica-sync round alone. `library` does the same job with the library's
+ * kernel, and stands in where a record has only that, as those up to release 2.0 do.
+ */
+export const ROUND_BENCHES: readonly { part: Part; id: string; library: string }[] = [
+  { part: "sampling", id: "peers/hashed", library: "peers/uniform" },
+  { part: "dedup", id: "bloom/hashed", library: "bloom/population" },
+  { part: "merkleDiff", id: "merkle/summed-diff", library: "merkle/population-diff/fanout-16" },
+  {
+    part: "merkleUpdate",
+    id: "merkle/summed-update",
+    library: "merkle/population-update/fanout-16",
+  },
+];
+
+export const PART_OF_BENCH: ReadonlyMap<string, Part> = new Map(
+  ROUND_BENCHES.flatMap(({ part, id, library }) => [
+    [id, part],
+    [library, part],
+  ]),
+);
 
 /** The display name of a round's kernel; undefined for any other benchmark. */
 export function kernelName(id: string): string | undefined {
@@ -32,10 +46,10 @@ export function kernelName(id: string): string | undefined {
 /** A table shows fewer points better than a curve does. */
 export const CURVE_POINTS_MIN = 3;
 
-/** The rows of a round's kernels at their headline sizes, in the order of PART_OF_BENCH. */
+/** The rows of a round's kernels at their headline sizes, in the order of ROUND_BENCHES. */
 export function mainRows(rows: readonly BenchRow[]): BenchRow[] {
-  const atHeadlineSize = headlineRows(rows);
-  return [...PART_OF_BENCH.keys()].flatMap((id) => atHeadlineSize.filter((row) => row.id === id));
+  const byId = new Map(headlineRows(rows).map((row) => [row.id, row]));
+  return ROUND_BENCHES.flatMap(({ id, library }) => byId.get(id) ?? byId.get(library) ?? []);
 }
 
 /**

@@ -44,7 +44,7 @@ export function speedupBlocks(row: BenchRow | undefined, kernels: readonly Bench
   const largest = formatBytes(Math.max(...kernels.map(({ workingSetBytes }) => workingSetBytes)));
   const why =
     `Alone, each kernel repeats one cached batch of up to ${largest}. In the round, data is ` +
-    `spread over ${formatBytes(row!.workingSetBytes)}, and a push samples 3 distinct peers, not 1.`;
+    `spread over ${formatBytes(row!.workingSetBytes)}.`;
   return [...table(speedupsTable(round, alone)), text(why)];
 }
 

@@ -11,7 +11,7 @@ import { findProtocol } from "../../../protocols/registry.js";
 import type { Environment, Network, Outage } from "../../network/network.js";
 import type { TrialSettings } from "../../scenario/scenario.js";
 import { planTrial, stepsPerRound, type TrialPlan } from "./plan.js";
-import { contactCut, firstNodeOf, ownRange, shardCut } from "./shards.js";
+import { contactCut, equalRoundCut, firstNodeOf, ownRange, shardCut } from "./shards.js";
 
 const EVENTS = { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" } as const;
 const CASES = 24;
@@ -340,3 +340,18 @@ it("shares items among workers, and has ten steps in a period", () => {
   expect([0, 1, 2].map((worker) => ownRange(7, worker, 3)).join(" ")).toBe("0,2 2,4 4,7");
   expect([stepsPerRound("round"), stepsPerRound("event")]).toEqual([1, 10]);
 });
+
+it.each([16_385, 270_001, 1e6, 2 ** 20, 3e6, 1e7, 2.1e7])(
+  "cuts %i nodes into equal shards of whole buckets",
+  (nodes) => {
+    const cut = equalRoundCut(nodes);
+    const size = firstNodeOf(cut, nodes, 1);
+    expect(size % 2048).toBe(0);
+    expect(size).toBeLessThanOrEqual(2 ** cut.shardShift);
+    for (let shard = 0; shard <= cut.shards; shard++)
+      expect(firstNodeOf(cut, nodes, shard)).toBe(Math.min(nodes, shard * size));
+    expect(cut.shards).toBe(Math.ceil(nodes / size));
+    const firstOfTwo = firstNodeOf(cut, nodes, ownRange(cut.shards, 0, 2)[1]);
+    if (nodes >= 1e6) expect(Math.abs(firstOfTwo / nodes - 0.5)).toBeLessThan(0.015);
+  },
+);
