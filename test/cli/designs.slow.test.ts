@@ -51,8 +51,8 @@ it("compares designs that differ in one setting, and gives each its whole price"
 
   const { columns, rows } = csv();
   const column = (name: string) => [...rows].map((row) => row[columns.indexOf(name)]);
-  // A filter of 512 bits, or 16 ids of 16 bytes. A tree of 1 + 16, or 1 + 16 + 256, hashes of 8 bytes.
-  const trees = [8 * 17, 8 * 273];
+  // A filter of 512 bits, or 16 ids of 16 bytes. A tree of 1 + 16, or 1 + 16 + 256, hashes of 4 bytes.
+  const trees = [4 * 17, 4 * 273];
   expect(column("memoryBytesPerNode")).toEqual(
     [64, 64, 256].flatMap((filter) => trees.map((tree) => filter + tree)),
   );
