@@ -108,3 +108,13 @@ it.each<[unknown, unknown, string | null]>([
   const found = usualDifference(shapeOf(a), shapeOf(b));
   expect(found?.slice(0, start?.length) ?? null).toBe(start);
 });
+
+it("masks a text before it is shortened", async () => {
+  const secret = "k3y".repeat(100);
+  const base = new KeptResults("a");
+  const head = new KeptResults("b");
+  base.add({ urls: ["none"] });
+  head.add({ urls: [secret] });
+  const found = await findDifference(base, head, (text) => text.replace(secret, () => "$KEY"));
+  expect(found?.note).toContain('b gives "$KEY"');
+});
