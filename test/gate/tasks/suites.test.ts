@@ -311,13 +311,13 @@ it.each([
   const vite = "node_modules/vitest/node_modules/vite";
   const files: Record<string, string> = {
     "node_modules/vitest/package.json": JSON.stringify({ version }),
-    [`${vite}/package.json`]: "{}",
+    [`${vite}/package.json`]:
+      '{ "exports": { "./package.json": "./package.json", "./module-runner": "./dist/vite/module-runner.js" } }',
     "vitest.js": 'import "vitest"',
     "paths/tsconfig.json": '{ "compilerOptions": { "paths": { "@/*": ["./*"] } } }',
     "paths/x.ts": "",
   };
   const empty = [
-    `${vite}/dist/node/module-runner.js`,
     "a/b/x.ts",
     "x.ts",
     "plain.js",

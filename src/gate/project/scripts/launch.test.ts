@@ -86,6 +86,7 @@ it("follows pre scripts and npm run, and prefers the script named bench", () => 
 
 it("takes vitest bench for the files that it selects", () => {
   const line = (bench: string, suite = "v.bench.ts") => lineOf({ bench: `A=1 ${bench}` }, suite);
+  expect(line("vp test bench --run")).toBe('script "bench": applied A=1');
   expect(line("pnpm exec vitest bench --run")).toBe('script "bench": applied A=1');
   expect(line("vitest bench v --config x.ts")).toBe(
     'script "bench": applied A=1; not applied: --config x.ts',
@@ -285,6 +286,7 @@ it.each<[Texts, string[], string | null]>([
   [{ bench: `${RUN} wide 0.5 100 > out.txt` }, ["wide", "0.5", "100"], null],
   [{ bench: `ts-node -T --files bench/a.js wide` }, ["wide"], null],
   [{ bench: `taskset -c 0 ts-node bench/a.js wide 2>&1 | tee log` }, ["wide"], null],
+  [{ bench: "vp test bench --run" }, [], null],
   [{ bench: "vitest bench --reporter verbose --outputJson=a.json --no-watch" }, [], null],
   [{ "bench:a": `${RUN} wide`, "bench:b": `${RUN} wide` }, [], "--script bench:a"],
   [{ debug: RUN }, [], null],

@@ -213,7 +213,7 @@ function mentions({ cwd, words }: Command, file: string): boolean {
   return [text, ...startedFiles(cwd, [{ folder: cwd, text }]).values()].some(
     (each) =>
       (starts.test(each) && each.includes(folder)) ||
-      (toolOf(file).host === "vitest" && /\bvitest\b.* bench\b/.test(each)),
+      (toolOf(file).host === "vitest" && /\b(vitest|vp test)\b.* bench\b/.test(each)),
   );
 }
 
