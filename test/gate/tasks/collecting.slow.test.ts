@@ -231,6 +231,19 @@ it("refuses by name what it cannot imitate", async () => {
   await expect(listed(cwd)).rejects.toThrow("inject() needs test.provide");
 });
 
+it("refuses a task of mitata that keeps a function in place of calling it", async () => {
+  const cwd = projectWith(["mitata"], {
+    "a.bench.js": `import { bench, do_not_optimize } from "mitata";
+      bench("uncalled", () => do_not_optimize(() => [1].join()));
+      bench("called", () => {
+        // do_not_optimize(() => [1].join());
+        do_not_optimize((() => [1].map((one) => one))());
+      });`,
+  });
+  await expect(prepared(cwd, "a.bench.js", "a", "uncalled")).rejects.toThrow("never calls");
+  expect(await prepared(cwd, "a.bench.js", "a", "called")).toHaveProperty("task");
+});
+
 it("tasks with a digest begin at the same input, whatever their hooks draw", async () => {
   const cwd = projectWith(["tinybench"], {
     "a.bench.js": `import { Bench } from "tinybench"; let input = 0;

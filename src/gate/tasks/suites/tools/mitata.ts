@@ -54,6 +54,9 @@ interface Yielded extends Readonly<Record<number, () => unknown>> {
 /** mitata's functions that group the benchmarks declared in their callback. */
 const GROUPS = ["group", "summary", "boxplot", "barplot", "lineplot"];
 const LABEL_CHARS_MAX = 60;
+/** `do_not_optimize(() => work())` only keeps that function. Vite rewrites the name as `(0, module.do_not_optimize)`. */
+const KEEPS_FUNCTION = /do_not_optimize\)?\(\s*(async\s*)?((\([^()]*\)|[\w$]+)\s*=>|function\b)/;
+const COMMENT = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*/g;
 
 /**
  * Makes the benchmark file's imports of mitata give the replaced functions. Its `run()` passes tasks to `collector`.
@@ -196,8 +199,13 @@ function taskOf(name: string, work: Work, args: Arguments): SuiteTask {
   const get = (key: string): unknown => args[key];
   // mitata's `do_not_optimize(value)` keeps V8 from removing the work, so the function need not return a result.
   // `unnoted` marks this look at the source as hearsay's own work, which is not recorded as the benchmark's.
-  const keepsResult = inspection.unnoted(() => String(work)).includes("do_not_optimize");
-  const task = { name, run: work, options: {}, keepsResult };
+  const source = inspection.unnoted(() => String(work)).replaceAll(COMMENT, "");
+  const task = { name, run: work, options: {}, keepsResult: source.includes("do_not_optimize") };
+  if (KEEPS_FUNCTION.test(source)) {
+    const reason =
+      "do_not_optimize never calls the function that it gets: write do_not_optimize(work())";
+    return { ...task, start: () => Promise.reject(new Error(reason)) };
+  }
   if (work.constructor.name.includes("Generator")) {
     // hearsay calls `start` just before it times the task. The code after the `yield` is the cleanup.
     const start = async (): ReturnType<NonNullable<SuiteTask["start"]>> => {
