@@ -105,6 +105,19 @@ function known(): Known[] {
       meanNs: tiny[0]!.result.latency.mean * 1e6,
     },
     {
+      file: "node-bench.jsonl",
+      tool: "node:bench",
+      ids: [
+        "other.bench.js > same",
+        "sums > loop size=100",
+        "sums > loop size=1000",
+        "sum.bench.js > same",
+      ],
+      samples: 2,
+      count: 2,
+      meanNs: 7000,
+    },
+    {
       file: "criterion",
       tool: "Criterion.rs",
       samples: 10,
@@ -140,6 +153,32 @@ describe("reading", () => {
     expect(first!.meanNs / meanNs).toBeCloseTo(1, tool === "Criterion.rs" ? 2 : 9);
     // Imported, and read again from our own record of it.
     expect(readForeign(run.source, JSON.stringify(run))).toEqual(run);
+  });
+
+  it("names the benchmarks of node:bench without a result, and refuses a run that did not end", () => {
+    const text = readFileSync(sample("node-bench.jsonl"), "utf8");
+    const notes: string[] = [];
+    const run = readForeign("n", `\n> bench\n> node --bench\n\n${text}`, (line) =>
+      notes.push(line),
+    );
+    expect(run.benches[1]!.samplesNs).toEqual([120.82, 117.82, 138.26]);
+    expect(notes).toEqual([expect.stringContaining("sums > skipped, sums > throws")]);
+    const cut = text.slice(0, text.indexOf('{"type":"bench:summary"'));
+    expect(() => readForeign("n", cut)).toThrow("did not end");
+  });
+
+  it("tells Vitest's tasks of one name apart by their file and their comparison", () => {
+    const text = readFileSync(sample("vitest-5-names.json"), "utf8");
+    const idsIn = (report: string) => readForeign("v", report).benches.map(({ id }) => id);
+    expect(idsIn(text).toSorted()).toEqual([
+      "a/join.bench.js > join > 10 words > join",
+      "a/join.bench.js > join > 100 words > join",
+      "b/join.bench.js > join > join",
+      "join > 10 words > reduce",
+      "join > 100 words > reduce",
+    ]);
+    expect(idsIn(text.replaceAll("/project/", "/other/clone/"))).toEqual(idsIn(text));
+    expect(idsIn(text.replaceAll("100 words", "10 words"))).toContain("join > reduce (2)");
   });
 
   it("takes aggregates of Google Benchmark and figures of Criterion.rs where samples are missing", () => {
@@ -419,14 +458,17 @@ describe("exporting", () => {
 
   it("gives Bencher the head's nanoseconds with bounds", () => {
     const { text, omitted: left } = renderBencher(record);
-    const made = JSON.parse(text) as Record<string, { latency: Record<string, number> }>;
+    const made = JSON.parse(text) as Record<
+      string,
+      [{ measures: { latency: Record<string, number> } }]
+    >;
     expect(left).toBe(0);
     expect(Object.keys(made)).toEqual(["a/ts", "b/ts"]);
     for (const [id, ns] of [
       ["a/ts", 105],
       ["b/ts", 100],
     ] as const) {
-      const { value, lower_value: low, upper_value: high } = made[id]!.latency;
+      const { value, lower_value: low, upper_value: high } = made[id]![0].measures.latency;
       expect(value! / ns).toBeCloseTo(1, 2);
       expect(low).toBeLessThanOrEqual(value!);
       expect(high).toBeGreaterThanOrEqual(value!);

@@ -144,5 +144,5 @@ it("a record whose rows all do the same work is exported with its counts, and a 
   writeFileSync(join(cwd, "same.jsonl"), `${JSON.stringify(header)}\n${JSON.stringify(same)}\n`);
   const { code, stdout, stderr } = await hearsayHere(["export", "same.jsonl", "--bencher"], cwd);
   expect([code, stderr]).toEqual([0, expect.stringContaining("--no-count")]);
-  expect(JSON.parse(stdout)).toEqual({ "a/sum": { work: { value: 2017 } } });
+  expect(JSON.parse(stdout)).toEqual({ "a/sum": [{ measures: { work: { value: 2017 } } }] });
 });

@@ -9,6 +9,7 @@ import { readCriterionFolder, readCriterionMessages, type CriterionFiles } from 
 import { isGithubAction, readGithubAction } from "./github-action.js";
 import { readGoogle } from "./google.js";
 import { readHyperfine } from "./hyperfine.js";
+import { NODE_BENCH_EVENT, readNodeBench } from "./node-bench.js";
 import { readPytest } from "./pytest.js";
 import { isTinybenchTable, printedRows, readTinybenchTable } from "./tinybench-table.js";
 import { readTinybench, readVitestOutput, readVitestReport } from "./tinybench.js";
@@ -33,7 +34,7 @@ const OBJECT_FORMATS: readonly ObjectFormat[] = [
 ];
 
 export const FOREIGN_TOOLS =
-  "Google Benchmark, Criterion.rs, hyperfine, pytest-benchmark, github-action-benchmark, tinybench or vitest";
+  "Google Benchmark, Criterion.rs, hyperfine, pytest-benchmark, github-action-benchmark, node:bench, tinybench or vitest";
 
 /**
  * @param name names the file in messages
@@ -51,6 +52,7 @@ export function readForeign(
     if (text.length > JSON_CHARS_MAX) throw new InputError(`${name} is too large to read`);
     return checkedRun(name, readCriterionMessages(name, text), report);
   }
+  if (NODE_BENCH_EVENT.test(text)) return checkedRun(name, readNodeBench(name, text), report);
   if (firstLine.includes('"kind":"measure"')) {
     throw new InputError(
       `${name} is a hearsay timing record, which already contains both sides of a comparison: read it with hearsay explain`,

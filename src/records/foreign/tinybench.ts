@@ -6,6 +6,7 @@ import * as z from "zod";
 import { InputError } from "../../shared/errors.js";
 import { NS_PER_MS } from "../../shared/units.js";
 import { checked } from "../json-text.js";
+import { distinctIds } from "./names.js";
 import { fromSamples, fromStatistics, type ForeignBench, type ToolResults } from "./record.js";
 
 const milliseconds = z.number().min(0);
@@ -87,10 +88,14 @@ const vitestReport = z.object({
   startTime: z.number().optional(),
   testResults: z.array(
     z.object({
+      /** The file's path. */
+      name: z.string().default(""),
       assertionResults: z.array(
         z.object({
           fullName: z.string(),
-          benchmarks: z.array(z.object({ tasks: z.array(vitestTask) })).default([]),
+          benchmarks: z
+            .array(z.object({ name: z.string().optional(), tasks: z.array(vitestTask) }))
+            .default([]),
         }),
       ),
     }),
@@ -100,15 +105,18 @@ const vitestReport = z.object({
 /** vitest 5. */
 export function readVitestReport(fileName: string, value: unknown): ToolResults {
   const { startTime, testResults } = checked(fileName, vitestReport, value);
-  const tests = testResults.flatMap((each) => each.assertionResults);
-  const tasks = tests.flatMap(({ fullName, benchmarks }) =>
-    benchmarks
-      .flatMap((benchmark) => benchmark.tasks)
-      .map((task) => ({
-        id: `${fullName} > ${task.name}`,
-        stats: "latency" in task ? task.latency : null,
-      })),
+  const found = testResults.flatMap(({ name: file, assertionResults }) =>
+    assertionResults.flatMap(({ fullName, benchmarks }) =>
+      benchmarks.flatMap(({ name: comparison, tasks }) =>
+        tasks.map((task) => ({ ...task, file, groups: [fullName], comparison })),
+      ),
+    ),
   );
+  const ids = distinctIds(found);
+  const tasks = found.map((task, at) => ({
+    id: ids[at]!,
+    stats: "latency" in task ? task.latency : null,
+  }));
   const createdAt = startTime === undefined ? null : isoDate(fileName, startTime);
   return { tool: "vitest", createdAt, ...splitByResult(fileName, tasks) };
 }

@@ -1,7 +1,7 @@
 /**
  * Exports a timing record for benchmark tracking services. The record compares two commits, base and head, with a row
  * per benchmark and metric. The export has one number per row: the head's. There are two formats:
- * - Bencher Metric Format: bencher.dev/docs/reference/bencher-metric-format.
+ * - Bencher Metric Format, version 1: bencher.dev/docs/reference/bencher-metric-format.
  * - github-action-benchmark's customSmallerIsBetter: a list of name, unit, value and, where there is one, range and
  *   extra (benchmark-action/github-action-benchmark README).
  */
@@ -51,7 +51,9 @@ export function renderBencher(record: TimingRecord): Exported {
     const bounds = ci95 === null ? {} : { lower_value: ci95[0], upper_value: ci95[1] };
     benchmarks.set(row.id, { ...benchmarks.get(row.id), [measure]: { value, ...bounds } });
   }
-  return { text: json(Object.fromEntries(benchmarks)), ...counts };
+  // A name has one entry for each set of parameters. Here the parameters are part of the name.
+  const entries = benchmarks.entries().map(([name, measures]) => [name, [{ measures }]]);
+  return { text: json(Object.fromEntries(entries)), ...counts };
 }
 
 export function renderGithubAction(record: TimingRecord): Exported {
