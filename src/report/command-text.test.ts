@@ -2,7 +2,13 @@
 import { fc, test } from "@fast-check/vitest";
 import { expect, it } from "vitest";
 import { findCommand } from "./documents/history/find.js";
-import { argumentsOf, commandText, commandWithOtherBuild, flagsOf } from "./command-text.js";
+import {
+  argumentsOf,
+  commandText,
+  commandWithOtherBuild,
+  flagsOf,
+  withBaseHash,
+} from "./command-text.js";
 
 test.prop([fc.array(fc.string().filter((text) => !text.includes("://")))])(
   "parses a command line back into its arguments",
@@ -72,4 +78,12 @@ it("offers a search with a benchmark's whole name, and without the token of an o
     "--build",
     "…",
   ]);
+});
+
+it.each([
+  ["gate --base=HEAD^1 --count", true, "gate --base 0123456789ab...HEAD --count"],
+  ["gate --edits --base main", false, "gate --base 0123456789ab --edits"],
+  ["gate --count", true, "gate --base 0123456789ab...HEAD --edits --count"],
+])("names the base of %j by its hash", (given, isAncestor, expected) => {
+  expect(withBaseHash(given.split(" "), "0123456789abcdef", isAncestor).join(" ")).toBe(expected);
 });

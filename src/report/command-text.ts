@@ -38,6 +38,19 @@ export function commandWithOtherBuild(args: readonly string[], line: string): st
   return `${commandText(others)} --build ${shellWord(mayHavePassword(shownLine) ? HIDDEN : shownLine)}`;
 }
 
+/**
+ * The arguments of a gate, for a reader in another clone or at a later time. There "HEAD^1" or "main" is another commit.
+ * @param isAncestor whether the head has the base. A job measures a merge with the target branch, while the author's
+ *   branch may have left that earlier. "HASH...HEAD" is the change's base in both places.
+ */
+export function withBaseHash(args: readonly string[], base: string, isAncestor: boolean): string[] {
+  const [command = "", ...others] = withoutFlag(args, "--base");
+  // Without --base, the head is the working tree.
+  const needsEdits = others.length === args.length - 1 && !others.includes("--edits");
+  const name = base.slice(0, 12) + (isAncestor ? "...HEAD" : "");
+  return [command, "--base", name, ...(needsEdits ? ["--edits"] : []), ...others];
+}
+
 function withoutFlag(args: readonly string[], name: string): string[] {
   return args.filter((arg, index) => arg.split("=", 1)[0] !== name && args[index - 1] !== name);
 }

@@ -32,6 +32,10 @@ const RUN_SWITCHES = ["--no-script", "--no-isolate", "--no-build", "--own-benche
 /** The flags that choose what is measured. `bisect` takes that from the benchmark's name. */
 export const CHOICE_FLAGS = ["--only", "--also", "--run"];
 
+export function runFlagsOf(args: readonly string[]): string[] {
+  return [...flagsOf(args, RUN_FLAGS), ...args.filter((arg) => RUN_SWITCHES.includes(arg))];
+}
+
 /**
  * `bisect` for a slowdown or a file that grew. Otherwise `history measure`, which measures each commit of the main line.
  * @returns undefined if neither command can narrow the gap
@@ -42,8 +46,7 @@ export function findCommand(search: Search, options: SearchOptions): string | un
   const args = options.argumentsOf?.(key) ?? [];
   const flags = [
     ...((search.isCounted ?? args.includes("--count")) ? ["--count"] : []),
-    ...flagsOf(args, RUN_FLAGS),
-    ...args.filter((arg) => RUN_SWITCHES.includes(arg)),
+    ...runFlagsOf(args),
   ];
   if (isWorse) {
     const ends = ["--good", shortCommit(gap.from), "--bad", shortCommit(gap.to)];
