@@ -13,17 +13,22 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 75
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           # This also fetches the branch with the records.
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: "26"
           # The cache would need a lockfile of npm in the root.
           package-manager-cache: false
       - run: npm ci
+      - name: Enable user namespaces, which isolate the benchmarks
+        if: runner.environment == 'github-hosted' && runner.os == 'Linux'
+        # Without them, hearsay uses Node's permission model.
+        continue-on-error: true
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Measure
         env:
           BEFORE: ${{ github.event.before }}
@@ -52,14 +57,14 @@ jobs:
           npx --no-install hearsay history measure --store="$store" --budget=50m \
             --push="$BEFORE" --out="$RUNNER_TEMP/hearsay" &
           wait $!
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: hearsay-trend
           path: ${{ runner.temp }}/hearsay/trend.html
           if-no-files-found: ignore
           overwrite: true
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: ${{ always() }}
         with:
           name: hearsay-records
@@ -75,7 +80,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           # Unlike a name, a pattern may match nothing.
           pattern: hearsay-records

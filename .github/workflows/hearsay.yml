@@ -18,18 +18,23 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           # Both commits are built from this clone.
           fetch-depth: 0
           # The pull request's code runs here, so it must not have access to a token.
           persist-credentials: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: "26"
           # The cache would need a lockfile of npm in the root.
           package-manager-cache: false
       - run: npm ci
+      - name: Enable user namespaces, which isolate the benchmarks
+        if: runner.environment == 'github-hosted' && runner.os == 'Linux'
+        # Without them, hearsay uses Node's permission model.
+        continue-on-error: true
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Measure
         env:
           BASE: ${{ github.event.merge_group.base_sha || 'HEAD^1' }}
@@ -40,7 +45,7 @@ jobs:
           trap 'echo "::$resume::"' EXIT
           npx --no-install hearsay gate --base="$BASE" --budget=10m --profile --fail-on-suspect \
             --out=hearsay --markdown=hearsay/comment.md
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: hearsay
@@ -64,7 +69,7 @@ jobs:
       NUMBER: ${{ github.event.pull_request.number }}
       HEAD_SHA: ${{ github.event.pull_request.head.sha }}
     steps:
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         # There is no artifact when nothing was measured.
         continue-on-error: true
         with:

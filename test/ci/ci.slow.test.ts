@@ -284,7 +284,7 @@ describe("the action", () => {
     expect(gone.log).not.toMatch(/^::error::x/m);
     const shallow: Workflow = {
       on: {},
-      jobs: { job: { steps: [{ uses: "actions/checkout@v6" }, { id: "gate", uses: "./" }] } },
+      jobs: { job: { steps: [{ uses: "actions/checkout@v7" }, { id: "gate", uses: "./" }] } },
     };
     const [run] = await runWorkflow(world, shallow);
     expect(run!.log).toMatch(/::error title=hearsay::.*The clone is shallow: set fetch-depth: 0/);

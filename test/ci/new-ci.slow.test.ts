@@ -7,6 +7,7 @@ import { load } from "js-yaml";
 import { writeCi, type CiFlags } from "../../src/cli/new/ci.js";
 import { COMMENT_MARKER } from "../../src/report/documents/timing/comment.js";
 import { emptyFolder } from "../cli/hearsay.js";
+import { hearsayHere } from "../cli/in-process.js";
 import {
   gitlabFaults,
   readYaml,
@@ -68,6 +69,8 @@ async function worldOf(files: Files, settings: WorldSettings) {
     const install = `${note}; [ "$2" = --global ] || cp -R "${folder}/packages/node_modules" .`;
     writeProgram(join(folder, "bin"), name, `${exec}; ${install}`);
   }
+  // A runner may refuse it.
+  writeProgram(join(folder, "bin"), "sudo", `${note}; exit 1`);
   // Node 26 has no corepack.
   writeProgram(join(folder, "bin"), "corepack", "exit 127");
   // gh asks the host in GH_HOST (cli/go-gh, pkg/auth/auth.go).
@@ -122,6 +125,39 @@ describe("GitHub", () => {
         /^npm install .* corepack in \/\npnpm install --frozen-lockfile in \/\ngh /,
       );
       expect(calls()).toContain(`<!-- ${name}: paired measuring -->\n\n**${PACKAGE}**\n\nstub 1\n`);
+    },
+  );
+
+  it.each([{}, { action: "owner/hearsay@v1" }])(
+    "passes --run and --no-isolate on as text: %j",
+    async (flags) => {
+      const run = ["replica-sync --nodes 1e5", `./a --set name="it's: #$(touch pwned)" \\ \`x\``];
+      const { workflow } = generate("github", NPM, {
+        ...flags,
+        run,
+        isolate: false,
+        history: true,
+      });
+      for (const name of ["hearsay", "hearsay-history"]) {
+        const event = name === "hearsay" ? "pull_request" : "push";
+        const { world, args, calls } = await worldOf(NPM, { stubCode: 0, event });
+        await results({ ...world, isHosted: true }, workflow(name));
+        const passed = args().filter((arg) => /^--(run|no-isolate)/.test(arg));
+        expect(passed).toEqual([...run.map((text) => `--run=${text}`), "--no-isolate"]);
+        expect(calls()).not.toContain("sudo");
+      }
+    },
+  );
+
+  it.each([true, false])(
+    "enables namespaces only if GitHub hosts the runner: %s",
+    async (isHosted) => {
+      const { workflow } = generate("github", NPM);
+      const { world, calls } = await worldOf(NPM, { stubCode: 0 });
+      expect(await results({ ...world, isHosted }, workflow("hearsay"))).toMatchObject({
+        hearsay: "success",
+      });
+      expect(calls().includes("sudo sysctl -w kernel.apparmor")).toBe(isHosted);
     },
   );
 
@@ -375,6 +411,9 @@ describe("a project", () => {
     ],
     ["git add --force package-lock.json", { ...NPM, ".gitignore": "package-lock.json" }],
     ["package.json does not list it", { "package.json": {} }],
+    ["allow-git=root", from("github:owner/hearsay")],
+    ["allow-git=root", from("git+https://example.com/hearsay#abc")],
+    ["allow-remote=root", from("https://example.com/hearsay.tgz")],
   ])("is warned: %s", (warning, files) => {
     expect(generate("github", files).text).toContain(warning);
   });
@@ -398,7 +437,8 @@ describe("a project", () => {
   it.each(["file:vendor/hearsay.tgz", "~0.1.0", "github:owner/hearsay"])(
     "is not warned of %s",
     (source) => {
-      expect(generate("github", from(source)).text).not.toContain("warning");
+      const files = { ...from(source), ".npmrc": "allow-git = root" };
+      expect(generate("github", files).text).not.toContain("warning");
     },
   );
 
@@ -444,6 +484,21 @@ describe("a project", () => {
     expect(generate("gitlab", files).read(".gitlab/hearsay.yml")).toContain(
       `image: node:${node}\n`,
     );
+  });
+
+  it.each([
+    [["replica-sync --nodes 1e5"], 0, ""],
+    [["replica-sync --nodez 1e5"], 2, "in --run"],
+    [["replica-synk"], 2, "in --run"],
+    [["replica-sync --nodes 1e3,1e4"], 2, "sweep"],
+    [["./a.node.ts --set a=${{1}}"], 2, "must not contain"],
+  ])("gets a job for --run %j only if the gate takes it", async (run, code, message) => {
+    const cwd = emptyFolder();
+    write(cwd, NPM);
+    const result = await hearsayHere(["new", "ci", "gitlab", "--run", ...run, "--no-isolate"], cwd);
+    expect(result).toMatchObject({ code, stderr: expect.stringContaining(message) as string });
+    expect(result.stdout).not.toContain("warning");
+    expect(readdirSync(cwd).includes(".gitlab")).toBe(code === 0);
   });
 
   it("is refused with a broken package.json, or a suite that a workflow would evaluate", () => {

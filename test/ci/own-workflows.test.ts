@@ -9,7 +9,7 @@ import { readYaml, tokenFaults, type Workflow } from "./documents.js";
 
 it("are those that new ci writes", async () => {
   // A clone in CI may not know its default branch.
-  const project = { ...readProject(packageRoot, []), branch: "main" };
+  const project = { ...readProject(packageRoot), branch: "main" };
   expect(project.warnings).toEqual([]);
   for (const { path, text } of [pullRequestFile(project, undefined), historyFile(project)]) {
     // The gate refuses this flag for its own kernels.

@@ -43,6 +43,8 @@ export interface World {
   /** The variables for the comment service, and all others that a runner sets itself. */
   readonly env: Readonly<Record<string, string>>;
   readonly token: string;
+  /** Whether GitHub hosts the runner. A job then calls `sudo`, which needs a stub. */
+  readonly isHosted?: boolean;
   /** After a checkout: puts packages in place. */
   readonly prepare?: (workspace: string) => void;
 }
@@ -150,7 +152,7 @@ export async function runAction(
   const machine = makeMachine(world);
   const contexts = { ...baseContexts(machine), env: {} };
   const frame: Frame = { contexts, env: {}, actionPath: "", steps: {}, status: "success" };
-  const steps: Step[] = [{ uses: "actions/checkout@v6", with: { "fetch-depth": 0 } }];
+  const steps: Step[] = [{ uses: "actions/checkout@v7", with: { "fetch-depth": 0 } }];
   await runSteps(machine, frame, [...steps, { id: "action", uses: "./", with: inputs }]);
   const { outputs } = frame.steps["action"] as { outputs: Outputs };
   const summary = readIfThere(machine.summaryFile);
@@ -174,7 +176,11 @@ function makeMachine(world: World): Machine {
 }
 
 function baseContexts(machine: Machine): Record<string, Value> {
-  return { github: githubOf(machine.world), runner: { temp: machine.temp } };
+  const environment = machine.world.isHosted ? "github-hosted" : "self-hosted";
+  return {
+    github: githubOf(machine.world),
+    runner: { temp: machine.temp, os: "Linux", environment },
+  };
 }
 
 function githubOf({ event, token }: World): Value {

@@ -110,7 +110,7 @@ export class Team {
         symlinkSync(join(packageRoot, tinybench), join(workspace, tinybench));
       },
     };
-    const project = readProject(repository.folder, [], false, [], undefined, ["a.bench.js"]);
+    const project = readProject(repository.folder, {}, ["a.bench.js"]);
     if (service === "github") {
       const workflow = load(historyFile(project, failsOnSlowdown).text) as Workflow;
       return async () => {

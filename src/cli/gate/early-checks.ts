@@ -58,7 +58,7 @@ export async function checkNames(flags: TimingFlags): Promise<void> {
 }
 
 /** A user's code runs only in the copies. */
-async function checkScenario(
+export async function checkScenario(
   id: string,
   metrics: readonly string[],
   head: string,

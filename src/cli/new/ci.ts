@@ -5,36 +5,30 @@ import { sourceFiles } from "../../gate/project/git.js";
 import { ownProtocols } from "../../gate/measures/exact/behaviour.js";
 import { leftOutLines } from "../../gate/project/scripts/left-out.js";
 import { planOf } from "../../gate/project/scripts/plan.js";
+import { runsOwnCode, scenarioArguments } from "../../gate/project/simulated-files.js";
 import { isOwnRepository, scriptsIn, selectBenchFiles } from "../../gate/tasks/suites/find.js";
 import { printable } from "../../report/escape.js";
+import { runId } from "../../records/timing/record.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { listingOf } from "../gate/plan.js";
 import { forksFile, historyFile, huntFile, pullRequestFile } from "./ci/github.js";
 import { gitlabFile, gitlabHistoryFile, gitlabHuntFile } from "./ci/gitlab.js";
-import { readProject, type CiFile, type Project } from "./ci/project.js";
+import { readProject, type CiFile, type JobFlags, type Project } from "./ci/project.js";
 
 export const SERVICES = ["github", "gitlab"] as const;
 export type Service = (typeof SERVICES)[number];
 
-export interface CiFlags {
+export interface CiFlags extends JobFlags {
   /** The GitHub action that measures, as OWNER/REPO@REF. */
   readonly action?: string;
-  /** Benchmark files or globs. */
-  readonly suite?: readonly string[];
-  /** The script of package.json that the jobs apply. False with --no-script. */
-  readonly script?: string | false;
   /** Also comment on pull requests from forks. */
   readonly forks?: true;
   /** Also keep a history of the default branch. */
   readonly history?: true;
   /** The history job fails for a push that brings a slowdown. */
   readonly failOnSlowdown?: true;
-  /** Decide by work counts instead of timings. */
-  readonly count?: true;
-  /** The nodes, programs or protocols to test. */
-  readonly hunt?: readonly string[];
 }
 
 interface Benches {
@@ -65,14 +59,7 @@ export function writeCi(
   if (flags.action !== undefined && !/^[\w.-]+\/[\w./-]+@[\w./-]+$/.test(flags.action)) {
     throw new InputError(`--action must be OWNER/REPO@REF, got ${shown(flags.action)}`);
   }
-  const project = readProject(
-    cwd,
-    flags.suite ?? [],
-    flags.count,
-    flags.hunt,
-    flags.script,
-    found.suite,
-  );
+  const project = readProject(cwd, flags, found.suite);
   const repositoryRoot = project.top;
   const packageFolder = join(repositoryRoot, project.folder);
   const files = filesOf(service, project, flags).map((file) => {
@@ -98,9 +85,19 @@ export function writeCi(
   return `${[...fileNotes, ...warnings].join("\n\n")}\n`;
 }
 
+/** Refuses a --run that every job would refuse. The project's build may make a file that it names. */
+export async function checkRuns({ run = [] }: CiFlags): Promise<void> {
+  const { checkScenario } = await import("../gate/early-checks.js");
+  for (const text of run) {
+    const id = runId(text);
+    await checkScenario(id, [], "HEAD", runsOwnCode(process.cwd(), scenarioArguments(id)));
+  }
+}
+
 /** Looks for benchmarks as the gate's job will. */
 export async function findBenches(flags: CiFlags, cwd = process.cwd()): Promise<Benches> {
-  if (!wantsGate(flags) || flags.suite !== undefined || isOwnRepository(cwd)) return NO_BENCHES;
+  if (!wantsGate(flags) || (flags.suite ?? flags.run) !== undefined || isOwnRepository(cwd))
+    return NO_BENCHES;
   const warnings: string[] = [];
   const files = await sourceFiles(cwd).catch(() => scriptsIn(cwd));
   const listing = await listingOf(

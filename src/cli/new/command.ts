@@ -3,6 +3,7 @@ import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { appendFlag } from "../frame/flags.js";
 import type { CommandDefinition } from "../frame/command.js";
+import { runFlag } from "../gate/flags.js";
 import type { CiFlags } from "./ci.js";
 
 const HELP = `
@@ -36,13 +37,15 @@ Examples:
   hearsay new wasm my-function
   hearsay new gate-example
   hearsay new ci github
+  hearsay new ci github --run "replica-sync --nodes 1e5"
   hearsay new ci gitlab --hunt members.node.ts
 `;
 
 const KINDS = ["protocol", "node", "program", "filter", "wasm", "gate-example", "ci"] as const;
 
-interface NewFlags extends CiFlags {
+interface NewFlags extends Omit<CiFlags, "isolate"> {
   readonly from?: string;
+  readonly isolate: boolean;
 }
 
 export const newCommand: CommandDefinition = {
@@ -56,8 +59,10 @@ export const newCommand: CommandDefinition = {
       .option("--from <start>", "template: a protocol type, a language or a library")
       .option("--action <owner/repo@ref>", "ci github: measure with this action")
       .option("--suite <file>", "ci: a benchmark file or a quoted glob", appendFlag)
+      .option("--run <text>", 'ci: a scenario as for run: "replica-sync --nodes 1e6"', runFlag)
       .option("--script <name>", "ci: apply this script of package.json")
       .option("--no-script", "ci: apply no script of package.json")
+      .option("--no-isolate", "ci: let your benchmarks reach servers and programs")
       .option("--hunt <file>", "ci: hunt for bugs in this node or protocol", appendFlag)
       .option("--count", "ci: compare work counts instead of timings")
       .option("--history", "ci: also keep a history of the default branch")
@@ -72,20 +77,20 @@ export const newCommand: CommandDefinition = {
 async function writeTemplate(
   kind: string,
   name: string | undefined,
-  { from, ...flags }: NewFlags,
+  { from, isolate, ...others }: NewFlags,
 ): Promise<string> {
+  // Only the flags that were given may have a key.
+  const flags: CiFlags = isolate ? others : { ...others, isolate };
   const chosen = checkChoice("new", kind, KINDS);
   if (from !== undefined && !["protocol", "node", "program"].includes(chosen)) {
     throw new InputError(
       `--from can only be used for a protocol, a node or a program, not for ${chosen}`,
     );
   }
-  const ciFlag = (
-    ["action", "suite", "script", "history", "forks", "count", "hunt", "failOnSlowdown"] as const
-  ).find((flag) => flag in flags);
+  const [ciFlag] = Object.keys(flags);
   if (ciFlag !== undefined && chosen !== "ci") {
     const isForAnyService = ciFlag !== "action" && ciFlag !== "forks";
-    const flag = ciFlag === "failOnSlowdown" ? "fail-on-slowdown" : ciFlag;
+    const flag = { failOnSlowdown: "fail-on-slowdown", isolate: "no-isolate" }[ciFlag] ?? ciFlag;
     throw new InputError(`--${flag} can only be used with ci${isForAnyService ? "" : " github"}`);
   }
   if (chosen === "gate-example") {
@@ -103,7 +108,8 @@ async function writeTemplate(
 }
 
 async function writeCiJob(service: string, flags: CiFlags): Promise<string> {
-  const { findBenches, SERVICES, writeCi } = await import("./ci.js");
+  const { checkRuns, findBenches, SERVICES, writeCi } = await import("./ci.js");
+  await checkRuns(flags);
   return writeCi(
     checkChoice("new ci", service, SERVICES),
     flags,

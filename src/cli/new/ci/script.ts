@@ -26,7 +26,7 @@ export function gateCommand(project: Project, flagLines: readonly string[]): str
 }
 
 /**
- * A hearsay command that builds and measures commits, with the project's --build and --suite flags added. hearsay
+ * A hearsay command that builds and measures commits, with the project's flags, such as --build and --suite. hearsay
  * builds its own kernels without --build. For the lines ["gate --count", "--out=hearsay"] the result may be:
  *
  *   npx --no-install hearsay gate --count \
@@ -36,13 +36,15 @@ export function gateCommand(project: Project, flagLines: readonly string[]): str
  * @param lines the subcommand and its flags as shell text, with one item for each line
  */
 function measureCommand(
-  { build, suites, script, hearsay, measuresKernels }: Project,
+  { build, suites, scenarios, script, isolates, hearsay, measuresKernels }: Project,
   lines: readonly string[],
 ): string {
   const [first, ...others] = lines;
   const projectFlags = [
     ...(build === undefined || measuresKernels ? [] : [`--build=${word(build)}`]),
     ...suites.map((suite) => `--suite=${word(suite)}`),
+    ...scenarios.map((text) => `--run=${word(text)}`),
+    ...(isolates ? [] : ["--no-isolate"]),
     ...(script === undefined
       ? []
       : [script === false ? "--no-script" : `--script=${word(script)}`]),
@@ -172,10 +174,12 @@ exit "$worst"`;
 export function commentScript({ folder, name }: Project): string {
   const marker = folder === "" ? "hearsay: paired measuring" : `${name}: paired measuring`;
   const printTitleCommand = folder === "" ? "" : `\n  printf '\\n%s\\n' ${word(`**${folder}**`)}`;
+  const printFolderCommand =
+    folder === "" ? "" : `\n    printf '\\n%s\\n' ${word(`Run it in the folder **${folder}**.`)}`;
   return `{
   echo '<!-- ${marker} -->'${printTitleCommand}
   if [ -s comment.md ]; then
-    tail -n +2 comment.md
+    tail -n +2 comment.md${printFolderCommand}
   else
     printf '\\n%s\\n' '### ✗ Nothing was measured: see the job log'
   fi
