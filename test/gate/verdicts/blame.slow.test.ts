@@ -1,11 +1,14 @@
 /** Real commits that must not fail the gate, each beside one that must. */
 import { spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { onlyInFull } from "../../sample.js";
-import { benchOf, Repository, skipStages } from "../repository.js";
+import { benchOf, PROTECTIONS, Repository, skipStages } from "../repository.js";
 
 skipStages("usage", "check");
 
@@ -73,6 +76,23 @@ test("a task that already fails in the base gets a warning, and fails only --str
   made.commit({ "a.bench.js": `${twoTasks(THROWS)}// The base now runs the head's file.` });
   expect((await gate(made, "--strict")).code).toBe(3);
 });
+
+test.for(PROTECTIONS)(
+  "%s, a refusal on both sides is no old failure",
+  async (protection, context) => {
+    await using server = createServer((_, reply) => reply.end()).listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const { port } = server.address() as AddressInfo;
+    const made = new Repository({
+      "a.bench.js": twoTasks(`() => fetch("http://127.0.0.1:${port}")`),
+      "lib.js": loop(1),
+    });
+    made.protect(protection, context);
+    made.commit({ "README.md": "new" });
+    const { code, stderr } = await made.hearsay("gate", "--base", "HEAD~1", "--no-report");
+    expect([code, stderr]).toEqual([2, expect.stringContaining("--no-isolate")]);
+  },
+);
 
 test("a task that fails on both sides only in the head's file fails the gate", async () => {
   const made = new Repository({ "a.bench.js": twoTasks("() => lib.run(2)"), "lib.js": loop(1) });
