@@ -111,6 +111,14 @@ it("shows the estimate so far of a row with too few rounds, and the budget that 
   );
 });
 
+it("does not call a row undecided that is too fast to time", () => {
+  const rows = withVerdicts([rowOf("a", 8), { ...rowOf("b", 1), status: "dead-code" }], RULE);
+  const text = terminalText(pairedContent([{ header: recordOf({}).header, rows }]));
+  expect(text).toContain(
+    "No benchmark became slower (1 compared); 1 benchmark is too fast to time.",
+  );
+});
+
 const RULE = { looks: [4, 8, 14, 20], seed: 1 };
 const UNEDITED: Partial<RowWork> = { ...edited, isUnedited: true };
 

@@ -375,7 +375,16 @@ function flawWords(
 }
 
 /** The finding when no benchmark is slower or suspected to be. A "floor" is the smallest change that matters. */
-function noRegressionWords(rows: readonly Measured[]): string {
+function noRegressionWords(all: readonly Measured[]): string {
+  // No further round would decide these, so they do not count as undecided.
+  const rows = all.filter(({ row }) => row.status !== "dead-code");
+  const tooFast = all.length - rows.length;
+  if (tooFast === 0) return comparedWords(rows);
+  const words = `${plural(tooFast, "benchmark")} ${tooFast === 1 ? "is" : "are"} too fast to time`;
+  return rows.length === 0 ? words : `${comparedWords(rows)}; ${words}`;
+}
+
+function comparedWords(rows: readonly Measured[]): string {
   if (rows.length === 0) return "no benchmark was timed";
   if (rows.every(({ row }) => row.verdict.reason === "same-work"))
     return `${rows.length === 1 ? "the benchmark does" : `all ${rows.length} benchmarks do`} the same work (counts are identical)`;
