@@ -20,7 +20,7 @@ port.on("message", async ({ source, args }) => {
 
 let thread: { readonly port: MessagePort; readonly flag: Int32Array } | undefined;
 
-export function startOwnThread(): NonNullable<typeof thread> {
+function startOwnThread(): NonNullable<typeof thread> {
   if (thread !== undefined) return thread;
   const { MessageChannel, Worker } = process.getBuiltinModule("node:worker_threads");
   const { port1, port2: port } = new MessageChannel();

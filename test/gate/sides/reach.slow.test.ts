@@ -279,6 +279,33 @@ describe("in isolation", () => {
     await expect.poll(() => readdirSync(repository.env["TMPDIR"]!).join()).not.toContain("-own-");
   });
 
+  it("runs Vitest's global setup, with its server and its values", async (context) => {
+    const { repository, cleared } = await projectOf({
+      "vitest.config.js": 'export default { test: { globalSetup: "./set-up.ts" } };',
+      "set-up.ts": `import http from "node:http"; import { once } from "node:events";
+        export default async ({ provide }) => {
+          process.env.TZ = "Asia/Tokyo";
+          ${WRITE};
+          const server = http.createServer((_, reply) => reply.end("up")).listen(0, "127.0.0.1");
+          await once(server, "listening");
+          provide("port", server.address().port);
+          return () => server.close().closeAllConnections();
+        };`,
+      [FILE]: inVitest(`import assert from "node:assert"; import { inject } from "vitest";
+        assert.equal(new Date(0).getHours(), 9);
+        assert.equal(await (await fetch("http://127.0.0.1:" + inject("port"))).text(), "up");`),
+    });
+    repository.protect("isolated", context);
+    const { code, stdout, stderr } = await repository.hearsay(
+      "bench",
+      FILE,
+      "--quick",
+      "--no-report",
+    );
+    expect([code, cleared()], stderr).toEqual([0, []]);
+    expect(stdout).not.toMatch(/globalSetup|keeps Node running/);
+  });
+
   it("refuses a write that it cannot discard", async (context) => {
     const folder = mkdtempSync(join(packageRoot, "dist", "data-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -382,20 +409,24 @@ describe("in isolation", () => {
     ]);
   });
 
-  it("never passes a changed benchmark that a runner starts", async (context) => {
-    const { repository } = await projectOf(
-      {
-        ...scripts({ bench: "node bench/run.js" }),
-        "bench/run.js": 'await import("./pure.bench.js");',
-        ...PURE,
-      },
-      { "lib.js": `${String(lib(100)["lib.js"])}\nexport const unused = () => 1;` },
-    );
-    repository.protect("isolated", context);
-    const { code, stdout } = await repository.hearsay(...GATE, "--strict");
-    expect([code, stdout]).toEqual([3, expect.stringContaining("--no-script")]);
-    expect((await repository.hearsay(...GATE, "--no-script")).stdout).not.toContain("inconclusive");
-  });
+  it.for([
+    ['await import("./pure.bench.js");', 0, "bench/run/a"],
+    [`${STARTS} fork("bench/pure.bench.js");`, 3, "--no-script"],
+  ] as const)(
+    "passes a changed benchmark only if its runner declares it: %s",
+    async ([runner, exit, text], context) => {
+      const { repository } = await projectOf(
+        { ...scripts({ bench: "node bench/run.js" }), "bench/run.js": runner, ...PURE },
+        { "lib.js": `${String(lib(100)["lib.js"])}\nexport const unused = () => 1;` },
+      );
+      repository.protect("isolated", context);
+      const { code, stdout } = await repository.hearsay(...GATE, "--strict");
+      expect([code, stdout]).toEqual([exit, expect.stringContaining(text)]);
+      expect((await repository.hearsay(...GATE, "--no-script")).stdout).not.toContain(
+        "inconclusive",
+      );
+    },
+  );
 });
 
 describe("without namespaces", () => {
@@ -504,7 +535,12 @@ describe("a run that differs from the project's own", () => {
       expect([code, cleared()]).toEqual([2, []]);
       expect(stderr).toMatch(/lacks Vitest's globalSetup.*users.bench.js --no-script/);
     }
-    const { code, stderr } = await repository.hearsay(...GATE, "--no-script", "--no-isolate");
+    const { code, stderr } = await repository.hearsay(
+      ...GATE,
+      `--suite=${FILE}`,
+      "--no-script",
+      "--no-isolate",
+    );
     expect([code, cleared()], stderr).toEqual([0, ["dev"]]);
   });
 

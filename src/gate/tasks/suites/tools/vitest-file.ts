@@ -11,6 +11,7 @@ import { endQuickStart } from "../../processes/quick-start.js";
 import type { Collector } from "../collector.js";
 import { standIn } from "../modules.js";
 import type { SuiteTask } from "../task.js";
+import { withGlobalSetup } from "../vite/global-setup.js";
 import type { TestSettings } from "../vite/messages.js";
 import type { BenchClass } from "./tinybench-task.js";
 import {
@@ -48,8 +49,17 @@ export async function runVitestFile(source: VitestFile, collector: Collector): P
     VITEST: "true",
   });
   noteIgnoredSettings(settings, collector);
+  const { globalSetup = [] } = settings;
+  if (globalSetup.length > 0) endQuickStart();
+  await withGlobalSetup(globalSetup, importFile, (provided) =>
+    runTests(source, collector, provided),
+  );
+}
+
+async function runTests(source: VitestFile, collector: Collector, provided: object): Promise<void> {
+  const { file, settings, importFile } = source;
   const config = runnerConfig(settings);
-  const vitest = await loadVitest(file, config, settings);
+  const vitest = await loadVitest(file, config, settings, provided);
   endQuickStart();
   await setUpEnvironment(file, settings, importFile);
   // tinybench extends the environment's EventTarget.

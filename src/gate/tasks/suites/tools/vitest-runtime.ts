@@ -36,11 +36,13 @@ const importFromDist = async <T>(folder: string, file: string): Promise<T> =>
 /**
  * Loads the Vitest that `file` would import, or a minimal substitute if none is installed.
  * @param config the resolved configuration, as a Vitest runner expects it
+ * @param provided the values for `inject`
  */
 export async function loadVitest(
   file: string,
   config: object,
   { ignored }: TestSettings,
+  provided: object,
 ): Promise<VitestRuntime> {
   const folder = folderOf("vitest", file);
   if (folder === null) return withoutVitest();
@@ -49,6 +51,7 @@ export async function loadVitest(
     file,
     config,
     ignored.filter((name) => PROVIDERS.includes(name)),
+    provided,
   );
   if (major < 1)
     throw new OtherTool(
@@ -98,13 +101,18 @@ function refusing(reason: string): object {
 }
 
 /** Sets the globals that Vitest's functions expect to find in one of its workers. */
-function imitateWorker(file: string, config: object, providers: readonly string[]): void {
+function imitateWorker(
+  file: string,
+  config: object,
+  providers: readonly string[],
+  provided: object,
+): void {
   const noInject = `inject() needs test.${providers[0]}, which works only in vitest's own processes`;
   const state = {
     config,
     ctx: {},
     filepath: file,
-    providedContext: providers.length === 0 ? {} : refusing(noInject),
+    providedContext: providers.length === 0 ? provided : refusing(noInject),
     environment: { name: "node" },
   };
   Object.assign(globalThis, { __vitest_worker__: state, __vitest_mocker__: refusing(NO_MOCKS) });
