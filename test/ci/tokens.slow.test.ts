@@ -2,8 +2,9 @@
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { findBenches } from "../../src/cli/new/ci.js";
+import { wantProtection } from "../../src/gate/project/protection.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { benchOf, Repository, skipStages } from "../gate/repository.js";
@@ -38,6 +39,9 @@ it("new ci runs no configuration of a dependency that git does not ignore", asyn
     join(top, "node_modules", "dep", "vitest.config.mjs"),
     `import fs from "node:fs"; fs.writeFileSync(${JSON.stringify(mark)}, ""); export default { test: { benchmark: {} } };`,
   );
+  // Confinement would hide the mark.
+  wantProtection("in turns");
+  onTestFinished(() => wantProtection("isolated"));
   await findBenches({}, top);
   expect(existsSync(mark)).toBe(false);
 });

@@ -4,6 +4,7 @@
  * user's file.
  */
 import { vi } from "vitest";
+import { wantProtection } from "../../src/gate/project/protection.js";
 import { main } from "../../src/cli/program.js";
 import type { Outcome } from "./hearsay.js";
 import type { Host } from "../../src/cli/frame/host.js";
@@ -53,6 +54,8 @@ export async function hearsayHere(
     Object.assign(process.stdout, { isTTY, columns: width });
     process.chdir(before);
     vi.unstubAllEnvs();
+    // A later test may start benchmarks without a command.
+    wantProtection("isolated");
     for (const spy of spies) spy.mockRestore();
     // A command listens for closed pipes as long as its process lives.
     streams.forEach((stream, index) => {

@@ -207,6 +207,11 @@ describe.each(Object.entries(COMMANDS))("%s", (command, line) => {
     if (isIsolated) needsIsolation(context);
     else if (!/bench|gate|wasm/.test(command)) onlyInFull(context);
     const { "another program": _, ...withoutProgram } = TO_A_COPY;
+    // Under Node's permission model, SQLite opens no link.
+    withoutProgram["an absolute link into the project"] = [
+      "app/inner.db",
+      'fs.writeFileSync("to-inner", "")',
+    ];
     const ways: Record<string, Ways[string]> = {
       // The originals lie in the temporary folder, so namespaces discard these writes.
       ...(isIsolated ? { ...TO_A_COPY, ...native, ...BESIDE } : withoutProgram),
@@ -241,7 +246,7 @@ describe.each(Object.entries(COMMANDS))("%s", (command, line) => {
           withoutNamespaces(),
         );
         expect([code, cells, stderr]).toEqual([
-          command === "wasm" ? 4 : 2,
+          2,
           [[way, "kept"]],
           expect.stringMatching(/refused .*--no-isolate/),
         ]);

@@ -190,7 +190,8 @@ it("a write that first happens while a task is timed does not reach the original
       for (const file of ["data/deep/later", ${JSON.stringify(seen)}]) fs.writeFileSync(file, "");
     }).run();`);
   const before = state();
-  await hearsayHere(["bench", "a.bench.js", "--quick", "--no-report", "--no-isolate"], cwd);
+  const args = ["bench", "a.bench.js", "--quick", "--no-report", "--out", emptyFolder()];
+  await hearsayHere([...args, "--no-isolate"], cwd);
   expect(fs.existsSync(seen)).toBe(true);
   expect(state()).toEqual(before);
 });

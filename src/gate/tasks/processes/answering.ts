@@ -22,5 +22,8 @@ export function answerRequests<Request>(
       send({ failure: String((error as Error | null)?.message ?? error) }),
     );
   });
-  process.on("disconnect", () => void untilCleanedUp(latest.then(close)).finally(() => exit(0)));
+  process.on("disconnect", () => {
+    // A request under way may be in the middle of the file.
+    void untilCleanedUp(isInTurns ? latest.then(close) : close()).finally(() => exit(0));
+  });
 }
