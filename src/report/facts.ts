@@ -101,7 +101,7 @@ function intervalText({
   if (total !== undefined) return `of ${formatValue(total, "count")}`;
   if (typeof value !== "number" || low === null || high === null || low === high) return "";
   if (isUnseen(unit, { value, ci95: [low, high] })) return `(up to ${trimmed(high)} possible)`;
-  if (unit === "share" && isTinyShare(value, "percent")) return tinyShareInterval(low, high);
+  if (unit === "share" && isTinyShare(value, "percent")) return tinyShareInterval(value, low, high);
   const isSymmetric = Math.abs(low + high - 2 * value) <= 0.01 * (high - low);
   if (isMeasureUnit(unit) && isSymmetric) {
     const [, halfWidth] = meanWords({ unit }, { mean: value, ci95: [low, high] });

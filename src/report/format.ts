@@ -37,7 +37,7 @@ export function formatValue(value: number | null | undefined, format: Format): s
     case "number":
       return trimmed(value);
     case "percent":
-      return isTinyShare(value, format) ? oneIn(value) : formatShare(value);
+      return isTinyShare(value, format) ? tinyShareText(value) : formatShare(value);
     case "duration":
       return formatDuration(value);
     case "bytes":
@@ -60,34 +60,28 @@ const PERCENT_SHARE_MIN = 1e-6;
 const WORDED_SHARE_MIN = 1e-12;
 const LARGE_NUMBERS = ["million", "billion", "trillion"];
 
-/** Whether a value is shown as "1 in 120 million". That has no unit for a "±", so its interval is shown by its ends. */
+/** Whether a value is shown as "8.4 per billion". That has no unit for a "±", so its interval is shown by its ends. */
 export function isTinyShare(value: number, format: Format): boolean {
   return format === "percent" && value >= WORDED_SHARE_MIN && value < PERCENT_SHARE_MIN;
 }
 
-function oneIn(share: number): string {
-  const [count, word] = inverseOf(share);
-  return `1 in ${count}\u00a0${word}`;
+/** The first of million, billion and trillion of which a tiny share is at least 0.1, and a share's text in that unit. */
+function perLargeNumber(share: number) {
+  const countAt = (value: number, at: number): number =>
+    Number((value * 1000 ** (at + 2)).toPrecision(2));
+  const at = LARGE_NUMBERS.findIndex((_, index) => countAt(share, index) >= 0.1);
+  return { word: LARGE_NUMBERS[at]!, textOf: (value: number) => trimmed(countAt(value, at)) };
 }
 
-/** [120, "million"] for 8.4e-9. A share of 0, or nearly 0, has no word. */
-function inverseOf(share: number): [count: number, word: string | undefined] {
-  const count = Number((1 / share).toPrecision(2));
-  const at = LARGE_NUMBERS.findIndex((_, index) => count < 1000 ** (index + 3));
-  return [count / 1000 ** (at + 2), LARGE_NUMBERS[at]];
+function tinyShareText(share: number): string {
+  const { word, textOf } = perLargeNumber(share);
+  return `${textOf(share)}\u00a0per\u00a0${word}`;
 }
 
-/**
- * The interval that follows a tiny share: "(110 to 130 million)", or "(0 % to 1 in 10 million)" if it is wide. Empty if
- * its ends look the same.
- */
-export function tinyShareInterval(low: number, high: number): string {
-  const ends = [Math.max(0, low), high] as const;
-  const [most, word] = inverseOf(ends[0]);
-  const [least, otherWord] = inverseOf(high);
-  const isNarrow = isTinyShare(high, "percent") && word !== undefined && word === otherWord;
-  if (isNarrow && least === most) return "";
-  return `(${isNarrow ? `${least} to ${most}\u00a0${word}` : formatRange(ends, "percent")})`;
+/** The interval that follows a tiny share, in its unit: "(0.2 to 1.8)". Empty if its ends look the same. */
+export function tinyShareInterval(share: number, low: number, high: number): string {
+  const [from, to] = [Math.max(0, low), high].map(perLargeNumber(share).textOf);
+  return from === to ? "" : `(${from} to ${to})`;
 }
 
 /** "+3.1 %": two decimals below 10 %, with a minus that lines up with the plus. */
@@ -113,7 +107,7 @@ export function formatMean(mean: number, half: number, format: Format): string {
   const text = formatValue(mean, format);
   if (half <= 0) return text;
   return isTinyShare(mean, format)
-    ? `${text} ${tinyShareInterval(mean - half, mean + half)}`.trim()
+    ? `${text} ${tinyShareInterval(mean, mean - half, mean + half)}`.trim()
     : `${text} ± ${halfText(mean, half, format)}`;
 }
 

@@ -19,10 +19,10 @@ it.each<[number, Format, string]>([
   [-0.09876, "change", "−9.88 %"],
   [0.10456, "change", "+10.5 %"],
   [1e-6, "percent", "0.0001 %"],
-  [9.99e-7, "percent", "1 in 1 million"],
-  [8.44e-9, "percent", "1 in 120 million"],
-  [1.001e-9, "percent", "1 in 1 billion"],
-  [1e-12, "percent", "1 in 1 trillion"],
+  [9.99e-7, "percent", "1 per million"],
+  [8.44e-9, "percent", "8.4 per billion"],
+  [1.001e-9, "percent", "1 per billion"],
+  [1e-12, "percent", "1 per trillion"],
   [2.77e-13, "percent", "2.77e-11 %"],
 ])("writes %d as %s", (value, format, text) => {
   expect(plain(formatValue(value, format))).toBe(text);
@@ -30,10 +30,10 @@ it.each<[number, Format, string]>([
 
 it.each<[number, number, Format, string]>([
   [5, 0, "number", "5"],
-  [2e-7, 1e-10, "percent", "1 in 5 million"],
-  [2e-7, 3e-7, "percent", "1 in 5 million (0 % to 1 in 2 million)"],
-  [8e-7, 4e-7, "percent", "1 in 1.3 million (1 in 2.5 million to 0.00012 %)"],
-  [2e-7, 5e-8, "percent", "1 in 5 million (4 to 6.7 million)"],
+  [2e-7, 1e-10, "percent", "0.2 per million"],
+  [2e-7, 3e-7, "percent", "0.2 per million (0 to 0.5)"],
+  [8e-7, 4e-7, "percent", "0.8 per million (0.4 to 1.2)"],
+  [2e-7, 5e-8, "percent", "0.2 per million (0.15 to 0.25)"],
   [0.5, 0.123, "number", "0.5 ± 0.12"],
   [0, 0.123, "number", "0 ± 0.123"],
   [-2, 0.5, "number", "-2 ± 0.5"],
@@ -99,7 +99,7 @@ it.each<[FactUnit, number, [number, number], string]>([
   ["number", 2 / 3, [5 / 9, 2 / 3], "0.67 (0.556 to 0.67)"],
   ["share", 0.334, [0.334, 0.6], "33 % (33 % to 60 %)"],
   ["number", 2 / 3, [0.5, 0.7], "0.67 (0.5 to 0.7)"],
-  ["share", 2e-7, [1.5e-7, 2.5e-7], "1 in 5 million (4 to 6.7 million)"],
+  ["share", 2e-7, [1.5e-7, 2.5e-7], "0.2 per million (0.15 to 0.25)"],
 ])("writes an interval that contains its rounded mean: %s %d", (unit, value, ci95, text) => {
   expect(plain(factText({ name: "", unit, value, ci95 }))).toBe(text);
 });

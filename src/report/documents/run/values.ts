@@ -344,7 +344,7 @@ function meanWithInterval(measure: Measure, value: Summary): string {
   const [low, high] = value.ci95;
   const format = formatOf(measure);
   if (isTinyShare(value.mean!, format) && low !== null && high !== null && low < high)
-    return `${meanText} ${tinyShareInterval(low, high)}`.trim();
+    return `${meanText} ${tinyShareInterval(value.mean!, low, high)}`.trim();
   // Clip the interval to the possible values. A share, for example, cannot exceed 100 %.
   const [clippedLow, clippedHigh] = possibleInterval(value, measure.unit === "share");
   const isUnclipped = clippedLow === low && clippedHigh === high;
