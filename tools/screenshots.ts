@@ -1,7 +1,7 @@
 /**
  * Screenshots for docs/, by the system's Chromium: node tools/screenshots.ts takes them of reports/sample.html, with a name
- * of reports/NAME.html. The name `playground` takes those of the playground, and `flame-graph` profiles a million-node
- * round for its picture, which needs a quiet machine.
+ * of reports/NAME.html. The name `playground` takes those of the playground, `flame-graph` profiles a million-node round for
+ * its picture, and `scaling` times the README's four sizes. These two need a quiet machine.
  */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
@@ -71,6 +71,10 @@ const FLAME_GRAPH: readonly Shot[] = [
 const PROFILED =
   "run replica-sync --nodes 1e6 --workers 2 --set updates=4 --loss 0.1 --backend wasm --profile";
 
+const SCALING: readonly Shot[] = [
+  { file: "scaling.png", width: 900, height: 900, scheme: "light", part: "#parts" },
+];
+
 const PLAYGROUND: readonly Shot[] = [
   { file: "playground-start.png", width: 1440, height: 824, scheme: "dark", address: "" },
   {
@@ -82,14 +86,24 @@ const PLAYGROUND: readonly Shot[] = [
   },
 ];
 
-const commands = { playground: ["playground", "-o", report], "flame-graph": PROFILED.split(" ") };
-if (name === "playground" || name === "flame-graph") {
+/** The commands that write a page first. */
+const command = {
+  playground: ["playground", "-o", report],
+  "flame-graph": PROFILED.split(" "),
+  scaling: ["bench", "--run", "replica-sync --nodes 1e3,1e4,1e5,1e6", "-o", report],
+}[name];
+if (command !== undefined) {
   const main = join(root, "dist", "cli", "main.js");
-  execFileSync(process.execPath, [main, ...commands[name]], { cwd: root, stdio: "inherit" });
+  execFileSync(process.execPath, [main, ...command], { cwd: root, stdio: "inherit" });
 }
 const shots =
-  { "flame-graph": FLAME_GRAPH, gossip: GOSSIP, playground: PLAYGROUND, trend: TREND }[name] ??
-  SAMPLE;
+  {
+    "flame-graph": FLAME_GRAPH,
+    gossip: GOSSIP,
+    playground: PLAYGROUND,
+    scaling: SCALING,
+    trend: TREND,
+  }[name] ?? SAMPLE;
 const browser = await launchChromium();
 for (const { file, width, height, scheme, part, address, choose, step } of shots) {
   const context = await browser.newContext({

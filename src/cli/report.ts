@@ -2,6 +2,7 @@
 import { extname } from "node:path";
 import { readHead } from "../records/own-name.js";
 import { replaceWhole } from "../records/whole-file.js";
+import { oldestFirst } from "../report/heading.js";
 import { InputError } from "../shared/errors.js";
 import { checkFileWritable, shownPath } from "./terminal/files.js";
 import { readRecords } from "./records/read.js";
@@ -67,7 +68,8 @@ interface ReportFlags extends Partial<Record<AnyFormat, true>>, Choice {
 const HELP = `
 RECORD is a file written by run, bench, validate, compare, gate or calibrate,
 or - for stdin. A file may contain a list of records. Results from other tools
-work too: see hearsay import --help. A data.js gives a trend.
+work too: see hearsay import --help. A data.js gives a trend. Runs are shown
+in the order of their dates.
 
 Without a format flag, the extension of the output file decides. The default is
 HTML. Without -o, a page goes to reports/report.html, and other formats go to
@@ -182,7 +184,9 @@ async function renderFiles(
     const { content, text } = renderActionTrend(dataJs, readRecordText(dataJs), format, options);
     return { text, headline: renderTerminal({ ...content, terminal: () => [] }, context.stdout) };
   }
-  const taggedRecords = (await Promise.all(files.map((file) => readRecords(file)))).flat();
+  const taggedRecords = runsByDate(
+    (await Promise.all(files.map((file) => readRecords(file)))).flat(),
+  );
   if (taggedRecords.length === 0) throw new InputError(`${files.join(", ")} has no record`);
   const isCsvOfCurves = format === "csv" && flags.x !== undefined;
   const isForPaper = format === "svg" || format === "tex" || format === "tidy" || isCsvOfCurves;
@@ -195,6 +199,15 @@ async function renderFiles(
     taggedRecords.length > 1 && taggedRecords.every(({ kind }) => kind === "run");
   const isShown = comparesRuns && format === "html";
   return { text, headline: isShown ? await comparisonText(taggedRecords, context) : "" };
+}
+
+/** Puts the runs in the order of their dates, so that a change is from the earlier to the later. Others keep their place. */
+function runsByDate(given: readonly TaggedRecord[]): TaggedRecord[] {
+  const isRun = (tagged: TaggedRecord) => tagged.kind === "run" || tagged.kind === "round";
+  const runs = oldestFirst(
+    given.filter(isRun).map((tagged) => ({ tagged, createdAt: tagged.record.createdAt })),
+  );
+  return given.map((tagged) => (isRun(tagged) ? runs.shift()!.tagged : tagged));
 }
 
 /** The answer, below the table of each part's change if the runs have one. */
@@ -306,6 +319,8 @@ function checkSinglePart(
     );
   }
   if (partCount > 1) {
-    throw new InputError(`--${format} takes only one sweep, got ${partCount}: ${advice}`);
+    throw new InputError(
+      `--${format} takes only one ${kinds[0] === "sweep" ? "sweep" : "such record"}, got ${partCount}: ${advice}`,
+    );
   }
 }

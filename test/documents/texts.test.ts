@@ -14,6 +14,7 @@ import {
   type Format,
   type TaggedRecord,
 } from "../../src/cli/records/kinds.js";
+import { roundText } from "../../src/report/documents/round/bench/document.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import {
@@ -106,6 +107,8 @@ function terminal(found: readonly TaggedRecord[]): string {
       return terminalText(sweepContent([record]));
     case "bench":
       return terminalText(benchContent([record]));
+    case "round":
+      return roundText(record, PIPE);
     case "validate":
       return terminalText(validateContent([record]));
     case "views":

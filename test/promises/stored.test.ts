@@ -38,6 +38,7 @@ it("there is a stored record of each kind", () => {
     COUNTED,
     MEASURE,
     "messages-1.jsonl",
+    "round-2.json",
     "run-1.json",
     "run-2.json",
     "sweep-1.json",

@@ -22,6 +22,10 @@ import { withPrevious } from "./previous.js";
 
 /** The parsed flags. */
 export interface BenchFlags extends RecordFlags {
+  /** The texts of --run. */
+  readonly run?: readonly string[];
+  readonly baseline?: string;
+  readonly saveBaseline?: string;
   readonly quick?: true;
   readonly full?: true;
   readonly profile?: true;
@@ -59,6 +63,9 @@ export async function runKernelBenches(
   const level = effortOf(flags);
   const effort = isOverview && level === "normal" ? OVERVIEW_EFFORT : EFFORTS[level];
   const suite = await context.kernelSuite();
+  const selectsKernel = isOverview || suite.kernelBenches.some(({ id }) => selects(filter, id));
+  if (!selectsKernel && (await import("../../simulator/scenario/find.js")).isShipped(filter))
+    throw (await import("./run-hint.js")).runHint(context.args.slice(1));
   const module = moduleFor(filter, suite.kernelBenches);
   requireCurrentBuild(context, module);
   const ids = chosenIds(

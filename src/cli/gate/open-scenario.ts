@@ -23,7 +23,7 @@ import { addWorkloadFlags, workloadChoice } from "../run/workload-flags.js";
 
 /** Loads the user's code that the scenario names. */
 export async function openScenario([name, ...args]: readonly string[]): Promise<Scenario> {
-  const flags = parseFlags(args);
+  const flags = parseRunFlags(args);
   const suite = await openSuite(name!, [], loadSteps, workloadChoice(flags));
   refuseSeveral(name!, suite, flags);
   const layers = [...suite.scenarios, await withFilterFiles(flagLayer(flags), suite.scenarios)];
@@ -49,7 +49,7 @@ export function checkMetrics(scenario: Scenario, metrics: readonly string[]): vo
  */
 export async function checkSettings([name, ...args]: readonly string[]): Promise<string[]> {
   const suite = SCENARIO_FILE.test(name!) ? await findSuite(name!) : { scenarios: [] };
-  const flags = parseFlags(args);
+  const flags = parseRunFlags(args);
   refuseSeveral(name!, suite, flags);
   const parameters = {
     ...suite.scenarios[0]?.settings.parameters,
@@ -58,7 +58,8 @@ export async function checkSettings([name, ...args]: readonly string[]): Promise
   return KERNELS.map((kernel) => parameters[kernel]).filter(isFilterPath);
 }
 
-function parseFlags(args: readonly string[]): RunFlags {
+/** @param args the words of --run after the scenario's name */
+export function parseRunFlags(args: readonly string[]): RunFlags {
   const command = new Command().exitOverride().configureOutput({ outputError: () => undefined });
   return addWorkloadFlags(addScenarioFlags(command.helpOption(false)))
     .option("--count")
@@ -66,13 +67,17 @@ function parseFlags(args: readonly string[]): RunFlags {
     .opts<RunFlags>();
 }
 
+export function refuseSuite(name: string, { scenarios }: Pick<LoadedSuite, "scenarios">): void {
+  if (scenarios.length > 1)
+    throw new InputError(`${name} has ${scenarios.length} scenarios, but a benchmark needs one`);
+}
+
 function refuseSeveral(
   name: string,
   { scenarios }: Pick<LoadedSuite, "scenarios">,
   flags: RunFlags,
 ): void {
-  if (scenarios.length > 1)
-    throw new InputError(`${name} has ${scenarios.length} scenarios, but a benchmark needs one`);
+  refuseSuite(name, { scenarios });
   if (flagLayer(flags).settings.backend === "both")
     throw new InputError("a benchmark has one backend: give --run twice, once with --backend ts");
   for (const { settings, label } of [...scenarios, flagLayer(flags)]) {

@@ -7,6 +7,7 @@ import type { BenchRecord } from "../../records/bench/record.js";
 import type { ForeignRun } from "../../records/foreign/record.js";
 import type { TimingOptions } from "../../records/timing/ending.js";
 import type { TimingRecord } from "../../records/timing/record.js";
+import type { RoundRecord } from "../../records/round/record.js";
 import type { RunRecord } from "../../records/run/record.js";
 import type { Recording } from "../../records/microscope/record.js";
 import type { SweepRecord } from "../../records/sweep/record.js";
@@ -38,6 +39,8 @@ interface Records {
   readonly sweep: SweepRecord;
   readonly advise: AdviceRecord;
   readonly bench: BenchRecord;
+  /** The times of `hearsay bench --run`. */
+  readonly round: RoundRecord;
   readonly validate: ValidateRecord;
   /** Timings that compare two commits, or the functions ("tasks") of one benchmark file. */
   readonly measure: TimingRecord;
@@ -108,6 +111,8 @@ const DOCUMENTS: Documents = {
     (await import("../../report/documents/advice/document.js")).adviceContent(records, options),
   bench: async (records, options) =>
     (await import("../../report/documents/bench/document.js")).benchContent(records, options),
+  round: async (records, options) =>
+    (await import("../../report/documents/round/bench/document.js")).roundContent(records, options),
   validate: async (records, options) =>
     (await import("../../report/documents/validate/document.js")).validateContent(records, options),
   views: async (records, options) =>

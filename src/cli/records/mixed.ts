@@ -4,12 +4,12 @@ import { contentOf, type TaggedRecord, type RenderOptions } from "./kinds.js";
 
 /**
  * Splits records into parts, each of which becomes one document. Records of the same kind share a part, except that
- * each sweep is alone in its part.
+ * each sweep, and each record of `bench --run`, is alone in its part.
  * @param isPage whether the parts are for an overview page. There, each record of `hearsay bench FILE` is alone too.
  */
 export function partsOf(records: readonly TaggedRecord[], isPage: boolean): TaggedRecord[][] {
   const parts = Map.groupBy(records, (tagged, index) => {
-    const isAlone = tagged.kind === "sweep" || (isPage && isOfBenchFile(tagged));
+    const isAlone = ["sweep", "round"].includes(tagged.kind) || (isPage && isOfBenchFile(tagged));
     // No other record has the same index, so this key makes a part of one record.
     return isAlone ? index : tagged.kind;
   });

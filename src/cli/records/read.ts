@@ -80,6 +80,7 @@ export async function schemasByKind() {
   const { sweepRecordSchema } = await import("../../records/sweep/record.js");
   const { adviceRecordSchema } = await import("../../records/advice/record.js");
   const { benchRecordSchema } = await import("../../records/bench/record.js");
+  const { roundRecordSchema } = await import("../../records/round/record.js");
   const { foreignRunSchema } = await import("../../records/foreign/record.js");
   const { viewsRecordSchema } = await import("../../records/views/record.js");
   const { validateRecordSchema } = await import("../../records/validate/record.js");
@@ -87,6 +88,7 @@ export async function schemasByKind() {
   const { upgradeRun } = await import("../../records/upgrade/run.js");
   const { upgradeSweep } = await import("../../records/upgrade/sweep.js");
   const { upgradeBench } = await import("../../records/upgrade/bench.js");
+  const { upgradeRound } = await import("../../records/upgrade/round.js");
   return {
     run: { parse: recordSchema, as: "run", upgrade: upgradeRun },
     sweep: { parse: sweepRecordSchema, as: "sweep", upgrade: upgradeSweep },
@@ -96,6 +98,7 @@ export async function schemasByKind() {
     views: { parse: viewsRecordSchema, as: "views" },
     wasm: { parse: wasmRecordSchema, as: "wasm" },
     import: { parse: foreignRunSchema, as: "import" },
+    round: { parse: roundRecordSchema, as: "round", upgrade: upgradeRound },
     fidelity: { parse: validateRecordSchema, as: "validate" },
   } as const;
 }

@@ -1,5 +1,5 @@
 /**
- * Builds the `hearsay run` command that repeats the combination that `tune` chose. For example:
+ * Builds the arguments that repeat one combination of a sweep, such as the one that `tune` chose:
  *
  *     hearsay tune push --set fanout=1..9 --least messagesPerNode
  *     hearsay run push --set fanout=4 --trials 30
@@ -20,7 +20,6 @@ interface Choice {
   readonly values: readonly Value[];
   /** All given settings, with these values in place of the ranges. */
   readonly settings: PlainSettings;
-  readonly trials: number;
 }
 
 /**
@@ -31,8 +30,22 @@ interface Choice {
 export function repeatCommand(
   args: readonly string[],
   ranges: readonly Range[],
-  { values, settings, trials }: Choice,
+  choice: Choice & { readonly trials: number },
 ): string | undefined {
+  const chosen = chosenArguments(args.slice(1), ranges, choice, DROPPED_FLAGS);
+  return chosen && commandText(["run", ...chosen, "--trials", `${choice.trials}`]);
+}
+
+/**
+ * The arguments with the chosen values in place of the ranges; undefined if no flag can replace a range.
+ * @param dropped flags to leave out, with their values
+ */
+export function chosenArguments(
+  args: readonly string[],
+  ranges: readonly Range[],
+  { values, settings }: Choice,
+  dropped: readonly string[],
+): string[] | undefined {
   const chosenFlags = ranges.map(({ field }, index) =>
     argumentsToSet(field, values[index]!, settings),
   );
@@ -41,27 +54,25 @@ export function repeatCommand(
   // A swept fault must come from the file if no argument is a list of faults, such as "3@5s,4@5s".
   const hasFaultList = args.some((arg) => /@.*,.*@/.test(arg));
   if (!hasFaultList && ranges.some(({ field }) => field in FAULTS)) return undefined;
-  const keptArgs = withoutSearchFlags(args, ranges);
+  const keptArgs = withoutSearchFlags(args, ranges, dropped);
   // Several ranges may share one flag, such as the parts of --latency.
   const uniqueFlags = new Map(chosenFlags.map((flag) => [flag!.join(" "), flag!]));
-  return commandText([
-    "run",
-    ...keptArgs.slice(1),
-    ...[...uniqueFlags.values()].flat(),
-    "--trials",
-    `${trials}`,
-  ]);
+  return [...keptArgs, ...[...uniqueFlags.values()].flat()];
 }
 
-/** Removes the swept flags and DROPPED_FLAGS, each with its value. */
-function withoutSearchFlags(args: readonly string[], ranges: readonly Range[]): string[] {
+/** Removes the swept flags and the `dropped` ones, each with its value. */
+function withoutSearchFlags(
+  args: readonly string[],
+  ranges: readonly Range[],
+  dropped: readonly string[],
+): string[] {
   const keptArgs: string[] = [];
   for (let at = 0; at < args.length; at++) {
     // A flag is either one argument, "--flag=value", or two, "--flag" and "value".
     const [name = "", inlineValue] = args[at]!.split(/=(.*)/s);
     const value = inlineValue ?? args[at + 1] ?? "";
     const isSwept = ranges.some((range) => setsRange(name, value, range));
-    if (isSwept || DROPPED_FLAGS.includes(name)) {
+    if (isSwept || dropped.includes(name)) {
       if (inlineValue === undefined) at++; // Skip the value too.
     } else {
       keptArgs.push(args[at]!);

@@ -1,0 +1,116 @@
+/** `hearsay bench --run`: its record, its baselines and its refusals. The wording is in test/documents/round.test.ts. */
+import { globSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import type { Host } from "../../src/cli/frame/host.js";
+import { openScenario } from "../../src/cli/gate/open-scenario.js";
+import { readEnvironment } from "../../src/records/environment.js";
+import { roundRecordSchema } from "../../src/records/round/record.js";
+import { recordSchema } from "../../src/records/run/record.js";
+import { shellWords } from "../../src/shared/shell.js";
+import { emptyFolder } from "./hearsay.js";
+import { hearsayHere } from "./in-process.js";
+
+const LOAD = "replica-sync --nodes 200 --trials 2 --backend wasm";
+
+const bench = (cwd: string, load: string, flags = "", host: Partial<Host> = {}) =>
+  hearsayHere(["bench", "--run", load, "--json", ...shellWords(flags)], cwd, {}, undefined, host);
+
+async function recordOf(...args: Parameters<typeof bench>) {
+  const { code, stdout, stderr } = await bench(...args);
+  expect(code, stderr).toBe(0);
+  return roundRecordSchema.parse(JSON.parse(stdout));
+}
+
+const baselineTexts = (cwd: string): string[] =>
+  globSync(join(cwd, "reports/baselines/*/*")).map((file) => readFileSync(file, "utf8"));
+
+it("runs the trials of run for each value, and keeps a text that the gate takes", async () => {
+  const cwd = emptyFolder();
+  const load = "replica-sync --nodes 200,400 --set updates=3 --trials 2 --backend both";
+  const { combinations, id } = await recordOf(cwd, load);
+  expect(combinations.map(({ values }) => values)).toEqual([[200], [400]]);
+  const words = shellWords(combinations[1]!.text!);
+  expect(await openScenario(words)).toMatchObject({ nodes: 400, parameters: { updates: 3 } });
+  const { stdout } = await hearsayHere(["run", ...words, "--backend", "ts", "--json"], cwd);
+  const digestsOf = (run: unknown) =>
+    recordSchema.parse(run).arms.map(({ trials }) => trials.map(({ digest }) => digest));
+  const [digests] = digestsOf(JSON.parse(stdout));
+  expect(digestsOf(combinations[1]!.run)).toEqual([digests, digests]);
+  for (const format of ["--md", "--csv", "--junit", "--openmetrics"]) {
+    const report = await hearsayHere(["report", `reports/round-${id}.json`, format], cwd);
+    expect(report.stdout, format).toContain("replica-sync");
+  }
+});
+
+it("compares with the last equal run, or with a baseline that only a complete --save-baseline replaces", async () => {
+  const cwd = emptyFolder();
+  const saved = await recordOf(cwd, LOAD, "--save-baseline main");
+  expect(saved.baseline).toBeUndefined();
+  const texts = baselineTexts(cwd);
+  expect(texts).toHaveLength(1);
+
+  const otherLoad = `${LOAD} --loss 0.1`;
+  expect((await recordOf(cwd, otherLoad)).baseline).toBeUndefined();
+  const retyped = "replica-sync --backend wasm --nodes 2e2 --seed 1 --workers 1 --trials 3";
+  const second = await recordOf(cwd, retyped);
+  expect(second.baseline).toMatchObject({ name: null, createdAt: saved.createdAt });
+  const named = await recordOf(cwd, LOAD, "--baseline main");
+  expect(named.baseline).toMatchObject({ name: "main", createdAt: saved.createdAt });
+
+  const environment = () => Promise.resolve({ ...readEnvironment(), class: "other" });
+  expect((await recordOf(cwd, LOAD, "", { environment })).baseline).toBeUndefined();
+  const refusals = [
+    [await bench(cwd, otherLoad, "--baseline main"), "another load"],
+    [await bench(cwd, LOAD, "--baseline main", { environment }), "another machine"],
+    [await bench(cwd, LOAD, "--baseline mian"), "did you mean main"],
+  ] as const;
+  for (const [outcome, cause] of refusals) {
+    expect(outcome.code).toBe(2);
+    expect(outcome.stderr).toContain(cause);
+  }
+
+  const stopped = new AbortController();
+  const catchInterrupt = () => ({ signal: stopped.signal, release: () => undefined });
+  const write = (line: string): boolean => (line.includes("trial 2") && stopped.abort(), true);
+  let ms = 0;
+  const host = { catchInterrupt, stderr: { write } as Host["stderr"], clock: () => (ms += 1e4) };
+  const interrupted = await bench(cwd, LOAD, "--save-baseline main", host);
+  expect(interrupted.code).toBe(130);
+  expect(JSON.parse(interrupted.stdout)).toMatchObject({ status: "partial" });
+  expect(baselineTexts(cwd)).toEqual(texts);
+
+  writeFileSync(join(cwd, "reports/round-cut.json"), texts[0]!.slice(0, 5000));
+  expect((await recordOf(cwd, LOAD)).baseline?.createdAt).toBe(named.createdAt);
+  const { id } = await recordOf(cwd, LOAD, "--save-baseline main");
+  expect(baselineTexts(cwd).map((text) => text.includes(id))).toEqual([true]);
+});
+
+it.each([
+  ["replica-sync --nodes 2e5", "hearsay bench --run 'replica-sync --nodes 2e5'"],
+  ["swim-basic", "hearsay bench --run swim-basic"],
+  ["--run push --nodes 9 --baseline a", "hearsay bench --run 'push --nodes 9' --baseline a"],
+  ["--run push --save-baseline ../a", "not a path"],
+  ["--run push --baseline ..", "not a path"],
+  ["bloom --baseline a", "needs --run"],
+  ["--run push --quick", "cannot be used with"],
+  ["--run demo", "needs one"],
+])("refuses bench %s", async (line, message) => {
+  const cwd = emptyFolder();
+  const { code, stderr } = await hearsayHere(["bench", ...shellWords(line)], cwd);
+  expect(code).toBe(2);
+  expect(stderr.replaceAll('"', "'")).toContain(message);
+  expect(globSync("*", { cwd })).toEqual([]);
+});
+
+it("reports runs in the order of their dates", async () => {
+  const cwd = emptyFolder();
+  const run = "run push --nodes 50 --trials 2 --backend ts --json".split(" ");
+  const record = recordSchema.parse(JSON.parse((await hearsayHere(run, cwd)).stdout));
+  const dates = { "a.json": "2026-02-01T00:00:00.000Z", "b.json": "2026-01-01T00:00:00.000Z" };
+  for (const [file, createdAt] of Object.entries(dates))
+    writeFileSync(join(cwd, file), JSON.stringify({ ...record, createdAt }));
+  const { stdout } = await hearsayHere(["report", "a.json", "b.json", "--json"], cwd);
+  const reported = recordSchema.array().parse(JSON.parse(stdout));
+  expect(reported.map(({ createdAt }) => createdAt)).toEqual([dates["b.json"], dates["a.json"]]);
+});
