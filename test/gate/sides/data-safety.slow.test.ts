@@ -206,7 +206,8 @@ describe.each(Object.entries(COMMANDS))("%s", (command, line) => {
     const isIsolated = protection === "isolated";
     if (isIsolated) needsIsolation(context);
     else if (!/bench|gate|wasm/.test(command)) onlyInFull(context);
-    const { "another program": _, ...withoutProgram } = TO_A_COPY;
+    const withoutProgram: Record<string, Ways[string]> = { ...TO_A_COPY };
+    delete withoutProgram["another program"];
     // Under Node's permission model, SQLite opens no link.
     withoutProgram["an absolute link into the project"] = [
       "app/inner.db",
