@@ -243,6 +243,7 @@ function list(heading: string, entries: readonly string[]): string {
   return `#### ${heading}\n\n${items.join("\n")}`;
 }
 
+/** The reader has hearsay among the project's packages, and not on the PATH. */
 function commandBlocks(all: readonly string[]): string[] {
   const commands = [...new Set(all)];
   if (commands.length === 0) return [];
@@ -252,7 +253,7 @@ function commandBlocks(all: readonly string[]): string[] {
     .map((command) =>
       command.length > COMMAND_CHARS_MAX
         ? `The command is too long to show (${command.length} characters). See the record.`
-        : codeBlock(command),
+        : codeBlock(`npx ${command}`),
     );
   const others = commands.length - blocks.length;
   return ["To reproduce:", ...blocks, ...(others === 0 ? [] : [`and ${others} more commands`])];

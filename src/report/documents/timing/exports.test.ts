@@ -102,7 +102,7 @@ describe("the comment", () => {
     );
     expect(text).toContain("Node 26.0.0 (V8 14) · Linux x64");
     expect(text).toContain("\nNoise check: identical code was equally fast in 1 of 1 comparisons.");
-    expect(text).toMatch(/To reproduce:\n\n```sh\nhearsay compare a b\n```\n$/);
+    expect(text).toMatch(/To reproduce:\n\n```sh\nnpx hearsay compare a b\n```\n$/);
     expect(text).not.toContain("<details>");
     const canaries = [{ id: "canary/x", delta: 0.05, stable: false }];
     const moved = { ...record, header: { ...record.header, canaries } };
