@@ -35,9 +35,13 @@ export function busyNotes(
   ];
 }
 
+/** Beside runs that are about their time, the others need no warning, such as the one that draws the demo's map. */
 export function busyRunNotes(records: readonly RunRecord[]): string[] {
+  const aboutTime = records.filter(
+    ({ comparison, arms }) => comparison.timed || arms[0]?.trials[0]?.kernelMs !== undefined,
+  );
   return busyNotes(
-    records.map(({ comparison }) => comparison),
+    (aboutTime.length > 0 ? aboutTime : records).map(({ comparison }) => comparison),
     "run",
   );
 }

@@ -163,7 +163,9 @@ it.each([0.05, 0.4])("tune reports a busy machine above a tenth of waiting: %d",
     wanted,
   ) {
     const results = await run.call(this, wanted);
-    return results.map((each) => ({ ...each, waitedMs: share * each.record.elapsedMs }));
+    // Running time is what the wait leaves of the whole.
+    const waitedMs = ({ elapsedMs }: { elapsedMs: number }) => (elapsedMs * share) / (1 - share);
+    return results.map((each) => ({ ...each, waitedMs: waitedMs(each.record), clock: "running" }));
   });
   onTestFinished(() => spy.mockRestore());
   const { stdout } = await hearsay(

@@ -107,7 +107,8 @@ it("keeps the speed-ups of a busy machine, and names its clock", () => {
   const comparison = { ...lead.comparison, waitedShare: 0.75, clock: "running" as const };
   const busy = { ...lead, comparison };
   expect(accountIn(busy)).toEqual(accountIn(lead));
-  expect(busyRunNotes([busy])).toEqual([expect.stringMatching(/running times.*75\s%/)]);
+  const map = { ...lead, arms: [], comparison: { speedup: null, waitedShare: 0.9, timed: false } };
+  expect(busyRunNotes([busy, map])).toEqual([expect.stringMatching(/running times.*75\s%/)]);
 });
 
 it("pairs trials by seed if an interrupted run lacks one", () => {
