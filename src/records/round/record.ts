@@ -14,7 +14,10 @@ const combinationSchema = z.strictObject({
   values: z.array(z.union([z.number(), z.string(), z.boolean()])),
   /** This combination as `gate --run` takes it. Null if its values come from a scenario file. */
   text: z.string().nullable(),
-  run: recordSchema,
+  run: recordSchema.refine(
+    ({ arms }) => arms.length > 0 && arms.every(({ trials }) => trials.length > 0),
+    "each backend must have a trial",
+  ),
 });
 
 export const roundRecordSchema = z.strictObject({

@@ -3,7 +3,7 @@ import { capitalised } from "../../../../shared/capital.js";
 import { meanInterval } from "../../../../shared/statistics/interval.js";
 import { mean } from "../../../../shared/statistics/sum.js";
 import { formatBytes } from "../../../../shared/units.js";
-import { spanAxis, zeroAxis } from "../../../chart-axes.js";
+import { logAxis, spanAxis, zeroAxis } from "../../../chart-axes.js";
 import { withTable } from "../../../chart-table.js";
 import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { factorText } from "../../../format.js";
@@ -164,7 +164,10 @@ export function partsChart(settings: readonly Setting[], all: readonly Timed[]):
   });
   const summary = "A flat line costs the same per node at any size. Bands are 95\u00a0% intervals.";
   const x = spanAxis("nodes", "nodes", all.map(nodesOf));
-  return withTable({ ...texts, summary, kind: "lines", x, y: time, series });
+  // On a log scale, the part that grows by the largest factor has the steepest line.
+  const times = series.flatMap(({ points }) => points.map(([, ns]) => ns));
+  const y = times.includes(0) ? time : logAxis(time.label, time.format, times);
+  return withTable({ ...texts, summary, kind: "lines", x, y, series });
 }
 
 /** Undefined unless both backends ran. */
