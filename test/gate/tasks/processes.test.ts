@@ -63,9 +63,9 @@ describe("a child process", () => {
     for (const options of [{}, { padding: 3, isProbe: true }])
       new VariantProcess(options, fork).stop();
     const [plain, probe] = forks as { execArgv: string[]; env: Record<string, string> }[];
-    expect([plain!.execArgv, probe!.execArgv.slice(0, 1)]).toEqual([
-      [],
-      ["--allow-natives-syntax"],
+    expect([plain!.execArgv, probe!.execArgv.slice(0, 2)]).toEqual([
+      ["--experimental-bench"],
+      ["--experimental-bench", "--allow-natives-syntax"],
     ]);
     expect([plain, probe].map((each) => each!.env["HEARSAY_PADDING"])).toEqual(["", "xxx"]);
     expect(plain).toMatchObject({ detached: globalThis.process.platform !== "win32" });
