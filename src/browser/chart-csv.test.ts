@@ -45,7 +45,17 @@ it("has every measure of two runs, of which the chart shows 40", () => {
 it("has the speed-ups of a race, and no row for a missing dot", () => {
   const series = [{ label: "WASM", style: 0, values: [[2e6, 2e6, 2e6] as const, null] }];
   const speedups = [{ ratio: 2, ci95: [1.5, 3] as const }, null];
-  expect(linesOf({ ...TEXTS, kind: "dots", x: TIME, rows: ["a", "b"], series, speedups })).toEqual([
+  expect(
+    linesOf({
+      ...TEXTS,
+      kind: "dots",
+      range: "range",
+      x: TIME,
+      rows: ["a", "b"],
+      series,
+      speedups,
+    }),
+  ).toEqual([
     "name,series,time (ns),speed-up,speed-up: low,speed-up: high",
     "a,WASM,2000000,2,1.5,3",
   ]);

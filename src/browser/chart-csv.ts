@@ -74,6 +74,7 @@ function scatterRow(model: ScatterModel, point: ScatterPoint & { label: string }
   // The gutter of an x axis holds the points without a value, and that of a y axis the zeros.
   const place: Cell[] = commits
     ? [
+        ["benchmark", model.title],
         ["commit", commits[x - 1]],
         ["date", names![x - 1]],
       ]

@@ -5,7 +5,6 @@ import { csvText } from "../report/formats/csv.js";
 import { renderJson } from "../report/formats/json.js";
 import { mountCharts } from "./charts.js";
 import { keepChoices, restoreSelections } from "./choices.js";
-import { hideCutFigures } from "./cut-figures.js";
 import { byId } from "./dom.js";
 import { offerDownload } from "./download.js";
 import { mountPicture } from "./picture.js";
@@ -18,7 +17,6 @@ export function mountPage(): void {
   // The URL stores the reader's choices. Dropdowns are restored now, because they decide what is drawn.
   restoreSelections();
   const charts = mountCharts();
-  hideCutFigures();
   // The page may also embed records of the kind "views", which describe overlay networks. The JSON download has both.
   const viewsRecordsJson = document.getElementById("views-records")?.textContent ?? "[]";
   const json = (): string =>

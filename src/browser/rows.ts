@@ -66,7 +66,7 @@ export function dotsConfig(model: DotsModel, theme: Theme): ChartConfiguration {
       if (value === null) return [];
       const [x, xMin, xMax] = value;
       // A dot without an interval has no whiskers.
-      const whiskers = xMin < xMax ? { xMin, xMax } : {};
+      const whiskers = xMin < xMax ? { range: model.range, xMin, xMax } : {};
       // The dots of a row are spread vertically around a line slightly below the row's middle.
       const centreY = row + ROW_SHIFT;
       const y = centreY + (index - middleSeries) * MARKER_STEP;

@@ -15,7 +15,8 @@ interface Point {
   readonly words?: readonly string[];
   readonly x: number;
   readonly y: number;
-  /** The ends of the confidence interval, for a dot in a row chart. */
+  /** For a dot in a row chart: the name of its range, and the two ends. */
+  readonly range?: string;
   readonly xMin?: number;
   readonly xMax?: number;
   /** The index of the row. Only dots have it, because their `y` may lie off the row's centre. A bar uses `y`. */
@@ -91,12 +92,12 @@ function pointFormatter(where: Axis | readonly string[], valueAxis: Axis): Point
   if (isRowNames(where)) {
     return {
       position: ({ row, y }) => where[row ?? Math.round(y)] ?? "",
-      value: ({ x, xMin, xMax }) => {
+      value: ({ x, range, xMin, xMax }) => {
         const text = formatValue(x, valueAxis.format);
         if (xMin === undefined || xMax === undefined || xMin === xMax) return text;
         const low = formatValue(xMin, valueAxis.format);
         const high = formatValue(xMax, valueAxis.format);
-        return `${text}, 95 % interval ${low} to ${high}`;
+        return `${text}, ${range} ${low} to ${high}`;
       },
     };
   }

@@ -4,6 +4,7 @@ import { withGoals, type DotsModel } from "./chart.js";
 const model = (x: Partial<DotsModel["x"]>): DotsModel => ({
   id: "a",
   kind: "dots",
+  range: "range",
   title: "",
   summary: "",
   rows: [],

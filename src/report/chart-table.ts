@@ -10,6 +10,7 @@ import {
 } from "./chart.js";
 import { formatValue } from "./format.js";
 import { figureColumns, type Table } from "./table.js";
+import { rangeSign } from "./legend.js";
 
 /** A long curve is sampled at this many evenly spaced points. */
 const SAMPLED_ROWS = 24;
@@ -57,8 +58,10 @@ function dotCells(model: DotsModel, firstTitle: string): Omit<Table, "caption"> 
     const hasInterval = text(low) !== text(high);
     return hasInterval ? `${text(value)} (${text(low)} to ${text(high)})` : text(value);
   };
+  const titles = model.series.map(({ label }) => capitalised(label));
+  const signs = [rangeSign(model.range)];
   return {
-    columns: figureColumns(firstTitle, ...model.series.map(({ label }) => capitalised(label))),
+    columns: figureColumns(firstTitle, ...titles).map((column) => ({ ...column, signs })),
     rows: model.rows.map((row, at) => [row, ...model.series.map(({ values }) => cell(values[at]))]),
   };
 }
@@ -90,8 +93,9 @@ function lineCells({ x: xAxis, y: yAxis, series }: LinesModel): Omit<Table, "cap
   const interpolates = !showsEveryPoint || xAxis.format === "duration";
   const yAt = interpolates ? interpolatedY : measuredY;
   const listed = showsEveryPoint ? xValues : sampleEvenly(xValues);
+  const titles = series.map(({ label, panel }) => (panel ? `${label}, ${panel}` : label));
   return {
-    columns: figureColumns(capitalised(xAxis.label), ...series.map(({ label }) => label)),
+    columns: figureColumns(capitalised(xAxis.label), ...titles),
     rows: listed.map((x) => [
       formatValue(x, xAxis.format),
       ...series.map(({ points }) => formatValue(yAt(points, x), yAxis.format)),

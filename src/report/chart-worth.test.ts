@@ -24,6 +24,7 @@ const KINDS: Record<ChartModel["kind"], (values: number[]) => ChartModel> = {
   dots: (values) => ({
     ...text,
     kind: "dots",
+    range: "range",
     rows: [...values.map(String), "without a value"],
     series: [{ ...look, values: [...values.map((each) => [each, each, each] as const), null] }],
   }),

@@ -83,7 +83,7 @@ export interface BarsModel extends ChartBase {
   readonly parts: readonly { label: string; values: readonly (number | null)[] }[];
 }
 
-/** A dot plot: in each row, one dot per series, with its interval. */
+/** A dot plot: in each row, one dot per series, with its range. */
 export interface DotsModel extends ChartBase {
   readonly kind: "dots";
   readonly x: Axis;
@@ -93,6 +93,8 @@ export interface DotsModel extends ChartBase {
     style: number;
     values: readonly (readonly [value: number, low: number, high: number] | null)[];
   }[];
+  /** What `low` and `high` are, for the legend and the tooltips: "range of the trials". */
+  readonly range: string;
   /** Makes the chart a "race": a page draws the values as large bars, with the speed-up of each row beside them. */
   readonly speedups?: readonly ({
     readonly ratio: number;

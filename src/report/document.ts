@@ -8,6 +8,8 @@ import { artifact } from "../shared/artifacts.js";
 import { invariant } from "../shared/errors.js";
 import { heightStyles } from "./chart-heights.js";
 import { escape } from "./escape.js";
+import { packedElement } from "./playground/parts.js";
+import { widthStyles } from "./table-widths.js";
 
 export interface PageParts {
   readonly title: string;
@@ -46,11 +48,11 @@ export interface PageAbout {
 
 /**
  * Reads a bundled browser script. `client` draws charts, `panel` also runs trials, `playground` only runs trials,
- * `measure` unpacks raw timings, `microscope` steps through a recording, `index` searches reports, and `flame`
- * draws flame graphs.
+ * `measure` unpacks raw timings, `microscope` steps through a recording, `index` searches reports, `flame`
+ * draws flame graphs, and `unpack` runs a compressed script.
  */
 export function clientScript(
-  name: "client" | "panel" | "playground" | "measure" | "microscope" | "index" | "flame" = "client",
+  name: "client" | "panel" | "playground" | "measure" | "microscope" | "index" | "flame" | "unpack",
 ): string {
   return inlinable(readFileSync(artifact("report", `${name}.js`), "utf8"));
 }
@@ -65,12 +67,18 @@ export function renderDocument(parts: PageParts): string {
   ];
   const style = sheets
     .map((name) => inlinable(readFileSync(artifact("report", `${name}.css`), "utf8")))
-    .concat(heightStyles())
+    .concat(heightStyles(), widthStyles())
     .join("");
   const wasm = runsWasm === true ? " 'wasm-unsafe-eval'" : "";
+  // A report that runs trials also holds the simulator. Its own script is compressed, to leave room for pictures.
+  const isPacked = runsWasm === true && about !== undefined;
+  const inline = isPacked ? clientScript("unpack") : script;
+  const hashes = [...new Set([script, inline])].flatMap((text) =>
+    text ? `'${hashOf(text)}'` : [],
+  );
   const policy = [
     "default-src 'none'",
-    ...(script === undefined ? [] : [`script-src '${hashOf(script)}'${wasm}`]),
+    ...(script === undefined ? [] : [`script-src ${hashes.join(" ")}${wasm}`]),
     ...(runsWasm === true ? ["worker-src blob:"] : []),
     `style-src '${hashOf(style)}'`,
     "img-src data:",
@@ -91,7 +99,7 @@ ${about === undefined ? "" : `<meta name="hearsay" content="${escape(JSON.string
 </head>
 <body>
 ${body}
-${script === undefined ? "" : `<script>${script}</script>\n`}</body>
+${isPacked ? packedElement("data-script", script!) : ""}${inline === undefined ? "" : `<script>${inline}</script>\n`}</body>
 </html>
 `;
 }

@@ -41,11 +41,23 @@ const COLUMNS: Readonly<Record<string, string>> = {
   "May differ by": "the tolerance",
 };
 
-/** Cell notations: a pattern that detects each one, its legend entry, and its meaning. */
-const SIGNS: readonly (readonly [RegExp, sign: string, meaning: string])[] = [
-  [/ ± /, "±", "half-width of the 95 % confidence interval"],
-  [/^\d.* \(\d[^()]* to \d[^()]*\)/, "(… to …)", "the 95 % confidence interval"],
+/** A notation in cells: a pattern that finds it, its legend entry, and its meaning. */
+export type Sign = readonly [RegExp, sign: string, meaning: string];
+
+export const INTERVAL = "95 % confidence interval";
+
+/** @param range what the two ends in "3 ms (2 ms to 5 ms)" are, such as INTERVAL */
+export const rangeSign = (range: string): Sign => [/\(.+ to .+\)/, "(… to …)", `the ${range}`];
+
+/** The notations of a mean over trials. */
+export const MEAN_SIGNS: readonly Sign[] = [
+  [/ ± /, "±", `half-width of the ${INTERVAL}`],
+  rangeSign(INTERVAL),
   [/ \(\d+ of \d+\)$/, "(2 of 3)", "in 2 of 3 trials; the others have no value"],
+];
+
+/** These verdicts mean the same in every table. The meaning of any other notation depends on its column. */
+const VERDICTS: readonly Sign[] = [
   [/^undecided$/, "undecided", "more trials are needed"],
   [/^\? open/, "? open", "more trials are needed"],
   [/^△ off/, "△ off", "beyond the tolerance, but within three times the tolerance"],
@@ -55,15 +67,14 @@ const SIGNS: readonly (readonly [RegExp, sign: string, meaning: string])[] = [
 
 /** "Floor: smaller changes do not count", for the titles and cells of a table. */
 export function legendOf(
-  titles: readonly string[],
+  columns: readonly { readonly title: string; readonly signs?: readonly Sign[] }[],
   rows: readonly (readonly string[])[],
 ): readonly (readonly [word: string, meaning: string])[] {
-  const columns = titles.flatMap((title) =>
+  const titles = columns.flatMap(({ title }) =>
     Object.hasOwn(COLUMNS, title) ? [[title, COLUMNS[title]!] as const] : [],
   );
-  const cells = rows.flatMap(([, ...rest]) => rest);
-  const signs = SIGNS.flatMap(([pattern, sign, meaning]) =>
-    cells.some((cell) => pattern.test(cell)) ? [[sign, meaning] as const] : [],
+  const used = columns.flatMap(({ signs = [] }, at) =>
+    [...signs, ...VERDICTS].filter(([sign]) => at > 0 && rows.some((row) => sign.test(row[at]!))),
   );
-  return [...columns, ...signs];
+  return [...titles, ...[...new Set(used)].map(([, sign, meaning]) => [sign, meaning] as const)];
 }

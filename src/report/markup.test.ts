@@ -30,13 +30,13 @@ it("moves equal columns into the caption from 8 columns and 2 rows on", () => {
   expect([captionOf(7, 2), captionOf(8, 1), captionOf(8, 2)]).toEqual(["T", "T", "T. b: 1"]);
 });
 
-it("breaks names of more than 24 characters, and collapses legends of more than 3 entries", () => {
+it("collapses legends of more than 3 entries", () => {
   const htmlOf = (name: string, ...titles: string[]): string =>
-    htmlTable({ caption: "T", columns: figureColumns("Run", ...titles), rows: [[name]] });
-  expect([24, 25].map((length) => htmlOf("n".repeat(length)).includes(" long"))).toEqual([
-    false,
-    true,
-  ]);
+    htmlTable({
+      caption: "T",
+      columns: figureColumns("Run", ...titles),
+      rows: [[name, ...titles]],
+    });
   const words = ["p50", "p90", "p99", "Base"];
   expect([3, 4].map((count) => htmlOf("n", ...words.slice(0, count)).includes("<details"))).toEqual(
     [false, true],

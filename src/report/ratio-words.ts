@@ -5,6 +5,7 @@ import type { DotsModel } from "./chart.js";
 import type { Fact } from "./facts.js";
 import { factorRangeText, formatRange, formatValue } from "./format.js";
 import type { ColumnDefinition } from "./table.js";
+import { INTERVAL } from "./legend.js";
 
 /** The sentence with which a report explains when it counts a run as faster or slower. */
 export const DECIDED_BY = "A ratio is significant if its 95 % confidence interval excludes 1.";
@@ -98,7 +99,7 @@ export const INTERVAL_SPAN_MAX = 100;
  * @param referenceLabel the label of the line at 1
  */
 export function ratioDots(
-  given: Omit<DotsModel, "kind" | "x" | "reference">,
+  given: Omit<DotsModel, "kind" | "x" | "range" | "reference">,
   label: string,
   referenceLabel = "equal",
 ): DotsModel {
@@ -108,5 +109,11 @@ export function ratioDots(
     high > INTERVAL_SPAN_MAX * low ? [ratio] : [ratio, low, high],
   );
   const x = logAxis(label, "ratio", [1, ...covered]);
-  return { ...given, kind: "dots", x, reference: { at: 1, label: referenceLabel } };
+  return {
+    ...given,
+    kind: "dots",
+    x,
+    range: INTERVAL,
+    reference: { at: 1, label: referenceLabel },
+  };
 }

@@ -6,6 +6,7 @@ import type { DotsModel } from "./chart.js";
 import { formatValue } from "./format.js";
 import { dotOf, quotable, ratioDots, type NamedRatio, type Ratio } from "./ratio-words.js";
 import { NO_VALUE, tableOf, type ColumnDefinition, type Table } from "./table.js";
+import { INTERVAL } from "./legend.js";
 
 export const BACKENDS = ["wasm", "ts"] as const;
 
@@ -81,6 +82,7 @@ export function raceChart(
   const model: DotsModel = {
     ...texts,
     kind: "dots",
+    range: INTERVAL,
     x: zeroAxis("time", "nanoseconds"),
     rows: work.map(({ name }) => capitalised(name)),
     series: BACKENDS.map((backend) => ({

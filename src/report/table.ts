@@ -2,17 +2,18 @@
 import { invariant } from "../shared/errors.js";
 import { escape } from "./escape.js";
 import { unbroken } from "./format.js";
-import { legendOf } from "./legend.js";
+import { legendOf, type Sign } from "./legend.js";
+import { widthClass } from "./table-widths.js";
 
 export interface Column {
   readonly title: string;
   readonly align: "left" | "right";
   /** The column identifies its row, so it is repeated when the terminal splits a wide table. */
   readonly isKey?: true;
-  /** The column answers the table's question, so a narrow page keeps it in view. Of several, the last one counts. */
+  /** The column answers the table's question, so a stacked table stresses it. Of several, the last one counts. */
   readonly isDeciding?: true;
-  /** The deciding column may hide this one on a narrow page, so it repeats this one's value there. */
-  readonly isRepeated?: true;
+  /** What the notations in the column's cells mean, such as a range in brackets. The legend lists those that occur. */
+  readonly signs?: readonly Sign[];
   /** The terminal shows only the columns that have this field, or all if none has it. */
   readonly short?: ShortColumn;
 }
@@ -120,10 +121,15 @@ export function withShort(
 
 /** Sets `isRepeated` on the column with this title. */
 export function withRepeated(table: Table, title: string): Table {
-  const columns = table.columns.map((column): Column =>
+  const columns = table.columns.map((column) =>
     column.title === title ? { ...column, isRepeated: true } : column,
   );
   return { ...table, columns };
+}
+
+/** Declares the notations of a table whose columns all use the same. */
+export function withSigns(signs: readonly Sign[], table: Table): Table {
+  return { ...table, columns: table.columns.map((column) => ({ ...column, signs })) };
 }
 
 /** The text of a cell that has no value. */
@@ -174,10 +180,9 @@ const LEGEND_MAX = 3;
 
 /** Explains the column titles and signs that the table uses. */
 function renderLegend({ caption, columns, rows }: Table): string {
-  const titles = columns.map(({ title }) => title);
   const texts = rows.map((row) => row.map(wholeText));
-  // Omit the entry for ± if the caption explains that sign, where it may have another meaning.
-  const entries = legendOf(titles, texts).filter(
+  // A caption that explains ± needs no entry for it.
+  const entries = legendOf(columns, texts).filter(
     ([word]) => word !== "±" || !caption.includes("±"),
   );
   if (entries.length === 0) return "";
@@ -190,7 +195,7 @@ function renderLegend({ caption, columns, rows }: Table): string {
     : `\n<details class="data"><summary>Table legend</summary>${list}</details>`;
 }
 
-/** A table wider than the page scrolls within its own frame, which the keyboard can reach. */
+/** Where the columns do not fit side by side, the style sheet stacks the cells of each row, under their titles. */
 export function htmlTable(table: Table): string {
   const [shown, shared] = splitOffShared(withoutEmpty(table));
   const { columns, rows } = shown;
@@ -203,20 +208,17 @@ export function htmlTable(table: Table): string {
   const head = columns.map(
     ({ title }, index) => `<th scope="col" class="${classes[index]}">${escape(title)}</th>`,
   );
-  const repeated = columns.findIndex(({ isRepeated }) => isRepeated);
   const body = rows.map((row, at) => {
-    const value = wholeText(row[repeated] ?? NO_VALUE);
-    const also = value === NO_VALUE ? "" : `${columns[repeated]!.title} ${unbroken(value)}`;
-    const cells = row.map((cell, index) =>
-      index === 0
-        ? nameCell(cell, classes[0]!)
-        : dataCell(cell, classes[index]!, columns[index] === deciding ? also : ""),
-    );
+    const cells = row.map((cell, index) => {
+      const attributes = `class="${classes[index]}" data-title="${escape(columns[index]!.title)}"`;
+      return (index === 0 ? nameCell : dataCell)(cell, attributes);
+    });
     // Mark a row that has the same name as the previous one, so that they can be styled as a group.
     const repeatClass = rows[at - 1]?.[0] === row[0] ? ' class="again"' : "";
     return `<tr${repeatClass}>${cells.join("")}</tr>`;
   });
-  return `<div class="scroll" tabindex="0"><table>
+  const texts = columns.map(({ title }, at) => [title, ...rows.map((row) => wholeText(row[at]!))]);
+  return `<div class="table ${widthClass(texts)}"><table>
 <caption>${escape(caption)}</caption>
 <thead><tr>${head.join("")}</tr></thead>
 <tbody>
@@ -224,15 +226,10 @@ ${body.join("\n")}
 </tbody></table></div>${renderLegend(shown)}`;
 }
 
-/** Names longer than this are broken into lines before the table scrolls. */
-const LONG_NAME = 24;
-
 /** The first cell of a row. A name such as merkle/build/fanout-2 may break after each slash. */
-function nameCell(cell: CellText, classes: string): string {
-  const name = wholeText(cell);
-  const longClass = name.length > LONG_NAME ? " long" : "";
-  const breakable = escape(name).replaceAll("/", "/<wbr>");
-  return `<th scope="row" class="${classes}${longClass}">${withLink(cell, breakable)}</th>`;
+function nameCell(cell: CellText, attributes: string): string {
+  const breakable = escape(wholeText(cell)).replaceAll("/", "/<wbr>");
+  return `<th scope="row" ${attributes}>${withLink(cell, breakable)}</th>`;
 }
 
 function withLink(cell: CellText, markup: string): string {
@@ -240,12 +237,10 @@ function withLink(cell: CellText, markup: string): string {
   return href === undefined ? markup : `<a href="${escape(href)}">${markup}</a>`;
 }
 
-/** @param also a text that only a narrow page shows, below the cell's own */
-function dataCell(cell: CellText, classes: string, also: string): string {
-  const attributes = ` class="${classes}"${also && ` data-also="${escape(also)}"`}`;
+function dataCell(cell: CellText, attributes: string): string {
   const { change } = asMarkedText(cell);
   const below = change
     ? ` <small class="${change.verdict ?? ""}">${escape(change.text)}</small>`
     : "";
-  return `<td${attributes}>${withLink(cell, escape(wholeText(cell)))}${below}</td>`;
+  return `<td ${attributes}>${withLink(cell, escape(unbroken(wholeText(cell))))}${below}</td>`;
 }

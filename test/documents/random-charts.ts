@@ -78,7 +78,7 @@ function dotsOf(random: Random) {
     values: rows.map(() => random.pick(null, [2, 2, 2], [3, 1, 4], [7.5, 7, 9])),
   }));
   const reference = random.maybe(0.5, { reference: { at: 1, label: "equal" } });
-  return { kind: "dots", x: LINEAR, rows, series, ...reference } as const;
+  return { kind: "dots", range: "95 % interval", x: LINEAR, rows, series, ...reference } as const;
 }
 
 function scatterOf(random: Random) {

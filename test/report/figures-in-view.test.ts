@@ -34,40 +34,7 @@ function pageOfRecords(records: Parameters<typeof renderReport>[0]): Promise<Pag
   return onPhone(file);
 }
 
-/** Scrolls a table from end to end. Returns the figures that were ever seen in part, and those never seen whole. */
-async function unreadableFigures(frame: Element): Promise<string[]> {
-  const cells = [...frame.querySelectorAll("tbody tr:first-child td.figure")];
-  const unseen = new Set(cells);
-  const cut = new Set<Element>();
-  cells[0]!.scrollIntoView({ block: "center", behavior: "instant" });
-  for (let left = 0; left < frame.scrollWidth - frame.clientWidth + 10; left += 10) {
-    frame.scrollLeft = left;
-    await new Promise((done) => requestAnimationFrame(done));
-    for (const cell of cells) {
-      if (getComputedStyle(cell).color === "rgba(0, 0, 0, 0)") continue;
-      const text = document.createRange();
-      text.selectNodeContents(cell);
-      const { x, y, width, height } = text.getBoundingClientRect();
-      const [start, end] = [x + 2, x + width - 2].map((at) =>
-        cell.contains(document.elementFromPoint(at, y + height / 2)),
-      );
-      if (start !== end) cut.add(cell);
-      else if (start) unseen.delete(cell);
-    }
-  }
-  return [...cut, ...unseen].map(({ textContent }) => textContent);
-}
-
 describe.skipIf(executable === undefined)("in a browser", () => {
-  it("cuts no number of a sweep, wherever its table is scrolled to", async () => {
-    const page = await pageOfCommand(
-      "run replica-sync --nodes 200 --set updates=64 --set filterBits=256,512 --trials 2",
-    );
-    const frame = page.locator(".scroll:has(.deciding):visible").first();
-    expect(await frame.evaluate((each) => each.scrollWidth - each.clientWidth)).toBeGreaterThan(50);
-    expect(await frame.evaluate(unreadableFigures)).toEqual([]);
-  });
-
   it("keeps the time labels of the map apart", async () => {
     const page = await pageOfCommand(
       "run push-pull --nodes 2000 --latency cities --trials 1 --backend wasm",

@@ -417,7 +417,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await page.textContent("#changes .lead")).toBe(
       "The scenarios differ in network lossRatio. The machines or builds differ in cpu, class, so wall times are not compared.",
     );
-    const settings = page.locator("#changes > .scroll tbody tr");
+    const settings = page.locator("#changes > .table tbody tr");
     expect(await settings.allTextContents()).toEqual([
       "network lossRatio00.3",
       "cpuCPU 0CPU 1",

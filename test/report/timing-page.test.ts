@@ -135,14 +135,12 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     },
   );
 
-  it("keeps the verdict in view on a phone, and lets the other columns scroll", async () => {
+  it("keeps the verdict in view on a phone", async () => {
     const viewport = { width: 390, height: 844 };
     const { page } = await openFile(browser, files.small, { viewport });
     const verdict = page.locator("#verdicts td", { hasText: "regressed" });
     const { x, width } = (await verdict.boundingBox())!;
     expect(x + width).toBeLessThanOrEqual(viewport.width);
-    const frame = page.locator("#verdicts .scroll").first();
-    expect(await frame.evaluate((each) => each.scrollWidth - each.clientWidth)).toBeGreaterThan(0);
     await page.context().close();
   });
 

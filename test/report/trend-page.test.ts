@@ -9,15 +9,7 @@ import { HtmlValidate } from "html-validate";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { renderActionTrend } from "../../src/cli/history/action-trend.js";
-import type {
-  HistoryEntry,
-  HistoryFigure,
-  HistoryPoint,
-} from "../../src/records/history/findings.js";
 import type { ScatterModel } from "../../src/report/chart.js";
-import { trendContent, type TrendOptions } from "../../src/report/documents/history/document.js";
-import { renderPage } from "../../src/report/formats/render-page.js";
-import { trendOf } from "../../src/report/documents/history/trend.js";
 import {
   axeViolations,
   drawnCanvases,
@@ -27,75 +19,39 @@ import {
   sidewaysPixels,
 } from "./browser.js";
 import { HOSTILE_TEXTS, lcg } from "./fixture.js";
-
-/** @param rows the rows' names; the first becomes slower by `step`, from commit number `stepAt` on */
-function pageOf(
-  rows: readonly string[],
-  commits: number,
-  options: TrendOptions = {},
-  step = 0.06,
-  stepAt = commits / 2,
-): string {
-  const random = lcg(7);
-  const entries: HistoryEntry[] = [];
-  const points: HistoryPoint[] = [];
-  const figures: HistoryFigure[] = [];
-  for (let index = 0; index < commits; index++) {
-    const key = String(index).padStart(16, "0");
-    const head = (index + 4096).toString(16).padStart(40, "a");
-    entries.push({
-      key,
-      id: `r${index}`,
-      createdAt: new Date(Date.UTC(2026, 0, 1 + index)).toISOString(),
-      purpose: "history",
-      base: "f".repeat(40),
-      head,
-      class: "one",
-      rows: rows.length,
-    });
-    const bytes = index < commits / 2 ? 190_000 : 231_100;
-    for (const id of rows) {
-      figures.push({ key, id, metric: "raw", unit: "bytes", base: 190_000, head: bytes });
-    }
-    for (const [at, row] of rows.entries()) {
-      const slow = at === 0 && index >= stepAt ? step : 0;
-      const delta = slow + (random() - 0.5) / 100;
-      points.push({ key, row, delta, low: delta - 0.008, high: delta + 0.008, floor: 0.02 });
-    }
-  }
-  const trend = trendOf({ entries, points, figures }, () => undefined);
-  return renderPage(trendContent(trend, entries, options), "2026-03-14T09:20:00.000Z");
-}
+import { trendPage } from "./trend-fixture.js";
 
 describe("trendContent", () => {
   it("reports what changed, where, and how to find the commit", () => {
-    const html = pageOf(["bloom/insert/wasm", "merkle/build/wasm"], 40);
+    const html = trendPage(["bloom/insert/wasm", "merkle/build/wasm"], 40);
     expect(html).toMatch(/<h1 class="answer">bloom\/insert\/wasm takes 6[.\d]*.% more time since/);
     expect(html).toContain("hearsay bisect bloom/insert/wasm --good");
-    const own = pageOf(["sort > $(date)"], 40);
+    const own = trendPage(["sort > $(date)"], 40);
     expect(own).toContain("hearsay bisect &#39;sort &gt; $(date)&#39; --good");
   });
 
   it("proposes a search only where bisect finds something", () => {
     const argumentsOf = (key: string) => (Number(key) === 20 ? ["--suite", "a b.js"] : []);
-    expect(pageOf(["x/y"], 40, { argumentsOf })).toMatch(
+    expect(trendPage(["x/y"], 40, { argumentsOf })).toMatch(
       /hearsay bisect x\/y --good \w+ --bad \w+ --suite &#39;a b.js&#39;/,
     );
-    const faster = pageOf(["x/y"], 40, {}, -0.06);
+    const faster = trendPage(["x/y"], 40, {}, -0.06);
     expect(faster).toMatch(/[xX]\/y takes [.\d]+.% less time than at/);
     expect(faster).not.toContain("hearsay bisect");
   });
 
   it("claims no level of a row that has too few points to show a change", () => {
     for (const points of [1, 5]) {
-      expect(pageOf(["x/y"], points, {}, 0)).toMatch(/There are too few points to detect a change/);
-      expect(pageOf(["x/y", "z"], points, {}, 0)).not.toMatch(/No change in time/);
+      expect(trendPage(["x/y"], points, {}, 0)).toMatch(
+        /There are too few points to detect a change/,
+      );
+      expect(trendPage(["x/y", "z"], points, {}, 0)).not.toMatch(/No change in time/);
     }
-    expect(pageOf(["x/y"], 12, {}, 0)).toContain("No change in time was found in x/y.");
+    expect(trendPage(["x/y"], 12, {}, 0)).toContain("No change in time was found in x/y.");
   });
 
   it.each([10, 11])("names a slowdown from commit %i of 12 on as unconfirmed", (stepAt) => {
-    const html = pageOf(["x/y", "z"], 12, {}, Math.log(1.55), stepAt);
+    const html = trendPage(["x/y", "z"], 12, {}, Math.log(1.55), stepAt);
     expect(html).toMatch(
       new RegExp(
         `"answer">Unconfirmed: x/y takes 5[456][.\\d]*.% more time since .*\\(2026-01-${stepAt + 1}\\)`,
@@ -105,12 +61,12 @@ describe("trendContent", () => {
   });
 
   it("calls neither a confirmed step nor a point near the level unconfirmed", () => {
-    expect(pageOf(["x/y"], 12, {}, 0.5)).not.toContain("Unconfirmed");
-    expect(pageOf(["x/y"], 12, {}, 0.03, 11)).not.toContain("Unconfirmed");
+    expect(trendPage(["x/y"], 12, {}, 0.5)).not.toContain("Unconfirmed");
+    expect(trendPage(["x/y"], 12, {}, 0.03, 11)).not.toContain("Unconfirmed");
   });
 
   it("links commits to the remote", () => {
-    const html = pageOf(["x/y"], 12, { remote: "https://git.example/o/r" });
+    const html = trendPage(["x/y"], 12, { remote: "https://git.example/o/r" });
     expect(html).toMatch(/<a href="https:\/\/git.example\/o\/r\/compare\/a+1005\.\.\.a+1006">/);
     expect(html).toMatch(/<a href="https:\/\/git.example\/o\/r\/commit\/a+1006">/);
   });
@@ -118,18 +74,18 @@ describe("trendContent", () => {
   it("stays below 5 MB with 1,000 commits of 20 benchmarks", () => {
     const rows = Array.from({ length: 20 }, (_, at) => `bench/parser/case-${at}`);
     const subjectOf = (): string => "parser: check every token of a long input twice (#1234)";
-    const html = pageOf(rows, 1000, { subjectOf, remote: "https://git.example/owner/name" });
+    const html = trendPage(rows, 1000, { subjectOf, remote: "https://git.example/owner/name" });
     expect(Buffer.byteLength(html)).toBeLessThan(5e6);
   });
 
   it("shows commit subjects as text", () => {
-    const html = pageOf(["x/y"], 12, { subjectOf: () => "Trim <b>slashes</b>" });
+    const html = trendPage(["x/y"], 12, { subjectOf: () => "Trim <b>slashes</b>" });
     expect(html).toContain("Trim &lt;b&gt;slashes");
     expect(html).not.toContain("<b>slashes");
   });
 
   it("is a page before anything was measured", () => {
-    const html = pageOf([], 0);
+    const html = trendPage([], 0);
     expect(html).toContain("Nothing has been measured against a reference yet.");
     expect(html).toContain("0 records, 0 benchmarks, 0 points.");
   });
@@ -140,9 +96,9 @@ describe("trendContent", () => {
       rules: { "long-title": "off", "no-inline-style": "off" },
     });
     for (const html of [
-      pageOf([], 0),
-      pageOf(["one"], 1),
-      pageOf([...HOSTILE_TEXTS], 12, { subjectOf: () => HOSTILE_TEXTS.join(" ") }),
+      trendPage([], 0),
+      trendPage(["one"], 1),
+      trendPage([...HOSTILE_TEXTS], 12, { subjectOf: () => HOSTILE_TEXTS.join(" ") }),
     ]) {
       const { results } = await validator.validateString(html);
       expect(results.flatMap(({ messages }) => messages.map(({ message }) => message))).toEqual([]);
@@ -272,7 +228,10 @@ describe.skipIf(executable === undefined)("the page", () => {
 
   it.each([360, 1440])("draws one chart per row with its table at %i px", async (width) => {
     const file = join(folder, "trend.html");
-    writeFileSync(file, pageOf(["bloom/insert/wasm", "merkle/build/wasm", "random/words/ts"], 40));
+    writeFileSync(
+      file,
+      trendPage(["bloom/insert/wasm", "merkle/build/wasm", "random/words/ts"], 40),
+    );
     const { page, requests, complaints } = await openFile(browser, file, {
       viewport: { width, height: 900 },
       colorScheme: width === 360 ? "dark" : "light",

@@ -296,7 +296,7 @@ describe("the page", () => {
       expect(canvas.drawnShare, canvas.id).toBeGreaterThan(0.004);
     }
     for (const id of ["scopes", "boundary", "phases", "tiers", "memory", "size"]) {
-      expect(await page.locator(`#${id} > .scroll tbody tr`).count(), id).toBeGreaterThan(5);
+      expect(await page.locator(`#${id} > .table tbody tr`).count(), id).toBeGreaterThan(5);
     }
     expect(await sidewaysPixels(page)).toBe(0);
     expect(await axeViolations(page)).toEqual([]);

@@ -55,6 +55,12 @@ function mountFlameGraph(figure: Element): void {
   search.addEventListener("input", find);
   view?.addEventListener("change", draw);
   figure.querySelector("button")!.addEventListener("click", () => chart?.resetZoom());
+  // Drawing is asynchronous, so it is too late for the paper's width. With a view box, the style sheet scales the graph.
+  addEventListener("beforeprint", () => {
+    const svg = plot.querySelector("svg");
+    svg?.setAttribute("viewBox", `0 0 ${drawnWidth} ${svg.getAttribute("height")}`);
+  });
+  addEventListener("afterprint", () => plot.querySelector("svg")?.removeAttribute("viewBox"));
   // This also draws the graph for the first time, once it is visible.
   new ResizeObserver(() => {
     if (plot.clientWidth > 0 && plot.clientWidth !== drawnWidth) requestAnimationFrame(draw);

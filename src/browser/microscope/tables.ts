@@ -8,6 +8,7 @@ import {
 } from "../../report/documents/microscope/trace.js";
 import { contentText, timeText, valueText } from "../../report/documents/microscope/words.js";
 import { make } from "../dom.js";
+import { htmlTable } from "../../report/table.js";
 
 /** Symbols for a node's view of another node. A table of many nodes has no room for words. */
 const SIGNS: Readonly<Record<string, string>> = {
@@ -119,17 +120,17 @@ export function mountMessages(table: HTMLElement, { lines: messages, heading }: 
       "Kind",
       ...(hasPackets ? ["Port", "Bytes", "Content"] : []),
     ];
-    const body = make("tbody");
-    for (const { seen } of messages) {
+    const rows = messages.map(({ seen }) => {
       // `seen` is the recorded event. If the message was lost, `lost` says where, such as "on its way".
       const { at, arrives, lost, from, to, kind } = seen;
       const latency = lost === undefined ? timeText(arrives! - at, heading.unit) : `lost ${lost}`;
       const texts = [timeText(at, heading.unit), latency, String(from), String(to), kind];
       if (hasPackets)
         texts.push(String(seen.port ?? ""), String(seen.bytes ?? ""), contentText(seen));
-      body.append(rowOf("td", texts));
-    }
-    table.replaceChildren(make("thead", {}, rowOf("th", titles)), body);
+      return texts;
+    });
+    const columns = titles.map((title) => ({ title, align: "left" }) as const);
+    table.innerHTML = htmlTable({ caption: "In the order of sending", columns, rows });
   });
 }
 

@@ -16,11 +16,12 @@ export interface OwnModule {
  * An inert script element that holds `content`, deflated and in base64. src/browser/playground/runner.ts reads these
  * elements, and a worker runs the scripts in document order.
  * @param attribute says what the content is:
+ * - `data-script`: the script of the page, which src/browser/unpack-script.ts runs.
  * - `data-worker`: a script for the worker.
  * - `data-module="ID"`: the WASM module of the user's protocol with this id.
  * - `data-module=""`: the WASM module of all built-in protocols.
  */
-function packedElement(attribute: string, content: Uint8Array | string): string {
+export function packedElement(attribute: string, content: Uint8Array | string): string {
   const text = deflateRawSync(content, { level: 9 }).toString("base64");
   return `<script type="application/octet-stream" ${attribute}>${text}</script>`;
 }

@@ -27,8 +27,9 @@ import {
   type ScatterPoint,
 } from "../../chart.js";
 import { formatValue, plural } from "../../format.js";
-import { tableOf, type Table } from "../../table.js";
+import { withSigns, tableOf, type Table } from "../../table.js";
 import { sidesOf, timeText, victimText } from "./words.js";
+import { INTERVAL, rangeSign } from "../../legend.js";
 
 /** Rounds to two significant digits. */
 export const twoDigits = (value: number): number => Number(value.toPrecision(2));
@@ -152,14 +153,13 @@ const ROLES = { today: "today", advised: "advised", other: "" } as const;
  */
 export function tradeOffTable({ tradeOff, words, answers }: AdviceRecord): Table | undefined {
   if (tradeOff === undefined) return undefined;
-  return tableOf(
-    `Fewer ${words.needless} mean a slower response to a real crash`,
-    tradeOff.points,
-    [
+  return withSigns(
+    [rangeSign(INTERVAL)],
+    tableOf(`Fewer ${words.needless} mean a slower response to a real crash`, tradeOff.points, [
       [lastSegment(tradeOff.key), ({ value, role }) => `${value} ${ROLES[role]}`.trim()],
       [capitalised(answers.times[0]!.label), ({ ms }) => timeText(ms)],
       [`${capitalised(words.needless!)} per week`, needlessText],
-    ],
+    ]),
   );
 }
 

@@ -12,7 +12,7 @@ import { capitalised } from "../../../shared/capital.js";
 import { zeroAxis } from "../../chart-axes.js";
 import type { ChartWithTable } from "../../chart.js";
 import { formatValue } from "../../format.js";
-import { tableOf, type ColumnDefinition, type Table } from "../../table.js";
+import { withSigns, tableOf, type ColumnDefinition, type Table } from "../../table.js";
 import { longestPauseTrials, needlessText, riskText, twoDigits } from "./risk.js";
 import {
   lostText,
@@ -26,6 +26,7 @@ import {
   type FileName,
 } from "./words.js";
 import { NOT_MODELLED } from "../../measure-words.js";
+import { INTERVAL, rangeSign } from "../../legend.js";
 
 /** The series style whose marker is a cross. */
 const GOAL_STYLE = 4;
@@ -64,7 +65,8 @@ export function answersTable(record: AdviceRecord): Table {
     ...(hasAlarmEvidence(record) ? alarmRows(record) : []),
     ["Sent per node", ({ bytesPerNodeSecond }) => rateText(bytesPerNodeSecond)],
   ];
-  return sidesTable(`Mean times, measured from the crash of one ${words.victim}`, rows, record);
+  const caption = `Mean times, measured from the crash of one ${words.victim}`;
+  return withSigns([rangeSign(INTERVAL)], sidesTable(caption, rows, record));
 }
 
 /** Two rows for each event that follows a crash, such as "a new leader works". */
@@ -242,6 +244,7 @@ export function timesChart(record: AdviceRecord): ChartWithTable | undefined {
   return {
     model: {
       kind: "dots",
+      range: "range of the trials",
       id: "times",
       title: `Time after one ${words.victim} stops`,
       summary: `Marks are means of ${answers.trials} trials. Lines run from the fastest trial to the slowest.`,

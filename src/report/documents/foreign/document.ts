@@ -93,7 +93,14 @@ function timesChart(benches: ForeignRun["benches"]): ChartWithTable | undefined 
   const series = [{ label: "mean, shortest and longest sample", style: 0, values }];
   const texts = { id: "times", title: "Time per call", summary: "Further left is faster." };
   return withTable(
-    { ...texts, kind: "dots", x, rows: benches.map(({ id }) => id), series },
+    {
+      ...texts,
+      kind: "dots",
+      range: "range of the samples",
+      x,
+      rows: benches.map(({ id }) => id),
+      series,
+    },
     "Benchmark",
   );
 }

@@ -100,7 +100,7 @@ function filesMarkup(command: string | undefined): string {
   const reproduction =
     command === undefined ? "" : `<p class="about">To reproduce:</p>\n${commandMarkup(command)}`;
   return `<section id="files">
-<details><summary>All messages as a table</summary><div class="all-messages" tabindex="0" role="group" aria-label="All messages"><table id="messages"></table></div></details>
+<details><summary>All messages as a table</summary><div class="all-messages" tabindex="0" role="group" aria-label="All messages"><div id="messages"></div></div></details>
 <p class="downloads"><button type="button" id="save-png">Save picture as PNG</button> <button type="button" id="save-svg">Save picture as SVG</button> <button type="button" id="save-lines">Save messages (JSON lines)</button></p>
 ${reproduction}
 </section>`;

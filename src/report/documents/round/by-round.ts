@@ -83,9 +83,7 @@ function timeChart(round: TimedRound): ChartWithTable {
     },
     series,
   } as const;
-  // The table has no panels, so its titles name the backend.
-  const columns = series.map((each) => ({ ...each, label: `${each.label}, ${each.panel}` }));
-  return { model, table: withTable({ ...model, series: columns }).table };
+  return withTable(model);
 }
 
 function timeSummary({ parts, speedup }: TimedRound): string {

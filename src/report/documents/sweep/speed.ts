@@ -94,6 +94,7 @@ function timeDots(timed: readonly Timed[]): DotsModel {
   return {
     id: "sweep-times",
     kind: "dots",
+    range: "range of the trials",
     title: "Time per trial",
     summary: "Each line spans the range from the fastest trial to the slowest.",
     x: fittingAxis("wall time", "duration", times),

@@ -35,6 +35,7 @@ import {
   type TimedTask,
 } from "./times.js";
 import { taskWarnings } from "./warnings.js";
+import { INTERVAL } from "../../legend.js";
 
 /** Chooses the report for timing records: a list of tasks for `hearsay bench FILE`, otherwise head against base. */
 export function timingContent(
@@ -271,6 +272,7 @@ function timesChart(tasks: readonly TimedTask[]): ChartWithTable[] {
   const model: DotsModel = {
     id: "task-times",
     kind: "dots",
+    range: INTERVAL,
     title: "Time per call",
     summary: "Whiskers are 95 % confidence intervals. Further left is faster.",
     x: logAxis("time per call", "nanoseconds", values.flat()),

@@ -9,7 +9,7 @@ import { blocksOfSide } from "../../../records/timing/estimate.js";
 import type { MeasuredRound, TimingRow } from "../../../records/timing/record.js";
 import { quantile } from "../../../shared/statistics/quantile.js";
 import { quadLogRatio, roundLogRatio } from "../../../shared/statistics/quads.js";
-import type { Axis, ChartWithTable, ScatterPoint } from "../../chart.js";
+import type { Axis, ChartWithTable, LineSeries, ScatterPoint } from "../../chart.js";
 import { densityOf } from "../../density.js";
 import { formatValue, plural } from "../../format.js";
 import { changeOf, changeText, formatOf } from "./rows.js";
@@ -73,11 +73,18 @@ export function densityChart(row: TimingRow): ChartWithTable {
 /** The cumulative distributions of the per-quad changes and the per-round medians. */
 export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWithTable {
   const quadRatios = ascending(rounds.flatMap(({ quads }) => quads.map(quadLogRatio)));
-  const roundRatios = ascending(rounds.map(roundLogRatio));
+  const samples = [
+    { label: "quads", style: QUAD_STYLE, ratios: quadRatios },
+    { label: "round medians", style: MEDIAN_STYLE, ratios: ascending(rounds.map(roundLogRatio)) },
+  ];
   const slowerShare = quadRatios.filter((ratio) => ratio > 0).length / quadRatios.length;
   const [low, high] = boundsWithMargin(quadRatios);
   // A distant floor is left out, so that the shape stays visible.
   const floors = floorsOf(verdict).filter((floor) => floor > low && floor < high);
+  const curves = samples.map(({ ratios, ...look }) => ({
+    ...look,
+    points: cumulativeSteps(ratios, low, high),
+  }));
   return {
     model: {
       id: "row-distribution",
@@ -87,32 +94,23 @@ export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWith
       x: changeAxis(low, high),
       y: shareAxis("cumulative share of quads"),
       series: [
-        { label: "quads", style: QUAD_STYLE, points: cumulativeSteps(quadRatios, low, high) },
-        {
-          label: "round medians",
-          style: MEDIAN_STYLE,
-          points: cumulativeSteps(roundRatios, low, high),
-        },
+        ...curves,
         ...floors.map((x) => ({ label: "floor", style: FLOOR_STYLE, points: verticalLine(x) })),
       ],
     },
-    table: tableOf(
-      "Quantiles of the changes",
-      [
-        { name: "quads", values: quadRatios },
-        { name: "round medians", values: roundRatios },
-      ],
-      [
-        ["Sample", ({ name }) => name],
-        ...SHOWN_QUANTILES.map(
-          (share): ColumnDefinition<{ readonly values: readonly number[] }> => [
-            formatValue(share, "percent"),
-            ({ values }) => formatValue(quantile(values, share), "change"),
-          ],
-        ),
-      ],
-    ),
+    table: tableOf("Quantiles of the changes", curves, [
+      ["Sample", ({ label }) => label],
+      ...SHOWN_QUANTILES.map((share): ColumnDefinition<LineSeries> => [
+        formatValue(share, "percent"),
+        ({ points }) => formatValue(whereReached(points, share), "change"),
+      ]),
+    ]),
   };
+}
+
+/** Where a cumulative curve reaches a share. If it runs level at that share, the middle of that stretch. */
+function whereReached(points: LineSeries["points"], share: number): number {
+  return (points.find(([, y]) => y >= share)![0] + points.findLast(([, y]) => y <= share)![0]) / 2;
 }
 
 function changeAxis(min: number, max: number): Axis {

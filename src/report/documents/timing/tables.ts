@@ -18,7 +18,6 @@ import {
   type CellText,
   type MarkedText,
   type Table,
-  withRepeated,
   withShort,
 } from "../../table.js";
 import { clusterValue } from "./clusters.js";
@@ -147,7 +146,7 @@ export function verdictTable(rows: readonly Measured[]): Table {
       ),
     ],
   );
-  return showingInTerminal(withRepeated(table, "Change"), [names[0], ...terminalFigures(rows)]);
+  return showingInTerminal(table, [names[0], ...terminalFigures(rows)]);
 }
 
 const P_TITLES = ["p slower", "p faster", "p equal"];

@@ -16,6 +16,7 @@ import {
 } from "../../chart.js";
 import { formatValue } from "../../format.js";
 import type { Words } from "./words.js";
+import { INTERVAL } from "../../legend.js";
 
 /** A chart is plotted over a parameter that takes at least this many values. */
 const POINTS_MIN = 3;
@@ -180,6 +181,7 @@ export function deviationChart(
     title: `Difference from the ${words.expected.toLowerCase()} figure, as a share of the tolerance`,
     summary: `${failingCount === 0 ? "Every difference is" : `${rows.length - failingCount} of ${rows.length} differences are`} within the tolerance, between −1 and 1.`,
     kind: "dots",
+    range: INTERVAL,
     x: {
       label: "difference ÷ tolerance",
       format: "number",

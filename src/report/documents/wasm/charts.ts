@@ -110,7 +110,7 @@ const SIZE_AXIS_MARGIN = 1.3;
 /**
  * WASM speed-up by size, with one series per entry of `given`. Size 0 is left out, because a log axis cannot show it.
  * @param unit the unit of the sizes; a point's size is named `bytes` whatever the unit
- * @param breakEven the size at which both backends are equally fast, to be marked by a vertical line
+ * @param breakEven the size at which the first series passes 1, to be marked by a vertical line
  */
 export function ratioChart(
   id: string,
@@ -142,8 +142,13 @@ export function ratioChart(
   }));
   // A chart's `goals` are labelled straight lines across it.
   const goals: GoalLine[] = [{ axis: "y", at: 1, label: "equally fast" }];
-  if (breakEven !== null && breakEven >= x.min)
+  const lines = series.filter(({ points }) => points.length >= 2).map(connectingLine);
+  if (breakEven !== null && breakEven >= sizes[0]! && lines[0]) {
     goals.push({ axis: "x", at: breakEven, label: `about ${formatCount(breakEven)} ${unit}` });
+    // Between two sizes, the speed-up is no straight line on these axes. So the line passes through the estimate.
+    const points = [...lines[0].points, [breakEven, 1] as const].sort(([a], [b]) => a - b);
+    lines[0] = { ...lines[0], points };
+  }
   return {
     model: {
       id,
@@ -153,7 +158,7 @@ export function ratioChart(
       x,
       y,
       series,
-      lines: series.filter(({ points }) => points.length >= 2).map(connectingLine),
+      lines,
       goals,
     },
     table: ratioTable(series, sizes, unit),

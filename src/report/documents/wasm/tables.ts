@@ -172,7 +172,7 @@ export function boundaryTable(boundary: readonly Boundary[]): Table {
     ["c1, per byte", ({ line }) => formatValue(line?.c1, "nanoseconds"), "figure", "per byte"],
     ["c1, 95 % interval", ({ line }) => timeRange(line?.c1Ci95)],
     ["Misfit", ({ line }) => formatValue(line?.chiSquare, "number")],
-    ["Exponent", exponent],
+    ["Exponent, with its 95 % interval", exponent],
     ["WASM is faster", fasterText, "figure", "wasm is faster"],
     ["Clearly faster from", clearlyFasterText, "figure", "clear from"],
   ]);

@@ -22,9 +22,10 @@ import { pairsOf } from "./pairs.js";
 import { answerNames, cellText, meanOf, definitionOf, valueOf } from "../values.js";
 import { alternativesOf, comparedNames, isSameMeasure, isSameWork } from "./conditions.js";
 import { axisOf, headOf } from "../../../measure-words.js";
-import { tableOf, type ColumnDefinition } from "../../../table.js";
+import { withSigns, tableOf, type ColumnDefinition } from "../../../table.js";
 import type { Pair } from "../tables/comparison.js";
 import { costChart, POINTS_MIN } from "../charts/plane.js";
+import { MEAN_SIGNS, INTERVAL } from "../../../legend.js";
 
 /** With more runs than this, the chart does not show a curve per run. */
 const CURVES_MAX = 7;
@@ -212,14 +213,23 @@ function dotsChart(
   const { label, format } = axisOf(measure);
   const x = fittingAxis(label, format, reference ? [...xValues, reference.at] : xValues);
   const rows = runs.map((run) => run.label);
-  const model: DotsModel = { id: "answer", title, summary, kind: "dots", rows, x, series: plotted };
+  const model: DotsModel = {
+    id: "answer",
+    title,
+    summary,
+    kind: "dots",
+    range: INTERVAL,
+    rows,
+    x,
+    series: plotted,
+  };
   const seriesColumns = series.map((each): ColumnDefinition<string> => [
     each.label ?? title,
     (_, rowIndex) => cellText(each.runs[rowIndex]!, name),
   ]);
   return {
     model: limitRows(reference ? { ...model, reference } : model),
-    table: tableOf(title, rows, [["Run", (row) => row], ...seriesColumns]),
+    table: withSigns(MEAN_SIGNS, tableOf(title, rows, [["Run", (row) => row], ...seriesColumns])),
   };
 }
 

@@ -5,6 +5,7 @@ import { withTable } from "../../../chart-table.js";
 import type { ChartWithTable } from "../../../chart.js";
 import { BACKEND_LOOKS } from "../../../speedups.js";
 import { variantOf, type Run } from "../runs.js";
+import { INTERVAL } from "../../../legend.js";
 
 const CHARTS = [
   {
@@ -39,6 +40,7 @@ export function backendTimeCharts(runs: readonly Run[]): ChartWithTable[] {
       title,
       summary,
       kind: "dots",
+      range: INTERVAL,
       x,
       rows: timedRuns.map((run) => run.label),
       series,

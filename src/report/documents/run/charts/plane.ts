@@ -8,7 +8,7 @@ import { possibleInterval } from "../../../../simulator/metrics/summary.js";
 import { fittingAxis, logAxis, roundEnds } from "../../../chart-axes.js";
 import type { Axis, ChartWithTable, ScatterPoint } from "../../../chart.js";
 import { axisOf, headOf, labelOf } from "../../../measure-words.js";
-import { tableOf, type ColumnDefinition } from "../../../table.js";
+import { withSigns, tableOf, type ColumnDefinition } from "../../../table.js";
 import { scoreOf } from "../answer/choice.js";
 import { isSameMeasure } from "../answer/conditions.js";
 import {
@@ -25,6 +25,7 @@ import {
   valueOf,
   type Measured,
 } from "../values.js";
+import { MEAN_SIGNS } from "../../../legend.js";
 
 /** With fewer runs, a chart with one row per run is clearer. */
 export const POINTS_MIN = 4;
@@ -120,14 +121,17 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
       answers: circled.map(positionOf),
       isFine: hasSmallMarks,
     },
-    table: tableOf(title, runs, [
-      ["Run", ({ label }) => label],
-      ...names.map((name): ColumnDefinition<Measured> => [
-        headOf(measure(name)),
-        (run) => cellText(run, name),
+    table: withSigns(
+      MEAN_SIGNS,
+      tableOf(title, runs, [
+        ["Run", ({ label }) => label],
+        ...names.map((name): ColumnDefinition<Measured> => [
+          headOf(measure(name)),
+          (run) => cellText(run, name),
+        ]),
+        hasFront && ["Pareto-optimal", (run) => (front.includes(run) ? "yes" : ""), "text"],
       ]),
-      hasFront && ["Pareto-optimal", (run) => (front.includes(run) ? "yes" : ""), "text"],
-    ]),
+    ),
   };
 }
 

@@ -8,7 +8,13 @@ import type { Run } from "../runs.js";
 import { headOf } from "../../../measure-words.js";
 import { answerOf } from "../answer/answer.js";
 import { scoreOf } from "../answer/choice.js";
-import { figureColumns, tableOf, type ColumnDefinition, type Table } from "../../../table.js";
+import {
+  withSigns,
+  figureColumns,
+  tableOf,
+  type ColumnDefinition,
+  type Table,
+} from "../../../table.js";
 import { committeeCells } from "./committee.js";
 import { alternativesOf, comparedNames } from "../answer/conditions.js";
 import { pairsOf } from "../answer/pairs.js";
@@ -23,6 +29,7 @@ import {
   type Measured,
 } from "../values.js";
 import { loadNames } from "../answer/peer-load.js";
+import { MEAN_SIGNS } from "../../../legend.js";
 
 /** The measures of the results table: the headline measures, those that the goals set limits on, and the load. */
 export function resultsTableNames(runs: readonly Run[]): string[] {
@@ -60,14 +67,17 @@ export function rankingTable(
   const trialCounts = new Set(runs.map(({ trials }) => trials.length));
   const commonTrialCount = trialCounts.size === 1 ? runs[0]!.trials.length : undefined;
   const hasGoals = runs.some(({ goals }) => goals.length > 0);
-  return tableOf(meansCaption(commonTrialCount), rankRuns(runs), [
-    ["Run", ({ label }) => label],
-    ...measures.map(measureCell),
-    hasGoals && ["Goals", goalsText, "verdict"],
-    ...committeeCells(runs),
-    sizesDiffer && ["Nodes", ({ record }) => formatCount(record.scenario.nodes)],
-    commonTrialCount === undefined && ["Trials", ({ trials }) => String(trials.length)],
-  ]);
+  return withSigns(
+    MEAN_SIGNS,
+    tableOf(meansCaption(commonTrialCount), rankRuns(runs), [
+      ["Run", ({ label }) => label],
+      ...measures.map(measureCell),
+      hasGoals && ["Goals", goalsText, "verdict"],
+      ...committeeCells(runs),
+      sizesDiffer && ["Nodes", ({ record }) => formatCount(record.scenario.nodes)],
+      commonTrialCount === undefined && ["Trials", ({ trials }) => String(trials.length)],
+    ]),
+  );
 }
 
 /**
@@ -76,7 +86,7 @@ export function rankingTable(
  */
 export function meansTable(caption: string, firstTitle: string, run: Run, names: string[]): Table {
   const rows = names.map((name) => [headOf(definitionOf(run.record, name)), cellText(run, name)]);
-  return { caption, columns: figureColumns(firstTitle, "Mean"), rows };
+  return withSigns(MEAN_SIGNS, { caption, columns: figureColumns(firstTitle, "Mean"), rows });
 }
 
 /** A measure's column: its heading, and the function that formats a run's cell. */
