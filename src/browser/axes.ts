@@ -39,9 +39,9 @@ export function valueAxis(
       maxTicksLimit: position === "x" ? 9 : 6,
       // Returning null hides a tick.
       callback: (value: string | number) =>
-        isLog && axis.format !== "bytes" && !isRoundTick(Number(value), axis)
+        isLog && axis.format !== "bytes" && !axis.ticks && !isRoundTick(Number(value), axis)
           ? null
-          : tickText(Number(value), axis),
+          : (axis.commits?.[Number(value) - 1]?.slice(0, 7) ?? tickText(Number(value), axis)),
     },
     title: {
       display: position === "x",
@@ -57,7 +57,8 @@ export function valueAxis(
 
 /** Options that replace the ticks that Chart.js builds, on axes where its decimal steps would be hard to read. */
 function customTicks(axis: Axis): object {
-  const { scale, format, gutter } = axis;
+  const { scale, format, gutter, ticks } = axis;
+  if (ticks !== undefined) return replaceTicks(() => ticks.map((value) => ({ value })));
   if (gutter !== undefined) return replaceTicks((built) => ticksWithGutter(built, axis, gutter.at));
   if (scale === "log") {
     if (format === "bytes") return replaceTicks((built) => byteLogTicks(built.min, built.max));

@@ -13,6 +13,7 @@ import { bytesOf, guessBytes } from "./memory-guess.js";
 import { readCommand } from "./read.js";
 import { messagesOf, Trials, type OnProgress } from "./trials.js";
 import { CAN_WATCH } from "./stand-ins/ts.js";
+import { trialsInAll, withSharedSpareTime } from "../simulator/run/more-trials.js";
 
 /** Up to this many nodes, the network is built without estimating its memory first. */
 const NODES_WITHOUT_ESTIMATE_MAX = 20_000;
@@ -38,7 +39,7 @@ interface Run {
  * @throws InputError for a wrong command, Waiting for a large run that the user has not confirmed
  */
 export async function runJob(job: Job, send: Send): Promise<void> {
-  const scenario = await prepareScenario(job, send);
+  const { scenario, description } = await prepareScenario(job, send);
   const trials = new Trials(scenario);
   const session = new Session(scenario, {});
   const { backends } = scenario;
@@ -61,6 +62,12 @@ export async function runJob(job: Job, send: Send): Promise<void> {
   }
   if (isTimed(scenario)) await warmUp(scenario, trials);
   await runRemainingTrials({ scenario, trials, session }, trialsDone, send);
+  // As on the command line, cheap trials are followed by more.
+  const count = trialsInAll(scenario, session.record(trials).arms[0]!.trials);
+  if (count === scenario.trials) return;
+  send({ kind: "described", description: { ...description, trials: count } });
+  const longer = { ...scenario, trials: count };
+  await runRemainingTrials({ scenario: longer, trials, session }, scenario.trials, send);
 }
 
 async function warmUp({ backends, seed }: Scenario, trials: Trials): Promise<void> {
@@ -71,21 +78,25 @@ async function warmUp({ backends, seed }: Scenario, trials: Trials): Promise<voi
 }
 
 /** Builds the job's scenario, sends its description to the page, and checks that it is small enough to run. */
-async function prepareScenario(job: Job, send: Send): Promise<Scenario> {
+async function prepareScenario(job: Job, send: Send) {
   const { command, wants, isAllowed: isConfirmed } = job;
   const parsed = await readCommand(command);
   const { nodes } = parsed.resolved;
   if (!isConfirmed && nodes > NODES_WITHOUT_ESTIMATE_MAX)
     requireConfirmationIfLarge(await guessBytes(command, nodes), nodes);
-  const requested = await parsed.resolved.build();
+  const requested = withSharedSpareTime(
+    await parsed.resolved.build(),
+    parsed.suite.scenarios.length,
+  );
   const hasBackendFlag = valuesOf(command, "backend").length > 0;
   const backends = hasBackendFlag ? requested.backends : (["wasm"] as const);
   const scenario: Scenario = { ...requested, backends, workers: 1, observe: wants !== "record" };
-  send({ kind: "described", description: describe(parsed, scenario) });
+  const description = describe(parsed, scenario);
+  send({ kind: "described", description });
   const bytes = bytesOf(scenario);
   checkRecordSize(scenario);
   if (!isConfirmed) requireConfirmationIfLarge(bytes, nodes);
-  return scenario;
+  return { scenario, description };
 }
 
 /** Recording needs a small network, a built-in protocol, and a page that includes the recording bundle (CAN_WATCH). */

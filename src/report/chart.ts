@@ -16,9 +16,11 @@ export interface Axis {
   readonly scale: "linear" | "log";
   readonly min?: number;
   readonly max?: number;
+  /** The values to mark, if not round numbers. */
+  readonly ticks?: readonly number[];
   /** Labels that replace the numbers 1, 2, 3 ... */
   readonly names?: readonly string[];
-  /** On an axis of commits, whose `names` are dates: the commit at each position. */
+  /** On an axis of commits, whose `names` are dates: the commit at each position, which labels it. */
   readonly commits?: readonly string[];
   /** An extra position past the largest value, where points without a value are drawn. `max` lies beyond it. */
   readonly gutter?: { readonly at: number; readonly label: string };

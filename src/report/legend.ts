@@ -8,7 +8,8 @@ const COLUMNS: Readonly<Record<string, string>> = {
   "Load p99": "99th percentile of messages per node",
   "Load max": "messages sent and received by the busiest node",
   "Load of busiest 1 %": "their share of all messages",
-  "Speed-up": "TypeScript time ÷ WASM time",
+  "Speed-up":
+    "TypeScript time ÷ WASM time, averaged over pairs; it can differ from the quotient of the times shown",
   "WASM / node·round": "time per node per round",
   "Same state": "whether the digests of both backends are equal",
   Pairs: "seeds that both backends ran",

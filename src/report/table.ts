@@ -119,14 +119,6 @@ export function withShort(
   return { ...table, columns };
 }
 
-/** Sets `isRepeated` on the column with this title. */
-export function withRepeated(table: Table, title: string): Table {
-  const columns = table.columns.map((column) =>
-    column.title === title ? { ...column, isRepeated: true } : column,
-  );
-  return { ...table, columns };
-}
-
 /** Declares the notations of a table whose columns all use the same. */
 export function withSigns(signs: readonly Sign[], table: Table): Table {
   return { ...table, columns: table.columns.map((column) => ({ ...column, signs })) };

@@ -89,7 +89,7 @@ describe("the gap of a step", () => {
     const clone = emptyFolder();
     git("clone", "--quiet", "--depth", "6", pathToFileURL(cwd).href, clone);
     const { text } = await trendIn(clone, "--store", join(cwd, "reports/history"));
-    expect(text).toContain(`starting at a commit in ${from.slice(0, 7)}..${to.slice(0, 7)}.`);
+    expect(text).toContain(`since a commit in ${from.slice(0, 7)}..${to.slice(0, 7)} (`);
     expect(text).toContain("git fetch --unshallow");
   });
 

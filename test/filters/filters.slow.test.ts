@@ -377,12 +377,12 @@ it("a sweep's page leads with its table, which marks gains and costs against the
   await hearsay(folder, `run replica-sync --nodes 400 ${FULL} --trials 3 --out out ${filters}`);
   const [name] = globSync("out/replica-sync*.html", { cwd: folder });
   const page = readFileSync(join(folder, name!), "utf8");
-  const [, , first, rotating, exact] = /<main>\n<div class="scroll"[^]*?<\/table>/
+  const [, , first, rotating, exact] = /<main>\n<div class="table [^]*?<\/table>/
     .exec(page)![0]
     .split("<tr>");
   expect(first).not.toContain("<small");
-  expect(rotating).toMatch(/deciding">[^<]*<small class="worse"/);
-  expect(exact).toMatch(/not comparable.*"worse".*deciding">below[^<]*<small class="better"/);
+  expect(rotating).toMatch(/deciding"[^>]*>[^<]*<small class="worse"/);
+  expect(exact).toMatch(/not comparable.*"worse".*deciding"[^>]*>below[^<]*<small class="better"/);
   expect(page).toContain("Upper bounds are not shown: ./exact.mjs");
 });
 

@@ -86,8 +86,8 @@ describe.skipIf(executable === undefined).each(PAGE_KINDS)("%s", (kind) => {
   it("prints whole numbers, whole charts at their size, and no control", async () => {
     // The order of a browser: the event comes while the page still has the screen's layout.
     await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
-    await page.emulateMedia({ media: "print" });
     await page.setViewportSize(PAPER);
+    await page.emulateMedia({ media: "print" });
     expect.soft(await page.evaluate(cutParts)).toEqual([]);
     expect.soft(await page.evaluate(printFaults, PAPER)).toEqual([]);
   });

@@ -198,6 +198,13 @@ describe.skipIf(executable === undefined)("in a browser", () => {
   it("follows the reader's dark mode, and prints in light", async () => {
     const { page } = await shown("demo");
     const light = await canvasText(page, "coverage-round");
+    const printed = async (): Promise<string> => {
+      await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
+      const pixels = await canvasText(page, "coverage-round");
+      await page.evaluate(() => dispatchEvent(new Event("afterprint")));
+      return pixels;
+    };
+    const printedFromLight = await printed();
     await page.emulateMedia({ colorScheme: "dark" });
     await expect.poll(() => canvasText(page, "coverage-round")).not.toBe(light);
     await page.emulateMedia({ media: "print" });
@@ -206,8 +213,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(pdf.subarray(0, 5).toString()).toBe("%PDF-");
     expect(pdf.toString("latin1").match(/\/Type\s*\/Page\b/g)!.length).toBeGreaterThan(2);
     await page.emulateMedia({ media: "screen" });
-    await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
-    expect(await canvasText(page, "coverage-round")).toBe(light);
+    expect(await printed()).toBe(printedFromLight);
   });
 
   it("paints each node where and when it was informed, and the scrubber moves the time", async () => {
@@ -292,7 +298,9 @@ describe.skipIf(executable === undefined)("in a browser", () => {
 
     await page.focus('canvas[data-chart="time-per-trial"]');
     await page.keyboard.press("Home");
-    expect(await page.textContent("#time-per-trial-reading")).toMatch(/push: .*, 95.% interval/);
+    expect(await page.textContent("#time-per-trial-reading")).toMatch(
+      /push: .*, 95.% confidence interval/,
+    );
 
     await page.focus("#picture-step");
     await page.keyboard.press("End");

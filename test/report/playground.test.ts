@@ -14,7 +14,12 @@ import { protocols } from "../../src/protocols/registry.js";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { renderPage } from "../../src/report/formats/render-page.js";
-import { addressText, commandLine, parseAddress } from "../../src/report/playground/address.js";
+import {
+  type Command,
+  addressText,
+  commandLine,
+  parseAddress,
+} from "../../src/report/playground/address.js";
 import { shellWords } from "../../src/shared/shell.js";
 import { wasmBackend, compileWasm } from "../../src/shared/kernels/wasm.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
@@ -30,6 +35,9 @@ import {
   type Watched,
 } from "./browser.js";
 import { sample } from "../sample.js";
+import { factTiles } from "../../src/report/facts.js";
+import { unescape } from "../../src/report/escape.js";
+import { lcg } from "./fixture.js";
 
 const executable = findChromium();
 if (executable === undefined)
@@ -182,6 +190,28 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await sentence()).toBe(runContent([record]).answer);
   });
 
+  // The figures of the entry that compares the backends are times on this machine.
+  const untimed = Object.values(MENU)
+    .flat()
+    .filter(([, address]) => !address.includes("backend"));
+  it.each([["loss", "push&nodes=2000&loss=0.2"] as const, ...sample(untimed, 2)])(
+    "has the figures of the command that it prints: %s",
+    async (_, address) => {
+      await open(address);
+      const line = (await page.textContent(".pg-command"))!.slice("hearsay ".length);
+      const record = JSON.parse((await hearsay(`${line} --json --no-report`)).stdout) as RunRecord;
+      const { answer, facts = [] } = runContent([record]);
+      const tiles = factTiles(facts).replace(/<[^>]+>/g, "");
+      expect([await sentence(), await page.textContent(".pg-facts")]).toEqual([
+        answer,
+        unescape(tiles),
+      ]);
+      expect(await page.textContent(".pg-status")).toContain(
+        `${record.arms[0]!.trials.length} trials`,
+      );
+    },
+  );
+
   it("opens the links of a suite, and reports when a digest differs", async () => {
     const { stdout } = await hearsay(
       "run region --nodes 200 --trials 1 --link p.html --quiet --no-report",
@@ -252,10 +282,57 @@ describe.skipIf(executable === undefined)("in a browser", () => {
   });
 
   it("leaves behind only the crashes that the chosen model cannot have", async () => {
-    await open("swim-basic&nodes=20&loss=0.1&crash=7@2s&trials=1&vs=swim-basic");
+    await open("swim-basic&nodes=20&trials=1");
+    await type("hearsay run swim-basic --nodes 21 --loss 0.1 --crash 7@2s --trials 2");
+    await choose("Push");
+    await expect.poll(hash).toBe("push&nodes=21&loss=0.1&trials=2");
+    await open("swim-basic&nodes=20&crash=7@2s&trials=1&vs=swim-basic");
     await choose("Push");
     await settled();
-    expect(await hash()).toMatch(/^push&nodes=20&loss=0.1&trials=1&vs=/);
+    expect(await sentence()).toMatch(/^hearsay: --crash 7@2s/);
+  });
+
+  it("has exactly the pinned run's conditions after any sequence of choices", async () => {
+    const entries = Object.values(MENU).flat();
+    const random = lcg(Number(process.env["HEARSAY_TEST_SEED"]));
+    const conditionsOf = ({ flags }: Command) =>
+      flags.filter(([name]) => name !== "set" && name !== "backend").toSorted();
+    const anyEntry = () => entries[Math.floor(random() * entries.length)]!;
+    for (const pinned of ["pbft-broadcast&nodes=7", anyEntry()[1]]) {
+      await page.evaluate((text) => (location.hash = text), `${pinned}&trials=1`);
+      await page.waitForSelector(`.pg-command:has-text("${pinned.split("&")[0]} ")`);
+      await page.click(".pg-pin");
+      for (const title of ["Raft, as in etcd", ...Array.from({ length: 4 }, () => anyEntry()[0])]) {
+        await choose(title);
+        expect(conditionsOf(parseAddress(await hash())), `${pinned}, ${title}`).toEqual(
+          conditionsOf(parseAddress(`${pinned}&trials=1`)),
+        );
+      }
+    }
+  });
+
+  it("keeps the changed conditions after Back", async () => {
+    await open("push&nodes=22&trials=1");
+    await page.press('.pg-slider [name="loss"]', "End");
+    await choose("Pull");
+    await page.goBack();
+    await page.waitForSelector('.pg-command:has-text("run push")');
+    await choose("Rumor mongering");
+    expect(await hash()).toBe("rumor-mongering&nodes=10000&loss=0.5");
+  });
+
+  it("pins the run's own command after a refused one", async () => {
+    await open("push&nodes=20&trials=1");
+    await type("hearsay run pull --nodes");
+    await page.click(".pg-pin");
+    expect(await page.textContent(".pg-command")).toBe("hearsay run push --nodes 20 --trials 1");
+  });
+
+  it("crashes a node that is back, and keeps its earlier crash", async () => {
+    await open("push&nodes=2000&crash=0@2..5&trials=1&at=9");
+    await page.locator(".pg-canvas canvas").blur();
+    for (const key of ["ArrowRight", "Enter"]) await page.press(".pg-canvas canvas", key);
+    expect(await hash()).toBe("push&nodes=2000&crash=0@2..5&crash=0@9&trials=1");
   });
 
   it.each([

@@ -198,11 +198,11 @@ describe.skipIf(executable === undefined)("the page", () => {
           .trim()
           .split("\r\n");
         expect(head).toBe(
-          "commit,date,series,time relative to the first level (fraction),value (ns)",
+          "benchmark,commit,date,series,time relative to the first level (fraction),value (ns)",
         );
         expect(rows).toHaveLength(100);
         const cells = rows[9]!.split(",");
-        const [commit, date, change, ns] = [...cells.slice(0, 2), ...cells.slice(-2)];
+        const [commit, date, change, ns] = [...cells.slice(1, 3), ...cells.slice(-2)];
         expect([commit, date, Number(change), Number(ns) / 1000]).toEqual([
           "9affffffffff",
           "2026-01-10",

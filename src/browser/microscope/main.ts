@@ -93,6 +93,7 @@ class Microscope {
       this.#timeline.draw(this.#timelineState);
       this.#showLog();
     };
+    addEventListener("hashchange", () => this.#go(this.#firstStep()));
     addEventListener("keydown", (event) => this.#handleKey(event));
     this.#timeline.onPick = (time) => {
       this.#go(this.#stepNearestTo(time));

@@ -117,7 +117,7 @@ export function mountMessages(table: HTMLElement, { lines: messages, heading }: 
       "Latency",
       "From",
       "To",
-      "Kind",
+      "Message",
       ...(hasPackets ? ["Port", "Bytes", "Content"] : []),
     ];
     const rows = messages.map(({ seen }) => {

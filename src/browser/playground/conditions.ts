@@ -4,10 +4,17 @@ import { PART, valuesOf, withValues, type Command } from "../../report/playgroun
 /** The flags that belong to one model. All others are conditions. */
 const OF_MODEL = ["set", PART, "backend"];
 
-/** @param given if set, only the conditions in which `current` differs from it are carried over */
-export function withConditionsOf(entry: Command, current: Command, given?: Command): Command {
+/** The model of an entry, under exactly the conditions of another run. */
+export function withConditionsOf(entry: Command, other: Command): Command {
+  const ofModel = entry.flags.filter(([name]) => OF_MODEL.includes(name));
+  const conditions = other.flags.filter(([name]) => !OF_MODEL.includes(name));
+  return { name: entry.name, flags: [...conditions, ...ofModel] };
+}
+
+/** An entry with the conditions in which `current` differs from `given`. */
+export function withChangesOf(entry: Command, current: Command, given: Command): Command {
   const isChanged = (name: string): boolean =>
-    given === undefined || valuesOf(given, name).join() !== valuesOf(current, name).join();
+    valuesOf(given, name).join() !== valuesOf(current, name).join();
   const command = current.flags
     .filter(([name]) => !OF_MODEL.includes(name) && isChanged(name))
     .reduce((each, [name]) => withValues(each, name, valuesOf(current, name)), entry);

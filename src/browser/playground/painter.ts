@@ -147,7 +147,10 @@ export class Painter {
     if (!isOver) this.#paintMessages(time, positions);
     // A dot glows if its state differs from this slightly earlier one.
     const before = isOver ? states : this.statesAt(time - GLOW_SHARE * this.#duration);
-    if (!isMany) this.#paintCircles(positions, states, before);
+    // Among pixels, a few crashed nodes still get their crosses.
+    const shaped = [...states.keys()].filter((dot) => !isMany || states[dot] === STATE.down);
+    if (!isMany || shaped.length <= FEW_DOWN_MAX)
+      this.#paintShapes(positions, shaped, states, before);
     ctx.font = "12px system-ui, sans-serif";
     ctx.fillStyle = "#a0a8b1";
     for (const { text, x, y } of labels) ctx.fillText(text, x, y);
@@ -265,10 +268,15 @@ export class Painter {
   }
 
   /** Shapes encode state as well as colours: a ring for suspicion, a diamond for a bad state, a cross for a crash. */
-  #paintCircles({ xy, radius }: Positions, states: Uint8Array, before: Uint8Array): void {
+  #paintShapes(
+    { xy, radius }: Positions,
+    shaped: number[],
+    states: Uint8Array,
+    before: Uint8Array,
+  ): void {
     const ctx = this.#ctx;
     const isNumbered = radius >= 9 && states.length <= 100;
-    const byState = Map.groupBy(states.keys(), (dot) => states[dot]!);
+    const byState = Map.groupBy(shaped, (dot) => states[dot]!);
     for (const [state, dots] of [...byState].sort(([one], [other]) => one - other)) {
       const isFewDown = state === STATE.down && dots.length <= FEW_DOWN_MAX;
       const shapes = new Path2D();

@@ -18,7 +18,7 @@ import {
 import { quantityIn } from "../../shared/units.js";
 import { button, make, prefersReducedMotion } from "../dom.js";
 import { answerFor, curvesFor } from "./answer.js";
-import { withConditionsOf, withCrashesBelow } from "./conditions.js";
+import { withChangesOf, withConditionsOf, withCrashesBelow } from "./conditions.js";
 import { Controls } from "./controls.js";
 import type { Description, End, Film, Reply } from "./jobs.js";
 import { raceOf } from "./race.js";
@@ -80,7 +80,7 @@ export class Playground {
   /** One small button per crash, which undoes it. */
   readonly #chips = make("div.pg-chips");
   readonly #pin = button("pg-pin", "", () => this.#togglePin());
-  readonly #network = new NetworkView((node) => this.#toggleCrash(node));
+  readonly #network = new NetworkView((node, isDown) => this.#toggleCrash(node, isDown));
   readonly #timeline = new Timeline(
     (time) => this.#network.paint(time),
     () => this.#saveMoment(),
@@ -93,6 +93,8 @@ export class Playground {
   #address: Address = { name: "", flags: [] };
   /** The run as the link or the menu gave it, without the reader's changes. */
   #given: Command = this.#address;
+  /** `#given` for each run that the reader has reached by changes, so that Back restores it. */
+  readonly #givenByRun = new Map<string, Command>();
   /** Runs if the chosen model refuses the crashes that were carried over, as a round clock does a time in seconds. */
   #fallback: Command | undefined;
   /** The current run's title and settings, with all defaults filled in by its worker. */
@@ -132,7 +134,7 @@ export class Playground {
    */
   open(address: Address, isConfirmed = false): void {
     this.#cancelRuns();
-    this.#given = address;
+    this.#given = this.#givenByRun.get(keyOf(address)) ?? address;
     if (address.name !== this.#address.name) {
       this.#description = undefined;
       this.#controls.clear();
@@ -177,12 +179,13 @@ export class Playground {
     }
   }
 
-  /** Runs an entry of the menu. The conditions that the reader changed stay, and in a comparison all of them do. */
+  /** Runs an entry of the menu under the conditions of the pinned run, or else with those that the reader has changed. */
   choose(entry: Command): void {
-    const isPinned = this.#address.pinned !== undefined;
-    const command = withConditionsOf(entry, this.#address, isPinned ? undefined : this.#given);
-    this.#change(command);
+    const { pinned } = this.#address;
+    const command = withChangesOf(entry, this.#address, this.#given);
     this.#given = entry;
+    if (pinned !== undefined) return this.#change(withConditionsOf(entry, pinned));
+    this.#change(command);
     const fallback = withValues(command, "crash", valuesOf(entry, "crash"));
     if (keyOf(fallback) !== keyOf(command)) this.#fallback = fallback;
   }
@@ -193,7 +196,10 @@ export class Playground {
     resetSide(this.#current, NO_RUN);
     this.#fallback = undefined;
     this.#current.runner.start({ wants: "command", words }, (reply) => {
-      if (reply.kind === "failed") this.#receive(this.#current, reply);
+      if (reply.kind === "failed") {
+        this.#receive(this.#current, reply);
+        this.#sentence.scrollIntoView({ block: "nearest" });
+      }
       if (reply.kind !== "command") return;
       // The line omits the flag PART, which selects one run of a scenario that has several.
       const part = reply.command.name === this.#address.name ? valuesOf(this.#address, PART) : [];
@@ -206,6 +212,7 @@ export class Playground {
   #change(command: Command, addsHistoryEntry = true): void {
     const address = { name: command.name, flags: command.flags, pinned: this.#address.pinned };
     this.#host.onAddress(address, addsHistoryEntry);
+    this.#givenByRun.set(keyOf(address), this.#given);
     this.#recentFlag = "";
     const error = lengthError(addressText(address));
     if (error !== undefined) return this.refuse(error);
@@ -227,12 +234,12 @@ export class Playground {
     this.#recentFlagTimer = setTimeout(() => (this.#recentFlag = ""), HISTORY_MERGE_MS);
   }
 
-  #toggleCrash(node: number): void {
-    const crashes = valuesOf(this.#address, "crash");
-    const others = crashes.filter((crash) => !crash.startsWith(`${node}@`));
-    const hasCrash = others.length < crashes.length;
-    const added = hasCrash ? [] : [`${node}@${this.#timeline.momentText()}`];
-    this.#set("crash", [...others, ...added]);
+  /** Undoes the crashes of a node that is down. Any other node crashes now, and keeps only its crashes that end. */
+  #toggleCrash(node: number, isDown: boolean): void {
+    const kept = valuesOf(this.#address, "crash").filter(
+      (crash) => !crash.startsWith(`${node}@`) || (!isDown && crash.includes("..")),
+    );
+    this.#set("crash", isDown ? kept : [...kept, `${node}@${this.#timeline.momentText()}`]);
   }
 
   /** Pins the current run if none is pinned, and unpins otherwise. */
@@ -241,6 +248,8 @@ export class Playground {
     const current = this.#current;
     const isPinning = pinned === undefined;
     this.#pinned.runner.stop();
+    // The line may still hold a command that was refused.
+    if (current.key === NO_RUN) this.#receipt.show(this.#address);
     // A finished run is pinned with its result. For an unfinished one, `#start` below begins a run of its own.
     if (isPinning && current.end?.kind === "done") {
       Object.assign(this.#pinned, { key: current.key, record: current.record, end: current.end });

@@ -52,11 +52,13 @@ export class NetworkView {
   #painter: Painter | undefined;
   #time = 0;
 
-  constructor(onPick: (node: number) => void) {
+  constructor(onPick: (node: number, isDown: boolean) => void) {
     const canvas = this.#canvas;
     const pick = (): void => {
       const painter = this.#painter;
-      if (painter?.marked !== undefined) onPick(painter.film.ids[painter.marked]!);
+      if (painter?.marked === undefined) return;
+      const { film, marked } = painter;
+      onPick(film.ids[marked]!, painter.statesAt(this.#time)[marked] === STATE.down);
     };
     const markUnderPointer = ({ offsetX, offsetY }: MouseEvent): void =>
       this.#mark(this.#painter?.dotAt(offsetX, offsetY));

@@ -91,10 +91,12 @@ function renderHeader(content: PageContent, generatedAt: string): string {
   const notesAbove = notes
     .slice(0, NOTES_ABOVE)
     .map((note) => `<p class="but">${escape(note)}</p>`);
+  // The first line of the status is about the state. The others may be good news.
+  const [problem = "", ...others] = [status].flat();
   const warning =
     state === "fine"
       ? ""
-      : `<p class="status ${state}"><span aria-hidden="true">${MARKS[state]}</span> ${statusMarkup(status)}</p>`;
+      : `<p class="status ${state}"><span aria-hidden="true">${MARKS[state]}</span> ${escape(problem)}</p>${others.length === 0 ? "" : `<p class="but">${statusMarkup(others)}</p>`}`;
   return `<header>
 <p class="brand">hearsay <span><time datetime="${escape(generatedAt)}">${escape(minuteText(generatedAt))}</time></span></p>
 <p class="ask">${escape(question)}</p>

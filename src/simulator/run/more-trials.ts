@@ -63,6 +63,15 @@ export function trialsInAll(scenario: Scenario, firstTrials: readonly TrialRecor
   return largestAffordable ?? trials;
 }
 
+/**
+ * The `count` scenarios of a suite share the time for further trials. A scenario with goals keeps all of it, so that its
+ * verdict is the same as when it runs alone.
+ */
+export function withSharedSpareTime(scenario: Scenario, count: number): Scenario {
+  const { spareMs, goals } = scenario;
+  return spareMs === undefined || goals ? scenario : { ...scenario, spareMs: spareMs / count };
+}
+
 /** A rumor may die out if its nodes stop spreading it by design (`dies`), or if a trial has ended in silence. */
 function mayRumorDieOut(plan: TrialPlan, firstTrials: readonly TrialRecord[]): boolean {
   const isDyingOutMeasured = firstTrials[0]!.metrics["diedOut"] !== undefined;

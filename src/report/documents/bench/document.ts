@@ -135,7 +135,7 @@ function mainChart(rows: readonly BenchRow[], grouped: GroupedRows): ChartWithTa
       name: `${each.name}, per ${each.operation}`,
     }));
     const summary =
-      "Each kernel runs on data that is already in its backend's memory. The speed-ups have 95\u00a0% intervals.";
+      "Each kernel runs on data that is already in its backend's memory. A range beside a speed-up is its 95\u00a0% interval.";
     const texts = { id: "kernel-speedups", title: "Each kernel alone", summary };
     return speedupsChart(work, texts, "Work");
   }

@@ -163,7 +163,7 @@ export function commitWords(point: Dated, { subjectOf }: CommitFacts): string[] 
   return [title, ...subject.match(new RegExp(`\\S.{0,${LINE_CHARS_MAX}}(?= |$)|\\S+`, "gu"))!];
 }
 
-/** An x axis that labels the positions 1, 2, 3 and so on with the dates of the points' commits. */
+/** An x axis that labels the positions 1, 2, 3 and so on with the points' commits. */
 export function commitAxis(points: readonly Dated[]): Axis {
   const names = points.map(dayOf);
   const commits = points.map(({ commit }) => shortCommit(commit));

@@ -26,7 +26,7 @@ import { gapCell, gapSubject, linked, type CommitFacts } from "./gap.js";
 import { searchesOf, timeSearch } from "./searches.js";
 import { figuresTable, RECORD_CELLS, rowsTable } from "./tables.js";
 import { inputNotes, withoutInputChanges } from "./inputs.js";
-import { inputText, namedSeries, type Trend } from "./trend.js";
+import { type NamedSeries, inputText, namedSeries, type Trend } from "./trend.js";
 import { gapOfBreak } from "./levels.js";
 import {
   changesOf,
@@ -75,7 +75,11 @@ export function trendContent(
   const hasOnlyWork = timedBenchmarks.length === 0 && work.length > 0;
   const sections = [
     ...section("changes", ["Changes", "Step changes"], changeBlocks(trend, options)),
-    ...section("rows", "All benchmarks", table(rowsTable(timedBenchmarks, timeCharts))),
+    ...section(
+      "rows",
+      "All benchmarks",
+      table(rowsTable(inHeadlineOrder(timedBenchmarks), timeCharts)),
+    ),
     ...section("trends", "Trends", grid(timeCharts)),
     ...section("work", "Counted work", [
       ...(hasOnlyWork ? [] : [text(COUNT_LIMITS, "lead")]),
@@ -90,7 +94,11 @@ export function trendContent(
   return {
     kind: "history",
     question: options.title ?? "Where do the benchmarks stand now, and which commits caused it?",
-    ...withLeftOut(summary, trend),
+    ...withLeftOut(
+      { ...summary, notes: [...subjectNotes(timedBenchmarks, options), ...summary.notes] },
+      trend,
+    ),
+    areFactsInTable: true,
     goals: [],
     state: "fine",
     status: statusOf(trend, entries),
@@ -101,6 +109,13 @@ export function trendContent(
     data: { records: [forDownload(trend)], labels: ["trend"] },
     client: "client",
   };
+}
+
+/** The subject of the commit that the headline blames. */
+function subjectNotes(timed: readonly NamedSeries[], options: TrendOptions): string[] {
+  const [latest] = slowdownsOf(timed);
+  const subject = latest && gapSubject(gapOfBreak(latest.change), options);
+  return subject ? [`Commit subject: ${subject}.`] : [];
 }
 
 /** The latest points that one chart lists, and that all charts list together, so that a page stays small. */
@@ -213,9 +228,12 @@ function terminalBlocks(trend: Trend, options: TrendOptions): Block[] {
     ({ change }) => change.lastGood === change.firstBad,
   );
   const unchangedCount = figures.length - changed.length;
+  // The headline says all about a single slowdown, so the tables are left with the other benchmarks.
+  const [only] = changesOf(timedBenchmarks).length === 1 ? slowdownsOf(timedBenchmarks) : [];
+  const listed = timedBenchmarks.filter((each) => each.series !== only?.series);
   return [
-    ...table(rowsTable(timedBenchmarks)),
-    ...changeBlocks(trend, options),
+    ...table(rowsTable(inHeadlineOrder(listed))),
+    ...(only ? [] : changeBlocks(trend, options)),
     ...(hasChangeWithinCommit ? [text(SAME_COMMIT_NOTE)] : []),
     ...table(workTable(trend.figures.filter(isWork), options.timingOf)),
     ...table(figuresTable(options.isChosen === true ? figures : changed, options)),

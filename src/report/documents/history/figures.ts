@@ -100,7 +100,7 @@ export function figureTrends(
   // Work may be counted for other commits than those whose sizes were measured.
   return [...Map.groupBy(all, ({ unit }) => unit === WORK_UNIT).values()]
     .flatMap((ofKind) => withEnds(ofKind, orderOf))
-    .sort((a, b) => a.row.localeCompare(b.row));
+    .sort((a, b) => a.row.localeCompare(b.row, "en", { numeric: true }));
 }
 
 function addBaseAndHead(draft: SeriesDraft, entry: HistoryEntry, figure: HistoryFigure): void {

@@ -208,13 +208,6 @@ export function timeSummary(all: readonly NamedSeries[]): Summary {
     hints.push(
       "Measure more commits to confirm a change, or compare two commits with hearsay gate.",
     );
-  const stepCount = sum(all, ({ series }) => series.breaks.length);
-  const stepCountFact: Fact = {
-    name: "Step changes",
-    unit: "count",
-    value: judged.length + stepCount === 0 ? null : stepCount,
-    missing: "cannot tell",
-  };
   const slowdowns = slowdownsOf(all);
   const [latest] = slowdowns;
   const [worst] = changed;
@@ -226,20 +219,26 @@ export function timeSummary(all: readonly NamedSeries[]): Summary {
   const withUrgent = (answer: string): string => (urgent ? `${answer} ${urgent.text}` : answer);
   if (latest !== undefined) {
     const others = changed.filter(({ series }) => slowdowns.every((one) => one.series !== series));
-    const overall = [latest, ...(worst && worst.series !== latest.series ? [worst] : [])];
+    // A benchmark whose only change is this step has nothing more to report.
+    const { breaks, change, floor } = latest.series;
+    const isAll = breaks.length === 1 && Math.abs(change - latest.change.size) < floor;
+    const overall = [
+      ...(isAll ? [] : [latest]),
+      ...(worst && worst.series !== latest.series ? [worst] : []),
+    ];
     return {
       answer: withUrgent(slowdownSentence(latest)),
-      facts: [...slowdowns.map(slowdownFact), ...others.map(changeFact), stepCountFact].slice(
-        0,
-        FACTS_MAX,
-      ),
-      notes: [`Overall, ${overall.map(sinceFirstSentence).join(" ")}`, ...notes],
+      facts: [...slowdowns.map(slowdownFact), ...others.map(changeFact)].slice(0, FACTS_MAX),
+      notes:
+        overall.length === 0
+          ? notes
+          : [`Overall, ${overall.map(sinceFirstSentence).join(" ")}`, ...notes],
     };
   }
   if (worst !== undefined) {
     return {
       answer: withUrgent(sinceFirstSentence(worst)),
-      facts: [...changed.map(changeFact), stepCountFact].slice(0, FACTS_MAX),
+      facts: changed.map(changeFact).slice(0, FACTS_MAX),
       notes,
     };
   }
@@ -251,7 +250,7 @@ export function timeSummary(all: readonly NamedSeries[]): Summary {
   };
   return {
     answer: urgent?.text ?? noChangeSentence(judged, present.length),
-    facts: [stepCountFact, judgedFact],
+    facts: [judgedFact],
     notes,
   };
 }

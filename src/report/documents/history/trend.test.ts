@@ -193,13 +193,18 @@ describe("the present state", () => {
       "ref c5..c6",
     ],
     ["a spike", [0, 0, 0, 0, 50, 0, 0, 0], 0, ""],
-    ["a spike in a new level", [...level(7, 0), 10, 10, 60, 10], 10, "ref c6..c7"],
-    ["a slow first commit", level(6, 20), 20, "ref ref..c0"],
-    ["a slow second commit", [0, ...level(6, 20)], 20, "ref c0..c1"],
+    ["a spike in a new level", [...level(7, 0), 10, 10, 60, 10], 10, "c6..c7"],
+    ["a slow first commit", level(6, 20), 20, "ref..c0"],
+    ["a slow second commit", [0, ...level(6, 20)], 20, "c0..c1"],
     ["creep", Array.from({ length: 40 }, (_, at) => 0.25 * (at + 1)), 10, "ref creep"],
     ["steps below the floor", [0, 1.6, 3.2, 5].flatMap((each) => level(30, each)), 5, "ref creep"],
-    ["a step before hundreds of commits", [...level(5, 0), ...level(600, 10)], 10, "ref c4..c5"],
-    ["a revert in the latest commit", [...level(4, 0), ...level(4, 20), 0], 20, "ref c3..c4"],
+    ["a step before hundreds of commits", [...level(5, 0), ...level(600, 10)], 10, "c4..c5"],
+    [
+      "a revert in the latest commit",
+      [...level(4, 0), ...level(4, 20), 0],
+      20,
+      "c3..c4 Unconfirmed c7..c8 ref",
+    ],
   ])("after %s", (_, percents, change, named) => {
     expect(stateOf(percents)).toMatchObject({
       change,

@@ -190,7 +190,9 @@ export function trendOf(
   });
   return {
     references,
-    series: withEnds(all, orderOf).sort((a, b) => a.row.localeCompare(b.row)),
+    series: withEnds(all, orderOf).sort((a, b) =>
+      a.row.localeCompare(b.row, "en", { numeric: true }),
+    ),
     figures: figureSeries,
     others: entries.length - used.length,
     ...(leftOut > 0 && { leftOut: { points: leftOut, ref: branch!.ref } }),

@@ -165,7 +165,7 @@ export function accountChart(round: TimedRound, isInLockstep: boolean) {
   const { backends } = round.parts;
   const pairs = plural(backends[0]!.byTrial.model.length, "pair");
   const turns = isInLockstep ? ", interleaved round by round" : "";
-  const summary = `${sizeText(round)}; ${pairs} of trials${turns}. Shares are of ${BACKEND_LOOKS[backends[0]!.backend].label}'s time. Speed-ups have 95\u00a0% intervals.`;
+  const summary = `${sizeText(round)}; ${pairs} of trials${turns}. Shares are of ${BACKEND_LOOKS[backends[0]!.backend].label}'s time. A range beside a speed-up is its 95\u00a0% interval.`;
   const texts = { id: "kernel-speedups", title: "Time of each part of a round", summary };
   return raceChart(work, texts, "Part");
 }

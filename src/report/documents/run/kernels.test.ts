@@ -127,7 +127,7 @@ it("writes the same figures into the docs", () => {
 });
 
 it("shows each speed-up once in the terminal, and the times of five parts on the page", () => {
-  const content = runContent(kernelRecords(), { speedDocs: "../docs/speed-results.md" });
+  const content = runContent(kernelRecords());
   expect(content.answer).toContain("2.5×");
   const page = renderPage(content, "");
   const race = /<ul class="race">.*?<\/ul>/s.exec(page)![0];
@@ -135,7 +135,7 @@ it("shows each speed-up once in the terminal, and the times of five parts on the
   const widths = race.match(/(?<=width=")[\d.]+/g)!.map(Number);
   expect(widths).toEqual([1, 6, 2, 8, 4, 2, 3, 9, 10, 25].map((ms) => (100 * ms) / 25));
   expect(content.notes[0]).toMatch(/20\sms on WASM.* 50\sms on TypeScript/);
-  expect(page).toContain('href="../docs/speed-results.md"');
+  expect(page).toContain(" docs/speed-results.md compares");
   const terminal = terminalText(content);
   expect(terminal).toMatch(/Model and messages +10 ms +50 % +25 ms +2\.5×/);
   expect(terminal.match(/6\.0×/g)).toHaveLength(1);

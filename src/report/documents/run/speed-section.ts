@@ -1,7 +1,6 @@
 /** The section of a page of runs that compares WASM and TypeScript times on identical trials. */
 import { isWorthDrawing } from "../../chart-worth.js";
 import { charts, folded, section, table, text, type Block, type Section } from "../../content.js";
-import { escape } from "../../escape.js";
 import { accountChart } from "../round/account.js";
 import { byRoundBlocks } from "../round/by-round.js";
 import { backendTimeCharts } from "./charts/backend-time.js";
@@ -16,14 +15,9 @@ import { backendTable } from "./tables/tables.js";
 /** The minimum number of cluster sizes for the scaling chart. */
 const SIZES_MIN = 2;
 
-/** The end of a sentence that begins with the name of that page. */
-export const SPEED_DOCS = [
-  "docs/speed-results.md",
-  "compares WASM with plain JavaScript and with C.",
-] as const;
+export const SPEED_DOCS = "docs/speed-results.md compares WASM with plain JavaScript and with C.";
 
-/** @param speedDocs the address of docs/speed-results.md, relative to the page */
-export function speedSection(all: readonly Run[], speedDocs: string | undefined): Section[] {
+export function speedSection(all: readonly Run[]): Section[] {
   // This run gets the whole account. Any others get a table each.
   const lead = kernelRun(all) ?? (all.length === 1 ? all.find(hasKernelTimes) : undefined);
   const others = runsInResults(all).filter((run) => run !== lead);
@@ -45,7 +39,7 @@ export function speedSection(all: readonly Run[], speedDocs: string | undefined)
     ["Speed", listsBothBackends ? "WASM compared with TypeScript" : "Wall time on this machine"],
     [
       ...(names === "" ? [] : [text(warning, "wrong")]),
-      ...(lead === undefined ? [] : accountBlocks(lead, speedDocs)),
+      ...(lead === undefined ? [] : accountBlocks(lead)),
       ...charts("", [speedups]),
       ...charts("wide", [scalingChart(sweepsOf(all, SIZES_MIN))]),
       ...(foldsTimes ? [folded("Times by run", times)] : times),
@@ -53,15 +47,13 @@ export function speedSection(all: readonly Run[], speedDocs: string | undefined)
   );
 }
 
-function accountBlocks(run: Run, speedDocs: string | undefined): Block[] {
+function accountBlocks(run: Run): Block[] {
   const round = timedRoundOf(run)!;
   const details = [...table(kernelTable(run)), ...byRoundBlocks(round)];
   const speedup = speedupOf(run);
   if (speedup === null) return details;
-  const [name, rest] = SPEED_DOCS;
-  const link = speedDocs === undefined ? name : `<a href="${escape(speedDocs)}">${name}</a>`;
-  const html = `<p class="note">TypeScript runs the same engine and random generator. ${link} ${rest}</p>`;
+  const note = `TypeScript runs the same engine and random generator. ${SPEED_DOCS}`;
   // A kernel speed report has the chart at its top.
   const chart = kernelRun([run]) ? undefined : accountChart(round, speedup.inLockstep === true);
-  return [...charts("", [chart]), ...details, { kind: "html", html }];
+  return [...charts("", [chart]), ...details, text(note, "note")];
 }

@@ -138,6 +138,7 @@ function settingAxis({ name, unit, field, values }: Ranged, hasPanels: boolean):
     label: unit === "" || unit === name ? name : `${name}, ${unit}`,
     format: field === "network.lossRatio" ? "percent" : numberFormat,
     scale: isLog ? "log" : "linear",
+    ...(isDoubling(numbers) && { ticks: numbers }),
   };
   return hasPanels || isLog ? { ...axis, min, max } : axis;
 }

@@ -75,7 +75,7 @@ export function speedCharts(timed: readonly Timed[]): ChartWithTable[] {
   const texts = {
     id: "sweep-speedups",
     title: "A trial on WASM and on TypeScript",
-    summary: "Trials are paired by seed. The speed-ups have 95\u00a0% intervals.",
+    summary: "Trials are paired by seed. A range beside a speed-up is its 95\u00a0% interval.",
   };
   return [
     ...(compared.length === 0 ? [] : [speedupsChart(compared, texts, "Combination")]),

@@ -189,17 +189,51 @@ export function tradeOffAnswer(designs: Designs): Answer<Combination> {
   return {
     sentence: withConditions([condition, held], sentence),
     facts: comparedFacts(worst, best, names).map(judged),
-    notes: otherDrawbackNotes(
-      group.find(({ run }) => run === best.run)!,
-      drawbacks,
-      designs,
-    ),
+    notes: [
+      ...middleNotes(ranked.slice(0, ranked.indexOf(worst) + 1), outcome, drawbacks),
+      ...otherDrawbackNotes(
+        group.find(({ run }) => run === best.run)!,
+        drawbacks,
+        designs,
+      ),
+    ],
   };
+}
+
+/** A design is nearly as good as the best if it has this share of its gain over the worst. */
+const NEARLY_SHARE = 0.9;
+
+/** Names the last of the designs, ranked best first, that is nearly as good as the best and has less of its drawbacks. */
+function middleNotes(
+  ranked: readonly Combination[],
+  outcome: string,
+  drawbacks: readonly string[],
+): string[] {
+  const best = ranked[0]!;
+  const worst = ranked.at(-1)!;
+  const gain = (each: Combination): number => scoreOf(worst, outcome) - scoreOf(each, outcome);
+  const savings = (each: Combination) =>
+    drawbacks.filter(
+      (name) => verdictOf(best, each, name) === "better" && !isSlight(each, best, name),
+    );
+  const middle = ranked
+    .slice(1, -1)
+    .findLast((each) => gain(each) >= NEARLY_SHARE * gain(best) && savings(each).length > 0);
+  if (middle === undefined) return [];
+  const costs = savings(middle).map(
+    (name) =>
+      `${valueText(middle, name)} instead of ${valueText(best, name)} in ${labelOf(definitionOf(best.record, name))}`,
+  );
+  return [
+    `${middle.label} is nearly as good (${valueText(middle, outcome)}), with ${listInWords(costs)}`,
+  ];
 }
 
 /** What a design pays in one measure, against another: "4 times the memory", "3.5 % more traffic". */
 function costText(design: Combination, other: Combination, name: string): string {
-  const label = labelOf(definitionOf(design.record, name));
+  // Designs need different numbers of rounds, so traffic per trial and per round can differ much.
+  const label =
+    labelOf(definitionOf(design.record, name)) + (name === "bytesPerNode" ? " per trial" : "");
   const ratio = quotientOf(comparedFacts(other, design, [name])[0]!);
   if (ratio === undefined || ratio < 1)
     return `${valueText(design, name)} instead of ${valueText(other, name)} in ${label}`;

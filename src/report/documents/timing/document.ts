@@ -56,6 +56,7 @@ import { profilesOf } from "./profiles.js";
 import { unmeasuredWords } from "./unmeasured.js";
 import { usageSection } from "./usage.js";
 import { COUNT_LIMITS, workRemarks, workSection } from "./work.js";
+import { nextSteps } from "./next-steps.js";
 
 /** Assembles the content from which the HTML page, the terminal output and the exports are rendered. */
 export function pairedContent(
@@ -87,11 +88,16 @@ export function pairedContent(
     goals: [],
     state: stateOfRun(all, isPartial, options),
     status: statusOf(all, isPartial),
-    origins: headers,
+    // The question names the measured commits. That of the environment may be neither.
+    origins: headers.map(({ command, environment }) => ({
+      command,
+      environment: { ...environment, commit: null },
+    })),
     chart: mainChart,
     get sections() {
       return [
         ...section("differences", "What differs", table(differencesTable(records))),
+        ...nextSteps(records, all, options),
         ...section("outcome", "Speed and outcome", table(outcomeTable(all))),
         ...section("parts", "Parts of a round", partTables(all).flatMap(table)),
         ...workSection(all),

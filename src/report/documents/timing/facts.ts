@@ -38,7 +38,9 @@ export function factsOf(all: readonly Measured[]): readonly Fact[] {
   const suspects = suspectsOf(all).map(suspectFact);
   const improvements = byWeight(inState(speedRows, "improved")).map(changeFact);
   const worse = [...regressions, ...worseOutcomeFacts(all), ...suspects, ...usageRiseFacts(all)];
-  return [...worse, ...improvements].slice(0, FACTS_MAX);
+  const savings = inState(all, "improved").filter(({ row }) => row.kind === "usage" && row.exact);
+  const saved = savings.slice(0, 1).map((one): Fact => ({ ...usageFact(one), verdict: "better" }));
+  return [...worse, ...improvements, ...saved].slice(0, FACTS_MAX);
 }
 
 function inState(rows: readonly Measured[], state: VerdictState): Measured[] {

@@ -298,10 +298,10 @@ function factsOf(header: TimingRecord["header"]): ReadonlyMap<string, string> {
     ["seed", String(seed)],
     ["shard", `${shard.index} of ${shard.count}`],
     ["settings", header.configHash],
-    ...[...environmentFacts(header.environment)].map(([key, value]): [string, string] => [
-      key,
-      String(value),
-    ]),
+    // The checkout that ran hearsay is neither the base nor the head.
+    ...[...environmentFacts(header.environment)]
+      .filter(([key]) => key !== "commit" && key !== "changes")
+      .map(([key, value]): [string, string] => [key, String(value)]),
   ]);
 }
 

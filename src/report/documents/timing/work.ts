@@ -346,7 +346,11 @@ function functionsTable(rows: readonly Measured[]): Table {
         formatValue((head - base) / (measured.row.work!.base || 1), "change"),
       "deciding",
     ],
-    ["Code", ({ isEdited }) => (isEdited ? "edited" : ""), "text"],
+    [
+      "Code",
+      ({ isEdited, base }) => (isEdited ? "edited" : base === 0 ? "new or newly called" : ""),
+      "text",
+    ],
   ]);
 }
 

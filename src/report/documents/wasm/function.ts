@@ -130,7 +130,7 @@ function splitLines(fn: WasmFunction): string[] {
   const largest = fn.sizes.at(-1);
   if (largest?.shares) {
     lines.push(
-      `At ${sizeText(largest.size, fn.unit)}, WASM spends about ${percent(largest.shares.computing)} of its time computing, and the rest on copying and calling.`,
+      `At ${sizeText(largest.size, fn.unit)}, WASM spends about ${percent(largest.shares.computing)} of its time computing, ${percent(largest.shares.copying)} copying and ${percent(largest.shares.calling)} calling.`,
     );
   }
   if (fn.isSplitContradicted)

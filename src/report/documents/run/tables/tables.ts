@@ -17,9 +17,16 @@ import { isRepetition } from "../questions/holding.js";
 import { reachWords } from "../questions/reach-words.js";
 import { isProgram, speedupOf, variantOf, type Run } from "../runs.js";
 import { meanOf, missingText, shownNames, definitionOf, valueOf } from "../values.js";
-import { figureColumns, tableOf, type ColumnDefinition, type Table } from "../../../table.js";
+import {
+  withSigns,
+  figureColumns,
+  tableOf,
+  type ColumnDefinition,
+  type Table,
+} from "../../../table.js";
 import { resultsTableNames, meansTable } from "./ranking.js";
 import { hasBothBackends } from "../answer/status.js";
+import { MEAN_SIGNS } from "../../../legend.js";
 
 /**
  * The rounds or time to reach each coverage level, for the runs that use this clock.
@@ -39,16 +46,21 @@ export function spreadTable(
   const format = clock === "round" ? "number" : "duration";
   const unit = clock === "round" ? "Rounds" : "Simulated time";
   const { until, atEnd } = reachWords(clockRuns);
-  return tableOf(`${unit} until ${until}: mean over trials, with its 95 % interval`, clockRuns, [
-    ["Run", ({ label }) => label],
-    ...percents.map((percent): ColumnDefinition<Run> => [
-      `${percent} %`,
-      (run) => coverageTimeText(run, valueOf(run, timeToMeasure(percent)), format),
-    ]),
-    [atEnd, (run) => formatValue(meanOf(run, "coverage"), "percent")],
-    ["Trials", ({ trials }) => formatCount(trials.length)],
-    ["Nodes", ({ record }) => formatCount(record.scenario.nodes)],
-  ]);
+  const table = tableOf(
+    `${unit} until ${until}: mean over trials, with its 95 % interval`,
+    clockRuns,
+    [
+      ["Run", ({ label }) => label],
+      ...percents.map((percent): ColumnDefinition<Run> => [
+        `${percent} %`,
+        (run) => coverageTimeText(run, valueOf(run, timeToMeasure(percent)), format),
+      ]),
+      [atEnd, (run) => formatValue(meanOf(run, "coverage"), "percent")],
+      ["Trials", ({ trials }) => formatCount(trials.length)],
+      ["Nodes", ({ record }) => formatCount(record.scenario.nodes)],
+    ],
+  );
+  return withSigns(MEAN_SIGNS, table);
 }
 
 /** Formats the time to a coverage level, as a lower bound if the round limit stopped some trials first. */
