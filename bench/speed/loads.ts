@@ -50,7 +50,7 @@ export function loads({ nodes = 1e5, pairs }: Sizes): Table {
       withInterval(speedup),
     ]),
     summary:
-      `The demo's times are means over a burst of 4 updates with many nearly idle rounds; under steady load a round costs about ${steadyFactor} times as much.\n` +
+      `The demo sends only 4 updates, so many of its rounds are idle. Under steady load a round costs about ${steadyFactor} times as much.\n` +
       `Across [${runs.length} loads of ${count(nodes)} nodes](docs/speed-results.md#other-loads), the speed-up ranges from **${range.join(" to ")}**.`,
   };
 }
