@@ -16,7 +16,7 @@ export * from "./runtime/models/offered";
 export * from "./runtime/models/readable";
 export * from "./runtime/models/tracked";
 export * from "./runtime/models/values";
-export { SwimField } from "./runtime/names";
+export { SwimCell, SwimField } from "./runtime/names";
 export * from "./runtime/network/arrival";
 export * from "./runtime/network/closed-links";
 export { connect } from "./runtime/network/connections";

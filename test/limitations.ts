@@ -19,6 +19,7 @@ const CALM: Omit<LimitedRun, "nodes" | "parameters"> = {
   lossRatio: 0,
   uplinkKbps: Infinity,
   downlinkKbps: Infinity,
+  sharesLinks: true,
   measured: {},
   series: {},
 };

@@ -58,7 +58,7 @@ export interface Profile {
   readonly costMs: (cluster: Cluster) => number;
   /** Roughly how long the cluster takes to recover from a crash. */
   readonly reactionMs: (cluster: Cluster) => number;
-  /** The time until the nodes' timers have drifted apart, and the detectors have enough samples. */
+  /** The time until the nodes' timers have drifted apart, and their messages are under way. */
   readonly warmUpMs: (cluster: Cluster) => number;
   /** Try ending crash trials after `reactionMs`, because the model's default length is longer than needed. */
   readonly endsEarly?: true;
@@ -381,8 +381,8 @@ const cassandra: Profile = {
   nodes: [2, 10_000],
   // Node 0 is a seed, whose heartbeats spread faster.
   victim: "1",
-  // The detector's first heartbeat interval is seeded as 2 s, and that bias fades slowly.
-  warmUpMs: () => 120_000,
+  // The victim's heartbeats must be under way.
+  warmUpMs: () => 10_000,
   // Heartbeats spread by gossip and can be delayed arbitrarily, so no pause is provably safe.
   pauses: { safeMs: () => 0, isProofTight: false, echo: 10 },
   // In a small cluster the empty ticks take most of the time.

@@ -11,6 +11,8 @@ export interface Limitation {
   readonly measures: readonly string[];
   /** A clause without a full stop: what the real system does differently, and how to get an answer. */
   readonly why: string;
+  /** If only this share of the samples is wrong, the percentiles and means that so few cannot move are kept. */
+  readonly wrongShare?: number;
 }
 
 /** The shares of the nodes that were reached and missed. */
@@ -68,6 +70,8 @@ export interface LimitedRun<Name extends string = never> {
   /** The slowest uplink and downlink in kbit/s; Infinity without a limit. */
   readonly uplinkKbps: number;
   readonly downlinkKbps: number;
+  /** If true, a node sends its large messages at the same time, in equal shares of its link. */
+  readonly sharesLinks: boolean;
   /** The measures and series of a trial. Both are empty when the question is asked before the first trial. */
   readonly measured: Readonly<Record<string, number | null | undefined>>;
   readonly series: Readonly<Record<string, readonly number[]>>;

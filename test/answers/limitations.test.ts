@@ -117,7 +117,7 @@ describe("large messages under loss", () => {
     ["gossipsub", "messageBytes", "deliveredMsTo99"],
     ["eth-tx-sqrt", "payloadBytes", "deliveredMsTo99"],
     ["eth-block-legacy", "payloadBytes", "deliveredMsTo99"],
-    ["bitcoin-erlay", "txBytes", "deliveredMsTo50"],
+    ["bitcoin-erlay", "txBytes", "deliveredMsTo90"],
     ["hyparview-plumtree", "payloadBytes", "redundancy"],
     ["dynamo-kv", "valueBytes", "slowShare"],
     ["raft-gossip", "entryBytes", "decisionMs"],
@@ -134,6 +134,18 @@ describe("large messages under loss", () => {
     expect(await withholds(100_000, 0.01)).toBe(true);
     expect(await withholds(100_000, 0.00001)).toBe(false);
     expect(await withholds(8000, 0.01)).toBe(false);
+  });
+
+  it.each([
+    [0.001, ["deliveredMsTo99"]],
+    [0.005, ["deliveredMsTo90", "deliveredMsTo99"]],
+    [0.02, ["deliveredMsTo50", "deliveredMsTo90", "deliveredMsTo99"]],
+  ])("withhold only the percentiles that a loss of %d moves", async (lossRatio, names) => {
+    const settings = { preset: "ethereum-consensus", nodes: 100, network: { lossRatio } };
+    const { measures, why } = limitationOf(await scenarioOf(settings))!;
+    const withheld = new Set(measures.filter((name) => /^deliveredMsTo\d+$/.test(name)));
+    expect(withheld).toEqual(new Set(names));
+    expect(why).toContain("use less loss");
   });
 
   it("are mentioned once", async () => {

@@ -252,8 +252,14 @@ it.each<[string, Settings, Settings, Settings]>([
   [
     "rejoin",
     { preset: "consul-lan", nodes: 100, partition: ["30%@5s..15s"], ...COARSE },
+    { parameters: { subjects: 32 } },
     {},
-    { parameters: { subjects: 64 } },
+  ],
+  [
+    "falseAlarmsPerNodeHour",
+    { preset: "consul-lan", nodes: 120, ...few },
+    { partition: ["0..39@10s..18s"] },
+    { partition: ["0..39@10s..20s"] },
   ],
   ["falseBeliefsAtEnd", ring, { partition: ["0@5s..75s"] }, { partition: ["0@5s..125s"] }],
   ["healthyAccused", { preset: "consul-lan", nodes: 5, ...few }, { pause: ["1@5s..9s"] }, {}],

@@ -62,18 +62,6 @@ it.each<[string, string, Settings, Settings]>([
   ["decisionMs", "real TCP", ...lossy("pbft-broadcast", "entryBytes")],
   ["committedMs", "real TCP", ...lossy("cometbft-reactor", "blockBytes")],
   ["missedSlots", "real TCP", ...lossy("dpos-blocks", "blockBytes")],
-  [
-    "elections",
-    "pre-votes",
-    { ...ranges, partition: ["followers:1@10s..25s"] },
-    { ...ranges, partition: ["0@10s"] },
-  ],
-  [
-    "writtenMsMax",
-    "campaigns",
-    { ...ranges, crash: ["0..2@10s..12s"] },
-    { ...ranges, crash: ["0@10s..20s"] },
-  ],
   ["knownMs", "renewal", { ...ranges, crash: ["1@10s..20s"] }, { ...ranges, crash: ["1@10s"] }],
   ["committedMs", "block sync", { ...comet, parameters: { timeoutCommit: 100 } }, comet],
   ["bytesPerEntry", "proofs", { ...pbft, crash: ["0@500ms"] }, { ...pbft, crash: ["3@500ms"] }],

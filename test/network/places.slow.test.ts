@@ -198,14 +198,7 @@ it.each([0, 1, 2])(
   async (dc) => {
     const settings = withMembers("multi-raft-meta-gossip", 16, 30, { parameters: { writes: 64 } });
     const [trial] = await trialsOf({ ...settings, crash: [`dc:${dc}@0s`] });
-    // Only the writes of the clients in that data centre fail.
-    const clients = Array.from(
-      { length: 64 },
-      (_, write) => (Math.imul(write + 1, 0x9e3779b1) >>> 0) % 30,
-    );
-    const { hit } = await losses(settings, [`dc:${dc}`]);
-    const down = clients.filter((client) => hit[0]!.includes(client));
-    expect(trial!.metrics["unfinishedShare"]).toBeCloseTo(down.length / 64);
+    expect([trial!.metrics["written"], trial!.metrics["unfinishedShare"]]).toEqual([64, 0]);
   },
 );
 

@@ -15,7 +15,7 @@ export const MENU: Readonly<
     ["SWIM", "swim-basic&nodes=50&crash=7@2s"],
     ["Consul and Serf", "consul-lan&nodes=200&crash=17@2s"],
     ["Cassandra", "cassandra-gossip&nodes=50&crash=7@5s"],
-    ["Akka Cluster", "akka&nodes=20&crash=7@5s"],
+    ["Akka Cluster", "akka&nodes=10&crash=7@5s"],
     ["Redis Cluster", "redis-cluster&nodes=12&crash=0@2s"],
   ],
   "Reach consensus": [

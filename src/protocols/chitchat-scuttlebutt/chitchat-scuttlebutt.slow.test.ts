@@ -50,10 +50,10 @@ describe("phi", () => {
       });
       const first = measures.subjectsNoticed!.indexOf(1) - measures.subjectsDown!.indexOf(1);
       const all = measures.subjectsKnownByAll!.indexOf(1) - measures.subjectsDown!.indexOf(1);
-      // There is one heartbeat in a round, but a node misses some, so the mean interval is above one.
+      // Heartbeats grow with every message, so more than one arrives in a round.
       const mean = measures.meanInterval![55]!;
-      expect(mean).toBeGreaterThan(0.99);
-      expect(mean).toBeLessThan(1.8);
+      expect(mean).toBeGreaterThan(0.7);
+      expect(mean).toBeLessThan(0.9);
       expect(first).toBeGreaterThan(threshold - 3);
       expect(all).toBeLessThan(1.8 * threshold + 8);
       expect(last(measures.falseAlarms)).toBe(0);
@@ -65,7 +65,9 @@ describe("phi", () => {
     const { measures } = await runTrial({ ...settings, environment });
     expect(measures.falseBeliefs![69]).toBe(16 * 150);
     expect(last(measures.falseBeliefs)).toBe(0);
-    expect(last(measures.retractions)).toBeCloseTo(16 * 150, 6);
+    // Half of the calls fail, so a node may also wait too long for a writer on its own side.
+    expect(last(measures.retractions)).toBeCloseTo(last(measures.falseAlarms), 6);
+    expect(last(measures.retractions) / (16 * 150)).toBeCloseTo(1, 2);
   });
 
   it("forgets the intervals of a writer that restarts without state", async () => {

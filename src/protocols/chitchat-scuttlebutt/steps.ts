@@ -19,6 +19,7 @@ import { CONTROL, KIND_WITHOUT_ROW, setU32 } from "../../../assembly/internal";
 import { asTracked, nodeOf } from "../shared/steps/arrivals";
 import { coin, pick } from "../shared/steps/coin";
 import { isSeed, seedNode } from "../shared/steps/seeds";
+import { startWarm, warmUp } from "../shared/steps/warm-windows";
 import { Ack, Kind, Node, Syn, SynAck, c, count, countRedundant, nodes, now, scratch, settings, sizes } from "./model";
 import { chooseEntries, deltaBytes } from "./steps/delta";
 import { raiseOwnHeartbeat, detectFailures, hearBeats } from "./steps/heartbeats";
@@ -40,6 +41,7 @@ export function onTurn(node: Node): void {
   const own = asTracked(node);
   if (own != null) node.versions[own] = Math.max(node.versions[own], writtenBy(now));
   raiseOwnHeartbeat(node, own);
+  warmUp(node, own);
   detectFailures(node, own);
   let hasMetSeed = false;
   for (const peer of node.choosePeers()) {
@@ -152,4 +154,5 @@ function applyDelta(node: Node, m: Syn): void {
  */
 export function start(): void {
   setU32(c, KIND_WITHOUT_ROW, Kind.ack | CONTROL);
+  startWarm();
 }

@@ -256,7 +256,7 @@ export default defineProtocol({
   limitations: ({ faults, parameters: given, lossRatio }) => [
     faults.some(({ kind, endMs }) => kind === "partition" && endMs < Infinity) && {
       measures: [ALL_MEASURES],
-      why: "real connections outlast a partition unless they time out; nodes in the model replace them at once",
+      why: "real connections outlast a partition unless they time out, and nodes in the model replace them at once; use a partition that does not end, or a crash",
     },
     // A late copy is requested again, over another link.
     largeUnderLoss(given.payloadBytes, lossRatio, [TIMES, "redundancy"]),

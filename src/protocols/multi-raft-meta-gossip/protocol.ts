@@ -1,5 +1,5 @@
 /**
- * A database in the style of CockroachDB; its steps are in steps.ts. The data is split into ranges. Each range has its
+ * A sharded database over plain Raft; its steps are in steps.ts. The data is split into ranges. Each range has its
  * own Raft group of a few storage nodes ("stores"). Gossip tells all nodes which store leads each group, and how much
  * free capacity the stores have.
  */
@@ -12,7 +12,7 @@ import type { Measures, Parameters } from "../protocol.js";
 import { histogramOf } from "../shared/histograms.js";
 import { onOff, whole } from "../shared/parameters.js";
 import { Counters } from "../shared/counters.js";
-import { f64s, parameterIn, ratio } from "../shared/measure.js";
+import { f64s, ratio } from "../shared/measure.js";
 import { STANDSTILL, standstill } from "../../shared/standstill.js";
 import { growingWork } from "../shared/work.js";
 import { firstNodes } from "../shared/committees.js";
@@ -58,7 +58,7 @@ const parameters = {
 type Name = keyof typeof parameters;
 
 /** The events that the steps count. */
-const TALLIES = ["elections", "refusals", "retries"] as const;
+const TALLIES = ["elections", "refusals", "retries", "sent"] as const;
 
 /** The index of the histogram of write latencies. Histogram 0, the default, holds the delays of gossip. */
 const WRITE_HISTOGRAM = 1;
@@ -123,16 +123,11 @@ const counterMeasures = counters.measures({
     says: "# writes complete",
   }),
   unfinishedShare: counters.formula(
-    (_, settings) =>
-      1 -
-      ratio(
-        histogramOf(settings, WRITE_HISTOGRAM).count,
-        parameterIn(settings, parameters, "writes"),
-      ),
+    (at, settings) => ratio(at("sent") - histogramOf(settings, WRITE_HISTOGRAM).count, at("sent")),
     {
       unit: "share",
       better: "lower",
-      meaning: "planned writes that did not finish",
+      meaning: "writes that were sent and did not finish",
       population: "writes",
       says: "# of the writes do not finish",
     },
@@ -162,7 +157,7 @@ const counterMeasures = counters.measures({
   ),
   [STANDSTILL]: counters.formula((at, settings) => {
     const { count } = histogramOf(settings, WRITE_HISTOGRAM);
-    return Number(at("lostRanges") > 0 && count < parameterIn(settings, parameters, "writes"));
+    return Number(at("lostRanges") > 0 && count < at("sent"));
   }, standstill("writes to at least one range stop")),
 });
 const measures: Measures = { ...counterMeasures, histograms: 2, undigested: 1 };
@@ -241,8 +236,9 @@ const model: Model<Name> = {
     terms: "Term[ranges][16384] scratch",
     // Per replica, a ring buffer of the writes that it is replicating as leader, indexed by log position.
     pending: "u32[ranges][replicas][1024] scratch",
-    // The number of attempts of each write. Only the shard of a write's client touches its entry.
+    // The number of attempts of each write, and its client. Only the client's shard writes these entries.
     tries: "u8[writeCapacity]",
+    clients: "Node[writeCapacity] scratch",
   },
   tallies: { tallies: f64s(TALLIES) },
   messages: {
@@ -278,8 +274,9 @@ export default defineProtocol({
     pause: ["writtenMsMax", "writtenMsP99", "written", "knownMs"],
   },
   workload: ["valueBytes", "writes", "writeInterval"],
-  source: "cockroachdb/cockroach: pkg/gossip; Ongaro 2014, Consensus: Bridging Theory and Practice",
-  follows: "Ongaro 2014 and CockroachDB's gossip of 2016 to 2021",
+  source:
+    "Ongaro 2014, Consensus: Bridging Theory and Practice; for the gossip, cockroachdb/cockroach: pkg/gossip",
+  follows: "Ongaro 2014 (plain Raft)",
   parameters,
   clocks: ["event"],
   overTcp: true,
@@ -330,28 +327,13 @@ export default defineProtocol({
     );
     return { "leaders' positions in their groups": leaders.join(" ") };
   },
-  limitations: ({ parameters: given, faults, measured, restartMs, cutMs, ...run }) => {
-    const healed = faults.filter(({ endMs }) => endMs < Infinity);
-    const restartsMajority = healed.some(
-      ({ kind, nodes }) => kind === "crash" && 2 * nodes > given.replicas,
-    );
-    const hasHealedCut = healed.some(({ kind }) => kind === "partition");
-    const hasElections = (measured["elections"] ?? 0) > 0;
+  limitations: ({ parameters: given, faults, restartMs, cutMs, ...run }) => {
+    const hasHealedCut = faults.some(({ kind, endMs }) => kind === "partition" && endMs < Infinity);
     return [
-      hasElections &&
-        hasHealedCut && {
-          measures: ["elections", "refusals", "retries", "knownMs", "knownMsP99", ...WRITE_TIMES],
-          why: "CockroachDB has pre-votes, so a store that was cut off does not depose its leader; the model has no pre-votes, but raft-gossip does",
-        },
-      hasElections &&
-        restartsMajority && {
-          measures: ["refusals", "retries", ...WRITE_TIMES],
-          why: "a real store without a leader campaigns as soon as a request wakes it after a restart; here it waits for a whole timeout",
-        },
       given.gossip === 1 &&
         (restartMs > 0 || run.hasChurn || (hasHealedCut && cutMs > BREAK_MS)) && {
           measures: ["knownMs", "knownMsP99", REACH, SPREAD_TIMES],
-          why: "a real node gets all infos when it connects again; here it waits for their renewal",
+          why: `a real node gets all infos when it connects again, and here it waits for their renewal; use crashes that last, or partitions of at most ${BREAK_MS / 1000} s`,
         },
       largeUnderLoss(given.valueBytes, run.lossRatio, WRITE_TIMES),
     ];

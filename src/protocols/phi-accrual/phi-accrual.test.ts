@@ -130,7 +130,9 @@ describe("an accepted pause", () => {
 
 describe("heartbeats by gossip", () => {
   it("reach all nodes, and lead to a later verdict, because their intervals are longer and vary", async () => {
-    const series = await runTrial({ parameters: { subjects: 8, fanout: 2 }, environment: crash });
+    // By default a window leaves out the intervals above 2 periods.
+    const parameters = { subjects: 8, fanout: 2, longest: 8 };
+    const series = await runTrial({ parameters, environment: crash });
     const { meanInterval } = phiAccrual.measures!.summary(series);
     expect(meanInterval).toBeGreaterThan(1);
     expect(meanDetection(series)).toBeGreaterThan(18.4);

@@ -68,14 +68,12 @@ const model: Model<"subjects" | "longest" | "acceptedPause" | "checkInterval"> =
     acceptedPause: ({ parameters, ticksPerMs, periodTicks }) =>
       Math.round((parameters.acceptedPause * ticksPerMs * PERIOD_UNITS) / periodTicks),
     checkTicks,
-    // The next two are the lengths of lists, as in "f64[squared]" below.
+    // The next two are the lengths of lists, as in "u32[digested]" below.
     // A node's `squares` has one entry per tracked node, or none for the exponential law, which needs no variance.
     squared: ({ parameters }) => (parameters.law === EXPONENTIAL ? 0 : parameters.subjects),
     // A digest's `versions` has one entry per tracked node, or none with direct heartbeats.
     digested: ({ parameters }) => (parameters.spreading === DIRECT ? 0 : parameters.subjects),
   },
-  // Sums of the squared intervals in the windows.
-  node: { squares: "f64[squared]" },
   tallies: arrivalTallies(["arrivals"]),
   messages: {
     // A version numbers a tracked node's heartbeats. A digest has the newest version that its sender knows of each.

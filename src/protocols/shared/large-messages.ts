@@ -13,8 +13,14 @@ export function largeUnderLoss(
   lossRatio: number,
   measures: readonly string[],
 ): Limitation | undefined {
-  const hitShare = (lossRatio * bytes) / SEGMENT_BYTES;
+  const hitShare = 1 - (1 - lossRatio) ** (bytes / SEGMENT_BYTES);
   if (bytes <= MEASURED_BYTES_MAX || hitShare < HIT_SHARE_MIN) return undefined;
   const why = `under loss, real TCP takes up to twice as long as the model for messages above ${MEASURED_BYTES_MAX / 1000} kB`;
-  return { measures, why };
+  if (measures.length === 0) return { measures, why };
+  const hit = `${Math.round(100 * hitShare)} % of them lose a segment`;
+  return {
+    measures,
+    why: `${why}, and ${hit}; use less loss or smaller messages`,
+    wrongShare: hitShare,
+  };
 }

@@ -1,8 +1,8 @@
 /** Shared declarations of the models that run over memberlist: its parameters, and the values that follow from them. */
-import type { Limitation, LimitedRun } from "../limitations.js";
+import type { Limitation, Limitations, LimitedRun } from "../limitations.js";
 import type { Model } from "../model.js";
 import type { Protocol, TimedRun } from "../protocol.js";
-import { subjects } from "./detector.js";
+import { FALSE_ALARMS, subjects } from "./detector.js";
 import {
   backgroundLoad,
   probeTimeoutWarning,
@@ -151,6 +151,9 @@ export const memberlistState: Model<Name> = {
   },
 };
 
+const minSuspicionPeriods = ({ nodes, parameters }: Sized): number =>
+  parameters.suspicionMult * Math.max(1, Math.log10(nodes));
+
 /** The periods until a crashed node has almost surely been probed. */
 const PROBED_PERIODS = 18;
 /** The gossip intervals until an update reaches everyone. */
@@ -165,11 +168,10 @@ const FEW_NODES = 32;
  * that returns may also have to wait for a full state sync or a reconnect.
  */
 export function memberlistSettles({ nodes, parameters, hasReturns }: TimedRun<Name>): number {
-  const { suspicionMult, suspicionMaxTimeoutMult, gossipInterval, pushPullInterval } = parameters;
-  const minSuspicionPeriods = suspicionMult * Math.max(1, Math.log10(nodes));
+  const { suspicionMaxTimeoutMult, gossipInterval, pushPullInterval } = parameters;
   // Allow for the maximum timeout in a small cluster, and for twice the minimum in a larger one.
   const timeoutFactor = nodes <= FEW_NODES ? suspicionMaxTimeoutMult : 2;
-  const suspicionPeriods = minSuspicionPeriods * timeoutFactor;
+  const suspicionPeriods = minSuspicionPeriods({ nodes, parameters }) * timeoutFactor;
   const exchangeMs = pushPullInterval * pushPullScale(nodes);
   const returnMs = Math.max(exchangeMs, RECONNECTS * parameters.reconnectInterval);
   const waitMs = SPREAD_INTERVALS * gossipInterval + (hasReturns ? returnMs : 0);
@@ -186,27 +188,50 @@ function lastingSplitWarning({ parameters, cutMs }: LimitedRun<Name>): Limitatio
   };
 }
 
+/**
+ * Verdicts rise steeply as a partition approaches the suspicion timeout, and the model's rise is late. With 40 of 120
+ * nodes cut off for 8 s, 0.3 s less than the timeout, memberlist 0.2.2 had 1,657 verdicts, and the model about 1,400.
+ */
+function cutNearTimeout(run: LimitedRun<Name>): Limitation | false {
+  const { cutMs, measured, parameters } = run;
+  const endMs = (minSuspicionPeriods(run) + 0.25) * parameters.probeInterval;
+  const isNear = cutMs > endMs / 2 && cutMs < endMs;
+  return (
+    isNear &&
+    (measured["healthyAccused"] ?? 0) > 0 && {
+      measures: [...FALSE_ALARMS, "healthyAccused"],
+      why: `after a partition that ends just before suspicions time out, real members give more wrong verdicts; use a partition of at least ${Math.ceil(endMs / 100) / 10} s`,
+    }
+  );
+}
+
+/** @param trackedMax the maximum of the model's `subjects` */
+export const memberlistLimitations = (
+  run: LimitedRun<Name>,
+  trackedMax: number,
+): ReturnType<Limitations> => [
+  probeTimeoutWarning(run),
+  refusedState(run),
+  lastingSplitWarning(run),
+  cutNearTimeout(run),
+  newsBeyondSample(run, trackedMax, {
+    alarm: alarmBytes(run),
+    alive: aliveBytes(run),
+    packet: run.parameters.udpBufferSize,
+    gossipPackets:
+      (run.parameters.gossipNodes * run.parameters.probeInterval) / run.parameters.gossipInterval,
+  }),
+  run.pauseMs > 0 && {
+    measures: ["slowAlarmsPerNodeHour", "healthyAccused"],
+    why: "after a pause, a real process still fires a missed timer, and so may suspect other members",
+  },
+];
+
 /** The entries of a protocol's declaration that all memberlist models share. Each adds its names and measures. */
 export const memberlistModel = {
   ...swimShared,
   model: memberlistState,
   timing: { ...swimShared.timing, settles: memberlistSettles },
-  limitations: (run) => [
-    probeTimeoutWarning(run),
-    refusedState(run),
-    lastingSplitWarning(run),
-    newsBeyondSample(run, {
-      alarm: alarmBytes(run),
-      alive: aliveBytes(run),
-      packet: run.parameters.udpBufferSize,
-      gossipPackets:
-        (run.parameters.gossipNodes * run.parameters.probeInterval) / run.parameters.gossipInterval,
-    }),
-    run.pauseMs > 0 && {
-      measures: ["slowAlarmsPerNodeHour", "healthyAccused"],
-      why: "after a pause, a real process still fires a missed timer, and so may suspect other members",
-    },
-  ],
   // Without reconnects or joins, groups that have declared each other dead never merge again.
   eventually: ({ reconnectInterval, joinInterval = 0 }) =>
     reconnectInterval + joinInterval > 0

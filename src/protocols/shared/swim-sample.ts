@@ -5,7 +5,7 @@
  */
 import { sum } from "../../shared/statistics/sum.js";
 import { type Limitation, type LimitedRun, TRAFFIC } from "../limitations.js";
-import { FALSE_ALARMS, subjects } from "./detector.js";
+import { FALSE_ALARMS } from "./detector.js";
 import { lastOf } from "./measure.js";
 import { retransmitLimit } from "./swim-model.js";
 
@@ -75,13 +75,20 @@ function wrongMeasures(run: Run, sizes: NewsSizes): string[] {
   return weight > 4 ? VERDICTS : HEALING;
 }
 
-export function newsBeyondSample(run: Run, sizes: NewsSizes): Limitation | false {
+/** @param trackedMax the maximum of the model's `subjects` */
+export function newsBeyondSample(
+  run: Run,
+  trackedMax: number,
+  sizes: NewsSizes,
+): Limitation | false {
   const measures = wrongMeasures(run, sizes);
-  const remedy = run.nodes <= 2 * subjects.max ? `; add --set subjects=${subjects.max}` : "";
+  const subjects = Math.min(run.nodes, trackedMax);
+  const isEnough = run.nodes <= 2 * subjects;
+  const remedy = `${isEnough ? "add" : `use at most ${2 * subjects} nodes, with`} --set subjects=${subjects}`;
   return (
     measures.length > 0 && {
       measures,
-      why: `suspicions of live nodes make more news than a sample of ${run.parameters.subjects} tracked nodes can represent${remedy}`,
+      why: `suspicions of live nodes make more news than a sample of ${run.parameters.subjects} tracked nodes can represent; ${remedy}`,
     }
   );
 }

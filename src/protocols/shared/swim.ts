@@ -2,7 +2,7 @@
  * Shared declarations of the SWIM family: parameters, warnings and measures. Their state is in swim-model.ts. Nodes
  * keep beliefs only about a sample of the cluster, the tracked nodes (`subjects`). An "exchange" is a full state sync.
  */
-import type { Measures, Protocol, ProtocolSettings } from "../protocol.js";
+import type { Measures, ParameterSpec, Protocol, ProtocolSettings } from "../protocol.js";
 import type { Limitation } from "../limitations.js";
 import { formatBytes, formatNodes } from "../../shared/units.js";
 import {
@@ -11,6 +11,8 @@ import {
   detectorLength,
   detectorMeasures,
   subjects,
+  WIDE_TRACKED_MAX,
+  wideMeasures,
 } from "./detector.js";
 import { believesStatus } from "./knows.js";
 import { onOff, whole } from "./parameters.js";
@@ -33,6 +35,12 @@ export const probeTimeout = whole(
   [500, 10, 300_000],
   "ms",
 );
+/** A sample has its news in bursts, which distorts partitions and restarts. So a cluster tracks all nodes if it can. */
+export const wideSubjects: ParameterSpec = {
+  ...subjects,
+  description: `number of nodes that every node monitors; by default all in a cluster of up to ${WIDE_TRACKED_MAX}`,
+  max: WIDE_TRACKED_MAX,
+};
 /** The first parameters of all models of the family, which the shared steps read. */
 export const swimParameters = {
   subjects,
@@ -197,6 +205,12 @@ export const swimMeasures: Measures = {
     };
   },
 };
+
+/** The entries of a model whose parameter `subjects` is `wideSubjects`. */
+export const tracksAll = {
+  measures: wideMeasures(swimMeasures),
+  defaultsAt: (nodes) => (nodes <= WIDE_TRACKED_MAX ? { subjects: nodes } : {}),
+} satisfies Partial<Protocol<"subjects">>;
 
 /** Kinds of messages, in the order of swim-model.ts. */
 const swimMessages = {

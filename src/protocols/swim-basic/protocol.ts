@@ -7,9 +7,10 @@ import { detectorLength } from "../shared/detector.js";
 import {
   backgroundLoad,
   probeTimeoutWarning,
-  swimMeasures,
   swimShared,
   swimParameters,
+  tracksAll,
+  wideSubjects,
 } from "../shared/swim.js";
 import { newsBeyondSample } from "../shared/swim-sample.js";
 import { choice, whole } from "../shared/parameters.js";
@@ -30,6 +31,7 @@ export default defineProtocol({
   source: "Das, Gupta, Motivala 2002, SWIM",
   parameters: {
     ...swimParameters,
+    subjects: wideSubjects,
     targets: choice(
       "how a node chooses the next member to ping: at random, or each member in turn",
       ["random", "round-robin"],
@@ -75,14 +77,14 @@ export default defineProtocol({
   },
   limitations: (run) => [
     probeTimeoutWarning(run),
-    newsBeyondSample(run, {
+    newsBeyondSample(run, wideSubjects.max, {
       alarm: UPDATE_BYTES,
       alive: UPDATE_BYTES,
       packet: run.parameters.piggybackMax * UPDATE_BYTES,
       gossipPackets: 0,
     }),
   ],
-  measures: swimMeasures,
+  ...tracksAll,
   // The paper promises that every crash is eventually detected. It does not promise that live members stay listed,
   // because it removes a member for good, even after a wrong verdict.
   eventually: DEAD_ARE_DOWN,

@@ -1,8 +1,12 @@
 /** SWIM with Lifeguard as memberlist runs it; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import { consul } from "../shared/consul.js";
-import { memberlistModel, memberlistParameters } from "../shared/memberlist.js";
-import { swimMeasures } from "../shared/swim.js";
+import {
+  memberlistLimitations,
+  memberlistModel,
+  memberlistParameters,
+} from "../shared/memberlist.js";
+import { tracksAll, wideSubjects } from "../shared/swim.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
 
 export default defineProtocol({
@@ -15,8 +19,9 @@ export default defineProtocol({
   },
   source: "Dadgar, Phillips, Currey 2018, Lifeguard; hashicorp/memberlist",
   follows: "memberlist 0.6.0",
-  parameters: memberlistParameters,
+  parameters: { ...memberlistParameters, subjects: wideSubjects },
   systems: [consul(memberlistParameters)],
-  measures: swimMeasures,
+  ...tracksAll,
   ...memberlistModel,
+  limitations: (run) => memberlistLimitations(run, wideSubjects.max),
 });

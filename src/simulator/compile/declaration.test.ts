@@ -3,11 +3,12 @@ import { findProtocol } from "../../protocols/registry.js";
 import { checkDeclaration, checkPlaces } from "./declaration.js";
 
 it("refuses more kinds of messages than the engine can count", () => {
+  const { defaultsAt: _, ...declared } = findProtocol("swim-basic")!;
   const check = (length: number): void => {
     const kinds = Object.fromEntries(
       Array.from({ length }, (_, kind) => [`kind${kind}`, "a kind"]),
     );
-    checkDeclaration({ ...findProtocol("swim-basic")!, kinds }, "protocol.ts");
+    checkDeclaration({ ...declared, kinds }, "protocol.ts");
   };
   expect(() => check(15)).not.toThrow();
   expect(() => check(16)).toThrow('protocol.ts: "kinds" can have at most 15 entries, got 16');

@@ -12,14 +12,26 @@ const TRAFFIC_NAME = /^(messages|messagesPerNode|requests|lost|redundancy|cross(
 /** The endings of the measures that a condition or a fault adds to another. */
 const VARIANT = /(Lasting|AfterFault\d*|Lost|Holds)$/;
 
+/** On Linux, a mean delay was a fifth above the model's when 13 % of the messages lost a segment. */
+const MOVES_MEAN = 0.1;
+
+/** The share of its samples that must be wrong to move a measure: 0.01 for a 99th percentile, and 0 for a maximum. */
+function shareThatMoves(name: string): number {
+  if (/Max|All|^slow/.test(name)) return 0;
+  const percent = /(?:To|P)(\d+(?:_\d)?)/.exec(name)?.[1];
+  return percent === undefined ? MOVES_MEAN : 1 - Number(percent.replace("_", ".")) / 100;
+}
+
 /**
  * @param listed names and groups
  * @param storedNames the raw values and series of a trial
+ * @param wrongShare the share of the samples that is wrong
  */
 export function withheldNames(
   run: MeasuredRun,
   listed: readonly string[],
   storedNames: readonly string[],
+  wrongShare = 1,
 ): string[] {
   const { measures: { coverageTimes = {} } = {}, kinds = {} } = run.protocol;
   const isListed = ({ name, from = name, unit, total }: Partial<Measure> & { name: string }) => {
@@ -37,7 +49,10 @@ export function withheldNames(
     return listed.some((each) => [name, root, from, ...groups].includes(each));
   };
   const candidates = [...measuresOf(run), ...storedNames.map((name) => ({ name, from: name }))];
-  const names = candidates.filter(isListed).flatMap(({ name, from = name }) => [name, from]);
+  const wrong = candidates.filter(
+    (each) => isListed(each) && wrongShare >= shareThatMoves(each.name),
+  );
+  const names = wrong.flatMap(({ name, from = name }) => [name, from]);
   return [...new Set(names)].filter((name) => !NEVER_WITHHELD.includes(name));
 }
 

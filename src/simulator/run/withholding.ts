@@ -1,4 +1,5 @@
 /** Removes from a trial's record the measures that are known to be wrong, and the series that would show them. */
+import { ALL_MEASURES } from "../../protocols/limitations.js";
 import { largeUnderLoss } from "../../protocols/shared/large-messages.js";
 import type { TrialRecord } from "../../records/run/record.js";
 import { highestRatio } from "../engine/environment/lossy.js";
@@ -15,7 +16,7 @@ const UNKNOWN_MEMORY = {
 
 /** @param trial its `unsure` has the doubts of a client workload */
 export function withhold(scenario: Scenario, trial: TrialRecord, result: TrialResult): TrialRecord {
-  const { lowerBounds = [], metrics, series, ...rest } = trial;
+  const { lowerBounds = [], overflows, metrics, series, ...rest } = trial;
   const blind = blindToChurn(scenario).filter((name) => name in metrics);
   const doubts = [
     trial.unsure,
@@ -39,8 +40,11 @@ export function withhold(scenario: Scenario, trial: TrialRecord, result: TrialRe
   const isKept = (name: string): boolean => !names.includes(name);
   const keptBounds = lowerBounds.filter(isKept);
   const keptSeries = Object.entries(series.measures ?? {}).filter(([name]) => isKept(name));
+  // An overflow says that the figures may be wrong, and its remedy would not bring back any that are withheld.
+  const hasFigures = withheldNames(scenario, [ALL_MEASURES], []).some(isKept);
   return {
     ...rest,
+    ...(overflows && hasFigures && { overflows }),
     unsure: { measures: names, why: doubts.map(({ why }) => why).join("; ") },
     ...(keptBounds.length > 0 && { lowerBounds: keptBounds }),
     metrics: Object.fromEntries(

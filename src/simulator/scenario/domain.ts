@@ -22,15 +22,19 @@ export function limitationOf(
     preset: settings?.preset,
     ...faultsOf(scenario),
     ...slowestRates(scenario),
+    sharesLinks: network.environment?.bandwidth?.sharing === undefined,
     dcs: network.zones?.dcs ?? 1,
     lossRatio: network.lossRatio,
     ...trial,
   });
   const found = (candidates ?? []).flatMap((each) => each || []);
   if (found.length === 0) return undefined;
-  const listed = found.flatMap(({ measures }) => measures);
+  const stored = Object.keys({ ...trial.measured, ...trial.series });
+  const names = found.flatMap(({ measures, wrongShare }) =>
+    withheldNames(scenario, measures, stored, wrongShare),
+  );
   return {
-    measures: withheldNames(scenario, listed, Object.keys({ ...trial.measured, ...trial.series })),
+    measures: [...new Set(names)],
     why: `model limitation: ${found.map(({ why }) => why).join("; also, ")}`,
   };
 }

@@ -79,7 +79,7 @@ it.each<[string, Settings, string]>([
   ],
   [
     "the crash of a group",
-    { protocol: "swim-basic", nodes: 65, crash: ["1@5s", "10%@5s"] },
+    { protocol: "swim-basic", nodes: 257, crash: ["1@5s", "10%@5s"] },
     '64 nodes are tracked (the "subjects" parameter), and up to half of them crash',
   ],
   [

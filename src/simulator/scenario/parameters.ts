@@ -6,6 +6,7 @@
  * A "note" is a line that tells the user about an adjustment. `label` turns a field into its name in messages.
  */
 import { checkChoice, checkNumber, meantName, shown } from "../../shared/check.js";
+import { TRACKED_MAX } from "../../protocols/shared/detector.js";
 import { InputError } from "../../shared/errors.js";
 import type { ParameterSpec, Protocol } from "../../protocols/protocol.js";
 import { systemsUnder } from "../../protocols/system.js";
@@ -110,8 +111,8 @@ export function plainValue(
 
 /**
  * A model of a failure detector tracks only a sample of the nodes, and its parameter `subjects` is the size of that
- * sample. If a group of nodes crashes, this raises `subjects` to its maximum, unless a value was asked for. Modifies
- * `parameters`.
+ * sample. If a group of nodes crashes, this raises `subjects` to 64 or its maximum, unless a value was asked for.
+ * Modifies `parameters`.
  * @param crashes the values of --crash, in the form WHO@WHEN
  * @returns a note if some nodes are still not tracked
  */
@@ -125,11 +126,10 @@ export function fitTrackedNodes(
   // WHO is a group if it is a data centre, zone or host, a percentage, or a role in the plural such as "masters".
   const hitsGroup = crashes.some((text) => /^(dc:|zone:|host:|.*%|[a-z]+s@)/.test(text));
   if (!hitsGroup || subjects === undefined || asked["subjects"] !== undefined) return [];
-  parameters["subjects"] = subjects.max;
+  const tracked = Math.min(subjects.max, TRACKED_MAX);
+  parameters["subjects"] = tracked;
   if (nodes <= subjects.max) return [];
-  return [
-    `${subjects.max} nodes are tracked (the "subjects" parameter), and up to half of them crash`,
-  ];
+  return [`${tracked} nodes are tracked (the "subjects" parameter), and up to half of them crash`];
 }
 
 /** Returns a note with the name of each choice that was asked for by its index. */

@@ -4,12 +4,15 @@
  * leader. Without an answer it tries the next store.
  */
 import { TICKS_PER_MS, bornBy, bornTick, getF64, noteValue } from "../../../../assembly/internal";
-import { Cap, Done, Node, Refused, Retry, c, count, countOverflow, now, settings, shard, sizes, world } from "../model";
+import { upOrSubstitute } from "../../shared/steps/presence";
+import { Cap, Done, Node, Refused, Retry, c, count, countOverflow, nodes, now, settings, shard, sizes, world } from "../model";
 import { setInfo } from "./infos";
-import { clientOf, storeOf } from "./stores";
+import { storeOf } from "./stores";
 
 /** The index of the write latency histogram; see protocol.ts. */
 const WRITE_TIMES = 1;
+/** The random stream that replaces a client that is down. */
+const CLIENT_STREAM = 0xe1000000;
 
 /** `world.tries[write]` counts how often a write was sent, up to TRIES_MAX. It becomes DONE when the write is done. */
 const TRIES_MAX = 254;
@@ -26,8 +29,12 @@ export function startWrites(): void {
   const dueByNow = bornBy(now, writeInterval(), settings.writes);
   const dueEarlier = now == 0 ? 0 : bornBy(now - 1, writeInterval(), settings.writes);
   for (let write = dueEarlier; write < dueByNow; write++) {
-    const client = clientOf(write);
-    if (shard.has(client) && client.isUp) tryNext(client, write);
+    // A multiplicative hash spreads the writes over the nodes.
+    const client = upOrSubstitute(nodes[((write + 1) * 0x9e3779b1) % nodes.length], CLIENT_STREAM, write) as Node | null;
+    if (client == null || !shard.has(client)) continue;
+    world.clients[write] = client;
+    count.sent++;
+    tryNext(client, write);
   }
 }
 /** Sends the write to the leader that the client knows, or one place further for each earlier try. */

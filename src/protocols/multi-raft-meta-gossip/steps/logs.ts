@@ -10,7 +10,7 @@
  */
 import { Append, Appended, Cap, Node, Replica, Role, Write, count, countOverflow, settings, sizes, world } from "../model";
 import { enterTerm, waitForLeader } from "./elections";
-import { clientOf, isMajority, storeOf } from "./stores";
+import { isMajority, storeOf } from "./stores";
 import { agreesAt, noteFinished, termAt } from "./terms";
 
 // --- The leader
@@ -70,7 +70,7 @@ function finishWrites(leader: Replica): void {
     leader.finished++;
     noteFinished(leader);
     const write = pending[leader.finished % pending.length];
-    leader.store.send.done(clientOf(write), { write });
+    leader.store.send.done(world.clients[write], { write });
   }
 }
 

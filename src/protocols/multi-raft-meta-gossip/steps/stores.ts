@@ -1,4 +1,4 @@
-/** Where stores and clients are. A store's "place" is its position in a range's group. All stores are in the first shard. */
+/** Where the stores are. A store's "place" is its position in a range's group. All stores are in the first shard. */
 import { DC_SIZE, getU32 } from "../../../../assembly/internal";
 import { dealtMember, isDealt } from "../../shared/steps/committee";
 import { Node, c, nodes, sizes } from "../model";
@@ -14,10 +14,6 @@ export function storeOf(range: u32, place: u32): Node {
   const stores = inWholeTurns >= sizes.places ? inWholeTurns : sizes.storeCount;
   const turns = Math.floor((Math.floor(stores / sizes.places) - 1) / dcs);
   return dealtMember((range + place * (turns * dcs + 1)) % stores) as Node;
-}
-/** A multiplicative hash spreads the writes over the nodes. */
-export function clientOf(write: u32): Node {
-  return nodes[((write + 1) * 0x9e3779b1) % nodes.length];
 }
 export function isMajority(stores: u32): bool {
   return 2 * stores > sizes.places;

@@ -13,9 +13,11 @@
  */
 import { isAnySilent } from "../../../../assembly/kernels/versions";
 import {
-  NONE, acquit, bitsNext, convict, countBeliever, forgetBelievers, measureBeliefs, noteValue, trackedNode, trackedIndex,
+  LOSS_BELOW, NONE, PAUSES_NOW, SLOW_NOW, acquit, bitsNext, convict, countBeliever, forgetBelievers, getU32, measureBeliefs,
+  noteValue, trackedNode, trackedIndex,
 } from "../../../../assembly/internal";
 import { Cap, Node, c, count, countOverflow, now, period, shard, sizes, world } from "./arrival.model";
+import { isFullyConnected } from "./reach";
 import { withSample } from "./windows";
 
 /** Times are counted in 256ths of a period, modulo 2^22: they repeat after 16,384 periods. */
@@ -86,15 +88,38 @@ export function addInterval(node: Node, s: u32, time: u32): u32 | null {
   if (interval > sizes.longestInterval) return null;
   // A mean must not become 0.
   const sample = Math.max(interval, 1);
+  if (!shard.usual.isClosed && window.count > 0) pool(sample, time);
   addSample(node, s, sample, time);
   return sample;
+}
+/**
+ * Adds an interval to those from which warm-windows.ts fills the windows. The first periods cannot contain long
+ * intervals, so later ones weigh more.
+ */
+function pool(sample: u32, time: u32): void {
+  const usual = shard.usual;
+  if (usual.hadFault && !hasFault()) return;
+  const weight: f64 = Math.floor(time / PERIOD_UNITS) + 1;
+  usual.count++;
+  usual.weight += weight;
+  usual.sum += weight * sample;
+  usual.squares += weight * sample * sample;
+}
+export function hasFault(): bool {
+  const isDelayed = getU32(c, PAUSES_NOW) != 0 || getU32(c, SLOW_NOW) != 0;
+  return isDelayed || !isFullyConnected(c) || getU32(c, LOSS_BELOW) != shard.usual.lossBelow;
 }
 /** Adds an interval to the window. A full window drops one mean interval, and `time` randomises how that is rounded. */
 export function addSample(node: Node, s: u32, sample: u32, time: u32): void {
   const window = node.windows[s];
   window.whole = withSample(window.whole, sample, sizes.windowSize, time);
 }
+export function hasFullWindow(node: Node, s: u32): bool {
+  return node.windows[s].count == sizes.windowSize;
+}
 export function clearWindow(node: Node, s: u32): void {
+  // The window must stay as empty as the real one.
+  if (hasFullWindow(node, s)) node.isWarming = false;
   node.windows[s].whole = 0;
 }
 /** The mean interval, in the units of `clock`; the window must not be empty. */

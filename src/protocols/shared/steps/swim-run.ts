@@ -7,7 +7,7 @@
  * true of most nodes, so testing the flag first saves reading the rest of their state.
  */
 import {
-  MORTAL, NONE, SwimField, bitsNext, countBeliever, field, forgetBelievers, getU32, isDue, measureBeliefs, nextTurn,
+  MORTAL, NONE, SwimCell, SwimField, bitsNext, countBeliever, field, forgetBelievers, getU32, isDue, measureWideBeliefs, nextTurn,
 } from "../../../../assembly/internal";
 import {
   exchangeWithLiveMember, onExchange, onExchangeAnswer, onGossip, onGossipBeat, reconnect, setGossipTimer,
@@ -102,7 +102,8 @@ export function swimMeasure(): void {
     if (!node.queued.isEmpty()) cells.spreaders++;
     if (mayCrash) for (const s of node.dead) countBeliever(c, settings.subjects, s);
   }
-  measureBeliefs(c, settings.subjects);
+  // The cells of the tracked nodes beyond 64 follow the family's last one.
+  measureWideBeliefs(c, settings.subjects, SwimCell.spreaders + 1);
   addTallies();
 }
 

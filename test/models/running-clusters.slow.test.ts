@@ -1,0 +1,111 @@
+/** Ordinary questions about a running cluster get an answer, which does not depend on how the model starts or samples. */
+import { describe, expect, it } from "vitest";
+import { sum } from "../../src/shared/statistics/sum.js";
+import { recordOf, scenarioOf, type Settings } from "../answers/inline.js";
+
+const trialsOf = async (settings: Settings) => (await recordOf(settings)).arms[0]!.trials;
+const trialOf = async (settings: Settings) => (await trialsOf({ ...settings, trials: 1 }))[0]!;
+
+async function meanOf(name: string, settings: Settings): Promise<number> {
+  const trials = await trialsOf(settings);
+  return sum(trials, ({ metrics }) => metrics[name] ?? NaN) / trials.length;
+}
+function expectNear(value: number, expected: number, tolerance: number): void {
+  expect(Math.abs(value / expected - 1), `${value} against ${expected}`).toBeLessThan(tolerance);
+}
+
+describe("a phi accrual detector", () => {
+  // Each time is that of windows that filled by themselves: for 600 s in Quickwit, and in a plain loop for Cassandra.
+  it.each<[Settings, number]>([
+    [{ preset: "quickwit", nodes: 12, trials: 12 }, 6700],
+    [{ protocol: "cassandra-gossip", nodes: 30, trials: 4 }, 25_500],
+  ])("notices an early crash as soon as a late one in %j", async (cluster, ms) => {
+    for (const at of [3, 10, 60]) {
+      expectNear(await meanOf("allKnow", { ...cluster, crash: [`5@${at}s`] }), ms, 0.12);
+    }
+  });
+
+  it("is slower about a node that has just restarted", async () => {
+    const crash = ["5@10s..11s", "5@20s"];
+    const cold = await meanOf("allKnow", { preset: "quickwit", nodes: 12, trials: 4, crash });
+    expect(cold).toBeGreaterThan(12_000);
+  });
+
+  it.each<Settings>([
+    { preset: "quickwit", nodes: 3, trials: 12 },
+    { preset: "quickwit", nodes: 200, trials: 2 },
+    { protocol: "cassandra-gossip", nodes: 5000, parameters: { subjects: 2, threshold: 5 } },
+  ])("gives no false alarm at the start of %j", async (cluster) => {
+    const start = { ...cluster, stop: { minRounds: 20, maxRounds: 20 } };
+    expect(await meanOf("falseAlarmsPerNodeHour", start)).toBe(0);
+  });
+});
+
+describe("SWIM", () => {
+  it.each([
+    [256, [], 256],
+    [256, ["10%@5s"], 256],
+    [257, [], 32],
+    [257, ["10%@5s"], 64],
+  ])("with %i nodes and the crashes %j tracks %i", async (nodes, crash, tracked) => {
+    for (const protocol of ["swim-basic", "swim-lifeguard"]) {
+      const { parameters } = await scenarioOf({ protocol, nodes, crash });
+      expect(parameters["subjects"]).toBe(tracked);
+    }
+  });
+
+  it("times the crash of the last of 256 nodes like that of the first", async () => {
+    const timeOf = (node: number) =>
+      meanOf("allKnow", { preset: "consul-lan", nodes: 256, trials: 4, crash: [`${node}@5s`] });
+    expectNear(await timeOf(255), await timeOf(0), 0.15);
+  });
+
+  it("withholds nothing when 60 of 200 nodes are cut off", async () => {
+    const cut = { preset: "consul-lan", nodes: 200, partition: ["30%@10s..20s"] };
+    const { metrics, unsure } = await trialOf(cut);
+    expect(unsure).toBeUndefined();
+    expect(metrics["rejoin"]).toBeGreaterThan(0);
+  });
+});
+
+describe("Multi-Raft", () => {
+  const three = { protocol: "multi-raft-meta-gossip", nodes: 3, parameters: { stores: 3 } };
+
+  it("finishes every write while two of three replicas are up", async () => {
+    const { metrics } = await trialOf({ ...three, crash: ["1@5s"] });
+    expect([metrics["written"], metrics["unfinishedShare"]]).toEqual([400, 0]);
+  });
+
+  it("counts no write while all nodes are down", async () => {
+    const { metrics } = await trialOf({ ...three, crash: ["0..2@5050ms..15050ms"] });
+    expect([metrics["written"], metrics["unfinishedShare"]]).toEqual([300, 0]);
+  });
+
+  it("times the writes of a short partition", async () => {
+    const { metrics } = await trialOf({ ...three, partition: ["1@5s..12s"] });
+    expect(metrics["writtenMsMax"]).toBeGreaterThan(3000);
+  });
+});
+
+it("HyParView offers no longer interval for figures that a partition withholds", async () => {
+  const cut = { protocol: "hyparview-plumtree", nodes: 30, partition: ["30%@2s..5s"] };
+  const { overflows, unsure } = await trialOf(cut);
+  expect(overflows).toBeUndefined();
+  expect(unsure?.why).toContain("use a partition that does not end");
+});
+
+it("Gossipsub names the setting that decides the delay of Waku's large messages", async () => {
+  const rates = { uplinkKbps: 38_000, downlinkKbps: 83_000 };
+  const mesh = { d: 6, dLow: 4, dHigh: 12, floodPublish: "off", skipSenders: "on" };
+  const waku: Settings = {
+    protocol: "gossipsub",
+    nodes: 1000,
+    parameters: { ...mesh, messageBytes: 500_000, checkMs: 12 },
+    network: { topology: "k-out", degree: 10, latency: "constant", latencyMs: 100 },
+  };
+  expect((await trialOf({ ...waku, environment: rates })).unsure?.why).toContain("sharing: queue");
+  const queued = await trialOf({ ...waku, environment: { ...rates, sharing: "queue" } });
+  expect(queued.unsure).toBeUndefined();
+  // The median in Shadow, less the time for the proof: waku-org/research, rln-delay-simulations.
+  expectNear(queued.metrics["deliveredMsTo50"]!, 1640, 0.1);
+});
