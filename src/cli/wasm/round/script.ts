@@ -12,7 +12,9 @@ import { instanceBackend, moduleImports } from "../../../shared/kernels/instance
 import type { Bundle } from "../../../shared/kernels/ts.js";
 import { inSteps, runInLockstep, type Pacing } from "../../../shared/lockstep.js";
 import { clockOfTrial, waitedNs } from "../../../shared/running-clock.js";
+import { median } from "../../../shared/statistics/quantile.js";
 import { warmUpTrials } from "../../../shared/statistics/steady.js";
+import { sum } from "../../../shared/statistics/sum.js";
 import { NS_PER_MS } from "../../../shared/units.js";
 import { resetControl, servePauses } from "../../../simulator/engine/control.js";
 import { pickOrigin } from "../../../simulator/engine/environment/origin.js";
@@ -42,6 +44,8 @@ type RunTrial = (onPause: Pacing["onPause"]) => Promise<Trial>;
 class WrongDigest extends Error {}
 
 const BACKENDS = ["wasm", "ts"] as const;
+/** A single short trial is noisy, and finds the caches cold. So a pair is repeated until WASM has run for `ms`. */
+const REPEATS = { ms: 100, max: 15 };
 
 const now = (): number => performance.now();
 const urlOf = (file: string): URL => new URL(file, import.meta.url);
@@ -66,17 +70,19 @@ async function timePair(job: RoundJob, sendHeartbeat: () => Promise<void>): Prom
   const start = (name: BackendName) => startSide(name, module, settings, job);
   const sides = { wasm: start("wasm"), ts: start("ts") };
   for (const name of BACKENDS) await warmUpTrials(() => sides[name](sendHeartbeat), name, now);
-  const trials = {} as Record<BackendName, Trial>;
+  const trials: Record<BackendName, Trial[]> = { wasm: [], ts: [] };
   const order = job.first === BACKENDS[0] ? BACKENDS : BACKENDS.toReversed();
-  const steps = order.map((name) =>
+  const stepsOf = (name: BackendName) =>
     inSteps(async (onPause) => {
-      trials[name] = await sides[name]((next) => sendHeartbeat().then(() => onPause(next)));
-    }),
-  );
-  await runInLockstep(steps);
-  for (const name of BACKENDS) checkDigest(name, trials[name], job);
-  const wasmNs = nsPerRound(trials.wasm);
-  const tsNs = nsPerRound(trials.ts);
+      const trial = await sides[name]((next) => sendHeartbeat().then(() => onPause(next)));
+      checkDigest(name, trial, job);
+      trials[name].push(trial);
+    });
+  const needsMore = (): boolean =>
+    trials.wasm.length < REPEATS.max && sum(trials.wasm, (one) => one.elapsedMs) < REPEATS.ms;
+  while (needsMore()) await runInLockstep(order.map(stepsOf));
+  const wasmNs = median(trials.wasm.map(nsPerRound));
+  const tsNs = median(trials.ts.map(nsPerRound));
   return { size: settings.nodes, wasmNs, tsNs, tsOverWasm: tsNs / wasmNs };
 }
 

@@ -19,7 +19,7 @@ type Timed = Row & Row["points"][number];
 const MAIN_TRIAL =
   "This is the trial of npm start, with peer sampling, Bloom dedup and Merkle diffing.";
 const METHOD =
-  "In a process of the engine, each backend has its own worker threads and shared memory. After a warm-up the two backends take turns, a round or a few at a time; a trial under 250 ms is one turn. A time is the median over the trials of the mean time per round, without set-up. A speed-up is the geometric mean over the pairs of trials, with a Student's t confidence interval. Every trial must give the digest that hearsay run gives.";
+  "In a process of the engine, each backend has its own worker threads and shared memory. After a warm-up the two backends take turns, a round or a few at a time; a trial under 250 ms is one turn, and one under 100 ms is repeated. A time is the median over the trials of the mean time per round, without set-up. A speed-up is the geometric mean over the pairs of trials, with a Student's t confidence interval. Every trial must give the digest that hearsay run gives.";
 
 function timedRows(round: RoundInEngines | undefined): Timed[] {
   return (round?.rows ?? []).flatMap((row) => row.points.map((point) => ({ ...row, ...point })));
