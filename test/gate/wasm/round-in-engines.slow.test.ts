@@ -83,8 +83,8 @@ it("finds a backend whose digest differs", async ({ signal }) => {
   const scenario = await scenarioWith(1000);
   const job = await jobOf(scenario, { signal });
   const files = roundFiles(scenario);
-  // Another prime gives other hashes in the trees.
-  const ts = files[ROUND_FILES.ts]!.replace("0x165667b19e3779f9n", "3n");
+  // Another key gives other hashes in the trees.
+  const ts = files[ROUND_FILES.ts]!.replaceAll(String(0x27d4eb2f), "3");
   const work = { bundles: [ROUND_FILES.script], job };
   const options = { cwd: ".", signal };
   expect(await runInEngine(NODE, { ...files, [ROUND_FILES.ts]: ts }, work, options)).toEqual([
