@@ -24,3 +24,23 @@ it.each([
     expect([code, stdout.includes("This push is slower")]).toEqual([exit, exit === 1]);
   },
 );
+
+it.each([
+  ["other", 4],
+  ["a/parse", 0],
+])(
+  "outside a push, another result with an accept entry for %s exits with %i",
+  async (benchmark, exit) => {
+    const bench = {
+      "a.bench.js": benchOf({ parse: "() => lib.parse(), { digest: (all) => all }" }),
+    };
+    const made = new Repository({ ...filesOf({ parse: { turns: 2000 } }), ...bench });
+    made.commit({
+      ...filesOf({ parse: { turns: 2000, result: 2 } }),
+      ...bench,
+      "hearsay.accept.yaml": `accept: [{ benchmark: ${benchmark}, results: changed, reason: r }]`,
+    });
+    const { code } = await made.hearsay("history", "measure", "--reference", "HEAD~", "--count");
+    expect(code).toBe(exit);
+  },
+);

@@ -3,12 +3,14 @@
  * stay comparable when the machine changes.
  */
 import type { HistoryStore } from "../../records/history/store.js";
-import { renderTimingRecord } from "../../records/timing/record.js";
+import { allowsOtherResults, type Accepted } from "../../records/timing/accept.js";
+import { renderTimingRecord, type TimingRecord } from "../../records/timing/record.js";
 import { plural, shortCommit } from "../../report/format.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
+import { findAccepted, loadAccept, sinceBase } from "../gate/outcome.js";
 import { makePlan } from "../gate/plan.js";
 import { renderTimingSummary } from "../gate/summary.js";
 import { EXIT } from "../terminal/exit.js";
@@ -104,14 +106,26 @@ async function sessionFor(
   return { history, flags, plan, context, deadline, state: { isInterrupted: false } };
 }
 
-function resultOf(measured: Measured | undefined, { state }: Session): Result {
+/** The entries of the accept file that the record's base lacks. With them a commit announces that results change. */
+async function acceptedIn(record: TimingRecord): Promise<readonly Accepted[]> {
+  if (!record.rows.some(givesOtherResult)) return [];
+  return findAccepted(await sinceBase(record.header.commits.base, loadAccept(undefined)), record);
+}
+
+function hasWrongResult({ rows }: TimingRecord, accepted: readonly Accepted[]): boolean {
+  return rows.some((row) => givesOtherResult(row) && !allowsOtherResults(accepted, row));
+}
+
+async function resultOf(measured: Measured | undefined, { state }: Session): Promise<Result> {
   if (measured === undefined || state.isInterrupted) return { exit: EXIT.interrupted };
   const { record, file, key } = measured;
-  const hasFailed = record.rows.some((row) => givesOtherResult(row) || row.status === "failed");
+  const accepted = await acceptedIn(record);
+  const hasFailed =
+    hasWrongResult(record, accepted) || record.rows.some(({ status }) => status === "failed");
   return {
     written: [file],
     json: () => renderTimingRecord(record),
-    summary: () => `${renderTimingSummary(record, file)}\nadded to the history as ${key}`,
+    summary: () => `${renderTimingSummary(record, file, accepted)}\nadded to the history as ${key}`,
     exit: hasFailed ? EXIT.wrong : EXIT.fine,
   };
 }
@@ -152,7 +166,9 @@ async function measureRange(
   const ref = (await isAncestor(process.cwd(), tip, "HEAD")) ? undefined : tip.slice(0, 12);
   const trend = await readTrend(history, "", ref, context);
   const result = await trendResult(history, trend, { store: flags.store, output }, context);
-  const hasWrongOutput = progress.added.some(({ rows }) => rows.some(givesOtherResult));
+  let hasWrongOutput = false;
+  for (const record of progress.added)
+    hasWrongOutput ||= hasWrongResult(record, await acceptedIn(record));
   const done = `${plural(added, "commit")} measured, ${known} already recorded, ${skipped} skipped`;
   const rest =
     left === 0 ? "" : `\n--budget was too short for ${left} more. Run the command again to resume.`;
