@@ -6,7 +6,7 @@ import type { RunRecord } from "../../src/records/run/record.js";
 import { hearsay, emptyFolder } from "./hearsay.js";
 
 const RUN =
-  "run replica-sync --nodes 50000 --max-rounds 4 --trials 1 --backend wasm --workers 1 --no-observe --no-report --quiet --json";
+  "run replica-sync --nodes 200000 --max-rounds 4 --trials 1 --backend wasm --workers 1 --no-observe --no-report --quiet --json";
 
 /** Writes at exit how many mappings of the process have asked for huge pages. */
 const COUNT_ADVISED = `import { readFileSync, writeFileSync } from "node:fs";
