@@ -8,7 +8,7 @@ import type { RunRecord } from "../../src/records/run/record.js";
 import { packageRoot, packageVersion } from "../../src/shared/artifacts.js";
 import { emptyFolder, hearsay as inClone } from "../cli/hearsay.js";
 import { gitVariables } from "../git-environment.js";
-import { needsIsolation, PROTECTIONS, withoutNamespaces } from "../gate/repository.js";
+import { needsIsolation, PROTECTIONS } from "../gate/repository.js";
 import { HANG_MS } from "../time-limits.js";
 
 /** Without "Sync". Before adding a name, see whether it belongs in READERS of src/gate/sides/copies/left-out.ts. */
@@ -195,13 +195,13 @@ describe.skipIf(process.platform !== "linux")("on Linux, the installed package",
     );
     const { run, commit, isReached } = projectOf({ ...Object.fromEntries(files), ".env": "" });
     commit({ "notes.js": "" });
-    const path = protection === "isolated" ? "" : `PATH='${withoutNamespaces("")["PATH"]}'"$PATH"`;
+    const stub = 'mkdir .git/bin; ln -s /bin/false .git/bin/unshare; PATH="$PWD/.git/bin:$PATH"';
+    const path = protection === "isolated" ? "" : stub;
     const { text } = run(
       `${path} ${WEB_WORKERS} hearsay gate --base HEAD~1 --count --only nothing`,
     );
     expect([isReached(), text]).toEqual([false, expect.stringContaining("plan: ")]);
-    if (protection === "restricted")
-      expect(Object.keys(WAYS).filter((name) => !text.includes(`"${name}.bench.js"`))).toEqual([]);
+    if (protection === "restricted") expect(text).toMatch(/refused .*--no-isolate/);
   });
 
   it("knows every function of node:fs", () => {

@@ -27,30 +27,29 @@ export async function withRunners(
     const [runner] = run?.isIndirect && !run.isInferred ? namedFiles(run) : [];
     return runner && relativePath(head.root, runner);
   };
+  const { script, nodeFlag } = flags;
+  const tasksOf = async (file: string): Promise<string[]> => {
+    applyScripts([base.root, head.root], [file], { script, nodeFlag });
+    const listing = await suiteReader(nodeFlag)(head.root, file).catch(() => null);
+    return listing?.benches.flatMap(({ batches }) => batches.flat()) ?? [];
+  };
   let { plan } = ready;
   for (const [runner, files] of Map.groupBy(plan.found, runnerOf)) {
     if (runner === undefined || unknownLaunch(head.root, runner, flags) !== null) continue;
-    applyScripts([base.root, head.root], [runner], {
-      script: flags.script,
-      nodeFlag: flags.nodeFlag,
-    });
+    const declared = await tasksOf(runner);
     // One that fails, or starts processes of its own, leaves its files as they are.
-    const listing = await suiteReader(flags.nodeFlag)(head.root, runner).catch(() => null);
-    if (!listing?.benches.length) continue;
-    context.note(
-      `  ${printable(shown(runner))} declares the tasks, so it is measured in place of the files that it loads`,
-    );
-    const without = (all: readonly string[]) =>
-      all.filter((file) => file !== runner && !files.includes(file));
+    if (declared.length === 0) continue;
+    // A runner may search folders for other reasons, so a file with further tasks stays.
+    const replaced = [runner];
+    for (const file of files)
+      if ((await tasksOf(file)).every((task) => declared.includes(task))) replaced.push(file);
+    if (replaced.length === 1) continue;
+    context.note(`  ${printable(shown(runner))} is measured in place of the files that it loads`);
+    const without = (all: readonly string[]) => all.filter((file) => !replaced.includes(file));
     const suite = [...without(plan.suite ?? []), runner];
     const chosen = plan.chosen && { chosen: { ...plan.chosen, suites: suite } };
-    plan = {
-      ...plan,
-      ...chosen,
-      suite,
-      found: [...without(plan.found), runner],
-      added: without(plan.added),
-    };
+    const found = [...without(plan.found), runner];
+    plan = { ...plan, ...chosen, suite, found, added: without(plan.added) };
   }
   return { ...ready, plan };
 }

@@ -49,7 +49,7 @@ it("adds the scripts' files with their arguments, repeats no row, and only warns
   );
   const { code, record, stderr } = await repository.gate(...COUNT);
   const ids = record.rows.filter(({ kind }) => kind === "count").map(({ id }) => id);
-  expect([code, ids]).toEqual([1, ["bench/keys/k/keys", "bench/main/run"]]);
+  expect([code, ids]).toEqual([1, ["bench/main/k/keys", "bench/main/run"]]);
   expect(stderr).toContain('left out: "bench/old.js"');
 });
 

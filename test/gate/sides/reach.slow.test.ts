@@ -412,6 +412,7 @@ describe("in isolation", () => {
   it.for([
     ['await import("./pure.bench.js");', 0, "bench/run/a"],
     [`${STARTS} fork("bench/pure.bench.js");`, 3, "--no-script"],
+    [bench(`${FS}.readdirSync(".");`).replace('"a"', '"own"'), 3, "bench/pure/a"],
   ] as const)(
     "passes a changed benchmark only if its runner declares it: %s",
     async ([runner, exit, text], context) => {
