@@ -34,8 +34,10 @@ export function waitedNs(): number {
   return Number(readSchedstat?.().split(" ")[1] ?? 0);
 }
 
-// oxlint-disable-next-line no-restricted-globals, no-restricted-properties -- This is the clock that is passed to other code.
-const wallMs = (): number => performance.now();
+/** Kept here, because TypeScript nodes replace the global with their simulated clock. */
+// oxlint-disable-next-line no-restricted-globals -- This is the clock that is passed to other code.
+const wallClock = performance;
+const wallMs = (): number => wallClock.now();
 
 /**
  * Reads the clock and the wait consistently, retrying if the thread was preempted in between, as often happens

@@ -43,6 +43,14 @@ it("runs the trials of run for each value, and keeps a text that the gate takes"
   }
 });
 
+it("times a user's TypeScript nodes, whose own clock is simulated", async () => {
+  const cwd = emptyFolder();
+  await hearsayHere(["new", "node", "counts"], cwd);
+  const { combinations } = await recordOf(cwd, "./counts.node.ts --nodes 3 --trials 2");
+  const times = combinations[0]!.run.arms[0]!.trials.map(({ elapsedMs }) => elapsedMs);
+  expect(times.map((ms) => ms > 0)).toEqual([true, true]);
+});
+
 it("compares with the last equal run, or with a baseline that only a complete --save-baseline replaces", async () => {
   const cwd = emptyFolder();
   const saved = await recordOf(cwd, LOAD, "--save-baseline main");
