@@ -60,7 +60,7 @@ it.each([
   const same = { sampling: 1, merkleDiff: 1, merkleUpdate: 1, model: 1 };
   expect([code, ratiosIn(record)]).toEqual([1, { round: 1.2, dedup: 2, ...same }]);
   const comment = renderTimingComment([record]);
-  expect(comment).toMatch(/Bloom dedup: \+100\s%, which is \+20\s%/);
+  expect(comment).toMatch(/Bloom dedup takes 2 times as long, which adds /);
   expect(comment).toMatch(/\| model and messages \|/);
   expect(comment).not.toContain("not measured");
 });
