@@ -192,7 +192,7 @@ describe("no default defeats its workload", () => {
       stop: { maxRounds: 1000 },
     };
     // The loop gives 290 while its windows fill. Once they are full, alarms come in a few bursts per trial.
-    expectNear(await meanIn("falseAlarmsPerNodeHour", settings, 2), 25, 0.7);
+    expectNear(await meanIn("falseAlarmsPerNodeHour", settings, 40), 30, 0.25);
   });
 
   it.each([4, 5, 7])(
