@@ -1,6 +1,6 @@
 /** Collects the samples of one variant with tinybench, on the clock that the gate uses. */
 import { Bench } from "tinybench";
-import { runningMs } from "../../src/gate/tasks/timer/waiting.js";
+import { runningMs } from "../../src/shared/running-clock.js";
 import { processCpuMs } from "../../src/simulator/run/cpu-time.js";
 
 /** A block of 2 ms has at most this many samples, so that reading the clock costs about 1 % of each. */

@@ -24,7 +24,7 @@ import { overlapsOf } from "./measures/timing/order.js";
 import { pastTimes, shardOf } from "./measures/timing/shards.js";
 import { isSteady, kindOf } from "../shared/statistics/steady.js";
 import { resultOf, statisticsOf } from "./tasks/suites/results.js";
-import { ranShare } from "./tasks/timer/waiting.js";
+import { ranShare } from "../shared/running-clock.js";
 
 it("canaries do their whole work", async () => {
   let generated = 0n;

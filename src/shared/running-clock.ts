@@ -80,3 +80,10 @@ export function runningClock(readWaitedNs = waitedNs, now = wallMs): () => numbe
 export function clockOfTrial(workers: number): { now: () => number; clock?: "running" } {
   return workers === 1 && countsWaits ? { now: runningClock(), clock: "running" } : { now: wallMs };
 }
+
+/** Share of the time between two moments in which the thread could run. */
+export function ranShare(from: Moment, to: Moment): number {
+  const share = 1 - (to.waitedNs - from.waitedNs) / ((to.ms - from.ms) * 1e6);
+  // The two clocks may disagree slightly, which can give a share near or below zero. Then ignore the wait.
+  return share > 0.01 ? share : 1;
+}

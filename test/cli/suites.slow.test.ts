@@ -78,7 +78,9 @@ describe("gate --suite", () => {
     expect(comment).toContain("| bench/sum/sum |");
     expect(readFileSync(env.GITHUB_STEP_SUMMARY, "utf8")).toBe(`${comment}\n`);
     // The command that repeats the measurement, without the paths of these files.
-    expect(comment).toMatch(/\nhearsay gate --base 'HEAD~1' --suite .* --rounds 2 --quads 2 .*\n/);
+    expect(comment).toMatch(
+      /\nnpx hearsay gate --base [0-9a-f]{7,}(\.\.\.HEAD)? --suite .* --rounds 2 --quads 2 .*\n/,
+    );
     expect(comment).not.toContain("--markdown");
     const junit = readFileSync(join(cwd, "out", "junit.xml"), "utf8");
     expect(junit).toMatch(/failures="0" errors="0"/);

@@ -8,7 +8,7 @@ import { VariantProcess } from "../../../src/gate/tasks/processes/variant-proces
 import { AskedProcess, type Fork } from "../../../src/gate/tasks/processes/asked-process.js";
 import { CollectionLog, type GcEntry } from "../../../src/gate/tasks/timer/collections.js";
 import { allocatedBytes, collector } from "../../../src/gate/tasks/timer/garbage.js";
-import { moment } from "../../../src/gate/tasks/timer/waiting.js";
+import { moment } from "../../../src/shared/running-clock.js";
 import { TrialFailure } from "../../../src/shared/errors.js";
 
 function child() {

@@ -9,7 +9,7 @@ import { packageRoot } from "../../../shared/artifacts.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { post } from "../count/scripts.js";
 import type { ReadyVariant } from "../count/side.js";
-import { moment, ranShare } from "../../tasks/timer/waiting.js";
+import { moment, ranShare } from "../../../shared/running-clock.js";
 import { BuildSources } from "./build-sources.js";
 import { cpuProfileOf } from "./cpuprofile.js";
 import { HARNESS, TaskSources } from "./sources.js";

@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { GCProfiler, getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
 import { sum } from "../../../shared/statistics/sum.js";
 import type { ReadyVariant } from "../count/side.js";
-import { moment, ranShare, type Moment } from "../../tasks/timer/waiting.js";
+import { moment, ranShare, type Moment } from "../../../shared/running-clock.js";
 import { watchMemories } from "./memories.js";
 import type { Usage, UsageRequest } from "./messages.js";
 

@@ -1,5 +1,5 @@
 /** Makes the calls that a task's `warmupIterations` asks for, so that it reaches a later state, such as a full cache. */
-import { runningMs } from "../timer/waiting.js";
+import { runningMs } from "../../../shared/running-clock.js";
 import type { TaskVariant } from "./task.js";
 
 /** A slow head may need hours for calls that the base makes in seconds. */

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { loopTimer, mirrored, timePaired } from "./paired.js";
 import { uniform } from "../../verdicts/random.js";
-import { runningMs } from "./waiting.js";
+import { runningMs } from "../../../shared/running-clock.js";
 
 /** Times a side of 0.01 ms per call against one whose cost depends on how long it has run. */
 async function timeAgainstSteady(callMs: (ranMs: number) => number, coldSides: number[] = []) {

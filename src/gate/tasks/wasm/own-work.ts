@@ -1,6 +1,6 @@
 /** Times an import without hearsay's own part in it, such as compiling TypeScript or parsing a CommonJS package. */
 import { inspection } from "../../project/inspection.js";
-import { runningMs } from "../timer/waiting.js";
+import { runningMs } from "../../../shared/running-clock.js";
 
 export async function timeWithoutOwnWork<T>(
   load: () => Promise<T>,

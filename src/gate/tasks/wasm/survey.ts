@@ -9,7 +9,7 @@ import type { Shares } from "../../../records/wasm/record.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { BlockTimer } from "../timer/block-timer.js";
-import { runningMs } from "../timer/waiting.js";
+import { runningMs } from "../../../shared/running-clock.js";
 import type { SuiteLoader } from "../processes/messages.js";
 import { importScript } from "../../../shared/loader/hooks.js";
 import { startLoader } from "../suites/file.js";

@@ -1,6 +1,6 @@
 /** Entry point of the measuring script (script.ts) in Node and Bun. Built into dist/measure/engine-process.js. */
 import { setFlagsFromString } from "node:v8";
-import { runningMs } from "../../tasks/timer/waiting.js";
+import { runningMs } from "../../../shared/running-clock.js";
 import { allowFileFetch } from "../../tasks/wasm/file-fetch.js";
 import { MESSAGE_PREFIX, V8_FLAG, type Message, type Work } from "./messages.js";
 import { asScript } from "./module-script.js";

@@ -2,7 +2,7 @@
  * Makes a task of a benchmark for node:bench. One call of the task is one sample: the benchmark runs its own loop between
  * `start` and `end`, and its time is divided by the operations that it reports.
  */
-import { moment, runningMs, type Moment } from "../../timer/waiting.js";
+import { moment, runningMs, type Moment } from "../../../../shared/running-clock.js";
 import { isPromise, type SuiteTask } from "../task.js";
 
 export type Body = (context?: object) => unknown;
