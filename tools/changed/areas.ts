@@ -18,7 +18,8 @@ const GATE: Area = {
   otherTests:
     /^src\/(advice|library|protocols|simulator)\/|^test\/(advice|answers|cases|engine|filters|hunt|metamorphic|models|network|nodes|programs|published|queue|workloads)\//,
   mentions: [
-    /\/gate\/|--profile/,
+    // The helper that runs any command resets the protection, which is no use of the gate.
+    /\/gate\/(?!project\/protection)|--profile/,
     /(["'`]|hearsay )(bench|bisect|calibrate|compare|doctor|gate|history)["'` ]/,
     /(["'`]|hearsay )wasm |\["wasm", (?!"ts")|\bnew\W+(ci|filter|sampler|wasm)\b/,
   ],

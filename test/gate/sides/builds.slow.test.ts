@@ -1,114 +1,165 @@
-/** A build gets the env files, and under namespaces only its writes to the commit's folder last. */
-import fs from "node:fs";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
+/** When the gate builds: each kind of benchmark, in each state of the output that it loads. */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { once } from "node:events";
-import { setTimeout as sleep } from "node:timers/promises";
-import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { wantProtection } from "../../../src/gate/project/protection.js";
-import { buildCommit } from "../../../src/gate/sides/commits/checkout.js";
-import { LONG_COPY } from "../../../src/gate/sides/copies/copying.js";
-import { CopyStore } from "../../../src/gate/sides/copies/store.js";
-import { flushCleanup } from "../../../src/shared/cleanup.js";
-import { packageRoot } from "../../../src/shared/artifacts.js";
+import { expect, it } from "vitest";
+import { unmeasuredWords } from "../../../src/report/documents/timing/unmeasured.js";
 import { emptyFolder } from "../../cli/hearsay.js";
-import { needsIsolation, Repository, withoutNamespaces } from "../repository.js";
+import { sample } from "../../sample.js";
+import { benchOf, Repository, skipStages, type Files } from "../repository.js";
 
-const SECRET = "k3y-of-the-user";
-const USUAL_LONG_COPY = { ...LONG_COPY };
+skipStages("usage", "check");
 
-beforeEach(() => {
-  for (const name of ["HOME", "XDG_CACHE_HOME", "TMPDIR"]) vi.stubEnv(name, emptyFolder());
-  wantProtection("isolated");
-});
-afterEach(() => {
-  Object.assign(LONG_COPY, USUAL_LONG_COPY);
-  vi.unstubAllEnvs();
-  wantProtection("isolated");
-});
+const library = (cost: number): string => `export const COST = ${cost};
+export const run = () => Array.from({ length: 100 * COST }, (_, at) => at).length > 0;
+let recent = [];
+export const create = (nodes) => void (recent = Array.from({ length: nodes }, () => []));
+export const has = (node, id) => recent[node].includes(id);
+export function addUnseen(node, id) {
+  if (has(node, id)) return false;
+  if (recent[node].push(id) > 16 / COST) recent[node].shift();
+  return true;
+}`;
+const NODE = `import { createSocket } from "node:dgram";
+import { COST } from "./dist/a.js";
+export default { nodes: 5, within: 5, start({ id, nodes, addressOf }) {
+  const socket = createSocket("udp4").bind(7000);
+  setInterval(() => { for (let k = 1; k <= COST; k++) socket.send("a", 7000, addressOf((id + k) % nodes)); }, 1000);
+  return () => ({ id });
+} };`;
+const SCENARIO =
+  "{ name: a, protocol: replica-sync, nodes: 200, stop: { maxRounds: 40 }, parameters: { updates: 16, filter: ./dist/a.js } }";
+const PROGRAM = readFileSync(join(import.meta.dirname, "../../programs/node.wasm"));
 
-/** A project whose build script is this code, and whose home folder has a site. */
-function projectWith(code: string, env = "") {
-  const repository = new Repository({
-    ".gitignore": "node_modules\n.env",
-    "build.js": `import fs from "node:fs";\nif (fs.existsSync(".env")) process.loadEnvFile();\n${code}`,
-  });
-  repository.write({ ".env": env });
-  const page = join(process.env["HOME"]!, "site", "index.html");
-  fs.mkdirSync(join(page, ".."));
-  fs.writeFileSync(page, "precious");
-  /** @returns the names in the commit's folder */
-  const build = async (): Promise<string[]> => {
-    const built = await buildCommit(repository.folder, "HEAD", { build: "node build.js" });
-    const names = fs.readdirSync(built.root);
-    await built.remove();
-    return names;
-  };
-  return { repository, build, page };
+/** The build copies `source` to `output`. */
+interface Kind {
+  readonly kind: string;
+  readonly files: Files;
+  readonly source: string;
+  readonly output: string;
+  readonly versions: readonly [Files[string], Files[string]];
 }
 
-const REPLACE_SITE = `const site = process.env.SITE ?? process.env.HOME + "/site";
-  fs.rmSync(site, { recursive: true, force: true });
-  fs.mkdirSync(site);`;
+const SCRIPT = {
+  source: "src/a.js",
+  output: "dist/a.js",
+  versions: [library(1), library(4)],
+} as const;
+const KINDS: readonly Kind[] = [
+  { ...SCRIPT, kind: "file", files: { "a.bench.js": benchOf({ run: "lib.run" }, "./dist/a.js") } },
+  { ...SCRIPT, kind: "scenario", files: { "a.bench.yaml": SCENARIO } },
+  { ...SCRIPT, kind: "cluster", files: { "a.node.ts": NODE } },
+  // The head's module only gains an empty custom section.
+  {
+    kind: "program",
+    files: {},
+    source: "src/a.c",
+    output: "dist/a.wasm",
+    versions: [PROGRAM, Buffer.concat([PROGRAM, Buffer.of(0, 1, 0)])],
+  },
+];
 
-it("writes where the env file says, also without namespaces", async () => {
-  for (const [name, value] of Object.entries(withoutNamespaces())) vi.stubEnv(name, value);
-  const { build, page } = projectWith(REPLACE_SITE, "SITE=preview");
-  expect(await build()).toContain("preview");
-  expect(fs.readFileSync(page, "utf8")).toBe("precious");
-});
-
-it("loses its other writes under namespaces, and keeps the network", async (context) => {
-  needsIsolation(context);
-  const server = createServer((_, reply) => reply.end("fetched")).listen(0, "127.0.0.1");
-  onTestFinished(() => void server.close());
-  await once(server, "listening");
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const { repository, build, page } = projectWith(`${REPLACE_SITE}
-    fs.writeFileSync(process.env.ORIGINAL + "/build.js", "");
-    fs.writeFileSync(await (await fetch("${url}")).text(), "");`);
-  repository.write({ ".env": `ORIGINAL=${repository.folder}` });
-  expect(await build()).toContain("fetched");
-  expect(fs.readFileSync(page, "utf8")).toBe("precious");
-  expect(repository.git("status", "--porcelain")).toBe("");
-});
-
-it("is told of --no-isolate for a refused write, unless a variable names that folder as a cache", async (context) => {
-  needsIsolation(context);
-  const cache = join(packageRoot, "node_modules", ".cache");
-  fs.mkdirSync(cache, { recursive: true });
-  const outside = fs.mkdtempSync(join(cache, "outside-"));
-  onTestFinished(() => fs.rmSync(outside, { recursive: true }));
-  if (/^\/(var\/)?tmp\//.test(outside)) context.skip("writes to this checkout are discarded");
-  const { build } = projectWith(`fs.writeFileSync(${JSON.stringify(join(outside, "a"))}, "");`);
-  await expect(build()).rejects.toThrow(/EROFS.*--no-isolate/);
-  vi.stubEnv("TOOL_CACHE", outside);
-  await build();
-  expect(fs.readdirSync(outside)).toEqual([]);
-});
-
-it("does not repeat a value of an env file when it fails", async () => {
-  const code = 'console.log("error:", process.env.KEY); process.exit(1);';
-  await expect(projectWith(code, `KEY=${SECRET}`).build()).rejects.toThrow(/error: \$KEY$/);
-});
-
-it("leaves nothing that it wrote in a kept copy", async () => {
-  LONG_COPY.files = 0;
-  const { repository, build } = projectWith(
-    `for (const file of ["out.js", "node_modules/a/changed.js", "node_modules/a/new.js"])
-      fs.writeFileSync(file, process.env.KEY);`,
-    `KEY=${SECRET}`,
+async function gate({ files, source, output, versions }: Kind, state: string) {
+  const build = `node -e "fs.cpSync('${source}', '${output}')"`;
+  const repository = new Repository({
+    ...files,
+    ".gitignore": state === "ignored" ? "node_modules\ndist" : "node_modules",
+    "package.json": JSON.stringify({ type: "module", scripts: { build } }),
+    [source]: versions[0],
+    [output]: versions[0],
+  });
+  repository.commit({ [source]: versions[1] });
+  const flags = [...Object.keys(files).map((file) => `--suite=${file}`), state].filter((each) =>
+    each.startsWith("--"),
   );
-  repository.write({ "node_modules/a/changed.js": "", "node_modules/a/intact.js": "" });
-  // A file that has just been written gets no receipt.
-  await sleep(30);
-  expect(await build()).toContain("out.js");
-  flushCleanup();
-  const kept = fs
-    .readdirSync(new CopyStore().folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile());
-  expect(kept.map(({ name }) => name)).toContain("intact.js");
-  const texts = kept.map(({ parentPath, name }) => fs.readFileSync(join(parentPath, name), "utf8"));
-  expect(texts.join()).not.toContain(SECRET);
+  const { code, record } = await repository.gate("--base=HEAD~1", "--count", "--strict", ...flags);
+  const isStale = unmeasuredWords([record])?.includes(source) === true;
+  return { code, isStale, build: record.header.chosen?.build };
+}
+
+const casesOf = (...states: string[]) =>
+  KINDS.flatMap((kind) => states.map((state) => ({ ...kind, state })));
+
+it.each(sample(casesOf("--no-build", "--build=exit 0"), 4))(
+  "a stale $kind is undecided with $state",
+  async (each) => {
+    expect(await gate(each, each.state)).toEqual({ code: 3, isStale: true, build: undefined });
+  },
+);
+
+it.each(sample(casesOf("ignored", "committed", "--build=npm run build"), 3))(
+  "a $kind measures the change: $state",
+  async (each) => {
+    const { code, isStale, build } = await gate(each, each.state);
+    const chosen = each.state.startsWith("--") ? undefined : "npm run build";
+    expect([code === 1, isStale, build]).toEqual([each.kind !== "program", false, chosen]);
+  },
+);
+
+const COUNT = ["--base=HEAD~1", "--count"];
+const manifest = (scripts: object): string => JSON.stringify({ type: "module", scripts });
+const copy = (from: string, to: string): string => `node -e "fs.cpSync('${from}', '${to}')"`;
+const withBuild = (scripts: object, more: Files = {}): Repository =>
+  new Repository({
+    "package.json": manifest(scripts),
+    "a.bench.js": benchOf({ run: "lib.run" }, "./index.js"),
+    "index.js": library(1),
+    ...more,
+  });
+
+it.each(["lib/main.js", "main.txt"])(
+  "builds for %s, whatever its output is called",
+  async (source) => {
+    const repository = withBuild({ build: copy(source, "index.js") }, { [source]: library(1) });
+    repository.commit({ [source]: library(4) });
+    expect((await repository.gate(...COUNT)).code).toBe(1);
+  },
+);
+
+it("does not pass --strict without a build, whatever the language of the source", async () => {
+  const repository = withBuild({}, { "src/index.jst": library(1) });
+  repository.commit({ "src/index.jst": library(4), "src/README.md": "a" });
+  const { code, record } = await repository.gate(...COUNT, "--strict");
+  expect([code, unmeasuredWords([record])]).toEqual([
+    3,
+    "the change was not measured: no benchmark loads src/index.jst",
+  ]);
 });
+
+it("does not build if the benchmarks load every edit but tests and documents", async () => {
+  const repository = withBuild({ build: "exit 1" });
+  repository.commit({ "index.js": library(4), "README.md": "a", "test/a.js": "a()" });
+  expect((await repository.gate(...COUNT)).code).toBe(1);
+  repository.commit({ "other.js": "a()" });
+  await expect(repository.gate(...COUNT)).rejects.toThrow("does not build");
+});
+
+it.each([
+  { build: "exit 0", postbuild: "exit 0" },
+  { build: "exit 0", "build:wasm": copy("main.js", "index.js") },
+])("names both flags for the build %j, which must not run unasked", async (scripts) => {
+  const repository = withBuild(scripts, { "main.js": library(1) });
+  repository.commit({ "main.js": library(4) });
+  const { code, stderr } = await repository.hearsay("gate", ...COUNT);
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/--no-build.*--build .npm run build/)]);
+});
+
+it.each([[[]], [["--build=npm run build"]]])(
+  "builds a base again that has failed once: %j",
+  async (flags) => {
+    const build = `import fs from "node:fs";
+const { MARK } = process.env;
+if (fs.readFileSync("main.js", "utf8").includes("COST = 1") && !fs.existsSync(MARK)) {
+  fs.writeFileSync(MARK, "");
+  throw new Error("ECONNRESET");
+}
+fs.copyFileSync("main.js", "index.js");`;
+    const repository = withBuild(
+      { build: "node build.js" },
+      { "build.js": build, "main.js": library(1) },
+    );
+    repository.commit({ "main.js": library(4) });
+    Object.assign(repository.env, { CI: "true", MARK: join(emptyFolder(), "failed") });
+    const { code, stderr } = await repository.gate(...COUNT, ...flags);
+    expect(code, stderr).toBe(1);
+  },
+);

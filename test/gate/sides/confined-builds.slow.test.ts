@@ -1,0 +1,114 @@
+/** A build gets the env files, and under namespaces only its writes to the commit's folder last. */
+import fs from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { wantProtection } from "../../../src/gate/project/protection.js";
+import { buildCommit } from "../../../src/gate/sides/commits/checkout.js";
+import { LONG_COPY } from "../../../src/gate/sides/copies/copying.js";
+import { CopyStore } from "../../../src/gate/sides/copies/store.js";
+import { flushCleanup } from "../../../src/shared/cleanup.js";
+import { packageRoot } from "../../../src/shared/artifacts.js";
+import { emptyFolder } from "../../cli/hearsay.js";
+import { needsIsolation, Repository, withoutNamespaces } from "../repository.js";
+
+const SECRET = "k3y-of-the-user";
+const USUAL_LONG_COPY = { ...LONG_COPY };
+
+beforeEach(() => {
+  for (const name of ["HOME", "XDG_CACHE_HOME", "TMPDIR"]) vi.stubEnv(name, emptyFolder());
+  wantProtection("isolated");
+});
+afterEach(() => {
+  Object.assign(LONG_COPY, USUAL_LONG_COPY);
+  vi.unstubAllEnvs();
+  wantProtection("isolated");
+});
+
+/** A project whose build script is this code, and whose home folder has a site. */
+function projectWith(code: string, env = "") {
+  const repository = new Repository({
+    ".gitignore": "node_modules\n.env",
+    "build.js": `import fs from "node:fs";\nif (fs.existsSync(".env")) process.loadEnvFile();\n${code}`,
+  });
+  repository.write({ ".env": env });
+  const page = join(process.env["HOME"]!, "site", "index.html");
+  fs.mkdirSync(join(page, ".."));
+  fs.writeFileSync(page, "precious");
+  /** @returns the names in the commit's folder */
+  const build = async (): Promise<string[]> => {
+    const built = await buildCommit(repository.folder, "HEAD", { build: "node build.js" });
+    const names = fs.readdirSync(built.root);
+    await built.remove();
+    return names;
+  };
+  return { repository, build, page };
+}
+
+const REPLACE_SITE = `const site = process.env.SITE ?? process.env.HOME + "/site";
+  fs.rmSync(site, { recursive: true, force: true });
+  fs.mkdirSync(site);`;
+
+it("writes where the env file says, also without namespaces", async () => {
+  for (const [name, value] of Object.entries(withoutNamespaces())) vi.stubEnv(name, value);
+  const { build, page } = projectWith(REPLACE_SITE, "SITE=preview");
+  expect(await build()).toContain("preview");
+  expect(fs.readFileSync(page, "utf8")).toBe("precious");
+});
+
+it("loses its other writes under namespaces, and keeps the network", async (context) => {
+  needsIsolation(context);
+  const server = createServer((_, reply) => reply.end("fetched")).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const { repository, build, page } = projectWith(`${REPLACE_SITE}
+    fs.writeFileSync(process.env.ORIGINAL + "/build.js", "");
+    fs.writeFileSync(await (await fetch("${url}")).text(), "");`);
+  repository.write({ ".env": `ORIGINAL=${repository.folder}` });
+  expect(await build()).toContain("fetched");
+  expect(fs.readFileSync(page, "utf8")).toBe("precious");
+  expect(repository.git("status", "--porcelain")).toBe("");
+});
+
+it("is told of --no-isolate for a refused write, unless a variable names that folder as a cache", async (context) => {
+  needsIsolation(context);
+  const cache = join(packageRoot, "node_modules", ".cache");
+  fs.mkdirSync(cache, { recursive: true });
+  const outside = fs.mkdtempSync(join(cache, "outside-"));
+  onTestFinished(() => fs.rmSync(outside, { recursive: true }));
+  if (/^\/(var\/)?tmp\//.test(outside)) context.skip("writes to this checkout are discarded");
+  const { build } = projectWith(`fs.writeFileSync(${JSON.stringify(join(outside, "a"))}, "");`);
+  await expect(build()).rejects.toThrow(/EROFS.*--no-isolate/);
+  vi.stubEnv("TOOL_CACHE", outside);
+  await build();
+  expect(fs.readdirSync(outside)).toEqual([]);
+});
+
+it("does not repeat a value of an env file when it fails", async () => {
+  const code = 'console.log("error:", process.env.KEY); process.exit(1);';
+  await expect(projectWith(code, `KEY=${SECRET}`).build()).rejects.toThrow(/error: \$KEY$/);
+});
+
+it("leaves nothing that it wrote in a kept copy", async () => {
+  LONG_COPY.files = 0;
+  const { repository, build } = projectWith(
+    `for (const file of ["out.js", "node_modules/a/changed.js", "node_modules/a/new.js"])
+      fs.writeFileSync(file, process.env.KEY);`,
+    `KEY=${SECRET}`,
+  );
+  repository.write({ "node_modules/a/changed.js": "", "node_modules/a/intact.js": "" });
+  // A file that has just been written gets no receipt.
+  await sleep(30);
+  expect(await build()).toContain("out.js");
+  flushCleanup();
+  const kept = fs
+    .readdirSync(new CopyStore().folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile());
+  expect(kept.map(({ name }) => name)).toContain("intact.js");
+  const texts = kept.map(({ parentPath, name }) => fs.readFileSync(join(parentPath, name), "utf8"));
+  expect(texts.join()).not.toContain(SECRET);
+});
