@@ -88,10 +88,7 @@ export function sweepContent(
     ...courseSection([...courseCharts(all).values()].flat()),
     ...chartSections(measureCharts, frontChart(contest, names, chosen)),
     ...(designs ? [] : resultsSection),
-    ...section("data", "Data", [
-      text(`Each combination uses seeds starting at ${record.scenario.seed}.`),
-      { kind: "downloads" },
-    ]),
+    ...dataSection(record),
   ];
   return {
     ...ofRecords(records, sections),
@@ -117,6 +114,13 @@ export function sweepContent(
     cases: () => casesOf(record, all),
     families: () => familiesOf(record, all),
   };
+}
+
+function dataSection({ scenario }: SweepRecord) {
+  return section("data", "Data", [
+    text(`Each combination uses seeds starting at ${scenario.seed}.`),
+    { kind: "downloads" },
+  ]);
 }
 
 /** The terminal omits the details of designs, except for a list of files, which is compared in all columns. */

@@ -88,11 +88,7 @@ export function pairedContent(
     goals: [],
     state: stateOfRun(all, isPartial, options),
     status: statusOf(all, isPartial),
-    // The question names the measured commits. That of the environment may be neither.
-    origins: headers.map(({ command, environment }) => ({
-      command,
-      environment: { ...environment, commit: null },
-    })),
+    origins: headers.map(originOf),
     chart: mainChart,
     get sections() {
       return [
@@ -130,6 +126,11 @@ export function pairedContent(
     cases: () => casesOf(records, options),
     families: () => familiesOf(records),
   };
+}
+
+/** The question names the measured commits. That of the environment may be neither. */
+function originOf({ command, environment }: TimingRecord["header"]) {
+  return { command, environment: { ...environment, commit: null } };
 }
 
 function environmentSection(records: readonly TimingRecord[], hasCountedRows: boolean): Section[] {

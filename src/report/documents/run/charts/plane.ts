@@ -121,18 +121,25 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
       answers: circled.map(positionOf),
       isFine: hasSmallMarks,
     },
-    table: withSigns(
-      MEAN_SIGNS,
-      tableOf(title, runs, [
-        ["Run", ({ label }) => label],
-        ...names.map((name): ColumnDefinition<Measured> => [
-          headOf(measure(name)),
-          (run) => cellText(run, name),
-        ]),
-        hasFront && ["Pareto-optimal", (run) => (front.includes(run) ? "yes" : ""), "text"],
-      ]),
-    ),
+    table: planeTable(title, runs, names, hasFront ? front : undefined),
   };
+}
+
+function planeTable(
+  title: string,
+  runs: readonly Measured[],
+  names: readonly string[],
+  front?: readonly Measured[],
+) {
+  const table = tableOf(title, runs, [
+    ["Run", ({ label }) => label],
+    ...names.map((name): ColumnDefinition<Measured> => [
+      headOf(definitionOf(runs[0]!.record, name)),
+      (run) => cellText(run, name),
+    ]),
+    front !== undefined && ["Pareto-optimal", (run) => (front.includes(run) ? "yes" : ""), "text"],
+  ]);
+  return withSigns(MEAN_SIGNS, table);
 }
 
 /** Tells the reader which direction is better, and what the rings and the circle mean if the chart has them. */
