@@ -43,6 +43,23 @@ it("runs the trials of run for each value, and keeps a text that the gate takes"
   }
 });
 
+it("keeps a text that the gate takes when a scenario file has the values", async () => {
+  const cwd = emptyFolder();
+  const file = join(cwd, "sizes.yaml");
+  writeFileSync(
+    file,
+    "name: sizes\nprotocol: push\nnodes: [50, 60]\nparameters: { fanout: [2, 3] }\n",
+  );
+  const { combinations } = await recordOf(cwd, "sizes.yaml --trials 1 --backend wasm");
+  const [name, ...args] = shellWords(combinations.at(-1)!.text!);
+  expect(name).toBe("sizes.yaml");
+  const scenario = await openScenario([file, ...args]);
+  expect(scenario).toMatchObject({ nodes: 60, parameters: { fanout: 3 } });
+  await expect(openScenario([file, "--nodes", "60"])).rejects.toThrow(
+    /sizes\.yaml.*fanout has several values/,
+  );
+});
+
 it("times a user's TypeScript nodes, whose own clock is simulated", async () => {
   const cwd = emptyFolder();
   await hearsayHere(["new", "node", "counts"], cwd);

@@ -136,3 +136,11 @@ it("gives the change since a baseline, and the gate's command for the size that 
     /with 1,000 nodes has changed by −50 %.*hearsay gate --base abc --run 'sync --nodes 1000'/,
   );
 });
+
+it("prints no command if no flag can select a combination", () => {
+  const record = recordOf("nodes", [[1e5, runOf({})]]);
+  const combinations = record.combinations.map((each) => ({ ...each, text: null }));
+  const text = textOf(withBaseline({ ...record, combinations }, record));
+  expect(text).toContain("give each setting of the file one value");
+  expect(text).not.toContain("--base");
+});

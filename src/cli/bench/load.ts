@@ -10,7 +10,7 @@ import { openSuite } from "../../simulator/run/suite.js";
 import type { SweepTask } from "../../simulator/run/sweeps/sweep.js";
 import { timedTask } from "../../simulator/run/sweeps/timed.js";
 import { jobKey } from "../../simulator/scenario/job.js";
-import { rangesOf, rangeTitle } from "../../simulator/scenario/ranges.js";
+import { rangeTitle } from "../../simulator/scenario/ranges.js";
 import { resolveVariants, sizedTitle } from "../../simulator/scenario/resolve.js";
 import type { Context } from "../frame/context.js";
 import { recordHead, recordResult, recordTargets } from "../frame/record.js";
@@ -87,9 +87,7 @@ async function openLoad(load: string) {
   const tasks = (await buildTasks(sweep.variants, "")).map(timedTask);
   const sizes = tasks.map((task) => task.scenario.nodes);
   const textOf = (task: SweepTask): string | null => {
-    // The gate refuses a file with several values, even if a flag selects one.
-    if (rangesOf(scenario!.settings).length > 0) return null;
-    // It also takes only one backend, by default WASM.
+    // The gate takes only one backend, by default WASM.
     const dropped = task.scenario.backends.length > 1 ? ["--backend"] : [];
     const chosen = chosenArguments(words, sweep.ranges, task, dropped);
     return chosen?.map((word) => shellWord(word)).join(" ") ?? null;

@@ -13,6 +13,7 @@ import { buildWithWorkers } from "../../simulator/run/overlay-threads.js";
 import { openSuite } from "../../simulator/run/suite.js";
 import { findSuite } from "../../simulator/scenario/find.js";
 import type { LoadedSuite } from "../../simulator/scenario/load.js";
+import { labelOf, merge } from "../../simulator/scenario/merge-layers.js";
 import { rangesOf } from "../../simulator/scenario/ranges.js";
 import { resolveScenario } from "../../simulator/scenario/resolve.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
@@ -80,9 +81,10 @@ function refuseSeveral(
   refuseSuite(name, { scenarios });
   if (flagLayer(flags).settings.backend === "both")
     throw new InputError("a benchmark has one backend: give --run twice, once with --backend ts");
-  for (const { settings, label } of [...scenarios, flagLayer(flags)]) {
-    const swept = Array.isArray(settings.preset) ? "preset" : rangesOf(settings)[0]?.field;
-    if (swept !== undefined)
-      throw new InputError(`${label(swept)} has several values, but a benchmark cannot be a sweep`);
-  }
+  const layers = [...scenarios, flagLayer(flags)];
+  const settings = merge(layers.map((layer) => layer.settings));
+  const swept = Array.isArray(settings.preset) ? "preset" : rangesOf(settings)[0]?.field;
+  if (swept === undefined) return;
+  const place = labelOf(layers)(swept);
+  throw new InputError(`${place} has several values, but a benchmark cannot be a sweep`);
 }

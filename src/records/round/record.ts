@@ -12,7 +12,7 @@ const combinationSchema = z.strictObject({
   key: z.string(),
   /** One value for each of the record's `settings`. */
   values: z.array(z.union([z.number(), z.string(), z.boolean()])),
-  /** This combination as `gate --run` takes it. Null if its values come from a scenario file. */
+  /** This combination as `gate --run` takes it. Null if no flag can select one of a scenario file's values. */
   text: z.string().nullable(),
   run: recordSchema.refine(
     ({ arms }) => arms.length > 0 && arms.every(({ trials }) => trials.length > 0),

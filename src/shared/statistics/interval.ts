@@ -126,6 +126,20 @@ export function ratioOfMeans(
   return { ratio, ci95: [ratio * Math.exp(-halfWidth), ratio * Math.exp(halfWidth)] };
 }
 
+/** How many times as long as `base` the `times` took, if they are no pairs. Undefined if either has no time. */
+export function unpairedRatio(times: readonly number[], base: readonly number[]) {
+  const [sample, baseSample] = [times, base].map(geometricSample);
+  return sample && baseSample && ratioOfMeans(sample, baseSample);
+}
+
+/** The geometric mean of the times that the clock could measure. With this `stddev`, ratios use the spread of their logarithms. */
+function geometricSample(times: readonly number[]) {
+  const logs = times.filter((ms) => ms > 0).map(Math.log);
+  if (logs.length === 0) return undefined;
+  const { mean, stddev } = meanInterval(logs);
+  return { count: logs.length, mean: Math.exp(mean), stddev: stddev && stddev * Math.exp(mean) };
+}
+
 /** The variance of ln(mean), approximated by the squared relative standard error. Null for a single value. */
 function varianceOfLogMean(sample: SampleFigures, otherMean: number): number | null {
   const { count, mean, stddev } = sample;

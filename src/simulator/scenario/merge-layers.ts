@@ -103,7 +103,7 @@ function protocolOf(layers: readonly SettingsLayer[]): Protocol | undefined {
 }
 
 /** Merges settings field by field. A later (`upper`) value replaces an earlier (`lower`) one. */
-function merge(layers: readonly Settings[]): Settings {
+export function merge(layers: readonly Settings[]): Settings {
   return layers.reduce((lower, upper) => ({
     ...lower,
     // A topology file determines the number of nodes, so it removes an earlier one.
@@ -163,7 +163,7 @@ function isEmptyCollection(value: unknown): boolean {
 }
 
 /** Names a field with the label of the last layer that sets it. If none does, the last layer names it. */
-function labelOf(layers: readonly SettingsLayer[]): Label {
+export function labelOf(layers: readonly SettingsLayer[]): Label {
   return (field) => {
     // "environment.outages[0].from" -> outer "environment", inner "outages".
     const [outer = "", inner] = field.replaceAll(/\[\d+\]/g, "").split(".");

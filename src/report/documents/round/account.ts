@@ -100,8 +100,7 @@ export function speedupSentence({ speedup, nodes }: TimedRound): string {
     : "The trials cannot tell whether WASM or TypeScript runs a gossip round faster.";
 }
 
-export const ONE_PROCESS_NOTE =
-  "The round's 95 % intervals come from one process; a new run can fall outside.";
+export const ONE_PROCESS_NOTE = "The round's intervals omit the variation between runs.";
 
 /** "1,000,000 nodes on 2 worker threads". */
 export function sizeText({ nodes, workers }: TimedRound): string {

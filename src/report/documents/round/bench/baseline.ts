@@ -1,7 +1,7 @@
 /** The change of each time since a baseline, and the command of the gate that would confirm it. */
 import type { Baseline, RoundRecord } from "../../../../records/round/record.js";
 import { capitalised } from "../../../../shared/capital.js";
-import { isSure } from "../../../../shared/statistics/interval.js";
+import { isSure, unpairedRatio } from "../../../../shared/statistics/interval.js";
 import { listInWords } from "../../../../shared/words.js";
 import { commandText } from "../../../command-text.js";
 import { table, text, type Block } from "../../../content.js";
@@ -9,7 +9,7 @@ import { minuteText, shortCommit } from "../../../format.js";
 import type { Ratio } from "../../../ratio-words.js";
 import { BACKEND_LOOKS } from "../../../speedups.js";
 import { tableOf, type ColumnDefinition } from "../../../table.js";
-import { changeCell, PIECE_NAMES, trialTimes, unpairedRatio } from "./timed.js";
+import { changeCell, PIECE_NAMES, trialTimes } from "./timed.js";
 import type { Piece, Timed } from "./timed.js";
 
 /** The gate's default floor. A change is not called clear unless its interval lies beyond it. */
@@ -73,15 +73,18 @@ export function baselineReport(record: RoundRecord, baseline: Baseline, all: rea
     dirty === true && "uncommitted edits",
   ].filter((flaw) => flaw !== false);
   const origin = `${capitalised(since)} is from ${minuteText(baseline.createdAt)} UTC${flaws.length === 0 ? "" : `, with ${listInWords(flaws)}`}.`;
-  const load = record.combinations[most.timed.index]!.text ?? "SCENARIO";
+  const load = record.combinations[most.timed.index]!.text;
   const base = commit === null ? "COMMIT" : shortCommit(commit);
+  const advice =
+    load === null
+      ? "To confirm it, give each setting of the file one value, and pass it to hearsay gate --run."
+      : "To confirm it:";
   const blocks: Block[] = [
     ...table(changes),
-    text(
-      `${origin} The change is unpaired, so it includes any drift of the machine. To confirm it:`,
-    ),
-    text(commandText(["gate", "--base", base, "--run", load]), "command"),
+    text(`${origin} The change is unpaired, so it includes any drift of the machine. ${advice}`),
   ];
+  if (load !== null)
+    blocks.push(text(commandText(["gate", "--base", base, "--run", load]), "command"));
   return { sentence, blocks, since };
 }
 

@@ -4,7 +4,7 @@
  */
 import type { Part } from "../../../../records/round-parts.js";
 import { capitalised } from "../../../../shared/capital.js";
-import { isSure, pairedRatio } from "../../../../shared/statistics/interval.js";
+import { isSure, pairedRatio, unpairedRatio } from "../../../../shared/statistics/interval.js";
 import { formatCount, trimmed } from "../../../../shared/units.js";
 import type { Fact } from "../../../facts.js";
 import { factorText, plural } from "../../../format.js";
@@ -12,7 +12,7 @@ import { ratioFact, type Ratio } from "../../../ratio-words.js";
 import { BACKEND_LOOKS, speedupRangeText, speedupText } from "../../../speedups.js";
 import { groupedBy, inOrder, wordsOf, type Setting } from "../../results.js";
 import { PART_NAMES } from "../parts.js";
-import { meanNs, nodesOf, timeText, trialTimes, unpairedRatio, workersOf } from "./timed.js";
+import { meanNs, nodesOf, timeText, trialTimes, workersOf } from "./timed.js";
 import type { Piece, Timed } from "./timed.js";
 
 interface RoundAnswer {

@@ -5,7 +5,7 @@ import { isSure } from "../../../../shared/statistics/interval.js";
 import { mean } from "../../../../shared/statistics/sum.js";
 import { formatCount } from "../../../../shared/units.js";
 import { busyRunNotes } from "../../../busy.js";
-import { charts, ofRecords, section, table, text } from "../../../content.js";
+import { ofRecords, section, table, text } from "../../../content.js";
 import type { Block, ReportContent } from "../../../content.js";
 import type { Fact } from "../../../facts.js";
 import { plural, pluralRange, titleWithSize } from "../../../format.js";
@@ -23,7 +23,7 @@ import { accountChart, accountOf, accountTable, ONE_PROCESS_NOTE } from "../acco
 import { byRoundBlocks } from "../by-round.js";
 import { baselineReport } from "./baseline.js";
 import { backendOf, comparisonAnswer, speedupClause, timeFact } from "./comparisons.js";
-import { backendsChart, partsChart, partsTable, ratiosTable, roundsTable } from "./tables.js";
+import { partsChart, partsTable, ratiosTable, roundsTable } from "./tables.js";
 import { nodesOf, timedOf, timeText, workersOf, type Timed } from "./timed.js";
 
 export function roundContent(
@@ -116,7 +116,7 @@ function severalLoads({ settings }: RoundRecord, all: readonly Timed[]) {
     ...comparisonAnswer(settings, all),
     chart: partsChart(settings, all),
     tables,
-    charts: charts("", [backendsChart(all)]),
+    charts: [],
   };
 }
 

@@ -7,7 +7,7 @@ import { logAxis, spanAxis, zeroAxis } from "../../../chart-axes.js";
 import { withTable } from "../../../chart-table.js";
 import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { factorText } from "../../../format.js";
-import { BACKEND_LOOKS, FIRST_FREE_STYLE, speedupCell, speedupsChart } from "../../../speedups.js";
+import { BACKEND_LOOKS, FIRST_FREE_STYLE, speedupCell } from "../../../speedups.js";
 import { NO_VALUE, tableOf, type ColumnDefinition, type Table } from "../../../table.js";
 import { bareValue, groupedBy, inOrder, type Setting } from "../../results.js";
 import { hasTypeScriptNodes } from "../../run/runs.js";
@@ -168,20 +168,4 @@ export function partsChart(settings: readonly Setting[], all: readonly Timed[]):
   const times = series.flatMap(({ points }) => points.map(([, ns]) => ns));
   const y = times.includes(0) ? time : logAxis(time.label, time.format, times);
   return withTable({ ...texts, summary, kind: "lines", x, y, series });
-}
-
-/** Undefined unless both backends ran. */
-export function backendsChart(all: readonly Timed[]): ChartWithTable | undefined {
-  if (all.some(({ speedup }) => speedup === undefined)) return undefined;
-  const work = all.map((timed) => ({
-    name: timed.label,
-    ns: { wasm: meanNs(timed, "whole", 0), ts: meanNs(timed, "whole", 1) },
-    speedup: timed.speedup,
-  }));
-  const texts = {
-    id: "round-speedups",
-    title: "A round on WASM and on TypeScript",
-    summary: "Trials are paired by seed. The speed-ups have 95\u00a0% intervals.",
-  };
-  return speedupsChart(work, texts, "Combination");
 }

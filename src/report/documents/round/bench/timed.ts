@@ -2,10 +2,9 @@
 import type { Part } from "../../../../records/round-parts.js";
 import type { RoundRecord } from "../../../../records/round/record.js";
 import type { RunRecord, RunVariant } from "../../../../records/run/record.js";
-import { meanInterval, ratioOfMeans } from "../../../../shared/statistics/interval.js";
 import { NS_PER_MS } from "../../../../shared/units.js";
 import { formatValue } from "../../../format.js";
-import type { Ratio } from "../../../ratio-words.js";
+import { INTERVAL_SPAN_MAX, type Ratio } from "../../../ratio-words.js";
 import { NO_VALUE } from "../../../table.js";
 import { wordsOf, type Value } from "../../results.js";
 import { timedRoundOf } from "../../run/kernels.js";
@@ -69,28 +68,13 @@ export const nodesOf = ({ record }: Timed): number => record.scenario.nodes;
 /** The workers that ran, which may be fewer than those asked for. */
 export const workersOf = ({ variant }: Timed): number => variant!.workers;
 
-/** How many times as long as `base` the trials took, if they did not take turns. Undefined if either has no time. */
-export function unpairedRatio(
-  times: readonly number[],
-  base: readonly number[],
-): Ratio | undefined {
-  const [sample, baseSample] = [times, base].map(geometricSample);
-  return sample && baseSample && ratioOfMeans(sample, baseSample);
-}
-
-/** The geometric mean of the times that the clock could measure. With this `stddev`, ratios use the spread of their logarithms. */
-function geometricSample(times: readonly number[]) {
-  const logs = times.filter((ms) => ms > 0).map(Math.log);
-  if (logs.length === 0) return undefined;
-  const { mean, stddev } = meanInterval(logs);
-  return { count: logs.length, mean: Math.exp(mean), stddev: stddev && stddev * Math.exp(mean) };
-}
-
 /** "−11 % (−14 to −8)". */
 export function changeCell(change: Ratio | null | undefined): string {
   if (!change) return NO_VALUE;
   const percent = (ratio: number): string =>
     formatValue(Math.round(100 * (ratio - 1)) / 100, "change");
-  const ends = change.ci95.flatMap((end) => (end === null ? [] : percent(end).replace(/\s%/, "")));
-  return percent(change.ratio) + (ends.length === 0 ? "" : ` (${ends.join(" to ")})`);
+  const [low, high] = change.ci95;
+  if (low === null || high === null) return percent(change.ratio);
+  const ends = [low, high].map((end) => percent(end).replace(/\s%/, "")).join(" to ");
+  return `${percent(change.ratio)} (${high > INTERVAL_SPAN_MAX * low ? "too few trials" : ends})`;
 }

@@ -1,10 +1,5 @@
 /** One table for runs that were made at different times: the time of each part of a round, and its change. */
-import {
-  isBeyondFloor,
-  isSure,
-  meanInterval,
-  ratioOfMeans,
-} from "../../../../shared/statistics/interval.js";
+import { isBeyondFloor, isSure, unpairedRatio } from "../../../../shared/statistics/interval.js";
 import { capitalised } from "../../../../shared/capital.js";
 import { NS_PER_MS } from "../../../../shared/units.js";
 import { formatValue, minuteText } from "../../../format.js";
@@ -82,9 +77,8 @@ function partTimes(runs: readonly Run[], backend: (typeof BACKENDS)[number]): Pa
 }
 
 function changeText(before: PartTime, after: PartTime): string {
-  if (before.ms === 0 || after.ms === 0) return NO_VALUE;
-  const sampleOf = ({ byTrial }: PartTime) => ({ count: byTrial.length, ...meanInterval(byTrial) });
-  const ratio = ratioOfMeans(sampleOf(after), sampleOf(before));
+  const ratio = unpairedRatio(after.byTrial, before.byTrial);
+  if (ratio === undefined) return NO_VALUE;
   const isClear = after.isWhole ? isSure(ratio) : isBeyondFloor(ratio);
   return `${isClear ? "" : "? "}${formatValue(after.ms / before.ms - 1, "change")}`;
 }
