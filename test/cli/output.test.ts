@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
+import { randomText } from "./measured.js";
 
 const RUN = "run push --nodes 50 --trials 2 --backend ts --quiet".split(" ");
 
@@ -42,4 +43,13 @@ it("writes into NAME/ in commands whose -o is a file", async () => {
   await hearsayHere(["playground", "-o", "to/"], cwd);
   for (const file of ["v1.csv/report.html", "to/report.md", "to/playground.html"])
     expect(existsSync(join(cwd, file)), file).toBe(true);
+});
+
+it("history trend -o NAME/ writes the trend into that folder", async () => {
+  const cwd = emptyFolder();
+  const header = { purpose: "history", commits: { base: "ref", head: "c1" } } as const;
+  writeFileSync(join(cwd, "a.jsonl"), randomText([{ id: "a/ts", percent: 0 }], header, 1));
+  await hearsayHere(["history", "add", "a.jsonl"], cwd);
+  expect((await hearsayHere(["history", "trend", "-o", "to/"], cwd)).code).toBe(0);
+  expect(filesIn(join(cwd, "to"))).toEqual(["trend.html"]);
 });
