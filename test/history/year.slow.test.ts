@@ -172,7 +172,8 @@ it("leaves a reference in which a benchmark crashes", async () => {
   const crashing = String(files["lib.js"]).replace("return 1; }", 'throw new Error("broken"); }');
   const team = new Team({ ...files, "lib.js": crashing });
   const [broken] = await team.run(team.push());
-  expect(broken!.isFine).toBe(false);
+  // The reference has the same fault, and the other benchmark runs. So the job only warns.
+  expect([broken!.isFine, broken!.log]).toEqual([true, expect.stringMatching(/a\/parse.*broken/)]);
   team.repository.commit(files);
   const [repaired] = await team.run(team.push());
   expect(repaired!.isFine, repaired!.log).toBe(true);

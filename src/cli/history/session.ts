@@ -1,4 +1,5 @@
 /** What the commands that measure for a history share: one comparison, and how its record is stored. */
+import { printable } from "../../report/escape.js";
 import type { HistoryStore } from "../../records/history/store.js";
 import { TIMING_SCHEMA, type TimingRecord } from "../../records/timing/record.js";
 import { commandText } from "../../report/command-text.js";
@@ -67,6 +68,9 @@ export async function measurePair(
   const withSides = commitSides(commits, flags, context);
   const stored = await runComparison({ purpose, flags, plan, withSides }, context);
   state.isInterrupted = stored.record.header.status === "partial";
+  // Such a row fails no job, and has no point in the trend, so nothing else would show it.
+  for (const { id, note, failsInHead } of stored.record.rows)
+    if (failsInHead) context.stderr.write(`  warning: ${printable(`${id}: ${note}`)}\n`);
   return state.isInterrupted ? undefined : { ...stored, key: await store(stored.record, session) };
 }
 
