@@ -72,7 +72,9 @@ export function renderDocument(parts: PageParts): string {
   const wasm = runsWasm === true ? " 'wasm-unsafe-eval'" : "";
   // A report that runs trials also holds the simulator. Its own script is compressed, to leave room for pictures.
   const isPacked = runsWasm === true && about !== undefined;
-  const inline = isPacked ? clientScript("unpack") : script;
+  // The licences of the bundled packages must stay readable.
+  const notices = script?.match(/^\/\*!\n[^]*?\*\/\n/gm) ?? [];
+  const inline = isPacked ? [clientScript("unpack"), ...notices].join("\n") : script;
   const hashes = [...new Set([script, inline])].flatMap((text) =>
     text ? `'${hashOf(text)}'` : [],
   );
