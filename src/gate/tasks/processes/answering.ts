@@ -1,5 +1,6 @@
 /** Answers the parent's requests in a process that runs a benchmark file, and ends that process when the parent lets go. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { takeLoaderWarnings } from "../../../shared/loader/warnings.js";
 import { exit } from "../suites/script.js";
 import { isInTurns, send } from "./guard.js";
 
@@ -19,7 +20,11 @@ export function answerRequests<Request>(
   let latest: Promise<void> = Promise.resolve();
   process.on("message", (request: Request) => {
     latest = answer(request).then(send, (error: unknown) =>
-      send({ failure: String((error as Error | null)?.message ?? error) }),
+      // A warning, such as for a tsconfig.json that cannot be read, may explain the failure.
+      send({
+        failure: String((error as Error | null)?.message ?? error),
+        warnings: takeLoaderWarnings(),
+      }),
     );
   });
   process.on("disconnect", () => {
