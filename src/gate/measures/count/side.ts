@@ -76,7 +76,11 @@ export async function countRow(
     // The loop is generated code of hearsay. `unnoted` keeps it from being counted.
     const loop = thread.scripts.unnoted(() => variant.newLoop());
     const call = (count: number): unknown => loop(variant.run, count);
-    if (isWarm) await callUntilWarm(call);
+    if (isWarm) {
+      // However slow the misses are, each input that will be counted has then been seen.
+      await call("calls" in extent ? extent.calls : 0);
+      await callUntilWarm(call);
+    }
 
     const sinceSetUp = await takeCounts("own");
     const loading = setUp === undefined ? sinceSetUp : sumCounts([setUp, sinceSetUp]);
