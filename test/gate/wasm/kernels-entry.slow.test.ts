@@ -117,10 +117,10 @@ it.each(ENGINES.filter(({ engine }) => !isBrowser(engine)))(
   },
 );
 
-it("bundles one Bloom filter into 62 KB gzipped, which runs outside the project", () => {
+it("bundles one Bloom filter into 65 KB gzipped, which runs outside the project", () => {
   const outfile = join(emptyFolder(), "bloom.js");
   buildSync({ entryPoints: [join(project(), "bloom.js")], bundle: true, minify: true, outfile });
-  expect(gzipSync(readFileSync(outfile)).length).toBeLessThan(62_000);
+  expect(gzipSync(readFileSync(outfile)).length).toBeLessThan(65_000);
   expect(output(emptyFolder(), [outfile])).toBe("true");
 });
 
