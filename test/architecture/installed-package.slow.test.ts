@@ -174,7 +174,7 @@ describe.skipIf(process.platform !== "linux")("on Linux, the installed package",
     commit({ "work.js": work(5e5) });
     const { code, text } = run("hearsay gate --base HEAD~1 --count --quads 4 --no-report");
     expect(code, text).toBe(1);
-    expect(text).toMatch(/^pool\/pool.*regressed/m);
+    expect(text).toMatch(/^Benchmark pool\/pool does more work/m);
     expect(text).not.toMatch(/goes on|left out/);
   });
 

@@ -100,7 +100,7 @@ it.each<[RegExp, ...string[]]>([
   [/in --run: unknown option '--node'/, "gate", "--run", "push --node 5"],
   [/in --run: .*updats/, "gate", "--run", "replica-sync --set updats=2"],
   [/in --run: .*sweep/, "gate", "--run", "replica-sync --set filter=./a.ts --nodes 5,6"],
-  [/in --run: .*GiB/, "gate", "--run", "replica-sync --nodes 1e7"],
+  [/in --run: .*GiB/, "gate", "--run", "replica-sync --nodes 3e7"],
   [/in --run: \.\/a\.ts: no such file/, "gate", "--run", "replica-sync --set filter=./a.ts"],
   [/a\.ts: no such file/, "gate", "--suite", "filterless.yaml"],
   [/inside the quotes/, "gate", "--run", "push", "--nodes", "500"],

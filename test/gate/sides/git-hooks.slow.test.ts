@@ -91,7 +91,7 @@ it("judges what is staged, not the working tree, and lets an empty commit pass",
   const before = repository.git("rev-parse", "HEAD");
   repository.git("add", "lib.js");
   repository.write({ "lib.js": FILES["lib.js"] });
-  expect(commit).toThrow("regressed");
+  expect(commit).toThrow("does more work");
   expect(repository.git("rev-parse", "HEAD")).toBe(before);
   expect(repository.git("show", ":lib.js")).toContain("20000");
 });
