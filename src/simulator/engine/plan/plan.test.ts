@@ -341,7 +341,7 @@ it("shares items among workers, and has ten steps in a period", () => {
   expect([stepsPerRound("round"), stepsPerRound("event")]).toEqual([1, 10]);
 });
 
-it.each([16_385, 270_001, 1e6, 2 ** 20, 3e6, 1e7, 2.1e7])(
+it.each([16_385, 270_001, 1e6, 2 ** 20, 3e6, 1e7, 2 ** 24 - 2 ** 19, 2.1e7, 4e7, 1e8])(
   "cuts %i nodes into equal shards of whole buckets",
   (nodes) => {
     const cut = equalRoundCut(nodes);
