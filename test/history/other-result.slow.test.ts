@@ -26,11 +26,13 @@ it.each([
 );
 
 it.each([
-  ["other", 4],
-  ["a/parse", 0],
+  ["other", 4, []],
+  ["a/parse", 0, []],
+  ["other", 4, ["--push", "HEAD~"]],
+  ["a/parse", 0, ["--push", "HEAD~"]],
 ])(
-  "outside a push, another result with an accept entry for %s exits with %i",
-  async (benchmark, exit) => {
+  "another result than a named reference's, with an accept entry for %s, exits with %i (%j)",
+  async (benchmark, exit, push) => {
     const bench = {
       "a.bench.js": benchOf({ parse: "() => lib.parse(), { digest: (all) => all }" }),
     };
@@ -40,7 +42,8 @@ it.each([
       ...bench,
       "hearsay.accept.yaml": `accept: [{ benchmark: ${benchmark}, results: changed, reason: r }]`,
     });
-    const { code } = await made.hearsay("history", "measure", "--reference", "HEAD~", "--count");
+    const flags = ["--reference", "HEAD~", "--count", ...push];
+    const { code } = await made.hearsay("history", "measure", ...flags);
     expect(code).toBe(exit);
   },
 );

@@ -3,14 +3,12 @@
  * stay comparable when the machine changes.
  */
 import type { HistoryStore } from "../../records/history/store.js";
-import { allowsOtherResults, type Accepted } from "../../records/timing/accept.js";
-import { renderTimingRecord, type TimingRecord } from "../../records/timing/record.js";
+import { renderTimingRecord } from "../../records/timing/record.js";
 import { plural, shortCommit } from "../../report/format.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
-import { findAccepted, loadAccept, sinceBase } from "../gate/outcome.js";
 import { makePlan } from "../gate/plan.js";
 import { renderTimingSummary } from "../gate/summary.js";
 import { EXIT } from "../terminal/exit.js";
@@ -18,9 +16,10 @@ import { withStore } from "./history.js";
 import { commitsIn, measurePast, newProgress } from "./past.js";
 import { measurePush } from "./push.js";
 import {
+  acceptedIn,
   anchor,
   followReference,
-  givesOtherResult,
+  hasWrongResult,
   wasNamed,
   type Reference,
 } from "./reference.js";
@@ -106,22 +105,12 @@ async function sessionFor(
   return { history, flags, plan, context, deadline, state: { isInterrupted: false } };
 }
 
-/** The entries of the accept file that the record's base lacks. With them a commit announces that results change. */
-async function acceptedIn(record: TimingRecord): Promise<readonly Accepted[]> {
-  if (!record.rows.some(givesOtherResult)) return [];
-  return findAccepted(await sinceBase(record.header.commits.base, loadAccept(undefined)), record);
-}
-
-function hasWrongResult({ rows }: TimingRecord, accepted: readonly Accepted[]): boolean {
-  return rows.some((row) => givesOtherResult(row) && !allowsOtherResults(accepted, row));
-}
-
 async function resultOf(measured: Measured | undefined, { state }: Session): Promise<Result> {
   if (measured === undefined || state.isInterrupted) return { exit: EXIT.interrupted };
   const { record, file, key } = measured;
   const accepted = await acceptedIn(record);
   const hasFailed =
-    hasWrongResult(record, accepted) || record.rows.some(({ status }) => status === "failed");
+    (await hasWrongResult([record])) || record.rows.some(({ status }) => status === "failed");
   return {
     written: [file],
     json: () => renderTimingRecord(record),
@@ -166,9 +155,7 @@ async function measureRange(
   const ref = (await isAncestor(process.cwd(), tip, "HEAD")) ? undefined : tip.slice(0, 12);
   const trend = await readTrend(history, "", ref, context);
   const result = await trendResult(history, trend, { store: flags.store, output }, context);
-  let hasWrongOutput = false;
-  for (const record of progress.added)
-    hasWrongOutput ||= hasWrongResult(record, await acceptedIn(record));
+  const hasWrongOutput = await hasWrongResult(progress.added);
   const done = `${plural(added, "commit")} measured, ${known} already recorded, ${skipped} skipped`;
   const rest =
     left === 0 ? "" : `\n--budget was too short for ${left} more. Run the command again to resume.`;

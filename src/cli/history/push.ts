@@ -21,7 +21,7 @@ import {
   anchor,
   confirm,
   followReference,
-  givesOtherResult,
+  hasWrongResult,
   measuredAncestor,
   recordsOf,
   selectionOf,
@@ -79,10 +79,10 @@ export async function measurePush(
   if (state.isInterrupted) return { exit: EXIT.interrupted };
 
   const records = await recordsOf(history, [head]);
-  const hasFailed = records.some(({ header: { commits }, rows }) => {
-    const mustAgree = commits.base === (named ?? head);
-    return rows.some((row) => row.status === "failed" || (mustAgree && givesOtherResult(row)));
-  });
+  const mustAgree = records.filter(({ header }) => header.commits.base === (named ?? head));
+  const hasFailed =
+    records.some(({ rows }) => rows.some(({ status }) => status === "failed")) ||
+    (await hasWrongResult(mustAgree));
   const trend = await readTrend(history, "", undefined, context);
   const found = slowdownsIn(push, trend);
   const unaccepted = await withoutAccepted(found, push, records);

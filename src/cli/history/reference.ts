@@ -2,6 +2,7 @@
 import { isSelected } from "../../gate/project/names.js";
 import { BuildFailure } from "../../gate/sides/commits/checkout.js";
 import type { HistoryStore } from "../../records/history/store.js";
+import { allowsOtherResults, type Accepted } from "../../records/timing/accept.js";
 import { rowName, type TimingRecord, type TimingRow } from "../../records/timing/record.js";
 import { argumentsOf, flagsOf } from "../../report/command-text.js";
 import { isApart } from "../../report/documents/history/levels.js";
@@ -9,6 +10,7 @@ import { referencesOf } from "../../report/documents/history/trend.js";
 import { printable } from "../../report/escape.js";
 import { shortCommit } from "../../report/format.js";
 import { InputError } from "../../shared/errors.js";
+import { findAccepted, loadAccept, sinceBase } from "../gate/outcome.js";
 import { REFERENCE_TAG } from "./branch.js";
 import { measurePair, partOf, pin, type Measured, type Session } from "./session.js";
 import { readRatios } from "./trend.js";
@@ -30,8 +32,24 @@ export async function wasNamed(history: HistoryStore): Promise<boolean> {
   return args[1] === "anchor" || flagsOf(args, ["--reference"]).length > 0;
 }
 
-export function givesOtherResult({ status, hasOtherResults }: TimingRow): boolean {
+function givesOtherResult({ status, hasOtherResults }: TimingRow): boolean {
   return status === "incorrect" || hasOtherResults === true;
+}
+
+/** The entries of the accept file that the record's base lacks. With them a commit announces that results change. */
+export async function acceptedIn(record: TimingRecord): Promise<readonly Accepted[]> {
+  if (!record.rows.some(givesOtherResult)) return [];
+  return findAccepted(await sinceBase(record.header.commits.base, loadAccept(undefined)), record);
+}
+
+/** Whether a record has another result that no accept entry announces. */
+export async function hasWrongResult(records: readonly TimingRecord[]): Promise<boolean> {
+  for (const record of records) {
+    const accepted = await acceptedIn(record);
+    if (record.rows.some((row) => givesOtherResult(row) && !allowsOtherResults(accepted, row)))
+      return true;
+  }
+  return false;
 }
 
 /** Why the reference cannot serve the row's benchmark, if so. A file's new sections do not count. */
