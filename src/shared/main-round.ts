@@ -19,7 +19,7 @@ export const WORKERS_MAX = 16;
 const FIXED_BYTES = 400e6;
 const FIRST_WORKERS = 2;
 const BYTES_PER_WORKER = 50e6;
-const BYTES_PER_NODE = 2000;
+const BYTES_PER_NODE = 800;
 
 export interface Machine {
   readonly cores: number;
