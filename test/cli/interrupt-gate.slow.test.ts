@@ -60,6 +60,14 @@ function isRunning(pid: number): boolean {
   }
 }
 
+/** Waits until both builds hang. A build can write only to its copy, so its mark lies there. @returns their process ids */
+async function hangingCompilers(tmp: string, cwd: string): Promise<number[]> {
+  const marks = join(tmp, "hearsay-copies-*", "*", "0", realpathSync(cwd), "compiler");
+  const pids = (): number[] => globSync(marks).map((file) => Number(readFileSync(file, "utf8")));
+  await until(() => pids().length === 2 && !pids().includes(0));
+  return pids();
+}
+
 describe("Ctrl-C", () => {
   it.each(["SIGINT", "SIGTERM", "SIGHUP"] as const)(
     "while commits are built ends their compilers and removes their folders: %s",
@@ -67,11 +75,7 @@ describe("Ctrl-C", () => {
       const cwd = emptyFolder();
       gateRepository(cwd);
       const { child, tmp, exited, text } = startGate(cwd, { BUILD_HANGS: "compiler" });
-      const marks = join(tmp, "hearsay-copies-*", "*", "0", realpathSync(cwd), "compiler");
-      const pids = (): number[] =>
-        globSync(marks).map((file) => Number(readFileSync(file, "utf8")));
-      await until(() => pids().length === 2 && !pids().includes(0));
-      const compilers = pids();
+      const compilers = await hangingCompilers(tmp, cwd);
       expect(compilers.every(isRunning)).toBe(true);
       expect(foldersIn(tmp)).toHaveLength(2);
       child.kill(signal);
@@ -125,9 +129,8 @@ describe.runIf(existsSync("/proc/self/environ"))("a gate whose builds hang", () 
   async function hangingGate() {
     const cwd = emptyFolder();
     gateRepository(cwd);
-    const marks = emptyFolder();
-    const gate = startGate(cwd, { BUILD_HANGS: join(marks, "build") });
-    await until(() => readdirSync(marks).length === 2);
+    const gate = startGate(cwd, { BUILD_HANGS: "compiler" });
+    await hangingCompilers(gate.tmp, cwd);
     expect(leftProcesses().length).toBeGreaterThan(2);
     return gate;
   }

@@ -68,16 +68,16 @@ export async function measurePair(
   const withSides = commitSides(commits, flags, context);
   const stored = await runComparison({ purpose, flags, plan, withSides }, context);
   state.isInterrupted = stored.record.header.status === "partial";
-  // Such a row fails no job, and has no point in the trend, so nothing else would show it.
-  for (const { id, note, failsInHead } of stored.record.rows)
-    if (failsInHead) context.stderr.write(`  warning: ${printable(`${id}: ${note}`)}\n`);
   return state.isInterrupted ? undefined : { ...stored, key: await store(stored.record, session) };
 }
 
 /** Adds a record, and makes its base a reference if it is none yet. @returns its key */
 export async function store(record: TimingRecord, session: Session): Promise<string> {
-  const { history, flags } = session;
+  const { history, flags, context } = session;
   const { purpose, commits } = record.header;
+  // Such a row fails no job, and has no point in the trend, so nothing else would show it.
+  for (const { id, note, failsInHead } of record.rows)
+    if (failsInHead) context.stderr.write(`  warning: ${printable(`${id}: ${note}`)}\n`);
   const references = referencesOf(await history.entries());
   if (purpose === "history" && references.every(({ commit }) => commit !== commits.base))
     await pin(commits.base!, session);
