@@ -5,7 +5,14 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { packageRoot } from "../../../src/shared/artifacts.js";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { onlyInFull } from "../../sample.js";
-import { benchOf, keepStages, Repository, skipStages, type Files, withoutNamespaces } from "../repository.js";
+import {
+  benchOf,
+  keepStages,
+  Repository,
+  skipStages,
+  type Files,
+  withoutNamespaces,
+} from "../repository.js";
 
 skipStages("usage", "check");
 
