@@ -2,6 +2,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { changedResult, summarise } from "../../../src/gate/measures/checks/results.js";
+import { maskOf } from "../../../src/gate/sides/copies/masking.js";
 import { benchOf, Repository } from "../repository.js";
 
 const SECRET = "k3y-of-the-user";
@@ -34,6 +36,12 @@ it.for([GATE, ["bench", "a.bench.js", "--quick"]])(
     expect(all).not.toContain(SECRET);
   },
 );
+
+it("masks a key of a result before it is cut short", () => {
+  const summaryOf = (value: object) => [summarise(value, String, maskOf())];
+  const head = summaryOf({ [`redis://app:${SECRET}-and-more@cache.example`]: 1 });
+  expect(changedResult(summaryOf({}), head)).toContain("{redis://…@cache.example}");
+});
 
 it("repeats no password of the job's variables, in an error or in a result that is cut short", async () => {
   const repository = new Repository({
