@@ -3,7 +3,9 @@
  * The table in docs/your-benchmarks.md promises what this one shows. One run of a command tries all ways of a group.
  */
 import { createHash } from "node:crypto";
+import { once } from "node:events";
 import fs from "node:fs";
+import { createServer, type AddressInfo } from "node:net";
 import { dirname, join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
@@ -68,6 +70,11 @@ const REFUSED: Ways = {
   "an absolute path": NAMED["an absolute path"]!,
   ...BESIDE,
   "data beyond the limit": ["disk/huge.db", 'fs.writeFileSync("data/huge.db", "")'],
+  "a linked package": ["package/a.db", 'fs.rmSync("node_modules/linked/a.db")'],
+  "a linked package, by a stream": [
+    "package/a.db",
+    'fs.createWriteStream("node_modules/linked/a.db")',
+  ],
 };
 /** Commits get a copy of the installed packages, and working copies a link. */
 const INSTALLED: Ways = {
@@ -196,6 +203,16 @@ async function tryWays(line: string, ways: Ways, lastLine: string, env: object =
 
 const all = (ways: Ways, fate: string): string[][] => Object.keys(ways).map((way) => [way, fate]);
 const STOP = 'throw new Error("all ways were tried");';
+
+it("the Vitest provider gives no result after a refusal", async () => {
+  const server = createServer().listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  const optional = `await fetch("http://127.0.0.1:${port}").catch(() => {});`;
+  const { code, stderr } = await tryWays("", {}, optional);
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/refused .*--no-isolate/)]);
+});
 
 describe.each(Object.entries(COMMANDS))("%s", (command, line) => {
   // The provider takes no flag, and its machine's variables are this process's.
