@@ -1,10 +1,11 @@
 /** With --no-isolate, a file may put the user's data aside. It must run alone, and reach the lines that bring it back. */
 import { once } from "node:events";
-import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { pairEstimate } from "../../../src/records/timing/estimate.js";
 import { parseTimingRecord } from "../../../src/records/timing/record.js";
+import { packageRoot } from "../../../src/shared/artifacts.js";
 import { emptyFolder, startHearsay } from "../../cli/hearsay.js";
 import { needsIsolation, Repository } from "../repository.js";
 
@@ -66,6 +67,74 @@ it("gives no interval for one round, and shares no process between pairs", async
 it("calls the file's listeners of exit", async () => {
   const { repository, state } = projectOf('aside(); process.on("exit", back); await bench.run();');
   expect([(await repository.hearsay(...BENCH, "--no-isolate")).code, state()]).toEqual([0, KEPT]);
+});
+
+it.for([
+  [
+    "process.exit runs no catch block",
+    "aside(); bench.run().then(() => { back(); process.exit(); }).catch(back);",
+  ],
+  [
+    "a listener of exit may exit",
+    'aside(); process.on("exit", () => { back(); process.exit(); }); await bench.run();',
+  ],
+  [
+    "beforeExit comes at the end, and its work is awaited",
+    'aside(); process.once("beforeExit", () => sleep(200).then(back)); bench.run();',
+  ],
+  [
+    "a task that the file does not run is not called",
+    `${RESTORES} new Bench().add("c", aside).add("d", aside);`,
+  ],
+])("ends a file as Node does: %s", async ([, code]) => {
+  const { repository, state } = projectOf(code!);
+  const result = await repository.hearsay(...BENCH, "--no-isolate");
+  expect([result.code, state()], result.stderr).toEqual([0, KEPT]);
+});
+
+it("gates a file that ends with process.exit, and has a task that the base lacks", async () => {
+  const { repository, state } = projectOf(
+    `if ((await import("./lib.js")).isNew) bench.add("c", () => work()); ${RESTORES} process.exit();`,
+  );
+  repository.commit({ "lib.js": `${lib(8000)["lib.js"]} export const isNew = true;` });
+  const { code, rows, stderr } = await repository.gate("--base=HEAD~1", "--count", "--no-isolate");
+  expect([code, state(), rows["c"]?.status], stderr).toEqual([1, KEPT, "missing-base"]);
+});
+
+it("runs no finally block of a file that declines to start", async () => {
+  const { repository, state } = projectOf("try { process.exit(1); } finally { aside(); }");
+  const { code, stderr } = await repository.hearsay(...BENCH, "--no-isolate");
+  expect([code, state(), stderr]).toEqual([2, KEPT, expect.stringContaining("process.exit(1)")]);
+});
+
+it.for([
+  ["runs all tests", "back", 0, KEPT],
+  [
+    "repeats no failed test",
+    "() => { throw new Error(); }",
+    2,
+    { data: "sample", unclosed: "(", backups: ["mine"] },
+  ],
+] as const)("%s of a Vitest file", async ([, last, code, expected]) => {
+  const { repository, state } = projectOf(`import { test } from "vitest";
+    aside();
+    test("read", ({ bench }) => bench.compare(bench("a", () => work()), bench("b", () => work())));
+    test("clean up", () => (${last})());`);
+  for (const name of ["vite", "vitest"])
+    symlinkSync(
+      join(packageRoot, "node_modules", name),
+      join(repository.folder, "node_modules", name),
+    );
+  const result = await repository.hearsay(...BENCH, "--no-isolate");
+  expect([result.code, state()], result.stderr).toEqual([code, expected]);
+});
+
+it("keeps what a failed file has moved into its copy of the project", async () => {
+  const { repository } = projectOf(`execSync('mv "$DATA" backup'); throw new Error("no");`);
+  const { stderr } = await repository.hearsay(...BENCH, "--no-isolate");
+  const kept = /kept (.*): a benchmark/.exec(stderr)![1]!;
+  const files = globSync(join(kept, "hearsay-repository-*", "*"));
+  expect(files.map((file) => readFileSync(file, "utf8"))).toEqual(["mine"]);
 });
 
 it("waits for a slow restore after the last line", async () => {

@@ -2,24 +2,47 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { takeLoaderWarnings } from "../../../shared/loader/warnings.js";
 import { exit } from "../suites/script.js";
-import { isInTurns, send } from "./guard.js";
+import { hasReported, isInTurns, send } from "./guard.js";
 
 /** The time that a confined file gets to clean up. */
 const CLOSE_MS_MAX = 10_000;
 
-/** Waits for a file's clean-up. In turns it may restore the user's data, so it has no time limit. */
-export async function untilCleanedUp(cleanUp: Promise<unknown>): Promise<void> {
-  await (isInTurns ? cleanUp : Promise.race([cleanUp, sleep(CLOSE_MS_MAX, null, { ref: false })]));
+let restOfFile: (() => Promise<unknown>) | undefined;
+let missingReply: object;
+
+const briefly = (work: Promise<unknown>): Promise<unknown> =>
+  Promise.race([work, sleep(CLOSE_MS_MAX, null, { ref: false })]);
+
+/**
+ * Runs the rest of a file. In turns it may restore the user's data, so it has no time limit. It may also end the process,
+ * so it waits until the parent has all replies.
+ */
+export async function finishFile(rest: () => Promise<unknown>): Promise<void> {
+  if (isInTurns) restOfFile = rest;
+  else await briefly(rest());
 }
 
-/** @param close runs the file to its end */
-export function answerRequests<Request>(
+/** Ends the process at once, as the file has asked. @param reply by default, that the file lacks the requested task */
+export function replyAndExit(reply = missingReply): never {
+  send(reply);
+  return exit(0);
+}
+
+/**
+ * @param close lets go of the open task
+ * @param missing the reply if the file ends before the requested task
+ */
+export function answerRequests<Request extends { readonly ask: string }>(
   answer: (request: Request) => Promise<object>,
   close: () => Promise<unknown>,
+  missing: object,
 ): void {
+  missingReply = missing;
+  const finish = (): Promise<unknown> | undefined => restOfFile?.();
   let latest: Promise<void> = Promise.resolve();
   process.on("message", (request: Request) => {
-    latest = answer(request).then(send, (error: unknown) =>
+    const reply = request.ask === "close" ? answer(request).finally(finish) : answer(request);
+    latest = reply.then(send, (error: unknown) =>
       // A warning, such as for a tsconfig.json that cannot be read, may explain the failure.
       send({
         failure: String((error as Error | null)?.message ?? error),
@@ -29,6 +52,8 @@ export function answerRequests<Request>(
   });
   process.on("disconnect", () => {
     // A request under way may be in the middle of the file.
-    void untilCleanedUp(isInTurns ? latest.then(close) : close()).finally(() => exit(0));
+    const closed = isInTurns ? latest.then(close).finally(finish) : briefly(close());
+    // Without the channel, only the exit code can tell that the file has failed.
+    void closed.finally(() => exit(Number(hasReported)));
   });
 }

@@ -2,7 +2,7 @@
 import { takeLoaderWarnings } from "../../../shared/loader/warnings.js";
 import { VariantServer } from "./variant-server.js";
 import { compileLogFlags } from "../timer/compile-log.js";
-import type { Request, SuiteLoader } from "./messages.js";
+import type { Reply, Request, SuiteLoader } from "./messages.js";
 import { answerRequests } from "./answering.js";
 import { watchInstances } from "../timer/tiers.js";
 
@@ -22,4 +22,5 @@ answerRequests(
     return { ...reply, warnings: takeLoaderWarnings() };
   },
   () => server.close(),
+  { missing: true } satisfies Reply,
 );

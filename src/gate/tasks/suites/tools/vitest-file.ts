@@ -7,6 +7,7 @@
  */
 import { isInCi } from "../../../project/ci.js";
 import { inspection } from "../../../project/inspection.js";
+import { isInTurns, report } from "../../processes/guard.js";
 import { endQuickStart } from "../../processes/quick-start.js";
 import type { Collector } from "../collector.js";
 import { standIn } from "../modules.js";
@@ -210,6 +211,8 @@ class BenchRunner {
     const [error] = node.result?.errors ?? [];
     if (error !== undefined) {
       const message = [...path, error?.message?.split("\n")[0] ?? "it failed"].join(": ");
+      // Hooks run after a failure, but the rest of a test does not.
+      if (isInTurns && node.tasks === undefined) report("end", `it failed: ${message}`);
       if (!this.#hasRunBench(node))
         throw Object.assign(new Error(message), { stack: error?.stack });
       this.#collector.note(`${message} (its later benchmarks are skipped)`);
