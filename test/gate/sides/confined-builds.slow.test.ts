@@ -59,6 +59,52 @@ it("writes where the env file says, also without namespaces", async () => {
   expect(fs.readFileSync(page, "utf8")).toBe("precious");
 });
 
+const ASIDE = `const page = process.env.HOME + "/site/index.html";
+  const back = () => fs.renameSync(page + ".bak", page);
+  process.on("SIGINT", () => { back(); process.exit(1); });
+  fs.copyFileSync(page, page + ".bak");
+  fs.writeFileSync(page, "sample");`;
+
+it("takes turns if it is not confined", async () => {
+  wantProtection("in turns");
+  const { build, page } = projectWith(`${ASIDE} setTimeout(back, 1000);`);
+  await Promise.all([build(), build()]);
+  expect(fs.readFileSync(page, "utf8")).toBe("precious");
+});
+
+it("can clean up after Ctrl-C if it is not confined", async () => {
+  wantProtection("in turns");
+  const { repository, page } = projectWith(`${ASIDE} setTimeout(back, 60_000);`);
+  const interrupt = new AbortController();
+  const built = buildCommit(
+    repository.folder,
+    "HEAD",
+    { build: "node build.js" },
+    interrupt.signal,
+  );
+  await expect.poll(() => fs.readFileSync(page, "utf8"), { timeout: 60_000 }).toBe("sample");
+  interrupt.abort(new Error("interrupted"));
+  await expect(built).rejects.toThrow("interrupted");
+  expect(fs.readFileSync(page, "utf8")).toBe("precious");
+});
+
+it("does not run unasked and unconfined without an ignored file that it names", async () => {
+  const { repository, page } = projectWith(
+    `if (!fs.existsSync("./mine.json")) { ${REPLACE_SITE} }`,
+  );
+  repository.commit({
+    ".gitignore": "node_modules\n.env\nmine.json",
+    "mine.json": "{}",
+    "package.json": JSON.stringify({ type: "module", scripts: { build: "node build.js" } }),
+    "a.bench.js": 'import "tinybench"; import "./dist/lib.js";',
+  });
+  repository.commit({ "README.md": "" });
+  Object.assign(repository.env, withoutNamespaces());
+  const { code, stderr } = await repository.hearsay("gate", "--base=HEAD~1", "--no-report");
+  expect([code, stderr]).toEqual([2, expect.stringContaining("your ignored mine.json")]);
+  expect(fs.readFileSync(page, "utf8")).toBe("precious");
+});
+
 it("loses its other writes under namespaces, and keeps the network", async (context) => {
   needsIsolation(context);
   const server = createServer((_, reply) => reply.end("fetched")).listen(0, "127.0.0.1");

@@ -8,13 +8,25 @@ import { errorLineOf, runStep, type StepOptions } from "./step.js";
 const CACHE_VARIABLE = /CACHE|_HOME$|_STORE_DIR$|^GOPATH$/i;
 const REFUSED_WRITE = /EROFS|read-only file system/i;
 
+/** An unconfined build may have put the user's data aside. This is its time to restore that after Ctrl-C. */
+const GRACE_MS = 10_000;
+let latestTurn: Promise<unknown> = Promise.resolve();
+
+/** Of two such builds at a time, one could save the other's sample in place of the user's data. */
+function runInTurn(line: string, options: StepOptions): Promise<void> {
+  const turn = latestTurn.then(() => runStep(line, { ...options, graceMs: GRACE_MS }));
+  latestTurn = Promise.allSettled([turn]);
+  return turn;
+}
+
 /** As `runStep`. */
 export async function runBuildStep(
   side: CommitSide,
   program: string,
   options: StepOptions,
 ): Promise<void> {
-  if (!usesNamespaces()) return runStep(program, options);
+  // Only hearsay's own build has `args`.
+  if (!usesNamespaces()) return (options.args ? runStep : runInTurn)(program, options);
   const caches = Object.entries(options.env).flatMap(([name, value = ""]) =>
     CACHE_VARIABLE.test(name) && isAbsolute(value) ? value : [],
   );

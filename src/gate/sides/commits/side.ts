@@ -3,7 +3,7 @@
  * and the data behind links that leave the repository. Packages are always copied, because a build may write to them.
  */
 import fs, { existsSync, realpathSync } from "node:fs";
-import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { isFile } from "../../../shared/paths.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { gitList, LIST_IGNORED, sourceFiles } from "../../project/git.js";
@@ -131,6 +131,15 @@ export class CommitSide extends Side {
   /** The build gets this folder without the user's content. If it adds nothing there, the benchmarks get that content. */
   withhold(folder: string): void {
     this.#withheld.set(folder, namesIn(this.copyOf(folder)).length);
+  }
+
+  /** The first of the user's ignored files that these texts name, and that a build does not get. */
+  lackedFile(texts: readonly string[]): string | undefined {
+    const words = new Set(texts.flatMap((text) => text.split(/[^\w.-]+/)));
+    const lacked = this.plan.ignored!.find(
+      (path) => words.has(basename(path)) && isFile(path) && !this.#envFiles.includes(path),
+    );
+    return lacked && relative(this.repository, lacked);
   }
 
   /** Call it after the installs. Without the env files, a build could fall back on a folder that holds real data. */

@@ -10,6 +10,8 @@ export interface StepOptions {
   /** If undefined, `program` is a shell command. */
   readonly args: readonly string[] | undefined;
   readonly signal: AbortSignal | undefined;
+  /** If set, `signal` first interrupts the step as Ctrl-C does, and kills it only after this time. */
+  readonly graceMs?: number;
 }
 
 /**
@@ -17,7 +19,7 @@ export interface StepOptions {
  * @throws Error with its output, less its secrets
  */
 export async function runStep(program: string, options: StepOptions): Promise<void> {
-  const { cwd, env, args, signal } = options;
+  const { cwd, env, args, signal, graceMs } = options;
   signal?.throwIfAborted();
   const child = spawn(program, args ?? [], {
     cwd,
@@ -26,20 +28,27 @@ export async function runStep(program: string, options: StepOptions): Promise<vo
     stdio: ["ignore", "pipe", "pipe"],
     detached: process.platform !== "win32",
   });
-  const killStep = (): void => {
+  const sendToStep = (name: NodeJS.Signals): void => {
     try {
       // The process never started.
       if (child.pid === undefined) return;
       // Ending the shell alone would leave npm and its compilers running. A negative pid ends the whole process group.
       // Windows has no groups, so there `taskkill /t` ends the tree of processes.
-      if (process.platform !== "win32") process.kill(-child.pid, "SIGKILL");
+      if (process.platform !== "win32") process.kill(-child.pid, name);
       else execFileSync("taskkill", ["/pid", String(child.pid), "/t", "/f"], { stdio: "ignore" });
     } catch {
       // If that fails, end at least the process itself.
       child.kill("SIGKILL");
     }
   };
-  signal?.addEventListener("abort", killStep);
+  const killStep = (): void => sendToStep("SIGKILL");
+  let grace: NodeJS.Timeout | undefined;
+  const stopStep = (): void => {
+    if (graceMs === undefined) return killStep();
+    sendToStep("SIGINT");
+    grace = setTimeout(killStep, graceMs);
+  };
+  signal?.addEventListener("abort", stopStep);
   // The build also ends when this process ends suddenly. Otherwise it would write into a removed folder.
   process.prependOnceListener("exit", killStep);
   const releaseGroup = killGroupIfOrphaned(child.pid);
@@ -57,7 +66,10 @@ export async function runStep(program: string, options: StepOptions): Promise<vo
     const text = shownMessage(stripVTControlCharacters(output)).trim();
     throw new Error(text || `no output, and ${killedBy ?? `exit code ${code}`}`);
   } finally {
-    signal?.removeEventListener("abort", killStep);
+    // A program in the background ignores Ctrl-C.
+    if (grace !== undefined) killStep();
+    clearTimeout(grace);
+    signal?.removeEventListener("abort", stopStep);
     process.off("exit", killStep);
     releaseGroup();
   }
@@ -87,6 +99,9 @@ const OUTPUT_CHARS = 10_000;
  * because Node ends with its version and compilers with an error count.
  */
 export function errorLineOf(output: string): string {
-  const lines = stripVTControlCharacters(output).trim().split("\n");
+  const lines = stripVTControlCharacters(output)
+    .replaceAll(/^npm notice.*\n?/gm, "")
+    .trim()
+    .split("\n");
   return (lines.find((line) => /error\b|\bERR_PNPM/i.test(line)) ?? lines.at(-1) ?? "").trim();
 }
