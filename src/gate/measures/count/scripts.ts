@@ -29,6 +29,8 @@ const HARNESS_FOLDERS = ["measure", "chunks"].map((name) => join(packageRoot, "d
 export function isHarness(url: string): boolean {
   const file = fileOf(url);
   if (file === null) return url.startsWith("node:") || url.startsWith("hearsay:");
+  // `require()` of a generated module takes its URL for a path in the working folder.
+  if (file.includes(`${sep}hearsay:`)) return true;
   return HARNESS_FOLDERS.some((folder) => file.startsWith(folder));
 }
 
