@@ -269,12 +269,12 @@ export default defineProtocol({
       },
       given.receiverFailsFor > GROUP_INTERVAL_MS && {
         measures: counts,
-        why: "real peers stop retrying after group_interval (5 min) and wait for their turn again; the model keeps retrying",
+        why: "real peers stop retrying after group_interval (5 min) and wait for their turn again; the model keeps retrying; set receiverFailsFor to at most 5 min",
       },
       missesLivePeers &&
         Math.max(crashMs, pauseMs) > GOSSIP_TO_DEAD_MS && {
           measures: counts,
-          why: "real peers skip those that have been dead for 30 s; the model keeps gossiping to them",
+          why: "real peers skip those that have been dead for 30 s; the model keeps gossiping to them; use outages of at most 30 s",
         },
     ];
   },

@@ -325,7 +325,7 @@ export default defineProtocol({
     restartMs > 0 && {
       // While the tracker works, it replaces the forgotten peers at once.
       measures: given.trackerLostMs > 0 ? [ALL_MEASURES] : [],
-      why: "in the model, a restarted peer forgets all other peers, even if the restart is set to keep its state",
+      why: "in the model, a restarted peer forgets all other peers, even if the restart is set to keep its state; use a pause instead",
     },
   ],
 });

@@ -62,11 +62,11 @@ export const limitations: Limitations<Name> = (run) => {
       },
     absences(run).some((each) => each.nodes > nodes / 5) && {
       measures: [TRAFFIC],
-      why: "the model does not send the requests of clients whose node is away, which are over a fifth",
+      why: "the model does not send the requests of clients whose node is away, which are over a fifth; take fewer nodes away at once",
     },
     (hasChurn || writesTooFewKeys(run)) && {
       measures: MISSED_KEYS,
-      why: "clients whose node is away would write further keys, which would need hints and repairs",
+      why: "clients whose node is away would write further keys, which would need hints and repairs; use a longer outage or fewer activeKeys, and no churn",
     },
     // An operation fails at its second timeout.
     (nodesHit + cutMs > 0 || hasChurn) &&

@@ -261,7 +261,7 @@ export default defineProtocol({
   limitations: ({ cutMs, parameters: { transport, timeoutMs } }) => [
     Math.min(cutMs, 0.8 * timeoutMs) > DIAL_MS[transport]! && {
       measures: [TIMES],
-      why: "a real dial across a partition fails after 5 s; in the model it takes the query timeout",
+      why: `a real dial across a partition fails after ${DIAL_MS[transport]! / 1000} s, but in the model it takes the query timeout; use a partition no longer than that`,
     },
   ],
   wireBytes: ({ transport }) => ({

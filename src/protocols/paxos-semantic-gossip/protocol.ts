@@ -159,7 +159,7 @@ export default defineProtocol({
     return [
       hiddenBytes > (entries * (entryBytes + majority * VOTE_BYTES)) / 5 && {
         measures: DECISION_TRAFFIC,
-        why: "a real promise carries the entries that its sender has accepted; here it has the size of a vote",
+        why: "a real promise carries the entries that its sender has accepted; here it has the size of a vote; use more entries",
       },
       largeUnderLoss(entryBytes, lossRatio, DECIDING),
     ];

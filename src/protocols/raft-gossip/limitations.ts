@@ -53,19 +53,19 @@ export const limitations: Limitations<Name> = (run) => {
   return [
     hasLearners && {
       measures: [...DECISION_TRAFFIC, ...(entryBytes > FIRST_WINDOW_BYTES ? DECIDING : [])],
-      why: `with voters=${voters}, ${run.nodes - voters} of the nodes cannot vote. etcd sends such learners heartbeats, and an entry before it is decided`,
+      why: `with voters=${voters}, ${run.nodes - voters} of the nodes cannot vote. etcd sends such learners heartbeats, and an entry before it is decided; use as many nodes as voters`,
     },
     blocksHeartbeats && {
       measures: AFTER_ELECTIONS,
-      why: "the entries fill the leader's link for longer than a timeout. Real servers send heartbeats on a connection of their own; here heartbeats wait behind entries",
+      why: "the entries fill the leader's link for longer than a timeout. Real servers send heartbeats on a connection of their own; here heartbeats wait behind entries; use smaller entries or a faster link",
     },
     answersOldLeader && {
       measures: AFTER_ELECTIONS,
-      why: "without preVote and quorumCheck, etcd's library ignores a leader of an older term; here a voter replies to that leader",
+      why: "without preVote and quorumCheck, etcd's library ignores a leader of an older term; here a voter replies to that leader; add --set preVote=on",
     },
     mayDepose && {
       measures: AFTER_ELECTIONS,
-      why: "without pre-votes, a real follower that was paused sometimes deposes the leader before it reads its queued messages",
+      why: "without pre-votes, a real follower that was paused sometimes deposes the leader before it reads its queued messages; add --set preVote=on",
     },
     largeUnderLoss(entryBytes, run.lossRatio, DECIDING),
   ];

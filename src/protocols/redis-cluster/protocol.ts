@@ -371,12 +371,12 @@ const limitations: Limitations<ParameterName | "validityFactor" | "fastElection"
       },
     run.losesDisk && {
       measures: ["rejoin", ...FAILOVERS],
-      why: "a real node that has lost its nodes.conf stays outside the cluster until CLUSTER MEET; here it rejoins in its initial role",
+      why: "a real node that has lost its nodes.conf stays outside the cluster until CLUSTER MEET; here it rejoins in its initial role; use a restart that keeps the disk",
     },
     replicas > 0 &&
       run.hasChurn && {
         measures: FAILOVERS,
-        why: "a replica that returns under churn keeps usable data, so the model elects some replicas that a real cluster would not",
+        why: "a replica that returns under churn keeps usable data, so the model elects some replicas that a real cluster would not; simulate crashes instead",
       },
     replicas > 0 &&
       run.restartMs > 0 && {
@@ -388,13 +388,13 @@ const limitations: Limitations<ParameterName | "validityFactor" | "fastElection"
       isStale &&
       (nodesHit > 1 || run.cutMs > 0) && {
         measures: FAILOVERS,
-        why: "when a master is paused this long, a real replica's data gets too old for an election; here the replica stays eligible",
+        why: "when a master is paused this long, a real replica's data gets too old for an election; here the replica stays eligible; use a shorter pause",
       },
     replicas > 1 &&
       crashesInTurn &&
       (measured["shardsLost"] ?? 0) > 0 && {
         measures: ["shardsLost", ...FAILOVERS],
-        why: "a real master that has lost all its replicas gets one from another shard; here the master is left without a replica",
+        why: "a real master that has lost all its replicas gets one from another shard; here the master is left without a replica; simulate each crash alone",
       },
     parameters.fastElection === 1 &&
       measured["elections"]! > measured["promotions"]! &&

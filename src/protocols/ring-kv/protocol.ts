@@ -333,7 +333,7 @@ export default defineProtocol({
     overload(run, entryBytes(run.parameters)),
     Math.abs(mostOf(run.series.forgetShare) - 1) < FORGETTING_ERROR && {
       measures: ["rejoin", "falseBeliefsAtEnd", "falseBeliefs", "ghosts", ...AGES],
-      why: "the partition lasts about as long as its sides take to forget each other, and the model only estimates that time",
+      why: "the partition lasts about as long as its sides take to forget each other, and the model only estimates that time; use a much shorter or longer partition",
     },
     run.cutMs > FORGETTING_PARTITION_MS &&
       run.parameters.rejoinInterval === 0 && {

@@ -223,7 +223,7 @@ export const memberlistLimitations = (
   }),
   run.pauseMs > 0 && {
     measures: ["slowAlarmsPerNodeHour", "healthyAccused"],
-    why: "after a pause, a real process still fires a missed timer, and so may suspect other members",
+    why: "after a pause, a real process still fires a missed timer, and so may suspect other members; use a slow node instead of a pause",
   },
 ];
 

@@ -205,11 +205,11 @@ export const pbftShared = {
   limitations: ({ parameters: given, cutMs, restartMs, lossRatio, uplinkKbps, measured }) => [
     cutMs + restartMs > 0 && {
       measures: LEARNING,
-      why: "the model has no checkpoints or state transfer, which a real validator uses to catch up",
+      why: "the model has no checkpoints or state transfer, which a real validator uses to catch up; use a pause, or a crash that lasts",
     },
     (measured["views"] ?? 0) > 0 && {
       measures: [...DECISION_TRAFFIC, ...(uplinkKbps < Infinity ? DECIDING : [])],
-      why: "a real view change carries proofs of all entries since the last checkpoint; here it has the size of a vote",
+      why: "a real view change carries proofs of all entries since the last checkpoint; here it has the size of a vote; spare the primary, or raise viewTimeout",
     },
     largeUnderLoss(given.entryBytes, lossRatio, DECIDING),
   ],

@@ -223,7 +223,7 @@ export const transactionRelay = {
       run.measured.residue! > 0 &&
       run.measured.residue! < 0.01 && {
         measures: [REACH, "timeTo99_9", "timeTo100"],
-        why: "a real node requests a transaction again if its link is replaced while it is in transit; a node in the model does not",
+        why: "a real node requests a transaction again if its link is replaced while it is in transit; a node in the model does not; use a pause instead of a restart",
       },
   ],
   // The longest delay of a timer.

@@ -210,7 +210,7 @@ export default defineProtocol({
     },
     (hasChurn || Math.max(cutMs, restartMs, pauseMs) > LINK_TIMEOUT_MS) && {
       measures: [TIMES],
-      why: "Weave would drop the links of an absent peer, but in the model changes wait for its return",
+      why: `Weave would drop the links of an absent peer, but in the model changes wait for its return; use faults of at most ${LINK_TIMEOUT_MS / 1000} s, and no churn`,
     },
   ],
   measures,
