@@ -148,6 +148,29 @@ describe("large messages under loss", () => {
     expect(why).toContain("use less loss");
   });
 
+  it("leave the median as the answer, unless that is withheld too", async () => {
+    const factsAt = async (lossRatio: number) => {
+      const settings = { preset: "ethereum-consensus", nodes: 30, trials: 1 };
+      const record = await recordOf({ ...settings, network: { degree: 8, lossRatio } });
+      const { answer, facts } = runContent([record]);
+      return { answer, facts: facts!, median: record.arms[0]!.summary["deliveredMsTo50"]!.mean };
+    };
+    const { answer, facts, median } = await factsAt(0.001);
+    expect(answer).not.toContain("not modelled");
+    expect(facts[0]!.value).toBe(median);
+    expect(facts[1]!.missing).toBe("not modelled");
+    expect((await factsAt(0.02)).answer).toContain("not modelled");
+  });
+
+  it("leave the median to a sweep over the loss", async () => {
+    const sweep = await sweepRecordOf({
+      preset: "ethereum-consensus",
+      nodes: 30,
+      network: { degree: 8, lossRatio: [0, 0.001] },
+    });
+    expect(sweepContent([sweep]).answer).not.toContain("not modelled");
+  });
+
   it("are mentioned once", async () => {
     const { unsure } = await trialOf({
       ...relay,

@@ -80,7 +80,7 @@ function suggestedMaxRounds({ stop, endless }: ScenarioRecord): number | undefin
 export function answerNames(run: Measured): string[] {
   // The scenario lists its main measures in `answer`, and those that do not apply to its model in `omitted`.
   const { answer, omitted } = run.record.scenario;
-  return answer.filter((name, at) => {
+  const applicable = answer.filter((name, at) => {
     // Unless it is listed first, a wall-time measure only enables the speed table.
     if (at > 0 && MACHINE_TIMES.includes(name)) return false;
     const value = valueOf(run, name);
@@ -88,6 +88,16 @@ export function answerNames(run: Measured): string[] {
     const isInapplicable = value.mean === null && omitted.includes(name);
     return !isInapplicable;
   });
+  return withKnownMedian([run], applicable);
+}
+
+/** Puts the median first if a run withholds the main measure, a higher percentile, and all of them have the median. */
+export function withKnownMedian(runs: readonly Measured[], names: readonly string[]): string[] {
+  const [main = ""] = names;
+  const median = main.replace(/(?<=To)[\d_]+$/, "50");
+  const isBetter =
+    runs.some((run) => isWithheld(run, main)) && runs.every((run) => meanOf(run, median) !== null);
+  return isBetter ? [...new Set([median, ...names])] : [...names];
 }
 
 /** The times to reach 100 %, 99.9 %, ... of the nodes. */

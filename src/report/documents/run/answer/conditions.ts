@@ -4,7 +4,14 @@
  */
 import { listInWords } from "../../../../shared/words.js";
 import { measureKey } from "../questions/wording.js";
-import { answerNames, meanOf, definitionOf, valueOf, type Measured } from "../values.js";
+import {
+  answerNames,
+  meanOf,
+  definitionOf,
+  valueOf,
+  withKnownMedian,
+  type Measured,
+} from "../values.js";
 
 /** Network settings that describe the conditions a protocol faces, as opposed to choices that its operator makes. */
 const CONDITION_SETTINGS = [
@@ -120,12 +127,12 @@ function differInLength(runs: readonly Measured[]): boolean {
  * the total bytes, and other totals are left out.
  */
 export function comparedNames(runs: readonly Measured[], names: readonly string[]): string[] {
-  if (!differInLength(runs)) return [...names];
+  if (!differInLength(runs)) return withKnownMedian(runs, names);
   const compared = names.flatMap((name) => {
     const hasRate = runs.every((run) => valueOf(run, "bytesPerNodeSecond") !== undefined);
     if (name === "bytesPerNode" && hasRate) return ["bytesPerNodeSecond"];
     const isTotal = definitionOf(runs[0]!.record, name).total === true;
     return isTotal ? [] : [name];
   });
-  return [...new Set(compared)];
+  return withKnownMedian(runs, [...new Set(compared)]);
 }
