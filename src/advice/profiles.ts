@@ -381,7 +381,7 @@ const cassandra: Profile = {
   nodes: [2, 10_000],
   // Node 0 is a seed, whose heartbeats spread faster.
   victim: "1",
-  // The victim's heartbeats must be under way.
+  // The model measures the usual interval of heartbeats in its first periods, and a fault would distort that.
   warmUpMs: () => 10_000,
   // Heartbeats spread by gossip and can be delayed arbitrarily, so no pause is provably safe.
   pauses: { safeMs: () => 0, isProofTight: false, echo: 10 },

@@ -12,6 +12,7 @@ import {
   lineLabels,
   linePixels,
   overlaps,
+  rowLabelPadding,
   rowLabels,
   rowRules,
 } from "./labels.js";
@@ -174,6 +175,11 @@ it("places the names and figures of rows, and titles", () => {
     return strokesOf(plugins, { width, left, pitch: random.pick(35, 36, -50) });
   });
   expect(sums).toMatchSnapshot();
+});
+
+it("keeps the three values of a row clear of the plot", () => {
+  // The text is 122 px wide in DejaVu Sans, and ends 4 px from the edge.
+  expect(rowLabelPadding({ width: 870 }, ["19.3 s · 7.92 s · 10 s"]).right).toBeGreaterThan(126);
 });
 
 it("draws the totals of bars, and the rows of a forest plot", () => {

@@ -234,12 +234,18 @@ const BESIDE_WIDTH = 640;
 /** Widths of the name column (a fraction of the chart) and the column of formatted values (pixels). */
 const NAME_SHARE = 0.3;
 const FIGURES_WIDTH = 120;
+/** Longer values widen their column by this many pixels per character, up to the width of the names. */
+const FIGURE_CHARACTER_WIDTH = 7;
 
 /** Padding that rowLabels needs, left and right of the plot. */
-export function rowLabelPadding({ width }: Chart): { left: number; right: number } {
-  return width < BESIDE_WIDTH
-    ? { left: 4, right: 14 }
-    : { left: Math.round(width * NAME_SHARE), right: FIGURES_WIDTH };
+export function rowLabelPadding(
+  { width }: Pick<Chart, "width">,
+  figures: readonly string[],
+): { left: number; right: number } {
+  if (width < BESIDE_WIDTH) return { left: 4, right: 14 };
+  const left = Math.round(width * NAME_SHARE);
+  const widths = figures.map(({ length }) => Math.min(left, length * FIGURE_CHARACTER_WIDTH));
+  return { left, right: Math.max(FIGURES_WIDTH, ...widths) };
 }
 
 /**

@@ -58,6 +58,7 @@ export function barsConfig(model: BarsModel, theme: Theme): ChartConfiguration {
 }
 
 export function dotsConfig(model: DotsModel, theme: Theme): ChartConfiguration {
+  const figures = model.rows.map((_, row) => valuesText(model, row));
   const middleSeries = (model.series.length - 1) / 2;
   // A series has at most one dot in each row. Its `style` is a number that selects the colour and marker.
   const datasets = model.series.map(({ label, style, values }, index) => {
@@ -91,7 +92,7 @@ export function dotsConfig(model: DotsModel, theme: Theme): ChartConfiguration {
     type: "scatterWithErrorBars",
     data: { datasets },
     options: {
-      layout: { padding: ({ chart }) => ({ ...rowLabelPadding(chart), top: 4 }) },
+      layout: { padding: ({ chart }) => ({ ...rowLabelPadding(chart, figures), top: 4 }) },
       interaction: { mode: "nearest", axis: "xy", intersect: false },
       scales: {
         x: valueAxis(model.x, "x", theme),
@@ -107,7 +108,7 @@ export function dotsConfig(model: DotsModel, theme: Theme): ChartConfiguration {
       rowLabels(
         model.rows.map((name, row) => name + speedupText(model, row)),
         theme,
-        model.rows.map((_, row) => valuesText(model, row)),
+        figures,
         "beside",
       ),
     ],

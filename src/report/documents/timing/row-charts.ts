@@ -108,9 +108,11 @@ export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWith
   };
 }
 
-/** Where a cumulative curve reaches a share. If it runs level at that share, the middle of that stretch. */
+/** Where a cumulative curve reaches a share. If it runs level at that share, the middle of its log ratios. */
 function whereReached(points: LineSeries["points"], share: number): number {
-  return (points.find(([, y]) => y >= share)![0] + points.findLast(([, y]) => y <= share)![0]) / 2;
+  const [from] = points.find(([, y]) => y >= share)!;
+  const [to] = points.findLast(([, y]) => y <= share)!;
+  return changeOf((Math.log1p(from) + Math.log1p(to)) / 2);
 }
 
 function changeAxis(min: number, max: number): Axis {
