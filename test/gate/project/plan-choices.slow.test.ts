@@ -98,8 +98,9 @@ it.each([
     "notes.txt": "",
     "node_modules/.cache/old": "",
     "data/rows.db": "rows",
+    // It must not name the ignored file, or the build would not run unasked.
     "look.js": `import fs from "node:fs";
-const seen = ["left.txt", "data/rows.db", "node_modules/.cache"].filter(fs.existsSync);
+const seen = ["left.txt", ...fs.globSync("data/*"), "node_modules/.cache"].filter(fs.existsSync);
 if (seen.length > 0 || fs.readdirSync("..").length > 1 || fs.statSync("notes.txt").size > 0) throw new Error(seen);`,
     "bench/a.js": `import fs from "node:fs";\nimport { Bench } from "tinybench";
 fs.readFileSync("data/rows.db");
