@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { unmeasuredWords } from "../../../src/report/documents/timing/unmeasured.js";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { sample } from "../../sample.js";
-import { benchOf, Repository, skipStages, type Files } from "../repository.js";
+import { benchOf, Repository, skipStages, withoutNamespaces, type Files } from "../repository.js";
 
 skipStages("usage", "check");
 
@@ -158,7 +158,9 @@ fs.copyFileSync("main.js", "index.js");`;
       { "build.js": build, "main.js": library(1) },
     );
     repository.commit({ "main.js": library(4) });
-    Object.assign(repository.env, { CI: "true", MARK: join(emptyFolder(), "failed") });
+    // Namespaces would discard the mark.
+    const mark = join(emptyFolder(), "failed");
+    Object.assign(repository.env, withoutNamespaces(), { CI: "true", MARK: mark });
     const { code, stderr } = await repository.gate(...COUNT, ...flags);
     expect(code, stderr).toBe(1);
   },
