@@ -80,7 +80,9 @@ function tinyShareText(share: number): string {
 
 /** The interval that follows a tiny share, in its unit: "(0.2 to 1.8)". Empty if its ends look the same. */
 export function tinyShareInterval(share: number, low: number, high: number): string {
-  const [from, to] = [Math.max(0, low), high].map(perLargeNumber(share).textOf);
+  const { textOf } = perLargeNumber(share);
+  const from = textOf(Math.max(0, low));
+  const to = textOf(high);
   return from === to ? "" : `(${from} to ${to})`;
 }
 

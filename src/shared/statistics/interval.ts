@@ -128,7 +128,8 @@ export function ratioOfMeans(
 
 /** How many times as long as `base` the `times` took, if they are no pairs. Undefined if either has no time. */
 export function unpairedRatio(times: readonly number[], base: readonly number[]) {
-  const [sample, baseSample] = [times, base].map(geometricSample);
+  const sample = geometricSample(times);
+  const baseSample = geometricSample(base);
   return sample && baseSample && ratioOfMeans(sample, baseSample);
 }
 
