@@ -1,6 +1,6 @@
 /**
  * Memory access for portable code, which runs both as AssemblyScript and as TypeScript, and the few integer operations
- * whose meaning differs between the two. src/shared/kernels/memory.ts has the same functions for TypeScript.
+ * whose meaning differs between the two. src/kernels/memory.ts has the same functions for TypeScript.
  * Addresses are in bytes; an index counts elements.
  */
 

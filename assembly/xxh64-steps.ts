@@ -3,7 +3,7 @@
  * Each of a stripe's four 64-bit words goes into its own accumulator, a "lane". Shorter input is mixed straight into
  * the hash, which then starts at PRIME_5 plus the input's length.
  * The parameters p1 to p4 are PRIME_1 to PRIME_4, passed in so that a loop can keep them in registers.
- * The TypeScript backend's version is src/shared/kernels/xxh64-steps.ts.
+ * The TypeScript backend's version is src/kernels/xxh64-steps.ts.
  */
 
 export const PRIME_1: u64 = 0x9e3779b185ebca87;

@@ -1,6 +1,6 @@
 /** Trials of a scenario as `hearsay run` resolves it, run in this thread. */
 import type { TrialRecord } from "../src/records/run/record.js";
-import { compileWasm, wasmBackend } from "../src/shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../src/kernels/backend/wasm.js";
 import { runInline, type InlineSetup } from "../src/simulator/engine/inline.js";
 import { prepareGraph, prepareTrial } from "../src/simulator/engine/plan/prepare.js";
 import { trialRecord } from "../src/simulator/run/trial-record.js";

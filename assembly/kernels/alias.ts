@@ -10,7 +10,7 @@
  *
  * The table is built in one sweep (Hübschle-Schneider, Sanders 2019, Parallel Weighted Random Sampling, section 4.1).
  * The f64 operations have a fixed order, so both backends produce the same bytes.
- * Twin: src/shared/kernels/alias.ts.
+ * Twin: src/kernels/alias.ts.
  */
 
 /** 2^32: a threshold is the share of a column that its own item has, in units of 2^-32. */

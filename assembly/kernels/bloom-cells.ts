@@ -4,7 +4,7 @@
  * - A stable Bloom filter has `size` one-byte cells that fade to 0, so that an endless stream does not fill it up.
  * - An exact set (seenAdd, seenQuery) is the baseline for comparison.
  * A filter maps each hash to `probes` cells, and holds the hash if all of them are above 0.
- * Twin: src/shared/kernels/bloom-cells.ts.
+ * Twin: src/kernels/bloom-cells.ts.
  */
 
 /** A saturated counter is never decremented, because its true value is unknown. */

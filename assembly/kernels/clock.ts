@@ -1,4 +1,4 @@
-/** The host's clock, for steps that time their kernels. No result may depend on it. Twin: src/shared/kernels/clock.ts. */
+/** The host's clock, for steps that time their kernels. No result may depend on it. Twin: src/kernels/clock.ts. */
 
 declare function now(): f64;
 

@@ -1,6 +1,6 @@
 /**
  * Digest of a memory range: four interleaved 32-bit lanes mixed as MurmurHash3 (Appleby, public
- * domain) mixes its words, so the SIMD form and the scalar twin agree. Twin: src/shared/kernels/digest.ts.
+ * domain) mixes its words, so the SIMD form and the scalar twin agree. Twin: src/kernels/digest.ts.
  */
 import { heldWords } from "../held";
 

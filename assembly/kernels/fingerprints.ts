@@ -1,7 +1,7 @@
 /**
  * Membership filters that store a short fingerprint of each key. They work on batches of 64-bit hashes of the keys
  * (u32 pairs, low word first). Cuckoo filters come first, then xor and binary fuse filters for static sets.
- * Twin: src/shared/kernels/fingerprints.ts.
+ * Twin: src/kernels/fingerprints.ts.
  */
 import { xxh64High, xxh64Of8 } from "./xxhash";
 

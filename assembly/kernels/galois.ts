@@ -5,7 +5,7 @@
  * Squaring and multiplication by a constant are linear maps: map(a ^ b) = map(a) ^ map(b). A map is therefore stored
  * as a table u64[16][16], with one row per nibble of the input: table[row][n] = map(n << 4 * row). For example,
  * map(0x5a) = table[0][0xa] ^ table[1][0x5].
- * Twin: src/shared/kernels/galois.ts.
+ * Twin: src/kernels/galois.ts.
  */
 
 /** Size of one row of a table: sixteen u64 entries. */

@@ -8,7 +8,7 @@
  *
  * Each id has its own random generator, seeded with its hash, that picks the next symbol to contain it. A "source"
  * records how far an id has got, in 24 bytes: { u64 id, u64 generator state, u32 next symbol's index, u32 checksum }.
- * Twin: src/shared/kernels/iblt-rateless.ts.
+ * Twin: src/kernels/iblt-rateless.ts.
  */
 import { xxh64Of8, xxh64High } from "./xxhash";
 

@@ -6,7 +6,7 @@
  * The table is split into equal partitions, one per hash function; the parameter `hashes` is their number. Every id is
  * in one cell of each partition. The low word of the id's XXH64 is its `checksum`, and the high word is its `step`.
  * A hash of checksum + i * step selects its cell in partition i.
- * Twin: src/shared/kernels/iblt.ts.
+ * Twin: src/kernels/iblt.ts.
  */
 import { xxh64Of8, xxh64High } from "./xxhash";
 

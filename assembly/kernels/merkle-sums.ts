@@ -5,7 +5,7 @@
  *
  * A forest is stored level by level, as merkle.ts describes. With one key in each leaf, the leaves are "bare": a leaf is
  * its key's version of 16 bits, which is shorter than a hash of it. merkle-diff.ts compares the trees.
- * Twin: src/shared/kernels/merkle-sums.ts.
+ * Twin: src/kernels/merkle-sums.ts.
  */
 import { readSpots } from "../bursts";
 import { getU32 } from "../memory";

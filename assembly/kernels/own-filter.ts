@@ -1,4 +1,4 @@
-/** Calls a user's filter and sampler, which the host provides. Twin: src/shared/kernels/own-filter.ts. */
+/** Calls a user's filter and sampler, which the host provides. Twin: src/kernels/own-filter.ts. */
 
 declare function addUnseen(rowsAt: u32, rowBytes: u32, nodesAt: u32, idsAt: u32, count: u32, resultAt: u32, round: u32): void;
 declare function samplePeers(nodesAt: u32, count: u32, slots: u32, peersAt: u32, round: u32): void;

@@ -10,7 +10,7 @@
  * is in range. This is called cycle walking.
  *
  * A node's key is the two words of one random draw: `threefry` returns key0, and `threefrySecond` then returns key1.
- * Twin: src/shared/kernels/permutation.ts.
+ * Twin: src/kernels/permutation.ts.
  */
 import { threefry, threefrySecond } from "./random";
 

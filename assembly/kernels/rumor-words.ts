@@ -1,7 +1,7 @@
 /**
  * Helpers for bitmap-based rumor rounds that process 32 calling nodes at once. Bit i of a mask belongs to node i,
  * whose peer is element i of the u32[32] at `peersAt`.
- * Twin: src/shared/kernels/rumor-words.ts.
+ * Twin: src/kernels/rumor-words.ts.
  */
 import { drawBelow, rejectBelow } from "./random";
 import { NEIGHBOUR } from "../runtime/peers/peer-words";

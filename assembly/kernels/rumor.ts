@@ -7,7 +7,7 @@
  * bitmap. These are merged by OR, so the result does not depend on the order of the nodes.
  *
  * Random numbers are drawn for blocks of 1024 nodes. Nodes are then handled 32 at a time, with masks in which bit i
- * belongs to node i. Twin: src/shared/kernels/rumor.ts.
+ * belongs to node i. Twin: src/kernels/rumor.ts.
  */
 import { BLOCK_WORDS, peerBlock, rawBlock } from "./random";
 import { openBuckets, runBuckets, roomOfBuckets, sortCalls, takeAnswers } from "./rumor-buckets";

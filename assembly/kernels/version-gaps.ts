@@ -1,6 +1,6 @@
 /**
  * Compares version vectors (rows of u16). A "digest" is a copy of a row, and a "gap" is how far one version is ahead of
- * another, or 0 if it is not ahead. Twin: src/shared/kernels/version-gaps.ts.
+ * another, or 0 if it is not ahead. Twin: src/kernels/version-gaps.ts.
  */
 
 /** Writes the digest of a row. If `count` is odd, a zero u16 pads it to a whole word. */

@@ -10,7 +10,7 @@
  *
  * The *Bits functions compare `count` (1 .. 32) entries and return one bit per entry. Each function handles four
  * entries at a time with SIMD, and then the rest one by one.
- * Twin: src/shared/kernels/versions.ts.
+ * Twin: src/kernels/versions.ts.
  */
 const TIME_BITS: u32 = 6;
 const VERSION_MASK: u32 = 0x3ffffff;

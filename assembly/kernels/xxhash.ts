@@ -1,7 +1,7 @@
 /**
  * XXH64 (xxHash specification 0.1.1, doc/xxhash_spec.md): a fast hash of bytes, not a cryptographic one.
  * A result is two words: functions return the low one, `xxh64High` reads the high one right after.
- * Twin: src/shared/kernels/xxhash.ts.
+ * Twin: src/kernels/xxhash.ts.
  */
 import { PRIME_1, PRIME_2, PRIME_3, PRIME_4, PRIME_5, absorbed8, finished, hash16, lanesMerged, round } from "../xxh64-steps";
 

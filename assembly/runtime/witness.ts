@@ -1,6 +1,6 @@
 /**
  * Hooks for the microscope, which records every message. They are empty here, so compilers remove the calls and
- * ordinary trials pay nothing. One TypeScript bundle replaces this file with src/shared/kernels/witness.ts.
+ * ordinary trials pay nothing. One TypeScript bundle replaces this file with src/kernels/witness.ts.
  */
 
 /** true when the microscope is recording. Loops that only report to it run only then. */

@@ -1,7 +1,7 @@
 /** The streams that are compared with real TCP, their figures, and the same streams over a connection of the engine. */
 import { TICK } from "../../assembly/runtime/layout/context.js";
 import { PACKET_HANDLE } from "../../assembly/runtime/layout/message.js";
-import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { sum } from "../../src/shared/statistics/sum.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";

@@ -42,7 +42,7 @@ const extra = (change: number): string => `
 
 function withExtra(copy: string, change: number): void {
   if (change === 0) return;
-  const file = join(copy, "src/shared/kernels/random.ts");
+  const file = join(copy, "src/kernels/random.ts");
   const text = readFileSync(file, "utf8");
   const place = "  const end = (first + count) | 0;\n";
   if (text.split(place).length !== 2) throw new Error("rawWords has changed: update detect.ts");

@@ -2,7 +2,7 @@
  * The declaration of a kernel benchmark: one operation, several sizes, and several variants that do the same work on
  * the same inputs. Only `run` is timed, not `prepare`.
  */
-import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
+import { workspace, type Workspace } from "../../src/kernels/backend/workspace.js";
 
 /**
  * compute: the kernel with data that is already in its memory. call: one call for each operation, with arguments.

@@ -2,7 +2,7 @@
  * Benchmarks of the public Bloom filter API, compared with the npm packages bloomfilter and bloom-filters and with
  * plain typed-array code, at 16 bits per key. Also measures one kernel call per key.
  */
-import { workspace } from "../../src/shared/kernels/workspace.js";
+import { workspace } from "../../src/kernels/backend/workspace.js";
 import { BloomFilter } from "../../src/library/filters/bloom-filter.js";
 import { FixedFilter } from "../../src/library/filters/fixed-filter.js";
 import type { FilterKeys } from "../../src/library/filters/keys.js";

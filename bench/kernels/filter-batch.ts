@@ -2,8 +2,8 @@
  * The shared setup of filter benches: keys, their hashes, a filter and room for answers in the
  * memory of a backend. The C versions make the same inputs (bench/native/bench.h).
  */
-import type { LibraryKernels } from "../../src/shared/kernels/functions.js";
-import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
+import type { LibraryKernels } from "../../src/kernels/functions.js";
+import { workspace, type Workspace } from "../../src/kernels/backend/workspace.js";
 import {
   digestOf,
   digestOfBytes,

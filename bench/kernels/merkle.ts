@@ -3,9 +3,9 @@
  * As in bench/native/merkle.c, item i has the key XXH64(i, seed 1) and version i.
  */
 import { hash } from "node:crypto";
-import type { BackendName } from "../../src/shared/kernels/backend.js";
-import { MERKLE_BLOCK } from "../../src/shared/kernels/merkle.js";
-import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
+import type { BackendName } from "../../src/kernels/backend/backend.js";
+import { MERKLE_BLOCK } from "../../src/kernels/merkle.js";
+import { workspace, type Workspace } from "../../src/kernels/backend/workspace.js";
 import { Forest } from "../../src/library/merkle/forest.js";
 import { MerkleTree } from "../../src/library/merkle/merkle-tree.js";
 import { merkleShape, writeForm, type MerkleFanout } from "../../src/library/merkle/shape.js";

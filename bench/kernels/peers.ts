@@ -2,9 +2,9 @@
  * Peer sampling benchmarks: the kernels compared with C, and the public PeerSampler API. The baselines only generate
  * uniform integers, so weighted and distinct sampling are built on them in the usual way.
  */
-import type { BackendName } from "../../src/shared/kernels/backend.js";
-import { STRIP_NODES } from "../../src/shared/kernels/peer-sampling.js";
-import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
+import type { BackendName } from "../../src/kernels/backend/backend.js";
+import { STRIP_NODES } from "../../src/kernels/peer-sampling.js";
+import { workspace, type Workspace } from "../../src/kernels/backend/workspace.js";
 import { PeerSampler } from "../../src/library/peers/peer-sampler.js";
 import {
   digestOf,

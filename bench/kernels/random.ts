@@ -2,9 +2,9 @@
  * Benches of the generator: blocks of raw words, blocks of peers, single unbiased integers. The
  * packages have other sequences, so their words are only checked for balance.
  */
-import type { BackendName } from "../../src/shared/kernels/backend.js";
-import { BLOCK_WORDS } from "../../src/shared/kernels/random.js";
-import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
+import type { BackendName } from "../../src/kernels/backend/backend.js";
+import { BLOCK_WORDS } from "../../src/kernels/random.js";
+import { workspace, type Workspace } from "../../src/kernels/backend/workspace.js";
 import { digestOf, type KernelVariant, type KernelBench } from "./bench.js";
 import { packageOf } from "./absent.js";
 

@@ -3,8 +3,8 @@
  * bloom-filters. As in bench/native/reconcile.c, id i is XXH64(i, seed 1).
  */
 import type { InvertibleBloomFilter } from "bloom-filters";
-import type { BackendName } from "../../src/shared/kernels/backend.js";
-import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
+import type { BackendName } from "../../src/kernels/backend/backend.js";
+import { workspace, type Workspace } from "../../src/kernels/backend/workspace.js";
 import { Iblt, type IbltDecoded } from "../../src/library/reconcile/iblt.js";
 import { bigintOf } from "../../src/library/reconcile/message.js";
 import {

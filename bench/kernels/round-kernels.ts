@@ -3,8 +3,8 @@
  * bench/native/round-kernels.c has the same inputs. The round's filter is "bloom/hashed" in bloom.ts.
  */
 import { merkleShape, writeForm } from "../../src/library/merkle/shape.js";
-import { NO_PEER } from "../../src/shared/kernels/peer-sampling.js";
-import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
+import { NO_PEER } from "../../src/kernels/peer-sampling.js";
+import { workspace, type Workspace } from "../../src/kernels/backend/workspace.js";
 import { digestOf, inputWords, type KernelBench, type KernelVariant } from "./bench.js";
 
 const BATCH = 512;

@@ -2,7 +2,7 @@
  * Benches of view exchanges: Cyclon, the generic framework as swapper and as healer, Newscast. A run is
  * the next turns of a round of the whole population; results are compared after the first run.
  */
-import type { BackendName } from "../../src/shared/kernels/backend.js";
+import type { BackendName } from "../../src/kernels/backend/backend.js";
 import type { PeerSamplingOptions } from "../../src/library/views/options.js";
 import { PeerSamplingService } from "../../src/library/views/service.js";
 import { isWanted, type KernelVariant, type KernelBench, type Prepared } from "./bench.js";

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import type { NodeBundle } from "../../src/protocols/program.js";
 import { addProtocol } from "../../src/protocols/registry.js";
-import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
 import type { NodeContext } from "../../src/simulator/nodes/definition.js";

@@ -1,6 +1,6 @@
 /** Relay of Bitcoin transactions and blocks: what simulators of the same rules published, closed forms, measurements. */
 import type { TrialResult } from "../../src/simulator/engine/trial-run.js";
-import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { createMemory } from "../../src/shared/memory/memory.js";
 import { buildNetwork, type NetworkSpec } from "../../src/simulator/network/build.js";
 import { buildEnvironment } from "../../src/simulator/network/environment.js";

@@ -2,7 +2,7 @@
  * Relay of Ethereum transactions and blocks: which peers the first node sends to, and which nodes
  * never get a whole transaction.
  */
-import { threefry } from "../../src/shared/kernels/random.js";
+import { threefry } from "../../src/kernels/random.js";
 import { buildCsr } from "../../src/simulator/network/csr.js";
 import type { Csr, Network } from "../../src/simulator/network/network.js";
 import { completeGraph, inlineExecutor } from "../inline-trial.js";

@@ -2,7 +2,7 @@
  * Cost of comparing two Merkle trees level by level. Leaves that differ are chosen uniformly, without
  * repetition; every run checks that the comparison finds just those.
  */
-import { workspace } from "../../src/shared/kernels/workspace.js";
+import { workspace } from "../../src/kernels/backend/workspace.js";
 import { MerkleTree, type MerkleDiff } from "../../src/library/merkle/merkle-tree.js";
 import type { MerkleFanout } from "../../src/library/merkle/shape.js";
 import { exactly, meanOf, type Effort, type Estimate, type PublishedSource } from "./source.js";

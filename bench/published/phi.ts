@@ -2,7 +2,7 @@
  * The phi accrual detector: phi by its formula, and how often a threshold is wrong when intervals follow the
  * distribution that the detector assumes (Hayashibara 2004).
  */
-import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { createMemory } from "../../src/shared/memory/memory.js";
 import { buildEnvironment } from "../../src/simulator/network/environment.js";
 import { completeGraph, inlineExecutor } from "../inline-trial.js";

@@ -1,5 +1,5 @@
 /** IBLT thresholds and failures, overhead of rateless IBLT, counts of range exchanges, sizes of sketches. */
-import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
+import { workspace, type Workspace } from "../../src/kernels/backend/workspace.js";
 import { differingSets } from "../../src/library/reconcile/curve.js";
 import { Exchange } from "../../src/library/reconcile/exchange.js";
 import type { FieldBits } from "../../src/library/reconcile/field.js";

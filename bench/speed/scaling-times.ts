@@ -2,7 +2,7 @@
  * Estimates the time of a trial on more cores than this machine has. One thread runs the parts of all workers, and only
  * the longest part of each job counts. Memory bandwidth and barriers are ignored, so the speed-up is an upper bound.
  */
-import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
 import { Team, type Job, type Work } from "../../src/simulator/engine/team.js";

@@ -5,10 +5,10 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { artifact } from "../../src/shared/artifacts.js";
-import type { Kernels } from "../../src/shared/kernels/functions.js";
-import { moduleImports } from "../../src/shared/kernels/instance.js";
-import type { Bundle } from "../../src/shared/kernels/ts.js";
-import { workspace } from "../../src/shared/kernels/workspace.js";
+import type { Kernels } from "../../src/kernels/functions.js";
+import { moduleImports } from "../../src/kernels/backend/instance.js";
+import type { Bundle } from "../../src/kernels/backend/ts.js";
+import { workspace } from "../../src/kernels/backend/workspace.js";
 import type {
   MemoryReply,
   Reply,

@@ -1,5 +1,5 @@
 /** A scratch buffer in kernel memory that grows on demand. Growing discards its contents. */
-import type { Workspace } from "../shared/kernels/workspace.js";
+import type { Workspace } from "../kernels/backend/workspace.js";
 
 export class GrowingBuffer {
   readonly #space: Workspace;

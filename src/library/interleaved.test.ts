@@ -5,7 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { Random, span, times } from "../../test/random.js";
 import { isFull, testSeed } from "../../test/sample.js";
-import type { BackendName } from "../shared/kernels/backend.js";
+import type { BackendName } from "../kernels/backend/backend.js";
 import { BloomFilter } from "./filters/bloom-filter.js";
 import { CountingBloomFilter } from "./filters/counting-bloom-filter.js";
 import { CuckooFilter } from "./filters/cuckoo-filter.js";

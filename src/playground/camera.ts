@@ -1,7 +1,7 @@
 /** Samples the nodes' state while a trial runs, and turns the samples into the playground's animation (a `Film`). */
 import { RAMP_FIRST, RAMP_STEPS, STATE, type Film } from "../browser/playground/jobs.js";
 import type { Known } from "../records/microscope/record.js";
-import type { Kernels } from "../shared/kernels/functions.js";
+import type { Kernels } from "../kernels/functions.js";
 import { trimmed } from "../shared/units.js";
 import { outagesAt } from "../simulator/engine/environment/environment.js";
 import type { Prepared } from "../simulator/engine/plan/prepare.js";

@@ -1,7 +1,7 @@
 /** Runs a scenario's trials on this thread, reusing one WASM memory. The first trial can be traced for animation. */
 import * as CONTEXT from "../../assembly/runtime/layout/context.js";
 import type { Film, Messages } from "../browser/playground/jobs.js";
-import type { Backend } from "../shared/kernels/backend.js";
+import type { Backend } from "../kernels/backend/backend.js";
 import { PROGRESS_COVERAGE } from "../simulator/engine/control.js";
 import { runInline } from "../simulator/engine/inline.js";
 import type { TrialPlan } from "../simulator/engine/plan/plan.js";

@@ -11,7 +11,7 @@ import { upgradeRun } from "../../src/records/upgrade/run.js";
 import type { ReportContent } from "../../src/report/content.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
-import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import {
   prepareGraph,

@@ -14,7 +14,7 @@ import { measure } from "../../bench/kernels/measure.js";
 import { NativeVersions } from "../../bench/kernels/native.js";
 import { rowOf } from "../../bench/kernels/row.js";
 import { kernelBenches } from "../../bench/kernels/suite.js";
-import { workspace } from "../../src/shared/kernels/workspace.js";
+import { workspace } from "../../src/kernels/backend/workspace.js";
 import { addGuards } from "../models/transcript.js";
 
 /** The minimum number of distinct inputs in a call. An id, a key or a leaf has at most 16 bytes. */

@@ -1,6 +1,6 @@
 /** A stored case on each backend. */
-import { watchedBackend } from "../../src/shared/kernels/ts.js";
-import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { watchedBackend } from "../../src/kernels/backend/ts.js";
+import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { MessageSum, outcomeOf } from "./run-case.js";

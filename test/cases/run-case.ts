@@ -9,7 +9,7 @@ import { TICK } from "../../assembly/runtime/layout/context.js";
 import { KIND_BYTE, MESSAGE_INFO } from "../../assembly/runtime/layout/message.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { BrokenLaw } from "../../src/shared/errors.js";
-import type { Witness } from "../../src/shared/kernels/witness.js";
+import type { Witness } from "../../src/kernels/witness.js";
 import { runInline, type InlineSetup } from "../../src/simulator/engine/inline.js";
 import type { TrialPlan } from "../../src/simulator/engine/plan/plan.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";

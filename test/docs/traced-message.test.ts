@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import * as CONTEXT from "../../assembly/runtime/layout/context.js";
 import * as MESSAGE from "../../assembly/runtime/layout/message.js";
 import { CHUNK_HEADER_BYTES, LIST_BYTES, LIST_FIRST } from "../../assembly/runtime/layout/wheel.js";
-import { watchedBackend } from "../../src/shared/kernels/ts.js";
+import { watchedBackend } from "../../src/kernels/backend/ts.js";
 import { fieldBytes } from "../../src/shared/memory/layout.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";

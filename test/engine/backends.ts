@@ -1,7 +1,7 @@
 /** Runs one trial on both backends, alone and with several workers, and compares every round. Alone, TypeScript can check each access to memory. */
 import { afterAll, expect } from "vitest";
 import { inlineExecutor, settingsOf } from "../../bench/inline-trial.js";
-import { compileWasm } from "../../src/shared/kernels/wasm.js";
+import { compileWasm } from "../../src/kernels/backend/wasm.js";
 import { pickOrigin } from "../../src/simulator/engine/environment/origin.js";
 import { prepareTrial, withCapacity } from "../../src/simulator/engine/plan/prepare.js";
 import type { TrialResult } from "../../src/simulator/engine/trial-run.js";

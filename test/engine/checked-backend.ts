@@ -1,7 +1,7 @@
 /** Runs built-in models with the checks that a user's steps get, and with those of checked-memory.ts. */
 import { join } from "node:path";
 import { settingsOf, type InlineOptions } from "../../bench/inline-trial.js";
-import type { Bundle } from "../../src/shared/kernels/ts.js";
+import type { Bundle } from "../../src/kernels/backend/ts.js";
 import { LOWERED } from "../../src/simulator/compile/built-in.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";

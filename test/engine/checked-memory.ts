@@ -2,10 +2,10 @@
  * The memory of the checked backend: an access by portable code must stay within the field that contains its base address.
  * Twins of kernels use the typed arrays themselves, so they are not checked.
  */
-import * as plain from "../../src/shared/kernels/memory.js";
+import * as plain from "../../src/kernels/memory.js";
 import { FIELDS_START, FIELD_ALIGNMENT, type PlacedField } from "../../src/shared/memory/layout.js";
 
-export * from "../../src/shared/kernels/memory.js";
+export * from "../../src/kernels/memory.js";
 
 type Span = Pick<PlacedField, "name" | "at" | "bytes">;
 

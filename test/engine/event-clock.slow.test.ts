@@ -5,7 +5,7 @@
 import { afterAll, describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor, settingsOf } from "../../bench/inline-trial.js";
 import type { InlineOptions } from "../../bench/inline-trial.js";
-import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { pickOrigin } from "../../src/simulator/engine/environment/origin.js";
 import type { TrialPlan } from "../../src/simulator/engine/plan/plan.js";

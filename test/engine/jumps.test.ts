@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { runNodes } from "../../bench/nodes/trial.js";
 import { symbolOf } from "../../src/protocols/protocol.js";
 import { protocols } from "../../src/protocols/registry.js";
-import type { Steps } from "../../src/shared/kernels/backend.js";
+import type { Steps } from "../../src/kernels/backend/backend.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { randomSettings } from "./random-settings.js";

@@ -9,8 +9,8 @@ import { describe, expect, it } from "vitest";
 import { artifact, packageRoot } from "../../src/shared/artifacts.js";
 import { resetControl } from "../../src/simulator/engine/control.js";
 import { executeTrial } from "../../src/simulator/engine/trial.js";
-import { findSteps } from "../../src/shared/kernels/backend.js";
-import type { Kernels } from "../../src/shared/kernels/functions.js";
+import { findSteps } from "../../src/kernels/backend/backend.js";
+import type { Kernels } from "../../src/kernels/functions.js";
 import { inlineExecutor, settingsOf } from "../../bench/inline-trial.js";
 
 const OPTIONS = { protocol: "push-pull", nodes: 3001, observe: true, digestEachRound: true };

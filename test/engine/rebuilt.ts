@@ -7,14 +7,14 @@ import { build, type Plugin } from "esbuild";
 import { all } from "../../src/protocols/all.js";
 import { familyDeclarations } from "../../src/protocols/shared/families.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { findSteps, type Backend } from "../../src/shared/kernels/backend.js";
-import type { Bundle } from "../../src/shared/kernels/ts.js";
+import { findSteps, type Backend } from "../../src/kernels/backend/backend.js";
+import type { Bundle } from "../../src/kernels/backend/ts.js";
 import { builtInLowering, modelFiles } from "../../src/simulator/compile/built-in.js";
 import { encloseBundle } from "../../src/simulator/compile/enclose.js";
 import { CHECKS_MODULE } from "../../src/simulator/compile/lower/checks.js";
 
 const assembly = join(packageRoot, "assembly");
-const kernels = join(packageRoot, "src/shared/kernels");
+const kernels = join(packageRoot, "src/kernels");
 
 /** @param change gives the text of a file below src/protocols from the one that it has */
 export function lowering(change?: (file: string, text: string) => string) {

@@ -1,7 +1,7 @@
 /** A silence ends a trial only when no node will act again. */
 import { expect, it } from "vitest";
 import { findProtocol } from "../../src/protocols/registry.js";
-import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
 import { smallScenario } from "./small-trial.js";

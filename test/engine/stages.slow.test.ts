@@ -5,8 +5,8 @@
 import { describe, expect, it } from "vitest";
 import { HAS_SHORT_TABLES, STEADY_UNTIL } from "../../assembly/runtime/layout/context.js";
 import { findProtocol, protocols } from "../../src/protocols/registry.js";
-import { tsBackend } from "../../src/shared/kernels/ts.js";
-import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { tsBackend } from "../../src/kernels/backend/ts.js";
+import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { sum } from "../../src/shared/statistics/sum.js";
 import { environmentWords } from "../../src/simulator/engine/environment/environment-memory.js";
 import { runInline } from "../../src/simulator/engine/inline.js";

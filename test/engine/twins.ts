@@ -4,7 +4,7 @@
  */
 import { crc32 } from "node:zlib";
 import { expect } from "vitest";
-import type { Kernels } from "../../src/shared/kernels/functions.js";
+import type { Kernels } from "../../src/kernels/functions.js";
 import { workspace, type Workspace } from "./workspace.js";
 import { Random } from "../random.js";
 

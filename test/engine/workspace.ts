@@ -1,10 +1,10 @@
 /** Workspaces with every function of the simulator's module. The library's own have only those that it calls. */
 import { pathToFileURL } from "node:url";
 import { artifact } from "../../src/shared/artifacts.js";
-import type { BackendName } from "../../src/shared/kernels/backend.js";
-import type { Kernels } from "../../src/shared/kernels/functions.js";
-import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
-import { Workspace as AnyWorkspace } from "../../src/shared/kernels/workspace.js";
+import type { BackendName } from "../../src/kernels/backend/backend.js";
+import type { Kernels } from "../../src/kernels/functions.js";
+import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
+import { Workspace as AnyWorkspace } from "../../src/kernels/backend/workspace.js";
 
 export type Workspace = AnyWorkspace<Kernels>;
 

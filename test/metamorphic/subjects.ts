@@ -1,7 +1,7 @@
 /** What the relations are tested on: each model on each of its clocks, and the templates of `hearsay new protocol`. */
 import { expect } from "vitest";
 import type { Protocol } from "../../src/protocols/protocol.js";
-import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import {
   prepareGraph,

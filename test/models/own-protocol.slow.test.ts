@@ -12,7 +12,7 @@ import { unshared } from "../../src/shared/unshared.js";
 import { buildTasks } from "../../src/cli/run/sweep/tasks.js";
 import { compileFolder } from "../../src/simulator/compile/folder.js";
 import { outsideSubset } from "../../src/simulator/compile/subset.js";
-import { moduleImports } from "../../src/shared/kernels/instance.js";
+import { moduleImports } from "../../src/kernels/backend/instance.js";
 import { behaviourRows } from "../../src/gate/measures/exact/behaviour.js";
 import { checkProtocol } from "../../src/simulator/hunt/mild.js";
 import { loadProtocol } from "../../src/simulator/run/own-protocol.js";

@@ -8,8 +8,8 @@ import { keyBuffer } from "../../src/library/filters/keys.js";
 import { itemBuffer } from "../../src/library/merkle/items.js";
 import { Field, FIELD_BITS } from "../../src/library/reconcile/field.js";
 import { InputError } from "../../src/shared/errors.js";
-import type { BackendName } from "../../src/shared/kernels/backend.js";
-import { Workspace, workspace } from "../../src/shared/kernels/workspace.js";
+import type { BackendName } from "../../src/kernels/backend/backend.js";
+import { Workspace, workspace } from "../../src/kernels/backend/workspace.js";
 
 /** Adds a line to the text. */
 export type Note = (label: string, ...values: unknown[]) => void;

@@ -15,7 +15,7 @@ import {
 import { settingsOf } from "../../bench/inline-trial.js";
 import type { Protocol } from "../../src/protocols/protocol.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import type { Bundle } from "../../src/shared/kernels/ts.js";
+import type { Bundle } from "../../src/kernels/backend/ts.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
 import { completeNetwork } from "../../src/simulator/network/complete.js";
@@ -64,7 +64,7 @@ const twins: Plugin = {
   name: "twins",
   setup(builder) {
     builder.onResolve({ filter: /\/(memory|witness|kernels\/[\w-]+)$/ }, ({ path }) => {
-      const twin = join(packageRoot, "src/shared/kernels", `${basename(path)}.ts`);
+      const twin = join(packageRoot, "src/kernels", `${basename(path)}.ts`);
       return existsSync(twin) ? { path: twin } : undefined;
     });
   },

@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import { inlineExecutor, type InlineOptions } from "../../bench/inline-trial.js";
 import type { TrialPlan } from "../../src/simulator/engine/plan/plan.js";
 import type { TrialResult } from "../../src/simulator/engine/trial-run.js";
-import { threefry } from "../../src/shared/kernels/random.js";
+import { threefry } from "../../src/kernels/random.js";
 import { loadOfNodes } from "../../src/simulator/metrics/load.js";
 import { buildNetwork, type NetworkSpec } from "../../src/simulator/network/build.js";
 import { buildEnvironment } from "../../src/simulator/network/environment.js";

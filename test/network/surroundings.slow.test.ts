@@ -4,7 +4,7 @@
  */
 import { expect, it } from "vitest";
 import { findProtocol, protocols } from "../../src/protocols/registry.js";
-import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
 import { watchDeliveries } from "../../src/simulator/microscope/deliveries.js";

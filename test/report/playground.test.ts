@@ -21,7 +21,7 @@ import {
   parseAddress,
 } from "../../src/report/playground/address.js";
 import { shellWords } from "../../src/shared/shell.js";
-import { wasmBackend, compileWasm } from "../../src/shared/kernels/wasm.js";
+import { wasmBackend, compileWasm } from "../../src/kernels/backend/wasm.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial, withCapacity } from "../../src/simulator/engine/plan/prepare.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";

@@ -156,7 +156,7 @@ function writeKernelTypes(): void {
     return `  readonly ${name}: ${typed.replace(/: (\w+)$/, " => $1")};\n`;
   });
   write(
-    "src/shared/kernels/functions.ts",
+    "src/kernels/functions.ts",
     "/** Written by the build: the functions of assembly/index.ts, where their comments are; do not edit. */\n" +
       `export interface Kernels {\n${functions.join("")}}\n` +
       `export type LibraryKernels = Pick<Kernels, "${libraryExports().join('" | "')}">;\n`,

@@ -3,8 +3,8 @@ import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { build, type Plugin } from "esbuild";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { findSteps, type Backend } from "../../src/shared/kernels/backend.js";
-import type { WatchedBundle } from "../../src/shared/kernels/ts.js";
+import { findSteps, type Backend } from "../../src/kernels/backend/backend.js";
+import type { WatchedBundle } from "../../src/kernels/backend/ts.js";
 import { readSource, type Declaration, type Source } from "../mutants/probes.ts";
 
 /** The whole script. Only the declarations of the steps and of their runtime are listed. */
@@ -28,7 +28,7 @@ const twins: Plugin = {
     builder.onResolve({ filter: /^\.\.?\// }, ({ path, resolveDir }) => {
       const inside = relative(ASSEMBLY, resolve(resolveDir, path)).replaceAll("\\", "/");
       const name = inside.replace(/^kernels\/|^runtime\/(?=witness)/, "");
-      const twin = join(packageRoot, "src/shared/kernels", `${name}.ts`);
+      const twin = join(packageRoot, "src/kernels", `${name}.ts`);
       return inside.startsWith("..") || !existsSync(twin) ? undefined : { path: twin };
     });
   },

@@ -11,7 +11,7 @@ const STEPS = /^src\/protocols\/[^/]+\/steps(\.ts$|\/)/;
 /** What a file depends on if its text has one of these strings. */
 function builtSources(): [mark: string, sources: readonly string[]][] {
   const steps = listSources("src/protocols").filter((file) => STEPS.test(file));
-  const kernels = [...listSources("assembly"), ...listSources("src/shared/kernels")];
+  const kernels = [...listSources("assembly"), ...listSources("src/kernels")];
   // The declarations and the compiler give the steps their names and layouts.
   const backends = [
     ...kernels,
@@ -29,7 +29,10 @@ function builtSources(): [mark: string, sources: readonly string[]][] {
     ['"#library-', kernels],
     ['"library-ts.js"', kernels],
     ['artifact("report"', pages],
-    ['artifact("types"', ["src/index.ts", "src/kernels.ts", "src/protocol.ts", "src/node.ts"]],
+    [
+      'artifact("types"',
+      ["src/index.ts", "src/library/exports.ts", "src/protocol.ts", "src/node.ts"],
+    ],
     ['"engine-round.js"', ["src/cli/wasm/round/script.ts"]],
     ['"engine-browser.js"', ["src/gate/wasm/engines/in-browser.ts"]],
   ];

@@ -40,7 +40,7 @@ export function isPortable(file: string): boolean {
 
 /** Code that only the WASM module has. The TypeScript backend has its twin. */
 export function twinOf(file: string): string | undefined {
-  const twin = file.replace(/^assembly\/(kernels\/)?/, "src/shared/kernels/");
+  const twin = file.replace(/^assembly\/(kernels\/)?/, "src/kernels/");
   return twin !== file && existsSync(twin) ? twin : undefined;
 }
 

@@ -3,7 +3,7 @@ import { artifact } from "../../shared/artifacts.js";
 import { checkChoice } from "../../shared/check.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import type { Overlay, ViewsRecord, ViewTrial } from "../../records/views/record.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
 import { checkOverlayFits } from "../../simulator/network/overlay-fit.js";
 import { OVERLAY_NAMES, OVERLAYS } from "../../library/views/presets.js";
 import { pathSourcesOf } from "../../library/views/trial.js";

@@ -10,7 +10,7 @@
  */
 import { checkChoice, checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
 import { formatBytes } from "../../shared/units.js";
 import { warnOfUnknown } from "../misuse.js";
 import { Filter } from "./filter.js";

@@ -6,7 +6,7 @@
  * their memory. Names that end in `At` are byte addresses in that memory.
  */
 import { checkNumber } from "../../shared/check.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
 import { warnOfUnknown } from "../misuse.js";
 import { Filter } from "./filter.js";
 import { keyBuffer, type FilterKey, type FilterKeys } from "./keys.js";

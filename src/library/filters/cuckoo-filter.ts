@@ -8,7 +8,7 @@
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
 import { warnOfUnknown } from "../misuse.js";
 import { Filter, HASH_BYTES } from "./filter.js";
 import { keyBuffer, type FilterKey, type FilterKeys } from "./keys.js";

@@ -2,8 +2,8 @@
  * Base class for membership filters. It hashes the keys; subclasses insert and query the 8-byte hashes. Names that end
  * in `At` are byte addresses in the workspace, the memory on which the kernels operate.
  */
-import type { BackendName } from "../../shared/kernels/backend.js";
-import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
+import { workspace, type Workspace } from "../../kernels/backend/workspace.js";
 import { throwDisposed } from "../misuse.js";
 import { keyBuffer, type FilterKey, type FilterKeys, type KeyBuffer } from "./keys.js";
 

@@ -9,8 +9,8 @@
  */
 import { checkChoice, checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
-import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
+import { workspace, type Workspace } from "../../kernels/backend/workspace.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { HASH_BYTES } from "./filter.js";
 import { keyBuffer, type FilterKey, type FilterKeys } from "./keys.js";

@@ -7,7 +7,7 @@ import { BloomPopulation } from "./bloom-population.js";
 import { CountingBloomFilter } from "./counting-bloom-filter.js";
 import { CuckooFilter } from "./cuckoo-filter.js";
 import { FixedFilter } from "./fixed-filter.js";
-import { workspace } from "../../shared/kernels/workspace.js";
+import { workspace } from "../../kernels/backend/workspace.js";
 import { xxh64Of } from "../hash-of.js";
 import { pack, unpack, type PackedFilter, type PackedKind } from "./packed.js";
 import { RotatingBloomFilter } from "./rotating-bloom-filter.js";

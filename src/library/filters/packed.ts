@@ -5,8 +5,8 @@
  *   0 "HSFT" | 4 format | 5 kind | 6 two bytes of 0 | 8 four numbers, f64 | 40 body | XXH64
  */
 import { InputError } from "../../shared/errors.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
-import { workspace } from "../../shared/kernels/workspace.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
+import { workspace } from "../../kernels/backend/workspace.js";
 import { xxh64Of } from "../hash-of.js";
 
 const MAGIC = 0x54465348; // "HSFT", little-endian

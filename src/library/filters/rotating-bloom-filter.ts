@@ -4,7 +4,7 @@
  * therefore always remembers at least the last `items` keys, and at most twice as many.
  */
 import { checkNumber } from "../../shared/check.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
 import { warnOfUnknown } from "../misuse.js";
 import { Filter, HASH_BYTES } from "./filter.js";
 import { checkBody, pack, unpack } from "./packed.js";

@@ -3,8 +3,8 @@
  * capacity and half the false-positive rate of the previous one, so the rates sum to at most the requested rate.
  */
 import { checkNumber } from "../../shared/check.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
-import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
+import { workspace, type Workspace } from "../../kernels/backend/workspace.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { BloomFilter } from "./bloom-filter.js";
 import { HASH_BYTES } from "./filter.js";

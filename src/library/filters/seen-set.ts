@@ -3,8 +3,8 @@
  * lost to false positives. The hash table doubles in size to stay at most half full.
  */
 import { InputError } from "../../shared/errors.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
-import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
+import { workspace, type Workspace } from "../../kernels/backend/workspace.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
 
 /** Pairs per kernel call. */

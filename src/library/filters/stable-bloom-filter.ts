@@ -5,7 +5,7 @@
  * Old keys are gradually forgotten, so false negatives occur too.
  */
 import { checkNumber } from "../../shared/check.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
 import { warnOfUnknown } from "../misuse.js";
 import { Filter } from "./filter.js";
 import { pack, unpack } from "./packed.js";

@@ -2,8 +2,8 @@
  * Many XXH64 Merkle trees of one shape in kernel memory, stored level by level as kernels/merkle.ts describes. Names
  * that end in `At` are byte addresses.
  */
-import { MERKLE_BLOCK } from "../../shared/kernels/merkle.js";
-import type { Workspace } from "../../shared/kernels/workspace.js";
+import { MERKLE_BLOCK } from "../../kernels/merkle.js";
+import type { Workspace } from "../../kernels/backend/workspace.js";
 import { itemBuffer } from "./items.js";
 import { writeForm, type KeyPlacement, type MerkleShape } from "./shape.js";
 

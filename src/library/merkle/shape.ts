@@ -10,7 +10,7 @@ import {
   FORM_TREES,
   FORM_WIDTH_HIGH,
   FORM_WIDTH_LOW,
-} from "../../shared/kernels/merkle.js";
+} from "../../kernels/merkle.js";
 
 /** 2^25 hashes of 8 bytes take 256 MiB: several such trees fit into 4 GiB. */
 export const LEAVES_MAX = 2 ** 24;

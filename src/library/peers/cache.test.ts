@@ -1,7 +1,7 @@
 /** `peer` and `peers` cache a node, a strip or a round. In any order of calls, they give the rows of `round`. */
 import { describe, expect, it } from "vitest";
 import { grid, span } from "../../../test/random.js";
-import { workspace } from "../../shared/kernels/workspace.js";
+import { workspace } from "../../kernels/backend/workspace.js";
 import { PeerSampler, type PeerSamplerOptions } from "./peer-sampler.js";
 
 const NODES = 1100;

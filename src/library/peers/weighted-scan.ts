@@ -2,8 +2,8 @@
  * Finds the weighted peers that rejection sampling misses, because nearly all weight lies on nodes that are ruled out.
  * Each peer takes two passes over all nodes, and has the same distribution as with rejection.
  */
-import { NO_PEER, STRIP_NODES } from "../../shared/kernels/peer-sampling.js";
-import type { Workspace } from "../../shared/kernels/workspace.js";
+import { NO_PEER, STRIP_NODES } from "../../kernels/peer-sampling.js";
+import type { Workspace } from "../../kernels/backend/workspace.js";
 import type { Distribution, SampleKey } from "./distribution.js";
 
 /** A random stream that no kernel of the sampler uses. The slot is added in the low byte. */

@@ -3,7 +3,7 @@ import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { span } from "../../../test/random.js";
 import { InputError } from "../../shared/errors.js";
-import { workspace } from "../../shared/kernels/workspace.js";
+import { workspace } from "../../kernels/backend/workspace.js";
 import { PeerSampler, type PeerSamplerOptions } from "./peer-sampler.js";
 import { weightedDistribution } from "./weighted-distributions.js";
 import { withScan } from "./weighted-scan.js";

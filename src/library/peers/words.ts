@@ -1,7 +1,7 @@
 /** Public access to the counter-based random number generator: raw 32-bit words and bounded integers. */
 import { checkNumber } from "../../shared/check.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
-import { workspace } from "../../shared/kernels/workspace.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
+import { workspace } from "../../kernels/backend/workspace.js";
 import { warnOfUnknown } from "../misuse.js";
 
 /** The key of a random value. Equal keys give equal values, on both backends. */

@@ -9,7 +9,7 @@
  * In each function, `at` is the byte address of the first cell.
  */
 import { InputError } from "../../shared/errors.js";
-import type { Workspace } from "../../shared/kernels/workspace.js";
+import type { Workspace } from "../../kernels/backend/workspace.js";
 import type { Difference } from "./id-set.js";
 import { unzigzag, zigzag, type MessageReader, type MessageWriter } from "./message.js";
 

@@ -1,7 +1,7 @@
 /** Measures the cost of each reconciliation method against the number of differences, for charts. */
 import { checkNumber } from "../../shared/check.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
-import { workspace } from "../../shared/kernels/workspace.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
+import { workspace } from "../../kernels/backend/workspace.js";
 import { warnOfUnknown } from "../misuse.js";
 import { bigintOf } from "./message.js";
 import {

@@ -2,8 +2,8 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { span } from "../../../test/random.js";
 import { guarded, refusals, transcript, type Note } from "../../../test/models/transcript.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
-import { workspace } from "../../shared/kernels/workspace.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
+import { workspace } from "../../kernels/backend/workspace.js";
 import { differingSets, reconcileCurve } from "./curve.js";
 import { Exchange } from "./exchange.js";
 import { placeIds } from "./id-set.js";

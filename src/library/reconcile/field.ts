@@ -6,8 +6,8 @@
  * element of an array: it looks up every four bits of the element, and XORs the results.
  */
 import { InputError } from "../../shared/errors.js";
-import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
+import { workspace, type Workspace } from "../../kernels/backend/workspace.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
 
 /** The supported element sizes. They are multiples of four, because the tables work on four bits at a time. */
 export const FIELD_BITS = [12, 32, 64] as const;

@@ -1,6 +1,6 @@
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
-import { workspace } from "../../shared/kernels/workspace.js";
+import { workspace } from "../../kernels/backend/workspace.js";
 import { differingSets } from "./curve.js";
 import { cellsFor, Iblt } from "./iblt.js";
 import { placeIds } from "./id-set.js";

@@ -4,7 +4,7 @@
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import type { Workspace } from "../../shared/kernels/workspace.js";
+import type { Workspace } from "../../kernels/backend/workspace.js";
 import { ITEMS_MAX, itemBuffer } from "../merkle/items.js";
 import { bigintOf } from "./message.js";
 

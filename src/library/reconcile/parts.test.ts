@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { Random, span } from "../../../test/random.js";
 import { refusals, transcript } from "../../../test/models/transcript.js";
-import { workspace } from "../../shared/kernels/workspace.js";
+import { workspace } from "../../kernels/backend/workspace.js";
 import { readCells, writeCells } from "./cells.js";
 import { Exchange } from "./exchange.js";
 import { cellsFor, Iblt } from "./iblt.js";

@@ -1,6 +1,6 @@
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
-import { workspace } from "../../shared/kernels/workspace.js";
+import { workspace } from "../../kernels/backend/workspace.js";
 import { Field, FIELD_BITS, type FieldBits } from "./field.js";
 import { bigintOf } from "./message.js";
 import { PinSketch, sketchBytes } from "./pinsketch.js";

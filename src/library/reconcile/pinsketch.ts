@@ -9,7 +9,7 @@
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { checkBits, ELEMENT_BYTES, Field, type FieldBits } from "./field.js";
 import { idArray, inBlocks, type Ids } from "./id-set.js";

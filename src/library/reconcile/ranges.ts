@@ -4,7 +4,7 @@
  *
  * The hash is XXH64. Its kernels return the low 32 bits of a hash, and `xxh64High()` then returns the high 32 bits.
  */
-import type { Workspace } from "../../shared/kernels/workspace.js";
+import type { Workspace } from "../../kernels/backend/workspace.js";
 import { wordsOf } from "./id-set.js";
 import type { MessageReader, MessageWriter } from "./message.js";
 

@@ -10,7 +10,7 @@
  * Kernels do the arithmetic in the workspace's memory. Names that end in `At` are byte addresses in it. Memory is
  * allocated for an owner, which can be any object, and is freed by releasing that owner.
  */
-import type { Workspace } from "../../shared/kernels/workspace.js";
+import type { Workspace } from "../../kernels/backend/workspace.js";
 import { CELL_BYTES, readCells, writeCells } from "./cells.js";
 import type { Difference } from "./id-set.js";
 import type { MessageReader, MessageWriter } from "./message.js";

@@ -3,8 +3,8 @@
  * the messages that this takes. The caller handles the payloads of the ids.
  */
 import { checkChoice, checkNumber } from "../../shared/check.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
-import { workspace } from "../../shared/kernels/workspace.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
+import { workspace } from "../../kernels/backend/workspace.js";
 import type { MerkleFanout } from "../merkle/shape.js";
 import { warnOfUnknown } from "../misuse.js";
 import { Exchange } from "./exchange.js";

@@ -1,5 +1,5 @@
 /** The two sides of a reconciliation, and the opening handshake that the methods share. */
-import type { Workspace } from "../../shared/kernels/workspace.js";
+import type { Workspace } from "../../kernels/backend/workspace.js";
 import type { Exchange } from "./exchange.js";
 import type { Difference, IdSet } from "./id-set.js";
 import { MessageWriter, type MessageReader } from "./message.js";

@@ -6,8 +6,8 @@
  * of them has, but only if those ids are few. The strata of two sets are decoded from the sparsest down. When one fails
  * to decode, the count so far is scaled up.
  */
-import type { BackendName } from "../../shared/kernels/backend.js";
-import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
+import { workspace, type Workspace } from "../../kernels/backend/workspace.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { Iblt } from "./iblt.js";
 import { idArray, wordsOf, type Ids } from "./id-set.js";

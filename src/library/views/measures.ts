@@ -5,7 +5,7 @@
  * The graph stores its links in flat arrays. Node v links to outTargets[outOffsets[v] .. outOffsets[v + 1]), the live
  * peers in its view. `inSources` and `inOffsets` list the nodes that link to v in the same way.
  */
-import { popcount } from "../../shared/kernels/memory.js";
+import { popcount } from "../../kernels/memory.js";
 import { componentsOf, type Components } from "./components.js";
 import type { OutGraph, ViewGraph } from "./graph.js";
 

@@ -24,7 +24,7 @@ import {
   SLOTS,
   VIEW,
 } from "../../../assembly/views/context.js";
-import type { Workspace } from "../../shared/kernels/workspace.js";
+import type { Workspace } from "../../kernels/backend/workspace.js";
 import type { ViewSettings } from "./options.js";
 
 /** A SCAMP row holds only the headers of the node's two linked lists. See assembly/views/lists.ts. */

@@ -1,6 +1,6 @@
 /** The options of the peer sampling service for each protocol: defaults, ranges and checks. */
 import { checkChoice, checkNumber } from "../../shared/check.js";
-import type { BackendName } from "../../shared/kernels/backend.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
 import { warnOfUnknown } from "../misuse.js";
 
 interface CommonOptions {

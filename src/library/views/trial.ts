@@ -2,7 +2,7 @@
  * Runs an overlay from start-up through a crash, once on each backend. Each such run is a "variant". Only the first
  * variant measures the graph; the others run so that digests (hashes of all views) and times can be compared.
  */
-import type { BackendName } from "../../shared/kernels/backend.js";
+import type { BackendName } from "../../kernels/backend/backend.js";
 import { warmUpTrials } from "../../shared/statistics/steady.js";
 import { PeerSamplingService, type HealingStep, type ViewMeasures } from "./service.js";
 import type { OverlaySettings } from "./presets.js";

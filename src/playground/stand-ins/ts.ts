@@ -1,10 +1,10 @@
 /**
- * Browser replacement for src/shared/kernels/ts.ts. If the page includes the TypeScript backend, it prepends the
+ * Browser replacement for src/kernels/backend/ts.ts. If the page includes the TypeScript backend, it prepends the
  * bundles to the worker script, where they appear as globals.
  */
 import { InputError } from "../../shared/errors.js";
-import { findSteps, type Backend } from "../../shared/kernels/backend.js";
-import type { Bundle, WatchedBundle } from "../../shared/kernels/ts.js";
+import { findSteps, type Backend } from "../../kernels/backend/backend.js";
+import type { Bundle, WatchedBundle } from "../../kernels/backend/ts.js";
 
 const { hearsayTs, hearsayWatched } = globalThis as {
   /** The kernels and the built-in protocols, compiled to JavaScript. */

@@ -1,7 +1,7 @@
-/** Browser replacement for src/shared/kernels/wasm.ts. Uses the modules that the page compiled for the worker. */
+/** Browser replacement for src/kernels/backend/wasm.ts. Uses the modules that the page compiled for the worker. */
 import type { Modules } from "../../browser/playground/jobs.js";
-import type { Backend } from "../../shared/kernels/backend.js";
-import { instanceBackend, moduleImports, withSteps } from "../../shared/kernels/instance.js";
+import type { Backend } from "../../kernels/backend/backend.js";
+import { instanceBackend, moduleImports, withSteps } from "../../kernels/backend/instance.js";
 
 let modules: Modules;
 

@@ -2,8 +2,8 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { NODES, SEED } from "../../../assembly/runtime/layout/context.js";
-import { tsBackend } from "../../shared/kernels/ts.js";
-import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
+import { tsBackend } from "../../kernels/backend/ts.js";
+import { compileWasm, wasmBackend } from "../../kernels/backend/wasm.js";
 import { createMemory } from "../../shared/memory/memory.js";
 import "../../../test/seed.js";
 

@@ -1,9 +1,9 @@
 /** Compares the counted walk of anti-entropy with the library's Merkle trees over the same keys. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { tsBackend } from "../../shared/kernels/ts.js";
-import { threefry } from "../../shared/kernels/random.js";
-import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
+import { tsBackend } from "../../kernels/backend/ts.js";
+import { threefry } from "../../kernels/random.js";
+import { compileWasm, wasmBackend } from "../../kernels/backend/wasm.js";
 import { createMemory } from "../../shared/memory/memory.js";
 import "../../../test/seed.js";
 import { MerkleTree } from "../../library/merkle/merkle-tree.js";

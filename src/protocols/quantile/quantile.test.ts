@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
-import { threefry } from "../../shared/kernels/random.js";
+import { threefry } from "../../kernels/random.js";
 
 const NODES = 2000;
 type Rule = Readonly<Record<string, number>>;

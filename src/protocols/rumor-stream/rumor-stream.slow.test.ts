@@ -11,7 +11,7 @@ import { pickOrigin } from "../../simulator/engine/environment/origin.js";
 import { planTrial } from "../../simulator/engine/plan/plan.js";
 import type { TrialSeries } from "../../simulator/engine/results/series.js";
 import { falsePositiveRate, type BloomShape } from "../../library/filters/sizing.js";
-import { compileWasm } from "../../shared/kernels/wasm.js";
+import { compileWasm } from "../../kernels/backend/wasm.js";
 import { createMemory } from "../../shared/memory/memory.js";
 import { WorkerPool } from "../../simulator/workers/pool.js";
 import { sample } from "../../../test/sample.js";

@@ -3,8 +3,8 @@
  * backends. Random tests print their seed; replay with HEARSAY_TEST_SEED=<seed>.
  */
 import { describe, expect, it } from "vitest";
-import { tsBackend } from "../../shared/kernels/ts.js";
-import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
+import { tsBackend } from "../../kernels/backend/ts.js";
+import { compileWasm, wasmBackend } from "../../kernels/backend/wasm.js";
 import { createMemory } from "../../shared/memory/memory.js";
 import { seededStream } from "../../shared/seeded.js";
 import { testSeed as seed } from "../../../test/sample.js";

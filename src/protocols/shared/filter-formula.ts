@@ -2,7 +2,7 @@
  * The false-positive rate that follows from the bits that are set in a built-in Bloom filter. The formula assumes a
  * layout that a changed kernel may not have, so `fitsKernel` tests it where the rate is high enough to count.
  */
-import { popcount } from "../../shared/kernels/memory.js";
+import { popcount } from "../../kernels/memory.js";
 import type { InspectedTrial } from "../inspection.js";
 import { sampleOf, type Count, type FilterQueries } from "./filter-queries.js";
 import { BLOCK_WORDS, type Filter } from "./filters.js";

@@ -1,7 +1,7 @@
 /** The rate of a built-in filter comes from its kernel, whatever the formula says of its bits. */
 import { expect, it } from "vitest";
-import type { Kernels } from "../../shared/kernels/functions.js";
-import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
+import type { Kernels } from "../../kernels/functions.js";
+import { compileWasm, wasmBackend } from "../../kernels/backend/wasm.js";
 import { FIELDS_START } from "../../shared/memory/layout.js";
 import { createMemory } from "../../shared/memory/memory.js";
 import { mixed } from "../../shared/seeded.js";

@@ -1,5 +1,5 @@
 /** Runs trials in the caller's own thread: one worker, either backend, no pool. */
-import type { Backend } from "../../shared/kernels/backend.js";
+import type { Backend } from "../../kernels/backend/backend.js";
 import { isOfTrial } from "../network/graphs.js";
 import { resetControl } from "./control.js";
 import { pickOrigin } from "./environment/origin.js";

@@ -1,7 +1,7 @@
 /** The portable functions of assembly/runtime/numbers/math.ts against the engine's own, on both backends. */
 import { describe, expect, it } from "vitest";
-import { tsBackend } from "../../shared/kernels/ts.js";
-import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
+import { tsBackend } from "../../kernels/backend/ts.js";
+import { compileWasm, wasmBackend } from "../../kernels/backend/wasm.js";
 import { createMemory } from "../../shared/memory/memory.js";
 
 const memory = createMemory(65_536);

@@ -2,7 +2,7 @@
  * The entry points for the threads of a trial. A trial is a pure function of plan, network and seed. The clock that is
  * passed in affects only its timing and the scheduling of threads.
  */
-import type { Backend, Steps } from "../../shared/kernels/backend.js";
+import type { Backend, Steps } from "../../kernels/backend/backend.js";
 import { symbolOf, type Protocol } from "../../protocols/protocol.js";
 import { bitLoop } from "./bits/bit-rounds.js";
 import { incidentsOf } from "./results/incidents.js";

@@ -1,6 +1,6 @@
 /** Runs a filter without state of its own, which works on batches, in rows of the trial's memory. */
 import type { FilterFile } from "../../shared/filter-file.js";
-import type { AddUnseen } from "../../shared/kernels/filter-slot.js";
+import type { AddUnseen } from "../../kernels/filter-slot.js";
 import { failure, instantiate, refusal, type Exports } from "./exports.js";
 import { filterMachine } from "./machine.js";
 import { STACK_POINTER } from "./wasm.js";

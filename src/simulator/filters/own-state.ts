@@ -3,7 +3,7 @@ import { compileFunction } from "node:vm";
 import type { RunningFilter } from "../../protocols/inspection.js";
 import type { FilterFile } from "../../shared/filter-file.js";
 import { collectGarbage } from "../../shared/free-memory.js";
-import type { AddUnseen } from "../../shared/kernels/filter-slot.js";
+import type { AddUnseen } from "../../kernels/filter-slot.js";
 import { failure, instantiate, refusal, type Exports } from "./exports.js";
 import { filterMachine } from "./machine.js";
 import { sampleLoad, type Load } from "./sample-load.js";

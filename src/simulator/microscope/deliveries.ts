@@ -14,8 +14,8 @@ import {
   MESSAGE_TO,
   SIZE_MAX,
 } from "../../../assembly/runtime/layout/message.js";
-import { watchedBackend } from "../../shared/kernels/ts.js";
-import type { Witness } from "../../shared/kernels/witness.js";
+import { watchedBackend } from "../../kernels/backend/ts.js";
+import type { Witness } from "../../kernels/witness.js";
 import { runInline } from "../engine/inline.js";
 import { prepareTrial, withCapacity } from "../engine/plan/prepare.js";
 import { withPrograms } from "../programs/host.js";

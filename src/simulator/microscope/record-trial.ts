@@ -17,8 +17,8 @@ import {
   type Recording,
   type SeenEvent,
 } from "../../records/microscope/record.js";
-import type { Backend, Steps } from "../../shared/kernels/backend.js";
-import { watchedBackend } from "../../shared/kernels/ts.js";
+import type { Backend, Steps } from "../../kernels/backend/backend.js";
+import { watchedBackend } from "../../kernels/backend/ts.js";
 import { withNodeNames } from "../../shared/node-names.js";
 import { withPrograms, type ProgramHost } from "../programs/host.js";
 import type { Crash } from "../programs/output.js";

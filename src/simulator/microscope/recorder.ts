@@ -31,8 +31,8 @@ import {
   type SeenEvent,
   type SeenMessage,
 } from "../../records/microscope/record.js";
-import type { WatchedBundle } from "../../shared/kernels/ts.js";
-import type { Witness } from "../../shared/kernels/witness.js";
+import type { WatchedBundle } from "../../kernels/backend/ts.js";
+import type { Witness } from "../../kernels/witness.js";
 import { UNNAMED, type Content } from "./content.js";
 import { lastPart, renumberMessages } from "./last-part.js";
 import type { News } from "./node-states.js";

@@ -1,5 +1,5 @@
 /** A stub `World` (a node's interface to the simulator), through which nothing can affect the trial. */
-import { threefry } from "../../shared/kernels/random.js";
+import { threefry } from "../../kernels/random.js";
 import { Disk } from "./disk.js";
 import type { World } from "./world.js";
 

@@ -5,7 +5,7 @@
  */
 import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import { BrokenLaw } from "../../shared/errors.js";
-import { threefry } from "../../shared/kernels/random.js";
+import { threefry } from "../../kernels/random.js";
 import { MS_PER_S, US_PER_MS } from "../../shared/units.js";
 import type { Beliefs } from "./beliefs.js";
 import { NodeFault } from "./fault.js";

@@ -4,7 +4,7 @@
  */
 import { freeBytes } from "../../shared/free-memory.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
-import { threefry } from "../../shared/kernels/random.js";
+import { threefry } from "../../kernels/random.js";
 import type { Program } from "../../protocols/program.js";
 import { ADDRESSED_NODES_MAX } from "../nodes/addresses.js";
 import { nodeAlone } from "./alone.js";

@@ -5,7 +5,7 @@
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import { US_PER_MS } from "../../shared/units.js";
 import type { TrialPlan } from "../engine/plan/plan.js";
-import type { Kernels } from "../../shared/kernels/functions.js";
+import type { Kernels } from "../../kernels/functions.js";
 import type { Program } from "../../protocols/program.js";
 import { WORD_BYTES } from "./bytes.js";
 

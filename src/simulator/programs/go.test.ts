@@ -1,6 +1,6 @@
 /** The runtime for Go, called as Go calls it: arguments and results lie behind a stack pointer. */
 import { describe, expect, it } from "vitest";
-import { threefry } from "../../shared/kernels/random.js";
+import { threefry } from "../../kernels/random.js";
 import { goNode } from "./go.js";
 
 const NAMES = [

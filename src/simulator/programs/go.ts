@@ -3,7 +3,7 @@
  * controls `time`, `math/rand` and goroutines. This file takes the place of wasm_exec.js, the glue code that ships with
  * Go. Each node gets a small global object of its own, and can reach no other JavaScript objects.
  */
-import { threefry } from "../../shared/kernels/random.js";
+import { threefry } from "../../kernels/random.js";
 import { US_PER_MS } from "../../shared/units.js";
 import { NodeFault } from "./fault.js";
 import { GoMemory } from "./go-memory.js";

@@ -6,7 +6,7 @@ import { settingsOf } from "../../../bench/inline-trial.js";
 import { hashOf, lineOf } from "../../../test/outcomes.js";
 import type { Program } from "../../protocols/program.js";
 import { packageRoot } from "../../shared/artifacts.js";
-import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../../kernels/backend/wasm.js";
 import { runInline } from "../engine/inline.js";
 import { prepareTrial } from "../engine/plan/prepare.js";
 import { completeNetwork } from "../network/complete.js";

@@ -6,7 +6,7 @@
  *     { module, fromMs: 5000 }                  A rollout: nodes that start or restart from 5 s on run it.
  *     { module, fromMs: 5000, untilMs: 9000 }   A rolling upgrade: each node restarts into it between 5 s and 9 s.
  */
-import { threefry } from "../../shared/kernels/random.js";
+import { threefry } from "../../kernels/random.js";
 import type { MixedProgram, Program } from "../../protocols/program.js";
 
 /** The id of the random stream that assigns versions. A node's own random numbers use 0x80000000. */

@@ -1,6 +1,6 @@
 /** Two aspects of restarting processes: how far apart simultaneous restarts are, and when restarts are a crash loop. */
 import { OUTLASTS } from "../../protocols/shared/conditions.js";
-import { threefry } from "../../shared/kernels/random.js";
+import { threefry } from "../../kernels/random.js";
 import { faultsEnd } from "./clients/faults-end.js";
 import type { EngineState } from "./engine-state.js";
 import { rolloutEndMs } from "./mix.js";

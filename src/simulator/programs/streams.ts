@@ -2,7 +2,7 @@
  * Models the TCP connections of TypeScript nodes on the engine's side: window sizes, read sizes and traffic.
  * The methods act for the node that is running, `engine.self`. `engine.kernels` are the engine's WebAssembly functions.
  */
-import { threefry } from "../../shared/kernels/random.js";
+import { threefry } from "../../kernels/random.js";
 import { US_PER_MS } from "../../shared/units.js";
 import { DATAGRAM_FLAG, PACKET, type Packet, type StreamRules } from "../nodes/world.js";
 import { OWN_STREAM } from "./calls.js";

@@ -8,7 +8,7 @@
  * - `timer(id)` fires a timer.
  * - `inform()` tells it that the rumor begins there.
  */
-import { threefry } from "../../shared/kernels/random.js";
+import { threefry } from "../../kernels/random.js";
 import { nodeAlone } from "./alone.js";
 import { bytesOf, copy, WORD_BYTES, type Bytes } from "./bytes.js";
 import { OWN_STREAM } from "./calls.js";

@@ -3,7 +3,7 @@
  * trial. This file is built into dist/measure/program.js, which the performance gate (src/gate) loads.
  */
 import { join } from "node:path";
-import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../../kernels/backend/wasm.js";
 import { runInline } from "../engine/inline.js";
 import { prepareTrial } from "../engine/plan/prepare.js";
 import { withPrograms } from "../programs/host.js";

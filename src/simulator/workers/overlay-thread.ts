@@ -2,7 +2,7 @@
 import { workerData } from "piscina";
 import { inSlices } from "../../library/views/turns.js";
 import type { ViewRules } from "../../library/views/overlay.js";
-import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../../kernels/backend/wasm.js";
 import { ViewRounds, type ViewSetup } from "../engine/bits/view-rounds.js";
 import { ownRange } from "../engine/plan/shards.js";
 import { Team } from "../engine/team.js";

@@ -67,7 +67,7 @@ it.each([
 
 it.for(["wasm", "ts"])("only ts measures an edit of a twin: %s", async (backend, context) => {
   onlyInFull(context);
-  const twin = "src/shared/kernels/bloom.ts";
+  const twin = "src/kernels/bloom.ts";
   const made = new Repository({
     ".gitignore": "node_modules\ndist",
     "package.json": readFileSync(join(packageRoot, "package.json")),

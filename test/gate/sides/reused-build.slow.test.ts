@@ -8,7 +8,7 @@ import { sha256 } from "../../../src/shared/sha256.js";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { onlyInFull } from "../../sample.js";
 
-const EDITED = "src/shared/kernels/bloom.ts";
+const EDITED = "src/kernels/bloom.ts";
 
 /** Builds a copy of the sources, and gives the digest of each output. */
 function build(edit: string, HEARSAY_REUSE = "") {

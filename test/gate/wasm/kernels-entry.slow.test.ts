@@ -101,7 +101,7 @@ it("has one workspace in all bundles, because the TypeScript kernels are bound t
   // This loop also visits the files that it adds. Chunks of older builds are not reached.
   for (const file of files) {
     const text = readFileSync(file, "utf8");
-    if (text.includes("\n// src/shared/kernels/workspace.ts\n")) owners.add(basename(file));
+    if (text.includes("\n// src/kernels/backend/workspace.ts\n")) owners.add(basename(file));
     for (const [, path] of text.matchAll(
       /"((?:\.\.?\/)+(?:chunks\/)?[\w.-]+-[A-Z\d]{8}\.js|#library-classes)"/g,
     ))

@@ -6,10 +6,10 @@
 import type { Outcome, SizeTimes } from "../../../gate/wasm/engines/messages.js";
 import { findProtocol } from "../../../protocols/registry.js";
 import { fromHex } from "../../../shared/bytes.js";
-import { findSteps, type Backend, type BackendName } from "../../../shared/kernels/backend.js";
-import { useClock } from "../../../shared/kernels/clock.js";
-import { instanceBackend, moduleImports } from "../../../shared/kernels/instance.js";
-import type { Bundle } from "../../../shared/kernels/ts.js";
+import { findSteps, type Backend, type BackendName } from "../../../kernels/backend/backend.js";
+import { useClock } from "../../../kernels/clock.js";
+import { instanceBackend, moduleImports } from "../../../kernels/backend/instance.js";
+import type { Bundle } from "../../../kernels/backend/ts.js";
 import { inSteps, runInLockstep, type Pacing } from "../../../shared/lockstep.js";
 import { clockOfTrial, waitedNs } from "../../../shared/running-clock.js";
 import { median } from "../../../shared/statistics/quantile.js";

@@ -1,7 +1,7 @@
 /**
  * Generates the runtime checks that the step compiler can add to a protocol's steps. Checked steps run only in
  * TypeScript. A check wraps an expression and returns its value, so it changes no result. For example, the index `i`
- * becomes `check$index(i, length, "FILE:LINE: SOURCE", false)`. The checks are in src/shared/kernels/step-checks.ts.
+ * becomes `check$index(i, length, "FILE:LINE: SOURCE", false)`. The checks are in src/kernels/step-checks.ts.
  */
 import { NONE, contextWord } from "../vocabulary/shapes.js";
 import type { StepFile } from "./source.js";

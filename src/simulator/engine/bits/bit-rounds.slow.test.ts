@@ -1,7 +1,7 @@
 /** Marks and buckets serve very large trials only. They must not change the result. */
 import { expect, it } from "vitest";
 import { completeGraph, settingsOf } from "../../../../bench/inline-trial.js";
-import { compileWasm, wasmBackend } from "../../../shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../../../kernels/backend/wasm.js";
 import { runInline } from "../inline.js";
 import { prepareTrial } from "../plan/prepare.js";
 

@@ -5,7 +5,7 @@ import * as VIEWS from "../../../../assembly/views/context.js";
 import { grid } from "../../../../test/random.js";
 import { sample } from "../../../../test/sample.js";
 import { buildOverlay, type LiveViews } from "../../../library/views/overlay.js";
-import type { BackendName } from "../../../shared/kernels/backend.js";
+import type { BackendName } from "../../../kernels/backend/backend.js";
 import { workspace } from "../../../../test/engine/workspace.js";
 import { layOut } from "../../../shared/memory/layout.js";
 import { ViewRounds, roundFields, rowsField, type ViewSetup } from "./view-rounds.js";

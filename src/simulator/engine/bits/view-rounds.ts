@@ -7,7 +7,7 @@ import type { ContextWords } from "../../../library/views/memory.js";
 import type { LiveViews } from "../../../library/views/overlay.js";
 import { RULES, inSlices } from "../../../library/views/turns.js";
 import { field } from "../../../protocols/shared/fields.js";
-import type { Kernels } from "../../../shared/kernels/functions.js";
+import type { Kernels } from "../../../kernels/functions.js";
 import type { FieldSpec, PlacedField } from "../../../shared/memory/layout.js";
 import { ownRange } from "../plan/shards.js";
 import type { Job, Team } from "../team.js";

@@ -11,7 +11,7 @@
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import type { Protocol } from "../../../protocols/protocol.js";
-import { threefry } from "../../../shared/kernels/random.js";
+import { threefry } from "../../../kernels/random.js";
 import { batchOf } from "../../network/batches.js";
 import type { Outage } from "../../network/network.js";
 import { has } from "./effects.js";

@@ -1,7 +1,7 @@
 /** Picks the node at which a trial's rumor starts, and counts the nodes that it can reach. */
 import { InputError } from "../../../shared/errors.js";
-import { mulHigh } from "../../../shared/kernels/memory.js";
-import { threefry } from "../../../shared/kernels/random.js";
+import { mulHigh } from "../../../kernels/memory.js";
+import { threefry } from "../../../kernels/random.js";
 import { batchOf } from "../../network/batches.js";
 import { numberInOwnUnit } from "../../network/duration.js";
 import type { Network, Outage, Topology } from "../../network/network.js";

@@ -2,8 +2,8 @@
  * Chooses the nodes that an outage hits. It is a pure function of the seed, so the trial's memory
  * and the choice of origin agree.
  */
-import { mulHigh } from "../../../shared/kernels/memory.js";
-import { threefry } from "../../../shared/kernels/random.js";
+import { mulHigh } from "../../../kernels/memory.js";
+import { threefry } from "../../../kernels/random.js";
 import type { Outage } from "../../network/network.js";
 import { eachId, isFixed } from "../../network/id-sets.js";
 import { nodesAt, type ZoneSizes } from "../../network/zones.js";

@@ -2,7 +2,7 @@
  * Counts the nodes that are temporarily down. Like paused nodes, they count towards coverage.
  * Otherwise "all know" would be true while some nodes have yet to return and learn the rumor.
  */
-import { popcount } from "../../../shared/kernels/memory.js";
+import { popcount } from "../../../kernels/memory.js";
 import { paddedBytes } from "../bits/bit-plan.js";
 import type { TrialPlan } from "../plan/plan.js";
 import { has, maskOf } from "./effects.js";

@@ -4,7 +4,7 @@ import { inlineExecutor } from "../../../../bench/inline-trial.js";
 import { smallScenario } from "../../../../test/engine/small-trial.js";
 import { findProtocol } from "../../../protocols/registry.js";
 import { MailboxesFull } from "../../../shared/errors.js";
-import { compileWasm, wasmBackend } from "../../../shared/kernels/wasm.js";
+import { compileWasm, wasmBackend } from "../../../kernels/backend/wasm.js";
 import { createMemory } from "../../../shared/memory/memory.js";
 import type { Scenario } from "../../scenario/scenario.js";
 import { runInline } from "../inline.js";

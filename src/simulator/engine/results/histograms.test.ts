@@ -2,8 +2,8 @@
 import { expect, it } from "vitest";
 import { HISTOGRAMS_AT, SHARD, SHARDS } from "../../../../assembly/runtime/layout/context.js";
 import { HISTOGRAM_DOUBLES } from "../../../../assembly/runtime/layout/measures.js";
-import { tsBackend } from "../../../shared/kernels/ts.js";
-import { compileWasm, wasmBackend } from "../../../shared/kernels/wasm.js";
+import { tsBackend } from "../../../kernels/backend/ts.js";
+import { compileWasm, wasmBackend } from "../../../kernels/backend/wasm.js";
 import { createMemory } from "../../../shared/memory/memory.js";
 import { ShardedHistogram } from "./histograms.js";
 

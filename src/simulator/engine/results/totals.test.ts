@@ -23,7 +23,7 @@ import {
   WAITING,
 } from "../../../../assembly/runtime/layout/counters.js";
 import { settingsOf } from "../../../../bench/inline-trial.js";
-import type { Backend } from "../../../shared/kernels/backend.js";
+import type { Backend } from "../../../kernels/backend/backend.js";
 import { Cells } from "./cells.js";
 import { COUNT_RING } from "../plan/engine-fields.js";
 import type { TrialPlan } from "../plan/plan.js";
