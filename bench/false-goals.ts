@@ -4,7 +4,7 @@
  */
 import { parseArgs } from "node:util";
 import type { ShortScenario } from "../src/index.js";
-import type * as Pool from "../src/simulator/workers/pool.js";
+import type * as Pool from "../src/workers/pool.js";
 import { loadBuilt, printRow, type Library } from "./built.ts";
 
 const ONE_PUSH = { protocol: "push", nodes: 100, parameters: { fanout: 6, activeRounds: 1 } };

@@ -6,7 +6,7 @@
 import { parseArgs } from "node:util";
 import type { RunRecord } from "../src/index.js";
 import type * as Ties from "../src/shared/statistics/ties.js";
-import type * as Pool from "../src/simulator/workers/pool.js";
+import type * as Pool from "../src/workers/pool.js";
 import { loadBuilt, printRow, type Library } from "./built.ts";
 import { CASES, type Case } from "./calibration/cases.ts";
 import { dependenceOf } from "./calibration/dependence.ts";

@@ -4,8 +4,8 @@
  */
 import { isMapping } from "./shared/json.js";
 import type * as Build from "./simulator/network/build.js";
-import type * as Own from "./simulator/run/own-protocol.js";
-import type * as Run from "./simulator/run/run-protocol.js";
+import type * as Own from "./runs/own-protocol.js";
+import type * as Run from "./runs/run-protocol.js";
 
 /** Deep-copies arrays and plain objects, because the caller may mutate its settings while the simulator loads. */
 function deepCopy<T>(value: T): T {
@@ -20,11 +20,11 @@ export const buildNetwork: typeof Build.buildNetwork = async (spec, ...rest) => 
 };
 
 export const loadProtocol: typeof Own.loadProtocol = async (...args) =>
-  (await import("./simulator/run/own-protocol.js")).loadProtocol(...args);
+  (await import("./runs/own-protocol.js")).loadProtocol(...args);
 
 export const runProtocol: typeof Run.runProtocol = async (name, settings, hooks) => {
   const snapshot = deepCopy(settings);
-  return (await import("./simulator/run/run-protocol.js")).runProtocol(name, snapshot, hooks);
+  return (await import("./runs/run-protocol.js")).runProtocol(name, snapshot, hooks);
 };
 
 export const runScenario: typeof Run.runScenario = async (scenario, hooks) => {
@@ -33,5 +33,5 @@ export const runScenario: typeof Run.runScenario = async (scenario, hooks) => {
     typeof scenario.protocol === "string"
       ? deepCopy(scenario)
       : ({ ...scenario, parameters: deepCopy(scenario.parameters) } as typeof scenario);
-  return (await import("./simulator/run/run-protocol.js")).runScenario(snapshot, hooks);
+  return (await import("./runs/run-protocol.js")).runScenario(snapshot, hooks);
 };

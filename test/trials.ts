@@ -3,7 +3,7 @@ import type { TrialRecord } from "../src/records/run/record.js";
 import { compileWasm, wasmBackend } from "../src/kernels/backend/wasm.js";
 import { runInline, type InlineSetup } from "../src/simulator/engine/inline.js";
 import { prepareGraph, prepareTrial } from "../src/simulator/engine/plan/prepare.js";
-import { trialRecord } from "../src/simulator/run/trial-record.js";
+import { trialRecord } from "../src/runs/trial-record.js";
 import type { SettingsLayer } from "../src/simulator/scenario/layer.js";
 import { resolveScenario } from "../src/simulator/scenario/resolve.js";
 import type { Scenario } from "../src/simulator/scenario/scenario.js";

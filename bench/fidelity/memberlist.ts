@@ -8,7 +8,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } fro
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { runProtocol } from "../../src/simulator/run/run-protocol.js";
+import { runProtocol } from "../../src/runs/run-protocol.js";
 import { comparedCase, meansOf } from "./compare.js";
 import { findProgram } from "./fleet.js";
 import { modelDetection } from "./models.js";

@@ -5,7 +5,7 @@ import { runningMs } from "../../src/shared/running-clock.js";
 import type { BenchVariant } from "../../src/records/bench/record.js";
 import { untimedVariant, type VariantTimes } from "../../src/records/bench/variant.js";
 import { sum } from "../../src/shared/statistics/sum.js";
-import { processCpuMs } from "../../src/simulator/run/cpu-time.js";
+import { processCpuMs } from "../../src/runs/cpu-time.js";
 import { runOrMiss } from "./absent.js";
 import { disagreements } from "./agreement.js";
 import type { KernelVariant, KernelBench } from "./bench.js";

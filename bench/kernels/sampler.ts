@@ -1,7 +1,7 @@
 /** Collects the samples of one variant with tinybench, on the clock that the gate uses. */
 import { Bench } from "tinybench";
 import { runningMs } from "../../src/shared/running-clock.js";
-import { processCpuMs } from "../../src/simulator/run/cpu-time.js";
+import { processCpuMs } from "../../src/runs/cpu-time.js";
 
 /** A block of 2 ms has at most this many samples, so that reading the clock costs about 1 % of each. */
 const SAMPLES_MAX = 10;

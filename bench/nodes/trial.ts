@@ -9,7 +9,7 @@ import type { NodeContext } from "../../src/simulator/nodes/definition.js";
 import { ProgramHost } from "../../src/simulator/programs/host.js";
 import { programProtocol } from "../../src/simulator/programs/protocol.js";
 import type { ScriptHost } from "../../src/simulator/programs/scripts.js";
-import { declaredOf } from "../../src/simulator/run/own-node.js";
+import { declaredOf } from "../../src/runs/own-node.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 
 export type Need = typeof process.getBuiltinModule;

@@ -1,6 +1,6 @@
 /** Plain push-pull, run by the library: beside its own loops in C, beside another build, and with up to a billion nodes. */
 import type { BackendName } from "../../src/kernels/backend/backend.js";
-import type { TrialProgress } from "../../src/simulator/run/types.js";
+import type { TrialProgress } from "../../src/runs/types.js";
 import { loadBuilt, median, type Library } from "../built.ts";
 import { nativeLoop } from "./sides.ts";
 import { count, figure, ratio, runsText, type Sizes, type Table } from "./table.ts";

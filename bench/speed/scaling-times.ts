@@ -6,7 +6,7 @@ import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
 import { Team, type Job, type Work } from "../../src/simulator/engine/team.js";
-import type { ShortScenario } from "../../src/simulator/run/run-protocol.js";
+import type { ShortScenario } from "../../src/runs/run-protocol.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 
 /** A team without helper threads. It does not support jobs in which workers take over each other's parts. */

@@ -2,11 +2,11 @@
  * Compares two workers with one, for `npm run bench`. The cores of a shared machine change their
  * speed within a second. So single trials alternate, and each ratio uses two consecutive trials.
  */
-import type { ShortScenario } from "../../src/simulator/run/run-protocol.js";
-import { TrialExecutor } from "../../src/simulator/run/trials.js";
+import type { ShortScenario } from "../../src/runs/run-protocol.js";
+import { TrialExecutor } from "../../src/runs/trials.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
-import { WorkerPool } from "../../src/simulator/workers/pool.js";
+import { WorkerPool } from "../../src/workers/pool.js";
 
 /** The first turns do not count, because they wait for compilers and fresh memory. */
 const FIRST_TURNS = 2;

@@ -20,7 +20,7 @@ import { CRASHES_MAX, type Purpose } from "./effort.js";
 import { usualName } from "./file-names.js";
 import { growthOf } from "./growth.js";
 import { nodesOf as listedNodes } from "./layout.js";
-import { TrialPool } from "../simulator/run/side-by-side.js";
+import { TrialPool } from "../runs/side-by-side.js";
 import { profileOf } from "./profiles.js";
 import { defaultsOf, parametersOf, valuesOf } from "./read/configuration.js";
 import type { Configuration, Setting } from "./read/configuration.js";

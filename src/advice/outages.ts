@@ -7,7 +7,7 @@ import type { Hosts, Loss } from "../records/advice/record.js";
 import { causesOf } from "../simulator/metrics/causes.js";
 import { OUTAGES_MAX } from "../simulator/network/batches.js";
 import { hostRange } from "../simulator/network/zones.js";
-import { measured } from "../simulator/run/goals.js";
+import { measured } from "../runs/goals.js";
 import { balanceMasters, lossesOf, type Layout } from "./layout.js";
 import type { Profile } from "./profiles.js";
 import { summaryOf, timeText, type Setup, type Trials } from "./trials.js";

@@ -11,7 +11,7 @@ import type { GoalRecord, TrialRecord } from "../records/run/record.js";
 import type { Warning } from "../records/run/warnings.js";
 import { formatDuration } from "../shared/units.js";
 import { causesOf } from "../simulator/metrics/causes.js";
-import { goalResults, hoursOf, measured } from "../simulator/run/goals.js";
+import { goalResults, hoursOf, measured } from "../runs/goals.js";
 import { effortOf, type Effort, type Purpose } from "./effort.js";
 import { Outages, type Machines } from "./outages.js";
 import { clearMs, firstAlarms, testPause, withRise, type PauseTrials } from "./pauses.js";

@@ -4,16 +4,16 @@ import { RECORDED_NODES_MAX } from "../records/microscope/record.js";
 import { BYTES_MAX, valuesOf } from "../report/playground/address.js";
 import { warmUpTrials } from "../shared/statistics/steady.js";
 import { formatBytes, formatCount } from "../shared/units.js";
-import { checkRecordSize } from "../simulator/run/record-size.js";
-import { Session } from "../simulator/run/run-scenario.js";
-import { isTimed } from "../simulator/run/timing.js";
+import { checkRecordSize } from "../runs/record-size.js";
+import { Session } from "../runs/run-scenario.js";
+import { isTimed } from "../runs/timing.js";
 import type { Scenario } from "../simulator/scenario/scenario.js";
 import { describe } from "./describe.js";
 import { bytesOf, guessBytes } from "./memory-guess.js";
 import { readCommand } from "./read.js";
 import { messagesOf, Trials, type OnProgress } from "./trials.js";
 import { CAN_WATCH } from "./stand-ins/ts.js";
-import { trialsInAll, withSharedSpareTime } from "../simulator/run/more-trials.js";
+import { trialsInAll, withSharedSpareTime } from "../runs/more-trials.js";
 
 /** Up to this many nodes, the network is built without estimating its memory first. */
 const NODES_WITHOUT_ESTIMATE_MAX = 20_000;

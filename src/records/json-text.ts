@@ -9,7 +9,7 @@ import { isMapping } from "../shared/json.js";
 
 /** The nesting limit. Records of hearsay are at most 9 levels deep. */
 const DEPTH_MAX = 64;
-/** Half of what V8 can hold as a string; a record of hearsay has less (src/simulator/run/record-size.ts). */
+/** Half of what V8 can hold as a string; a record of hearsay has less (src/runs/record-size.ts). */
 export const JSON_CHARS_MAX = 2 ** 28;
 
 /** How many characters V8's error message shows before the unexpected one. */

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { TrialPool } from "../../src/simulator/run/side-by-side.js";
+import { TrialPool } from "../../src/runs/side-by-side.js";
 import { advise as findingsFor } from "../../src/advice/advise.js";
 import { valuesOf } from "../../src/advice/read/configuration.js";
 import { readConfiguration } from "../../src/advice/read/index.js";

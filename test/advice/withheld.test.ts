@@ -5,7 +5,7 @@ import { Study } from "../../src/advice/study.js";
 import { clusterOf, Trials } from "../../src/advice/trials.js";
 import type { TrialRecord } from "../../src/records/run/record.js";
 import { InputError } from "../../src/shared/errors.js";
-import { TrialPool } from "../../src/simulator/run/side-by-side.js";
+import { TrialPool } from "../../src/runs/side-by-side.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { read } from "./inputs.js";
 

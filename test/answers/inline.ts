@@ -18,11 +18,11 @@ import {
   prepareTrial,
   withCapacity,
 } from "../../src/simulator/engine/plan/prepare.js";
-import { goalResults } from "../../src/simulator/run/goals.js";
-import { measureTexts, scenarioRecord } from "../../src/simulator/run/run-scenario.js";
-import { sweepRecord } from "../../src/simulator/run/sweeps/sweep-record.js";
-import { sweptRun } from "../../src/simulator/run/sweeps/sweep.js";
-import { summariesOf, trialRecord } from "../../src/simulator/run/trial-record.js";
+import { goalResults } from "../../src/runs/goals.js";
+import { measureTexts, scenarioRecord } from "../../src/runs/run-scenario.js";
+import { sweepRecord } from "../../src/runs/sweeps/sweep-record.js";
+import { sweptRun } from "../../src/runs/sweeps/sweep.js";
+import { summariesOf, trialRecord } from "../../src/runs/trial-record.js";
 import type { SettingsLayer } from "../../src/simulator/scenario/layer.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";

@@ -5,7 +5,7 @@ import { protocols } from "../../src/protocols/registry.js";
 import { warningsOf } from "../../src/records/run/warnings.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
-import { rawTrialRecord } from "../../src/simulator/run/trial-record.js";
+import { rawTrialRecord } from "../../src/runs/trial-record.js";
 import { limitationOf } from "../../src/simulator/scenario/domain.js";
 import { resolveParameters } from "../../src/simulator/scenario/parameters.js";
 import { sample } from "../sample.js";

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { upgradeRun } from "../../src/records/upgrade/run.js";
 import { runContent } from "../../src/report/documents/run/document.js";
-import { raceTrial } from "../../src/simulator/run/sweeps/tune.js";
+import { raceTrial } from "../../src/runs/sweeps/tune.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { recordOf, runOf, scenarioOf, sweptOf, type Settings } from "./inline.js";
 

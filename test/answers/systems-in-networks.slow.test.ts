@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { connectedKinds } from "../../src/protocols/protocol.js";
 import { runContent } from "../../src/report/documents/run/document.js";
-import { sweptRun } from "../../src/simulator/run/sweeps/sweep.js";
+import { sweptRun } from "../../src/runs/sweeps/sweep.js";
 import { roundMsOf } from "../../src/simulator/scenario/length.js";
 import { PLACES } from "../../src/simulator/scenario/preset-places.js";
 import { PRESETS, SYSTEM_PRESETS } from "../../src/simulator/scenario/presets.js";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { recordSchema } from "../../src/records/run/record.js";
 import { sweepRecordSchema } from "../../src/records/sweep/record.js";
-import { runScenario, type ShortScenario } from "../../src/simulator/run/run-protocol.js";
+import { runScenario, type ShortScenario } from "../../src/runs/run-protocol.js";
 import { hearsayHere } from "./in-process.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-more-trials-"));

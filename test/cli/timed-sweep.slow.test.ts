@@ -6,7 +6,7 @@ import { sweepRecordSchema } from "../../src/records/sweep/record.js";
 import { upgradeSweep } from "../../src/records/upgrade/sweep.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import { summarize } from "../../src/simulator/metrics/summary.js";
-import { Turns } from "../../src/simulator/run/sweeps/turns.js";
+import { Turns } from "../../src/runs/sweeps/turns.js";
 import { terminalText } from "../terminal.js";
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";

@@ -9,8 +9,8 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { InputError, TrialFailure } from "../../src/shared/errors.js";
 import type { ProgramOutput } from "../../src/simulator/programs/output.js";
-import type { runScenario } from "../../src/simulator/run/run-scenario.js";
-import type { RunTrials } from "../../src/simulator/run/side-by-side.js";
+import type { runScenario } from "../../src/runs/run-scenario.js";
+import type { RunTrials } from "../../src/runs/side-by-side.js";
 import { goalRecords, makeRecord } from "../report/fixture.js";
 import { hearsayHere } from "./in-process.js";
 import type { Host } from "../../src/cli/frame/host.js";
@@ -57,7 +57,7 @@ const runSideBySide: RunTrials = async (_, { next, keep, signal }) => {
     keep(wanted, { ...RECORD.arms[0]!.trials[0]!, metrics });
   }
 };
-vi.mock("../../src/simulator/run/side-by-side.js", async (original) => ({
+vi.mock("../../src/runs/side-by-side.js", async (original) => ({
   ...(await original()),
   slotsFor: (_: number, nodes: number) => (nodes > 1000 ? 2 : 4),
   runSideBySide: (...given: Parameters<RunTrials>) => runSideBySide(...given),
@@ -90,7 +90,7 @@ const runInvented: typeof runScenario = ({ name, nodes }, options = {}) => {
   };
   return Promise.resolve(record);
 };
-vi.mock("../../src/simulator/run/run-scenario.js", async (original) => ({
+vi.mock("../../src/runs/run-scenario.js", async (original) => ({
   ...(await original()),
   slotsOf: ({ nodes }: { nodes: number }) => (nodes > 1000 ? 2 : 4),
   runScenario: (...given: Parameters<typeof runScenario>) => runInvented(...given),

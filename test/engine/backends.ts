@@ -5,7 +5,7 @@ import { compileWasm } from "../../src/kernels/backend/wasm.js";
 import { pickOrigin } from "../../src/simulator/engine/environment/origin.js";
 import { prepareTrial, withCapacity } from "../../src/simulator/engine/plan/prepare.js";
 import type { TrialResult } from "../../src/simulator/engine/trial-run.js";
-import { WorkerPool } from "../../src/simulator/workers/pool.js";
+import { WorkerPool } from "../../src/workers/pool.js";
 import { checkedBackend, type RunChecked } from "./checked-backend.js";
 import { caseLabel, SHARD_NODES, type RandomCase } from "./random-case.js";
 

@@ -1,7 +1,7 @@
 /** The end of a trial and the times that it measures, in runs where a fault or a limit once changed the answer. */
 import { describe, expect, it } from "vitest";
 import type { GoalRecord, RunRecord } from "../../src/records/run/record.js";
-import { runProtocol } from "../../src/simulator/run/run-protocol.js";
+import { runProtocol } from "../../src/runs/run-protocol.js";
 
 type Settings = NonNullable<Parameters<typeof runProtocol>[1]>;
 

@@ -11,7 +11,7 @@ import { pickOrigin } from "../../src/simulator/engine/environment/origin.js";
 import type { TrialPlan } from "../../src/simulator/engine/plan/plan.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
 import { buildNetwork } from "../../src/simulator/network/build.js";
-import { WorkerPool } from "../../src/simulator/workers/pool.js";
+import { WorkerPool } from "../../src/workers/pool.js";
 
 const module = compileWasm();
 const clockOf = (periodTicks: number, timer: "periodic" | "fresh" = "periodic") =>

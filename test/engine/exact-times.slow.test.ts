@@ -7,7 +7,7 @@ import { completeGraph, inlineExecutor } from "../../bench/inline-trial.js";
 import type { Metrics } from "../../src/simulator/metrics/counts.js";
 import { COVERAGE_PERCENTS, timeToMeasure } from "../../src/simulator/metrics/coverage.js";
 import { protocols } from "../../src/protocols/registry.js";
-import { trialRecord } from "../../src/simulator/run/trial-record.js";
+import { trialRecord } from "../../src/runs/trial-record.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../../src/simulator/scenario/schema.js";
 import { isLinked } from "./small-trial.js";

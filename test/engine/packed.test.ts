@@ -8,11 +8,11 @@ import { planTrial } from "../../src/simulator/engine/plan/plan.js";
 import { prepareAfter, prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
 import { buildNetwork, type NetworkSpec } from "../../src/simulator/network/build.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../src/simulator/network/environment.js";
-import { smallerForCheck } from "../../src/simulator/run/check-size.js";
-import { Session, runScenario } from "../../src/simulator/run/run-scenario.js";
-import { TrialExecutor } from "../../src/simulator/run/trials.js";
+import { smallerForCheck } from "../../src/runs/check-size.js";
+import { Session, runScenario } from "../../src/runs/run-scenario.js";
+import { TrialExecutor } from "../../src/runs/trials.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
-import { WorkerPool } from "../../src/simulator/workers/pool.js";
+import { WorkerPool } from "../../src/workers/pool.js";
 import { facts, runWithWorkers } from "./backends.js";
 
 interface Case {

@@ -7,9 +7,9 @@ import { planTrial } from "../../src/simulator/engine/plan/plan.js";
 import { reserveBytes, reserveOf } from "../../src/simulator/engine/plan/reserve.js";
 import { checkMessages } from "../../src/simulator/engine/tick-failures.js";
 import type { TrialRun } from "../../src/simulator/engine/trial-run.js";
-import { runScenario, Session } from "../../src/simulator/run/run-scenario.js";
-import { peakBytes } from "../../src/simulator/run/threads.js";
-import type { TrialExecutor } from "../../src/simulator/run/trials.js";
+import { runScenario, Session } from "../../src/runs/run-scenario.js";
+import { peakBytes } from "../../src/runs/threads.js";
+import type { TrialExecutor } from "../../src/runs/trials.js";
 import { scenarioOf } from "../../src/simulator/scenario/resolve.js";
 
 const GIB = 2 ** 30;

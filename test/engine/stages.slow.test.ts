@@ -13,7 +13,7 @@ import { runInline } from "../../src/simulator/engine/inline.js";
 import type { TrialPlan } from "../../src/simulator/engine/plan/plan.js";
 import { prepareGraph, prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
 import type { TrialResult } from "../../src/simulator/engine/trial-run.js";
-import { runScenario } from "../../src/simulator/run/run-scenario.js";
+import { runScenario } from "../../src/runs/run-scenario.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { readCases, scenarioOf } from "../cases/run-case.js";
 import { smallScenario } from "./small-trial.js";

@@ -1,7 +1,7 @@
 /** A trial lasts until its question is decided, and its record notes when it did not. */
 import { describe, expect, it } from "vitest";
 import { roundsToTry } from "../../src/records/run/trial-end.js";
-import { scenarioRecord } from "../../src/simulator/run/run-scenario.js";
+import { scenarioRecord } from "../../src/runs/run-scenario.js";
 import { meanOf, scenarioOf, trialsOf, valuesOf, type Settings } from "../trials.js";
 
 const SECOND = 1000;

@@ -2,9 +2,9 @@
 import { describe, expect, it } from "vitest";
 import { scenarioNotes } from "../../src/cli/run/scenario-notes.js";
 import { sum } from "../../src/shared/statistics/sum.js";
-import { caveatsOf } from "../../src/simulator/run/caveats.js";
-import type { Settings } from "../../src/simulator/run/metamorphic/subject.js";
-import { trialRecord } from "../../src/simulator/run/trial-record.js";
+import { caveatsOf } from "../../src/runs/caveats.js";
+import type { Settings } from "../../src/runs/metamorphic/subject.js";
+import { trialRecord } from "../../src/runs/trial-record.js";
 import { scenarioOf } from "../../src/simulator/scenario/resolve.js";
 import { runAll } from "../metamorphic/subjects.js";
 

@@ -8,7 +8,7 @@ import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import { sweepRecordSchema } from "../../src/records/sweep/record.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { sha256 } from "../../src/shared/sha256.js";
-import { runScenario } from "../../src/simulator/run/run-protocol.js";
+import { runScenario } from "../../src/runs/run-protocol.js";
 import { read } from "../docs/generated.js";
 import { digestsOf, EXACT, hearsay, meanIn, projectWith, recordOf } from "./project.js";
 import { loadFilter } from "../../src/simulator/filters/load.js";

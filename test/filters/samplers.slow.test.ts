@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { seededStream } from "../../src/shared/seeded.js";
-import { runScenario } from "../../src/simulator/run/run-protocol.js";
+import { runScenario } from "../../src/runs/run-protocol.js";
 import { read } from "../docs/generated.js";
 import { sample } from "../sample.js";
 import { digestsOf, EXACT, hearsay, meanIn, projectWith, recordOf } from "./project.js";

@@ -6,7 +6,7 @@ import { randomCase } from "../../src/simulator/hunt/cases.js";
 import type { Examination } from "../../src/simulator/hunt/examination.js";
 import { Lanes } from "../../src/simulator/hunt/lanes.js";
 import { spaceOf } from "../../src/simulator/hunt/space.js";
-import { openProtocol } from "../../src/simulator/run/suite.js";
+import { openProtocol } from "../../src/runs/suite.js";
 import { emptyFolder } from "../cli/hearsay.js";
 
 /** Its packets and its view have the times of all that it has heard. It leaves marks in whatever outlives a trial. */

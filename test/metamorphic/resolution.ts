@@ -1,6 +1,6 @@
 /** Relations on the length and the resolution of trials. They test the engine, so `hearsay check` leaves them out. */
 import { whyAbsent } from "../../src/simulator/metrics/measures.js";
-import { sameMeans } from "../../src/simulator/run/metamorphic/statistical.js";
+import { sameMeans } from "../../src/runs/metamorphic/statistical.js";
 import {
   brokenBy,
   HELD,
@@ -12,8 +12,8 @@ import {
   type Run,
   type Settings,
   type Subject,
-} from "../../src/simulator/run/metamorphic/subject.js";
-import { trialRecord } from "../../src/simulator/run/trial-record.js";
+} from "../../src/runs/metamorphic/subject.js";
+import { trialRecord } from "../../src/runs/trial-record.js";
 import { sum } from "../../src/shared/statistics/sum.js";
 import { runAll } from "./subjects.js";
 

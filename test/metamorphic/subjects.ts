@@ -14,7 +14,7 @@ import {
   type Relation,
   type RunAll,
   type Settings,
-} from "../../src/simulator/run/metamorphic/subject.js";
+} from "../../src/runs/metamorphic/subject.js";
 
 const module = compileWasm();
 

@@ -4,7 +4,7 @@ import { protocols } from "../../src/protocols/registry.js";
 import { answerOfRun } from "../../src/simulator/metrics/answer.js";
 import type { Measure } from "../../src/simulator/metrics/common.js";
 import { measuresOf } from "../../src/simulator/metrics/measures.js";
-import { rawTrialRecord } from "../../src/simulator/run/trial-record.js";
+import { rawTrialRecord } from "../../src/runs/trial-record.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { settingsOf } from "../answers/small-runs.js";
 import { meanOf, scenarioOf, type Settings } from "../trials.js";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
 import { withWarnings } from "../../src/shared/step-findings.js";
 import { withWaits } from "../../src/shared/waits.js";
-import { runProtocol, runScenario } from "../../src/simulator/run/run-protocol.js";
+import { runProtocol, runScenario } from "../../src/runs/run-protocol.js";
 import { hearsayHere } from "../cli/in-process.js";
 
 const cwd = mkdtempSync(join(tmpdir(), "hearsay-checked-"));

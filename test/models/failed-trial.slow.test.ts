@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
 import { TrialFailure } from "../../src/shared/errors.js";
-import { runProtocol } from "../../src/simulator/run/run-protocol.js";
+import { runProtocol } from "../../src/runs/run-protocol.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-failed-"));
 afterAll(() => {

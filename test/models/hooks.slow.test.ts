@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import type { RunRecord } from "../../src/records/run/record.js";
-import { runProtocol } from "../../src/simulator/run/run-protocol.js";
+import { runProtocol } from "../../src/runs/run-protocol.js";
 import { hearsayHere } from "../cli/in-process.js";
 
 const COUNTS =

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { mean } from "../../src/shared/statistics/sum.js";
 import { causesOf } from "../../src/simulator/metrics/causes.js";
-import { TrialPool } from "../../src/simulator/run/side-by-side.js";
+import { TrialPool } from "../../src/runs/side-by-side.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../../src/simulator/scenario/schema.js";
 import { hearsayHere } from "../cli/in-process.js";

@@ -15,9 +15,9 @@ import { outsideSubset } from "../../src/simulator/compile/subset.js";
 import { moduleImports } from "../../src/kernels/backend/instance.js";
 import { behaviourRows } from "../../src/gate/measures/exact/behaviour.js";
 import { checkProtocol } from "../../src/simulator/hunt/mild.js";
-import { loadProtocol } from "../../src/simulator/run/own-protocol.js";
-import { runProtocol } from "../../src/simulator/run/run-protocol.js";
-import { runSweepTasks } from "../../src/simulator/run/sweeps/sweep.js";
+import { loadProtocol } from "../../src/runs/own-protocol.js";
+import { runProtocol } from "../../src/runs/run-protocol.js";
+import { runSweepTasks } from "../../src/runs/sweeps/sweep.js";
 import { resolveVariants } from "../../src/simulator/scenario/resolve.js";
 import { onlyInFull } from "../sample.js";
 

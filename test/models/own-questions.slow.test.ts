@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { runProtocol } from "../../src/simulator/run/run-protocol.js";
+import { runProtocol } from "../../src/runs/run-protocol.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { isFull } from "../sample.js";
 

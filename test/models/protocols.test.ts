@@ -7,7 +7,7 @@ import { describe, expect, it } from "vitest";
 import type { InlineExecutor } from "../../bench/inline-trial.js";
 import { loadDistribution, loadOfNodes } from "../../src/simulator/metrics/load.js";
 import { protocols } from "../../src/protocols/registry.js";
-import { rawTrialRecord } from "../../src/simulator/run/trial-record.js";
+import { rawTrialRecord } from "../../src/runs/trial-record.js";
 import type { ScenarioSettings } from "../../src/simulator/scenario/schema.js";
 import { executorOf, smallExecutor, smallScenario } from "../engine/small-trial.js";
 

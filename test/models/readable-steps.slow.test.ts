@@ -8,9 +8,9 @@ import { TEMPLATES } from "../../src/cli/new/protocol-templates.js";
 import { writeProtocol } from "../../src/cli/new/protocol.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { checkProtocol } from "../../src/simulator/hunt/mild.js";
-import { loadProtocol, loadSteps } from "../../src/simulator/run/own-protocol.js";
-import { runProtocol } from "../../src/simulator/run/run-protocol.js";
-import { openSuite } from "../../src/simulator/run/suite.js";
+import { loadProtocol, loadSteps } from "../../src/runs/own-protocol.js";
+import { runProtocol } from "../../src/runs/run-protocol.js";
+import { openSuite } from "../../src/runs/suite.js";
 import { isFull, sample } from "../sample.js";
 
 let folder = "";

@@ -5,7 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../src/protocols/registry.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
-import { openSuite } from "../../src/simulator/run/suite.js";
+import { openSuite } from "../../src/runs/suite.js";
 import { PRESETS, SYSTEM_PRESETS } from "../../src/simulator/scenario/presets.js";
 import { resolveScenario, resolveVariants } from "../../src/simulator/scenario/resolve.js";
 import { scenarioSettingsSchema } from "../../src/simulator/scenario/schema.js";

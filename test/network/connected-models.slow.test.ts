@@ -4,7 +4,7 @@ import { meansOf } from "../../bench/fidelity/compare.js";
 import { Fleet } from "../../bench/fidelity/fleet.js";
 import { hostAddress, Lab, LAB_LINES, labRefusal } from "../../bench/fidelity/lab.js";
 import { modelStream } from "../../bench/fidelity/tcp-model.js";
-import { runProtocol } from "../../src/simulator/run/run-protocol.js";
+import { runProtocol } from "../../src/runs/run-protocol.js";
 import { sample } from "../sample.js";
 
 type Settings = NonNullable<Parameters<typeof runProtocol>[1]>;

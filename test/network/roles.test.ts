@@ -8,9 +8,9 @@ import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import type { EnvironmentPlan } from "../../src/simulator/engine/environment/environment.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
-import { eventsOf } from "../../src/simulator/run/events.js";
-import { packLosses } from "../../src/simulator/run/observe/losses.js";
-import type { PictureTime } from "../../src/simulator/run/observe/raster.js";
+import { eventsOf } from "../../src/runs/events.js";
+import { packLosses } from "../../src/runs/observe/losses.js";
+import type { PictureTime } from "../../src/runs/observe/raster.js";
 import { resolveScenario, resolveVariants } from "../../src/simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../../src/simulator/scenario/schema.js";
 

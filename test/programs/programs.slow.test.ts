@@ -7,10 +7,10 @@ import { dirname, join } from "node:path";
 import { brotliDecompressSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { RunRecord } from "../../src/records/run/record.js";
-import { loadProgram } from "../../src/simulator/run/own-program.js";
-import { recordReplay } from "../../src/simulator/run/message-time.js";
-import { runProtocol } from "../../src/simulator/run/run-protocol.js";
-import { runScenario } from "../../src/simulator/run/run-scenario.js";
+import { loadProgram } from "../../src/runs/own-program.js";
+import { recordReplay } from "../../src/runs/message-time.js";
+import { runProtocol } from "../../src/runs/run-protocol.js";
+import { runScenario } from "../../src/runs/run-scenario.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import { hearsayHere } from "../cli/in-process.js";
 

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import * as entry from "../../src/on-demand.js";
 import type { RunRecord } from "../../src/records/run/record.js";
-import { runProtocol, runScenario } from "../../src/simulator/run/run-protocol.js";
+import { runProtocol, runScenario } from "../../src/runs/run-protocol.js";
 
 type Settings = NonNullable<Parameters<typeof runProtocol>[1]>;
 const SMALL = { nodes: 60, trials: 2, seed: 5, backend: "wasm", observe: false } as const;

@@ -2,7 +2,7 @@
 import type { PartTimes } from "../../src/records/round-parts.js";
 import type { RunRecord, RunVariant } from "../../src/records/run/record.js";
 import { MACHINE_TIMES } from "../../src/simulator/metrics/common.js";
-import { compareTimes } from "../../src/simulator/run/speedup.js";
+import { compareTimes } from "../../src/runs/speedup.js";
 import { demoRecords } from "./fixture.js";
 
 const [base, ...rumors] = demoRecords(500, 3) as [RunRecord, ...RunRecord[]];

@@ -3,7 +3,7 @@ import { inlineExecutor, type InlineOptions } from "../../bench/inline-trial.js"
 import type { TrialResult } from "../../src/simulator/engine/trial-run.js";
 import type { Observed } from "../../src/records/run/record.js";
 import { completeNetwork } from "../../src/simulator/network/complete.js";
-import { observe } from "../../src/simulator/run/observe/observe.js";
+import { observe } from "../../src/runs/observe/observe.js";
 
 const ROUNDS = { kind: "round", tickMs: 0, periodTicks: 1, timer: "periodic" } as const;
 

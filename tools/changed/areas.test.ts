@@ -4,7 +4,7 @@ import { affectedInArea } from "./areas.ts";
 import { affectedBy, readUsers } from "./graph.ts";
 
 const GATE = "src/gate/measures/sampler.ts";
-const SIMULATOR = "src/simulator/run/run-scenario.ts";
+const SIMULATOR = "src/runs/run-scenario.ts";
 const OF_GATE = "test/gate/measures/usage.slow.test.ts";
 const OF_SIMULATOR = "test/models/own-questions.slow.test.ts";
 const OF_BOTH = [

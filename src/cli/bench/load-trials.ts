@@ -8,9 +8,9 @@ import { TrialFailure } from "../../shared/errors.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { formatCount } from "../../shared/units.js";
 import { planTrial } from "../../simulator/engine/plan/plan.js";
-import { Session } from "../../simulator/run/run-scenario.js";
-import type { SweepTask } from "../../simulator/run/sweeps/sweep.js";
-import { inPassOrder, Turns } from "../../simulator/run/sweeps/turns.js";
+import { Session } from "../../runs/run-scenario.js";
+import type { SweepTask } from "../../runs/sweeps/sweep.js";
+import { inPassOrder, Turns } from "../../runs/sweeps/turns.js";
 import type { Watched } from "../frame/context.js";
 import { EXIT } from "../terminal/exit.js";
 

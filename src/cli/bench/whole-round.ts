@@ -10,7 +10,7 @@ import {
   type Machine,
 } from "../../shared/main-round.js";
 import { NS_PER_MS } from "../../shared/units.js";
-import { runScenario } from "../../simulator/run/run-scenario.js";
+import { runScenario } from "../../runs/run-scenario.js";
 import { scenarioOf } from "../../simulator/scenario/resolve.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 

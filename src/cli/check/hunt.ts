@@ -15,7 +15,7 @@ import { formatCount } from "../../shared/units.js";
 import { huntIn } from "../../simulator/hunt/hunt.js";
 import { withKeptFirst } from "../../simulator/hunt/kept-first.js";
 import type { HuntOptions } from "../../simulator/hunt/options.js";
-import { openProtocol } from "../../simulator/run/suite.js";
+import { openProtocol } from "../../runs/suite.js";
 import type { Context, Watched } from "../frame/context.js";
 import { jsonText, type Result } from "../frame/result.js";
 import { flagOf } from "../run/options.js";

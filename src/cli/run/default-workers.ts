@@ -7,9 +7,9 @@ import { workersBeside, type Machine } from "../../shared/main-round.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { planTrial } from "../../simulator/engine/plan/plan.js";
 import { usefulWorkers } from "../../simulator/engine/plan/prepare.js";
-import { processCpuMs } from "../../simulator/run/cpu-time.js";
-import { peakBytes } from "../../simulator/run/threads.js";
-import { isTimed } from "../../simulator/run/timing.js";
+import { processCpuMs } from "../../runs/cpu-time.js";
+import { peakBytes } from "../../runs/threads.js";
+import { isTimed } from "../../runs/timing.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 
 const NODES_MIN = 200_000;

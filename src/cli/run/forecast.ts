@@ -1,7 +1,7 @@
 /** `--dry-run`: how many trials a run has, the memory of the largest one, and about how long all of them take. */
 import { plural } from "../../report/format.js";
-import { runSideBySide } from "../../simulator/run/side-by-side.js";
-import { trialBytes } from "../../simulator/run/threads.js";
+import { runSideBySide } from "../../runs/side-by-side.js";
+import { trialBytes } from "../../runs/threads.js";
 import { formatBytes, formatCount, formatDuration } from "../../shared/units.js";
 import { withLength } from "../../simulator/scenario/length.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";

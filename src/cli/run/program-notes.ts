@@ -1,7 +1,7 @@
 /** Prints what happened to nodes that run a user's program: which ones died and why, and their logs. */
 import { commandText } from "../../report/command-text.js";
 import { withNodeNames } from "../../shared/node-names.js";
-import { trialArguments } from "../../simulator/run/replay-command.js";
+import { trialArguments } from "../../runs/replay-command.js";
 import type { ProgramOutput } from "../../simulator/programs/output.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 

@@ -8,10 +8,10 @@ import { collectGarbage } from "../../shared/free-memory.js";
 import { USUAL_WARM_UP } from "../../shared/statistics/steady.js";
 import { compileForProfile } from "../../simulator/compile/folder.js";
 import { usefulWorkers } from "../../simulator/engine/plan/prepare.js";
-import { sourceFolderOf } from "../../simulator/run/own-protocol.js";
-import { TrialExecutor } from "../../simulator/run/trials.js";
+import { sourceFolderOf } from "../../runs/own-protocol.js";
+import { TrialExecutor } from "../../runs/trials.js";
 import type { BackendName, Scenario } from "../../simulator/scenario/scenario.js";
-import { WorkerPool } from "../../simulator/workers/pool.js";
+import { WorkerPool } from "../../workers/pool.js";
 
 /** A built-in model's loops are optimised within its first rounds, so a trial of this length needs no other warm-up. */
 const LONG_MODEL_TRIAL_MS = 2000;

@@ -1,7 +1,7 @@
 /** Checks the flags of `run` that measure code, --profile and --count. profile.ts does the work of the first. */
 import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import { InputError } from "../../shared/errors.js";
-import { canCompareBackends } from "../../simulator/run/timing.js";
+import { canCompareBackends } from "../../runs/timing.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 import type { RunFlags } from "./options.js";
 

@@ -1,6 +1,6 @@
 import { Writable } from "node:stream";
 import { describe, expect, it } from "vitest";
-import type { TrialProgress } from "../../simulator/run/types.js";
+import type { TrialProgress } from "../../runs/types.js";
 import { createProgress, type ProgressStream } from "./progress.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 

@@ -13,7 +13,7 @@ import type { TrialSeries } from "../../simulator/engine/results/series.js";
 import { falsePositiveRate, type BloomShape } from "../../library/filters/sizing.js";
 import { compileWasm } from "../../kernels/backend/wasm.js";
 import { createMemory } from "../../shared/memory/memory.js";
-import { WorkerPool } from "../../simulator/workers/pool.js";
+import { WorkerPool } from "../../workers/pool.js";
 import { sample } from "../../../test/sample.js";
 import { sum } from "../../shared/statistics/sum.js";
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
-import { loadSteps } from "../run/own-protocol.js";
+import { loadSteps } from "../../runs/own-protocol.js";
 
 const root = mkdtempSync(join(tmpdir(), "hearsay-mistakes-"));
 afterAll(() => {

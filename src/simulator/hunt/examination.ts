@@ -8,7 +8,7 @@
 import type { Case, Finding, TimeUnit } from "../../records/hunt/record.js";
 import type { NodeNotes } from "../../shared/node-notes.js";
 import type { ClientsOutput } from "../programs/clients/clients-output.js";
-import type { idleSpans, untestedIn } from "../run/idle-settings.js";
+import type { idleSpans, untestedIn } from "../../runs/idle-settings.js";
 import type { Scenario } from "../scenario/scenario.js";
 import type { PlainSettings } from "../scenario/schema.js";
 import type { Change } from "../watch/changes.js";

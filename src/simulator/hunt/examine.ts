@@ -8,7 +8,7 @@ import { BrokenLaw, Hangs, InputError, LimitReached, TrialFailure } from "../../
 import { mergeNotes } from "../../shared/node-notes.js";
 import { lastFault, lawsOf } from "../scenario/laws.js";
 import { scenarioOf } from "../scenario/resolve.js";
-import type { FinishedTrial } from "../workers/jobs.js";
+import type { FinishedTrial } from "../../workers/jobs.js";
 import { CaseTrials, type Station } from "./case-trials.js";
 import type { Examination, Outcome } from "./examination.js";
 import { checkLiveness } from "./liveness.js";

@@ -19,7 +19,7 @@ import type { Depth, Outcome } from "./examination.js";
 import { settingsOf } from "./faults.js";
 import type { Examiner } from "./lanes.js";
 import type { HuntOptions } from "./options.js";
-import { needsComparison, replayArguments } from "../run/replay-command.js";
+import { needsComparison, replayArguments } from "../../runs/replay-command.js";
 import type { Examined } from "./search.js";
 import { keyOf, shrink, type Broken } from "./shrink.js";
 import { stagesFor } from "./simpler.js";

@@ -11,8 +11,8 @@ import { findProtocol } from "../../protocols/registry.js";
 import type { KeptFile, KeptWorkload } from "../../records/hunt/kept.js";
 import type { Failure } from "../../records/hunt/record.js";
 import { InputError } from "../../shared/errors.js";
-import { isWorkloadFile } from "../run/own-workload.js";
-import { openProtocol } from "../run/suite.js";
+import { isWorkloadFile } from "../../runs/own-workload.js";
+import { openProtocol } from "../../runs/suite.js";
 
 /**
  * The workload fields to save with a failure.

@@ -2,8 +2,8 @@
  * Runs hunt cases in parallel on this machine. Each lane runs one case at a time on its own threads, so an infinite
  * loop cannot block other cases.
  */
-import { Slots } from "../run/slots.js";
-import { WorkerPool } from "../workers/pool.js";
+import { Slots } from "../../runs/slots.js";
+import { WorkerPool } from "../../workers/pool.js";
 import { examine } from "./examine.js";
 import type { Examination, Outcome } from "./examination.js";
 import type { Station } from "./case-trials.js";

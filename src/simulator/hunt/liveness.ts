@@ -14,7 +14,7 @@ import { BrokenLaw, InputError } from "../../shared/errors.js";
 import { roundLength } from "../network/duration.js";
 import { scenarioOf } from "../scenario/resolve.js";
 import type { Scenario } from "../scenario/scenario.js";
-import type { FinishedTrial } from "../workers/jobs.js";
+import type { FinishedTrial } from "../../workers/jobs.js";
 import { stopAt, type CaseTrials, type CheckedTrial } from "./case-trials.js";
 import { unitOf } from "./examination.js";
 import { gapAt, relapseOf, type Gap } from "./lateness.js";

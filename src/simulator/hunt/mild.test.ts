@@ -1,7 +1,7 @@
 /** The cases that `hearsay check` generates for a seed, and the laws that it reads from the counts of a trial. */
 import { describe, expect, it } from "vitest";
 import { hashOf } from "../../../test/outcomes.js";
-import { smallScenario } from "../run/own-protocol.js";
+import { smallScenario } from "../../runs/own-protocol.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { findProtocol } from "../../protocols/registry.js";
 import type { TrialResult } from "../engine/trial-run.js";

@@ -10,7 +10,7 @@ import type { Outcome } from "./examination.js";
 import type { HuntSetup } from "./failures.js";
 import { settingsOf } from "./faults.js";
 import { RELAPSES } from "./lateness.js";
-import { replayArguments } from "../run/replay-command.js";
+import { replayArguments } from "../../runs/replay-command.js";
 
 /** How long a rerun lasts after the last fault, as a multiple of the deadline of liveness properties. */
 const RERUN_DEADLINES = 10;

@@ -9,8 +9,8 @@ import { RECORDED_NODES_MAX, type Recording } from "../../records/microscope/rec
 import { isDebugged } from "../../shared/debugged.js";
 import { InputError } from "../../shared/errors.js";
 import { withoutBreakpoints } from "../nodes/breakpoints.js";
-import type { SentJob, TrialOutcome } from "../workers/jobs.js";
-import { WorkerPool } from "../workers/pool.js";
+import type { SentJob, TrialOutcome } from "../../workers/jobs.js";
+import { WorkerPool } from "../../workers/pool.js";
 import { examine } from "./examine.js";
 import { huntIn } from "./hunt.js";
 import type { Examiner } from "./lanes.js";
@@ -88,7 +88,7 @@ class ReplayPool extends WorkerPool {
     if (!isMainTrial) return super.send(jobWithoutBreakpoints(job));
     const recordedJob = { ...job, records: this.#records };
     const outcome = isDebugged()
-      ? await (await import("../workers/worker.js")).work(recordedJob)
+      ? await (await import("../../workers/worker.js")).work(recordedJob)
       : await super.send(recordedJob);
     if ("result" in outcome) {
       this.mainTrial = { log: outcome.result?.output?.log ?? [], recording: outcome.recording };

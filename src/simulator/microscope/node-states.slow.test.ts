@@ -6,7 +6,7 @@ import { emptyFolder } from "../../../test/cli/hearsay.js";
 import { parseRecording, type Recording } from "../../records/microscope/record.js";
 import { recordingLines } from "../../report/documents/microscope/lines.js";
 import { StateCursor, traceOf } from "../../report/documents/microscope/trace.js";
-import { loadProgram } from "../run/own-program.js";
+import { loadProgram } from "../../runs/own-program.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import { recordEnd } from "./record-trial.js";
 

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { hashOf } from "../../../test/outcomes.js";
 import { RECORDED_MESSAGES_MAX, type Recording } from "../../records/microscope/record.js";
 import { packageRoot } from "../../shared/artifacts.js";
-import { loadProgram } from "../run/own-program.js";
+import { loadProgram } from "../../runs/own-program.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
 import { checkRecordable, recordTrial } from "./record-trial.js";

@@ -1,7 +1,7 @@
 /** Jobs, claims and the sender, with a database that only answers from lists. test/queue/queue.slow.test.ts uses a real database. */
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { TrialRecord } from "../../records/run/record.js";
-import { withoutSeries } from "../run/side-by-side.js";
+import { withoutSeries } from "../../runs/side-by-side.js";
 import { Claims } from "./claims.js";
 import type { QueueDatabase } from "./database.js";
 import * as jobs from "./jobs.js";

@@ -11,12 +11,12 @@ import { readBuilt } from "../../protocols/built.js";
 import { addProtocol } from "../../protocols/registry.js";
 import { unlessAborted } from "../../shared/aborted.js";
 import { Lanes } from "../hunt/lanes.js";
-import { loadProgram } from "../run/own-program.js";
-import { runOneTrial } from "../run/side-by-side.js";
-import { TrialExecutor } from "../run/trials.js";
+import { loadProgram } from "../../runs/own-program.js";
+import { runOneTrial } from "../../runs/side-by-side.js";
+import { TrialExecutor } from "../../runs/trials.js";
 import { scenarioOf } from "../scenario/resolve.js";
 import type { PlainSettings } from "../scenario/schema.js";
-import { WorkerPool } from "../workers/pool.js";
+import { WorkerPool } from "../../workers/pool.js";
 import { Claims, type Claim } from "./claims.js";
 import type { QueueDatabase } from "./database.js";
 import {

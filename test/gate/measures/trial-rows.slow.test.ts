@@ -10,10 +10,10 @@ import { VariantProcess } from "../../../src/gate/tasks/processes/variant-proces
 import { packageRoot } from "../../../src/shared/artifacts.js";
 import { isPacked } from "../../../src/simulator/engine/memory/packed.js";
 import { planTrial } from "../../../src/simulator/engine/plan/plan.js";
-import { runScenario } from "../../../src/simulator/run/run-protocol.js";
-import { TrialExecutor } from "../../../src/simulator/run/trials.js";
+import { runScenario } from "../../../src/runs/run-protocol.js";
+import { TrialExecutor } from "../../../src/runs/trials.js";
 import { scenarioOf } from "../../../src/simulator/scenario/resolve.js";
-import { WorkerPool } from "../../../src/simulator/workers/pool.js";
+import { WorkerPool } from "../../../src/workers/pool.js";
 import { sample } from "../../sample.js";
 
 const side = { root: packageRoot, variant: null, commit: "HEAD" };

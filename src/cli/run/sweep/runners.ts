@@ -1,6 +1,6 @@
 /** Where the trials of a sweep or a search run. */
 import type { Submission } from "../../../simulator/queue/submit.js";
-import type { RunTrials } from "../../../simulator/run/side-by-side.js";
+import type { RunTrials } from "../../../runs/side-by-side.js";
 
 /** @param url the URL of a queue. Without one, `work` gets no executor and uses the cores of this machine. */
 export async function withRunners<T>(

@@ -16,11 +16,11 @@ import { MAIN_ROUND, ROUND_SIZES, roundBytes, workersBeside } from "../../../sha
 import { formatBytes } from "../../../shared/units.js";
 import { usefulWorkers } from "../../../simulator/engine/plan/prepare.js";
 import { networkOfTrial } from "../../../simulator/network/graphs.js";
-import { peakBytes } from "../../../simulator/run/threads.js";
-import { TrialExecutor } from "../../../simulator/run/trials.js";
+import { peakBytes } from "../../../runs/threads.js";
+import { TrialExecutor } from "../../../runs/trials.js";
 import { scenarioOf } from "../../../simulator/scenario/resolve.js";
 import type { Scenario } from "../../../simulator/scenario/scenario.js";
-import { WorkerPool } from "../../../simulator/workers/pool.js";
+import { WorkerPool } from "../../../workers/pool.js";
 import { idleMachine } from "../../run/default-workers.js";
 import { ROUND_FILES, ROUND_NAME, settingsText, type RoundJob } from "./job.js";
 

@@ -86,7 +86,7 @@ function inOrderOfSize(records: readonly RunRecord[]): readonly RunRecord[] {
   );
 }
 
-/** Whether the run was timed (src/simulator/run/timing.ts). */
+/** Whether the run was timed (src/runs/timing.ts). */
 export const wasTimed = ({ record }: Run): boolean => record.comparison.timed;
 
 /** The variants whose times may be shown. Two would imply a speed-up, so a run that was not timed has one. */
