@@ -1,4 +1,4 @@
 /** `hearsay/node`: the types of a TypeScript node. Re-exports only. */
-export { defineNode } from "./simulator/nodes/define.js";
-export type { NodeContext, NodeDefinition } from "./simulator/nodes/definition.js";
-export type { Operation, Workload } from "./simulator/workloads/workload.js";
+export { defineNode } from "./optional/own-code/nodes/define.js";
+export type { NodeContext, NodeDefinition } from "./optional/own-code/nodes/definition.js";
+export type { Operation, Workload } from "./optional/own-code/workloads/workload.js";

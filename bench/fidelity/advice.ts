@@ -5,9 +5,9 @@
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { advise } from "../../src/advice/advise.js";
-import { readConfiguration } from "../../src/advice/read/index.js";
-import type { Answers, Hunk } from "../../src/records/advice/record.js";
+import { advise } from "../../src/optional/advice/study/advise.js";
+import { readConfiguration } from "../../src/optional/advice/study/read/index.js";
+import type { Answers, Hunk } from "../../src/optional/advice/records/record.js";
 import type { ValidatedCase } from "../../src/records/validate/record.js";
 import { comparedCase } from "./compare.js";
 import { CONSUL_LINES, measureConsul } from "./consul.js";

@@ -7,7 +7,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseArgs } from "node:util";
-import type { Failure, HuntResult } from "../../src/records/hunt/record.js";
+import type { Failure, HuntResult } from "../../src/optional/hunt/records/record.js";
 import { root, runHearsay, temporaryFolder } from "../built.ts";
 import { withPart } from "../../tools/docs/generated.ts";
 import { BUGS, FIXED_BUGS, FIXED_FOLDER, LIBRARY_BUGS, type Bug, type FixedBug } from "./bugs.ts";

@@ -6,7 +6,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { bundleNode } from "../../src/simulator/compile/node-bundle.js";
+import { bundleNode } from "../../src/optional/own-code/compile/node-bundle.js";
 import { runNodes } from "./trial.js";
 
 const UNITS = {

@@ -5,11 +5,11 @@ import { addProtocol } from "../../src/protocols/registry.js";
 import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
-import type { NodeContext } from "../../src/simulator/nodes/definition.js";
-import { ProgramHost } from "../../src/simulator/programs/host.js";
-import { programProtocol } from "../../src/simulator/programs/protocol.js";
-import type { ScriptHost } from "../../src/simulator/programs/scripts.js";
-import { declaredOf } from "../../src/runs/own-node.js";
+import type { NodeContext } from "../../src/optional/own-code/nodes/definition.js";
+import { ProgramHost } from "../../src/optional/own-code/programs/host.js";
+import { programProtocol } from "../../src/optional/own-code/programs/protocol.js";
+import type { ScriptHost } from "../../src/optional/own-code/programs/scripts.js";
+import { declaredOf } from "../../src/optional/own-code/run/own-node.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 
 export type Need = typeof process.getBuiltinModule;

@@ -4,7 +4,7 @@ import { runNodes } from "../nodes/trial.js";
 import { chosen, oneOf } from "./settings.js";
 import { meanOf } from "./source.js";
 import type { Effort, Outcome, Parameters, PublishedSource } from "./source.js";
-import { TOPOLOGIES } from "../../src/simulator/workloads/topologies.js";
+import { TOPOLOGIES } from "../../src/optional/own-code/workloads/topologies.js";
 import { sum } from "../../src/shared/statistics/sum.js";
 
 interface Rule {

@@ -1,6 +1,6 @@
 /** Hunts of the correct nodes in bench/hunt. The time is that of the whole process: its start, its threads, and those of V8. */
 import { join } from "node:path";
-import type { HuntResult } from "../../src/records/hunt/record.js";
+import type { HuntResult } from "../../src/optional/hunt/records/record.js";
 import { root, runHearsay } from "../built.ts";
 import { figure, ratio, runsText, type Sizes, type Table } from "./table.ts";
 

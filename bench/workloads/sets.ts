@@ -5,8 +5,8 @@
  */
 import { join } from "node:path";
 import type { RunRecord } from "../../src/records/run/record.js";
-import type * as Sets from "../../src/simulator/workloads/sets.js";
-import type { Operation } from "../../src/simulator/workloads/workload.js";
+import type * as Sets from "../../src/optional/own-code/workloads/sets.js";
+import type { Operation } from "../../src/optional/own-code/workloads/workload.js";
 import { loadBuilt, printRow, root, runHearsay, temporaryFolder } from "../built.ts";
 
 const AIM = { operations: 20_000, megabytes: 300 } as const;

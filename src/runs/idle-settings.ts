@@ -7,7 +7,7 @@
  */
 import { connectedKinds } from "../protocols/protocol.js";
 import { isTypeScriptNode } from "../protocols/shared/kinds.js";
-import type { Untested } from "../records/hunt/record.js";
+import type { Untested } from "../optional/hunt/records/record.js";
 import type { FaultKind } from "../shared/fault-kinds.js";
 import { sum } from "../shared/statistics/sum.js";
 import { highestRatio } from "../simulator/engine/environment/lossy.js";

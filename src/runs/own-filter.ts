@@ -18,7 +18,7 @@ export async function withFilterFiles(
       if (!ids.some((id) => findProtocol(id)?.parameters[kernel]?.takesFile)) continue;
       const values = [top.settings.parameters?.[kernel] ?? settings.parameters?.[kernel]].flat();
       for (const path of values.filter(isFilterPath)) {
-        const { loadFilter } = await import("../simulator/filters/load.js");
+        const { loadFilter } = await import("../optional/own-code/filters/load.js");
         const key = `${kernel}=${path}`;
         if (!filters.has(key)) filters.set(key, await loadFilter(path, kernel));
       }

@@ -1,6 +1,6 @@
 /** Builds the `hearsay replay` command that reproduces a trial of a run, or a case of a hunt. */
 import { findProtocol } from "../protocols/registry.js";
-import type { Finding } from "../records/hunt/record.js";
+import type { Finding } from "../optional/hunt/records/record.js";
 import { isOneRandomGraph } from "../shared/random-graphs.js";
 import { roundLength } from "../simulator/network/duration.js";
 import { subjectOf } from "./own-protocol.js";

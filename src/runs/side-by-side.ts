@@ -38,7 +38,7 @@ export interface SideBySide<W extends WantedTrial> {
 }
 
 /**
- * Runs all requested trials, on the cores of this machine or on runners, which take them from a queue (../simulator/queue).
+ * Runs all requested trials, on the cores of this machine or on runners, which take them from a queue (../optional/queue/jobs).
  * @param workers the threads that share one trial
  */
 export type RunTrials = <W extends WantedTrial>(

@@ -22,7 +22,7 @@ import {
   type LoadedSuite,
 } from "../simulator/scenario/load.js";
 import type { SettingsLayer } from "../simulator/scenario/layer.js";
-import type { WorkloadChoice } from "./own-workload.js";
+import type { WorkloadChoice } from "../optional/own-code/run/own-workload.js";
 import { loadProtocol } from "./own-protocol.js";
 
 /** What the scenarios of one suite share while the user's protocols are loaded. */
@@ -56,7 +56,7 @@ export async function openSuite(
   if (workload !== undefined && !isYamlOrJson)
     return suiteOf(await openProtocol(name, load, workload, mix));
   if (isProgramFile(name)) {
-    const { loadProgram } = await import("./own-program.js");
+    const { loadProgram } = await import("../optional/own-code/run/own-program.js");
     return suiteOf(await loadProgram(name, mix));
   }
   if (isUserProtocolFolder(name) && !builtinNames().includes(name)) {
@@ -228,7 +228,12 @@ export async function openProtocol(
   if (workload !== undefined && isModel)
     throw new InputError(`a workload needs your own program or node, but ${name} is a model`);
   if (isProgramFile(name) || workload !== undefined)
-    return (await import("./own-program.js")).loadProgram(name, mix, mixLabel, workload);
+    return (await import("../optional/own-code/run/own-program.js")).loadProgram(
+      name,
+      mix,
+      mixLabel,
+      workload,
+    );
   if (isUserProtocolFolder(name)) return load(name);
   if (isScript(name)) throw new InputError(`${pathLabel(name)}: ${SCRIPT_IS_NO_NODE}`);
   if (isPath(name) || (existsSync(name) && !isShipped(name))) {

@@ -15,7 +15,7 @@ import { memoryShortage } from "../shared/free-memory.js";
 import { compileWasm } from "../kernels/backend/wasm.js";
 import type { Pacing } from "../shared/lockstep.js";
 import { networkOfTrial } from "../simulator/network/graphs.js";
-import type { CallWatch } from "../simulator/programs/deadline.js";
+import type { CallWatch } from "../optional/own-code/programs/deadline.js";
 import type { Watched } from "../simulator/watch/law-watch.js";
 import type { FinishedTrial } from "../workers/jobs.js";
 import type { WorkerPool } from "../workers/pool.js";
@@ -167,7 +167,7 @@ export class TrialExecutor {
     // The measures of a traced trial are not used, so it needs no second run.
     if (this.#settings.observe || this.#ignoresResults) return trial;
     if (trial.output?.clients === undefined) return trial;
-    const { withSpreadTimes } = await import("./probed-trial.js");
+    const { withSpreadTimes } = await import("../optional/own-code/run/probed-trial.js");
     // To measure how fast values spread, `withSpreadTimes` may repeat the trial with a program that probes the nodes.
     return withSpreadTimes(this.#scenario, trial, (probingProgram) =>
       this.#runOnce(backend, seed, onProgress, signal, undefined, probingProgram),
@@ -204,7 +204,7 @@ export class TrialExecutor {
     const { settings, plan, memory } = this.#prepared;
     const callWatch =
       program &&
-      (await import("../simulator/programs/deadline.js")).watchCalls(program, plan, memory);
+      (await import("../optional/own-code/programs/deadline.js")).watchCalls(program, plan, memory);
     const monitor = this.#startMonitor(seed, program, callWatch, onProgress);
     try {
       const { origin, reachable } = pickOrigin(settings.network, seed);

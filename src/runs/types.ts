@@ -1,7 +1,7 @@
 /** The hooks that show the progress of a run. */
 import type { Pacing } from "../shared/lockstep.js";
 import type { BackendName } from "../simulator/scenario/scenario.js";
-import type { ProgramOutput } from "../simulator/programs/output.js";
+import type { ProgramOutput } from "../optional/own-code/programs/output.js";
 
 /** Progress of one trial, for display. */
 export interface TrialProgress {

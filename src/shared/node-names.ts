@@ -1,4 +1,4 @@
-/** Replaces simulated IP addresses (see src/simulator/nodes/addresses.ts) with node names in user-facing text. */
+/** Replaces simulated IP addresses (see src/optional/own-code/nodes/addresses.ts) with node names in user-facing text. */
 
 /** An address in 198.18.0.0/15, possibly IPv4-mapped. Nodes are numbered upwards from 198.18.0.1. */
 const ADDRESS = /(?:::ffff:|(?<![\d.]))198\.(1[89])\.(\d{1,3})\.(\d{1,3})(?!\d|\.\d)/g;

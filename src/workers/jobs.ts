@@ -1,8 +1,8 @@
 /** Data that is passed between threads: plain data, shared memory and the compiled module, never a function. */
 import type { PackedResult, TrialResult, TrialTask } from "../simulator/engine/trial-run.js";
-import type { ProgramOutput } from "../simulator/programs/output.js";
+import type { ProgramOutput } from "../optional/own-code/programs/output.js";
 import type { Program } from "../protocols/program.js";
-import type { Recording } from "../records/microscope/record.js";
+import type { Recording } from "../optional/microscope/records/record.js";
 import type { Breach } from "../shared/errors.js";
 import type { FilterFile } from "../shared/filter-file.js";
 import type { NodeNotes } from "../shared/node-notes.js";

@@ -13,11 +13,11 @@ import { tsBackend } from "../kernels/backend/ts.js";
 import { wasmBackend } from "../kernels/backend/wasm.js";
 import { mergeNotes } from "../shared/node-notes.js";
 import { clockOfTrial, countsWaits, waitedNs } from "../shared/running-clock.js";
-import type { ProgramHost } from "../simulator/programs/host.js";
+import type { ProgramHost } from "../optional/own-code/programs/host.js";
 import { readBuilt } from "../protocols/built.js";
 import { findProtocol } from "../protocols/registry.js";
 import type { Backend } from "../kernels/backend/backend.js";
-import type { Recording } from "../records/microscope/record.js";
+import type { Recording } from "../optional/microscope/records/record.js";
 import type { Protocol } from "../protocols/protocol.js";
 import type { TrialTask } from "../simulator/engine/trial-run.js";
 import { LawWatch } from "../simulator/watch/law-watch.js";
@@ -45,8 +45,9 @@ interface Evidence {
 const wallMs = (): number => performance.now();
 
 /** Trials of models never load the code that runs a user's program. */
-const loadPrograms = async () => (await import("../simulator/programs/in-worker.js")).IN_WORKER;
-const loadFiles = () => import("../simulator/filters/in-worker.js");
+const loadPrograms = async () =>
+  (await import("../optional/own-code/programs/in-worker.js")).IN_WORKER;
+const loadFiles = () => import("../optional/own-code/filters/in-worker.js");
 
 /** Runs the job; errors come back as data. */
 export async function work({ setupId, setup, ...job }: SentJob): Promise<TrialOutcome> {
@@ -143,7 +144,7 @@ async function runRecorded(
   protocol: Protocol,
   evidence: Evidence,
 ): Promise<PackedTrial> {
-  const { recordOn } = await import("../simulator/microscope/record-trial.js");
+  const { recordOn } = await import("../optional/microscope/recorder/record-trial.js");
   const { recording, host, ending } = await recordOn(
     { ...task, protocol },
     (backend, recordingHost) => lead(task, protocol, backend, recordingHost),

@@ -1,7 +1,7 @@
 /** A default counts only when the input shows the place where its key would stand. */
 import { expect, it } from "vitest";
-import { valuesOf } from "../../src/advice/read/configuration.js";
-import type { ReadOptions } from "../../src/advice/read/rules.js";
+import { valuesOf } from "../../src/optional/advice/study/read/configuration.js";
+import type { ReadOptions } from "../../src/optional/advice/study/read/rules.js";
 import { read, type Files } from "./inputs.js";
 
 const RAFT = { system: "consul", pool: "raft" } as const;

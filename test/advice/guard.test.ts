@@ -1,7 +1,10 @@
 /** Files that refer to each other, keys that contradict each other, and what the reader must refuse. */
 import { describe, expect, it } from "vitest";
-import { valuesOf, type Configuration } from "../../src/advice/read/configuration.js";
-import type { ReadOptions } from "../../src/advice/read/rules.js";
+import {
+  valuesOf,
+  type Configuration,
+} from "../../src/optional/advice/study/read/configuration.js";
+import type { ReadOptions } from "../../src/optional/advice/study/read/rules.js";
 import { compose, read, REDIS, service, type Files } from "./inputs.js";
 
 const MAIN = [

@@ -1,9 +1,14 @@
 /** Which host of a Redis Cluster must not fail. The first three layouts were tried on real servers of Valkey 9.1.0. */
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { balanceMasters, layoutOf, lossesOf, type Layout } from "../../src/advice/layout.js";
-import { readConfiguration } from "../../src/advice/read/index.js";
-import type { ReadOptions } from "../../src/advice/read/rules.js";
+import {
+  balanceMasters,
+  layoutOf,
+  lossesOf,
+  type Layout,
+} from "../../src/optional/advice/study/layout.js";
+import { readConfiguration } from "../../src/optional/advice/study/read/index.js";
+import type { ReadOptions } from "../../src/optional/advice/study/read/rules.js";
 import { clusterNodes, shardsOf } from "./cluster-nodes.js";
 
 const layoutIn = (text: string, options?: ReadOptions) =>

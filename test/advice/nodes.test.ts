@@ -1,6 +1,6 @@
 /** Which containers of a configuration are nodes of the cluster, and how many there are. */
 import { expect, it } from "vitest";
-import { valuesOf } from "../../src/advice/read/configuration.js";
+import { valuesOf } from "../../src/optional/advice/study/read/configuration.js";
 import { compose, read, REDIS, service, type Files } from "./inputs.js";
 
 const NODE =

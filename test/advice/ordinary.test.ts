@@ -1,6 +1,6 @@
 /** Input as charts render it and as operators keep it. */
 import { describe, expect, it } from "vitest";
-import { valuesOf } from "../../src/advice/read/configuration.js";
+import { valuesOf } from "../../src/optional/advice/study/read/configuration.js";
 import { compose, read } from "./inputs.js";
 
 describe("a mount", () => {

@@ -12,12 +12,12 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { diffOf } from "../../src/advice/diff.js";
-import { patchPathsOf } from "../../src/advice/patch.js";
-import { valuesOf } from "../../src/advice/read/configuration.js";
-import { readConfiguration } from "../../src/advice/read/index.js";
-import type { Values } from "../../src/advice/read/rules.js";
-import { diffBlocks } from "../../src/report/documents/advice/diff.js";
+import { diffOf } from "../../src/optional/advice/study/diff.js";
+import { patchPathsOf } from "../../src/optional/advice/study/patch.js";
+import { valuesOf } from "../../src/optional/advice/study/read/configuration.js";
+import { readConfiguration } from "../../src/optional/advice/study/read/index.js";
+import type { Values } from "../../src/optional/advice/study/read/rules.js";
+import { diffBlocks } from "../../src/optional/advice/report/diff.js";
 import { renderBlocks } from "../../src/report/formats/terminal.js";
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), "hearsay-patch-")));

@@ -1,6 +1,6 @@
 /** Lines that look like settings, and that no server reads. */
 import { describe, expect, it } from "vitest";
-import { valuesOf } from "../../src/advice/read/configuration.js";
+import { valuesOf } from "../../src/optional/advice/study/read/configuration.js";
 import { compose, read, REDIS, service } from "./inputs.js";
 
 const SEEDS = "seed_provider:\n- parameters:\n  - seeds: a\n";

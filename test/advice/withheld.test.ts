@@ -1,8 +1,8 @@
 /** A measure that the model withholds enters no advice. */
 import { afterAll, expect, it } from "vitest";
-import { valuesOf } from "../../src/advice/read/configuration.js";
-import { Study } from "../../src/advice/study.js";
-import { clusterOf, Trials } from "../../src/advice/trials.js";
+import { valuesOf } from "../../src/optional/advice/study/read/configuration.js";
+import { Study } from "../../src/optional/advice/study/study.js";
+import { clusterOf, Trials } from "../../src/optional/advice/study/trials.js";
 import type { TrialRecord } from "../../src/records/run/record.js";
 import { InputError } from "../../src/shared/errors.js";
 import { TrialPool } from "../../src/runs/side-by-side.js";

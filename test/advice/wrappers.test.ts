@@ -1,8 +1,8 @@
 /** Known keys within hundreds of generated wrappers. Each gives the value or a refusal, and never the default. */
 import { expect, it } from "vitest";
-import { valuesOf } from "../../src/advice/read/configuration.js";
-import { readConfiguration } from "../../src/advice/read/index.js";
-import type { ReadOptions } from "../../src/advice/read/rules.js";
+import { valuesOf } from "../../src/optional/advice/study/read/configuration.js";
+import { readConfiguration } from "../../src/optional/advice/study/read/index.js";
+import type { ReadOptions } from "../../src/optional/advice/study/read/rules.js";
 import { InputError } from "../../src/shared/errors.js";
 import { sample } from "../sample.js";
 

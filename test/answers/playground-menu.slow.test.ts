@@ -1,6 +1,6 @@
 /** Every featured run of the playground has a figure in its headline. */
 import { expect, it } from "vitest";
-import { MENU } from "../../src/browser/playground/menu.js";
+import { MENU } from "../../src/optional/playground/browser/menu.js";
 import { parseAddress } from "../../src/report/playground/address.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";

@@ -1,7 +1,7 @@
 /** The bugs of bench/hunt are real, the nodes are sound without them, and a hunt finds them. */
 import { expect, it } from "vitest";
 import { BUGS, CRDT, PROOF_FLAGS, RAFT, SWIM } from "../../bench/hunt/bugs.js";
-import type { HuntResult } from "../../src/records/hunt/record.js";
+import type { HuntResult } from "../../src/optional/hunt/records/record.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";

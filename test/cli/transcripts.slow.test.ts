@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { InputError, TrialFailure } from "../../src/shared/errors.js";
-import type { ProgramOutput } from "../../src/simulator/programs/output.js";
+import type { ProgramOutput } from "../../src/optional/own-code/programs/output.js";
 import type { runScenario } from "../../src/runs/run-scenario.js";
 import type { RunTrials } from "../../src/runs/side-by-side.js";
 import { goalRecords, makeRecord } from "../report/fixture.js";

@@ -1,19 +1,19 @@
 /** The microscope without a browser: words, traces, pages and strokes of generated recordings. See outputs.ts. */
 import { describe, expect, it } from "vitest";
 import { factText } from "../../src/report/facts.js";
-import { causesOf, traceOf, StateCursor } from "../../src/report/documents/microscope/trace.js";
-import type { Trace } from "../../src/report/documents/microscope/trace.js";
-import { Drawing, firstFrom } from "../../src/report/documents/microscope/drawing.js";
-import type { Colours, Shown, Viewport } from "../../src/report/documents/microscope/drawing.js";
-import { recordingLines } from "../../src/report/documents/microscope/lines.js";
-import { renderMicroscope } from "../../src/report/documents/microscope/page.js";
+import { causesOf, traceOf, StateCursor } from "../../src/optional/microscope/report/trace.js";
+import type { Trace } from "../../src/optional/microscope/report/trace.js";
+import { Drawing, firstFrom } from "../../src/optional/microscope/report/drawing.js";
+import type { Colours, Shown, Viewport } from "../../src/optional/microscope/report/drawing.js";
+import { recordingLines } from "../../src/optional/microscope/report/lines.js";
+import { renderMicroscope } from "../../src/optional/microscope/report/page.js";
 import {
   shortTime,
   stepText,
   storyOf,
   timeText,
-} from "../../src/report/documents/microscope/words.js";
-import { parseRecording, type SeenEvent } from "../../src/records/microscope/record.js";
+} from "../../src/optional/microscope/report/words.js";
+import { parseRecording, type SeenEvent } from "../../src/optional/microscope/records/record.js";
 import { Random, times } from "../random.js";
 import { randomRecording } from "./random-recordings.js";
 import { Outputs } from "./outputs.js";

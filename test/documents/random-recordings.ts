@@ -1,5 +1,5 @@
 /** Recordings for the microscope with invented events. Times are multiples of one step, so that many are equal. */
-import type { Known, Recording, SeenEvent } from "../../src/records/microscope/record.js";
+import type { Known, Recording, SeenEvent } from "../../src/optional/microscope/records/record.js";
 import { Random, times } from "../random.js";
 
 type Subject = "members" | "rumor" | "leader" | "entries";

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import type { Fault } from "../../src/records/hunt/record.js";
+import type { Fault } from "../../src/optional/hunt/records/record.js";
 import { RECORD_SCHEMA } from "../../src/records/head.js";
-import { faultMarks } from "../../src/report/documents/hunt/fault-marks.js";
-import { sequenceMarkup } from "../../src/report/documents/microscope/sequence.js";
-import { traceOf } from "../../src/report/documents/microscope/trace.js";
-import { briefContent } from "../../src/report/documents/microscope/words.js";
+import { faultMarks } from "../../src/optional/hunt/report/fault-marks.js";
+import { sequenceMarkup } from "../../src/optional/microscope/report/sequence.js";
+import { traceOf } from "../../src/optional/microscope/report/trace.js";
+import { briefContent } from "../../src/optional/microscope/report/words.js";
 
 it("marks the faults that a recording has no event for, up to the failure", () => {
   const faults: Fault[] = [

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { idleSettings } from "../../src/runs/idle-settings.js";
-import { loadProgram } from "../../src/runs/own-program.js";
+import { loadProgram } from "../../src/optional/own-code/run/own-program.js";
 import { loadSteps } from "../../src/runs/own-protocol.js";
 import { TrialExecutor } from "../../src/runs/trials.js";
 import { lawsOf } from "../../src/simulator/scenario/laws.js";

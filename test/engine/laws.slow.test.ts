@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { inlineExecutor } from "../../bench/inline-trial.js";
-import { isHolding } from "../../src/simulator/hunt/counts.js";
+import { isHolding } from "../../src/optional/hunt/search/counts.js";
 import { withCapacity } from "../../src/simulator/engine/plan/prepare.js";
 import type { TrialResult } from "../../src/simulator/engine/trial-run.js";
 import type { Network } from "../../src/simulator/network/network.js";

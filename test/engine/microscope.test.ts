@@ -9,12 +9,12 @@ import {
   parseRecording,
   type Recording,
   type SeenMessage,
-} from "../../src/records/microscope/record.js";
-import { recordTrial } from "../../src/simulator/microscope/record-trial.js";
+} from "../../src/optional/microscope/records/record.js";
+import { recordTrial } from "../../src/optional/microscope/recorder/record-trial.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../../src/simulator/scenario/schema.js";
-import { traceOf, StateCursor } from "../../src/report/documents/microscope/trace.js";
-import { recordingLines } from "../../src/report/documents/microscope/lines.js";
+import { traceOf, StateCursor } from "../../src/optional/microscope/report/trace.js";
+import { recordingLines } from "../../src/optional/microscope/report/lines.js";
 import { inlineExecutor } from "../../bench/inline-trial.js";
 import { sum } from "../../src/shared/statistics/sum.js";
 import { emptyFolder } from "../cli/hearsay.js";

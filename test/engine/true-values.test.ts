@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { scenarioNotes } from "../../src/cli/run/scenario-notes.js";
 import { sum } from "../../src/shared/statistics/sum.js";
 import { caveatsOf } from "../../src/runs/caveats.js";
-import type { Settings } from "../../src/runs/metamorphic/subject.js";
+import type { Settings } from "../../src/optional/hunt/metamorphic/subject.js";
 import { trialRecord } from "../../src/runs/trial-record.js";
 import { scenarioOf } from "../../src/simulator/scenario/resolve.js";
 import { runAll } from "../metamorphic/subjects.js";

@@ -11,7 +11,7 @@ import { sha256 } from "../../src/shared/sha256.js";
 import { runScenario } from "../../src/runs/run-protocol.js";
 import { read } from "../docs/generated.js";
 import { digestsOf, EXACT, hearsay, meanIn, projectWith, recordOf } from "./project.js";
-import { loadFilter } from "../../src/simulator/filters/load.js";
+import { loadFilter } from "../../src/optional/own-code/filters/load.js";
 
 /** With 12 peers, nearly every filter gets all 64 ids. */
 const FULL = "--set updates=64 --set updatesPerRound=16 --set fanout=12 --set compareEvery=0";

@@ -2,10 +2,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { randomCase } from "../../src/simulator/hunt/cases.js";
-import type { Examination } from "../../src/simulator/hunt/examination.js";
-import { Lanes } from "../../src/simulator/hunt/lanes.js";
-import { spaceOf } from "../../src/simulator/hunt/space.js";
+import { randomCase } from "../../src/optional/hunt/search/cases.js";
+import type { Examination } from "../../src/optional/hunt/search/examination.js";
+import { Lanes } from "../../src/optional/hunt/search/lanes.js";
+import { spaceOf } from "../../src/optional/hunt/search/space.js";
 import { openProtocol } from "../../src/runs/suite.js";
 import { emptyFolder } from "../cli/hearsay.js";
 

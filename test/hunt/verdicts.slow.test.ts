@@ -2,9 +2,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { HuntResult } from "../../src/records/hunt/record.js";
-import { hunt } from "../../src/simulator/hunt/hunt.js";
-import { withKeptFirst } from "../../src/simulator/hunt/kept-first.js";
+import type { HuntResult } from "../../src/optional/hunt/records/record.js";
+import { hunt } from "../../src/optional/hunt/search/hunt.js";
+import { withKeptFirst } from "../../src/optional/hunt/search/kept-first.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { sample } from "../sample.js";

@@ -1,8 +1,15 @@
 /** Each relation finds the kind of error that it is for. The errors are added to the settings or the results of real trials. */
 import { expect, it } from "vitest";
 import { findProtocol } from "../../src/protocols/registry.js";
-import { Subject, type Relation, type RunAll } from "../../src/runs/metamorphic/subject.js";
-import { CHEAP_RELATIONS, metamorphicWarnings } from "../../src/runs/metamorphic/warnings.js";
+import {
+  Subject,
+  type Relation,
+  type RunAll,
+} from "../../src/optional/hunt/metamorphic/subject.js";
+import {
+  CHEAP_RELATIONS,
+  metamorphicWarnings,
+} from "../../src/optional/hunt/metamorphic/warnings.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { runAll } from "./subjects.js";
 

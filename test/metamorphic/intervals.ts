@@ -1,6 +1,6 @@
 /** The relation of intervals. It takes too many trials for `hearsay check`. */
 import { meanInterval } from "../../src/shared/statistics/interval.js";
-import { mainNames, valuesOf } from "../../src/runs/metamorphic/statistical.js";
+import { mainNames, valuesOf } from "../../src/optional/hunt/metamorphic/statistical.js";
 import {
   brokenBy,
   HELD,
@@ -9,7 +9,7 @@ import {
   type Relation,
   type Run,
   type Subject,
-} from "../../src/runs/metamorphic/subject.js";
+} from "../../src/optional/hunt/metamorphic/subject.js";
 
 /** Reports print three digits, so they do not show a miss by less than this share. */
 const UNSEEN = 0.0005;

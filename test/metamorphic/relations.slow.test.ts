@@ -9,7 +9,7 @@ import { afterAll, describe, it } from "vitest";
 import { TEMPLATES } from "../../src/cli/new/protocol-templates.js";
 import { writeProtocol } from "../../src/cli/new/protocol.js";
 import { findProtocol, protocols } from "../../src/protocols/registry.js";
-import { CHEAP_RELATIONS } from "../../src/runs/metamorphic/warnings.js";
+import { CHEAP_RELATIONS } from "../../src/optional/hunt/metamorphic/warnings.js";
 import { loadProtocol } from "../../src/runs/own-protocol.js";
 import { isFull, onlyInFull, sample } from "../sample.js";
 import { honestIntervals } from "./intervals.js";

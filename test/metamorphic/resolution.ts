@@ -1,6 +1,6 @@
 /** Relations on the length and the resolution of trials. They test the engine, so `hearsay check` leaves them out. */
 import { whyAbsent } from "../../src/simulator/metrics/measures.js";
-import { sameMeans } from "../../src/runs/metamorphic/statistical.js";
+import { sameMeans } from "../../src/optional/hunt/metamorphic/statistical.js";
 import {
   brokenBy,
   HELD,
@@ -12,7 +12,7 @@ import {
   type Run,
   type Settings,
   type Subject,
-} from "../../src/runs/metamorphic/subject.js";
+} from "../../src/optional/hunt/metamorphic/subject.js";
 import { trialRecord } from "../../src/runs/trial-record.js";
 import { sum } from "../../src/shared/statistics/sum.js";
 import { runAll } from "./subjects.js";

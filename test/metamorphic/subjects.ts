@@ -14,7 +14,7 @@ import {
   type Relation,
   type RunAll,
   type Settings,
-} from "../../src/runs/metamorphic/subject.js";
+} from "../../src/optional/hunt/metamorphic/subject.js";
 
 const module = compileWasm();
 

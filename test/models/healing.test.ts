@@ -1,7 +1,7 @@
 /** A failure detector's time to heal after a partition or a pause. */
 import { expect, it } from "vitest";
 import { answerOfRun, hiddenMeasures } from "../../src/simulator/metrics/answer.js";
-import type { Settings } from "../../src/runs/metamorphic/subject.js";
+import type { Settings } from "../../src/optional/hunt/metamorphic/subject.js";
 import { trialRecord } from "../../src/runs/trial-record.js";
 import { scenarioOf } from "../../src/simulator/scenario/resolve.js";
 import { runAll } from "../metamorphic/subjects.js";

@@ -14,7 +14,7 @@ import { compileFolder } from "../../src/simulator/compile/folder.js";
 import { outsideSubset } from "../../src/simulator/compile/subset.js";
 import { moduleImports } from "../../src/kernels/backend/instance.js";
 import { behaviourRows } from "../../src/gate/measures/exact/behaviour.js";
-import { checkProtocol } from "../../src/simulator/hunt/mild.js";
+import { checkProtocol } from "../../src/optional/hunt/search/mild.js";
 import { loadProtocol } from "../../src/runs/own-protocol.js";
 import { runProtocol } from "../../src/runs/run-protocol.js";
 import { runSweepTasks } from "../../src/runs/sweeps/sweep.js";

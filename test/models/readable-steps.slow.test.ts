@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { TEMPLATES } from "../../src/cli/new/protocol-templates.js";
 import { writeProtocol } from "../../src/cli/new/protocol.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { checkProtocol } from "../../src/simulator/hunt/mild.js";
+import { checkProtocol } from "../../src/optional/hunt/search/mild.js";
 import { loadProtocol, loadSteps } from "../../src/runs/own-protocol.js";
 import { runProtocol } from "../../src/runs/run-protocol.js";
 import { openSuite } from "../../src/runs/suite.js";

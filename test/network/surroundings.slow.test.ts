@@ -7,8 +7,11 @@ import { findProtocol, protocols } from "../../src/protocols/registry.js";
 import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
-import { watchDeliveries } from "../../src/simulator/microscope/deliveries.js";
-import { brokenSurrounding, type RunFirst } from "../../src/runs/metamorphic/surroundings.js";
+import { watchDeliveries } from "../../src/optional/microscope/recorder/deliveries.js";
+import {
+  brokenSurrounding,
+  type RunFirst,
+} from "../../src/optional/hunt/metamorphic/surroundings.js";
 import { scenarioOf } from "../../src/simulator/scenario/resolve.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { emptyFolder } from "../cli/hearsay.js";

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { HuntResult } from "../../src/records/hunt/record.js";
+import type { HuntResult } from "../../src/optional/hunt/records/record.js";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { words } from "../cli/examples.js";
 import { emptyFolder } from "../cli/hearsay.js";

@@ -60,7 +60,7 @@ it("Yjs has one text after a partition, and not during it", async (context) => {
 });
 
 it("the log over WebSocket keeps its entries through a loss of power, but only with fsync", async (context) => {
-  // In src/simulator/nodes, files.test.ts has fsync, and web.test.ts has WebSocket.
+  // In src/optional/own-code/nodes, files.test.ts has fsync, and web.test.ts has WebSocket.
   onlyInFull(context);
   const cwd = folderOf("ws", context);
   const run = `${runOf("./log.node.ts")} --trials 2`;

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { runNodes } from "../../bench/nodes/trial.js";
-import { bundleNode } from "../../src/simulator/compile/node-bundle.js";
+import { bundleNode } from "../../src/optional/own-code/compile/node-bundle.js";
 import { isFull } from "../sample.js";
 
 const FOLDER = join(import.meta.dirname, "probes");

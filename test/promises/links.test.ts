@@ -1,6 +1,6 @@
 /** Links to the playground, as releases printed them. Each still opens the run of its command. */
 import { expect, it } from "vitest";
-import { readCommand } from "../../src/playground/read.js";
+import { readCommand } from "../../src/optional/playground/worker/read.js";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { commandLine, parseAddress } from "../../src/report/playground/address.js";
 import { shellWords } from "../../src/shared/shell.js";

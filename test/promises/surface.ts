@@ -13,7 +13,7 @@ import { EXIT } from "../../src/cli/terminal/exit.js";
 import { NETWORKS } from "../../src/cli/list.js";
 import { createProgram } from "../../src/cli/program.js";
 import { schemasByKind } from "../../src/cli/records/read.js";
-import { keptFileSchema } from "../../src/records/hunt/kept.js";
+import { keptFileSchema } from "../../src/optional/hunt/records/kept.js";
 import { acceptSchema } from "../../src/records/timing/accept.js";
 import { timingHeaderSchema, timingRowSchema } from "../../src/records/timing/record.js";
 import { DECLARATION_ENTRIES } from "../../src/simulator/compile/declaration.js";

@@ -7,7 +7,7 @@ import pg from "pg";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import type { SweepRecord } from "../../src/records/sweep/record.js";
 import { LOAD_MEASURES } from "../../src/simulator/metrics/common.js";
-import { QueueDatabase } from "../../src/simulator/queue/database.js";
+import { QueueDatabase } from "../../src/optional/queue/jobs/database.js";
 import { emptyFolder, hearsay, startHearsay } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { onlyInFull, sample } from "../sample.js";

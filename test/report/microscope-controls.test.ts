@@ -1,7 +1,7 @@
 /** The controls of the microscope: step, zoom, scrolling, table and strokes after each action, in a window of a fixed size. */
 import { describe, expect, it } from "vitest";
-import { renderMicroscope } from "../../src/report/documents/microscope/page.js";
-import type { Recording, SeenEvent } from "../../src/records/microscope/record.js";
+import { renderMicroscope } from "../../src/optional/microscope/report/page.js";
+import type { Recording, SeenEvent } from "../../src/optional/microscope/records/record.js";
 import { times } from "../random.js";
 import { randomRecording } from "../documents/random-recordings.js";
 import { Outputs } from "../documents/outputs.js";

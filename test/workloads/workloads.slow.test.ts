@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import type { HuntResult } from "../../src/records/hunt/record.js";
+import type { HuntResult } from "../../src/optional/hunt/records/record.js";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { isolatedEnv } from "../../src/shared/git-env.js";
 import { words } from "../cli/examples.js";

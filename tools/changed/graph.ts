@@ -19,7 +19,11 @@ function builtSources(): [mark: string, sources: readonly string[]][] {
     "src/protocols/all.ts",
     ...listSources("src/simulator/compile"),
   ];
-  const pages = [...Object.values(PAGE_ENTRIES), "src/playground/main.ts", ...backends];
+  const pages = [
+    ...Object.values(PAGE_ENTRIES),
+    "src/optional/playground/worker/main.ts",
+    ...backends,
+  ];
   return [
     ...Object.entries(ENTRIES).map(([name, source]): [string, string[]] => [
       `${posix.basename(name)}.js"`,

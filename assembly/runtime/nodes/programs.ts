@@ -1,5 +1,5 @@
 /**
- * Messages and timers for nodes that are user programs. The host (src/simulator/programs) runs the programs and stores
+ * Messages and timers for nodes that are user programs. The host (src/optional/own-code/programs) runs the programs and stores
  * the contents of their messages. The engine only carries a "packet", which has the contents' length and a numeric
  * handle for them. The handle stays the same if the packet returns undelivered. The flag COPY makes a packet count as
  * data, rather than as control traffic.

@@ -2,14 +2,14 @@
  * Finds the renderer for each kind of record and output format. Most records first become a format-neutral document
  * (`ReportContent`), from which the formats are derived. Each renderer is loaded at its first use.
  */
-import type { AdviceRecord } from "../../records/advice/record.js";
+import type { AdviceRecord } from "../../optional/advice/records/record.js";
 import type { BenchRecord } from "../../records/bench/record.js";
 import type { ForeignRun } from "../../records/foreign/record.js";
 import type { TimingOptions } from "../../records/timing/ending.js";
 import type { TimingRecord } from "../../records/timing/record.js";
 import type { RoundRecord } from "../../records/round/record.js";
 import type { RunRecord } from "../../records/run/record.js";
-import type { Recording } from "../../records/microscope/record.js";
+import type { Recording } from "../../optional/microscope/records/record.js";
 import type { SweepRecord } from "../../records/sweep/record.js";
 import type { ValidateRecord } from "../../records/validate/record.js";
 import type { ViewsRecord } from "../../records/views/record.js";
@@ -108,7 +108,7 @@ const DOCUMENTS: Documents = {
   sweep: async (records, options) =>
     (await import("../../report/documents/sweep/document.js")).sweepContent(records, options),
   advise: async (records, options) =>
-    (await import("../../report/documents/advice/document.js")).adviceContent(records, options),
+    (await import("../../optional/advice/report/document.js")).adviceContent(records, options),
   bench: async (records, options) =>
     (await import("../../report/documents/bench/document.js")).benchContent(records, options),
   round: async (records, options) =>
@@ -143,12 +143,12 @@ const SPECIAL_RENDERERS: Readonly<Partial<Record<Kind, Partial<Record<Format, Re
   messages: {
     // A page shows only one recording.
     html: async (tagged, { generatedAt }) =>
-      (await import("../../report/documents/microscope/page.js")).renderMicroscope(
+      (await import("../../optional/microscope/report/page.js")).renderMicroscope(
         recordsIn<"messages">(tagged)[0]!,
         generatedAt,
       ),
     json: async (tagged) => {
-      const { recordingLines } = await import("../../report/documents/microscope/lines.js");
+      const { recordingLines } = await import("../../optional/microscope/report/lines.js");
       return recordsIn<"messages">(tagged).flatMap((recording) => [...recordingLines(recording)]);
     },
   },

@@ -28,7 +28,7 @@ export async function readRecords(file: string): Promise<TaggedRecord[]> {
     return parseTimingRecords(name, text).map((record) => ({ kind: "measure", record }));
   }
   if (firstLineKind === "messages") {
-    const { parseRecording } = await import("../../records/microscope/record.js");
+    const { parseRecording } = await import("../../optional/microscope/records/record.js");
     return [{ kind: "messages", record: parseRecording(name, text) }];
   }
   return readJsonValue(name, text);
@@ -78,7 +78,7 @@ function validateRecord(name: string, value: unknown, schemas: Schemas): TaggedR
 export async function schemasByKind() {
   const { recordSchema } = await import("../../records/run/record.js");
   const { sweepRecordSchema } = await import("../../records/sweep/record.js");
-  const { adviceRecordSchema } = await import("../../records/advice/record.js");
+  const { adviceRecordSchema } = await import("../../optional/advice/records/record.js");
   const { benchRecordSchema } = await import("../../records/bench/record.js");
   const { roundRecordSchema } = await import("../../records/round/record.js");
   const { foreignRunSchema } = await import("../../records/foreign/record.js");

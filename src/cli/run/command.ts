@@ -60,7 +60,7 @@ export const runCommand: CommandDefinition = {
     const { withRepeatLine } = await import("./failed-trial.js");
     const run =
       flags.microscope === true
-        ? (await import("./microscope.js")).runMicroscope
+        ? (await import("../../optional/microscope/cli/microscope.js")).runMicroscope
         : (await import("./suite.js")).runSuite;
     return withRepeatLine(run(scenario, flags, context), flags.log === true, context);
   },

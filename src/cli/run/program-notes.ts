@@ -2,7 +2,7 @@
 import { commandText } from "../../report/command-text.js";
 import { withNodeNames } from "../../shared/node-names.js";
 import { trialArguments } from "../../runs/replay-command.js";
-import type { ProgramOutput } from "../../simulator/programs/output.js";
+import type { ProgramOutput } from "../../optional/own-code/programs/output.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 
 /** The most deaths that are listed for one trial. Further deaths usually have the same causes. */

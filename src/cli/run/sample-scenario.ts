@@ -36,7 +36,9 @@ export async function sampleScenario(
     module: needsModule ? join(protocol.built!, "hearsay.wasm") : undefined,
     model: isBuiltIn ? protocol.id : undefined,
   });
-  const nodes = isTypeScriptNode(protocol.program) ? await import("./node-frames.js") : undefined;
+  const nodes = isTypeScriptNode(protocol.program)
+    ? await import("../../optional/own-code/cli/node-frames.js")
+    : undefined;
   const workers = usefulWorkers({ ...scenario, observe: false });
   // Frees the memory of earlier trials, which may take gigabytes.
   collectGarbage();

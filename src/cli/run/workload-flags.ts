@@ -1,7 +1,7 @@
 /** The workload flags. --rate, --time-limit and --topology are shorthands for `--set`. */
 import type { Command } from "commander";
 import { InputError } from "../../shared/errors.js";
-import type { WorkloadChoice } from "../../runs/own-workload.js";
+import type { WorkloadChoice } from "../../optional/own-code/run/own-workload.js";
 import { appendFlag } from "../frame/flags.js";
 
 export interface WorkloadFlags {

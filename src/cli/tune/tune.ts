@@ -15,7 +15,7 @@ import { measuresOf } from "../../simulator/metrics/measures.js";
 import { comparable } from "../../simulator/metrics/rates.js";
 import { commandText } from "../../report/command-text.js";
 import { plural } from "../../report/format.js";
-import type { Submission } from "../../simulator/queue/submit.js";
+import type { Submission } from "../../optional/queue/jobs/submit.js";
 import { LOOK_LEVEL, type Race } from "../../runs/sweeps/race.js";
 import { sweepId, sweepRecord } from "../../runs/sweeps/sweep-record.js";
 import type { SweepTask } from "../../runs/sweeps/sweep.js";

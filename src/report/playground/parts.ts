@@ -13,7 +13,7 @@ export interface OwnModule {
 }
 
 /**
- * An inert script element that holds `content`, deflated and in base64. src/browser/playground/runner.ts reads these
+ * An inert script element that holds `content`, deflated and in base64. src/optional/playground/browser/runner.ts reads these
  * elements, and a worker runs the scripts in document order.
  * @param attribute says what the content is:
  * - `data-script`: the script of the page, which src/browser/unpack-script.ts runs.

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { InputError } from "../../shared/errors.js";
 import { addProtocol, protocols } from "../../protocols/registry.js";
-import { programProtocol } from "../programs/protocol.js";
+import { programProtocol } from "../../optional/own-code/programs/protocol.js";
 import type { SettingsLayer } from "./layer.js";
 import { resolveScenario } from "./resolve.js";
 

@@ -1,5 +1,5 @@
 /** Where the trials of a sweep or a search run. */
-import type { Submission } from "../../../simulator/queue/submit.js";
+import type { Submission } from "../../../optional/queue/jobs/submit.js";
 import type { RunTrials } from "../../../runs/side-by-side.js";
 
 /** @param url the URL of a queue. Without one, `work` gets no executor and uses the cores of this machine. */
@@ -9,7 +9,7 @@ export async function withRunners<T>(
   work: (runTrials?: RunTrials) => Promise<T>,
 ): Promise<T> {
   if (url === undefined) return work();
-  const { asSender } = await import("../../queue/queue.js");
-  const { submitTo } = await import("../../../simulator/queue/submit.js");
+  const { asSender } = await import("../../../optional/queue/cli/queue/queue.js");
+  const { submitTo } = await import("../../../optional/queue/jobs/submit.js");
   return asSender(url, submission, (database) => work(submitTo(database, submission)));
 }

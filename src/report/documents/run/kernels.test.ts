@@ -10,7 +10,7 @@ import {
   variants,
 } from "../../../../test/report/kernel-fixture.js";
 import { terminalText } from "../../../../test/terminal.js";
-import { answerFor } from "../../../browser/playground/answer.js";
+import { answerFor } from "../../../optional/playground/browser/answer.js";
 import type { RunRecord, TrialRecord } from "../../../records/run/record.js";
 import { upgradeRun } from "../../../records/upgrade/run.js";
 import { sum } from "../../../shared/statistics/sum.js";

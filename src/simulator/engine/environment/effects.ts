@@ -30,7 +30,7 @@ const OF_LINKS: Applied = {
   suitsBits: false,
 };
 
-/** Effects on nodes that run as real programs. src/simulator/programs/faults.ts applies them. */
+/** Effects on nodes that run as real programs. src/optional/own-code/programs/faults.ts applies them. */
 const OF_PROGRAMS: Applied = {
   activeWord: null,
   amount: null,

@@ -1,7 +1,0 @@
-/** Serialises a recording as JSON Lines, the format described in docs/microscope.md. */
-import type { Recording } from "../../../records/microscope/record.js";
-
-export function* recordingLines({ heading, events }: Recording): Generator<string> {
-  yield `${JSON.stringify(heading)}\n`;
-  for (const event of events) yield `${JSON.stringify(event)}\n`;
-}
