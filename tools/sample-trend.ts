@@ -9,9 +9,9 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { root, temporaryFolder } from "../bench/built.ts";
-import { recordOfRows } from "../src/gate/bench/record.js";
-import { measureRound } from "../src/gate/measures/timing/round.js";
-import { addRound, emptyRow, pairOf } from "../src/gate/measures/timing/row.js";
+import { recordOfRows } from "../src/harness/bench/record.js";
+import { measureRound } from "../src/harness/measures/timing/round.js";
+import { addRound, emptyRow, pairOf } from "../src/harness/measures/timing/row.js";
 import { renderTimingRecord, type TimingRow } from "../src/records/timing/record.js";
 import { SAMPLE_RECORDS } from "./site/trends.ts";
 

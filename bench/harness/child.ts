@@ -1,10 +1,10 @@
 /**
  * A direct client for one of the sampler's child processes, with the requests of
- * src/gate/tasks/processes/messages.ts.
+ * src/harness/tasks/processes/messages.ts.
  */
 import { execFileSync, fork } from "node:child_process";
 import { join } from "node:path";
-import type { Reply, Request } from "../../src/gate/tasks/processes/messages.js";
+import type { Reply, Request } from "../../src/harness/tasks/processes/messages.js";
 import { root } from "../built.ts";
 
 export class Child {
@@ -25,7 +25,7 @@ export class Child {
   }
 
   /**
-   * Pins the process, as src/gate/tasks/timer/cores.ts does. Call it after the first reply, or later threads
+   * Pins the process, as src/harness/tasks/timer/cores.ts does. Call it after the first reply, or later threads
    * would be pinned too.
    */
   moveTo(core: number): void {

@@ -5,8 +5,8 @@
 import fs from "node:fs";
 import { join } from "node:path";
 import { getHeapStatistics } from "node:v8";
-import { pauseChecks } from "../../src/gate/sides/copies/reads.js";
-import { installGuard } from "../../src/gate/tasks/processes/guard.js";
+import { pauseChecks } from "../../src/harness/sides/copies/reads.js";
+import { installGuard } from "../../src/harness/tasks/processes/guard.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { median, printRow, temporaryFolder } from "../built.js";
 

@@ -8,7 +8,7 @@
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import type * as Simulation from "../../src/gate/verdicts/simulation.js";
+import type * as Simulation from "../../src/harness/verdicts/simulation.js";
 import type { Verdict } from "../../src/records/timing/record.js";
 import { loadBuilt, median, temporaryFolder } from "../built.ts";
 import { writeRepository } from "../corpus/pair.ts";

@@ -1,6 +1,6 @@
 /** Measures one benchmark at one size in this process: checks that the variants agree, then times them in pairs. */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { timePaired } from "../../src/gate/tasks/timer/paired.js";
+import { timePaired } from "../../src/harness/tasks/timer/paired.js";
 import { runningMs } from "../../src/shared/running-clock.js";
 import type { BenchVariant } from "../../src/records/bench/record.js";
 import { untimedVariant, type VariantTimes } from "../../src/records/bench/variant.js";

@@ -12,7 +12,11 @@ import { bindMemory } from "../../src/kernels/memory.js";
 import { merkleHashLevels } from "../../src/kernels/merkle.js";
 import { STRIP_NODES } from "../../src/kernels/peer-sampling.js";
 import { workspace } from "../../src/kernels/backend/workspace.js";
-import { BOUNDARY_CASE, HEADLINE_BYTES, KERNEL_CASES } from "../../src/gate/tasks/wasm/messages.js";
+import {
+  BOUNDARY_CASE,
+  HEADLINE_BYTES,
+  KERNEL_CASES,
+} from "../../src/harness/tasks/wasm/messages.js";
 import { MerkleTree } from "../../src/library/merkle/merkle-tree.js";
 import { packTree } from "../../src/library/merkle/packed-tree.js";
 import { merkleShape, writeForm } from "../../src/library/merkle/shape.js";

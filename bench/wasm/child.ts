@@ -15,9 +15,9 @@ import type {
   Request,
   RowSource,
   StartReply,
-} from "../../src/gate/tasks/wasm/messages.js";
-import { BlockTimer } from "../../src/gate/tasks/timer/block-timer.js";
-import { prepareTask } from "../../src/gate/tasks/suites/task.js";
+} from "../../src/harness/tasks/wasm/messages.js";
+import { BlockTimer } from "../../src/harness/tasks/timer/block-timer.js";
+import { prepareTask } from "../../src/harness/tasks/suites/task.js";
 import { Allocator } from "../../src/shared/memory/allocator.js";
 import { FIELDS_START, PAGE_BYTES } from "../../src/shared/memory/layout.js";
 import { createMemory } from "../../src/shared/memory/memory.js";

@@ -2,8 +2,12 @@
  * Wraps a kernel like a user's function, as the exports of a wasm-inputs.ts. Both sides use the
  * public class.
  */
-import { BOUNDARY_CASE, bytesOfKernel, KERNEL_CASES } from "../../src/gate/tasks/wasm/messages.js";
-import type { TimedBackend } from "../../src/gate/tasks/wasm/declaration.js";
+import {
+  BOUNDARY_CASE,
+  bytesOfKernel,
+  KERNEL_CASES,
+} from "../../src/harness/tasks/wasm/messages.js";
+import type { TimedBackend } from "../../src/harness/tasks/wasm/declaration.js";
 import { workOf, type Whole } from "../kernels/scopes.js";
 
 export function kernelInputs(name: string) {

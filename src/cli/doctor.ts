@@ -1,5 +1,5 @@
 /** `hearsay doctor`: checks whether this machine is suitable for benchmarking. */
-import type { Finding } from "../gate/doctor/doctor.js";
+import type { Finding } from "../harness/doctor/doctor.js";
 import { EXIT } from "./terminal/exit.js";
 import { renderTable } from "../report/formats/text-table.js";
 import { jsonText } from "./frame/result.js";

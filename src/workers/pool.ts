@@ -58,7 +58,7 @@ function startThreads(count: number): Threads {
 }
 
 /**
- * Runs trials on worker threads. The performance gate (src/gate/tasks/processes/trial-side.ts) calls `runTrial` in builds of
+ * Runs trials on worker threads. The performance gate (src/harness/tasks/processes/trial-side.ts) calls `runTrial` in builds of
  * other commits, so its signature must not change.
  */
 export class WorkerPool {

@@ -11,7 +11,7 @@ import { gitVariables } from "../git-environment.js";
 import { needsIsolation, PROTECTIONS } from "../gate/repository.js";
 import { HANG_MS } from "../time-limits.js";
 
-/** Without "Sync". Before adding a name, see whether it belongs in READERS of src/gate/sides/copies/left-out.ts. */
+/** Without "Sync". Before adding a name, see whether it belongs in READERS of src/harness/sides/copies/left-out.ts. */
 const KNOWN_IN_FS =
   `access appendFile chmod chown close copyFile cp createReadStream createWriteStream exists fchmod fchown fdatasync
   fstat fsync ftruncate futimes glob lchmod lchown link lstat lutimes mkdir mkdtemp mkdtempDisposable mkstemp open

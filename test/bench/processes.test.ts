@@ -1,7 +1,7 @@
 /** The intervals of `hearsay bench`, for simulated processes that differ by a known amount. */
 import { expect, it } from "vitest";
 import { rowOf, type ProcessResult } from "../../bench/kernels/row.js";
-import { uniform } from "../../src/gate/verdicts/random.js";
+import { uniform } from "../../src/harness/verdicts/random.js";
 import {
   benchRowSchema,
   type BenchRecord,

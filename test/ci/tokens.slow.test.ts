@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { findBenches } from "../../src/cli/new/ci.js";
-import { wantProtection } from "../../src/gate/project/protection.js";
+import { wantProtection } from "../../src/harness/project/protection.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { benchOf, Repository, skipStages } from "../gate/repository.js";

@@ -16,7 +16,7 @@ import { InputError } from "../../src/shared/errors.js";
 import { renderTimingRecord } from "../../src/records/timing/record.js";
 import { readForeign } from "../../src/records/foreign/read.js";
 import { textOf } from "../../src/shared/text/decode.js";
-import { compareForeign } from "../../src/gate/verdicts/foreign-verdicts.js";
+import { compareForeign } from "../../src/harness/verdicts/foreign-verdicts.js";
 import { renderBencher, renderGithubAction } from "../../src/report/documents/foreign/exchange.js";
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";

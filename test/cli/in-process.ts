@@ -4,7 +4,7 @@
  * user's file.
  */
 import { vi } from "vitest";
-import { wantProtection } from "../../src/gate/project/protection.js";
+import { wantProtection } from "../../src/harness/project/protection.js";
 import { main } from "../../src/cli/program.js";
 import type { Outcome } from "./hearsay.js";
 import type { Host } from "../../src/cli/frame/host.js";

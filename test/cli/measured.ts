@@ -5,8 +5,8 @@ import {
   type TimingRecord,
   type TimingRow,
 } from "../../src/records/timing/record.js";
-import { judgedAgain } from "../../src/gate/verdicts/merged.js";
-import { plainVerdict } from "../../src/gate/verdicts/verdicts.js";
+import { judgedAgain } from "../../src/harness/verdicts/merged.js";
+import { plainVerdict } from "../../src/harness/verdicts/verdicts.js";
 import { lcg } from "../report/fixture.js";
 
 export interface RandomRow {

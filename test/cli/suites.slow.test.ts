@@ -6,7 +6,7 @@ import { describe, expect, it, vi } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { TrialFailure } from "../../src/shared/errors.js";
 import { parseTimingRecord, type TimingRecord } from "../../src/records/timing/record.js";
-import { declaredSuites } from "../../src/gate/tasks/suites/list.js";
+import { declaredSuites } from "../../src/harness/tasks/suites/list.js";
 import { projectWith } from "../gate/project.js";
 import { emptyFolder, hearsay } from "./hearsay.js";
 import { sample } from "../sample.js";

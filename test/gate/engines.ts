@@ -1,5 +1,5 @@
 /** The installed engines that tests use. */
-import { findEngines, type Engine } from "../../src/gate/wasm/engines/find.js";
+import { findEngines, type Engine } from "../../src/harness/wasm/engines/find.js";
 import { isFull } from "../sample.js";
 
 /** Firefox takes seconds to start, so only the nightly run has it. */

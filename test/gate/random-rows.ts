@@ -1,6 +1,6 @@
 /** Timing rows in which all numbers differ, so that a value in the wrong place is noticed. */
-import { uniform } from "../../src/gate/verdicts/random.js";
-import { emptyRow } from "../../src/gate/measures/timing/row.js";
+import { uniform } from "../../src/harness/verdicts/random.js";
+import { emptyRow } from "../../src/harness/measures/timing/row.js";
 import type { MeasuredRound, TimingRow, Quad } from "../../src/records/timing/record.js";
 import type { RowWork } from "../../src/records/timing/work.js";
 

@@ -1,13 +1,13 @@
 /** A machine whose clock moves only by the calls of its tasks. Its processes run in this one, with the real timer. */
-import { BlockTimer, type Clock } from "../../src/gate/tasks/timer/block-timer.js";
-import type { Reply, Request } from "../../src/gate/tasks/processes/messages.js";
-import type { Child, Machine } from "../../src/gate/tasks/processes/pair.js";
+import { BlockTimer, type Clock } from "../../src/harness/tasks/timer/block-timer.js";
+import type { Reply, Request } from "../../src/harness/tasks/processes/messages.js";
+import type { Child, Machine } from "../../src/harness/tasks/processes/pair.js";
 import {
   prepareTask,
   type SuiteTask,
   type TaskVariant,
   type TaskOptions,
-} from "../../src/gate/tasks/suites/task.js";
+} from "../../src/harness/tasks/suites/task.js";
 
 /** The tasks of each bench, by its id. Each process makes its own. */
 type Benches = (world: Simulation) => Readonly<Record<string, readonly SuiteTask[]>>;

@@ -13,7 +13,7 @@ import { buildTasks } from "../../src/cli/run/sweep/tasks.js";
 import { compileFolder } from "../../src/simulator/compile/folder.js";
 import { outsideSubset } from "../../src/simulator/compile/subset.js";
 import { moduleImports } from "../../src/kernels/backend/instance.js";
-import { behaviourRows } from "../../src/gate/measures/exact/behaviour.js";
+import { behaviourRows } from "../../src/harness/measures/exact/behaviour.js";
 import { checkProtocol } from "../../src/optional/hunt/search/mild.js";
 import { loadProtocol } from "../../src/runs/own-protocol.js";
 import { runProtocol } from "../../src/runs/run-protocol.js";

@@ -6,8 +6,8 @@ import {
   type TimingRow,
   type WarmUp,
 } from "../../src/records/timing/record.js";
-import { canariesOf, withVerdicts } from "../../src/gate/verdicts/verdicts.js";
-import { uniform } from "../../src/gate/verdicts/random.js";
+import { canariesOf, withVerdicts } from "../../src/harness/verdicts/verdicts.js";
+import { uniform } from "../../src/harness/verdicts/random.js";
 import { makeRecord } from "./fixture.js";
 
 export interface TimingSettings {

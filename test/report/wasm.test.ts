@@ -22,8 +22,8 @@ import {
   wasmRecordSchema,
   type WasmRecord,
 } from "../../src/records/wasm/record.js";
-import { untilStopped, WasmChild } from "../../src/gate/wasm/child-process.js";
-import { BOUNDARY_BYTES, KERNEL_CASES } from "../../src/gate/tasks/wasm/messages.js";
+import { untilStopped, WasmChild } from "../../src/harness/wasm/child-process.js";
+import { BOUNDARY_BYTES, KERNEL_CASES } from "../../src/harness/tasks/wasm/messages.js";
 import { wasmContent } from "../../src/report/documents/wasm/document.js";
 import { csvText } from "../../src/report/formats/csv.js";
 import { renderMarkdown } from "../../src/report/formats/markdown.js";

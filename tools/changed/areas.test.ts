@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { affectedInArea } from "./areas.ts";
 import { affectedBy, readUsers } from "./graph.ts";
 
-const GATE = "src/gate/measures/sampler.ts";
+const GATE = "src/harness/measures/sampler.ts";
 const SIMULATOR = "src/runs/run-scenario.ts";
 const OF_GATE = "test/gate/measures/usage.slow.test.ts";
 const OF_SIMULATOR = "test/models/own-questions.slow.test.ts";

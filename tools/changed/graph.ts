@@ -38,7 +38,7 @@ function builtSources(): [mark: string, sources: readonly string[]][] {
       ["src/index.ts", "src/library/exports.ts", "src/protocol.ts", "src/node.ts"],
     ],
     ['"engine-round.js"', ["src/cli/wasm/round/script.ts"]],
-    ['"engine-browser.js"', ["src/gate/wasm/engines/in-browser.ts"]],
+    ['"engine-browser.js"', ["src/harness/wasm/engines/in-browser.ts"]],
   ];
 }
 

@@ -6,7 +6,7 @@ import { floorsFile, readFloors, withRun } from "../../records/timing/floors.js"
 import { rowName, type TimingRecord } from "../../records/timing/record.js";
 import { withFolderLock } from "../../records/folder-lock.js";
 import { replaceWhole } from "../../records/whole-file.js";
-import { isJudged } from "../../gate/verdicts/verdicts.js";
+import { isJudged } from "../../harness/verdicts/verdicts.js";
 import { checkExports } from "../gate/exports.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";

@@ -1,11 +1,11 @@
 /** The work of `hearsay compare`: two built folders, two variants, or two tasks of a suite. */
-import { planOf, planText } from "../../gate/project/scripts/plan.js";
+import { planOf, planText } from "../../harness/project/scripts/plan.js";
 import { printable } from "../../report/escape.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { isFolder } from "../../shared/paths.js";
-import { isOwnRepository } from "../../gate/tasks/suites/find.js";
-import { withWorkingCopies } from "../../gate/sides/working-copies.js";
+import { isOwnRepository } from "../../harness/tasks/suites/find.js";
+import { withWorkingCopies } from "../../harness/sides/working-copies.js";
 import { checkExports } from "../gate/exports.js";
 import { answer, loadAccept } from "../gate/outcome.js";
 import { sideOf, suiteSides, type Sides } from "../gate/targets.js";

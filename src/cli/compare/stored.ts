@@ -2,7 +2,7 @@
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { checkClasses, isSameClass } from "../../records/classes.js";
-import { compareForeign, type ForeignRow } from "../../gate/verdicts/foreign-verdicts.js";
+import { compareForeign, type ForeignRow } from "../../harness/verdicts/foreign-verdicts.js";
 import { EXIT } from "../terminal/exit.js";
 import { loadTimes, type StoredTimes } from "./stored-times.js";
 import { type Result, jsonText } from "../frame/result.js";

@@ -2,7 +2,7 @@
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { rowName, type TimingRow } from "../../records/timing/record.js";
-import { explainLines } from "../../gate/verdicts/explain.js";
+import { explainLines } from "../../harness/verdicts/explain.js";
 import { loadTiming } from "../gate/files.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";

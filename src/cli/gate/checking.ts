@@ -1,9 +1,9 @@
 /** Checks benchmarks for flaws, such as an input that the first call uses up, before they are timed. */
-import { isUsersTask } from "../../gate/measures/checks/pair.js";
-import { Reliance } from "../../gate/measures/checks/reliance.js";
-import type { Target } from "../../gate/measures/timing/row.js";
-import type { SessionPlan } from "../../gate/measures/timing/session-plan.js";
-import { throwIfStopped } from "../../gate/tasks/processes/stops.js";
+import { isUsersTask } from "../../harness/measures/checks/pair.js";
+import { Reliance } from "../../harness/measures/checks/reliance.js";
+import type { Target } from "../../harness/measures/timing/row.js";
+import type { SessionPlan } from "../../harness/measures/timing/session-plan.js";
+import { throwIfStopped } from "../../harness/tasks/processes/stops.js";
 import type { Flaw } from "../../records/timing/flaw-schema.js";
 import { Interrupted } from "../../shared/errors.js";
 import { isKnown } from "./usage.js";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { CountPlan } from "../../gate/measures/count/pair.js";
-import { pairOf, type Target } from "../../gate/measures/timing/row.js";
+import type { CountPlan } from "../../harness/measures/count/pair.js";
+import { pairOf, type Target } from "../../harness/measures/timing/row.js";
 import type { Context } from "../frame/context.js";
 import { withCounts } from "./work-counts.js";
 

@@ -1,10 +1,10 @@
 /** Refuses wrong names and scenarios from what the user's checkout has, because a build can take minutes. */
 import { join, resolve } from "node:path";
-import { BEHAVIOUR_PREFIX } from "../../gate/measures/exact/behaviour.js";
-import { OWN_FILES } from "../../gate/measures/exact/sizes.js";
-import { isSelected } from "../../gate/project/names.js";
-import { runsOwnCode, scenarioArguments } from "../../gate/project/simulated-files.js";
-import { textAt } from "../../gate/sides/commits/text-at.js";
+import { BEHAVIOUR_PREFIX } from "../../harness/measures/exact/behaviour.js";
+import { OWN_FILES } from "../../harness/measures/exact/sizes.js";
+import { isSelected } from "../../harness/project/names.js";
+import { runsOwnCode, scenarioArguments } from "../../harness/project/simulated-files.js";
+import { textAt } from "../../harness/sides/commits/text-at.js";
 import { runId, runTextIn, SIZE_PREFIX } from "../../records/timing/record.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";

@@ -10,7 +10,7 @@ import {
   type TimingRecord,
   type ReadTiming,
 } from "../../records/timing/record.js";
-import { judgedAgain } from "../../gate/verdicts/merged.js";
+import { judgedAgain } from "../../harness/verdicts/merged.js";
 
 /** Reads a complete or partial record. A partial one gets its verdicts from the rounds that it has. */
 export function loadTiming(file: string): ReadTiming {

@@ -1,10 +1,10 @@
 /** Keeps a row from passing on a guess: its code has changed, and the project may start or build it in another way. */
-import { Changes } from "../../gate/sides/changes/suspects.js";
-import { isSourceCode, isCodeFile } from "../../gate/project/built.js";
-import { appliedLaunch } from "../../gate/project/scripts/applied.js";
-import { isAutomaticStep } from "../../gate/project/scripts/build.js";
-import { chooseScript } from "../../gate/project/scripts/choice.js";
-import type { Target } from "../../gate/measures/timing/row.js";
+import { Changes } from "../../harness/sides/changes/suspects.js";
+import { isSourceCode, isCodeFile } from "../../harness/project/built.js";
+import { appliedLaunch } from "../../harness/project/scripts/applied.js";
+import { isAutomaticStep } from "../../harness/project/scripts/build.js";
+import { chooseScript } from "../../harness/project/scripts/choice.js";
+import type { Target } from "../../harness/measures/timing/row.js";
 import type { Flaw } from "../../records/timing/flaw-schema.js";
 import { shown } from "../../shared/check.js";
 import type { Run } from "./run.js";

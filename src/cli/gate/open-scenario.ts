@@ -17,7 +17,7 @@ import { labelOf, merge } from "../../simulator/scenario/merge-layers.js";
 import { rangesOf } from "../../simulator/scenario/ranges.js";
 import { resolveScenario } from "../../simulator/scenario/resolve.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
-import { SCENARIO_FILE } from "../../gate/project/simulated-files.js";
+import { SCENARIO_FILE } from "../../harness/project/simulated-files.js";
 import { addScenarioFlags, flagLayer, type RunFlags } from "../run/options.js";
 import { withCodeMeasurement } from "../run/watch.js";
 import { addWorkloadFlags, workloadChoice } from "../run/workload-flags.js";

@@ -1,5 +1,5 @@
 /** Resolves a command's flags, its plan and its stages into the options of one comparison. */
-import { TOLERANCE } from "../../gate/verdicts/next-step.js";
+import { TOLERANCE } from "../../harness/verdicts/next-step.js";
 import { flagsOf } from "../../report/command-text.js";
 import type { Context } from "../frame/context.js";
 import type { ReadySides, Request, Options } from "./run.js";

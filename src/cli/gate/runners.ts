@@ -1,10 +1,10 @@
 /** Finds out whether the script `node FILE`, which loads the benchmark files that were found, is itself the suite. */
-import { protection } from "../../gate/project/protection.js";
-import { applyScripts } from "../../gate/project/scripts/applied.js";
-import { chooseScript } from "../../gate/project/scripts/choice.js";
-import { namedFiles } from "../../gate/project/scripts/runs.js";
-import { unknownLaunch, type StartFlags } from "../../gate/project/scripts/unknown.js";
-import { suiteReader } from "../../gate/tasks/suites/list.js";
+import { protection } from "../../harness/project/protection.js";
+import { applyScripts } from "../../harness/project/scripts/applied.js";
+import { chooseScript } from "../../harness/project/scripts/choice.js";
+import { namedFiles } from "../../harness/project/scripts/runs.js";
+import { unknownLaunch, type StartFlags } from "../../harness/project/scripts/unknown.js";
+import { suiteReader } from "../../harness/tasks/suites/list.js";
 import { printable } from "../../report/escape.js";
 import { shown } from "../../shared/check.js";
 import { relativePath } from "../../shared/paths.js";

@@ -1,7 +1,7 @@
 /** Finds those of hearsay's own benchmarks whose code and data are the same in base and head. They need no timing. */
-import type { Pair } from "../../gate/tasks/processes/pair.js";
-import { ALL_PROTOCOLS, type ComparedPrograms } from "../../gate/measures/same/pair.js";
-import { modelOfBench, type Target } from "../../gate/measures/timing/row.js";
+import type { Pair } from "../../harness/tasks/processes/pair.js";
+import { ALL_PROTOCOLS, type ComparedPrograms } from "../../harness/measures/same/pair.js";
+import { modelOfBench, type Target } from "../../harness/measures/timing/row.js";
 import { isSameCode } from "../../records/timing/record.js";
 import { printable } from "../../report/escape.js";
 import { Interrupted } from "../../shared/errors.js";

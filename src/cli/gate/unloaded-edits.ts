@@ -2,16 +2,16 @@
  * Finds the changed files that no benchmark loads. They may be the input of a build, so they lead to one if the project
  * has one. Otherwise the answer names them.
  */
-import type { FileUse } from "../../gate/sides/changes/log.js";
-import { ownProtocols } from "../../gate/measures/exact/behaviour.js";
-import type { Target } from "../../gate/measures/timing/row.js";
-import { isBinary, isCodeFile, isNativeSource } from "../../gate/project/built.js";
-import type { Sides } from "../../gate/project/names.js";
-import { planOf } from "../../gate/project/scripts/plan.js";
-import { pathsNamedBy, scenarioArguments } from "../../gate/project/simulated-files.js";
-import { Changes, isBenchmarkOf } from "../../gate/sides/changes/suspects.js";
-import { untouchedByBuild } from "../../gate/sides/changes/untouched.js";
-import { LoadFailure } from "../../gate/tasks/suites/list.js";
+import type { FileUse } from "../../harness/sides/changes/log.js";
+import { ownProtocols } from "../../harness/measures/exact/behaviour.js";
+import type { Target } from "../../harness/measures/timing/row.js";
+import { isBinary, isCodeFile, isNativeSource } from "../../harness/project/built.js";
+import type { Sides } from "../../harness/project/names.js";
+import { planOf } from "../../harness/project/scripts/plan.js";
+import { pathsNamedBy, scenarioArguments } from "../../harness/project/simulated-files.js";
+import { Changes, isBenchmarkOf } from "../../harness/sides/changes/suspects.js";
+import { untouchedByBuild } from "../../harness/sides/changes/untouched.js";
+import { LoadFailure } from "../../harness/tasks/suites/list.js";
 import type { TimingRow } from "../../records/timing/record.js";
 import { FILES_MAX, type RowWork } from "../../records/timing/work.js";
 import { printable } from "../../report/escape.js";

@@ -1,6 +1,6 @@
 /** The names that the history job uses in git, and the advice for a clone that has its branch. */
 import { existsSync } from "node:fs";
-import { git, gitList } from "../../gate/project/git.js";
+import { git, gitList } from "../../harness/project/git.js";
 import { InputError } from "../../shared/errors.js";
 import { isServer } from "../../shared/postgres/address.js";
 import { shellWord } from "../../shared/shell.js";

@@ -1,5 +1,5 @@
 /** Reads what lies in the gap of each step of a trend. Records do not store that, so old histories get it too. */
-import { gitList } from "../../gate/project/git.js";
+import { gitList } from "../../harness/project/git.js";
 import { gapBetween } from "../../report/documents/history/figures.js";
 import type { GapContents } from "../../report/documents/history/gap.js";
 import { gapOfBreak, type TrendStep } from "../../report/documents/history/levels.js";

@@ -1,5 +1,5 @@
 /** Finds the steps of a trend at which a benchmark's own helpers or inputs changed. The history's index lacks them. */
-import { gitList } from "../../gate/project/git.js";
+import { gitList } from "../../harness/project/git.js";
 import type { HistoryEntry } from "../../records/history/findings.js";
 import { rowName } from "../../records/timing/record.js";
 import { stepsOfTrend } from "../../report/documents/history/inputs.js";

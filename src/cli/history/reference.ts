@@ -1,6 +1,6 @@
 /** Decides when the reference moves, and what takes the place of one that cannot be measured. */
-import { isSelected } from "../../gate/project/names.js";
-import { BuildFailure } from "../../gate/sides/commits/checkout.js";
+import { isSelected } from "../../harness/project/names.js";
+import { BuildFailure } from "../../harness/sides/commits/checkout.js";
 import type { HistoryStore } from "../../records/history/store.js";
 import { allowsOtherResults, type Accepted } from "../../records/timing/accept.js";
 import { rowName, type TimingRecord, type TimingRow } from "../../records/timing/record.js";

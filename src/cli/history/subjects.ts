@@ -1,5 +1,5 @@
 /** Reads the subjects, dates and web address of commits from the repository. Records do not store them, so old histories get them too. */
-import { git, gitList } from "../../gate/project/git.js";
+import { git, gitList } from "../../harness/project/git.js";
 import type { HistoryEntry } from "../../records/history/findings.js";
 import { printable } from "../../report/escape.js";
 

@@ -1,12 +1,12 @@
 /** Writes the files of `hearsay new ci`: jobs that measure changes with the project's own `hearsay gate`, or hunt for bugs. */
 import { lstatSync } from "node:fs";
 import { join, relative } from "node:path";
-import { sourceFiles } from "../../gate/project/git.js";
-import { ownProtocols } from "../../gate/measures/exact/behaviour.js";
-import { leftOutLines } from "../../gate/project/scripts/left-out.js";
-import { planOf } from "../../gate/project/scripts/plan.js";
-import { runsOwnCode, scenarioArguments } from "../../gate/project/simulated-files.js";
-import { isOwnRepository, scriptsIn, selectBenchFiles } from "../../gate/tasks/suites/find.js";
+import { sourceFiles } from "../../harness/project/git.js";
+import { ownProtocols } from "../../harness/measures/exact/behaviour.js";
+import { leftOutLines } from "../../harness/project/scripts/left-out.js";
+import { planOf } from "../../harness/project/scripts/plan.js";
+import { runsOwnCode, scenarioArguments } from "../../harness/project/simulated-files.js";
+import { isOwnRepository, scriptsIn, selectBenchFiles } from "../../harness/tasks/suites/find.js";
 import { printable } from "../../report/escape.js";
 import { runId } from "../../records/timing/record.js";
 import { replaceWhole } from "../../records/whole-file.js";

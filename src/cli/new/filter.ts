@@ -1,7 +1,7 @@
 /** The folder that `hearsay new filter` writes: a cache, one Bloom filter in TypeScript and in AssemblyScript, and a benchmark. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { isAbsolute, join, resolve } from "node:path";
-import { findCompiler, installAssemblyScript } from "../../gate/tasks/wasm/assemblyscript.js";
+import { findCompiler, installAssemblyScript } from "../../harness/tasks/wasm/assemblyscript.js";
 import { commandText } from "../../report/command-text.js";
 import { InputError } from "../../shared/errors.js";
 import { nearestFile } from "../../shared/paths.js";

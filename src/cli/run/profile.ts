@@ -3,9 +3,9 @@
  * time in the record, and no ratio or goal, can come from a profiled trial.
  */
 import { join } from "node:path";
-import { storeProfile } from "../../gate/measures/profile/files.js";
-import { callTree, selfShares, type SelfShare } from "../../gate/measures/profile/stacks.js";
-import { trialProfile } from "../../gate/measures/profile/trial.js";
+import { storeProfile } from "../../harness/measures/profile/files.js";
+import { callTree, selfShares, type SelfShare } from "../../harness/measures/profile/stacks.js";
+import { trialProfile } from "../../harness/measures/profile/trial.js";
 import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import type { RunRecord, RunVariant } from "../../records/run/record.js";
 import { printable } from "../../report/escape.js";

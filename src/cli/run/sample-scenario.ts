@@ -1,7 +1,7 @@
 /** Runs trials of a scenario under the profiler, for `run --profile` and `bench overview --profile`. */
 import { join } from "node:path";
-import { BuildSources } from "../../gate/measures/profile/build-sources.js";
-import { sampleTrials, type Sampled } from "../../gate/measures/profile/trial.js";
+import { BuildSources } from "../../harness/measures/profile/build-sources.js";
+import { sampleTrials, type Sampled } from "../../harness/measures/profile/trial.js";
 import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import { packageRoot } from "../../shared/artifacts.js";
 import { collectGarbage } from "../../shared/free-memory.js";

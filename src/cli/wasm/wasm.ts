@@ -21,24 +21,24 @@ import {
   type WasmPart,
   type WasmRecord,
 } from "../../records/wasm/record.js";
-import { withWorkingCopies } from "../../gate/sides/working-copies.js";
-import { withPinning } from "../../gate/tasks/timer/cores.js";
-import { THIS_MACHINE } from "../../gate/tasks/processes/pair.js";
-import { askOnce } from "../../gate/wasm/child-process.js";
-import { measureMemory } from "../../gate/wasm/memory.js";
-import { moduleSize } from "../../gate/measures/binary/size.js";
+import { withWorkingCopies } from "../../harness/sides/working-copies.js";
+import { withPinning } from "../../harness/tasks/timer/cores.js";
+import { THIS_MACHINE } from "../../harness/tasks/processes/pair.js";
+import { askOnce } from "../../harness/wasm/child-process.js";
+import { measureMemory } from "../../harness/wasm/memory.js";
+import { moduleSize } from "../../harness/measures/binary/size.js";
 import {
   boundarySteps,
   measureBoundary,
   measureScope,
   scopesSteps,
   type RowsPlan,
-} from "../../gate/wasm/rows.js";
-import { newBusyProbe } from "../../gate/wasm/busy-probe.js";
-import { measureStarts, startsSteps } from "../../gate/wasm/starts.js";
-import { readVariants } from "../../gate/wasm/variants.js";
-import { profileTask } from "../../gate/wasm/why/experiments.js";
-import { KERNEL_CASES } from "../../gate/tasks/wasm/messages.js";
+} from "../../harness/wasm/rows.js";
+import { newBusyProbe } from "../../harness/wasm/busy-probe.js";
+import { measureStarts, startsSteps } from "../../harness/wasm/starts.js";
+import { readVariants } from "../../harness/wasm/variants.js";
+import { profileTask } from "../../harness/wasm/why/experiments.js";
+import { KERNEL_CASES } from "../../harness/tasks/wasm/messages.js";
 import { HOLD_MS } from "../../shared/statistics/steady.js";
 import { NS_PER_MS } from "../../shared/units.js";
 import { readRecords } from "../records/read.js";

@@ -3,8 +3,8 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { randomRecord } from "../../../test/cli/measured.js";
 import { InputError } from "../../shared/errors.js";
-import { judgedAgain } from "../../gate/verdicts/merged.js";
-import { pastTimes, shardOf } from "../../gate/measures/timing/shards.js";
+import { judgedAgain } from "../../harness/verdicts/merged.js";
+import { pastTimes, shardOf } from "../../harness/measures/timing/shards.js";
 import { mergeParts, splitRecord, type Part } from "./merge.js";
 import { renderTimingRecord, type TimingHeader, type TimingRecord } from "./record.js";
 

@@ -1,8 +1,8 @@
 /** Which rows a gate spares. The counts are real, and nothing is timed. */
 import { expect, it } from "vitest";
-import { SAMPLER, type Sampler } from "../../../src/gate/measures/sampler.js";
-import { emptyRow } from "../../../src/gate/measures/timing/row.js";
-import { canaryTargets } from "../../../src/gate/measures/timing/session.js";
+import { SAMPLER, type Sampler } from "../../../src/harness/measures/sampler.js";
+import { emptyRow } from "../../../src/harness/measures/timing/row.js";
+import { canaryTargets } from "../../../src/harness/measures/timing/session.js";
 import { parseTimingRecord } from "../../../src/records/timing/record.js";
 import { hearsayHere } from "../../cli/in-process.js";
 import { moduleOf } from "../small-module.js";

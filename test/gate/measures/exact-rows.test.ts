@@ -8,9 +8,9 @@ import {
   behaviourRows,
   ownProtocols,
   type Ask,
-} from "../../../src/gate/measures/exact/behaviour.js";
-import { sizeRows } from "../../../src/gate/measures/exact/sizes.js";
-import { moduleSize } from "../../../src/gate/measures/binary/size.js";
+} from "../../../src/harness/measures/exact/behaviour.js";
+import { sizeRows } from "../../../src/harness/measures/exact/sizes.js";
+import { moduleSize } from "../../../src/harness/measures/binary/size.js";
 import type { TimingRow } from "../../../src/records/timing/record.js";
 import { hashOf, lineOf, outcomesOf } from "../../outcomes.js";
 

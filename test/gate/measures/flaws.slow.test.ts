@@ -1,7 +1,7 @@
 /** The check that a row measures what it claims: benches with a flaw, and ordinary ones that look like them. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { callFlaws } from "../../../src/gate/measures/checks/pair.js";
+import { callFlaws } from "../../../src/harness/measures/checks/pair.js";
 import { parseTimingRecord } from "../../../src/records/timing/record.js";
 import { packageRoot } from "../../../src/shared/artifacts.js";
 import { hearsayHere } from "../../cli/in-process.js";

@@ -1,10 +1,10 @@
 /** The steps that a kernel with changed results takes, with real processes. */
 import { expect, it } from "vitest";
-import { outcomeRows } from "../../../src/gate/measures/runs/changed-kernel.js";
-import { backendsAgree, measureRound } from "../../../src/gate/measures/timing/round.js";
+import { outcomeRows } from "../../../src/harness/measures/runs/changed-kernel.js";
+import { backendsAgree, measureRound } from "../../../src/harness/measures/timing/round.js";
 import { packageRoot } from "../../../src/shared/artifacts.js";
-import { pairOf } from "../../../src/gate/measures/timing/row.js";
-import { runCommand, type Ask } from "../../../src/gate/measures/exact/behaviour.js";
+import { pairOf } from "../../../src/harness/measures/timing/row.js";
+import { runCommand, type Ask } from "../../../src/harness/measures/exact/behaviour.js";
 import { isFull } from "../../sample.js";
 
 it("the round's load gives false positives to compare", async () => {

@@ -1,6 +1,6 @@
 /** A kernel whose results change: the outcome of the round, and how the reports show it beside the time. */
 import { expect, it } from "vitest";
-import { outcomeRows } from "../../../src/gate/measures/runs/changed-kernel.js";
+import { outcomeRows } from "../../../src/harness/measures/runs/changed-kernel.js";
 import { applyAccept } from "../../../src/records/timing/accept.js";
 import { parseTimingRecord, renderTimingRecord } from "../../../src/records/timing/record.js";
 import { renderTimingComment } from "../../../src/report/documents/timing/comment.js";

@@ -1,10 +1,10 @@
 /** What a round asks of its two processes, and what it keeps of their answers. The processes and the clock are simulated. */
 import { beforeEach, expect, it } from "vitest";
-import { generatedLoop } from "../../../src/gate/tasks/timer/block-timer.js";
-import type { Reply, Request } from "../../../src/gate/tasks/processes/messages.js";
-import { probePair } from "../../../src/gate/measures/timing/probe.js";
-import type { Machine } from "../../../src/gate/tasks/processes/pair.js";
-import { measureRound, type RoundPlan } from "../../../src/gate/measures/timing/round.js";
+import { generatedLoop } from "../../../src/harness/tasks/timer/block-timer.js";
+import type { Reply, Request } from "../../../src/harness/tasks/processes/messages.js";
+import { probePair } from "../../../src/harness/measures/timing/probe.js";
+import type { Machine } from "../../../src/harness/tasks/processes/pair.js";
+import { measureRound, type RoundPlan } from "../../../src/harness/measures/timing/round.js";
 import { hashOf, lineOf } from "../../outcomes.js";
 
 const world = {

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { Changes } from "../../../src/gate/sides/changes/suspects.js";
-import { pathsNamedIn } from "../../../src/gate/project/simulated-files.js";
+import { Changes } from "../../../src/harness/sides/changes/suspects.js";
+import { pathsNamedIn } from "../../../src/harness/project/simulated-files.js";
 import { parseTimingRecord, type TimingRecord } from "../../../src/records/timing/record.js";
 import { renderTimingComment } from "../../../src/report/documents/timing/comment.js";
 import { pairedContent } from "../../../src/report/documents/timing/document.js";

@@ -1,8 +1,8 @@
 /** Tests how a session schedules rounds. Their results are random, and no process runs. */
 import { expect, it, vi } from "vitest";
-import type { Target } from "../../../src/gate/measures/timing/row.js";
-import { measureSession } from "../../../src/gate/measures/timing/session.js";
-import type { SessionWorld } from "../../../src/gate/measures/timing/session-plan.js";
+import type { Target } from "../../../src/harness/measures/timing/row.js";
+import { measureSession } from "../../../src/harness/measures/timing/session.js";
+import type { SessionWorld } from "../../../src/harness/measures/timing/session-plan.js";
 
 const measureRound = vi.fn<SessionWorld["measureRound"]>();
 const probePair = vi.fn<SessionWorld["probePair"]>();

@@ -6,7 +6,7 @@ import {
   modelBenches,
 } from "../../../bench/kernels/rounds.js";
 import { listTargets } from "../../../src/cli/gate/targets.js";
-import { VariantProcess } from "../../../src/gate/tasks/processes/variant-process.js";
+import { VariantProcess } from "../../../src/harness/tasks/processes/variant-process.js";
 import { packageRoot } from "../../../src/shared/artifacts.js";
 import { isPacked } from "../../../src/simulator/engine/memory/packed.js";
 import { planTrial } from "../../../src/simulator/engine/plan/plan.js";

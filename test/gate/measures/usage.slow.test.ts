@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { USAGE_FLAGS } from "../../../src/gate/measures/usage/messages.js";
+import { USAGE_FLAGS } from "../../../src/harness/measures/usage/messages.js";
 import { pairedContent } from "../../../src/report/documents/timing/document.js";
 import { benchOf, Repository, skipStages } from "../repository.js";
 import { onlyInFull } from "../../sample.js";

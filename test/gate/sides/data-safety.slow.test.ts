@@ -9,7 +9,7 @@ import { createServer, type AddressInfo } from "node:net";
 import { dirname, join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { benchmarkProvider } from "../../../src/gate/bench/provider.js";
+import { benchmarkProvider } from "../../../src/harness/bench/provider.js";
 import { withWarnings } from "../../../src/shared/step-findings.js";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { onlyInFull } from "../../sample.js";

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { changedResult, summarise } from "../../../src/gate/measures/checks/results.js";
-import { maskOf } from "../../../src/gate/sides/copies/masking.js";
+import { changedResult, summarise } from "../../../src/harness/measures/checks/results.js";
+import { maskOf } from "../../../src/harness/sides/copies/masking.js";
 import { benchOf, Repository } from "../repository.js";
 
 const SECRET = "k3y-of-the-user";

@@ -16,7 +16,7 @@ import {
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { isolatedCommand } from "../../../src/gate/sides/isolation.js";
+import { isolatedCommand } from "../../../src/harness/sides/isolation.js";
 import { packageRoot } from "../../../src/shared/artifacts.js";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { hasPostgres, postgresServer, query } from "../../queue/postgres.js";

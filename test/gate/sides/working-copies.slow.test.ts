@@ -2,9 +2,9 @@
 import fs from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { withWorkingCopies } from "../../../src/gate/sides/working-copies.js";
-import { scriptsIn, selectBenchFiles } from "../../../src/gate/tasks/suites/find.js";
-import { listedBenches } from "../../../src/gate/tasks/suites/list.js";
+import { withWorkingCopies } from "../../../src/harness/sides/working-copies.js";
+import { scriptsIn, selectBenchFiles } from "../../../src/harness/tasks/suites/find.js";
+import { listedBenches } from "../../../src/harness/tasks/suites/list.js";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { hearsayHere } from "../../cli/in-process.js";
 import { projectWith, type Files } from "../project.js";

@@ -3,9 +3,9 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { VariantProcess } from "../../../src/gate/tasks/processes/variant-process.js";
-import type { Reply } from "../../../src/gate/tasks/processes/messages.js";
-import { listedBenches } from "../../../src/gate/tasks/suites/list.js";
+import { VariantProcess } from "../../../src/harness/tasks/processes/variant-process.js";
+import type { Reply } from "../../../src/harness/tasks/processes/messages.js";
+import { listedBenches } from "../../../src/harness/tasks/suites/list.js";
 import { projectWith, type Files } from "../project.js";
 
 /** "file > group > task", sorted. */

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { declaredSuites } from "../../../src/gate/tasks/suites/list.js";
+import { declaredSuites } from "../../../src/harness/tasks/suites/list.js";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { EXACT } from "../../filters/project.js";
 import { sample } from "../../sample.js";

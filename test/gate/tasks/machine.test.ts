@@ -5,9 +5,9 @@ import {
   readDisturbance,
   shareCore,
   type Cores,
-} from "../../../src/gate/tasks/timer/cores.js";
-import { observe } from "../../../src/gate/doctor/observe.js";
-import { probeTiers, watchInstances } from "../../../src/gate/tasks/timer/tiers.js";
+} from "../../../src/harness/tasks/timer/cores.js";
+import { observe } from "../../../src/harness/doctor/observe.js";
+import { probeTiers, watchInstances } from "../../../src/harness/tasks/timer/tiers.js";
 import { lineOf } from "../../outcomes.js";
 
 const world = {

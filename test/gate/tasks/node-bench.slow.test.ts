@@ -1,6 +1,6 @@
 /** Files for Node's own runner, and Node's own imports of WebAssembly, in real processes. */
 import { expect, it } from "vitest";
-import { listedBenches } from "../../../src/gate/tasks/suites/list.js";
+import { listedBenches } from "../../../src/harness/tasks/suites/list.js";
 import { parseTimingRecord } from "../../../src/records/timing/record.js";
 import { tasksOf } from "../../../src/report/documents/tasks/times.js";
 import { hearsayHere } from "../../cli/in-process.js";

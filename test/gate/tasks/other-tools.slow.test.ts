@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { VariantProcess } from "../../../src/gate/tasks/processes/variant-process.js";
-import { listedBenches, type ListedBench } from "../../../src/gate/tasks/suites/list.js";
+import { VariantProcess } from "../../../src/harness/tasks/processes/variant-process.js";
+import { listedBenches, type ListedBench } from "../../../src/harness/tasks/suites/list.js";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { hearsayHere } from "../../cli/in-process.js";
 import { projectWith } from "../project.js";

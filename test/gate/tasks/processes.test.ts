@@ -4,10 +4,10 @@ import { EventEmitter } from "node:events";
 import { constants } from "node:perf_hooks";
 import type { HeapInfo } from "node:v8";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { VariantProcess } from "../../../src/gate/tasks/processes/variant-process.js";
-import { AskedProcess, type Fork } from "../../../src/gate/tasks/processes/asked-process.js";
-import { CollectionLog, type GcEntry } from "../../../src/gate/tasks/timer/collections.js";
-import { allocatedBytes, collector } from "../../../src/gate/tasks/timer/garbage.js";
+import { VariantProcess } from "../../../src/harness/tasks/processes/variant-process.js";
+import { AskedProcess, type Fork } from "../../../src/harness/tasks/processes/asked-process.js";
+import { CollectionLog, type GcEntry } from "../../../src/harness/tasks/timer/collections.js";
+import { allocatedBytes, collector } from "../../../src/harness/tasks/timer/garbage.js";
 import { moment } from "../../../src/shared/running-clock.js";
 import { TrialFailure } from "../../../src/shared/errors.js";
 

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { quickStartEnv } from "../../../src/gate/tasks/processes/quick-start.js";
-import { VariantProcess } from "../../../src/gate/tasks/processes/variant-process.js";
+import { quickStartEnv } from "../../../src/harness/tasks/processes/quick-start.js";
+import { VariantProcess } from "../../../src/harness/tasks/processes/variant-process.js";
 import { projectWith } from "../project.js";
 
 const BENCH = `import { test } from "vitest";

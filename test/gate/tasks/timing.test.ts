@@ -1,12 +1,12 @@
 /** Code that times calls within one process, on a simulated clock: each call moves the clock by a known time. */
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { VariantServer } from "../../../src/gate/tasks/processes/variant-server.js";
-import { openVariant } from "../../../src/gate/tasks/processes/variants.js";
-import type { Clock } from "../../../src/gate/tasks/timer/block-timer.js";
-import { callsOfBlock } from "../../../src/gate/verdicts/block-size.js";
-import { FigureSide } from "../../../src/gate/tasks/timer/figure-side.js";
-import type { Reply, Request } from "../../../src/gate/tasks/processes/messages.js";
-import { serveStream } from "../../../src/gate/tasks/timer/open-loop.js";
+import { VariantServer } from "../../../src/harness/tasks/processes/variant-server.js";
+import { openVariant } from "../../../src/harness/tasks/processes/variants.js";
+import type { Clock } from "../../../src/harness/tasks/timer/block-timer.js";
+import { callsOfBlock } from "../../../src/harness/verdicts/block-size.js";
+import { FigureSide } from "../../../src/harness/tasks/timer/figure-side.js";
+import type { Reply, Request } from "../../../src/harness/tasks/processes/messages.js";
+import { serveStream } from "../../../src/harness/tasks/timer/open-loop.js";
 import { warmUp } from "../../../src/shared/statistics/steady.js";
 import { LatencyHistogram } from "../../../src/shared/statistics/latency-histogram.js";
 import { lineOf } from "../../outcomes.js";

@@ -1,10 +1,10 @@
 /** What a gate does not blame on the head: an accepted slowdown, a benchmark's data, a rival, and the filters behind a new sampler. */
 import { expect, it } from "vitest";
-import { inputsAmong } from "../../../src/gate/sides/commits/bench-inputs.js";
-import type { CountedTarget } from "../../../src/gate/measures/count/pair.js";
-import { unjudgedRivals } from "../../../src/gate/measures/count/rivals.js";
-import type { Opened } from "../../../src/gate/measures/runs/messages.js";
-import { changesOnlySampler } from "../../../src/gate/measures/runs/sampler-change.js";
+import { inputsAmong } from "../../../src/harness/sides/commits/bench-inputs.js";
+import type { CountedTarget } from "../../../src/harness/measures/count/pair.js";
+import { unjudgedRivals } from "../../../src/harness/measures/count/rivals.js";
+import type { Opened } from "../../../src/harness/measures/runs/messages.js";
+import { changesOnlySampler } from "../../../src/harness/measures/runs/sampler-change.js";
 import { randomText } from "../../cli/measured.js";
 import { Repository, type Files } from "../repository.js";
 

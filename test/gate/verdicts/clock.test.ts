@@ -1,14 +1,14 @@
 /** `--count` with its short timing: verdicts, rounds and texts. The rounds are simulated. */
 import { expect, it } from "vitest";
 import { countRow } from "../../../src/cli/gate/work-counts.js";
-import { childSeed } from "../../../src/gate/verdicts/random.js";
-import type { Target } from "../../../src/gate/measures/timing/row.js";
-import type { SessionWorld } from "../../../src/gate/measures/timing/session-plan.js";
-import { timeCounted } from "../../../src/gate/measures/timing/short.js";
-import { clearLevelOf } from "../../../src/gate/verdicts/clear.js";
-import { explainLines } from "../../../src/gate/verdicts/explain.js";
-import { judgedAgain } from "../../../src/gate/verdicts/merged.js";
-import { withVerdicts } from "../../../src/gate/verdicts/verdicts.js";
+import { childSeed } from "../../../src/harness/verdicts/random.js";
+import type { Target } from "../../../src/harness/measures/timing/row.js";
+import type { SessionWorld } from "../../../src/harness/measures/timing/session-plan.js";
+import { timeCounted } from "../../../src/harness/measures/timing/short.js";
+import { clearLevelOf } from "../../../src/harness/verdicts/clear.js";
+import { explainLines } from "../../../src/harness/verdicts/explain.js";
+import { judgedAgain } from "../../../src/harness/verdicts/merged.js";
+import { withVerdicts } from "../../../src/harness/verdicts/verdicts.js";
 import { endingOf } from "../../../src/records/timing/ending.js";
 import type { TimingRecord } from "../../../src/records/timing/record.js";
 import type { RowWork } from "../../../src/records/timing/work.js";

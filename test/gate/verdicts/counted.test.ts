@@ -1,9 +1,9 @@
 /** Verdicts and texts of rows that were counted. test/gate/measures/counting.slow.test.ts counts real code. */
 import { expect, it } from "vitest";
 import { countRow } from "../../../src/cli/gate/work-counts.js";
-import { judgedAgain } from "../../../src/gate/verdicts/merged.js";
-import { withVerdicts } from "../../../src/gate/verdicts/verdicts.js";
-import { excuseAllocations } from "../../../src/gate/measures/usage/verdict.js";
+import { judgedAgain } from "../../../src/harness/verdicts/merged.js";
+import { withVerdicts } from "../../../src/harness/verdicts/verdicts.js";
+import { excuseAllocations } from "../../../src/harness/measures/usage/verdict.js";
 import { endingOf } from "../../../src/records/timing/ending.js";
 import type { TimingRow } from "../../../src/records/timing/record.js";
 import type { RowWork } from "../../../src/records/timing/work.js";

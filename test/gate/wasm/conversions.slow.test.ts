@@ -1,7 +1,7 @@
 /** `wasm --why` reads from the compiled module which lines convert integers to f64 and back. */
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { hotConversions } from "../../../src/gate/wasm/why/conversions.js";
+import { hotConversions } from "../../../src/harness/wasm/why/conversions.js";
 import type { SideProfile } from "../../../src/records/wasm/record.js";
 import { projectWith } from "../project.js";
 

@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { listedBenches } from "../../../src/gate/tasks/suites/list.js";
+import { listedBenches } from "../../../src/harness/tasks/suites/list.js";
 import { wasmRecordSchema } from "../../../src/records/wasm/record.js";
 import { wasmContent } from "../../../src/report/documents/wasm/document.js";
 import { hearsay } from "../../cli/hearsay.js";

@@ -9,8 +9,8 @@ import {
   roundFiles,
   scenarioWith,
 } from "../../../src/cli/wasm/round/measure.js";
-import type { Engine } from "../../../src/gate/wasm/engines/find.js";
-import { runInEngine } from "../../../src/gate/wasm/engines/process.js";
+import type { Engine } from "../../../src/harness/wasm/engines/find.js";
+import { runInEngine } from "../../../src/harness/wasm/engines/process.js";
 import type { RunRecord } from "../../../src/records/run/record.js";
 import { wasmRecordSchema } from "../../../src/records/wasm/record.js";
 import { emptyFolder, hearsay } from "../../cli/hearsay.js";

@@ -1,5 +1,5 @@
 /** A profile of the WASM side of a function. */
-import type { Stack } from "../../../src/gate/measures/profile/stacks.js";
+import type { Stack } from "../../../src/harness/measures/profile/stacks.js";
 
 /** @param share the share of the samples in glue code. The others are in the module. */
 export function stacksWithCopying(share: number): Stack[] {

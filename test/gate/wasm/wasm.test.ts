@@ -3,18 +3,18 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { crossing, fitBoundary } from "../../../src/gate/wasm/boundary-fit.js";
+import { crossing, fitBoundary } from "../../../src/harness/wasm/boundary-fit.js";
 import { createContext } from "../../../src/cli/frame/context.js";
 import { SYSTEM, type Host } from "../../../src/cli/frame/host.js";
 import { writeWasm } from "../../../src/cli/new/wasm.js";
 import { runFunction } from "../../../src/cli/wasm/function.js";
 import { runWasm, type Sampler, type WasmFlags } from "../../../src/cli/wasm/wasm.js";
-import type { Reply, Request } from "../../../src/gate/tasks/processes/messages.js";
-import type { Stack } from "../../../src/gate/measures/profile/stacks.js";
-import type { Child } from "../../../src/gate/tasks/processes/pair.js";
-import type { SurveyReply } from "../../../src/gate/tasks/wasm/messages.js";
-import { sharesOf } from "../../../src/gate/tasks/wasm/survey.js";
-import { variantsOf } from "../../../src/gate/wasm/variants.js";
+import type { Reply, Request } from "../../../src/harness/tasks/processes/messages.js";
+import type { Stack } from "../../../src/harness/measures/profile/stacks.js";
+import type { Child } from "../../../src/harness/tasks/processes/pair.js";
+import type { SurveyReply } from "../../../src/harness/tasks/wasm/messages.js";
+import { sharesOf } from "../../../src/harness/tasks/wasm/survey.js";
+import { variantsOf } from "../../../src/harness/wasm/variants.js";
 import {
   breakEvenOf,
   functionAnswer,

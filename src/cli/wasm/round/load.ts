@@ -1,5 +1,5 @@
 /** Reads --run, the load whose round is timed in each engine. */
-import { runsOwnCode } from "../../../gate/project/simulated-files.js";
+import { runsOwnCode } from "../../../harness/project/simulated-files.js";
 import { InputError } from "../../../shared/errors.js";
 import { shellWords } from "../../../shared/shell.js";
 import { usefulWorkers } from "../../../simulator/engine/plan/prepare.js";

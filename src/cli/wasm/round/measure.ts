@@ -3,11 +3,11 @@
  * hearsay first runs the trial itself, and every trial in every engine must give that digest.
  */
 import { readFileSync } from "node:fs";
-import { untilStopped } from "../../../gate/wasm/child-process.js";
-import type { Engine } from "../../../gate/wasm/engines/find.js";
-import { rowOf, type EnginesPlan } from "../../../gate/wasm/engines/measure.js";
-import type { Files, Outcome } from "../../../gate/wasm/engines/messages.js";
-import { runInEngine } from "../../../gate/wasm/engines/process.js";
+import { untilStopped } from "../../../harness/wasm/child-process.js";
+import type { Engine } from "../../../harness/wasm/engines/find.js";
+import { rowOf, type EnginesPlan } from "../../../harness/wasm/engines/measure.js";
+import type { Files, Outcome } from "../../../harness/wasm/engines/messages.js";
+import { runInEngine } from "../../../harness/wasm/engines/process.js";
 import type { RoundInEngines } from "../../../records/wasm/record.js";
 import { artifact } from "../../../shared/artifacts.js";
 import { freeBytes } from "../../../shared/free-memory.js";

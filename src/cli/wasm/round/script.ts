@@ -3,7 +3,7 @@
  * and after a warm-up one trial of each takes turns. It imports nothing of Node. Built into dist/measure/engine-round.js,
  * whose `measure` runs on the engine's first thread, and `serve` on all others.
  */
-import type { Outcome, SizeTimes } from "../../../gate/wasm/engines/messages.js";
+import type { Outcome, SizeTimes } from "../../../harness/wasm/engines/messages.js";
 import { findProtocol } from "../../../protocols/registry.js";
 import { fromHex } from "../../../shared/bytes.js";
 import { findSteps, type Backend, type BackendName } from "../../../kernels/backend/backend.js";

@@ -1,8 +1,8 @@
 /** Traces the samples of a profile to the source files of a user's TypeScript nodes. */
 import { dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Frame, Locate } from "../../../gate/measures/profile/stacks.js";
-import type { Sampled } from "../../../gate/measures/profile/trial.js";
+import type { Frame, Locate } from "../../../harness/measures/profile/stacks.js";
+import type { Sampled } from "../../../harness/measures/profile/trial.js";
 import type { Program } from "../../../protocols/program.js";
 import { BUNDLE_URL, GENERATED, placeIn } from "../nodes/stack.js";
 import { isBundle } from "../programs/interface.js";

@@ -1,6 +1,6 @@
 /**
  * Benchmarks the time that a user's program takes per message, by replaying the inputs that one node received in a
- * trial. This file is built into dist/measure/program.js, which the performance gate (src/gate) loads.
+ * trial. This file is built into dist/measure/program.js, which the performance gate (src/harness) loads.
  */
 import { join } from "node:path";
 import { compileWasm, wasmBackend } from "../../../kernels/backend/wasm.js";
@@ -33,7 +33,7 @@ const ROUNDS = { go: 60, others: 600 } as const;
 const RECORDED_NODE = 1;
 
 /**
- * A benchmark, in the form that src/gate/tasks/processes/child.ts takes. That form allows several input sizes and several
+ * A benchmark, in the form that src/harness/tasks/processes/child.ts takes. That form allows several input sizes and several
  * variants (`arms`) to compare. This benchmark has one size, the number of nodes, and one variant.
  */
 export interface MessageBench {

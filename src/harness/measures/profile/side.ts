@@ -102,7 +102,7 @@ function ownSources(root: string, repository: string): Record<"locate" | "locate
   const build = new BuildSources({ root, ...(root !== packageRoot && { repository }) });
   const locate: Locate = (callFrame) => {
     const frame = build.locate(callFrame);
-    return frame.file.startsWith("src/gate/") ? HARNESS : frame;
+    return frame.file.startsWith("src/harness/") ? HARNESS : frame;
   };
   return { locate, locateInWorker: locate };
 }
