@@ -1,6 +1,6 @@
 /** `backend: "ts"` works where compiling is forbidden. This file has its own process, in which nothing is compiled yet. */
 import { expect, it, vi } from "vitest";
-import * as kernels from "../../src/kernels.js";
+import * as kernels from "../../src/library/exports.js";
 import { CLASSES, OTHER, type Calls } from "./classes.js";
 
 vi.spyOn(WebAssembly, "Module").mockImplementation(function () {

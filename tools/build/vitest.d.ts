@@ -2,9 +2,9 @@
  * Types of hearsay/vitest: a provider for vitest's `benchmark.provider`, and a function that makes
  * one.
  */
-import type { benchmarkProvider, PairedResult } from "./types/src/gate/bench/provider.js";
+import type { benchmarkProvider, PairedResult } from "./types/src/harness/bench/provider.js";
 
-export { benchmarkProvider } from "./types/src/gate/bench/provider.js";
+export { benchmarkProvider } from "./types/src/harness/bench/provider.js";
 
 declare const provider: ReturnType<typeof benchmarkProvider>;
 export default provider;

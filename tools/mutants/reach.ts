@@ -31,7 +31,7 @@ const BATCH_MS_MAX = 1_800_000;
 /** These tests read how code is written, not what it does. */
 const READS_SOURCES = /architecture|promises\/surface|^tools\//;
 /** These tests need the real module, or take too long without it. */
-export const NEEDS_WASM = /^test\/(published|report|bench|ci|programs)\/|^src\/gate\/wasm\//;
+export const NEEDS_WASM = /^test\/(published|report|bench|ci|programs)\/|^src\/harness\/wasm\//;
 
 /** Code that is built into the WASM module. */
 export function isPortable(file: string): boolean {

@@ -3,6 +3,7 @@
  * stack. The gate applies this to older commits too, so a renamed function needs both of its names here.
  */
 import type { Profiler } from "node:inspector";
+import { isMeasuredSource } from "../../../shared/measured-sources.js";
 import { PHASES, type PhaseName } from "../../../shared/trial-phases.js";
 import { pathsOf, type Frame, type Locate, type Stack } from "./stacks.js";
 
@@ -61,7 +62,7 @@ function phaseOf(path: readonly Frame[]): PhaseName | "idle" | undefined {
   const marked = MARKERS.find(([, markers]) => markers.some((name) => names.includes(name)));
   if (marked !== undefined) return marked[0];
   if (path.length >= CUT_STACK_FRAMES) return undefined;
-  if (path.some(({ file }) => file.startsWith("src/simulator/"))) return PHASES.setUp;
+  if (path.some(({ file }) => isMeasuredSource(file))) return PHASES.setUp;
   return leaf?.name === "(idle)" || path.some(({ file }) => file !== "") ? "idle" : undefined;
 }
 

@@ -1,14 +1,15 @@
 /** Sorts the edited sources of hearsay's own repository, and finds those whose change no benchmark runs. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { isMeasuredSource } from "../../../shared/measured-sources.js";
 import { gitList, LIST_IGNORED } from "../../project/git.js";
 import type { Sides } from "../../project/names.js";
 import { Changes, TEST_PART } from "../../sides/changes/suspects.js";
 import type { BuiltStatement } from "./statements.js";
 
 const COMPILED = /^(assembly\/(?!programs\/)|src\/protocols\/[^/]+\/steps\b)/;
-/** The speed of commands, reports and the gate is not the subject of any benchmark. */
-const SCRIPT = /^src\/(library|protocols|simulator|shared\/(kernels|memory))\//;
+/** Commands and reports use these helpers too, so no benchmark needs to run an edit of one. */
+const HELPER = /^src\/shared\/(?!kernels\/|memory\/)/;
 
 /** Paths of edited sources. */
 export interface EditedSources {
@@ -30,7 +31,7 @@ export async function editedSources(roots: Sides<string>): Promise<string[]> {
   return (await Changes.between(roots.base, roots.head))
     .edited()
     .filter((file) => file.endsWith(".ts") && !TEST_PART.test(file) && !generated.has(file))
-    .filter((file) => COMPILED.test(file) || SCRIPT.test(file));
+    .filter((file) => COMPILED.test(file) || (isMeasuredSource(file) && !HELPER.test(file)));
 }
 
 export async function editsBetween(roots: Sides<string>): Promise<EditedSources> {
