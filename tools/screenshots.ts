@@ -67,7 +67,7 @@ const TREND: readonly Shot[] = [{ file: "trend.png", width: 1440, height: 824, s
 const FLAME_GRAPH: readonly Shot[] = [
   { file: "flame-graph.png", width: 1240, height: 900, scheme: "light", part: "figure.flame" },
 ];
-/** The command of docs/profiling.md. */
+/** The command under "Profiling" in docs/speed.md. */
 const PROFILED =
   "run replica-sync --nodes 1e6 --workers 2 --set updates=4 --loss 0.1 --backend wasm --profile";
 
