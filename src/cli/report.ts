@@ -1,6 +1,6 @@
 /** `hearsay report`: renders stored records as an HTML page or in another format. */
 import { extname } from "node:path";
-import { readHead } from "../records/own-name.js";
+import { readHead } from "../records/safe-name.js";
 import { replaceWhole } from "../records/whole-file.js";
 import { oldestFirst } from "../report/heading.js";
 import { InputError } from "../shared/errors.js";

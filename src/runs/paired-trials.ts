@@ -127,8 +127,9 @@ export class PairedTrials {
     length: "one trial" | "until settled",
   ): Promise<FinishedTrial> {
     const { trials, network, protocol } = this.#scenario;
-    // A new seed may take new branches, for which V8 compiles again. But building graphs would use up the warm-up's
-    // time, and a program that fails with a later seed should leave the earlier trials.
+    // Warm up with every trial's seed: a new seed may take new branches, and V8 would then compile during a timed trial.
+    // One seed must do if seeds have different graphs, which take long to build. The same goes for a user's program:
+    // if it failed here with a later seed, the results of the earlier seeds would be lost.
     const seeds = (network.graphs ?? protocol.program) === undefined ? trials : 1;
     let count = 0;
     const runTrial = () =>

@@ -4,7 +4,7 @@
  */
 import { globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { isRecordFile, ownName, readHead } from "../../records/own-name.js";
+import { isRecordFile, safeName, readHead } from "../../records/safe-name.js";
 import { roundRecordSchema, type Baseline, type RoundRecord } from "../../records/round/record.js";
 import { upgradeRound } from "../../records/upgrade/round.js";
 import { printable } from "../../report/escape.js";
@@ -66,7 +66,7 @@ export function baselineFile(wanted: Identity, flags: BenchFlags): string | unde
   const folder = folderOf(flags.out, flags.saveBaseline);
   checkFolderWritable("--save-baseline", folder);
   const key = sha256(`${wanted.loadKey} ${machineOf(wanted)}`, 8);
-  return ownName(join(folder, `round-${key}.json`), isRecordFile);
+  return safeName(join(folder, `round-${key}.json`), isRecordFile);
 }
 
 /**

@@ -4,7 +4,7 @@ import { printable } from "../../report/escape.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { isFolder } from "../../shared/paths.js";
-import { isOwnRepository } from "../../harness/tasks/suites/find.js";
+import { isHearsayRepository } from "../../harness/tasks/suites/find.js";
 import { withWorkingCopies } from "../../harness/sides/working-copies.js";
 import { checkExports } from "../gate/exports.js";
 import { answer, loadAccept } from "../gate/outcome.js";
@@ -12,7 +12,7 @@ import { sideOf, suiteSides, type Sides } from "../gate/targets.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { type TimingFlags, checkTimingFlags } from "../gate/timing-flags.js";
-import type { WithSides } from "../gate/run.js";
+import type { WithSides } from "../gate/stage-data.js";
 import { runComparison } from "../gate/comparison.js";
 import { hearsayPlan } from "../gate/plan.js";
 
@@ -26,7 +26,8 @@ export async function runCompare(
   checkTimingFlags(flags);
   // Other entries belong to a change, which only the gate knows.
   const accept = loadAccept(flags.accept).filter(({ commits }) => commits !== undefined);
-  const isProject = (flags.suite ?? flags.run) !== undefined && isFolder(b) && !isOwnRepository(b);
+  const isProject =
+    (flags.suite ?? flags.run) !== undefined && isFolder(b) && !isHearsayRepository(b);
   const comparesTasks = flags.suite !== undefined && !isFolder(b);
   const ofHearsay = isProject || comparesTasks ? undefined : hearsayPlan(flags);
   const sides = ofHearsay ? { base: sideOf(a), head: sideOf(b) } : suiteSides(a, b);

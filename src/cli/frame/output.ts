@@ -1,7 +1,7 @@
 /** The meaning of -o, in every command that writes a page. */
 import { statSync } from "node:fs";
 import { join, sep } from "node:path";
-import { readHead } from "../../records/own-name.js";
+import { readHead } from "../../records/safe-name.js";
 import { readHeading } from "../../report/read-heading.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";

@@ -7,18 +7,21 @@ import { throwIfStopped } from "../../harness/tasks/processes/stops.js";
 import type { Flaw } from "../../records/timing/flaw-schema.js";
 import { Interrupted } from "../../shared/errors.js";
 import { isKnown } from "./usage.js";
-import { budgetLeftMs, type Run, type Findings } from "./run.js";
+import { budgetLeftMs, type Comparison, type Findings } from "./stage-data.js";
 import { withScriptFlaws } from "./guesses.js";
 
 /** The share of the remaining budget that the checks of `--count` may use. */
 const CHECK_SHARE = 0.25;
 
 /** Adds the flaws that must be known from the start. A timing session checks each row when its turn comes. */
-export async function check(counted: Omit<Findings, "usage">, run: Run): Promise<Findings> {
-  const { stages, onlyUsage, count } = run.options;
+export async function check(
+  counted: Omit<Findings, "usage">,
+  comparison: Comparison,
+): Promise<Findings> {
+  const { stages, onlyUsage, count } = comparison.options;
   let { targets } = counted;
-  if (stages.check && count === true) targets = await withChecks(targets, run);
-  if (stages.verdicts) targets = await withScriptFlaws(targets, run);
+  if (stages.check && count === true) targets = await withChecks(targets, comparison);
+  if (stages.verdicts) targets = await withScriptFlaws(targets, comparison);
   const usage = stages.usage ? targets.filter((target) => !isKnown(target)) : [];
   // With `onlyUsage`, keep only the targets whose result is known without timing: equal work, or not comparable.
   return { ...counted, usage, targets: onlyUsage ? targets.filter(isKnown) : targets };
@@ -27,7 +30,7 @@ export async function check(counted: Omit<Findings, "usage">, run: Run): Promise
 /** The check for a timing session, or undefined if no target needs one. */
 export function checkInTurn(
   all: readonly Target[],
-  { options, context }: Run,
+  { options, context }: Comparison,
 ): SessionPlan["check"] {
   if (!options.stages.check || !all.some(needsCheck)) return undefined;
   const reliance = relianceOf(all.filter(needsCheck));
@@ -41,12 +44,15 @@ export function checkInTurn(
 }
 
 /** `--count` has the verdicts of all rows before it times any. */
-async function withChecks(all: readonly Target[], run: Run): Promise<readonly Target[]> {
+async function withChecks(
+  all: readonly Target[],
+  comparison: Comparison,
+): Promise<readonly Target[]> {
   const targets = all.filter(needsCheck);
   if (targets.length === 0) return all;
-  const budgetMs = budgetLeftMs(run);
-  const { checkTargets } = await run.context.sampler();
-  const flawsById = await run.context.watch(async ({ progress, signal }) => {
+  const budgetMs = budgetLeftMs(comparison);
+  const { checkTargets } = await comparison.context.sampler();
+  const flawsById = await comparison.context.watch(async ({ progress, signal }) => {
     // One signal that fires when the check's share of the budget is used up, or none if there is no budget.
     const timeouts =
       budgetMs === null ? [] : [AbortSignal.timeout(Math.ceil(budgetMs * CHECK_SHARE))];

@@ -1,7 +1,7 @@
 /** Refuses wrong names and scenarios from what the user's checkout has, because a build can take minutes. */
 import { join, resolve } from "node:path";
 import { BEHAVIOUR_PREFIX } from "../../harness/measures/exact/behaviour.js";
-import { OWN_FILES } from "../../harness/measures/exact/sizes.js";
+import { HEARSAY_BUILD_FILES } from "../../harness/measures/exact/sizes.js";
 import { isSelected } from "../../harness/project/names.js";
 import { runsOwnCode, scenarioArguments } from "../../harness/project/simulated-files.js";
 import { textAt } from "../../harness/sides/commits/text-at.js";
@@ -39,7 +39,7 @@ export async function checkEarly(
 
 /** Only for the built-in benchmarks. The names in a user's files are unknown until these have run. */
 export async function checkNames(flags: TimingFlags): Promise<void> {
-  const { suite, only, row, size = OWN_FILES } = flags;
+  const { suite, only, row, size = HEARSAY_BUILD_FILES } = flags;
   const isBuilt = isFile(join("dist", "bench", "kernels.js"));
   if (suite !== undefined || (only ?? row) === undefined || !isBuilt) return;
   await listTargets(

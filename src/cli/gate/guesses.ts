@@ -7,12 +7,12 @@ import { chooseScript } from "../../harness/project/scripts/choice.js";
 import type { Target } from "../../harness/measures/timing/row.js";
 import type { Flaw } from "../../records/timing/flaw-schema.js";
 import { shown } from "../../shared/check.js";
-import type { Run } from "./run.js";
+import type { Comparison } from "./stage-data.js";
 
 /** Adds a flaw of the head alone, so that a regression still fails the gate. */
 export async function withScriptFlaws(
   targets: readonly Target[],
-  { sides, scripts }: Run,
+  { sides, scripts }: Comparison,
 ): Promise<readonly Target[]> {
   // Two tasks of one folder have no change between them.
   if (sides.base.variant !== null) return targets;
@@ -38,7 +38,7 @@ export async function withScriptFlaws(
 /** The build that hearsay chose may give other output than the script's own build step. */
 function buildDoubt(
   { head: { root, suite } }: Target,
-  { chosen, script }: Run["scripts"],
+  { chosen, script }: Comparison["scripts"],
 ): string | null {
   if (chosen?.build === undefined || !root || !suite) return null;
   const { run } = chooseScript(root, suite, script);

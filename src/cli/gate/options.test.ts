@@ -3,7 +3,7 @@ import { createContext } from "../frame/context.js";
 import { SYSTEM } from "../frame/host.js";
 import { optionsOf } from "./options.js";
 import { BUILT_IN } from "./plan.js";
-import type { Options } from "./run.js";
+import type { Options } from "./stage-data.js";
 
 const FLAGS = { quads: 1, floor: 2, seed: 1, out: "reports", report: false };
 const SIDE = { root: ".", variant: null, commit: "c" };

@@ -2,7 +2,7 @@
 import { TOLERANCE } from "../../harness/verdicts/next-step.js";
 import { flagsOf } from "../../report/command-text.js";
 import type { Context } from "../frame/context.js";
-import type { ReadySides, Request, Options } from "./run.js";
+import type { ReadySides, Request, Options } from "./stage-data.js";
 import { stagesOf } from "./stages.js";
 import { isExactName } from "./targets.js";
 import { plannedFlags, timedFigures, type TimingFlags } from "./timing-flags.js";
@@ -29,8 +29,8 @@ export function optionsOf(
       usage: usual.usage || flags.also?.includes("usage") === true,
     },
     skipsSameCode: usual.count && count,
-    afterRegression: usual.shortcuts && acceptsNothing ? afterRegressionOf(flags) : undefined,
-    tolerance: usual.shortcuts && !needsExactRule(flags, context) ? TOLERANCE : undefined,
+    afterRegression: usual.favoursSpeed && acceptsNothing ? afterRegressionOf(flags) : undefined,
+    tolerance: usual.favoursSpeed && !needsExactRule(flags, context) ? TOLERANCE : undefined,
   };
 }
 

@@ -9,7 +9,7 @@ import { printable } from "../../report/escape.js";
 import { shown } from "../../shared/check.js";
 import { relativePath } from "../../shared/paths.js";
 import type { Context } from "../frame/context.js";
-import type { ReadySides } from "./run.js";
+import type { ReadySides } from "./stage-data.js";
 
 /**
  * A runner may give its files settings that hearsay cannot read from a script. So it replaces them, if it declares tasks.

@@ -16,14 +16,14 @@ export interface ComparedCode {
   readonly hasSameProtocols: boolean;
   readonly sameModels: readonly string[];
   /** The edited sources with a change that no target runs. */
-  readonly unrun: readonly string[];
+  readonly editsNotRun: readonly string[];
 }
 
 export const NOT_COMPARED: ComparedCode = {
   targetById: new Map(),
   hasSameProtocols: false,
   sameModels: [],
-  unrun: [],
+  editsNotRun: [],
 };
 
 export async function compareCode(
@@ -49,7 +49,7 @@ export async function compareCode(
       return { digests: [] };
     });
   });
-  const { digests, growths = [], runsEdits = [], editedModels = [], unrun = [] } = compared;
+  const { digests, growths = [], runsEdits = [], editedModels = [], editsNotRun = [] } = compared;
   const withCode = targets.map((target, at): Target => {
     const code = digests[at];
     const firstGrowth = code && target.head.isTrial === true ? (growths[at] ?? 0) : 0;
@@ -71,7 +71,7 @@ export async function compareCode(
     sameModels: withCode
       .filter(({ known = {} }) => isSameCode(known))
       .flatMap((target) => modelOfBench(target.head) ?? []),
-    unrun,
+    editsNotRun,
   };
 }
 

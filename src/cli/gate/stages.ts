@@ -11,16 +11,22 @@ const COMMANDS_WITH = {
   exact: ["gate", "compare", "history"],
   /** Does so only if such a row is asked for by name. */
   namedExact: ["bisect"],
-  /** Names changed helpers and inputs, which may explain a step in a trend. */
-  inputs: ["history", "anchor"],
+  /** Names the benchmarks' helper and input files that changed, so that a jump in a trend is not blamed on the code. */
+  namesChangedInputs: ["history", "anchor"],
   /** Measures memory use and load time, also without --also usage. */
   usage: ["gate"],
   /** Checks new benchmarks for flaws. The other commands rely on a gate's earlier check. */
   check: ["gate", "compare"],
-  /** Ends a row once it is decided, and passes none on a guessed script. The others need estimates, and so all rounds. */
+  /**
+   * The command needs only pass or fail, so a benchmark's timing stops once that is clear. It cannot pass if hearsay had
+   * to guess how its file starts. The other commands report the size of a change, and need all rounds.
+   */
   verdicts: ["gate", "compare", "bisect"],
-  /** Answers sooner: smaller sizes, a tolerance, protocols last, and less effort after a regression. */
-  shortcuts: ["gate"],
+  /**
+   * Somebody is waiting, so precision is traded for time: sizes are smaller, a benchmark passes once a large slowdown
+   * is ruled out, protocols are compared last, and less is measured after the first regression.
+   */
+  favoursSpeed: ["gate"],
   /** Times a built-in kernel whose results change, and compares the outcome of the round. */
   otherResults: ["gate", "compare"],
   /** Measures any benchmark whose results change, so that a slowdown in the same commit reaches the trend. */
@@ -29,8 +35,11 @@ const COMMANDS_WITH = {
   baseFailures: ["gate", "history", "anchor"],
   /** Measures the other files after one was refused, and then fails. The other commands end at once. */
   refusals: ["gate", "compare"],
-  /** Answers for one change: it excuses rivals and a broken base, suggests accept entries, and fits one screen. */
-  review: ["gate"],
+  /**
+   * The result goes to the author of one change, who cannot mend a competing library or a broken base. So neither fails
+   * the command, which also suggests lines for the accept file, and fits its output on one screen.
+   */
+  reviewsOneChange: ["gate"],
 } satisfies Record<string, Purpose[]>;
 
 export type Stages = Readonly<Record<keyof typeof COMMANDS_WITH, boolean>>;

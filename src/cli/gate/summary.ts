@@ -16,7 +16,7 @@ export function renderTimingSummary(
   screen: Screen = process.stdout,
 ): string {
   const isBrief = screen.isTTY === true || soleRegressionOf(measuredRows([record], accepted));
-  if (isBrief && stagesOf(record.header.purpose).review)
+  if (isBrief && stagesOf(record.header.purpose).reviewsOneChange)
     return renderTerminal(briefContent(record, accepted), screen);
   const summary = renderTerminal(pairedContent([record], { accepted }), screen);
   const isTimed = record.rows.some(

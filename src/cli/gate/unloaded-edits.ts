@@ -17,7 +17,7 @@ import { FILES_MAX, type RowWork } from "../../records/timing/work.js";
 import { printable } from "../../report/escape.js";
 import { firstInWords } from "../../shared/words.js";
 import { clusterFiles } from "./exact.js";
-import type { Run } from "./run.js";
+import type { Comparison } from "./stage-data.js";
 
 /** A build that has not run may turn a changed file into one that the benchmarks load. */
 export class NeedsBuild extends LoadFailure {}
@@ -29,9 +29,9 @@ export interface UnloadedEdits {
 }
 
 /** Whether the comparison must know what the benchmarks load, which only a count shows. */
-export async function needsLoadedFiles(run: Run): Promise<boolean> {
-  if (!run.scripts.mayBuild && !run.options.stages.review) return false;
-  return (await changesIn(run)).buildInputs(isBenchmarkIn(run)).length > 0;
+export async function needsLoadedFiles(comparison: Comparison): Promise<boolean> {
+  if (!comparison.scripts.mayBuild && !comparison.options.stages.reviewsOneChange) return false;
+  return (await changesIn(comparison)).buildInputs(isBenchmarkIn(comparison)).length > 0;
 }
 
 /**
@@ -40,15 +40,17 @@ export async function needsLoadedFiles(run: Run): Promise<boolean> {
  */
 export async function findUnloadedEdits(
   targets: readonly Target[],
-  run: Run,
+  comparison: Comparison,
 ): Promise<UnloadedEdits> {
-  const { mayBuild, hasMoreSteps, build } = run.built!;
-  const changes = await changesIn(run);
-  const isBench = isBenchmarkIn(run);
+  const { mayBuild, hasMoreSteps, build } = comparison.built!;
+  const changes = await changesIn(comparison);
+  const isBench = isBenchmarkIn(comparison);
   const compared = targets.filter(({ known }) => known?.status === undefined);
   const uses = [
     ...compared.flatMap(({ use }) => use ?? []),
-    ...simulations(run).map((args) => useOfSimulated(changes, run.sides.head.root, args)),
+    ...simulations(comparison).map((args) =>
+      useOfSimulated(changes, comparison.sides.head.root, args),
+    ),
   ];
   const loaded = new Set(uses.flatMap((use) => [...use.loaded]));
   const inputs = changes.buildInputs(isBench);
@@ -82,11 +84,12 @@ export async function findUnloadedEdits(
   const isPartial = files.length < edits.length || changedCode.length > 0;
   if (hasMoreSteps && !isPartial) throw needsBuild(files);
   // A selection of benchmarks is expected to miss a part of the change.
-  const isSelection = run.options.only !== undefined || run.options.shard !== undefined;
+  const isSelection =
+    comparison.options.only !== undefined || comparison.options.shard !== undefined;
   if (isPartial && (isBuilt || isSelection)) return { unloaded };
   const unmeasured = {
     ...unloaded,
-    build: isBuilt ? null : publicBuild(run),
+    build: isBuilt ? null : publicBuild(comparison),
     ...((!isBuilt || output.length === 0) && { isUnbuilt: true as const }),
     ...(isPartial && { isPartial }),
   };
@@ -98,7 +101,7 @@ function needsBuild(files: readonly string[]): NeedsBuild {
 }
 
 /** The scenarios, clusters and programs of the comparison, as arguments of `hearsay run`. */
-function simulations({ sides: { base, head }, scenarios, options }: Run): string[][] {
+function simulations({ sides: { base, head }, scenarios, options }: Comparison): string[][] {
   const files = [
     ...clusterFiles({ base: base.root, head: head.root }, options),
     ...ownProtocols(head.root),
@@ -124,14 +127,14 @@ export async function isScenarioAffected(
 }
 
 /** The build for a record. It leaves out --build and the steps of scripts, which may contain a password. */
-function publicBuild({ sides, options: { suite } }: Run): string | null {
+function publicBuild({ sides, options: { suite } }: Comparison): string | null {
   return planOf(sides.head.root, { suite, script: false }).wholeBuild;
 }
 
-function isBenchmarkIn({ allTargets }: Run): (file: string) => boolean {
+function isBenchmarkIn({ allTargets }: Comparison): (file: string) => boolean {
   return isBenchmarkOf([...new Set(allTargets.flatMap(({ head }) => head.suite ?? []))]);
 }
 
-function changesIn({ sides }: Run): Promise<Changes> {
+function changesIn({ sides }: Comparison): Promise<Changes> {
   return Changes.between(sides.base.root, sides.head.root);
 }

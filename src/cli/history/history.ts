@@ -13,7 +13,7 @@ import { loadWholeTimings } from "../gate/files.js";
 import { renderTimingSummary } from "../gate/summary.js";
 import { checkFileWritable, shownPath } from "../terminal/files.js";
 import { refuseIfOnBranch } from "./branch.js";
-import { ownTrendName, readTrend, TREND_PAGE, trendResult } from "./trend.js";
+import { safeTrendName, readTrend, TREND_PAGE, trendResult } from "./trend.js";
 
 export interface StoreFlags {
   readonly store: string;
@@ -91,7 +91,7 @@ export async function runHistoryTrend(
   context: Context,
 ): Promise<Result> {
   const { store, ref } = flags;
-  const output = flags.output && outputFile(flags.output, TREND_PAGE, ownTrendName);
+  const output = flags.output && outputFile(flags.output, TREND_PAGE, safeTrendName);
   if (output !== undefined) checkFileWritable("--output", output);
   return withStore(store, "read", async (history) =>
     trendResult(history, await readTrend(history, part, ref, context), { store, output }, context),

@@ -1,6 +1,6 @@
 /** `history measure --push`: all that the history job decides. Its script only fetches and pushes the records. */
 import { join } from "node:path";
-import { ownName } from "../../records/own-name.js";
+import { safeName } from "../../records/safe-name.js";
 import { isExcused } from "../../records/timing/accept.js";
 import { rowName, type TimingRecord, type TimingRow } from "../../records/timing/record.js";
 import { withoutInputChanges } from "../../report/documents/history/inputs.js";
@@ -245,7 +245,7 @@ async function report(
   // GitHub reads %0A as a line break, and %25 as a per cent sign.
   const message = listed.map((line) => line.replaceAll("%", "%25")).join("%0A");
   const annotation = {
-    file: ownName(join(flags.out, ANNOTATION_FILE)),
+    file: safeName(join(flags.out, ANNOTATION_FILE)),
     text: `::warning title=${title}::${message}\n`,
   };
   return {

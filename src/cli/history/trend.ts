@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import type { HistoryEntry } from "../../records/history/findings.js";
 import type { HistoryStore } from "../../records/history/store.js";
-import { ownName, readHead } from "../../records/own-name.js";
+import { safeName, readHead } from "../../records/safe-name.js";
 import { rowName } from "../../records/timing/record.js";
 import { argumentsOf } from "../../report/command-text.js";
 import type { PageContent } from "../../report/content.js";
@@ -133,13 +133,13 @@ async function readArguments(
 export const TREND_PAGE = "trend.html";
 
 /** A trend page may replace an earlier one, but no other file. */
-export function ownTrendName(wanted: string): string {
-  return ownName(wanted, (file) => readHeading(readHead(file))?.kind === "history");
+export function safeTrendName(wanted: string): string {
+  return safeName(wanted, (file) => readHeading(readHead(file))?.kind === "history");
 }
 
 /** @param page the file that -o names, if it does */
 export function trendPage(folder: string, page?: string): string {
-  return page ?? ownTrendName(join(folder, TREND_PAGE));
+  return page ?? safeTrendName(join(folder, TREND_PAGE));
 }
 
 /**

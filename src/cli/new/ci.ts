@@ -6,7 +6,11 @@ import { ownProtocols } from "../../harness/measures/exact/behaviour.js";
 import { leftOutLines } from "../../harness/project/scripts/left-out.js";
 import { planOf } from "../../harness/project/scripts/plan.js";
 import { runsOwnCode, scenarioArguments } from "../../harness/project/simulated-files.js";
-import { isOwnRepository, scriptsIn, selectBenchFiles } from "../../harness/tasks/suites/find.js";
+import {
+  isHearsayRepository,
+  scriptsIn,
+  selectBenchFiles,
+} from "../../harness/tasks/suites/find.js";
 import { printable } from "../../report/escape.js";
 import { runId } from "../../records/timing/record.js";
 import { replaceWhole } from "../../records/whole-file.js";
@@ -96,7 +100,7 @@ export async function checkRuns({ run = [] }: CiFlags): Promise<void> {
 
 /** Looks for benchmarks as the gate's job will. */
 export async function findBenches(flags: CiFlags, cwd = process.cwd()): Promise<Benches> {
-  if (!wantsGate(flags) || (flags.suite ?? flags.run) !== undefined || isOwnRepository(cwd))
+  if (!wantsGate(flags) || (flags.suite ?? flags.run) !== undefined || isHearsayRepository(cwd))
     return NO_BENCHES;
   const warnings: string[] = [];
   const files = await sourceFiles(cwd).catch(() => scriptsIn(cwd));

@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { isRecordFile } from "../../records/own-name.js";
+import { isRecordFile } from "../../records/safe-name.js";
 import { isStream, unfinishedName } from "../../records/whole-file.js";
 import { TERMINAL_COLUMNS, widthOf } from "../../report/formats/text-table.js";
 import { foldersUpFrom, isFolder, isThere } from "../../shared/paths.js";

@@ -7,7 +7,7 @@
 import { lstatSync, readdirSync, renameSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { withFolderLock } from "../../records/folder-lock.js";
-import { HEAD_BYTES, ownName, readHead } from "../../records/own-name.js";
+import { HEAD_BYTES, safeName, readHead } from "../../records/safe-name.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import type { PageAbout } from "../../report/document.js";
 import { INDEX_TITLE, renderIndex, type IndexEntry } from "../../report/formats/index-page.js";
@@ -47,7 +47,7 @@ export function writeNamedPage(file: string, html: string | Iterable<string>): s
 /** A free name for an earlier page: "push.html" of 2025-01-31T12:00:00.123Z becomes "push-20250131T120000Z.html". */
 function datedName(file: string, createdAt: string): string {
   const time = createdAt.replaceAll(/\.\d+|\W/g, "");
-  return ownName(file.replace(/\.html$/, `-${time}.html`));
+  return safeName(file.replace(/\.html$/, `-${time}.html`));
 }
 
 /** Returns `wanted`, or a variant of it if the page would overwrite index.html or a file that hearsay did not write. */
@@ -55,8 +55,8 @@ export function pageName(wanted: string): string {
   const name =
     basename(wanted).toLowerCase() === INDEX ? wanted.replace(/\.html$/, "-page.html") : wanted;
   const mayReplace = (file: string): boolean => headingOf(file) !== undefined;
-  // `ownName` picks the first of NAME.html, NAME-2.html … that is free or may be replaced.
-  return ownName(name, mayReplace);
+  // `safeName` picks the first of NAME.html, NAME-2.html … that is free or may be replaced.
+  return safeName(name, mayReplace);
 }
 
 /**

@@ -59,7 +59,7 @@ async function answer(request: ChildRequest): Promise<unknown> {
     const { source, repository } = request;
     if (source.isTrial === true) return profileTrialSide(source, repository);
     // hearsay's own benchmarks are the ones that have no suite.
-    const side = { root: source.root!, repository, isOwn: source.suite === undefined };
+    const side = { root: source.root!, repository, isBuiltIn: source.suite === undefined };
     return profileVariant(() => readyVariant(request), side);
   }
   const variant = await readyVariant(request);

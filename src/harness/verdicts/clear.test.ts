@@ -19,7 +19,11 @@ it.each([
   [1 / 2, "improved", 5],
 ])("a factor of %d is %s after %i rounds, and not before", (factor, state, count) => {
   const rounds = around(factor);
-  expect(judged(rounds.slice(0, count))).toMatchObject({ state, isOpen: false, awaits: false });
+  expect(judged(rounds.slice(0, count))).toMatchObject({
+    state,
+    isOpen: false,
+    awaitsConfirmation: false,
+  });
   expect(judged(rounds.slice(0, count - 1)).state).toBe("inconclusive");
   expect(judged(rounds).estimate!.count).toBe(count);
 });
@@ -30,7 +34,8 @@ it("a small change, a round that disagrees and an older record need the usual co
     judged(around(2).with(1, 0.05)),
     judged(around(48), { clearLevel: undefined }),
   ];
-  for (const row of rows) expect(row).toMatchObject({ state: "inconclusive", awaits: true });
+  for (const row of rows)
+    expect(row).toMatchObject({ state: "inconclusive", awaitsConfirmation: true });
 });
 
 it.each([2, 3, 4, 5, 6, 7])("a slowdown fails with a fixed %i rounds, if it recurs", (count) => {
@@ -39,10 +44,13 @@ it.each([2, 3, 4, 5, 6, 7])("a slowdown fails with a fixed %i rounds, if it recu
     judge([{ id: "a", rounds, confirmRounds, floor: 0.02 }], fixed)[0]!;
   // One disturbed round leaves a t-test of so few without a result.
   const rounds = around(1.2).slice(0, count).with(0, Math.log(30));
-  expect(judgedWith(rounds, []).awaits).toBe(true);
+  expect(judgedWith(rounds, []).awaitsConfirmation).toBe(true);
   expect(judgedWith(rounds, around(1.2)).state).toBe("regressed");
-  expect(judgedWith(rounds, around(1))).toMatchObject({ state: "inconclusive", awaits: false });
-  expect(judgedWith(around(1).slice(0, count), []).awaits).toBe(false);
+  expect(judgedWith(rounds, around(1))).toMatchObject({
+    state: "inconclusive",
+    awaitsConfirmation: false,
+  });
+  expect(judgedWith(around(1).slice(0, count), []).awaitsConfirmation).toBe(false);
 });
 
 it("a trial that is 60 % slower fails after a fixed four rounds", () => {

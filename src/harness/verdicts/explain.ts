@@ -115,7 +115,7 @@ function decisionLines(
   testedRowCount: number,
 ): string[] {
   // A benchmark that ran no edited code may pass on a "short timing": a few rounds, judged with a wider tolerance.
-  if (judgement.isShort) {
+  if (judgement.passedShortTiming) {
     const tolerance = percent(Math.log1p(row.verdict.floor) + CLOCK_TOLERANCE);
     return [`a short timing run can miss a change of up to about ${tolerance}`];
   }
@@ -261,7 +261,7 @@ function shortTimingLines({ kind, rounds }: TimingRow): string[] {
   return [`time in each round: ${rounds.map(roundLogRatio).map(percent).join(", ")}`];
 }
 
-/** When a changed function ran, if it did not run within a warmed-up call. */
+/** Only warmed-up calls are counted, so a reader must be told of changed code that runs before or after them. */
 const OUTSIDE_WORDS = { first: "only in the first calls", after: "after the calls" } as const;
 
 /** The steps (units of executed code) that base and head take, in total and per function. */

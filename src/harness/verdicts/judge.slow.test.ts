@@ -31,9 +31,9 @@ describe("judge", () => {
   it("asks for a confirmation, and drops what new rounds do not find", () => {
     const slow = { rounds: around(0.05) };
     const [asked] = judge([evidence(slow)], rule);
-    expect(asked).toMatchObject({ state: "inconclusive", awaits: true });
+    expect(asked).toMatchObject({ state: "inconclusive", awaitsConfirmation: true });
     const [dropped] = judge([evidence({ ...slow, confirmRounds: around(0.005) })], rule);
-    expect(dropped).toMatchObject({ state: "inconclusive", awaits: false });
+    expect(dropped).toMatchObject({ state: "inconclusive", awaitsConfirmation: false });
   });
 
   it("judges nothing before the first look, and does not peek between looks", () => {
@@ -55,7 +55,7 @@ describe("judge", () => {
     ]);
     const [settled, slower] = judge([of(0, 8), of(0.05, 8)], early);
     expect(settled!.estimate!.count).toBe(4);
-    expect(slower).toMatchObject({ awaits: true, look: 2 });
+    expect(slower).toMatchObject({ awaitsConfirmation: true, look: 2 });
     // A single look always judges, even with fewer than eight rounds.
     expect(judge([of(-0.05, 6)], { looks: [6], seed: 1 })[0]!.state).toBe("improved");
   });

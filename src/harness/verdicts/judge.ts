@@ -84,7 +84,7 @@ export interface Judgement {
   /** Whether more rounds may decide it. */
   readonly isOpen: boolean;
   /** Whether the row awaits its confirmation: a look found a regression, but the fresh rounds are still missing. */
-  readonly awaits: boolean;
+  readonly awaitsConfirmation: boolean;
   /** Set when the change was so large that its first rounds decided it, without a look. */
   readonly isClear?: true;
   /** Set when that was the test for a trial. */
@@ -92,7 +92,7 @@ export interface Judgement {
   /** Set when its fixed rounds were too few, and the fresh ones decided it. */
   readonly isOfFreshRounds?: true;
   /** Set when the benchmark ran no edited code, and a few rounds were enough to pass it. */
-  readonly isShort?: true;
+  readonly passedShortTiming?: true;
   /** Set when the row has passed because a change of this size is ruled out, which is more than its floor. */
   readonly within?: number;
 }
@@ -154,7 +154,7 @@ function hasEndedFixedRounds(
 /** No test has selected this row, so its fresh rounds must prove the slowdown by themselves. */
 function judgeByFreshRounds(before: Judgement, { confirmRounds, floor }: Evidence): Judgement {
   if (confirmRounds.length < CONFIRM_ROUNDS)
-    return { ...before, note: "slower, not confirmed", awaits: true };
+    return { ...before, note: "slower, not confirmed", awaitsConfirmation: true };
   const estimate = trimmedEstimate(confirmRounds);
   const p = pValuesOf(estimate, floor);
   if (p.pRegressed > CLEAR_RATE) return { ...before, note: "slower at first, but not on a rerun" };
@@ -173,7 +173,7 @@ function applyEarlyPass(judgement: Judgement, row: Evidence, rule: JudgeRule): J
   const step = foundNothing ? nextStep(row, rule) : null;
   if (step === "pass-unedited") {
     const note = "no edited function ran, and a short timing found no change";
-    return { ...judgement, state: "equivalent", note, isOpen: false, isShort: true };
+    return { ...judgement, state: "equivalent", note, isOpen: false, passedShortTiming: true };
   }
   if (step !== "pass-within-tolerance" || state === "equivalent") return judgement;
   const { rounds, floor } = row;
@@ -266,7 +266,7 @@ function judgementAt(
     hodgesLehmann: hodgesLehmann(rounds),
     signFlip: null,
     isOpen: false,
-    awaits: false,
+    awaitsConfirmation: false,
   };
 }
 
@@ -387,7 +387,12 @@ function stateOf(
 function applyConfirmation(judgement: Judgement, { confirmRounds, floor }: Evidence): Judgement {
   if (judgement.state !== "regressed" || judgement.isClear) return judgement;
   if (confirmRounds.length < CONFIRM_ROUNDS) {
-    return { ...judgement, state: "inconclusive", note: "slower, not confirmed", awaits: true };
+    return {
+      ...judgement,
+      state: "inconclusive",
+      note: "slower, not confirmed",
+      awaitsConfirmation: true,
+    };
   }
   const estimate = trimmedEstimate(confirmRounds);
   const low = confirmLow(estimate);
@@ -421,6 +426,6 @@ function initialJudgement({ rounds, floor }: Evidence): Judgement {
     hodgesLehmann: null,
     signFlip: null,
     isOpen: true,
-    awaits: false,
+    awaitsConfirmation: false,
   };
 }

@@ -274,7 +274,7 @@ function verdictOf(
   rule: JudgeRule,
 ): Verdict {
   const { estimate, interval, state, note, look } = judgement;
-  const { isShort: passedShortTiming, awaits, within } = judgement;
+  const { passedShortTiming, awaitsConfirmation, within } = judgement;
   const { rounds } = ratiosOf(row);
   const isLeftSlower = row.isLeftOpen === true && seemsSlower(row);
   // Noise does not make two sides agree.
@@ -308,7 +308,7 @@ function verdictOf(
   else if (passedShortTiming && rule.revision !== undefined)
     verdict.within = row.verdict.floor + CLOCK_TOLERANCE;
   if (isDisturbed) verdict.obstacle = "unstable";
-  else if (awaits || isLeftSlower) verdict.obstacle = "unconfirmed";
+  else if (awaitsConfirmation || isLeftSlower) verdict.obstacle = "unconfirmed";
   return verdict;
 }
 

@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { InputError } from "../../shared/errors.js";
 import { pathLabel } from "../../shared/text/file.js";
-import { ownName } from "../own-name.js";
+import { safeName } from "../safe-name.js";
 import { makeFolder, writing } from "../whole-file.js";
 import { folderArchive } from "./archive.js";
 import type { Database } from "./database.js";
@@ -57,7 +57,7 @@ export async function setDamagedIndexAside(folder: string): Promise<void> {
   if (!existsSync(file) || !(await isDamaged(file))) return;
   if ((await folderArchive(join(folder, "records")).keys()).length === 0)
     throw foreignFileError(file);
-  const aside = ownName(`${file}.damaged`);
+  const aside = safeName(`${file}.damaged`);
   // SQLite keeps its write-ahead log in two more files, which must move with the database.
   for (const suffix of ["-wal", "-shm", ""])
     if (existsSync(file + suffix)) writing(file, () => renameSync(file + suffix, aside + suffix));
@@ -97,7 +97,7 @@ async function tryReadIndex(
     const before = changedAt();
     if (before === undefined) return undefined;
     database = openSqlite(file, "read");
-    if (!(await ownTables(database)).includes("versions")) return undefined;
+    if (!(await hearsayTables(database)).includes("versions")) return undefined;
     const index = new IndexTables(database);
     const version = await index.version();
     if (version > INDEX_VERSION) return { version, findings: [] };
@@ -116,11 +116,12 @@ async function tryReadIndex(
 
 async function createIndex(name: string, file: string, database: Database): Promise<IndexTables> {
   const index = new IndexTables(database);
-  if ((await ownTables(database)).includes("versions")) checkVersion(name, await index.version());
+  if ((await hearsayTables(database)).includes("versions"))
+    checkVersion(name, await index.version());
   if (!(await isUsableAsIndex(database))) throw foreignFileError(file);
   await enableWriteAheadLog(database);
   await database.transaction(async () => {
-    const existing = await ownTables(database);
+    const existing = await hearsayTables(database);
     for (const [table, statement] of STATEMENTS) {
       if (!existing.includes(table)) await database.run(statement);
     }
@@ -144,24 +145,28 @@ async function enableWriteAheadLog(database: Database): Promise<void> {
 }
 
 /** The tables and views of a database, and whether hearsay made each. */
-async function listTables(database: Database): Promise<{ table: string; isOwn: boolean }[]> {
+async function listTables(
+  database: Database,
+): Promise<{ table: string; isMadeByHearsay: boolean }[]> {
   const rows = await database.all(
     "SELECT name, sql FROM sqlite_schema WHERE type IN ('table', 'view')",
   );
   return rows.map(({ name, sql }) => ({
     table: String(name).toLowerCase(),
-    isOwn: STATEMENTS.get(String(name)) === sql,
+    isMadeByHearsay: STATEMENTS.get(String(name)) === sql,
   }));
 }
 
-async function ownTables(database: Database): Promise<string[]> {
-  return (await listTables(database)).flatMap(({ table, isOwn }) => (isOwn ? [table] : []));
+async function hearsayTables(database: Database): Promise<string[]> {
+  return (await listTables(database)).flatMap(({ table, isMadeByHearsay }) =>
+    isMadeByHearsay ? [table] : [],
+  );
 }
 
 /** True for a database that has only tables of hearsay, and for a complete index to which a user has added tables. */
 async function isUsableAsIndex(database: Database): Promise<boolean> {
   const tables = await listTables(database);
-  const others = tables.filter(({ isOwn }) => !isOwn);
+  const others = tables.filter(({ isMadeByHearsay }) => !isMadeByHearsay);
   if (others.length === 0) return true;
   // FIRST_TABLES are the tables that every version of the index has.
   const isComplete = FIRST_TABLES.every((name) => tables.some(({ table }) => table === name));

@@ -39,7 +39,7 @@ export interface Layout {
 
 interface Table {
   /** Whether it is hearsay's, in any schema: it has the columns and the key that hearsay gives a table of this name. */
-  readonly isOwn: boolean;
+  readonly isMadeByHearsay: boolean;
   readonly mayRead: boolean;
   readonly mayMove: boolean;
 }
@@ -131,9 +131,11 @@ async function chooseSchema(
   const rights = await rightsIn(database, reserved.name);
   const tables = [...(old?.tables.values() ?? [])];
   // Only hearsay's tables are moved, so the user needs no rights on the others.
-  const mayMoveStore = rights.mayCreate && tables.every((table) => !table.isOwn || table.mayMove);
+  const mayMoveStore =
+    rights.mayCreate && tables.every((table) => !table.isMadeByHearsay || table.mayMove);
   // An old store that cannot be moved stays in use, unless somebody else's table has one of the names that it needs.
-  if (old !== undefined && !mayMoveStore && tables.every(({ isOwn }) => isOwn)) return old;
+  if (old !== undefined && !mayMoveStore && tables.every(({ isMadeByHearsay }) => isMadeByHearsay))
+    return old;
   await createSchema(database, reserved.name, current, rights);
   if (old !== undefined && mayMoveStore) await moveTables(database, old, reserved);
   return reserved;
@@ -146,7 +148,7 @@ async function findSchemas(database: Database): Promise<ExistingSchemas> {
   if (hasReadableHearsayTable(reserved, "versions")) {
     checkVersion(STORE_NAME, await new IndexTables(database, reserved.prefix).version());
   }
-  const foreignTable = [...reserved.tables].find(([, { isOwn }]) => !isOwn);
+  const foreignTable = [...reserved.tables].find(([, { isMadeByHearsay }]) => !isMadeByHearsay);
   if (foreignTable !== undefined) {
     throw new InputError(
       `--store: hearsay did not create ${reserved.name}.${foreignTable[0]}, but needs that name for its history: use another database`,
@@ -183,18 +185,18 @@ async function findOldStore(database: Database, schema: Schema): Promise<Schema 
 }
 
 /**
- * Returns the schema with `isOwn` of its `versions` table decided by the table's content. A user's table could have the
+ * Returns the schema with `isMadeByHearsay` of its `versions` table decided by the table's content. A user's table could have the
  * same single column of numbers, but an old store has only the values 1 and 2 in it.
  */
 async function recheckVersionsTable(database: Database, schema: Schema): Promise<Schema> {
   const versions = schema.tables.get("versions");
-  if (versions?.isOwn !== true || !versions.mayRead) return schema;
+  if (versions?.isMadeByHearsay !== true || !versions.mayRead) return schema;
   const unknownVersions = await database.all(
     `SELECT 1 FROM ${schema.prefix}versions WHERE version NOT IN (1, 2)`,
   );
   const tables = new Map(schema.tables).set("versions", {
     ...versions,
-    isOwn: unknownVersions.length === 0,
+    isMadeByHearsay: unknownVersions.length === 0,
   });
   return { ...schema, tables };
 }
@@ -222,8 +224,11 @@ async function inspectSchema(database: Database, name: string): Promise<Schema> 
   const tables = rows.map((row): [string, Table] => {
     const table = String(row["name"]);
     const expectedColumns = TABLES.get(table)!.replace(/, PRIMARY KEY \(.*\)| PRIMARY KEY/, "");
-    const isOwn = Boolean(row["hasKey"]) && row["columns"] === expectedColumns;
-    return [table, { isOwn, mayRead: Boolean(row["mayRead"]), mayMove: Boolean(row["mayMove"]) }];
+    const isMadeByHearsay = Boolean(row["hasKey"]) && row["columns"] === expectedColumns;
+    return [
+      table,
+      { isMadeByHearsay, mayRead: Boolean(row["mayRead"]), mayMove: Boolean(row["mayMove"]) },
+    ];
   });
   return { name, prefix: `${quoted(name)}.`, tables: new Map(tables) };
 }
@@ -272,8 +277,8 @@ async function createSchema(
 
 /** Moves the tables to the new schema. Each keeps its rows, its privileges and the views on it. */
 async function moveTables(database: Database, old: Schema, reserved: Schema): Promise<void> {
-  for (const [table, { isOwn }] of old.tables) {
-    if (isOwn && !reserved.tables.has(table)) {
+  for (const [table, { isMadeByHearsay }] of old.tables) {
+    if (isMadeByHearsay && !reserved.tables.has(table)) {
       await database.run(`ALTER TABLE ${old.prefix}${table} SET SCHEMA ${quoted(reserved.name)}`);
     }
   }
@@ -311,7 +316,7 @@ async function listGrants(
 }
 
 function hasHearsayTable(schema: Schema | undefined, table: string): boolean {
-  return schema?.tables.get(table)?.isOwn === true;
+  return schema?.tables.get(table)?.isMadeByHearsay === true;
 }
 
 function hasReadableHearsayTable(schema: Schema, table: string): boolean {

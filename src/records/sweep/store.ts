@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { withFolderLock } from "../folder-lock.js";
-import { isRecordFile, ownName } from "../own-name.js";
+import { isRecordFile, safeName } from "../safe-name.js";
 import { replaceWhole } from "../whole-file.js";
 import { sweepRecordSchema, type StoredSweep, type SweepRecord } from "./record.js";
 import { sum } from "../../shared/statistics/sum.js";
@@ -16,7 +16,7 @@ import { sum } from "../../shared/statistics/sum.js";
  */
 export function storeSweep(wanted: string, record: SweepRecord): string {
   return withFolderLock(dirname(wanted), () => {
-    const file = ownName(wanted, (name) => supersedes(record, readSweep(name)));
+    const file = safeName(wanted, (name) => supersedes(record, readSweep(name)));
     replaceWhole(file, `${JSON.stringify(record)}\n`);
     return file;
   });

@@ -20,7 +20,7 @@ const ROLLING_BITS = 3;
 
 /**
  * All outages of a trial. Rolling restarts are split into one outage for each batch, if there are enough bits for that.
- * Otherwise they stay whole, and the engine runs their batches (src/simulator/engine/environment/changing-hits.ts).
+ * Otherwise they stay whole, and the engine runs their batches (src/simulator/engine/environment/outage-marker.ts).
  * @param described the outages in the user's settings
  * @param sleep the pauses of duty-cycled nodes
  * @param field names a setting in an error message

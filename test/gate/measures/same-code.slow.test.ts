@@ -278,8 +278,8 @@ it.each([
   ["an unused branch, which now works twice", "this.last = 50;", "{ $& $& }", NAMED],
   ["a timed method, which loses an unused shortcut", "if (id > 0) this.last = 50;", "", NAMED],
 ])("tells whether an edit of %s has run", async (_, from, to, expected) => {
-  const { unrun } = await digestPrograms([await afterLibraryEdit(from, to)], signal);
-  expect(unrun).toEqual(expected);
+  const { editsNotRun } = await digestPrograms([await afterLibraryEdit(from, to)], signal);
+  expect(editsNotRun).toEqual(expected);
 });
 
 it("finds a leak in a class of the library", async () => {

@@ -16,7 +16,7 @@ import { DIGEST_KIND } from "../../../records/run/record.js";
 import type { MeasuredRound, TimingRow } from "../../../records/timing/record.js";
 import { valueRound } from "../timing/figures.js";
 import { isProgram } from "../../tasks/processes/messages.js";
-import { isOwnRepository } from "../../tasks/suites/find.js";
+import { isHearsayRepository } from "../../tasks/suites/find.js";
 import { plainVerdict } from "../../verdicts/verdicts.js";
 import { isSelected } from "../../project/names.js";
 import { shownMessage } from "../../sides/copies/origins.js";
@@ -129,7 +129,6 @@ interface Side {
 
 /**
  * The paths, relative to `root`, of a user's own protocols: folders with protocol.ts and steps.ts, and programs.
- * "Own" always means the user's, whereas the owner "ours" means hearsay.
  */
 export function ownProtocols(root: string): readonly string[] {
   const found = (pattern: string): string[] =>
@@ -137,7 +136,8 @@ export function ownProtocols(root: string): readonly string[] {
     globSync(pattern, { cwd: root, exclude: ["**/node_modules/**", "**/deps/**"] })
       .map((file) => file.replaceAll("\\", "/"))
       .sort();
-  const isBuiltIn = (file: string) => file.startsWith("src/protocols/") && isOwnRepository(root);
+  const isBuiltIn = (file: string) =>
+    file.startsWith("src/protocols/") && isHearsayRepository(root);
   const folders = found("**/protocol.ts")
     .filter((file) => !isBuiltIn(file))
     .map((file) => dirname(file))

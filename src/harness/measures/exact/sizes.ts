@@ -19,7 +19,11 @@ import { emptyRow } from "../timing/row.js";
 import { isSelected } from "../../project/names.js";
 
 /** The files of hearsay's own build that are compared by default. */
-export const OWN_FILES = ["dist/hearsay.wasm", "dist/backend-ts.js", "dist/index.js"] as const;
+export const HEARSAY_BUILD_FILES = [
+  "dist/hearsay.wasm",
+  "dist/backend-ts.js",
+  "dist/index.js",
+] as const;
 
 /** Changes up to this ratio count as equivalent. */
 const FLOOR = 0.005;

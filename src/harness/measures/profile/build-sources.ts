@@ -52,7 +52,7 @@ const ADDED_TO_STEPS = new Map([
 ]);
 const ENTRY_MODULES = ["assembly/protocols.ts", "own/entry.ts"];
 /** The names that AssemblyScript gives to hearsay's functions. Those of a node program may be anything. */
-const OWN_WASM_NAME = /^(assembly|lowered|src|own|~lib)\//;
+const HEARSAY_WASM_NAME = /^(assembly|lowered|src|own|~lib)\//;
 
 export class BuildSources {
   readonly #build: Build;
@@ -87,8 +87,8 @@ export class BuildSources {
           body.byteOffset === bytes.byteOffset + offset &&
           (index === known.wasmIndex || demangled(name) === known.name),
       );
-    const own = functionIn((this.#module ??= new WasmModule(readFileSync(module))));
-    for (const { file, bytes } of own ? [] : (this.#build.kernelFiles ?? [])) {
+    const builtIn = functionIn((this.#module ??= new WasmModule(readFileSync(module))));
+    for (const { file, bytes } of builtIn ? [] : (this.#build.kernelFiles ?? [])) {
       const found = bytes && functionIn(new WasmModule(bytes));
       if (found)
         return {
@@ -99,9 +99,9 @@ export class BuildSources {
           url: pathToFileURL(file).href,
         };
     }
-    const place = { ...known, ...(own && { name: own.name, wasmIndex: own.index }) };
+    const place = { ...known, ...(builtIn && { name: builtIn.name, wasmIndex: builtIn.index }) };
     const name = place.name.replace(/^export:/, "");
-    const declared = OWN_WASM_NAME.test(name)
+    const declared = HEARSAY_WASM_NAME.test(name)
       ? findDeclaration(name, (file) => ({ file, text: this.#textOf(file) }))
       : null;
     return declared === null ? { ...place, url: "" } : this.#inSource({ ...place, ...declared });
@@ -123,7 +123,7 @@ export class BuildSources {
     const { root, repository = root, model, folder } = this.#build;
     const { name, file: path } = place;
     if (ENTRY_MODULES.includes(path) && (model ?? folder) !== undefined) {
-      // The optimiser merges the equal loops of different models, so their own names would mislead.
+      // The optimiser merges the equal loops of different models, so their names would mislead.
       const role = Object.keys(GENERATED).find((end) => name.endsWith(end));
       const file = model === undefined ? "own/steps.ts" : `src/protocols/${model}/steps.ts`;
       return this.#inSource({

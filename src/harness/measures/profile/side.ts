@@ -44,7 +44,7 @@ export interface ProfileSide {
   /** Paths in the profile are rewritten to this folder, because the temporary checkout will be removed. */
   readonly repository: string;
   /** true for the kernels of hearsay, which share their built files with the harness. */
-  readonly isOwn: boolean;
+  readonly isBuiltIn: boolean;
 }
 
 /**
@@ -58,7 +58,7 @@ export async function profileVariant(
   const workers = new ThreadSampler();
   // hearsay's own kernels run on one thread. A task's workers are sampled from their start, because V8 charges code
   // that it has optimised earlier to the caller.
-  if (!side.isOwn) {
+  if (!side.isBuiltIn) {
     await workers.start(INTERVAL_US, NAME_WAITS);
     runInThisContext(NAME_WAITS);
   }
@@ -74,7 +74,7 @@ export async function profileVariant(
 async function sampleCalls(
   variant: ReadyVariant,
   workers: ThreadSampler,
-  { root, repository, isOwn }: ProfileSide,
+  { root, repository, isBuiltIn }: ProfileSide,
 ): Promise<Profile> {
   const session = new Session();
   session.connect();
@@ -90,7 +90,9 @@ async function sampleCalls(
   const { profile } = post<Profiler.StopReturnType>(session, "Profiler.stop");
   const ofWorkers = await workers.stop();
   inspectorConsole.profileEnd();
-  const sources = isOwn ? ownSources(root, repository) : new TaskSources(session, root, repository);
+  const sources = isBuiltIn
+    ? builtInSources(root, repository)
+    : new TaskSources(session, root, repository);
   const main = samplesOf(profile, sources.locate, profile);
   const others = ofWorkers.map((each) => samplesOf(each, sources.locateInWorker, profile));
   session.disconnect();
@@ -98,7 +100,10 @@ async function sampleCalls(
 }
 
 /** hearsay's kernels share their built files with the harness. */
-function ownSources(root: string, repository: string): Record<"locate" | "locateInWorker", Locate> {
+function builtInSources(
+  root: string,
+  repository: string,
+): Record<"locate" | "locateInWorker", Locate> {
   const build = new BuildSources({ root, ...(root !== packageRoot && { repository }) });
   const locate: Locate = (callFrame) => {
     const frame = build.locate(callFrame);

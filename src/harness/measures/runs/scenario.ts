@@ -137,7 +137,7 @@ function nextRound(
   const roundsMax = rule.looks.at(-1)!;
   if (roundCount >= roundsMax + CONFIRM_ROUNDS) return "stop";
   const times = judgeRows(rows, rule).map(({ judgement }) => judgement);
-  if (times.some(({ awaits }) => awaits)) return "confirm";
+  if (times.some(({ awaitsConfirmation }) => awaitsConfirmation)) return "confirm";
   const hasOpenOutcome = rows.some(
     ({ kind, verdict }) => kind === "cluster" && verdict.state === "inconclusive",
   );

@@ -10,7 +10,7 @@ it.each([
   ["the model does more work", [{ model: "flood", growth: 0.1 }], [KERNEL]],
   ["another model does less work", [{ model: "push", growth: -0.1 }], [STEPS]],
   ["another constant changes no count", [{ model: undefined, growth: 0 }], [KERNEL, STEPS]],
-])("names the compiled sources when %s", (_, benches, unrun) => {
+])("names the compiled sources when %s", (_, benches, editsNotRun) => {
   const edits = { ...NO_EDITS, compiled: [KERNEL, STEPS] };
-  expect(unrunSources(edits, benches, { base: [], head: [] })).toEqual(unrun);
+  expect(unrunSources(edits, benches, { base: [], head: [] })).toEqual(editsNotRun);
 });

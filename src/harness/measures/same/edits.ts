@@ -70,10 +70,10 @@ export function unrunSources(
   const owners = benches
     .filter(({ growth }) => growth !== 0)
     .map(({ model }) => (editedModels.includes(model) ? model : undefined));
-  const unrun = unrunStatements(statements);
+  const editsNotRun = unrunStatements(statements);
   return [
     ...compiled.filter((file) => !owners.includes(modelOf(file))),
-    ...scripts.filter((file) => unrun.some(({ source }) => source === file)),
+    ...scripts.filter((file) => editsNotRun.some(({ source }) => source === file)),
   ];
 }
 

@@ -43,7 +43,7 @@ export interface ComparedPrograms {
   readonly runsEdits?: readonly boolean[];
   readonly editedModels?: readonly string[];
   /** The edited sources with a change that none of the pairs has run. */
-  readonly unrun?: readonly string[];
+  readonly editsNotRun?: readonly string[];
 }
 
 /**
@@ -91,6 +91,9 @@ export async function digestPrograms(
     growths,
     runsEdits: inHead.runsEdits!,
     editedModels: [...edits.compiled, ...edits.scripts].flatMap((file) => modelOf(file) ?? []),
-    unrun: unrunSources(edits, changed, { base: inBase.statements!, head: inHead.statements! }),
+    editsNotRun: unrunSources(edits, changed, {
+      base: inBase.statements!,
+      head: inHead.statements!,
+    }),
   };
 }

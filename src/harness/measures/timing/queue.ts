@@ -46,7 +46,7 @@ const CANARY_ROUNDS = { usual: 4, ifMoved: 12 };
 const AFTER_FAILURE_MS = 10_000;
 
 /** A run between two rounds. */
-export interface Standing {
+export interface SessionSnapshot {
   readonly plan: SessionPlan;
   readonly benchmarks: readonly RowState[];
   readonly canaries: readonly RowState[];
@@ -69,7 +69,7 @@ export interface Entry {
 }
 
 /** The rows that need a round and have time for it, the most urgent first. */
-export function queueOf(run: Standing): Entry[] {
+export function queueOf(run: SessionSnapshot): Entry[] {
   const entries = [
     ...run.benchmarks.flatMap((state) => benchmarkEntry(state, run) ?? []),
     ...canaryEntries(run),
@@ -86,7 +86,7 @@ export function queueOf(run: Standing): Entry[] {
   return entries.sort((a, b) => orders.reduce((found, order) => found || order(a, b), 0));
 }
 
-function benchmarkEntry(state: RowState, run: Standing): Entry | null {
+function benchmarkEntry(state: RowState, run: SessionSnapshot): Entry | null {
   const { row } = state;
   const { plan } = run;
   if (row.status !== "measured" || row.skipped || isDroppedAfterFailure(state, run)) return null;
@@ -100,7 +100,7 @@ function benchmarkEntry(state: RowState, run: Standing): Entry | null {
   const judgements = rowsOf(state).flatMap((each) =>
     roundCount(each) > 0 ? (run.judgements.get(each) ?? []) : [],
   );
-  if (judgements.some(({ awaits }) => awaits))
+  if (judgements.some(({ awaitsConfirmation }) => awaitsConfirmation))
     return { state, reason: "confirmation", place: slowestFirst };
   const mayUseMore = run.failedForMs === null && plan.looks.length > 1 && mayProveMoreUsage(row);
   if (mayUseMore) return { state, reason: "likely regression", place: slowestFirst };
@@ -113,7 +113,7 @@ function benchmarkEntry(state: RowState, run: Standing): Entry | null {
 }
 
 /** Other slower rows wait for the first rounds of the rest, so that the slowest is the one that gets confirmed. */
-function cannotWait(state: RowState, { plan, leftMs }: Standing): boolean {
+function cannotWait(state: RowState, { plan, leftMs }: SessionSnapshot): boolean {
   const isTimeShort = leftMs < state.costMs! * (plan.looks.at(-1)! + CONFIRM_ROUNDS);
   const isPressing =
     isTimeShort || plan.afterRegression === "stop" || mayBecomeClear(ratiosOf(state.row).rounds);
@@ -121,7 +121,7 @@ function cannotWait(state: RowState, { plan, leftMs }: Standing): boolean {
 }
 
 /** First the rows whose work has grown most, then trials, then other edited rows. */
-function firstEntry(state: RowState, { plan, leftMs }: Standing): Entry {
+function firstEntry(state: RowState, { plan, leftMs }: SessionSnapshot): Entry {
   // A row without any round may hide any change, so it waits for at most half of the budget.
   const mayWait = isUnedited(state) && leftMs > (plan.budgetMs ?? 0) / 2;
   const reason = mayWait ? "first round of unedited code" : "first round";
@@ -131,11 +131,14 @@ function firstEntry(state: RowState, { plan, leftMs }: Standing): Entry {
 }
 
 /** Canaries run if they may cancel a change. A run without a tolerance also reports them for their own sake. */
-function canaryEntries({ plan, canaries, judgements, failedForMs }: Standing): Entry[] {
+function canaryEntries({ plan, canaries, judgements, failedForMs }: SessionSnapshot): Entry[] {
   // Noise explains neither a clear change nor a passed short timing.
   const judged = [...judgements]
     .map(([row, judgement]) => ({ row, judgement }))
-    .filter(({ row, judgement: { isClear, isShort } }) => row.rounds[0] && !isClear && !isShort);
+    .filter(
+      ({ row, judgement: { isClear, passedShortTiming } }) =>
+        row.rounds[0] && !isClear && !passedShortTiming,
+    );
   const changes = judged.filter(({ judgement: { state } }) =>
     failedForMs === null ? isRegressedOrImproved(state) : state === "regressed",
   );
@@ -162,7 +165,7 @@ function canaryEntries({ plan, canaries, judgements, failedForMs }: Standing): E
  * together: first the rows with an earlier look, and of those the cheapest.
  * @returns the others
  */
-function beyondBudget(entries: readonly Entry[], { plan, leftMs }: Standing): Set<Entry> {
+function beyondBudget(entries: readonly Entry[], { plan, leftMs }: SessionSnapshot): Set<Entry> {
   const needs = entries
     .filter(({ reason, state }) => reason === "its turn" && state.target.scope !== "canary")
     .map((entry) => {
@@ -180,7 +183,7 @@ function beyondBudget(entries: readonly Entry[], { plan, leftMs }: Standing): Se
 }
 
 /** Whether a row gets no more rounds because another one has failed the run. */
-export function isDroppedAfterFailure(state: RowState, run: Standing): boolean {
+export function isDroppedAfterFailure(state: RowState, run: SessionSnapshot): boolean {
   const { plan, failedForMs } = run;
   const { rounds } = ratiosOf(state.row);
   if (failedForMs === null || mayBecomeClear(rounds)) return false;

@@ -28,7 +28,7 @@ const CANARY_QUADS = 8;
 /** Skips the dead-code check, because step counts already show that the benchmark does work. */
 export const SHORT_EFFORT = { warmUpMs: WARM_UP_MS_MIN, inspects: false } as const;
 
-interface Surroundings {
+interface RoundContext {
   readonly plan: SessionPlan;
   readonly hooks: SessionHooks;
   readonly world: SessionWorld;
@@ -42,7 +42,7 @@ interface Surroundings {
 export async function runRound(
   state: RowState,
   { confirms, leftMs }: { readonly confirms: boolean; readonly leftMs: number },
-  { plan, hooks, world }: Surroundings,
+  { plan, hooks, world }: RoundContext,
 ): Promise<boolean> {
   const { target, row } = state;
   if (leftMs <= 0 || plan.signal.aborted) return false;

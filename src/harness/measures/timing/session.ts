@@ -10,7 +10,7 @@ import { childSeed, shuffled, uniform } from "../../verdicts/random.js";
 import { hasUntimedRise, judgeRows, withVerdicts } from "../../verdicts/verdicts.js";
 import { trialUsageRows } from "../usage/trial.js";
 import { probePair } from "./probe.js";
-import { isDroppedAfterFailure, queueOf, type Entry, type Standing } from "./queue.js";
+import { isDroppedAfterFailure, queueOf, type Entry, type SessionSnapshot } from "./queue.js";
 import { backendsAgree, measureRound } from "./round.js";
 import { pairOf, type Target } from "./row.js";
 import {
@@ -140,7 +140,7 @@ class Session {
     return true;
   }
 
-  #judge(): Standing {
+  #judge(): SessionSnapshot {
     const plan = this.#plan;
     const rows = this.#rows();
     const judged = judgeRows(rows, plan);
@@ -167,7 +167,7 @@ class Session {
     };
   }
 
-  #announceClearRegressions({ judgements }: Standing): void {
+  #announceClearRegressions({ judgements }: SessionSnapshot): void {
     for (const { row } of this.#benchmarks) {
       const { isClear, state, estimate } = judgements.get(row) ?? {};
       const isProven = isClear && state === "regressed" && baseFlaw(row) === undefined;
@@ -187,11 +187,11 @@ class Session {
 }
 
 /** Records why a row that more rounds could decide has not got them. */
-function withCauseIfUndecided(state: RowState, end: Standing): TimingRow {
+function withCauseIfUndecided(state: RowState, end: SessionSnapshot): TimingRow {
   const { row, target } = state;
   const { plan } = end;
-  const { isOpen, awaits } = end.judgements.get(row) ?? {};
-  if (!(isOpen || awaits) || row.skipped || isEndedByFlaw(state, plan)) return row;
+  const { isOpen, awaitsConfirmation } = end.judgements.get(row) ?? {};
+  if (!(isOpen || awaitsConfirmation) || row.skipped || isEndedByFlaw(state, plan)) return row;
   if (end.failedForMs !== null && roundCount(row) >= ESTIMATE_ROUNDS)
     return { ...row, note: LEFT_OPEN_NOTE, isLeftOpen: true };
   if (isDroppedAfterFailure(state, end))

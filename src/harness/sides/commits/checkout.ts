@@ -22,7 +22,7 @@ import { git, gitList, sourceFiles } from "../../project/git.js";
 import { usesNamespaces } from "../isolation.js";
 import { runBuildStep } from "./build-step.js";
 import { ownInstalls, type Install } from "./installs.js";
-import { buildModules } from "./own-build.js";
+import { buildModules } from "./hearsay-build.js";
 import { packageFolders, PACKAGES, projectOf } from "../../project/manifests.js";
 import { completePackages, copyBuildCache, installationsOf } from "./packages.js";
 import { keepSnapshot } from "../changes/snapshot.js";

@@ -6,7 +6,7 @@ import { subscribe } from "node:diagnostics_channel";
 import { errorMonitor } from "node:events";
 import { createRequire, syncBuiltinESMExports } from "node:module";
 import type { Socket } from "node:net";
-import { onOwnThread } from "../../../shared/own-thread.js";
+import { onServiceThread } from "../../../shared/service-thread.js";
 import { interceptCalls, interceptFs } from "../../sides/copies/intercept.js";
 import type { SideGuard } from "../../sides/copies/origins.js";
 import { watchMissedFiles, watchPointers } from "../../sides/copies/reads.js";
@@ -115,7 +115,7 @@ export function restrict({ isViteServer = false } = {}): void {
   if (protection !== "restricted" || isRestricted) return;
   isRestricted = true;
   // This waits for the start of hearsay's thread, which would otherwise disturb the measuring of memory.
-  if (!isViteServer) onOwnThread("() => {}");
+  if (!isViteServer) onServiceThread("() => {}");
   for (const scope of ["net", "child", "worker"]) process.permission.drop(scope);
   const refuse = (what: string, resource?: unknown): void =>
     halt("access", typeof resource === "string" && resource ? `${what} (${resource})` : what);

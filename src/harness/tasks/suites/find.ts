@@ -16,7 +16,7 @@ const SCRIPT = /\.[cm]?[jt]sx?$/;
 const CONFIG = /(^|[\\/])vite(st)?\.config\.[cm]?[jt]s$/;
 
 /** Whether this is hearsay's own repository, where its built-in kernels are measured instead of benchmark files. */
-export function isOwnRepository(folder: string): boolean {
+export function isHearsayRepository(folder: string): boolean {
   return existsSync(join(folder, "tools", "build", "build.mjs"));
 }
 

@@ -73,9 +73,9 @@ const replacers: Record<string, Replace> = {};
  *
  *     import * as real from "file:///.../tinybench/index.js";
  *     export * from "file:///.../tinybench/index.js";
- *     const own = globalThis[Symbol.for("hearsay.stand-ins")]["tinybench"](real); // calls `replace`
- *     export const { Bench } = own;
- *     export default own.default;
+ *     const adapted = globalThis[Symbol.for("hearsay.stand-ins")]["tinybench"](real); // calls `replace`
+ *     export const { Bench } = adapted;
+ *     export default adapted.default;
  *
  * If the package is CommonJS, `export *` passes on its export "module.exports", which is what `require()` returns. So
  * that one is replaced too.
@@ -102,9 +102,9 @@ export function standIn(
       const quotedUrl = JSON.stringify(moduleUrl.slice(prefix.length));
       return generated(
         `import * as real from ${quotedUrl}; export * from ${quotedUrl}; ` +
-          `const own = globalThis[Symbol.for("${KEY}")]["${packageName}"](real); ` +
-          `export const { ${exportNames.join(", ")} } = own; export default own.default; ` +
-          `const all = { ...real, ...own }; export { all as "module.exports" };`,
+          `const adapted = globalThis[Symbol.for("${KEY}")]["${packageName}"](real); ` +
+          `export const { ${exportNames.join(", ")} } = adapted; export default adapted.default; ` +
+          `const all = { ...real, ...adapted }; export { all as "module.exports" };`,
       );
     },
   });

@@ -7,7 +7,7 @@
  * functions that are already compiled, async functions and generators.
  */
 import { setFlagsFromString } from "node:v8";
-import { onOwnThread } from "../../../shared/own-thread.js";
+import { onServiceThread } from "../../../shared/service-thread.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { inspection } from "../../project/inspection.js";
 
@@ -44,7 +44,7 @@ export function expectTimedTask(): void {
 /** Turns the compilers off. Called before the file calls tasks that are not timed. */
 export function beforeUntimedCalls(): void {
   if (!isTaskAhead || interpreting !== undefined) return;
-  const watchdog = onOwnThread(WATCHDOG.start);
+  const watchdog = onServiceThread(WATCHDOG.start);
   interpreting = { watchdog, since: performance.now() };
   setFlagsFromString(COMPILERS.off);
 }
@@ -58,7 +58,7 @@ export function forgetUntimedCalls(): string[] {
   if (interpreting === undefined) return [];
   const { watchdog, since } = interpreting;
   interpreting = undefined;
-  onOwnThread(WATCHDOG.stop, watchdog);
+  onServiceThread(WATCHDOG.stop, watchdog);
   const hasWatchdogFired = performance.now() - since > INTERPRETED_MS_MAX;
   // With this flag, the next garbage collection flushes bytecode regardless of its age.
   setFlagsFromString("--stress-flush-code");

@@ -15,7 +15,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { packageRoot, testedVersion } from "../../../shared/artifacts.js";
 import { cacheFolder } from "../../../shared/cache-folder.js";
-import { runOwnProgram } from "../../../shared/own-thread.js";
+import { runCompiler } from "../../../shared/service-thread.js";
 import { sha256 } from "../../../shared/sha256.js";
 import { WasmModule } from "../../../shared/wasm/module.js";
 import { inspection } from "../../project/inspection.js";
@@ -146,7 +146,7 @@ function compileIntoCache(compiler: string, file: string, jobs: readonly Job[]):
     // The user's flags may name a transform or an output file, so the compiler is restricted like this process.
     const limits = process.execArgv.filter((flag) => /^--(permission|allow-fs-)/.test(flag));
     const args = [...limits, "--input-type=module", "-e", COMPILER_SCRIPT];
-    const { stderr } = runOwnProgram(process.execPath, args, {
+    const { stderr } = runCompiler(process.execPath, args, {
       cwd: dirname(file),
       encoding: "utf8",
       input: JSON.stringify({ compiler: compilerUrl, runs }),

@@ -51,8 +51,10 @@ export function allowBundlerEntries(): void {
       try {
         return next(specifier, context);
       } catch (error) {
-        const isOwnLookup = specifier.endsWith("/package.json");
-        const entry = isOwnLookup ? undefined : bundlerEntry(specifier, context.parentURL ?? "");
+        const isManifestLookup = specifier.endsWith("/package.json");
+        const entry = isManifestLookup
+          ? undefined
+          : bundlerEntry(specifier, context.parentURL ?? "");
         if (entry === undefined) throw error;
         return next(pathToFileURL(entry).href, context);
       }

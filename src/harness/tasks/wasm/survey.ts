@@ -21,7 +21,7 @@ import type { TimedBackend } from "./declaration.js";
 import { installGuard } from "../processes/guard.js";
 import { enterSide } from "../../sides/copies/enter.js";
 import type { FunctionSources, SurveyReply, SurveyRequest } from "./messages.js";
-import { timeWithoutOwnWork } from "./own-work.js";
+import { timeWithoutOverhead } from "./import-time.js";
 import { inputsImports, notingImports } from "./packages.js";
 import { findSide, sourceOf } from "./side.js";
 import { buildChanges } from "./builds.js";
@@ -83,7 +83,7 @@ async function startOf(
   // Preload Response, which browser glue uses. Node loads it lazily and slowly, unlike a browser.
   void new Response();
   const ownImports = new Set<string>();
-  const { value: glue, ms } = await timeWithoutOwnWork(() =>
+  const { value: glue, ms } = await timeWithoutOverhead(() =>
     notingImports(ownImports, () => side.load()),
   );
   const loaded = runningMs();

@@ -13,7 +13,7 @@ import { asScript, dataUrlOf } from "./module-script.js";
 const quoted = JSON.stringify;
 const TYPESCRIPT = /\.[cm]?tsx?$/;
 /** Marks a plugin's own call of `resolve`, which it must not answer itself. */
-const OWN_RESOLVE_CALL = "inner";
+const INNER_RESOLVE_CALL = "inner";
 
 /** @throws Error with the bundler's first message */
 export async function bundleFunction(sources: FunctionSources, kind: EngineKind): Promise<string> {
@@ -88,7 +88,7 @@ function resolveAsUsual(
   bundler: Esbuild.PluginBuild,
   { path, kind, resolveDir, importer }: Esbuild.OnResolveArgs,
 ): Promise<Esbuild.ResolveResult> {
-  return bundler.resolve(path, { kind, resolveDir, importer, pluginData: OWN_RESOLVE_CALL });
+  return bundler.resolve(path, { kind, resolveDir, importer, pluginData: INNER_RESOLVE_CALL });
 }
 
 /** esbuild's loader for a file, such as "ts" for .ts, .mts and .cts. */
@@ -101,7 +101,7 @@ const onlyTypeScript: Esbuild.Plugin = {
   name: "only-typescript",
   setup(bundler) {
     bundler.onResolve({ filter: /./ }, async (request) => {
-      if (request.pluginData === OWN_RESOLVE_CALL) return undefined;
+      if (request.pluginData === INNER_RESOLVE_CALL) return undefined;
       const { path, external, errors } = await resolveAsUsual(bundler, request);
       const isResolvedFile = !external && errors.length === 0;
       const isImportedInPlace = isResolvedFile && /\.([cm]?js|wasm)$/.test(path);
@@ -131,7 +131,7 @@ const withoutNode: Esbuild.Plugin = {
   name: "without-node",
   setup(bundler) {
     bundler.onResolve({ filter: /^[a-z]/ }, async (request) => {
-      if (request.pluginData === OWN_RESOLVE_CALL || !isBuiltin(request.path)) return undefined;
+      if (request.pluginData === INNER_RESOLVE_CALL || !isBuiltin(request.path)) return undefined;
       // Keep a substitute that the project provides, such as an installed polyfill.
       const isReplaced = (await resolveAsUsual(bundler, request)).errors.length === 0;
       return isReplaced

@@ -11,7 +11,7 @@ import type { Closeup } from "../report/failure.js";
 import { caseLines } from "../report/words.js";
 import { recordingLines } from "../../microscope/report/lines.js";
 import { renderMicroscope } from "../../microscope/report/page.js";
-import { isRecordFile, ownName } from "../../../records/own-name.js";
+import { isRecordFile, safeName } from "../../../records/safe-name.js";
 import { InputError, TrialFailure } from "../../../shared/errors.js";
 import { sha256 } from "../../../shared/sha256.js";
 import { scenarioOf } from "../../../simulator/scenario/resolve.js";
@@ -45,11 +45,11 @@ export async function huntPages(
     // The name depends on the content, so that links in earlier reports stay valid.
     const hash = sha256(JSON.stringify(recording));
     const stem = join(out, `${id}-${label}-${hash.slice(0, 6)}`);
-    // `pageName` and `ownName` pick another name rather than overwrite a file that hearsay did not write.
+    // `pageName` and `safeName` pick another name rather than overwrite a file that hearsay did not write.
     const file = pageName(`${stem}.html`);
     const page = { file, html: () => renderMicroscope(recording, createdAt) };
     if (microscope !== true) return { page };
-    const eventsPath = ownName(`${stem}.jsonl`, isRecordFile);
+    const eventsPath = safeName(`${stem}.jsonl`, isRecordFile);
     return { page, eventsFile: { file: eventsPath, text: recordingLines(recording) } };
   };
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { replaceWhole } from "../../../records/whole-file.js";
 import { BrokenLaw, inLines, InputError, TrialFailure } from "../../../shared/errors.js";
 import type { Recording } from "../records/record.js";
-import { isRecordFile, ownName } from "../../../records/own-name.js";
+import { isRecordFile, safeName } from "../../../records/safe-name.js";
 import { checkRecordable, recordEnd, recordTrial } from "../recorder/record-trial.js";
 import { commandText } from "../../../report/command-text.js";
 import { traceOf } from "../report/trace.js";
@@ -155,7 +155,7 @@ interface StoredRecording {
  * @param stem the common start of both file names
  */
 function storeRecording(recording: Recording, stem: string, { now }: Context): StoredRecording {
-  const file = ownName(`${stem}-messages.jsonl`, isRecordFile);
+  const file = safeName(`${stem}-messages.jsonl`, isRecordFile);
   replaceWhole(file, recordingLines(recording));
   const html = (): string => renderMicroscope(recording, now().toISOString());
   return { recording, file, page: { file: `${stem}-microscope.html`, html } };

@@ -39,7 +39,10 @@ export function checkImports(file: string, module: WebAssembly.Module, form: Fil
   );
 }
 
-/** The memory that a module asks for covers its static data. */
+/**
+ * The part of the shared memory that the trial must leave to a user's module, or it would overwrite the module's data.
+ * A linker sets the module's minimum memory so that its static data fits, so that minimum is reserved.
+ */
 export function areaOf(
   file: string,
   bytes: Uint8Array,

@@ -26,14 +26,14 @@ export async function hasQueue(client: Client): Promise<boolean> {
   const hasPgBossTables = PG_BOSS_COLUMNS.every((column) => columns.includes(column));
   if (hasPgBossTables) {
     const queues = await queryNames(client, `SELECT name FROM ${SCHEMA}.queue`);
-    if (queues.every(isOwnQueue)) return true;
+    if (queues.every(isHearsayQueue)) return true;
   }
   throw new InputError(
     `--queue: hearsay did not create the schema ${SCHEMA}: use another database`,
   );
 }
 
-function isOwnQueue(name: string): boolean {
+function isHearsayQueue(name: string): boolean {
   const holdsInputFiles = name === PARCEL_QUEUE;
   const isInternalToPgBoss = name.startsWith("__pgboss__");
   // A queue of trials is named after a build of hearsay and a memory size: "BUILD/256".

@@ -29,7 +29,7 @@ export function isUnsettled({ status, note }: BenchVariant): boolean {
 const DIFFERS = "DIFFERS";
 
 /** The variants that are not baselines. */
-const OWN_VARIANTS = ["wasm", "ts", "c"];
+const HEARSAY_VARIANTS = ["wasm", "ts", "c"];
 
 export function findVariant({ arms: variants }: BenchRow, name: string): BenchVariant | undefined {
   return variants.find((variant) => variant.name === name);
@@ -37,7 +37,7 @@ export function findVariant({ arms: variants }: BenchRow, name: string): BenchVa
 
 function fastestBaseline({ arms: variants }: BenchRow): BenchVariant | undefined {
   return variants
-    .filter(({ name, overWasm }) => !OWN_VARIANTS.includes(name) && overWasm !== null)
+    .filter(({ name, overWasm }) => !HEARSAY_VARIANTS.includes(name) && overWasm !== null)
     .sort((a, b) => a.overWasm!.ratio - b.overWasm!.ratio)[0];
 }
 

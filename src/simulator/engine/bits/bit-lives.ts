@@ -18,7 +18,7 @@ import { paddedBytes, UP_MOMENTS } from "./bit-plan.js";
 import { environmentWords } from "../environment/environment-memory.js";
 import { eachHit } from "../environment/outage-hits.js";
 import { ownRange } from "../plan/shards.js";
-import { Surroundings } from "../environment/surroundings.js";
+import { ActiveFaults } from "../environment/active-faults.js";
 import type { Job } from "../team.js";
 import { contextOf } from "../memory/tick-memory.js";
 import type { TrialRun } from "../trial-run.js";
@@ -36,7 +36,7 @@ export class BitLives {
   readonly #run: TrialRun;
   readonly #bitmapWords: number;
   /** Per moment: writes the faults of a tick into its context. */
-  readonly #surroundings: readonly Surroundings[];
+  readonly #activeFaults: readonly ActiveFaults[];
   /** Per moment: the tick from which its `upBits` must be recomputed. */
   readonly #expiresAt = new Array<number>(UP_MOMENTS).fill(0);
   /** Per moment: a mask of the outages that begin then and make their nodes forget. */
@@ -55,7 +55,7 @@ export class BitLives {
       contextOf(run, CALLS_ARRIVE),
       contextOf(run, ANSWERS_ARRIVE),
     ];
-    this.#surroundings = this.contexts.map((context) => new Surroundings(run, context));
+    this.#activeFaults = this.contexts.map((context) => new ActiveFaults(run, context));
     this.#writeAllUpBits = run.team.define((worker, moment) => this.#writeUpBits(worker, moment));
     this.#forgetAll = run.team.define((worker, outageMask) => this.#forget(worker, outageMask));
   }
@@ -93,13 +93,13 @@ export class BitLives {
 
   /** @param sameTickMoment a moment that was already computed for this tick, if any, whose bits can be copied */
   #updateMoment(moment: number, tick: number, sameTickMoment: number | undefined): void {
-    const surroundings = this.#surroundings[moment]!;
-    this.#forgetting[moment] = surroundings.write(tick);
+    const activeFaults = this.#activeFaults[moment]!;
+    this.#forgetting[moment] = activeFaults.write(tick);
     this.#run.words[this.contexts[moment]! / 4 + CONTEXT.TICK] = tick;
     if (tick < this.#expiresAt[moment]!) return;
     // The bits hold until the faults next change. Under churn they expire at once: nodes come and go in every round.
     const hasChurn = this.#run.task.plan.environment.churn !== 0;
-    this.#expiresAt[moment] = hasChurn ? 0 : surroundings.until;
+    this.#expiresAt[moment] = hasChurn ? 0 : activeFaults.until;
     if (sameTickMoment !== undefined) {
       this.#bitmap("upBits", moment).set(this.#bitmap("upBits", sameTickMoment));
       return;

@@ -25,7 +25,7 @@ export function eachHit(
   seed: number,
   hit: (node: number) => void,
 ): void {
-  // The holders of a role are known only when the outage begins; see changing-hits.ts.
+  // The holders of a role are known only when the outage begins; see outage-marker.ts.
   if (selector.kind === "role") return;
   if (isFixed(selector)) {
     eachId(selector, hit);

@@ -13,7 +13,7 @@ import { fileURLToPath } from "node:url";
 import { generated } from "../../../../shared/loader/generated.js";
 import { isRequired } from "../../../../shared/loader/require.js";
 import { COMMON_NAMES } from "../../../../shared/loader/syntax.js";
-import { onOwnThread } from "../../../../shared/own-thread.js";
+import { onServiceThread } from "../../../../shared/service-thread.js";
 import type {
   Link,
   Linked,
@@ -124,5 +124,5 @@ const RELAY = `(socket, line) => {
 
 /** Module hooks are synchronous and cannot await a socket, so another thread uses the socket while this one waits. */
 function blockingAsk(socket: string, request: ViteRequest): ViteReply {
-  return onOwnThread(RELAY, socket, lineOf(request)) as ViteReply;
+  return onServiceThread(RELAY, socket, lineOf(request)) as ViteReply;
 }

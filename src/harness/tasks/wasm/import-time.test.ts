@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { inspection } from "../../project/inspection.js";
-import { timeWithoutOwnWork } from "./own-work.js";
+import { timeWithoutOverhead } from "./import-time.js";
 
 it("leaves the loader's work out of a load time, and nested work only once", async () => {
   const { unnoted } = inspection;
@@ -11,6 +11,6 @@ it("leaves the loader's work out of a load time, and nested work only once", asy
     inspection.unnoted(() => (clock += 3));
     return Promise.resolve("glue");
   };
-  expect(await timeWithoutOwnWork(load, () => clock)).toEqual({ value: "glue", ms: 7 });
+  expect(await timeWithoutOverhead(load, () => clock)).toEqual({ value: "glue", ms: 7 });
   expect(inspection.unnoted).toBe(unnoted);
 });

@@ -42,7 +42,7 @@ type Turns = NonNullable<PlannedOutage["turns"]>;
  * Keeps the marks ("hits") and the downtimes up to date during one trial. The engine calls `foresee` once before the
  * trial, and then `pass` whenever time is about to pass the tick `due`.
  */
-export class ChangingHits {
+export class OutageMarker {
   /** The next tick at which an outage needs its nodes marked or their downtime recorded. */
   due: number;
   readonly #run: TrialRun;

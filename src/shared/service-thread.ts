@@ -1,5 +1,5 @@
 /**
- * Runs hearsay's own work on a second thread, while the caller blocks. Module hooks cannot await, and a process under
+ * Runs hearsay's work on a second thread, while the caller blocks. Module hooks cannot await, and a process under
  * Node's permission model may start neither a program nor a thread once it has given up those rights. This thread keeps them.
  */
 import type { SpawnSyncOptionsWithStringEncoding, SpawnSyncReturns } from "node:child_process";
@@ -20,7 +20,7 @@ port.on("message", async ({ source, args }) => {
 
 let thread: { readonly port: MessagePort; readonly flag: Int32Array } | undefined;
 
-function startOwnThread(): NonNullable<typeof thread> {
+function startServiceThread(): NonNullable<typeof thread> {
   if (thread !== undefined) return thread;
   const { MessageChannel, Worker } = process.getBuiltinModule("node:worker_threads");
   const { port1, port2: port } = new MessageChannel();
@@ -31,8 +31,8 @@ function startOwnThread(): NonNullable<typeof thread> {
 }
 
 /** @param source the text of a function, which may be async and may use `require` */
-export function onOwnThread(source: string, ...args: unknown[]): unknown {
-  const { port, flag } = startOwnThread();
+export function onServiceThread(source: string, ...args: unknown[]): unknown {
+  const { port, flag } = startServiceThread();
   Atomics.store(flag, 0, 0);
   port.postMessage({ source, args });
   Atomics.wait(flag, 0, 0);
@@ -43,12 +43,12 @@ export function onOwnThread(source: string, ...args: unknown[]): unknown {
 }
 
 /** `spawnSync`, for a compiler that hearsay itself needs in a benchmark's process. */
-export function runOwnProgram(
+export function runCompiler(
   ...call: [program: string, args: string[], options: SpawnSyncOptionsWithStringEncoding]
 ): SpawnSyncReturns<string> {
   if (process.permission === undefined)
     return process.getBuiltinModule("node:child_process").spawnSync(...call);
-  return onOwnThread(
+  return onServiceThread(
     `require("node:child_process").spawnSync`,
     ...call,
   ) as SpawnSyncReturns<string>;

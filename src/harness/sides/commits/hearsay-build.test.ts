@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
 import { projectWith } from "../../../../test/gate/project.js";
-import { buildModules } from "./own-build.js";
+import { buildModules } from "./hearsay-build.js";
 
 const BUILD = `import { writeFileSync } from "node:fs";
   if (process.argv.includes("--for-measuring")) writeFileSync("dist/hearsay.wasm", "");`;

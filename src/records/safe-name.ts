@@ -10,7 +10,10 @@ export const HEAD_BYTES = 65_536;
  * Links and folders are never replaced.
  * @param mayReplace gets the path of a regular file
  */
-export function ownName(file: string, mayReplace: (file: string) => boolean = () => false): string {
+export function safeName(
+  file: string,
+  mayReplace: (file: string) => boolean = () => false,
+): string {
   const extension = extname(file);
   const stem = file.slice(0, file.length - extension.length);
   for (let number = 1; ; number++) {

@@ -19,7 +19,7 @@ import type { PlannedOutage, PlannedPartition } from "./planned-faults.js";
 import { cutWords, passesOf } from "./tcp.js";
 import type { TrialRun } from "../trial-run.js";
 
-export class Surroundings {
+export class ActiveFaults {
   /** The values last written to the context are valid for the ticks [from, until). */
   from = 0;
   until = 0;

@@ -71,7 +71,7 @@ export interface Options extends Omit<TimingFlags, "build"> {
 }
 
 /** A comparison whose benchmarks are listed. */
-export interface Run extends ReadySides {
+export interface Comparison extends ReadySides {
   readonly options: Options;
   readonly context: Context;
   /** How a user's files were built, and how they start. */
@@ -104,7 +104,7 @@ export interface Findings {
   /** The built-in models whose behaviour cannot have changed. */
   readonly sameModels: readonly string[];
   /** The edited sources with a change that no built-in benchmark runs. */
-  readonly unrun: readonly string[];
+  readonly editsNotRun: readonly string[];
   /** Whether the timing session counts the targets. */
   readonly countsLater: boolean;
 }
@@ -114,6 +114,8 @@ export function budgetLeftMs({
   start,
   options: { budget },
   context,
-}: Pick<Run, "start" | "context"> & { readonly options: Pick<Options, "budget"> }): number | null {
+}: Pick<Comparison, "start" | "context"> & { readonly options: Pick<Options, "budget"> }):
+  | number
+  | null {
   return budget === undefined ? null : Math.max(0, budget - (context.clock() - start));
 }
