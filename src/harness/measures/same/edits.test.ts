@@ -1,5 +1,8 @@
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
 import { expect, it } from "vitest";
-import { NO_EDITS, unrunSources } from "./edits.js";
+import { editedSources, NO_EDITS, unrunSources } from "./edits.js";
 
 const KERNEL = "assembly/kernels/bloom.ts";
 const STEPS = "src/protocols/flood/steps.ts";
@@ -13,4 +16,18 @@ it.each([
 ])("names the compiled sources when %s", (_, benches, editsNotRun) => {
   const edits = { ...NO_EDITS, compiled: [KERNEL, STEPS] };
   expect(unrunSources(edits, benches, { base: [], head: [] })).toEqual(editsNotRun);
+});
+
+it("notices an edit of a twin, also in the layout of 2.0.0, and one in an unknown folder", async () => {
+  const measured = ["src/kernels/bloom.ts", "src/new/file.ts", "src/shared/kernels/bloom.ts"];
+  const others = ["src/cli/main.ts", "src/gate/judge.ts", "src/harness/judge.ts"];
+  using folder = mkdtempDisposableSync(join(tmpdir(), "hearsay-edits-"));
+  const roots = { base: join(folder.path, "base"), head: join(folder.path, "head") };
+  for (const [side, root] of Object.entries(roots)) {
+    for (const file of [...measured, ...others]) {
+      mkdirSync(dirname(join(root, file)), { recursive: true });
+      writeFileSync(join(root, file), `export const side = "${side}";`);
+    }
+  }
+  expect((await editedSources(roots)).sort()).toEqual(measured);
 });
