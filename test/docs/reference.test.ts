@@ -20,15 +20,20 @@ const section = ({ name, summary, details = [] }: Entry): string =>
 
 /** An option in a help text, with its continuation lines. */
 const OPTION = /^ {2}(?:-\w, )?--[\w-]+(?: [<[]\S+)? {2,}.*\n(?: {8,}.*\n)*/gm;
-/** These keep their whole help. Other commands refer to them for the options that are the same. */
+/** These keep their whole help. */
 const MAIN_COMMANDS = ["gate", "run"];
+/** Every other section refers to these, in this order, for the options that are the same. */
+const DESCRIBED_ONCE = [...MAIN_COMMANDS, "help faults", "help nodes", "hunt"];
 
 const unwrapped = (option: string): string => option.replace(/\s+/g, " ");
 const optionsIn = (help: string): string[] => (help.match(OPTION) ?? []).map(unwrapped);
 
 function helpByCommand(): Map<string, string> {
   const program = createProgram([], () => undefined);
-  const commands = program.commands.flatMap((command) => [command, ...command.commands]);
+  // The help of a command with one subcommand only repeats that subcommand's.
+  const commands = program.commands.flatMap((command) =>
+    command.commands.length === 1 ? command.commands : [command, ...command.commands],
+  );
   const topics = Object.entries(HELP_TOPICS).map(
     ([word, heading]) => [`help ${word}`, topicHelp(program, heading)] as const,
   );
@@ -47,13 +52,15 @@ function helpByCommand(): Map<string, string> {
 function commandSection(name: string, helps: ReadonlyMap<string, string>): string {
   let help = helps.get(name)!;
   const references: string[] = [];
-  for (const main of MAIN_COMMANDS.includes(name) ? [] : MAIN_COMMANDS) {
+  const at = DESCRIBED_ONCE.indexOf(name);
+  const earlier = at < 0 ? DESCRIBED_ONCE : DESCRIBED_ONCE.slice(0, at);
+  for (const main of MAIN_COMMANDS.includes(name) ? [] : earlier) {
     const ofMain = optionsIn(helps.get(main)!);
     const same = optionsIn(help).filter((option) => ofMain.includes(option));
-    if (same.length < 3) continue;
+    if (same.length < 2) continue;
     help = help.replace(OPTION, (option) => (same.includes(unwrapped(option)) ? "" : option));
     const flags = same.map((option) => `\`${/--[\w-]+/.exec(option)![0]}\``);
-    references.push(`Options as in [${main}](#${main}): ${flags.join(", ")}.`);
+    references.push(`Options as in [${main}](#${main.replace(" ", "-")}): ${flags.join(", ")}.`);
   }
   const withoutEmptyGroups = `${help}\n`.replace(/(?<=\n\n)[\w ]+:\n\n(?! )/g, "").trim();
   return [`## ${name}`, `\`\`\`text\n${withoutEmptyGroups}\n\`\`\``, ...references].join("\n\n");
@@ -65,7 +72,7 @@ it("commands.md has the help of every command", () => {
   expectPage(
     "commands",
     "Commands",
-    "This page lists every command with its options. `hearsay COMMAND --help` also describes those shared with `gate` and `run`.",
+    "This page lists every command with its options. `hearsay COMMAND --help` also describes those that it shares with others.",
     [...helps.keys()].map((name) => commandSection(name, helps)),
   );
 });
@@ -76,14 +83,14 @@ const item = ({ name, summary, details = [] }: Entry): string =>
     "\n",
   );
 
-/** Three or more parameters that related protocols share are described under the first of these. */
+/** Two or more parameters that related protocols share are described under the first of these. */
 function protocolSections(protocols: readonly Entry[]): string[] {
   const firstWith = (parameter: string): string =>
     protocols.find(({ details }) => details?.includes(parameter))!.name;
   return protocols.map((protocol) => {
     const groups = Map.groupBy(protocol.details ?? [], firstWith);
     const details = [...groups].flatMap(([first, parameters]) => {
-      if (first === protocol.name || parameters.length < 3) return parameters;
+      if (first === protocol.name || parameters.length < 2) return parameters;
       const names = parameters.map((parameter) => parameter.split(" ")[0]);
       return `${names.join(", ")}: as in [${first}](#${first})`;
     });
