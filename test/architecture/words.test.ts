@@ -13,7 +13,14 @@ const PRIVATE_WORDS =
 /** Exported names, stored fields, and the label of a button. */
 const EXCEPTIONS = ["tell(", "draw(", "`arms`", "arms[", '"Play"'];
 
-const TEXTS = ["README.md", "CONTRIBUTING.md", "action.yml", "docs/**/*.md", "bench/scenarios/*"];
+const TEXTS = [
+  "README.md",
+  "CONTRIBUTING.md",
+  "test/README.md",
+  "action.yml",
+  "docs/**/*.md",
+  "bench/scenarios/*",
+];
 
 function hasPrivateWord(line: string): boolean {
   return PRIVATE_WORDS.test(EXCEPTIONS.reduce((rest, each) => rest.replaceAll(each, " "), line));

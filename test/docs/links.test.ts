@@ -11,7 +11,7 @@ const read = (file: string): string => readFileSync(join(packageRoot, file), "ut
 const exists = (file: string): boolean => existsSync(join(packageRoot, file));
 const withoutCode = (file: string): string => withoutCodeBlocks(read(file));
 
-const MANUAL = find("*.md", "docs/**/*.md");
+const MANUAL = find("*.md", "docs/**/*.md", "{test,bench}/README.md");
 
 it("has no broken link", () => {
   const links = [...MANUAL, ...find("{src,bench,assembly}/**/README.md")].flatMap((page) =>

@@ -2,7 +2,7 @@
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
 
-const SOURCES = ["*.md", "docs/**/*.md", "{src,bench,assembly}/**/README.md"];
+const SOURCES = ["*.md", "docs/**/*.md", "test/README.md", "{src,bench,assembly}/**/README.md"];
 
 /** Files of the repository that the site serves as they are. */
 export const SERVED: Readonly<Record<string, string>> = {
