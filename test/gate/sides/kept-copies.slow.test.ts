@@ -15,6 +15,7 @@ import { listProjects } from "../../../src/harness/sides/copies/tree.js";
 import { withWorkingCopies } from "../../../src/harness/sides/working-copies.js";
 import { listedBenches } from "../../../src/harness/tasks/suites/list.js";
 import { withWarnings } from "../../../src/shared/step-findings.js";
+import { withWaits } from "../../../src/shared/waits.js";
 import { emptyFolder, startHearsay } from "../../cli/hearsay.js";
 import { hearsayHere } from "../../cli/in-process.js";
 import { times } from "../../random.js";
@@ -454,4 +455,14 @@ it("a variable that names the other folder's database leads to a copy of all its
     for (const ending of ["", "-shm"]) fs.writeFileSync(variables["DB"] + ending, "");
   });
   expect(read(head, "db") + read(head, "db-shm")).toBe("minemine");
+});
+
+it("announces the copies of two sides once", async () => {
+  const cwd = await project();
+  const lines: string[] = [];
+  await withWaits(
+    (line) => lines.push(line),
+    () => withWorkingCopies([cwd, cwd], [], () => Promise.resolve()),
+  );
+  expect(lines.filter((line) => line.includes("largest"))).toHaveLength(1);
 });

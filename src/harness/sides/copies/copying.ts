@@ -30,20 +30,29 @@ export function hasManyFiles(folder: string): boolean {
   return false;
 }
 
-/** @param tops the listed entries that `missing` is part of */
+/**
+ * @param tops the listed entries that `missing` is part of
+ * @param announced the bytes of the largest copy that the comparison has announced. The other side's is about as large.
+ * @returns the new value of `announced`
+ */
+export function announceCopy(
+  missing: readonly Entry[],
+  tops: readonly Entry[],
+  announced: number | undefined,
+): number | undefined {
+  const files = missing.filter(({ kind }) => kind === "file");
+  const bytes = sum(files, bytesOf);
+  if (!isLongCopy(files) || bytes <= 2 * (announced ?? -1)) return announced;
+  const size = `${formatBytes(bytes)} in ${formatCount(files.length)} ${files.length === 1 ? "file" : "files"}`;
+  announceWait(`copying ${size} for each side\n  largest: ${largestParts(tops)}`, "phase");
+  return bytes;
+}
+
 export async function createAll(
   mirror: Mirror,
   missing: readonly Entry[],
-  tops: readonly Entry[],
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const files = missing.filter(({ kind }) => kind === "file");
-  const bytes = formatBytes(sum(files, bytesOf));
-  if (isLongCopy(files)) {
-    const count = `${formatCount(files.length)} ${files.length === 1 ? "file" : "files"}`;
-    const largest = `largest: ${largestParts(tops)}`;
-    announceWait(`copying ${bytes} in ${count} for one side\n  ${largest}`, "phase");
-  }
   let turnAt = performance.now();
   for (const entry of missing) {
     mirror.create(entry);

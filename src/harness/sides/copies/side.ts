@@ -14,7 +14,7 @@ import { pathLabel } from "../../../shared/text/file.js";
 import { formatBytes } from "../../../shared/units.js";
 import { announceWait } from "../../../shared/waits.js";
 import { errorLineOf } from "../commits/step.js";
-import { createAll, hasManyFiles, isLongCopy } from "./copying.js";
+import { announceCopy, createAll, hasManyFiles, isLongCopy } from "./copying.js";
 import { isIn, realPath, remove, statsOf } from "../../project/disk.js";
 import { Edits, warnOfOriginals } from "./edits.js";
 import { neededData, NoRoom, ROOM_ADVICE } from "./left-out.js";
@@ -61,6 +61,7 @@ interface Comparison {
   readonly bytesPerSide: number;
   readonly sides: Set<Side>;
   readonly linked: LinkedOriginals;
+  announcedBytes?: number | undefined;
   hasAnnouncedCleanup?: true;
 }
 
@@ -139,7 +140,8 @@ export class Side implements OpenCopy {
       warn(`left out for lack of space: ${names}. If a benchmark needs that, ${ROOM_ADVICE}`);
     }
     const missing = this.#mirror.plan(tops, { linked, leftOut });
-    await createAll(this.#mirror, missing, tops, signal);
+    this.#comparison.announcedBytes = announceCopy(missing, tops, this.#comparison.announcedBytes);
+    await createAll(this.#mirror, missing, signal);
     if (this.#isSurrounded) this.surround();
   }
 
