@@ -25,6 +25,9 @@ export interface ExportFlags {
 const FORMATS = { markdown: "md", junit: "junit", openmetrics: "openmetrics", csv: "csv" } as const;
 const FLAG_NAMES = Object.keys(FORMATS) as (keyof ExportFlags)[];
 
+export const exportFiles = (flags: ExportFlags): string[] =>
+  FLAG_NAMES.flatMap((key) => flags[key] ?? []);
+
 export function exportFlags(command: Command): Command {
   return command
     .option("--markdown <file>", "write a pull request comment (under 60,000 characters)")
@@ -94,7 +97,7 @@ export async function writeExports(
   const keys = FLAG_NAMES.filter((key) => flags[key] !== undefined);
   // Render all files before writing any.
   const texts = await Promise.all(keys.map(textOf));
-  const files = keys.map((key) => flags[key]!);
+  const files = exportFiles(flags);
   for (const [index, file] of files.entries()) replaceWhole(file, texts[index]!);
   if (toSummary) await appendStepSummary(() => textOf("markdown"));
   return files;

@@ -66,6 +66,8 @@ export function writeIndex(folder: string): void {
   withFolderLock(folder, () => rewriteIndex(folder));
 }
 
+export const isOwnPage = (file: string): boolean => headingOf(file) !== undefined || isIndex(file);
+
 /** Whether the file is an index page that hearsay wrote. */
 function isIndex(file: string): boolean {
   return readHead(file).includes(`<title>${INDEX_TITLE}</title>`);

@@ -245,6 +245,21 @@ it("measures the working tree with its submodules, and writes profiles", async (
   expect(committed.rows["mix"]!.verdict.reason).toBe("same-work");
 });
 
+it("takes none of its own results for an edit", async () => {
+  const repository = new Repository({
+    "lib.js": spin("mix", 1000),
+    "a.bench.js": benchOf({ mix: "lib.mix" }),
+  });
+  const gate = (...flags: string[]) => repository.hearsay("gate", "--csv", "rows.csv", ...flags);
+  for (const out of ["to/a.html", "results/"]) {
+    const { code, stderr } = await gate("--base", "HEAD", "-o", out);
+    expect(code, stderr).toBe(0);
+  }
+  expect((await gate("-o", "to/b.html")).stderr).toContain("has no edits");
+  repository.write({ "to/mine.html": "<p>mine</p>" });
+  expect((await gate("-o", "to/b.html")).code).toBe(0);
+});
+
 it("says first that the base has moved on, and takes the merge base for three dots", async () => {
   const repository = new Repository({
     "lib.js": spin("mix", 1000),

@@ -6,7 +6,7 @@
 import { existsSync, realpathSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join, posix, resolve as resolvePath, sep } from "node:path";
+import { join, posix, resolve as resolvePath } from "node:path";
 import { InputError } from "../../../shared/errors.js";
 import { isRunning } from "../../../records/whole-file.js";
 import { WORKING_TREE, ignoredLockWords } from "../../../records/timing/record.js";
@@ -162,13 +162,15 @@ export async function benchFiles(
 
 /**
  * Files that differ from HEAD.
- * @param out a folder of results, whose new files do not count
+ * @param isResult gets the absolute path of a new file; a result does not count
  */
-export async function uncommitted(folder: string, out: string): Promise<readonly Edit[]> {
-  const { top, subfolder } = await locateInRepository(folder);
-  const resultsFolder = resolvePath(top, subfolder, out) + sep;
+export async function uncommitted(
+  folder: string,
+  isResult: (file: string) => boolean,
+): Promise<readonly Edit[]> {
+  const { top } = await locateInRepository(folder);
   return (await editsOf(folder)).filter(
-    ({ path, isTracked }) => isTracked || !resolvePath(top, path).startsWith(resultsFolder),
+    ({ path, isTracked }) => isTracked || !isResult(join(top, path)),
   );
 }
 
