@@ -6,7 +6,7 @@ import { sweepRecordSchema } from "../../src/records/sweep/record.js";
 import { upgradeSweep } from "../../src/records/upgrade/sweep.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import { summarize } from "../../src/simulator/metrics/summary.js";
-import { Turns } from "../../src/runs/sweeps/turns.js";
+import { PairedTrials } from "../../src/runs/paired-trials.js";
 import { terminalText } from "../terminal.js";
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
@@ -157,15 +157,17 @@ it("judges goals on kernel times, and tunes by them", async () => {
 
 it.each([0.05, 0.4])("tune reports a busy machine above a tenth of waiting: %d", async (share) => {
   // oxlint-disable-next-line typescript/unbound-method -- it is called with its `this` below
-  const { run } = Turns.prototype;
-  const spy = vi.spyOn(Turns.prototype, "run").mockImplementation(async function (
-    this: Turns,
-    wanted,
+  const { run } = PairedTrials.prototype;
+  const spy = vi.spyOn(PairedTrials.prototype, "run").mockImplementation(function (
+    this: PairedTrials,
+    trial,
+    onResult,
   ) {
-    const results = await run.call(this, wanted);
-    // Running time is what the wait leaves of the whole.
-    const waitedMs = ({ elapsedMs }: { elapsedMs: number }) => (elapsedMs * share) / (1 - share);
-    return results.map((each) => ({ ...each, waitedMs: waitedMs(each.record), clock: "running" }));
+    return run.call(this, trial, (backend, result, executor) => {
+      // Running time is what the wait leaves of the whole.
+      const waitedMs = (result.elapsedMs * share) / (1 - share);
+      onResult(backend, { ...result, waitedMs, clock: "running" }, executor);
+    });
   });
   onTestFinished(() => spy.mockRestore());
   const { stdout } = await hearsay(

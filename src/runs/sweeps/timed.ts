@@ -12,7 +12,7 @@ import { trialsAtMost, trialsInAll } from "../more-trials.js";
 import { withoutSeries } from "../side-by-side.js";
 import { compareTimes, type BackendTimes } from "../speedup.js";
 import { sweptRun, type SweepTask } from "./sweep.js";
-import { inPassOrder, Turns } from "./turns.js";
+import { inPassOrder, runInTurns } from "./turns.js";
 
 /** Marks a task as timed. It gets a different key, because times depend on the number of workers. */
 export function timedTask(task: SweepTask): SweepTask {
@@ -23,11 +23,34 @@ export function timedTask(task: SweepTask): SweepTask {
   return { ...task, key, scenario: { ...task.scenario, isTimed: true, observe: false } };
 }
 
-/** A task, its number of trials, and for each finished trial the results of its backends. */
-interface Cell {
+/** A task, and for each finished trial the results of its backends. */
+export interface Cell {
   readonly task: SweepTask;
-  planned: number;
   readonly trials: TurnResult[][];
+}
+
+interface PlannedCell extends Cell {
+  /** The number of its trials. */
+  planned: number;
+}
+
+/**
+ * The trials of all passes, until no cell is due. Each must be added to its cell before the next is asked for.
+ * @param announce is called before each trial
+ */
+export function* passes<C extends Cell>(
+  cells: readonly C[],
+  isDue: (cell: C, index: number, all: readonly C[]) => boolean,
+  announce: (trial: number) => void,
+) {
+  for (let trial = 0; cells.some(isDue); trial++) {
+    // A resumed sweep first completes the pass in which it was interrupted.
+    const due = cells.filter(isDue).filter(({ trials }) => trials.length === trial);
+    for (const cell of inPassOrder(due, trial)) {
+      announce(trial);
+      yield { cell, scenario: cell.task.scenario, trial };
+    }
+  }
 }
 
 export interface TimedHooks {
@@ -44,34 +67,32 @@ export async function runTimedTasks(
   tasks: readonly SweepTask[],
   { journal, keep, onProgress, signal }: TimedHooks,
 ): Promise<void> {
-  const cells = tasks.map((task): Cell => ({ task, planned: task.scenario.trials, trials: [] }));
+  const cells = tasks.map((task): PlannedCell => ({
+    task,
+    planned: task.scenario.trials,
+    trials: [],
+  }));
   const scenarios = tasks.map(({ scenario }) => scenario);
-  const hasTrialsLeft = ({ trials, planned }: Cell): boolean => trials.length < planned;
+  const hasTrialsLeft = ({ trials, planned }: PlannedCell): boolean => trials.length < planned;
   const cellsByKey = Map.groupBy(cells, ({ task }) => task.key);
   for (const turn of journal.turns) {
     for (const cell of cellsByKey.get(turn.key) ?? []) addTurn(cell, turn);
   }
   const unfinished = cells.filter(hasTrialsLeft).map(({ task }) => task.scenario);
-  const turns = new Turns(signal);
+  const doneCount = (): number => sum(cells, ({ trials }) => trials.length);
+  const plannedCount = (): number => sum(cells, ({ planned }) => planned);
+  const announce = (): void => onProgress("trials, in turns", doneCount(), plannedCount());
   try {
-    await turns.warmUp(unfinished, (count) =>
-      onProgress("warmed up", count - 1, unfinished.length),
-    );
-    for (let pass = 0; cells.some(hasTrialsLeft); pass++) {
-      // A resumed sweep first completes the pass in which it was interrupted.
-      const due = cells.filter((cell) => hasTrialsLeft(cell) && cell.trials.length === pass);
-      if (due.length === 0) continue;
-      const done = sum(cells, ({ trials }) => trials.length);
-      const planned = sum(cells, (cell) => cell.planned);
-      for (const [at, cell] of inPassOrder(due, pass).entries()) {
-        onProgress("trials, in turns", done + at, planned);
-        const turn = await takeTurn(turns, cell.task, pass);
+    await runInTurns(unfinished, passes(cells, hasTrialsLeft, announce), {
+      onWarm: (count) => onProgress("warmed up", count - 1, unfinished.length),
+      keep({ cell, trial }, results) {
+        const turn = turnOf(cell.task, trial, results);
         addTurn(cell, turn);
         journal.append(turn);
-      }
-    }
+      },
+      signal,
+    });
   } finally {
-    await turns.close();
     const trialCount = sum(scenarios, ({ trials }) => trials);
     const trialCountMax = sum(scenarios, trialsAtMost);
     for (const cell of cells.filter(({ trials }) => trials.length > 0)) {
@@ -84,8 +105,7 @@ export async function runTimedTasks(
 /** The trials of the first backend. */
 const recordsOf = ({ trials }: Cell) => trials.map(([first]) => first!.record);
 
-async function takeTurn(turns: Turns, { key, scenario }: SweepTask, trial: number): Promise<Turn> {
-  const results = await turns.run({ scenario, trial });
+function turnOf({ key, scenario }: SweepTask, trial: number, results: TurnResult[]): Turn {
   // The trials of all tasks stay in memory until the end, so they lose what a sweep does not show of each round.
   const hasCurves = Object.values(scenario.protocol.measures?.named ?? {}).some(
     ({ hasCurve }) => hasCurve,
@@ -98,7 +118,7 @@ async function takeTurn(turns: Turns, { key, scenario }: SweepTask, trial: numbe
 }
 
 /** Ignores a turn that is not the cell's next. A journal has such turns if the same sweep ran twice at once. */
-function addTurn(cell: Cell, { trial, results }: Turn): void {
+function addTurn(cell: PlannedCell, { trial, results }: Turn): void {
   if (trial !== cell.trials.length) return;
   const { scenario } = cell.task;
   cell.trials.push(results);

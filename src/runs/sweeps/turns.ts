@@ -48,73 +48,72 @@ class Lane {
   }
 }
 
-export class Turns {
-  readonly #lanes = [new Lane(), new Lane()] as const;
-  readonly #pairs = new Map<Scenario, PairedTrials>();
-  readonly #signal: AbortSignal | undefined;
+interface TurnHooks<Wanted> {
+  /** Gets a result for each backend, in the scenario's order, before the next trial is asked for. */
+  readonly keep: (wanted: Wanted, results: TurnResult[]) => void;
+  readonly onWarm?: (count: number) => void;
+  readonly signal?: AbortSignal | undefined;
+}
 
-  constructor(signal: AbortSignal | undefined) {
-    this.#signal = signal;
-  }
-
-  /** Call it once, with all scenarios. The largest comes first, so that the others fit into its memory. */
-  async warmUp(scenarios: readonly Scenario[], onWarm?: (count: number) => void): Promise<void> {
-    const bytes = new Map(scenarios.map((each) => [each, planTrial(each).memoryBytes]));
+/**
+ * Warms the scenarios up, and then runs the wanted trials of them.
+ * @throws TrialFailure when a trial fails or the backends disagree; the signal's reason when it aborts
+ */
+export async function runInTurns<Wanted extends WantedTrial>(
+  scenarios: readonly Scenario[],
+  trials: Iterable<Wanted>,
+  { keep, onWarm, signal }: TurnHooks<Wanted>,
+): Promise<void> {
+  const lanes = [new Lane(), new Lane()] as const;
+  const pairs = new Map<Scenario, PairedTrials>();
+  const bytes = new Map(scenarios.map((each) => [each, planTrial(each).memoryBytes]));
+  try {
+    // The largest comes first, so that the others fit into its memory.
     for (const scenario of scenarios.toSorted((a, b) => bytes.get(b)! - bytes.get(a)!)) {
-      const sharedExecutor = (lane: 0 | 1) => this.#lanes[lane].executorOf(scenario);
-      const hooks = { signal: this.#signal, sharedExecutor };
-      const pair = new PairedTrials(scenario, sharedExecutor(0), hooks);
-      const isFull = needsFullWarmUp(scenario, [...this.#pairs.keys()]);
+      const sharedExecutor = (lane: 0 | 1) => lanes[lane].executorOf(scenario);
+      const pair = new PairedTrials(scenario, sharedExecutor(0), { signal, sharedExecutor });
+      const isFull = needsFullWarmUp(scenario, [...pairs.keys()]);
       await pair.warmUp(isFull ? "until settled" : "one trial");
-      this.#pairs.set(scenario, pair);
-      onWarm?.(this.#pairs.size);
+      pairs.set(scenario, pair);
+      onWarm?.(pairs.size);
     }
+    for (const wanted of trials) {
+      signal?.throwIfAborted();
+      keep(wanted, await takeTurn(pairs.get(wanted.scenario)!, wanted));
+    }
+  } finally {
+    await Promise.all(lanes.map((lane) => lane.close()));
   }
+}
 
-  /**
-   * @returns a result for each backend, in the scenario's order
-   * @throws TrialFailure when a trial fails or the backends disagree
-   */
-  async run({ scenario, trial }: WantedTrial): Promise<TurnResult[]> {
-    this.#signal?.throwIfAborted();
-    const pair = this.#pairs.get(scenario)!;
-    const results: TurnResult[] = [];
-    await pair.run(trial, (backend, result, { plan }) => {
-      results[scenario.backends.indexOf(backend)] = {
-        backend,
-        record: trialRecord(scenario, result),
-        waitedMs: result.waitedMs ?? 0,
-        clock: result.clock,
-        workers: plan.workers,
-        memoryBytes: plan.memoryBytes,
-        isInLockstep: pair.isInLockstep,
-      };
-    });
-    const { digest, seed } = results[0]!.record;
-    if (results.every(({ record }) => record.digest === digest)) return results;
-    throw new TrialFailure(
-      `the backends disagree: digests differ in ${scenario.name}, seed ${seed}`,
-    );
-  }
-
-  async close(): Promise<void> {
-    await Promise.all(this.#lanes.map((lane) => lane.close()));
-  }
+async function takeTurn(pair: PairedTrials, { scenario, trial }: WantedTrial) {
+  const results: TurnResult[] = [];
+  await pair.run(trial, (backend, result, { plan }) => {
+    results[scenario.backends.indexOf(backend)] = {
+      backend,
+      record: trialRecord(scenario, result),
+      waitedMs: result.waitedMs ?? 0,
+      clock: result.clock,
+      workers: plan.workers,
+      memoryBytes: plan.memoryBytes,
+      isInLockstep: pair.isInLockstep,
+    };
+  });
+  const { digest, seed } = results[0]!.record;
+  if (results.every(({ record }) => record.digest === digest)) return results;
+  throw new TrialFailure(`the backends disagree: digests differ in ${scenario.name}, seed ${seed}`);
 }
 
 /** Runs the trials of a search over these scenarios. */
 export function inTurns(scenarios: readonly Scenario[]): RunTrials {
-  return async (_, { next, keep, signal }) => {
-    const turns = new Turns(signal);
-    try {
-      await turns.warmUp(scenarios);
-      for (let wanted = next(undefined); wanted !== undefined; wanted = next(wanted)) {
-        const [first] = await turns.run(wanted);
-        keep(wanted, first!.record, first);
-      }
-    } finally {
-      await turns.close();
+  return (_, { next, keep, signal }) => {
+    function* trials() {
+      for (let wanted = next(undefined); wanted !== undefined; wanted = next(wanted)) yield wanted;
     }
+    return runInTurns(scenarios, trials(), {
+      keep: (wanted, [first]) => keep(wanted, first!.record, first),
+      signal,
+    });
   };
 }
 

@@ -1,7 +1,7 @@
 /** The change of each time since a baseline, and the command of the gate that would confirm it. */
 import type { Baseline, RoundRecord } from "../../../../records/round/record.js";
 import { capitalised } from "../../../../shared/capital.js";
-import { isSure, unpairedRatio } from "../../../../shared/statistics/interval.js";
+import { isBeyondFloor, isSure, unpairedRatio } from "../../../../shared/statistics/interval.js";
 import { listInWords } from "../../../../shared/words.js";
 import { commandText } from "../../../command-text.js";
 import { table, text, type Block } from "../../../content.js";
@@ -58,7 +58,7 @@ export function baselineReport(record: RoundRecord, baseline: Baseline, all: rea
   const which = all.length === 1 ? "" : ` with ${most.timed.label}`;
   const { label } = BACKEND_LOOKS[first.variant!.backend];
   const sentence =
-    clearness(change) > FLOOR
+    change !== undefined && isBeyondFloor(change, FLOOR)
       ? `Since ${since}, the time on ${label}${which} has changed by ${changeCell(change)}.`
       : `Since ${since}, the time on ${label} has not clearly changed.`;
 
