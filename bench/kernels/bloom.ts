@@ -3,11 +3,37 @@
  * keys were inserted.
  */
 import type { KernelBench } from "./bench.js";
-import { computeBench, emptied, filter, results, type Rule } from "./filter-batch.js";
+import { computeBench, emptied, filter, results, type Batch, type Rule } from "./filter-batch.js";
 
 const PROBES = 6;
 /** Blocks of 2^9 bits, a cache line. */
 const BLOCK_SHIFT = 9;
+
+/** @param add calls the kernel. Each rule brings its own, so that a call of a kernel has only one target. */
+function populationRule(
+  id: string,
+  title: string,
+  add: (own: Batch, at: number, olderAt: number, blocks: number, count: number) => number,
+): Rule {
+  return {
+    id,
+    title,
+    operation: "pair",
+    sizes: [400, 4_000, 100_000, 1_000_000],
+    isPopulation: true,
+    run(own) {
+      emptied(own);
+      return add(own, own.filterAt, 0, own.blocks, own.size);
+    },
+    // With one block per node, the filters' memory holds two generations.
+    nextGeneration(own) {
+      const olderAt = own.filterAt + own.filterBytes / 2;
+      add(own, olderAt, 0, 1, own.size / 2);
+      return add(own, own.filterAt, olderAt, 1, own.size);
+    },
+    result: results,
+  };
+}
 
 const RULES: readonly Rule[] = [
   {
@@ -44,63 +70,18 @@ const RULES: readonly Rule[] = [
     },
     result: results,
   },
-  {
-    id: "population",
-    title: "A filter per node: hash, query and insert of (node, message) pairs",
-    operation: "pair",
-    sizes: [400, 4_000, 100_000, 1_000_000],
-    isPopulation: true,
-    run: (own) => {
-      emptied(own);
-      const { kernels, filterAt, blocks, nodesAt, keysAt, size, resultsAt } = own;
-      return kernels.populationAddUnseen(filterAt, 0, blocks, nodesAt, keysAt, size, resultsAt);
-    },
-    // With one block per node, the filters' memory holds two generations.
-    nextGeneration({ kernels, filterAt, filterBytes, nodesAt, keysAt, size, resultsAt }) {
-      const olderAt = filterAt + filterBytes / 2;
-      kernels.populationAddUnseen(olderAt, 0, 1, nodesAt, keysAt, size / 2, resultsAt);
-      return kernels.populationAddUnseen(filterAt, olderAt, 1, nodesAt, keysAt, size, resultsAt);
-    },
-    result: results,
-  },
-  {
-    id: "hashed",
-    title: "A filter per node: query and insert of (node, hash) pairs",
-    operation: "pair",
-    sizes: [400, 4_000, 100_000, 1_000_000],
-    isPopulation: true,
-    run: (own) => {
-      emptied(own);
-      const { kernels, filterAt, blocks, nodesAt, keysAt, size, resultsAt } = own;
-      return kernels.populationAddHashes(
-        filterAt,
-        0,
-        blocks,
-        nodesAt,
-        keysAt,
-        size,
-        resultsAt,
-        0,
-        0,
-      );
-    },
-    nextGeneration({ kernels, filterAt, filterBytes, nodesAt, keysAt, size, resultsAt }) {
-      const olderAt = filterAt + filterBytes / 2;
-      kernels.populationAddHashes(olderAt, 0, 1, nodesAt, keysAt, size / 2, resultsAt, 0, 0);
-      return kernels.populationAddHashes(
-        filterAt,
-        olderAt,
-        1,
-        nodesAt,
-        keysAt,
-        size,
-        resultsAt,
-        0,
-        0,
-      );
-    },
-    result: results,
-  },
+  populationRule(
+    "population",
+    "A filter per node: hash, query and insert of (node, message) pairs",
+    ({ kernels, nodesAt, keysAt, resultsAt }, at, olderAt, blocks, count) =>
+      kernels.populationAddUnseen(at, olderAt, blocks, nodesAt, keysAt, count, resultsAt),
+  ),
+  populationRule(
+    "hashed",
+    "A filter per node: query and insert of (node, hash) pairs",
+    ({ kernels, nodesAt, keysAt, resultsAt }, at, olderAt, blocks, count) =>
+      kernels.populationAddHashes(at, olderAt, blocks, nodesAt, keysAt, count, resultsAt, 0, 0),
+  ),
   {
     id: "classic-insert",
     title: "Classic filter, six probes: insert",
