@@ -383,16 +383,14 @@ it.each(sample(["run --trials 1", "hunt --cases 3 --seed 1"], 1))(
   },
 );
 
-it("refuses a setting that is named like a parameter of the workload", async () => {
+it("lets a node keep a setting that is named like a newer parameter", async () => {
   const node = `export default { start({ setting, serve }) {
     if (setting("probeReads", 0) !== 0) throw new Error("got the workload's value");
     serve(() => import("./gossip.mjs"));
   } };`;
   writeFileSync(join(folder, "older.node.mjs"), node);
   const line = "older.node.mjs --workload broadcast --nodes 2 --time-limit 1 --trials 1";
-  const { code, stderr } = await hearsay(`run ${line}`);
-  expect(stderr).toContain("probeReads is a parameter of the workload; rename the setting");
-  expect(code).toBe(2);
+  expect(first(await recordOf(folder, line), "withoutProbes")).toBe(0);
 });
 
 it("draws new partitions for each test of Maelstrom", async () => {
