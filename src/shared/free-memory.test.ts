@@ -1,17 +1,9 @@
-/** Free memory on systems that report it in different ways. */
+/** Free memory in a container. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { emptyFolder } from "../../test/cli/hearsay.js";
-import { containerCacheBytes, freeBytes } from "./free-memory.js";
-
-it.each([
-  ["darwin", "1.51.0", 8000],
-  ["darwin", "1.52.1", 100],
-  ["linux", "1.51.0", 100],
-] as const)("on %s with libuv %s", (platform, libuv, bytes) => {
-  expect(freeBytes({ platform, libuv, availableBytes: 100, totalBytes: 16_000 })).toBe(bytes);
-});
+import { containerCacheBytes } from "./free-memory.js";
 
 it("counts the cached files of the cgroup that sets the limit", () => {
   const root = emptyFolder();

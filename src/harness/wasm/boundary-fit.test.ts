@@ -125,11 +125,11 @@ describe("ways to start V8", () => {
     expect(variants.every(({ available }) => available)).toBe(true);
   });
 
-  it("fall back to another flag, or report that there is none", () => {
-    const options = "  --wasm-tier-up (x)\n        type: bool\n  --wasm-dynamic-tiering (x)\n";
+  it("are left out if V8 lacks their flag", () => {
+    const options = "  --liftoff-only (x)\n        type: bool\n";
     const variants = new Map(variantsOf(options).map((each) => [each.name, each]));
     expect(variants.get("baseline-only")).toMatchObject({
-      flags: ["--no-wasm-tier-up", "--no-wasm-dynamic-tiering"],
+      flags: ["--liftoff-only"],
       available: true,
     });
     expect(variants.get("optimiser-only")).toMatchObject({

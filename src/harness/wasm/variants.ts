@@ -4,30 +4,29 @@ import type { WasmVariant } from "../../records/wasm/record.js";
 
 interface TierSetting {
   readonly name: string;
-  /** Alternative sets of flags, the best first, because names of flags changed between versions of V8. */
-  readonly flags: readonly (readonly string[])[];
+  readonly flags: readonly string[];
   readonly note: string;
 }
 
 const TIER_SETTINGS: readonly TierSetting[] = [
   {
     name: "default",
-    flags: [[]],
+    flags: [],
     note: "as in production: functions are compiled at their first call, by Liftoff, then by TurboFan",
   },
   {
     name: "lazy-off",
-    flags: [["--no-wasm-lazy-compilation"]],
+    flags: ["--no-wasm-lazy-compilation"],
     note: "all functions are compiled up front, not at their first call",
   },
   {
     name: "baseline-only",
-    flags: [["--liftoff-only"], ["--no-wasm-tier-up", "--no-wasm-dynamic-tiering"]],
+    flags: ["--liftoff-only"],
     note: "Liftoff alone: what a function costs before it is hot",
   },
   {
     name: "optimiser-only",
-    flags: [["--no-liftoff"]],
+    flags: ["--no-liftoff"],
     note: "TurboFan alone: no function ever runs on the baseline tier",
   },
 ];
@@ -42,16 +41,10 @@ export function readVariants(program = process.execPath): WasmVariant[] {
 export function variantsOf(options: string): WasmVariant[] {
   const listedNames = new Set([...options.matchAll(/^ {2}--([\w-]+)/gm)].map(([, name]) => name!));
   return TIER_SETTINGS.map(({ name, flags, note }) => {
-    // V8 lists "--no-liftoff" as "liftoff". The second look-up is for a flag that is listed with its "no-".
-    const supportedSet = flags.find((flagSet) =>
-      flagSet.every(
-        (flag) =>
-          listedNames.has(flag.replace(/^--(?:no-)?/, "")) || listedNames.has(flag.slice(2)),
-      ),
-    );
-    if (supportedSet !== undefined)
-      return { name, flags: [...supportedSet], note, available: true };
-    const missing = flags.map((flagSet) => flagSet.join(" ")).join(" or ");
-    return { name, flags: [], note: `this V8 does not support ${missing}`, available: false };
+    // V8 lists "--no-liftoff" as "liftoff". It promises no flag, so a later Node may lack one.
+    if (flags.every((flag) => listedNames.has(flag.replace(/^--(?:no-)?/, ""))))
+      return { name, flags: [...flags], note, available: true };
+    const missing = `this V8 does not support ${flags.join(" ")}`;
+    return { name, flags: [], note: missing, available: false };
   });
 }

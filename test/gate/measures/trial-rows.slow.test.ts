@@ -64,7 +64,7 @@ it.each(sample([...millionNodeBenches, ...conditionBenches], 2))(
     const child = new VariantProcess();
     onTestFinished(() => child.stop());
     let reply = await child.ask({ ask: "open-trial", source: { ...targets[0]!.head, scenario } });
-    expect(reply).toMatchObject({ supportsPacing: true, trial: { digest } });
+    expect(reply).toMatchObject({ trial: { digest } });
     let turns = 0;
     while (reply.next !== "done") {
       reply = await child.ask({ ask: "step-trial", roundsPerTurn: 1 });

@@ -112,7 +112,7 @@ function simulated(
   };
   return {
     machine: { ...new Simulation().machine, start },
-    readVariants: () => variantsOf("  --wasm-tier-up\n  --wasm-dynamic-tiering\n  --no-liftoff"),
+    readVariants: () => variantsOf("  --liftoff-only\n  --liftoff"),
     withWorkingCopies: inPlace,
     newBusyProbe: () => ({ before: (onStep) => onStep, waitedShare: () => waitedShare }),
     profile: () => Promise.resolve(stacks ?? null),

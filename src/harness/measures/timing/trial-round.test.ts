@@ -6,14 +6,13 @@ import { pairOf } from "./row.js";
 import { timeTrials } from "./trial-round.js";
 
 /** Each trial has two rounds of 1 s, and 10 % more in the head. The log has a letter for each round. */
-async function timed({ baseCanPause = true, headDigests = ["same"], pausedCpuShare = 0.05 }) {
+async function timed({ baseMs = 2000, headDigests = ["same"], pausedCpuShare = 0.05 }) {
   let log = "";
-  const processOf = (letter: string, ms: number, supportsPacing: boolean, digests: string[]) => {
+  const processOf = (letter: string, ms: number, digests: string[]) => {
     const trial = { digest: digests.at(-1)!, elapsedMs: ms, rounds: 2 };
     let step = 0;
     const answer = (request: Request): Reply => {
-      if (request.ask !== "step-trial")
-        return { trial: { ...trial, digest: digests[0]! }, supportsPacing };
+      if (request.ask !== "step-trial") return { trial: { ...trial, digest: digests[0]! } };
       if (request.roundsPerTurn === undefined) {
         log += letter + letter;
         return { next: "done", trial };
@@ -26,8 +25,8 @@ async function timed({ baseCanPause = true, headDigests = ["same"], pausedCpuSha
     return { ask: (request: Request) => Promise.resolve(answer(request)) };
   };
   const processes = {
-    base: processOf("A", 2000, baseCanPause, ["same"]),
-    head: processOf("B", 2200, true, headDigests),
+    base: processOf("A", baseMs, ["same"]),
+    head: processOf("B", 1.1 * baseMs, headDigests),
   };
   const sources = pairOf({ root: ".", bench: "trial" }, "wasm", "wasm");
   const plan = { quadsMax: 8, random: () => 0.9, now: () => 1000 * log.length };
@@ -39,8 +38,8 @@ it("lets the sides take turns by round, and each go first once", async () => {
   expect(await timed({})).toEqual({ log: "BABAABAB", ratios: ["1.100"] });
 });
 
-it("alternates whole trials on both sides when the base cannot pause", async () => {
-  expect(await timed({ baseCanPause: false })).toEqual({
+it("alternates whole trials on both sides when they are short", async () => {
+  expect(await timed({ baseMs: 200 })).toEqual({
     log: "BBAAAABB".repeat(2),
     ratios: ["1.100", "1.100"],
   });

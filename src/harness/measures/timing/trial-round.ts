@@ -58,9 +58,8 @@ export async function timeTrials(
   if (digests.base !== digests.head && !plan.allowsOtherResults)
     return { digests, warmUp, quads: [] };
 
-  const canPause = base.supportsPacing === true && head.supportsPacing === true;
-  // `turnLength` also gives undefined, and so rules out lockstep, if the trial is short.
-  const roundsPerTurn = canPause ? turnLength(base.trial!) : undefined;
+  // `turnLength` gives undefined, and so rules out lockstep, if the trial is short.
+  const roundsPerTurn = turnLength(base.trial!);
   return { digests, warmUp, ...(await timeQuads(processes, digests, roundsPerTurn, plan)) };
 }
 

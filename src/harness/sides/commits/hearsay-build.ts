@@ -26,7 +26,7 @@ export async function buildModules(
       await rm(join(root, "dist/hearsay.wasm"), { force: true });
       return () => node([BUILD, "--for-measuring"]);
     } catch (error) {
-      // An old commit has only one module. The whole build meets any other error again.
+      // Usually the benchmarks need the simulator. The whole build meets any other error again.
       if (error instanceof OriginalChanged) throw error;
     }
   }

@@ -113,8 +113,6 @@ export interface TrialReply {
   readonly usage?: Readonly<Partial<Record<TrialUsageName, number>>>;
   /** The times of the warm-up of "open-trial". */
   readonly warmUp?: WarmUp;
-  /** Whether the trials of this build can pause. */
-  readonly supportsPacing?: boolean;
 }
 
 export type Request =

@@ -30,8 +30,6 @@ interface Job {
 /** The part of dist/workers/pool.js that is used here. */
 interface PoolModule {
   readonly WorkerPool: {
-    /** Missing in builds whose trials cannot pause. */
-    readonly supportsPacing?: boolean;
     readonly prototype: {
       runTrial: (job: Job, signal?: AbortSignal, pacing?: Pacing) => Promise<TimedTrial>;
     };
@@ -68,7 +66,6 @@ export class TrialSide {
 
   /** Captures the trial, and repeats it without pauses as a warm-up. */
   async #open(source: VariantSource): Promise<TrialReply> {
-    const { WorkerPool } = await load<PoolModule>(source, "workers/pool.js");
     this.#captured = await captureTrial(source);
     // The record has wall times, as for the timed trials.
     const ns: number[] = [];
@@ -80,11 +77,7 @@ export class TrialSide {
     };
     const backend = source.variant === "ts" ? "ts" : "wasm";
     const { state } = await warmUpTrials(runTrial, backend, () => performance.now());
-    return {
-      warmUp: { state, ns },
-      trial: this.#lastTrial!,
-      supportsPacing: WorkerPool.supportsPacing === true,
-    };
+    return { warmUp: { state, ns }, trial: this.#lastTrial! };
   }
 
   /** Returns a function whose calls each run one step of a new trial. Without `roundsPerTurn`, it never pauses. */
