@@ -4,32 +4,28 @@
  * Usage: node bench/edit-wait.ts [EDITS]
  */
 import { execFileSync } from "node:child_process";
-import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
+import { appendFileSync, mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 const EDITS = Number(process.argv[2] ?? 5);
 const cli = join(import.meta.dirname, "../dist/cli/main.js");
-const folder = mkdtempSync(join(tmpdir(), "hearsay-edit-"));
-const env = { ...process.env, XDG_CACHE_HOME: join(folder, "cache") };
+using folder = mkdtempDisposableSync(join(tmpdir(), "hearsay-edit-"));
+const env = { ...process.env, XDG_CACHE_HOME: join(folder.path, "cache") };
 
 function seconds(...args: string[]): number {
   const began = performance.now();
-  execFileSync(process.execPath, [cli, ...args], { cwd: folder, env, stdio: "pipe" });
+  execFileSync(process.execPath, [cli, ...args], { cwd: folder.path, env, stdio: "pipe" });
   return (performance.now() - began) / 1000;
 }
 
-try {
-  seconds("new", "protocol", "my-rumor");
-  for (const flags of [[], ["--backend", "both"]]) {
-    const args = ["run", "./my-rumor", "--nodes", "1000", "--trials", "5", ...flags];
-    const times = Array.from({ length: EDITS }, () => {
-      appendFileSync(join(folder, "my-rumor", "steps.ts"), "// An edit.\n");
-      return seconds(...args);
-    }).sort((a, b) => a - b);
-    const [least, median, most] = [0, EDITS >> 1, EDITS - 1].map((at) => times[at]!.toFixed(2));
-    console.log(`hearsay ${args.join(" ")}: ${median} s (${least} to ${most} in ${EDITS} edits)`);
-  }
-} finally {
-  rmSync(folder, { recursive: true, force: true });
+seconds("new", "protocol", "my-rumor");
+for (const flags of [[], ["--backend", "both"]]) {
+  const args = ["run", "./my-rumor", "--nodes", "1000", "--trials", "5", ...flags];
+  const times = Array.from({ length: EDITS }, () => {
+    appendFileSync(join(folder.path, "my-rumor", "steps.ts"), "// An edit.\n");
+    return seconds(...args);
+  }).sort((a, b) => a - b);
+  const [least, median, most] = [0, EDITS >> 1, EDITS - 1].map((at) => times[at]!.toFixed(2));
+  console.log(`hearsay ${args.join(" ")}: ${median} s (${least} to ${most} in ${EDITS} edits)`);
 }

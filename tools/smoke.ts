@@ -1,6 +1,6 @@
 /** Runs the main commands of the built package in an empty folder: npm run smoke */
 import { spawnSync } from "node:child_process";
-import { copyFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { root } from "../bench/built.ts";
@@ -55,16 +55,12 @@ function faultOf(step: Step, cwd: string): string | undefined {
 }
 
 // Many home folders on Windows have a blank or a letter outside ASCII.
-const folder = mkdtempSync(join(tmpdir(), "hearsay smoke é "));
-try {
-  copyFileSync(join(root, "test", "programs", "node.wasm"), join(folder, "node.wasm"));
-  writeFileSync(join(folder, "consul.hcl"), 'gossip_lan {\r\n  probe_interval = "2s"\r\n}\r\n');
-  console.log(process.platform, process.version);
-  for (const step of STEPS) {
-    const fault = faultOf(step, folder);
-    console.log(fault === undefined ? `ok      ${step.line}` : `FAILED  ${step.line}: ${fault}`);
-    if (fault !== undefined) process.exitCode = 1;
-  }
-} finally {
-  rmSync(folder, { recursive: true, force: true });
+using folder = mkdtempDisposableSync(join(tmpdir(), "hearsay smoke é "));
+copyFileSync(join(root, "test", "programs", "node.wasm"), join(folder.path, "node.wasm"));
+writeFileSync(join(folder.path, "consul.hcl"), 'gossip_lan {\r\n  probe_interval = "2s"\r\n}\r\n');
+console.log(process.platform, process.version);
+for (const step of STEPS) {
+  const fault = faultOf(step, folder.path);
+  console.log(fault === undefined ? `ok      ${step.line}` : `FAILED  ${step.line}: ${fault}`);
+  if (fault !== undefined) process.exitCode = 1;
 }

@@ -129,25 +129,21 @@ function systemOf(proof: Proof): FidelitySystem {
         onStep(label);
         const { measure, ms } = times[0]!;
         const start = performance.now();
-        const fleet = new Fleet(proof.lines, signal);
-        try {
-          const path = join(fleet.folder, file);
-          writeFileSync(path, content);
-          const real = {
-            [measure]: await proof.crash(fleet, { path, text: content }, nodes, ms.mean!),
-          };
-          const standardError = ms.stddev! / Math.sqrt(ms.count);
-          const model = { [measure]: { value: ms.mean!, standardError, runs: ms.count } };
-          const shared = {
-            source,
-            label,
-            parameters: { nodes, goal },
-            elapsedMs: performance.now() - start,
-          };
-          cases.push(comparedCase({ ...shared, real, model }, firstIndex + cases.length));
-        } finally {
-          fleet.close();
-        }
+        using fleet = new Fleet(proof.lines, signal);
+        const path = join(fleet.folder, file);
+        writeFileSync(path, content);
+        const real = {
+          [measure]: await proof.crash(fleet, { path, text: content }, nodes, ms.mean!),
+        };
+        const standardError = ms.stddev! / Math.sqrt(ms.count);
+        const model = { [measure]: { value: ms.mean!, standardError, runs: ms.count } };
+        const shared = {
+          source,
+          label,
+          parameters: { nodes, goal },
+          elapsedMs: performance.now() - start,
+        };
+        cases.push(comparedCase({ ...shared, real, model }, firstIndex + cases.length));
       }
       return cases;
     },

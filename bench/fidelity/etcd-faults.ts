@@ -48,7 +48,7 @@ function flagsOf(fleet: Fleet, member: number): string[] {
 
 async function measureWrites(writes: Writes, signal: AbortSignal): Promise<Samples> {
   const { latencyMs, entries, everyMs, lossRatio, cuts } = writes;
-  const fleet = new Fleet(LINES, signal);
+  using fleet = new Fleet(LINES, signal);
   const having = (text: string) => fleet.lines.filter((line) => line.text.includes(text));
   const printed = (text: string, count: number): Promise<void> =>
     fleet.until(
@@ -56,39 +56,35 @@ async function measureWrites(writes: Writes, signal: AbortSignal): Promise<Sampl
       PATIENCE_MS + entries * everyMs,
       () => having(text).length >= count,
     );
-  try {
-    const lab = await Lab.open(fleet, MEMBERS.length, latencyMs);
-    for (const member of MEMBERS)
-      lab.start(member, `member-${member}`, findProgram("etcd")!, flagsOf(fleet, member));
-    await printed("elected leader", MEMBERS.length);
-    await pause(3000);
-    for (const member of MEMBERS)
-      lab.start(member, `watcher-${member}`, process.execPath, [CLIENT, "watch", CLIENT_URL]);
-    await printed("client watching", MEMBERS.length);
-    const leader = Number(having("became leader").at(-1)!.member.slice("member-".length));
-    for (const member of lossRatio > 0 ? MEMBERS : [])
-      await lab.lose(member, "ip protocol tcp", lossRatio);
-    lab.start(leader, "writer", process.execPath, [
-      CLIENT,
-      "put",
-      CLIENT_URL,
-      String(entries),
-      String(everyMs),
-    ]);
-    await printed("client putting", 1);
-    const start = performance.now();
-    for (const from of cuts?.from ?? []) {
-      await pause(start + from - performance.now(), undefined, { signal });
-      await cutOff(lab, (leader + 1) % MEMBERS.length, cuts!.ms);
-    }
-    await printed("client put ", entries);
-    await printed("client watch ", entries * MEMBERS.length);
-    const meansFrom = (text: string): number[] =>
-      groupMeans(having(text).map((line) => Number(line.text.slice(text.length))));
-    return { decision_ms: meansFrom("client put "), learned_ms: meansFrom("client watch ") };
-  } finally {
-    fleet.close();
+  const lab = await Lab.open(fleet, MEMBERS.length, latencyMs);
+  for (const member of MEMBERS)
+    lab.start(member, `member-${member}`, findProgram("etcd")!, flagsOf(fleet, member));
+  await printed("elected leader", MEMBERS.length);
+  await pause(3000);
+  for (const member of MEMBERS)
+    lab.start(member, `watcher-${member}`, process.execPath, [CLIENT, "watch", CLIENT_URL]);
+  await printed("client watching", MEMBERS.length);
+  const leader = Number(having("became leader").at(-1)!.member.slice("member-".length));
+  for (const member of lossRatio > 0 ? MEMBERS : [])
+    await lab.lose(member, "ip protocol tcp", lossRatio);
+  lab.start(leader, "writer", process.execPath, [
+    CLIENT,
+    "put",
+    CLIENT_URL,
+    String(entries),
+    String(everyMs),
+  ]);
+  await printed("client putting", 1);
+  const start = performance.now();
+  for (const from of cuts?.from ?? []) {
+    await pause(start + from - performance.now(), undefined, { signal });
+    await cutOff(lab, (leader + 1) % MEMBERS.length, cuts!.ms);
   }
+  await printed("client put ", entries);
+  await printed("client watch ", entries * MEMBERS.length);
+  const meansFrom = (text: string): number[] =>
+    groupMeans(having(text).map((line) => Number(line.text.slice(text.length))));
+  return { decision_ms: meansFrom("client put "), learned_ms: meansFrom("client watch ") };
 }
 
 async function cutOff(lab: Lab, member: number, ms: number): Promise<void> {

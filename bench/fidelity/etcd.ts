@@ -105,30 +105,26 @@ export const etcd: FidelitySystem = {
     const cases: ValidatedCase[] = [];
     for (const members of SIZES) {
       const start = performance.now();
-      const fleet = new Fleet(ETCD_LINES, signal);
-      try {
-        onStep(`${KILLS} leaders of ${members} members killed`);
-        const { ms, repeated } = await measureElections(fleet, members, (index) =>
-          usualFlags(fleet, index, members),
-        );
-        const real: Samples = {
-          mean_ticks: ms.map((each) => each / HEARTBEAT_MS),
-          share_with_more_than_one_term: repeated,
-        };
-        const elapsedMs = performance.now() - start;
-        const parameters = {
-          members,
-          heartbeat_ms: HEARTBEAT_MS,
-          election_timeout_ms: ELECTION_MS,
-        };
-        const outcome = await etcdFigures.measure(parameters, "quick");
-        const model = "measures" in outcome ? outcome.measures : {};
-        const label = `killed leader, ${members} members`;
-        const shared = { source: "etcd", label, parameters, elapsedMs };
-        cases.push(comparedCase({ ...shared, real, model }, firstIndex + cases.length));
-      } finally {
-        fleet.close();
-      }
+      using fleet = new Fleet(ETCD_LINES, signal);
+      onStep(`${KILLS} leaders of ${members} members killed`);
+      const { ms, repeated } = await measureElections(fleet, members, (index) =>
+        usualFlags(fleet, index, members),
+      );
+      const real: Samples = {
+        mean_ticks: ms.map((each) => each / HEARTBEAT_MS),
+        share_with_more_than_one_term: repeated,
+      };
+      const elapsedMs = performance.now() - start;
+      const parameters = {
+        members,
+        heartbeat_ms: HEARTBEAT_MS,
+        election_timeout_ms: ELECTION_MS,
+      };
+      const outcome = await etcdFigures.measure(parameters, "quick");
+      const model = "measures" in outcome ? outcome.measures : {};
+      const label = `killed leader, ${members} members`;
+      const shared = { source: "etcd", label, parameters, elapsedMs };
+      cases.push(comparedCase({ ...shared, real, model }, firstIndex + cases.length));
     }
     return cases;
   },

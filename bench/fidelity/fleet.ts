@@ -41,7 +41,7 @@ export class Fleet {
   readonly #signal: AbortSignal;
   /** A member that exited with an error, and its last output. */
   #failure: string | undefined;
-  readonly #close = (): void => this.close();
+  readonly #close = (): void => this[Symbol.dispose]();
 
   readonly #keeps: RegExp;
 
@@ -149,7 +149,7 @@ export class Fleet {
     }
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     for (const member of this.members) this.kill(member);
     process.off("exit", this.#close);
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 3 });

@@ -4,7 +4,7 @@
  * until the first node, and all nodes, know of a crash.
  */
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { packageRoot } from "../../src/shared/artifacts.js";
@@ -82,25 +82,18 @@ export const memberlist: FidelitySystem = {
   describe: () => `Debian's source of memberlist, ${versionOf("go", ["version"])}`,
   async measure(signal, firstIndex, onStep) {
     const start = performance.now();
-    const folder = mkdtempSync(join(tmpdir(), "hearsay-memberlist-"));
-    try {
-      onStep("building the module");
-      const module = build(folder);
-      onStep(`${TRIALS} crashes among ${NODES} nodes of it`);
-      const real = await detection(module, signal);
-      const elapsedMs = performance.now() - start;
-      onStep(`the model, ${MODEL_SEEDS} seeds`);
-      const model = meansOf(await modelDetection(NODES, MODEL_SEEDS));
-      const parameters = { nodes: NODES, profile: "lan" };
-      const label = "crashed node";
-      return [
-        comparedCase(
-          { source: "memberlist", label, parameters, real, model, elapsedMs },
-          firstIndex,
-        ),
-      ];
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+    using folder = mkdtempDisposableSync(join(tmpdir(), "hearsay-memberlist-"));
+    onStep("building the module");
+    const module = build(folder.path);
+    onStep(`${TRIALS} crashes among ${NODES} nodes of it`);
+    const real = await detection(module, signal);
+    const elapsedMs = performance.now() - start;
+    onStep(`the model, ${MODEL_SEEDS} seeds`);
+    const model = meansOf(await modelDetection(NODES, MODEL_SEEDS));
+    const parameters = { nodes: NODES, profile: "lan" };
+    const label = "crashed node";
+    return [
+      comparedCase({ source: "memberlist", label, parameters, real, model, elapsedMs }, firstIndex),
+    ];
   },
 };

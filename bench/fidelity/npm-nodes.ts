@@ -58,21 +58,17 @@ async function runTrial(
   times: number,
   signal: AbortSignal,
 ): Promise<Samples> {
-  const fleet = new Fleet(new RegExp(`^${RESULT}`), signal);
-  try {
-    for (let index = 0; index < times; index++) {
-      fleet.start(`${program} ${index}`, process.execPath, [
-        join(FOLDER, program),
-        JSON.stringify(run),
-      ]);
-      await fleet.until(`a result of ${program}`, PATIENCE_MS, () => fleet.lines.length > index);
-    }
-    const results = fleet.lines.map(({ text }) => JSON.parse(text.slice(RESULT.length)) as Samples);
-    const names = Object.keys(results[0]!);
-    return Object.fromEntries(names.map((name) => [name, results.flatMap((each) => each[name]!)]));
-  } finally {
-    fleet.close();
+  using fleet = new Fleet(new RegExp(`^${RESULT}`), signal);
+  for (let index = 0; index < times; index++) {
+    fleet.start(`${program} ${index}`, process.execPath, [
+      join(FOLDER, program),
+      JSON.stringify(run),
+    ]);
+    await fleet.until(`a result of ${program}`, PATIENCE_MS, () => fleet.lines.length > index);
   }
+  const results = fleet.lines.map(({ text }) => JSON.parse(text.slice(RESULT.length)) as Samples);
+  const names = Object.keys(results[0]!);
+  return Object.fromEntries(names.map((name) => [name, results.flatMap((each) => each[name]!)]));
 }
 
 interface Comparing {

@@ -48,18 +48,14 @@ const SETTLE_MS = 1000;
 /** A release of Consul without pre-votes refuses their key. */
 function consulRelease(): string {
   const text = "raft_prevote_disabled = true\n";
-  const fleet = new Fleet(/$^/, new AbortController().signal);
-  try {
-    const path = join(fleet.folder, "key.hcl");
-    writeFileSync(path, text);
-    return spawnSync(findProgram("consul")!, ["validate", "-quiet", path], {
-      encoding: "utf8",
-    }).stderr.includes("raft_prevote_disabled")
-      ? text
-      : "";
-  } finally {
-    fleet.close();
-  }
+  using fleet = new Fleet(/$^/, new AbortController().signal);
+  const path = join(fleet.folder, "key.hcl");
+  writeFileSync(path, text);
+  return spawnSync(findProgram("consul")!, ["validate", "-quiet", path], {
+    encoding: "utf8",
+  }).stderr.includes("raft_prevote_disabled")
+    ? text
+    : "";
 }
 
 const PROOFS: readonly Proof[] = [
@@ -176,34 +172,30 @@ function systemOf(proof: Proof): FidelitySystem {
       for (const [label, text, { times, needless, trials }] of await predicted(proof, signal)) {
         onStep(label);
         const start = performance.now();
-        const fleet = new Fleet(
+        using fleet = new Fleet(
           new RegExp(`${proof.elected.source}|${proof.alarmed.source}`, "i"),
           signal,
         );
-        try {
-          const real = await measureCluster(proof, fleet, text);
-          const { mean, stddev } = times[0]!.ms;
-          const { perWeek, low, high } = needless!;
-          const model = {
-            // The bounds reach at least two standard errors to each side.
-            elections: { value: perWeek, standardError: (high - low) / 4, runs: trials },
-            leaderlessMs: {
-              value: mean!,
-              standardError: stddev! / Math.sqrt(trials),
-              runs: trials,
-            },
-          };
-          const parameters = { members: MEMBERS, stalls: STALLS, low, high };
-          const elapsedMs = performance.now() - start;
-          cases.push(
-            comparedCase(
-              { source, label, parameters, elapsedMs, real, model },
-              firstIndex + cases.length,
-            ),
-          );
-        } finally {
-          fleet.close();
-        }
+        const real = await measureCluster(proof, fleet, text);
+        const { mean, stddev } = times[0]!.ms;
+        const { perWeek, low, high } = needless!;
+        const model = {
+          // The bounds reach at least two standard errors to each side.
+          elections: { value: perWeek, standardError: (high - low) / 4, runs: trials },
+          leaderlessMs: {
+            value: mean!,
+            standardError: stddev! / Math.sqrt(trials),
+            runs: trials,
+          },
+        };
+        const parameters = { members: MEMBERS, stalls: STALLS, low, high };
+        const elapsedMs = performance.now() - start;
+        cases.push(
+          comparedCase(
+            { source, label, parameters, elapsedMs, real, model },
+            firstIndex + cases.length,
+          ),
+        );
       }
       return cases;
     },

@@ -29,32 +29,22 @@ const serf: FidelitySystem = {
   async measure(signal, firstIndex, onStep) {
     const program = findProgram("serf")!;
     const start = performance.now();
-    const fleet = new Fleet(SERF_LINES, signal);
-    try {
-      onStep(`starting ${AGENTS} agents`);
-      await startAgents(fleet, program, AGENTS);
-      onStep(`${EVENTS} user events`);
-      const events = await measureEvents(fleet, program, EVENTS);
-      onStep(`${KILLS} agents killed`);
-      const kills = await measureKills(fleet, program, KILLS);
-      const elapsedMs = performance.now() - start;
-      const shared = { source: "serf", parameters: { agents: AGENTS, profile: "lan" }, elapsedMs };
-      onStep(`the model, ${MODEL_SEEDS} seeds`);
-      const detection = meansOf(await modelDetection(AGENTS, MODEL_SEEDS));
-      const spread = meansOf(await modelEvents(AGENTS, MODEL_SEEDS));
-      return [
-        comparedCase(
-          { ...shared, label: "killed agent", real: kills, model: detection },
-          firstIndex,
-        ),
-        comparedCase(
-          { ...shared, label: "user event", real: events, model: spread },
-          firstIndex + 1,
-        ),
-      ];
-    } finally {
-      fleet.close();
-    }
+    using fleet = new Fleet(SERF_LINES, signal);
+    onStep(`starting ${AGENTS} agents`);
+    await startAgents(fleet, program, AGENTS);
+    onStep(`${EVENTS} user events`);
+    const events = await measureEvents(fleet, program, EVENTS);
+    onStep(`${KILLS} agents killed`);
+    const kills = await measureKills(fleet, program, KILLS);
+    const elapsedMs = performance.now() - start;
+    const shared = { source: "serf", parameters: { agents: AGENTS, profile: "lan" }, elapsedMs };
+    onStep(`the model, ${MODEL_SEEDS} seeds`);
+    const detection = meansOf(await modelDetection(AGENTS, MODEL_SEEDS));
+    const spread = meansOf(await modelEvents(AGENTS, MODEL_SEEDS));
+    return [
+      comparedCase({ ...shared, label: "killed agent", real: kills, model: detection }, firstIndex),
+      comparedCase({ ...shared, label: "user event", real: events, model: spread }, firstIndex + 1),
+    ];
   },
 };
 
@@ -64,28 +54,24 @@ const redis: FidelitySystem = {
   describe: () => versionOf("redis-server", ["--version"]),
   async measure(signal, firstIndex, onStep) {
     const start = performance.now();
-    const fleet = new Fleet(REDIS_LINES, signal);
+    using fleet = new Fleet(REDIS_LINES, signal);
     const nodeTimeoutMs = NODE_TIMEOUT_MS;
     const cluster = { fleet, cli: findProgram("redis-cli")!, nodes: SERVERS, nodeTimeoutMs };
-    try {
-      onStep(`starting ${SERVERS} servers`);
-      await startCluster(cluster, findProgram("redis-server")!);
-      onStep(`counting pings for ${PING_SECONDS} s`);
-      const pings = await measurePings(cluster, PING_SECONDS);
-      onStep(`${SILENCES} masters fall silent`);
-      const silence = await measureSilence(cluster, SILENCES);
-      const elapsedMs = performance.now() - start;
-      const parameters = { servers: SERVERS, nodeTimeoutMs };
-      onStep(`the model, ${MODEL_SEEDS} seeds`);
-      const model = meansOf(await modelCluster(SERVERS, nodeTimeoutMs, MODEL_SEEDS));
-      const shared = { source: "redis", parameters, elapsedMs, model };
-      return [
-        comparedCase({ ...shared, label: "at rest", real: pings }, firstIndex),
-        comparedCase({ ...shared, label: "silent master", real: silence }, firstIndex + 1),
-      ];
-    } finally {
-      fleet.close();
-    }
+    onStep(`starting ${SERVERS} servers`);
+    await startCluster(cluster, findProgram("redis-server")!);
+    onStep(`counting pings for ${PING_SECONDS} s`);
+    const pings = await measurePings(cluster, PING_SECONDS);
+    onStep(`${SILENCES} masters fall silent`);
+    const silence = await measureSilence(cluster, SILENCES);
+    const elapsedMs = performance.now() - start;
+    const parameters = { servers: SERVERS, nodeTimeoutMs };
+    onStep(`the model, ${MODEL_SEEDS} seeds`);
+    const model = meansOf(await modelCluster(SERVERS, nodeTimeoutMs, MODEL_SEEDS));
+    const shared = { source: "redis", parameters, elapsedMs, model };
+    return [
+      comparedCase({ ...shared, label: "at rest", real: pings }, firstIndex),
+      comparedCase({ ...shared, label: "silent master", real: silence }, firstIndex + 1),
+    ];
   },
 };
 

@@ -34,46 +34,42 @@ async function measureStreams(
   streams: readonly Stream[],
   signal: AbortSignal,
 ): Promise<(readonly number[])[][]> {
-  const fleet = new Fleet(LINES, signal);
+  using fleet = new Fleet(LINES, signal);
   const printed = (text: string, ms: number): Promise<void> =>
     fleet.until(text, ms, () => fleet.lines.some((line) => line.text === text));
-  try {
-    const lab = await Lab.open(fleet, 2, streams[0]!.latencyMs);
-    const ported = streams.map((stream, index) => ({
-      ...stream,
-      port: FIRST_PORT + index,
-      connections: CONNECTIONS,
-    }));
-    const args = [
-      hostAddress(RECEIVER),
-      JSON.stringify({ streams: ported, ms: RUN_MS } satisfies Plan),
-    ];
-    lab.start(RECEIVER, "receiver", process.execPath, [PROGRAM, "receive", ...args]);
-    await printed("stream listening", PATIENCE_MS);
-    lab.start(SENDER, "sender", process.execPath, [PROGRAM, "send", ...args]);
-    await printed("stream open", PATIENCE_MS);
-    const warm = pause(WARM_UP_MS, undefined, { signal });
-    for (const { port, lossRatio } of ported.filter((each) => each.lossRatio > 0)) {
-      await lab.lose(RECEIVER, `tcp dport ${port}`, lossRatio);
-      await lab.lose(SENDER, `tcp sport ${port}`, lossRatio);
-    }
-    await warm;
-    await pause(1000);
-    for (const { port, cut } of ported) {
-      if (cut === undefined) continue;
-      const hosts = cut.ofAcks === true ? [SENDER] : [SENDER, RECEIVER];
-      await Promise.all(hosts.map((host) => lab.cutPort(host, port, cut.ms)));
-    }
-    await printed("stream done", RUN_MS + PATIENCE_MS);
-    const received = fleet.lines
-      .filter(({ text }) => text.startsWith("stream {"))
-      .map(({ text }) => JSON.parse(text.slice("stream ".length)) as Received);
-    return ported.map(({ port }) =>
-      received.filter((each) => each.port === port).map(({ delays }) => delays),
-    );
-  } finally {
-    fleet.close();
+  const lab = await Lab.open(fleet, 2, streams[0]!.latencyMs);
+  const ported = streams.map((stream, index) => ({
+    ...stream,
+    port: FIRST_PORT + index,
+    connections: CONNECTIONS,
+  }));
+  const args = [
+    hostAddress(RECEIVER),
+    JSON.stringify({ streams: ported, ms: RUN_MS } satisfies Plan),
+  ];
+  lab.start(RECEIVER, "receiver", process.execPath, [PROGRAM, "receive", ...args]);
+  await printed("stream listening", PATIENCE_MS);
+  lab.start(SENDER, "sender", process.execPath, [PROGRAM, "send", ...args]);
+  await printed("stream open", PATIENCE_MS);
+  const warm = pause(WARM_UP_MS, undefined, { signal });
+  for (const { port, lossRatio } of ported.filter((each) => each.lossRatio > 0)) {
+    await lab.lose(RECEIVER, `tcp dport ${port}`, lossRatio);
+    await lab.lose(SENDER, `tcp sport ${port}`, lossRatio);
   }
+  await warm;
+  await pause(1000);
+  for (const { port, cut } of ported) {
+    if (cut === undefined) continue;
+    const hosts = cut.ofAcks === true ? [SENDER] : [SENDER, RECEIVER];
+    await Promise.all(hosts.map((host) => lab.cutPort(host, port, cut.ms)));
+  }
+  await printed("stream done", RUN_MS + PATIENCE_MS);
+  const received = fleet.lines
+    .filter(({ text }) => text.startsWith("stream {"))
+    .map(({ text }) => JSON.parse(text.slice("stream ".length)) as Received);
+  return ported.map(({ port }) =>
+    received.filter((each) => each.port === port).map(({ delays }) => delays),
+  );
 }
 
 export const tcp: FidelitySystem = {

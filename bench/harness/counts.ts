@@ -6,7 +6,7 @@
  * missed. On two cores one run of `equal` takes up to an hour, and ten runs of the other parts take as long.
  */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { appendFileSync, mkdirSync, mkdtempDisposableSync, symlinkSync } from "node:fs";
 import { readFileSync, writeFileSync } from "node:fs";
 import { cpus, loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
@@ -280,17 +280,13 @@ const PARTS: Readonly<Record<string, Part>> = {
 function study(name: string, { goal, share, seconds, run }: Part): boolean {
   console.log(`\n${name}: ${goal}`);
   const passed = Array.from({ length: Number(values.runs) }, (_, index) => {
-    const folder = mkdtempSync(join(tmpdir(), "hearsay-study-"));
-    try {
-      const [isRight, took, detail] = run(folder, index);
-      const load = loadavg()[0]!.toFixed(1);
-      console.log(
-        `  ${isRight ? "right" : "WRONG"} in ${took.toFixed(0)} s at load ${load}: ${detail}`,
-      );
-      return isRight && took <= seconds;
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+    using folder = mkdtempDisposableSync(join(tmpdir(), "hearsay-study-"));
+    const [isRight, took, detail] = run(folder.path, index);
+    const load = loadavg()[0]!.toFixed(1);
+    console.log(
+      `  ${isRight ? "right" : "WRONG"} in ${took.toFixed(0)} s at load ${load}: ${detail}`,
+    );
+    return isRight && took <= seconds;
   }).filter(Boolean).length;
   const isMet = passed >= share * Number(values.runs);
   const limit = seconds === Infinity ? "" : ` within ${seconds} s`;

@@ -265,8 +265,7 @@ async function announced(protocol: string, overlay: Overlay, more: Settings): Pr
  */
 function announcedInPaper(relay: "flood" | "erlay", degree: number): Promise<number> {
   const key = `${relay} ${degree}`;
-  if (!paperTrials.has(key)) paperTrials.set(key, runPaperRule(relay, degree));
-  return paperTrials.get(key)!;
+  return paperTrials.getOrInsertComputed(key, () => runPaperRule(relay, degree));
 }
 
 /** The cases share their trials. */

@@ -53,9 +53,7 @@ function overStaticTables(nodes: number, rules: Given, effort: Effort): Promise<
   const key = JSON.stringify([nodes, rules, effort]);
   const trials = nodes < MILLION ? TRIALS[effort] : TRIALS[effort] / 2;
   const parameters = { ...rules, tables: 1, lookups: LOOKUPS[effort], interval: 1 };
-  const finished = staticTrials.get(key) ?? runTrial(nodes, parameters, trials);
-  staticTrials.set(key, finished);
-  return finished;
+  return staticTrials.getOrInsertComputed(key, () => runTrial(nodes, parameters, trials));
 }
 
 async function measureStatic(parameters: Parameters, effort: Effort): Promise<Outcome> {

@@ -101,13 +101,11 @@ async function checkSteps(all: readonly ScenarioRun[], signal?: AbortSignal): Pr
   const usersRuns = all.filter(({ scenario }) => hasCheckedBuild(scenario));
   const chosen = isSmallRun(usersRuns.map(sizeOf)) ? usersRuns : shortenToBudget(usersRuns);
   if (chosen.length === 0 || signal?.aborted === true) return;
-  const pool = new WorkerPool(1);
+  await using pool = new WorkerPool(1);
   try {
     for (const each of chosen) await runCheckedTrials(each, pool, signal);
   } catch (error) {
     if ((error as Error).name !== "TrialAborted") throw error;
-  } finally {
-    await pool.close();
   }
 }
 

@@ -139,13 +139,9 @@ async function smallTrialDigest(
   { observe }: { readonly observe: boolean },
 ): Promise<string> {
   const scenario = smallScenario(backend === "ts" ? withIndexChecks(protocol) : protocol);
-  const pool = new WorkerPool(1);
+  await using pool = new WorkerPool(1);
   const executor = new TrialExecutor(scenario, pool, { observe });
-  try {
-    return (await runWithWatchdog(executor, backend, scenario.seed)).digest;
-  } finally {
-    await pool.close();
-  }
+  return (await runWithWatchdog(executor, backend, scenario.seed)).digest;
 }
 
 /** A scenario for the first trial of a protocol. */

@@ -8,13 +8,12 @@ const probedFlags = new Map<string, boolean>();
  */
 export function isNodeFlag(flag: string): boolean {
   if (!flag.startsWith("--")) return false;
-  if (!probedFlags.has(flag)) {
+  return probedFlags.getOrInsertComputed(flag, () => {
     const { spawnSync } = process.getBuiltinModule("node:child_process");
     // An arbitrary code that shows that the script ran.
     const probeExit = 7;
     const probe = [flag, "--eval", `process.exit(${probeExit})`];
     const { status } = spawnSync(process.execPath, probe, { timeout: 30_000 });
-    probedFlags.set(flag, status === probeExit);
-  }
-  return probedFlags.get(flag)!;
+    return status === probeExit;
+  });
 }

@@ -62,8 +62,6 @@ function startThreads(count: number): Threads {
  * other commits, so its signature must not change.
  */
 export class WorkerPool {
-  /** Tells the performance gate that `runTrial` accepts `pacing` in this build. */
-  static readonly supportsPacing = true;
   /** The number of threads. */
   readonly threads: number;
   /** The threads themselves: the piscina instance that owns them, and the total size of the memories sent to them. */
@@ -140,6 +138,10 @@ export class WorkerPool {
     // Ignore errors from here on. A thread may run out of memory while being stopped, but its trial has failed already.
     piscina.on("error", () => undefined);
     await piscina.destroy();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   /** Closes a single-thread pool, keeping its thread for a pool that is created with `mayBeWarm`. */

@@ -22,7 +22,7 @@ function fleetOf(members: number, script: string, signal = AbortSignal.timeout(6
   for (let i = 0; i < members; i++) fleet.start(`member-${i}`, shell, ["-c", script]);
   return fleet;
 }
-afterEach(() => fleets.splice(0).forEach((fleet) => fleet.close()));
+afterEach(() => fleets.splice(0).forEach((fleet) => fleet[Symbol.dispose]()));
 
 const isAlive = (pid: number): boolean => {
   try {
@@ -46,7 +46,7 @@ describe("a fleet", () => {
     expect(pids.every(isAlive)).toBe(true);
     fleet.kill("member-1");
     expect(fleet.members).toEqual(["member-0", "member-2"]);
-    fleet.close();
+    fleet[Symbol.dispose]();
     await expect.poll(() => pids.some(isAlive), { timeout: PATIENCE_MS }).toBe(false);
     expect(existsSync(fleet.folder)).toBe(false);
   });

@@ -159,6 +159,6 @@ it("delays and cuts real packets in a lab", async ({ skip }) => {
     await printed("cut");
     expect(performance.now() - cutAt).toBeGreaterThan(2000);
   } finally {
-    fleet.close();
+    fleet[Symbol.dispose]();
   }
 });

@@ -88,6 +88,6 @@ it.skipIf(!hasPostgres("queue --json"))("queue --json keeps its fields", async (
     });
     await expectPromisedOutput({ name: "queue", command: `queue --queue ${url}` }, cwd);
   } finally {
-    await database.close();
+    await database[Symbol.asyncDispose]();
   }
 });

@@ -153,7 +153,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
       socket.setTimeout(50);
       return client.query("SELECT pg_sleep(20)").finally(() => client.release(true));
     });
-    await database.close();
+    await database[Symbol.asyncDispose]();
     expect(notes.filter((line) => line.startsWith("waiting"))).toEqual([
       "waiting for the queue's database: the host name cannot be resolved",
       "waiting for the queue's database: no server is responding at this host and port",
@@ -310,7 +310,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     await database.use((boss) => boss.insert(`${own}/256`, [{ data }]));
     expect(run("runner", "--queue", url, "--until-empty")).toMatchObject({ code: 0 });
     expect(run("queue", "--queue", url).stdout).toMatch(/\nfailed: a trial: .*"gone"/);
-    await database.close();
+    await database[Symbol.asyncDispose]();
   });
 
   it("shows and retries the jobs that 1.10.0 stored, whose results are objects", async () => {
@@ -328,7 +328,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
         await boss.complete(`${engine}/256`, job!.id, output);
       }
     });
-    await database.close();
+    await database[Symbol.asyncDispose]();
     const show = async (...more: string[]) =>
       (await hearsayHere(["queue", "--queue", url, ...more])).stdout;
     expect(await show()).toMatch(/1\.10\.0-00000000 +1 +0 +1 +1 +0\n.*failed: old: too large/s);

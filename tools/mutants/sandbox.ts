@@ -188,7 +188,7 @@ export class Sandbox {
     writeFileSync(this.log, "");
     if (isForBoth) writeFileSync(this.#flag, "");
     else rmSync(this.#flag, { force: true });
-    const escaped = names?.map((name) => name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
+    const escaped = names?.map((name) => RegExp.escape(name));
     const flags = [
       "--maxWorkers=1",
       "--no-file-parallelism",

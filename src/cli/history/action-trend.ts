@@ -50,8 +50,8 @@ function readTrend(name: string, text: string) {
     for (const [title, own] of byName) {
       const row = hasSeveral ? `${suite}: ${title}` : title;
       const cost = median(own.map((result) => result.cost));
-      if (!scales.has(row)) scales.set(row, { atZero: cost, format: own[0]!.format });
-      const delta = Math.log(cost / scales.get(row)!.atZero);
+      const { atZero } = scales.getOrInsert(row, { atZero: cost, format: own[0]!.format });
+      const delta = Math.log(cost / atZero);
       points.push({ key, row, delta, low: delta, high: delta, floor: FLOOR });
     }
     const createdAt = new Date(madeAt).toISOString();

@@ -42,21 +42,17 @@ export async function sampleScenario(
   const workers = usefulWorkers({ ...scenario, observe: false });
   // Frees the memory of earlier trials, which may take gigabytes.
   collectGarbage();
-  const pool = new WorkerPool(workers);
-  try {
-    const executor = new TrialExecutor({ ...scenario, protocol }, pool, {
-      workers,
-      ignoresResults: true,
-    });
-    const sampled = await sampleTrials(
-      seeds.map((seed) => () => executor.runTrial(backend, seed, () => undefined, signal)),
-      (frame) => nodes?.locateInNodes(protocol.program!, frame) ?? sources.locate(frame),
-      // V8 optimises by calls, not by time. Until it has, the TypeScript backend's hashes take most of a round.
-      backend === "ts" && nodes === undefined ? USUAL_WARM_UP.blocksMin : 1,
-      isBuiltIn ? LONG_MODEL_TRIAL_MS : undefined,
-    );
-    return nodes === undefined ? sampled : sampled.map(nodes.withNodesOnly);
-  } finally {
-    await pool.close();
-  }
+  await using pool = new WorkerPool(workers);
+  const executor = new TrialExecutor({ ...scenario, protocol }, pool, {
+    workers,
+    ignoresResults: true,
+  });
+  const sampled = await sampleTrials(
+    seeds.map((seed) => () => executor.runTrial(backend, seed, () => undefined, signal)),
+    (frame) => nodes?.locateInNodes(protocol.program!, frame) ?? sources.locate(frame),
+    // V8 optimises by calls, not by time. Until it has, the TypeScript backend's hashes take most of a round.
+    backend === "ts" && nodes === undefined ? USUAL_WARM_UP.blocksMin : 1,
+    isBuiltIn ? LONG_MODEL_TRIAL_MS : undefined,
+  );
+  return nodes === undefined ? sampled : sampled.map(nodes.withNodesOnly);
 }

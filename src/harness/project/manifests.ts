@@ -59,8 +59,7 @@ export function readingPackagesOnce<T>(work: () => T): T {
 export function readOnce<T>(key: readonly string[], read: () => T): T {
   if (cache === undefined) return read();
   const text = key.join("\0");
-  if (!cache.has(text)) cache.set(text, read());
-  return cache.get(text) as T;
+  return cache.getOrInsertComputed(text, read) as T;
 }
 
 export function manifestIn(folder: string): Manifest {

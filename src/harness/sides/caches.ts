@@ -2,7 +2,7 @@
 const cleanUps = new Map<string, (() => void)[]>();
 
 export function untilChanged(root: string, cleanUp: () => void): void {
-  cleanUps.set(root, [...(cleanUps.get(root) ?? []), cleanUp]);
+  cleanUps.getOrInsert(root, []).push(cleanUp);
 }
 
 /** Drops what is cached about the suites in `root`. Call it after files in that folder have changed. */

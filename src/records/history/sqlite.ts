@@ -25,9 +25,7 @@ export function openSqlite(file: string, mode: "read" | "write"): Database {
   const database = withInputErrors(file, () => new DatabaseSync(path, options));
   const statementsBySql = new Map<string, ReturnType<DatabaseSync["prepare"]>>();
   const statement = (sql: string): ReturnType<DatabaseSync["prepare"]> => {
-    const compiled = statementsBySql.get(sql) ?? database.prepare(sql);
-    statementsBySql.set(sql, compiled);
-    return compiled;
+    return statementsBySql.getOrInsertComputed(sql, () => database.prepare(sql));
   };
   const run = (sql: string, values: readonly SqlValue[] = []): void => {
     withInputErrors(file, () => statement(sql).run(...values));

@@ -21,8 +21,7 @@ const projects = new Map<string, Project>();
 
 export function projectOf(file: string): Project {
   const folder = dirname(file);
-  if (!projects.has(folder)) projects.set(folder, readProject(folder));
-  const project = projects.get(folder)!;
+  const project = projects.getOrInsertComputed(folder, () => readProject(folder));
   if (project.warning !== undefined) loaderWarnings.add(project.warning);
   return project;
 }

@@ -136,19 +136,15 @@ export async function jobOf(
   { signal }: Pick<EnginesPlan, "signal">,
 ): Promise<RoundJob> {
   const { workers, seed } = scenario;
-  const pool = new WorkerPool(workers);
-  try {
-    const executor = new TrialExecutor(scenario, pool, { workers });
-    const trial = await executor.runTrial("wasm", seed, () => undefined, signal);
-    // A trial that is too short for lockstep is one turn.
-    const roundsPerTurn = turnLength(trial) ?? Number.MAX_SAFE_INTEGER;
-    return {
-      seed,
-      digest: trial.digest,
-      first: "wasm",
-      roundsPerTurn,
-    };
-  } finally {
-    await pool.close();
-  }
+  await using pool = new WorkerPool(workers);
+  const executor = new TrialExecutor(scenario, pool, { workers });
+  const trial = await executor.runTrial("wasm", seed, () => undefined, signal);
+  // A trial that is too short for lockstep is one turn.
+  const roundsPerTurn = turnLength(trial) ?? Number.MAX_SAFE_INTEGER;
+  return {
+    seed,
+    digest: trial.digest,
+    first: "wasm",
+    roundsPerTurn,
+  };
 }

@@ -38,9 +38,7 @@ const brotliSizes = new Map<string, number>();
 
 function brotliBytes(bytes: Uint8Array): number {
   const hash = sha256(bytes);
-  const size = brotliSizes.get(hash) ?? brotliCompressSync(bytes).length;
-  brotliSizes.set(hash, size);
-  return size;
+  return brotliSizes.getOrInsertComputed(hash, () => brotliCompressSync(bytes).length);
 }
 
 function read(file: string, bytes: Uint8Array): WasmModule {

@@ -50,7 +50,6 @@ export function editsOnlyFunctions(changes: Changes): (file: string) => boolean 
   return (file) => {
     if (!file.endsWith(".wasm") || file.includes("node_modules/"))
       return changes.editsOnlyFunctions(file);
-    if (!modules.has(file)) modules.set(file, editsOnlyWasmFunctions(changes.tops, file));
-    return modules.get(file)!;
+    return modules.getOrInsertComputed(file, () => editsOnlyWasmFunctions(changes.tops, file));
   };
 }

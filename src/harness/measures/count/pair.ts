@@ -295,7 +295,7 @@ function measuredRow(
   );
   // A source map moves a function from its built file to its source, so only unedited rows can tell about built files.
   const edited = editedFiles(first);
-  const hasMappedEdits = [...edited].some((file) => !loaded.has(file));
+  const hasMappedEdits = !edited.isSubsetOf(loaded);
   const idleFiles = hasMappedEdits ? [] : changedScripts.filter((file) => !edited.has(file));
   return {
     status: "measured",

@@ -112,9 +112,7 @@ export class WasmCounts {
     // compiler's cache, they get an entry of their own.
     if (this.#files.pathOf(bytes) === undefined) this.#files.add(UNNAMED_MODULE, digest);
     try {
-      const instrumented = this.#instrumentedByDigest.get(digest) ?? this.#addCounters(bytes);
-      this.#instrumentedByDigest.set(digest, instrumented);
-      return instrumented;
+      return this.#instrumentedByDigest.getOrInsertComputed(digest, () => this.#addCounters(bytes));
     } catch (error) {
       // oxlint-disable-next-line typescript/no-unnecessary-type-assertion -- tsc needs it
       if (WebAssembly.validate(bytes as BufferSource)) {
@@ -150,8 +148,9 @@ export class WasmCounts {
 
   /** Registers the instance's counters for `take`, and returns the instance. */
   #trackInstance(module: WebAssembly.Module, instance: WebAssembly.Instance): WebAssembly.Instance {
-    const functions = this.#functionsByModule.get(module) ?? readFunctionInfos(module);
-    this.#functionsByModule.set(module, functions);
+    const functions = this.#functionsByModule.getOrInsertComputed(module, () =>
+      readFunctionInfos(module),
+    );
     if (functions.length === 0) return instance;
     const allExports = instance.exports;
     const counters = functions.map(

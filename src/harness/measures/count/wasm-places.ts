@@ -59,12 +59,11 @@ type Lines = readonly [source: Source, lines: ReadonlySet<number>];
 function mappedLines({ map, root, pathBase }: LoadedMap, findSource: FindSource) {
   const sources = new Map<string, Source | undefined>();
   const sourceOf = (path: string): Source | undefined => {
-    if (!sources.has(path)) {
+    return sources.getOrInsertComputed(path, () => {
       const standard = fileOf(URL.parse(root + path, pathBase)?.href ?? "");
       // AssemblyScript's paths are relative to where it ran, whatever the map's `sourceRoot` says.
-      sources.set(path, (standard === null ? undefined : findSource(standard)) ?? findSource(path));
-    }
-    return sources.get(path);
+      return (standard === null ? undefined : findSource(standard)) ?? findSource(path);
+    });
   };
   return (start: number, end: number): Lines[] => {
     const found = new Map<Source, Set<number>>();
@@ -117,11 +116,10 @@ function cachingSourceSearch(folder: SideFolder, modulePath: string | undefined)
   // Undefined for a file that does not exist.
   const sources = new Map<string, Source | undefined>();
   const readCached = (file: string): Source | undefined => {
-    if (!sources.has(file)) {
+    return sources.getOrInsertComputed(file, () => {
       const path = join(folder.top, file);
-      sources.set(file, isFile(path) ? { file, text: readFileSync(path, "utf8") } : undefined);
-    }
-    return sources.get(file);
+      return isFile(path) ? { file, text: readFileSync(path, "utf8") } : undefined;
+    });
   };
   return (sourcePath) =>
     searchFolders
@@ -154,11 +152,10 @@ const codeLines = new WeakMap<Source, readonly string[]>();
 
 /** Its lines without strings and comments, in which a declaration may be mentioned. */
 function codeOf(source: Source): readonly string[] {
-  if (!codeLines.has(source)) {
+  return codeLines.getOrInsertComputed(source, () => {
     const code = source.text.replace(STRING_OR_COMMENT, (prose) => prose.replace(/.+/g, ""));
-    codeLines.set(source, code.split("\n"));
-  }
-  return codeLines.get(source)!;
+    return code.split("\n");
+  });
 }
 
 /**

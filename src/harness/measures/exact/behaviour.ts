@@ -5,7 +5,7 @@
  * size of the change.
  */
 import { execFile } from "node:child_process";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -226,18 +226,18 @@ async function runProtocols(
 ): Promise<SideResults> {
   const cliPath = join(owner === "ours" ? root : packageRoot, "dist", "cli", "main.js");
   if (!existsSync(cliPath)) return { byProtocol: new Map(), failure: null };
-  const folder = await mkdtemp(join(tmpdir(), "hearsay-behaviour-"));
+  await using folder = await mkdtempDisposable(join(tmpdir(), "hearsay-behaviour-"));
   try {
     const names = await chooseProtocols(cliPath);
     if (names.length === 0) return { byProtocol: new Map(), failure: null };
-    const suite = join(folder, "behaviour.json");
+    const suite = join(folder.path, "behaviour.json");
     // The name of a user's protocol is a path, which cannot be the name of a scenario.
     const scenarioNames = owner === "ours" ? names : names.map((_, index) => `own-${index}`);
     const scenarios = names.map((name, index) =>
       scenarioOf(scenarioNames[index]!, owner === "ours" ? name : join(root, name), trials),
     );
     await writeFile(suite, JSON.stringify({ title: "Behaviour", scenarios }));
-    const flags = ["--json", "--quiet", "--no-report", "--out", folder];
+    const flags = ["--json", "--quiet", "--no-report", "--out", folder.path];
     const records = parseRecords(await runCli(cliPath, ["run", suite, ...flags]));
     const byProtocol = new Map<string, readonly Behaviour[]>();
     for (const [index, name] of names.entries()) {
@@ -253,8 +253,6 @@ async function runProtocols(
         .split("\n")
         .at(-1) ?? "";
     return { byProtocol: new Map(), failure: `its command line failed: ${lastLine}` };
-  } finally {
-    await rm(folder, { recursive: true, force: true });
   }
 }
 

@@ -120,9 +120,7 @@ function cachedCompressedSizes(
   cache: CompressedSizeCache,
 ): Promise<CompressedSizes> {
   const key = sha256(bytes);
-  const sizes = cache.get(key) ?? compressedSizes(bytes);
-  cache.set(key, sizes);
-  return sizes;
+  return cache.getOrInsertComputed(key, () => compressedSizes(bytes));
 }
 
 async function compressedSizes(bytes: Buffer): Promise<CompressedSizes> {

@@ -10,9 +10,9 @@ export function cpuProfileOf(samples: readonly Stack<Frame>[]): Profiler.Profile
   // Chrome's DevTools tells functions apart by their script.
   const scriptIds = new Map([["", "0"]]);
   const addNode = ({ name: functionName, url, line }: Omit<Frame, "file">) => {
-    if (!scriptIds.has(url)) scriptIds.set(url, String(scriptIds.size));
+    const scriptId = scriptIds.getOrInsert(url, String(scriptIds.size));
     const position = { lineNumber: (line ?? 0) - 1, columnNumber: line === null ? -1 : 0 };
-    const callFrame = { functionName, url, scriptId: scriptIds.get(url)!, ...position };
+    const callFrame = { functionName, url, scriptId, ...position };
     nodes.push({ id: nodes.length + 1, callFrame, hitCount: 0, children: [] });
     return nodes.at(-1)!;
   };

@@ -43,8 +43,8 @@ export function trialSamples(profile: Profiler.Profile, locate: Locate): Sample[
     if (phase === "idle") return [];
     const key = `${phase} ${id}`;
     const root = { name: phase, file: "", line: null, url: "" };
-    if (!stacks.has(key)) stacks.set(key, [root, ...withinJob(paths.get(id)!)]);
-    return { frames: stacks.get(key)!, weight: Math.max(0, profile.timeDeltas![at]!), atUs };
+    const frames = stacks.getOrInsertComputed(key, () => [root, ...withinJob(paths.get(id)!)]);
+    return { frames, weight: Math.max(0, profile.timeDeltas![at]!), atUs };
   });
 }
 

@@ -2,7 +2,7 @@
  * What changed results of a kernel do to a gossip round: its false positives, rounds and bytes on both sides, and
  * the time of each kernel in it. Each side's own command line runs the same seeds, under a load that fills the filters.
  */
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { OUTCOME_ID, type TimingRow } from "../../../records/timing/record.js";
@@ -93,13 +93,9 @@ function rowOf(metric: string, unit: string, pairs: readonly Sides<number>[]): T
 }
 
 async function trialsOf(root: string, seed: number, runCli: Ask): Promise<readonly Trial[]> {
-  const folder = await mkdtemp(join(tmpdir(), "hearsay-behaviour-"));
-  try {
-    const cliPath = join(root, "dist", "cli", "main.js");
-    const args = `${RUN} --trials ${ROUNDS.trials} --seed ${seed}`.split(" ");
-    const output = await runCli(cliPath, [...args, "--out", folder]);
-    return (JSON.parse(output) as RunOutput).arms[0]!.trials;
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  await using folder = await mkdtempDisposable(join(tmpdir(), "hearsay-behaviour-"));
+  const cliPath = join(root, "dist", "cli", "main.js");
+  const args = `${RUN} --trials ${ROUNDS.trials} --seed ${seed}`.split(" ");
+  const output = await runCli(cliPath, [...args, "--out", folder.path]);
+  return (JSON.parse(output) as RunOutput).arms[0]!.trials;
 }

@@ -57,8 +57,7 @@ export class Bundle {
 
   /** @throws Error for a form of `export` that esbuild does not write */
   static of(file: string): Bundle {
-    if (!Bundle.#byFile.has(file)) Bundle.#byFile.set(file, new Bundle(file));
-    return Bundle.#byFile.get(file)!;
+    return Bundle.#byFile.getOrInsertComputed(file, () => new Bundle(file));
   }
 
   private constructor(file: string) {
@@ -128,11 +127,10 @@ export class Bundle {
 
   /** The bundle that an import means. Null for a package, or a module of Node. */
   find(specifier: string): Bundle | null {
-    if (!this.#found.has(specifier)) {
+    return this.#found.getOrInsertComputed(specifier, () => {
       const file = /^[.#]/.test(specifier) ? createRequire(this.#file).resolve(specifier) : null;
-      this.#found.set(specifier, file === null ? null : Bundle.of(file));
-    }
-    return this.#found.get(specifier)!;
+      return file === null ? null : Bundle.of(file);
+    });
   }
 }
 

@@ -58,8 +58,8 @@ export class Programs {
     const ran = [...observed.ran].flatMap(([file, offsets]) => Bundle.of(file).unitsAt(offsets));
     // Many benchmarks are made by the same code.
     const key = [subject.backend, subject.model, ...ran.map(({ id }) => id)].join();
-    if (!this.#codes.has(key)) this.#codes.set(key, codeOf(ran, this.#files, subject));
-    const { digest: codeDigest, words, named, packages, modules } = this.#codes.get(key)!;
+    const code = this.#codes.getOrInsertComputed(key, () => codeOf(ran, this.#files, subject));
+    const { digest: codeDigest, words, named, packages, modules } = code;
     const isUsed = (name: string): boolean =>
       subject.usesAllKernels ||
       observed.kernels.has(name) ||
@@ -88,8 +88,7 @@ export class Programs {
   }
 
   #module(key: string, read: () => Uint8Array): ModuleParts {
-    if (!this.#modules.has(key)) this.#modules.set(key, new ModuleParts(read()));
-    return this.#modules.get(key)!;
+    return this.#modules.getOrInsertComputed(key, () => new ModuleParts(read()));
   }
 }
 
@@ -125,8 +124,7 @@ const MODEL_LIST = "src/protocols/all.ts";
 const usedByUnit = new Map<Unit, readonly Unit[]>();
 
 function usedBy(user: Unit, { model }: Subject): readonly Unit[] {
-  if (!usedByUnit.has(user)) usedByUnit.set(user, user.meanings.flatMap(unitsOf));
-  const used = usedByUnit.get(user)!;
+  const used = usedByUnit.getOrInsertComputed(user, () => user.meanings.flatMap(unitsOf));
   if (model === undefined || user.source.path !== MODEL_LIST) return used;
   return used.filter((unit) => (modelOf(unit.source.path) ?? model) === model);
 }

@@ -206,7 +206,7 @@ function mentions({ cwd, words }: Command, file: string): boolean {
   const text = lineOf(words);
   // The name of bench/sort.js may also be that of a source.
   const folder = file.includes(".bench") ? "" : parse(parse(file).dir).name;
-  const name = parse(file).name.replace(/\W/g, "\\$&");
+  const name = RegExp.escape(parse(file).name);
   const starts = new RegExp(
     `\\b(node|tsx|bun|deno|vitest|import|require|fork)\\b.*[\\s"'/]${name}[."']`,
   );

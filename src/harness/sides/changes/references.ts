@@ -92,7 +92,7 @@ export class References {
 
   #in(script: string): readonly Reference[] {
     if (!MODULE.test(script) || !this.#allFiles.has(script)) return [];
-    if (!this.#byScript.has(script)) {
+    return this.#byScript.getOrInsertComputed(script, () => {
       const text = this.#textOf(script) ?? "";
       const code = text.replace(COMMENT, "");
       const named = (pattern: RegExp, isInCall: boolean): Reference[] =>
@@ -101,13 +101,12 @@ export class References {
           if (name === undefined) return { isInCall, files: null };
           return { isInCall, key: importKey(script, name), files: this.#filesOfName(name, script) };
         });
-      this.#byScript.set(script, [
+      return [
         ...[...text.matchAll(QUOTED_PATH)].map((match) => this.#ofPath(match, script)),
         ...named(OTHER_CALL, true),
         ...named(OTHER_IMPORT, false),
-      ]);
-    }
-    return this.#byScript.get(script)!;
+      ];
+    });
   }
 
   /** Finds the files that a match of QUOTED_PATH in `script` may stand for. */

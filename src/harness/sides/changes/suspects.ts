@@ -179,12 +179,11 @@ export class Changes {
   /** Whether the file is a script of the repository that has changed only in its named functions. */
   editsOnlyFunctions(file: string): boolean {
     if (!MODULE.test(file) || SETTINGS.test(file) || !isRepositoryFile(file)) return false;
-    if (!this.#equalTopLevels.has(file)) {
+    return this.#equalTopLevels.getOrInsertComputed(file, () => {
       const before = textIn(this.#folders.base, file) ?? "";
       const after = textIn(this.#folders.head, file) ?? "";
-      this.#equalTopLevels.set(file, before !== after && haveSameTopLevel(before, after));
-    }
-    return this.#equalTopLevels.get(file)!;
+      return before !== after && haveSameTopLevel(before, after);
+    });
   }
 
   unchangedFiles(): string[] {
@@ -278,15 +277,11 @@ export class Changes {
   /** Whether the file is a script that differs between the sides at most in comments and layout. */
   #hasEqualTokens(file: string): boolean {
     if (!MODULE.test(file)) return false;
-    if (!this.#equalTokens.has(file)) {
+    return this.#equalTokens.getOrInsertComputed(file, () => {
       const before = textIn(this.#folders.base, file);
       const after = textIn(this.#folders.head, file);
-      this.#equalTokens.set(
-        file,
-        before !== null && after !== null && haveSameCode(file, before, after),
-      );
-    }
-    return this.#equalTokens.get(file)!;
+      return before !== null && after !== null && haveSameCode(file, before, after);
+    });
   }
 
   /** The changed files that a later call may load, because a loaded script names them or computes a name. */

@@ -2,7 +2,7 @@
  * The commit that git is about to make, for a gate in a commit hook. The working tree may differ from it: edits may be
  * unstaged, and `git commit FILE` takes only that file.
  */
-import { copyFile, mkdtemp, realpath, rm } from "node:fs/promises";
+import { copyFile, mkdtempDisposable, realpath } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { git, gitList } from "../../project/git.js";
@@ -28,22 +28,18 @@ export async function stagedCommit(folder: string): Promise<Staged | null> {
   if (index === null) return null;
   const gitOutput = async (args: readonly string[], env?: NodeJS.ProcessEnv): Promise<string> =>
     (await git(folder, args, env)).trim();
-  const scratch = await mkdtemp(join(tmpdir(), "hearsay-index-"));
-  try {
-    // write-tree also writes to the index, so it gets a copy.
-    const copy = join(scratch, "index");
-    await copyFile(index, copy);
-    const tree = await gitOutput(["write-tree"], { GIT_INDEX_FILE: copy });
-    const parent = await gitOutput(["rev-parse", "--verify", "HEAD"]).catch(() => null);
-    if (parent !== null && tree === (await gitOutput(["rev-parse", "HEAD^{tree}"]))) {
-      return { parent, commit: parent };
-    }
-    const parents = parent === null ? [] : ["-p", parent];
-    const args = ["commit-tree", "--no-gpg-sign", ...parents, "-m", "staged changes", tree];
-    return { parent, commit: await gitOutput(args, IDENTITY) };
-  } finally {
-    await rm(scratch, { recursive: true, force: true });
+  await using scratch = await mkdtempDisposable(join(tmpdir(), "hearsay-index-"));
+  // write-tree also writes to the index, so it gets a copy.
+  const copy = join(scratch.path, "index");
+  await copyFile(index, copy);
+  const tree = await gitOutput(["write-tree"], { GIT_INDEX_FILE: copy });
+  const parent = await gitOutput(["rev-parse", "--verify", "HEAD"]).catch(() => null);
+  if (parent !== null && tree === (await gitOutput(["rev-parse", "HEAD^{tree}"]))) {
+    return { parent, commit: parent };
   }
+  const parents = parent === null ? [] : ["-p", parent];
+  const args = ["commit-tree", "--no-gpg-sign", ...parents, "-m", "staged changes", tree];
+  return { parent, commit: await gitOutput(args, IDENTITY) };
 }
 
 /**

@@ -179,13 +179,11 @@ export class Side implements OpenCopy {
 
   guard(scripted: NodeJS.ProcessEnv): Promise<SideGuard> {
     const key = JSON.stringify(scripted);
-    if (!this.#guards.has(key)) {
+    return this.#guards.getOrInsertComputed(key, () => {
       // Two scripts may name the same data, so each waits for the copies of those before it.
       const earlier = Promise.all(this.#guards.values());
-      const guard = earlier.then(() => this.#newGuard(scripted));
-      this.#guards.set(key, guard);
-    }
-    return this.#guards.get(key)!;
+      return earlier.then(() => this.#newGuard(scripted));
+    });
   }
 
   /** Keeps the copy if it was long to make, and otherwise removes it. */

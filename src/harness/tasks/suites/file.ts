@@ -101,8 +101,7 @@ async function listBenches(source: SuiteFile, loader: SuiteLoader): Promise<List
     visit({ path, tasks }) {
       for (const line of costlyTaskNotes()) notes.add(line);
       const id = benchId(source.suite, path);
-      if (!benches.has(id)) benches.set(id, { path, batches: [] });
-      benches.get(id)!.batches.push(tasks.map(({ name }) => name));
+      benches.getOrInsert(id, { path, batches: [] }).batches.push(tasks.map(({ name }) => name));
       return undefined;
     },
     wants: SINGLE_OUT_NONE,

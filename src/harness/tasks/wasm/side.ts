@@ -27,7 +27,7 @@ const ASSEMBLYSCRIPT_PATH = /\.as\.ts$|(^|[\\/])assembly[\\/].*\.ts$/;
 export function findSide(inputs: WasmInputs, backend: TimedBackend): Side {
   const { file, name, ascFlags, afterCall, addedSource } = inputs;
   const key = JSON.stringify([backend, file, name, ascFlags, afterCall, addedSource]);
-  if (!sides.has(key)) {
+  return sides.getOrInsertComputed(key, () => {
     const source = sourceOf(inputs, backend);
     const { kind } = source;
     // The compiler's bindings are plain JavaScript. The user's own files need the loader of the inputs file.
@@ -37,9 +37,8 @@ export function findSide(inputs: WasmInputs, backend: TimedBackend): Side {
         kind === "AssemblyScript" ? (path) => import(pathToFileURL(path).href) : inputs.importFile,
     };
     let loading: Promise<Loaded> | undefined;
-    sides.set(key, { kind, load: () => (loading ??= openSide(inputs, backend, source, files)) });
-  }
-  return sides.get(key)!;
+    return { kind, load: () => (loading ??= openSide(inputs, backend, source, files)) };
+  });
 }
 
 /**

@@ -40,8 +40,7 @@ export function asStored(hunks: readonly Hunk[], configuration: Configuration): 
     if (hunk.kind !== "lines") return hunk;
     // A hunk's file and line numbers start at 1.
     const file = configuration.files[hunk.file! - 1]!;
-    if (!linesByFile.has(file)) linesByFile.set(file, storedLines(file));
-    const lines = linesByFile.get(file)!;
+    const lines = linesByFile.getOrInsertComputed(file, () => storedLines(file));
     const storedLine = lines[hunk.line! - 1] ?? "";
     const hasBom = storedLine.startsWith(BOM);
     const line = withoutEnding(storedLine).slice(hasBom ? BOM.length : 0);

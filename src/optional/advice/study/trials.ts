@@ -55,8 +55,7 @@ export class Once {
   readonly #results = new Map<string, Promise<unknown>>();
 
   of<T>(name: string, work: () => Promise<T>): Promise<T> {
-    if (!this.#results.has(name)) this.#results.set(name, work());
-    return this.#results.get(name) as Promise<T>;
+    return this.#results.getOrInsertComputed(name, () => work()) as Promise<T>;
   }
 }
 
@@ -114,8 +113,7 @@ export class Trials {
     return this.#once.of(`${trial} ${key}`, async () => {
       const scenario = await this.scenario(setup);
       const record = withoutSeries(await this.#pool.run(scenario, trial));
-      if (!this.#finished.has(key)) this.#finished.set(key, []);
-      this.#finished.get(key)![trial] = record;
+      this.#finished.getOrInsert(key, [])[trial] = record;
       return record;
     });
   }

@@ -67,7 +67,7 @@ export async function checkProtocol(
   const { seed, cases } = options;
   // Step 1: the random cases.
   const faulty = await checkCases(protocol, options);
-  const pool = new WorkerPool(1);
+  await using pool = new WorkerPool(1);
   const runAllTrials: RunAll = (scenario) => runTrials(scenario, pool);
   const runFirstTrial = async (scenario: Scenario): Promise<FinishedTrial> =>
     (await runAllTrials({ ...scenario, trials: 1, observe: false }))[0]!;
@@ -80,8 +80,6 @@ export async function checkProtocol(
     return { cases, faulty, ...(faster && { faster }), ...(warnings.length > 0 && { warnings }) };
   } catch (error) {
     throw failedCaseOfError(error, seed) ?? error;
-  } finally {
-    await pool.close();
   }
 }
 

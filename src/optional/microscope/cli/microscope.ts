@@ -132,15 +132,13 @@ async function recordAndVerify(scenario: Scenario, command: string): Promise<Rec
 
 /** The final-state digest of an ordinary, unrecorded trial. Undefined if it violates an invariant. */
 async function runForDigest(scenario: Scenario): Promise<string | undefined> {
-  const pool = new WorkerPool(1);
+  await using pool = new WorkerPool(1);
   try {
     const executor = new TrialExecutor(scenario, pool);
     return (await runWithWatchdog(executor, "wasm", scenario.seed)).digest;
   } catch (error) {
     if (error instanceof BrokenLaw) return undefined;
     throw error;
-  } finally {
-    await pool.close();
   }
 }
 

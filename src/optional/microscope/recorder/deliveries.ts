@@ -109,9 +109,7 @@ class DeliveryWatch implements Witness {
     // The field is not set for a message that bypassed the link model, so fall back to its fixed size.
     const bytes = Math.max(this.#fixedBytes(c, flags), sizeField & SIZE_MAX);
     const sent = { bytes, tick: this.#field(c, CONTEXT.TICK), neededMs: this.#neededMs(bytes) };
-    const others = this.#inFlight.get(this.#keyOf(m));
-    if (others === undefined) this.#inFlight.set(this.#keyOf(m), [sent]);
-    else others.push(sent);
+    this.#inFlight.getOrInsert(this.#keyOf(m), []).push(sent);
   }
 
   /** A message is delivered: the engine takes it from the inbox. Checks that it did not arrive too soon. */

@@ -14,8 +14,7 @@ export async function tracingImports<T>(load: () => Promise<T>): Promise<T> {
       const found = next(specifier, context);
       if (context.parentURL?.startsWith("file:") && found.url.startsWith("file:")) {
         const parent = fileURLToPath(context.parentURL);
-        const known = directImports.get(parent) ?? new Set();
-        directImports.set(parent, known.add(fileURLToPath(found.url)));
+        directImports.getOrInsert(parent, new Set()).add(fileURLToPath(found.url));
       }
       return found;
     },

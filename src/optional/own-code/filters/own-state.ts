@@ -35,14 +35,13 @@ const LOOP = `return function callForEachId(words, nodes, ids, count, bytes, at,
 const loops = new WeakMap<Functions["addUnseen"], Loop>();
 
 function loopOver({ addUnseen }: Functions, key: string): Loop {
-  if (!loops.has(addUnseen)) {
+  return loops.getOrInsertComputed(addUnseen, () => {
     // The comment keeps V8 from reusing the compiled code of another filter.
     const make = compileFunction(`${LOOP} // ${key}`, ["addUnseen"]) as (
       given: typeof addUnseen,
     ) => Loop;
-    loops.set(addUnseen, make(addUnseen));
-  }
-  return loops.get(addUnseen)!;
+    return make(addUnseen);
+  });
 }
 
 /** A WebAssembly module gets a new instance, because a memory cannot shrink. Its start may draw random numbers. */

@@ -45,8 +45,7 @@ function checksums(): Map<WebAssembly.Memory, number> {
  * @returns a function that gives the written bytes of the memories that the script has changed
  */
 export function watchMemories(script: object): () => number {
-  const used = usedMemories.get(script) ?? new WeakSet();
-  usedMemories.set(script, used);
+  const used = usedMemories.getOrInsert(script, new WeakSet());
   noteNewMemories();
   const before = checksums();
   return () => {

@@ -52,8 +52,7 @@ function withSameClasses(values: readonly unknown[]): unknown[] {
     if (prototype === null || !Object.hasOwn(prototype, "constructor")) return prototype;
     // The first prototype seen with this name and source text stands for all later ones.
     const classKey = `${prototype.constructor.name} ${String(prototype.constructor)}`;
-    if (!prototypeByClass.has(classKey)) prototypeByClass.set(classKey, prototype);
-    return prototypeByClass.get(classKey)!;
+    return prototypeByClass.getOrInsert(classKey, prototype);
   };
   const copyOf = (value: unknown): unknown => {
     if (typeof value !== "object" || value === null) return value;

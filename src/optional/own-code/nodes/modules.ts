@@ -140,8 +140,7 @@ function ownChannels(): Members {
   const channels = real("diagnostics_channel") as Record<string, Callback>;
   const symbols = new Map<unknown, symbol>();
   const symbolOf = (name: unknown): symbol => {
-    if (!symbols.has(name)) symbols.set(name, Symbol(String(name)));
-    return symbols.get(name)!;
+    return symbols.getOrInsertComputed(name, () => Symbol(String(name)));
   };
   const withOwnSymbol = (functionName: string) => (name: unknown, listener: unknown) =>
     channels[functionName]!(symbolOf(name), listener);
@@ -231,8 +230,7 @@ function loadSimulated(name: string, patches: PatchSet): object {
   // On a trial's first load, before `crypto` has a snapshot, make private keys refuse an export with a random salt.
   if (name === "crypto" && !patches.has(crypto)) patches.replace(...privateKeyExportPatch());
   if (name === "http" || name === "https") replaceHttp(patches, name);
-  if (!refusedModules.has(name)) refusedModules.set(name, refusedModule(name));
-  const stubs = refusedModules.get(name)!;
+  const stubs = refusedModules.getOrInsertComputed(name, () => refusedModule(name));
   const simulated = SIMULATED[name]?.() ?? {};
   // Nodes share the prototypes of simulated classes, so each trial takes one snapshot. Its two levels are the objects
   // in the array, and their members. The test uses `stubs`, because `simulated` may be a new object on each load.
@@ -256,8 +254,7 @@ export function requireModule(specifier: string): unknown {
     throw coded("MODULE_NOT_FOUND", `Cannot find module '${specifier}': ${why}`);
   }
   const modules = loaded();
-  if (!modules.has(name)) modules.set(name, load(name));
-  return modules.get(name);
+  return modules.getOrInsertComputed(name, () => load(name));
 }
 
 /** Called by the stubs that the bundler generates for native add-ons. */

@@ -38,9 +38,7 @@ export function instantiate(
 }
 
 function usesWasi(module: WebAssembly.Module): boolean {
-  const cached = usesWasiCache.get(module);
-  if (cached !== undefined) return cached;
-  const result = WebAssembly.Module.imports(module).some((each) => each.module === WASI_MODULE);
-  usesWasiCache.set(module, result);
-  return result;
+  return usesWasiCache.getOrInsertComputed(module, () =>
+    WebAssembly.Module.imports(module).some((each) => each.module === WASI_MODULE),
+  );
 }

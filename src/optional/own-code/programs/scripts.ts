@@ -229,9 +229,8 @@ export class ScriptHost implements Runner {
 
   /** Keeps a TCP packet that arrives before the node has started, because TCP would retransmit it. */
   early(node: number, from: number, place: number, length: number): void {
-    const packets = this.#earlyPackets.get(node) ?? [];
+    const packets = this.#earlyPackets.getOrInsert(node, []);
     packets.push(loadPacket(this.#parts.payloads, place, length, from));
-    this.#earlyPackets.set(node, packets);
   }
 
   /**

@@ -176,7 +176,7 @@ function freeId(program: Program): string {
  * program declares `state`, a second one shows whether a single instance can serve all nodes.
  */
 async function withTrialFindings(program: Program): Promise<Program> {
-  const pool = new WorkerPool(1);
+  await using pool = new WorkerPool(1);
   try {
     const { output, digest } = await runTestTrial(program, pool);
     const { settings, state, spreads = false, instanceBytes } = output!;
@@ -200,8 +200,6 @@ async function withTrialFindings(program: Program): Promise<Program> {
   } catch (error) {
     if (!(error instanceof TrialFailure) || error instanceof LimitReached) throw error;
     throw new InputError(`${program.file} failed in a test trial: ${error.message}`);
-  } finally {
-    await pool.close();
   }
 }
 

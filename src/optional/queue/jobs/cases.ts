@@ -75,13 +75,9 @@ export class QueuedCases implements Examiner {
   }
 
   #placementOf(nodes: number, settings: PlainSettings): Promise<Placement> {
-    const cached = this.#placements.get(nodes);
-    if (cached !== undefined) return cached;
-    const created = scenarioOf(settings).then((scenario) =>
-      queueAndParcelsOf(scenario, settings, this.#sender),
+    return this.#placements.getOrInsertComputed(nodes, () =>
+      scenarioOf(settings).then((scenario) => queueAndParcelsOf(scenario, settings, this.#sender)),
     );
-    this.#placements.set(nodes, created);
-    return created;
   }
 
   get #pendingJobs(): Queued[] {

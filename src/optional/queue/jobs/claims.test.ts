@@ -63,7 +63,7 @@ describe("a runner", () => {
       fail: (name: string) => finished.push(`fail ${name}`),
     };
     const claims = new Claims(databaseOf(boss), "e", memoryMib);
-    onTestFinished(() => claims.close());
+    onTestFinished(() => claims[Symbol.dispose]());
     return { claims, finished };
   }
 

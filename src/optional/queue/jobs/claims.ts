@@ -79,7 +79,7 @@ export class Claims {
     this.#drop(claim);
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     clearInterval(this.#timer);
   }
 

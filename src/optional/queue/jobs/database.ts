@@ -115,7 +115,7 @@ export class QueueDatabase implements QueueAccess {
     }
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     await stopBoss(this.#boss);
   }
 

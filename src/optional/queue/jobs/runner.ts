@@ -49,26 +49,20 @@ export interface RunnerOptions {
 /** Returns when the signal aborts or, with `untilEmpty`, when the queue is empty. */
 export async function serveQueue(database: QueueDatabase, options: RunnerOptions): Promise<void> {
   const { engine, slots, memoryMib, signal } = options;
-  const claims = new Claims(database, engine, memoryMib);
+  using claims = new Claims(database, engine, memoryMib);
   // An error in one slot stops all others.
   const stop = new AbortController();
   const slotOptions = { ...options, signal: AbortSignal.any([signal, stop.signal]) };
   const serveSlot = async (): Promise<void> => {
-    const jobExecutor = new JobExecutor(database);
+    await using jobExecutor = new JobExecutor(database);
     try {
       await runJobs(claims, jobExecutor, slotOptions);
     } catch (error) {
       stop.abort();
       if (!signal.aborted) throw error;
-    } finally {
-      await jobExecutor.close();
     }
   };
-  try {
-    await Promise.all(Array.from({ length: slots }, serveSlot));
-  } finally {
-    claims.close();
-  }
+  await Promise.all(Array.from({ length: slots }, serveSlot));
 }
 
 /** The loop of one slot: claims a job, runs it, and stores its outcome. */
@@ -143,7 +137,7 @@ class JobExecutor {
     }
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     await this.#pool.close();
     await this.#lanes?.close();
   }

@@ -80,8 +80,7 @@ export class Sender {
 
   /** Calls `pack` unless the path has been packed before, and returns the parcel's id. */
   #packOnce(path: string, pack: () => Parcel): string {
-    const parcel = this.#parcels.get(path) ?? pack();
-    this.#parcels.set(path, parcel);
+    const parcel = this.#parcels.getOrInsertComputed(path, () => pack());
     return parcel.id;
   }
 

@@ -46,12 +46,11 @@ export function failedLocal(error: StepError): Local {
 }
 
 export function guessOf({ guesses }: Frame, node: Ast): Guess {
-  if (!guesses.of.has(node)) {
+  return guesses.of.getOrInsertComputed(node, () => {
     const guess = { id: guesses.all.length, most: 0 };
     guesses.all.push(guess);
-    guesses.of.set(node, guess);
-  }
-  return guesses.of.get(node)!;
+    return guess;
+  });
 }
 
 /** Repeats `lower` until the inferred types stop changing. Only the errors of the last pass are kept. */

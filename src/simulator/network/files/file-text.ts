@@ -38,12 +38,8 @@ export async function readText<T>(
 ): Promise<T> {
   try {
     await checkIsFile(file, label);
-    const handle = await open(file);
-    try {
-      return await readUnchanged(handle, label, consume);
-    } finally {
-      await handle.close();
-    }
+    await using handle = await open(file);
+    return await readUnchanged(handle, label, consume);
   } catch (error) {
     throw readFailure(error, label);
   }

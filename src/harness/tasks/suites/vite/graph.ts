@@ -209,10 +209,9 @@ export class ModuleGraph {
       return { graph: this, settings: { ...this.settings, ignored } };
     }
     const { index, project } = firstMatch;
-    if (!this.#subprojectGraphs.has(index)) {
-      this.#subprojectGraphs.set(index, ModuleGraph.start(parent, project));
-    }
-    const graph = await this.#subprojectGraphs.get(index)!;
+    const graph = await this.#subprojectGraphs.getOrInsertComputed(index, () =>
+      ModuleGraph.start(parent, project),
+    );
     const ignored = [...graph.settings.ignored];
     if (names.length > 0 && named.length === 0) ignored.push("--project");
     if (others.length > 0) ignored.push("projects (except the first that runs this file)");
@@ -233,8 +232,7 @@ export class ModuleGraph {
       return { url: found.externalize, isCommonJs: found.type === "commonjs" };
     }
     const url = urlOf(found);
-    const module = this.#modulesByUrl.get(url) ?? this.#moduleOf(found, url);
-    this.#modulesByUrl.set(url, module);
+    const module = this.#modulesByUrl.getOrInsertComputed(url, () => this.#moduleOf(found, url));
     return { url, module: await module };
   }
 
@@ -247,9 +245,7 @@ export class ModuleGraph {
   }
 
   #statementsOf({ id, code }: Transformed): readonly SyntaxNode[] {
-    const body = this.#statementsById.get(id) ?? this.#vite.parseAst(code).body;
-    this.#statementsById.set(id, body);
-    return body;
+    return this.#statementsById.getOrInsertComputed(id, () => this.#vite.parseAst(code).body);
   }
 
   /** Prepares Vite's output for Node, which is stricter than Vite's own module runner. */

@@ -55,8 +55,7 @@ export async function viteSocket(
 ): Promise<string | null> {
   if (viteProjectOf(root, suite) === null) return null;
   if (!servers.has(root)) untilChanged(root, () => stopVite(root));
-  const ofFolder = servers.get(root) ?? new Map<string, Server>();
-  servers.set(root, ofFolder);
+  const ofFolder = servers.getOrInsert(root, new Map<string, Server>());
   const key = JSON.stringify(scripted);
   if (ofFolder.get(key)?.isKilled() !== false) ofFolder.set(key, start(root, suite, scripted));
   return ofFolder.get(key)!.socket;

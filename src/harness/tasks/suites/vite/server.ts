@@ -48,16 +48,14 @@ let namedProjects: Listen["projects"];
 
 async function graphOf(suite: string): ReturnType<ModuleGraph["forFile"]> {
   const project = { ...viteProjectOf(process.cwd(), suite)!, ...namedConfig };
-  if (!graphsByRoot.has(project.root)) graphsByRoot.set(project.root, ModuleGraph.start(project));
-  return (await graphsByRoot.get(project.root)!).forFile(resolve(suite), project, namedProjects);
+  const graph = graphsByRoot.getOrInsertComputed(project.root, () => ModuleGraph.start(project));
+  return (await graph).forFile(resolve(suite), project, namedProjects);
 }
 
 async function answer({ suite, link }: ViteRequest): Promise<Linked | LoadedSettings> {
   latestSuite = suite;
-  if (!graphsBySuite.has(suite)) graphsBySuite.set(suite, graphOf(suite));
-  const { graph, settings } = await graphsBySuite.get(suite)!;
-  const imports = importsBySuite.get(suite) ?? new Map<string, Linked>();
-  importsBySuite.set(suite, imports);
+  const { graph, settings } = await graphsBySuite.getOrInsertComputed(suite, () => graphOf(suite));
+  const imports = importsBySuite.getOrInsert(suite, new Map<string, Linked>());
   if (link === undefined) return withResolvedImports(settings, imports);
   const linked = await graph.follow(link);
   imports.set(JSON.stringify(link), linked);

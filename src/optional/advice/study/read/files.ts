@@ -234,15 +234,14 @@ export class Reading {
   /** Fetches a file's text once. Later calls return the same `SourceFile`. */
   #load(path: string): SourceFile {
     const real = realPath(path);
-    if (!this.#byPath.has(real)) {
+    return this.#byPath.getOrInsertComputed(real, () => {
       if (this.files.length >= FILES_MAX) {
         throw new InputError(
           `${pathLabel(path)}: a configuration can have at most ${FILES_MAX} files`,
         );
       }
-      this.#byPath.set(real, this.#addFile(path, readTextFile(path, LIMITS)));
-    }
-    return this.#byPath.get(real)!;
+      return this.#addFile(path, readTextFile(path, LIMITS));
+    });
   }
 
   #addFile(path: string, text: string): SourceFile {
@@ -322,15 +321,13 @@ export class Reading {
   #addMount({ mount: sourceText, target, scope }: MountItem): void {
     const written = this.#pathOf(sourceText, scope) ?? sourceText.plain;
     const source = isAbsolute(written) ? written : join(dirname(sourceText.file.path), written);
-    if (!this.#mounts.has(scope.member)) this.#mounts.set(scope.member, []);
-    this.#mounts.get(scope.member)!.push({ source, target });
+    this.#mounts.getOrInsert(scope.member, []).push({ source, target });
   }
 
   /** Allocates a scope id. The same name always gets the same id. */
   #newScopeId(name?: string): number {
     if (name === undefined) return ++this.#lastScopeId;
-    if (!this.#scopeIdsByName.has(name)) this.#scopeIdsByName.set(name, ++this.#lastScopeId);
-    return this.#scopeIdsByName.get(name)!;
+    return this.#scopeIdsByName.getOrInsertComputed(name, () => ++this.#lastScopeId);
   }
 
   /** The path with its placeholders filled, or undefined if one has no certain value. */

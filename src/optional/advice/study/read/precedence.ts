@@ -84,8 +84,7 @@ function keepLastLines(candidates: readonly Entry[], onOverridden: OnOverridden)
   const remaining = new Set(candidates);
   for (const entry of candidates) {
     const list = listIdOf(entry);
-    const standing = standingByList.get(list) ?? [];
-    standingByList.set(list, standing);
+    const standing = standingByList.getOrInsert(list, []);
     // Branches nest, so the lines that this one overrides are the last ones that still stand.
     const firstOverridden = standing.findLastIndex((earlier) => !runsWhenever(entry, earlier)) + 1;
     for (const earlier of standing.splice(firstOverridden, Infinity, entry)) {

@@ -28,17 +28,13 @@ export async function asSender<T>(
   work: (database: QueueDatabase) => Promise<T>,
 ): Promise<T> {
   const { note, signal } = submission;
-  const database = await QueueDatabase.open(url, {
+  await using database = await QueueDatabase.open(url, {
     name: "sender",
     engine: engineName(submission.wasmHash),
     note,
     signal,
   });
-  try {
-    return await work(database);
-  } finally {
-    await database.close();
-  }
+  return await work(database);
 }
 
 /** Applies --cancel and --retry, then lists the trials of each version, the failed trials and the connected runners. */
@@ -81,13 +77,9 @@ async function changeQueue(
   const { signal } = new AbortController();
   const engine = engineName((await environment()).wasmHash);
   // The name only labels the connection: a "viewer" is neither a sender nor a runner.
-  const database = await open(flags.queue, { name: "viewer", engine, note, signal });
-  try {
-    if (flags.cancel === true) note(`cancelled ${plural(await cancelAll(database), "trial")}`);
-    if (flags.retry === true) note(`requeued ${plural(await retryAll(database), "trial")}`);
-  } finally {
-    await database.close();
-  }
+  await using database = await open(flags.queue, { name: "viewer", engine, note, signal });
+  if (flags.cancel === true) note(`cancelled ${plural(await cancelAll(database), "trial")}`);
+  if (flags.retry === true) note(`requeued ${plural(await retryAll(database), "trial")}`);
 }
 
 function renderVersions(versions: readonly VersionState[]): string {

@@ -37,29 +37,25 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
   }
   const name = runnerName({ engine, memoryMib: largestSizeWithin(memoryMib) });
   return context.watch(async ({ signal }) => {
-    const database = await open(flags.queue, { name, engine, note, signal });
-    try {
-      checkVersion(engine, await versionStates(database));
-      note(
-        `running trials for version ${engine}: ${plural(slots, "trial")} at a time, using up to ${formatBytes(bytes)} of memory`,
-      );
-      let finishedTrials = 0;
-      await serveQueue(database, {
-        engine,
-        slots,
-        memoryMib,
-        untilEmpty: flags.untilEmpty === true,
-        signal,
-        onEnd(title, outcome) {
-          finishedTrials++;
-          note(outcomeLine(title, outcome));
-        },
-      });
-      note(`ran ${plural(finishedTrials, "trial")}`);
-      return { exit: signal.aborted ? EXIT.interrupted : EXIT.fine };
-    } finally {
-      await database.close();
-    }
+    await using database = await open(flags.queue, { name, engine, note, signal });
+    checkVersion(engine, await versionStates(database));
+    note(
+      `running trials for version ${engine}: ${plural(slots, "trial")} at a time, using up to ${formatBytes(bytes)} of memory`,
+    );
+    let finishedTrials = 0;
+    await serveQueue(database, {
+      engine,
+      slots,
+      memoryMib,
+      untilEmpty: flags.untilEmpty === true,
+      signal,
+      onEnd(title, outcome) {
+        finishedTrials++;
+        note(outcomeLine(title, outcome));
+      },
+    });
+    note(`ran ${plural(finishedTrials, "trial")}`);
+    return { exit: signal.aborted ? EXIT.interrupted : EXIT.fine };
   }, "returning unfinished trials to the queue");
 }
 
