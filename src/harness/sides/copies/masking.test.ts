@@ -50,6 +50,18 @@ it("hides a variable's value in each form, and leaves names, hashes, paths and s
   expect(maskOf()(harmless)).toBe(harmless);
 });
 
+it.for([
+  ["PGPASSWORD", "Zq7s", "login appZq7s failed", "login app$PGPASSWORD failed"],
+  ["DB_PW", "src", "bad password src", "bad password $DB_PW"],
+  ["API_KEY", "e", "mysql -pe: denied for 'e'", "mysql -p$API_KEY: denied for '$API_KEY'"],
+  ["DB", "redis://:ab@cache", "AUTH ab: abort", "AUTH $DB: abort"],
+  ["USE_AUTH", "1", "exit 1", "exit 1"],
+  ["MAX_TOKENS", "100", "100 calls", "100 calls"],
+] as const)("masks a short value only if it is a secret: %s=%s", ([name, value, text, masked]) => {
+  vi.stubEnv(name, value);
+  expect(maskOf()(text)).toBe(masked);
+});
+
 const replyWith = (text: string) => ({
   failure: text,
   warnings: { key: text },

@@ -9,8 +9,15 @@ export interface Variables {
   readonly folder: string;
 }
 
-/** Shorter values, such as "true" or a port, occur in messages by chance. */
-const SECRET_CHARS_MIN = 8;
+/** Shorter values, such as "true" or a port, occur in messages by chance. They are masked only if known to be secrets. */
+const ANY_VALUE_CHARS_MIN = 8;
+/** A shorter secret is masked only as a whole word, or after a flag such as -p. It is part of too many words. */
+const IN_WORD_CHARS_MIN = 4;
+
+const SECRET_VARIABLE =
+  /PASS(WORD|WD|PHRASE|CODE)|SECRET|CREDENTIAL|(TOKEN|KEY|PASS|_PWD)(_?\d+)?$|(^|_)(PW|PIN|AUTH|TOKEN|PASS)(_|\d*$)/i;
+/** A variable such as USE_AUTH holds no secret. */
+const SWITCH = /^([01]|true|false|yes|no|on|off)$/i;
 
 /** These hold the name of a script, a job, a branch or a mode, such as "benchmark", or a commit's hash. */
 const PUBLIC_VARIABLE =
@@ -28,24 +35,43 @@ export function maskOf(envFiles: readonly Variables[] = []): (text: string) => s
     .flatMap(({ values, folder }) =>
       Object.entries(values)
         .filter(([name]) => !PUBLIC_VARIABLE.test(name))
-        .flatMap(([name, value = ""]) => formsOf(value).map((form) => ({ name, form, folder }))),
+        .flatMap(([name, value = ""]) =>
+          formsOf(name, value).map((form) => ({ name, form, folder })),
+        ),
     )
     // One value may be part of another.
     .sort((a, b) => b.form.length - a.form.length);
-  return (text) =>
-    secrets
-      // A path is no secret.
-      .filter(({ form, folder }) => text.includes(form) && !existsSync(resolve(folder, form)))
-      .reduce((rest, { form, name }) => rest.replaceAll(form, () => `$${name}`), text)
+  // A path is no secret, but a short password may be the name of a folder.
+  const isPath = (form: string, folder: string): boolean =>
+    form.length >= ANY_VALUE_CHARS_MIN && existsSync(resolve(folder, form));
+  return (text) => {
+    const found = secrets.filter(
+      ({ form, folder }) => text.includes(form) && !isPath(form, folder),
+    );
+    if (found.length === 0) return text.replaceAll(LOGIN, "…");
+    const pattern = new RegExp(found.map(({ form }) => patternOf(form)).join("|"), "g");
+    return text
+      .replaceAll(pattern, (match) => `$${found.find(({ form }) => form === match)!.name}`)
       .replaceAll(LOGIN, "…");
+  };
+}
+
+function patternOf(form: string): string {
+  const literal = form.replace(/\W/g, "\\$&");
+  return form.length >= IN_WORD_CHARS_MIN ? literal : `(?<=^|\\W|\\s-\\w)${literal}(?!\\w)`;
 }
 
 /** A message may have one line of a key, only the password of a URL, or a value that is escaped for JSON or a URL. */
-function formsOf(value: string): string[] {
+function formsOf(name: string, value: string): string[] {
   const passwords = [...value.matchAll(LOGIN)].map(([, password = ""]) => password);
-  const parts = [value, ...value.split(/\r?\n/), ...passwords, ...passwords.map(unescape)];
+  const parts = [
+    ...[value, ...value.split(/\r?\n/)].filter((part) => part.length >= ANY_VALUE_CHARS_MIN),
+    ...(SECRET_VARIABLE.test(name) && !SWITCH.test(value) ? [value] : []),
+    ...passwords,
+    ...passwords.map(unescape),
+  ];
   const forms = parts
-    .filter((part) => part.length >= SECRET_CHARS_MIN)
+    .filter((part) => part.trim() !== "")
     .flatMap((part) => [
       part,
       JSON.stringify(part).slice(1, -1),
