@@ -97,8 +97,7 @@ it.each([
     }),
     "notes.txt": "",
     "node_modules/.cache/old": "",
-    "data/rows.db": "rows",
-    // It must not name the ignored file, or the build would not run unasked.
+    "data/rows.db": "rows".repeat(2 ** 19),
     "look.js": `import fs from "node:fs";
 const seen = ["left.txt", ...fs.globSync("data/*"), "node_modules/.cache"].filter(fs.existsSync);
 if (seen.length > 0 || fs.readdirSync("..").length > 1 || fs.statSync("notes.txt").size > 0) throw new Error(seen);`,
@@ -136,7 +135,7 @@ it("records its choices, and replaces no option", async () => {
     "Cannot find module",
   );
   repository.commit({ "package.json": manifest({ build: "exit 0" }) });
-  repository.env["CI"] = "true";
+  repository.commit({ "README.md": "" });
   await expect(repository.gate(...COUNT)).rejects.toThrow("npm run build did not create it");
   repository.commit({ "perf/a.js": 'import "tinybench"; throw new Error("broken");' });
   await expect(repository.gate(...COUNT)).rejects.toThrow(/broken \(perf\/a\.js:1\)\n$/);

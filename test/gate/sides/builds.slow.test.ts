@@ -1,11 +1,13 @@
 /** When the gate builds: each kind of benchmark, in each state of the output that it loads. */
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { unmeasuredWords } from "../../../src/report/documents/timing/unmeasured.js";
-import { emptyFolder } from "../../cli/hearsay.js";
 import { sample } from "../../sample.js";
-import { benchOf, Repository, skipStages, withoutNamespaces, type Files } from "../repository.js";
+import { benchOf, needsIsolation, Repository, skipStages, type Files } from "../repository.js";
 
 skipStages("usage", "check");
 
@@ -143,25 +145,25 @@ it.each([
   expect([code, stderr]).toEqual([2, expect.stringMatching(/--no-build.*--build .npm run build/)]);
 });
 
-it.each([[[]], [["--build=npm run build"]]])(
+it.for([[[]], [["--build=npm run build"]]])(
   "builds a base again that has failed once: %j",
-  async (flags) => {
+  async ([flags], context) => {
+    needsIsolation(context);
+    let requests = 0;
+    const server = createServer((_, reply) => reply.end(String(requests++))).listen(0, "127.0.0.1");
+    onTestFinished(() => void server.close());
+    await once(server, "listening");
     const build = `import fs from "node:fs";
-const { MARK } = process.env;
-if (fs.readFileSync("main.js", "utf8").includes("COST = 1") && !fs.existsSync(MARK)) {
-  fs.writeFileSync(MARK, "");
+const url = "http://127.0.0.1:${(server.address() as AddressInfo).port}";
+if (fs.readFileSync("main.js", "utf8").includes("COST = 1") && (await (await fetch(url)).text()) === "0")
   throw new Error("ECONNRESET");
-}
 fs.copyFileSync("main.js", "index.js");`;
     const repository = withBuild(
       { build: "node build.js" },
       { "build.js": build, "main.js": library(1) },
     );
     repository.commit({ "main.js": library(4) });
-    // Namespaces would discard the mark.
-    const mark = join(emptyFolder(), "failed");
-    Object.assign(repository.env, withoutNamespaces(), { CI: "true", MARK: mark });
-    const { code, stderr } = await repository.gate(...COUNT, ...flags);
-    expect(code, stderr).toBe(1);
+    const { code, stderr } = await repository.gate(...COUNT, ...flags!);
+    expect([code, requests], stderr).toEqual([1, 2]);
   },
 );

@@ -88,21 +88,38 @@ it("can clean up after Ctrl-C if it is not confined", async () => {
   expect(fs.readFileSync(page, "utf8")).toBe("precious");
 });
 
-it("does not run unasked and unconfined without an ignored file that it names", async () => {
-  const { repository, page } = projectWith(
-    `if (!fs.existsSync("./mine.json")) { ${REPLACE_SITE} }`,
+it("gets the other ignored files if it is not confined, and leaves the benchmarks only those that it wrote", async () => {
+  wantProtection("in turns");
+  const { repository, build, page } = projectWith(
+    `if (!fs.existsSync(["local", "mine.json"].join("/"))) { ${REPLACE_SITE} }
+    if (!fs.existsSync("a.tsbuildinfo")) fs.writeFileSync("new.out", "");`,
   );
-  repository.commit({
-    ".gitignore": "node_modules\n.env\nmine.json",
-    "mine.json": "{}",
-    "package.json": JSON.stringify({ type: "module", scripts: { build: "node build.js" } }),
-    "a.bench.js": 'import "tinybench"; import "./dist/lib.js";',
-  });
+  repository.commit({ ".gitignore": "node_modules\n.env\nmine.json\n*.out\n*.tsbuildinfo" });
+  repository.write({ "local/mine.json": "{}", "old.out": "", "new.out": "", "a.tsbuildinfo": "" });
+  expect((await build()).filter((name) => name.endsWith(".out"))).toEqual(["new.out"]);
+  expect(fs.readFileSync(page, "utf8")).toBe("precious");
+});
+
+it("is the last one if it fails and is not confined", async () => {
+  const { repository, page } = projectWith(`${ASIDE} throw new Error("no compiler");`);
+  repository.commit({ "a.bench.js": 'import "tinybench";' });
   repository.commit({ "README.md": "" });
   Object.assign(repository.env, withoutNamespaces());
-  const { code, stderr } = await repository.hearsay("gate", "--base=HEAD~1", "--no-report");
-  expect([code, stderr]).toEqual([2, expect.stringContaining("your ignored mine.json")]);
-  expect(fs.readFileSync(page, "utf8")).toBe("precious");
+  const { code, stderr } = await repository.hearsay(
+    "gate",
+    "--base=HEAD~1",
+    "--build=node build.js",
+  );
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/does not build: .*no compiler/)]);
+  expect(fs.readFileSync(`${page}.bak`, "utf8")).toBe("precious");
+});
+
+it("is not the last one if the commit only lacks the script", async () => {
+  wantProtection("in turns");
+  const { repository, build } = projectWith('fs.writeFileSync("out", "");');
+  const lacking = buildCommit(repository.folder, "HEAD", { build: "npm run build" });
+  await expect(lacking).rejects.toThrow("does not build");
+  expect(await build()).toContain("out");
 });
 
 it("loses its other writes under namespaces, and keeps the network", async (context) => {

@@ -39,8 +39,6 @@ export interface AutomaticBuild {
   /** All that `line` may run: scripts, and the texts of the files that these start. */
   readonly scripts: readonly Script[];
   readonly files: ReadonlyMap<string, string>;
-  /** An ignored file that they name, if the build would run unconfined without it. It may say which folder to replace. */
-  readonly lacked?: string;
 }
 
 export function automaticBuild(request: BuildRequest): AutomaticBuild | null {

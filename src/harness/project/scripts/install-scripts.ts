@@ -3,6 +3,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { isFile } from "../../../shared/paths.js";
 import { readTextFile } from "../../../shared/text/file.js";
+import { isInCi } from "../ci.js";
 import { topOf } from "../folder.js";
 import { manifestIn, packageFoldersOnDisk, type Manifest } from "../manifests.js";
 import { reachedScripts, startedFiles } from "./build-inputs.js";
@@ -63,6 +64,8 @@ export function obstacleToInstall(
   if (builds.length === 0) return null;
   if (ignoresScripts(own.root)) return "ignore-scripts is set";
   if (build !== undefined) return build === false ? "--no-build refuses them" : null;
+  // A job's own install has run them.
+  if (isInCi()) return null;
   return builds.map((each) => obstacleTo(each, own)).find(Boolean) ?? null;
 }
 

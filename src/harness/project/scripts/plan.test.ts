@@ -267,30 +267,27 @@ it.each<[string, Files]>([
 
 const OWN = { ...ONE, ...scripts({ build: "npm run js", js: "node make.js" }), "make.js": "a()\n" };
 
-it.each<[Files, string | null, string | null]>([
+it.each<[Files, string | null]>([
   [
     {
       "make.js": "a()\r\n",
       ...scripts({ js: "node make.js", build: "npm run js", posttest: "a" }),
     },
     null,
-    null,
   ],
-  [{ "make.js": "reset()" }, "make.js differs", null],
-  [scripts({ build: "npm run js", js: "reset && node make.js" }), "scripts differ", null],
-  [scripts({ build: "npm run js", js: "node make.js", prebuild: "reset" }), "scripts differ", null],
-  [scripts({ build: "npm run js", js: "node make.js", postjs: "deploy" }), "postjs", null],
-  [WORKSPACE, "postbuild", null],
-  [{ ...WORKSPACE, ...scripts({ build: "cd site && npm run build" }) }, "postbuild", null],
-  [scripts({ build: "yarn js" }), "yarn", "yarn"],
-])("the obstacle to the build of %j is %s, and in CI %s", (files, ...causes) => {
+  [{ "make.js": "reset()" }, "make.js differs"],
+  [scripts({ build: "npm run js", js: "reset && node make.js" }), "scripts differ"],
+  [scripts({ build: "npm run js", js: "node make.js", prebuild: "reset" }), "scripts differ"],
+  [scripts({ build: "npm run js", js: "node make.js", postjs: "deploy" }), "postjs"],
+  [WORKSPACE, "postbuild"],
+  [{ ...WORKSPACE, ...scripts({ build: "cd site && npm run build" }) }, "postbuild"],
+  [scripts({ build: "yarn js" }), "yarn"],
+])("the obstacle to the build of %j is %s, also in CI", (files, cause) => {
   const obstacles = ["false", "true"].map((value) => {
     vi.stubEnv("CI", value);
     return obstacleTo(planFor({ ...OWN, ...files }).automatic!, planFor(OWN).automatic);
   });
-  expect(obstacles).toEqual(
-    causes.map((cause): unknown => cause && expect.stringContaining(cause)),
-  );
+  expect(obstacles).toEqual(obstacles.map((): unknown => cause && expect.stringContaining(cause)));
 });
 
 const CHAIN = scripts({ benchmark: "node gen.js && node run/short.js && node run/long.js" });

@@ -5,7 +5,6 @@
 import { shown } from "../../../shared/check.js";
 import { relativePath } from "../../../shared/paths.js";
 import { firstInWords } from "../../../shared/words.js";
-import { isInCi } from "../ci.js";
 import { readingPackagesOnce } from "../manifests.js";
 import { suiteFiles } from "../split.js";
 import { automaticBuild, wholeBuild, type AutomaticBuild } from "./build.js";
@@ -98,11 +97,8 @@ export function obstacleTo(build: AutomaticBuild, own: AutomaticBuild | null): s
     build.scripts.map(({ text }) => text),
   );
   if (manager !== null) return `it needs the package ${manager}`;
-  if (isInCi()) return null;
   const post = build.scripts.find(({ isPost }) => isPost);
   if (post !== undefined) return `it has the script ${shown(post.name)}`;
-  if (build.lacked !== undefined)
-    return `it names your ignored ${build.lacked}, which it would not get`;
   const scriptsOf = ({ root, scripts }: AutomaticBuild): string =>
     scripts
       .map(({ folder, name, text }) => [relativePath(root, folder), name, text].join())

@@ -1,5 +1,8 @@
 /** Runs the build of a commit. Under namespaces, only its writes to the commit's side last. It keeps the network. */
 import { isAbsolute } from "node:path";
+import { InputError } from "../../../shared/errors.js";
+import { manifestIn } from "../../project/manifests.js";
+import { protection } from "../../project/protection.js";
 import { isolatedCommand, usesNamespaces } from "../isolation.js";
 import type { CommitSide } from "./side.js";
 import { errorLineOf, runStep, type StepOptions } from "./step.js";
@@ -12,9 +15,24 @@ const REFUSED_WRITE = /EROFS|read-only file system/i;
 const GRACE_MS = 10_000;
 let latestTurn: Promise<unknown> = Promise.resolve();
 
-/** Of two such builds at a time, one could save the other's sample in place of the user's data. */
+/** Whether the command only names a script that the commit does not have yet, and so runs nothing. */
+function lacksScript(line: string, folder: string): boolean {
+  const name = /^(?:npm|pnpm|yarn|bun) run (\S+)$/.exec(line)?.[1];
+  return name !== undefined && manifestIn(folder).scripts?.[name] === undefined;
+}
+
+/** A second build could save its own sample over the user's data: while the first runs, or after that has failed. */
 function runInTurn(line: string, options: StepOptions): Promise<void> {
-  const turn = latestTurn.then(() => runStep(line, { ...options, graceMs: GRACE_MS }));
+  const turn = latestTurn.then(async () => {
+    if (protection.failedBuild !== undefined)
+      throw new InputError(
+        `a build has failed (${protection.failedBuild}). It was not confined, and may have left your data aside, so no other follows it`,
+      );
+    await runStep(line, { ...options, graceMs: GRACE_MS }).catch((error: Error) => {
+      if (!lacksScript(line, options.cwd)) protection.failedBuild = errorLineOf(error.message);
+      throw error;
+    });
+  });
   latestTurn = Promise.allSettled([turn]);
   return turn;
 }

@@ -296,7 +296,7 @@ export async function buildCommit(
     const warnings = [...planned.warnings, ...(await installPackages(build, installs))];
     let addSimulator: Checkout["addSimulator"];
     const finish = async (line: Recipe["build"]): Promise<void> => {
-      await side.startBuild();
+      await side.startBuild({ reachesData: typeof line === "string" && !usesNamespaces() });
       if (typeof line === "string") await watchBuild(root, () => run(line, subfolder));
       if (isHearsayItself(recipe)) addSimulator = await buildHearsay(build);
       await side.endBuild();
@@ -362,9 +362,7 @@ function prepareLateBuild(
     await finish(planned.line, signal);
     return true;
   };
-  const texts = [...planned.scripts.map(({ text }) => text), ...planned.files.values()];
-  const lacked = side.lackedFile(texts);
-  return { lateBuild: { ...planned, ...(lacked && !usesNamespaces() && { lacked }), run } };
+  return { lateBuild: { ...planned, run } };
 }
 
 async function buildHearsay({

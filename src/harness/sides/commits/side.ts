@@ -3,7 +3,7 @@
  * and the data behind links that leave the repository. Packages are always copied, because a build may write to them.
  */
 import fs, { existsSync, realpathSync } from "node:fs";
-import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { isFile } from "../../../shared/paths.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { gitList, LIST_IGNORED, sourceFiles } from "../../project/git.js";
@@ -28,6 +28,13 @@ import {
 /** The hidden folders in node_modules that an install makes. Any other may be a cache, with which a build skips its work. */
 const INSTALLED_FOLDERS = [".bin", ".bun", ".pnpm", ".prisma", ".store"];
 
+/** A larger file is data. */
+const SETTINGS_BYTES_MAX = 2 ** 20;
+
+/** With its record of an earlier build, TypeScript would write no output. */
+const mayBeSettings = (path: string): boolean =>
+  isFile(path) && fs.statSync(path).size <= SETTINGS_BYTES_MAX && !path.endsWith(".tsbuildinfo");
+
 /** One node_modules folder of the user. */
 export interface Installation {
   /** The folder of its package, relative to the top of the repository. */
@@ -51,6 +58,8 @@ export class CommitSide extends Side {
   readonly #envFiles: readonly string[];
   /** The ignored folders that variables name, each with the number of entries that it had for the build. */
   readonly #withheld = new Map<string, number>();
+  /** The copies that only the build gets, each with its time of change. */
+  #lent = new Map<string, number | undefined>();
 
   /** Takes a side in which the repository's folder holds at most unchanged packages. */
   static async open(
@@ -133,22 +142,26 @@ export class CommitSide extends Side {
     this.#withheld.set(folder, namesIn(this.copyOf(folder)).length);
   }
 
-  /** The first of the user's ignored files that these texts name, and that a build does not get. */
-  lackedFile(texts: readonly string[]): string | undefined {
-    const words = new Set(texts.flatMap((text) => text.split(/[^\w.-]+/)));
-    const lacked = this.plan.ignored!.find(
-      (path) => words.has(basename(path)) && isFile(path) && !this.#envFiles.includes(path),
+  /**
+   * Call it after the installs. Without its settings, a build could fall back on a folder that holds real data.
+   * One that `reachesData` also gets every other ignored file that may hold settings, until its end.
+   */
+  async startBuild({ reachesData }: { reachesData: boolean }): Promise<void> {
+    await this.provide(this.#envFiles);
+    const lent = reachesData ? this.plan.ignored!.filter(mayBeSettings) : [];
+    const lacked = lent.filter((path) => statsOf(this.copyOf(path)) === undefined);
+    await this.provide(lacked);
+    this.#lent = new Map(
+      lacked.map((path) => this.copyOf(path)).map((copy) => [copy, statsOf(copy)?.ctimeMs]),
     );
-    return lacked && relative(this.repository, lacked);
-  }
-
-  /** Call it after the installs. Without the env files, a build could fall back on a folder that holds real data. */
-  startBuild(): Promise<void> {
-    return this.provide(this.#envFiles);
   }
 
   /** Adds what only the benchmarks may see, since an install or a build may write to it, or take it for its own output. */
   async endBuild(): Promise<void> {
+    // What the build has not written may be the output of another commit.
+    for (const [copy, ctimeMs] of this.#lent)
+      if (statsOf(copy)?.ctimeMs === ctimeMs) fs.rmSync(copy, { force: true });
+    this.#lent.clear();
     const tops = this.#generated.filter(({ path }) => statsOf(this.copyOf(path)) === undefined);
     await this.add({ tops, packages: [], programs: [] });
     const unused = [...this.#withheld].flatMap(([folder, count]) =>
