@@ -22,6 +22,7 @@ const OWN_RUNNER = new RegExp(
 );
 const OWN_RUNNER_IMPORT = new RegExp(`\\b(from|import|require)[\\s(]*${OWN_RUNNER.source}`);
 const VITEST_IMPORT = /(from|import|require)[\s(]*["']vitest["']/;
+const COMMENT = /(?<=^|\s)(\/\/.*|\/\*[^]*?\*\/)/g;
 const TEST_CALL = /(^|[^.\w])(describe|suite|test|it|bench)(\.\w+)*\(/;
 
 export const OTHER_TOOL_ADVICE =
@@ -60,6 +61,23 @@ export function toolOf(file: string): Tool {
 /** Whether the file or one of its helpers imports a tool. Such a file may be part of a plan, and is no build step. */
 export function usesTool(file: string): boolean {
   return toolOf(file).importer !== null;
+}
+
+/** The tool that the file, or one that it imports by a path, runs synchronously. Only a run could show all such calls. */
+export function synchronousToolOf(file: string): "tinybench" | "benchmark" | undefined {
+  const files = new Set([file]);
+  // The loop also visits the files that it adds.
+  for (const each of files)
+    for (const next of inspection.unnoted(() => importedFiles(each, "possible").filter(isFile)))
+      files.add(next);
+  const texts = [...files].map((each) => sourceText(each).replaceAll(COMMENT, ""));
+  const has = (pattern: RegExp): boolean => texts.some((text) => pattern.test(text));
+  const tools = texts.flatMap((text) => importsIn(text));
+  // The function of that name in Effect takes an argument.
+  if (tools.includes("tinybench") && has(/\.runSync\(\s*\)/)) return "tinybench";
+  const mayWait = has(/\b(async|defer)["']?\s*[:=,}]/);
+  const hasRun = tools.includes("benchmark") && has(/\.run\(\s*\)/);
+  return hasRun && !mayWait ? "benchmark" : undefined;
 }
 
 const importsTool = (file: string): boolean => OWN_RUNNER_IMPORT.test(sourceText(file));

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { USAGE_FLAGS } from "../../../src/harness/measures/usage/messages.js";
 import { pairedContent } from "../../../src/report/documents/timing/document.js";
-import { benchOf, Repository, skipStages } from "../repository.js";
+import { benchOf, runningBenchOf, Repository, skipStages } from "../repository.js";
 import { onlyInFull } from "../../sample.js";
 
 skipStages("check");
@@ -140,7 +140,7 @@ test("base and head take turns to start first", async (context) => {
     }
     export const run = () => [3, ${ms}, 2].sort().length;`;
   const repository = new Repository({
-    "a.bench.js": benchOf({ run: "() => lib.run()" }),
+    "a.bench.js": runningBenchOf({ run: "() => lib.run()" }),
     "lib.js": lib("base", 0),
   });
   repository.commit({ "lib.js": lib("head", 600) });

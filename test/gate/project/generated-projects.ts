@@ -13,7 +13,8 @@ const SEEDS = `process.getBuiltinModule("node:fs").appendFileSync(process.env.RU
 
 /** The tasks are only declared, so that the project's own command ends at once. */
 const TOOLS = {
-  tinybench: 'import { Bench } from "tinybench";\nnew Bench().add("join", () => [1].join());',
+  tinybench:
+    'import { Bench } from "tinybench";\nawait new Bench().add("join", () => [1].join()).run();',
   mitata: 'import { bench } from "mitata";\nbench("join", () => [1].join());',
   benchmark: 'import B from "benchmark";\nnew B.Suite().add("join", () => [1].join());',
   vitest: `import { test } from "vitest";

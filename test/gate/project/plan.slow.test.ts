@@ -5,7 +5,7 @@ import { DatabaseSync } from "node:sqlite";
 import { expect, it, onTestFinished } from "vitest";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { sample } from "../../sample.js";
-import { benchOf, Repository, type Files } from "../repository.js";
+import { runningBenchOf, Repository, type Files } from "../repository.js";
 
 const GATE = ["gate", "--base=HEAD~1", "--count", "--no-report"];
 const RESET = `new (process.getBuiltinModule("node:sqlite").DatabaseSync)(process.env.DATABASE).exec("pragma busy_timeout = 9000; delete from t");`;
@@ -14,7 +14,7 @@ const LIB = "export const run = () => [1, 2].join();";
 const BUILD = ["--build", "npm run build"];
 const PROD = ["--script", "bench:prod"];
 
-const bench = (from: string, code = ""): string => benchOf({ run: "lib.run" }, from) + code;
+const bench = (from: string, code = ""): string => runningBenchOf({ run: "lib.run" }, from) + code;
 const manifest = (scripts: object, fields = {}): string =>
   JSON.stringify({ type: "module", scripts, ...fields });
 const BUILT = { "a.bench.js": bench("./dist/a.js") };

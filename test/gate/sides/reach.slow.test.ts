@@ -29,7 +29,7 @@ const GATE = ["gate", "--base=HEAD~1", "--count", "--no-report"];
 const CLEAR = sending('process.env.DB ?? "dev"');
 
 const bench = (setUp: string, task = "() => [1].join()"): string =>
-  `import { Bench } from "tinybench";\nimport { spin } from "../lib.js";\n${setUp}\nnew Bench().add("a", ${task});`;
+  `import { Bench } from "tinybench";\nimport { spin } from "../lib.js";\n${setUp}\nawait new Bench().add("a", ${task}).run();`;
 const inVitest = (setUp: string): string =>
   `import { test } from "vitest";\n${setUp}\ntest("a", ({ bench }) => bench("a", () => [1].join()).run());`;
 const scripts = (all: object): Files => ({

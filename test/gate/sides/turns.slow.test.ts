@@ -145,10 +145,19 @@ it("waits for a slow restore after the last line", async () => {
   expect(state()).toEqual(KEPT);
 });
 
-it("refuses a file with runSync, after one run to its end", async () => {
-  const { repository, state, runs } = projectOf("aside(); bench.runSync(); back();");
+it.for([
+  ["runSync, before its first line", "aside(); bench.runSync(); back();", 0, "runSync"],
+  [
+    "a hidden runSync, after one whole run",
+    'aside(); bench["run" + "Sync"](); back();',
+    1,
+    "runSync",
+  ],
+  ["no run, and calls no task", 'bench.add("c", aside); // bench.runSync()', 0, "runs none"],
+] as const)("refuses a file with %s", async ([, text, count, cause]) => {
+  const { repository, state, runs } = projectOf(text);
   const { code, stderr } = await repository.hearsay(...BENCH, "--no-isolate");
-  expect([code, state(), runs(), stderr]).toEqual([2, KEPT, 1, expect.stringContaining("runSync")]);
+  expect([code, state(), runs(), stderr]).toEqual([2, KEPT, count, expect.stringContaining(cause)]);
 });
 
 it("never repeats a file that has failed, and keeps its temporary folder", async () => {

@@ -28,7 +28,7 @@ import { collectNodeBench } from "./tools/node-bench.js";
 import { loadAsMain, preload } from "./modules.js";
 import { benchId, isWasmInputs } from "../../project/names.js";
 import { withPlace } from "./load-error.js";
-import { exit, QUIET_MS, Script } from "./script.js";
+import { exit, QUIET_MS, refuseSynchronousRun, Script } from "./script.js";
 import { collectBenchmarkJs } from "./tools/benchmark.js";
 import { OtherTool, refuseOtherTools, toolOf } from "../../project/tools.js";
 import { collectTinybench } from "./tools/tinybench.js";
@@ -62,6 +62,9 @@ const GIVES_SETTINGS = ["globalSetup", "provide", "--project"];
 
 /** In turns, the time that a script gets after its last line. Its work there may restore the user's data. */
 const END_MS_MAX = 60_000;
+
+const RUNS_NO_TASK =
+  "runs none of its tasks, so --no-isolate times none: add await bench.run(), or name the script that runs them";
 
 /** The " (2)" that `uniqueNames` adds to a repeated group. */
 const REPEAT_SUFFIX = /[ /]\(\d+\)$/;
@@ -195,6 +198,7 @@ async function runFile(
   // declared something, or reached a batch.
   // A tool with hooks runs them after a failure, and decides when a file has ended. A script has only its last lines.
   const mustEnd = isInTurns && toolOf(join(source.root, source.suite)).host === "node";
+  if (mustEnd) refuseSynchronousRun(join(source.root, source.suite));
   const reallyExit = (failure: string | undefined): never => {
     if (failure !== undefined) report("end", `it failed: ${failure}`);
     else if (progress.isPaused) report("end", "it called process.exit() while a task was timed");
@@ -226,13 +230,13 @@ async function runFile(
   }
   if (mustEnd && !script.isIdle)
     report("end", `it keeps Node running for more than ${END_MS_MAX / 1000} s`);
-  // Tasks that the file has declared but never run are reported too. But if it has run others in turns, it has
-  // restored the user's data by now.
-  const mayTimeUnrun = !isInTurns || progress.touchesAfterBatch === undefined;
-  for (const batch of unrunBatches()) {
-    if (mayTimeUnrun) await Promise.race([script.failed, collector.visit(batch)]);
-    else if (batch.tasks.length > 0)
-      listener.note("with --no-isolate, tasks that the file does not run are left out");
+  // Tasks that the file has declared but never run are reported too, unless they would get real data.
+  const unrun = unrunBatches();
+  if (!isInTurns)
+    for (const batch of unrun) await Promise.race([script.failed, collector.visit(batch)]);
+  else if (unrun.some(({ tasks }) => tasks.length > 0)) {
+    if (progress.touchesAfterBatch === undefined) throw new OtherTool(RUNS_NO_TASK);
+    listener.note("with --no-isolate, tasks that the file does not run are left out");
   }
   script.end(false, noteLateFailure);
   return neverEnds;

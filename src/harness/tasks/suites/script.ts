@@ -3,10 +3,22 @@
  * The script ends with an idle event loop, an uncaught error, or a call to `process.exit`.
  */
 import { format } from "node:util";
-import { isInTurns, report } from "../processes/guard.js";
+import { synchronousToolOf } from "../../project/tools.js";
+import { halt, isInTurns, report } from "../processes/guard.js";
 
 /** Thrown into the user's script to stop it. It is not a failure. */
 class Stop extends Error {}
+
+const CANNOT_WAIT = {
+  tinybench: "runSync() cannot wait while its tasks are timed. Use await bench.run()",
+  benchmark: "run() cannot wait while its tasks are timed. Use run({ async: true })",
+};
+
+/** In turns, refuses a file whose text shows such a run, before its first line. */
+export function refuseSynchronousRun(file: string): void {
+  const tool = synchronousToolOf(file);
+  if (tool !== undefined) halt("end", CANNOT_WAIT[tool]);
+}
 
 /**
  * For a tool's synchronous run, which cannot wait for the timing. It stops the file, as its next lines may change what the
@@ -15,10 +27,9 @@ class Stop extends Error {}
  */
 export function stopIfTimed(
   timing: Promise<void> | undefined,
-  call: string,
-  instead: string,
+  tool: keyof typeof CANNOT_WAIT,
 ): void {
-  if (isInTurns) report("end", `${call} cannot wait while its tasks are timed. Use ${instead}`);
+  if (isInTurns) report("end", CANNOT_WAIT[tool]);
   if (timing !== undefined) throw new Stop("its tasks are timed");
 }
 

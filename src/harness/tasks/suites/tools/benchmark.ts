@@ -174,7 +174,7 @@ class Adapter {
       });
       return;
     }
-    stopIfTimed(this.#collector.visit(batch), "run()", "run({ async: true })");
+    stopIfTimed(this.#collector.visit(batch), "benchmark");
     this.#begin(owner, benchmarks, null);
     run(options);
   }

@@ -107,7 +107,7 @@ class Runs {
   /** @param run does the same as `runSync`, but can be paused */
   runSync(run: RealRun, runSync: () => unknown, turns = this.#turns): unknown {
     const batch = batchOf(turns, run, this.#collector);
-    stopIfTimed(this.#report(batch), "runSync()", "await bench.run()");
+    stopIfTimed(this.#report(batch), "tinybench");
     return batch.finishWith(runSync);
   }
 
