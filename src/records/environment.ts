@@ -47,6 +47,8 @@ export function moduleHash(file: string): string {
 
 /** Both are null where there is no git or no checkout. Before the first commit, only `commit` is. */
 export function readCheckout(folder: string): Pick<Environment, "commit" | "dirty"> {
+  // Under Node's permission model, the gate would withhold a result for the refused program.
+  if (process.permission !== undefined) return { commit: null, dirty: null };
   // The lines of the header start with "#". Each other line is a changed or untracked file.
   const status = git(folder, "status", "--porcelain=v2", "--branch", "--no-ahead-behind");
   // `status` also fails on a damaged index. The commit is then still known.

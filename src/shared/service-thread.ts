@@ -18,6 +18,9 @@ port.on("message", async ({ source, args }) => {
   Atomics.notify(flag, 0);
 });`;
 
+/** Its name, by which the guard of a scenario exempts it. */
+export const SERVICE_THREAD = "hearsay service";
+
 let thread: { readonly port: MessagePort; readonly flag: Int32Array } | undefined;
 
 function startServiceThread(): NonNullable<typeof thread> {
@@ -26,7 +29,7 @@ function startServiceThread(): NonNullable<typeof thread> {
   const { port1, port2: port } = new MessageChannel();
   const flag = new Int32Array(new SharedArrayBuffer(4));
   const options = { eval: true, execArgv: [], workerData: { port, flag }, transferList: [port] };
-  new Worker(SOURCE, options).unref();
+  new Worker(SOURCE, { ...options, name: SERVICE_THREAD }).unref();
   return (thread = { port: port1, flag });
 }
 

@@ -11,7 +11,7 @@ import { parseYaml } from "../../shared/text/yaml.js";
 export const SCENARIO_FILE = /\.(ya?ml|json)$/i;
 /** The name of a code file, or of a protocol's folder. */
 const CODE_NAME =
-  /\bprotocol["']?\s*:\s*["']?((?:\.|[\w-]+\/)[^\s"',}]*)|[^\s"',[{]+\.(?:[cm]?[jt]s|wasm)\b/g;
+  /\bprotocol["']?\s*:\s*["']?((?:\.|\w:|[\w-]*\/)[^\s"',}]*)|[^\s"',[{]+\.(?:[cm]?[jt]s|wasm)\b/g;
 
 /** Whether a file defines a cluster node. Benchmark files may have the same suffix, so a default export is required too. */
 export function holdsNode(path: string): boolean {

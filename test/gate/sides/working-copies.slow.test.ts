@@ -196,6 +196,17 @@ it("a write that first happens while a task is timed does not reach the original
   expect(state()).toEqual(before);
 });
 
+it("a write does not reach a linked package through another link", async () => {
+  const linked = emptyFolder();
+  fs.writeFileSync(join(linked, "saved"), "mine");
+  const cwd = projectWith(["tinybench"], {
+    "a.bench.js": `${IMPORTS} fs.renameSync("node_modules/lib", "lib"); fs.writeFileSync("lib/saved", ""); ${RUN}`,
+  });
+  fs.symlinkSync(linked, join(cwd, "node_modules", "lib"));
+  await expectRefusal(cwd, "saved");
+  expect(fs.readFileSync(join(linked, "saved"), "utf8")).toBe("mine");
+});
+
 it("a write does not reach a workspace's installed package", async () => {
   const cwd = projectWith(["tinybench"], {
     "pnpm-workspace.yaml": "",

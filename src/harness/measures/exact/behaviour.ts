@@ -15,6 +15,7 @@ import { isolatedEnv } from "../../../shared/git-env.js";
 import { DIGEST_KIND } from "../../../records/run/record.js";
 import type { MeasuredRound, TimingRow } from "../../../records/timing/record.js";
 import { valueRound } from "../timing/figures.js";
+import { runAlone } from "../runs/processes.js";
 import { isProgram } from "../../tasks/processes/messages.js";
 import { isHearsayRepository } from "../../tasks/suites/find.js";
 import { plainVerdict } from "../../verdicts/verdicts.js";
@@ -101,7 +102,7 @@ export interface RunOutput {
     readonly trials: readonly {
       readonly digest: string;
       readonly rounds: number;
-      readonly kernelMs?: Readonly<Record<string, number>>;
+      readonly kernelMs?: Readonly<Record<string, number>> | undefined;
       readonly metrics: Readonly<Record<string, number | null>>;
     }[];
   }[];
@@ -110,12 +111,12 @@ export interface RunOutput {
 /**
  * Whose protocols are compared:
  * - "ours": those built into a hearsay checkout. Each side's own command line runs them, so the sides share no code.
- * - "a user's": those in a user's repository. The command line of this package runs them.
+ * - "a user's": those in a user's repository. This package runs each in a confined process.
  */
 type Owner = "ours" | "a user's";
 
 /**
- * A function that runs hearsay's command line, whose entry file is at `cliPath`. The default is `runCommand`.
+ * A function that runs hearsay's command line, whose entry file is at `cliPath`.
  * @returns its output
  */
 export type Ask = (cliPath: string, args: readonly string[]) => Promise<string>;
@@ -124,7 +125,8 @@ export type Ask = (cliPath: string, args: readonly string[]) => Promise<string>;
 interface Side {
   readonly root: string;
   readonly owner: Owner;
-  readonly runCli: Ask;
+  /** Replaces the processes, in tests. */
+  readonly runCli: Ask | undefined;
 }
 
 /**
@@ -167,7 +169,7 @@ export async function behaviourRows(
   head: string,
   only: readonly string[] | undefined,
   owner: Owner = "ours",
-  runCli: Ask = runCommand,
+  runCli?: Ask,
   unchanged: readonly string[] = [],
 ): Promise<readonly TimingRow[]> {
   const baseSide: Side = { root: base, owner, runCli };
@@ -204,7 +206,7 @@ function firstTrialOf({ byProtocol }: SideResults, protocol: string): Behaviour 
 }
 
 function runWithOneSeed(side: Side, isChosen: (name: string) => boolean): Promise<SideResults> {
-  const { root, owner, runCli } = side;
+  const { root, owner, runCli = runCommand } = side;
   return runProtocols(side, 1, async (cliPath) => {
     const names = owner === "ours" ? await listProtocols(cliPath, runCli) : ownProtocols(root);
     return names.filter(isChosen);
@@ -236,9 +238,18 @@ async function runProtocols(
     const scenarios = names.map((name, index) =>
       scenarioOf(scenarioNames[index]!, owner === "ours" ? name : join(root, name), trials),
     );
-    await writeFile(suite, JSON.stringify({ title: "Behaviour", scenarios }));
-    const flags = ["--json", "--quiet", "--no-report", "--out", folder.path];
-    const records = parseRecords(await runCli(cliPath, ["run", suite, ...flags]));
+    const records: RunOutput[] = [];
+    if (owner === "ours" || runCli !== undefined) {
+      await writeFile(suite, JSON.stringify({ title: "Behaviour", scenarios }));
+      const args = ["run", suite, "--json", "--quiet", "--no-report", "--out", folder.path];
+      records.push(...parseRecords(await (runCli ?? runCommand)(cliPath, args)));
+    } else {
+      for (const [index, name] of names.entries()) {
+        await writeFile(suite, JSON.stringify(scenarios[index]));
+        const arm = { trials: await runAlone({ root, args: [suite], name }) };
+        records.push({ scenario: { name: scenarioNames[index]! }, arms: [arm] });
+      }
+    }
     const byProtocol = new Map<string, readonly Behaviour[]>();
     for (const [index, name] of names.entries()) {
       const record = records.find(({ scenario }) => scenario.name === scenarioNames[index]);

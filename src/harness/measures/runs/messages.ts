@@ -46,6 +46,8 @@ export interface RunSource {
   readonly hearsay?: string | undefined;
   /** The arguments of `hearsay run`. */
   readonly args: readonly string[];
+  /** What a refusal calls it. Default: the first argument. */
+  readonly name?: string;
   /** Whether to warm up and time the trials as `hearsay run` does. */
   readonly isTimed?: boolean;
   /** Instead, if a side does not support that: these first trials are not timed, so both sides may run them at once. */

@@ -1,8 +1,11 @@
-/** Runs the same trials in the base and in the head, each in a new process. They take short turns. */
+/** Runs the same trials in the base and in the head, each in a new process. They take short turns, unless they have real data. */
+import { artifact } from "../../../shared/artifacts.js";
 import { probedWaitShare } from "../../../shared/core-wait.js";
 import { TrialFailure } from "../../../shared/errors.js";
 import { runInLockstep, type Step } from "../../../shared/lockstep.js";
-import { guardOf } from "../../sides/copies/origins.js";
+import { protection } from "../../project/protection.js";
+import { runsOwnCode } from "../../project/simulated-files.js";
+import { guardOf, writableIn } from "../../sides/copies/origins.js";
 import { AskedProcess, forkChild } from "../../tasks/processes/asked-process.js";
 import { ALL_THREADS, shareCore } from "../../tasks/timer/cores.js";
 import type { Sides } from "../../project/names.js";
@@ -14,6 +17,22 @@ const USUAL_NODES = 200_000;
 /** The head runs, but has nothing to be compared with. */
 export class BaseFailure extends Error {}
 
+/** A process that loads a user's code is confined, as that of a benchmark file is. */
+function startSide({
+  root,
+  args,
+  hearsay,
+  name = args[0],
+}: RunSource): AskedProcess<RunRequest, RunReply> {
+  // --import would miss a thread that starts from a text.
+  const guard = artifact("measure", "scenario-guard.js");
+  const limits = runsOwnCode(root, args)
+    ? { flags: [`--require=${guard}`], writable: writableIn(root) ?? [] }
+    : { flags: [] };
+  const child = forkChild({ file: ["measure", "run-side.js"], hearsay, ...limits });
+  return new AskedProcess(child, name);
+}
+
 class SideRun {
   opened: Opened | undefined;
   trials: readonly Trial[] = [];
@@ -21,11 +40,9 @@ class SideRun {
   #coreChoice: number | undefined;
   readonly #source: RunSource;
   readonly #signal: AbortSignal;
-  readonly #child: AskedProcess<RunRequest, RunReply>;
+  #child: AskedProcess<RunRequest, RunReply> | undefined;
 
   constructor(source: RunSource, signal: AbortSignal, coreChoice?: number) {
-    const file = ["measure", "run-side.js"];
-    this.#child = new AskedProcess(forkChild({ file, hearsay: source.hearsay, flags: [] }));
     this.#coreChoice = coreChoice;
     this.#source = source;
     this.#signal = signal;
@@ -35,15 +52,18 @@ class SideRun {
   /** The first step only opens the run. */
   readonly step: Step = async () => {
     this.#signal.throwIfAborted();
-    if (this.opened === undefined) {
+    if (this.#child === undefined) {
+      // This copies the data that variables name. A restricted process can write only to the copies that it starts with.
       const guard = await guardOf(this.#source.root, {});
+      this.#signal.throwIfAborted();
+      this.#child = startSide(this.#source);
       const { opened } = await this.#child.ask({ ask: "open", ...this.#source, guard });
       if (!opened!.backends && /--backend[ =]ts/.test(this.#source.args.join(" ")))
         throw new Error("its hearsay takes the backend only from a scenario file");
       this.opened = opened;
       return opened!.isPaced ? "untimed" : "timed";
     }
-    const { isPaced, scenario, workers } = this.opened;
+    const { isPaced, scenario, workers } = this.opened!;
     // All trials of a program are one step. The simulator itself notices if it hangs.
     const patience = isPaced ? Math.ceil(scenario.nodes / USUAL_NODES) : Infinity;
     const { next, trials = [] } = await this.#child.ask({ ask: "step" }, patience);
@@ -55,10 +75,27 @@ class SideRun {
     return next!;
   };
 
+  /** Takes all steps as one, and ends the process. */
+  readonly finish: Step = async () => {
+    try {
+      while ((await this.step()) !== "done");
+      return "done";
+    } finally {
+      this.stop();
+    }
+  };
+
   readonly stop = (): void => {
     this.#signal.removeEventListener("abort", this.stop);
-    this.#child.stop();
+    this.#child?.stop();
   };
+}
+
+/** Runs one side to its end. */
+export async function runAlone(source: RunSource): Promise<readonly Trial[]> {
+  const run = new SideRun(source, new AbortController().signal);
+  await run.finish();
+  return run.trials;
 }
 
 /** Loads a run and its files, without a trial. */
@@ -101,15 +138,19 @@ export async function runPair(
   const base = new SideRun(sources.base, signal, coreChoice);
   const head = new SideRun(sources.head, signal, coreChoice);
   let baseError: Error | undefined;
+  const hasRealData =
+    protection.wanted === "in turns" &&
+    [sources.base, sources.head].some(({ root, args }) => runsOwnCode(root, args));
+  const pace = hasRealData ? "finish" : "step";
   const stepBase: Step = () =>
-    base.step().catch((error: Error) => {
+    base[pace]().catch((error: Error) => {
       // A killed process is no fault of the base's code.
       if (error instanceof TrialFailure) throw error;
       baseError = error;
       return "done";
     });
   try {
-    await runInLockstep(order.map((side) => (side === "base" ? stepBase : head.step)));
+    await runInLockstep(order.map((side) => (side === "base" ? stepBase : head[pace])));
   } finally {
     base.stop();
     head.stop();

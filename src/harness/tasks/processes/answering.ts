@@ -42,13 +42,10 @@ export function answerRequests<Request extends { readonly ask: string }>(
   let latest: Promise<void> = Promise.resolve();
   process.on("message", (request: Request) => {
     const reply = request.ask === "close" ? answer(request).finally(finish) : answer(request);
-    latest = reply.then(send, (error: unknown) =>
-      // A warning, such as for a tsconfig.json that cannot be read, may explain the failure.
-      send({
-        failure: String((error as Error | null)?.message ?? error),
-        warnings: takeLoaderWarnings(),
-      }),
-    );
+    latest = reply
+      .catch((error: unknown) => ({ failure: String((error as Error | null)?.message ?? error) }))
+      // A warning, such as for a tsconfig.json that cannot be read, may explain a failure.
+      .then((fields) => send({ ...fields, warnings: takeLoaderWarnings() }));
   });
   process.on("disconnect", () => {
     // A request under way may be in the middle of the file.

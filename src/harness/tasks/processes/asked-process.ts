@@ -66,9 +66,11 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
   /** Set once the process has asked for its turn. */
   #turn: Promise<unknown> | undefined;
   /** The benchmark file of the latest request that named one. */
-  #suite = "";
+  #suite: string;
 
-  constructor(child: ChildProcess) {
+  /** @param suite what it runs, if its requests name no file */
+  constructor(child: ChildProcess, suite = "") {
+    this.#suite = suite;
     this.#child = child;
     this.#confinement = Confinement.of(child);
     // The child runs working copies of the user's files, but a message should name the originals, and no secret.
@@ -142,7 +144,7 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
 
   /** The request under way fails when the child replies or exits. */
   #refuse(given: Stop): void {
-    const stop = { ...given, name: shownMessage(given.name) };
+    const stop = { ...given, suite: given.suite || this.#suite, name: shownMessage(given.name) };
     if (this.#confinement) this.#confinement.isUnfinished = true;
     // A late refusal must not leave the file out of the next comparison.
     if (!this.#confinement?.hasOutlivedCopy) noteStop(stop);

@@ -6,12 +6,13 @@ import { subscribe } from "node:diagnostics_channel";
 import { errorMonitor } from "node:events";
 import { createRequire, syncBuiltinESMExports } from "node:module";
 import type { Socket } from "node:net";
+import { BroadcastChannel, isMainThread } from "node:worker_threads";
 import { onServiceThread } from "../../../shared/service-thread.js";
 import { interceptCalls, interceptFs } from "../../sides/copies/intercept.js";
 import type { SideGuard } from "../../sides/copies/origins.js";
 import { watchMissedFiles, watchPointers } from "../../sides/copies/reads.js";
 import type { Protection } from "../../project/protection.js";
-import { watchLinkedPackages } from "./linked-packages.js";
+import { watchLinks } from "./links.js";
 import type { Stop } from "./stops.js";
 
 /** What a child may send between its replies. */
@@ -43,9 +44,18 @@ export const isIsolated = protection === "isolated";
 /** Whether this process has the user's real data, so that its file must run to its end. */
 export const isInTurns = protection === "in turns";
 
-const sendToParent = process.send?.bind(process);
+let sendToParent: ((message: object, done: () => void) => unknown) | undefined =
+  process.send?.bind(process);
 /** The parent may have gone, while the file still runs to its end. */
 export const send = (message: object): void => void sendToParent?.(message, () => undefined);
+
+/** Only the main thread reaches the parent, so it passes on what the others send. Call it in each. */
+export function relayThreads(): void {
+  const channel = new BroadcastChannel("hearsay's guard");
+  if (isMainThread) channel.onmessage = ({ data }) => send(data as GuardNotice);
+  else sendToParent = channel.postMessage.bind(channel);
+  channel.unref();
+}
 
 let currentSuite: (() => string) | undefined;
 let isRestricted = false;
@@ -111,12 +121,13 @@ export async function startEsbuildOf(tool: string, { isSync = false } = {}): Pro
  * Under Node's permission model: gives up the rights that only hearsay and the project's compiler have needed, and from
  * then on halts at any refusal. Call it before any other code of the project is loaded.
  */
-export function restrict({ isViteServer = false } = {}): void {
+export function restrict({ isViteServer = false, keepsThreads = false } = {}): void {
   if (protection !== "restricted" || isRestricted) return;
   isRestricted = true;
   // This waits for the start of hearsay's thread, which would otherwise disturb the measuring of memory.
-  if (!isViteServer) onServiceThread("() => {}");
-  for (const scope of ["net", "child", "worker"]) process.permission.drop(scope);
+  if (!isViteServer && !keepsThreads) onServiceThread("() => {}");
+  for (const scope of ["net", "child"]) process.permission.drop(scope);
+  if (!keepsThreads) process.permission.drop("worker");
   const refuse = (what: string, resource?: unknown): void =>
     halt("access", typeof resource === "string" && resource ? `${what} (${resource})` : what);
   for (const [scope, what] of Object.entries(SCOPES))
@@ -125,7 +136,7 @@ export function restrict({ isViteServer = false } = {}): void {
       // Only a link needs the right to all files.
       refuse(permission === "FileSystem" ? "a symbolic link" : what, resource);
     });
-  watchLinkedPackages((path) => refuse(SCOPES.fs, path));
+  watchLinks((path) => refuse(SCOPES.fs, path));
   for (const name of DISABLED) interceptFs(name, () => refuse(name));
   if (!isViteServer) interceptCalls(process, "dlopen", (_, file) => refuse("an add-on", file));
   syncBuiltinESMExports();

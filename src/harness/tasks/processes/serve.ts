@@ -1,5 +1,4 @@
 /** Connects a timing process to its parent. child.ts loads this file through the cache of bytecode. */
-import { takeLoaderWarnings } from "../../../shared/loader/warnings.js";
 import { VariantServer } from "./variant-server.js";
 import { compileLogFlags } from "../timer/compile-log.js";
 import type { Reply, Request, SuiteLoader } from "./messages.js";
@@ -17,10 +16,7 @@ if (process.env["HEARSAY_PROBE"] === "1") {
 }
 
 answerRequests(
-  async (request: Request & SuiteLoader): Promise<object> => {
-    const reply = await server.answer(request);
-    return { ...reply, warnings: takeLoaderWarnings() };
-  },
+  (request: Request & SuiteLoader) => server.answer(request),
   () => server.close(),
   { missing: true } satisfies Reply,
 );

@@ -1,5 +1,6 @@
-/** Node's permission model judges a path by its text, so it allows a write through the copy's link to an installed package. */
+/** Node's permission model judges a path by its text, so it allows a write through a link that leaves the copy, as to an installed package. */
 import { constants } from "node:fs";
+import { tmpdir } from "node:os";
 import { realPath, realPathExceptLastPart } from "../../project/disk.js";
 import { interceptFs, pathOf, textOf } from "../../sides/copies/intercept.js";
 
@@ -11,13 +12,15 @@ const OF_ENTRY = ["rm", "rmdir", "unlink", "rename"];
 /** Resolving a path takes microseconds, and the writes may be timed. */
 const REMEMBERED_MAX = 1000;
 
-/** Reports each write below node_modules whose real path the model does not allow, before it happens. */
-export function watchLinkedPackages(report: (path: string) => void): void {
+/** Reports each write whose real path the model does not allow, before it happens. */
+export function watchLinks(report: (path: string) => void): void {
+  // The process starts with an empty one, and can make no link.
+  const temporary = tmpdir();
   const checker = (resolve: typeof realPath) => {
     const allowed = new Set<string>();
     return (target: unknown): void => {
       const text = textOf(target);
-      if (!text.includes("node_modules") || allowed.has(text)) return;
+      if (text === "" || text.startsWith(temporary) || allowed.has(text)) return;
       const path = resolve(pathOf(target)!);
       if (!process.permission.has("fs.write", path)) report(path);
       else if (allowed.size < REMEMBERED_MAX) allowed.add(text);
