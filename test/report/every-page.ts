@@ -85,6 +85,8 @@ const MAKERS = new Map<string, Maker>([
   ["a profile", flamePage],
   ["a trend", () => trendPage(["bloom/insert/wasm", "merkle/build/wasm"], 12)],
   ofCommand("run replica-sync --nodes 200 --set updates=64 --set filterBits=256,512 --trials 2"),
+  ofCommand("run swim-basic --nodes 24 --crash 5@1s --max-rounds 8 --microscope"),
+  ofCommand("run etcd --nodes 3 --max-rounds 2 --microscope"),
   ofCommand("hunt ./lead.node.ts --fail-fast"),
 ]);
 

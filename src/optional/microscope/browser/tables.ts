@@ -30,10 +30,23 @@ export class KnownTable {
     this.#names = names;
     this.#rows = Array.from({ length: heading.nodes }, (_, node) => {
       const cells = names.map((name) => make<"td">(name === String(node) ? "td.self" : "td"));
+      for (const [index, cell] of cells.entries()) cell.dataset["name"] = names[index];
       return make("tr", {}, make("th", {}, String(node)), ...cells);
     });
     const head = make("thead", {}, rowOf("th", ["node", ...names]));
     table.replaceChildren(head, make("tbody", {}, ...this.#rows));
+    addEventListener("resize", () => {
+      table.classList.remove("wrapped");
+      this.#wrapIfWide();
+    });
+    // Paper has a width that no script can measure.
+    addEventListener("beforeprint", () => table.classList.add("wrapped"));
+  }
+
+  /** Lets the rows wrap if the columns do not fit side by side. They then stay so, or the table would jump with each step. */
+  #wrapIfWide(): void {
+    const frame = this.#table.parentElement!;
+    if (frame.scrollWidth > frame.clientWidth) this.#table.classList.add("wrapped");
   }
 
   /**
@@ -54,6 +67,7 @@ export class KnownTable {
         showValue(cell, name, now[node]![name], hasChanged);
       }
     }
+    this.#wrapIfWide();
     if (update !== undefined) this.#scrollTo(this.#rows[update.node]!);
   }
 
