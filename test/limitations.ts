@@ -12,7 +12,6 @@ const CALM: Omit<LimitedRun, "nodes" | "parameters"> = {
   restartsInFault: false,
   nodesHit: 0,
   lowestCrashed: Infinity,
-  crashesAtStart: false,
   hasChurn: false,
   losesDisk: false,
   dcs: 1,

@@ -3,6 +3,7 @@
  * Ordinary builds use the empty hooks of assembly/runtime/witness.ts; the recording bundle uses this file instead.
  * `c` is the address of the worker's context (its state in the shared memory), and `m` the address of a message.
  */
+import { IS_PAST } from "../../assembly/runtime/layout/context.js";
 
 export interface Witness {
   /** A message or a timer has been scheduled, and is due in `ticks`. */
@@ -18,27 +19,32 @@ export interface Witness {
 }
 
 let witness: Witness | undefined;
+let words = new Uint32Array();
 
-/** Sets the listener of this thread's bundle. Undefined removes it. */
-export function listen(listener: Witness | undefined): void {
+/** Sets the listener of this thread's bundle, for a trial in this memory. Undefined removes it. */
+export function listen(listener: Witness | undefined, memory?: WebAssembly.Memory): void {
   witness = listener;
+  words = memory ? new Uint32Array(memory.buffer) : new Uint32Array();
 }
+
+/** Nobody listens before time 0. */
+const witnessOf = (c: number) => (words[(c >>> 2) + IS_PAST] === 1 ? undefined : witness);
 
 export function isWatched(): boolean {
   return witness !== undefined;
 }
 export function sawSent(c: number, m: number, ticks: number): void {
-  witness?.sent(c, m, ticks);
+  witnessOf(c)?.sent(c, m, ticks);
 }
 export function sawLost(c: number, from: number, to: number, kind: number): void {
-  witness?.lost(c, from, to, kind);
+  witnessOf(c)?.lost(c, from, to, kind);
 }
 export function sawGone(c: number, m: number): void {
-  witness?.gone(c, m);
+  witnessOf(c)?.gone(c, m);
 }
 export function sawWaiting(c: number, m: number, ticks: number): void {
-  witness?.waiting(c, m, ticks);
+  witnessOf(c)?.waiting(c, m, ticks);
 }
 export function sawTaken(c: number, m: number): void {
-  witness?.taken(c, m);
+  witnessOf(c)?.taken(c, m);
 }

@@ -59,8 +59,6 @@ export interface LimitedRun<Name extends string = never> {
   readonly nodesHit: number;
   /** The lowest id that a crash may hit; Infinity without crashes. */
   readonly lowestCrashed: number;
-  /** If true, a crash begins in the first period. */
-  readonly crashesAtStart: boolean;
   readonly hasChurn: boolean;
   /** If true, some nodes return without their disk. */
   readonly losesDisk: boolean;

@@ -28,11 +28,11 @@ export function withhold(scenario: Scenario, trial: TrialRecord, result: TrialRe
     metrics["filterBytesPerNode"] === null && UNKNOWN_MEMORY,
   ].flatMap((each) => each || []);
   // A model names the measures that wait for its large messages. Any others, and those of programs, get a note.
-  const large = largeUnderLoss(
-    result.largestUnderLoss ?? 0,
-    highestRatio(scenario.network, "lossy"),
-    [],
-  );
+  const highestLoss = highestRatio(scenario.network, "lossy");
+  // A model sees only the constant loss.
+  const isJudged =
+    scenario.protocol.judgesLargeMessages && highestLoss === scenario.network.lossRatio;
+  const large = !isJudged && largeUnderLoss(result.largestUnderLoss ?? 0, highestLoss, []);
   if (large && !doubts.some(({ why }) => why.includes(large.why))) doubts.push(large);
   if (doubts.length === 0) return trial;
 

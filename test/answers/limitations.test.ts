@@ -212,7 +212,7 @@ it.each<[string, Settings, Settings]>([
   ],
   [
     "delivery",
-    { protocol: "hyparview-plumtree", partition: ["30%@5s..9s"] },
+    { protocol: "hyparview-plumtree", partition: ["30%@5s..39s"] },
     { protocol: "hyparview-plumtree", crash: ["30%@5s"] },
   ],
   [

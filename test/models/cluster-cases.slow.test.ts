@@ -224,12 +224,6 @@ it.each<[string, Settings, Settings, Settings]>([
     { network: { lossRatio: 0.1 } },
     {},
   ],
-  [
-    "firstKnows",
-    { protocol: "chitchat-scuttlebutt", nodes: 8 },
-    { crash: ["3@0"] },
-    { crash: ["3@5"] },
-  ],
   ["write", { protocol: "dynamo-kv", network: { dcs: 3 }, ...few }, { nodes: 10 }, { nodes: 11 }],
   [
     "bytesPerNode",

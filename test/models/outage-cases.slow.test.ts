@@ -94,6 +94,7 @@ describe("Akka answers the waiting requests when it resumes", () => {
   // Phi reaches 8 after a silence of 4.52 s, and the last reply is at most 1 s older than the pause.
   it.each<[string, Settings]>([
     ["a pause of 3.4 s", { pause: ["2@60s..63.4s"] }],
+    ["that pause at time 0", { pause: ["2@0s..3.4s"] }],
     ["a pause of all nodes", { pause: ["0..4@60s..63.4s"] }],
     ["two pauses without a turn between them", { pause: ["2@60s..63.4s", "2@63.5s..66.9s"] }],
     [
@@ -301,18 +302,16 @@ describe("Kubernetes gives each node a whole grace period when its server return
   });
 });
 
-describe("a crash before the first heartbeat", () => {
+describe("a crash at time 0", () => {
   it("is detected by Akka", async () => {
     const { mean } = await answerOf({ preset: "akka", nodes: 10, crash: ["3@0s"] });
-    // The expected heartbeat after 1 to 2 s, then 1 + 3 + 5.2 * 0.25 s of silence, and the next check.
-    expectBetween(mean("allKnow"), 6300, 8300);
+    // The last heartbeat up to 1 s earlier, then 1 + 3 + 5.2 * 0.1 s of silence, and the next check.
+    expectBetween(mean("allKnow"), 3500, 5600);
   });
 
-  it.each(["chitchat-scuttlebutt", "phi-accrual"])("gets a note in %s", async (protocol) => {
-    const noteAt = async (crash: string[]) =>
-      limitationOf(await scenarioOf({ protocol, nodes: 10, crash }))?.why;
-    expect(await noteAt(["3@0"])).toContain("never detected");
-    expect(await noteAt(["3@5"])).toBeUndefined();
+  it.each(["chitchat-scuttlebutt", "phi-accrual"])("is detected by %s", async (protocol) => {
+    const { mean } = await answerOf({ protocol, nodes: 10, crash: ["3@0"] });
+    expect(mean("allKnow")).toBeGreaterThan(0);
   });
 });
 

@@ -81,11 +81,6 @@ describe("the time of a crash does not hide it", () => {
   const EXCEPTIONS = {
     ...DYING_RUMORS,
     ...forAll(
-      "the detector learns from heartbeats, so it is slower while it has few; without any, only Akka's raises an alarm",
-      "chitchat-scuttlebutt",
-      "phi-accrual",
-    ),
-    ...forAll(
       "a crash before the inputs have mixed takes some of them away",
       "push-pull-average",
       "push-sum",

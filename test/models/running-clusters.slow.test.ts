@@ -14,15 +14,50 @@ function expectNear(value: number, expected: number, tolerance: number): void {
   expect(Math.abs(value / expected - 1), `${value} against ${expected}`).toBeLessThan(tolerance);
 }
 
+it.each<Settings>([
+  { protocol: "cassandra-gossip", trials: 8 },
+  { preset: "quickwit", trials: 16 },
+  { preset: "akka", trials: 8 },
+  { protocol: "phi-accrual", trials: 12 },
+  { protocol: "redis-cluster", trials: 8 },
+  { protocol: "ring-kv", trials: 8 },
+  { protocol: "swim-basic", trials: 100 },
+  { preset: "consul-lan", trials: 60 },
+  { protocol: "metallb-memberlist", trials: 60 },
+])("%j notices a crash at time 0 as soon as a later one", async (cluster) => {
+  const timeOf = (at: number) => meanOf("allKnow", { ...cluster, nodes: 10, crash: [`1@${at}s`] });
+  expectNear(await timeOf(0), await timeOf(30), 0.08);
+});
+
 describe("a phi accrual detector", () => {
   // Each time is that of windows that filled by themselves: for 600 s in Quickwit, and in a plain loop for Cassandra.
   it.each<[Settings, number]>([
     [{ preset: "quickwit", nodes: 12, trials: 12 }, 6700],
     [{ protocol: "cassandra-gossip", nodes: 30, trials: 4 }, 25_500],
   ])("notices an early crash as soon as a late one in %j", async (cluster, ms) => {
-    for (const at of [3, 10, 60]) {
+    for (const at of [0, 3, 60]) {
       expectNear(await meanOf("allKnow", { ...cluster, crash: [`5@${at}s`] }), ms, 0.12);
     }
+  });
+
+  it("raises as many alarms for an early pause as for a late one", async () => {
+    const three = { protocol: "cassandra-gossip", nodes: 3, trials: 30 };
+    const alarms = (at: number) =>
+      meanOf("falseAlarms", { ...three, pause: [`1@${at}s..${at + 18}s`] });
+    const late = await alarms(100);
+    for (const at of [0, 3]) expectNear(await alarms(at), late, 0.25);
+  });
+
+  it("keeps the heartbeats that are in flight at time 0", async () => {
+    const alarms = await meanOf("falseAlarms", {
+      protocol: "phi-accrual",
+      nodes: 10,
+      trials: 2,
+      parameters: { spreading: "direct", law: "normal", threshold: 3 },
+      network: { latency: "constant", latencyMs: 700 },
+      stop: { minRounds: 10, maxRounds: 10 },
+    });
+    expect(alarms).toBe(0);
   });
 
   it("is slower about a node that has just restarted", async () => {
@@ -87,11 +122,54 @@ describe("Multi-Raft", () => {
   });
 });
 
-it("HyParView offers no longer interval for figures that a partition withholds", async () => {
-  const cut = { protocol: "hyparview-plumtree", nodes: 30, partition: ["30%@2s..5s"] };
-  const { overflows, unsure } = await trialOf(cut);
-  expect(overflows).toBeUndefined();
-  expect(unsure?.why).toContain("use a partition that does not end");
+describe("HyParView", () => {
+  const cut = (span: string) =>
+    trialOf({ protocol: "hyparview-plumtree", nodes: 30, partition: [`30%@${span}`] });
+
+  it("delivers every broadcast once after a short partition", async () => {
+    const { overflows, metrics } = await cut("2s..5s");
+    expect([metrics["delivery"], overflows]).toEqual([1, undefined]);
+  });
+
+  it("names a remedy for a partition that connections may not outlast", async () => {
+    const { metrics, unsure } = await cut("2s..30s");
+    expect(metrics["delivery"]).toBeNull();
+    expect(unsure?.why).toContain("use one partition of at most 15 s");
+  });
+});
+
+describe("under loss", () => {
+  it.each([1_100_000, 2_000_000])("a block of %i bytes has a median at 0.1 %%", async (bytes) => {
+    const withLoss = (lossRatio: number): Settings => ({
+      protocol: "eth-block-legacy",
+      nodes: 20,
+      trials: 1,
+      parameters: { payloadBytes: bytes },
+      network: { degree: 4, latency: "constant", latencyMs: 40, lossRatio },
+    });
+    const { metrics } = await trialOf(withLoss(0.001));
+    const roundTrips = bytes / 1460 / (1.22 / Math.sqrt(0.001));
+    // A block takes a few hops, and none is much slower than the steady rate.
+    expect(metrics["deliveredMsTo50"]).toBeGreaterThan(40);
+    expect(metrics["deliveredMsTo50"]).toBeLessThan(3 * 80 * roundTrips);
+    expect(metrics["deliveredMsTo99"]).toBeNull();
+    expect((await trialOf(withLoss(0.01))).metrics["deliveredMsTo50"]).toBeNull();
+  });
+
+  it.each([
+    ["cometbft-reactor", 10],
+    ["ring-kv", 30],
+  ])("%s with %i nodes has no doubt about a figure that it gives", async (protocol, nodes) => {
+    expect(
+      (await trialOf({ protocol, nodes, network: { lossRatio: 0.05 } })).unsure,
+    ).toBeUndefined();
+  });
+
+  it("ring-kv withholds the time that waits for an exchange", async () => {
+    const ring = { protocol: "ring-kv", nodes: 30, crash: ["1@10s..100s"] };
+    expect((await trialOf({ ...ring, network: { lossRatio: 0.05 } })).metrics["rejoin"]).toBeNull();
+    expect((await trialOf(ring)).metrics["rejoin"]).toBeGreaterThan(0);
+  });
 });
 
 it("Gossipsub names the setting that decides the delay of Waku's large messages", async () => {

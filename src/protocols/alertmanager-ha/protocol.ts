@@ -265,7 +265,7 @@ export default defineProtocol({
     return [
       {
         measures: [TRAFFIC],
-        why: "the traffic is not given, because most of it is the probes of memberlist, which swim-lifeguard models",
+        why: "the traffic is not given, because most of it is the probes of memberlist; run swim-lifeguard for those",
       },
       given.receiverFailsFor > GROUP_INTERVAL_MS && {
         measures: counts,

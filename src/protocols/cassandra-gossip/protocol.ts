@@ -11,6 +11,7 @@ import type { Series } from "../protocol.js";
 import {
   arrivalMeasures,
   arrivalModel,
+  arrivalsPast,
   arrivalTallies,
   SPREAD_PERIODS,
   threshold,
@@ -33,6 +34,8 @@ const MESSAGE_BYTES = 60;
 const GENERATION = 2 ** 18;
 /** A series has one sample per "measurement step", a tenth of a period. These are unrelated to steps.ts. */
 const STEPS_PER_PERIOD = 10;
+/** The index of the choice `start=joined`. */
+const JOINED = 0;
 const TALLIES = ["handled", "handledBySeeds", "synBytes", "ackBytes", "ack2Bytes"] as const;
 
 type Values = readonly number[];
@@ -205,6 +208,7 @@ export default defineProtocol({
   rests: () => true,
   endless: true,
   length: detectorLength,
+  past: (cluster) => (cluster.parameters.start === JOINED ? arrivalsPast(cluster) : undefined),
   timing: {
     // The periods that a trial must last after a fault, until the timeouts have expired. Phi reaches the threshold
     // after a silence of threshold * ln 10 mean heartbeat intervals, and that mean is at most 2 periods.

@@ -11,12 +11,12 @@ import type { Measures, ParameterSpec, ProtocolSettings } from "../protocol.js";
 import {
   arrivalMeasures,
   arrivalModel,
+  arrivalsPast,
   arrivalTallies,
   PERIOD_UNITS,
   SPREAD_PERIODS,
   threshold,
   windowSize,
-  CRASH_BEFORE_HEARTBEAT,
 } from "../shared/arrivals.js";
 import { fanout } from "../shared/rumor.js";
 import { believerField } from "../shared/detector.js";
@@ -273,6 +273,7 @@ export default defineProtocol({
     // Nodes still monitor each other after the last write, so a trial waits for every fault and then for `settles`.
     waits: true,
   },
+  past: arrivalsPast,
   tracks: "writers",
   // Quickwit's interval. All times of the model count periods.
   periodMs: () => 1000,
@@ -284,8 +285,7 @@ export default defineProtocol({
     const capacity = Math.floor(UDP_BYTES_MAX / given.digestBytes);
     return `real nodes cannot send a digest of ${nodes + given.deadNodes} nodes, including dead ones, because a datagram holds ${capacity} entries: use fewer nodes, or lower digestBytes (0 = no limit)`;
   },
-  limitations: ({ crashesAtStart, parameters: given, measured }) => [
-    crashesAtStart && CRASH_BEFORE_HEARTBEAT,
+  limitations: ({ parameters: given, measured }) => [
     given.resets === 0 &&
       (measured.fullPacketsPerNode ?? 0) > 0 &&
       (measured.zombieKeysPerNode ?? 0) > 0 && {

@@ -16,10 +16,10 @@
 import { writeDigest } from "../../../assembly/kernels/version-gaps";
 import { writeVersions } from "../../../assembly/kernels/versions";
 import { CONTROL, KIND_WITHOUT_ROW, setU32 } from "../../../assembly/internal";
-import { asTracked, nodeOf } from "../shared/steps/arrivals";
+import { asTracked, isPast, nodeOf } from "../shared/steps/arrivals";
 import { coin, pick } from "../shared/steps/coin";
 import { isSeed, seedNode } from "../shared/steps/seeds";
-import { startWarm, warmUp } from "../shared/steps/warm-windows";
+import { isPastOver, startWarm } from "../shared/steps/warm-windows";
 import { Ack, Kind, Node, Syn, SynAck, c, count, countRedundant, nodes, now, scratch, settings, sizes } from "./model";
 import { chooseEntries, deltaBytes } from "./steps/delta";
 import { raiseOwnHeartbeat, detectFailures, hearBeats } from "./steps/heartbeats";
@@ -38,11 +38,11 @@ const CHOICE_BIT = 1;
  * live peers, perhaps a dead node, and perhaps a seed (server.rs, select_nodes_for_gossip).
  */
 export function onTurn(node: Node): void {
+  if (isPastOver()) return;
   const own = asTracked(node);
-  if (own != null) node.versions[own] = Math.max(node.versions[own], writtenBy(now));
+  if (own != null && !isPast()) node.versions[own] = Math.max(node.versions[own], writtenBy(now));
   raiseOwnHeartbeat(node, own);
-  warmUp(node, own);
-  detectFailures(node, own);
+  if (!isPast()) detectFailures(node, own);
   let hasMetSeed = false;
   for (const peer of node.choosePeers()) {
     const writer = asTracked(peer);
@@ -154,5 +154,5 @@ function applyDelta(node: Node, m: Syn): void {
  */
 export function start(): void {
   setU32(c, KIND_WITHOUT_ROW, Kind.ack | CONTROL);
-  startWarm();
+  if (!isPast()) startWarm();
 }

@@ -11,7 +11,7 @@ import { Counters } from "../shared/counters.js";
 import { f64s, finiteOrNull, growthAfter, measure, ratio } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 import { modelField } from "../shared/fields.js";
-import { ALL_MEASURES, TIMES } from "../limitations.js";
+import { ALL_MEASURES, TIMES, type Limitation, type PlannedFault } from "../limitations.js";
 import { largeUnderLoss } from "../shared/large-messages.js";
 
 /** IPv4 and TCP. */
@@ -203,6 +203,29 @@ const measures: Measures = {
   },
 };
 
+/** TCP doubles its timeout, so after a longer partition the next resend may come after the connection's 30 s. */
+const OUTLASTED_MS_MAX = 15_000;
+
+/** Connections outlast a short partition. Of the broadcasts that they held, only the mean reach counts late arrivals. */
+function healedPartition(
+  faults: readonly PlannedFault[],
+  hasRestarts: boolean,
+): Limitation | undefined {
+  const partitions = faults.filter(({ kind }) => kind === "partition");
+  const healed = partitions.find(({ endMs }) => endMs < Infinity);
+  if (healed === undefined) return undefined;
+  if (partitions.length > 1 || hasRestarts || healed.endMs - healed.startMs > OUTLASTED_MS_MAX) {
+    return {
+      measures: [ALL_MEASURES],
+      why: `real connections time out one by one in a partition, and nodes in the model replace all or none; use one partition of at most ${OUTLASTED_MS_MAX / 1000} s without restarts, or one that does not end`,
+    };
+  }
+  return {
+    measures: ["deliveryLeast", "deliveryLast", "redundancy", "hops", "lastHop"],
+    why: "a broadcast that a partition holds back arrives after the model has measured it, and counts only in the mean reach; use a partition that does not end, or a crash",
+  };
+}
+
 export default defineProtocol({
   title: "Broadcast tree over HyParView",
   summary: "broadcasts follow a tree; nodes replace their connections when peers fail",
@@ -252,12 +275,8 @@ export default defineProtocol({
     rumor: HEADER_BYTES + payloadBytes,
     control: HEADER_BYTES,
   }),
-  // The end of a process resets its connections at once, but a partition sends no such signal.
-  limitations: ({ faults, parameters: given, lossRatio }) => [
-    faults.some(({ kind, endMs }) => kind === "partition" && endMs < Infinity) && {
-      measures: [ALL_MEASURES],
-      why: "real connections outlast a partition unless they time out, and nodes in the model replace them at once; use a partition that does not end, or a crash",
-    },
+  limitations: ({ faults, parameters: given, lossRatio, ...run }) => [
+    healedPartition(faults, run.restartMs > 0 || run.hasChurn),
     // A late copy is requested again, over another link.
     largeUnderLoss(given.payloadBytes, lossRatio, [TIMES, "redundancy"]),
   ],

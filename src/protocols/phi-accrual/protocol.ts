@@ -10,12 +10,12 @@ import type { Measures, ProtocolSettings, TimedRun, TrafficBounds } from "../pro
 import {
   arrivalMeasures,
   arrivalModel,
+  arrivalsPast,
   arrivalTallies,
   PERIOD_UNITS,
   SPREAD_PERIODS,
   threshold,
   windowSize,
-  CRASH_BEFORE_HEARTBEAT,
   KNOWN_BY_ALL,
 } from "../shared/arrivals.js";
 import {
@@ -185,19 +185,19 @@ export default defineProtocol({
   rests: () => true,
   endless: true,
   length: detectorLength,
+  past: arrivalsPast,
   timing: {
     settles: periodsToDetect,
     // The length of a trial without faults, as nodes times rounds.
     calmNodeRounds: CALM_NODE_ROUNDS / 2,
   },
   systems,
-  limitations: ({ nodes, parameters, crashesAtStart, lossRatio, pauseMs, cutMs }) => {
-    if (parameters.law !== AKKA) return [crashesAtStart && CRASH_BEFORE_HEARTBEAT];
-    if (parameters.spreading !== DIRECT) return [];
+  limitations: ({ nodes, parameters, lossRatio, pauseMs, cutMs }) => {
+    if (parameters.law !== AKKA || parameters.spreading !== DIRECT) return [];
     return [
       {
         measures: [TRAFFIC, ...(lossRatio > 0 ? FALSE_ALARMS : [])],
-        why: "Akka's heartbeats are requests and replies over TCP, and the model's are single datagrams",
+        why: `Akka's heartbeats are requests and replies over TCP, and the model's are single datagrams${lossRatio > 0 ? "; for false alarms, use pauses instead of loss" : ""}`,
       },
       nodes > AKKA_MONITORS + 1 && {
         measures: [...KNOWN_BY_ALL, "rejoin", ...(pauseMs + cutMs > 0 ? FALSE_ALARMS : [])],

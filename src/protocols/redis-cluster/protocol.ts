@@ -381,7 +381,7 @@ const limitations: Limitations<ParameterName | "validityFactor" | "fastElection"
     replicas > 0 &&
       run.restartMs > 0 && {
         measures: failsDuringCopy && measured["promotions"]! > 0 ? FAILOVERS : [],
-        why: "a real replica must copy its master's data after a restart before it can take over; here the copy takes no time",
+        why: "a real replica must copy its master's data after a restart before it can take over; here the copy takes no time; leave more time between a restart and the next fault",
       },
     // A single paused master is replaced long before its replica's data goes stale.
     replicas > 0 &&
@@ -400,7 +400,7 @@ const limitations: Limitations<ParameterName | "validityFactor" | "fastElection"
       measured["elections"]! > measured["promotions"]! &&
       retried.length > 0 && {
         measures: retried,
-        why: "a replica lost its election. In Valkey it can try again sooner than in the model",
+        why: "a replica lost its election. In Valkey it can try again sooner than in the model; crash one master at a time",
       },
   ];
 };

@@ -6,6 +6,12 @@ const MEASURED_BYTES_MAX = 20_000;
 const SEGMENT_BYTES = 1460;
 /** If fewer messages than this lose a segment, not even the 99th percentile depends on their recovery. */
 const HIT_SHARE_MIN = 0.01;
+/**
+ * Up to this loss a window has 38 segments or more, so TCP recovers without timeouts, and a typical transfer has the
+ * rate of Mathis et al. 1997, as in the model. Only the slower half of the transfers is then in doubt.
+ */
+const STEADY_LOSS_MAX = 0.001;
+const BELOW_HALF = 0.49;
 
 /** @param measures those that depend on the delay of a message of `bytes` */
 export function largeUnderLoss(
@@ -21,6 +27,6 @@ export function largeUnderLoss(
   return {
     measures,
     why: `${why}, and ${hit}; use less loss or smaller messages`,
-    wrongShare: hitShare,
+    wrongShare: lossRatio <= STEADY_LOSS_MAX ? Math.min(hitShare, BELOW_HALF) : hitShare,
   };
 }

@@ -73,7 +73,6 @@ function faultsOf(scenario: Scenario) {
     pauseMs: longestMs(pauses),
     nodesHit: sum([...crashes, ...pauses], ({ nodes }) => nodes),
     lowestCrashed: Math.min(...crashes.map(({ lowest }) => lowest)),
-    crashesAtStart: crashes.some(({ startMs }) => startMs < roundMs),
     hasChurn: churn !== undefined,
     losesDisk: outages.some(({ effect, diskLost }) => effect === "crash" && diskLost === true),
   };

@@ -58,8 +58,8 @@ export interface Profile {
   readonly costMs: (cluster: Cluster) => number;
   /** Roughly how long the cluster takes to recover from a crash. */
   readonly reactionMs: (cluster: Cluster) => number;
-  /** The time until the nodes' timers have drifted apart, and their messages are under way. */
-  readonly warmUpMs: (cluster: Cluster) => number;
+  /** For a model that does not start in its steady state: the time until the nodes' timers have drifted apart. */
+  readonly warmUpMs?: (cluster: Cluster) => number;
   /** Try ending crash trials after `reactionMs`, because the model's default length is longer than needed. */
   readonly endsEarly?: true;
   /** Model parameters that no configuration key sets. `isFaultFree` marks a trial without a crash or pause. */
@@ -381,8 +381,6 @@ const cassandra: Profile = {
   nodes: [2, 10_000],
   // Node 0 is a seed, whose heartbeats spread faster.
   victim: "1",
-  // The model measures the usual interval of heartbeats in its first periods, and a fault would distort that.
-  warmUpMs: () => 10_000,
   // Heartbeats spread by gossip and can be delayed arbitrarily, so no pause is provably safe.
   pauses: { safeMs: () => 0, isProofTight: false, echo: 10 },
   // In a small cluster the empty ticks take most of the time.

@@ -81,7 +81,8 @@ export class Study {
     this.#profile = profile;
     this.values = values;
     this.cluster = cluster;
-    this.#warmUpMs = Math.ceil(profile.warmUpMs(cluster) / WARM_UP_STEP_MS) * WARM_UP_STEP_MS;
+    this.#warmUpMs =
+      Math.ceil((profile.warmUpMs?.(cluster) ?? 0) / WARM_UP_STEP_MS) * WARM_UP_STEP_MS;
     this.safeMs = Math.max(0, Math.floor(profile.pauses.safeMs(cluster)));
 
     // The number of trials follows from their processor time: `trialMs` for a crash, and `lossMs` for an outage. The

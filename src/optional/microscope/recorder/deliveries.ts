@@ -68,7 +68,7 @@ export function watchDeliveries(
     const { backend: engine, bundle } = await watchedBackend(memory, protocol.built);
     const backend = withPrograms(engine, protocol, { plan, seed, memory });
     const watch = new DeliveryWatch(memory, clock.tickMs, neededMs);
-    bundle.listen(watch);
+    bundle.listen(watch, memory);
     try {
       await backend.run(() => runInline({ settings, plan, backend, memory }, seed));
     } catch (error) {

@@ -155,7 +155,7 @@ export async function recordOn<T>(
     recorder.look(c, tick); // Records the faults and state changes of all nodes.
     if (clock.timeOf(tick) >= (endAt ?? Infinity)) throw new RecordingOver();
   };
-  bundle.listen(recorder);
+  bundle.listen(recorder, memory);
   const running = backend.run((): Ending<T> => {
     try {
       return { result: run(withTickHook(backend, afterTick, memory, onlyMessages), backend.host) };
@@ -296,7 +296,8 @@ function withTickHook(
         ...(onlyMessages ? {} : { nextWork: () => 0 }),
         act: (c) => {
           steps.act(c);
-          afterTick(c, words[(c >>> 2) + CONTEXT.TICK]!);
+          const isPast = words[(c >>> 2) + CONTEXT.IS_PAST] === 1;
+          if (!isPast) afterTick(c, words[(c >>> 2) + CONTEXT.TICK]!);
         },
       };
     },

@@ -10,8 +10,8 @@
  */
 import { MORTAL, PAUSING_OUTAGES, TIMER_KIND, getU32 } from "../../../../assembly/internal";
 import {
-  PERIOD_UNITS, believeDown, clearWindow, hear, isAnyOverdue, isOverdue, meanOf, nodeOf, notePhi, sampledTracked,
-  silenceOf,
+  PERIOD_UNITS, believeDown, clearWindow, hear, isAnyOverdue, isOverdue, isPast, meanOf, nodeOf, notePhi,
+  sampledTracked, silenceOf,
 } from "../../shared/steps/arrivals";
 import { LN_10, phiExponential } from "../../shared/steps/phi";
 import { countUnreachable, isFullyConnected, isGone } from "../../shared/steps/reach";
@@ -27,6 +27,7 @@ const UNKNOWN = 0;
 const UNITS_PER_EIGHTH = 32;
 const EIGHTHS_MASK = 0x7fff;
 const NO_TIMESTAMP = 0;
+export const FIRST_TIMESTAMP = 1;
 /** No verdicts for 5 s after a pause of more than 5 s. */
 const PAUSE_EIGHTHS = 40;
 
@@ -38,7 +39,7 @@ export function checkStatus(node: Node, own: u32 | null, time: u32): View {
   // Phi exceeds the threshold after a silence of this many mean heartbeat intervals.
   const limit = settings.threshold * LN_10;
   if (getU32(c, MORTAL) == 1 && node.checked == NO_TIMESTAMP && now >= period) loadSavedEndpoints(node, own);
-  const mayJudge = !wasPaused(node, time);
+  const mayJudge = !wasPaused(node, time) && !isPast();
   const otherSubjects = own == null ? sizes.subjects : sizes.subjects - 1;
   // One exchange of gossip tells a node of all endpoints. So it knows the cluster once it knows a tracked node other
   // than itself. If no other node is tracked, assume that it does.
@@ -117,7 +118,7 @@ function wasPaused(node: Node, time: u32): bool {
   // A gap needs nodes that go down (MORTAL), nodes that are paused (PAUSING_OUTAGES), or turns at random times
   // (TIMER_KIND other than 0). Without these, each node checks in every period, and nothing needs to be stored.
   if (getU32(c, MORTAL) == 0 && getU32(c, PAUSING_OUTAGES) == 0 && getU32(c, TIMER_KIND) == 0) return false;
-  const timestamp = (Math.floor(time / UNITS_PER_EIGHTH) & EIGHTHS_MASK) + 1;
+  const timestamp = (Math.floor(time / UNITS_PER_EIGHTH) & EIGHTHS_MASK) + FIRST_TIMESTAMP;
   const endsPause = node.checked != NO_TIMESTAMP && ((timestamp - node.checked) & EIGHTHS_MASK) > PAUSE_EIGHTHS;
   if (endsPause) node.stood = timestamp;
   node.checked = timestamp;

@@ -14,8 +14,8 @@ import {
   Accept, Disconnect, Entries, ForwardJoin, Join, Neighbor, Node, Shuffle, Shuffled, View, now, settings,
 } from "../model";
 import {
-  activeSlot, connect, connections, disconnect, forget, passiveCount, randomActive, randomBelow, randomPassive, reaches,
-  remember,
+  activeSlot, connect, connections, disconnect, forget, isBroken, passiveCount, randomActive, randomBelow, randomPassive,
+  reaches, remember,
 } from "./views";
 
 /** The size of a message without headers, view entries or payload: room for a broadcast's number. */
@@ -53,7 +53,7 @@ export function tendViews(node: Node): void {
   node.attempts = 0;
   for (const slot of node.active) {
     const peer = slot.peer;
-    if (peer != null && !reaches(node, peer)) disconnect(slot);
+    if (peer != null && isBroken(node, peer)) disconnect(slot);
   }
   repair(node);
   if (connections(node) > 0) shuffle(node);

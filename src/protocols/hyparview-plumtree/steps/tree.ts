@@ -6,11 +6,11 @@
  * For comparison, `settings.spread` has two other modes: flood never makes a link lazy, and gossip sends to the node's
  * backup peers (the passive view) instead of its connections.
  */
-import { bornTick } from "../../../../assembly/internal";
+import { ALL_CUTS, bornTick, getU32 } from "../../../../assembly/internal";
 import { exactTicks } from "../../shared/steps/milliseconds";
-import { Cap, Copy, Graft, Have, Missing, Node, Prune, Spread, count, countOverflow, now, settings, ticks } from "../model";
+import { Cap, Copy, Graft, Have, Missing, Node, Prune, Spread, c, count, countOverflow, now, settings, ticks } from "../model";
 import { MESSAGE_BYTES, repair, resetUnknown } from "./membership";
-import { activeSlot, disconnect, randomBelow, reaches } from "./views";
+import { activeSlot, disconnect, isBroken, randomBelow } from "./views";
 
 /**
  * Data about a broadcast is kept only for this many of the latest ones, in ring buffers indexed by
@@ -29,7 +29,11 @@ const GOSSIP_PEER: u32 = 10;
 export function spread(node: Node, broadcast: u32, hops: u32, from: Node | null): void {
   const index = broadcast % LATEST;
   // A broadcast is measured at the end of the tick in which the next one is due.
-  if (now > bornTick(broadcast + 1, exactTicks(settings.interval))) countOverflow(Cap.interval);
+  if (now > bornTick(broadcast + 1, exactTicks(settings.interval))) {
+    // What a partition has held back is delivered late.
+    if (getU32(c, ALL_CUTS) != 0) count.delivered++;
+    else countOverflow(Cap.interval);
+  }
   if (hops > HOPS_MAX) countOverflow(Cap.hops);
   node.received.add(broadcast);
   node.hopsOf[index] = Math.min(hops, HOPS_MAX);
@@ -43,7 +47,7 @@ export function spread(node: Node, broadcast: u32, hops: u32, from: Node | null)
   for (const slot of node.active) {
     const peer = slot.peer;
     if (peer == null || peer == from) continue;
-    if (!reaches(node, peer)) {
+    if (isBroken(node, peer)) {
       disconnect(slot);
       lostConnection = true;
     } else if (slot.isLazy) node.send.have(peer, { broadcast }, { bytes: MESSAGE_BYTES });

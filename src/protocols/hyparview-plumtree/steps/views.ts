@@ -6,10 +6,10 @@
  * function can serve both views.
  */
 import { slotOf } from "../../../../assembly/kernels/view-rows";
-import { isCut } from "../../../../assembly/internal";
+import { BREAK_TICKS, getU32, isBlockedAt, isCut } from "../../../../assembly/internal";
 import { freshBelow } from "../../shared/steps/keyed-random";
 import { isAway } from "../../shared/steps/presence";
-import { Node, Slot, View, c, settings } from "../model";
+import { Node, Slot, View, c, now, settings } from "../model";
 
 /** The base of this model's random streams; a `purpose` fills the low bits. */
 const STREAM: u32 = 0x5a000000;
@@ -24,6 +24,10 @@ export function randomBelow(node: Node, purpose: u32, salt: u32, bound: u32): u3
 /** Whether the peer is up, and no partition cuts it off. A real node would learn this from its TCP connection. */
 export function reaches(node: Node, peer: Node): bool {
   return !isAway(peer) && !isCut(c, node, peer);
+}
+/** Whether an open connection has broken. It outlasts a partition that ends before its timeout, and holds its messages. */
+export function isBroken(node: Node, peer: Node): bool {
+  return isAway(peer) || (isCut(c, node, peer) && isBlockedAt(c, node, peer, now + getU32(c, BREAK_TICKS)));
 }
 
 /** Returns the slot that holds `peer`, or null if none does. With `peer` null it finds a free slot. */

@@ -13,16 +13,17 @@
  */
 import { isAnySilent } from "../../../../assembly/kernels/versions";
 import {
-  LOSS_BELOW, NONE, PAUSES_NOW, SLOW_NOW, acquit, bitsNext, convict, countBeliever, forgetBelievers, getU32, measureBeliefs,
+  IS_PAST, NONE, acquit, bitsNext, convict, countBeliever, forgetBelievers, getU32, measureBeliefs,
   noteValue, trackedNode, trackedIndex,
 } from "../../../../assembly/internal";
 import { Cap, Node, c, count, countOverflow, now, period, shard, sizes, world } from "./arrival.model";
-import { isFullyConnected } from "./reach";
 import { withSample } from "./windows";
 
 /** Times are counted in 256ths of a period, modulo 2^22: they repeat after 16,384 periods. */
 export const PERIOD_UNITS = 256;
 const TIME_MASK = 0x3fffff;
+/** A heartbeat that is in flight at time 0 is already stored, with a time of arrival up to this far ahead. */
+const AHEAD_MAX = 8 * PERIOD_UNITS;
 const TIME_HIGH_BITS = 6;
 const TIME_LOW_BITS = 16;
 const TIME_LOW_MASK = 0xffff;
@@ -38,6 +39,11 @@ const GENERATION_MAX = 255;
 
 /** The number of the histogram that collects the values of phi. */
 const PHI_HISTOGRAM = 0;
+
+/** True before time 0; see warm-windows.ts. Nodes give no verdicts then. */
+export function isPast(): bool {
+  return getU32(c, IS_PAST) == 1;
+}
 
 export function clock(): u32 {
   return Math.floor(((now as f64) * PERIOD_UNITS) / period) & TIME_MASK;
@@ -57,7 +63,12 @@ export function generationOf(version: u32): u32 {
 }
 /** The time since the latest version arrived, in the units of `clock`. */
 export function silenceOf(node: Node, s: u32, time: u32): u32 {
-  return (time - ((node.heard[s].timeHigh << TIME_LOW_BITS) | node.timeLow[s])) & TIME_MASK;
+  const silence = (time - arrivalOf(node, s, 0)) & TIME_MASK;
+  return silence > TIME_MASK - AHEAD_MAX ? 0 : silence;
+}
+/** When the latest version arrived, on a clock that starts at the time `zero`. */
+export function arrivalOf(node: Node, s: u32, zero: u32): u32 {
+  return (((node.heard[s].timeHigh << TIME_LOW_BITS) | node.timeLow[s]) - zero) & TIME_MASK;
 }
 /** Stores a version and the time of its arrival. */
 export function hear(node: Node, s: u32, version: u32, time: u32): void {
@@ -83,31 +94,14 @@ export function boot(s: u32): u32 {
  * @returns the sample, or null when it is too long to count
  */
 export function addInterval(node: Node, s: u32, time: u32): u32 | null {
-  const window = node.windows[s];
-  const interval = window.count == 0 ? sizes.firstInterval : silenceOf(node, s, time);
+  // The past samples only the intervals of the steady state.
+  if (isPast() && (time < sizes.spreadPeriods * PERIOD_UNITS || node.heard[s].version <= FIRST_VERSION)) return null;
+  const interval = node.windows[s].count == 0 && !isPast() ? sizes.firstInterval : silenceOf(node, s, time);
   if (interval > sizes.longestInterval) return null;
   // A mean must not become 0.
   const sample = Math.max(interval, 1);
-  if (!shard.usual.isClosed && window.count > 0) pool(sample, time);
   addSample(node, s, sample, time);
   return sample;
-}
-/**
- * Adds an interval to those from which warm-windows.ts fills the windows. The first periods cannot contain long
- * intervals, so later ones weigh more.
- */
-function pool(sample: u32, time: u32): void {
-  const usual = shard.usual;
-  if (usual.hadFault && !hasFault()) return;
-  const weight: f64 = Math.floor(time / PERIOD_UNITS) + 1;
-  usual.count++;
-  usual.weight += weight;
-  usual.sum += weight * sample;
-  usual.squares += weight * sample * sample;
-}
-export function hasFault(): bool {
-  const isDelayed = getU32(c, PAUSES_NOW) != 0 || getU32(c, SLOW_NOW) != 0;
-  return isDelayed || !isFullyConnected(c) || getU32(c, LOSS_BELOW) != shard.usual.lossBelow;
 }
 /** Adds an interval to the window. A full window drops one mean interval, and `time` randomises how that is rounded. */
 export function addSample(node: Node, s: u32, sample: u32, time: u32): void {
@@ -118,8 +112,6 @@ export function hasFullWindow(node: Node, s: u32): bool {
   return node.windows[s].count == sizes.windowSize;
 }
 export function clearWindow(node: Node, s: u32): void {
-  // The window must stay as empty as the real one.
-  if (hasFullWindow(node, s)) node.isWarming = false;
   node.windows[s].whole = 0;
 }
 /** The mean interval, in the units of `clock`; the window must not be empty. */

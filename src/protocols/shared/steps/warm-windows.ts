@@ -1,70 +1,65 @@
 /**
- * Gives the nodes of a running cluster full windows of heartbeat intervals. A real window takes up to half an hour to
- * fill, and until then a crash is noticed late.
+ * Starts a trial in the steady state of a cluster that has run for long.
  *
- * The usual interval depends on the size of the cluster, the protocol and the network, so it is measured: in the first
- * periods, the nodes of a shard pool their intervals in `shard.usual`, and fill their windows with its mean and
- * variance. From then on each window follows its own intervals. A node that restarts has lost `isWarming`, so it
- * starts with empty windows, as a real one does.
+ * The engine first runs the model's "past", without faults, and keeps what the nodes have heard in it:
+ *
+ *     | heartbeats spread | intervals are sampled | messages in flight arrive |
+ *     0            `sizes.spreadPeriods`   `sizes.pastPeriods`, the trial's time 0
+ *
+ * A real window takes up to half an hour to fill, so the samples are extrapolated to full windows. A node that restarts
+ * has empty windows, as a real one does.
  */
-import { LOSS_BELOW, getU32 } from "../../../../assembly/internal";
-import { Node, c, shard, sizes } from "./arrival.model";
-import { FIRST_VERSION, hasFault, hasFullWindow, nodeOf } from "./arrivals";
-import { isGone } from "./reach";
+import { Node, now, period, shard, sizes } from "./arrival.model";
+import {
+  FIRST_VERSION, PERIOD_UNITS, addInterval, arrivalOf, asTracked, boot, hasFullWindow, hear, isPast,
+} from "./arrivals";
 
-/** The intervals per window after which the start of the trial no longer biases the pool. */
-const SAMPLES_PER_WINDOW = 6;
-/** With fewer than these, the pool holds mostly short intervals, and its mean would cause false alarms. */
-const SAMPLES_PER_WINDOW_MIN = 2;
-/** A small cluster pools this many, which give the mean to about 1 %, unless a fault comes first. */
-const SAMPLES_MIN: f64 = 5000;
+/**
+ * Windows differ, since seeds and the phases of timers favour some pairs, but a few samples would exaggerate that. So a
+ * window's own samples are averaged with this many of the shard's mean.
+ */
+const POOLED_SAMPLES: f64 = 50;
 
+/** True at the end of the past, when nodes take no more turns, and only receive what is in flight at time 0. */
+export function isPastOver(): bool {
+  return isPast() && now >= sizes.pastPeriods * period;
+}
+
+/** Turns the shard's past into its state at time 0. */
 export function startWarm(): void {
-  shard.usual.lossBelow = getU32(c, LOSS_BELOW);
-  for (const node of shard.nodes) node.isWarming = true;
-}
-
-/** Part of a node's turn. `own` is its index among the tracked nodes, or null if it is not tracked. */
-export function warmUp(node: Node, own: u32 | null): void {
-  if (!node.isWarming) return;
-  const usual = shard.usual;
-  if (!usual.isClosed) usual.isClosed = hasEnoughSamples();
-  if (usual.weight == 0) return;
-  const mean = usual.sum / usual.weight;
-  const sum: u32 = Math.round(sizes.windowSize * mean);
-  const squares = sizes.windowSize * (usual.squares / usual.weight - mean * mean) + (1.0 * sum * sum) / sizes.windowSize;
-  const isYoung = !usual.isClosed && usual.count < SAMPLES_PER_WINDOW_MIN * windowCount();
-  let isWaiting = !usual.isClosed;
-  for (let s = 0; s < sizes.subjects; s++) {
-    if (s == own || (usual.isClosed && hasFullWindow(node, s))) continue;
-    // The first heartbeats take long to cross a large cluster, and a full window would take that for a crash.
-    const isEarly = isYoung || node.heard[s].version <= FIRST_VERSION;
-    const window = node.windows[s];
-    if (window.count == 0 || (isEarly && !isGone(c, node, nodeOf(s)))) {
-      isWaiting = true;
-      continue;
+  let count: f64 = 0;
+  let sum: f64 = 0;
+  let squares: f64 = 0;
+  for (const node of shard.nodes) {
+    for (let s = 0; s < sizes.subjects; s++) {
+      count += node.windows[s].count;
+      sum += node.windows[s].sum;
+      if (sizes.squared > 0) squares += node.squares[s];
     }
-    window.sum = sum;
-    window.count = sizes.windowSize;
-    if (sizes.squared > 0) node.squares[s] = squares;
   }
-  node.isWarming = isWaiting;
+  const mean = sum / Math.max(count, 1.0);
+  const variance = Math.max(0.0, squares / Math.max(count, 1.0) - mean * mean);
+  for (const node of shard.nodes) {
+    const own = asTracked(node);
+    if (own != null) boot(own);
+    for (let s = 0; s < sizes.subjects; s++) {
+      const version = node.heard[s].version;
+      if (version == 0) continue;
+      // On a graph of long paths, heartbeats may not have come this far. A full window would take that for a crash.
+      const isWarm = version > FIRST_VERSION && count > 0;
+      hear(node, s, version, isWarm ? arrivalOf(node, s, sizes.pastPeriods * PERIOD_UNITS) : 0);
+      if (s == own || hasFullWindow(node, s)) continue;
+      if (isWarm) fillWindow(node, s, mean, variance);
+      else if (sizes.squared == 0) addInterval(node, s, 0);
+    }
+  }
 }
 
-/** Whether a window is still to be filled, and no fault has begun. An alarm would then come only from its few samples. */
-export function awaitsWarmUp(node: Node, s: u32): bool {
-  return node.isWarming && !shard.usual.hadFault && !hasFullWindow(node, s);
-}
-
-/** The intervals of a fault are not the usual ones, so the pool takes as few of them as it can. */
-function hasEnoughSamples(): bool {
-  const usual = shard.usual;
-  if (hasFault()) usual.hadFault = true;
-  else if (usual.hadFault) return true;
-  const wanted = Math.max(SAMPLES_PER_WINDOW * windowCount(), usual.hadFault ? 0.0 : SAMPLES_MIN);
-  return usual.count >= Math.min(wanted, sizes.windowSize * windowCount());
-}
-
-function windowCount(): f64 {
-  return 1.0 * (shard.end - shard.first) * sizes.subjects;
+function fillWindow(node: Node, s: u32, pooledMean: f64, variance: f64): void {
+  const window = node.windows[s];
+  const mean = (window.sum + POOLED_SAMPLES * pooledMean) / (window.count + POOLED_SAMPLES);
+  const sum: u32 = Math.round(sizes.windowSize * mean);
+  window.sum = sum;
+  window.count = sizes.windowSize;
+  if (sizes.squared > 0) node.squares[s] = sizes.windowSize * variance + (1.0 * sum * sum) / sizes.windowSize;
 }
