@@ -19,11 +19,9 @@ export function withFolderLock<T>(folder: string, work: () => T): T {
     makeFolder(resolve(folder));
     acquire(lock);
   });
-  try {
-    return work();
-  } finally {
-    rmSync(lock, { force: true });
-  }
+  using cleanUp = new DisposableStack();
+  cleanUp.defer(() => rmSync(lock, { force: true }));
+  return work();
 }
 
 function acquire(lock: string): void {

@@ -33,11 +33,9 @@ export async function askOnce(
   request: Request,
 ): Promise<Reply> {
   const child = new WasmChild(name, flags);
-  try {
-    return await child.ask(request);
-  } finally {
-    child.stop();
-  }
+  using cleanUp = new DisposableStack();
+  cleanUp.defer(() => child.stop());
+  return await child.ask(request);
 }
 
 /**

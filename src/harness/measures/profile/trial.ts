@@ -61,24 +61,22 @@ export async function sampleTrials(
     await sleep(MARGIN_MS);
     return { from, until: sampler.nowUs(), count };
   };
-  try {
-    // One profile covers everything, and is cut afterwards. V8 attributes samples to inlined functions and to optimised
-    // loops only if it has compiled them during the same profile.
-    await sampler.start();
-    const warmUp = await repeat(trials[0]!, (count) =>
-      count < warmUpTrials ? WARM_UP_MS.max : WARM_UP_MS.min,
-    );
-    const isLong = warmUp.count === 1 && warmUp.until - warmUp.from > longTrialMs * US_PER_MS;
-    const spans = isLong ? [warmUp] : [];
-    for (const trial of trials.slice(spans.length))
-      spans.push(await repeat(trial, () => SAMPLED_MS / trials.length));
-    const threads = (await sampler.stop()).map((profile) => trialSamples(profile, locate));
-    return spans.map(({ from, until }) =>
-      threads.map((samples) => samples.filter(({ atUs }) => atUs >= from && atUs < until)),
-    );
-  } finally {
-    sampler.close();
-  }
+  using cleanUp = new DisposableStack();
+  cleanUp.defer(() => sampler.close());
+  // One profile covers everything, and is cut afterwards. V8 attributes samples to inlined functions and to optimised
+  // loops only if it has compiled them during the same profile.
+  await sampler.start();
+  const warmUp = await repeat(trials[0]!, (count) =>
+    count < warmUpTrials ? WARM_UP_MS.max : WARM_UP_MS.min,
+  );
+  const isLong = warmUp.count === 1 && warmUp.until - warmUp.from > longTrialMs * US_PER_MS;
+  const spans = isLong ? [warmUp] : [];
+  for (const trial of trials.slice(spans.length))
+    spans.push(await repeat(trial, () => SAMPLED_MS / trials.length));
+  const threads = (await sampler.stop()).map((profile) => trialSamples(profile, locate));
+  return spans.map(({ from, until }) =>
+    threads.map((samples) => samples.filter(({ atUs }) => atUs >= from && atUs < until)),
+  );
 }
 
 /** Joins the samples of several trials. Threads that took no part are left out. */

@@ -66,13 +66,11 @@ export async function huntIn(
   const first = options.first?.map((each) =>
     options.isFirstFromFile === true ? caseToRun(each, protocol.program) : each,
   );
-  try {
-    return await new Hunt(subject, protocol.id, space, { ...options, first }, local).run(
-      remote ?? local,
-    );
-  } finally {
-    await local.close();
-  }
+  await using cleanUp = new AsyncDisposableStack();
+  cleanUp.defer(() => local.close());
+  return await new Hunt(subject, protocol.id, space, { ...options, first }, local).run(
+    remote ?? local,
+  );
 }
 
 // oxlint-disable-next-line no-restricted-properties, no-restricted-globals -- It says how long the hunt took, and has no effect on a case.
@@ -263,11 +261,9 @@ class Hunt {
       setTimeout(() => this.#searchEnd.abort(), budgetMs),
       setTimeout(() => this.#shrinkEnd.abort(), budgetMs + SHRINK_MS),
     ];
-    try {
-      return await work();
-    } finally {
-      timers.forEach(clearTimeout);
-    }
+    using cleanUp = new DisposableStack();
+    cleanUp.defer(() => timers.forEach(clearTimeout));
+    return await work();
   }
 
   /** Runs random cases and collects their failures. Returns why it stopped. */

@@ -145,26 +145,24 @@ async function checkCases(
     return { nodes: nodes!, seed: caseSeed!, unit: "rounds", faults: [], settings };
   };
   let faulty = 0;
-  try {
-    const oneCaseAtATime = { chainLength: 1, ahead: 1 };
-    for await (const examined of search({ cases, ...oneCaseAtATime, caseAt, examine })) {
-      onNotes?.(examined.outcome);
-      const { environment, network } = settingsOf(examined.case);
-      if (environment !== undefined || network?.lossRatio !== undefined) faulty++;
-      // Stop if hearsay could not finish the case, or the protocol cannot run it (`refused` says why).
-      checkWithinLimits(examined.outcome);
-      const { findings, refused } = examined.outcome;
-      if (refused !== undefined) throw new InputError(refused);
-      // A finding is a failure, such as a violated invariant. Shrink and report the first.
-      const [finding] = findings;
-      if (finding === undefined) continue;
-      const simplest = await simplify({ case: examined.case, finding }, examine);
-      throw failedCaseOfFinding(protocol, simplest, seed + examined.index);
-    }
-    return faulty;
-  } finally {
-    await lanes.close();
+  await using cleanUp = new AsyncDisposableStack();
+  cleanUp.defer(() => lanes.close());
+  const oneCaseAtATime = { chainLength: 1, ahead: 1 };
+  for await (const examined of search({ cases, ...oneCaseAtATime, caseAt, examine })) {
+    onNotes?.(examined.outcome);
+    const { environment, network } = settingsOf(examined.case);
+    if (environment !== undefined || network?.lossRatio !== undefined) faulty++;
+    // Stop if hearsay could not finish the case, or the protocol cannot run it (`refused` says why).
+    checkWithinLimits(examined.outcome);
+    const { findings, refused } = examined.outcome;
+    if (refused !== undefined) throw new InputError(refused);
+    // A finding is a failure, such as a violated invariant. Shrink and report the first.
+    const [finding] = findings;
+    if (finding === undefined) continue;
+    const simplest = await simplify({ case: examined.case, finding }, examine);
+    throw failedCaseOfFinding(protocol, simplest, seed + examined.index);
   }
+  return faulty;
 }
 
 /** Removes settings and nodes from a failing case for as long as it fails in the same way. */
