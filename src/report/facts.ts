@@ -20,6 +20,8 @@ export interface Reading {
   readonly value: number | string | null;
   /** The 95 % interval, in the unit of the value. */
   readonly ci95?: readonly [low: number | null, high: number | null] | undefined;
+  /** Replaces the interval, and gives the reason. */
+  readonly noInterval?: string | undefined;
   /** The text to show for a null value. Default: "not reached". */
   readonly missing?: string | undefined;
   /** The limit on a trial's length, if it cut the value short or kept it from being reached: "1 min", "20 rounds". */
@@ -96,8 +98,10 @@ function intervalText({
   value,
   total,
   digits,
+  noInterval,
   ci95: [low, high] = [null, null],
 }: Fact): string {
+  if (noInterval !== undefined) return noInterval;
   if (total !== undefined) return `of ${formatValue(total, "count")}`;
   if (typeof value !== "number" || low === null || high === null || low === high) return "";
   if (isUnseen(unit, { value, ci95: [low, high] })) return `(up to ${trimmed(high)} possible)`;

@@ -348,9 +348,17 @@ export function cellText(run: Measured, name: string): string {
   return `${meanWithInterval(measure, value)}${trialsNote}`;
 }
 
+/** Two trials give an interval of 13 standard errors. If that reaches below the least possible value, it shows nothing. */
+export function noIntervalText(value: Summary): string | undefined {
+  const isUseless = value.count === 2 && possibleInterval(value, false)[0] !== value.ci95[0];
+  return isUseless ? "(2 trials: too few for an interval)" : undefined;
+}
+
 /** A mean with its 95 % interval: as "± 0.8" if that is symmetric, and otherwise by its two ends. Needs a mean. */
 function meanWithInterval(measure: Measure, value: Summary): string {
   const [meanText, halfWidthText] = meanWords(measure, value);
+  const noInterval = noIntervalText(value);
+  if (noInterval !== undefined) return `${meanText} ${noInterval}`;
   const [low, high] = value.ci95;
   const format = formatOf(measure);
   if (isTinyShare(value.mean!, format) && low !== null && high !== null && low < high)

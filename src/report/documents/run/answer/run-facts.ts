@@ -26,6 +26,7 @@ import {
   meanOf,
   isUnending,
   missingText,
+  noIntervalText,
   UNENDING,
   definitionOf,
   unfinishedText,
@@ -91,13 +92,16 @@ function readingOf(run: Measured, name: string): Reading {
   if (isMost(run, name)) return { value: value.mean, isMost: true };
   const rateCeiling = unseenRate(run, name);
   const isShare = definitionOf(run.record, name).unit === "share";
+  const noInterval = noIntervalText(value);
   // A mean that is only a lower bound (`isLeast`) is shown as "at least", and has no interval. The rate of an event
   // that never occurred has the interval from 0 to its ceiling.
   return {
     value: value.mean,
     ...(isLeast(run, name)
       ? { isLeast: true }
-      : { ci95: rateCeiling === undefined ? possibleInterval(value, isShare) : [0, rateCeiling] }),
+      : rateCeiling === undefined
+        ? { ci95: possibleInterval(value, isShare), ...(noInterval && { noInterval }) }
+        : { ci95: [0, rateCeiling] }),
     cutShortAt,
     trials: value.count < run.trials.length ? [value.count, run.trials.length] : undefined,
   };
@@ -265,6 +269,7 @@ function goalFact(run: Measured, goal: GoalRecord): Fact {
     name: `${fact.name}, ${statistic} of the trials`,
     value,
     ci95: undefined,
+    noInterval: undefined,
     trials: undefined,
   };
   return {
