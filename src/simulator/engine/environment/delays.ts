@@ -135,7 +135,7 @@ function quantilesOf(
  *
  *     [level 0 within] [level 0 across] [level 1 within] [level 1 across]
  *
- * A delay beyond 16 bits is clamped, and run/caveats.ts warns about it.
+ * A delay beyond 16 bits is clamped, and src/runs/caveats.ts warns about it.
  * @param tailsMs for each distribution, its levels one after the other. One without a tail repeats its last quantile
  */
 function tailOf(
