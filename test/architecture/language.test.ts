@@ -3,7 +3,7 @@
  * The bundler says which files those are, so the folder of a file does not matter.
  */
 import { spawnSync } from "node:child_process";
-import { existsSync, globSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "acorn";
 import { buildSync } from "esbuild";
@@ -14,6 +14,8 @@ const root = join(import.meta.dirname, "../..");
 const CACHE = join(root, "node_modules/.cache");
 /** AssemblyScript, which has no built-in of JavaScript, and which its own project checks. */
 const PORTABLE = /^src\/protocols\/.*\/(steps|model|names)(\.ts$|\/)/;
+/** Node's types declare these in every library, so the type checker accepts them. A method for disposal is harmless. */
+const DISPOSAL = /^\s*(await )?using \w+ =|DisposableStack|SuppressedError/m;
 
 /** The files that the build has read for the bundles with such an output. */
 function sourcesOf(output: RegExp): string[] {
@@ -28,12 +30,14 @@ function typeErrors(lib: string, bundled: readonly string[]): string[] {
   const files = new Set(
     bundled.filter((file) => isSource(file) && /\.ts$/.test(file) && !PORTABLE.test(file)),
   );
+  // An earlier build may have left the stamp of a bundle whose files have moved since.
+  const paths = [...files].map((file) => join(root, file)).filter(existsSync);
+  expect(paths.filter((path) => DISPOSAL.test(readFileSync(path, "utf8")))).toEqual([]);
   const project = join(CACHE, `tsconfig.${lib}.json`);
   const settings = {
     extends: join(root, "tsconfig.json"),
     compilerOptions: { lib: [lib, "dom"], incremental: true },
-    // An earlier build may have left the stamp of a bundle whose files have moved since.
-    files: [...files].map((file) => join(root, file)).filter(existsSync),
+    files: paths,
     include: [join(root, "src/**/*.d.ts")],
   };
   mkdirSync(CACHE, { recursive: true });
