@@ -2,7 +2,7 @@
  * Times a benchmark whose call is a whole simulation trial on worker threads. The trials run in pairs, one of the base
  * (A) and one of the head (B). A quad is two pairs in opposite order: ABBA or BAAB.
  *
- * If the trials are long and both builds can pause them, a pair runs in lockstep: the two trials take short turns, so
+ * If the trials are long, a pair runs in lockstep: the two trials take short turns, so
  * that drift in the machine's speed affects both equally. A turn is `roundsPerTurn` rounds of the simulated protocol.
  * Otherwise whole trials run one after the other.
  */
