@@ -14,6 +14,7 @@ import { BuildSources } from "./build-sources.js";
 import { sideBySide } from "./files.js";
 import { trialSamples } from "./phases.js";
 import { taskProfile } from "./side.js";
+import { orHarness } from "./sources.js";
 import { selfShares, type Locate } from "./stacks.js";
 import { ThreadSampler } from "./threads.js";
 import { sampleTrials, trialProfile } from "./trial.js";
@@ -249,4 +250,13 @@ it("samples a long first trial instead of repeating it", async () => {
   const { locate } = new BuildSources({ root: packageRoot, model: "pull" });
   await sampleTrials([() => Promise.resolve(count++)], locate, 1, 2000);
   expect(count).toBe(1);
+});
+
+it.each([
+  ["src/harness/measures/counter.ts", "(harness)"],
+  ["../../../hearsay/src/harness/measures/counter.ts", "(harness)"],
+  ["src/gate/tasks/timer/waiting.ts", "(harness)"],
+  ["src/kernels/bloom.ts", "call"],
+])("shows a function of %s as %s", (file, shown) => {
+  expect(orHarness({ name: "call", file, line: 1, url: "" }).name).toBe(shown);
 });

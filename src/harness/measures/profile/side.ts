@@ -12,7 +12,7 @@ import type { ReadyVariant } from "../count/side.js";
 import { moment, ranShare } from "../../../shared/running-clock.js";
 import { BuildSources } from "./build-sources.js";
 import { cpuProfileOf } from "./cpuprofile.js";
-import { HARNESS, TaskSources } from "./sources.js";
+import { orHarness, TaskSources } from "./sources.js";
 import {
   pathsOf,
   selfShares,
@@ -105,10 +105,7 @@ function builtInSources(
   repository: string,
 ): Record<"locate" | "locateInWorker", Locate> {
   const build = new BuildSources({ root, ...(root !== packageRoot && { repository }) });
-  const locate: Locate = (callFrame) => {
-    const frame = build.locate(callFrame);
-    return frame.file.startsWith("src/harness/") ? HARNESS : frame;
-  };
+  const locate: Locate = (callFrame) => orHarness(build.locate(callFrame));
   return { locate, locateInWorker: locate };
 }
 

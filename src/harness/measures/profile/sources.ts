@@ -13,9 +13,17 @@ import { wasmPlaces } from "../count/wasm-places.js";
 import type { Frame, Locate } from "./stacks.js";
 
 /** Stands for all of hearsay's timing code. */
-export const HARNESS: Frame = { name: "(harness)", file: "", line: null, url: "" };
+const HARNESS: Frame = { name: "(harness)", file: "", line: null, url: "" };
 /** The functions that `taskLoop` in tasks/suites/task.ts generates. They have no URL. */
 const GENERATED_LOOP_NAMES = /^(loop\d+|keep|flatten)$/;
+
+/**
+ * For hearsay's benchmarks. The running harness lies outside a commit's copy, so its paths begin with "../". Commits up
+ * to 2.0.0 have theirs in src/gate.
+ */
+export function orHarness(frame: Frame): Frame {
+  return /(^|\/)src\/(harness|gate)\//.test(frame.file) ? HARNESS : frame;
+}
 
 /** Finds the function of a WASM module that begins at a byte offset. */
 type FunctionLookup = (offset: number) => Place | undefined;
