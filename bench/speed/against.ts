@@ -1,14 +1,14 @@
 /** The main round and push-pull in this build, in another built copy, and in C. */
 import { root } from "../built.ts";
-import { loopTimes, ownTrial, PARTS } from "./main-round.ts";
+import { loopTimes, hearsayTrial, PARTS } from "./main-round.ts";
 import { nativeLoop } from "./sides.ts";
-import { COMPARED, nativeNs, ownNs } from "./surroundings.ts";
+import { COMPARED, nativeNs, hearsayNs } from "./surroundings.ts";
 import { count, figure, inTurn, ratio, runsText, type Sizes, type Table } from "./table.ts";
 
 /** The times of one or more rows: in a built copy, or in C. */
 interface Work {
   readonly rows: readonly string[];
-  readonly own: (copy: string, seed: number) => number[];
+  readonly hearsay: (copy: string, seed: number) => number[];
   readonly native: () => number[];
 }
 
@@ -19,23 +19,23 @@ function works(nodes: number): Work[] {
   return [
     {
       rows: PARTS.map(([name]) => `${name}, ms`),
-      own: (copy, seed) => ownTrial(`${flags} --seed ${seed}`, copy).times,
+      hearsay: (copy, seed) => hearsayTrial(`${flags} --seed ${seed}`, copy).times,
       native: () => loopTimes(round(nodes)),
     },
     ...COMPARED.map((row) => ({
       rows: [`push-pull ${row[0]}, ns`],
-      own: (copy: string) => [ownNs(row, nodes, "wasm", copy)],
+      hearsay: (copy: string) => [hearsayNs(row, nodes, "wasm", copy)],
       native: () => [nativeNs(pushPull, row, nodes)],
     })),
   ];
 }
 
-function rowsOf({ rows, own, native }: Work, folder: string, pairs: number): string[][] {
+function rowsOf({ rows, hearsay, native }: Work, folder: string, pairs: number): string[][] {
   const turns = Array.from({ length: pairs }, (_, turn) => {
     // This build runs between the two sides that it is compared with, and they change places.
     const { other, ours, c } = inTurn(turn, {
-      other: () => own(folder, turn + 1),
-      ours: () => own(root, turn + 1),
+      other: () => hearsay(folder, turn + 1),
+      ours: () => hearsay(root, turn + 1),
       c: native,
     });
     return [other, ours, c];

@@ -27,14 +27,14 @@ function casesPerSecond(node: string, copy: string): number {
 export function hunts({ pairs }: Sizes, other?: string): Table {
   const runs = Math.min(pairs, PAIRS_MAX);
   const rows = NODES.map((node) => {
-    const own: number[] = [];
+    const ours: number[] = [];
     const others: number[] = [];
     for (let run = 0; run < runs; run++) {
-      own.push(casesPerSecond(node, root));
+      ours.push(casesPerSecond(node, root));
       if (other !== undefined) others.push(casesPerSecond(node, other));
     }
-    const beside = other === undefined ? [] : [figure(others), ratio(own, others)];
-    return [`\`${node}.node.ts\``, figure(own), ...beside];
+    const beside = other === undefined ? [] : [figure(others), ratio(ours, others)];
+    return [`\`${node}.node.ts\``, figure(ours), ...beside];
   });
   return {
     caption: `Cases per second of CPU time, in hunts of ${CASES} cases with one worker (${runsText(runs)}).`,

@@ -36,18 +36,18 @@ async function trialMs(node: string[], copy: string, args: string[]): Promise<nu
 /** The cells of one model: both times, and their ratio with its interval. */
 async function compare(node: string[], other: string, args: string[], pairs: number) {
   const { pairedRatio } = await loadBuilt<typeof Intervals>("statistics/interval.js");
-  const ownMs: number[] = [];
+  const oursMs: number[] = [];
   const otherMs: number[] = [];
   for (let turn = 0; turn < pairs; turn++) {
     const started = inTurn(turn, {
-      own: () => trialMs(node, root, args).then((ms) => ownMs.push(ms)),
+      ours: () => trialMs(node, root, args).then((ms) => oursMs.push(ms)),
       other: () => trialMs(node, other, args).then((ms) => otherMs.push(ms)),
     });
     await Promise.all(Object.values(started));
   }
-  const { ratio, ci95 } = pairedRatio(ownMs, otherMs)!;
+  const { ratio, ci95 } = pairedRatio(oursMs, otherMs)!;
   const interval = ci95[0] === null ? "-" : ci95.map((end) => end!.toFixed(3)).join(" to ");
-  return [figure(ownMs), figure(otherMs), ratio.toFixed(3), interval];
+  return [figure(oursMs), figure(otherMs), ratio.toFixed(3), interval];
 }
 
 function printLine(name: string, cells: readonly string[]): void {

@@ -1,4 +1,4 @@
-/** Plain push-pull, run by the library: beside its own loops in C, beside another build, and with up to a billion nodes. */
+/** Plain push-pull, run by the library: beside loops in C, beside another build, and with up to a billion nodes. */
 import type { BackendName } from "../../src/kernels/backend/backend.js";
 import type { TrialProgress } from "../../src/runs/types.js";
 import { loadBuilt, median, type Library } from "../built.ts";
@@ -126,7 +126,7 @@ function fastestIn(printed: string): number {
   );
 }
 
-export async function ownLoops({ nodes = 1e6, pairs }: Sizes): Promise<Table> {
+export async function pushPullLoops({ nodes = 1e6, pairs }: Sizes): Promise<Table> {
   const library = await loadBuilt<Library>("index.js");
   const rows: string[][] = [];
   for (const [clock, name, key, unit] of LOOPS) {
@@ -136,10 +136,10 @@ export async function ownLoops({ nodes = 1e6, pairs }: Sizes): Promise<Table> {
     const ts: number[] = [];
     for (let seed = 1; seed <= pairs; seed++) {
       c.push(fastestIn(native(nodes, TRIALS)));
-      const own = await timePushPull(library, { clock, nodes }, seed);
-      if (own.wasm.digest !== own.ts.digest) throw new Error(`digests differ on seed ${seed}`);
-      wasm.push(own.wasm[key]);
-      ts.push(own.ts[key]);
+      const timed = await timePushPull(library, { clock, nodes }, seed);
+      if (timed.wasm.digest !== timed.ts.digest) throw new Error(`digests differ on seed ${seed}`);
+      wasm.push(timed.wasm[key]);
+      ts.push(timed.ts[key]);
     }
     rows.push([`${clock}, ${unit}`, ...[wasm, c, ts].map(figure), ratio(wasm, c)]);
   }

@@ -37,7 +37,7 @@ const ROWS: readonly Row[] = [
   ],
 ];
 
-export function ownNs(
+export function hearsayNs(
   [, flags, , settings]: Row,
   nodes: number,
   backend: string,
@@ -66,7 +66,7 @@ export function eventClock({ nodes = 1e6, pairs }: Sizes): Table {
     ROWS.map((row) =>
       inTurn(turn, {
         c: () => nativeNs(native, row, nodes),
-        wasm: () => ownNs(row, nodes, "wasm"),
+        wasm: () => hearsayNs(row, nodes, "wasm"),
       }),
     ),
   );
@@ -89,9 +89,9 @@ export function eventsInJavaScript({ nodes = 1e6, pairs }: Sizes): Table {
   const rows = IN_JAVASCRIPT.map((row) => {
     const turns = Array.from({ length: pairs }, (_, turn) =>
       inTurn(turn, {
-        wasm: () => ownNs(row, nodes, "wasm"),
+        wasm: () => hearsayNs(row, nodes, "wasm"),
         js: () => fasterNs(() => plain(nodes, row[2]!)),
-        ts: () => ownNs(row, nodes, "ts"),
+        ts: () => hearsayNs(row, nodes, "ts"),
       }),
     );
     const of = (side: "wasm" | "js" | "ts") => turns.map((turn) => turn[side]);
