@@ -139,22 +139,25 @@ describe("HyParView", () => {
 });
 
 describe("under loss", () => {
-  it.each([1_100_000, 2_000_000])("a block of %i bytes has a median at 0.1 %%", async (bytes) => {
-    const withLoss = (lossRatio: number): Settings => ({
-      protocol: "eth-block-legacy",
-      nodes: 20,
-      trials: 1,
-      parameters: { payloadBytes: bytes },
-      network: { degree: 4, latency: "constant", latencyMs: 40, lossRatio },
-    });
-    const { metrics } = await trialOf(withLoss(0.001));
-    const roundTrips = bytes / 1460 / (1.22 / Math.sqrt(0.001));
-    // A block takes a few hops, and none is much slower than the steady rate.
-    expect(metrics["deliveredMsTo50"]).toBeGreaterThan(40);
-    expect(metrics["deliveredMsTo50"]).toBeLessThan(3 * 80 * roundTrips);
-    expect(metrics["deliveredMsTo99"]).toBeNull();
-    expect((await trialOf(withLoss(0.01))).metrics["deliveredMsTo50"]).toBeNull();
-  });
+  it.each([1_100_000, 2_000_000])(
+    "a block of %i bytes has a median under slight loss",
+    async (bytes) => {
+      const withLoss = (lossRatio: number): Settings => ({
+        protocol: "eth-block-legacy",
+        nodes: 20,
+        trials: 1,
+        parameters: { payloadBytes: bytes },
+        network: { degree: 4, latency: "constant", latencyMs: 40, lossRatio },
+      });
+      const { metrics } = await trialOf(withLoss(0.001));
+      const roundTrips = bytes / 1460 / (1.22 / Math.sqrt(0.001));
+      // A block takes a few hops, and none is much slower than the steady rate.
+      expect(metrics["deliveredMsTo50"]).toBeGreaterThan(40);
+      expect(metrics["deliveredMsTo50"]).toBeLessThan(3 * 80 * roundTrips);
+      expect(metrics["deliveredMsTo99"]).toBeNull();
+      expect((await trialOf(withLoss(0.01))).metrics["deliveredMsTo50"]).toBeNull();
+    },
+  );
 
   it.each([
     ["cometbft-reactor", 10],
