@@ -11,7 +11,7 @@ import type { Series } from "../protocol.js";
 import {
   arrivalMeasures,
   arrivalModel,
-  arrivalsPast,
+  startsWarm,
   arrivalTallies,
   SPREAD_PERIODS,
   threshold,
@@ -208,7 +208,7 @@ export default defineProtocol({
   rests: () => true,
   endless: true,
   length: detectorLength,
-  past: (cluster) => (cluster.parameters.start === JOINED ? arrivalsPast(cluster) : undefined),
+  ...startsWarm(({ parameters }) => parameters.start === JOINED),
   timing: {
     // The periods that a trial must last after a fault, until the timeouts have expired. Phi reaches the threshold
     // after a silence of threshold * ln 10 mean heartbeat intervals, and that mean is at most 2 periods.

@@ -11,7 +11,7 @@ import type { Measures, ParameterSpec, ProtocolSettings } from "../protocol.js";
 import {
   arrivalMeasures,
   arrivalModel,
-  arrivalsPast,
+  startsWarm,
   arrivalTallies,
   PERIOD_UNITS,
   SPREAD_PERIODS,
@@ -273,7 +273,7 @@ export default defineProtocol({
     // Nodes still monitor each other after the last write, so a trial waits for every fault and then for `settles`.
     waits: true,
   },
-  past: arrivalsPast,
+  ...startsWarm(),
   tracks: "writers",
   // Quickwit's interval. All times of the model count periods.
   periodMs: () => 1000,

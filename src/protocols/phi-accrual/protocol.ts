@@ -10,7 +10,7 @@ import type { Measures, ProtocolSettings, TimedRun, TrafficBounds } from "../pro
 import {
   arrivalMeasures,
   arrivalModel,
-  arrivalsPast,
+  startsWarm,
   arrivalTallies,
   PERIOD_UNITS,
   SPREAD_PERIODS,
@@ -185,7 +185,7 @@ export default defineProtocol({
   rests: () => true,
   endless: true,
   length: detectorLength,
-  past: arrivalsPast,
+  ...startsWarm(),
   timing: {
     settles: periodsToDetect,
     // The length of a trial without faults, as nodes times rounds.

@@ -15,7 +15,7 @@ import { believes } from "../shared/knows.js";
 import { Counters } from "../shared/counters.js";
 import { f64s, lastOf, meanOf, measure, mostOf, ratio } from "../shared/measure.js";
 import { pushPullScale, retransmitLimit } from "../shared/swim-model.js";
-import { largeUnderLoss } from "../shared/large-messages.js";
+import { JUDGES_LARGE_MESSAGES, largeUnderLoss } from "../shared/large-messages.js";
 import { modelField } from "../shared/fields.js";
 import { agreement, AGREEMENT, OVERDUE, overdueShare } from "../shared/agreement.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
@@ -330,7 +330,7 @@ export default defineProtocol({
       };
     },
   },
-  judgesLargeMessages: true,
+  ...JUDGES_LARGE_MESSAGES,
   limitations: (run) => [
     // Heartbeats travel in datagrams. Only a node that returns waits for an exchange of the whole ring, over TCP.
     (run.cutMs + run.restartMs > 0 || run.hasChurn) &&

@@ -1,5 +1,6 @@
 /** Decides whether the simulated TCP is too fast for a message; see docs/real-system-validation.md. */
 import type { Limitation } from "../limitations.js";
+import type { Protocol } from "../protocol.js";
 
 /** Up to this size, the mean delay under loss is within about a fifth of that measured on Linux. */
 const MEASURED_BYTES_MAX = 20_000;
@@ -12,6 +13,10 @@ const HIT_SHARE_MIN = 0.01;
  */
 const STEADY_LOSS_MAX = 0.001;
 const BELOW_HALF = 0.49;
+
+export const JUDGES_LARGE_MESSAGES: Pick<Protocol, "judgesLargeMessages"> = {
+  judgesLargeMessages: true,
+};
 
 /** @param measures those that depend on the delay of a message of `bytes` */
 export function largeUnderLoss(
