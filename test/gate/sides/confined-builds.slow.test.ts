@@ -100,25 +100,27 @@ it("gets the other ignored files if it is not confined, and leaves the benchmark
   expect(fs.readFileSync(page, "utf8")).toBe("precious");
 });
 
-it("is the last one if it fails and is not confined", async () => {
+it("is the last one if it fails, unasked and unconfined", async () => {
   const { repository, page } = projectWith(`${ASIDE} throw new Error("no compiler");`);
-  repository.commit({ "a.bench.js": 'import "tinybench";' });
+  repository.commit({
+    "package.json": JSON.stringify({ type: "module", scripts: { build: "node build.js" } }),
+    "a.bench.js": 'import "tinybench"; import "./dist/lib.js";',
+  });
   repository.commit({ "README.md": "" });
   Object.assign(repository.env, withoutNamespaces());
-  const { code, stderr } = await repository.hearsay(
-    "gate",
-    "--base=HEAD~1",
-    "--build=node build.js",
-  );
-  expect([code, stderr]).toEqual([2, expect.stringMatching(/does not build: .*no compiler/)]);
+  const { code, stderr } = await repository.hearsay("gate", "--base=HEAD~1");
+  expect([code, stderr.replaceAll(/\s+/g, " ")]).toEqual([
+    2,
+    expect.stringMatching(/no compiler.*name it with --build/),
+  ]);
   expect(fs.readFileSync(`${page}.bak`, "utf8")).toBe("precious");
 });
 
-it("is not the last one if the commit only lacks the script", async () => {
+it("is not the last one if it fails after --build has named it", async () => {
   wantProtection("in turns");
   const { repository, build } = projectWith('fs.writeFileSync("out", "");');
-  const lacking = buildCommit(repository.folder, "HEAD", { build: "npm run build" });
-  await expect(lacking).rejects.toThrow("does not build");
+  const failing = buildCommit(repository.folder, "HEAD", { build: "exit 1", buildFlag: "exit 1" });
+  await expect(failing).rejects.toThrow("does not build");
   expect(await build()).toContain("out");
 });
 

@@ -1,7 +1,6 @@
 /** Runs the build of a commit. Under namespaces, only its writes to the commit's side last. It keeps the network. */
 import { isAbsolute } from "node:path";
 import { InputError } from "../../../shared/errors.js";
-import { manifestIn } from "../../project/manifests.js";
 import { protection } from "../../project/protection.js";
 import { isolatedCommand, usesNamespaces } from "../isolation.js";
 import type { CommitSide } from "./side.js";
@@ -15,21 +14,21 @@ const REFUSED_WRITE = /EROFS|read-only file system/i;
 const GRACE_MS = 10_000;
 let latestTurn: Promise<unknown> = Promise.resolve();
 
-/** Whether the command only names a script that the commit does not have yet, and so runs nothing. */
-function lacksScript(line: string, folder: string): boolean {
-  const name = /^(?:npm|pnpm|yarn|bun) run (\S+)$/.exec(line)?.[1];
-  return name !== undefined && manifestIn(folder).scripts?.[name] === undefined;
+export const NO_FURTHER_BUILD =
+  "It was not confined, and may have left your data aside, so no other build follows unless you name it with --build";
+
+interface BuildStepOptions extends StepOptions {
+  /** Whether the user has named this command with --build, and so wants it to run for every commit. */
+  readonly isAsked: boolean;
 }
 
 /** A second build could save its own sample over the user's data: while the first runs, or after that has failed. */
-function runInTurn(line: string, options: StepOptions): Promise<void> {
+function runInTurn(line: string, { isAsked, ...options }: BuildStepOptions): Promise<void> {
   const turn = latestTurn.then(async () => {
     if (protection.failedBuild !== undefined)
-      throw new InputError(
-        `a build has failed (${protection.failedBuild}). It was not confined, and may have left your data aside, so no other follows it`,
-      );
+      throw new InputError(`a build has failed (${protection.failedBuild}). ${NO_FURTHER_BUILD}`);
     await runStep(line, { ...options, graceMs: GRACE_MS }).catch((error: Error) => {
-      if (!lacksScript(line, options.cwd)) protection.failedBuild = errorLineOf(error.message);
+      if (!isAsked) protection.failedBuild = errorLineOf(error.message);
       throw error;
     });
   });
@@ -41,7 +40,7 @@ function runInTurn(line: string, options: StepOptions): Promise<void> {
 export async function runBuildStep(
   side: CommitSide,
   program: string,
-  options: StepOptions,
+  options: BuildStepOptions,
 ): Promise<void> {
   // Only hearsay's own build has `args`.
   if (!usesNamespaces()) return (options.args ? runStep : runInTurn)(program, options);

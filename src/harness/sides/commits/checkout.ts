@@ -290,8 +290,9 @@ export async function buildCommit(
     });
     const install: Build["install"] = (line, folder) =>
       watched(() => runStep(line, inFolder(folder)));
+    const isAsked = typeof recipe.buildFlag === "string";
     const run: Build["run"] = (command, folder, args) =>
-      watched(() => runBuildStep(side, command, inFolder(folder, args)));
+      watched(() => runBuildStep(side, command, { ...inFolder(folder, args), isAsked }));
     const build: Build = { side, commit, recipe, install, run };
     const warnings = [...planned.warnings, ...(await installPackages(build, installs))];
     let addSimulator: Checkout["addSimulator"];
