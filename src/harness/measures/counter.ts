@@ -100,6 +100,7 @@ async function readyVariant(
     size,
     digest: variant.digest?.() ?? null,
     warmUpCalls: variant.warmUpCalls ?? 0,
+    operations: variant.operations,
     empty: hasUnmeasuredWork ? (variant.empty ?? null) : null,
     run: hasOwnLoop ? variant.run : variant.run.bind(variant),
     newLoop: () => variant.loop?.() ?? plainLoop,

@@ -5,7 +5,7 @@ import { parseTimingRecord } from "../../../src/records/timing/record.js";
 import { tasksOf } from "../../../src/report/documents/tasks/times.js";
 import { hearsayHere } from "../../cli/in-process.js";
 import { projectWith } from "../project.js";
-import { Repository, skipStages } from "../repository.js";
+import { keepStages, Repository, skipStages } from "../repository.js";
 
 skipStages("usage", "check");
 
@@ -39,6 +39,23 @@ it("finds a slowdown in each file that the script's patterns name", async () => 
     1,
     ["a/a/a/sum n=100", "b/b/b/sum n=100"],
   ]);
+});
+
+it("counts steps and allocations per operation, as it does times", async () => {
+  keepStages("usage");
+  const sampleOf = (operations: number): string =>
+    `bench("of ${operations}", (b) => { b.start(); for (let i = 0; i < ${operations}; i++) kept[i & 7] = list(); b.end(${operations}); });`;
+  const listOf = (length: number): string =>
+    `export function list() { const all = new Array(${length}); for (let i = 0; i < ${length}; i++) all[i] = i; return all; }`;
+  const repository = new Repository({
+    "a.bench.js": `${IMPORTS} import { list } from "./lib.js"; const kept = []; ${sampleOf(50)} ${sampleOf(500)}`,
+    "lib.js": listOf(100),
+  });
+  repository.write({ "lib.js": listOf(300) });
+  const { record, rows } = await repository.gate("--count");
+  const [few, many] = record.rows.filter(({ metric }) => metric === "allocated");
+  expect(rows["of 500"]!.work!.head / rows["of 50"]!.work!.head).toBeCloseTo(1, 1);
+  expect(many!.exact!.head / few!.exact!.head).toBeCloseTo(1, 0);
 });
 
 it("fails if the head breaks a hook", async () => {

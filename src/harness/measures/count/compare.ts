@@ -59,7 +59,7 @@ export function workOf(
   const matched = matchFunctions(first);
   const functions = matched
     .filter((match) => !isUnrepeatable(match.base) && !isUnrepeatable(match.head))
-    .map((match) => functionWork(match, head.calls));
+    .map((match) => functionWork(match, first));
   // New or edited functions that run outside the timed calls: only at the start, or after a call has returned.
   const outside = changedOutside(base, head);
   // A description of work that the counts miss, such as that of another process, or null.
@@ -74,8 +74,8 @@ export function workOf(
   return {
     size: head.size,
     calls: head.calls,
-    base: stepsOf(base) / base.calls,
-    head: stepsOf(head) / head.calls,
+    base: stepsOf(base) / operationsOf(base),
+    head: stepsOf(head) / operationsOf(head),
     isEqual,
     ...(isUnedited && { isUnedited }),
     isRepeatable: !isCountedOnce && !hasFailedAgain && unrepeatableKeys.size === 0,
@@ -153,7 +153,9 @@ function keysWithDifferentSteps(first: Counts, second: Counts): string[] {
   return keys.filter((key) => firstSteps.get(key) !== secondSteps.get(key));
 }
 
-function functionWork({ base, head }: Match, calls: number): FunctionWork {
+const operationsOf = ({ calls, operations = 1 }: RowCounts): number => calls * operations;
+
+function functionWork({ base, head }: Match, sides: Sides<RowCounts>): FunctionWork {
   const shown = (head ?? base)!;
   const { name, file, line, offset } = shown;
   const isEdited = base !== undefined && head !== undefined && base.code !== head.code;
@@ -161,8 +163,8 @@ function functionWork({ base, head }: Match, calls: number): FunctionWork {
     name: isNameless(shown) ? `function ${offset}` : name,
     file,
     line,
-    base: (base?.steps ?? 0) / calls,
-    head: (head?.steps ?? 0) / calls,
+    base: (base?.steps ?? 0) / operationsOf(sides.base),
+    head: (head?.steps ?? 0) / operationsOf(sides.head),
     isEdited,
     // The function is new or edited, and has more code that never ran (`skipped`) than it had in the base.
     hasIdleCode:

@@ -100,6 +100,8 @@ export interface RowCounts extends Counts {
   /** The project's named functions that ran while its file was loaded, and the functions of its hooks. */
   readonly inSetUp?: readonly FunctionCount[];
   readonly calls: number;
+  /** The mean number of operations of a call, by default 1. */
+  readonly operations?: number;
   /** The calls that the benchmark asks for as a warm-up, or 0. */
   readonly warmUpCalls?: number;
   /** The input size at which the benchmark ran. */

@@ -35,6 +35,7 @@ export interface ReadyVariant {
   readonly empty: (() => unknown) | null;
   readonly run: () => unknown;
   readonly warmUpCalls?: number;
+  readonly operations?: (() => number) | undefined;
   newLoop(): Loop;
   dispose(): unknown;
 }
@@ -98,7 +99,8 @@ export async function countRow(
     const { size, digest, warmUpCalls = 0 } = variant;
     // If the hooks cannot run alone, their work is in the row's own counts.
     const inSetUp = [...(setUp ?? loading).functions, ...(hooks?.functions ?? [])];
-    return { ...counts, outside, inSetUp, calls, size, digest, warmUpCalls };
+    const operations = variant.operations?.() ?? 1;
+    return { ...counts, outside, inSetUp, calls, operations, size, digest, warmUpCalls };
   } finally {
     await variant.dispose();
   }

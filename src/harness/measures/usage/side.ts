@@ -107,7 +107,7 @@ async function secondHalf(variant: ReadyVariant, calls: number): Promise<number>
   for (let part = 0; part < parts; part++) {
     lastPartBytes = await allocatedBy(() => loop(variant.run, partCalls));
   }
-  return Math.max(0, lastPartBytes - overhead) / partCalls;
+  return Math.max(0, lastPartBytes - overhead) / partCalls / (variant.operations?.() ?? 1);
 }
 
 /** The growth of the heap and of buffers, plus all that collections freed meanwhile. */

@@ -27,6 +27,7 @@ interface DeclaredVariant extends TimedVariant {
   dispose?(): unknown;
   /** The calls that a task asks for as a warm-up. */
   readonly warmUpCalls?: number;
+  readonly operations?: (() => number) | undefined;
 }
 interface DeclaredBench {
   readonly id: string;

@@ -55,13 +55,15 @@ export interface SuiteTask {
   readonly keepsResult?: boolean;
   /** The `warmupIterations` of its file. */
   readonly warmUpCalls?: number;
+  /** The mean number of operations of its calls so far, if a call is a whole sample. Figures are per operation. */
+  readonly operations?: (() => number) | undefined;
 }
 
 /** Calls `run` `calls` times. Returns a checksum of the results, as a promise if the calls must be awaited. */
 export type Loop = (run: () => unknown, calls: number) => number | Promise<number>;
 
 /** A task as a "variant", one of the things that the sampler compares. It is set up, and has made its first calls. */
-export interface TaskVariant {
+export interface TaskVariant extends Pick<SuiteTask, "operations"> {
   readonly name: string;
   readonly run: () => unknown;
   /** A no-op to pass to the loop in place of `run`, to measure the loop's overhead. */
@@ -185,6 +187,7 @@ export async function prepareTask(
     isTimedAlone: hasHooks && !timesItself,
     amounts,
     warmUpCalls: task.warmUpCalls ?? 0,
+    operations: task.operations,
     results,
     loop,
   };

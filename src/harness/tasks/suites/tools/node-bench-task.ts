@@ -36,10 +36,13 @@ export function taskOf(body: Body, real: Context, samples = SAMPLES): SuiteTask 
   let before: Moment | undefined;
   let startMs = 0;
   let result: object | undefined;
+  const total = { samples: 0, operations: 0 };
   const report = (operations: number, ms: number): object => {
     if (!Number.isSafeInteger(operations) || operations < 1)
       throw new Error(`operations must be a positive integer, got ${operations}`);
     if (result !== undefined) throw new Error("a sample must call end() or record() only once");
+    total.samples++;
+    total.operations += operations;
     result = { overriddenDuration: ms / operations, overriddenIterationCost: ms };
     return { operations, duration_ns: BigInt(Math.ceil(ms * 1e6)), rate: (operations / ms) * 1e3 };
   };
@@ -75,7 +78,8 @@ export function taskOf(body: Body, real: Context, samples = SAMPLES): SuiteTask 
     const returned = body(context);
     return isPromise(returned) ? Promise.resolve(returned).then(reported) : reported();
   };
-  return { name: taskName(real), run, options: {} };
+  const operations = (): number => total.operations / total.samples;
+  return { name: taskName(real), run, options: {}, operations };
 }
 
 /**
