@@ -1,11 +1,12 @@
 /** Real commits that must not fail the gate, each beside one that must. */
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { renderTimingRecord } from "../../../src/records/timing/record.js";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { onlyInFull } from "../../sample.js";
 import { benchOf, PROTECTIONS, Repository, skipStages } from "../repository.js";
@@ -75,6 +76,28 @@ test("a task that already fails in the base gets a warning, and fails only --str
   expect((await gate(made)).code).toBe(1);
   made.commit({ "a.bench.js": `${twoTasks(THROWS)}// The base now runs the head's file.` });
   expect((await gate(made, "--strict")).code).toBe(3);
+});
+
+test.for([
+  ["another shard's task runs", "() => lib.run()", 0],
+  ["no task runs", "() => lib.gone()", 4],
+] as const)("a shard leaves its old failures to the merge: %s", async ([, run, merged]) => {
+  const made = new Repository({
+    "a.bench.js": benchOf({ run }),
+    "b.bench.js": benchOf({ rival: THROWS }),
+    "lib.js": loop(1),
+  });
+  made.commit({ "README.md": "new" });
+  const folder = emptyFolder();
+  const files = [];
+  for (const index of [1, 2]) {
+    const { code, record } = await gate(made, "--shard", `${index}/2`);
+    expect(code).toBe(0);
+    files.push(join(folder, `${index}.jsonl`));
+    writeFileSync(files.at(-1)!, renderTimingRecord(record));
+  }
+  const { code, stderr } = await made.hearsay("merge", ...files, "-o", join(folder, "all.jsonl"));
+  expect(code, stderr).toBe(merged);
 });
 
 test.for(PROTECTIONS)(

@@ -48,7 +48,7 @@ export async function withBaseFailures(
 ): Promise<readonly TimingRow[]> {
   const reasons = new Map<string, string>();
   const notes = new Map<string, string>();
-  const failingInBoth = new Set<Target>();
+  const oldFailures = new Set<string>();
   for (const target of targets) {
     const { id, head } = target;
     const failed = rows.find((row) => row.id === id && row.status === "failed");
@@ -66,16 +66,9 @@ export async function withBaseFailures(
     } else {
       // The row may have the base's error, which the head has repaired.
       notes.set(id, `both sides fail: ${failed.note?.includes(inHead) ? failed.note : inHead}`);
-      failingInBoth.add(target);
+      if (runsOwnFile(target)) oldFailures.add(id);
     }
   }
-  // If nothing runs, the cause is probably not in the tasks, and a pass would mean nothing.
-  const runsAny = targets.some(
-    (target) => !failingInBoth.has(target) && target.known?.status !== "missing-head",
-  );
-  const oldFailures = new Set(
-    [...failingInBoth].filter((target) => runsAny && runsOwnFile(target)).map(({ id }) => id),
-  );
   return rows.map((row) => {
     const note = notes.get(row.id);
     if (reasons.has(row.id)) return failedInBase(row, reasons.get(row.id)!);
