@@ -172,6 +172,7 @@ export class Team {
     const environment = { ...randomRecord([]).header.environment, cpu, node, class: cpu + node };
     const sampler: Sampler = {
       ...SAMPLER,
+      checkTargets: () => Promise.resolve(new Map()),
       timeCounted: ({ rows }) => Promise.resolve(rows),
       async countTargets(plan) {
         const counts = await SAMPLER.countTargets(plan);

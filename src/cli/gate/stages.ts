@@ -15,8 +15,8 @@ const COMMANDS_WITH = {
   namesChangedInputs: ["history", "anchor"],
   /** Measures memory use and load time, also without --also usage. */
   usage: ["gate"],
-  /** Checks new benchmarks for flaws. The other commands rely on a gate's earlier check. */
-  check: ["gate", "compare"],
+  /** Checks the user's tasks for flaws, such as a task that relies on an earlier one. */
+  check: ["gate", "compare", "bisect", "history", "anchor"],
   /**
    * The command needs only pass or fail, so a benchmark's timing stops once that is clear. It cannot pass if hearsay had
    * to guess how its file starts. The other commands report the size of a change, and need all rounds.

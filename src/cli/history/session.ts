@@ -1,6 +1,7 @@
 /** What the commands that measure for a history share: one comparison, and how its record is stored. */
 import { printable } from "../../report/escape.js";
 import type { HistoryStore } from "../../records/history/store.js";
+import { causeOfFlaw, voidingFlaw } from "../../records/timing/flaws.js";
 import { TIMING_SCHEMA, type TimingRecord } from "../../records/timing/record.js";
 import { commandText } from "../../report/command-text.js";
 import { referencesOf } from "../../report/documents/history/trend.js";
@@ -76,8 +77,11 @@ export async function store(record: TimingRecord, session: Session): Promise<str
   const { history, flags, context } = session;
   const { purpose, commits } = record.header;
   // Such a row fails no job, and has no point in the trend, so nothing else would show it.
-  for (const { id, note, failsInHead } of record.rows)
-    if (failsInHead) context.stderr.write(`  warning: ${printable(`${id}: ${note}`)}\n`);
+  for (const row of record.rows) {
+    const flaw = voidingFlaw(row);
+    const cause = row.failsInHead ? row.note : flaw && causeOfFlaw(flaw);
+    if (cause) context.stderr.write(`  warning: ${printable(`${row.id}: ${cause}`)}\n`);
+  }
   const references = referencesOf(await history.entries());
   if (purpose === "history" && references.every(({ commit }) => commit !== commits.base))
     await pin(commits.base!, session);

@@ -20,7 +20,9 @@ import { OriginalChanged } from "../sides/copies/linked.js";
 import { withWorkingCopies } from "../sides/working-copies.js";
 import { PROCESS_CLOCK, type Clock } from "../tasks/timer/block-timer.js";
 import { THIS_MACHINE, type Machine } from "../tasks/processes/pair.js";
+import type { VariantSource } from "../tasks/processes/messages.js";
 import { isRefusal, Stopped, stopText } from "../tasks/processes/stops.js";
+import { Reliance } from "../measures/checks/reliance.js";
 import { measureRound } from "../measures/timing/round.js";
 import { addRound, pairOf } from "../measures/timing/row.js";
 import { findDifference, type SideResults } from "../tasks/suites/difference.js";
@@ -87,24 +89,29 @@ export interface ProviderHost {
   readonly machine: Machine;
   readonly clock: Clock;
   readonly withWorkingCopies: typeof withWorkingCopies;
+  relianceOf(sources: readonly VariantSource[]): Pick<Reliance, "of">;
   /** Aborts when the time for rounds is over. */
   deadline(ms: number): AbortSignal;
 }
 
 /** vitest allows a benchmark test at least 60 s. These rounds take at most half of that. */
 const ROUNDS_MS_MAX = 30_000;
+const CHECK_MS_MAX = 15_000;
 const TOO_LONG =
   "a round of timing takes too long, perhaps because the tasks differ greatly in speed";
 
 const REFUSAL_REMEDY =
   "benchmarkProvider({ rounds: 0 }) times it in Vitest's own process, and hearsay bench --no-isolate in one process at a time";
 
+class ReliantTask extends InputError {}
+
 export function benchmarkProvider(options: ProviderOptions = {}): {
   run(group: Group): Promise<PairedResult[]>;
 } {
   const deadline = (ms: number): AbortSignal => AbortSignal.timeout(ms);
+  const relianceOf = (sources: readonly VariantSource[]): Reliance => new Reliance(sources);
   return providerOn(
-    { machine: THIS_MACHINE, clock: PROCESS_CLOCK, withWorkingCopies, deadline },
+    { machine: THIS_MACHINE, clock: PROCESS_CLOCK, withWorkingCopies, relianceOf, deadline },
     options,
   );
 }
@@ -164,7 +171,7 @@ function timeInWorkingCopies(
   return withWaits(noteOnce, time).catch((error: Error) => {
     // Vitest's process runs in the user's own folder, where the tasks would change the originals.
     const protectsData = error instanceof OriginalChanged || error instanceof NoRoom;
-    if (protectsData) throw error;
+    if (protectsData || error instanceof ReliantTask) throw error;
     if (error instanceof Stopped && isRefusal(error.stop))
       throw new InputError(`${suite}: ${stopText(error.stop)}. ${REFUSAL_REMEDY}`);
     return warnOfFallback(suite, error.message);
@@ -196,6 +203,8 @@ async function timeInFreshProcesses(
     pair: pairOf({ root, headRoot, suite, bench }, first!, name),
     row: emptyTaskRow(pairId(bench, first!, name)),
   }));
+  const sources = registrations.map(({ name }) => pairOf({ root, suite, bench }, name, name).base);
+  await refuseReliance(sources, host);
   const signal = host.deadline(ROUNDS_MS_MAX);
   for (let round = 0; round < rounds; round++) {
     for (const comparison of comparisons) {
@@ -221,6 +230,22 @@ async function timeInFreshProcesses(
     }
   }
   return comparisons.map(({ row }) => row);
+}
+
+/** A fresh process has not run the file's earlier tasks, so it would time other work than Vitest does. */
+async function refuseReliance(
+  sources: readonly VariantSource[],
+  host: ProviderHost,
+): Promise<void> {
+  const signal = host.deadline(CHECK_MS_MAX);
+  const reliance = host.relianceOf(sources);
+  for (const source of sources) {
+    const detail = await reliance.of(source, signal);
+    if (detail !== null)
+      throw new ReliantTask(
+        `${source.variant} relies on an earlier task: ${detail}. Make its input in a hook, or at the top of the file`,
+      );
+  }
 }
 
 /** Warns that the tasks will be timed in Vitest's process instead. */

@@ -1,6 +1,7 @@
 /** The check that a row measures what it claims: benches with a flaw, and ordinary ones that look like them. */
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import { benchmarkProvider } from "../../../src/harness/bench/provider.js";
 import { callFlaws } from "../../../src/harness/measures/checks/pair.js";
 import { parseTimingRecord } from "../../../src/records/timing/record.js";
 import { packageRoot } from "../../../src/shared/artifacts.js";
@@ -163,6 +164,32 @@ test("a task that relies on an earlier Bench does not pass, and regresses by its
     1,
     { flaws: [{ kind: "order" }, { kind: "order" }], verdict: { state: "regressed" } },
   ]);
+});
+
+test("bisect finds the commit that slows such a task, and a history gives it no point", async () => {
+  const repository = new Repository({ "lib.js": storeOf(1), "a.bench.js": TWO_BENCHES });
+  const slow = repository.commit({ "lib.js": storeOf(3) });
+  const range = ["--good", "HEAD~1", "--bad", "HEAD", "--json"];
+  const found = await repository.hearsay("bisect", "a/read/search", ...range);
+  expect(JSON.parse(found.stdout || "{}"), found.stderr).toMatchObject({ suspects: [slow] });
+  const flags = ["--reference", "HEAD~1", "--last", "1", "--rounds", "2"];
+  const { stderr } = await repository.hearsay("history", "measure", ...flags);
+  expect(stderr).toContain("warning: a/read/search: it relies on an earlier task");
+});
+
+test("the provider for Vitest gives such a task no time", async () => {
+  const root = projectWith(["tinybench"], {
+    "lib.js": storeOf(1),
+    "a.bench.js": benchOf({ add: "() => lib.add(0)", gap: "() => lib.firstGap()" }),
+  });
+  const file = { name: "", filepath: join(root, "a.bench.js") };
+  const registrations = ["add", "gap"].map((name) => ({ name, fn: () => undefined }));
+  const before = process.cwd();
+  process.chdir(root);
+  onTestFinished(() => process.chdir(before));
+  await expect(
+    benchmarkProvider({ rounds: 1 }).run({ test: Object.assign(file, { file }), registrations }),
+  ).rejects.toThrow("gap relies on an earlier task: a call takes");
 });
 
 test("a task relies on an earlier one if it does less work after it, or fails without it", async () => {

@@ -249,6 +249,7 @@ describe("the provider", () => {
       machine: { ...world.machine, start },
       clock: world.clock,
       withWorkingCopies: inPlace,
+      relianceOf: () => ({ of: () => Promise.resolve(null) }),
       deadline: () => timer.signal,
     };
     const results = await providerOn(host, options).run({ test, registrations });
