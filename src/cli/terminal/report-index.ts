@@ -7,7 +7,7 @@
 import { lstatSync, readdirSync, renameSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { withFolderLock } from "../../records/folder-lock.js";
-import { HEAD_BYTES, safeName, readHead } from "../../records/safe-name.js";
+import { HEAD_BYTES, isRecordFile, safeName, readHead } from "../../records/safe-name.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import type { PageAbout } from "../../report/document.js";
 import { INDEX_TITLE, renderIndex, type IndexEntry } from "../../report/formats/index-page.js";
@@ -66,7 +66,11 @@ export function writeIndex(folder: string): void {
   withFolderLock(folder, () => rewriteIndex(folder));
 }
 
-export const isOwnPage = (file: string): boolean => headingOf(file) !== undefined || isIndex(file);
+/** Whether the file is a page or a record that hearsay has written, under any name. */
+export function isOwnResult(file: string): boolean {
+  if (file.endsWith(".html")) return headingOf(file) !== undefined || isIndex(file);
+  return /\.jsonl?$/.test(file) && isRecordFile(file);
+}
 
 /** Whether the file is an index page that hearsay wrote. */
 function isIndex(file: string): boolean {

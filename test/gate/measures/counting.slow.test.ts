@@ -257,7 +257,9 @@ it("takes none of its own results for an edit", async () => {
   }
   expect((await gate("-o", "to/b.html")).stderr).toContain("has no edits");
   repository.write({ "to/mine.html": "<p>mine</p>" });
-  expect((await gate("-o", "to/b.html")).code).toBe(0);
+  const withoutResults = "test ! -e results -a ! -e to/a.html";
+  const { code, stderr } = await gate("-o", "to/b.html", "--build", withoutResults);
+  expect(code, stderr).toBe(0);
 });
 
 it("says first that the base has moved on, and takes the merge base for three dots", async () => {

@@ -212,6 +212,8 @@ export interface Recipe {
   readonly beside?: readonly string[];
   /** Set if only these kernels of hearsay's library are measured: "bloom/". */
   readonly kernelFamily?: string;
+  /** Whether an untracked file is the result of an earlier command, and so no part of the working tree. */
+  readonly isResult?: (file: string) => boolean;
 }
 
 const isHearsayItself = ({ build }: Recipe): boolean => build === undefined;
@@ -276,7 +278,7 @@ export async function buildCommit(
   };
   try {
     const emptySubmodules = await cloneAt(repository, root, start);
-    if (commit === WORKING_TREE) await copyEdits(repository, root);
+    if (commit === WORKING_TREE) await copyEdits(repository, root, recipe.isResult);
     const { installs, ...planned } = await planInstalls(side, subfolder, commit, recipe);
     await copyOtherPackages(side, installs);
 

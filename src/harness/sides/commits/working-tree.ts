@@ -21,9 +21,18 @@ export async function editsOf(folder: string): Promise<readonly Edit[]> {
     .filter(({ path }) => !path.split("/").includes("node_modules"));
 }
 
-/** @param root a checkout of the HEAD of `repository` */
-export async function copyEdits(repository: string, root: string): Promise<void> {
-  const edits = await editsOf(repository);
+/**
+ * @param root a checkout of the HEAD of `repository`
+ * @param isResult gets the absolute path of a new file. A result stays behind, or it would count as the head's change.
+ */
+export async function copyEdits(
+  repository: string,
+  root: string,
+  isResult?: (file: string) => boolean,
+): Promise<void> {
+  const edits = (await editsOf(repository)).filter(
+    ({ path, isTracked }) => isTracked || !isResult?.(join(repository, path)),
+  );
   // All are removed first, because a file may have become a folder.
   for (const { path } of edits) await rm(join(root, path), { recursive: true, force: true });
   for (const { path } of edits) {
