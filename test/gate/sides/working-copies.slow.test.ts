@@ -196,14 +196,19 @@ it("a write that first happens while a task is timed does not reach the original
   expect(state()).toEqual(before);
 });
 
-it("a write does not reach a linked package through another link", async () => {
-  const linked = emptyFolder();
+it.each([
+  'fs.renameSync("node_modules/lib", "lib"); fs.writeFileSync("lib/saved", "");',
+  'fs.rmSync("node_modules/lib/", { recursive: true });',
+  'fs.writeFileSync("node_modules/lib/../linked/saved", "");',
+])("a write does not reach a linked package: %s", async (write) => {
+  const linked = join(emptyFolder(), "linked");
+  fs.mkdirSync(linked);
   fs.writeFileSync(join(linked, "saved"), "mine");
   const cwd = projectWith(["tinybench"], {
-    "a.bench.js": `${IMPORTS} fs.renameSync("node_modules/lib", "lib"); fs.writeFileSync("lib/saved", ""); ${RUN}`,
+    "a.bench.js": `${IMPORTS} ${write} ${RUN}`,
   });
   fs.symlinkSync(linked, join(cwd, "node_modules", "lib"));
-  await expectRefusal(cwd, "saved");
+  await expectRefusal(cwd, "linked");
   expect(fs.readFileSync(join(linked, "saved"), "utf8")).toBe("mine");
 });
 
