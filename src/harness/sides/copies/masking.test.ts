@@ -9,6 +9,10 @@ it.for([
   ["https://t0ken@host/a.git failed", "https://…@host/a.git failed"],
   ["'mysql://app:p/w@1@db/app' and a@b", "'mysql://…@db/app' and a@b"],
   ["amqp://me@corp:1@queue", "amqp://…@queue"],
+  ["postgres://db/a?password=a%20b&user=me", "postgres://db/a?password=…&user=me"],
+  ["https://host/a?v=1&access_token=abc failed", "https://host/a?v=1&access_token=… failed"],
+  ["host=db password='a b' port=1", "host=db password=… port=1"],
+  ["Server=db;Pwd=abc;Uid=me", "Server=db;Pwd=…;Uid=me"],
 ])("hides the login of %s", ([text, expected]) => {
   expect(maskOf()(text!)).toBe(expected);
 });
@@ -19,6 +23,7 @@ it.for([
   "http://mirror.example:4873/@scope/a",
   "http://[::2]:4873/@scope/a",
   "https://example.com/a@1.2.3",
+  "unexpected token=comma at /a?key=id",
 ])("leaves %s", (text) => {
   expect(maskOf()(text)).toBe(text);
 });
@@ -55,6 +60,7 @@ it.for([
   ["DB_PW", "src", "bad password src", "bad password $DB_PW"],
   ["API_KEY", "e", "mysql -pe: denied for 'e'", "mysql -p$API_KEY: denied for '$API_KEY'"],
   ["DB", "redis://:ab@cache", "AUTH ab: abort", "AUTH $DB: abort"],
+  ["DSN", "host=db password=Zq7s", "login Zq7s failed", "login $DSN failed"],
   ["USE_AUTH", "1", "exit 1", "exit 1"],
   ["MAX_TOKENS", "100", "100 calls", "100 calls"],
 ] as const)("masks a short value only if it is a secret: %s=%s", ([name, value, text, masked]) => {

@@ -29,7 +29,14 @@ const PUBLIC_VARIABLE =
  */
 const LOGIN = /(?<=:\/\/)(?:[^\s/:[]*:(?!\d+\/)(\S*)|[^\s/]+)(?=@)/g;
 
-/** Makes a function that puts `$NAME` in place of each value of the environment or of `envFiles`, and "…" in place of each URL's login. */
+/** A secret among the parameters of a URL or a connection string: "?password=a", "host=db password='a b'", ";Pwd=a". */
+const PARAMETER =
+  /(?<=[?&;][\w-]*(?:password|pwd|secret|token|api[_-]?key)=|\bpassword=)(?:'([^'\n]*)'|([^\s&;"']+))/gi;
+
+const withoutLogins = (text: string): string =>
+  text.replaceAll(LOGIN, "…").replaceAll(PARAMETER, "…");
+
+/** Makes a function that puts `$NAME` in place of each value of the environment or of `envFiles`, and "…" in place of each URL's login and secret parameters. */
 export function maskOf(envFiles: readonly Variables[] = []): (text: string) => string {
   const secrets = [{ values: process.env, folder: "." }, ...envFiles]
     .flatMap(({ values, folder }) =>
@@ -48,22 +55,24 @@ export function maskOf(envFiles: readonly Variables[] = []): (text: string) => s
     const found = secrets.filter(
       ({ form, folder }) => text.includes(form) && !isPath(form, folder),
     );
-    if (found.length === 0) return text.replaceAll(LOGIN, "…");
+    if (found.length === 0) return withoutLogins(text);
     const pattern = new RegExp(found.map(({ form }) => patternOf(form)).join("|"), "g");
-    return text
-      .replaceAll(pattern, (match) => `$${found.find(({ form }) => form === match)!.name}`)
-      .replaceAll(LOGIN, "…");
+    return withoutLogins(
+      text.replaceAll(pattern, (match) => `$${found.find(({ form }) => form === match)!.name}`),
+    );
   };
 }
 
 function patternOf(form: string): string {
-  const literal = form.replace(/\W/g, "\\$&");
+  const literal = RegExp.escape(form);
   return form.length >= IN_WORD_CHARS_MIN ? literal : `(?<=^|\\W|\\s-\\w)${literal}(?!\\w)`;
 }
 
 /** A message may have one line of a key, only the password of a URL, or a value that is escaped for JSON or a URL. */
 function formsOf(name: string, value: string): string[] {
-  const passwords = [...value.matchAll(LOGIN)].map(([, password = ""]) => password);
+  const passwords = [...value.matchAll(LOGIN), ...value.matchAll(PARAMETER)].map(
+    ([, first, second]) => first ?? second ?? "",
+  );
   const parts = [
     ...[value, ...value.split(/\r?\n/)].filter((part) => part.length >= ANY_VALUE_CHARS_MIN),
     ...(SECRET_VARIABLE.test(name) && !SWITCH.test(value) ? [value] : []),
