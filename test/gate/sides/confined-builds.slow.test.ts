@@ -100,6 +100,36 @@ it("gets the other ignored files if it is not confined, and leaves the benchmark
   expect(fs.readFileSync(page, "utf8")).toBe("precious");
 });
 
+it.for(["isolated", "in turns"] as const)(
+  "gets ignored settings, also from an ignored folder: %s",
+  async (wanted) => {
+    wantProtection(wanted);
+    const settings = { "config/local.json": "one", ".local/build": "two", ".apprc": "three" };
+    const { repository, build } = projectWith(
+      `for (const file of ${JSON.stringify(Object.keys(settings))}) fs.writeFileSync(fs.readFileSync(file, "utf8"), "");
+    if (fs.existsSync("dist")) throw new Error("it got old output");`,
+    );
+    repository.commit({
+      ".gitignore": ".env\nlocal.json\n.local\n.apprc\ndist",
+      "config/default.json": "",
+    });
+    repository.write({ ...settings, "dist/config.js": "" });
+    const names = await build();
+    expect(names).toEqual(expect.arrayContaining(Object.values(settings)));
+    expect(names.filter((name) => name === ".local" || name === ".apprc")).toEqual([]);
+  },
+);
+
+it("is on a branch of its own, whose name a script may put into a path", async () => {
+  wantProtection("in turns");
+  const { build, page } = projectWith(`import { execSync } from "node:child_process";
+    const branch = execSync("git branch --show-current", { encoding: "utf8" }).trim();
+    fs.rmSync(process.env.HOME + "/site/" + branch, { recursive: true, force: true });
+    fs.writeFileSync("on-" + branch, "");`);
+  expect(await build()).toContain("on-hearsay-copy");
+  expect(fs.readFileSync(page, "utf8")).toBe("precious");
+});
+
 it("is the last one if it fails, unasked and unconfined", async () => {
   const { repository, page } = projectWith(`${ASIDE} throw new Error("no compiler");`);
   repository.commit({

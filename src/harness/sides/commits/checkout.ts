@@ -299,7 +299,9 @@ export async function buildCommit(
     const warnings = [...planned.warnings, ...(await installPackages(build, installs))];
     let addSimulator: Checkout["addSimulator"];
     const finish = async (line: Recipe["build"]): Promise<void> => {
-      await side.startBuild({ reachesData: typeof line === "string" && !usesNamespaces() });
+      await side.startBuild(
+        typeof line !== "string" ? "none" : usesNamespaces() ? "settings" : "all",
+      );
       if (typeof line === "string") await watchBuild(root, () => run(line, subfolder));
       if (isHearsayItself(recipe)) addSimulator = await buildHearsay(build);
       await side.endBuild();

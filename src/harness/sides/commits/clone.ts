@@ -13,6 +13,12 @@ import { fillPointers } from "./lfs.js";
 const COPIED_PARTS = ["info", "shallow"];
 const PARTS = ["objects", "config", ...COPIED_PARTS];
 
+/**
+ * With a detached HEAD, `rm -rf previews/$(git branch --show-current)` would remove all previews.
+ * Under the name of the user's branch, a build could publish another commit in its place.
+ */
+const BRANCH = "refs/heads/hearsay-copy";
+
 /** @param target a folder that is empty or does not exist yet */
 export async function checkOut(repository: string, target: string, commit: string): Promise<void> {
   const hash = await borrowRepository(repository, target, commit);
@@ -45,7 +51,8 @@ export async function borrowRepository(
   const refs = await git(repository, ["for-each-ref", "--format=%(objectname) %(refname)"]);
   await writeFile(join(gitFolder, "packed-refs"), refs);
   await writeFile(join(gitFolder, "objects", "info", "alternates"), `${objects}\n`);
-  await writeFile(join(gitFolder, "HEAD"), `${hash}\n`);
+  await writeFile(join(gitFolder, BRANCH), `${hash}\n`);
+  await writeFile(join(gitFolder, "HEAD"), `ref: ${BRANCH}\n`);
   for (const [at, path] of copied.entries()) {
     if (existsSync(path))
       await cp(path, join(gitFolder, COPIED_PARTS[at]!), { recursive: true, dereference: true });

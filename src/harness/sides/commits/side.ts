@@ -3,13 +3,13 @@
  * and the data behind links that leave the repository. Packages are always copied, because a build may write to them.
  */
 import fs, { existsSync, realpathSync } from "node:fs";
-import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
-import { isFile } from "../../../shared/paths.js";
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { isFile, isFolder } from "../../../shared/paths.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { gitList, LIST_IGNORED, sourceFiles } from "../../project/git.js";
 import { packageFoldersAmong, PACKAGES } from "../../project/manifests.js";
 import { below } from "../../project/folder.js";
-import { isIn, namesIn, realPath, statsOf } from "../../project/disk.js";
+import { isIn, namesIn, realPath, remove, statsOf } from "../../project/disk.js";
 import { namedNeighbours, type Neighbours } from "../copies/neighbours.js";
 import { isSystemFolder } from "../copies/projects.js";
 import { bytesOf, leavesOf, wholeBlocks } from "../copies/room.js";
@@ -30,6 +30,10 @@ const INSTALLED_FOLDERS = [".bin", ".bun", ".pnpm", ".prisma", ".store"];
 
 /** A larger file is data. */
 const SETTINGS_BYTES_MAX = 2 ** 20;
+
+/** A path such as config/local.json, .secrets or .apprc. */
+const SETTINGS_NAME =
+  /(?<![a-z])(local|conf(ig)?s?|settings|secrets?|credentials)(?![a-z])|(^|[/\\])\.\w+rc(\.\w+)?$/i;
 
 /** With its record of an earlier build, TypeScript would write no output. */
 const mayBeSettings = (path: string): boolean =>
@@ -60,6 +64,8 @@ export class CommitSide extends Side {
   readonly #withheld = new Map<string, number>();
   /** The copies that only the build gets, each with its time of change. */
   #lent = new Map<string, number | undefined>();
+  /** The copies of ignored folders that exist only to hold those. */
+  #lentFolders: string[] = [];
 
   /** Takes a side in which the repository's folder holds at most unchanged packages. */
   static async open(
@@ -143,13 +149,23 @@ export class CommitSide extends Side {
   }
 
   /**
-   * Call it after the installs. Without its settings, a build could fall back on a folder that holds real data.
-   * One that `reachesData` also gets every other ignored file that may hold settings, until its end.
+   * Call it after the installs. Without its settings, a build could fall back on a folder or a database that holds real data.
+   * @param lent the ignored files that it gets until its end, beside the env files. Any that is not named like settings
+   * may be the output of another commit.
    */
-  async startBuild({ reachesData }: { reachesData: boolean }): Promise<void> {
+  async startBuild(lent: "none" | "settings" | "all"): Promise<void> {
     await this.provide(this.#envFiles);
-    const lent = reachesData ? this.plan.ignored!.filter(mayBeSettings) : [];
-    const lacked = lent.filter((path) => statsOf(this.copyOf(path)) === undefined);
+    const isLacked = (path: string): boolean => statsOf(this.copyOf(path)) === undefined;
+    const ignored = lent === "none" ? [] : this.plan.ignored!;
+    const settings = ignored.filter((path) => SETTINGS_NAME.test(relative(this.repository, path)));
+    const folders = settings.filter(isFolder);
+    const inFolders = folders.flatMap((folder) =>
+      namesIn(folder).map((name) => join(folder, name)),
+    );
+    const lacked = [...(lent === "all" ? ignored : settings), ...inFolders]
+      .filter(mayBeSettings)
+      .filter(isLacked);
+    this.#lentFolders = folders.filter(isLacked).map((folder) => this.copyOf(folder));
     await this.provide(lacked);
     this.#lent = new Map(
       lacked.map((path) => this.copyOf(path)).map((copy) => [copy, statsOf(copy)?.ctimeMs]),
@@ -162,6 +178,8 @@ export class CommitSide extends Side {
     for (const [copy, ctimeMs] of this.#lent)
       if (statsOf(copy)?.ctimeMs === ctimeMs) fs.rmSync(copy, { force: true });
     this.#lent.clear();
+    for (const folder of this.#lentFolders.splice(0))
+      if (namesIn(folder).length === 0) remove(folder);
     const tops = this.#generated.filter(({ path }) => statsOf(this.copyOf(path)) === undefined);
     await this.add({ tops, packages: [], programs: [] });
     const unused = [...this.#withheld].flatMap(([folder, count]) =>
