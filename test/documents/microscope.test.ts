@@ -132,6 +132,15 @@ it("names and shades only the nodes that are cut off", () => {
   expect(bandsOf([0, 1, 2, 5])).toHaveLength(2);
 });
 
+it("labels the ticks of a short, late span with their exact times", () => {
+  const { heading } = randomRecording(0, { nodes: 2 });
+  const trace = traceOf({ heading: { ...heading, unit: "ms", until: 30_000 }, events: [] });
+  const view = { isTall: false, width: 900, height: 300, offset: 58_600, scale: 2 };
+  expect((strokesOf(trace, view, { kinds: [] })[1] as unknown[][]).flat()).toContain(
+    "29.35\u202fs",
+  );
+});
+
 it("strokes", () => {
   const outputs = new Outputs();
   for (let seed = 0; seed < 400; seed++) {

@@ -203,7 +203,8 @@ export class Drawing {
       this.#line(this.#pointAt(time, -0.4), this.#pointAt(time, nodes - 0.6));
       pen.stroke();
       pen.fillStyle = this.#colours.muted;
-      const text = unit === "rounds" ? String(time) : shortTime(time, unit);
+      // A tick is a round number, so more digits show only where neighbouring ticks differ in them.
+      const text = unit === "rounds" ? String(time) : shortTime(time, unit, 12);
       const place = this.#along(time);
       if (isTall) pen.fillText(text, 4, place + 4);
       else if (place < width - 40) pen.fillText(text, place + 3, 14);

@@ -26,11 +26,11 @@ export function timeText(at: number, unit: Unit): string {
     return at === 0 ? "the start" : `${rounded(at)} ${at === 1 ? "round" : "rounds"}`;
   return `${at >= 100 ? formatCount(at) : rounded(at)}\u202fms`;
 }
-/** For headlines: three digits at most. */
-export function shortTime(at: number, unit: Unit): string {
+/** In seconds from 1 s on. The default number of `digits` suits headlines. */
+export function shortTime(at: number, unit: Unit, digits = 3): string {
   if (unit === "rounds") return timeText(at, unit);
   if (at === 0) return "0\u202fs";
-  return at < 1000 ? `${rounded(at)}\u202fms` : `${Number((at / 1000).toPrecision(3))}\u202fs`;
+  return at < 1000 ? `${rounded(at)}\u202fms` : `${Number((at / 1000).toPrecision(digits))}\u202fs`;
 }
 function rounded(value: number): string {
   return String(Math.round(value * 100) / 100);
