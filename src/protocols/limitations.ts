@@ -64,7 +64,14 @@ export interface LimitedRun<Name extends string = never> {
   readonly losesDisk: boolean;
   /** The number of data centres. */
   readonly dcs: number;
+  /** The constant loss, or `highestLoss` if a temporary loss has met a large message of the trial. */
   readonly lossRatio: number;
+  /** The loss while all temporary ones add to the constant one. Before the first trial both are the constant loss. */
+  readonly highestLoss: number;
+  /** Searches the graph for the most hops from node 0 to another node. */
+  readonly farthestHops: () => number;
+  /** The time that a round or period stands for. */
+  readonly roundMs: number;
   /** The slowest uplink and downlink in kbit/s; Infinity without a limit. */
   readonly uplinkKbps: number;
   readonly downlinkKbps: number;

@@ -17,22 +17,25 @@ const UNKNOWN_MEMORY = {
 /** @param trial its `unsure` has the doubts of a client workload */
 export function withhold(scenario: Scenario, trial: TrialRecord, result: TrialResult): TrialRecord {
   const { lowerBounds = [], overflows, metrics, series, ...rest } = trial;
+  const { network, protocol } = scenario;
+  const highestLoss = highestRatio(network, "lossy");
+  // One late message can delay all that follow from it, so a temporary loss counts as if it lasted.
+  const lossRatio = result.hasLargeInBurst ? highestLoss : network.lossRatio;
   const blind = blindToChurn(scenario).filter((name) => name in metrics);
   const doubts = [
     trial.unsure,
     limitationOf(scenario, {
       measured: { ...metrics, rounds: trial.rounds },
       series: result.series.measures,
+      lossRatio,
+      highestLoss,
     }),
     blind.length > 0 && { measures: withheldNames(scenario, blind, []), why: BLIND_TO_CHURN },
     metrics["filterBytesPerNode"] === null && UNKNOWN_MEMORY,
   ].flatMap((each) => each || []);
   // A model names the measures that wait for its large messages. Any others, and those of programs, get a note.
-  const highestLoss = highestRatio(scenario.network, "lossy");
-  // A model sees only the constant loss.
-  const isJudged =
-    scenario.protocol.judgesLargeMessages && highestLoss === scenario.network.lossRatio;
-  const large = !isJudged && largeUnderLoss(result.largestUnderLoss ?? 0, highestLoss, []);
+  const large =
+    !protocol.judgesLargeMessages && largeUnderLoss(result.largestUnderLoss ?? 0, lossRatio, []);
   if (large && !doubts.some(({ why }) => why.includes(large.why))) doubts.push(large);
   if (doubts.length === 0) return trial;
 

@@ -60,6 +60,22 @@ describe("a phi accrual detector", () => {
     expect(alarms).toBe(0);
   });
 
+  it("times a crash on a long ring only once the windows have filled by themselves", async () => {
+    const firstKnows = async (topology: "ring" | "k-out", at: number) => {
+      const { metrics } = await trialOf({
+        preset: "quickwit",
+        nodes: 100,
+        parameters: { writers: 2, windowSize: 100 },
+        network: { topology, degree: 2 },
+        crash: [`1@${at}s`],
+      });
+      return metrics["firstKnows"];
+    };
+    expect(await firstKnows("ring", 0)).toBeNull();
+    expect(await firstKnows("ring", 100)).toBeGreaterThan(0);
+    expect(await firstKnows("k-out", 0)).toBeGreaterThan(0);
+  });
+
   it("is slower about a node that has just restarted", async () => {
     const crash = ["5@10s..11s", "5@20s"];
     const cold = await meanOf("allKnow", { preset: "quickwit", nodes: 12, trials: 4, crash });
@@ -131,6 +147,13 @@ describe("HyParView", () => {
     expect([metrics["delivery"], overflows]).toEqual([1, undefined]);
   });
 
+  it("reports too short an interval beside a partition that does not end", async () => {
+    const hasty = { protocol: "hyparview-plumtree", nodes: 30, parameters: { interval: 50 } };
+    const network = { latency: "constant", latencyMs: 40 } as const;
+    const { overflows } = await trialOf({ ...hasty, network, partition: ["29@1s"] });
+    expect(overflows).toMatchObject([{ cap: "interval" }]);
+  });
+
   it("names a remedy for a partition that connections may not outlast", async () => {
     const { metrics, unsure } = await cut("2s..30s");
     expect(metrics["delivery"]).toBeNull();
@@ -166,6 +189,21 @@ describe("under loss", () => {
     expect(
       (await trialOf({ protocol, nodes, network: { lossRatio: 0.05 } })).unsure,
     ).toBeUndefined();
+  });
+
+  it.each([
+    ["0s..60s", true],
+    ["0s..30ms", true],
+    ["50s..51s", false],
+  ])("a temporary loss at %s withholds the median of a block: %s", async (span, isWithheld) => {
+    const { metrics } = await trialOf({
+      protocol: "eth-block-legacy",
+      nodes: 20,
+      parameters: { payloadBytes: 500_000 },
+      network: { degree: 4, latency: "constant", latencyMs: 40 },
+      lossy: [`3%@${span}`],
+    });
+    expect(metrics["deliveredMsTo50"] === null).toBe(isWithheld);
   });
 
   it("ring-kv withholds the time that waits for an exchange", async () => {

@@ -3,7 +3,7 @@
  * per round trip. A lost segment shrinks the window, which also slows later large messages.
  */
 import { getU32, setU32, toF64, toU32 } from "../../memory";
-import { LARGEST_UNDER_LOSS, LOSS_WINDOW } from "../layout/context";
+import { LARGEST_UNDER_LOSS, LARGE_IN_BURST, LOSS_UNTIL, LOSS_WINDOW } from "../layout/context";
 import { SHRUNK_WINDOW } from "../layout/network";
 import { SEGMENT_BYTES } from "./connections";
 import { stallOf } from "./stalls";
@@ -25,6 +25,7 @@ export function addedRounds(c: u32, connection: u32, size: f64, bytesUntilLoss: 
   // For the trial's results, record the size of the largest message that was sent under loss. The cap
   // keeps the size within a u32.
   if (size > toF64(getU32(c, LARGEST_UNDER_LOSS))) setU32(c, LARGEST_UNDER_LOSS, toU32(size < WINDOW_MAX ? size : WINDOW_MAX));
+  if (getU32(c, LOSS_UNTIL) != 0) setU32(c, LARGE_IN_BURST, 1);
   // The window is stored in the connection's record about losses. It is 0 until the first loss.
   const lossRecord = stallOf(c, connection);
   const isShrunk = getU32(lossRecord, SHRUNK_WINDOW) != 0;

@@ -140,6 +140,12 @@ export function isBlockedAt(c: u32, from: u32, to: u32, tick: u32): bool {
   return false;
 }
 
+/** true when a partition has ended by this tick. */
+export function hasCutEnded(c: u32, tick: u32): bool {
+  for (let index: u32 = 0; index < getU32(c, ALL_CUTS); index++) if (getU32(plannedCut(c, index), CUT_UNTIL) <= tick) return true;
+  return false;
+}
+
 /** The first tick from `tick` on at which no partition cuts either direction between two nodes. */
 export function reachableFrom(c: u32, one: u32, other: u32, tick: u32): u32 {
   let earliest = tick;

@@ -13,6 +13,7 @@ import {
   arrivalModel,
   startsWarm,
   arrivalTallies,
+  crashOnLongPaths,
   PERIOD_UNITS,
   SPREAD_PERIODS,
   threshold,
@@ -285,7 +286,8 @@ export default defineProtocol({
     const capacity = Math.floor(UDP_BYTES_MAX / given.digestBytes);
     return `real nodes cannot send a digest of ${nodes + given.deadNodes} nodes, including dead ones, because a datagram holds ${capacity} entries: use fewer nodes, or lower digestBytes (0 = no limit)`;
   },
-  limitations: ({ parameters: given, measured }) => [
+  limitations: ({ parameters: given, measured, ...run }) => [
+    crashOnLongPaths({ parameters: given, ...run }),
     given.resets === 0 &&
       (measured.fullPacketsPerNode ?? 0) > 0 &&
       (measured.zombieKeysPerNode ?? 0) > 0 && {

@@ -12,6 +12,7 @@ import {
   arrivalModel,
   startsWarm,
   arrivalTallies,
+  crashOnLongPaths,
   PERIOD_UNITS,
   SPREAD_PERIODS,
   threshold,
@@ -192,12 +193,13 @@ export default defineProtocol({
     calmNodeRounds: CALM_NODE_ROUNDS / 2,
   },
   systems,
-  limitations: ({ nodes, parameters, lossRatio, pauseMs, cutMs }) => {
-    if (parameters.law !== AKKA || parameters.spreading !== DIRECT) return [];
+  limitations: ({ nodes, parameters, highestLoss, pauseMs, cutMs, ...run }) => {
+    if (parameters.spreading !== DIRECT) return [crashOnLongPaths({ nodes, parameters, ...run })];
+    if (parameters.law !== AKKA) return [];
     return [
       {
-        measures: [TRAFFIC, ...(lossRatio > 0 ? FALSE_ALARMS : [])],
-        why: `Akka's heartbeats are requests and replies over TCP, and the model's are single datagrams${lossRatio > 0 ? "; for false alarms, use pauses instead of loss" : ""}`,
+        measures: [TRAFFIC, ...(highestLoss > 0 ? FALSE_ALARMS : [])],
+        why: `Akka's heartbeats are requests and replies over TCP, and the model's are single datagrams${highestLoss > 0 ? "; for false alarms, use pauses instead of loss" : ""}`,
       },
       nodes > AKKA_MONITORS + 1 && {
         measures: [...KNOWN_BY_ALL, "rejoin", ...(pauseMs + cutMs > 0 ? FALSE_ALARMS : [])],

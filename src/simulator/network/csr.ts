@@ -290,3 +290,19 @@ function rowOffsets(nodes: number, lists: readonly Uint32Array[]): Uint32Array {
   for (let node = 0; node < nodes; node++) result[node + 1]! += result[node]!;
   return result;
 }
+
+/** The most hops from node 0 to a node that it can reach. */
+export function farthestHops({ offsets, targets }: Csr): number {
+  const isReached = new Uint8Array(offsets.length - 1).fill(1, 0, 1);
+  for (let hops = 0, front = [0]; ; hops++) {
+    const next: number[] = [];
+    for (const node of front) {
+      for (const peer of targets.subarray(offsets[node], offsets[node + 1])) {
+        if (isReached[peer] === 0) next.push(peer);
+        isReached[peer] = 1;
+      }
+    }
+    if (next.length === 0) return hops;
+    front = next;
+  }
+}

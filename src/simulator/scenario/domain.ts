@@ -2,20 +2,28 @@
 import type { Limitation, LimitedRun } from "../../protocols/limitations.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { withheldNames } from "../metrics/withheld.js";
+import { farthestHops } from "../network/csr.js";
 import type { Rates } from "../network/network.js";
 import { roundMsOf } from "./length.js";
 import { plannedFaults } from "./planned-faults.js";
 import type { Scenario } from "./scenario.js";
 
+type TrialFacts = Pick<LimitedRun, "measured" | "series"> &
+  Partial<Pick<LimitedRun, "lossRatio" | "highestLoss">>;
+
 /**
  * All limitations that apply, as one, with its groups of measures spelled out.
- * @param trial its measures and series. Without it, the result has what is known before the first trial
+ * @param trial its measures, series and losses. Without it, the result has what is known before the first trial
  */
 export function limitationOf(
   scenario: Scenario,
-  trial: Pick<LimitedRun, "measured" | "series"> = { measured: {}, series: {} },
+  trial: TrialFacts = {
+    measured: {},
+    series: {},
+  },
 ): Limitation | undefined {
   const { protocol, nodes, parameters, network, settings } = scenario;
+  const { topology } = network;
   const candidates = protocol.limitations?.({
     nodes,
     parameters,
@@ -25,6 +33,8 @@ export function limitationOf(
     sharesLinks: network.environment?.bandwidth?.sharing === undefined,
     dcs: network.zones?.dcs ?? 1,
     lossRatio: network.lossRatio,
+    highestLoss: network.lossRatio,
+    farthestHops: () => (topology.kind === "graph" ? farthestHops(topology.csr) : 1),
     ...trial,
   });
   const found = (candidates ?? []).flatMap((each) => each || []);
@@ -66,6 +76,7 @@ function faultsOf(scenario: Scenario) {
 
   return {
     faults,
+    roundMs,
     cutMs: longestMs(partitions),
     crashMs: longestMs(crashes),
     restartMs: longestMs(restarts),

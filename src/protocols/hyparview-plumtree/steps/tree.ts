@@ -6,7 +6,7 @@
  * For comparison, `settings.spread` has two other modes: flood never makes a link lazy, and gossip sends to the node's
  * backup peers (the passive view) instead of its connections.
  */
-import { ALL_CUTS, bornTick, getU32 } from "../../../../assembly/internal";
+import { bornTick, hasCutEnded } from "../../../../assembly/internal";
 import { exactTicks } from "../../shared/steps/milliseconds";
 import { Cap, Copy, Graft, Have, Missing, Node, Prune, Spread, c, count, countOverflow, now, settings, ticks } from "../model";
 import { MESSAGE_BYTES, repair, resetUnknown } from "./membership";
@@ -31,7 +31,7 @@ export function spread(node: Node, broadcast: u32, hops: u32, from: Node | null)
   // A broadcast is measured at the end of the tick in which the next one is due.
   if (now > bornTick(broadcast + 1, exactTicks(settings.interval))) {
     // What a partition has held back is delivered late.
-    if (getU32(c, ALL_CUTS) != 0) count.delivered++;
+    if (hasCutEnded(c, now)) count.delivered++;
     else countOverflow(Cap.interval);
   }
   if (hops > HOPS_MAX) countOverflow(Cap.hops);

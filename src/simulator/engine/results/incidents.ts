@@ -12,6 +12,7 @@ import {
   CONNECTED_LEFT,
   DATAGRAMS_LEFT,
   FULL_TABLE_MESSAGES,
+  LARGE_IN_BURST,
   LARGEST_UNDER_LOSS,
   QUEUE_DROPS,
   SCARCE_ROLES,
@@ -65,6 +66,7 @@ export function incidentsOf(run: TrialRun): Incidents {
   // The bytes of the largest message over a lossy connection; 0 if no message was large.
   const largestUnderLoss = Math.max(...wordPerWorker(LARGEST_UNDER_LOSS));
   if (largestUnderLoss > 0) incidents.largestUnderLoss = largestUnderLoss;
+  if (unionOfBits(LARGE_IN_BURST) !== 0) incidents.hasLargeInBurst = true;
 
   // An outage can target the nodes that have a role, such as the leader. These masks have one bit per outage.
   // "Vacant": no node had the role.
