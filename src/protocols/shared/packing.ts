@@ -4,7 +4,7 @@ import type { Protocol } from "../protocol.js";
 /** An entry to spread into the model's declaration, whose type lacks it because users' protocols cannot have it. */
 export function packing(
   packs: NonNullable<Protocol["packs"]>,
-  planning: Pick<Protocol, "hasEqualShards" | "storedTrafficShare"> = {},
-): Pick<Protocol, "packs"> & typeof planning {
-  return { packs, ...planning };
+  shards: Pick<Protocol, "hasEqualShards"> = {},
+): Pick<Protocol, "packs" | "hasEqualShards"> {
+  return { packs, ...shards };
 }

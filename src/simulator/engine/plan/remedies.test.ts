@@ -48,17 +48,6 @@ describe("a trial that does not fit", () => {
     expect(() => planTrial(withSubjects(2 * Number(value)))).toThrow();
   });
 
-  it.each([1, 2, 4])(
-    "is refused if replica-sync has no room for messages (%i workers)",
-    (workers) => {
-      const sized = (nodes: number) => settingsOf({ protocol: "replica-sync", nodes }, workers);
-      expect(refusal(sized(19e6))).toContain("try --nodes 1e7");
-      // A million nodes write 14 bytes each into the pool.
-      const plan = planTrial(sized(16e6));
-      expect(plan.fields["messagePool"]!.bytes).toBeGreaterThan(14 * 16e6);
-    },
-  );
-
   it("gets a smaller pool if only the messages of pauses or delays take the memory", () => {
     const nodes = 4e6;
     const pause = { from: "1 s", until: "8 s", share: 1, effect: "pause" } as const;
