@@ -30,7 +30,7 @@ const counts = (waiting: number) => ({ waiting, running: 2, done: 3000, failed: 
 const queue = {
   open(url: string, { name }: { name: string }) {
     printed.push(name);
-    return { url, close: () => printed.push("closed") };
+    return { url, [Symbol.asyncDispose]: () => printed.push("closed") };
   },
   readQueue: (url: string, read: (database: Database) => unknown) => read({ url }),
   engineName: () => "v",
