@@ -99,7 +99,7 @@ it("data behind a link that is too large to copy cannot be changed either", asyn
     "a.bench.js": `${IMPORTS} ${RUN} fs.truncateSync("link");`,
   });
   fs.symlinkSync(data, join(cwd, "link"));
-  await expectRefusal(cwd, "link");
+  await expectRefusal(cwd, data);
   expect(fs.statSync(data).size).toBe(5 * 2 ** 30);
 });
 
