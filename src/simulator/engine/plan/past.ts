@@ -6,5 +6,7 @@ import type { TrialPlan } from "./plan.js";
 export const pastOf = perPlan((plan): TrialPlan => ({
   ...plan,
   isPast: true,
+  // The runtime would read these before churn has filled them, and take every node for down.
+  fields: Object.fromEntries(Object.entries(plan.fields).filter(([name]) => name !== "lives")),
   environment: { ...plan.environment, outages: [], partitions: [], churn: 0 },
 }));
