@@ -32,6 +32,8 @@ export interface Usage {
   readonly grownBytes: number;
   /** The calls of each half. */
   readonly calls: number;
+  /** The operations of a call, if it is a whole sample. `allocated` is then per operation. */
+  readonly operations?: number | undefined;
   /** The time of the second half. */
   readonly ms: number;
 }

@@ -64,7 +64,8 @@ export async function measureUsage(
     const held = Math.max(0, loading.bytes + end - baselineBytes);
     const grownBytes = end - middle;
     const retained = Math.max(0, grownBytes) / calls;
-    return { values: { allocated, retained, held, load }, grownBytes, calls, ms };
+    const operations = variant.operations?.();
+    return { values: { allocated, retained, held, load }, grownBytes, calls, operations, ms };
   } finally {
     await variant.dispose();
   }

@@ -15,6 +15,8 @@ export type UsageRound = Sides<Usage>;
 interface Reading {
   readonly values: Readonly<Partial<Record<UsageName, number>>>;
   readonly calls: number;
+  /** See `Usage`. */
+  readonly operations?: number | undefined;
 }
 
 export type Readings = Sides<Reading>;
@@ -166,7 +168,8 @@ function voteOf(name: UsageName, { base, head }: Readings): number {
   // Drift could have raised the higher value. For a metric per call, it is spread over the calls of that side.
   const higherSide = to > from ? head : base;
   const isPerCall = name === "retained" || name === "allocated";
-  const drift = isPerCall ? DRIFT_BYTES / higherSide.calls : 0;
+  const operations = name === "allocated" ? (higherSide.operations ?? 1) : 1;
+  const drift = isPerCall ? DRIFT_BYTES / higherSide.calls / operations : 0;
   if (high - low <= Math.max(absoluteMin, drift, relativeMin * low)) return SIGN.same;
   const isVeryLarge = name === "load" && high > LARGE_FACTOR * low && high - low > 10 * absoluteMin;
   return Math.sign(to - from) * (isVeryLarge ? 2 : 1);
