@@ -357,8 +357,8 @@ export function noIntervalText(value: Summary): string | undefined {
 /** A mean with its 95 % interval: as "± 0.8" if that is symmetric, and otherwise by its two ends. Needs a mean. */
 function meanWithInterval(measure: Measure, value: Summary): string {
   const [meanText, halfWidthText] = meanWords(measure, value);
-  const noInterval = noIntervalText(value);
-  if (noInterval !== undefined) return `${meanText} ${noInterval}`;
+  // The reason would make a table too wide for a terminal.
+  if (noIntervalText(value) !== undefined) return `${meanText} (no interval)`;
   const [low, high] = value.ci95;
   const format = formatOf(measure);
   if (isTinyShare(value.mean!, format) && low !== null && high !== null && low < high)

@@ -286,15 +286,15 @@ describe("one model's own measure", () => {
 
 describe("what is not certain", () => {
   it.each([
-    [[28, 228], "(2 trials: too few for an interval)"],
-    [[127, 129], "± 3"],
-    [[1, 3, 380], "(0 s to 443 ms)"],
-  ])("has an interval for %j only if that shows something", (allKnow, interval) => {
+    [[28, 228], "(2 trials: too few for an interval)", "(no interval)"],
+    [[127, 129], "± 3", "± 3"],
+    [[1, 3, 380], "(0 s to 443 ms)", "(0 s to 443 ms)"],
+  ])("has an interval for %j only if that shows something", (allKnow, interval, inTable) => {
     const settings = { name: "a", mode: "push", nodes: 64, clock: "event" } as const;
     const trials = makeRecord({ ...settings, trials: allKnow.length });
     const record = withMeasures(trials, { allKnow }, { answer: ["allKnow"] });
     const cell = cellText(prepareRuns([record])[0]!, "allKnow");
-    expect(plain(cell)).toBe(`128 ms ${interval}`);
+    expect(plain(cell)).toBe(`128 ms ${inTable}`);
     expect(answer([record]).facts[0]).toContain(`128 ms ${interval}`);
   });
 
