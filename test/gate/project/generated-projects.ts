@@ -15,8 +15,10 @@ const SEEDS = `process.getBuiltinModule("node:fs").appendFileSync(process.env.RU
 const TOOLS = {
   tinybench:
     'import { Bench } from "tinybench";\nawait new Bench().add("join", () => [1].join()).run();',
-  mitata: 'import { bench } from "mitata";\nbench("join", () => [1].join());',
-  benchmark: 'import B from "benchmark";\nnew B.Suite().add("join", () => [1].join());',
+  mitata:
+    'import { bench, run } from "mitata";\nbench("join", () => [1].join());\nif (!process.env.IS_OWN) await run();',
+  benchmark:
+    'import B from "benchmark";\nconst suite = new B.Suite().add("join", () => [1].join());\nif (!process.env.IS_OWN) suite.run({ async: true });',
   vitest: `import { test } from "vitest";
 test("a", ({ bench }) => process.env.IS_OWN || bench("join", () => [1].join()).run());`,
 };
