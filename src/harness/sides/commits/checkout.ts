@@ -284,25 +284,14 @@ export async function buildCommit(
 
     const { env, hint } = await envOfSteps(side, recipe);
     failureHint = hint;
-    const inFolder = (folder: string, args?: readonly string[]) => ({
-      cwd: join(root, folder),
-      env,
-      args,
-      signal,
-    });
-    const install: Build["install"] = (line, folder) =>
-      watched(() => runStep(line, inFolder(folder)));
-    const isAsked = typeof recipe.buildFlag === "string";
-    const run: Build["run"] = (command, folder, args) =>
-      watched(() => runBuildStep(side, command, { ...inFolder(folder, args), isAsked }));
-    const build: Build = { side, commit, recipe, install, run };
+    const build: Build = { side, commit, recipe, ...stepsIn(side, recipe, env, () => signal) };
     const warnings = [...planned.warnings, ...(await installPackages(build, installs))];
     let addSimulator: Checkout["addSimulator"];
     const finish = async (line: Recipe["build"]): Promise<void> => {
       await side.startBuild(
         typeof line !== "string" ? "none" : usesNamespaces() ? "settings" : "all",
       );
-      if (typeof line === "string") await watchBuild(root, () => run(line, subfolder));
+      if (typeof line === "string") await watchBuild(root, () => build.run(line, subfolder));
       if (isHearsayItself(recipe)) addSimulator = await buildHearsay(build);
       await side.endBuild();
       signal?.throwIfAborted();
@@ -321,6 +310,22 @@ export async function buildCommit(
   } catch (error) {
     return fail(error);
   }
+}
+
+/** @param signal a function, because a late build brings a signal of its own */
+function stepsIn(
+  side: CommitSide,
+  { buildFlag }: Recipe,
+  env: NodeJS.ProcessEnv,
+  signal: () => AbortSignal | undefined,
+): Pick<Build, "install" | "run"> {
+  const isAsked = typeof buildFlag === "string";
+  const inFolder = (folder: string) => ({ cwd: join(side.root, folder), env, signal: signal() });
+  return {
+    install: (line, folder) => watched(() => runStep(line, inFolder(folder))),
+    run: (command, folder, args) =>
+      watched(() => runBuildStep(side, command, { ...inFolder(folder), args, isAsked })),
+  };
 }
 
 /** The variables of a commit's install and build, and a hint to add if one of those fails. */
