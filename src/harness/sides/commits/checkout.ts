@@ -320,11 +320,16 @@ function stepsIn(
   signal: () => AbortSignal | undefined,
 ): Pick<Build, "install" | "run"> {
   const isAsked = typeof buildFlag === "string";
-  const inFolder = (folder: string) => ({ cwd: join(side.root, folder), env, signal: signal() });
+  const inFolder = (folder: string, args?: readonly string[]) => ({
+    cwd: join(side.root, folder),
+    env,
+    args,
+    signal: signal(),
+  });
   return {
     install: (line, folder) => watched(() => runStep(line, inFolder(folder))),
     run: (command, folder, args) =>
-      watched(() => runBuildStep(side, command, { ...inFolder(folder), args, isAsked })),
+      watched(() => runBuildStep(side, command, { ...inFolder(folder, args), isAsked })),
   };
 }
 
