@@ -27,7 +27,7 @@ interface Shot {
 }
 
 const SAMPLE: readonly Shot[] = [
-  { file: "report.png", width: 1440, height: 780, scheme: "light", step: "184" },
+  { file: "report.png", width: 1440, height: 880, scheme: "light", step: "184" },
   {
     file: "report-picture.png",
     width: 360,
