@@ -67,7 +67,7 @@ export function writeIndex(folder: string): void {
 }
 
 /** Whether the file is a page or a record that hearsay has written, under any name. */
-export function isOwnResult(file: string): boolean {
+export function isHearsayResult(file: string): boolean {
   if (file.endsWith(".html")) return headingOf(file) !== undefined || isIndex(file);
   return /\.jsonl?$/.test(file) && isRecordFile(file);
 }
