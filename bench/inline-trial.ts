@@ -32,6 +32,8 @@ export interface InlineOptions {
   readonly capacity?: number;
   /** true: an event clock has several shards from 1,025 nodes on, however few of them act in a tick. */
   readonly isSharded?: boolean;
+  /** true: leave out the measures that read the nodes' state, for a caller that times the whole trial. */
+  readonly skipsInspection?: boolean;
 }
 
 export interface InlineExecutor {
@@ -44,9 +46,15 @@ export interface InlineExecutor {
   readonly state: () => string;
 }
 
+function withoutInspection(protocol: TrialSettings["protocol"]): TrialSettings["protocol"] {
+  const { inspect: _, ...measures } = protocol.measures!;
+  return { ...protocol, measures };
+}
+
 /** Settings as the scenario module would resolve them: every parameter has its default. */
 export function settingsOf(options: InlineOptions, workers = 1): TrialSettings {
-  const protocol = findProtocol(options.protocol)!;
+  const found = findProtocol(options.protocol)!;
+  const protocol = options.skipsInspection === true ? withoutInspection(found) : found;
   const defaults = Object.entries(protocol.parameters).map(([name, spec]) => [name, spec.default]);
   const clock = { kind: "round", tickMs: 0, periodTicks: protocol.roundTicks, timer: "periodic" };
   return {
