@@ -26,6 +26,8 @@ jobs:
         with:
           node-version: 26
           cache: npm
+      # Without user namespaces, the tests of isolation and of unasked builds are skipped.
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/full
         env:
           HEARSAY_SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
@@ -43,6 +45,8 @@ jobs:
         with:
           node-version: 26
           cache: npm
+      # Without user namespaces, the tests of isolation and of unasked builds are skipped.
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: HEARSAY_SHARD=$((GITHUB_RUN_NUMBER % 4 + 1))/4 .ci/run
         env:
           HEARSAY_OTHER_MACHINE: 1

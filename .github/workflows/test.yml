@@ -33,6 +33,8 @@ jobs:
         with:
           node-version: 26
           cache: npm
+      # Without user namespaces, the tests of isolation and of unasked builds are skipped.
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
         env:
           HEARSAY_SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}

@@ -12,10 +12,8 @@ export const protection: {
   wanted: Protection;
   /** Why isolation does not hold, or null if it does. Undefined until it has been probed. */
   obstacle?: string | null | undefined;
-  /** The error line of a build that has failed while it ran unasked and unconfined. */
-  failedBuild?: string | undefined;
 } = { wanted: "isolated" };
 
 export function wantProtection(wanted: Protection): void {
-  Object.assign(protection, { wanted, obstacle: undefined, failedBuild: undefined });
+  Object.assign(protection, { wanted, obstacle: undefined });
 }

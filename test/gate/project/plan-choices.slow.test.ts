@@ -1,18 +1,13 @@
 /** What a plain `hearsay gate` chooses by itself: files, folders, arguments and the build. No assertion depends on a time. */
+import { once } from "node:events";
 import { existsSync, readFileSync, symlinkSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it } from "vitest";
 import { packageRoot } from "../../../src/shared/artifacts.js";
-import { emptyFolder } from "../../cli/hearsay.js";
 import { onlyInFull } from "../../sample.js";
-import {
-  benchOf,
-  keepStages,
-  Repository,
-  skipStages,
-  type Files,
-  withoutNamespaces,
-} from "../repository.js";
+import { benchOf, keepStages, Repository, skipStages, type Files } from "../repository.js";
 
 skipStages("usage", "check");
 
@@ -87,8 +82,11 @@ it.each([
   ["notes.txt", 3],
 ])("builds without what the first attempt got or wrote, such as %s", async (written, checkouts) => {
   keepStages("usage", "check");
-  const log = join(emptyFolder(), "log");
-  const step = `node -e "fs.appendFileSync(process.env.STEP_LOG, 'step')"`;
+  // A build's writes are discarded, but it keeps the network.
+  let steps = 0;
+  await using log = createServer((_, reply) => reply.end(String(++steps))).listen(0, "127.0.0.1");
+  await once(log, "listening");
+  const step = `node -e "fetch('http://127.0.0.1:${(log.address() as AddressInfo).port}')"`;
   const repository = slowed({
     "package.json": manifest({
       build: `node look.js && ${COPY}`,
@@ -107,13 +105,9 @@ fs.writeFileSync("${written}", "x");
 new Bench().add("run", (await import("../lib/a.js")).run);`,
   });
   repository.write({ "a.db": `ROWS=${join(repository.folder, "data", "rows.db")}` });
-  vi.stubEnv("STEP_LOG", log);
-  onTestFinished(() => void vi.unstubAllEnvs());
-  // Namespaces would discard what a step logs.
-  Object.assign(repository.env, withoutNamespaces());
   const { code, stderr } = await repository.hearsay("gate", ...COUNT, "--no-report");
   expect([code, stderr.match(/^ +building \w{12}/gm)?.length], stderr).toEqual([1, checkouts]);
-  expect([log, join(repository.folder, "lib")].filter((path) => existsSync(path))).toEqual([]);
+  expect([steps, existsSync(join(repository.folder, "lib"))]).toEqual([0, false]);
 });
 
 const UNBUILT = {

@@ -8,6 +8,7 @@ import { firstInWords } from "../../../shared/words.js";
 import { readingPackagesOnce } from "../manifests.js";
 import { suiteFiles } from "../split.js";
 import { automaticBuild, wholeBuild, type AutomaticBuild } from "./build.js";
+import { firstUnknownCommand } from "./build-inputs.js";
 import { chosenRuns } from "./choice.js";
 import { findFiles, otherToolRefusal, type FileSearch, type FoundFiles } from "./files.js";
 import { managerOf, missingManager, runnerOf } from "./manager.js";
@@ -37,7 +38,7 @@ export interface Plan extends FoundFiles {
   readonly refusal: string | null;
   /** The scripts' commands that run the files. */
   readonly runs: readonly Run[];
-  /** It runs if a load fails, or no benchmark loads a changed file, unless there is an `obstacleTo` it. */
+  /** It runs if a load fails, or no benchmark loads a changed file, unless there is an `obstacleToBuild`. */
   readonly automatic: AutomaticBuild | null;
   /** The value to pass with --build. It includes the one that was given. */
   readonly wholeBuild: string | null;
@@ -88,9 +89,23 @@ function filesAmong(root: string, { script, build, isForJob }: PlanFlags, listin
 }
 
 /**
- * Why a commit's build must not run unasked, or null if it may.
+ * Why a commit's build must not run unasked, or null if it may. It runs once for each commit, so without confinement a
+ * script that backs up a folder and replaces it would overwrite that backup.
  * @param own the build in the user's folder
  */
+export function obstacleToBuild(
+  build: AutomaticBuild,
+  own: AutomaticBuild | null,
+  isConfined: boolean,
+): string | null {
+  const command = isConfined ? undefined : firstUnknownCommand(build.scripts);
+  return (
+    obstacleTo(build, own) ??
+    (command === undefined ? null : `it would run ${shown(command)} unconfined, for each commit`)
+  );
+}
+
+/** The part of that rule which also holds for install scripts. */
 export function obstacleTo(build: AutomaticBuild, own: AutomaticBuild | null): string | null {
   const manager = missingManager(
     build.root,
@@ -124,6 +139,7 @@ export function planText(
   { suite, runs, automatic }: Plan,
   build?: PlanFlags["build"],
   scenarios: readonly string[] = [],
+  isConfined = false,
 ): string {
   const names = new Set(
     runs.map(
@@ -133,7 +149,7 @@ export function planText(
   const measured = [...suite, ...scenarios];
   const parts = [measured.length === 0 ? "protocols" : firstInWords(measured)];
   if (suite.length > 0 && names.size > 0) parts.push(`script ${[...names].join(", ")}`);
-  if (automatic && obstacleTo(automatic, automatic) === null)
+  if (automatic && obstacleToBuild(automatic, automatic, isConfined) === null)
     parts.push(`if needed: ${shortBuild(automatic.line)}`);
   // The value of --build may contain a password.
   else parts.push(build ? "your --build" : "no build");

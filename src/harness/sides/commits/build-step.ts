@@ -1,7 +1,5 @@
 /** Runs the build of a commit. Under namespaces, only its writes to the commit's side last. It keeps the network. */
 import { isAbsolute } from "node:path";
-import { InputError } from "../../../shared/errors.js";
-import { protection } from "../../project/protection.js";
 import { isolatedCommand, usesNamespaces } from "../isolation.js";
 import type { CommitSide } from "./side.js";
 import { errorLineOf, runStep, type StepOptions } from "./step.js";
@@ -14,24 +12,9 @@ const REFUSED_WRITE = /EROFS|read-only file system/i;
 const GRACE_MS = 10_000;
 let latestTurn: Promise<unknown> = Promise.resolve();
 
-export const NO_FURTHER_BUILD =
-  "It was not confined, and may have left your data aside, so no other build follows unless you name it with --build";
-
-interface BuildStepOptions extends StepOptions {
-  /** Whether the user has named this command with --build, and so wants it to run for every commit. */
-  readonly isAsked: boolean;
-}
-
-/** A second build could save its own sample over the user's data: while the first runs, or after that has failed. */
-function runInTurn(line: string, { isAsked, ...options }: BuildStepOptions): Promise<void> {
-  const turn = latestTurn.then(async () => {
-    if (protection.failedBuild !== undefined)
-      throw new InputError(`a build has failed (${protection.failedBuild}). ${NO_FURTHER_BUILD}`);
-    await runStep(line, { ...options, graceMs: GRACE_MS }).catch((error: Error) => {
-      if (!isAsked) protection.failedBuild = errorLineOf(error.message);
-      throw error;
-    });
-  });
+/** A second build at the same time could save its own sample over the user's data. */
+function runInTurn(line: string, options: StepOptions): Promise<void> {
+  const turn = latestTurn.then(() => runStep(line, { ...options, graceMs: GRACE_MS }));
   latestTurn = Promise.allSettled([turn]);
   return turn;
 }
@@ -40,7 +23,7 @@ function runInTurn(line: string, { isAsked, ...options }: BuildStepOptions): Pro
 export async function runBuildStep(
   side: CommitSide,
   program: string,
-  options: BuildStepOptions,
+  options: StepOptions,
 ): Promise<void> {
   // Only hearsay's own build has `args`.
   if (!usesNamespaces()) return (options.args ? runStep : runInTurn)(program, options);

@@ -284,7 +284,7 @@ export async function buildCommit(
 
     const { env, hint } = await envOfSteps(side, recipe);
     failureHint = hint;
-    const build: Build = { side, commit, recipe, ...stepsIn(side, recipe, env, () => signal) };
+    const build: Build = { side, commit, recipe, ...stepsIn(side, env, () => signal) };
     const warnings = [...planned.warnings, ...(await installPackages(build, installs))];
     let addSimulator: Checkout["addSimulator"];
     const finish = async (line: Recipe["build"]): Promise<void> => {
@@ -315,11 +315,9 @@ export async function buildCommit(
 /** @param signal a function, because a late build brings a signal of its own */
 function stepsIn(
   side: CommitSide,
-  { buildFlag }: Recipe,
   env: NodeJS.ProcessEnv,
   signal: () => AbortSignal | undefined,
 ): Pick<Build, "install" | "run"> {
-  const isAsked = typeof buildFlag === "string";
   const inFolder = (folder: string, args?: readonly string[]) => ({
     cwd: join(side.root, folder),
     env,
@@ -329,7 +327,7 @@ function stepsIn(
   return {
     install: (line, folder) => watched(() => runStep(line, inFolder(folder))),
     run: (command, folder, args) =>
-      watched(() => runBuildStep(side, command, { ...inFolder(folder, args), isAsked })),
+      watched(() => runBuildStep(side, command, inFolder(folder, args))),
   };
 }
 
