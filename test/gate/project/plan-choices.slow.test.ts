@@ -7,7 +7,14 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { packageRoot } from "../../../src/shared/artifacts.js";
 import { onlyInFull } from "../../sample.js";
-import { benchOf, keepStages, Repository, skipStages, type Files } from "../repository.js";
+import {
+  benchOf,
+  keepStages,
+  needsIsolation,
+  Repository,
+  skipStages,
+  type Files,
+} from "../repository.js";
 
 skipStages("usage", "check");
 
@@ -30,7 +37,8 @@ function slowed(files: Files, source = "src/a.js", passes = "100"): Repository {
   return repository;
 }
 
-it("adds the scripts' files with their arguments, repeats no row, and only warns of one that fails", async () => {
+it("adds the scripts' files with their arguments, repeats no row, and only warns of one that fails", async (context) => {
+  needsIsolation(context);
   const repository = slowed(
     {
       "package.json": manifest({
@@ -77,45 +85,50 @@ it("in CI, does not pass changed code whose script it cannot follow", async () =
   expect((await row("--no-script")).flaws).toBeUndefined();
 });
 
-it.each([
+it.for([
   ["left.txt", 1],
   ["notes.txt", 3],
-])("builds without what the first attempt got or wrote, such as %s", async (written, checkouts) => {
-  keepStages("usage", "check");
-  // A build's writes are discarded, but it keeps the network.
-  let steps = 0;
-  await using log = createServer((_, reply) => reply.end(String(++steps))).listen(0, "127.0.0.1");
-  await once(log, "listening");
-  const step = `node -e "fetch('http://127.0.0.1:${(log.address() as AddressInfo).port}')"`;
-  const repository = slowed({
-    "package.json": manifest({
-      build: `node look.js && ${COPY}`,
-      prebench: step,
-      bench: `node --env-file=a.db bench/a.js && ${step}`,
-    }),
-    "notes.txt": "",
-    "node_modules/.cache/old": "",
-    "data/rows.db": "rows".repeat(2 ** 19),
-    "look.js": `import fs from "node:fs";
+] as const)(
+  "builds without what the first attempt got or wrote, such as %s",
+  async ([written, checkouts], context) => {
+    needsIsolation(context);
+    keepStages("usage", "check");
+    // A build's writes are discarded, but it keeps the network.
+    let steps = 0;
+    await using log = createServer((_, reply) => reply.end(String(++steps))).listen(0, "127.0.0.1");
+    await once(log, "listening");
+    const step = `node -e "fetch('http://127.0.0.1:${(log.address() as AddressInfo).port}')"`;
+    const repository = slowed({
+      "package.json": manifest({
+        build: `node look.js && ${COPY}`,
+        prebench: step,
+        bench: `node --env-file=a.db bench/a.js && ${step}`,
+      }),
+      "notes.txt": "",
+      "node_modules/.cache/old": "",
+      "data/rows.db": "rows".repeat(2 ** 19),
+      "look.js": `import fs from "node:fs";
 const seen = ["left.txt", ...fs.globSync("data/*"), "node_modules/.cache"].filter(fs.existsSync);
 if (seen.length > 0 || fs.readdirSync("..").length > 1 || fs.statSync("notes.txt").size > 0) throw new Error(seen);`,
-    "bench/a.js": `import fs from "node:fs";\nimport { Bench } from "tinybench";
+      "bench/a.js": `import fs from "node:fs";\nimport { Bench } from "tinybench";
 fs.readFileSync("data/rows.db");
 fs.writeFileSync("${written}", "x");
 new Bench().add("run", (await import("../lib/a.js")).run);`,
-  });
-  repository.write({ "a.db": `ROWS=${join(repository.folder, "data", "rows.db")}` });
-  const { code, stderr } = await repository.hearsay("gate", ...COUNT, "--no-report");
-  expect([code, stderr.match(/^ +building \w{12}/gm)?.length], stderr).toEqual([1, checkouts]);
-  expect([steps, existsSync(join(repository.folder, "lib"))]).toEqual([0, false]);
-});
+    });
+    repository.write({ "a.db": `ROWS=${join(repository.folder, "data", "rows.db")}` });
+    const { code, stderr } = await repository.hearsay("gate", ...COUNT, "--no-report");
+    expect([code, stderr.match(/^ +building \w{12}/gm)?.length], stderr).toEqual([1, checkouts]);
+    expect([steps, existsSync(join(repository.folder, "lib"))]).toEqual([0, false]);
+  },
+);
 
 const UNBUILT = {
   "package.json": manifest({ build: COPY }),
   "perf/a.js": benchOf({ run: "lib.run" }, "../lib/a.js"),
 };
 
-it("records its choices, and replaces no option", async () => {
+it("records its choices, and replaces no option", async (context) => {
+  needsIsolation(context);
   const repository = slowed(UNBUILT);
   const { code, record } = await repository.gate(...COUNT);
   expect([code, record.header.chosen]).toEqual([
@@ -137,6 +150,7 @@ it("records its choices, and replaces no option", async () => {
 
 it("makes the same choices in bisect and history", async (context) => {
   onlyInFull(context);
+  needsIsolation(context);
   const repository = slowed(UNBUILT);
   const slow = repository.git("rev-parse", "HEAD");
   repository.commit({ "README.md": "" });
@@ -153,7 +167,8 @@ it("makes the same choices in bisect and history", async (context) => {
   expect(history.stdout).toContain("perf/a/run");
 });
 
-it("builds a package's stale output, and runs its benchmark in its folder", async () => {
+it("builds a package's stale output, and runs its benchmark in its folder", async (context) => {
+  needsIsolation(context);
   keepStages("check");
   const repository = slowed(
     {

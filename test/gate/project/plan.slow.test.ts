@@ -5,7 +5,7 @@ import { DatabaseSync } from "node:sqlite";
 import { expect, it, onTestFinished } from "vitest";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { sample } from "../../sample.js";
-import { runningBenchOf, Repository, type Files } from "../repository.js";
+import { needsIsolation, runningBenchOf, Repository, type Files } from "../repository.js";
 
 const GATE = ["gate", "--base=HEAD~1", "--count", "--no-report"];
 const RESET = `new (process.getBuiltinModule("node:sqlite").DatabaseSync)(process.env.DATABASE).exec("pragma busy_timeout = 9000; delete from t");`;
@@ -178,7 +178,8 @@ it("keeps the build of a benchmark's package in the flag that allows install scr
   expect((await repository.hearsay(...GATE)).stderr).toMatch(/--build .\(cd p && npm run build\)/);
 });
 
-it("ends an unasked build with the budget", async () => {
+it("ends an unasked build with the budget", async (context) => {
+  needsIsolation(context);
   const build = 'node -e "setTimeout(() => {}, 1e5)"';
   const repository = repositoryOf({ ...BUILT, "package.json": manifest({ build }) });
   const { code, stderr } = await repository.hearsay(...GATE, "--budget=2s");

@@ -88,11 +88,12 @@ it.each(sample(casesOf("--no-build", "--build=exit 0"), 4))(
   },
 );
 
-it.each(sample(casesOf("ignored", "committed", "--build=npm run build"), 3))(
+it.for(sample(casesOf("ignored", "committed", "--build=npm run build"), 3))(
   "a $kind measures the change: $state",
-  async (each) => {
-    const { code, isStale, build } = await gate(each, each.state);
+  async (each, context) => {
     const chosen = each.state.startsWith("--") ? undefined : "npm run build";
+    if (chosen !== undefined) needsIsolation(context);
+    const { code, isStale, build } = await gate(each, each.state);
     expect([code === 1, isStale, build]).toEqual([each.kind !== "program", false, chosen]);
   },
 );
@@ -108,9 +109,10 @@ const withBuild = (scripts: object, more: Files = {}): Repository =>
     ...more,
   });
 
-it.each(["lib/main.js", "main.txt"])(
+it.for(["lib/main.js", "main.txt"])(
   "builds for %s, whatever its output is called",
-  async (source) => {
+  async (source, context) => {
+    needsIsolation(context);
     const repository = withBuild({ build: copy(source, "index.js") }, { [source]: library(1) });
     repository.commit({ [source]: library(4) });
     expect((await repository.gate(...COUNT)).code).toBe(1);
@@ -127,7 +129,8 @@ it("does not pass --strict without a build, whatever the language of the source"
   ]);
 });
 
-it("does not build if the benchmarks load every edit but tests and documents", async () => {
+it("does not build if the benchmarks load every edit but tests and documents", async (context) => {
+  needsIsolation(context);
   const repository = withBuild({ build: "exit 1" });
   repository.commit({ "index.js": library(4), "README.md": "a", "test/a.js": "a()" });
   expect((await repository.gate(...COUNT)).code).toBe(1);

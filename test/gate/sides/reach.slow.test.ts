@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { createServer } from "node:net";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { isolatedCommand } from "../../../src/harness/sides/isolation.js";
 import { packageRoot } from "../../../src/shared/artifacts.js";
@@ -458,8 +458,10 @@ it("builds ignored output that a found file looks for, with --no-isolate", async
   const { repository } = await projectOf({
     "local.js": "",
     [FILE]: bench('import "../local.js";'),
-    ...scripts({ build: "cp lib.js local.js" }),
+    ...scripts({ build: "esbuild lib.js --outfile=local.js" }),
   });
+  repository.env["PATH"] =
+    join(packageRoot, "node_modules", ".bin") + delimiter + process.env["PATH"];
   const { code, stderr } = await repository.hearsay(...GATE, "--no-isolate");
   expect(code, stderr).toBe(0);
 });
