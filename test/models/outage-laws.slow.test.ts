@@ -29,17 +29,17 @@ function settingsWith(protocol: Protocol, situation: Settings): Settings {
   const small = settingsOf(protocol, NODES, { environment: {}, ...situation });
   const own = PARAMETERS[protocol.id];
   const parameters = own ? { ...own, ...situation.parameters } : small.parameters;
-  return { ...small, parameters, trials: TRIALS };
+  return { ...small, parameters, trials: situation.trials ?? TRIALS };
 }
 
 async function answerOf(protocol: Protocol, situation: Settings) {
   const record = await recordOf(settingsWith(protocol, situation));
   const headline = plain(runContent([record]).answer);
   /** The median, because a fault may hit the origin of a trial by chance. A missing value counts as infinite. */
-  const valueOf = (name: string): number =>
-    record.arms[0]!.trials.map(({ metrics }) => metrics[name] ?? Infinity).sort(
-      (a, b) => a - b,
-    )[1]!;
+  const valueOf = (name: string): number => {
+    const values = record.arms[0]!.trials.map(({ metrics }) => metrics[name] ?? Infinity);
+    return values.sort((a, b) => a - b)[values.length >> 1]!;
+  };
   const names = record.scenario.answer;
   const missesFault = /before the (event|fault)/.test(headline);
   const mean = record.arms[0]!.summary[names[0]!]!.mean ?? Infinity;
@@ -163,6 +163,8 @@ describe("no mean hides a stall", () => {
 describe("ids do not decide what the real system leaves to chance", () => {
   const inZones = (protocol: Protocol, nodes: string): Settings => ({
     network: { dcs: 4 },
+    // Trials on a round clock are cheap, and vary widely: those of replica-sync from 11 to 41 rounds.
+    trials: protocol.clocks[0] === "event" ? TRIALS : 21,
     crash: [`${nodes}@${at(protocol, 0)}`],
   });
 

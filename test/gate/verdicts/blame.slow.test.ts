@@ -26,9 +26,8 @@ test("the comment's entry accepts its own change, and no later one", async (cont
   made.commit({ "lib.js": loop(2) });
   const comment = join(emptyFolder(), "comment.md");
   expect((await gate(made, "--markdown", comment)).code).toBe(1);
-  made.write({
-    "hearsay.accept.yaml": /```yaml\n([^]*?)```/.exec(readFileSync(comment, "utf8"))![1]!,
-  });
+  const entry = /```yaml\n([^]*?)```/.exec(readFileSync(comment, "utf8"))![1]!;
+  made.write({ "hearsay.accept.yaml": entry.replace('reason: ""', "reason: checks its input") });
   expect((await gate(made)).code).toBe(0);
   made.commit({});
   made.commit({ "lib.js": loop(3) });
