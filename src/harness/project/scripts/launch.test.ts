@@ -263,6 +263,11 @@ it.each<[Texts, string]>([
   [{ bench: `yarn build && node data.js && ${RUN}` }, "yarn build && node data.js"],
   [{ bench: `tsc && ${RUN}` }, "npx tsc"],
   [{ bench: `. ./settings && ${RUN}` }, "npm run build"],
+  [{ bench: `export $(cat settings) && ${RUN}` }, "npm run build"],
+  [
+    { bench: `export A=1 $(cat b) && make && ${RUN}` },
+    "npm run build && export A=1 $(cat b) && make",
+  ],
   [{ bench: `. ./settings && make && ${RUN}` }, "npm run build && . ./settings && make"],
   [{ bench: RUN, prebench: "npm run build" }, "npm run prebench"],
   [{ bench: RUN, prebench: "make data" }, "npm run build && npm run prebench"],

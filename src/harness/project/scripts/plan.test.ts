@@ -106,6 +106,7 @@ it.each<[boolean, object, Files?]>([
   [false, { bench: "bun --env-file=a bench/a.bench.js" }],
   [true, { bench: `make && ${RUN} | tee log` }],
   [false, { bench: RUN, prebench: "cp .env.test .env" }],
+  [false, { bench: `export $(cat settings) && ${RUN}` }],
   [false, { bench: `unset DB && ${RUN}` }],
   [false, { bench: `DB=test; ${RUN}` }],
   [true, { "bench:a": RUN, "bench:plot": "python plot.py" }],

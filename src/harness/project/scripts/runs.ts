@@ -52,7 +52,7 @@ const NO_BUILD =
 /** These only prepare a later one. hearsay installs the packages of a commit itself. */
 export const PREPARING = /^(cd|mkdir|rm|rimraf|(npm|pnpm|yarn|bun) (ci|i|install))( |$)|^yarn$/;
 /** A build needs the variables that it reads, but reading them builds nothing. */
-const READS_VARIABLES = /^(\.|source) /;
+const READS_VARIABLES = /^(\.|source|export) /;
 
 /**
  * The command of each script that runs a file, itself or through a runner. The nearest package.json comes first.
@@ -338,6 +338,8 @@ function expand(
 
 /** The place of a command's program, after its variables and launchers, or -1. */
 function programAt(words: readonly Word[]): number {
+  // In `export $(cat .env)`, the rest is no program.
+  if (words[0]?.text === "export" && !words.slice(1).every(isAssignment)) return 0;
   return words.findIndex((word, at) => !isAssignment(word) && !isLauncher(word, words[at + 1]));
 }
 

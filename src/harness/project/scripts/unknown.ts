@@ -45,8 +45,9 @@ export interface UnknownLaunch {
 
 const BY_HAND = "Set its variables in your shell, and pass --no-script";
 const OMITS = "--no-script omits all settings of scripts";
-/** Such a command may change the variables of later ones. The last is `export $(…)`, without its first word. */
-const CHANGES_VARIABLES = /^(\.|source|eval|unset|set \w+=\S*)( |$)|(?<!process)\.env\b|^"?[$`]/;
+/** Such a command may change the variables of later ones. So may one whose name only a shell knows. */
+const CHANGES_VARIABLES =
+  /^(\.|source|export|eval|unset|set \w+=\S*)( |$)|(?<!process)\.env\b|^"?[$`]/;
 /** The flags with which a package manager or a task runner selects packages. */
 const SELECTION =
   / (-[wFC]|--(workspace|filter|prefix|cwd|dir|scope|(workspace-)?concurrency)|workspace)[= ]\S+| (run|workspaces( foreach)?|-[rsApt]+|--(all|ws|workspaces|recursive|if-present|parallel|sequential|stream|silent|force))(?= |$)/g;
