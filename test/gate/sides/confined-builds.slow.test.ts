@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { delimiter, join } from "node:path";
+import { join } from "node:path";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
@@ -13,7 +13,7 @@ import { CopyStore } from "../../../src/harness/sides/copies/store.js";
 import { flushCleanup } from "../../../src/shared/cleanup.js";
 import { packageRoot } from "../../../src/shared/artifacts.js";
 import { emptyFolder } from "../../cli/hearsay.js";
-import { benchOf, needsIsolation, Repository, withoutNamespaces } from "../repository.js";
+import { needsIsolation, Repository, withoutNamespaces } from "../repository.js";
 
 const SECRET = "k3y-of-the-user";
 const USUAL_LONG_COPY = { ...LONG_COPY };
@@ -135,41 +135,24 @@ const ROTATE = `const site = process.env.HOME + "/site";
   fs.renameSync(site, site + ".old");
   fs.mkdirSync(site);`;
 
-/** Gates a project whose benchmark needs this build script. */
-function gateWith(repository: Repository, build: string, ...flags: string[]) {
-  repository.commit({
-    "package.json": JSON.stringify({ type: "module", scripts: { build } }),
-    "lib.ts": "export const run = (): number => Math.random();",
-    "a.bench.js": benchOf({ run: "lib.run" }, "./dist/lib.js"),
-  });
-  repository.commit({ "README.md": "" });
-  return repository.hearsay("gate", "--base=HEAD~1", "--count", "--no-report", ...flags);
-}
-
-it.for([[], ["--no-isolate"]])(
+it.for([{ flags: [] }, { flags: ["--no-isolate"] }])(
   "does not run unasked if it is not confined, since its second run may replace a backup: %j",
-  async (flags) => {
+  async ({ flags }) => {
     const { repository, page } = projectWith(ROTATE);
+    repository.commit({
+      "package.json": JSON.stringify({ type: "module", scripts: { build: "node build.js" } }),
+      "a.bench.js": 'import "tinybench"; import "./dist/lib.js";',
+    });
+    repository.commit({ "README.md": "" });
     if (flags.length === 0) Object.assign(repository.env, withoutNamespaces());
-    const { code, stderr } = await gateWith(repository, "node build.js", ...flags);
+    const { code, stderr } = await repository.hearsay("gate", "--base=HEAD~1", ...flags);
     expect([code, stderr.replaceAll(/\s+/g, " ")]).toEqual([
       2,
-      expect.stringMatching(/no build.*"node build.js" unconfined.*--build 'npm run build'/),
+      expect.stringMatching(/no build.*overwrite a backup.*--build 'npm run build'/),
     ]);
     expect(fs.readFileSync(page, "utf8")).toBe("precious");
   },
 );
-
-it("runs unasked without namespaces if it only compiles", async () => {
-  const { repository } = projectWith("");
-  const path = join(packageRoot, "node_modules", ".bin") + delimiter + process.env["PATH"];
-  Object.assign(repository.env, withoutNamespaces(path));
-  const { code, stderr } = await gateWith(
-    repository,
-    "rm -rf dist && esbuild lib.ts --outdir=dist",
-  );
-  expect([code, stderr]).toEqual([0, expect.stringContaining("if needed: npm run build")]);
-});
 
 it("loses its other writes under namespaces, and keeps the network", async (context) => {
   needsIsolation(context);

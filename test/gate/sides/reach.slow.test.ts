@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { createServer } from "node:net";
-import { delimiter, join } from "node:path";
+import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { isolatedCommand } from "../../../src/harness/sides/isolation.js";
 import { packageRoot } from "../../../src/shared/artifacts.js";
@@ -458,11 +458,18 @@ it("builds ignored output that a found file looks for, with --no-isolate", async
   const { repository } = await projectOf({
     "local.js": "",
     [FILE]: bench('import "../local.js";'),
-    ...scripts({ build: "esbuild lib.js --outfile=local.js" }),
+    ...scripts({ build: "cp lib.js local.js" }),
   });
-  repository.env["PATH"] =
-    join(packageRoot, "node_modules", ".bin") + delimiter + process.env["PATH"];
-  const { code, stderr } = await repository.hearsay(...GATE, "--no-isolate");
+  const unasked = await repository.hearsay(...GATE, "--no-isolate");
+  expect([unasked.code, unasked.stderr]).toEqual([
+    2,
+    expect.stringContaining("--build 'npm run build'"),
+  ]);
+  const { code, stderr } = await repository.hearsay(
+    ...GATE,
+    "--no-isolate",
+    "--build=npm run build",
+  );
   expect(code, stderr).toBe(0);
 });
 

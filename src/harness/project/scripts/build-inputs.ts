@@ -1,11 +1,11 @@
-/** Finds the scripts, commands and files that a build runs. They decide whether it may run unasked. */
+/** Finds the scripts and files that a build runs, for a comparison between commits. */
 import { join, resolve } from "node:path";
 import { isFile, relativePath } from "../../../shared/paths.js";
 import { manifestIn, packageFoldersOnDisk } from "../manifests.js";
 import { topOf } from "../folder.js";
 import { sourceText } from "../imports.js";
 import { namedFiles } from "./runs.js";
-import { commandsOf, isAssignment, lineOf, type Word } from "./words.js";
+import { commandsOf, isAssignment, lineOf } from "./words.js";
 
 /** Matches a command that may run the scripts of other packages. */
 export const ENTERS_PACKAGES =
@@ -70,28 +70,6 @@ export function reachedScripts(
       return ENTERS_PACKAGES.test(text) || paths.includes(other);
     });
   return [...own, ...others.flatMap((each) => scriptsIn(each, entering(each), read))];
-}
-
-/** A second run of these destroys nothing that the first has left. Bundlers are absent, since their configuration is a program. */
-const REPEATABLE = ["tsc", "tsgo", "asc", "esbuild", "swc", "rm", "rimraf", "mkdir"];
-
-/** The first command that does more than compile, clean, or call another of these scripts. */
-export function firstUnknownCommand(scripts: readonly Script[]): string | undefined {
-  const isKnown = (words: readonly Word[], folder: string): boolean => {
-    const [program = "", ...rest] = words.map(({ text }) => text);
-    const calls = (script: Script): boolean =>
-      script.folder === folder && rest.join(" ") === `run ${script.name}`;
-    if (!words.every(({ isLiteral }) => isLiteral)) return false;
-    return /^(p?npm|yarn|bun)$/.test(program) ? scripts.some(calls) : REPEATABLE.includes(program);
-  };
-  return scripts
-    .flatMap(({ folder, text }) =>
-      text
-        .split("\n")
-        .flatMap(commandsOf)
-        .filter((words) => !isKnown(words, folder)),
-    )
-    .map(lineOf)[0];
 }
 
 /** The text of each file that the scripts start, such as build.js, make.sh or a Makefile, by its path from `root`. */

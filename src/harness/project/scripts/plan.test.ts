@@ -291,22 +291,10 @@ it.each<[Files, string | null]>([
   expect(obstacles).toEqual(obstacles.map((): unknown => cause && expect.stringContaining(cause)));
 });
 
-it.each<[Record<string, string>, string | null]>([
-  [{ build: "tsc -p tsconfig.json" }, null],
-  [{ prebuild: "rimraf dist", build: "npm run js && asc a.ts", js: "esbuild 'src/*.ts'" }, null],
-  [{ build: "tsc && mv /srv/app /srv/app.old" }, "mv /srv/app /srv/app.old"],
-  [{ build: "tsc", prebuild: "sh backup.sh" }, "sh backup.sh"],
-  [{ build: "npm run js", js: "node make.js" }, "node make.js"],
-  [{ build: "vite build" }, "vite build"],
-  [{ build: "tsc || sh undo.sh" }, "tsc || sh undo.sh"],
-  [{ build: "rm -rf $(cat out)" }, "rm -rf $(cat out)"],
-  [{ build: "NODE_OPTIONS=--import=./a.js tsc" }, "NODE_OPTIONS=--import=./a.js tsc"],
-  [{ build: "npm publish", publish: "tsc" }, "npm publish"],
-  [{ build: "tsc\nsh deploy.sh" }, "sh deploy.sh"],
-])("without confinement, the build %j must be named for: %s", (all, command) => {
-  const build = planFor({ ...ONE, ...scripts(all) }).automatic!;
+it("lets only a confined build run unasked, even if it only compiles", () => {
+  const build = planFor({ ...ONE, ...scripts({ build: "tsc" }) }).automatic!;
   expect(obstacleToBuild(build, build, true)).toBeNull();
-  expect(obstacleToBuild(build, build, false)).toEqual(command && expect.stringContaining(command));
+  expect(obstacleToBuild(build, build, false)).toContain("could overwrite a backup");
 });
 
 const CHAIN = scripts({ benchmark: "node gen.js && node run/short.js && node run/long.js" });

@@ -8,7 +8,6 @@ import { firstInWords } from "../../../shared/words.js";
 import { readingPackagesOnce } from "../manifests.js";
 import { suiteFiles } from "../split.js";
 import { automaticBuild, wholeBuild, type AutomaticBuild } from "./build.js";
-import { firstUnknownCommand } from "./build-inputs.js";
 import { chosenRuns } from "./choice.js";
 import { findFiles, otherToolRefusal, type FileSearch, type FoundFiles } from "./files.js";
 import { managerOf, missingManager, runnerOf } from "./manager.js";
@@ -88,9 +87,12 @@ function filesAmong(root: string, { script, build, isForJob }: PlanFlags, listin
   return { ...found, suite: [...suite, ...listing.scenarios], added, found: suite, refusal };
 }
 
+const UNCONFINED =
+  "its writes would be real here, and its run for the second commit could overwrite a backup";
+
 /**
- * Why a commit's build must not run unasked, or null if it may. It runs once for each commit, so without confinement a
- * script that backs up a folder and replaces it would overwrite that backup.
+ * Why a commit's build must not run unasked, or null if it may. No list of harmless commands would do: even `tsc` writes
+ * wherever an old commit's settings point.
  * @param own the build in the user's folder
  */
 export function obstacleToBuild(
@@ -98,11 +100,7 @@ export function obstacleToBuild(
   own: AutomaticBuild | null,
   isConfined: boolean,
 ): string | null {
-  const command = isConfined ? undefined : firstUnknownCommand(build.scripts);
-  return (
-    obstacleTo(build, own) ??
-    (command === undefined ? null : `it would run ${shown(command)} unconfined, for each commit`)
-  );
+  return obstacleTo(build, own) ?? (isConfined ? null : UNCONFINED);
 }
 
 /** The part of that rule which also holds for install scripts. */
