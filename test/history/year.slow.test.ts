@@ -8,7 +8,7 @@ import type { Trend } from "../../src/report/documents/history/trend.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
 import type { Files } from "../gate/repository.js";
-import { isFull } from "../sample.js";
+import { onlyInFull } from "../sample.js";
 import { filesOf, Team, type Code, type Job } from "./team.js";
 
 const withScript = (name: string): Files => ({
@@ -21,7 +21,8 @@ function warningsOf({ log }: Job): string[] {
   return log.split(`\n::${token}::\n`)[1]!.match(/^::warning .*/gm) ?? [];
 }
 
-it("names the slowdowns of a year, and nothing else", async () => {
+it("names the slowdowns of a year, and nothing else", async (context) => {
+  onlyInFull(context);
   const code: Record<string, Code> = { parse: { turns: 1000 }, scan: { turns: 1000 } };
   const tasks = ["parse", "scan"];
   const team = new Team(filesOf(code));
@@ -30,7 +31,7 @@ it("names the slowdowns of a year, and nothing else", async () => {
   onTestFinished(() => void vi.unstubAllEnvs());
   let commits = 0;
   const commit = (files: Files = {}): string => {
-    const day = ++commits * (isFull ? 6 : 18);
+    const day = ++commits * 6;
     vi.stubEnv("GIT_COMMITTER_DATE", new Date(Date.UTC(2026, 0, day)).toISOString());
     return repository.commit({ ...filesOf(code, tasks), "notes.md": String(commits), ...files });
   };
@@ -49,7 +50,7 @@ it("names the slowdowns of a year, and nothing else", async () => {
     return made;
   };
   const quietWeeks = async (): Promise<void> => {
-    for (let week = 0; week < (isFull ? 6 : 1); week++) await pushed();
+    for (let week = 0; week < 6; week++) await pushed();
   };
 
   // The first two jobs overlap.

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { renderTimingRecord } from "../../../src/records/timing/record.js";
 import { emptyFolder } from "../../cli/hearsay.js";
-import { onlyInFull } from "../../sample.js";
+import { onlyInFull, sample } from "../../sample.js";
 import { benchOf, PROTECTIONS, Repository, skipStages } from "../repository.js";
 
 skipStages("usage", "check");
@@ -42,11 +42,16 @@ test("a smaller sample hides no slowdown", async () => {
   expect([code, rows["run"]!.bench]).toEqual([1, { sharedInputs: ["size.json"] }]);
 });
 
-test.for([
-  ["task", BROKEN, []],
-  ["import", "syntax error", []],
-  ["build", "syntax error", ["--build", "node lib.js"]],
-] as const)("the repair of the base's %s is undecided", async ([, lib, flags]) => {
+test.for(
+  sample(
+    [
+      ["task", BROKEN, []],
+      ["import", "syntax error", []],
+      ["build", "syntax error", ["--build", "node lib.js"]],
+    ] as const,
+    1,
+  ),
+)("the repair of the base's %s is undecided", async ([, lib, flags]) => {
   const made = new Repository({ "a.bench.js": BENCH, "lib.js": lib });
   made.commit({ "lib.js": loop(1) });
   const { code, rows } = await gate(made, "--strict", ...flags);
@@ -153,10 +158,15 @@ export function run() {
   return 1;
 }`;
 
-test.for([
-  ["head", 0.01, 3],
-  ["base", 3, 0.01],
-] as const)("a slower %s shares a late failure of the other side", async ([, baseMs, headMs]) => {
+test.for(
+  sample(
+    [
+      ["head", 0.01, 3],
+      ["base", 3, 0.01],
+    ] as const,
+    1,
+  ),
+)("a slower %s shares a late failure of the other side", async ([, baseMs, headMs]) => {
   const failingLate = (ms: number): string => failingIf("calls === 500", ms);
   const made = new Repository({ "a.bench.js": BENCH, "lib.js": failingLate(baseMs) });
   made.commit({ "lib.js": failingLate(headMs) });
@@ -164,15 +174,20 @@ test.for([
   expect([code, rows["run"]!.note]).toEqual([4, "both sides fail: full"]);
 });
 
-test.for([
-  ["after the base", BROKEN, failingIf("calls === 700", 1)],
-  ["after five times the calls", failingIf("calls === 100", 5), failingIf("calls === 500", 5)],
-  [
-    "with time, and is much faster",
-    failingIf("performance.now() - start > 600", 30),
-    failingIf("performance.now() - start > 3000", 0.01),
-  ],
-] as const)("a head that fails %s is no repair", async ([, base, head]) => {
+test.for(
+  sample(
+    [
+      ["after the base", BROKEN, failingIf("calls === 700", 1)],
+      ["after five times the calls", failingIf("calls === 100", 5), failingIf("calls === 500", 5)],
+      [
+        "with time, and is much faster",
+        failingIf("performance.now() - start > 600", 30),
+        failingIf("performance.now() - start > 3000", 0.01),
+      ],
+    ] as const,
+    1,
+  ),
+)("a head that fails %s is no repair", async ([, base, head]) => {
   const made = new Repository({ "a.bench.js": BENCH, "lib.js": base });
   made.commit({ "lib.js": head });
   const { code, rows } = await made.gate("--base", "HEAD~1");
