@@ -4,6 +4,7 @@
  */
 import type { Runtime, Session } from "node:inspector";
 import { types } from "node:util";
+import { runningClock } from "../../../shared/running-clock.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { post } from "../count/scripts.js";
 
@@ -123,8 +124,10 @@ export async function restoreOrderAndCall(
 export async function runsDry(changes: readonly Change[], call: Call): Promise<boolean> {
   const shrunk = changes.filter(({ isReordered }) => !isReordered);
   const itemsLeft = (): number => sum(shrunk, ({ list }) => sizeOf(list));
-  const end = performance.now() + DRAIN_MS_MAX;
-  for (let steady = 0; shrunk.length > 0 && performance.now() < end;) {
+  // With the wall clock, a busy machine would end the search early, and the flaw would pass.
+  const now = runningClock();
+  const end = now() + DRAIN_MS_MAX;
+  for (let steady = 0; shrunk.length > 0 && now() < end;) {
     const before = itemsLeft();
     await call(1);
     if (itemsLeft() > before) return false;
