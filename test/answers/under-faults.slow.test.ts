@@ -5,6 +5,7 @@ import { prepareRuns } from "../../src/report/documents/run/runs.js";
 import { limitationOf } from "../../src/simulator/scenario/domain.js";
 import { meanOf, scenarioOf, trialsOf, valuesOf, type Settings } from "../trials.js";
 import { recordOf } from "./inline.js";
+import { onlyInFull } from "../sample.js";
 
 /** Long ticks make these trials cheap. */
 const COARSE = { network: { latency: "constant", latencyMs: 10 }, clock: { tickMs: 10 } } as const;
@@ -184,7 +185,8 @@ describe("calm time dilutes no share", () => {
 });
 
 describe("no default defeats its workload", () => {
-  it("the paper's phi detector raises as many false alarms as a plain loop of its rule", async () => {
+  it("the paper's phi detector raises as many false alarms as a plain loop of its rule", async (context) => {
+    onlyInFull(context);
     const settings = {
       protocol: "phi-accrual",
       nodes: 20,

@@ -10,6 +10,7 @@ import { emptyFolder, hearsay as inClone } from "../cli/hearsay.js";
 import { gitVariables } from "../git-environment.js";
 import { needsIsolation, PROTECTIONS } from "../gate/repository.js";
 import { HANG_MS } from "../time-limits.js";
+import { onlyInFull } from "../sample.js";
 
 /** Without "Sync". Before adding a name, see whether it belongs in READERS of src/harness/sides/copies/left-out.ts. */
 const KNOWN_IN_FS =
@@ -158,7 +159,8 @@ describe.skipIf(process.platform !== "linux")("on Linux, the installed package",
     expect(/hash\.js|\(harness\)/.exec(stdout)?.[0], text).toBe("hash.js");
   });
 
-  it("fails a slower pool of threads in a CommonJS file, beside an .env that nobody reads", () => {
+  it("fails a slower pool of threads in a CommonJS file, beside an .env that nobody reads", (context) => {
+    onlyInFull(context);
     // Piscina's timers and atomics would make its counts vary. A verdict then takes more rounds.
     const { run, commit } = projectOf({
       "work.js": work(1e5),

@@ -25,6 +25,7 @@ import { emptyFolder } from "../cli/hearsay.js";
 import { copyWritten } from "../promises/written.js";
 import { hasPostgres, postgresServer } from "../queue/postgres.js";
 import { gitVariables } from "../git-environment.js";
+import { onlyInFull } from "../sample.js";
 
 interface Entry {
   readonly dependencies?: Readonly<Record<string, string>>;
@@ -218,7 +219,8 @@ export const wrong = () => runProtocol("push", { nodes: true });`,
     expect(run(process.execPath, compiler, ...flags)).toEqual({ code: 0, text: "" });
   });
 
-  it("writes a protocol, and runs it when the right compilers are installed", () => {
+  it("writes a protocol, and runs it when the right compilers are installed", (context) => {
+    onlyInFull(context);
     expect(hearsay("new protocol mine").code).toBe(0);
     expect(hearsay("run ./mine").text).toMatch(/requires AssemblyScript: npm install .*script@\d/);
     const other = join(project, "node_modules", "assemblyscript");

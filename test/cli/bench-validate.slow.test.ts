@@ -18,6 +18,7 @@ import { benchRecordSchema } from "../../src/records/bench/record.js";
 import { validateRecordSchema } from "../../src/records/validate/record.js";
 import { emptyFolder, hearsay, type Outcome } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
+import { onlyInFull } from "../sample.js";
 
 const COMMANDS = {
   bench: ["bench", "xxhash", "--quick", "--rounds", "2"],
@@ -54,7 +55,8 @@ describe.each(Object.entries(COMMANDS))("hearsay %s", (kind, args) => {
     );
   });
 
-  it("prints only its record with --json, and every format can be made from it", async () => {
+  it("prints only its record with --json, and every format can be made from it", async (context) => {
+    onlyInFull(context);
     const { code, stdout, cwd } = ran(...args, ...JSON_ALONE);
     expect(code).toBe(0);
     const record: unknown = JSON.parse(stdout);

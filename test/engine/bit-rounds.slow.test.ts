@@ -54,7 +54,8 @@ it("refuses a declaration that a first small trial contradicts", async () => {
   expect(code).toBe(2);
 });
 
-it("finds a declaration that only larger trials contradict", async () => {
+it("finds a declaration that only larger trials contradict", async (context) => {
+  onlyInFull(context);
   const { code, stderr } = await check("large", PUSH, "node < 120");
   expect(stderr.replaceAll(/\s+/g, " ")).toContain(`violates an invariant: ${MESSAGE}`);
   expect(code).toBe(4);

@@ -12,6 +12,7 @@ import { runScenario } from "../../src/runs/run-protocol.js";
 import { read } from "../docs/generated.js";
 import { digestsOf, EXACT, hearsay, meanIn, projectWith, recordOf } from "./project.js";
 import { loadFilter } from "../../src/optional/own-code/filters/load.js";
+import { onlyInFull, sample } from "../sample.js";
 
 /** With 12 peers, nearly every filter gets all 64 ids. */
 const FULL = "--set updates=64 --set updatesPerRound=16 --set fanout=12 --set compareEvery=0";
@@ -45,7 +46,8 @@ it("the built-in kernel as a file gives the built-in's digest and rate, on both 
   expect(meanIn(own, "falsePositiveRate")).toBe(meanIn(builtIn, "falsePositiveRate"));
 });
 
-it("counts the rate of a filter whose layout the split-block formula does not know", async () => {
+it("counts the rate of a filter whose layout the split-block formula does not know", async (context) => {
+  onlyInFull(context);
   const folder = projectWith({
     "four.ts": `export function addUnseen(rows, words, nodes, ids, count, unseen) {
       for (let i = 0; i < count; i++) {
@@ -143,7 +145,7 @@ describe("a filter with its own state", () => {
     );
   };
 
-  it.each(["", " --latency 20ms"])(
+  it.each(sample(["", " --latency 20ms"], 1))(
     "is emptied in a crash, as the built-in exact set is%s",
     async (clock) => {
       const folder = projectWith({

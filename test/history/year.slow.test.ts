@@ -149,7 +149,8 @@ it("fails a slow push on request, on GitLab too, and follows a tag", async () =>
   expect(warningsOf(slower), slower.log).toHaveLength(1);
 });
 
-it("warns again of a slowdown that comes back, unless its push accepts it", async () => {
+it("warns again of a slowdown that comes back, unless its push accepts it", async (context) => {
+  onlyInFull(context);
   const team = new Team(filesOf({ parse: { turns: 1000 } }));
   const pushed = async (turns: number, files: Files = {}): Promise<[boolean, number]> => {
     team.repository.commit({ ...filesOf({ parse: { turns } }), ...files });

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { recordOf, scenarioOf, type Settings } from "../answers/inline.js";
 import { CUT_UNTIL, FAULT_FROM, plainSwim, type PlainSwim } from "./plain-swim.js";
+import { sample } from "../sample.js";
 
 const COARSE = { network: { latency: "constant", latencyMs: 20 }, clock: { tickMs: 20 } } as const;
 
@@ -136,12 +137,17 @@ it("memberlist sends the refutations of a short partition after its end", async 
 
 // Means of memberlist 0.2.2 itself with its LAN defaults: all nodes in one process on Go's fake clock, with a transport in memory.
 // A verdict is one node's mark of a living node as dead.
-it.each([
-  [{ nodes: 300, pause: ["0..149@10s..20s"] }, 1921, 7185],
-  [{ nodes: 300, pause: ["0..59@10s..21s"] }, 2586, 4215],
-  [{ nodes: 120, partition: ["0..4@10s..25s"] }, 761, 1340],
-  [{ nodes: 120, partition: ["0..39@10s..20s"] }, 5828, 5513],
-])("a minute of %j has the verdicts and traffic of memberlist", async (fault, verdicts, bytes) => {
+it.each(
+  sample<[Settings & { nodes: number }, number, number]>(
+    [
+      [{ nodes: 300, pause: ["0..149@10s..20s"] }, 1921, 7185],
+      [{ nodes: 300, pause: ["0..59@10s..21s"] }, 2586, 4215],
+      [{ nodes: 120, partition: ["0..4@10s..25s"] }, 761, 1340],
+      [{ nodes: 120, partition: ["0..39@10s..20s"] }, 5828, 5513],
+    ],
+    1,
+  ),
+)("a minute of %j has the verdicts and traffic of memberlist", async (fault, verdicts, bytes) => {
   const { arms } = await recordOf({
     protocol: "swim-lifeguard",
     preset: "consul-lan",

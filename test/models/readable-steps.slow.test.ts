@@ -11,7 +11,7 @@ import { checkProtocol } from "../../src/optional/hunt/search/mild.js";
 import { loadProtocol, loadSteps } from "../../src/runs/own-protocol.js";
 import { runProtocol } from "../../src/runs/run-protocol.js";
 import { openSuite } from "../../src/runs/suite.js";
-import { isFull, sample } from "../sample.js";
+import { isFull, onlyInFull, sample } from "../sample.js";
 
 let folder = "";
 
@@ -202,7 +202,8 @@ it("computes each rule of the form alike on both backends", async () => {
   }
 });
 
-it("names the line of an index outside a list in check, and of a null in the first trial", async () => {
+it("names the line of an index outside a list in check, and of a null in the first trial", async (context) => {
+  onlyInFull(context);
   const steps = (statement: string): string =>
     `import {} from "./model.js";\nexport function onTurn(node: Node): void {\n  ${statement}\n}\n`;
   const protocol = declaration('node: { list: "u8[keys]", peer: "Node?" }');
@@ -427,7 +428,8 @@ it("tells a user's node which peer a broken connection led to", async () => {
   expect(await meansOf(path, settings, ["right", "wrong"])).toEqual([9, 0]);
 });
 
-it("takes no private function for a hook", async () => {
+it("takes no private function for a hook", async (context) => {
+  onlyInFull(context);
   const names = [
     "receive",
     "act",

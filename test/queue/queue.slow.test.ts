@@ -79,7 +79,8 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     expect([queued.code, withoutTimes(queued.text)]).toEqual([4, withoutTimes(alone.stdout)]);
   });
 
-  it("gives the record of a local run, also if a node dies with NUL in its error", async () => {
+  it("gives the record of a local run, also if a node dies with NUL in its error", async (context) => {
+    onlyInFull(context);
     const die = `if (id === 1) throw new Error("bad \\0 \\ud800");`;
     writeFileSync(
       join(folder, "a.node.ts"),

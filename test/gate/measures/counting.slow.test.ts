@@ -215,7 +215,8 @@ it("runs a changed bench file on both sides, follows a renamed task, and finds r
   expect(Math.exp(rows["write"]!.verdict.delta!)).toBeCloseTo(2, 1);
 });
 
-it("measures the working tree with its submodules, and writes profiles", async () => {
+it("measures the working tree with its submodules, and writes profiles", async (context) => {
+  onlyInFull(context);
   keepStages("usage", "check");
   const inner = new Repository({ "lib.js": spin("mix", 1000) });
   const repository = new Repository({

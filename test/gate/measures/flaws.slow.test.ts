@@ -6,7 +6,7 @@ import { callFlaws } from "../../../src/harness/measures/checks/pair.js";
 import { parseTimingRecord } from "../../../src/records/timing/record.js";
 import { packageRoot } from "../../../src/shared/artifacts.js";
 import { hearsayHere } from "../../cli/in-process.js";
-import { sample } from "../../sample.js";
+import { onlyInFull, sample } from "../../sample.js";
 import { projectWith } from "../project.js";
 import { benchOf, Repository, skipStages } from "../repository.js";
 import { symlinkSync } from "node:fs";
@@ -166,7 +166,8 @@ test("a task that relies on an earlier Bench does not pass, and regresses by its
   ]);
 });
 
-test("bisect finds the commit that slows such a task, and a history gives it no point", async () => {
+test("bisect finds the commit that slows such a task, and a history gives it no point", async (context) => {
+  onlyInFull(context);
   const repository = new Repository({ "lib.js": storeOf(1), "a.bench.js": TWO_BENCHES });
   const slow = repository.commit({ "lib.js": storeOf(3) });
   const range = ["--good", "HEAD~1", "--bad", "HEAD", "--json"];

@@ -54,7 +54,7 @@ async function projectOf(shape: Shape) {
   return { repository, run, takeLog };
 }
 
-it.for(sample(shapesOf(testSeed), 5))(
+it.for(sample(shapesOf(testSeed), 3))(
   "keeps to the project's commands: %j",
   async (shape, context) => {
     const { manager, script, value, hasPlainBench } = shape;

@@ -161,7 +161,8 @@ export const fresh = async (worker = start()) => (await ask(worker), worker.term
   expect(fresh.stdout).toContain('"isPinned":false');
 });
 
-it("keeps the project's build beside the script's step, and knows what a build did not write", async () => {
+it("keeps the project's build beside the script's step, and knows what a build did not write", async (context) => {
+  onlyInFull(context);
   keepStages("check");
   const scripts = {
     build: "node -e \"fs.copyFileSync('src/index.js', 'dist/index.js')\"",

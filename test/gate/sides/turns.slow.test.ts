@@ -8,6 +8,7 @@ import { parseTimingRecord } from "../../../src/records/timing/record.js";
 import { packageRoot } from "../../../src/shared/artifacts.js";
 import { emptyFolder, startHearsay } from "../../cli/hearsay.js";
 import { needsIsolation, Repository } from "../repository.js";
+import { onlyInFull } from "../../sample.js";
 
 const BENCH = ["bench", "a.bench.js", "--quick", "--no-report"];
 const START = `import { Bench } from "tinybench";
@@ -50,7 +51,8 @@ it("runs one process at a time in all stages of a gate, and finds a slowdown", a
   expect([code, state(), runs() > 8], stderr).toEqual([1, KEPT, true]);
 });
 
-it("gives no interval for one round, and shares no process between pairs", async () => {
+it("gives no interval for one round, and shares no process between pairs", async (context) => {
+  onlyInFull(context);
   const { repository, state } = projectOf(`bench.add("c", () => work()); ${RESTORES}`);
   const flags = ["--no-isolate", "--no-report", "--json", "--rounds=2"];
   const { code, stdout } = await repository.hearsay("bench", "a.bench.js", ...flags);

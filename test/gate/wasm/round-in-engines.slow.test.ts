@@ -15,6 +15,7 @@ import type { RunRecord } from "../../../src/records/run/record.js";
 import { wasmRecordSchema } from "../../../src/records/wasm/record.js";
 import { emptyFolder, hearsay } from "../../cli/hearsay.js";
 import { ENGINES } from "../engines.js";
+import { onlyInFull } from "../../sample.js";
 
 const NODE = ENGINES[0]!;
 const NODES = 5000;
@@ -111,7 +112,8 @@ it("starts no engine when too little memory is free", async ({ signal }) => {
   ]);
 });
 
-it("--quick has the round with 100,000 nodes, and the three kernels", () => {
+it("--quick has the round with 100,000 nodes, and the three kernels", (context) => {
+  onlyInFull(context);
   const args = "wasm --engine node --quick --rounds 1 --no-report --json".split(" ");
   const { code, stdout } = hearsay(args, { cwd: emptyFolder() });
   const { wholeRound, engines } = wasmRecordSchema.parse(JSON.parse(stdout));
