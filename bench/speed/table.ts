@@ -51,7 +51,7 @@ export function figure(values: readonly number[]): string {
   return value >= 10 ? count(value) : value.toFixed(value >= 1 ? 1 : 2);
 }
 
-export function quotients(a: readonly number[], b: readonly number[]): number[] {
+function quotients(a: readonly number[], b: readonly number[]): number[] {
   return a.map((value, i) => value / b[i]!);
 }
 
