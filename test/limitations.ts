@@ -21,7 +21,6 @@ const CALM: Omit<LimitedRun, "nodes" | "parameters"> = {
   roundMs: 1000,
   uplinkKbps: Infinity,
   downlinkKbps: Infinity,
-  sharesLinks: true,
   measured: {},
   series: {},
 };

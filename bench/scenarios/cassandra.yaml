@@ -1,7 +1,7 @@
 # How fast does Cassandra detect a failure, and at what cost? 1000 nodes in 2 data centres of 10
 # racks, a gossip round each second: one node, 10 % and a rack crash at second 60; phi thresholds 5,
 # 8 and 12; a restart; nodes that stop for 6 s now and then (garbage collection), which low
-# thresholds declare dead; a schema change is as old as a heartbeat of node 0 (agreementSteps).
+# thresholds declare dead; agreement is the time for a heartbeat of node 0 to reach all nodes.
 # Steps are tenths of a second.
 title: How fast does Cassandra detect failures, and at what cost?
 answer: [allKnow, falseAlarmsPerNodeHour, bytesPerNodeSecond]

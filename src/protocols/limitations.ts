@@ -75,8 +75,6 @@ export interface LimitedRun<Name extends string = never> {
   /** The slowest uplink and downlink in kbit/s; Infinity without a limit. */
   readonly uplinkKbps: number;
   readonly downlinkKbps: number;
-  /** If true, a node sends its large messages at the same time, in equal shares of its link. */
-  readonly sharesLinks: boolean;
   /** The measures and series of a trial. Both are empty when the question is asked before the first trial. */
   readonly measured: Readonly<Record<string, number | null | undefined>>;
   readonly series: Readonly<Record<string, readonly number[]>>;

@@ -159,7 +159,7 @@ it.each(
       [
         "agreement <= 20 s",
         { protocol: "cassandra-gossip", nodes: 8, partition: ["50%@20s"] },
-        "of the changes never reach all nodes",
+        "of the heartbeats never reach all nodes",
       ],
     ],
     3,

@@ -213,7 +213,7 @@ describe("under loss", () => {
   });
 });
 
-it("Gossipsub names the setting that decides the delay of Waku's large messages", async () => {
+it("Gossipsub gives Shadow's delay of Waku's large messages with a queue, and a longer one with equal shares", async () => {
   const rates = { uplinkKbps: 38_000, downlinkKbps: 83_000 };
   const mesh = { d: 6, dLow: 4, dHigh: 12, floodPublish: "off", skipSenders: "on" };
   const waku: Settings = {
@@ -222,7 +222,9 @@ it("Gossipsub names the setting that decides the delay of Waku's large messages"
     parameters: { ...mesh, messageBytes: 500_000, checkMs: 12 },
     network: { topology: "k-out", degree: 10, latency: "constant", latencyMs: 100 },
   };
-  expect((await trialOf({ ...waku, environment: rates })).unsure?.why).toContain("sharing: queue");
+  const shared = await trialOf({ ...waku, environment: rates });
+  expect(shared.unsure).toBeUndefined();
+  expectNear(shared.metrics["deliveredMsTo50"]!, 2986, 0.1);
   const queued = await trialOf({ ...waku, environment: { ...rates, sharing: "queue" } });
   expect(queued.unsure).toBeUndefined();
   // The median in Shadow, less the time for the proof: waku-org/research, rln-delay-simulations.

@@ -21,8 +21,8 @@ import { CALM_NODE_ROUNDS, detectorFields, detectorLength, subjects } from "../s
 import { choice, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
 import { Counters } from "../shared/counters.js";
-import { finiteOrNull, lastOf, ratio } from "../shared/measure.js";
-import { agreement, AGREEMENT, OVERDUE, overdueShare } from "../shared/agreement.js";
+import { finiteOrNull } from "../shared/measure.js";
+import { agreement, agreementText, overdueShare, overdueText } from "../shared/agreement.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { systems } from "./systems.js";
 import { ALARM_IS_RAISED, PHI_IS_TRUE } from "../shared/laws.js";
@@ -32,8 +32,6 @@ import { seedNodes } from "../shared/committees.js";
 const MESSAGE_BYTES = 60;
 /** A version is generation * GENERATION + heartbeats. A node's generation starts at 1 and grows with each restart. */
 const GENERATION = 2 ** 18;
-/** A series has one sample per "measurement step", a tenth of a period. These are unrelated to steps.ts. */
-const STEPS_PER_PERIOD = 10;
 /** The index of the choice `start=joined`. */
 const JOINED = 0;
 const TALLIES = ["handled", "handledBySeeds", "synBytes", "ackBytes", "ack2Bytes"] as const;
@@ -76,6 +74,7 @@ const model: Model = {
 
 /**
  * Measurement steps from the first heartbeat of node 0's last generation until every node knows that generation.
+ * A series has one sample per measurement step, a tenth of a period. These are unrelated to steps.ts.
  * @param ownVersions per step, the version of node 0 itself
  * @param knownVersions per step, the oldest version of node 0 at any other node
  */
@@ -131,11 +130,11 @@ const counters = new Counters({
 const measures = counters.measures({
   agreement: counters.overTrial(
     (series) => agreement(series.firstVersion, series.firstKnownByAll),
-    AGREEMENT,
+    agreementText("heartbeat"),
   ),
   overdueShare: counters.overTrial(
     (series) => overdueShare(series.firstVersion, series.firstKnownByAll),
-    OVERDUE,
+    overdueText("heartbeat"),
   ),
   restartKnown: counters.overTrial(
     (series) => restartKnown(series.firstVersion, series.firstKnownByAll),
@@ -159,11 +158,6 @@ const measures = counters.measures({
     meaning: "messages that the seeds handle",
     population: "received messages",
   }),
-  bytesPerNodePeriod: counters.overTrial(
-    ({ synBytesPerNode: syn, ackBytesPerNode: ack, ack2BytesPerNode: ack2 }) =>
-      ratio(lastOf(syn) + lastOf(ack) + lastOf(ack2), (syn.length - 1) / STEPS_PER_PERIOD),
-    { unit: "bytes", better: "lower", meaning: "sent per node per period" },
-  ),
 });
 
 export default defineProtocol({

@@ -17,7 +17,7 @@ import { f64s, lastOf, meanOf, measure, mostOf, ratio } from "../shared/measure.
 import { pushPullScale, retransmitLimit } from "../shared/swim-model.js";
 import { JUDGES_LARGE_MESSAGES, largeUnderLoss } from "../shared/large-messages.js";
 import { modelField } from "../shared/fields.js";
-import { agreement, AGREEMENT, OVERDUE, overdueShare } from "../shared/agreement.js";
+import { agreement, agreementText, overdueShare, overdueText } from "../shared/agreement.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { overload, trackedForOverload } from "./overload.js";
 import { systems } from "./systems.js";
@@ -140,8 +140,8 @@ function trialLength(given: Readonly<Record<keyof typeof parameters, number>>): 
  * names a share of unfinished work: if that is high, the time is only a lower bound.
  */
 const named: Measures["named"] = {
-  agreement: AGREEMENT,
-  overdueShare: OVERDUE,
+  agreement: agreementText("change"),
+  overdueShare: overdueText("change"),
   droppedShare: measure("share", "entries dropped from full queues", "lower", {
     population: "queued entries",
   }),

@@ -1,27 +1,28 @@
 /**
- * The time until a change at one node has reached all nodes. Each new heartbeat of node 0 counts as a change. Times are
- * in steps, the intervals at which a trial is sampled.
+ * The time until a heartbeat of node 0 has reached all nodes. Times are in steps, the intervals at which a trial is
+ * sampled.
  */
 import type { MeasureText } from "../measure-text.js";
 import { finiteOrNull, meanOf, measure, mostOf, ratio } from "./measure.js";
 
-export const AGREEMENT: MeasureText = measure(
-  "time",
-  "from a change at one node until all nodes have it",
-  "lower",
-  {
-    label: "time for a change to reach all nodes",
-    says: "a change reaches all nodes after #",
-    never: "no change reaches all nodes",
+/**
+ * The event that starts the clock. A heartbeat stands for any change only if it falls at a random time between two
+ * turns of gossip. One that is sent in the turn that makes it spreads sooner than other changes.
+ */
+type News = "change" | "heartbeat";
+
+export const agreementText = (news: News): MeasureText =>
+  measure("time", `from a ${news} at one node until all nodes have it`, "lower", {
+    label: `time for a ${news} to reach all nodes`,
+    says: `a ${news} reaches all nodes after #`,
+    never: `no ${news} reaches all nodes`,
     from: "agreementSteps",
-    population: "changes",
+    population: `${news}s`,
     unfinished: ["overdueShare"],
-  },
-);
+  });
 
 /**
- * Mean steps for a heartbeat of node 0 (and any state it carries, such as the schema version) to reach every node; null
- * if none did.
+ * Mean steps for a heartbeat of node 0 to reach every node; null if none did.
  * @param version node 0's newest heartbeat number, per step
  * @param known the newest of its heartbeat numbers that all nodes have, per step
  */
@@ -29,15 +30,11 @@ export function agreement(version: readonly number[], known: readonly number[]):
   return finiteOrNull(meanOf(changesOf(version, known).map(({ delay }) => delay)));
 }
 
-export const OVERDUE: MeasureText = measure(
-  "share",
-  "changes that never reach all nodes",
-  "lower",
-  {
-    population: "changes",
-    says: "# of the changes never reach all nodes",
-  },
-);
+export const overdueText = (news: News): MeasureText =>
+  measure("share", `${news}s that never reach all nodes`, "lower", {
+    population: `${news}s`,
+    says: `# of the ${news}s never reach all nodes`,
+  });
 
 /**
  * The share of changes that never reach all nodes. The last changes of a trial are still spreading, so an unfinished

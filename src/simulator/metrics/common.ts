@@ -94,7 +94,7 @@ const needsSpread: Absence = ({ protocol }) => {
   if (!onlyMonitorsNodes) return undefined;
   return protocol.measures?.named?.["agreement"] === undefined
     ? `does not apply: ${protocol.id} monitors nodes and spreads no news`
-    : `is not a measure of ${protocol.id}; use agreement, the time until a change reaches all nodes`;
+    : `is not a measure of ${protocol.id}; use agreement, the time until news reaches all nodes`;
 };
 const needsSpreadWithEnd: Absence = (run) =>
   needsSpread(run) ??

@@ -30,7 +30,6 @@ export function limitationOf(
     preset: settings?.preset,
     ...faultsOf(scenario),
     ...slowestRates(scenario),
-    sharesLinks: network.environment?.bandwidth?.sharing === undefined,
     dcs: network.zones?.dcs ?? 1,
     lossRatio: network.lossRatio,
     highestLoss: network.lossRatio,
