@@ -1,6 +1,6 @@
 /** `hearsay bench --run`: its record, its baselines and its refusals. The wording is in test/documents/round.test.ts. */
-import { globSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { globSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { expect, it } from "vitest";
 import type { Host } from "../../src/cli/frame/host.js";
 import { openScenario } from "../../src/cli/gate/open-scenario.js";
@@ -109,6 +109,34 @@ it("compares with the last equal run, or with a baseline that only a complete --
   expect((await recordOf(cwd, LOAD)).baseline?.createdAt).toBe(named.createdAt);
   const { id } = await recordOf(cwd, LOAD, "--save-baseline main");
   expect(baselineTexts(cwd).map((text) => text.includes(id))).toEqual([true]);
+});
+
+it("reads a baseline as report does, and names a damaged one", async () => {
+  const cwd = emptyFolder();
+  const { createdAt } = await recordOf(cwd, LOAD, "--save-baseline main");
+  const [file = ""] = globSync(join(cwd, "reports/baselines/main/*"));
+  const text = readFileSync(file, "utf8");
+  for (const [edited, cause] of [
+    [text.slice(0, 5000), "damaged"],
+    ["", "damaged"],
+    [text.replace('"key": "', '"key": "x'), "damaged"],
+    [text.replace('"title"', '"later": 1, "title"'), "newer hearsay"],
+  ] as const) {
+    writeFileSync(file, edited);
+    const { code, stderr } = await bench(cwd, LOAD, "--baseline main");
+    expect([code, stderr.includes(cause), stderr.includes(basename(file))]).toEqual([
+      2,
+      true,
+      true,
+    ]);
+  }
+  writeFileSync(join(cwd, "kept.json"), `\uFEFF${text}`);
+  rmSync(file);
+  symlinkSync(join(cwd, "kept.json"), file);
+  // An older record is never opened.
+  const older = text.replace(createdAt, "2020-01-01T00:00:00.000Z");
+  writeFileSync(join(dirname(file), "round-older.json"), older.slice(0, 5000));
+  expect((await recordOf(cwd, LOAD, "--baseline main")).baseline?.createdAt).toBe(createdAt);
 });
 
 it.each([

@@ -2,49 +2,69 @@
  * The baselines of `hearsay bench --run`. A named baseline is a folder, OUT/baselines/NAME, with one record for each
  * load and kind of machine, as one name serves many benchmarks in Criterion.
  */
-import { globSync, readFileSync } from "node:fs";
+import { globSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { NewerRecord } from "../../records/json-text.js";
 import { isRecordFile, safeName, readHead } from "../../records/safe-name.js";
-import { roundRecordSchema, type Baseline, type RoundRecord } from "../../records/round/record.js";
-import { upgradeRound } from "../../records/upgrade/round.js";
+import type { Baseline, RoundRecord } from "../../records/round/record.js";
 import { printable } from "../../report/escape.js";
-import { machineLine, oldestFirst } from "../../report/heading.js";
+import { machineLine } from "../../report/heading.js";
 import { meantName } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { mappingIn } from "../../shared/json.js";
+import { isFile } from "../../shared/paths.js";
 import { sha256 } from "../../shared/sha256.js";
+import { readRecords } from "../records/read.js";
 import { checkFolderWritable, shownPath } from "../terminal/files.js";
 import type { BenchFlags } from "./benches.js";
 
-type Identity = Pick<RoundRecord, "loadKey" | "environment">;
+interface Identity extends Pick<RoundRecord, "loadKey" | "environment"> {
+  /** The key of each combination. */
+  readonly keys: readonly string[];
+}
 
 const folderOf = (out: string, name = ""): string => join(out, "baselines", name);
 
-const machineOf = ({ environment }: Identity): string =>
+const machineOf = ({ environment }: Pick<RoundRecord, "environment">): string =>
   `${environment.class} ${environment.cores}`;
+
+const stemOf = (wanted: Identity): string =>
+  `round-${sha256(`${wanted.loadKey} ${machineOf(wanted)}`, 8)}`;
 
 /**
  * The run to compare with: that of --baseline, else the one that --save-baseline will replace, else the last equal run.
- * @throws InputError if --baseline has no run of this load and machine
+ * @param warn gets the error of a damaged record that the run can do without
+ * @throws InputError if --baseline has no sound run of this load and machine
  */
-export function findBaseline(wanted: Identity, flags: BenchFlags): Baseline | undefined {
-  const { out, baseline: required, saveBaseline } = flags;
-  const lastEqual = (folder: string, name: string | null): Baseline | undefined => {
-    const found = recordsIn(folder, wanted.loadKey).findLast(
-      (record) => record.loadKey === wanted.loadKey && machineOf(record) === machineOf(wanted),
-    );
-    if (found === undefined) return undefined;
-    const { createdAt, environment, combinations } = found;
-    return { name, createdAt, environment, combinations };
+export async function findBaseline(
+  wanted: Identity,
+  { out, baseline: required, saveBaseline }: BenchFlags,
+  warn: (line: string) => void,
+): Promise<Baseline | undefined> {
+  const lastEqual = async (folder: string, name: string | null): Promise<Baseline | undefined> => {
+    for (const file of newestFirst(folder, wanted)) {
+      try {
+        const record = await readRound(file);
+        const { status, loadKey, createdAt, environment, combinations } = record;
+        if (status !== "complete" || loadKey !== wanted.loadKey) continue;
+        if (machineOf(record) !== machineOf(wanted)) continue;
+        if (!wanted.keys.every((key) => combinations.some((each) => each.key === key)))
+          throw damaged(`${shownPath(file)} lacks a combination of its load`);
+        return { name, createdAt, environment, combinations };
+      } catch (error) {
+        if (required !== undefined || !(error instanceof InputError)) throw error;
+        warn(error.message);
+      }
+    }
+    return undefined;
   };
   const name = required ?? saveBaseline;
-  const named = name === undefined ? undefined : lastEqual(folderOf(out, name), name);
-  if (named === undefined && required !== undefined) throw refusal(required, wanted, out);
+  const named = name === undefined ? undefined : await lastEqual(folderOf(out, name), name);
+  if (named === undefined && required !== undefined) throw await refusal(required, wanted, out);
   return named ?? lastEqual(out, null);
 }
 
-function refusal(name: string, { loadKey }: Identity, out: string): InputError {
-  const saved = recordsIn(folderOf(out, name));
+async function refusal(name: string, { loadKey }: Identity, out: string): Promise<InputError> {
+  const saved = newestFirst(folderOf(out, name));
   const flag = `--baseline ${name}`;
   if (saved.length === 0) {
     const names = globSync("*/*.json", { cwd: folderOf(out) }).map((file) => dirname(file));
@@ -52,11 +72,13 @@ function refusal(name: string, { loadKey }: Identity, out: string): InputError {
     const advice = meantName(name, others) || `; save one with --save-baseline ${name}`;
     return new InputError(`${flag}: ${shownPath(folderOf(out))} has no such baseline${advice}`);
   }
-  const ofLoad = saved.findLast((record) => record.loadKey === loadKey);
+  const nearest = await readRound(
+    saved.find((file) => headOf(file).includes(loadKey)) ?? saved[0]!,
+  );
   return new InputError(
-    ofLoad === undefined
-      ? `${flag} is of another load: ${printable(saved.at(-1)!.load)}`
-      : `${flag} is of another machine or Node: ${machineLine(ofLoad.environment)}`,
+    nearest.loadKey === loadKey
+      ? `${flag} is of another machine or Node: ${machineLine(nearest.environment)}`
+      : `${flag} is of another load: ${printable(nearest.load)}`,
   );
 }
 
@@ -65,20 +87,37 @@ export function baselineFile(wanted: Identity, flags: BenchFlags): string | unde
   if (flags.saveBaseline === undefined) return undefined;
   const folder = folderOf(flags.out, flags.saveBaseline);
   checkFolderWritable("--save-baseline", folder);
-  const key = sha256(`${wanted.loadKey} ${machineOf(wanted)}`, 8);
-  return safeName(join(folder, `round-${key}.json`), isRecordFile);
+  return safeName(join(folder, `${stemOf(wanted)}.json`), isRecordFile);
 }
 
+const headOf = (file: string): string => readHead(isFile(file) ? realpathSync(file) : file);
+
 /**
- * The complete records of a folder, oldest first. It may hold other files with such a name.
- * @param loadKey spares reading the records of other loads, which may be many
+ * The files that may hold the wanted run, or any run. Only their beginnings are read, because a folder may hold
+ * thousands. One without a date comes last.
  */
-function recordsIn(folder: string, loadKey = ""): RoundRecord[] {
-  const records = globSync("round-*.json", { cwd: folder })
-    .map((name) => join(folder, name))
-    .filter((file) => isRecordFile(file) && readHead(file).includes(loadKey))
-    .flatMap(
-      (file) => roundRecordSchema.safeParse(mappingIn(readFileSync(file, "utf8"))).data ?? [],
-    );
-  return oldestFirst(records.filter(({ status }) => status === "complete").map(upgradeRound));
+function newestFirst(folder: string, wanted?: Identity): string[] {
+  const files = globSync("round-*.json", { cwd: folder }).flatMap((name) => {
+    const file = join(folder, name);
+    const head = headOf(file);
+    const mayBeWanted =
+      wanted === undefined ||
+      name.startsWith(stemOf(wanted)) ||
+      (head.includes(wanted.loadKey) && head.includes(wanted.environment.class));
+    // A number, because a part of a string would keep the whole head in memory.
+    const time = Date.parse(/"createdAt":\s*"([^"]*)"/.exec(head)?.[1] ?? "") || 0;
+    return mayBeWanted ? [{ file, time }] : [];
+  });
+  return files.sort((a, b) => b.time - a.time).map(({ file }) => file);
+}
+
+const damaged = (cause: string): InputError => new InputError(`a baseline is damaged: ${cause}`);
+
+async function readRound(file: string): Promise<RoundRecord> {
+  const [first] = await readRecords(shownPath(file)).catch((error: unknown) => {
+    const isDamage = error instanceof InputError && !(error instanceof NewerRecord);
+    throw isDamage ? damaged(error.message) : error;
+  });
+  if (first?.kind !== "round") throw damaged(`${shownPath(file)} is no record of bench --run`);
+  return first.record;
 }

@@ -2,6 +2,7 @@
 import type { RoundRecord } from "../../records/round/record.js";
 import { recordText } from "../../records/record-text.js";
 import { roundContent, roundText } from "../../report/documents/round/bench/document.js";
+import { printable } from "../../report/escape.js";
 import { sha256 } from "../../shared/sha256.js";
 import { shellWord, shellWords } from "../../shared/shell.js";
 import { withFilterFiles } from "../../runs/own-filter.js";
@@ -37,8 +38,10 @@ export async function benchLoad(
   const targets = recordTargets("round", suite.name, flags);
   const head = await recordHead("round", true, context);
   const identity = { ...head, load, loadKey: sha256(tasks.map(loadKeyOf).sort().join(), 16) };
-  const baseline = findBaseline(identity, flags);
-  const saved = baselineFile(identity, flags);
+  const wanted = { ...identity, keys: tasks.map(loadKeyOf) };
+  const warn = (line: string) => context.stderr.write(`warning: ${printable(line)}\n`);
+  const baseline = await findBaseline(wanted, flags, warn);
+  const saved = baselineFile(wanted, flags);
   noteAll(suite, sweep.variants, tasks, context);
 
   const { runs, earlyExit } = await context.watch((watched) =>
