@@ -3,6 +3,14 @@ import { jsonIn } from "../shared/json.js";
 import type { PageAbout } from "./document.js";
 import { unescape } from "./escape.js";
 
+export const INDEX_TITLE = "Reports · hearsay";
+export const PLAYGROUND_TITLE = "hearsay playground";
+
+/** Whether hearsay wrote the page that begins with this text: a report, an index or a playground. */
+export const isHearsayPage = (html: string): boolean =>
+  readHeading(html) !== undefined ||
+  [INDEX_TITLE, PLAYGROUND_TITLE].some((title) => html.includes(`<title>${title}</title>`));
+
 /** @returns undefined for a page that is not a report */
 export function readHeading(html: string): PageAbout | undefined {
   const data = /<meta name="hearsay" content="([^"]*)">/.exec(html)?.[1];

@@ -100,6 +100,25 @@ it("does not replace a record by a report", async () => {
   expect(readFileSync(at("a.json"))).toEqual(readFileSync(RECORD));
 });
 
+it.each([
+  `report ${RECORD}`,
+  `report ${RECORD} --md`,
+  `run push ${SMALL}`,
+  "history trend bloom",
+  `export ${RECORD} --bencher`,
+])("%s does not replace a user's page that -o names", async (line) => {
+  writeFileSync(at("index.html"), "mine");
+  const { code, stderr } = await run(`${line} -o reports/index.html`);
+  expect([code, stderr.includes("no page of hearsay")]).toEqual([2, true]);
+  expect(readFileSync(at("index.html"), "utf8")).toBe("mine");
+});
+
+it("replaces its own page that -o names", async () => {
+  for (const title of ["first", "second"])
+    expect((await run(`report ${RECORD} --title ${title} -o reports/mine.html`)).code).toBe(0);
+  expect(readFileSync(at("mine.html"), "utf8")).toContain("second");
+});
+
 it("names the cause when the system refuses a file", async () => {
   writeFileSync(at("file"), "");
   expect(await run("new protocol reports/file/mine")).toMatchObject({

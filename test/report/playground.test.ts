@@ -57,13 +57,13 @@ async function recordOf(address: string): Promise<RunRecord> {
 beforeAll(() => hearsay("playground"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it("is one file below 1.5 MB, which replaces only an earlier playground", async () => {
+it("is one file below 1.5 MB, which replaces only a page of hearsay", async () => {
   expect(statSync(file).size).toBeLessThan(1_500_000);
   expect(readFileSync(file, "utf8")).toMatch(
     /default-src 'none'; script-src 'sha256-\S+' 'wasm-unsafe-eval'; worker-src blob:; style-src/,
   );
   writeFileSync(join(folder, "mine.html"), "mine");
-  expect((await hearsay("playground -o mine.html")).stderr).toContain("is not a playground");
+  expect((await hearsay("playground -o mine.html")).stderr).toContain("is no page of hearsay");
   expect((await hearsay("playground -o page.pdf")).stderr).toContain("must end in .html");
   expect((await hearsay("playground")).stdout).toBe("wrote playground.html\n");
 });

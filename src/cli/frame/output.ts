@@ -1,8 +1,5 @@
 /** The meaning of -o, in every command that writes a page. */
-import { statSync } from "node:fs";
 import { join, sep } from "node:path";
-import { readHead } from "../../records/safe-name.js";
-import { readHeading } from "../../report/read-heading.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { checkFileWritable } from "../terminal/files.js";
@@ -44,8 +41,5 @@ export function outputPlaces(value: string, hasPage: boolean): { out: string; pa
   if (kind !== "page") return { out: value };
   if (!hasPage) throw new InputError("--out names a page, so it cannot be used with --no-report");
   checkFileWritable("--out", value);
-  const isEmpty = (statSync(value, { throwIfNoEntry: false })?.size ?? 0) === 0;
-  if (!isEmpty && readHeading(readHead(value)) === undefined)
-    throw new InputError(`--out would replace ${shown(value)}, which is no page of hearsay`);
   return { out: DEFAULT_FOLDER, page: value };
 }

@@ -11,7 +11,7 @@ import type { ReportContent } from "../../report/content.js";
 import { commandText } from "../../report/command-text.js";
 import { recordText } from "../../records/record-text.js";
 import { EXIT } from "../terminal/exit.js";
-import { checkFileWritable, checkFolderWritable } from "../terminal/files.js";
+import { checkFolderWritable } from "../terminal/files.js";
 import { renderTerminal, type Screen } from "../../report/formats/terminal.js";
 import type { RunRecord } from "../../records/run/record.js";
 
@@ -52,7 +52,6 @@ export function recordTargets(kind: string, topic: string, flags: RecordFlags): 
   const name = topic.replaceAll(/[^\w.-]+/g, "-");
   const page = join(flags.out, `${kind}-${name}.html`);
   checkFolderWritable("--out", flags.out);
-  if (flags.report) checkFileWritable("--out", page);
   return { stem: join(flags.out, kind), page };
 }
 

@@ -1,12 +1,13 @@
 /** Checks before a run that its output files can be written, and names them in messages. */
-import { rmSync, writeFileSync } from "node:fs";
+import { realpathSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { isRecordFile } from "../../records/safe-name.js";
+import { isRecordFile, readHead } from "../../records/safe-name.js";
 import { isStream, unfinishedName } from "../../records/whole-file.js";
 import { TERMINAL_COLUMNS, widthOf } from "../../report/formats/text-table.js";
-import { foldersUpFrom, isFolder, isThere } from "../../shared/paths.js";
+import { isHearsayPage } from "../../report/read-heading.js";
+import { foldersUpFrom, isFile, isFolder, isThere } from "../../shared/paths.js";
 
 /**
  * Checks that files can be created in `folder`, or in its nearest existing parent, by creating one.
@@ -38,13 +39,19 @@ export function checkFileWritable(flag: string, file: string): void {
   }
 }
 
-/** Checks that the folder of `file` is writable, and that `file` is not a folder. A device or a pipe always passes. */
+/**
+ * Checks that the folder of `file` is writable, and that `file` is neither a folder nor somebody else's page. A device
+ * or a pipe always passes.
+ */
 export function checkRecordWritable(flag: string, file: string): void {
   if (isStream(file)) return;
   checkFolderWritable(`${flag}: its folder`, dirname(file));
   if (isFolder(file)) {
     throw new InputError(`${flag} must be a file, got the folder ${shown(file)}`);
   }
+  const isPage = /\.html?$/i.test(file) && isFile(file) && statSync(file).size > 0;
+  if (isPage && !isHearsayPage(readHead(realpathSync(file))))
+    throw new InputError(`${flag} would replace ${shown(file)}, which is no page of hearsay`);
 }
 
 /** A path for messages: relative to the working directory if it lies inside, otherwise unchanged. */

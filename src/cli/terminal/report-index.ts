@@ -10,8 +10,8 @@ import { withFolderLock } from "../../records/folder-lock.js";
 import { HEAD_BYTES, isRecordFile, safeName, readHead } from "../../records/safe-name.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import type { PageAbout } from "../../report/document.js";
-import { INDEX_TITLE, renderIndex, type IndexEntry } from "../../report/formats/index-page.js";
-import { readHeading } from "../../report/read-heading.js";
+import { renderIndex, type IndexEntry } from "../../report/formats/index-page.js";
+import { INDEX_TITLE, isHearsayPage, readHeading } from "../../report/read-heading.js";
 
 const INDEX = "index.html";
 
@@ -68,7 +68,7 @@ export function writeIndex(folder: string): void {
 
 /** Whether the file is a page or a record that hearsay has written, under any name. */
 export function isHearsayResult(file: string): boolean {
-  if (file.endsWith(".html")) return headingOf(file) !== undefined || isIndex(file);
+  if (file.endsWith(".html")) return isHearsayPage(readHead(file));
   return /\.jsonl?$/.test(file) && isRecordFile(file);
 }
 

@@ -2,8 +2,7 @@
 import { clientScript, renderDocument, type PageAbout } from "../document.js";
 import { escape } from "../escape.js";
 import { minuteText, plural } from "../format.js";
-
-export const INDEX_TITLE = "Reports · hearsay";
+import { INDEX_TITLE } from "../read-heading.js";
 
 export interface IndexEntry extends PageAbout {
   /** Name of the report's file, beside the index. */

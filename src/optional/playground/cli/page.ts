@@ -3,6 +3,7 @@ import { packageVersion } from "../../../shared/artifacts.js";
 import { clientScript, renderDocument } from "../../../report/document.js";
 import { escape } from "../../../report/escape.js";
 import { packedBackends, packedEngine } from "../../../report/playground/parts.js";
+import { PLAYGROUND_TITLE } from "../../../report/read-heading.js";
 
 /** @param docs the URL of the documentation, absolute or relative to the page */
 export function renderPlayground(docs: string): string {
@@ -20,7 +21,7 @@ ${packedBackends()}
 ${packedEngine()}`;
   const script = clientScript("playground");
   return renderDocument({
-    title: "hearsay playground",
+    title: PLAYGROUND_TITLE,
     body,
     script,
     look: "playground",

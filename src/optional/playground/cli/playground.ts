@@ -1,5 +1,5 @@
 /** The work of `hearsay playground`: writes an HTML page that runs simulations in the browser. */
-import { readFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { dirname, extname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { renderPlayground } from "./page.js";
@@ -10,7 +10,7 @@ import type { Result } from "../../../cli/frame/result.js";
 import { checkFileWritable } from "../../../cli/terminal/files.js";
 
 /**
- * Writes the page. It may replace an earlier playground, but no other file.
+ * Writes the page.
  * @param docs the URL or path of the documentation that the page links to
  */
 export function writePlayground(file: string, docs = installedDocs(file)): Result {
@@ -23,13 +23,6 @@ export function writePlayground(file: string, docs = installedDocs(file)): Resul
   const isStream = existing !== undefined && !existing.isFile();
   if (!isStream && !/^\.html?$/i.test(extname(file))) {
     throw new InputError(`--output must end in .html, got ${shown(file)}`);
-  }
-  if (existing?.isFile() === true && existing.size > 0) {
-    if (!readFileSync(file).includes("<title>hearsay playground</title>")) {
-      throw new InputError(
-        `--output would replace ${shown(file)}, which is not a playground page: name another file`,
-      );
-    }
   }
   return { files: [{ file, text: renderPlayground(docs) }] };
 }
