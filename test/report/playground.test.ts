@@ -14,12 +14,7 @@ import { protocols } from "../../src/protocols/registry.js";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { renderPage } from "../../src/report/formats/render-page.js";
-import {
-  type Command,
-  addressText,
-  commandLine,
-  parseAddress,
-} from "../../src/report/playground/address.js";
+import { addressText, commandLine, parseAddress } from "../../src/report/playground/address.js";
 import { shellWords } from "../../src/shared/shell.js";
 import { wasmBackend, compileWasm } from "../../src/kernels/backend/wasm.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
@@ -37,7 +32,6 @@ import {
 import { sample } from "../sample.js";
 import { factTiles } from "../../src/report/facts.js";
 import { unescape } from "../../src/report/escape.js";
-import { lcg } from "./fixture.js";
 
 const executable = findChromium();
 if (executable === undefined)
@@ -289,26 +283,14 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await open("swim-basic&nodes=20&crash=7@2s&trials=1&vs=swim-basic");
     await choose("Push");
     await settled();
-    expect(await sentence()).toMatch(/^hearsay: --crash 7@2s/);
+    await expect.poll(hash).toBe("push&nodes=20&trials=1&vs=swim-basic&vs=crash=7@2s");
   });
 
-  it("has exactly the pinned run's conditions after any sequence of choices", async () => {
-    const entries = Object.values(MENU).flat();
-    const random = lcg(Number(process.env["HEARSAY_TEST_SEED"]));
-    const conditionsOf = ({ flags }: Command) =>
-      flags.filter(([name]) => name !== "set" && name !== "backend").toSorted();
-    const anyEntry = () => entries[Math.floor(random() * entries.length)]!;
-    for (const pinned of ["pbft-broadcast&nodes=7", anyEntry()[1]]) {
-      await page.evaluate((text) => (location.hash = text), `${pinned}&trials=1`);
-      await page.waitForSelector(`.pg-command:has-text("${pinned.split("&")[0]} ")`);
-      await page.click(".pg-pin");
-      for (const title of ["Raft, as in etcd", ...Array.from({ length: 4 }, () => anyEntry()[0])]) {
-        await choose(title);
-        expect(conditionsOf(parseAddress(await hash())), `${pinned}, ${title}`).toEqual(
-          conditionsOf(parseAddress(`${pinned}&trials=1`)),
-        );
-      }
-    }
+  it("gives a chosen model the flags of the pinned run, and not its own", async () => {
+    await open("push&nodes=30&trials=1&vs=push");
+    await choose("Flooding on a grid");
+    await settled();
+    expect(await hash()).toBe("flood&nodes=30&trials=1&vs=push");
   });
 
   it("keeps the changed conditions after Back", async () => {
@@ -336,8 +318,6 @@ describe.skipIf(executable === undefined)("in a browser", () => {
   });
 
   it.each([
-    ["pull&vs=push&vs=loss=0.5", /from push with 50\s% loss to pull with 0\s% loss /],
-    ["pull&crash=3@1&vs=push&vs=crash=", /from push with no fault to pull with node 3 down /],
     ["pull&vs=push&vs=set=fanout=3", /from push with fanout 3 to pull with fanout 1 /],
     [
       "push&crash=3@1&vs=crash=3@2",
@@ -459,10 +439,20 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await sentence()).toContain("going from akka to consul-lan");
   });
 
-  it("has the headline of the shown run when the pinned run cannot be compared", async () => {
-    await open("etcd&nodes=5&crash=0@1s&trials=1&vs=push&vs=crash=");
-    expect(await sentence()).toMatch(/a new leader/);
-    expect(await page.textContent(".pg-notes")).toContain("have no comparable measures");
+  it.each([
+    ["etcd&nodes=5&crash=0@1s&vs=push&vs=crash=", /This run: .*a new leader/],
+    ["pull&nodes=200&vs=push&vs=loss=0.5", /lossRatio: 0.5 → 0\./],
+    ["pull&nodes=200&crash=3@1&vs=push&vs=crash=", /outages: none → nodes 3 to 3 down/],
+  ])("shows both runs of %s, and calls neither better", async (address, note) => {
+    await open(`${address}&trials=1`);
+    expect(await sentence()).toMatch(/^The runs are not comparable/);
+    expect(await page.textContent(".pg-notes")).toMatch(note);
+    expect(await page.locator(".pg-facts .verdict").count()).toBe(0);
+  });
+
+  it("says that it does not compare a run that times both backends", async () => {
+    await open("replica-sync&nodes=2000&backend=both&trials=3&vs=loss=0.1&vs=backend=");
+    expect(await page.textContent(".pg-notes")).toMatch(/not compared.*The pinned run: /);
   });
 
   it("refuses a long address, and runs the next one", async () => {

@@ -6,7 +6,6 @@
  * An event has a time, `at`, and a field that shows its type: `message` for a message, `is` for a node's new status
  * (such as "down"), and `broken` for a violated invariant. The engine reports a violation by throwing `BrokenLaw`.
  */
-import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import { BrokenLaw, InputError } from "../../../shared/errors.js";
 import { runInline } from "../../../simulator/engine/inline.js";
 import type { TrialPlan } from "../../../simulator/engine/plan/plan.js";
@@ -17,7 +16,7 @@ import {
 } from "../../../simulator/engine/plan/prepare.js";
 import { RECORD_SCHEMA } from "../../../records/head.js";
 import { RECORDED_NODES_MAX, type Recording, type SeenEvent } from "../records/record.js";
-import type { Backend, Steps } from "../../../kernels/backend/backend.js";
+import type { Backend } from "../../../kernels/backend/backend.js";
 import { watchedBackend } from "../../../kernels/backend/ts.js";
 import { withNodeNames } from "../../../shared/node-names.js";
 import { withPrograms, type ProgramHost } from "../../own-code/programs/host.js";
@@ -26,6 +25,7 @@ import type { Protocol } from "../../../protocols/protocol.js";
 import { Knowledge } from "../../../simulator/engine/memory/knowledge.js";
 import { contentOf } from "./content.js";
 import { Recorder, RecordingFull, type Clock } from "./recorder.js";
+import { withTickHook } from "./tick-hook.js";
 import { WebSockets } from "./websocket.js";
 import { NodeStates } from "./node-states.js";
 import type { TrialSettings } from "../../../simulator/scenario/scenario.js";
@@ -155,10 +155,11 @@ export async function recordOn<T>(
     recorder.look(c, tick); // Records the faults and state changes of all nodes.
     if (clock.timeOf(tick) >= (endAt ?? Infinity)) throw new RecordingOver();
   };
+  const hooked = withTickHook(backend, trial, { afterTick, runsIdleTicks: !onlyMessages });
   bundle.listen(recorder, memory);
   const running = backend.run((): Ending<T> => {
     try {
-      return { result: run(withTickHook(backend, afterTick, memory, onlyMessages), backend.host) };
+      return { result: run(hooked, backend.host) };
     } catch (error) {
       // Read the final states now, because the nodes exist only within `backend.run`.
       allStates?.readAllAgain();
@@ -272,36 +273,6 @@ function violationEvent(error: unknown): SeenEvent | undefined {
   if (isCrash) return undefined;
   const { at, node, law } = error.broken;
   return { at, ...(node === undefined ? {} : { node }), broken: law };
-}
-
-/**
- * Wraps a backend so that it calls `afterTick` in each tick, after all nodes have acted. `c` is the address of the
- * worker's context, a record of u32 fields in `memory`.
- */
-function withTickHook(
-  backend: Backend,
-  afterTick: (c: number, tick: number) => void,
-  memory: WebAssembly.Memory,
-  onlyMessages: boolean,
-): Backend {
-  const words = new Uint32Array(memory.buffer);
-  return {
-    ...backend,
-    steps: (symbol): Steps => {
-      const steps = backend.steps(symbol);
-      return {
-        ...steps,
-        // The engine skips ahead to the tick that `nextWork` returns, so 0 makes it run every tick. That is needed to
-        // record liveness, because churn can take a node down in any tick.
-        ...(onlyMessages ? {} : { nextWork: () => 0 }),
-        act: (c) => {
-          steps.act(c);
-          const isPast = words[(c >>> 2) + CONTEXT.IS_PAST] === 1;
-          if (!isPast) afterTick(c, words[(c >>> 2) + CONTEXT.TICK]!);
-        },
-      };
-    },
-  };
 }
 
 /** Messages of kinds up to this number are called just "copy" or "request" if the protocol does not name them. */

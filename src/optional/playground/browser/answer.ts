@@ -15,10 +15,17 @@ import { faultsOf } from "../../../report/documents/run/lines/events.js";
 import { speedupAnswer } from "../../../report/documents/run/answer/kernel-answer.js";
 import { pairsAnswer } from "../../../report/documents/run/answer/pairs.js";
 import { timedRoundOf } from "../../../report/documents/run/kernels.js";
-import { prepareRuns, speedupOf, spreadsNothing } from "../../../report/documents/run/runs.js";
+import {
+  prepareRuns,
+  speedupOf,
+  spreadsNothing,
+  type Run,
+} from "../../../report/documents/run/runs.js";
 import { answerNames, definitionOf } from "../../../report/documents/run/values.js";
 import { headOf } from "../../../report/measure-words.js";
-import type { Fact } from "../../../report/facts.js";
+import { FACTS_MAX, type Fact } from "../../../report/facts.js";
+import { firstInWords } from "../../../shared/words.js";
+import { differencesOf } from "./differences.js";
 
 export interface Answer {
   readonly sentence: string;
@@ -30,27 +37,58 @@ export interface Answer {
 }
 
 export function answerFor(record: RunRecord, pinned: RunRecord | undefined): Answer {
+  const current = answerAlone(record);
+  if (pinned === undefined) return current;
+  const before = answerAlone(pinned);
+  const pinnedNote = `The pinned run: ${before.sentence}`;
+  if (current.round !== undefined) {
+    const why = "A run that times both backends is not compared with the pinned run.";
+    return { ...current, notes: [why, pinnedNote, ...current.notes] };
+  }
+  const pair = pairOf(record, pinned);
+  if (isComparable(pair)) return answerOf(pair);
+  const differences = differencesOf(pair);
+  const names = firstInWords(differences.map(({ name }) => name));
+  const listed = differences.map(({ name, values }) => `${name}: ${values.join(" → ")}`);
+  const tilesOf = ({ facts }: Answer, of: string): Fact[] =>
+    facts.slice(0, FACTS_MAX / 2).map((fact) => ({ ...fact, of }));
+  return {
+    sentence: `The runs are not comparable: ${names === "" ? "they share no measure" : `they differ in ${names}`}.`,
+    facts: [...tilesOf(before, "the pinned run"), ...tilesOf(current, "this run")],
+    notes: [
+      ...(names === "" ? [] : [`From the pinned run to this one, ${listed.join("; ")}.`]),
+      [pinnedNote, ...before.notes].join(" "),
+      [`This run: ${current.sentence}`, ...current.notes].join(" "),
+    ],
+  };
+}
+
+function answerAlone(record: RunRecord): Answer {
   const [run] = prepareRuns([record]);
   const round = timedRoundOf(run!);
-  if (round !== undefined && speedupOf(run!) !== null) {
-    const { sentence, notes } = speedupAnswer(run!);
-    // Omit the fact tiles, because the bars show the same numbers.
-    return {
-      sentence,
-      facts: [],
-      notes: [...caveatsOf([run!]), timesSentence(round), ...notes],
-      round,
-    };
-  }
-  if (pinned === undefined) return answerOf([run!]);
-  const both = prepareRuns([withoutBaseline(pinned), withoutBaseline(record)]);
-  const canCompare = pairsAnswer(both) !== undefined;
-  if (canCompare) return answerOf(both);
-  const current = answerOf([run!]);
+  if (round === undefined || speedupOf(run!) === null) return answerOf([run!]);
+  const { sentence, notes } = speedupAnswer(run!);
+  // Omit the fact tiles, because the bars show the same numbers.
   return {
-    ...current,
-    notes: ["This run and the pinned run have no comparable measures.", ...current.notes],
+    sentence,
+    facts: [],
+    notes: [...caveatsOf([run!]), timesSentence(round), ...notes],
+    round,
   };
+}
+
+function pairOf(record: RunRecord, pinned: RunRecord): [pinned: Run, current: Run] {
+  return prepareRuns([withoutBaseline(pinned), withoutBaseline(record)]) as [Run, Run];
+}
+
+/**
+ * Whether one run may be called better. Within one model every difference follows from the reader's changes, and the
+ * headline names it. Another model brings defaults of its own, so then nothing else may differ.
+ */
+function isComparable(pair: readonly [Run, Run]): boolean {
+  const [a, b] = [pair[0].record.scenario, pair[1].record.scenario];
+  const isOneModel = a.protocol === b.protocol && a.title === b.title;
+  return (isOneModel || differencesOf(pair).length === 0) && pairsAnswer(pair) !== undefined;
 }
 
 /** Drops the baseline (`against`) that a built-in scenario may name, because here the pinned run is the baseline. */
@@ -95,13 +133,13 @@ const INFORMED_NODES: Quantity = {
 
 /** Picks the first curve that applies: crash awareness, informed nodes, traffic, then any measure that varies. */
 export function curvesFor(record: RunRecord, pinned: RunRecord | undefined): Curves {
-  const hasSameClock = pinned?.scenario.clock.kind === record.scenario.clock.kind;
+  const showsPinned = pinned !== undefined && isComparable(pairOf(record, pinned));
   const [run] = prepareRuns([record]);
   const plot = ({ title, isShare, curveOf }: Quantity): Curves => ({
     title,
     isShare,
     own: curveOf(record),
-    pinned: hasSameClock ? curveOf(pinned) : undefined,
+    pinned: showsPinned ? curveOf(pinned) : undefined,
     faults: faultsOf(record.scenario),
   });
 

@@ -4,19 +4,11 @@ import { PART, valuesOf, withValues, type Command } from "../../../report/playgr
 /** The flags that belong to one model. All others are conditions. */
 const OF_MODEL = ["set", PART, "backend"];
 
-/** The model of an entry, under exactly the conditions of another run. */
-export function withConditionsOf(entry: Command, other: Command): Command {
-  const ofModel = entry.flags.filter(([name]) => OF_MODEL.includes(name));
-  const conditions = other.flags.filter(([name]) => !OF_MODEL.includes(name));
-  return { name: entry.name, flags: [...conditions, ...ofModel] };
-}
-
 /** An entry with the conditions in which `current` differs from `given`. */
 export function withChangesOf(entry: Command, current: Command, given: Command): Command {
-  const isChanged = (name: string): boolean =>
-    valuesOf(given, name).join() !== valuesOf(current, name).join();
-  const command = current.flags
-    .filter(([name]) => !OF_MODEL.includes(name) && isChanged(name))
+  const textOf = (command: Command, name: string) => JSON.stringify(valuesOf(command, name));
+  const command = [...current.flags, ...given.flags]
+    .filter(([name]) => !OF_MODEL.includes(name) && textOf(given, name) !== textOf(current, name))
     .reduce((each, [name]) => withValues(each, name, valuesOf(current, name)), entry);
   return withCrashesBelow(command, Number(valuesOf(command, "nodes").at(-1)));
 }

@@ -18,7 +18,7 @@ import {
 import { quantityIn } from "../../../shared/units.js";
 import { button, make, prefersReducedMotion } from "../../../browser/dom.js";
 import { answerFor, curvesFor } from "./answer.js";
-import { withChangesOf, withConditionsOf, withCrashesBelow } from "./conditions.js";
+import { withChangesOf, withCrashesBelow } from "./conditions.js";
 import { Controls } from "./controls.js";
 import type { Description, End, Film, Reply } from "./jobs.js";
 import { raceOf } from "./race.js";
@@ -179,12 +179,13 @@ export class Playground {
     }
   }
 
-  /** Runs an entry of the menu under the conditions of the pinned run, or else with those that the reader has changed. */
+  /** Runs an entry of the menu with the flags of the pinned run, or else with those that the reader has changed. */
   choose(entry: Command): void {
     const { pinned } = this.#address;
-    const command = withChangesOf(entry, this.#address, this.#given);
+    const command = pinned
+      ? withChangesOf(entry, pinned, entry)
+      : withChangesOf(entry, this.#address, this.#given);
     this.#given = entry;
-    if (pinned !== undefined) return this.#change(withConditionsOf(entry, pinned));
     this.#change(command);
     const fallback = withValues(command, "crash", valuesOf(entry, "crash"));
     if (keyOf(fallback) !== keyOf(command)) this.#fallback = fallback;

@@ -1,5 +1,4 @@
 /** Runs a scenario's trials on this thread, reusing one WASM memory. The first trial can be traced for animation. */
-import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import type { Film, Messages } from "../browser/jobs.js";
 import type { Backend } from "../../../kernels/backend/backend.js";
 import { PROGRESS_COVERAGE } from "../../../simulator/engine/control.js";
@@ -14,6 +13,7 @@ import {
 import type { TrialResult } from "../../../simulator/engine/trial-run.js";
 import { withLength } from "../../../simulator/scenario/length.js";
 import { recordTrial } from "../../microscope/recorder/record-trial.js";
+import { withTickHook } from "../../microscope/recorder/tick-hook.js";
 import type { BackendName, Scenario } from "../../../simulator/scenario/scenario.js";
 import { Camera, mostShownRounds } from "./camera.js";
 import { rumorFilm } from "./rumor-film.js";
@@ -72,12 +72,13 @@ export class Trials {
       const reportProgress = progressReporter(scenario, prepared, onProgress);
       let lastContextAt = 0;
       let lastTick = 0;
-      const backend = withTickHook(unhookedBackend, prepared, (contextAt, tick) => {
+      const afterTick = (contextAt: number, tick: number): void => {
         lastContextAt = contextAt;
         lastTick = tick;
         camera?.capture(contextAt, tick);
         reportProgress(tick);
-      });
+      };
+      const backend = withTickHook(unhookedBackend, prepared, { afterTick, runsIdleTicks: false });
       const result = runInline({ ...prepared, backend }, seed, { now });
       // The camera skips ticks, and only now is it known which was the last. Capture that one too.
       const isLast = true;
@@ -141,31 +142,6 @@ function progressReporter(
       // the share below 1 when all nodes are informed.
       onProgress(Math.log1p(nodes * counters[PROGRESS_COVERAGE]!) / Math.log(2 * nodes));
     }
-  };
-}
-
-/**
- * Wraps a backend to call `onTick` at the end of each tick. In a tick, the engine calls `act` once for each shard of
- * the nodes. It passes `contextAt`, the byte address of a block of 32-bit words that hold the current shard and tick.
- */
-function withTickHook(
-  backend: Backend,
-  { plan, memory }: Prepared,
-  onTick: (contextAt: number, tick: number) => void,
-): Backend {
-  const words = new Uint32Array(memory.buffer);
-  return {
-    ...backend,
-    steps(symbol) {
-      const steps = backend.steps(symbol);
-      const act = (contextAt: number): void => {
-        steps.act(contextAt);
-        const firstWord = contextAt >>> 2;
-        const isLastShard = words[firstWord + CONTEXT.SHARD] === plan.shards - 1;
-        if (isLastShard) onTick(contextAt, words[firstWord + CONTEXT.TICK]!);
-      };
-      return { ...steps, act };
-    },
   };
 }
 
