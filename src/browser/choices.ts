@@ -23,13 +23,19 @@ export function keepChoices(): void {
     choice.value = value;
     choice.dispatchEvent(new Event("input"));
   }
+  let stored = urlParameters();
+  const store = (): void => history.replaceState(null, "", `#${stored.toString()}`);
+  // A link to a section replaces the fragment. By now the browser has scrolled there.
+  addEventListener("hashchange", () => {
+    if (urlParameters().size > 0) stored = urlParameters();
+    else if (stored.size > 0) store();
+  });
   // A slider changes the URL when it is released.
   document.addEventListener("change", ({ target }) => {
     if (!(target instanceof Element) || !target.matches(CHOICES)) return;
     const { id, value } = target as Choice;
-    const stored = urlParameters();
     stored.set(id, value);
-    history.replaceState(null, "", `#${stored.toString()}`);
+    store();
   });
 }
 

@@ -19,6 +19,7 @@ import {
 } from "../report/documents/timing/raw.js";
 import { csvText } from "../report/formats/csv.js";
 import { mountCharts, showChart } from "./charts.js";
+import { keepChoices, restoreSelections } from "./choices.js";
 import { byId, make } from "./dom.js";
 import { offerDownload } from "./download.js";
 import { inflate } from "./inflate.js";
@@ -29,6 +30,8 @@ const packed = JSON.parse(byId("measured").textContent) as PackedRecords;
 document.documentElement.classList.add("live");
 offerDownload("download-record", "hearsay-measured.jsonl", "application/jsonl", jsonLines);
 offerDownload("download-quads", "hearsay-quads.csv", "text/csv", csv);
+restoreSelections();
+keepChoices();
 void Promise.all([mountCharts(), mountRows()]).finally(() => {
   document.documentElement.classList.add("ready");
 });
@@ -63,7 +66,7 @@ async function mountRows(): Promise<void> {
   const move = (step: number): void => {
     const count = choice.options.length;
     choice.selectedIndex = (choice.selectedIndex + step + count) % count;
-    void show();
+    choice.dispatchEvent(new Event("change", { bubbles: true }));
   };
   choice.addEventListener("change", () => void show());
   byId("row-before").addEventListener("click", () => move(-1));

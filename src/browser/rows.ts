@@ -9,7 +9,7 @@ import { speedupCell } from "../report/speedups.js";
 import { rowAxis, valueAxis } from "./axes.js";
 import { barTotals, rowLabelPadding, rowLabels, rowRules } from "./labels.js";
 import { errorBars, labelledLine } from "./marks.js";
-import { colourOf, partColour, withOpacity, type Theme } from "./theme.js";
+import { colourOf, HATCHED_PART, partColour, withOpacity, type Theme } from "./theme.js";
 import { tooltip } from "./tooltip.js";
 
 /** Pixels reserved for the total after the longest bar. */
@@ -18,8 +18,6 @@ const TOTAL_WIDTH = 64;
 const REFERENCE_ROOM = 0.6;
 /** Vertical offset between the markers in a row, in row heights, so that equal values stay visible. */
 const MARKER_STEP = 0.2;
-/** The index of the hatched segment ("part") of a stacked bar. It needs an outline of its own. */
-const HATCHED_PART = 2;
 
 export function barsConfig(model: BarsModel, theme: Theme): ChartConfiguration {
   const datasets: object[] = model.parts.map(

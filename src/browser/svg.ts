@@ -3,7 +3,7 @@ import { BasicPlatform, Chart, type ChartConfiguration } from "chart.js";
 import { dashOf, keySeries, type ChartModel, type Look } from "../report/chart.js";
 import { escape } from "../report/escape.js";
 import { SvgContext } from "../report/svg-context.js";
-import { colourOf, partColour, type Theme } from "./theme.js";
+import { colourOf, HATCHED_PART, partColour, type Theme } from "./theme.js";
 
 /** Room above the plot for its title, and below it for each line of the key (the legend). */
 const TITLE_HEIGHT = 34;
@@ -42,7 +42,10 @@ export function chartSvg(
 ${drawPlot(plot, theme, idPrefix)}
 </g>`;
   });
-  const width = Math.max(...plots.map((plot) => plot.left + plot.width));
+  const width = Math.max(
+    titleWidth(model.title, theme),
+    ...plots.map((plot) => plot.left + plot.width),
+  );
   const height = panelNameHeight + Math.max(...plots.map((plot) => plot.top + plot.height));
   const key = hasKey() ? keyOf(model) : [];
   const totalWidth = width + 2 * MARGIN;
@@ -60,6 +63,12 @@ ${plotGroups.join("\n")}
 ${keyEntries.join("\n")}
 </svg>
 `;
+}
+
+function titleWidth(title: string, theme: Theme): number {
+  const textMeasurer = document.createElement("canvas").getContext("2d")!;
+  textMeasurer.font = `600 15px ${theme.font}`;
+  return Math.ceil(textMeasurer.measureText(title).width);
 }
 
 function titleSvg(title: string, theme: Theme): string {
@@ -121,6 +130,9 @@ function keyEntrySvg(entry: KeyEntry, y: number, theme: Theme): string {
 }
 
 function strokeOf(entry: KeyEntry, theme: Theme): { colour: string; width: number; dash: string } {
+  // The plot defines this pattern.
+  if (entry.isBarPart && entry.style === HATCHED_PART)
+    return { colour: "url(#hatching)", width: 9, dash: "none" };
   if (entry.isBarPart) return { colour: partColour(entry.style, theme), width: 9, dash: "none" };
   if (entry.isArea === true) return { colour: colourOf(entry, theme), width: 9, dash: "none" };
   return { colour: colourOf(entry, theme), width: 2, dash: dashOf(entry).join(" ") || "none" };

@@ -47,7 +47,10 @@ export function colourOf({ style, level }: Look, { series, levels }: Theme): str
   return level === undefined ? series[style % series.length]! : levels[level]!;
 }
 
-/** The colour of a part of a stacked bar. The third is also hatched, which tells it from the first. */
+/** The third part of a stacked bar is hatched, which tells it from the first. */
+export const HATCHED_PART = 2;
+
+/** The colour of a part of a stacked bar. */
 export function partColour(part: number, theme: Theme): string {
   const own = [theme.accent, theme.tint, theme.accent];
   // The first series has the accent's colour.

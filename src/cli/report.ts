@@ -268,8 +268,13 @@ async function render(
 ): Promise<string | Iterable<string>> {
   const kinds = [...new Set(taggedRecords.map(({ kind }) => kind))];
   const kind = kinds[0] ?? "run";
+  // A page has the date of its newest record. A recording of messages has none.
+  const dates = taggedRecords.flatMap(({ record }) => {
+    const head = "header" in record ? record.header : record;
+    return "createdAt" in head ? head.createdAt : [];
+  });
   const options = {
-    generatedAt: now.toISOString(),
+    generatedAt: dates.toSorted().at(-1) ?? now.toISOString(),
     ...(title === undefined ? {} : { title }),
   };
   // Runs share one page with the records of `hearsay views`, which describe peer-sampling overlays.

@@ -283,9 +283,11 @@ function tile(fact: Fact, runLabels: string): string {
   const { name, unit, value, note } = fact;
   const { beforeText, caveat } = textsAroundValue(fact);
   const showsNumber = typeof value === "number" && !isUnseen(unit, fact);
+  // "0.19 per million" can be wider than a tile.
+  const valueText = readingText(unit, fact).replace("\u00a0per", " per");
   const figures = [
     element("span", "before", beforeText),
-    element("strong", showsNumber ? "value" : "value words", readingText(unit, fact)),
+    element("strong", showsNumber ? "value" : "value words", valueText),
     element("span", "interval", intervalText(fact)),
   ];
   const lines = [

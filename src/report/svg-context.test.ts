@@ -21,6 +21,15 @@ function pathOf(draw: (pen: SvgContext) => void): string | undefined {
   return /d="([^"]*)"/.exec(markup)?.[1];
 }
 
+it("leaves the inside of a border empty", () => {
+  const markup = plotted((pen) => [
+    pen.rect(0, 0, 9, 9),
+    pen.rect(1, 1, 7, 7),
+    pen.fill("evenodd"),
+  ]);
+  expect(markup).toContain('fill-rule="evenodd"');
+});
+
 const LINE = 'stroke="#000" stroke-width="1" stroke-linecap="butt" stroke-linejoin="miter"';
 
 it.each<[string, (pen: SvgContext) => void, string | undefined]>([

@@ -171,10 +171,12 @@ export class SvgContext {
     }
   }
 
-  fill(): void {
+  /** Chart.js draws a bar's border as the area between two rectangles, with the rule "evenodd". */
+  fill(rule?: "nonzero" | "evenodd"): void {
     if (this.#path === "") return;
     const paint = this.#paintAttributes("fill", this.fillStyle);
-    this.#add(`<path d="${this.#path}" ${paint}${this.#clipAttribute()}/>`);
+    const ruled = rule === "evenodd" ? ' fill-rule="evenodd"' : "";
+    this.#add(`<path d="${this.#path}" ${paint}${ruled}${this.#clipAttribute()}/>`);
   }
 
   stroke(): void {

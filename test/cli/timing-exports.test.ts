@@ -25,6 +25,15 @@ function merge(cwd: string, ...args: string[]): Promise<Outcome> {
   return hearsayHere(["merge", "run.jsonl", "-o", "whole.jsonl", ...args], cwd);
 }
 
+it("dates the page of a stored record by its run", async () => {
+  const cwd = emptyFolder();
+  const text = randomText(SAMPLED);
+  writeFileSync(join(cwd, "run.jsonl"), text);
+  await hearsayHere(["report", "run.jsonl", "-o", "page.html"], cwd);
+  const { createdAt } = JSON.parse(text.split("\n")[0]!) as { createdAt: string };
+  expect(readFileSync(join(cwd, "page.html"), "utf8")).toContain(`<time datetime="${createdAt}">`);
+});
+
 describe("merge", () => {
   it("writes every file, keeps the exit code, and prints their names", async () => {
     const cwd = emptyFolder();

@@ -75,6 +75,35 @@ it("counts the nodes that are up at the end among those that know of a crash", (
   expect(answerFor([...events, { at: 4, node: 1, is: "up" }])).toContain("Only 2 of 3 nodes");
 });
 
+it("judges a crash by the table of states while the node is down", () => {
+  const heading = {
+    ...randomRecording(0, { nodes: 3 }).heading,
+    unit: "rounds",
+    until: 9,
+  } as const;
+  const answerFor = (...events: SeenEvent[]): string =>
+    storyOf(traceOf({ heading, events: events.toSorted((a, b) => a.at - b.at) })).answer;
+  const believes = (at: number, node: number, state: string) => ({ at, node, knows: { 0: state } });
+  const crash = { at: 2, node: 0, is: "down" } as const;
+  const restart = [
+    { at: 6, node: 0, is: "up" } as const,
+    believes(7, 1, "alive"),
+    believes(8, 2, "alive"),
+  ];
+  const afterThree = "All nodes know of the crash 3 rounds after node 0 goes down.";
+  expect(answerFor(crash, believes(3, 1, "dead"), believes(5, 2, "dead"), ...restart)).toBe(
+    afterThree,
+  );
+  // A false alarm from before the crash counts too.
+  expect(answerFor(crash, believes(1, 1, "dead"), believes(5, 2, "dead"))).toBe(afterThree);
+  expect(answerFor(crash, believes(3, 1, "dead"), ...restart)).toBe(
+    "Only 1 of 2 nodes know that node 0 is down when it returns.",
+  );
+  expect(answerFor(crash, believes(3, 1, "dead"), believes(4, 1, "alive"))).toBe(
+    "No surviving node considers node 0 dead when the recording ends.",
+  );
+});
+
 it("traces, steps and pages", () => {
   const outputs = new Outputs();
   for (let seed = 0; seed < 300; seed++) {

@@ -39,7 +39,7 @@ it("marks the faults that a recording has no event for, up to the failure", () =
     "down",
     "up",
     "loss burst",
-    "the invariant is violated",
+    "the property is violated",
   ]);
   expect(markup.match(/class="cut partial"/g)).toHaveLength(2);
 });

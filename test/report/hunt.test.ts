@@ -13,7 +13,7 @@ afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 const MOMENTS = [
   {
-    now: /violates an invariant: at most one leader/,
+    now: /violates a property: at most one leader/,
     known: /0leader.*1leader/,
     log: /taking over$/,
   },
@@ -38,7 +38,7 @@ it("links each failure to its moment, on a phone in the dark", async (context) =
     expect(y, part).toBeLessThan(phone.viewport.height - 60);
   }
   expect(await page.textContent("#failure-1 .sequence")).toMatch(
-    /role leader[^]*the invariant is violated$/m,
+    /role leader[^]*the property is violated$/m,
   );
   // What a node prints stays text.
   expect(await page.textContent("#failure-2 .tail")).toContain("start <b>2</b>");

@@ -238,6 +238,10 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await page.fill("#picture-step", "4");
     await page.dispatchEvent("#picture-step", "change");
     expect(page.url()).toMatch(/#picture-run=1&picture-step=4$/);
+    await page.evaluate(async () => {
+      location.hash = "picture";
+      await new Promise((done) => addEventListener("hashchange", done));
+    });
     await page.reload();
     await page.waitForSelector("html.ready");
     expect(await page.inputValue("#picture-run")).toBe("1");

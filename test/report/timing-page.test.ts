@@ -169,6 +169,9 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await expect
       .poll(() => page.textContent("#row-distribution-summary"))
       .toContain("family-3/bench-3/ts");
+    await page.reload();
+    await page.waitForSelector("html.ready");
+    expect(await page.textContent("#row-distribution-summary")).toContain("family-3/bench-3/ts");
     // The key is visible, because no line has the names of the marks.
     expect(await page.isVisible("#row-blocks-key")).toBe(true);
     await page.focus('canvas[data-chart="row-blocks"]');

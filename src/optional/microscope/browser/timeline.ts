@@ -52,6 +52,8 @@ export class Timeline {
   #shown: Shown = { kinds: [] };
   /** At a zoom of 1, the whole trial is visible. */
   #zoom = 1;
+  /** The time that was last drawn where `#scrollTo` puts it. A new size keeps it there. */
+  #timeInView = 0;
   /** The id of the requested redraw, or 0 if there is none. */
   #pendingRedraw = 0;
 
@@ -151,6 +153,7 @@ export class Timeline {
     this.#canvas.style.height = `${height}px`;
     this.#colours = coloursOf(getComputedStyle(document.documentElement));
     this.#sizeScrollArea();
+    this.#scrollTo(this.#timeInView);
     this.draw(this.#shown);
   }
 
@@ -200,8 +203,10 @@ export class Timeline {
     if (pen === null) return;
     const ratio = devicePixelRatio;
     const viewport = this.#viewport;
+    const { isTall, width, height, offset, scale } = viewport;
+    this.#timeInView = (offset + (isTall ? height : width) * SHARE_BEFORE_STEP) / scale;
     pen.setTransform(ratio, 0, 0, ratio, 0, 0);
-    pen.clearRect(0, 0, viewport.width, viewport.height);
+    pen.clearRect(0, 0, width, height);
     const visibleCount = new Drawing(pen, this.#trace, viewport, this.#colours).draw(shown);
     this.#canvas.dataset["inSight"] = String(visibleCount);
   }

@@ -275,7 +275,7 @@ function labelOf(step: Step): { cssClass: string; name: string; detail?: string 
     const name = step.cause === undefined ? step.is : "dies";
     return { cssClass: step.is === "up" ? "change" : "bad", name };
   }
-  return { cssClass: "bad", name: "the invariant is violated" };
+  return { cssClass: "bad", name: "the property is violated" };
 }
 
 /** A stretch of a node's lane, between two y positions. */

@@ -11,7 +11,7 @@ import { withNodeNames } from "../../../shared/node-names.js";
 import { formatCount } from "../../../shared/units.js";
 import type { Fact } from "../../../report/facts.js";
 import { plural } from "../../../report/format.js";
-import { rangesOf, isNode, StateCursor, type Line, type Trace } from "./trace.js";
+import { rangesOf, isNode, StateCursor, toneOf, type Line, type Trace } from "./trace.js";
 
 type Unit = "ms" | "rounds";
 
@@ -113,9 +113,10 @@ export function briefContent(message: SeenMessage): string {
   return others.map(([name, value]) => `${name} ${JSON.stringify(value)}`).join(", ");
 }
 
+/** What a whole cluster violates may also be a liveness property. */
 function violationSubject(node: number | undefined): string {
   return node === undefined
-    ? "The cluster violates an invariant"
+    ? "The cluster violates a property"
     : `Node ${node} violates an invariant`;
 }
 
@@ -223,43 +224,36 @@ function deathText({ steps, heading: { unit } }: Trace): string | undefined {
 /** The step in which a node goes down. */
 type Crash = Extract<SeenEvent, { is: string }>;
 
-/** The first crash, and who learned of it. If the nodes keep no state about the crashed node, the next leader. */
+/**
+ * The first crash, and who considers the node dead while it is down, as the table of the nodes' states shows it. If the
+ * nodes keep no state about the crashed node, the next leader.
+ */
 function crashText(trace: Trace): string | undefined {
-  const { steps, heading } = trace;
+  const { steps, heading, names } = trace;
   const fates = steps.filter((step) => "is" in step);
   const crash = fates.find((step) => step.is === "down");
   if (crash === undefined) return undefined;
   // A node keeps what it knows about a peer under the peer's ID, as in { "5": "dead" }.
   const name = String(crash.node);
-  const isTracked = steps.some((step) => "knows" in step && name in step.knows);
-  if (!isTracked) return nextLeaderText(trace, crash);
-  // The survivors are the other nodes that are not down at the end. They may have restarted.
-  const lastFates = new Map(fates.map(({ node, is }) => [node, is]));
-  const goneNodes = [...lastFates.keys()].filter(
-    (node) => node === crash.node || lastFates.get(node) === "down",
-  );
-  const survivors = heading.nodes - goneNodes.length;
-  const learnedAt = detectionTimes(trace, crash);
-  for (const node of goneNodes) learnedAt.delete(node);
-  if (learnedAt.size === 0)
-    return `No surviving node declares node ${name} dead before the recording ends.`;
-  if (learnedAt.size < survivors)
-    return `Only ${learnedAt.size} of ${survivors} nodes know that node ${name} is down when the recording ends.`;
-  const lastLearnedAt = Math.max(...learnedAt.values());
-  return `All nodes know of the crash ${sinceCrashText(lastLearnedAt, crash, heading.unit)}.`;
-}
-
-/** For each node that ends up holding the crashed node for dead, the time at which it learned so. */
-function detectionTimes({ changes }: Trace, crash: Crash): Map<number, number> {
-  const name = String(crash.node);
-  const learnedAt = new Map<number, number>();
-  for (const { at, node, knows } of changes) {
-    if (at < crash.at || !(name in knows)) continue;
-    const isGone = ["dead", "down"].includes(String(knows[name]));
-    if (isGone) learnedAt.set(node, at);
-    else learnedAt.delete(node);
+  if (!names.includes(name)) return nextLeaderText(trace, crash);
+  const restart = fates
+    .slice(fates.indexOf(crash))
+    .find(({ node, is }) => node === crash.node && is !== "down");
+  const end = restart === undefined ? steps.length : steps.indexOf(restart);
+  const cursor = new StateCursor(trace);
+  cursor.goTo(end - 1);
+  const survivors = cursor.fates.flatMap((fate, node) => (fate === "down" ? [] : node));
+  let knowing = 0;
+  for (let index = steps.indexOf(crash); index < end; index++) {
+    cursor.goTo(index);
+    knowing = survivors.filter((node) => toneOf(cursor.now[node]![name]) === "bad").length;
+    if (knowing > 0 && knowing === survivors.length)
+      return `All nodes know of the crash ${sinceCrashText(steps[index]!.at, crash, heading.unit)}.`;
   }
-  return learnedAt;
+  const when = restart === undefined ? "when the recording ends" : "when it returns";
+  return knowing === 0
+    ? `No surviving node considers node ${name} dead ${when}.`
+    : `Only ${knowing} of ${survivors.length} nodes know that node ${name} is down ${when}.`;
 }
 
 function nextLeaderText({ steps, heading }: Trace, crash: Crash): string | undefined {

@@ -97,11 +97,12 @@ export function trendChart(
   });
   const label = `${quantityOf(series)} relative to the ${isAgainstReference(series) ? "reference" : "first level"}`;
   const [min, max] = roundEnds(yOf(least), yOf(most));
+  const isCut = points.some(({ low, high }) => !isCrowded && (low < least || high > most));
   const y: ChangeAxis = {
     label,
     format: "change",
     scale: "linear",
-    ...(marks.has(OUTLIERS.label) && { min: Math.max(-1, min), max }),
+    ...((marks.has(OUTLIERS.label) || isCut) && { min: Math.max(-1, min), max }),
     ...(scale && { absolute: { ...scale, atZero: scale.atZero * Math.exp(zero) } }),
   };
   return {
@@ -131,7 +132,7 @@ const REACH_SPANS = 3;
 /** The span counts as at least this many thresholds. */
 const SPAN_FLOORS_MIN = 4;
 
-/** The least and the greatest value that the y axis covers: those of the levels, and of the points near them. */
+/** The least and the greatest value that the y axis covers: those of the levels, and of the points and intervals near them. */
 function shownRange({
   points,
   levels,
@@ -148,10 +149,10 @@ function shownRange({
   // The levels leave out the steps of single machines.
   const steps = breaks.map(({ size }) => Math.abs(size));
   const reach = REACH_SPANS * Math.max(high - low, SPAN_FLOORS_MIN * floor, ...steps);
-  return rangeOf([
-    ...ends,
-    ...values.filter((value) => value > low - reach && value < high + reach),
-  ]);
+  const isNear = (value: number): boolean => value > low - reach && value < high + reach;
+  const bounds =
+    points.length > ERROR_BARS_MAX ? [] : points.flatMap((each) => [each.low, each.high]);
+  return rangeOf([...ends, ...[...values, ...bounds].filter(isNear)]);
 }
 
 /** The first lines of a point's tooltip. */

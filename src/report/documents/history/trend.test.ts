@@ -5,6 +5,7 @@
 import { describe, expect, it } from "vitest";
 import type { HistoryEntry, HistoryPoint } from "../../../records/history/findings.js";
 import { tablesOf } from "../../content.js";
+import { trendChart } from "./chart.js";
 import { trendContent } from "./document.js";
 import { referencesOf, trendOf, type Findings } from "./trend.js";
 
@@ -64,6 +65,14 @@ describe("trendOf", () => {
     expect(series[0]!.breaks).toHaveLength(1);
     expect(found).toMatchObject({ index: 20, lastGood: "c19", firstBad: "c20" });
     expect(Math.expm1(found!.size)).toBeCloseTo(0.05, 2);
+  });
+
+  it("keeps one wide interval from flattening a step in the chart", () => {
+    const history = historyOf(measured(0, 40, "ref"), slowFrom20);
+    const points = history.points.with(5, { ...history.points[5]!, high: Math.log(11) });
+    const [series] = trendOf({ ...history, points }, unknown).series;
+    const { model } = trendChart(series!, { id: "a", name: "a" }, { detailedCount: 1 });
+    expect(model).toMatchObject({ y: { max: expect.closeTo(0.08, 1) as number } });
   });
 
   it("reports the latest level of a long series", () => {
