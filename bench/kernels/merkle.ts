@@ -392,6 +392,43 @@ const endToEnd: KernelBench = {
   },
 };
 
+const exchangeBench: KernelBench = {
+  id: "merkle/exchange",
+  title: `MerkleTree.startExchange and receive: two trees with one key per leaf find ${FEW} differing keys`,
+  scope: "end-to-end",
+  operation: "exchange",
+  sizes: [2 ** 8, 2 ** 11, 2 ** 14],
+  headlineSize: 2 ** 11,
+  prepare: (leaves) => {
+    const keys = Array.from({ length: leaves }, (_, i) => `key/${i}`);
+    const variants = BACKENDS.map((backend): KernelVariant => {
+      const trees = [0, FEW].map((newer) => {
+        const tree = new MerkleTree({ leaves, keepKeys: true, backend });
+        tree.build(
+          keys,
+          Uint32Array.from(keys, (_, i) => (i < newer ? 2 : 1)),
+        );
+        return tree;
+      });
+      let messages: Uint8Array[] = [];
+      const deliver = (message: Uint8Array, to: number): void => {
+        messages.push(message);
+        for (const reply of trees[to]!.receive(message).replies) deliver(reply, 1 - to);
+      };
+      return {
+        name: backend,
+        run: () => {
+          messages = [];
+          deliver(trees[0]!.startExchange(), 1);
+        },
+        digest: () => digestOfBytes(Buffer.concat(messages)),
+        dispose: () => trees.forEach((tree) => tree.dispose()),
+      };
+    });
+    return Promise.resolve({ arms: variants, operations: 1, workingSetBytes: leaves * 16 });
+  },
+};
+
 export const merkleBenches: readonly KernelBench[] = [
   buildBench(2),
   buildBench(16),
@@ -406,4 +443,5 @@ export const merkleBenches: readonly KernelBench[] = [
   populationBench("update"),
   populationBench("diff"),
   endToEnd,
+  exchangeBench,
 ];

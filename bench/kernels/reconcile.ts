@@ -6,7 +6,7 @@ import type { InvertibleBloomFilter } from "bloom-filters";
 import type { BackendName } from "../../src/kernels/backend/backend.js";
 import { workspace, type Workspace } from "../../src/kernels/backend/workspace.js";
 import { Iblt, type IbltDecoded } from "../../src/library/reconcile/iblt.js";
-import { bigintOf } from "../../src/library/reconcile/message.js";
+import { bigintOf } from "../../src/library/message.js";
 import {
   digestOf,
   digestOfBytes,

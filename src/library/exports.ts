@@ -21,7 +21,8 @@ export {
 export { SeenSet } from "./filters/seen-set.js";
 export type { BloomKind, BloomShape } from "./filters/sizing.js";
 export { StableBloomFilter, type StableBloomFilterOptions } from "./filters/stable-bloom-filter.js";
-export type { ExchangeCost, LeafRange } from "./merkle/exchange.js";
+export type { ExchangeCost, LeafRange } from "./merkle/exchange-cost.js";
+export type { MerkleAnswer, MerkleKeyDifference } from "./merkle/exchange.js";
 export type { MerkleKey, MerkleVersion } from "./merkle/items.js";
 export {
   MerklePopulation,

@@ -1,5 +1,7 @@
 /** The packed package in an empty project, beside only the packages that it declares; and the script that publishes it. */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
 import {
   cpSync,
   existsSync,
@@ -14,6 +16,7 @@ import {
 import { isBuiltin } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { createInterface } from "node:readline";
 import { stripVTControlCharacters } from "node:util";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import type { RunRecord } from "../../src/records/run/record.js";
@@ -117,6 +120,28 @@ describe("the packed file", () => {
     const page = readFileSync(join(project, "reports", "push-pull.html"), "utf8");
     expect(page).toContain("<canvas");
     expect(page).toMatch(/^== chart\.js .*\s+The MIT License.*\s+Copyright/m);
+  });
+
+  it("runs the library's first example in two processes, which end with equal keys", async () => {
+    write("replica.ts", /^```ts\n(.*?)^```$/ms.exec(read("docs/library.md"))![1]!);
+    const sockets = [0, 1].map(() => createSocket("udp4").bind(0, "127.0.0.1"));
+    await Promise.all(sockets.map((socket) => once(socket, "listening")));
+    const ports = sockets.map((socket) => String(socket.address().port));
+    await Promise.all(sockets.map((socket) => socket[Symbol.asyncDispose]()));
+    const lines = [ports, ports.toReversed()].map(async (args) => {
+      const replica = spawn(process.execPath, ["replica.ts", ...args], {
+        cwd: project,
+        stdio: ["ignore", "pipe", "inherit"],
+        timeout: 60_000,
+      });
+      onTestFinished(() => void replica.kill());
+      for await (const line of createInterface(replica.stdout))
+        if (line.startsWith("200 keys")) return line;
+      return "it ended";
+    });
+    const [first, second] = await Promise.all(lines);
+    expect(first).toMatch(/^200 keys, root \w{16}$/);
+    expect(second).toBe(first);
   });
 
   it("has every file that its README links to, except the sample of what the demo writes", () => {

@@ -63,6 +63,8 @@ export const CLASSES: [string, (more: object) => { dispose(): void }, Record<str
         root: [],
         leafOf: [1],
         diff: [OTHER],
+        startExchange: [],
+        receive: [new MerkleTree({ leaves: 2, backend: "ts" }).startExchange()],
         serialise: [],
       },
     ],

@@ -11,7 +11,7 @@
 import { InputError } from "../../shared/errors.js";
 import type { Workspace } from "../../kernels/backend/workspace.js";
 import type { Difference } from "./id-set.js";
-import { unzigzag, zigzag, type MessageReader, type MessageWriter } from "./message.js";
+import { unzigzag, zigzag, type MessageReader, type MessageWriter } from "../message.js";
 
 export const CELL_BYTES = 16;
 const CELL_WORDS = 4;

@@ -3,7 +3,7 @@ import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
 import { workspace } from "../../kernels/backend/workspace.js";
 import { warnOfUnknown } from "../misuse.js";
-import { bigintOf } from "./message.js";
+import { bigintOf } from "../message.js";
 import {
   reconcile,
   RECONCILE_METHODS,

@@ -1,6 +1,6 @@
 /** Counts the traffic between two sides. Messages are passed as bytes, so no data reaches the other side uncounted. */
-import { MESSAGE_HEADER_BYTES, type ExchangeCost } from "../merkle/exchange.js";
-import { MessageReader, type MessageWriter } from "./message.js";
+import { MESSAGE_HEADER_BYTES, type ExchangeCost } from "../merkle/exchange-cost.js";
+import { MessageReader, type MessageWriter } from "../message.js";
 
 export class Exchange {
   /** Total size of the messages in both directions, including headers. */

@@ -4,7 +4,7 @@
  * answer is a single byte.
  */
 import { differenceOf, type Difference } from "./id-set.js";
-import { MessageWriter } from "./message.js";
+import { MessageWriter } from "../message.js";
 import {
   DIFFERENT,
   EQUAL,

@@ -10,7 +10,7 @@
  */
 import { cellsFor, Iblt, PARTITION_CELLS_MAX } from "./iblt.js";
 import { explainsChecksums, type Difference, type IdSet } from "./id-set.js";
-import { MessageWriter, type MessageReader } from "./message.js";
+import { MessageWriter, type MessageReader } from "../message.js";
 import {
   DIFFERENT,
   EQUAL,

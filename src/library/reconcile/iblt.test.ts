@@ -4,7 +4,7 @@ import { workspace } from "../../kernels/backend/workspace.js";
 import { differingSets } from "./curve.js";
 import { cellsFor, Iblt } from "./iblt.js";
 import { placeIds } from "./id-set.js";
-import { MessageReader, MessageWriter } from "./message.js";
+import { MessageReader, MessageWriter } from "../message.js";
 import { CodedSymbols, RatelessDecoder } from "./rateless.js";
 import { StrataEstimator } from "./strata.js";
 

@@ -15,7 +15,7 @@ import { xxh64Of } from "../hash-of.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { cellsOf, CELL_BYTES, readCells, writeCells } from "./cells.js";
 import { idArray, inBlocks, type Difference, type Ids } from "./id-set.js";
-import { MessageReader, MessageWriter, unzigzag, zigzag } from "./message.js";
+import { MessageReader, MessageWriter, unzigzag, zigzag } from "../message.js";
 
 /** Maximum cells per partition. Up to this size, cell indexes are sampled without bias. */
 export const PARTITION_CELLS_MAX = 2 ** 21;

@@ -6,7 +6,7 @@ import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { Workspace } from "../../kernels/backend/workspace.js";
 import { ITEMS_MAX, itemBuffer } from "../merkle/items.js";
-import { bigintOf } from "./message.js";
+import { bigintOf } from "../message.js";
 
 /** Maximum number of ids in one set. Each takes 8 bytes in the caller's array, and up to 32 in a method's memory. */
 const IDS_MAX = 2 ** 26;

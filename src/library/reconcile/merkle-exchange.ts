@@ -5,7 +5,7 @@
 import type { MerkleFanout } from "../merkle/shape.js";
 import { MerkleTree } from "../merkle/merkle-tree.js";
 import { differenceOf, type Difference, type IdSet } from "./id-set.js";
-import { MessageWriter } from "./message.js";
+import { MessageWriter } from "../message.js";
 import { NO_DIFFERENCE, type Sides } from "./sides.js";
 
 export interface MerkleSettings {

@@ -7,7 +7,7 @@ import { readCells, writeCells } from "./cells.js";
 import { Exchange } from "./exchange.js";
 import { cellsFor, Iblt } from "./iblt.js";
 import { checksumOf, placeIds } from "./id-set.js";
-import { MessageReader, MessageWriter, unzigzag, zigzag } from "./message.js";
+import { MessageReader, MessageWriter, unzigzag, zigzag } from "../message.js";
 import { cpisyncBits, PinSketch, sketchBytes } from "./pinsketch.js";
 import { BOUND_END, boundBetween, FingerprintedSet, readBound, writeBound } from "./ranges.js";
 import { CodedSymbols, RatelessDecoder } from "./rateless.js";

@@ -12,7 +12,7 @@
  */
 import type { FieldBits } from "./field.js";
 import { explainsChecksums, wordsOf, type Difference, type IdSet } from "./id-set.js";
-import { MessageWriter, type MessageReader } from "./message.js";
+import { MessageWriter, type MessageReader } from "../message.js";
 import { CAPACITY_MAX, PinSketch, sketchBytes } from "./pinsketch.js";
 import {
   handshakeFindsEqual,

@@ -2,7 +2,7 @@ import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { workspace } from "../../kernels/backend/workspace.js";
 import { Field, FIELD_BITS, type FieldBits } from "./field.js";
-import { bigintOf } from "./message.js";
+import { bigintOf } from "../message.js";
 import { PinSketch, sketchBytes } from "./pinsketch.js";
 
 const BACKENDS = ["wasm", "ts"] as const;

@@ -8,7 +8,7 @@
  * `from` and `end` are indexes into a side's own sorted ids.
  */
 import { differenceOf, type Difference } from "./id-set.js";
-import { MessageWriter, type MessageReader } from "./message.js";
+import { MessageWriter, type MessageReader } from "../message.js";
 import {
   BOUND_END,
   boundBetween,

@@ -6,7 +6,7 @@
  */
 import type { Workspace } from "../../kernels/backend/workspace.js";
 import { wordsOf } from "./id-set.js";
-import type { MessageReader, MessageWriter } from "./message.js";
+import type { MessageReader, MessageWriter } from "../message.js";
 
 export const FINGERPRINT_BYTES = 16;
 /** Each id is hashed once for each sum. These are the high halves of the two 64-bit seeds. */

@@ -7,7 +7,7 @@
  * needed. Symbols still in flight at that point are not counted, because their number depends on the link.
  */
 import { explainsChecksums, type Difference } from "./id-set.js";
-import { MessageWriter } from "./message.js";
+import { MessageWriter } from "../message.js";
 import { CodedSymbols, RatelessDecoder } from "./rateless.js";
 import {
   handshakeFindsEqual,

@@ -13,7 +13,7 @@
 import type { Workspace } from "../../kernels/backend/workspace.js";
 import { CELL_BYTES, readCells, writeCells } from "./cells.js";
 import type { Difference } from "./id-set.js";
-import type { MessageReader, MessageWriter } from "./message.js";
+import type { MessageReader, MessageWriter } from "../message.js";
 
 /**
  * A "source" is the record that the kernels keep for each id to be encoded. It begins with the id. The rest is the id's

@@ -2,7 +2,7 @@
 import type { Workspace } from "../../kernels/backend/workspace.js";
 import type { Exchange } from "./exchange.js";
 import type { Difference, IdSet } from "./id-set.js";
-import { MessageWriter, type MessageReader } from "./message.js";
+import { MessageWriter, type MessageReader } from "../message.js";
 
 /** Side `a` asks and learns the difference; `b` replies. Each side may see the other's set only through messages. */
 export interface Sides {

@@ -11,7 +11,7 @@ import { workspace, type Workspace } from "../../kernels/backend/workspace.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { Iblt } from "./iblt.js";
 import { idArray, wordsOf, type Ids } from "./id-set.js";
-import type { MessageReader, MessageWriter } from "./message.js";
+import type { MessageReader, MessageWriter } from "../message.js";
 
 /** 32 strata of 80 cells each, as in section 5 of the paper. */
 const STRATA = 32;

@@ -2,7 +2,7 @@
  * Binary message encoding: a growable writer, and a reader that rejects truncated input. Integers are LEB128 varints,
  * and fixed-width words are little-endian.
  */
-import { InputError } from "../../shared/errors.js";
+import { InputError } from "../shared/errors.js";
 
 const BYTES_START = 256;
 /** A varint byte carries 7 bits of the value, lowest first. Its top bit (0x80) is set if more bytes follow. */
@@ -13,6 +13,11 @@ export class MessageWriter {
   #bytes = new Uint8Array(BYTES_START);
   #view = new DataView(this.#bytes.buffer);
   #length = 0;
+
+  /** Bytes written so far. */
+  get length(): number {
+    return this.#length;
+  }
 
   byte(value: number): this {
     this.#reserve(1);
