@@ -80,7 +80,8 @@ describe("a pinned run", () => {
     ["ethereum-consensus", "gossipsub-v1.1", /messageBytes: 100000 → 1024;.* degree: 25 → 8;/],
     ["push", "push-sum", /main measure: time until 99.% know → time until 99.% have an estimate/],
   ])("lists how %s differs from %s", async (pinned, current, listed) => {
-    const [before, after] = [await play(`${pinned}&nodes=50`), await play(`${current}&nodes=50`)];
+    const before = await play(`${pinned}&nodes=50`);
+    const after = await play(`${current}&nodes=50`);
     expect(answerFor(after.record, before.record).notes[0]).toMatch(listed);
   });
 });

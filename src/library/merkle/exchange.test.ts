@@ -155,7 +155,7 @@ describe("refuses", () => {
   /** A message for this tree with a right checksum. */
   function sealed(step: number, ...records: number[]): Uint8Array {
     const body = Uint8Array.of(...messages[0]!.subarray(0, 3), step, ...records);
-    return Uint8Array.of(...body, ...Uint8Array.fromHex(xxh64(body).slice(8)).reverse());
+    return Uint8Array.of(...body, ...Buffer.from(xxh64(body).slice(8), "hex").reverse());
   }
 
   it.each<[unknown, string]>([

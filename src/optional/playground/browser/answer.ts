@@ -86,7 +86,8 @@ function pairOf(record: RunRecord, pinned: RunRecord): [pinned: Run, current: Ru
  * headline names it. Another model brings defaults of its own, so then nothing else may differ.
  */
 function isComparable(pair: readonly [Run, Run]): boolean {
-  const [a, b] = [pair[0].record.scenario, pair[1].record.scenario];
+  const a = pair[0].record.scenario;
+  const b = pair[1].record.scenario;
   const isOneModel = a.protocol === b.protocol && a.title === b.title;
   return (isOneModel || differencesOf(pair).length === 0) && pairsAnswer(pair) !== undefined;
 }
