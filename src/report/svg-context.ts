@@ -172,7 +172,7 @@ export class SvgContext {
   }
 
   /** Chart.js draws a bar's border as the area between two rectangles, with the rule "evenodd". */
-  fill(rule?: "nonzero" | "evenodd"): void {
+  fill(rule?: unknown): void {
     if (this.#path === "") return;
     const paint = this.#paintAttributes("fill", this.fillStyle);
     const ruled = rule === "evenodd" ? ' fill-rule="evenodd"' : "";
