@@ -6,13 +6,13 @@ scenarios:
   - name: replica-sync
     title: Replica sync
     protocol: replica-sync
-    parameters: { updates: 4 }
+    parameters: { updates: 32 }
     answer: [elapsedMs, timeToEqual, repairedShare]
     nodes: 1e6
     network: { topology: complete, latency: round, lossRatio: 0.1 }
     clock: { kind: round }
     seed: 1
-    trials: 6
+    trials: 3
     workers: 2
     backend: both
 

@@ -155,6 +155,11 @@ export interface HostMeasures {
    * standstill (src/shared/standstill.ts).
    */
   readonly progress?: string;
+  /**
+   * Measures that are rates of the model's stream, each with the series of running totals that it adds up. The unit
+   * "bytes/s" is per second, and any other per round.
+   */
+  readonly streamRates?: Readonly<Record<string, readonly string[]>>;
   /** Series that only serve a summary. Records leave them out. */
   readonly unrecorded?: readonly string[];
   /** The model's own times that wait for a level of coverage, with that level in percent: { timeToEqual: 100 }. */

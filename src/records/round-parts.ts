@@ -17,11 +17,13 @@ const share = z.number().min(0).max(1);
 
 /** The parts of a run's rounds, reduced to what a report shows. */
 export const roundPartsSchema = z.strictObject({
+  /** What a time of `byTrial` covers. Absent before 4.0, when it was the mean round of a whole trial. */
+  span: z.enum(["loaded round", "mean round", "trial"]).optional(),
   backends: z
     .array(
       z.strictObject({
         backend: z.enum(["wasm", "ts"]),
-        /** The mean round of each trial. An index has the same seed on both backends. */
+        /** A time for each trial. An index has the same seed on both backends. */
         byTrial: partTimesSchema,
         /** Each round, as the mean of the trials that ran it. Empty if the rounds were not timed. */
         byRound: partTimesSchema,
@@ -35,3 +37,4 @@ export const roundPartsSchema = z.strictObject({
 export type PartTimes = z.infer<typeof partTimesSchema>;
 export type Part = keyof PartTimes;
 export type RoundParts = z.infer<typeof roundPartsSchema>;
+export type Span = NonNullable<RoundParts["span"]>;

@@ -2,6 +2,7 @@
 import type { RunRecord } from "../records/run/record.js";
 import type { TimingRow } from "../records/timing/record.js";
 import { isBusy } from "../shared/busy.js";
+import { MAIN_ROUND } from "../shared/main-round.js";
 import { mean } from "../shared/statistics/sum.js";
 import { plural } from "./format.js";
 
@@ -40,10 +41,21 @@ export function busyRunNotes(records: readonly RunRecord[]): string[] {
   const aboutTime = records.filter(
     ({ comparison, arms }) => comparison.timed || arms[0]?.trials[0]?.kernelMs !== undefined,
   );
-  return busyNotes(
+  const notes = busyNotes(
     (aboutTime.length > 0 ? aboutTime : records).map(({ comparison }) => comparison),
     "run",
   );
+  const lacksParts = ({ scenario, arms }: RunRecord): boolean =>
+    scenario.protocol === MAIN_ROUND.protocol &&
+    arms.some(({ trials }) =>
+      trials.some(({ kernelMs, loaded }) => !kernelMs && loaded !== undefined),
+    );
+  return aboutTime.some(lacksParts)
+    ? [
+        ...notes,
+        "The times of the parts are withheld, because long waits for a core would distort them.",
+      ]
+    : notes;
 }
 
 /** The mean over a row's rounds. Rows of other tools have none. */

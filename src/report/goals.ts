@@ -1,6 +1,7 @@
 /** Formats goals and their outcomes, consistently for the terminal and the page. */
 import type { Measure } from "../simulator/metrics/common.js";
 import type { GoalResult } from "../simulator/metrics/goals.js";
+import { whyNoRate } from "../simulator/metrics/totals.js";
 import { escape } from "./escape.js";
 import { readingText, type Fact } from "./facts.js";
 import { plural } from "./format.js";
@@ -56,11 +57,16 @@ export function goalText(goal: Goal, fact?: Fact): string {
   const runLabel = at === "" ? "" : ` (${at})`;
   const missesNote =
     state === "met" && trialsMissed > 0 ? `; ${trialsMissed} of ${trials} trials miss it` : "";
-  const advice = state === "undecided" ? `; ${whyUndecided(goal)}` : "";
+  const reason = state === "undecided" ? whyUndecided(goal) : whyWithoutValue(goal);
+  const advice = reason === undefined ? "" : `; ${reason}`;
   const value =
     fact === undefined ? valueOf(goal) + remarkOnValue(goal) : readingText(fact.unit, fact);
   const death = goal.nodeDied ? " because a node died" : "";
   return `${SIGNS[state]} ${text}${runLabel}: ${state}${death}, ${value}${missesNote}${advice}`;
+}
+
+function whyWithoutValue({ value, measure, unsure }: Goal): string | undefined {
+  return value === null && !unsure ? whyNoRate(measure) : undefined;
 }
 
 /** What would decide a goal, or why nothing can. */
@@ -105,6 +111,7 @@ function goalItem(goal: Goal): string {
   if (state === "met" && trialsMissed > 0)
     words.push(`<span>${trialsMissed} of ${trials} trials miss it</span>`);
   if (goal.trialsNeeded !== undefined) words.push(`<span>${whyUndecided(goal)}</span>`);
+  if (whyWithoutValue(goal)) words.push(`<span>${whyWithoutValue(goal)}</span>`);
   if (goal.nodeDied) words.push("<span>a node died</span>");
 
   const sign = `<b aria-hidden="true">${SIGNS[state]}</b>`;

@@ -48,10 +48,13 @@ export function speedupRangeText(speedups: readonly Ratio[]): string {
 }
 
 /** "2.8× (2.7–2.9)". It is short, so that two such columns fit into a terminal. */
-export function speedupCell(ratio: Ratio | null | undefined): string {
+export function speedupCell(
+  ratio: (Ratio & { readonly rounds?: number }) | null | undefined,
+): string {
   if (ratio === null || ratio === undefined) return NO_VALUE;
   const interval = intervalText(ratio, "–");
-  return interval === NO_VALUE ? speedupText(ratio) : `${speedupText(ratio)} (${interval})`;
+  if (interval !== NO_VALUE) return `${speedupText(ratio)} (${interval})`;
+  return speedupText(ratio) + ((ratio.rounds ?? 1) > 1 ? " (too few trials)" : "");
 }
 
 export const SPEEDUP_AXIS = "TypeScript time ÷ WASM time";

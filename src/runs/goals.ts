@@ -1,14 +1,14 @@
 /** Collects from a run's trials the evidence on each goal (a limit on a measure), which metrics/goals.ts judges. */
 import type { GoalRecord, TrialRecord } from "../records/run/record.js";
 import { upperBoundFlag } from "../shared/filter-file.js";
-import { MS_PER_HOUR } from "../shared/units.js";
 import { lastFaultEnd } from "../simulator/metrics/conditions.js";
 import { isUpper, type Goal } from "../simulator/metrics/goal-statistics.js";
 import { judgeGoals, type GoalResult, type TrialEvidence } from "../simulator/metrics/goals.js";
 import { fatesOf } from "../simulator/metrics/intervals.js";
 import { isBeforeFaultEnd, isMoment, judgedName } from "../simulator/metrics/judged.js";
-import { kernelTimesOf } from "../simulator/metrics/kernel-times.js";
-import { measuresOf } from "../simulator/metrics/measures.js";
+import { ownValuesOf } from "../simulator/metrics/kernel-times.js";
+import { hoursOf, measuresOf } from "../simulator/metrics/measures.js";
+import { totalOf } from "../simulator/metrics/totals.js";
 import { fullRounds } from "../simulator/scenario/length.js";
 import type { Scenario } from "../simulator/scenario/scenario.js";
 import { eventsOf } from "./events.js";
@@ -16,17 +16,8 @@ import { recoveryField } from "./recovery.js";
 
 /** A measure of a trial by its name; null when the trial has no value. */
 export function measured(trial: TrialRecord, name: string): number | null {
-  const isTrialField =
-    name === "rounds" ||
-    name === "elapsedMs" ||
-    name === "nsPerNodeRound" ||
-    name === "cpuMsPerNode";
-  return (isTrialField ? trial[name] : trial.metrics[name]) ?? kernelTimesOf(trial)[name] ?? null;
-}
-
-/** The simulated hours of a trial, during which a rare event could occur. */
-export function hoursOf({ clock }: Pick<Scenario, "clock">, { series }: TrialRecord): number {
-  return clock.kind === "event" ? (series.time.at(-1) ?? 0) / MS_PER_HOUR : 0;
+  const own = ownValuesOf(trial);
+  return (Object.hasOwn(own, name) ? own[name] : trial.metrics[name]) ?? null;
 }
 
 /** Whether the model cannot predict the goal's measure in this trial. After an overflow of a cap, it can predict none. */
@@ -82,7 +73,7 @@ function boundOnMissingValue(
   trial: TrialRecord,
   goal: Goal,
 ): number | undefined {
-  if (measured(trial, goal.measure) !== null) return undefined;
+  if (measured(trial, goal.measure) !== null || totalOf(goal.measure)) return undefined;
   const trialEnd = trial.series.time.at(-1) ?? 0;
   // A trial that reached its coverage before the fault was over has not failed to recover.
   const isCoveredEarly = trial.stopped === "coverage" && trialEnd <= lastFaultEnd(scenario);

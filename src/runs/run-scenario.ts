@@ -31,7 +31,7 @@ import { isPacked } from "../simulator/engine/memory/packed.js";
 import { planTrial } from "../simulator/engine/plan/plan.js";
 import { answerOfRun, hiddenMeasures, workloadOf } from "../simulator/metrics/answer.js";
 import { choicesField } from "../simulator/metrics/choices.js";
-import { kernelTimesOf } from "../simulator/metrics/kernel-times.js";
+import { ownValuesOf } from "../simulator/metrics/kernel-times.js";
 import { recordedMeasures } from "../simulator/metrics/measures.js";
 import { summarize } from "../simulator/metrics/summary.js";
 import { ranParameters } from "../simulator/scenario/clock.js";
@@ -404,15 +404,9 @@ export class Session {
         return [name, summaryOf(name, values)];
       }),
     );
-    for (const name of ["rounds", "elapsedMs", "nsPerNodeRound"] as const) {
-      if (trials.length > 0) summary[name] = summarize(trials.map((trial) => trial[name]));
-    }
-    const cpuMs = trials.flatMap(({ cpuMsPerNode }) => cpuMsPerNode ?? []);
-    if (cpuMs.length > 0) summary["cpuMsPerNode"] = summarize(cpuMs);
-    const kernelTimes = trials.map(kernelTimesOf);
-    for (const name in kernelTimes[0]) {
-      summary[name] = summarize(kernelTimes.map((times) => times[name]!));
-    }
+    const own = trials.map(ownValuesOf);
+    for (const name of new Set(own.flatMap(Object.keys)))
+      summary[name] = summarize(own.map((values) => values[name] ?? null));
     const { bytesPerNode, memoryBytes, workers } = executor.plan;
     return { backend, workers, bytesPerNode, memoryBytes, trials, summary };
   }

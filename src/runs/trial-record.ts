@@ -14,19 +14,20 @@ import { COVERAGE_TIMES, coverageMetrics } from "../simulator/metrics/coverage.j
 import { energyMetrics } from "../simulator/metrics/energy.js";
 import { healingMetrics } from "../simulator/metrics/healing.js";
 import { diedOut, fatesOf, trialInterval } from "../simulator/metrics/intervals.js";
-import { kernelTimesOf } from "../simulator/metrics/kernel-times.js";
+import { alarmMetrics } from "../simulator/metrics/alarms.js";
 import { kindTotals } from "../simulator/metrics/kinds.js";
 import { measuresOf, namedMetrics } from "../simulator/metrics/measures.js";
 import { withNulls } from "../simulator/metrics/missing.js";
 import { recoveryMetrics } from "../simulator/metrics/recovery.js";
 import { sinceFirstFault } from "../simulator/metrics/since-fault.js";
 import { summarize, WITHHELD_SUMMARY, type SampleSummary } from "../simulator/metrics/summary.js";
-import { byteRate, trafficMetrics } from "../simulator/metrics/traffic.js";
+import { trafficMetrics } from "../simulator/metrics/traffic.js";
 import { asStreamMeasure, withUnfinished } from "../simulator/metrics/unfinished.js";
 import { zoneMetrics } from "../simulator/metrics/zones.js";
 import { CURVE_MS } from "../shared/units.js";
 import type { FinishedTrial } from "../workers/jobs.js";
 import { fullTableNotes, overflowsOf } from "./overflows.js";
+import { loadOf } from "./loaded-rounds.js";
 import { partTimesOf } from "./part-times.js";
 import { stepsPerPoint } from "./record-size.js";
 import type { Scenario } from "../simulator/scenario/scenario.js";
@@ -59,26 +60,33 @@ export function rawTrialRecord(scenario: Scenario, result: FinishedTrial): Trial
   const counts = countsOf(scenario, { ...result, series: seriesWithReturning });
   const fullSeries = fullSeriesOf(scenario, result, counts);
   const sinceFault = sinceFirstFault(scenario, fullSeries);
-  const baseMetrics = {
+  const counted = {
     ...baseMetricsOf(scenario, result, counts),
     ...sinceFault.metrics,
     ...standstillMetrics(scenario, fullSeries),
   };
   const cpuFields = cpuFieldsOf(scenario, result);
-  const nsPerNodeRound = (elapsedMs * NS_PER_MS) / (scenario.nodes * Math.max(ranRounds, 1));
-
-  // Derive further measures, such as rates, from the values above.
-  const measuredTrial = {
-    rounds,
-    elapsedMs,
-    nsPerNodeRound,
+  const nsPerNodeOf = (roundMs: number): number => (roundMs * NS_PER_MS) / scenario.nodes;
+  const meanRoundMs = elapsedMs / Math.max(ranRounds, 1);
+  const countedTrial = {
+    ...result,
+    nsPerNodeRound: nsPerNodeOf(meanRoundMs),
     ...cpuFields,
-    ...kernelTimesOf(result),
-    metrics: baseMetrics,
+    metrics: counted,
     // A failure detector tracks a sample of the nodes, and weights each alarm by the nodes that it stands for.
     isWeighted: true,
     series: fullSeries,
   };
+  const { metrics: rates, ...load } = loadOf(
+    scenario,
+    countedTrial,
+    counts,
+    startUpOf(scenario, counts).steps,
+  );
+  const baseMetrics = { ...counted, ...rates, ...alarmMetrics(scenario, counted, fullSeries) };
+
+  // Derive further measures, such as times in ms, from the values above.
+  const measuredTrial = { ...countedTrial, metrics: baseMetrics };
   const measureDefinitions = measuresOfTrial(scenario, result);
   const derivedMetrics = namedMetrics(measureDefinitions, measuredTrial, scenario);
   // The times to coverage come with the derived measures, so a model that spreads nothing has none.
@@ -105,14 +113,14 @@ export function rawTrialRecord(scenario: Scenario, result: FinishedTrial): Trial
     rounds,
     stopped: result.stopped,
     elapsedMs,
-    ...(result.kernelMs === undefined ? {} : { kernelMs: result.kernelMs }),
     ...partTimesOf(result),
+    ...load,
     ...incidentFields(scenario, result, sinceFault.note),
     ...overflowsOf(scenario.protocol, result),
     ...(unsure && { unsure }),
     ...(lowerBounds.length > 0 && { lowerBounds }),
     ...verdictField(result),
-    nsPerNodeRound,
+    nsPerNodeRound: nsPerNodeOf(load.loaded?.roundMs ?? meanRoundMs),
     ...cpuFields,
     metrics: recordedMetrics,
     series: downsampledSeries(scenario, seriesWithReturning, fullSeries),
@@ -124,14 +132,11 @@ export function rawTrialRecord(scenario: Scenario, result: FinishedTrial): Trial
  * begins, which they declare as `leadMs`. Spreading times and traffic are counted from its end.
  */
 function baseMetricsOf(scenario: Scenario, result: FinishedTrial, counts: TrialCounts): Metrics {
-  const { clock, nodes, protocol, parameters, network } = scenario;
+  const { nodes, protocol, parameters, network } = scenario;
   const { series } = result;
   const messageBytes = protocol.wireBytes(parameters);
-  const startUpMs = protocol.leadMs?.(parameters, clock.tickMs * clock.periodTicks) ?? 0;
-  const startUpSteps = startUpStepCount(counts.time, startUpMs);
+  const { ms: startUpMs, steps: startUpSteps } = startUpOf(scenario, counts);
   const traffic = trafficMetrics(counts, messageBytes, startUpSteps);
-  const trafficStartMs = counts.time[startUpSteps - 1] ?? 0;
-  const trafficMs = (counts.time.at(-1) ?? 0) - trafficStartMs;
   const coverage = coverageMetrics(countedFrom(counts, startUpMs));
   // A change shows only in the sample at the end of its step. These series say how much earlier it really happened.
   const timingCorrections = leadSeries(result.leads, series.time.length + 1);
@@ -139,7 +144,8 @@ function baseMetricsOf(scenario: Scenario, result: FinishedTrial, counts: TrialC
   return {
     ...coverage,
     ...traffic,
-    ...(clock.kind === "event" ? byteRate(traffic, trafficMs) : {}),
+    // `loadOf` fills it in. Tables keep the order of these keys.
+    ...(scenario.clock.kind === "event" && { bytesPerNodeSecond: null }),
     ...(network.zones === undefined ? {} : zoneMetrics(series, startUpSteps)),
     ...energyOf(scenario, counts),
     ...(isRumorModel(protocol)
@@ -176,10 +182,10 @@ function fullSeriesOf(
   return { time, measures };
 }
 
-/** The number of steps that end within the start-up time. */
-function startUpStepCount(stepTimes: TrialCounts["time"], startUpMs: number): number {
-  if (startUpMs === 0) return 0;
-  return stepTimes.findLastIndex((time) => time <= startUpMs) + 1;
+/** The model's start-up time, and the number of steps that end within it. */
+function startUpOf({ protocol, parameters, clock }: Scenario, { time }: TrialCounts) {
+  const ms = protocol.leadMs?.(parameters, clock.tickMs * clock.periodTicks) ?? 0;
+  return { ms, steps: ms === 0 ? 0 : time.findLastIndex((end) => end <= ms) + 1 };
 }
 
 /** If a trial spread many items (a "stream"), its times to coverage are percentiles of the deliveries. */

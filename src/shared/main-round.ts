@@ -1,11 +1,20 @@
 /** The main benchmark: the round that `npm start`, `hearsay bench` and `hearsay wasm` time, and its size on a machine. */
 
-/** A test holds the first scenario of bench/scenarios/demo.yaml to these settings. */
+/**
+ * A steady load of one update in each round. With a million nodes the first has spread after about 20 rounds. A test holds
+ * the first scenario of bench/scenarios/demo.yaml to these settings.
+ */
 export const MAIN_ROUND = {
   protocol: "replica-sync",
   nodes: 1e6,
-  parameters: { updates: 4 },
+  parameters: { updates: 32 },
   network: { lossRatio: 0.1 },
+} as const;
+
+/** For a command that shows only its time. The rounds after the last write would be half of the trial. */
+export const TIMED_ROUND = {
+  ...MAIN_ROUND,
+  stop: { maxRounds: MAIN_ROUND.parameters.updates },
 } as const;
 
 /** The node counts to try, largest first. */

@@ -7,6 +7,8 @@ import { sha256 } from "../../shared/sha256.js";
 import { shellWord, shellWords } from "../../shared/shell.js";
 import { withFilterFiles } from "../../runs/own-filter.js";
 import { loadSteps } from "../../runs/own-protocol.js";
+import { steadyRounds, wantsSteadyLoad, withSteadyLoad } from "../../runs/steady-load.js";
+import { planTrial } from "../../simulator/engine/plan/plan.js";
 import { openSuite } from "../../runs/suite.js";
 import type { SweepTask } from "../../runs/sweeps/sweep.js";
 import { timedTask } from "../../runs/sweeps/timed.js";
@@ -87,7 +89,7 @@ async function openLoad(load: string) {
   const given = await withFilterFiles(flagLayer(flags), suite.scenarios);
   const sweep = resolveVariants([scenario!, given]);
   // The keys of the tasks are not used, so they need no hash of the module.
-  const tasks = (await buildTasks(sweep.variants, "")).map(timedTask);
+  const tasks = withSteadyLoads(name, await buildTasks(sweep.variants, "")).map(timedTask);
   const sizes = tasks.map((task) => task.scenario.nodes);
   const textOf = (task: SweepTask): string | null => {
     // The gate takes only one backend, by default WASM.
@@ -96,6 +98,21 @@ async function openLoad(load: string) {
     return chosen?.map((word) => shellWord(word)).join(" ") ?? null;
   };
   return { suite, title: sizedTitle(titleOf(suite, given), sizes), sweep, tasks, textOf };
+}
+
+/** The loads of one size last equally long, so that the model's answers can be compared. */
+function withSteadyLoads(name: string, tasks: readonly SweepTask[]): SweepTask[] {
+  return tasks.map((task) => {
+    if (!wantsSteadyLoad(name, task.scenario)) return task;
+    const ofSize = tasks.filter(({ scenario }) => scenario.nodes === task.scenario.nodes);
+    const scenario = withSteadyLoad(
+      task.scenario,
+      Math.max(...ofSize.map((each) => steadyRounds(each.scenario))),
+    );
+    // A load that does not fit is refused before any is timed.
+    planTrial({ ...scenario, observe: false });
+    return { ...task, scenario };
+  });
 }
 
 /** A default that is typed makes no other load. Nor do the number of trials, and an edit of the user's code. */

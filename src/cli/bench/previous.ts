@@ -60,8 +60,9 @@ function isComparable(record: BenchRecord, other: BenchRecord): boolean {
   );
 }
 
-function sameRow({ rows }: BenchRecord, { id, size }: BenchRow): BenchRow | undefined {
-  return rows.find((row) => row.id === id && row.size === size);
+/** Before 4.0, a whole round had another load, and no `span`. */
+function sameRow({ rows }: BenchRecord, { id, size, parts }: BenchRow): BenchRow | undefined {
+  return rows.find((row) => row.id === id && row.size === size && row.parts?.span === parts?.span);
 }
 
 function readBench(file: string): BenchRecord | undefined {

@@ -6,9 +6,11 @@ import {
   MAIN_ROUND,
   roundBytes,
   roundNodes,
+  TIMED_ROUND,
   workersBeside,
   type Machine,
 } from "../../shared/main-round.js";
+import { inRounds } from "../../shared/loaded.js";
 import { NS_PER_MS } from "../../shared/units.js";
 import { runScenario } from "../../runs/run-scenario.js";
 import { scenarioOf } from "../../simulator/scenario/resolve.js";
@@ -24,12 +26,12 @@ export interface RoundCell {
 
 /** Short trials are cheap and noisy, so small sizes get more of them. */
 const SMALLER_SIZES = [
-  { nodes: 1e3, trials: 40 },
-  { nodes: 1e4, trials: 30 },
-  { nodes: 1e5, trials: 8 },
-  { nodes: 2.5e5, trials: 4 },
+  { nodes: 1e3, trials: 30 },
+  { nodes: 1e4, trials: 15 },
+  { nodes: 1e5, trials: 4 },
+  { nodes: 2.5e5, trials: 3 },
 ];
-const LARGEST_SIZE_TRIALS = 6;
+const LARGEST_SIZE_TRIALS = 3;
 const QUICK_NODES_MAX = 1e4;
 /** The nodes in a full shard, the part of the network that one worker simulates at a time. */
 const SHARD_NODES = 62_500;
@@ -37,7 +39,7 @@ const FEWER_WORKERS = [1, 2, 4, 8];
 /** The fewest full shards at which worker counts are worth comparing. */
 const SHARDS_MIN = 4;
 /** Trials per backend for each of the lower worker counts in that comparison. */
-const WORKER_TRIALS = 4;
+const WORKER_TRIALS = 3;
 
 /** Plans each size on all cores, and one size with fewer workers too. `isShrunk` tells that memory limits the largest. */
 export function planRounds(machine: Machine, isQuick: boolean) {
@@ -65,11 +67,11 @@ export function planRounds(machine: Machine, isQuick: boolean) {
 }
 
 export function roundScenario(cell: RoundCell): Promise<Scenario> {
-  return scenarioOf({ ...MAIN_ROUND, ...cell, backend: "both", observe: false });
+  return scenarioOf({ ...TIMED_ROUND, ...cell, backend: "both", observe: false });
 }
 
 /**
- * Times one cell. Each trial gives one measurement: its mean time per round.
+ * Times one cell. Each trial gives one measurement: the mean time of its loaded rounds.
  * @returns undefined after an interrupt
  */
 export async function measureRound(
@@ -78,11 +80,11 @@ export async function measureRound(
   onTrial: (trial: number | "warm-up") => void,
 ): Promise<BenchRow | undefined> {
   const scenario = await roundScenario(cell);
-  const roundNs = { wasm: [] as number[], ts: [] as number[] };
+  const roundMs = { wasm: [] as (readonly number[])[], ts: [] as (readonly number[])[] };
   const record = await runScenario(scenario, {
     signal,
     onProgress: ({ trial, isWarmUp }) => onTrial(isWarmUp ? "warm-up" : trial),
-    onRoundTimes: (backend, times) => roundNs[backend].push(...times.map((ms) => ms * NS_PER_MS)),
+    onRoundTimes: (backend, times) => roundMs[backend].push(times),
     onFailure: (cause, error) => {
       throw error ?? new Error(cause);
     },
@@ -93,11 +95,16 @@ export async function measureRound(
   const times = arms.map(({ backend, trials }) => ({
     name: backend,
     digest: trials[0]!.digest,
-    ns: trials.map(({ elapsedMs, rounds }) => (elapsedMs * NS_PER_MS) / rounds),
+    ns: trials.flatMap(({ loaded }) => (loaded ? loaded.roundMs! * NS_PER_MS : [])),
     // The backend counts as having reached a steady speed, because the run starts with a warm-up.
     isSettled: true,
     // The times of the individual gossip rounds, for percentiles.
-    samples: { ns: roundNs[backend], operations: 1 },
+    samples: {
+      ns: trials
+        .flatMap(({ loaded }, at) => (loaded ? inRounds(roundMs[backend][at]!, loaded) : []))
+        .map((ms) => ms * NS_PER_MS),
+      operations: 1,
+    },
   }));
   const { workers, memoryBytes } = arms[0]!;
   return {

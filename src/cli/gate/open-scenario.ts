@@ -10,8 +10,9 @@ import { measuresOf } from "../../simulator/metrics/measures.js";
 import { withFilterFiles } from "../../runs/own-filter.js";
 import { loadSteps } from "../../runs/own-protocol.js";
 import { buildWithWorkers } from "../../runs/overlay-threads.js";
+import { wantsSteadyLoad, withSteadyLoad } from "../../runs/steady-load.js";
 import { openSuite } from "../../runs/suite.js";
-import { findSuite } from "../../simulator/scenario/find.js";
+import { builtinNames, findSuite, isShipped } from "../../simulator/scenario/find.js";
 import type { LoadedSuite } from "../../simulator/scenario/load.js";
 import { labelOf, merge } from "../../simulator/scenario/merge-layers.js";
 import { rangesOf } from "../../simulator/scenario/ranges.js";
@@ -28,7 +29,8 @@ export async function openScenario([name, ...args]: readonly string[]): Promise<
   const suite = await openSuite(name!, [], loadSteps, workloadChoice(flags));
   refuseSeveral(name!, suite, flags);
   const layers = [...suite.scenarios, await withFilterFiles(flagLayer(flags), suite.scenarios)];
-  const scenario = await resolveScenario(layers).build(buildWithWorkers);
+  const built = await resolveScenario(layers).build(buildWithWorkers);
+  const scenario = wantsSteadyLoad(name!, built) ? withSteadyLoad(built) : built;
   planTrial(scenario);
   const asked = layers.findLast(({ settings }) => settings.backend)?.settings.backend;
   const backends = [asked === "ts" ? "ts" : "wasm"] as const;
@@ -69,8 +71,14 @@ export function parseRunFlags(args: readonly string[]): RunFlags {
 }
 
 export function refuseSuite(name: string, { scenarios }: Pick<LoadedSuite, "scenarios">): void {
-  if (scenarios.length > 1)
-    throw new InputError(`${name} has ${scenarios.length} scenarios, but a benchmark needs one`);
+  if (scenarios.length <= 1) return;
+  const named = scenarios.flatMap(({ settings }) => [settings.preset, settings.protocol]);
+  const single = named.find(
+    (each) => typeof each === "string" && !builtinNames().includes(each) && isShipped(each),
+  );
+  throw new InputError(
+    `${name} has ${scenarios.length} scenarios, but a benchmark needs one${single ? `, such as --run ${String(single)}` : ""}`,
+  );
 }
 
 function refuseSeveral(

@@ -3,7 +3,6 @@
  * The steps fill named counters, which are sampled throughout a trial. A "series" has one value per sample. A measure
  * is computed from the final counters, or with `overTrial` from whole series.
  */
-import { sum } from "../../shared/statistics/sum.js";
 import type { MeasureText } from "../measure-text.js";
 import type { Measures, Series } from "../protocol.js";
 import { Counters } from "../shared/counters.js";
@@ -90,16 +89,8 @@ function overdueShare({ updatesBorn = [], learnRounds100, ...series }: Series): 
   return overduePerNode / born;
 }
 
-/** Declares a measure of the bytes of these kinds, per node and round. */
-const traffic = (kinds: readonly (typeof BYTES)[number][], text: Omit<MeasureText, "unit">) =>
-  counters.overTrial(
-    (series) =>
-      ratio(
-        sum(kinds, (kind) => lastOf(series[`${kind}PerNode`])),
-        lastOf(series.elapsedRounds),
-      ),
-    { unit: "bytes", better: "lower", ...text },
-  );
+const traffic = (text: Omit<MeasureText, "unit">) =>
+  counters.fromHost({ unit: "bytes", better: "lower", ...text });
 
 // In the texts for reports, # stands for the value. `never` is shown if there is no value, and `none` if it is 0.
 const HEADLINE = {
@@ -152,7 +143,7 @@ const declared = counters.measures({
     population: "live nodes",
     says: "# of the nodes lack an overdue update",
   }),
-  bytesPerNodeRound: traffic(BYTES, {
+  bytesPerNodeRound: traffic({
     meaning: "sent per node per round",
     label: "traffic per node per round",
     says: "# per node per round",
@@ -180,11 +171,11 @@ const declared = counters.measures({
     says: "# missing updates per node at the end",
     none: "without a missing update",
   }),
-  comparingBytesPerNodeRound: traffic(["comparingBytes"], {
+  comparingBytesPerNodeRound: traffic({
     meaning: "of comparisons per node per round",
   }),
-  updateBytesPerNodeRound: traffic(["updateBytes"], { meaning: "of updates per node per round" }),
-  rumorBytesPerNodeRound: traffic(["rumorBytes"], { meaning: "of rumors per node per round" }),
+  updateBytesPerNodeRound: traffic({ meaning: "of updates per node per round" }),
+  rumorBytesPerNodeRound: traffic({ meaning: "of rumors per node per round" }),
   byRumorShare: counters.share("byRumor", DELIVERIES, {
     meaning: "updates that were learned as rumors",
     population: "deliveries",
@@ -226,6 +217,10 @@ const declared = counters.measures({
 export const measures: Measures = {
   ...declared,
   histograms: 1,
+  streamRates: {
+    bytesPerNodeRound: BYTES.map((kind) => `${kind}PerNode`),
+    ...Object.fromEntries(BYTES.map((kind) => [`${kind}PerNodeRound`, [`${kind}PerNode`]])),
+  },
   undigested: UNDIGESTED.length,
   notes: ({ keys, entryBytes }, _, losesState) =>
     losesState ? [refillNote(keys! * entryBytes!)] : [],

@@ -170,7 +170,7 @@ export default defineProtocol({
   follows: "BIP 152 version 2 and Bitcoin Core, August 2026",
   parameters,
   ...itemRelay,
-  timing: evenWork("blocks", "interval"),
+  timing: evenWork("blocks", "interval", { spread: "deliveredMsTo99" }),
   // Nothing in the model is periodic, but a trial is usually limited to 1000 periods. A period of a sixtieth of the
   // block interval, in whole seconds, leaves time for ten blocks or more.
   periodMs: ({ interval }) => 1000 * Math.max(1, Math.round(interval / 60_000)),

@@ -194,6 +194,11 @@ export default defineProtocol({
       count: "changes",
       lasts: ({ parameters: given }) => (given.changes - 1) * given.changeRounds,
     },
+    stream: ({ parameters: { changes, changeRounds: interval } }, roundsOf) => {
+      const lastWrite = (changes - 1) * interval;
+      // Only the last change is timed. The first takes as long.
+      return { spread: roundsOf("timeTo99") - lastWrite, lastWrite, interval };
+    },
   },
   // All state is declared in `model`.
   fields: () => [],

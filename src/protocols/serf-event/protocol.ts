@@ -465,7 +465,7 @@ export default defineProtocol({
   dies: true,
   systems: [consul(parameters)],
   // The work is `events` items, evenly spaced `eventInterval` apart.
-  timing: evenWork("events", "eventInterval"),
+  timing: evenWork("events", "eventInterval", { spread: "spreadMsTo99" }),
   // The protocol itself decides which nodes a node gossips with.
   choosesPeers: false,
   periodMs: ({ gossipInterval }) => gossipInterval,

@@ -140,8 +140,8 @@ export class Counters<const Counter extends string, SeriesName extends string = 
     return { text, atEnd };
   }
 
-  /** A measure whose value comes from `Measures.inspect`. */
-  inspected(text: Text): MeasureDefinition<Counter> {
+  /** A measure whose value comes from `Measures.inspect` or `Measures.streamRates`. */
+  fromHost(text: Text): MeasureDefinition<Counter> {
     return { text };
   }
 

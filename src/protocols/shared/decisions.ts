@@ -35,7 +35,7 @@ const ATTEMPTS = 4;
 export function decisionTiming(timeout: string): Timing<Name> {
   return {
     settles: ({ parameters, periodMs }) => (ATTEMPTS * parameters[timeout]!) / periodMs,
-    ...evenWork("entries", "entryInterval"),
+    ...evenWork("entries", "entryInterval", { spread: "learnedMsP99" }),
   };
 }
 

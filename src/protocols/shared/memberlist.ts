@@ -222,7 +222,7 @@ export const memberlistLimitations = (
       (run.parameters.gossipNodes * run.parameters.probeInterval) / run.parameters.gossipInterval,
   }),
   run.pauseMs > 0 && {
-    measures: ["slowAlarmsPerNodeHour", "healthyAccused"],
+    measures: ["slowAlarmsPerNodeHour", "slowAlarmsPerNode", "healthyAccused"],
     why: "after a pause, a real process still fires a missed timer, and so may suspect other members; use a slow node instead of a pause",
   },
 ];

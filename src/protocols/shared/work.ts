@@ -4,22 +4,33 @@ import type { TimedRun, Timing } from "../protocol.js";
 /** The workload continues for this many rounds after a fault, so that the fault's effect shows. */
 const AFTER_ROUNDS = 10;
 
+interface EvenWork {
+  /** The name of the parameter with the ms before the first item. */
+  readonly start?: string | undefined;
+  /** The name of the measure that says how long an item spreads. Without one, the load is steady from the first. */
+  readonly spread?: string;
+}
+
 /**
  * The timing of a fixed number of evenly spaced work items.
  * @param count name of the parameter with the number of items
  * @param interval name of the parameter with the ms between two of them
- * @param start name of the parameter with the ms before the first
  */
-export function evenWork(count: string, interval: string, start?: string): Timing {
+export function evenWork(
+  count: string,
+  interval: string,
+  { start, spread }: EvenWork = {},
+): Timing {
+  const startOf = ({ parameters, periodMs }: TimedRun, item: number): number =>
+    ((start === undefined ? 0 : parameters[start]!) + item * parameters[interval]!) / periodMs;
+  const lasts = (run: TimedRun): number => startOf(run, run.parameters[count]! - 1);
   return {
-    work: {
-      count,
-      // The rounds until the last item starts.
-      lasts: ({ parameters, periodMs }) => {
-        const startMs = start === undefined ? 0 : parameters[start]!;
-        return (startMs + (parameters[count]! - 1) * parameters[interval]!) / periodMs;
-      },
-    },
+    work: { count, lasts },
+    stream: (run, roundsOf) => ({
+      spread: startOf(run, 0) + (spread === undefined ? 0 : roundsOf(spread)),
+      lastWrite: lasts(run),
+      interval: run.parameters[interval]! / run.periodMs,
+    }),
   };
 }
 
@@ -35,8 +46,8 @@ export function growingWork(
   start?: string,
   given?: (run: TimedRun) => number,
 ): Timing {
-  const work = evenWork(count, interval, start).work!;
+  const timing = evenWork(count, interval, { start });
   const span = evenWork(count, interval).work!.lasts;
   const afterFault = given ?? ((run: TimedRun) => Math.min(AFTER_ROUNDS, span(run)));
-  return { work: { ...work, afterFault }, settles: () => AFTER_ROUNDS };
+  return { ...timing, work: { ...timing.work!, afterFault }, settles: () => AFTER_ROUNDS };
 }

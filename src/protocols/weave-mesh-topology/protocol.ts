@@ -169,16 +169,22 @@ const counterMeasures = counters.measures({
     meaning: "changes learned by periodic gossip, not from peers that pass changes on",
     population: "deliveries",
   }),
-  broadcastBytesPerPeerSecond: counters.overTrial(
-    (series) => ratio(lastOf(series.broadcastBytesPerPeer), lastOf(series.elapsedSeconds)),
-    { unit: "bytes/s", better: "lower", meaning: "that a peer sends to forward changes" },
-  ),
+  broadcastBytesPerPeerSecond: counters.fromHost({
+    unit: "bytes/s",
+    better: "lower",
+    meaning: "that a peer sends to forward changes",
+  }),
   gossipBytesPerPeerSecond: counters.overTrial(
     (series) => ratio(lastOf(series.gossipBytesPerPeer), lastOf(series.elapsedSeconds)),
     { unit: "bytes/s", better: "lower", meaning: "that a peer sends as periodic gossip" },
   ),
 });
-const measures: Measures = { ...counterMeasures, histograms: 1, reached: "know all changes" };
+const measures: Measures = {
+  ...counterMeasures,
+  histograms: 1,
+  reached: "know all changes",
+  streamRates: { broadcastBytesPerPeerSecond: ["broadcastBytesPerPeer"] },
+};
 
 export default defineProtocol({
   title: "Weave's mesh of peers that gossip their links",
@@ -195,7 +201,7 @@ export default defineProtocol({
   }),
   clocks: ["event"],
   rests: () => true,
-  timing: evenWork("changes", "changeInterval"),
+  timing: evenWork("changes", "changeInterval", { spread: "learnMsP99" }),
   choosesPeers: false,
   needsLinks: true,
   overTcp: true,

@@ -8,6 +8,7 @@
  * with its raw samples.
  */
 import * as z from "zod";
+import { roundPartsSchema } from "../round-parts.js";
 import { measuredFields, RECORD_SCHEMA } from "../head.js";
 import { amountsSchema } from "../timing/task-facts.js";
 
@@ -349,13 +350,14 @@ const enginesSchema = z.strictObject({
 
 /**
  * The gossip round of `npm start` in all engines. Its only size is the number of nodes that was asked for. A timed row
- * has one point, with the nodes that the engine ran. A sample is one trial's mean time per round.
+ * has one point, with the nodes that the engine ran. A sample is one trial's time.
  */
 const wholeRoundSchema = enginesSchema.extend({
   /** The text of --run. Without it, this is the round of `npm start`. */
   run: z.string().optional(),
   rows: z.array(
     engineRowSchema.extend({
+      span: roundPartsSchema.shape.span,
       /** The processes that the samples come from. Old records lack it, and had one. */
       processes: z.int().min(1).optional(),
       /** The threads of each backend. */

@@ -7,7 +7,7 @@ import { TRIALS_KEPT_MAX, type SweptRun } from "../../records/sweep/record.js";
 import { mergeNotes } from "../../shared/node-notes.js";
 import { timeCurve } from "../../records/curves.js";
 import { sha256 } from "../../shared/sha256.js";
-import { kernelTimesOf } from "../../simulator/metrics/kernel-times.js";
+import { ownValuesOf } from "../../simulator/metrics/kernel-times.js";
 import { summariesOf } from "../trial-record.js";
 import { goalResults } from "../goals.js";
 import { trialsAtMost, trialsInAll } from "../more-trials.js";
@@ -113,7 +113,7 @@ export function sweptRun(
   trialCount: number,
   trialCountMax = trialCount,
 ): SweptRun {
-  const columns = measureColumns(trials);
+  const columns = measureColumns(scenario, trials);
   const summaryOf = summariesOf(scenario, trials);
   // The first unexpected crash of a node's own code, if any.
   const death = trials.find((trial) => trial.death !== undefined)?.death;
@@ -144,13 +144,17 @@ export function sweptRun(
 }
 
 /** The name of each measure, with its value in each trial. Measures without any value are dropped, unless withheld. */
-function measureColumns(trials: readonly TrialRecord[]) {
+function measureColumns({ protocol }: Scenario, trials: readonly TrialRecord[]) {
+  const hasDesigns = protocol.measures?.tradeOffs !== undefined;
   const metricsPerTrial = trials.map((trial): TrialRecord["metrics"] => ({
     ...trial.metrics,
-    rounds: trial.rounds,
-    elapsedMs: trial.elapsedMs,
-    cpuMsPerNode: trial.cpuMsPerNode ?? null,
-    ...kernelTimesOf(trial),
+    ...ownValuesOf(trial),
+    // A sweep shows the times of whole trials.
+    nsPerNodeRound: null,
+    ...(hasDesigns &&
+      trial.metrics["bytesPerNode"] !== null && {
+        bytesPerNodeRound: trial.loaded?.bytesPerNode ?? null,
+      }),
   }));
   return Object.keys(metricsPerTrial[0] ?? {}).flatMap((name) => {
     const isWithheld = isWithheldBy(trials, name);

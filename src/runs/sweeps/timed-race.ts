@@ -2,7 +2,7 @@
  * A race whose cost is a time on this machine. Such times drift, so the settings take turns: each pass gives one trial
  * to every setting that may still be the fastest, and only times of the same pass are compared.
  */
-import { isSurelyFaster } from "../../shared/statistics/turns.js";
+import { isSurelyFaster } from "../../shared/statistics/times.js";
 import { Race, type RaceOptions, type RaceTrial, type Standing } from "./race.js";
 import { inPassOrder } from "./turns.js";
 

@@ -12,6 +12,7 @@ import { PairedTrials } from "../paired-trials.js";
 import type { RunTrials, WantedTrial } from "../side-by-side.js";
 import { trialRecord } from "../trial-record.js";
 import { TrialExecutor } from "../trials.js";
+import type { TrialProgress } from "../types.js";
 
 /** A full warm-up takes about a second. After this many, scenarios whose code is compiled get one trial each. */
 const FULL_WARM_UPS_MAX = 16;
@@ -51,6 +52,7 @@ class Lane {
 interface TurnHooks<Wanted> {
   /** Gets a result for each backend, in the scenario's order, before the next trial is asked for. */
   readonly keep: (wanted: Wanted, results: TurnResult[]) => void;
+  readonly onProgress?: (scenario: Scenario, progress: Omit<TrialProgress, "trials">) => void;
   readonly onWarm?: (count: number) => void;
   readonly signal?: AbortSignal | undefined;
 }
@@ -62,7 +64,7 @@ interface TurnHooks<Wanted> {
 export async function runInTurns<Wanted extends WantedTrial>(
   scenarios: readonly Scenario[],
   trials: Iterable<Wanted>,
-  { keep, onWarm, signal }: TurnHooks<Wanted>,
+  { keep, onProgress, onWarm, signal }: TurnHooks<Wanted>,
 ): Promise<void> {
   const lanes = [new Lane(), new Lane()] as const;
   const pairs = new Map<Scenario, PairedTrials>();
@@ -71,7 +73,11 @@ export async function runInTurns<Wanted extends WantedTrial>(
     // The largest comes first, so that the others fit into its memory.
     for (const scenario of scenarios.toSorted((a, b) => bytes.get(b)! - bytes.get(a)!)) {
       const sharedExecutor = (lane: 0 | 1) => lanes[lane].executorOf(scenario);
-      const pair = new PairedTrials(scenario, sharedExecutor(0), { signal, sharedExecutor });
+      const pair = new PairedTrials(scenario, sharedExecutor(0), {
+        signal,
+        sharedExecutor,
+        onProgress: (progress) => onProgress?.(scenario, progress),
+      });
       const isFull = needsFullWarmUp(scenario, [...pairs.keys()]);
       await pair.warmUp(isFull ? "until settled" : "one trial");
       pairs.set(scenario, pair);

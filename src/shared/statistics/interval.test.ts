@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import * as oracle from "simple-statistics";
 import { describe, expect, it } from "vitest";
 import { normalQuantile } from "./distributions.js";
-import { meanInterval, pairedRatio, ratioOfMeans, isBeyondFloor } from "./interval.js";
+import { meanInterval, pairedRatio, ratioOfMeans } from "./interval.js";
 import { quantile } from "./quantile.js";
 
 const value = fc.double({ min: -1e9, max: 1e9, noNaN: true });
@@ -178,13 +178,4 @@ describe("ratio of means", () => {
     expect(ratioOfMeans({ ...still, mean: 10 }, still)).toEqual({ ratio: 2, ci95: [2, 2] });
     expect(() => ratioOfMeans({ ...still, mean: 0 }, still)).toThrow(/ratio of means/);
   });
-});
-
-it.each([
-  [1.01, 1.27, false],
-  [0.86, 0.98, false],
-  [1.06, 1.08, true],
-  [0.8, 0.95, true],
-])("a part whose ratio is %d to %d has changed: %s", (low, high, expected) => {
-  expect(isBeyondFloor({ ci95: [low, high] })).toBe(expected);
 });

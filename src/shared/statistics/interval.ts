@@ -17,7 +17,7 @@ export interface MeanInterval {
 }
 
 /** Arithmetic mean and its interval; needs at least one value, all finite. */
-export function meanInterval(values: readonly number[]): MeanInterval {
+export function meanInterval(values: readonly number[], level = 0.95): MeanInterval {
   const count = values.length;
   const first = values[0];
   invariant(first !== undefined, "mean of no values");
@@ -25,7 +25,7 @@ export function meanInterval(values: readonly number[]): MeanInterval {
   const mean = first + sum(values, (value) => value - first) / count;
   if (count < 2) return { mean, stddev: null, ci95: [null, null] };
   const stddev = Math.sqrt(sum(values, (value) => (value - mean) ** 2) / (count - 1));
-  const halfWidth = (studentTQuantile(0.975, count - 1) * stddev) / Math.sqrt(count);
+  const halfWidth = (studentTQuantile((1 + level) / 2, count - 1) * stddev) / Math.sqrt(count);
   return { mean, stddev, ci95: [mean - halfWidth, mean + halfWidth] };
 }
 
@@ -71,6 +71,7 @@ export interface PairedRatio {
 export function pairedRatio(
   times: readonly number[],
   baseTimes: readonly number[],
+  level = 0.95,
 ): PairedRatio | null {
   invariant(times.length === baseTimes.length, "paired lists of times must have the same length");
   const logRatios: number[] = [];
@@ -79,14 +80,16 @@ export function pairedRatio(
     if (Number.isFinite(logRatio)) logRatios.push(logRatio);
   }
   if (logRatios.length === 0) return null;
-  const { mean, ci95 } = meanInterval(logRatios);
-  const [low, high] = ci95;
-  return {
-    ratio: Math.exp(mean),
-    ci95: [low === null ? null : Math.exp(low), high === null ? null : Math.exp(high)],
-    rounds: logRatios.length,
-  };
+  const { mean, ci95 } = meanInterval(logRatios, level);
+  const [low, high] = ci95.map((end) => (end === null ? null : Math.exp(end))) as Interval;
+  return { ratio: Math.exp(mean), ci95: informative([low, high]), rounds: logRatios.length };
 }
+
+/** The ends of an interval of times may differ by this factor. A wider one says only that there were too few. */
+const SPAN_MAX = 10;
+
+const informative = ([low, high]: Interval): Interval =>
+  low !== null && high! <= SPAN_MAX * low ? [low, high] : [null, null];
 
 /** The statistics of a sample. `stddev` is null for a single value. */
 export interface SampleFigures {
@@ -130,7 +133,9 @@ export function ratioOfMeans(
 export function unpairedRatio(times: readonly number[], base: readonly number[]) {
   const sample = geometricSample(times);
   const baseSample = geometricSample(base);
-  return sample && baseSample && ratioOfMeans(sample, baseSample);
+  if (sample === undefined || baseSample === undefined) return undefined;
+  const { ratio, ci95 } = ratioOfMeans(sample, baseSample);
+  return { ratio, ci95: informative(ci95), rounds: Math.min(sample.count, baseSample.count) };
 }
 
 /** The geometric mean of the times that the clock could measure. With this `stddev`, ratios use the spread of their logarithms. */
@@ -164,18 +169,6 @@ function stddevImpliedByInterval({ count, mean, ci95 }: SampleFigures, otherMean
 /** Whether a ratio is significant, which reports call clear: its interval excludes 1. */
 export function isSure({ ci95: [low, high] }: { readonly ci95: Readonly<Interval> }): boolean {
   return low !== null && high !== null && (low > 1 || high < 1);
-}
-
-/**
- * True if the whole interval lies beyond a change of `floor`. A part of a round counts as changed only then: its interval
- * covers noise, but not the few per cent by which a change of other code, or of the process, moves it.
- */
-export function isBeyondFloor(
-  { ci95 }: { readonly ci95: Readonly<Interval> },
-  floor = 0.05,
-): boolean {
-  const [low, high] = ci95;
-  return low !== null && high !== null && (low > 1 + floor || high < 1 / (1 + floor));
 }
 
 /** True if the ratio is clear, and above 1. */

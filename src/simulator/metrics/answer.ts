@@ -14,6 +14,7 @@ import { spreadMeasures, type Measure, type MeasuredRun } from "./common.js";
 import { hasEndingPartition, heals } from "./healing.js";
 import { COMMON_MEASURES, modelMeasures, whyAbsent } from "./measures.js";
 import { recoveryTexts } from "./recovery.js";
+import { ALARM_TOTALS, hasOneTimeFault, rateOrTotal } from "./totals.js";
 
 /** The kinds of fault in a run, which may have several or none. */
 interface Faults {
@@ -113,7 +114,11 @@ function answersOf({ protocol, parameters, clock }: AnsweredRun): Answers {
 /** The main measures of the run, the most important first: the user's, or else the model's. */
 export function answerOfRun(run: AnsweredRun): string[] {
   // The user may ask once for several runs, and name measures that only some of them have.
-  const requested = (run.answer ?? []).filter((name) => hasMeasure(run, name));
+  const present = (names: readonly string[]): string[] =>
+    [...new Set(names.map((name) => rateOrTotal(run, name)))].filter((name) =>
+      hasMeasure(run, name),
+    );
+  const requested = present(run.answer ?? []);
   if (requested.length > 0) return requested;
   const runsToFullCoverage = (run.stop?.coverage ?? 1) === 1;
   const declared = answerFor(answersOf(run), faultsOf(run))
@@ -129,8 +134,7 @@ export function answerOfRun(run: AnsweredRun): string[] {
   const { program } = run.protocol;
   const deathMeasures = program === undefined || program.declared?.workload ? [] : ["diedNodes"];
   const healing = heals(run) && hasEndingPartition(run) ? ["rejoin"] : [];
-  const names = new Set([...declared, ...healing, ...deathMeasures]);
-  return [...names].filter((name) => hasMeasure(run, name));
+  return present([...declared, ...healing, ...deathMeasures]);
 }
 
 const hasMeasure = (run: AnsweredRun, name: string): boolean => whyAbsent(name, run) === undefined;
@@ -166,6 +170,10 @@ function unrelatedMeasures(
   const { program, measures, dies } = run.protocol;
   // Reports show a lasting time in the place of the first, and the time after the fault in a note.
   const unrelated = Object.keys(recoveryTexts(run));
+
+  // Totals of alarms grow with the trial, unless they replace the rates.
+  if (!hasOneTimeFault(run))
+    unrelated.push(...new Set(Object.values(ALARM_TOTALS).filter((name) => hasMeasure(run, name))));
 
   // A rumor dies out if the nodes stop passing it on by themselves.
   const canDieOut = typeof dies === "function" ? dies(run.parameters) : dies;

@@ -5,9 +5,8 @@ import type { Goal } from "./goal-statistics.js";
 import { judgeGoal, parseGoal, worstState } from "./goals.js";
 import { loadDistribution, loadOfNodes } from "./load.js";
 import type { Measure } from "./common.js";
-import { measureValues, simulatedHours, valueOf, whyAbsent } from "./measures.js";
+import { hoursOf, measureValues, valueOf, whyAbsent } from "./measures.js";
 import { possibleInterval, summarize } from "./summary.js";
-import { byteRate } from "./traffic.js";
 
 const runOf = (id: string, kind: "round" | "event" = "event") => {
   return { protocol: findProtocol(id)!, clock: { kind }, network: {} };
@@ -133,8 +132,6 @@ it("has the load of the busiest hundredth of the nodes, and of the complete roun
   });
   expect(loadDistribution(Uint32Array.of(10)).edges).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 10, 11]);
   expect([...loadOfNodes(Uint32Array.of(9, 3, 2, 9, 4, 2, 9, 5, 4), 4)]).toEqual([9, 7, 5]);
-  const rates = [0, 0.5].map((ms) => byteRate({ bytesPerNode: 3 }, ms)["bytesPerNodeSecond"]);
-  expect(rates).toEqual([null, 6000]);
 });
 
 describe("a measure", () => {
@@ -175,10 +172,8 @@ describe("a measure", () => {
         { name: "rounds", unit: "rounds", meaning: "" },
       ),
     ).toEqual([9]);
-    expect(simulatedHours({ scenario: events, arms: variants })).toEqual([0]);
-    const hours = [events, rounds].map(
-      (scenario) => simulatedHours({ scenario, arms: variants.slice(2) })[0],
-    );
+    expect(hoursOf(events, other)).toBe(0);
+    const hours = [events, rounds].map((scenario) => hoursOf(scenario, trial));
     expect(hours).toEqual([7 / 6, 0]);
   });
 

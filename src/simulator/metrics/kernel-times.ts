@@ -1,4 +1,4 @@
-/** The measures of a model that times its kernels. They differ between runs, so a trial stores them outside its metrics. */
+/** The measures of how long the machine took. They differ between runs, so a trial stores them outside its metrics. */
 import type { MeasureText } from "../../protocols/measure-text.js";
 import type { KernelTimes } from "../../protocols/shared/fields.js";
 
@@ -14,7 +14,7 @@ export const KERNEL_TIME_TEXTS = {
   elapsedMsPerRound: {
     unit: "ms",
     better: "lower",
-    meaning: "that this machine took per round, mean over the trial",
+    meaning: "that this machine took per loaded round",
     label: "time per round",
     says: "a round takes #",
   },
@@ -27,17 +27,34 @@ export const KERNEL_TIME_TEXTS = {
 export interface TimedTrial {
   readonly rounds: number;
   readonly elapsedMs: number;
+  readonly nsPerNodeRound: number;
+  readonly cpuMsPerNode?: number | undefined;
   readonly kernelMs?: KernelTimes | undefined;
+  /** Null for a burst; see the trial's schema. */
+  readonly loaded?: { readonly roundMs?: number | undefined } | null | undefined;
 }
 
-/** The values of these measures by name; none if the trial's model does not time its kernels. */
-export function kernelTimesOf({ rounds, elapsedMs, kernelMs }: TimedTrial): Record<string, number> {
-  if (kernelMs === undefined) return {};
+/** The time of a round. Null for a burst, and for a stream whose rounds were not timed. */
+export function roundMsOf({ loaded, elapsedMs, rounds }: TimedTrial): number | null {
+  return loaded === undefined ? elapsedMs / Math.max(1, rounds) : (loaded?.roundMs ?? null);
+}
+
+/** The measures that a trial stores outside its metrics, by name. */
+export function ownValuesOf(trial: TimedTrial): Record<string, number | null> {
+  const { rounds, elapsedMs, cpuMsPerNode, kernelMs } = trial;
+  const roundMs = roundMsOf(trial);
   return {
-    elapsedMsPerRound: elapsedMs / Math.max(1, rounds),
-    kernelMsSampling: kernelMs.sampling,
-    kernelMsDedup: kernelMs.dedup,
-    kernelMsMerkleDiff: kernelMs.merkleDiff,
-    kernelMsMerkleUpdate: kernelMs.merkleUpdate,
-  } satisfies Record<keyof typeof KERNEL_TIME_TEXTS, number>;
+    rounds,
+    elapsedMs,
+    nsPerNodeRound: roundMs === null ? null : trial.nsPerNodeRound,
+    ...(cpuMsPerNode !== undefined && { cpuMsPerNode }),
+    ...(kernelMs &&
+      ({
+        elapsedMsPerRound: roundMs,
+        kernelMsSampling: kernelMs.sampling,
+        kernelMsDedup: kernelMs.dedup,
+        kernelMsMerkleDiff: kernelMs.merkleDiff,
+        kernelMsMerkleUpdate: kernelMs.merkleUpdate,
+      } satisfies Record<keyof typeof KERNEL_TIME_TEXTS, number | null>)),
+  };
 }

@@ -27,7 +27,7 @@ import {
 import { faultTexts, hasFaults } from "./conditions.js";
 import { healingTexts } from "./healing.js";
 import { judgedName, type FaultedScenario } from "./judged.js";
-import { kernelTimesOf, type TimedTrial } from "./kernel-times.js";
+import { ownValuesOf, type TimedTrial } from "./kernel-times.js";
 import { kindTexts } from "./kinds.js";
 import { firstTimeOf, recoveryTexts, textsUnderFault } from "./recovery.js";
 
@@ -244,8 +244,6 @@ export interface MeasuredTrial extends TimedTrial, Pick<Withholding, "unsure"> {
    * an alarm about one of them is weighted by the number of nodes that it represents. Old records have no weights.
    */
   readonly isWeighted?: boolean;
-  readonly nsPerNodeRound: number;
-  readonly cpuMsPerNode?: number | undefined;
   readonly metrics: Metrics;
   readonly series: {
     readonly time: readonly number[];
@@ -264,8 +262,9 @@ export function namedMetrics(
   trial: MeasuredTrial,
   setting: TrialSetting,
 ): Metrics {
+  const own = ownValuesOf(trial);
   const isStored = (name: string): boolean =>
-    Object.hasOwn(trial, name) || Object.hasOwn(trial.metrics, name);
+    Object.hasOwn(own, name) || Object.hasOwn(trial.metrics, name);
   const missing = measures.filter(({ name }) => COVERAGE_TIMES.includes(name) || !isStored(name));
   return Object.fromEntries(missing.map((each) => [each.name, valueOf(each, trial, setting)]));
 }
@@ -283,10 +282,8 @@ export function valueOf(
 ): number | null {
   const { metrics } = trial;
   if (Object.hasOwn(metrics, name)) return metrics[name]!;
-  if (name === "rounds" || name === "elapsedMs" || name === "nsPerNodeRound") return trial[name];
-  if (name === "cpuMsPerNode") return trial[name] ?? null;
-  const kernelTime = kernelTimesOf(trial)[name];
-  if (kernelTime !== undefined) return kernelTime;
+  const own = ownValuesOf(trial);
+  if (Object.hasOwn(own, name)) return own[name]!;
   return convertMetric(from, unit, trial, setting);
 }
 
@@ -304,9 +301,7 @@ function convertMetric(
     if (countedIn(from) === "steps") return value * stepMs(trial.series.time);
   }
   if (unit === "per hour") {
-    // Depending on the model, either parameter gives the number of tracked nodes.
-    const trackedNodes = Number(parameters["subjects"] ?? parameters["writers"]);
-    const hours = trackedUptimeHours(trial, trackedNodes);
+    const hours = trackedUptimeHours(trial, trackedCount({ parameters }));
     return hours > 0 ? value / hours : null;
   }
   return value;
@@ -326,16 +321,22 @@ function stepMs([firstMs = 0, secondMs = firstMs]: readonly number[]): number {
   return secondMs - firstMs;
 }
 
+/** Depending on the model, either parameter gives the number of tracked nodes. */
+export function trackedCount({ parameters }: Pick<TrialSetting, "parameters">): number {
+  return Number(parameters["subjects"] ?? parameters["writers"]);
+}
+
 /** The total uptime of the tracked nodes, in hours. It is the denominator of hourly rates such as false alarms. */
-function trackedUptimeHours(
-  { series: { time, measures }, isWeighted }: MeasuredTrial,
+export function trackedUptimeHours(
+  { series: { time, measures }, isWeighted }: Pick<MeasuredTrial, "series" | "isWeighted">,
   tracked: number,
+  afterStep = 0,
 ): number {
   // For each step: how many tracked nodes are down, and how many nodes of the whole cluster are live.
   const down = measures?.["subjectsDown"] ?? [];
   const live = isWeighted === true ? measures?.["live"] : undefined;
   let ms = 0;
-  for (let step = 1; step < time.length; step++) {
+  for (let step = afterStep + 1; step < time.length; step++) {
     // Without weights, count the tracked nodes that are up. With weights they stand for the whole cluster, so if 90 %
     // of its initial nodes are live, then 90 % of the tracked nodes count as up.
     const up =
@@ -372,10 +373,8 @@ export function measureValues(record: MeasuredRecord, measure: Measure): (number
   return trials.map((trial) => valueOf(judged, trial, record.scenario));
 }
 
-/** Simulated hours of each trial, in which an event could have happened. */
-export function simulatedHours({ arms, scenario }: MeasuredRecord): number[] {
-  const { trials } = arms.find((arm) => arm.trials.length > 0) ?? { trials: [] };
-  return trials.map(({ series }) =>
-    scenario.clock.kind === "event" ? (series.time.at(-1) ?? 0) / MS_PER_HOUR : 0,
-  );
+/** The simulated hours of a trial in which a rare event could have happened. */
+export function hoursOf({ clock }: Pick<TrialSetting, "clock">, trial: MeasuredTrial): number {
+  if (clock.kind !== "event") return 0;
+  return trial.metrics["alarmHours"] ?? (trial.series.time.at(-1) ?? 0) / MS_PER_HOUR;
 }

@@ -1,14 +1,11 @@
 /** Keeps the calm time before the first fault out of a model's shares of failures, and names the span of each. */
-import { finiteOrNull, growthAfter, lastOf } from "../../protocols/shared/measure.js";
+import { finiteOrNull } from "../../protocols/shared/measure.js";
 import { STANDSTILL } from "../../shared/standstill.js";
 import { formatDuration } from "../../shared/units.js";
 import { inClockUnit } from "../network/duration.js";
 import type { MeasuredRun } from "./common.js";
 import { hasFaults, type Series } from "./conditions.js";
 import type { Metrics } from "./counts.js";
-
-/** A rate gets a note if it would be this much higher without the calm time. */
-const DILUTION_MAX = 1.5;
 
 interface SinceFault {
   /** The values that replace those of the whole trial. */
@@ -19,6 +16,8 @@ interface SinceFault {
 /** Returns no values if the trial, or all of its work, ended before the first fault. */
 export function sinceFirstFault(run: MeasuredRun, { time, measures }: Series): SinceFault {
   const { outages = [], partitions = [], churn } = run.network.environment ?? {};
+  const declared = run.protocol.measures?.sinceFault;
+  if (declared === undefined) return {};
   // Churn leaves no calm time.
   if (run.clock.kind === "round" || churn !== undefined || !hasFaults(run)) return {};
   const starts = [...outages, ...partitions].map(({ from = { ms: 0 } }) =>
@@ -31,16 +30,6 @@ export function sinceFirstFault(run: MeasuredRun, { time, measures }: Series): S
   const startText = formatDuration(start);
   const endText = formatDuration(end);
 
-  const declared = run.protocol.measures?.sinceFault;
-  if (declared === undefined) {
-    // False alarms also occur without a fault, so their rate covers the whole trial.
-    const { falseAlarms } = measures;
-    const rateSince = growthAfter(step, falseAlarms) / (end - start);
-    if (rateSince <= (DILUTION_MAX * lastOf(falseAlarms)) / end) return {};
-    return {
-      note: `the rate of false alarms covers the whole trial of ${endText}, including ${startText} before the first fault`,
-    };
-  }
   const values = Object.entries(declared.summary(measures, step));
   if (!values.some(([, value]) => Number.isFinite(value))) {
     // The headline of such a model states that its work has stopped, or that its times precede the fault.

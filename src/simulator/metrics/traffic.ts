@@ -1,5 +1,4 @@
 /** The cost of spreading: messages, bytes, losses and redundancy of one trial. */
-import { MS_PER_S } from "../../shared/units.js";
 import type { Metrics, TrialCounts } from "./counts.js";
 import { sum } from "../../shared/statistics/sum.js";
 import type { WireBytes } from "../../protocols/protocol.js";
@@ -15,9 +14,14 @@ import type { WireBytes } from "../../protocols/protocol.js";
  * @param size the fixed size of each of the two types of message
  * @param startSteps the number of steps that the protocol takes to start up. Their traffic is left out
  */
-export function trafficMetrics(counts: TrialCounts, size: WireBytes, startSteps = 0): Metrics {
+export function trafficMetrics(
+  counts: TrialCounts,
+  size: WireBytes,
+  startSteps = 0,
+  endStep = Infinity,
+): Metrics {
   const { nodes } = counts;
-  const total = (steps: readonly number[] = []): number => sum(steps.slice(startSteps));
+  const total = (steps: readonly number[] = []): number => sum(steps.slice(startSteps, endStep));
   const messages = total(counts.sent);
   const requests = total(counts.requests);
   const lost = total(counts.lost);
@@ -37,12 +41,4 @@ export function trafficMetrics(counts: TrialCounts, size: WireBytes, startSteps 
     bytesPerNode: bytes / nodes,
     redundancy: (receivedCopies - usefulCopies) / nodes,
   };
-}
-
-/**
- * bytesPerNodeSecond: the bytes sent per node per simulated second.
- * @param ms the simulated time over which they were sent
- */
-export function byteRate({ bytesPerNode }: Metrics, ms: number): Metrics {
-  return { bytesPerNodeSecond: ms > 0 ? (Number(bytesPerNode) * MS_PER_S) / ms : null };
 }

@@ -1,5 +1,6 @@
 /** What hearsay hands to the script that times the whole round in an engine. */
 import { fromHex } from "../../../shared/bytes.js";
+import type { LoadedRounds } from "../../../shared/loaded.js";
 import type { TrialSettings } from "../../../simulator/scenario/scenario.js";
 
 export const ROUND_NAME = "replica-sync";
@@ -43,6 +44,8 @@ export function parseSettings(text: string): RoundSettings {
 
 /** It travels as JSON. */
 export interface RoundJob {
+  /** The rounds to time. Null for a burst, whose whole trial is timed, and absent for all rounds. */
+  readonly loaded?: LoadedRounds | null | undefined;
   readonly seed: number;
   /** The digest that every trial must give. */
   readonly digest: string;

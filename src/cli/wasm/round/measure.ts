@@ -12,11 +12,13 @@ import type { RoundInEngines } from "../../../records/wasm/record.js";
 import { artifact } from "../../../shared/artifacts.js";
 import { freeBytes } from "../../../shared/free-memory.js";
 import { turnLength } from "../../../shared/lockstep.js";
-import { MAIN_ROUND, ROUND_SIZES, roundBytes, workersBeside } from "../../../shared/main-round.js";
+import { TIMED_ROUND, ROUND_SIZES, roundBytes, workersBeside } from "../../../shared/main-round.js";
 import { formatBytes } from "../../../shared/units.js";
 import { usefulWorkers } from "../../../simulator/engine/plan/prepare.js";
 import { networkOfTrial } from "../../../simulator/network/graphs.js";
 import { peakBytes } from "../../../runs/threads.js";
+import type { Span } from "../../../records/round-parts.js";
+import { trialRecord } from "../../../runs/trial-record.js";
 import { TrialExecutor } from "../../../runs/trials.js";
 import { scenarioOf } from "../../../simulator/scenario/resolve.js";
 import type { Scenario } from "../../../simulator/scenario/scenario.js";
@@ -57,7 +59,13 @@ export async function measureRound(
     if (outcomes.length === 0) return undefined;
     const row = rowOf(engine, outcomes, [size], plan.seed);
     if (row.status !== "timed") return row;
-    return { ...row, processes: outcomes.length, workers, digest: job.digest };
+    return {
+      ...row,
+      processes: outcomes.length,
+      workers,
+      digest: job.digest,
+      span: spanOfJob(job),
+    };
   };
   const rows: Row[] = [];
   await untilStopped(plan.signal, async () => {
@@ -69,6 +77,11 @@ export async function measureRound(
     }
   });
   return { name: own?.protocol.id ?? ROUND_NAME, unit: "nodes", sizes: [nodes], rows };
+}
+
+function spanOfJob({ loaded }: RoundJob): Span {
+  if (loaded === undefined) return "mean round";
+  return loaded === null ? "trial" : "loaded round";
 }
 
 /** Runs a process for each round, until one of them fails. After an interrupt, it returns those that had finished. */
@@ -126,7 +139,7 @@ export function roundFiles(scenario: Scenario): Files {
 export async function scenarioWith(nodes: number, free = freeBytes()): Promise<Scenario> {
   const machine = { ...(await idleMachine()), freeBytes: free };
   const workers = workersBeside(roundBytes(nodes), machine);
-  const scenario = await scenarioOf({ ...MAIN_ROUND, nodes, workers, observe: false });
+  const scenario = await scenarioOf({ ...TIMED_ROUND, nodes, workers, observe: false });
   return { ...scenario, workers: usefulWorkers(scenario) };
 }
 
@@ -146,5 +159,6 @@ export async function jobOf(
     digest: trial.digest,
     first: "wasm",
     roundsPerTurn,
+    loaded: trialRecord(scenario, trial).loaded,
   };
 }

@@ -14,7 +14,8 @@ import { inSteps, runInLockstep, type Pacing } from "../../../shared/lockstep.js
 import { clockOfTrial, waitedNs } from "../../../shared/running-clock.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { warmUpTrials } from "../../../shared/statistics/steady.js";
-import { sum } from "../../../shared/statistics/sum.js";
+import { inRounds } from "../../../shared/loaded.js";
+import { mean, sum } from "../../../shared/statistics/sum.js";
 import { NS_PER_MS } from "../../../shared/units.js";
 import { resetControl, servePauses } from "../../../simulator/engine/control.js";
 import { pickOrigin } from "../../../simulator/engine/environment/origin.js";
@@ -37,7 +38,10 @@ interface Setup {
   readonly module: WebAssembly.Module;
 }
 
-type Trial = Pick<TrialResult, "digest" | "rounds" | "elapsedMs" | "waitedMs" | "clock">;
+type Trial = Pick<
+  TrialResult,
+  "digest" | "rounds" | "elapsedMs" | "roundMs" | "waitedMs" | "clock"
+>;
 /** Runs one trial on all threads of a backend. */
 type RunTrial = (onPause: Pacing["onPause"]) => Promise<Trial>;
 
@@ -81,13 +85,14 @@ async function timePair(job: RoundJob, sendHeartbeat: () => Promise<void>): Prom
   const needsMore = (): boolean =>
     trials.wasm.length < REPEATS.max && sum(trials.wasm, (one) => one.elapsedMs) < REPEATS.ms;
   while (needsMore()) await runInLockstep(order.map(stepsOf));
-  const wasmNs = median(trials.wasm.map(nsPerRound));
-  const tsNs = median(trials.ts.map(nsPerRound));
+  const wasmNs = NS_PER_MS * median(trials.wasm.map((trial) => timeOf(trial, job)));
+  const tsNs = NS_PER_MS * median(trials.ts.map((trial) => timeOf(trial, job)));
   return { size: settings.nodes, wasmNs, tsNs, tsOverWasm: tsNs / wasmNs };
 }
 
-function nsPerRound({ elapsedMs, rounds }: Trial): number {
-  return (elapsedMs * NS_PER_MS) / rounds;
+function timeOf({ elapsedMs, roundMs = [], rounds }: Trial, { loaded }: RoundJob): number {
+  if (loaded === null) return elapsedMs;
+  return loaded === undefined ? elapsedMs / rounds : mean(inRounds(roundMs, loaded));
 }
 
 function checkDigest(name: BackendName, { digest }: Trial, job: RoundJob): void {
@@ -135,8 +140,8 @@ export function serve(): void {
     const protocol = findProtocol(task.plan.protocolId)!;
     const trial = [{ ...task, ...timing }, protocol, side.backend, side.memory] as const;
     if (task.worker !== 0) return void helpTrial(...trial);
-    const { digest, rounds, elapsedMs, waitedMs = 0, clock } = executeTrial(...trial);
-    return { digest, rounds, elapsedMs, waitedMs, ...(clock && { clock }) };
+    const { digest, rounds, elapsedMs, roundMs = [], waitedMs = 0, clock } = executeTrial(...trial);
+    return { digest, rounds, elapsedMs, roundMs, waitedMs, ...(clock && { clock }) };
   });
 }
 

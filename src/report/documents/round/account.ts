@@ -2,7 +2,8 @@
  * The time by part, or "account": the five parts of a gossip round, each with its time, its share and its speed-up.
  * The demo, any other run of replica-sync, and `hearsay bench overview` all show it.
  */
-import type { Part, PartTimes, RoundParts } from "../../../records/round-parts.js";
+import type { Part, PartTimes, RoundParts, Span } from "../../../records/round-parts.js";
+import type { RunRecord, TrialRecord } from "../../../records/run/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import { isSure, pairedRatio } from "../../../shared/statistics/interval.js";
 import { geometricMean, mean, sum } from "../../../shared/statistics/sum.js";
@@ -17,7 +18,7 @@ import {
   speedupRangeText,
 } from "../../speedups.js";
 import { tableOf, type ColumnDefinition, type Table } from "../../table.js";
-import { PART_NAMES, PARTS, wholeTimes } from "./parts.js";
+import { nounOf, PART_NAMES, PARTS, wholeTimes } from "./parts.js";
 
 /** A run whose rounds were timed by part. */
 export interface TimedRound {
@@ -33,7 +34,7 @@ export interface TimedRound {
 export interface AccountRow {
   readonly part: Part | "whole";
   readonly name: string;
-  /** The time in a mean round, in the order of `RoundParts.backends`. */
+  /** The time in the span of the parts, in the order of `RoundParts.backends`. */
   readonly ms: readonly number[];
   /** The share of the round on the first backend. The parts' whole percentages add up to 100. */
   readonly percent: number;
@@ -59,7 +60,10 @@ export function accountOf({
         : undefined,
   }));
   const ms = times.map((each) => sum(each));
-  return [...rows, { part: "whole", name: "the whole round", ms, percent: 100, speedup }];
+  return [
+    ...rows,
+    { part: "whole", name: `the whole ${nounOf(parts)}`, ms, percent: 100, speedup },
+  ];
 }
 
 /** TypeScript's time divided by WASM's, paired by seed. Undefined if either has no time. */
@@ -94,10 +98,11 @@ function wholePercents(values: readonly number[]): number[] {
   return exact.map((percent, index) => Math.floor(percent) + Number(roundedUp.includes(index)));
 }
 
-export function speedupSentence({ speedup, nodes }: TimedRound): string {
+export function speedupSentence({ speedup, nodes, parts }: TimedRound): string {
+  const work = parts.span === "trial" ? "a trial" : "a gossip round";
   return speedup !== undefined && isSure(speedup)
-    ? `WASM runs a gossip round of ${formatCount(nodes)} nodes ${speedupRangeText([speedup])} as fast as TypeScript.`
-    : "The trials cannot tell whether WASM or TypeScript runs a gossip round faster.";
+    ? `WASM runs ${work} of ${formatCount(nodes)} nodes ${speedupRangeText([speedup])} as fast as TypeScript.`
+    : `The trials cannot tell whether WASM or TypeScript runs ${work} faster.`;
 }
 
 export const ONE_PROCESS_NOTE = "The round's intervals omit the variation between runs.";
@@ -116,14 +121,15 @@ export function accountTable(round: TimedRound, alone?: ReadonlyMap<string, Rati
   });
   const trials = plural(backends[0]!.byTrial.model.length, "trial");
   const intervals = round.speedup === undefined ? "" : ", with 95 % intervals in brackets";
-  const caption = `Time of a round by part, for ${sizeText(round)}: geometric means over ${trials}${intervals}`;
+  const noun = nounOf(round.parts);
+  const caption = `Time of a ${noun} by part, for ${sizeText(round)}: geometric means over ${trials}${intervals}`;
   return tableOf(caption, accountOf(round), [
-    ["Part", ({ name }) => capitalised(name), "text", "Time of a round"],
+    ["Part", ({ name }) => capitalised(name), "text", `Time of a ${noun}`],
     timeColumns[0]!,
     ["Share", ({ percent }) => `${percent}\u00a0%`, "figure", "Share"],
     ...timeColumns.slice(1),
     round.speedup !== undefined && [
-      "Speed-up in the round",
+      `Speed-up in the ${noun}`,
       ({ part, speedup }) =>
         round.fileParts?.some((each) => each === part) ? "same file" : speedupCell(speedup),
       "deciding",
@@ -150,7 +156,8 @@ function backendTimes({ parts }: TimedRound, { ms }: AccountRow) {
 export function timesSentence(round: TimedRound): string {
   const { wasm, ts } = backendTimes(round, accountOf(round).at(-1)!);
   const millions = trimmed((1000 * round.nodes) / wasm);
-  return `A round takes ${formatValue(wasm, "nanoseconds")} on WASM (${millions} million nodes per second) and ${formatValue(ts, "nanoseconds")} on TypeScript.`;
+  const rate = round.parts.span === "trial" ? "" : ` (${millions} million nodes per second)`;
+  return `A ${nounOf(round.parts)} takes ${formatValue(wasm, "nanoseconds")} on WASM${rate} and ${formatValue(ts, "nanoseconds")} on TypeScript.`;
 }
 
 /** The times of the five parts on both backends. */
@@ -165,6 +172,28 @@ export function accountChart(round: TimedRound, isInLockstep: boolean) {
   const pairs = plural(backends[0]!.byTrial.model.length, "pair");
   const turns = isInLockstep ? ", interleaved round by round" : "";
   const summary = `${sizeText(round)}; ${pairs} of trials${turns}. Shares are of ${BACKEND_LOOKS[backends[0]!.backend].label}'s time. A range beside a speed-up is its 95\u00a0% interval.`;
-  const texts = { id: "kernel-speedups", title: "Time of each part of a round", summary };
+  const texts = {
+    id: "kernel-speedups",
+    title: `Time of each part of a ${nounOf(round.parts)}`,
+    summary,
+  };
   return raceChart(work, texts, "Part");
+}
+
+/** Says which rounds were timed: "Rounds 21 to 31 of 55 are timed, under a steady load." Empty for periodic traffic. */
+export function spanSentence(
+  { scenario }: RunRecord,
+  trials: readonly TrialRecord[],
+  span: Span = "mean round",
+): string {
+  const rounds = plural(Math.round(mean(trials, (trial) => trial.rounds)), "round");
+  const { updates } = scenario.parameters;
+  if (span === "trial") return `The load is a burst, so the whole trial of ${rounds} is timed.`;
+  if (span === "mean round")
+    return typeof updates === "number"
+      ? `That is the mean of ${rounds} that spread ${plural(updates, "update")}.`
+      : "";
+  const spans = trials.flatMap(({ loaded }) => loaded ?? []);
+  const first = Math.round(mean(spans, ({ from }) => Math.ceil(from))) + 1;
+  return `Only the loaded rounds are timed: ${formatCount(first)} to ${formatCount(Math.floor(spans[0]!.until))} of ${rounds}.`;
 }

@@ -1,11 +1,11 @@
 /** Finds the runs of a report that time their kernels, and gives their account (../round) what a run's page adds. */
 import type { RunVariant, TrialRecord } from "../../../records/run/record.js";
-import { isSure, pairedRatio } from "../../../shared/statistics/interval.js";
+import { timeRatio } from "../../../shared/statistics/times.js";
 import type { NamedRatio } from "../../ratio-words.js";
 import { intervalText, KERNEL_NAMES, speedupText } from "../../speedups.js";
 import type { Table } from "../../table.js";
 import { accountOf, accountTable, speedupIn, type TimedRound } from "../round/account.js";
-import { filePartsOf, roundPartsOf, wholeTimes } from "../round/parts.js";
+import { filePartsOf, roundPartsOf, spanOf, timesOf, wholeTimes } from "../round/parts.js";
 import { haveSameResults } from "./answer/same-results.js";
 import { speedupOf, variantOf, variantsWithTimes, type Run } from "./runs.js";
 
@@ -95,17 +95,14 @@ export function runsInResults(all: readonly Run[]): readonly Run[] {
 export function threadsNotes(run: Run, runs: readonly Run[]): string[] {
   const singleWorkerRun = oneWorkerRun(run, runs);
   if (singleWorkerRun === undefined) return [];
-  const pairs = trialsOf(singleWorkerRun, "wasm").flatMap((alone) => {
-    const together = trialsOf(run, "wasm").find(({ seed }) => seed === alone.seed);
-    return together === undefined ? [] : [{ alone, together }];
-  });
-  const ratio = pairedRatio(
-    pairs.map(({ alone }) => alone.elapsedMs),
-    pairs.map(({ together }) => together.elapsedMs),
+  const span = spanOf([run.record, singleWorkerRun.record]);
+  const [alone, together] = [singleWorkerRun, run].map(({ record }) =>
+    timesOf(record, "whole", span),
   );
-  if (ratio === null) return [];
+  const ratio = timeRatio(alone!, together!, "unpaired");
+  if (ratio === undefined) return [];
   const times = speedupText(ratio).replace("×", " times");
-  const interval = isSure(ratio) ? intervalText(ratio) : "may be chance";
+  const interval = ratio.verdict ? intervalText(ratio) : "may be chance";
   return [
     `On WASM, ${run.variant!.workers} worker threads are ${times} as fast as one (${interval}), with equal digests.`,
   ];

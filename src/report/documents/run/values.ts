@@ -20,6 +20,7 @@ import { isRejoin } from "../../../simulator/metrics/healing.js";
 import { judgedName } from "../../../simulator/metrics/judged.js";
 import { measureIn } from "../../../simulator/metrics/stored.js";
 import { isCentred, possibleInterval, summarize } from "../../../simulator/metrics/summary.js";
+import { totalOf, whyNoRate } from "../../../simulator/metrics/totals.js";
 import { TOLERATED_SHARE, unfinishedShare } from "../../../simulator/metrics/unfinished.js";
 import { formatRounded, formatValue, isTinyShare, tinyShareInterval } from "../../format.js";
 import { formatOf, labelOf, meanWords, NOT_MODELLED, unitText } from "../../measure-words.js";
@@ -80,7 +81,8 @@ function suggestedMaxRounds({ stop, endless }: ScenarioRecord): number | undefin
 export function answerNames(run: Measured): string[] {
   // The scenario lists its main measures in `answer`, and those that do not apply to its model in `omitted`.
   const { answer, omitted } = run.record.scenario;
-  const applicable = answer.filter((name, at) => {
+  const named = [...new Set(answer.map((name) => rateOrTotalOf([run], name)))];
+  const applicable = named.filter((name, at) => {
     // Unless it is listed first, a wall-time measure only enables the speed table.
     if (at > 0 && MACHINE_TIMES.includes(name)) return false;
     const value = valueOf(run, name);
@@ -89,6 +91,18 @@ export function answerNames(run: Measured): string[] {
     return !isInapplicable;
   });
   return withKnownMedian([run], applicable);
+}
+
+/** Whether the measure is a rate that most trials of the run lack, because its cause did not last. */
+function lacksRate(run: Measured, name: string): boolean {
+  const total = totalOf(name);
+  if (total === undefined || meanOf(run, total) === null || isWithheld(run, name)) return false;
+  return 2 * (valueOf(run, name)?.count ?? 0) <= valueOf(run, total)!.count;
+}
+
+/** The total in place of a rate that one of the runs lacks. */
+export function rateOrTotalOf(runs: readonly Measured[], name: string): string {
+  return runs.some((run) => lacksRate(run, name)) ? totalOf(name)! : name;
 }
 
 /** Puts the median first if a run withholds the main measure, a higher percentile, and all of them have the median. */
@@ -114,6 +128,7 @@ export function shownNames(run: Measured): string[] {
     (name) =>
       measureIn(run.record, name) !== undefined &&
       valueOf(run, name) !== undefined &&
+      !lacksRate(run, name) &&
       (!omitted.includes(name) || mainNames.includes(name)),
   );
 }
@@ -182,6 +197,8 @@ const ABSENCES = {
   returned: "returned",
   /** The measure does not apply to this model. */
   omitted: "–",
+  /** A burst, or a fault that happens once, has only totals. */
+  transient: "no rate",
   /** There was nothing to take the value from, as with a mean over no deliveries. */
   unmeasured: "no value",
   /** The memory of a user's filter could not be measured. */
@@ -200,6 +217,7 @@ export function absenceOf(run: Measured, name: string): keyof typeof ABSENCES {
   const { needs, unit, never } = definitionOf(run.record, name);
   if (isWithheld(run, name)) return name === "filterBytesPerNode" ? "unknown" : "withheld";
   if (run.record.status === "partial") return "interrupted";
+  if (totalOf(name) !== undefined && meanOf(run, totalOf(name)!) !== null) return "transient";
   if (hasStopped(run, name)) return "stopped";
   if (mayBeMissing(run, name)) return "needless";
   if (needs !== undefined && run.outage === "none") return "calm";
@@ -262,7 +280,7 @@ export function lacks(run: Measured, name: string): boolean {
   const why = absenceOf(run, name);
   if (hasNoValues) return why === "never" || why === "limit" || why === "stopped";
   // Some trials have a value, so the others should have one too, unless the event did not have to happen.
-  return why !== "needless";
+  return why !== "needless" && why !== "transient";
 }
 
 /** "13.5 rounds", "7.9 s", "319 B/s", or why there is no value. */
@@ -441,6 +459,7 @@ export function missingPhrase(run: Measured, measure: Measure): string {
   const why = absenceOf(run, measure.name);
   // A label may be a plural.
   if (why === "withheld") return `the figure for the ${labelOf(measure)} is ${NOT_MODELLED}`;
+  if (why === "transient") return whyNoRate(measure.name)!;
   if (why === "needless") return measure.otherwise!;
   if (why === "stopped") return phraseOf(run, STANDSTILL);
   // A main measure is omitted only if it needs a kind of fault that the run lacks, so both cases read the same.

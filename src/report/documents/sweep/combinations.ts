@@ -17,6 +17,7 @@ import {
   isCost,
   isFaultMeasure,
   limitOf,
+  rateOrTotalOf,
   definitionOf,
   valueOf,
   type Measured,
@@ -233,8 +234,8 @@ function goalAndMistakeNames(combination: Combination, headlineNames: readonly s
   return [...goalNames, ...mistakeNames];
 }
 
-/** The measure of traffic: a rate if the protocol never finishes and its clock has seconds, or else a total. */
-function trafficName({ record }: Combination): string {
-  const { endless, clock } = record.scenario;
-  return endless === true && clock.kind === "event" ? "bytesPerNodeSecond" : "bytesPerNode";
+/** The measure of traffic: a rate if the protocol never finishes and has one, or else a total. */
+function trafficName(combination: Combination): string {
+  const isEndless = combination.record.scenario.endless === true;
+  return isEndless ? rateOrTotalOf([combination], "bytesPerNodeSecond") : "bytesPerNode";
 }

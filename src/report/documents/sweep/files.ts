@@ -1,16 +1,16 @@
 /** In a sweep over a list with users' kernel files, compares each value with the first, under the same other settings. */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { firstInWords, listInWords } from "../../../shared/words.js";
-import { LOAD_MEASURES } from "../../../simulator/metrics/common.js";
+import { LOAD_MEASURES, MACHINE_TIMES } from "../../../simulator/metrics/common.js";
 import { changeWords, withSign, type Verdict } from "../../facts.js";
 import type { MarkedText } from "../../table.js";
 import { groupedBy, wordsOf } from "../results.js";
-import type { Answer } from "../run/answer/certainty.js";
+import { isSlight, type Answer } from "../run/answer/certainty.js";
 import { mayOverload, worseLoads } from "../run/answer/peer-load.js";
 import { verdictOf } from "../run/answer/run-facts.js";
 import { isLeast, isMost, meanOf, valueOf } from "../run/values.js";
 import { rangedOf, type Combination } from "./combinations.js";
-import { designLabel, isSlight, labelsOf, timeVerdict } from "./trade-off.js";
+import { designLabel, labelsOf, timeVerdict } from "./trade-off.js";
 
 export interface FileLists {
   readonly tradeOff: NonNullable<SweepRecord["tradeOff"]>;
@@ -49,24 +49,22 @@ const kernelsWithOwnState = (each: Combination): string =>
 
 /** A gain that comes with a clearly worse load is only "changed". */
 function verdictIn(
-  files: FileLists,
   list: readonly Combination[],
   each: Combination,
   name: string,
 ): ReturnType<typeof plainVerdict> {
-  const verdict = plainVerdict(files, list, each, name);
+  const verdict = plainVerdict(list, each, name);
   return verdict === "better" && mayOverload(each, list[0]!) ? "changed" : verdict;
 }
 
 function plainVerdict(
-  { tradeOff }: FileLists,
   list: readonly Combination[],
   each: Combination,
   name: string,
 ): Verdict | "not comparable" | undefined {
   const first = list[0]!;
   if (valueOf(first, name) === undefined || valueOf(each, name) === undefined) return undefined;
-  if (name === "elapsedMsPerRound" || tradeOff.times.includes(name)) {
+  if (MACHINE_TIMES.includes(name)) {
     const isFair =
       each.run.timing?.inTurns && kernelsWithOwnState(each) === kernelsWithOwnState(first);
     return isFair ? timeVerdict(each, first, name, list) : "not comparable";
@@ -82,7 +80,7 @@ function plainVerdict(
 /** What stands below a value in the table: "✓ 36 % less". Nothing for a difference that is slight, or may be chance. */
 export function changeOf(files: FileLists, each: Combination, name: string): MarkedText["change"] {
   const list = files.lists.find((some) => some.slice(1).some(({ run }) => run === each.run));
-  const verdict = list && verdictIn(files, list, each, name);
+  const verdict = list && verdictIn(list, each, name);
   if (verdict === "not comparable") return { text: verdict };
   if (verdict !== "better" && verdict !== "worse") return undefined;
   const exactMean = (of: Combination) =>
@@ -103,7 +101,7 @@ function measuresOf({ tradeOff: { outcomes, memory, times } }: FileLists): strin
 function differencesIn(files: FileLists, name: string): string[] {
   const list = files.lists.at(-1)!;
   return DIFFERENCES.flatMap((verdict) => {
-    const some = list.slice(1).filter((each) => verdictIn(files, list, each, name) === verdict);
+    const some = list.slice(1).filter((each) => verdictIn(list, each, name) === verdict);
     return some.length === 0
       ? []
       : `${verdict} with ${firstInWords(some.map(({ label }) => label))}`;
@@ -134,7 +132,7 @@ export function otherDifferences(files: FileLists, headline: string | undefined)
   const names = measuresOf(files).filter((name) => name !== headline);
   return list.slice(1).flatMap((each) => {
     const sides = ["better", "worse"].flatMap((verdict) => {
-      const some = names.filter((name) => verdictIn(files, list, each, name) === verdict);
+      const some = names.filter((name) => verdictIn(list, each, name) === verdict);
       return some.length === 0 ? [] : `${verdict} in ${labelsOf(each, some)}`;
     });
     return sides.length === 0

@@ -1,4 +1,4 @@
-/** The whole price of a design, which a report adds up from the trials: memory per node, and traffic per round. */
+/** The whole price of a design: memory per node, which a report adds up from the trials, and traffic per round. */
 import type { SweepRecord, SweptRun } from "../../../records/sweep/record.js";
 import { summarize } from "../../../simulator/metrics/summary.js";
 
@@ -10,7 +10,7 @@ const TEXTS = {
   [NODE_MEMORY]: { ...BYTES, meaning: "of a node's filter and tree", label: "memory per node" },
   [ROUND_TRAFFIC]: {
     ...BYTES,
-    meaning: "that a node sends in a mean round, including its views",
+    meaning: "that a node sends in a loaded round, including its views",
     label: "traffic per node per round",
   },
 };
@@ -25,17 +25,11 @@ export function withPrices(record: SweepRecord): SweepRecord {
 
 function withPrice(run: SweptRun): SweptRun {
   const { rounds = [], ...values } = run.trialValues ?? {};
-  // A part that a trial lacks makes its sum unknown. Only some networks have views.
+  // A part that a trial lacks makes its sum unknown.
   const memory = rounds.map(
     (_, at) =>
       (values["filterBytesPerNode"]?.[at] ?? NaN) + (values["treeBytesPerNode"]?.[at] ?? NaN),
   );
-  const traffic = rounds.map(
-    (count, at) =>
-      ((values["bytesPerNode"]?.[at] ?? NaN) + (values["viewBytesPerNode"]?.[at] ?? 0)) / count!,
-  );
-  const known = Object.entries({ [NODE_MEMORY]: memory, [ROUND_TRAFFIC]: traffic })
-    .filter(([, prices]) => prices.length > 0 && prices.every(Number.isFinite))
-    .map(([name, prices]) => [name, summarize(prices)] as const);
-  return { ...run, summary: { ...run.summary, ...Object.fromEntries(known) } };
+  if (memory.length === 0 || !memory.every(Number.isFinite)) return run;
+  return { ...run, summary: { ...run.summary, [NODE_MEMORY]: summarize(memory) } };
 }

@@ -1,5 +1,7 @@
 /** The time, speed-up and memory of each combination of a timed sweep. */
 import type { SweepRecord, SweptTiming } from "../../../records/sweep/record.js";
+import { isBusy } from "../../../shared/busy.js";
+import { timeRatio } from "../../../shared/statistics/times.js";
 import { isSure } from "../../../shared/statistics/interval.js";
 import { formatBytes, formatDuration, NS_PER_MS } from "../../../shared/units.js";
 import { fittingAxis } from "../../chart-axes.js";
@@ -54,7 +56,8 @@ export function speedTable({ settings }: SweepRecord, timed: readonly Timed[]): 
 
 function withInterval(speedup: NonNullable<Timed["speedup"]>): string {
   // A speed-up's `rounds` counts pairs of trials, not gossip rounds.
-  const interval = speedup.rounds > 1 ? intervalText(speedup) : "one pair";
+  const withoutEnds = speedup.rounds > 1 ? "too few trials" : "one pair";
+  const interval = speedup.ci95[0] === null ? withoutEnds : intervalText(speedup);
   return `${speedupText(speedup)} (${interval})`;
 }
 
@@ -132,10 +135,7 @@ export function workersAnswer(timed: readonly Timed[]): Answer<Combination> | un
   const backend = BACKENDS.find((name) => name in fewest.elapsedMs)!;
   const before = trialTimeOf(fewest, backend);
   const after = trialTimeOf(most, backend);
-  // Background load hurts high worker counts most, so a verdict needs idle cores. `waitedShare`, the share of time
-  // spent waiting for a core, is recorded only if the machine was busy.
-  const hadFreeCores = [fewest, most].every((each) => each.waitedShare === undefined);
-  const verdict = hadFreeCores ? verdictOf(before, after) : "undecided";
+  const verdict = workersVerdict(fewest, most);
   const name = `Time per trial on ${BACKEND_LOOKS[backend].label}`;
   const fact: Fact = { name, measure: "elapsedMs", unit: "ms", ...after, before, verdict };
   const times = [before, after].map(({ value, of }) => `${formatDuration(value)} (${of})`);
@@ -174,12 +174,14 @@ function trialTimeOf({ elapsedMs, label }: Timed, backend: Backend): TrialTime {
   return { value: mean!, ci95, of: label };
 }
 
-/** The two times are unpaired, so they differ significantly only if their intervals do not overlap. */
-function verdictOf(before: TrialTime, after: TrialTime): "better" | "worse" | "undecided" {
-  const isSurelyBelow = (low: TrialTime, high: TrialTime): boolean =>
-    (low.ci95[1] ?? Infinity) < (high.ci95[0] ?? 0);
-  if (isSurelyBelow(after, before)) return "better";
-  return isSurelyBelow(before, after) ? "worse" : "undecided";
+function workersVerdict(fewest: Timed, most: Timed): "better" | "worse" | "undecided" {
+  // Other processes take most from the largest number of workers.
+  if ([fewest, most].some(({ waitedShare }) => isBusy(waitedShare))) return "undecided";
+  const timesOf = ({ run }: Timed) => ({ ms: run.trialValues?.["elapsedMs"] ?? [] });
+  const { verdict } =
+    timeRatio(timesOf(most), timesOf(fewest), most.inTurns ? "paired" : "unpaired") ?? {};
+  if (verdict === undefined) return "undecided";
+  return verdict === "faster" ? "better" : "worse";
 }
 
 /** The columns that a timed sweep adds to its CSV. */

@@ -3,19 +3,19 @@
  * record's `tradeOff` names the settings that select a design, and the measures.
  */
 import type { SweepRecord } from "../../../records/sweep/record.js";
-import { isSurelyFaster } from "../../../shared/statistics/turns.js";
+import { isSurelyFaster } from "../../../shared/statistics/times.js";
 import { trimmed } from "../../../shared/units.js";
 import { listInWords } from "../../../shared/words.js";
 import type { ChartWithTable } from "../../chart.js";
 import { changeWords, FACTS_MAX, quotientOf, type Fact } from "../../facts.js";
 import { labelOf } from "../../measure-words.js";
 import { groupedBy, wordsOf } from "../results.js";
-import { areApart, someOf, type Answer } from "../run/answer/certainty.js";
+import { areApart, isSlight, someOf, type Answer } from "../run/answer/certainty.js";
 import { scoreOf } from "../run/answer/choice.js";
 import { loadNames, mayOverload, worseLoads } from "../run/answer/peer-load.js";
 import { comparedFacts, verdictOf } from "../run/answer/run-facts.js";
 import { planeChart } from "../run/charts/plane.js";
-import { definitionOf, isCost, meanOf, valueOf, valueText } from "../run/values.js";
+import { definitionOf, isCost, meanOf, rateOrTotalOf, valueOf, valueText } from "../run/values.js";
 import { rangedOf, type Combination, type Ranged } from "./combinations.js";
 import { NODE_MEMORY, ROUND_TRAFFIC } from "./price.js";
 
@@ -48,10 +48,10 @@ export function tableNames(
   const { fields, times, memory, outcomes } = tradeOff;
   const hasTimes = all.some(({ run }) => run.timing !== undefined);
   const costs = [
-    ...(hasTimes ? ["elapsedMsPerRound", ...times] : []),
+    ...(hasTimes ? [rateOrTotalOf(all, "elapsedMsPerRound"), ...times] : []),
     ...memory,
     NODE_MEMORY,
-    ROUND_TRAFFIC,
+    rateOrTotalOf(all, ROUND_TRAFFIC),
   ];
   return [
     ...new Set([...costs, ...outcomes, ...loadNames(all), ...(fields.length === 0 ? names : [])]),
@@ -135,17 +135,6 @@ export function designLabel(varied: readonly Ranged[], each: Combination): strin
     return typeof value === "string" ? [value] : wordsOf([setting], each);
   };
   return varied.flatMap(wordsFor).join(", ");
-}
-
-/** A design is clearly worse in a column only if it differs by at least this share, as for the time of a kernel. */
-const CLEAR_SHARE = 0.02;
-
-export function isSlight(design: Combination, other: Combination, name: string): boolean {
-  // A share close to 100 % hardly changes in proportion when its complement doubles.
-  if (definitionOf(design.record, name).better === "higher") return false;
-  const own = meanOf(design, name);
-  const theirs = meanOf(other, name);
-  return own !== null && theirs !== null && Math.abs(own - theirs) < CLEAR_SHARE * Math.abs(theirs);
 }
 
 /**

@@ -2,7 +2,6 @@
 import type { Part } from "../../../records/round-parts.js";
 import { estimateOf } from "../../../records/timing/estimate.js";
 import { isOfScenario, ROUND_METRIC } from "../../../records/timing/record.js";
-import { isBeyondFloor } from "../../../shared/statistics/interval.js";
 import { formatValue } from "../../format.js";
 import { tableOf, withShort, type Table } from "../../table.js";
 import { PART_NAMES, PARTS } from "../round/parts.js";
@@ -48,8 +47,8 @@ function largestChangeWords(splits: readonly Split[]): string[] {
     parts.flatMap((part) => {
       const { delta, ci95 } = estimateOf(part.row);
       if (ci95 === null) return [];
-      const ratios = [Math.exp(ci95[0]), Math.exp(ci95[1])] as const;
-      if (!isBeyondFloor({ ci95: ratios }, part.row.verdict.floor)) return [];
+      const floor = Math.log1p(part.row.verdict.floor);
+      if (ci95[0] <= floor && ci95[1] >= -floor) return [];
       const ns = pairedTime(part.row, "head")! - pairedTime(part.row, "base")!;
       return { part, delta, ns, effect: ns / pairedTime(round.row, "base")! };
     }),

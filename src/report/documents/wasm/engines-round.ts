@@ -9,6 +9,7 @@ import { plural, pluralRange } from "../../format.js";
 import { DECIDED_BY, dotOf, gainText, ratioCells, ratioDots } from "../../ratio-words.js";
 import { SPEEDUP_AXIS } from "../../speedups.js";
 import { NO_VALUE, tableOf, type Table } from "../../table.js";
+import { nounOf } from "../round/parts.js";
 import { timeText } from "../tasks/times.js";
 import { fasterSide } from "./function-answer.js";
 
@@ -19,7 +20,7 @@ type Timed = Row & Row["points"][number];
 const MAIN_TRIAL =
   "This is the trial of npm start, with peer sampling, Bloom dedup and Merkle diffing.";
 const METHOD =
-  "In a process of the engine, each backend has its own worker threads and shared memory. After a warm-up the two backends take turns, a round or a few at a time; a trial under 250 ms is one turn, and one under 100 ms is repeated. A time is the median over the trials of the mean time per round, without set-up. A speed-up is the geometric mean over the pairs of trials, with a Student's t confidence interval. Every trial must give the digest that hearsay run gives.";
+  "In a process of the engine, each backend has its own worker threads and shared memory. After a warm-up the two backends take turns, a round or a few at a time; a trial under 250 ms is one turn, and one under 100 ms is repeated. A time is the median over the trials, without set-up. Of a stream it covers the loaded rounds, and of a burst the whole trial. A speed-up is the geometric mean over the pairs of trials, with a Student's t confidence interval. Every trial must give the digest that hearsay run gives.";
 
 function timedRows(round: RoundInEngines | undefined): Timed[] {
   return (round?.rows ?? []).flatMap((row) => row.points.map((point) => ({ ...row, ...point })));
@@ -54,7 +55,7 @@ export function roundAnswer(round: RoundInEngines): string | undefined {
     });
     return `${side} is ${listInWords(gains)}`;
   });
-  return `In a gossip round of ${nodesText}, ${clauses.join("; ")}.`;
+  return `In a ${timed[0]!.span === "trial" ? "trial" : "gossip round"} of ${nodesText}, ${clauses.join("; ")}.`;
 }
 
 export function shrunkNotes(round: RoundInEngines | undefined): string[] {
@@ -68,20 +69,24 @@ export function shrunkNotes(round: RoundInEngines | undefined): string[] {
 function roundTable({ name, run, rows }: RoundInEngines): Table {
   const cell = (textOf: (point: Row["points"][number]) => string) => (row: Row) =>
     row.points.map(textOf)[0] ?? NO_VALUE;
-  return tableOf<Row>(`Time of a whole round of ${run ?? name}`, rows, [
-    ["Engine", ({ label }) => label, "text", "engine"],
-    ["Nodes", cell(({ size }) => formatCount(size)), "figure", "nodes"],
-    ["Workers", ({ workers }) => String(workers ?? NO_VALUE)],
-    ["TypeScript", cell(({ ts }) => timeText(ts.median)), "figure", "TypeScript"],
-    ["WASM", cell(({ wasm }) => timeText(wasm.median)), "figure", "WASM"],
-    ...ratioCells<Row>(
-      "Speed-up",
-      ({ points }) => points[0]?.tsOverWasm,
-      "speed-up",
-      "95 % interval",
-    ),
-    ["Digest", ({ digest }) => digest ?? NO_VALUE, "text"],
-  ]);
+  return tableOf<Row>(
+    `Time of a whole ${nounOf(rows.find(({ span }) => span) ?? {})} of ${run ?? name}`,
+    rows,
+    [
+      ["Engine", ({ label }) => label, "text", "engine"],
+      ["Nodes", cell(({ size }) => formatCount(size)), "figure", "nodes"],
+      ["Workers", ({ workers }) => String(workers ?? NO_VALUE)],
+      ["TypeScript", cell(({ ts }) => timeText(ts.median)), "figure", "TypeScript"],
+      ["WASM", cell(({ wasm }) => timeText(wasm.median)), "figure", "WASM"],
+      ...ratioCells<Row>(
+        "Speed-up",
+        ({ points }) => points[0]?.tsOverWasm,
+        "speed-up",
+        "95 % interval",
+      ),
+      ["Digest", ({ digest }) => digest ?? NO_VALUE, "text"],
+    ],
+  );
 }
 
 /** One sentence for each size that ran: its digest, and what was timed. */
@@ -126,7 +131,7 @@ export function roundChart(round: RoundInEngines | undefined): ChartWithTable | 
   const values = timed.map(({ tsOverWasm }) => dotOf(tsOverWasm));
   const dots = {
     id: "engines-round",
-    title: `WASM speed-up in a whole round of ${nodesText}`,
+    title: `WASM speed-up in a whole ${nounOf(timed[0]!)} of ${nodesText}`,
     summary: `Above 1, WASM is faster. ${DECIDED_BY}`,
     rows: timed.map(nameOf),
     series: [{ label: "whole round", style: 0, values }],

@@ -1,19 +1,17 @@
 /** The change of each time since a baseline, and the command of the gate that would confirm it. */
 import type { Baseline, RoundRecord } from "../../../../records/round/record.js";
 import { capitalised } from "../../../../shared/capital.js";
-import { isBeyondFloor, isSure, unpairedRatio } from "../../../../shared/statistics/interval.js";
+import { timeRatio, type TimeRatio } from "../../../../shared/statistics/times.js";
+import { NS_PER_MS } from "../../../../shared/units.js";
 import { listInWords } from "../../../../shared/words.js";
 import { commandText } from "../../../command-text.js";
 import { table, text, type Block } from "../../../content.js";
-import { minuteText, shortCommit } from "../../../format.js";
-import type { Ratio } from "../../../ratio-words.js";
+import { formatValue, minuteText, shortCommit } from "../../../format.js";
 import { BACKEND_LOOKS } from "../../../speedups.js";
-import { tableOf, type ColumnDefinition } from "../../../table.js";
-import { changeCell, PIECE_NAMES, trialTimes } from "./timed.js";
-import type { Piece, Timed } from "./timed.js";
-
-/** The gate's default floor. A change is not called clear unless its interval lies beyond it. */
-const FLOOR = 0.02;
+import { NO_VALUE, tableOf, type ColumnDefinition } from "../../../table.js";
+import { meanTime } from "../account.js";
+import { nounOf, spanOf, timesOf, type Piece } from "../parts.js";
+import { changeCell, pieceName, trialTimes, type Timed } from "./timed.js";
 
 /** One combination has a row for each part. Several have a row each, for the whole round. */
 interface Row {
@@ -26,30 +24,49 @@ interface Row {
 export function baselineReport(record: RoundRecord, baseline: Baseline, all: readonly Timed[]) {
   const earlier = ({ index }: Timed) =>
     baseline.combinations.find(({ key }) => key === record.combinations[index]!.key)!.run;
-  const changeOf = ({ timed, piece }: Row, backend = 0): Ratio | undefined => {
-    const now = trialTimes(timed.record, piece, backend);
-    const before = trialTimes(earlier(timed), piece, backend);
-    // Seeds differ in their work, so only those of both runs count.
-    return unpairedRatio(now.slice(0, before.length), before.slice(0, now.length));
-  };
+  // A baseline from before 4.0 has no loaded rounds, so whole trials are then compared.
+  const span = spanOf(all.flatMap((timed) => [timed.record, earlier(timed)]));
+  const changeOf = ({ timed, piece }: Row, backend = 0): TimeRatio | undefined =>
+    timeRatio(
+      timesOf(timed.record, piece, span, backend),
+      timesOf(earlier(timed), piece, span, backend),
+      "unpaired",
+    );
   const first = all[0]!;
   const rows: Row[] =
     all.length === 1
       ? first.pieces.map((piece) => ({
-          name: capitalised(PIECE_NAMES[piece]),
+          name: capitalised(pieceName(piece, { span })),
           timed: first,
           piece,
         }))
       : all.map((timed) => ({ name: timed.label, timed, piece: "whole" }));
+  const earlierText = ({ timed, piece }: Row, backend: number): string => {
+    const ms = trialTimes({ record: earlier(timed), span }, piece, backend);
+    return ms.length === 0 ? NO_VALUE : formatValue(NS_PER_MS * meanTime(ms), "nanoseconds");
+  };
   const since = baseline.name === null ? "the last run" : `baseline ${baseline.name}`;
-  const changes = tableOf("Change in the time of a round, with 95 % intervals", rows, [
-    [`Since ${since}`, ({ name }) => name],
-    ...first.record.arms.map(({ backend }, at): ColumnDefinition<Row> => [
-      BACKEND_LOOKS[backend].label,
-      (row) => changeCell(changeOf(row, at)),
-      at === 0 ? "deciding" : "figure",
-    ]),
-  ]);
+  const changes = tableOf(
+    `Change in the time of a ${nounOf({ span })}, with 95 % intervals`,
+    rows,
+    [
+      [`Since ${since}`, ({ name }) => name, "text", `Since ${since}`],
+      ...first.record.arms.flatMap(({ backend }, at): ColumnDefinition<Row>[] => [
+        [
+          `${BACKEND_LOOKS[backend].label} then`,
+          (row) => earlierText(row, at),
+          "figure",
+          at === 0 ? "then" : undefined,
+        ],
+        [
+          BACKEND_LOOKS[backend].label,
+          (row) => changeCell(changeOf(row, at)),
+          at === 0 ? "deciding" : "figure",
+          BACKEND_LOOKS[backend].label,
+        ],
+      ]),
+    ],
+  );
 
   // The sentence and the command are about the whole round that changed most clearly.
   const wholes = rows.filter(({ piece }) => piece === "whole");
@@ -58,7 +75,7 @@ export function baselineReport(record: RoundRecord, baseline: Baseline, all: rea
   const which = all.length === 1 ? "" : ` with ${most.timed.label}`;
   const { label } = BACKEND_LOOKS[first.variant!.backend];
   const sentence =
-    change !== undefined && isBeyondFloor(change, FLOOR)
+    change?.verdict !== undefined
       ? `Since ${since}, the time on ${label}${which} has changed by ${changeCell(change)}.`
       : `Since ${since}, the time on ${label} has not clearly changed.`;
 
@@ -88,8 +105,8 @@ export function baselineReport(record: RoundRecord, baseline: Baseline, all: rea
   return { sentence, blocks, since };
 }
 
-/** How far the interval of a ratio lies from 1, on a log scale. 0 if it includes 1. */
-function clearness(change: Ratio | undefined): number {
-  if (change === undefined || !isSure(change)) return 0;
+/** How far the interval of a ratio lies from 1, on a log scale. 0 if the change is not clear. */
+function clearness(change: TimeRatio | undefined): number {
+  if (change?.verdict === undefined) return 0;
   return Math.min(...change.ci95.map((end) => Math.abs(Math.log(end!))));
 }

@@ -4,16 +4,21 @@
  */
 import type { Part } from "../../../../records/round-parts.js";
 import { capitalised } from "../../../../shared/capital.js";
-import { isSure, pairedRatio, unpairedRatio } from "../../../../shared/statistics/interval.js";
+import { isSure } from "../../../../shared/statistics/interval.js";
 import { formatCount, trimmed } from "../../../../shared/units.js";
+import { listInWords } from "../../../../shared/words.js";
+import { MACHINE_TIMES } from "../../../../simulator/metrics/common.js";
 import type { Fact } from "../../../facts.js";
 import { factorText, plural } from "../../../format.js";
-import { ratioFact, type Ratio } from "../../../ratio-words.js";
+import { ratioFact } from "../../../ratio-words.js";
 import { BACKEND_LOOKS, speedupRangeText, speedupText } from "../../../speedups.js";
 import { groupedBy, inOrder, wordsOf, type Setting } from "../../results.js";
-import { PART_NAMES } from "../parts.js";
-import { meanNs, nodesOf, timeText, trialTimes, workersOf } from "./timed.js";
-import type { Piece, Timed } from "./timed.js";
+import { verdictOf } from "../../run/answer/run-facts.js";
+import { scoreOf } from "../../run/answer/choice.js";
+import { answerNames, phraseOf, valueText } from "../../run/values.js";
+import { isSlight } from "../../run/answer/certainty.js";
+import { nounOf, PART_NAMES, type Piece } from "../parts.js";
+import { meanNs, nodesOf, ratioOf, timeText, workersOf, type Timed } from "./timed.js";
 
 interface RoundAnswer {
   readonly question: string;
@@ -44,7 +49,7 @@ const partsOf = ({ pieces }: Timed): Part[] => pieces.filter((piece) => piece !=
 
 export const backendOf = ({ variant }: Timed): string => BACKEND_LOOKS[variant!.backend].label;
 
-export function timeFact(timed: Timed, name = `A round with ${timed.label}`): Fact {
+export function timeFact(timed: Timed, name = `A ${nounOf(timed)} with ${timed.label}`): Fact {
   return { name, unit: "ns", value: meanNs(timed, "whole") };
 }
 
@@ -52,30 +57,30 @@ export const nsPerNode = (timed: Timed, piece: Piece): number =>
   meanNs(timed, piece) / nodesOf(timed);
 
 function scalingAnswer(sizes: readonly Timed[]): RoundAnswer {
-  const question = "How does a round scale with the number of nodes?";
   const small = sizes[0]!;
+  const noun = nounOf(small);
+  const question = `How does a ${noun} scale with the number of nodes?`;
   const large = sizes.at(-1)!;
   const cost = meanNs(large, "whole") / meanNs(small, "whole");
   const times = (factor: number): string => (factor < 100 ? trimmed(factor) : formatCount(factor));
-  const scaling = `${times(nodesOf(large) / nodesOf(small))} times the nodes cost ${times(Number(cost.toPrecision(2)))} times as much per round.`;
+  const scaling = `${times(nodesOf(large) / nodesOf(small))} times the nodes cost ${times(Number(cost.toPrecision(2)))} times as much per ${noun}.`;
   const perNodeFact = (name: string, piece: Piece): Fact => {
     const at = (timed: Timed) => ({
       value: nsPerNode(timed, piece),
       of: `${formatCount(nodesOf(timed))} nodes`,
     });
-    return { name: `${name} per node and round`, unit: "ns", ...at(large), before: at(small) };
+    return { name: `${name} per node and ${noun}`, unit: "ns", ...at(large), before: at(small) };
   };
   const facts = [perNodeFact("Time", "whole")];
   const notes = [
-    `A round of ${formatCount(nodesOf(large))} nodes takes ${timeText(large, "whole")} on ${backendOf(large)}${speedupClause(large)}.`,
+    `A ${noun} of ${formatCount(nodesOf(large))} nodes takes ${timeText(large, "whole")} on ${backendOf(large)}${speedupClause(large)}.`,
   ];
   const growth = (part: Part): number => meanNs(large, part) / meanNs(small, part);
   const [most, next] = partsOf(large)
     .filter((part) => Number.isFinite(growth(part)))
     .sort((a, b) => growth(b) - growth(a));
   if (most === undefined) return { question, answer: scaling, facts, notes };
-  const found = unpairedRatio(trialTimes(large.record, most), trialTimes(small.record, most));
-  if (next !== undefined && growth(next) >= (found?.ci95[0] ?? 0))
+  if (next !== undefined && growth(next) >= (ratioOf(large, small, most)?.ci95[0] ?? 0))
     notes.push(`The growth of ${PART_NAMES[next]} is not clearly smaller.`);
   const name = capitalised(PART_NAMES[most]);
   const answer = `${scaling} ${name} ${most === "model" ? "grow" : "grows"} most.`;
@@ -87,37 +92,32 @@ export function speedupClause({ speedup }: Timed): string {
   return speedup && isSure(speedup) ? `, ${speedupRangeText([speedup])} as fast as TypeScript` : "";
 }
 
-/** How many times as long as `base` a piece takes. Combinations of one size took turns, so their trials are pairs. */
-export function timeRatio(timed: Timed, base: Timed, piece: Piece = "whole"): Ratio | null {
-  const times = trialTimes(timed.record, piece);
-  const baseTimes = trialTimes(base.record, piece);
-  return pairedRatio(times.slice(0, baseTimes.length), baseTimes.slice(0, times.length));
-}
-
-/** The speed-up as a share of the factor by which the workers grew. */
-export function efficiencyOf(timed: Timed, fewest: Timed): number {
-  return ((timeRatio(fewest, timed)?.ratio ?? 1) * workersOf(fewest)) / workersOf(timed);
+/** The speed-up as a percentage of the factor by which the workers grew. Undefined without a speed-up. */
+export function efficiencyOf(timed: Timed, fewest: Timed): number | undefined {
+  const gain = ratioOf(fewest, timed);
+  return gain && Math.round((100 * gain.ratio * workersOf(fewest)) / workersOf(timed));
 }
 
 function workersAnswer(counts: readonly Timed[]): RoundAnswer {
-  const question = "How does a round scale with the number of workers?";
   const fewest = counts[0]!;
+  const noun = nounOf(fewest);
+  const question = `How does a ${noun} scale with the number of workers?`;
   const most = counts.at(-1)!;
-  const gain = timeRatio(fewest, most);
+  const gain = ratioOf(fewest, most);
   const facts = [timeFact(fewest), timeFact(most)];
   if (workersOf(most) === workersOf(fewest)) {
-    const answer = `These trials can use only ${plural(workersOf(most), "worker")}. A round takes ${timeText(fewest, "whole")} on ${backendOf(fewest)}.`;
+    const answer = `These trials can use only ${plural(workersOf(most), "worker")}. A ${noun} takes ${timeText(fewest, "whole")} on ${backendOf(fewest)}.`;
     return { question, answer, facts, notes: [] };
   }
   // Other processes take most from the largest number of workers.
   const wasBusy = counts.some(({ record }) => record.comparison.waitedShare !== undefined);
-  if (gain === null || wasBusy || !isSure(gain)) {
+  if (gain?.verdict === undefined || wasBusy) {
     const cause = wasBusy ? "On this busy machine, the" : "The";
     const answer = `${cause} trials cannot tell whether ${workersOf(most)} workers are faster than ${workersOf(fewest)}.`;
     return { question, answer, facts, notes: [] };
   }
-  const percent = Math.round(100 * efficiencyOf(most, fewest));
-  const partGain = (part: Part): number => timeRatio(fewest, most, part)?.ratio ?? Infinity;
+  const percent = efficiencyOf(most, fewest)!;
+  const partGain = (part: Part): number => ratioOf(fewest, most, part)?.ratio ?? Infinity;
   const notes = partsOf(most)
     .sort((a, b) => partGain(a) - partGain(b))
     .slice(0, 1)
@@ -126,7 +126,7 @@ function workersAnswer(counts: readonly Timed[]): RoundAnswer {
     );
   return {
     question,
-    answer: `${workersOf(most)} workers run a round ${speedupText(gain)} as fast as ${workersOf(fewest)}, an efficiency of ${percent}\u00a0%.`,
+    answer: `${workersOf(most)} workers run a ${noun} ${speedupText(gain)} as fast as ${workersOf(fewest)}, an efficiency of ${percent}\u00a0%.`,
     facts: [
       ...facts,
       ratioFact("Speed-up of the workers", gain),
@@ -137,16 +137,17 @@ function workersAnswer(counts: readonly Timed[]): RoundAnswer {
 }
 
 function designsAnswer(all: readonly Timed[]): RoundAnswer {
-  const question = "Which settings give the fastest round?";
+  const noun = nounOf(all[0]!);
+  const question = `Which settings give the fastest ${noun}?`;
   const ranked = all.toSorted((a, b) => meanNs(a, "whole") - meanNs(b, "whole"));
   const [fastest, second] = ranked as [Timed, Timed];
   const slowest = ranked.at(-1)!;
   const facts = [timeFact(fastest), timeFact(slowest)];
-  const isSlower = (timed: Timed): boolean => (timeRatio(timed, fastest)?.ci95[0] ?? 0) > 1;
+  const isSlower = (timed: Timed): boolean => ratioOf(timed, fastest)?.verdict === "slower";
   const best = timeText(fastest, "whole");
   const worst = timeText(slowest, "whole");
   if (!isSlower(slowest)) {
-    const answer = `No setting is clearly fastest. A round takes ${best} to ${worst} on ${backendOf(fastest)}.`;
+    const answer = `No setting is clearly fastest. A ${noun} takes ${best} to ${worst} on ${backendOf(fastest)}.`;
     return { question, answer, facts, notes: [] };
   }
   const added = (part: Part): number => meanNs(slowest, part) - meanNs(fastest, part);
@@ -159,7 +160,27 @@ function designsAnswer(all: readonly Timed[]): RoundAnswer {
         `They differ most in ${PART_NAMES[part]}: ${timeText(fastest, part)} against ${timeText(slowest, part)}.`,
     );
   if (!isSlower(second))
-    notes.push(`A round with ${second.label} is not clearly slower than the fastest.`);
-  const answer = `A round is fastest with ${fastest.label}: ${best} on ${backendOf(fastest)}. With ${slowest.label}, it takes ${worst}.`;
+    notes.push(`A ${noun} with ${second.label} is not clearly slower than the fastest.`);
+  const answer = `A ${noun} is fastest with ${fastest.label}: ${best} on ${backendOf(fastest)}${lossClause(fastest, all)}. With ${slowest.label}, it takes ${worst}.`;
   return { question, answer, facts, notes };
+}
+
+/** A design may be faster because it does less. This names each of the model's main measures in which it is worse. */
+function lossClause(fastest: Timed, all: readonly Timed[]): string {
+  const losses = outcomeNames(all).flatMap((name) => {
+    const [best] = all
+      .filter(
+        (other) => verdictOf(other, fastest, name) === "worse" && !isSlight(fastest, other, name),
+      )
+      .sort((a, b) => scoreOf(a, name) - scoreOf(b, name));
+    return best === undefined
+      ? []
+      : `${phraseOf(fastest, name)} (${valueText(best, name)} with ${best.label})`;
+  });
+  return losses.length === 0 ? "" : `, but ${listInWords(losses)}`;
+}
+
+/** The model's main measures, in any of the combinations. */
+export function outcomeNames(all: readonly Timed[]): string[] {
+  return [...new Set(all.flatMap(answerNames))].filter((name) => !MACHINE_TIMES.includes(name));
 }

@@ -2,13 +2,13 @@
 import { styleText } from "node:util";
 import type { RoundRecord } from "../../../../records/round/record.js";
 import { isSure } from "../../../../shared/statistics/interval.js";
-import { mean } from "../../../../shared/statistics/sum.js";
+import { listInWords } from "../../../../shared/words.js";
 import { formatCount } from "../../../../shared/units.js";
 import { busyRunNotes } from "../../../busy.js";
 import { ofRecords, section, table, text } from "../../../content.js";
 import type { Block, ReportContent } from "../../../content.js";
 import type { Fact } from "../../../facts.js";
-import { plural, pluralRange, titleWithSize } from "../../../format.js";
+import { asSentence, pluralRange, titleWithSize } from "../../../format.js";
 import { renderBlocks, type Screen } from "../../../formats/terminal.js";
 import { wrapped } from "../../../formats/text-table.js";
 import { ratioFact } from "../../../ratio-words.js";
@@ -19,11 +19,26 @@ import { runCsv } from "../../run/exports/csv.js";
 import { runFamilies } from "../../run/exports/families.js";
 import { timedRoundOf } from "../../run/kernels.js";
 import { memoryNote } from "../../run/speed.js";
-import { accountChart, accountOf, accountTable, ONE_PROCESS_NOTE } from "../account.js";
+import {
+  accountChart,
+  accountOf,
+  accountTable,
+  ONE_PROCESS_NOTE,
+  spanSentence,
+} from "../account.js";
+import { nounOf } from "../parts.js";
+import { definitionOf, isCost, phraseOf } from "../../run/values.js";
 import { byRoundBlocks } from "../by-round.js";
 import { baselineReport } from "./baseline.js";
-import { backendOf, comparisonAnswer, speedupClause, timeFact } from "./comparisons.js";
-import { partsChart, partsTable, ratiosTable, roundsTable } from "./tables.js";
+import {
+  backendOf,
+  comparisonAnswer,
+  outcomeNames,
+  speedupClause,
+  timeFact,
+} from "./comparisons.js";
+import { costFacts, costSentence, costTable } from "./node-cost.js";
+import { outcomesTable, partsChart, partsTable, roundsTable, workersTable } from "./tables.js";
 import { nodesOf, timedOf, timeText, workersOf, type Timed } from "./timed.js";
 
 export function roundContent(
@@ -83,27 +98,39 @@ export function roundText(record: RoundRecord, screen: Screen): string {
 
 function oneLoad(timed: Timed) {
   const { speedup } = timed;
-  const time = `A round takes ${timeText(timed, "whole")} on ${backendOf(timed)}${speedupClause(timed)}.`;
+  const noun = nounOf(timed);
+  const time = `Simulating a ${noun} takes ${timeText(timed, "whole")} on ${backendOf(timed)}${speedupClause(timed)}.`;
   const facts: Fact[] = [
-    timeFact(timed, `A round on ${backendOf(timed)}`),
+    timeFact(timed, `A ${noun} on ${backendOf(timed)}`),
     ...(speedup ? [ratioFact("Speed-up", speedup)] : []),
+    ...costFacts(timed),
   ];
-  const notes = speedup && !isSure(speedup) ? ["Neither backend is clearly faster."] : [];
-  const common = { question: "What does a round cost?", notes };
+  const outcomes = outcomeNames([timed]).filter(
+    (name) => !isCost(definitionOf(timed.record, name)),
+  );
+  const notes = [
+    ...(outcomes.length === 0
+      ? []
+      : [asSentence(`${listInWords(outcomes.map((name) => phraseOf(timed, name)))}.`)]),
+    ...(speedup && !isSure(speedup) ? ["Neither backend is clearly faster."] : []),
+  ];
+  const common = {
+    question: `What does a ${noun} cost?`,
+    answer: `${costSentence(timed)} ${time}`.trim(),
+    notes,
+  };
   const round = timedRoundOf(timed);
   if (round === undefined) {
     const tables = [roundsTable([], [timed])];
-    return { ...common, answer: time, facts, chart: undefined, tables, charts: [] };
+    return { ...common, facts, chart: undefined, tables, charts: [] };
   }
   const [costliest] = accountOf(round)
     .filter(({ part }) => part !== "whole")
     .sort((a, b) => b.ms[0]! - a.ms[0]!);
-  const { name, percent } = costliest!;
   const isInLockstep = timed.record.comparison.speedup?.inLockstep === true;
   return {
     ...common,
-    answer: `${time} The costliest part is ${name} (${percent}\u00a0%).`,
-    facts: [...facts, { name: "Costliest part", unit: "number", value: name } as const],
+    facts: [...facts, { name: "Costliest part", unit: "number", value: costliest!.name } as const],
     chart: speedup && accountChart(round, isInLockstep),
     tables: [accountTable(round)],
     charts: byRoundBlocks(round),
@@ -111,7 +138,9 @@ function oneLoad(timed: Timed) {
 }
 
 function severalLoads({ settings }: RoundRecord, all: readonly Timed[]) {
-  const tables = [partsTable, ratiosTable, roundsTable].flatMap((of) => of(settings, all) ?? []);
+  const tables = [partsTable, workersTable, roundsTable, outcomesTable, costTable].flatMap(
+    (of) => of(settings, all) ?? [],
+  );
   return {
     ...comparisonAnswer(settings, all),
     chart: partsChart(settings, all),
@@ -120,15 +149,20 @@ function severalLoads({ settings }: RoundRecord, all: readonly Timed[]) {
   };
 }
 
-/** "Geometric means over 5 trials of 31 rounds, with 200,000 nodes on 1 worker. Both backends gave equal digests." */
+/** "Geometric means over 5 trials with 200,000 nodes on 1 worker. Both backends gave equal digests." */
 function methodText(all: readonly Timed[]): string {
   const first = all[0]!;
   const counts = all.map(({ trials }) => trials.length);
-  const rounds = plural(Math.round(mean(first.trials.map((trial) => trial.rounds))), "round");
-  const size = all.length === 1 ? ` of ${rounds}, with ${formatCount(nodesOf(first))} nodes` : ",";
+  const size = all.length === 1 ? ` with ${formatCount(nodesOf(first))} nodes` : "";
+  const spans = {
+    "loaded round": "Only loaded rounds are timed.",
+    "mean round": "",
+    trial: "Whole trials are timed, because a load is a burst.",
+  };
   const isCompared = all.every(({ record }) => record.agreement.digestsEqual === true);
   return [
     `Geometric means over ${pluralRange(counts, "trial")}${size} on ${pluralRange(all.map(workersOf), "worker")}.`,
+    all.length === 1 ? spanSentence(first.record, first.trials, first.span) : spans[first.span],
     all.length === 1 && first.pieces.length > 1 && memoryNote([first]),
     isCompared && "Both backends gave equal digests.",
   ]

@@ -1,7 +1,6 @@
 /** The tables and charts of `hearsay bench --run` that have a row for each combination. */
 import { capitalised } from "../../../../shared/capital.js";
 import { meanInterval } from "../../../../shared/statistics/interval.js";
-import { mean } from "../../../../shared/statistics/sum.js";
 import { formatBytes } from "../../../../shared/units.js";
 import { logAxis, spanAxis, zeroAxis } from "../../../chart-axes.js";
 import { withTable } from "../../../chart-table.js";
@@ -11,12 +10,15 @@ import { BACKEND_LOOKS, FIRST_FREE_STYLE, speedupCell } from "../../../speedups.
 import { NO_VALUE, tableOf, type ColumnDefinition, type Table } from "../../../table.js";
 import { bareValue, groupedBy, inOrder, type Setting } from "../../results.js";
 import { hasTypeScriptNodes } from "../../run/runs.js";
+import { labelOf } from "../../../measure-words.js";
+import { definitionOf, isCost, valueOf, valueText } from "../../run/values.js";
+import { nounOf, type Piece } from "../parts.js";
 import {
   backendOf,
   efficiencyOf,
   NODES,
   nsPerNode,
-  timeRatio,
+  outcomeNames,
   varies,
   WORKERS,
 } from "./comparisons.js";
@@ -24,12 +26,13 @@ import {
   changeCell,
   meanNs,
   nodesOf,
-  PIECE_NAMES,
+  pieceName,
+  ratioOf,
   timeText,
   trialTimes,
   workersOf,
+  type Timed,
 } from "./timed.js";
-import type { Piece, Timed } from "./timed.js";
 
 type Column = ColumnDefinition<Timed>;
 
@@ -48,7 +51,7 @@ const sharedPieces = (all: readonly Timed[]): Piece[] =>
   all[0]!.pieces.filter((piece) => all.every(({ pieces }) => pieces.includes(piece)));
 
 /** A table whose rows begin with the values of the settings. */
-function keyedTable(
+export function keyedTable(
   caption: string,
   settings: readonly Setting[],
   all: readonly Timed[],
@@ -60,53 +63,96 @@ function keyedTable(
     "text",
     setting.name,
   ]);
-  const name: Column = ["Time of", () => "A round", "text", ""];
+  const name: Column = ["Time of", (timed) => `A ${nounOf(timed)}`, "text", ""];
   return tableOf(caption, all, [...(keys.length === 0 ? [name] : keys), ...columns]);
 }
 
-const figure = (title: string, text: Column[1]): Column => [title, text, "figure", title];
+export const figure = (title: string, text: Column[1]): Column => [title, text, "figure", title];
 
-/** The whole round on each backend. A design's round may be cheaper because it needs more of them, so they are counted. */
+/** What the simulator costs on each backend. */
 export function roundsTable(settings: readonly Setting[], all: readonly Timed[]): Table {
   const { arms } = all[0]!.record;
   const hasSpeedups = all.some(({ speedup }) => speedup !== undefined);
-  return keyedTable("Time of a whole round; rounds and memory of a trial", settings, all, [
-    ...arms.map(({ backend }, at) =>
-      figure(BACKEND_LOOKS[backend].label, (timed) => timeText(timed, "whole", at)),
-    ),
-    hasSpeedups && figure("Speed-up", ({ speedup }) => speedupCell(speedup)),
-    figure("Rounds", ({ trials }) => mean(trials.map(({ rounds }) => rounds)).toFixed(1)),
-    !all.some(hasTypeScriptNodes) &&
-      figure("Memory", ({ variant }) => formatBytes(variant!.memoryBytes)),
+  return keyedTable(
+    `Simulating a whole ${nounOf(all[0]!)}, and the simulator's memory`,
+    settings,
+    all,
+    [
+      ...arms.map(({ backend }, at) =>
+        figure(BACKEND_LOOKS[backend].label, (timed) => timeText(timed, "whole", at)),
+      ),
+      hasSpeedups && figure("Speed-up", ({ speedup }) => speedupCell(speedup)),
+      !all.some(hasTypeScriptNodes) &&
+        figure("Memory", ({ variant }) => formatBytes(variant!.memoryBytes)),
+    ],
+  );
+}
+
+/** The measures of replica-sync have labels that are too long for a terminal's columns. */
+const SHORT_OUTCOMES: Readonly<Record<string, string>> = {
+  timeToEqual: "Equal after",
+  repairedShare: "Repaired",
+  falsePositiveRate: "False positives",
+};
+
+/**
+ * The time beside the model's answer, because a design may be faster only by doing less. Where designs vary, it also has
+ * the change against the first.
+ */
+export function outcomesTable(settings: readonly Setting[], all: readonly Timed[]): Table {
+  const first = all[0]!;
+  const outcomes = outcomeNames(all).map((name) => definitionOf(first.record, name));
+  const firstOf = (timed: Timed): Timed => groupOf(timed, [NODES], all)[0]!;
+  const hasDesigns =
+    settings.some(({ field }) => field !== NODES.field) && !varies(settings, WORKERS);
+  const change = (timed: Timed): string =>
+    timed === firstOf(timed) ? "" : changeCell(ratioOf(timed, firstOf(timed)));
+  const caption = `A ${nounOf(first)} on ${backendOf(first)}${hasDesigns ? " with its 95 % interval against the first setting," : ""} and the model's answer`;
+  return keyedTable(caption, settings, all, [
+    figure("Time", (timed) => timeText(timed, "whole")),
+    hasDesigns && figure("Change", change),
+    // What a node sends has its own table.
+    ...outcomes
+      .filter((measure) => !isCost(measure))
+      .map((measure): Column => [
+        capitalised(labelOf(measure)),
+        (timed) => (valueOf(timed, measure.name) ? valueText(timed, measure.name) : NO_VALUE),
+        "figure",
+        SHORT_OUTCOMES[measure.name] ?? capitalised(labelOf(measure)),
+      ]),
   ]);
 }
 
-/** What more workers gain, or else how each design differs from the first. Undefined if only the nodes vary. */
-export function ratiosTable(
+const groupOf = (
+  timed: Timed,
+  by: readonly Pick<Setting, "field">[],
+  all: readonly Timed[],
+): Timed[] => groupedBy(by, all).find((group) => group.includes(timed))!;
+
+/** What more workers gain. Undefined unless their number varies. */
+export function workersTable(
   settings: readonly Setting[],
   all: readonly Timed[],
 ): Table | undefined {
-  const on = `on ${backendOf(all[0]!)}, with 95 % intervals`;
-  const groupOf = (timed: Timed, by: readonly Pick<Setting, "field">[]): Timed[] =>
-    groupedBy(by, all).find((group) => group.includes(timed))!;
-  if (varies(settings, WORKERS)) {
-    const others = settings.filter(({ field }) => field !== WORKERS.field);
-    const fewest = (timed: Timed): Timed => inOrder(WORKERS, groupOf(timed, others))[0]!;
-    const usesFewer = all.some((each) => workersOf(each) !== each.settings.get(WORKERS.field));
-    return keyedTable(`Against the fewest workers ${on}`, settings, all, [
+  if (!varies(settings, WORKERS)) return undefined;
+  const others = settings.filter(({ field }) => field !== WORKERS.field);
+  const fewest = (timed: Timed): Timed => inOrder(WORKERS, groupOf(timed, others, all))[0]!;
+  const usesFewer = all.some((each) => workersOf(each) !== each.settings.get(WORKERS.field));
+  return keyedTable(
+    `Against the fewest workers on ${backendOf(all[0]!)}, with 95 % intervals`,
+    settings,
+    all,
+    [
       usesFewer && figure("Used", (timed) => String(workersOf(timed))),
       figure("Speed-up of the workers", (timed) =>
-        timed === fewest(timed) ? "1×" : speedupCell(timeRatio(fewest(timed), timed)),
+        timed === fewest(timed) ? "1×" : speedupCell(ratioOf(fewest(timed), timed)),
       ),
-      figure("Efficiency", (timed) => `${Math.round(100 * efficiencyOf(timed, fewest(timed)))} %`),
-    ]);
-  }
-  if (settings.every(({ field }) => field === NODES.field)) return undefined;
-  const first = (timed: Timed): Timed => groupOf(timed, [NODES])[0]!;
-  const later = all.filter((timed) => timed !== first(timed));
-  return keyedTable(`Against the first setting ${on}`, settings, later, [
-    figure("Time of a round", (timed) => changeCell(timeRatio(timed, first(timed)))),
-  ]);
+      figure("Efficiency", (timed) => {
+        const percent = efficiencyOf(timed, fewest(timed));
+        return percent === undefined ? NO_VALUE : `${percent} %`;
+      }),
+    ],
+  );
 }
 
 /** The time of each part, or undefined if that would only repeat `roundsTable`. If the nodes vary, it is per node. */
@@ -114,9 +160,11 @@ export function partsTable(settings: readonly Setting[], all: readonly Timed[]):
   const isPerNode = varies(settings, NODES);
   const pieces = sharedPieces(all);
   if (!isPerNode && pieces.length === 1) return undefined;
-  const what = isPerNode ? "Nanoseconds per node and round" : "Time of a round by part";
+  const what = isPerNode
+    ? `Nanoseconds per node and ${nounOf(all[0]!)}`
+    : `Time of a ${nounOf(all[0]!)} by part`;
   const columns = pieces.map((piece): Column => [
-    piece === "whole" ? SHORT_NAMES.whole : capitalised(PIECE_NAMES[piece]),
+    piece === "whole" ? SHORT_NAMES.whole : capitalised(pieceName(piece, all[0]!)),
     (timed) => (isPerNode ? nsPerNode(timed, piece).toFixed(1) : timeText(timed, piece)),
     piece === "whole" ? "deciding" : "figure",
     SHORT_NAMES[piece],
@@ -136,11 +184,14 @@ export function partsChart(settings: readonly Setting[], all: readonly Timed[]):
   const shown = pieces.length > 1 ? pieces.filter((piece) => piece !== "whole") : pieces;
   const isPerNode = varies(settings, NODES);
   const valueOf = isPerNode ? nsPerNode : meanNs;
-  const time = zeroAxis(isPerNode ? "time per node and round" : "time of a round", "nanoseconds");
+  const time = zeroAxis(
+    `time ${isPerNode ? "per node and" : "of a"} ${nounOf(all[0]!)}`,
+    "nanoseconds",
+  );
   const texts = { id: "parts", title: `${capitalised(time.label)}, on ${backendOf(all[0]!)}` };
   if (!isPerNode || settings.length > 1) {
     const parts = shown.map((piece) => ({
-      label: capitalised(PIECE_NAMES[piece]),
+      label: capitalised(pieceName(piece, all[0]!)),
       values: all.map((timed) => valueOf(timed, piece)),
     }));
     const rows = all.map(({ label }) => label);
@@ -150,13 +201,13 @@ export function partsChart(settings: readonly Setting[], all: readonly Timed[]):
   const series = shown.map((piece, index): LineSeries => {
     const band = inOrder(NODES, all).map((timed) => {
       const value = valueOf(timed, piece);
-      const { mean: log, ci95 } = meanInterval(trialTimes(timed.record, piece).map(Math.log));
+      const { mean: log, ci95 } = meanInterval(trialTimes(timed, piece).map(Math.log));
       // A time of 0 has no logarithm, and gives no band.
       const [low, high] = ci95.map((end) => value * (Math.exp((end ?? log) - log) || 1));
       return { nodes: nodesOf(timed), value, low: low!, high: high! };
     });
     return {
-      label: capitalised(PIECE_NAMES[piece]),
+      label: capitalised(pieceName(piece, all[0]!)),
       style: FIRST_FREE_STYLE + index,
       points: band.map(({ nodes, value }) => [nodes, value]),
       band: band.map(({ nodes, low, high }) => [nodes, low, high]),

@@ -117,3 +117,14 @@ export function allOf(count: number, noun: string): string {
     ? `the ${noun}`
     : `${count === 2 ? "both" : `all ${formatCount(count)}`} ${noun}s`;
 }
+
+/** A design is clearly worse in a column only if it differs by at least this share, as for the time of a kernel. */
+const CLEAR_SHARE = 0.02;
+
+export function isSlight(design: Measured, other: Measured, name: string): boolean {
+  // A share close to 100 % hardly changes in proportion when its complement doubles.
+  if (definitionOf(design.record, name).better === "higher") return false;
+  const own = meanOf(design, name);
+  const theirs = meanOf(other, name);
+  return own !== null && theirs !== null && Math.abs(own - theirs) < CLEAR_SHARE * Math.abs(theirs);
+}

@@ -4,14 +4,7 @@
  */
 import { listInWords } from "../../../../shared/words.js";
 import { measureKey } from "../questions/wording.js";
-import {
-  answerNames,
-  meanOf,
-  definitionOf,
-  valueOf,
-  withKnownMedian,
-  type Measured,
-} from "../values.js";
+import { answerNames, meanOf, definitionOf, withKnownMedian, type Measured } from "../values.js";
 
 /** Network settings that describe the conditions a protocol faces, as opposed to choices that its operator makes. */
 const CONDITION_SETTINGS = [
@@ -129,7 +122,7 @@ function differInLength(runs: readonly Measured[]): boolean {
 export function comparedNames(runs: readonly Measured[], names: readonly string[]): string[] {
   if (!differInLength(runs)) return withKnownMedian(runs, names);
   const compared = names.flatMap((name) => {
-    const hasRate = runs.every((run) => valueOf(run, "bytesPerNodeSecond") !== undefined);
+    const hasRate = runs.every((run) => meanOf(run, "bytesPerNodeSecond") !== null);
     if (name === "bytesPerNode" && hasRate) return ["bytesPerNodeSecond"];
     const isTotal = definitionOf(runs[0]!.record, name).total === true;
     return isTotal ? [] : [name];

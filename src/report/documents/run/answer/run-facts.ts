@@ -6,9 +6,7 @@
  * "flawless" if there were none. A run `lacks` a measure if some trial never reached a value that it should have.
  */
 import type { GoalRecord } from "../../../../records/run/record.js";
-import { sum } from "../../../../shared/statistics/sum.js";
 import { MS_PER_HOUR } from "../../../../shared/units.js";
-import { simulatedHours } from "../../../../simulator/metrics/measures.js";
 import { possibleInterval } from "../../../../simulator/metrics/summary.js";
 import { FACTS_MAX, type Fact, type Reading, type Verdict } from "../../../facts.js";
 import { whyUndecided } from "../../../goals.js";
@@ -39,12 +37,10 @@ import { mayOverload } from "./peer-load.js";
 
 /** The simulated hours of all trials; 0 on a round clock. */
 export function hoursOf(run: Measured): number {
-  const storesTrials = run.record.arms.length > 0;
-  if (storesTrials) return sum(simulatedHours(run.record));
-  // A combination of a sweep stores only a summary of its trials, so use their mean length.
   const { kind, tickMs, periodTicks } = run.record.scenario.clock;
-  const periods = kind === "event" ? (meanOf(run, "rounds") ?? 0) * run.trials.length : 0;
-  return (periods * tickMs * periodTicks) / MS_PER_HOUR;
+  const periods = kind === "event" ? (meanOf(run, "rounds") ?? 0) : 0;
+  const hours = meanOf(run, "alarmHours") ?? (periods * tickMs * periodTicks) / MS_PER_HOUR;
+  return hours * run.trials.length;
 }
 
 /** The 95 % upper bound on the hourly rate of an event that never occurred (the rule of three). */

@@ -4,7 +4,7 @@ import { withTable } from "../../../chart-table.js";
 import type { ChartWithTable } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
 import { comparableCosts, type Run } from "../runs.js";
-import { meanOf } from "../values.js";
+import { meanOf, rateOrTotalOf } from "../values.js";
 
 /** Whether a run lasts a set simulated time. Its total then depends on that time, so only its rate is comparable. */
 function hasFixedDuration({ record: { scenario }, trials }: Run): boolean {
@@ -22,7 +22,7 @@ interface Row {
 export function bytesChart(runs: readonly Run[]): ChartWithTable | undefined {
   const showsRate =
     runs.some(hasFixedDuration) &&
-    runs.every(({ record }) => record.scenario.clock.kind === "event");
+    rateOrTotalOf(runs, "bytesPerNodeSecond") === "bytesPerNodeSecond";
   const per = showsRate ? "per node per second" : "per node";
   const rows = runs.flatMap((run): Row[] => {
     const value = meanOf(run, showsRate ? "bytesPerNodeSecond" : "bytesPerNode");

@@ -9,12 +9,17 @@ import { formatValue } from "../../../format.js";
 import { variantOf, type Run } from "../runs.js";
 import type { Sweep } from "../lines/sweeps.js";
 import { BACKEND_LOOKS, BACKENDS } from "../../../speedups.js";
+import { NS_PER_MS } from "../../../../shared/units.js";
+import { rateOrTotalOf } from "../values.js";
 import { timeOf } from "./backend-time.js";
 
 /** The summary reports a rise between two sizes only if the time grows by at least this factor. */
 const RISE_FACTOR_MIN = 1.1;
 
 type Backend = (typeof BACKENDS)[number];
+
+/** A burst has no typical round. */
+type Per = "round" | "trial";
 
 interface Point {
   readonly nodes: number;
@@ -41,8 +46,15 @@ interface Curve {
 export function scalingChart(sweeps: readonly Sweep[]): ChartWithTable | undefined {
   const sizeSweeps = sweeps.filter(({ field }) => field === "nodes");
   const isSingleSweep = sizeSweeps.length === 1;
+  const per =
+    rateOrTotalOf(
+      sizeSweeps.flatMap(({ runs }) => runs),
+      "nsPerNodeRound",
+    ) === "elapsedMs"
+      ? "trial"
+      : "round";
   const curves = sizeSweeps
-    .flatMap((sweep) => BACKENDS.map((backend) => curveOf(sweep, backend, isSingleSweep)))
+    .flatMap((sweep) => BACKENDS.map((backend) => curveOf(sweep, backend, isSingleSweep, per)))
     .filter(hasSeveralSizes);
   if (curves.length === 0) return undefined;
   // Where backends are compared, each keeps its colour, and the sweeps differ in dash and marker.
@@ -55,18 +67,18 @@ export function scalingChart(sweeps: readonly Sweep[]): ChartWithTable | undefin
   const times = curves.flatMap(({ points }) => points.flatMap(({ low, high }) => [low, high]));
   return withTable({
     id: "scaling",
-    title: "Time per node per round, by network size",
+    title: `Time per node per ${per}, by network size`,
     kind: "lines",
-    summary: summaryOf(curves),
+    summary: summaryOf(curves, per),
     x: spanAxis("nodes", "nodes", sizes),
-    y: logAxis("wall time per node per round", "nanoseconds", times),
+    y: logAxis(`wall time per node per ${per}`, "nanoseconds", times),
     series,
   });
 }
 
-function curveOf(sweep: Sweep, backend: Backend, isSingleSweep: boolean): Curve {
+function curveOf(sweep: Sweep, backend: Backend, isSingleSweep: boolean, per: Per): Curve {
   const backendName = BACKEND_LOOKS[backend].label;
-  const points = sweep.runs.flatMap((run) => pointOf(run, backend) ?? []);
+  const points = sweep.runs.flatMap((run) => pointOf(run, backend, per) ?? []);
   const label = isSingleSweep ? backendName : `${sweep.label}, ${backendName}`;
   return { label, backend, points };
 }
@@ -75,13 +87,15 @@ function hasSeveralSizes({ points }: Curve): boolean {
   return new Set(points.map(({ nodes }) => nodes)).size >= 2;
 }
 
-function pointOf(run: Run, backend: Backend): Point | undefined {
+function pointOf(run: Run, backend: Backend, per: Per): Point | undefined {
   const variant = variantOf(run, backend);
-  const time = timeOf(variant, "nsPerNodeRound");
+  const time = timeOf(variant, per === "round" ? "nsPerNodeRound" : "elapsedMs");
   if (time === null) return undefined;
-  const [mean, low, high] = time;
+  const { nodes } = run.record.scenario;
+  const toNs = per === "round" ? 1 : NS_PER_MS / nodes;
+  const [mean, low, high] = time.map((each) => each * toNs) as [number, number, number];
   return {
-    nodes: run.record.scenario.nodes,
+    nodes,
     mean,
     low,
     high,
@@ -100,7 +114,7 @@ function lineOf({ label, points }: Curve, style: number): LineSeries {
 }
 
 /** Describes the steepest significant rise between consecutive sizes, which suggests that the state outgrew a cache. */
-function summaryOf(curves: readonly Curve[]): string {
+function summaryOf(curves: readonly Curve[], per: Per): string {
   const rises = curves.flatMap(({ label, points }) =>
     points.slice(1).map((to, index) => {
       const from = points[index]!;
@@ -109,12 +123,12 @@ function summaryOf(curves: readonly Curve[]): string {
   );
   const steepest = rises.reduce((most, rise) => (rise.factor > most.factor ? rise : most));
   if (steepest.factor < RISE_FACTOR_MIN) {
-    return "These trials do not show that the time per node per round rises with size.";
+    return `These trials do not show that the time per node per ${per} rises with size.`;
   }
   const { label, from, to, factor } = steepest;
   const size = (point: Point): string =>
     `${formatValue(point.nodes, "count")} (${formatValue(point.memoryBytes, "bytes")})`;
-  return `The steepest rise is in ${label}, from ${size(from)} to ${size(to)}, where the time per node per round grows by ${formatValue(factor, "ratio")}.`;
+  return `The steepest rise is in ${label}, from ${size(from)} to ${size(to)}, where the time per node per ${per} grows by ${formatValue(factor, "ratio")}.`;
 }
 
 /** The factor by which the time rises between two sizes. It is 1, no rise, unless their intervals are apart. */

@@ -1,6 +1,6 @@
 /** Runs as CSV: one row per trial and metric. */
 import type { Csv } from "../../../formats/csv.js";
-import { kernelTimesOf } from "../../../../simulator/metrics/kernel-times.js";
+import { ownValuesOf } from "../../../../simulator/metrics/kernel-times.js";
 import { unitIn } from "../../../../simulator/metrics/stored.js";
 import type { RunRecord, TrialRecord } from "../../../../records/run/record.js";
 
@@ -45,11 +45,5 @@ export function runCsv(records: readonly RunRecord[]): Csv {
 
 /** A trial's length and timings, followed by its other metrics. */
 function metricsOf(trial: TrialRecord): [name: string, value: number | null][] {
-  const { rounds, elapsedMs, nsPerNodeRound, cpuMsPerNode, metrics } = trial;
-  const cpuTime = cpuMsPerNode === undefined ? {} : { cpuMsPerNode };
-  return [
-    ...Object.entries({ rounds, elapsedMs, nsPerNodeRound, ...cpuTime }),
-    ...Object.entries(metrics),
-    ...Object.entries(kernelTimesOf(trial)),
-  ];
+  return Object.entries({ ...ownValuesOf(trial), ...trial.metrics });
 }

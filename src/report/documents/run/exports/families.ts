@@ -1,6 +1,7 @@
 /** Exports runs as OpenMetrics metric families. */
 import type { Family } from "../../../formats/openmetrics.js";
 import type { RunRecord } from "../../../../records/run/record.js";
+import { ownValuesOf } from "../../../../simulator/metrics/kernel-times.js";
 import { mean } from "../../../../shared/statistics/sum.js";
 
 export function runFamilies(records: readonly RunRecord[]): Family[] {
@@ -52,10 +53,10 @@ export function runFamilies(records: readonly RunRecord[]): Family[] {
     {
       name: "hearsay_run_node_round_seconds",
       help: "Wall time per node per round, mean over trials.",
-      samples: variants.map(({ labels, trials }) => ({
-        labels,
-        value: trials.length === 0 ? null : mean(trials, (trial) => trial.nsPerNodeRound / 1e9),
-      })),
+      samples: variants.map(({ labels, trials }) => {
+        const ns = trials.flatMap((trial) => ownValuesOf(trial)["nsPerNodeRound"] ?? []);
+        return { labels, value: ns.length === 0 ? null : mean(ns) / 1e9 };
+      }),
     },
     {
       name: "hearsay_run_metric",

@@ -1,12 +1,12 @@
 /** One table for runs that were made at different times: the time of each part of a round, and its change. */
-import { isBeyondFloor, isSure, unpairedRatio } from "../../../../shared/statistics/interval.js";
+import { timeRatio, type Times } from "../../../../shared/statistics/times.js";
 import { capitalised } from "../../../../shared/capital.js";
 import { NS_PER_MS } from "../../../../shared/units.js";
 import { formatValue, minuteText } from "../../../format.js";
 import { BACKEND_LOOKS, BACKENDS } from "../../../speedups.js";
 import { NO_VALUE, tableOf, type ColumnDefinition, type Table } from "../../../table.js";
 import { accountOf, meanTime } from "../../round/account.js";
-import { roundPartsOf, wholeTimes } from "../../round/parts.js";
+import { nounOf, roundPartsOf, spanOf, wholeTimes } from "../../round/parts.js";
 import { haveSameSettings } from "../answer/same-results.js";
 import { hasKernelTimes } from "../kernels.js";
 import { originText } from "../origins.js";
@@ -15,9 +15,8 @@ import { variantOf, wasTimed, type Run } from "../runs.js";
 /** One part of one run, on one backend. */
 interface PartTime {
   readonly name: string;
-  readonly isWhole: boolean;
   readonly ms: number;
-  readonly byTrial: readonly number[];
+  readonly times: Times;
 }
 
 /**
@@ -43,9 +42,10 @@ export function partChangesTable(given: readonly Run[]): Table | undefined {
   });
   if (rows.length === 0) return undefined;
   const described = runs.map((run) => runText(run, runs, isRepeat)).join("; ");
-  const caption = `Time of a round by part, as geometric means, which need not add up. Runs, in UTC: ${described}. The change is from the first to the last, and includes any change in the machine's speed. With ? it may be chance, or for a part below 5\u00a0%`;
+  const noun = nounOf({ span: spanOf(runs.map(({ record }) => record)) });
+  const caption = `Time of a ${noun} by part, as geometric means, which need not add up. Runs, in UTC: ${described}. The change is from the first to the last, and includes any change in the machine's speed. With ? it may be chance, or below 5\u00a0%`;
   return tableOf(caption, rows, [
-    ["Part", ({ times }) => capitalised(times[0]!.name), "text", "Time of a round"],
+    ["Part", ({ times }) => capitalised(times[0]!.name), "text", `Time of a ${noun}`],
     ["Backend", ({ backend }) => backend, "text", { title: "", isHeading: true }],
     ...runs.map((run, at): ColumnDefinition<(typeof rows)[number]> => [
       dateText(run, runs),
@@ -66,21 +66,21 @@ function partTimes(runs: readonly Run[], backend: (typeof BACKENDS)[number]): Pa
   return variants.map((variant, at) => {
     const { record } = runs[at]!;
     const trials = variant.trials.some(isShared) ? variant.trials.filter(isShared) : variant.trials;
-    const parts = roundPartsOf({ ...record, arms: [{ ...variant, trials }] })!;
+    const span = spanOf(runs.map((run) => run.record));
+    const parts = roundPartsOf({ ...record, arms: [{ ...variant, trials }] }, span)!;
     const { byTrial } = parts.backends[0]!;
     return accountOf({ parts }).map(({ part, name }) => {
-      const times = part === "whole" ? wholeTimes(byTrial) : byTrial[part];
+      const ms = part === "whole" ? wholeTimes(byTrial) : byTrial[part];
       // The account scales its parts to their sum, which would spread one part's change over the others.
-      return { name, isWhole: part === "whole", ms: meanTime(times), byTrial: times };
+      return { name, ms: meanTime(ms), times: { ...record.comparison, ms } };
     });
   });
 }
 
 function changeText(before: PartTime, after: PartTime): string {
-  const ratio = unpairedRatio(after.byTrial, before.byTrial);
-  if (ratio === undefined) return NO_VALUE;
-  const isClear = after.isWhole ? isSure(ratio) : isBeyondFloor(ratio);
-  return `${isClear ? "" : "? "}${formatValue(after.ms / before.ms - 1, "change")}`;
+  const change = timeRatio(after.times, before.times, "unpaired");
+  if (change === undefined) return NO_VALUE;
+  return `${change.verdict ? "" : "? "}${formatValue(change.ratio - 1, "change")}`;
 }
 
 /** With seconds if the minute does not tell the runs apart. */

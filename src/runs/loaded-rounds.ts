@@ -1,0 +1,122 @@
+/**
+ * Finds the time over which a trial's rates of traffic are taken, and its rounds are timed. A stream's "loaded rounds"
+ * begin when its first write has spread, and end with its last write. They follow from counts, never from this machine's
+ * times. With too few of them the load is a "burst", which has totals but no rates. Periodic traffic lasts throughout.
+ */
+import { isRumorModel } from "../protocols/shared/kinds.js";
+import type { TrialRecord } from "../records/run/record.js";
+import { mean, sum } from "../shared/statistics/sum.js";
+import { MS_PER_S } from "../shared/units.js";
+import type { Metrics, TrialCounts } from "../simulator/metrics/counts.js";
+import { measuresOf, valueOf, type MeasuredTrial } from "../simulator/metrics/measures.js";
+import { inRounds } from "../shared/loaded.js";
+import { trafficMetrics } from "../simulator/metrics/traffic.js";
+import { roundLength } from "../simulator/network/duration.js";
+import { streamOf } from "../simulator/scenario/length.js";
+import type { Scenario } from "../simulator/scenario/scenario.js";
+
+const LOADED_ROUNDS_MIN = 5;
+/** Absorbs the rounding errors of fractional rounds. */
+const EPSILON = 1e-9;
+
+/** Two indices of a series, whose point 0 is time 0. */
+type Span = readonly [from: number, until: number];
+
+interface Trial extends MeasuredTrial {
+  readonly roundMs?: readonly number[] | undefined;
+}
+
+/** @param startUpSteps the steps before the model begins its work */
+export function loadOf(
+  scenario: Scenario,
+  trial: Trial,
+  counts: TrialCounts,
+  startUpSteps: number,
+): Pick<TrialRecord, "loaded" | "metrics"> {
+  const { time } = trial.series;
+  const loadedSpan = loadedSpanOf(scenario, trial, startUpSteps);
+  const span = loadedSpan === undefined ? ([startUpSteps, time.length - 1] as const) : loadedSpan;
+  const metrics = ratesOver(span, scenario, trial, counts);
+  if (!loadedSpan) return { metrics, ...(loadedSpan === null && { loaded: null }) };
+  const [from, until] = loadedSpan.map((step) => time[step]! / unitsPerRound(scenario)) as [
+    number,
+    number,
+  ];
+  const bytes =
+    bytesOver(loadedSpan, scenario, counts) + growthOver(loadedSpan, trial, ["viewBytesPerNode"]);
+  const times = inRounds(trial.roundMs ?? [], { from, until });
+  const roundMs = times.length > 0 && { roundMs: mean(times) };
+  return { metrics, loaded: { from, until, bytesPerNode: bytes / (until - from), ...roundMs } };
+}
+
+/** A round in the unit of a series' times. */
+const unitsPerRound = ({ clock }: Scenario): number =>
+  clock.kind === "event" ? roundLength(clock) : 1;
+
+/** Null for a burst, and undefined if all traffic is periodic, or a user's code decides when it flows. */
+function loadedSpanOf(
+  scenario: Scenario,
+  trial: Trial,
+  startUpSteps: number,
+): Span | null | undefined {
+  if (isRumorModel(scenario.protocol)) return null;
+  const perRound = unitsPerRound(scenario);
+  const stream = streamOf(scenario, (name) => {
+    const measure = measuresOf(scenario).find((each) => each.name === name)!;
+    const value = valueOf(measure, trial, scenario) ?? Infinity;
+    return measure.unit === "ms" ? value / perRound : value;
+  });
+  if (stream === undefined) return undefined;
+  const rounds = trial.series.time.map(
+    (time) => (time - trial.series.time[startUpSteps]!) / perRound,
+  );
+  const until = rounds.findLastIndex((round) => round <= stream.lastWrite + EPSILON);
+  // A part of an interval would count either a whole write or none.
+  const intervals = Math.floor((rounds[until]! - stream.spread) / stream.interval + EPSILON);
+  const length = intervals * stream.interval;
+  if (!(length > 0)) return null;
+  const from = rounds.findIndex((round) => round >= rounds[until]! - length - EPSILON);
+  // The rounds of a model that runs continuously are only periods of its timers, and may last for minutes.
+  const roundsMin = scenario.protocol.endless === true ? 0 : LOADED_ROUNDS_MIN;
+  return from < until && rounds[until]! - rounds[from]! >= roundsMin - EPSILON
+    ? [from, until]
+    : null;
+}
+
+function ratesOver(
+  span: Span | null,
+  scenario: Scenario,
+  trial: Trial,
+  counts: TrialCounts,
+): Metrics {
+  const { time } = trial.series;
+  const { streamRates = {}, named } = scenario.protocol.measures ?? {};
+  const rate = (totalOver: (span: Span) => number, length: number): number | null =>
+    span && (length * totalOver(span)) / (time[span[1]]! - time[span[0]]!);
+  const own = Object.entries(streamRates).map(([name, series]) => {
+    const length = named![name]!.unit === "bytes/s" ? MS_PER_S : unitsPerRound(scenario);
+    return [name, rate((over) => growthOver(over, trial, series), length)] as const;
+  });
+  const bytesPerNodeSecond = rate((over) => bytesOver(over, scenario, counts), MS_PER_S);
+  return {
+    ...(scenario.clock.kind === "event" && { bytesPerNodeSecond }),
+    ...Object.fromEntries(own),
+  };
+}
+
+/** The bytes that a node sends. */
+function bytesOver(
+  [from, until]: Span,
+  { protocol, parameters }: Scenario,
+  counts: TrialCounts,
+): number {
+  return trafficMetrics(counts, protocol.wireBytes(parameters), from, until)["bytesPerNode"]!;
+}
+
+/** How much these running totals grow. */
+function growthOver([from, until]: Span, { series }: Trial, names: readonly string[]): number {
+  return sum(names, (name) => {
+    const totals = series.measures?.[name] ?? [];
+    return (totals[until] ?? 0) - (totals[from] ?? 0);
+  });
+}

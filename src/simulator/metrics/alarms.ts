@@ -1,0 +1,49 @@
+/**
+ * The false alarms of a failure detector. Loss, churn and a fault that lasts or repeats cause them at a rate. A fault
+ * that happens once causes a number of them, so an hourly rate would depend only on the length of the trial.
+ */
+import { DETECTOR_MEASURES } from "../../protocols/shared/detector.js";
+import { growthAfter } from "../../protocols/shared/measure.js";
+import { MS_PER_HOUR } from "../../shared/units.js";
+import { inClockUnit } from "../network/duration.js";
+import { EFFECTS } from "../settings/faults.js";
+import type { MeasuredRun } from "./common.js";
+import type { Series } from "./conditions.js";
+import type { Metrics } from "./counts.js";
+import { trackedCount, trackedUptimeHours, type TrialSetting } from "./measures.js";
+import { ALARM_TOTALS, hasOneTimeFault } from "./totals.js";
+
+/** Returns no values for other models. */
+export function alarmMetrics(
+  run: MeasuredRun & TrialSetting,
+  raw: Metrics,
+  series: Series,
+): Metrics {
+  if (run.protocol.measures?.named?.["falseAlarmsPerNode"] === undefined) return {};
+  const tracked = trackedCount(run);
+  const isOneTime = hasOneTimeFault(run);
+  // The calm time before a lasting fault would dilute its rate.
+  const step = series.time.findLastIndex((time) => time <= causeStart(run));
+  const isLate = step > 0 && step < series.time.length - 1 && run.clock.kind === "event";
+  const metrics: Metrics = {};
+  for (const [rate, total] of Object.entries(ALARM_TOTALS)) {
+    const from = DETECTOR_MEASURES[rate]?.from;
+    if (from !== undefined) metrics[total] = (raw[from] ?? NaN) / tracked;
+    if (isOneTime && (rate in raw || (from !== undefined && run.clock.kind === "event")))
+      metrics[rate] = null;
+    else if (isLate && from !== undefined) {
+      const hours = trackedUptimeHours({ series, isWeighted: true }, tracked, step);
+      metrics[rate] = growthAfter(step, series.measures[from]) / hours;
+      metrics["alarmHours"] = (series.time.at(-1)! - series.time[step]!) / MS_PER_HOUR;
+    }
+  }
+  return metrics;
+}
+
+/** When the first fault begins that can cause alarms for as long as it lasts; 0 without one. A crash causes none. */
+function causeStart({ network, clock }: MeasuredRun): number {
+  const starts = (network.environment?.outages ?? [])
+    .filter(({ effect, until }) => until !== null || !EFFECTS[effect].stopsNodes)
+    .map(({ from = { ms: 0 } }) => inClockUnit(from, clock));
+  return starts.length === 0 ? 0 : Math.min(...starts);
+}
