@@ -67,7 +67,10 @@ export function waitedShareOfRow({ rounds }: TimingRow): number | undefined {
 /** The same for the rows of `gate`, `compare` and `bench FILE`. */
 export function busyRowNotes(rows: readonly TimingRow[]): string[] {
   const timed = rows
-    .filter((row) => row.scope !== "canary" && (row.metric === "wall" || row.unit === "ns/round"))
+    .filter(
+      (row) =>
+        row.scope !== "canary" && (row.metric === "wall" || /^ns\/(round|trial)$/.test(row.unit)),
+    )
     .map((row) => ({ row, waitedShare: waitedShareOfRow(row), clock: row.rounds[0]?.clock }))
     .filter(({ waitedShare }) => waitedShare !== undefined);
   // Two sides that take turns on one core are disturbed alike.

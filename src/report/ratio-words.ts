@@ -1,5 +1,5 @@
 /** How a time ratio appears in tiles, tables and charts. */
-import { isSure, type Interval } from "../shared/statistics/interval.js";
+import { isSure, isTooWide, type Interval } from "../shared/statistics/interval.js";
 import { logAxis } from "./chart-axes.js";
 import type { DotsModel } from "./chart.js";
 import type { Fact } from "./facts.js";
@@ -17,6 +17,9 @@ export interface NamedRatio {
 }
 
 export type Ratio = Omit<NamedRatio, "name">;
+
+/** Stands in place of an interval that spans orders of magnitude. */
+export const TOO_WIDE = "too few trials";
 
 /** An interval is wide when its upper end is more than this factor from the ratio. */
 const WIDE_INTERVAL_FACTOR = 1.25;
@@ -57,7 +60,7 @@ export function ratioFact(name: string, found: Ratio, note?: string): Fact {
     name,
     unit: "ratio",
     value,
-    ci95,
+    ...(isTooWide(ci95) ? { noInterval: TOO_WIDE } : { ci95 }),
     digits,
     verdict: isSure(found) ? undefined : "undecided",
     note,
@@ -77,7 +80,10 @@ export function ratioCells<Row>(
     [title, (row) => formatValue(ratioOf(row)?.ratio, "ratio"), "deciding", terminalTitles[0]],
     [
       "95 % interval",
-      (row) => formatRange(ratioOf(row)?.ci95, "ratio"),
+      (row) =>
+        isTooWide(ratioOf(row)?.ci95 ?? [null, null])
+          ? TOO_WIDE
+          : formatRange(ratioOf(row)?.ci95, "ratio"),
       "figure",
       terminalTitles[1],
     ],
@@ -89,9 +95,6 @@ export function dotOf(found: Ratio | null | undefined): readonly [number, number
   if (found === null || found === undefined) return null;
   return [found.ratio, found.ci95[0] ?? found.ratio, found.ci95[1] ?? found.ratio];
 }
-
-/** An interval whose bounds differ by more than this factor is too wide to be informative. */
-export const INTERVAL_SPAN_MAX = 100;
 
 /**
  * A dot chart of ratios on a log axis, with a reference line at 1.
@@ -106,7 +109,7 @@ export function ratioDots(
   const dots = given.series.flatMap(({ values }) => values.filter((dot) => dot !== null));
   // A very wide interval would squeeze the others, so the axis covers only its ratio.
   const covered = dots.flatMap(([ratio, low, high]) =>
-    high > INTERVAL_SPAN_MAX * low ? [ratio] : [ratio, low, high],
+    isTooWide([low, high]) ? [ratio] : [ratio, low, high],
   );
   const x = logAxis(label, "ratio", [1, ...covered]);
   return {

@@ -1,10 +1,18 @@
 /** Presents WASM's speed-up over TypeScript: the charts, the labels of backends and kernels, and the text of a ratio. */
 import { capitalised } from "../shared/capital.js";
+import { isTooWide } from "../shared/statistics/interval.js";
 import { zeroAxis } from "./chart-axes.js";
 import { withTable } from "./chart-table.js";
 import type { DotsModel } from "./chart.js";
 import { formatValue } from "./format.js";
-import { dotOf, quotable, ratioDots, type NamedRatio, type Ratio } from "./ratio-words.js";
+import {
+  dotOf,
+  quotable,
+  ratioDots,
+  TOO_WIDE,
+  type NamedRatio,
+  type Ratio,
+} from "./ratio-words.js";
 import { NO_VALUE, tableOf, type ColumnDefinition, type Table } from "./table.js";
 import { INTERVAL } from "./legend.js";
 
@@ -33,6 +41,7 @@ function twoDigits(ratio: number): string {
 
 /** "2.4 to 3.1"; "–" without an interval. */
 export function intervalText({ ci95: [low, high] }: Pick<NamedRatio, "ci95">, to = " to "): string {
+  if (isTooWide([low, high])) return TOO_WIDE;
   return low === null || high === null ? "–" : `${twoDigits(low)}${to}${twoDigits(high)}`;
 }
 
@@ -54,7 +63,7 @@ export function speedupCell(
   if (ratio === null || ratio === undefined) return NO_VALUE;
   const interval = intervalText(ratio, "–");
   if (interval !== NO_VALUE) return `${speedupText(ratio)} (${interval})`;
-  return speedupText(ratio) + ((ratio.rounds ?? 1) > 1 ? " (too few trials)" : "");
+  return speedupText(ratio) + ((ratio.rounds ?? 1) > 1 ? ` (${TOO_WIDE})` : "");
 }
 
 export const SPEEDUP_AXIS = "TypeScript time ÷ WASM time";

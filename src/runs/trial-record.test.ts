@@ -68,6 +68,7 @@ describe("the record of a trial", () => {
       rounds: 3,
       stopped: "coverage",
       elapsedMs: 6,
+      loaded: null,
       nsPerNodeRound: 200_000,
       series: { time: [0, 10, 20, 30], coverage: [0.1, 0.4, 0.9, 1], messages: [0, 3, 7, 10] },
     });
@@ -149,7 +150,9 @@ describe("the record of a trial", () => {
   it("gives goals its values and its simulated hours", () => {
     const trial = trialRecord(events, finished({ time: [1, 2, 18e6] }));
     const names = ["rounds", "elapsedMs", "nsPerNodeRound", "messages", "unknown"];
-    expect(names.map((name) => measured(trial, name))).toEqual([3, 6, 200_000, 20, null]);
+    expect(names.map((name) => measured(trial, name))).toEqual([3, 6, null, 20, null]);
+    // A single rumor is a burst. Periodic traffic has a time per round.
+    expect(measured({ ...trial, loaded: undefined }, "nsPerNodeRound")).toBe(200_000);
     expect([hoursOf(events, trial), hoursOf(rounds, trial)]).toEqual([2.5, 0]);
   });
 });
@@ -176,7 +179,12 @@ it("traffic counts from the first news", () => {
   const kinds = { graft: "links" };
   const wireBytes = () => ({ rumor: 100, control: 10 });
   const measures = { messagesGraft: [0, 5, 6, 7], bytesGraft: [0, 50, 60, 70] };
-  const scenario = withModel({ leadMs: () => 10, kinds, wireBytes });
+  const scenario = withModel({
+    leadMs: () => 10,
+    kinds,
+    wireBytes,
+    measures: { cells: [], derive: () => ({}), summary: () => ({}) },
+  });
   expect(trialRecord(scenario, finished({ measures })).metrics).toMatchObject({
     messages: 17,
     bytes: 1746,

@@ -2,13 +2,11 @@
 
 /**
  * Commands, reports and the harness are the subject of no benchmark. The list names what is not measured, so that a
- * new folder is measured until somebody decides otherwise. The gate also reads commits up to 2.0.0, which have `gate`,
- * `advice` and `playground` directly in src.
+ * new folder is measured until somebody decides otherwise.
  */
 const UNMEASURED = [
   /^src\/(browser|cli|harness|records|report)\//,
   /^src\/optional\/(advice|hunt|microscope|playground|queue|own-code\/cli)\//,
-  /^src\/(gate|advice|playground)\//,
 ];
 
 /** @param path relative to the root of the repository */

@@ -110,7 +110,14 @@ it("refuses a declared answer with a name that does not exist", () => {
 function asOld<T extends RunRecord | SweepRecord>(record: T): T {
   const { answer: _, omitted: __, workload: ___, stop: ____, ...scenario } = record.scenario;
   if (record.kind === "run") return upgradeRun({ ...record, scenario }) as T;
-  const runs = record.runs.map((run) => ({ ...run, scenario: undefined }));
+  // Early releases gave every run on an event clock a send rate.
+  const runs = record.runs.map(({ scenario: own, summary, ...run }) => {
+    const hasSeconds = (own?.clock ?? scenario.clock).kind === "event";
+    return {
+      ...run,
+      summary: { ...(hasSeconds && { bytesPerNodeSecond: summary["bytesPerNode"]! }), ...summary },
+    };
+  });
   return upgradeSweep({ ...record, scenario, measures: undefined, runs }) as T;
 }
 

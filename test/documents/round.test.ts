@@ -65,9 +65,9 @@ const withBaseline = (now: RoundRecord, before: RoundRecord): RoundRecord => ({
   baseline: { ...before, name: "monday", environment: { ...before.environment, commit: "abc" } },
 });
 
-it("opens with the round's time, the speed-up and the costliest part", () => {
+it("opens a record from before 4.0 with the round's time and the speed-up", () => {
   expect(textOf(recordOf("nodes", [[1e5, runOf({ dedup: 11 })]]))).toMatch(
-    /^A round takes 40 ms on WASM, 3.2× as fast as TypeScript. The costliest part is Bloom dedup \(55 %\). Time of a round .* Peer sampling 1 ms/,
+    /^Simulating a round takes 40 ms on WASM, 3.2× as fast as TypeScript. .*Time of a round .* Peer sampling 1 ms.* Bloom dedup 22 ms 55 %/,
   );
 });
 
@@ -114,7 +114,7 @@ it("names the fastest design and the part that differs, but only if the differen
   expect(textWith(6)).toMatch(
     /^A round is fastest with filter rotating: 20 ms on WASM. With filter exact, it takes 30 ms. They differ most in Bloom dedup: 2 ms against 12 ms/,
   );
-  expect(textWith(6)).toContain("rotating −33 %");
+  expect(textWith(6)).toContain("rotating 20 ms −33 %");
   expect(textWith(1)).toMatch(/^No setting is clearly fastest/);
 });
 
@@ -124,7 +124,7 @@ it("gives the change since a baseline, and the gate's command for the size that 
   expect(text).toContain(
     "Since baseline monday, the time on WASM has changed by +20 % (+17 to +23)",
   );
-  expect(text).toMatch(/Peer sampling 0 % \(.*Bloom dedup \+200 % \(/);
+  expect(text).toMatch(/Peer sampling 1 ms 0 % \(.*Bloom dedup 2 ms \+200 % \(/);
   expect(textOf(withBaseline(one(1), one(1)))).toContain("has not clearly changed");
 
   const sizes = (factor: number) =>

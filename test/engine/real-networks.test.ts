@@ -15,6 +15,8 @@ import { scenarioOf } from "../../src/simulator/scenario/resolve.js";
 const GIB = 2 ** 30;
 const PRESETS = ["lan-dc", "multi-dc", "public-p2p", "blockchain", "5g-mmtc", "edge-vehicles"];
 const LAN = { protocol: "replica-sync", nodes: 1e6, preset: "lan-dc", observe: false };
+/** Its bursts are large enough to form queues. */
+const QUEUED = { parameters: { payloadBytes: 4096 } };
 const planOf = async (settings: object) => planTrial(await scenarioOf({ ...LAN, ...settings }));
 
 describe("a million nodes", () => {
@@ -46,13 +48,13 @@ describe("a million nodes", () => {
   });
 
   it("keep room for full queues, which trials side by side must count", async () => {
-    const plan = await planOf({});
+    const plan = await planOf(QUEUED);
     expect(plan.memoryBytes + reserveBytes(plan)).toBe(4 * GIB);
-    expect(peakBytes([await scenarioOf(LAN)])).toBe(4 * GIB);
+    expect(peakBytes([await scenarioOf({ ...LAN, ...QUEUED })])).toBe(4 * GIB);
   });
 
   it("give a worker with more shards more of the reserve", async () => {
-    const plan = await planOf({ preset: "multi-dc", workers: 3 });
+    const plan = await planOf({ ...QUEUED, preset: "multi-dc", workers: 3 });
     const one = reserveOf(plan, 4 * GIB, 1);
     const two = reserveOf(plan, 4 * GIB, 2);
     expect(two[0]).toBe(one[1]);
@@ -60,7 +62,7 @@ describe("a million nodes", () => {
   });
 
   it("are not repeated once their messages fill the largest memory", async () => {
-    const run = { task: { plan: await planOf({}), seed: 1 }, words: { [OVERFLOW]: 1 } };
+    const run = { task: { plan: await planOf(QUEUED), seed: 1 }, words: { [OVERFLOW]: 1 } };
     const fill = (byteLength: number) => () =>
       checkMessages({ ...run, memory: { buffer: { byteLength } } } as unknown as TrialRun, 0, 0);
     expect(fill(2 * GIB)).toThrow(MailboxesFull);

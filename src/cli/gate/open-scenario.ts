@@ -1,7 +1,7 @@
 /** Reads the arguments of `hearsay run` as the one scenario of a benchmark. */
 import { Command } from "commander";
 import { partTimesSchema } from "../../records/round-parts.js";
-import { ROUND_METRIC } from "../../records/timing/record.js";
+import { ROUND_METRIC, TRIAL_METRIC } from "../../records/timing/scenario-times.js";
 import { meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { isFilterPath, KERNELS } from "../../shared/filter-file.js";
@@ -39,7 +39,7 @@ export async function openScenario([name, ...args]: readonly string[]): Promise<
 
 /** Refuses a name that no row of this scenario can have. */
 export function checkMetrics(scenario: Scenario, metrics: readonly string[]): void {
-  const times = [ROUND_METRIC, ...Object.keys(partTimesSchema.shape)];
+  const times = [ROUND_METRIC, TRIAL_METRIC, ...Object.keys(partTimesSchema.shape)];
   const names = [...times, ...measuresOf(scenario).map(({ name }) => name)];
   const unknown = metrics.find((metric) => !names.includes(metric));
   if (unknown !== undefined)

@@ -1,7 +1,7 @@
 /** Finds the steps of a trend at which a benchmark's own helpers or inputs changed. The history's index lacks them. */
 import { gitList } from "../../harness/project/git.js";
 import type { HistoryEntry } from "../../records/history/findings.js";
-import { rowName } from "../../records/timing/record.js";
+import { seriesName } from "../../records/timing/record.js";
 import { stepsOfTrend } from "../../report/documents/history/inputs.js";
 import type { InputChange, Trend } from "../../report/documents/history/trend.js";
 import type { TimingOf } from "../../report/documents/history/work.js";
@@ -27,7 +27,7 @@ export async function readInputChanges(
         const { differs = [], sharedInputs = [], shared, renamedFrom } = row.bench ?? {};
         // A rename is a guess, so a step at it may be the distance between two benchmarks.
         const own = [...differs, ...sharedInputs, ...(renamedFrom && shared ? [shared] : [])];
-        if (own.length > 0) files.set(rowName(row), own);
+        if (own.length > 0) files.set(seriesName(row), own);
       }
     }
     return files;

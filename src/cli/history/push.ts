@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { safeName } from "../../records/safe-name.js";
 import { isExcused } from "../../records/timing/accept.js";
-import { rowName, type TimingRecord, type TimingRow } from "../../records/timing/record.js";
+import { seriesName, type TimingRecord, type TimingRow } from "../../records/timing/record.js";
 import { withoutInputChanges } from "../../report/documents/history/inputs.js";
 import { isApart } from "../../report/documents/history/levels.js";
 import { slowdownSentence, slowdownsOf } from "../../report/documents/history/times.js";
@@ -202,7 +202,7 @@ async function withoutAccepted(
   const measured = records.flatMap(({ rows }) => rows);
   // A record's own verdict is about the reference, and not about the step.
   const rows = slowdowns.map(({ row: name, size }): TimingRow | undefined => {
-    const row = measured.find((one) => (one.kind === "count" ? one.id : rowName(one)) === name);
+    const row = measured.find((one) => (one.kind === "count" ? one.id : seriesName(one)) === name);
     return row && { ...row, verdict: { ...row.verdict, state: "regressed", delta: size } };
   });
   const { header } = records[0]!;

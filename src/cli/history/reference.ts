@@ -3,7 +3,7 @@ import { isSelected } from "../../harness/project/names.js";
 import { BuildFailure } from "../../harness/sides/commits/checkout.js";
 import type { HistoryStore } from "../../records/history/store.js";
 import { allowsOtherResults, type Accepted } from "../../records/timing/accept.js";
-import { rowName, type TimingRecord, type TimingRow } from "../../records/timing/record.js";
+import { seriesName, type TimingRecord, type TimingRow } from "../../records/timing/record.js";
 import { argumentsOf, flagsOf } from "../../report/command-text.js";
 import { isApart } from "../../report/documents/history/levels.js";
 import { referencesOf } from "../../report/documents/history/trend.js";
@@ -227,7 +227,7 @@ export async function selectionOf(
   { history, flags }: Session,
 ): Promise<readonly string[] | undefined> {
   const rows = (await recordsOf(history, [commit])).flatMap((record) => record.rows);
-  const ids = rows.filter((row) => names.includes(rowName(row))).map(({ id }) => id);
+  const ids = rows.filter((row) => names.includes(seriesName(row))).map(({ id }) => id);
   let start = ids[0] ?? "";
   while (!ids.every((id) => id.startsWith(start))) start = start.slice(0, -1);
   return start !== "" && isSelected(start, flags.only) ? [start] : flags.only;

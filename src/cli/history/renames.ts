@@ -1,6 +1,6 @@
 /** Lets a renamed benchmark keep its series. Its first record under the new name has the old one. */
 import type { HistoryStore } from "../../records/history/store.js";
-import { rowName } from "../../records/timing/record.js";
+import { seriesName } from "../../records/timing/record.js";
 
 export type Records = Pick<HistoryStore, "readUnlessNewer">;
 
@@ -8,7 +8,7 @@ export type Records = Pick<HistoryStore, "readUnlessNewer">;
 export async function withCurrentNames(history: HistoryStore) {
   const points = await history.points();
   const figures = await history.figures();
-  const results = [...points, ...figures.map((each) => ({ ...each, row: rowName(each) }))];
+  const results = [...points, ...figures.map((each) => ({ ...each, row: seriesName(each) }))];
   const resultsByRecord = Map.groupBy(results, ({ key }) => key);
   const seen = new Set<string>();
   // By record: the renames that it is the first to show.
@@ -21,7 +21,7 @@ export async function withCurrentNames(history: HistoryStore) {
     for (const { row } of fresh) seen.add(row);
     for (const row of (await history.readUnlessNewer(key))?.rows ?? []) {
       const from = row.bench?.renamedFrom;
-      if (from !== undefined && fresh.some((each) => each.row === rowName(row)))
+      if (from !== undefined && fresh.some((each) => each.row === seriesName(row)))
         renames.push({ position, from, to: row.id });
     }
   }

@@ -1,5 +1,5 @@
 /** The history's index holds only ratios. This module reads the times themselves from the latest records. */
-import { rowName, type TimingRecord } from "../../records/timing/record.js";
+import { seriesName, type TimingRecord } from "../../records/timing/record.js";
 import type { TrendSeries } from "../../report/documents/history/trend.js";
 import { formatOf, pairedTime } from "../../report/documents/timing/rows.js";
 import { median } from "../../shared/statistics/quantile.js";
@@ -19,7 +19,7 @@ export async function withScales(
     const scales = [];
     for (const { key, value } of series.points.slice(-RECORDS_PER_SERIES)) {
       if (!records.has(key)) records.set(key, await history.readUnlessNewer(key));
-      const row = records.get(key)?.rows.find((each) => rowName(each) === series.row);
+      const row = records.get(key)?.rows.find((each) => seriesName(each) === series.row);
       if (row === undefined) continue;
       const time = pairedTime(row, "head");
       if (time !== null) scales.push({ atZero: time / Math.exp(value), format: formatOf(row) });

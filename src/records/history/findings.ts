@@ -3,7 +3,7 @@
  * A record compares two commits, `base` and `head`, in one row per benchmark.
  */
 import { classOf } from "../classes.js";
-import { rowName, type TimingRecord } from "../timing/record.js";
+import { seriesName, type TimingRecord } from "../timing/record.js";
 
 /** A record as the history lists it. */
 export interface HistoryEntry {
@@ -69,12 +69,14 @@ export function findingsOf(key: string, record: TimingRecord): Findings {
       // A "count" row counts the steps per call. It is timed only to check that count.
       const isTimedRow = row.exact === null && row.kind !== "count";
       if (!isTimedRow || delta === null || ci95 === null) return [];
-      return [{ key, position, row: rowName(row), delta, low: ci95[0], high: ci95[1], floor }];
+      return [{ key, position, row: seriesName(row), delta, low: ci95[0], high: ci95[1], floor }];
     }),
-    figures: rows.flatMap(({ id, metric, unit, exact }, position) =>
-      exact === null
+    figures: rows.flatMap((row, position) => {
+      const { id, unit, exact } = row;
+      const metric = row.load === undefined ? row.metric : seriesName(row).slice(id.length + 1);
+      return exact === null
         ? []
-        : [{ key, position, id, metric, unit, base: exact.base, head: exact.head }],
-    ),
+        : [{ key, position, id, metric, unit, base: exact.base, head: exact.head }];
+    }),
   };
 }

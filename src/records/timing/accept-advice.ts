@@ -1,5 +1,6 @@
 /** Writes the entries of the accept file that would let a failed gate pass. */
 import { allowsOtherResults, isExcused, percentOf, slowdownOf, type Accepted } from "./accept.js";
+import { isPartTime } from "./scenario-times.js";
 import { rowName, type TimingRow } from "./record.js";
 
 /** The next run measures again, so a limit is this many times the change, plus some percentage points. */
@@ -45,7 +46,9 @@ export function acceptAdvice(
 }
 
 function byName(rows: readonly TimingRow[]): Map<string, TimingRow[]> {
-  let groups = Map.groupBy(rows, (row) => (row.kind === "cluster" ? rowName(row) : row.id));
+  let groups = Map.groupBy(rows, (row) =>
+    row.kind === "cluster" || isPartTime(row) ? rowName(row) : row.id,
+  );
   const depthMax = Math.max(...rows.map(({ id }) => id.split("/").length));
   for (let depth = depthMax; depth > 0 && groups.size > ENTRIES_MAX; depth--)
     groups = Map.groupBy(rows, ({ id }) => id.split("/", depth).join("/"));

@@ -82,14 +82,15 @@ export function pairedRatio(
   if (logRatios.length === 0) return null;
   const { mean, ci95 } = meanInterval(logRatios, level);
   const [low, high] = ci95.map((end) => (end === null ? null : Math.exp(end))) as Interval;
-  return { ratio: Math.exp(mean), ci95: informative([low, high]), rounds: logRatios.length };
+  return { ratio: Math.exp(mean), ci95: [low, high], rounds: logRatios.length };
 }
 
 /** The ends of an interval of times may differ by this factor. A wider one says only that there were too few. */
-const SPAN_MAX = 10;
+const INTERVAL_SPAN_MAX = 100;
 
-const informative = ([low, high]: Interval): Interval =>
-  low !== null && high! <= SPAN_MAX * low ? [low, high] : [null, null];
+export function isTooWide([low, high]: Readonly<Interval>): boolean {
+  return low !== null && high! > INTERVAL_SPAN_MAX * low;
+}
 
 /** The statistics of a sample. `stddev` is null for a single value. */
 export interface SampleFigures {
@@ -135,7 +136,7 @@ export function unpairedRatio(times: readonly number[], base: readonly number[])
   const baseSample = geometricSample(base);
   if (sample === undefined || baseSample === undefined) return undefined;
   const { ratio, ci95 } = ratioOfMeans(sample, baseSample);
-  return { ratio, ci95: informative(ci95), rounds: Math.min(sample.count, baseSample.count) };
+  return { ratio, ci95, rounds: Math.min(sample.count, baseSample.count) };
 }
 
 /** The geometric mean of the times that the clock could measure. With this `stddev`, ratios use the spread of their logarithms. */

@@ -1,6 +1,6 @@
 /** The one rule by which two series of times are judged: of designs, of worker counts, or of an earlier run. */
 import { isBusy } from "../busy.js";
-import { pairedRatio, unpairedRatio, type PairedRatio } from "./interval.js";
+import { isTooWide, pairedRatio, unpairedRatio, type PairedRatio } from "./interval.js";
 
 export interface Times {
   /** A time for each seed, in their order. A trial that has none is null or undefined. */
@@ -43,6 +43,7 @@ export function timeRatio(
   ];
   const found = pairing === "paired" ? pairedRatio(own, others, level) : unpairedRatio(own, others);
   if (!found) return undefined;
+  if (isTooWide(found.ci95)) return { ...found, ci95: [null, null] };
   const [low, high] = found.ci95;
   const factor = 1 + FLOORS[pairing];
   if (low !== null && low > factor) return { ...found, verdict: "slower" };

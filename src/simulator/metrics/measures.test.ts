@@ -1,6 +1,7 @@
 /** Names, units and values of measures: every model names what it measures, and rates fit all nodes. */
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/registry.js";
+import { ALARM_TOTALS } from "./totals.js";
 import { kindTotals } from "./kinds.js";
 import type { MeasuredRun } from "./common.js";
 import {
@@ -20,7 +21,10 @@ describe("measures of models", () => {
     "%s names each figure of a trial",
     (_, protocol) => {
       const named = modelMeasures(protocol);
-      const used = named.map(({ name, from = name }) => from);
+      // alarms.ts computes the totals of alarms.
+      const used = named
+        .map(({ name, from = name }) => from)
+        .filter((name) => !Object.values(ALARM_TOTALS).includes(name));
       const figures = Object.keys({
         ...protocol.measures!.summary({}),
         ...kindTotals(protocol.kinds, {}),

@@ -17,12 +17,9 @@ const HARNESS: Frame = { name: "(harness)", file: "", line: null, url: "" };
 /** The functions that `taskLoop` in tasks/suites/task.ts generates. They have no URL. */
 const GENERATED_LOOP_NAMES = /^(loop\d+|keep|flatten)$/;
 
-/**
- * For hearsay's benchmarks. The running harness lies outside a commit's copy, so its paths begin with "../". Commits up
- * to 2.0.0 have theirs in src/gate.
- */
+/** For hearsay's benchmarks. The running harness lies outside a commit's copy, so its paths begin with "../". */
 export function orHarness(frame: Frame): Frame {
-  return /(^|\/)src\/(harness|gate)\//.test(frame.file) ? HARNESS : frame;
+  return /(^|\/)src\/harness\//.test(frame.file) ? HARNESS : frame;
 }
 
 /** Finds the function of a WASM module that begins at a byte offset. */

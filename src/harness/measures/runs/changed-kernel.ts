@@ -69,7 +69,11 @@ function measureRows(rounds: readonly Round[]): TimingRow[] {
 /** The times are only shown. The benchmarks have the verdicts on speed. */
 function timeRows(rounds: readonly Round[]): TimingRow[] {
   return Object.keys(rounds[0]!.trials.base[0]?.kernelMs ?? {}).flatMap((kernel) => {
-    const timed = timedRounds(rounds, ROUNDS.timedTrials, ({ kernelMs }) => kernelMs?.[kernel]);
+    const timed = timedRounds(
+      rounds,
+      ({ kernelMs }, base) => kernelMs && kernelMs[kernel]! / Math.max(1, base.rounds),
+      ROUNDS.timedTrials,
+    );
     const pairs = timed.map(({ quads }) => ({ base: quads[0]!.ns[0], head: quads[0]!.ns[1] }));
     if (pairs.length === 0) return [];
     const row = rowOf(kernel, "ns", pairs);

@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { allWarningsOf, oneOfEachKind } from "../../../records/run/warnings.js";
 import type { MeasuredRound, TimingRow } from "../../../records/timing/record.js";
-import { sum } from "../../../shared/statistics/sum.js";
+import { mean } from "../../../shared/statistics/sum.js";
 import { NS_PER_MS } from "../../../shared/units.js";
 import { valueRound } from "../timing/figures.js";
 import { emptyRow } from "../timing/row.js";
@@ -127,26 +127,26 @@ export function trialPairs(rounds: readonly Ran[]): Sides<Trial>[] {
 }
 
 /**
- * Each round's time of a gossip round, or of a kernel in it. Both sides are divided by the base's gossip rounds: the
- * last ones are nearly idle, so a head that ends sooner would otherwise look slower.
+ * Each round's mean time on both sides, over the pairs of trials that have one.
+ * @param msOf gives the time of one side's trial. It may take the rounds to time from the pair's base
  * @param timedTrials the last trials of a process. In those before them, V8 is still compiling
  */
 export function timedRounds(
   rounds: readonly Round[],
-  timedTrials: number,
-  msOf: (trial: Trial) => number | undefined,
+  msOf: (trial: Trial, base: Trial) => number | undefined,
+  timedTrials = Infinity,
 ): MeasuredRound[] {
   return rounds.flatMap(({ trials, confirms, costMs, waited }, seed) => {
-    const timed = trialPairs([{ trials }]).slice(-timedTrials);
-    const gossipRounds = sum(timed, ({ base }) => Math.max(1, base.rounds));
+    const timed = trialPairs([{ trials }])
+      .slice(-timedTrials)
+      .filter(({ base, head }) => msOf(base, base) !== undefined && msOf(head, base) !== undefined);
     const nsOf = (side: "base" | "head"): number =>
-      (NS_PER_MS * sum(timed, (pair) => msOf(pair[side]) ?? 0)) / gossipRounds;
+      NS_PER_MS * mean(timed, (pair) => msOf(pair[side], pair.base)!);
     const ns = { base: nsOf("base"), head: nsOf("head") };
+    if (!(ns.base > 0 && ns.head > 0)) return [];
     // A scenario file may give the sides different workers, and so different clocks.
     const clock = timed[0]!.base.clock && timed[0]!.head.clock;
-    return ns.base > 0 && ns.head > 0
-      ? { ...valueRound({ seed, confirms }, ns), costMs, waited, ...(clock && { clock }) }
-      : [];
+    return { ...valueRound({ seed, confirms }, ns), costMs, waited, ...(clock && { clock }) };
   });
 }
 

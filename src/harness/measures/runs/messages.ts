@@ -25,15 +25,19 @@ export interface Opened extends Pick<RunRecord, "scenario" | "measures"> {
   /** Whether the trials pause every few rounds. Programs cannot. */
   readonly isPaced: boolean;
   readonly workers: number;
-  /** Absent in 1.10, which takes the backend only from a scenario file. */
-  readonly backends?: readonly string[];
-  /** Whether it understands `isTimed`. Up to 2.0, none does. */
+  readonly backends: readonly string[];
+  /** Up to 2.0, none understands `isTimed`. */
   readonly supportsTiming?: true;
+  /** The flags of a load that hearsay has chosen, because the arguments leave it open. */
+  readonly loadFlags?: readonly string[];
 }
 
 export interface Trial
   extends
-    Pick<TrialRecord, "digest" | "rounds" | "metrics" | "lowerBounds" | "verdict">,
+    Pick<
+      TrialRecord,
+      "digest" | "rounds" | "metrics" | "lowerBounds" | "verdict" | "loaded" | "partMsByRound"
+    >,
     WarningFields {
   readonly elapsedMs?: number;
   readonly clock?: "running" | undefined;
@@ -50,8 +54,6 @@ export interface RunSource {
   readonly name?: string;
   /** Whether to warm up and time the trials as `hearsay run` does. */
   readonly isTimed?: boolean;
-  /** Instead, if a side does not support that: these first trials are not timed, so both sides may run them at once. */
-  readonly warmUpTrials?: number;
   /** Whether to measure the load of peer selection, even if the scenario does not ask for it. */
   readonly countsLoad?: boolean;
 }

@@ -58,8 +58,8 @@ class SideRun {
       this.#signal.throwIfAborted();
       this.#child = startSide(this.#source);
       const { opened } = await this.#child.ask({ ask: "open", ...this.#source, guard });
-      if (!opened!.backends && /--backend[ =]ts/.test(this.#source.args.join(" ")))
-        throw new Error("its hearsay takes the backend only from a scenario file");
+      if (!opened!.supportsTiming)
+        throw new Error("its hearsay is older than 3.0, and times trials in another way");
       this.opened = opened;
       return opened!.isPaced ? "untimed" : "timed";
     }
@@ -103,16 +103,6 @@ export async function openRun(source: RunSource, signal: AbortSignal): Promise<O
   const run = new SideRun(source, signal);
   await run.step().finally(run.stop);
   return run.opened!;
-}
-
-/** Whether both sides can time their trials as `hearsay run` does. A side that fails is left to the first round. */
-export async function supportTiming(
-  sources: Sides<RunSource>,
-  signal: AbortSignal,
-): Promise<boolean> {
-  const ofCommits = [sources.base, sources.head].filter(({ hearsay }) => hearsay !== undefined);
-  const opened = await Promise.allSettled(ofCommits.map((source) => openRun(source, signal)));
-  return opened.every((side) => side.status === "fulfilled" && side.value.supportsTiming);
 }
 
 export interface RunPair {

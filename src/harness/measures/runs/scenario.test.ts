@@ -1,8 +1,14 @@
 /** The verdicts of a scenario, on generated trials. */
 import { expect, it } from "vitest";
-import { applyAccept } from "../../../records/timing/accept.js";
+import { applyAccept, isExcused } from "../../../records/timing/accept.js";
 import { endingOf } from "../../../records/timing/ending.js";
-import type { TimingRecord } from "../../../records/timing/record.js";
+import {
+  seriesName,
+  withoutLoad,
+  type TimingRecord,
+  type TimingRow,
+} from "../../../records/timing/record.js";
+import { sum } from "../../../shared/statistics/sum.js";
 import { uniform } from "../../verdicts/random.js";
 import { clearLevelOf } from "../../verdicts/clear.js";
 import { compareRuns, withWarnings } from "./compare.js";
@@ -19,7 +25,7 @@ const OUTCOMES: Outcome[] = [
 const METRICS = { falsePositiveRate: 0.01, memory: 64, time: 10, commits: 100 };
 type Edit = () => Partial<Trial>;
 
-function rowsFor(base: Edit, head: Edit, affordableRounds = Infinity) {
+function rowsFor(base: Edit, head: Edit, affordableRounds = Infinity, confirmsOne = true) {
   const plan = {
     id: "scenario/a.yaml",
     roots: { base: "", head: "" },
@@ -30,7 +36,7 @@ function rowsFor(base: Edit, head: Edit, affordableRounds = Infinity) {
     signal: new AbortController().signal,
     rule: { seed: 1, looks: [4, 8, 14, 20], clearLevel: clearLevelOf(TIMED_ROWS_MAX) },
     scenarioCount: 1,
-    confirmsOne: true,
+    confirmsOne,
   };
   const opened = {
     scenario: { nodes: 1000, files: { filter: {} } },
@@ -63,23 +69,77 @@ it("keeps one warning of each kind, and says which only the base has", async () 
   ]);
 });
 
-it("estimates each part of the round, but fails no head that only moves work", async () => {
-  const rows = await rowsFor(
-    () => ({ kernelMs: { dedup: 10, sampling: 30 } }),
-    () => ({ kernelMs: { dedup: 10, sampling: 60 } }),
-  );
-  const times = rows.filter(({ kind }) => kind === "wall");
-  expect(
-    times.map(({ metric, verdict }) => [metric, verdict.state, ...verdict.ci95!.map(Math.exp)]),
-  ).toEqual([
-    ["dedup", "equivalent", 1, 1],
-    ["round", "equivalent", 1, 1],
-    ["sampling", "advisory", expect.closeTo(2), expect.closeTo(2)],
-    ["model", "advisory", expect.closeTo(0.5), expect.closeTo(0.5)],
-  ]);
+const endingOfRows = (rows: readonly TimingRow[]) => {
   const header = { rows: rows.length, canaries: [], shard: { index: 1, count: 1 } };
   const record = { header, rows } as unknown as TimingRecord;
-  expect(endingOf(record, { strict: true, failOnSuspect: true })).toBe("passed");
+  return endingOf(record, { strict: true, failOnSuspect: true });
+};
+
+/** Sampling takes 3 of the base's 100 ms. */
+const samplingRows = (sampling: number, elapsedMs: number, confirmsOne = true) =>
+  rowsFor(
+    () => ({ kernelMs: { dedup: 10, sampling: 3 } }),
+    () => ({ kernelMs: { dedup: 10, sampling }, elapsedMs }),
+    Infinity,
+    confirmsOne,
+  );
+
+it.each([
+  ["2.5 times as long", 7.5, 104.5, "regressed", "regressed"],
+  ["a third longer", 4, 101, "regressed", "regressed"],
+  ["a third longer, which the model gains", 4, 100, "advisory", "passed"],
+  ["twice as long, which the model gains", 6.1, 100, "regressed", "regressed"],
+  ["as long", 3, 100, "equivalent", "passed"],
+])("judges a small kernel that takes %s", async (_, sampling, elapsedMs, state, ending) => {
+  const rows = await samplingRows(sampling, elapsedMs);
+  const { verdict, rounds } = rows.find(({ metric }) => metric === "sampling")!;
+  expect([verdict.state, Math.exp(verdict.delta!)]).toEqual([state, expect.closeTo(sampling / 3)]);
+  expect(rounds).toHaveLength(4);
+  expect(rows.find(({ metric }) => metric === "round")!.verdict.state).toBe("equivalent");
+  expect(endingOfRows(rows)).toBe(ending);
+});
+
+it.each([
+  // Sampling takes 5 times as long, and adds 12 % to the round.
+  ["scenario/a.yaml sampling", 450, 112, []],
+  ["scenario/a.yaml sampling", 300, 112, ["round", "sampling"]],
+  ["scenario/a.yaml sampling", 450, 140, ["round"]],
+  ["scenario/a.yaml round", 15, 112, []],
+  ["scenario/a.yaml", 15, 112, []],
+  ["scenario/a.yaml", 10, 112, ["round", "sampling"]],
+])(
+  "an entry for %s with the limit %i and a trial of %i ms leaves %j",
+  async (benchmark, limit, ms, left) => {
+    const rows = await samplingRows(15, ms, false);
+    const entries = [{ benchmark, limit, reason: "r" }];
+    const accepted = await applyAccept(entries, rows, "a", () => Promise.resolve(true));
+    const failing = rows.filter(
+      (row) => row.verdict.state === "regressed" && !isExcused(accepted, row),
+    );
+    expect(failing.map(({ metric }) => metric)).toEqual(left);
+  },
+);
+
+it("times both sides over the base's loaded rounds, and judges the whole trial too", async () => {
+  const trialOf = (from: number, model: number[]): Partial<Trial> => {
+    const none = model.map(() => 0);
+    return {
+      elapsedMs: sum(model),
+      kernelMs: { dedup: 0 },
+      loaded: { from, until: 4, bytesPerNode: 1 },
+      partMsByRound: { sampling: none, dedup: none, merkleDiff: none, merkleUpdate: none, model },
+    };
+  };
+  const rows = await rowsFor(
+    () => trialOf(2, [1, 5, 10, 10, 4]),
+    () => trialOf(1, [1, 5, 10, 10, 34]),
+  );
+  const times = rows.filter((row) => row.kind === "wall" && row.rounds.length > 0 && !row.isPart);
+  expect(times.map((row) => [seriesName(row), Math.exp(row.verdict.delta!)])).toEqual([
+    ["scenario/a.yaml round (loaded rounds)", 1],
+    ["scenario/a.yaml trial (loaded rounds)", expect.closeTo(2)],
+  ]);
+  expect(withoutLoad(seriesName(times[0]!))).toBe("scenario/a.yaml round");
 });
 
 const bound = (falsePositiveRate: number) => ({

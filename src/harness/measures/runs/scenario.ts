@@ -1,36 +1,32 @@
 /** A scenario as a benchmark. Its rows are the time of a round and of its parts, and the outcomes. */
-import { ROUND_METRIC, type TimingRow } from "../../../records/timing/record.js";
-import { sum } from "../../../shared/statistics/sum.js";
+import { type TimingRow } from "../../../records/timing/record.js";
 import type { Sides } from "../../project/names.js";
 import { CONFIRM_ROUNDS, type JudgeRule } from "../../verdicts/judge.js";
 import { judgeRows, withVerdicts } from "../../verdicts/verdicts.js";
 import {
   checkTrials,
   noteRow,
-  timedRounds,
   trialPairs,
   type Comparison,
-  type FilePlan,
   type NextRound,
   type Round,
 } from "./compare.js";
 import type { RunSource, Trial } from "./messages.js";
 import { outcomeRow } from "./outcome-row.js";
-import { runPair, supportTiming, type RunPair } from "./processes.js";
+import { runPair, type RunPair } from "./processes.js";
+import { timeRows, type TimePlan } from "./time-rows.js";
 import { changesOnlySampler, excuseFilter } from "./sampler-change.js";
 
-/** The round, a filter and a sampler. */
-export const TIMED_ROWS_MAX = 3;
+/** The round, the whole trial and the four kernels. */
+export const TIMED_ROWS_MAX = 6;
 /** The false alarm rate of a run's outcomes, which all scenarios, measures and rounds share (Bonferroni). */
 const OUTCOME_RATE = 0.05;
 /** A process times up to this many trials, until they have this many nodes together. */
 const PROCESS = { trialsMax: 4, nodes: 200_000 };
 /** Even a run with few --rounds has this many seeds. */
 const SEEDS_MIN = 8;
-/** The kernel that a parameter's file replaces, where their names differ. */
-const KERNELS: Readonly<Record<string, string>> = { filter: "dedup" };
 
-export interface ScenarioPlan extends FilePlan {
+export interface ScenarioPlan extends TimePlan {
   /** Without the seed and the number of trials. */
   readonly sources: Sides<RunSource>;
   readonly rule: JudgeRule;
@@ -38,10 +34,6 @@ export interface ScenarioPlan extends FilePlan {
   readonly scenarioCount: number;
   /** Whether one regression is enough. */
   readonly confirmsOne: boolean;
-  /** If there are any, only these rows are judged. */
-  readonly metrics?: readonly string[];
-  /** The floor of a time on this machine. */
-  readonly floorOf: (metric: string) => number;
 }
 
 /** @param countsLoad set it if the sides run different scenarios, of which only one may ask for its load */
@@ -51,22 +43,17 @@ export function scenarioComparison(
   countsLoad = false,
 ): Comparison {
   const { roots, rule, signal } = plan;
-  const timedTrials = Math.max(
+  const trials = Math.max(
     Math.min(PROCESS.trialsMax, Math.ceil(PROCESS.nodes / nodes)),
     Math.ceil(SEEDS_MIN / rule.looks.at(-1)!),
   );
-  let isTimed: boolean | undefined;
   let isSamplerChange: boolean | undefined;
   return {
     run: async (index, order) => {
-      // The sides must be treated alike. If one is a commit up to 2.0, both get one further trial as their warm-up.
-      isTimed ??= await supportTiming(plan.sources, signal);
-      const warmUpTrials = isTimed ? 0 : 1;
-      const trials = warmUpTrials + timedTrials;
       const seed = (plan.seed + index * trials) >>> 0;
       const seeded = (source: RunSource): RunSource => {
         const args = [...source.args, "--seed", String(seed), "--trials", String(trials)];
-        return { ...source, args, isTimed: isTimed!, warmUpTrials, countsLoad };
+        return { ...source, args, isTimed: true, countsLoad };
       };
       const sources = { base: seeded(plan.sources.base), head: seeded(plan.sources.head) };
       const check = (head: readonly Trial[]) => checkTrials(head, sources.head.args);
@@ -75,45 +62,13 @@ export function scenarioComparison(
       return pair;
     },
     rowsOf: (rounds) => {
-      const all = [...timeRows(rounds, timedTrials, plan), ...outcomeRows(rounds, plan)];
+      const all = [...timeRows(rounds, plan), ...outcomeRows(rounds, plan)];
       const chosen = all.filter(({ metric }) => plan.metrics?.includes(metric));
       const rows = (chosen.length > 0 ? chosen : all).map((row) => ({ ...row, size: nodes }));
       return withVerdicts(isSamplerChange ? rows.map(excuseFilter) : rows, rule);
     },
     next: (rows, roundCount) => nextRound(rows, roundCount, plan),
   };
-}
-
-/** A time before its first round. */
-export function timeRow(plan: ScenarioPlan, metric = ROUND_METRIC): TimingRow {
-  const empty = noteRow({ id: plan.id, floor: plan.floorOf(metric) });
-  const label = metric === ROUND_METRIC ? "time per round" : `${metric} time per round`;
-  return { ...empty, kind: "wall", metric, label, unit: "ns/round", isTrial: true };
-}
-
-function timeRows(
-  rounds: readonly Round<RunPair>[],
-  timedTrials: number,
-  plan: ScenarioPlan,
-): TimingRow[] {
-  const { opened, trials } = rounds[0]!;
-  const parameters = Object.keys({ ...opened.head.scenario.files, ...opened.base.scenario.files });
-  const digests = { base: trials.base[0]!.digest, head: trials.head[0]!.digest };
-  const judged = [...parameters.map((name) => KERNELS[name] ?? name), ROUND_METRIC];
-  const metrics = new Set([...judged, ...Object.keys(timesOf(trials.head[0]!))]);
-  return [...metrics].map((metric) => ({
-    ...timeRow(plan, metric),
-    // Work that only moves from one part to another is no regression.
-    ...(!judged.includes(metric) && !plan.metrics?.includes(metric) && { isPart: true }),
-    digests,
-    rounds: timedRounds(rounds, timedTrials, (trial) => timesOf(trial)[metric]),
-  }));
-}
-
-/** The time of all rounds, and that of their parts if the model times its kernels. */
-function timesOf({ elapsedMs = 0, kernelMs }: Trial): Readonly<Record<string, number>> {
-  const parts = kernelMs && { ...kernelMs, model: elapsedMs - sum(Object.values(kernelMs)) };
-  return { [ROUND_METRIC]: elapsedMs, ...parts };
 }
 
 function outcomeRows(rounds: readonly Round<RunPair>[], plan: ScenarioPlan): TimingRow[] {
@@ -124,7 +79,11 @@ function outcomeRows(rounds: readonly Round<RunPair>[], plan: ScenarioPlan): Tim
     for (const { name, needsFault } of outcomes.values()) if (needsFault) outcomes.delete(name);
   const level = OUTCOME_RATE / (plan.scenarioCount * outcomes.size * plan.rule.looks.at(-1)!);
   const trials = trialPairs(rounds);
-  const empty = { ...noteRow(plan), size: head.scenario.nodes };
+  const empty = {
+    ...noteRow(plan),
+    size: head.scenario.nodes,
+    ...(plan.load && { load: plan.load }),
+  };
   return [...outcomes.values()].map((one) => outcomeRow(empty, one, trials, level));
 }
 

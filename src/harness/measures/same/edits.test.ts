@@ -18,9 +18,9 @@ it.each([
   expect(unrunSources(edits, benches, { base: [], head: [] })).toEqual(editsNotRun);
 });
 
-it("notices an edit of a twin, also in the layout of 2.0.0, and one in an unknown folder", async () => {
+it("notices an edit of a twin, and one in an unknown folder", async () => {
   const measured = ["src/kernels/bloom.ts", "src/new/file.ts", "src/shared/kernels/bloom.ts"];
-  const others = ["src/cli/main.ts", "src/gate/judge.ts", "src/harness/judge.ts"];
+  const others = ["src/cli/main.ts", "src/harness/judge.ts"];
   using folder = mkdtempDisposableSync(join(tmpdir(), "hearsay-edits-"));
   const roots = { base: join(folder.path, "base"), head: join(folder.path, "head") };
   for (const [side, root] of Object.entries(roots)) {

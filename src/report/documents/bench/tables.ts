@@ -8,7 +8,8 @@ import type { BenchVariant, BenchRow, ReconcileRow } from "../../../records/benc
 import { formatBytes, formatCount, formatNodes, trimmed } from "../../../shared/units.js";
 import { formatRange, formatValue } from "../../format.js";
 import { type Table, tableOf } from "../../table.js";
-import { INTERVAL_SPAN_MAX, markedRatio, markLegend, type Ratio } from "../../ratio-words.js";
+import { isTooWide } from "../../../shared/statistics/interval.js";
+import { markedRatio, markLegend, type Ratio } from "../../ratio-words.js";
 
 /** Display names of variants. A package keeps its own name. */
 export function variantLabel(name: string): string {
@@ -109,10 +110,7 @@ function ratioText(variant: BenchVariant | undefined): string {
 /** The 95 % interval of a variant's ratio. WASM itself has none. */
 function intervalText({ name, overWasm }: BenchVariant): string {
   if (name === "wasm" || overWasm === null) return formatRange([null, null], "ratio");
-  const [low, high] = overWasm.ci95;
-  // INTERVAL_SPAN_MAX is the largest factor between the two ends at which an interval is still informative.
-  const isTooWide = (high ?? 0) > INTERVAL_SPAN_MAX * (low ?? 0);
-  return isTooWide ? "too wide" : formatRange([low, high], "ratio");
+  return isTooWide(overWasm.ci95) ? "too wide" : formatRange(overWasm.ci95, "ratio");
 }
 
 /** Every variant of every benchmark of one family, such as "merkle". */

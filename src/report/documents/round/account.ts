@@ -5,7 +5,8 @@
 import type { Part, PartTimes, RoundParts, Span } from "../../../records/round-parts.js";
 import type { RunRecord, TrialRecord } from "../../../records/run/record.js";
 import { capitalised } from "../../../shared/capital.js";
-import { isSure, pairedRatio } from "../../../shared/statistics/interval.js";
+import { isSure } from "../../../shared/statistics/interval.js";
+import { timeRatio } from "../../../shared/statistics/times.js";
 import { geometricMean, mean, sum } from "../../../shared/statistics/sum.js";
 import { formatCount, NS_PER_MS, trimmed } from "../../../shared/units.js";
 import { formatValue, plural } from "../../format.js";
@@ -72,7 +73,9 @@ export function speedupIn(
   timesOf: (byTrial: PartTimes) => readonly number[],
 ): Ratio | undefined {
   const [wasm, ts] = BACKENDS.map((name) => backends.find(({ backend }) => backend === name));
-  return (wasm && ts && pairedRatio(timesOf(ts.byTrial), timesOf(wasm.byTrial))) ?? undefined;
+  return (
+    wasm && ts && timeRatio({ ms: timesOf(ts.byTrial) }, { ms: timesOf(wasm.byTrial) }, "paired")
+  );
 }
 
 /**

@@ -56,8 +56,7 @@ export function speedTable({ settings }: SweepRecord, timed: readonly Timed[]): 
 
 function withInterval(speedup: NonNullable<Timed["speedup"]>): string {
   // A speed-up's `rounds` counts pairs of trials, not gossip rounds.
-  const withoutEnds = speedup.rounds > 1 ? "too few trials" : "one pair";
-  const interval = speedup.ci95[0] === null ? withoutEnds : intervalText(speedup);
+  const interval = speedup.rounds > 1 ? intervalText(speedup) : "one pair";
   return `${speedupText(speedup)} (${interval})`;
 }
 

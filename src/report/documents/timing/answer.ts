@@ -10,7 +10,6 @@ import { causeOfFlaw, resultFlaw, voidingFlaw } from "../../../records/timing/fl
 import {
   isOfScenario,
   ignoredLockWords,
-  ROUND_METRIC,
   type TimingHeader,
   type TimingRecord,
   type TimingRow,
@@ -25,7 +24,8 @@ import { clusterWords, failedClusters } from "./clusters.js";
 import { decidingWords } from "./deciding.js";
 import { growthWords, listingsOf } from "./listings.js";
 import { isOutcome } from "./outcome.js";
-import { partWords } from "./parts.js";
+import { isPartTime } from "../../../records/timing/scenario-times.js";
+import { partNameOf, partWords, spanOf } from "./parts.js";
 import {
   changeText,
   quotedChangeText,
@@ -92,7 +92,7 @@ export function soleRegressionWords(
   const { floor, ci95 } = sole.row.verdict;
   const count = countWords(all);
   // The table of parts has a round's interval, and says more than a count of its outcomes.
-  const isRound = isSoleRound(sole, all);
+  const isRound = isSoleTime(sole, all);
   const interval = isRound || ci95 === null ? "" : `; the 95 % interval is ${intervalText(ci95)}`;
   const limit = `The limit is ${formatValue(floor, "percent")}${interval}`;
   const findings = [
@@ -444,16 +444,19 @@ function changeWords(
   const times = sidesText(row);
   const amount = `${quotedChangeText(row.verdict)} ${quantity}${times === null ? "" : ` (${times})`}`;
   const { one, many } = CHANGE_PHRASES[quantity][direction];
-  const subject = isSoleRound(largest, all) ? "a round" : `benchmark ${name}`;
+  const subject = isSoleTime(largest, all) ? timeSubject(largest) : `benchmark ${name}`;
   if (rows.length === 1) return `${subject} ${one}: ${amount}`;
   const extreme = direction === "slower" ? "worst" : "best";
   return `${rows.length} benchmarks ${many}; the ${extreme} is ${name}: ${amount}`;
 }
 
-/** Whether this is the time per round of the only scenario, which then needs no name. */
-function isSoleRound({ row }: Measured, all: readonly Measured[]): boolean {
-  return row.metric === ROUND_METRIC && soleSimulation(tableRows(all)) !== undefined;
+/** Whether this is a time of the only scenario, which then needs no name. */
+function isSoleTime({ row }: Measured, all: readonly Measured[]): boolean {
+  return row.kind === "wall" && soleSimulation(tableRows(all)) !== undefined;
 }
+
+const timeSubject = (time: Measured): string =>
+  isPartTime(time.row) ? partNameOf(time) : `a ${spanOf(time.row)}`;
 
 function behaviourWords(rows: readonly TimingRow[]): string | null {
   const changed = rows.filter(

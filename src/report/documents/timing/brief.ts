@@ -7,7 +7,7 @@ import { profileBlocks } from "../profile.js";
 import { briefWords, soleRegressionWords } from "./answer.js";
 import { listingsOf } from "./listings.js";
 import { outcomeTable } from "./outcome.js";
-import { partTables } from "./parts.js";
+import { isInPartTable, partTables } from "./parts.js";
 import { profilesOf } from "./profiles.js";
 import { listingBlocks, reasonLines, warningLines } from "./remarks.js";
 import { isNotable, isWorrying, worstFirst } from "./order.js";
@@ -29,9 +29,12 @@ const FUNCTIONS_MAX = 2;
 
 /** The regression that fails a run in which no other row is worse, or may be. */
 export function soleRegressionOf(all: readonly Measured[]): Measured | undefined {
-  const [first, ...others] = all.filter((one) => isWorrying(one) && !one.row.isPart);
+  const judged = judgedRows(all);
+  const [first, ...others] = all.filter(
+    (one) => isWorrying(one) && (one.row.kind !== "wall" || judged.includes(one)),
+  );
   if (first === undefined || others.length > 0) return undefined;
-  const isOfSpeed = judgedRows(all).includes(first) && stateOf(first.row) === "regressed";
+  const isOfSpeed = judged.includes(first) && stateOf(first.row) === "regressed";
   return isOfSpeed && failsRun(first) ? first : undefined;
 }
 
@@ -45,7 +48,9 @@ export function briefContent(record: TimingRecord, accepted: readonly Accepted[]
   // The answer itself has the figures and the cause of a sole regression.
   const shown = sole
     ? []
-    : relevant.filter(isNotable).slice(0, Math.max(ROWS_WANTED, changed.length));
+    : relevant
+        .filter((one) => isNotable(one) && !isInPartTable(one, all))
+        .slice(0, Math.max(ROWS_WANTED, changed.length));
   const remarks = [
     ...reasonLines(relevant.filter(({ row }) => row.isLeftOpen !== true)),
     ...workRemarks(relevant),

@@ -5,7 +5,7 @@
  * times come in quads: four timed blocks of calls, two by the base (A) and two by the head (B). Other rows hold results
  * such as sizes. A row's "floor" is the smallest relative change that counts.
  */
-import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
+import { isOfScenario, type TimingRecord, type TimingRow } from "../../../records/timing/record.js";
 import type { TimingOptions } from "../../../records/timing/ending.js";
 import {
   charts,
@@ -92,10 +92,10 @@ export function pairedContent(
     chart: mainChart,
     get sections() {
       return [
+        ...section("parts", "Parts of a round", partTables(all).flatMap(table)),
         ...section("differences", "What differs", table(differencesTable(records))),
         ...nextSteps(records, all, options),
         ...section("outcome", "Speed and outcome", table(outcomeTable(all))),
-        ...section("parts", "Parts of a round", partTables(all).flatMap(table)),
         ...workSection(all),
         ...profileSection(profilesOf(all)),
         ...section("changes", ["Changes", "More benchmarks"], charts("wide", otherCharts)),
@@ -163,6 +163,13 @@ function stateOfRun(
   return isNothingDecided || undecidedThatLookSlower.length > 0 ? "undecided" : "fine";
 }
 
+/** The rounds of an exact row are seeds, and those of a scenario have one time for each side. */
+function hasQuads(row: TimingRow): boolean {
+  return (
+    row.kind !== "exact" && !isOfScenario(row) && row.rounds.some(({ quads }) => quads.length > 0)
+  );
+}
+
 /** This many rows get a table of their rounds, which works without scripts. */
 const ROUND_TABLES = 8;
 
@@ -172,13 +179,11 @@ function rowSection(
   rows: readonly Measured[],
   { packed }: PackedRaw,
 ): readonly Section[] {
-  const hasQuads = ({ rounds }: TimingRow): boolean => rounds.some(({ quads }) => quads.length > 0);
   const optionTags = packed.rows.flatMap((packedRow, index) => {
     // A packed row refers to its original by two indices. Its `quads` are null if they did not fit in the page.
     const row = records[packedRow.record]!.rows[packedRow.place]!;
-    // The rounds of an exact row are seeds, not times.
-    const isOfBenchmark = row.scope !== "canary" && row.kind !== "exact";
-    if (packedRow.quads === null || !isOfBenchmark || !hasQuads(row)) return [];
+    const isOfBenchmark = row.scope !== "canary" && hasQuads(row);
+    if (packedRow.quads === null || !isOfBenchmark) return [];
     return [`<option value="${index}">${escape(packedRow.name)}</option>`];
   });
   if (optionTags.length === 0) return [];
@@ -233,9 +238,11 @@ function dataBlocks(
   records: readonly TimingRecord[],
   isCountOnly: boolean,
 ): readonly Block[] {
-  const hasTimes = records.some(({ rows }) =>
-    rows.some(({ kind, rounds }) => kind !== "exact" && rounds.length > 0),
-  );
+  const rows = records.flatMap((record) => record.rows);
+  const hasTimes = rows.some(hasQuads);
+  const ofScenarios = rows.some((row) => isOfScenario(row) && row.rounds.length > 0)
+    ? [text(SCENARIO_METHOD)]
+    : [];
   const quadsButton = hasTimes
     ? ' <button type="button" id="download-quads">Download every quad (CSV)</button>'
     : "";
@@ -244,9 +251,12 @@ function dataBlocks(
     html: `<p class="downloads"><button type="button" id="download-record">Download records (JSON Lines)</button>${quadsButton}</p>`,
   };
   if (isCountOnly) return [downloads, ...countingMethod(hasTimes)];
-  if (hasTimes) return [downloads, ...timingMethod(raw)];
-  return [downloads, text("Nothing was timed.")];
+  if (hasTimes) return [downloads, ...timingMethod(raw), ...ofScenarios];
+  return [downloads, ...(ofScenarios.length > 0 ? ofScenarios : [text("Nothing was timed.")])];
 }
+
+const SCENARIO_METHOD =
+  "A scenario is timed in pairs of fresh processes, one for the base and one for the head. After a warm-up, both run the same seeds, and take turns every few rounds. Of a stream, the loaded rounds are timed, and also the whole trial; of a burst, the whole trial. Each pair gives one log ratio of head time to base time. From the fourth pair on, a time regresses if the mean of these is beyond its floor and certainly above zero, by Student's t. The change is then that mean; otherwise it leaves out the lowest and highest fifth. A kernel that takes less than twice as long does not regress if the other parts have surely gained as much.";
 
 function countingMethod(isAlsoTimed: boolean): Block[] {
   const countingText =

@@ -1,7 +1,8 @@
-/** Shows where in a scenario's round the time has changed. The round has the verdict, and its parts explain it. */
+/** Shows where in a scenario's round the time has changed. Each kernel has its own verdict, beside that of the round. */
 import type { Part } from "../../../records/round-parts.js";
 import { estimateOf } from "../../../records/timing/estimate.js";
-import { isOfScenario, ROUND_METRIC } from "../../../records/timing/record.js";
+import { isOfScenario, type TimingRow } from "../../../records/timing/record.js";
+import { ROUND_METRIC, TRIAL_METRIC } from "../../../records/timing/scenario-times.js";
 import { formatValue } from "../../format.js";
 import { tableOf, withShort, type Table } from "../../table.js";
 import { PART_NAMES, PARTS } from "../round/parts.js";
@@ -11,6 +12,8 @@ import { cellsOf } from "./tables.js";
 interface Split {
   readonly round: Measured;
   readonly parts: readonly Measured[];
+  /** The whole trial, if only its loaded rounds make up `round`. */
+  readonly trial: readonly Measured[];
 }
 
 function splitsOf(all: readonly Measured[]): Split[] {
@@ -18,19 +21,28 @@ function splitsOf(all: readonly Measured[]): Split[] {
     if (!isOfScenario(round.row) || round.row.metric !== ROUND_METRIC) return [];
     const own = all.filter(({ row, record }) => row.id === round.row.id && record === round.record);
     const parts = PARTS.flatMap((part) => own.filter(({ row }) => row.metric === part));
-    return parts.some(({ row }) => row.isPart) ? [{ round, parts }] : [];
+    const trial = own.filter(({ row }) => row.metric === TRIAL_METRIC);
+    return parts.some(({ row }) => row.isPart) ? [{ round, parts, trial }] : [];
   });
 }
 
-const nameOf = ({ row }: Measured): string => PART_NAMES[row.metric as Part] ?? "whole round";
+/** "round" or "trial". */
+export const spanOf = ({ unit }: TimingRow): string => unit.replace("ns/", "");
+
+export const partNameOf = ({ row }: Measured): string =>
+  PART_NAMES[row.metric as Part] ?? `whole ${spanOf(row)}`;
+
+export function isInPartTable({ row }: Measured, all: readonly Measured[]): boolean {
+  return row.kind === "wall" && splitsOf(all).some(({ round }) => round.row.id === row.id);
+}
 
 export function partTables(all: readonly Measured[]): Table[] {
-  return splitsOf(all).map(({ round, parts }, _, { length }) => {
-    const title = length === 1 ? "Time per round" : round.row.id;
+  return splitsOf(all).map(({ round, parts, trial }, _, { length }) => {
+    const title = length === 1 ? `Time per ${spanOf(round.row)}` : round.row.id;
     const table = tableOf(
-      `The parts of a round in ${round.row.id}`,
-      [...parts, round],
-      [[title, nameOf], ...cellsOf("Base", "Head", "Change", "95 % interval")],
+      `The parts of a ${spanOf(round.row)} in ${round.row.id}`,
+      [...parts, round, ...trial],
+      [[title, partNameOf], ...cellsOf("Base", "Head", "Change", "95 % interval", "Verdict")],
     );
     return withShort(table, Object.fromEntries(table.columns.map((one) => [one.title, one.title])));
   });
@@ -59,7 +71,9 @@ function largestChangeWords(splits: readonly Split[]): string[] {
   const factor = Number(Math.exp(delta!).toPrecision(3));
   const time = formatValue(Math.abs(ns), "nanoseconds");
   const effect = ns > 0 ? `adds ${time} to` : `saves ${time} of`;
-  return [`${nameOf(part)} takes ${factor} times as long, which ${effect} a round`];
+  return [
+    `${partNameOf(part)} takes ${factor} times as long, which ${effect} a ${spanOf(part.row)}`,
+  ];
 }
 
 /** An optimisation should leave every byte as it was, and the outcomes may not show that it does not. */

@@ -396,7 +396,7 @@ describe("a gate in a terminal", () => {
   });
 
   it("answers a slower round with its limit and its cause, in a log too", () => {
-    const ofRun = { isTrial: true, label: "time per round" } as const;
+    const ofRun = { isTrial: true, label: "time per round", unit: "ns/round" } as const;
     const part = (metric: string, delta: number) =>
       timed("scenario/a.yaml", "advisory", delta, {}, { ...ofRun, metric, isPart: true });
     const rows = [

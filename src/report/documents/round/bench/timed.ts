@@ -1,11 +1,10 @@
 /** The times of the combinations of `hearsay bench --run`, and the ratios between them. */
 import type { Span } from "../../../../records/round-parts.js";
 import type { RoundRecord } from "../../../../records/round/record.js";
-import { pairedRatio } from "../../../../shared/statistics/interval.js";
 import { timeRatio, type TimeRatio } from "../../../../shared/statistics/times.js";
 import { NS_PER_MS } from "../../../../shared/units.js";
 import { formatValue } from "../../../format.js";
-import type { Ratio } from "../../../ratio-words.js";
+import { TOO_WIDE, type Ratio } from "../../../ratio-words.js";
 import { NO_VALUE } from "../../../table.js";
 import { wordsOf, type Value } from "../../results.js";
 import { prepareRuns, speedupOf, type Run } from "../../run/runs.js";
@@ -26,7 +25,7 @@ export function timedOf({ settings: varied, combinations, title }: RoundRecord):
   return combinations.map(({ values, run: record }, index) => {
     const [run] = prepareRuns([record]) as [Run];
     const settings = new Map<string, Value>(varied.map(({ field }, at) => [field, values[at]!]));
-    const timesOn = (backend: number) => trialTimes({ record, span }, "whole", backend);
+    const timesOn = (backend: number) => timesOf(record, "whole", span, backend);
     return {
       ...run,
       index,
@@ -34,7 +33,7 @@ export function timedOf({ settings: varied, combinations, title }: RoundRecord):
       label: wordsOf(varied, { settings }).join(", ") || title,
       span,
       pieces: roundPartsOf(record, span) === undefined ? ["whole"] : [...PARTS, "whole"],
-      speedup: (speedupOf(run) && pairedRatio(timesOn(1), timesOn(0))) ?? undefined,
+      speedup: speedupOf(run) ? timeRatio(timesOn(1), timesOn(0), "paired") : undefined,
     };
   });
 }
@@ -83,5 +82,5 @@ export function changeCell(change: TimeRatio | undefined): string {
   const percent = (ratio: number): string =>
     formatValue(Math.round(100 * (ratio - 1)) / 100, "change");
   const ends = change.ci95.flatMap((end) => (end === null ? [] : percent(end).replace(/\s%/, "")));
-  return `${percent(change.ratio)} (${ends.join(" to ") || "too few trials"})`;
+  return `${percent(change.ratio)} (${ends.join(" to ") || TOO_WIDE})`;
 }

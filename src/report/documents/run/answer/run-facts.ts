@@ -31,13 +31,19 @@ import {
   valueOf,
   type Measured,
 } from "../values.js";
+import { sum } from "../../../../shared/statistics/sum.js";
+import { hoursOf as hoursOfTrial } from "../../../../simulator/metrics/measures.js";
 import { areApart } from "./certainty.js";
 import { isSameMeasure } from "./conditions.js";
 import { mayOverload } from "./peer-load.js";
 
 /** The simulated hours of all trials; 0 on a round clock. */
 export function hoursOf(run: Measured): number {
-  const { kind, tickMs, periodTicks } = run.record.scenario.clock;
+  const { scenario, arms } = run.record;
+  const trials = arms.find((arm) => arm.trials.length > 0)?.trials;
+  if (trials !== undefined) return sum(trials, (trial) => hoursOfTrial(scenario, trial));
+  // A combination of a sweep stores only a summary of its trials, so use their mean length.
+  const { kind, tickMs, periodTicks } = scenario.clock;
   const periods = kind === "event" ? (meanOf(run, "rounds") ?? 0) : 0;
   const hours = meanOf(run, "alarmHours") ?? (periods * tickMs * periodTicks) / MS_PER_HOUR;
   return hours * run.trials.length;

@@ -29,7 +29,7 @@ it("gives each part's change, and marks one that may be chance", () => {
     "4 ms | 4 ms | ? 0 %",
     "3 ms | 2 ms | −33.3 %",
     "10 ms | 10 ms | ? 0 %",
-    "20 ms | 19 ms | −5 %",
+    "20 ms | 19 ms | ? −5 %",
   ]);
   const { table, tables, sections } = runContent(records);
   expect(table!.columns.slice(2, 4).map(({ title }) => title)).toEqual([
