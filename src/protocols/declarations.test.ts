@@ -3,6 +3,7 @@
  * snapshot has the values for the defaults, and a digest for each function. After an intended change, run it with -u.
  */
 import { describe, expect, it } from "vitest";
+import { ALARM_TOTALS } from "../simulator/metrics/totals.js";
 import { Random, EDGES } from "../../test/random.js";
 import { hashOf } from "../../test/outcomes.js";
 import { madeUpParameters, orRefusal } from "../../test/made-up.js";
@@ -224,6 +225,9 @@ describe.each(protocols)("the declaration of $id", (protocol) => {
       const derived = derivedOf(protocol, measures);
       const summaries = summariesOf(measures, [...new Set(derived.flatMap(Object.keys))]);
       const reported = new Set(summaries.flatMap(Object.keys));
+      // The simulator derives a total of alarms from the same count as their rate.
+      for (const [rate, total] of Object.entries(ALARM_TOTALS))
+        if (reported.has(measures.named?.[rate]?.from ?? "")) reported.add(total);
       const named = Object.entries(measures.named ?? {}).map(([name, { from = name }]) => from);
       expect(named.filter((name) => !reported.has(name))).toEqual([]);
       digests.push(`derive ${hashOf(derived)}`, `summary ${hashOf(summaries)}`);

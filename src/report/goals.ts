@@ -57,10 +57,10 @@ export function goalText(goal: Goal, fact?: Fact): string {
   const runLabel = at === "" ? "" : ` (${at})`;
   const missesNote =
     state === "met" && trialsMissed > 0 ? `; ${trialsMissed} of ${trials} trials miss it` : "";
-  const reason = state === "undecided" ? whyUndecided(goal) : whyWithoutValue(goal);
-  const advice = reason === undefined ? "" : `; ${reason}`;
+  const advice = state === "undecided" ? `; ${whyUndecided(goal)}` : "";
   const value =
-    fact === undefined ? valueOf(goal) + remarkOnValue(goal) : readingText(fact.unit, fact);
+    whyWithoutValue(goal) ??
+    (fact === undefined ? valueOf(goal) + remarkOnValue(goal) : readingText(fact.unit, fact));
   const death = goal.nodeDied ? " because a node died" : "";
   return `${SIGNS[state]} ${text}${runLabel}: ${state}${death}, ${value}${missesNote}${advice}`;
 }

@@ -10,6 +10,7 @@ import { MS_PER_S } from "../shared/units.js";
 import type { Metrics, TrialCounts } from "../simulator/metrics/counts.js";
 import { measuresOf, valueOf, type MeasuredTrial } from "../simulator/metrics/measures.js";
 import { inRounds } from "../shared/loaded.js";
+import { hasOneTimeFault } from "../simulator/metrics/totals.js";
 import { trafficMetrics } from "../simulator/metrics/traffic.js";
 import { roundLength } from "../simulator/network/duration.js";
 import { streamOf } from "../simulator/scenario/length.js";
@@ -35,7 +36,7 @@ export function loadOf(
 ): Pick<TrialRecord, "loaded" | "metrics"> {
   const { time } = trial.series;
   const loadedSpan = loadedSpanOf(scenario, trial, startUpSteps);
-  const span = loadedSpan === undefined ? ([startUpSteps, time.length - 1] as const) : loadedSpan;
+  const span = loadedSpan === undefined ? periodicSpan(scenario, time, startUpSteps) : loadedSpan;
   const metrics = ratesOver(span, scenario, trial, counts);
   if (!loadedSpan) return { metrics, ...(loadedSpan === null && { loaded: null }) };
   const [from, until] = loadedSpan.map((step) => time[step]! / unitsPerRound(scenario)) as [
@@ -52,6 +53,13 @@ export function loadOf(
 /** A round in the unit of a series' times. */
 const unitsPerRound = ({ clock }: Scenario): number =>
   clock.kind === "event" ? roundLength(clock) : 1;
+
+/** The whole trial, but not the calm after the model has reacted to a fault that happens once. */
+function periodicSpan(scenario: Scenario, time: readonly number[], startUpSteps: number): Span {
+  const rounds = hasOneTimeFault(scenario) ? scenario.stop.neededRounds : undefined;
+  const end = time[startUpSteps]! + (rounds ?? Infinity) * unitsPerRound(scenario);
+  return [startUpSteps, time.findLastIndex((each) => each <= end + EPSILON)];
+}
 
 /** Null for a burst, and undefined if all traffic is periodic, or a user's code decides when it flows. */
 function loadedSpanOf(

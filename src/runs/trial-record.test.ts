@@ -73,7 +73,7 @@ describe("the record of a trial", () => {
       series: { time: [0, 10, 20, 30], coverage: [0.1, 0.4, 0.9, 1], messages: [0, 3, 7, 10] },
     });
     // 20 copies of 308 bytes, 2 requests of 52 bytes, and 36 bytes more.
-    expect(metrics).toMatchObject({ bytes: 6300, bytesPerNodeSecond: 21_000, redundancy: 0.8 });
+    expect(metrics).toMatchObject({ bytes: 6300, bytesPerNodeSecond: null, redundancy: 0.8 });
     expect(trialRecord(events, finished({}, { rounds: 0.5 })).nsPerNodeRound).toBe(600_000);
     expect(trialRecord(rounds, finished()).metrics).not.toHaveProperty("bytesPerNodeSecond");
   });

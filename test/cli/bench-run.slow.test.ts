@@ -167,3 +167,31 @@ it("reports runs in the order of their dates", async () => {
   const reported = recordSchema.array().parse(JSON.parse(stdout));
   expect(reported.map(({ createdAt }) => createdAt)).toEqual([dates["b.json"], dates["a.json"]]);
 });
+
+const textOf = async (args: readonly string[]): Promise<string> =>
+  (await hearsayHere(args, emptyFolder())).stdout.replaceAll(/\s+/g, " ");
+
+it("gives a steady load by default, and says what one node pays for it", async () => {
+  const text = await textOf(["bench", "--run", `${LOAD} --set updatesPerRound=4`]);
+  const [, kibPerS] = /^At 20 updates a second .* a node sends ([\d.]+) KiB\/s, keeps/.exec(text)!;
+  // 20 updates a second, each pushed to 3 peers in 308 bytes by the 86 % that did not get it by repair.
+  expect(Number(kibPerS) * 1024).toBeGreaterThan(20 * 3 * 308 * 0.86);
+  expect(Number(kibPerS) * 1024).toBeLessThan(20 * 3 * 308 * 1.1);
+  expect(text).toContain("Only the loaded rounds are timed");
+});
+
+it("times a burst as a whole, and misses a goal on its rate", async () => {
+  const burst = `${LOAD} --set updates=3 --latency 10`;
+  expect(await textOf(["bench", "--run", burst])).toMatch(/^In the whole trial, .* a trial takes/);
+  const goal = ["run", ...shellWords(burst), "--goal", "bytesPerNodeSecond <= 1e9"];
+  expect(await textOf(goal)).toContain("missed, a burst has no rate; use bytesPerNode");
+});
+
+it("shows what a full filter loses, and the setting that mends it", async () => {
+  const load = `${LOAD} --set updatesPerRound=20 --set filterBits=512 --set filter=split-block,exact`;
+  const text = await textOf(["bench", "--run", load]);
+  expect(text).toMatch(/False positives .*split-block .* [4-9]\d(\.\d)? %/);
+  const [, bits] = /--set filterBits=(\d+) is enough/.exec(text)!;
+  const mended = await textOf(["bench", "--run", load.replace("=512", `=${bits}`)]);
+  expect(mended).not.toContain("is enough");
+});

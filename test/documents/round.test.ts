@@ -5,6 +5,7 @@ import { RECORD_SCHEMA } from "../../src/records/head.js";
 import type { RoundRecord } from "../../src/records/round/record.js";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { roundText } from "../../src/report/documents/round/bench/document.js";
+import { withMeasures } from "../report/fixture.js";
 import { timedRecord, variants } from "../report/kernel-fixture.js";
 
 /**
@@ -143,4 +144,14 @@ it("prints no command if no flag can select a combination", () => {
   const text = textOf(withBaseline({ ...record, combinations }, record));
   expect(text).toContain("give each setting of the file one value");
   expect(text).not.toContain("--base");
+});
+
+it("names what the fastest design loses", () => {
+  const missing = (run: RunRecord, residue: number): RunRecord =>
+    withMeasures(run, { residue }, { answer: ["residue"] });
+  const record = recordOf("parameters.filterBits", [
+    [512, missing(runOf({}), 0.69)],
+    [8192, missing(runOf({ factor: 2 }), 0.01)],
+  ]);
+  expect(textOf(record)).toMatch(/^A round is fastest with filterBits 512: [^.]*, but [^.]*69 %/);
 });

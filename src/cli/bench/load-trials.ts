@@ -33,13 +33,14 @@ export async function timeTasks(tasks: readonly SweepTask[], command: string, wa
     const cells = group.map((task): Cell => ({ task, trials: [] }));
     const place = sizes.length > 1 ? `${index + 1}/${sizes.length} ` : "";
     const scenarios = group.map(({ scenario }) => scenario);
-    const trials = passes(cells, isDue, () => undefined);
-    const show = progressLine(cells);
+    const show = (phase: string): void =>
+      progress.status(`${place}${formatCount(nodes)} nodes: ${phase}`);
+    const trials = passes(cells, isDue, (trial) => show(`trial ${trial + 1}`));
+    const lineOf = progressLine(cells);
     try {
       await runInTurns(scenarios, trials, {
         keep: ({ cell }, results) => cell.trials.push(results),
-        onProgress: (scenario, now) =>
-          progress.status(`${place}${formatCount(nodes)} nodes: ${show(scenario, now)}`),
+        onProgress: (scenario, now) => show(lineOf(scenario, now)),
         signal,
       });
     } catch (error) {

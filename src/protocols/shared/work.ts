@@ -1,8 +1,11 @@
 /** Trial timing for models whose work items, such as requests or blocks, start at regular intervals. */
-import type { TimedRun, Timing } from "../protocol.js";
+import type { Stream, TimedRun, Timing } from "../protocol.js";
 
 /** The workload continues for this many rounds after a fault, so that the fault's effect shows. */
 const AFTER_ROUNDS = 10;
+
+/** A load that is over before it has spread. */
+export const BURST: Stream = { spread: Infinity, lastWrite: 0, interval: 1 };
 
 interface EvenWork {
   /** The name of the parameter with the ms before the first item. */

@@ -201,7 +201,15 @@ export default defineProtocol({
   }),
   clocks: ["event"],
   rests: () => true,
-  timing: evenWork("changes", "changeInterval", { spread: "learnMsP99" }),
+  timing: {
+    ...evenWork("changes", "changeInterval"),
+    // Links change at the end of each interval, `atOnce` of them together.
+    stream: ({ parameters: { changes, atOnce, changeInterval }, periodMs }, roundsOf) => {
+      const interval = changeInterval / periodMs;
+      const lastWrite = Math.floor(changes / atOnce) * interval;
+      return { spread: interval + roundsOf("learnMsP99"), lastWrite, interval };
+    },
+  },
   choosesPeers: false,
   needsLinks: true,
   overTcp: true,

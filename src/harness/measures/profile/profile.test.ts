@@ -255,7 +255,6 @@ it("samples a long first trial instead of repeating it", async () => {
 it.each([
   ["src/harness/measures/counter.ts", "(harness)"],
   ["../../../hearsay/src/harness/measures/counter.ts", "(harness)"],
-  ["src/gate/tasks/timer/waiting.ts", "(harness)"],
   ["src/kernels/bloom.ts", "call"],
 ])("shows a function of %s as %s", (file, shown) => {
   expect(orHarness({ name: "call", file, line: 1, url: "" }).name).toBe(shown);

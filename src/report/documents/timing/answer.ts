@@ -26,6 +26,7 @@ import { growthWords, listingsOf } from "./listings.js";
 import { isOutcome } from "./outcome.js";
 import { isPartTime } from "../../../records/timing/scenario-times.js";
 import { partNameOf, partWords, spanOf } from "./parts.js";
+import { judgedRows, tableRows, timedRows } from "./listed.js";
 import {
   changeText,
   quotedChangeText,
@@ -35,12 +36,9 @@ import {
   isSteady,
   isUnconfirmed,
   isWrong,
-  judgedRows,
   sidesText,
   stateOf,
   statusWord,
-  tableRows,
-  timedRows,
   withinText,
   type Measured,
   type RowState,

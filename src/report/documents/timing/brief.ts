@@ -11,15 +11,8 @@ import { isInPartTable, partTables } from "./parts.js";
 import { profilesOf } from "./profiles.js";
 import { listingBlocks, reasonLines, warningLines } from "./remarks.js";
 import { isNotable, isWorrying, worstFirst } from "./order.js";
-import {
-  byWeight,
-  failsRun,
-  judgedRows,
-  measuredRows,
-  stateOf,
-  tableRows,
-  type Measured,
-} from "./rows.js";
+import { judgedRows, tableRows } from "./listed.js";
+import { byWeight, failsRun, measuredRows, stateOf, type Measured } from "./rows.js";
 import { resultTables } from "./tables.js";
 import { workFindings, workRemarks } from "./work.js";
 

@@ -18,15 +18,14 @@ import { taskWarnings } from "../tasks/warnings.js";
 import { listingsOf } from "./listings.js";
 import { outcomeTable } from "./outcome.js";
 import { isNotable, worstFirst } from "./order.js";
+import { judgedRows, tableRows } from "./listed.js";
 import {
   isUndecided,
   isWrong,
-  judgedRows,
   failsRun,
   measuredRows,
   rank,
   stateOf,
-  tableRows,
   type Measured,
 } from "./rows.js";
 import { partTables } from "./parts.js";

@@ -29,17 +29,8 @@ import { packRaw, type PackedRaw } from "./pack.js";
 import { partTables } from "./parts.js";
 import { roundsTable } from "./row-charts.js";
 import { worstFirst } from "./order.js";
-import {
-  byWeight,
-  isUndecided,
-  isWrong,
-  judgedRows,
-  measuredRows,
-  failsRun,
-  timedRows,
-  tableRows,
-  type Measured,
-} from "./rows.js";
+import { judgedRows, timedRows, tableRows } from "./listed.js";
+import { byWeight, isUndecided, isWrong, measuredRows, failsRun, type Measured } from "./rows.js";
 import { suspectsOf } from "./suspects.js";
 import {
   canaryTable,

@@ -10,12 +10,12 @@ import { USAGE_METRICS, type UsageName } from "../../../records/timing/usage.js"
 import { asSentence, formatValue } from "../../format.js";
 import { FACTS_MAX, type Fact, type Verdict } from "../../facts.js";
 import { clusterValue } from "./clusters.js";
+import { judgedRows } from "./listed.js";
 import {
   byWeight,
   changeOf,
   formatOf,
   isWrong,
-  judgedRows,
   metricLabel,
   sidesText,
   type Measured,

@@ -4,7 +4,8 @@ import type { TimingOptions } from "../../../records/timing/ending.js";
 import type { TimingRecord } from "../../../records/timing/record.js";
 import { argumentsOf } from "../../command-text.js";
 import { type Block, text, type Section } from "../../content.js";
-import { failsRun, judgedRows, type Measured } from "./rows.js";
+import { judgedRows } from "./listed.js";
+import { failsRun, type Measured } from "./rows.js";
 import { escape } from "../../escape.js";
 
 /** A stored record does not know the accept file, so its page assumes a new one. */
