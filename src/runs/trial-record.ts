@@ -16,7 +16,7 @@ import { healingMetrics } from "../simulator/metrics/healing.js";
 import { diedOut, fatesOf, trialInterval } from "../simulator/metrics/intervals.js";
 import { alarmMetrics } from "../simulator/metrics/alarms.js";
 import { kindTotals } from "../simulator/metrics/kinds.js";
-import { measuresOf, namedMetrics } from "../simulator/metrics/measures.js";
+import { measuresOf, namedMetrics, type MeasuredTrial } from "../simulator/metrics/measures.js";
 import { withNulls } from "../simulator/metrics/missing.js";
 import { recoveryMetrics } from "../simulator/metrics/recovery.js";
 import { sinceFirstFault } from "../simulator/metrics/since-fault.js";
@@ -85,25 +85,10 @@ export function rawTrialRecord(scenario: Scenario, result: FinishedTrial): Trial
   );
   const baseMetrics = { ...counted, ...rates, ...alarmMetrics(scenario, counted, fullSeries) };
 
-  // Derive further measures, such as times in ms, from the values above.
-  const measuredTrial = { ...countedTrial, metrics: baseMetrics };
-  const measureDefinitions = measuresOfTrial(scenario, result);
-  const derivedMetrics = namedMetrics(measureDefinitions, measuredTrial, scenario);
-  // The times to coverage come with the derived measures, so a model that spreads nothing has none.
-  const withoutTimes = Object.entries(baseMetrics).filter(
-    ([name]) => !COVERAGE_TIMES.includes(name),
-  );
-  // `withNulls` turns each value that is not finite, or is negative where that makes no sense, into null.
-  const baseAndDerived = withNulls(
-    { ...Object.fromEntries(withoutTimes), ...derivedMetrics },
-    scenario,
-  );
-
-  // A time that leaves out unfinished work is too low. It becomes null, or is listed as a lower bound.
-  const { metrics: recordedMetrics, lowerBounds } = withUnfinished(
-    baseAndDerived,
-    measureDefinitions,
-  );
+  const { metrics: recordedMetrics, lowerBounds } = withDerivedMeasures(scenario, result, {
+    ...countedTrial,
+    metrics: baseMetrics,
+  });
   lowerBounds.push(...(result.output?.clients?.lowerBounds ?? []));
   lowerBounds.push(...flappingMeasures(scenario, fullSeries));
   const unsure = result.output?.clients?.unsure;
@@ -125,6 +110,28 @@ export function rawTrialRecord(scenario: Scenario, result: FinishedTrial): Trial
     metrics: recordedMetrics,
     series: downsampledSeries(scenario, seriesWithReturning, fullSeries),
   };
+}
+
+/** Adds the measures that follow from the counted ones, such as times in ms. */
+function withDerivedMeasures(
+  scenario: Scenario,
+  result: FinishedTrial,
+  measuredTrial: MeasuredTrial,
+) {
+  const measureDefinitions = measuresOfTrial(scenario, result);
+  const derivedMetrics = namedMetrics(measureDefinitions, measuredTrial, scenario);
+  // The times to coverage come with the derived measures, so a model that spreads nothing has none.
+  const withoutTimes = Object.entries(measuredTrial.metrics).filter(
+    ([name]) => !COVERAGE_TIMES.includes(name),
+  );
+  // `withNulls` turns each value that is not finite, or is negative where that makes no sense, into null.
+  const baseAndDerived = withNulls(
+    { ...Object.fromEntries(withoutTimes), ...derivedMetrics },
+    scenario,
+  );
+
+  // A time that leaves out unfinished work is too low. It becomes null, or is listed as a lower bound.
+  return withUnfinished(baseAndDerived, measureDefinitions);
 }
 
 /**

@@ -33,7 +33,8 @@ function changedRates(one: Outcome, other: Outcome): string[] {
     // Lookups keep Kademlia's buckets fresh, so it really needs more upkeep without them.
     .filter(({ name }) => one.scenario.protocol.id !== "kad-dht" || name !== "upkeep")
     .flatMap(({ name }) => {
-      const [before, after] = [one.estimate(name), other.estimate(name)];
+      const before = one.estimate(name);
+      const after = other.estimate(name);
       if (before.mean === null || after.mean === null) return [];
       const noise = STANDARD_ERRORS * Math.hypot(before.standardError, after.standardError);
       const isSame = Math.abs(after.mean - before.mean) <= TOLERANCE * before.mean + noise;

@@ -35,7 +35,7 @@ export interface TimedTrial {
 }
 
 /** The time of a round. Null for a burst, and for a stream whose rounds were not timed. */
-export function roundMsOf({ loaded, elapsedMs, rounds }: TimedTrial): number | null {
+function roundMsOf({ loaded, elapsedMs, rounds }: TimedTrial): number | null {
   return loaded === undefined ? elapsedMs / Math.max(1, rounds) : (loaded?.roundMs ?? null);
 }
 

@@ -1,5 +1,5 @@
 /** A scenario as a benchmark. Its rows are the time of a round and of its parts, and the outcomes. */
-import { type TimingRow } from "../../../records/timing/record.js";
+import type { TimingRow } from "../../../records/timing/record.js";
 import type { Sides } from "../../project/names.js";
 import { CONFIRM_ROUNDS, type JudgeRule } from "../../verdicts/judge.js";
 import { judgeRows, withVerdicts } from "../../verdicts/verdicts.js";

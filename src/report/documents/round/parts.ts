@@ -89,7 +89,7 @@ function eachPart(timesOf: (part: Part) => number[]): PartTimes {
 export type Piece = Part | "whole";
 
 /** The time of a piece in a trial, in ms. Null if the trial lacks it. */
-export function timeOf(trial: TrialRecord, piece: Piece, span: Span): number | null {
+function timeOf(trial: TrialRecord, piece: Piece, span: Span): number | null {
   const { elapsedMs, kernelMs, partMsByRound, loaded, rounds } = trial;
   if (span === "loaded round") {
     if (loaded?.roundMs === undefined) return null;

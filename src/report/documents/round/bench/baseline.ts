@@ -1,5 +1,6 @@
 /** The change of each time since a baseline, and the command of the gate that would confirm it. */
 import type { Baseline, RoundRecord } from "../../../../records/round/record.js";
+import type { RunRecord } from "../../../../records/run/record.js";
 import { capitalised } from "../../../../shared/capital.js";
 import { timeRatio, type TimeRatio } from "../../../../shared/statistics/times.js";
 import { NS_PER_MS } from "../../../../shared/units.js";
@@ -79,17 +80,8 @@ export function baselineReport(record: RoundRecord, baseline: Baseline, all: rea
       ? `Since ${since}, the time on ${label}${which} has changed by ${changeCell(change)}.`
       : `Since ${since}, the time on ${label} has not clearly changed.`;
 
-  const hasOtherResults = all.some(
-    (timed) => timed.trials[0]!.digest !== earlier(timed).arms[0]!.trials[0]!.digest,
-  );
-  const wasBusy = all.some((timed) => earlier(timed).comparison.waitedShare !== undefined);
-  const { commit, dirty } = baseline.environment;
-  const flaws = [
-    hasOtherResults && "other results",
-    wasBusy && "a busy machine",
-    dirty === true && "uncommitted edits",
-  ].filter((flaw) => flaw !== false);
-  const origin = `${capitalised(since)} is from ${minuteText(baseline.createdAt)} UTC${flaws.length === 0 ? "" : `, with ${listInWords(flaws)}`}.`;
+  const origin = `${capitalised(since)} is from ${originText(baseline, all, earlier)}.`;
+  const { commit } = baseline.environment;
   const load = record.combinations[most.timed.index]!.text;
   const base = commit === null ? "COMMIT" : shortCommit(commit);
   const advice =
@@ -103,6 +95,25 @@ export function baselineReport(record: RoundRecord, baseline: Baseline, all: rea
   if (load !== null)
     blocks.push(text(commandText(["gate", "--base", base, "--run", load]), "command"));
   return { sentence, blocks, since };
+}
+
+/** "2027-01-09 12:00 UTC, with a busy machine" */
+function originText(
+  baseline: Baseline,
+  all: readonly Timed[],
+  earlier: (timed: Timed) => RunRecord,
+): string {
+  const hasOtherResults = all.some(
+    (timed) => timed.trials[0]!.digest !== earlier(timed).arms[0]!.trials[0]!.digest,
+  );
+  const wasBusy = all.some((timed) => earlier(timed).comparison.waitedShare !== undefined);
+  const { dirty } = baseline.environment;
+  const flaws = [
+    hasOtherResults && "other results",
+    wasBusy && "a busy machine",
+    dirty === true && "uncommitted edits",
+  ].filter((flaw) => flaw !== false);
+  return `${minuteText(baseline.createdAt)} UTC${flaws.length === 0 ? "" : `, with ${listInWords(flaws)}`}`;
 }
 
 /** How far the interval of a ratio lies from 1, on a log scale. 0 if the change is not clear. */
