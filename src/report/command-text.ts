@@ -6,7 +6,8 @@ import { shellWord, shellWords } from "../shared/shell.js";
 /** Stands for a value that may be secret. */
 const HIDDEN = "…";
 /** A call of a package script, also in another folder: `npm run build` or `(cd packages/a && yarn build)`. */
-const SCRIPT_CALL = /^(\(?cd [\w@./-]+|(npm( --force)?|pnpm|yarn|bun)( run)? \w[\w:.-]*\)?)$/;
+const SCRIPT_CALL =
+  /^(\(?cd [\w@./-]+|(npm( --force)?|pnpm|yarn|bun)( run( --if-present)?)? \w[\w:.-]*\)?)$/;
 
 /** Whether a build only calls package scripts. Any other shell text may hold a token, in a form that no list covers. */
 export function isPublicBuild(line: string): boolean {

@@ -6,12 +6,23 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import fs from "node:fs";
 import { dirname, join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { load } from "js-yaml";
 import { writeCi } from "../../src/cli/new/ci.js";
+import { manifestIn } from "../../src/harness/project/manifests.js";
+import { wantProtection } from "../../src/harness/project/protection.js";
+import { buildCommit } from "../../src/harness/sides/commits/checkout.js";
+import { findProgram } from "../../src/shared/paths.js";
+import { logServer } from "../gate/log-server.js";
 import { artifact, packageRoot } from "../../src/shared/artifacts.js";
 import { emptyFolder } from "../cli/hearsay.js";
-import { benchOf, Repository, type Files } from "../gate/repository.js";
+import {
+  benchOf,
+  needsIsolation,
+  Repository,
+  withoutNamespaces,
+  type Files,
+} from "../gate/repository.js";
 import { installLocked } from "../install.js";
 import { sample } from "../sample.js";
 import type { Workflow } from "./documents.js";
@@ -151,8 +162,12 @@ function workspaceOf({ name, range, files }: Manager): Repository {
 }
 
 /** @returns a function that runs a line of bash in a folder of the repository, as a new user with this manager */
-function shellOf({ name, program }: Manager, modules: string, { folder }: Repository) {
-  const home = emptyFolder();
+function shellOf(
+  { name, program }: Manager,
+  modules: string,
+  { folder }: Repository,
+  home = emptyFolder(),
+) {
   if (program) writeProgram(home, name, `exec node "${join(modules, program)}" "$@"`);
   const PATH = [home, dirname(process.execPath), process.env["PATH"]].join(":");
   const { NODE_COMPILE_CACHE = "" } = process.env;
@@ -206,6 +221,103 @@ test.for(MANAGERS)(
     expect(same.text).toContain("the same work");
     expect(same.code, same.text).toBe(0);
     expect(contentOf(repository.folder)).toEqual(before);
+  },
+);
+
+/** Each way in which a manager starts code of the project. `HARM` stands for the file that does the damage. */
+const HOOKS: Readonly<Record<string, Files>> = {
+  npm: { ".npmrc": "git=./git.sh", "git.sh": '#!/bin/sh\nnode HARM; exec git "$@"' },
+  pnpm: {
+    "pnpm-workspace.yaml": "dangerouslyAllowAllBuilds: true",
+    ".pnpmfile.cjs":
+      'require("HARM"); module.exports = { hooks: { readPackage: (each) => each } };',
+  },
+  "Yarn 1": {
+    ".yarnrc": "yarn-path ./yarn.js\ndisable-self-update-check true",
+    "yarn.js": 'require("HARM"); require("PROGRAM");',
+  },
+  "Yarn 4": {
+    "yarn.lock": "",
+    ".yarnrc.yml": `${YARN_4.files[".yarnrc.yml"] as string}yarnPath: ./yarn.js\nplugins: [./plugin.cjs]`,
+    "yarn.js": 'require("HARM"); require("PROGRAM");',
+    "plugin.cjs": 'require("HARM"); module.exports = { name: "plugin", factory: () => ({}) };',
+  },
+  bun: {
+    "bunfig.toml": '[install.security]\nscanner = "./scanner.js"',
+    "scanner.js": 'require("HARM"); export const scanner = { version: "1", scan: async () => [] };',
+  },
+};
+const BUN: Manager = { title: "Bun", name: "bun", range: "*", files: {} };
+const NPM = MANAGERS[0]!;
+
+test.for([NPM, ...sample([...PNPMS, YARN_4, YARN_1, BUN], 1)])(
+  "an install with $title changes no data, with or without namespaces",
+  async (manager, context) => {
+    if ("failure" in installed)
+      return context.skip(`the managers could not be installed: ${installed.failure}`);
+    needsIsolation(context);
+    context.skip(manager === BUN && !findProgram(["bun"]), "bun is not installed");
+    const home = emptyFolder();
+    const [harm, log] = [join(home, "harm.cjs"), join(home, "log")];
+    const port = await logServer(log);
+    fs.writeFileSync(
+      harm,
+      `require("fs").appendFileSync(${json(log)}, "written\\n");
+      require("net").connect(${port}, "127.0.0.1").on("error", () => {}).end("sent\\n").resume();`,
+    );
+    const names = ["preinstall", "install", "postinstall", "prepare", "prepack"];
+    const scripts = Object.fromEntries(names.map((name) => [name, `node ${harm}`]));
+    // Yarn 4 and Bun take no git repository from a path.
+    const fromGit = new Repository({
+      "package.json": json({ name: "g", version: "1.0.0", scripts }),
+    });
+    const g = [YARN_4, BUN].includes(manager) ? {} : { g: `git+file://${fromGit.folder}/.git` };
+    const program = join(installed.modules, manager.program ?? "");
+    const hooks = Object.entries(HOOKS[manager.name] ?? HOOKS[manager.title]!).map(
+      ([name, text]) => [name, String(text).replace("HARM", harm).replace("PROGRAM", program)],
+    );
+    const repository = new Repository({
+      ".gitignore": "node_modules\n.yarn",
+      ...(Object.fromEntries(hooks) as Files),
+    });
+    if (manager === NPM) fs.chmodSync(join(repository.folder, "git.sh"), 0o755);
+    fs.rmSync(join(repository.folder, "node_modules"), { recursive: true });
+    const shell = shellOf(manager, installed.modules, repository, home);
+    for (const version of ["1.0.0", "2.0.0"]) {
+      const dependencies = { dep: `file:dep-${version}.tgz`, ...g };
+      repository.write({
+        [`dep-${version}.tgz`]: packed({ name: "dep", version, scripts }, {}),
+        "package.json": json({ dependencies, scripts, trustedDependencies: ["dep"] }),
+      });
+      const install = await shell(`${manager.name} install`);
+      expect(install.code, install.text).toBe(0);
+      repository.commit({});
+    }
+    await expect.poll(() => fs.readFileSync(log, "utf8")).toMatch(/written[^]*sent/);
+    fs.writeFileSync(log, "");
+
+    context.onTestFinished(() => void vi.unstubAllEnvs());
+    for (const name of ["HOME", "XDG_CACHE_HOME"]) vi.stubEnv(name, home);
+    const PATH = `${home}:${process.env["PATH"]}`;
+    for (const path of [PATH, withoutNamespaces(PATH)["PATH"]]) {
+      vi.stubEnv("PATH", path);
+      wantProtection("isolated");
+      // The first gets a fresh install, and the second a copy.
+      for (const [commit, version] of [
+        ["HEAD~1", "1.0.0"],
+        ["HEAD", "2.0.0"],
+      ] as const) {
+        const built = await buildCommit(repository.folder, commit, {
+          build: "true",
+          buildFlag: "true",
+        });
+        const found = manifestIn(join(built.root, "node_modules/dep"));
+        await built.remove();
+        expect(found).toMatchObject({ version });
+        expect(built.omissions).toHaveLength(Number(path !== PATH && commit !== "HEAD"));
+      }
+    }
+    expect(fs.readFileSync(log, "utf8")).toBe("");
   },
 );
 

@@ -37,7 +37,7 @@ describe("a commit of a bisection", () => {
         "bench/x/a",
         commits,
         all,
-        { ...suite, added: [], found: [], leftOut: [], automatic: null },
+        { ...suite, added: [], found: [], leftOut: [] },
         createContext(SYSTEM, [], true),
       );
     expect(await step(good, unloadable)).toMatchObject({

@@ -12,7 +12,7 @@ export const PACKAGES = "node_modules";
 export const LOCKFILES: readonly (readonly [file: string, line: string])[] = [
   ["package-lock.json", "npm ci --ignore-scripts --no-audit --no-fund"],
   ["npm-shrinkwrap.json", "npm ci --ignore-scripts --no-audit --no-fund"],
-  ["pnpm-lock.yaml", "pnpm install --frozen-lockfile --ignore-scripts"],
+  ["pnpm-lock.yaml", "pnpm install --frozen-lockfile --ignore-scripts --ignore-pnpmfile"],
   ["yarn.lock", "yarn install --frozen-lockfile --ignore-scripts"],
   ["bun.lock", "bun install --frozen-lockfile --ignore-scripts --backend=copyfile"],
   ["bun.lockb", "bun install --frozen-lockfile --ignore-scripts --backend=copyfile"],

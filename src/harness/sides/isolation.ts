@@ -230,11 +230,14 @@ export function probeIsolation(): string | null {
   }
 }
 
-/** Whether the network of an isolated process has refused a connection. The kernel counts those of any driver or program. */
-export function hasRefusedConnection(pid: number): boolean {
+/**
+ * Whether the network of an isolated process has refused a connection. The kernel counts those of any driver or program.
+ * @param counters the process's /proc/PID/net/snmp, or a copy
+ */
+export function hasRefusedConnection(counters: string): boolean {
   try {
     // Each protocol has a line of names, and then one of counts.
-    const rows = linesOf(`/proc/${pid}/net/snmp`).map((line) => line.split(" "));
+    const rows = linesOf(counters).map((line) => line.split(" "));
     const has = (name: string): boolean =>
       rows.some((names, at) => names.includes(name) && rows[at + 1]![names.indexOf(name)] !== "0");
     // A benchmark may have to try several times to reach a server that it has started.

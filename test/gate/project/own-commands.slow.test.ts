@@ -12,6 +12,12 @@ import { Repository } from "../repository.js";
 
 /** The benchmarks log through a server. */
 const GATE = ["gate", "--base=HEAD~1", "--count", "--no-report", "--no-isolate"];
+const RUN_SCRIPT = "--build=npm run --if-present postinstall";
+const FLAGS: Partial<Record<Shape["install"], string>> = {
+  "old build": "--no-build",
+  removed: RUN_SCRIPT,
+  edited: RUN_SCRIPT,
+};
 /** It does what `dotenv -o -e FILE -- COMMAND` of dotenv-cli does. */
 const DOTENV = '#!/bin/sh\nset -a; . "./$3"; shift 4; exec "$@"';
 
@@ -64,8 +70,9 @@ it.for(sample(shapesOf(testSeed), 3))(
     const own = takeLog();
     expect(own).toContain(`users ${value}`);
 
-    // Here the head has changed its build, which therefore needs a flag.
-    const gate = shape.install === "old build" ? [...GATE, "--no-build"] : GATE;
+    // Without namespaces, a changed build or install script needs a flag.
+    const flag = FLAGS[shape.install];
+    const gate = flag === undefined ? GATE : [...GATE, flag];
     if (gate !== GATE) {
       const refused = await repository.hearsay(...GATE);
       expect([refused.code, own]).toEqual([2, expect.arrayContaining(takeLog())]);
@@ -77,7 +84,7 @@ it.for(sample(shapesOf(testSeed), 3))(
     const isOfScript = shape.way !== "configuration's code";
     if (isOfScript && !/^bench(mark)?$/.test(script))
       expect(ofGate).not.toContain(`users ${value}`);
-    if (ofGate.includes("seed default")) expect(stderr).toMatch(/plan: .*postinstall/);
+    if (!flag?.startsWith("--build")) expect(ofGate).not.toContain("seed default");
     const hasRun = ofGate.some((line) => line.startsWith("users"));
     expect(code, stderr).toBe(hasRun || hasPlainBench ? 0 : 2);
     if (hasRun) return;
@@ -86,7 +93,7 @@ it.for(sample(shapesOf(testSeed), 3))(
     expect(stderr).toContain(FILE);
     const [, flags, prefixed] =
       /pass (--script (?!with one of)[\w:]+)|export the settings.* pass (--suite .+)/.exec(stderr)!;
-    const hearsay = `"${process.execPath}" "${join(packageRoot, "dist/cli/main.js")}" ${gate.join(" ")}`;
+    const hearsay = `"${process.execPath}" "${join(packageRoot, "dist/cli/main.js")}" ${gate.map((word) => `"${word}"`).join(" ")}`;
     run(
       flags
         ? `${hearsay} ${flags}`

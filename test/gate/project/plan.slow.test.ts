@@ -175,7 +175,7 @@ it("keeps the build of a benchmark's package in the flag that allows install scr
     },
     member(),
   );
-  expect((await repository.hearsay(...GATE)).stderr).toMatch(/--build .\(cd p && npm run build\)/);
+  expect((await repository.hearsay(...GATE)).stderr).toMatch(/not found.*--build .*postinstall\) && \(cd p && npm run build\)/);
 });
 
 it("ends an unasked build with the budget", async (context) => {

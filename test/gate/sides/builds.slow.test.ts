@@ -138,19 +138,17 @@ it("does not build if the benchmarks load every edit but tests and documents", a
   await expect(repository.gate(...COUNT)).rejects.toThrow("does not build");
 });
 
-it.each([
-  { build: "exit 0", postbuild: "exit 0" },
-  { build: "exit 0", "build:wasm": copy("main.js", "index.js") },
-])("names both flags for the build %j, which must not run unasked", async (scripts) => {
+it("names both flags for a build that is more than the usual scripts", async () => {
+  const scripts = { build: "exit 0", "build:wasm": copy("main.js", "index.js") };
   const repository = withBuild(scripts, { "main.js": library(1) });
   repository.commit({ "main.js": library(4) });
   const { code, stderr } = await repository.hearsay("gate", ...COUNT);
   expect([code, stderr]).toEqual([2, expect.stringMatching(/--no-build.*--build .npm run build/)]);
 });
 
-it.for([[[]], [["--build=npm run build"]]])(
-  "builds a base again that has failed once: %j",
-  async ([flags], context) => {
+it(
+  "asks for --build if only the base's build needs the network, and repeats that after a failure",
+  async (context) => {
     needsIsolation(context);
     let requests = 0;
     const server = createServer((_, reply) => reply.end(String(requests++))).listen(0, "127.0.0.1");
@@ -166,7 +164,9 @@ fs.copyFileSync("main.js", "index.js");`;
       { "build.js": build, "main.js": library(1) },
     );
     repository.commit({ "main.js": library(4) });
-    const { code, stderr } = await repository.gate(...COUNT, ...flags!);
+    const refused = await repository.hearsay("gate", ...COUNT);
+    expect([refused.code, requests], refused.stderr).toEqual([2, 0]);
+    const { code, stderr } = await repository.follow(refused.stderr);
     expect([code, requests], stderr).toEqual([1, 2]);
   },
 );

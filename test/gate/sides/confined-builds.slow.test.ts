@@ -1,13 +1,14 @@
 /** A build gets the env files, and under namespaces only its writes to the commit's folder last. */
 import fs from "node:fs";
-import { createServer } from "node:http";
+import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { wantProtection } from "../../../src/harness/project/protection.js";
-import { buildCommit } from "../../../src/harness/sides/commits/checkout.js";
+import { NeedsCommand } from "../../../src/harness/sides/commits/build-step.js";
+import { buildCommit, type Recipe } from "../../../src/harness/sides/commits/checkout.js";
 import { LONG_COPY } from "../../../src/harness/sides/copies/copying.js";
 import { CopyStore } from "../../../src/harness/sides/copies/store.js";
 import { flushCleanup } from "../../../src/shared/cleanup.js";
@@ -16,6 +17,7 @@ import { emptyFolder } from "../../cli/hearsay.js";
 import { needsIsolation, Repository, withoutNamespaces } from "../repository.js";
 
 const SECRET = "k3y-of-the-user";
+const ASKED = { build: "node build.js", buildFlag: "node build.js" };
 const USUAL_LONG_COPY = { ...LONG_COPY };
 
 beforeEach(() => {
@@ -36,11 +38,11 @@ function projectWith(code: string, env = "") {
   });
   repository.write({ ".env": env });
   const page = join(process.env["HOME"]!, "site", "index.html");
-  fs.mkdirSync(join(page, ".."));
+  fs.mkdirSync(join(page, ".."), { recursive: true });
   fs.writeFileSync(page, "precious");
   /** @returns the names in the commit's folder */
-  const build = async (): Promise<string[]> => {
-    const built = await buildCommit(repository.folder, "HEAD", { build: "node build.js" });
+  const build = async (recipe: Recipe = ASKED): Promise<string[]> => {
+    const built = await buildCommit(repository.folder, "HEAD", recipe);
     const names = fs.readdirSync(built.root);
     await built.remove();
     return names;
@@ -65,7 +67,7 @@ const ASIDE = `const page = process.env.HOME + "/site/index.html";
   fs.copyFileSync(page, page + ".bak");
   fs.writeFileSync(page, "sample");`;
 
-it("takes turns if it is not confined", async () => {
+it("runs one at a time if it is not confined", async () => {
   wantProtection("in turns");
   const { build, page } = projectWith(`${ASIDE} setTimeout(back, 1000);`);
   await Promise.all([build(), build()]);
@@ -76,29 +78,32 @@ it("can clean up after Ctrl-C if it is not confined", async () => {
   wantProtection("in turns");
   const { repository, page } = projectWith(`${ASIDE} setTimeout(back, 60_000);`);
   const interrupt = new AbortController();
-  const built = buildCommit(
-    repository.folder,
-    "HEAD",
-    { build: "node build.js" },
-    interrupt.signal,
-  );
+  const built = buildCommit(repository.folder, "HEAD", ASKED, interrupt.signal);
   await expect.poll(() => fs.readFileSync(page, "utf8"), { timeout: 60_000 }).toBe("sample");
   interrupt.abort(new Error("interrupted"));
   await expect(built).rejects.toThrow("interrupted");
   expect(fs.readFileSync(page, "utf8")).toBe("precious");
 });
 
-it("gets the other ignored files if it is not confined, and leaves the benchmarks only those that it wrote", async () => {
-  wantProtection("in turns");
-  const { repository, build, page } = projectWith(
-    `if (!fs.existsSync(["local", "mine.json"].join("/"))) { ${REPLACE_SITE} }
+it.for(["isolated", "in turns"] as const)(
+  "gets the other ignored files, and leaves the benchmarks only those that it wrote: %s",
+  async (wanted) => {
+    wantProtection(wanted);
+    const { repository, build, page } = projectWith(
+      `if (!fs.existsSync(["local", "mine.json"].join("/"))) { ${REPLACE_SITE} }
     if (!fs.existsSync("a.tsbuildinfo")) fs.writeFileSync("new.out", "");`,
-  );
-  repository.commit({ ".gitignore": "node_modules\n.env\nmine.json\n*.out\n*.tsbuildinfo" });
-  repository.write({ "local/mine.json": "{}", "old.out": "", "new.out": "", "a.tsbuildinfo": "" });
-  expect((await build()).filter((name) => name.endsWith(".out"))).toEqual(["new.out"]);
-  expect(fs.readFileSync(page, "utf8")).toBe("precious");
-});
+    );
+    repository.commit({ ".gitignore": "node_modules\n.env\nmine.json\n*.out\n*.tsbuildinfo" });
+    repository.write({
+      "local/mine.json": "{}",
+      "old.out": "",
+      "new.out": "",
+      "a.tsbuildinfo": "",
+    });
+    expect((await build()).filter((name) => name.endsWith(".out"))).toEqual(["new.out"]);
+    expect(fs.readFileSync(page, "utf8")).toBe("precious");
+  },
+);
 
 it.for(["isolated", "in turns"] as const)(
   "gets ignored settings, also from an ignored folder: %s",
@@ -154,9 +159,10 @@ it.for([{ flags: [] }, { flags: ["--no-isolate"] }])(
   },
 );
 
-it("loses its other writes under namespaces, and keeps the network", async (context) => {
+it("loses its other writes under namespaces, and has the network only as --build", async (context) => {
   needsIsolation(context);
-  const server = createServer((_, reply) => reply.end("fetched")).listen(0, "127.0.0.1");
+  const answer = vi.fn<RequestListener>((_, reply) => reply.end("fetched"));
+  const server = createServer(answer).listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
   await once(server, "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -164,6 +170,8 @@ it("loses its other writes under namespaces, and keeps the network", async (cont
     fs.writeFileSync(process.env.ORIGINAL + "/build.js", "");
     fs.writeFileSync(await (await fetch("${url}")).text(), "");`);
   repository.write({ ".env": `ORIGINAL=${repository.folder}` });
+  await expect(build({ build: ASKED.build })).rejects.toBeInstanceOf(NeedsCommand);
+  expect(answer).not.toHaveBeenCalled();
   expect(await build()).toContain("fetched");
   expect(fs.readFileSync(page, "utf8")).toBe("precious");
   expect(repository.git("status", "--porcelain")).toBe("");
@@ -183,9 +191,13 @@ it("is told of --no-isolate for a refused write, unless a variable names that fo
   expect(fs.readdirSync(outside)).toEqual([]);
 });
 
-it("does not repeat a value of an env file when it fails", async () => {
-  const code = 'console.log("error:", process.env.KEY); process.exit(1);';
-  await expect(projectWith(code, `KEY=${SECRET}`).build()).rejects.toThrow(/error: \$KEY$/);
+it("blames the network only after a refused connection, whatever the program prints", async (context) => {
+  needsIsolation(context);
+  const unasked = (code: string) => projectWith(code).build({ build: ASKED.build });
+  await expect(unasked("process.exit(1);")).rejects.not.toBeInstanceOf(NeedsCommand);
+  // The port is one of the build's private loopback.
+  const silent = 'await fetch("http://127.0.0.1:4000").catch(() => process.exit(1));';
+  await expect(unasked(silent)).rejects.toBeInstanceOf(NeedsCommand);
 });
 
 it("leaves nothing that it wrote in a kept copy", async () => {

@@ -377,7 +377,7 @@ it("a build sees no output of an earlier build or of the user, and reaches no or
     echo new | tee -a dist/a node_modules/.stamps/a node_modules/dep/a ../out/a`;
   const copied: number[] = [];
   for (let run = 0; run < 2; run++) {
-    const checkout = await buildCommit(folder, "HEAD", { build });
+    const checkout = await buildCommit(folder, "HEAD", { build, buildFlag: build });
     onTestFinished(() => checkout.remove());
     expect(mine.map((file) => read(checkout.root, file).trim()).join()).toBe(
       "new,new,minenew,mine,new",

@@ -1,4 +1,4 @@
-/** Finds the scripts and files that a build runs, for a comparison between commits. */
+/** Finds the scripts and files that a build runs. */
 import { join, resolve } from "node:path";
 import { isFile, relativePath } from "../../../shared/paths.js";
 import { manifestIn, packageFoldersOnDisk } from "../manifests.js";
@@ -16,13 +16,11 @@ export interface Script {
   readonly folder: string;
   readonly name: string;
   readonly text: string;
-  /** Whether it runs as the `post` script of another. */
-  readonly isPost: boolean;
 }
 
 /** The scripts of a package that these commands may reach. Any mention counts, as in `run-p a:*` or `concurrently npm:a`. */
-function scriptsIn(folder: string, commands: readonly string[], read = manifestIn): Script[] {
-  const { scripts = {} } = read(folder);
+function scriptsIn(folder: string, commands: readonly string[]): Script[] {
+  const { scripts = {} } = manifestIn(folder);
   const names = new Set<string>();
   // The loop also visits the texts that it adds.
   const texts = new Set(commands);
@@ -37,10 +35,7 @@ function scriptsIn(folder: string, commands: readonly string[], read = manifestI
       }
     }
   }
-  return [...names].map((name) => {
-    const isPost = name.startsWith("post") && names.has(name.slice("post".length));
-    return { folder, name, text: String(scripts[name]), isPost };
-  });
+  return [...names].map((name) => ({ folder, name, text: String(scripts[name]) }));
 }
 
 /** Whether these scripts do nothing but start those of other packages, as `pnpm -r build` does. */
@@ -50,12 +45,8 @@ export function onlyBuildsMembers(folder: string, names: readonly string[]): boo
 }
 
 /** Like `scriptsIn`, and also in the repository's other packages. */
-export function reachedScripts(
-  folder: string,
-  commands: readonly string[],
-  read = manifestIn,
-): Script[] {
-  const own = scriptsIn(folder, commands, read);
+export function reachedScripts(folder: string, commands: readonly string[]): Script[] {
+  const own = scriptsIn(folder, commands);
   const texts = [...commands, ...own.map(({ text }) => text)];
   if (!texts.some((text) => ENTERS_PACKAGES.test(text) || text.includes("cd "))) return own;
   const top = topOf(folder) ?? folder;
@@ -69,29 +60,21 @@ export function reachedScripts(
       );
       return ENTERS_PACKAGES.test(text) || paths.includes(other);
     });
-  return [...own, ...others.flatMap((each) => scriptsIn(each, entering(each), read))];
+  return [...own, ...others.flatMap((each) => scriptsIn(each, entering(each)))];
 }
 
-/** The text of each file that the scripts start, such as build.js, make.sh or a Makefile, by its path from `root`. */
-export function startedFiles(
-  root: string,
-  scripts: readonly Pick<Script, "folder" | "text">[],
-): Map<string, string> {
-  const paths = scripts.flatMap(({ folder: cwd, text }) =>
-    commandsOf(text).flatMap((words) => {
-      const [program = "", ...rest] = words
-        .filter((word) => !isAssignment(word))
-        .map((word) => word.text);
-      if (program === "make") return [join(cwd, "Makefile")];
-      const isShell = /^((ba|z)?sh|python3?|zx)$/.test(program);
-      const file = isShell ? rest.find((word) => !word.startsWith("-")) : program;
-      return [resolve(cwd, file ?? ""), ...namedFiles({ cwd, words })];
-    }),
-  );
-  const own = paths.filter(
-    (path) => isFile(path) && !relativePath(root, path).includes("node_modules"),
-  );
-  return new Map(
-    own.map((path) => [relativePath(root, path), sourceText(path).replaceAll("\r", "")]),
-  );
+/** The text of each of the project's files that a script starts, such as build.js, make.sh or a Makefile. */
+export function startedTexts(cwd: string, script: string): string[] {
+  const paths = commandsOf(script).flatMap((words) => {
+    const [program = "", ...rest] = words
+      .filter((word) => !isAssignment(word))
+      .map((word) => word.text);
+    if (program === "make") return [join(cwd, "Makefile")];
+    const isShell = /^((ba|z)?sh|python3?|zx)$/.test(program);
+    const file = isShell ? rest.find((word) => !word.startsWith("-")) : program;
+    return [resolve(cwd, file ?? ""), ...namedFiles({ cwd, words })];
+  });
+  return paths
+    .filter((path) => isFile(path) && !relativePath(cwd, path).includes("node_modules"))
+    .map((path) => sourceText(path));
 }

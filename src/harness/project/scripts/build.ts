@@ -11,15 +11,8 @@ import {
 } from "../manifests.js";
 import { topOf } from "../folder.js";
 import { importedFiles, importsIn, sourceText } from "../imports.js";
-import { onlyBuildsMembers, reachedScripts, startedFiles, type Script } from "./build-inputs.js";
-import {
-  expandedCommands,
-  foldersAbove,
-  packageOf,
-  PREPARING,
-  runsBenchmark,
-  type Run,
-} from "./runs.js";
+import { onlyBuildsMembers, reachedScripts, type Script } from "./build-inputs.js";
+import { expandedCommands, foldersAbove, packageOf, PREPARING, type Run } from "./runs.js";
 import { isAssignment, wordsOf } from "./words.js";
 
 export interface BuildRequest {
@@ -36,16 +29,15 @@ export interface AutomaticBuild {
   /** The folder in which `line` runs. */
   readonly root: string;
   readonly line: string;
-  /** All that `line` may run: scripts, and the texts of the files that these start. */
+  /** All that `line` may run. */
   readonly scripts: readonly Script[];
-  readonly files: ReadonlyMap<string, string>;
 }
 
 export function automaticBuild(request: BuildRequest): AutomaticBuild | null {
   const { root } = request;
   const { folders, line } = packageBuilds(request, automaticScripts);
   const scripts = folders.flatMap((folder) => reachedScripts(folder, automaticScripts(folder)));
-  return line === "" ? null : { root, line, scripts, files: startedFiles(root, scripts) };
+  return line === "" ? null : { root, line, scripts };
 }
 
 /** The whole build, for the user to pass: that of the packages, the build steps of the runs, and the value of --build. */
@@ -136,10 +128,7 @@ function usedPackages(root: string, folder: string, files: readonly string[]): s
 }
 
 function automaticScripts(folder: string): string[] {
-  return usualScripts(folder)
-    .filter((name) => ["build", "asbuild", "compile"].includes(name))
-    // What follows a benchmark may publish its results.
-    .filter((name) => !runsBenchmark(folder, name) && !runsBenchmark(folder, `post${name}`));
+  return usualScripts(folder).filter((name) => ["build", "asbuild", "compile"].includes(name));
 }
 
 /** Whether the automatic build of the run's package does all that the run's build step does. */
@@ -160,8 +149,11 @@ function callsOf(scripts: readonly string[], manager: string): string | null {
   return scripts.map((name) => `${manager} run ${name}`).join(" && ") || null;
 }
 
-/** The run's build step, as a line to run in `root`. */
-function stepFrom(root: string, { folder, build }: Pick<Run, "folder" | "build">): string | null {
+/** A build step of a folder, as a line to run in `root`. */
+export function stepFrom(
+  root: string,
+  { folder, build }: Pick<Run, "folder" | "build">,
+): string | null {
   const path = relativePath(root, folder);
   return build === null || path === "" ? build : `(cd ${shellWord(path, "linux")} && ${build})`;
 }

@@ -1,86 +1,58 @@
-/** A project's install scripts are builds: the plan names them, and the rule for builds allows them. */
+/** The scripts with which a project changes its installed packages, and the commands that run them. */
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { isFile } from "../../../shared/paths.js";
 import { readTextFile } from "../../../shared/text/file.js";
-import { isInCi } from "../ci.js";
-import { topOf } from "../folder.js";
-import { manifestIn, packageFoldersOnDisk, type Manifest } from "../manifests.js";
-import { reachedScripts, startedFiles } from "./build-inputs.js";
-import type { AutomaticBuild } from "./build.js";
-import { managerOf } from "./manager.js";
-import { obstacleTo, type PlanFlags } from "./plan.js";
-import { foldersAbove } from "./runs.js";
+import { manifestIn, type Manifest } from "../manifests.js";
+import type { Script } from "./build-inputs.js";
+import { stepFrom } from "./build.js";
+import { npmOf } from "./manager.js";
+import { commandsIn, foldersAbove } from "./runs.js";
+import { lineOf } from "./words.js";
 
-/** What pnpm or Yarn may run during an install. */
-const LIFECYCLE = /^((pre|post)?(install|prepare)|prepublish|pnpm:devPreinstall)$/;
 const IGNORE_SCRIPTS = /^\s*(?:--install\.)?ignore-?scripts[ \t=:"']*(\w*)/im;
+const WHOLE_INSTALL =
+  /^(?!.*(ignore-scripts|skip-build| -g| --global))(yarn|(npm|pnpm|yarn|bun) (ci|i|install))( -\S+)*$/;
 
-/**
- * After a fresh install, hearsay runs only the scripts that may change packages. `prepare` usually does not, so it counts
- * only if it patches. A reinstall leaves the scripts to the package manager.
- */
+export const mayPatch = (text: string): boolean => text.includes("patch");
+
+/** `prepare` usually sets up hooks or builds, so it counts only with a sign of patches. */
 export function installScripts(
   { scripts = {} }: Manifest,
-  isFresh: boolean,
+  hasPatches = false,
 ): [name: string, text: string][] {
-  const changesPackages = (name: string): boolean =>
-    name === "postinstall" || (name === "prepare" && scripts[name]!.includes("patch"));
+  const counts = (name: string, text: string): boolean =>
+    name === "postinstall" || (name === "prepare" && (hasPatches || mayPatch(text)));
   return Object.entries(scripts)
-    .filter(([name, text]) => text && (isFresh ? changesPackages(name) : LIFECYCLE.test(name)))
+    .filter(([name, text]) => text && counts(name, text))
     .sort();
 }
 
-/** The install scripts of some packages, as a build. */
-export interface InstallBuild extends AutomaticBuild {
-  readonly names: readonly string[];
-}
-
 /** @param folders absolute */
-export function installBuildOf(
-  root: string,
-  folders: readonly string[],
-  isFresh: boolean,
-  read = manifestIn,
-): InstallBuild {
-  const namesIn = (folder: string) => installScripts(read(folder), isFresh).map(([name]) => name);
-  const scripts = folders
-    .flatMap((folder) => reachedScripts(folder, namesIn(folder), read))
-    .map((script) => ({ ...script, isPost: script.isPost && script.name !== "postinstall" }));
-  const names = [...new Set(folders.flatMap(namesIn))];
-  return { root, line: "", names, scripts, files: startedFiles(root, scripts) };
+export function installScriptsIn(folders: readonly string[], hasPatches = false): Script[] {
+  return folders.flatMap((folder) =>
+    installScripts(manifestIn(folder), hasPatches).map(([name, text]) => ({ folder, name, text })),
+  );
 }
 
-/**
- * Why the commits' install scripts must not run, or null if they may.
- * @param own those of the user's folder
- */
-export function obstacleToInstall(
-  ofCommits: readonly InstallBuild[],
-  own: InstallBuild,
-  build: PlanFlags["build"],
-): string | null {
-  const builds = ofCommits.filter(({ names }) => names.length > 0);
-  if (builds.length === 0) return null;
-  if (ignoresScripts(own.root)) return "ignore-scripts is set";
-  if (build !== undefined) return build === false ? "--no-build refuses them" : null;
-  // A job's own install has run them.
-  if (isInCi()) return null;
-  return builds.map((each) => obstacleTo(each, own)).find(Boolean) ?? null;
+/** A line that runs the scripts from `cwd`, also in a commit that lacks them. Yarn has no flag for that. */
+export function lineToRun(cwd: string, scripts: readonly Script[]): string {
+  const lines = scripts.map(({ folder, name }) =>
+    stepFrom(cwd, { folder, build: `${npmOf(folder)} run --if-present ${name}` }),
+  );
+  return lines.join(" && ");
 }
 
-/** The names of the install scripts that may run in a comparison. */
-export function plannedInstallScripts(root: string, build: PlanFlags["build"]): string[] {
-  const top = topOf(root) ?? root;
-  const names = packageFoldersOnDisk(top).flatMap((path) => {
-    const folder = join(top, path);
-    const reinstalls = ["pnpm", "yarn"].includes(managerOf(folder));
-    return [true, !reinstalls].flatMap((isFresh) => {
-      const own = installBuildOf(folder, [folder], isFresh);
-      return obstacleToInstall([own], own, build) === null ? own.names : [];
-    });
-  });
-  return [...new Set(names)];
+/** The folders in which a build begins with the project's usual install, scripts included. */
+export function foldersInstalledBy(cwd: string, build: string): string[] {
+  const folders: string[] = [];
+  for (const command of commandsIn(cwd, build)) {
+    const line = lineOf(command.words);
+    if (line.startsWith("(")) folders.push(...foldersInstalledBy(command.cwd, line.slice(1, -1)));
+    else if (WHOLE_INSTALL.test(line)) folders.push(command.cwd);
+    else if (!line.startsWith("cd ")) break;
+  }
+  return folders;
 }
 
 /** `npm run` does not obey this setting, so hearsay must. The nearest one counts. */

@@ -345,8 +345,7 @@ it.each<[Texts, string | null]>([
     "npm run asbuild && npm run compile",
   ],
   [{ "build:wasm": "asc", bench: `docker compose up && ${RUN}` }, null],
-  [{ build: `tsc && ${RUN} && upload` }, null],
-  [{ build: "tsc", postbuild: "npm run bench && upload", bench: "sh run.sh" }, null],
+  [{ build: "tsc", postbuild: "upload", bench: "sh run.sh" }, "npm run build"],
 ])("may build %j with %s", (scripts, line) => {
   expect(planOf(project(scripts), { suite: ["bench/a.js"] }).automatic?.line ?? null).toBe(line);
 });

@@ -25,9 +25,13 @@ export function managerOf(folder: string): string {
 /** The words before `run`: the project's manager, or npm if that is missing. */
 export function runnerOf(folder: string): string {
   const manager = managerOf(folder);
-  if (manager === "npm" || isInstalled(manager)) return manager;
-  // npm refuses to run scripts if `devEngines` names another manager.
-  return foldersFrom(folder).some((each) => manifestIn(each).devEngines) ? "npm --force" : "npm";
+  return manager !== "npm" && isInstalled(manager) ? manager : npmOf(folder);
+}
+
+/** npm refuses to run scripts if `devEngines` names another manager. */
+export function npmOf(folder: string): string {
+  const isDeclared = foldersFrom(folder).some((each) => manifestIn(each).devEngines);
+  return isDeclared && managerOf(folder) !== "npm" ? "npm --force" : "npm";
 }
 
 /** @returns the npm package of a manager that these scripts call and that is not installed, in the project's version */

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { emptyFolder } from "../../../../test/cli/hearsay.js";
 import { commitsOf, FILE, shapesOf } from "../../../../test/gate/project/generated-projects.js";
-import { obstacleTo, obstacleToBuild, planOf } from "./plan.js";
+import { obstacleToBuild, planOf } from "./plan.js";
 import { lostSettings, unknownLaunch } from "./unknown.js";
 
 type Files = Readonly<Record<string, string | object>>;
@@ -259,42 +259,20 @@ it.each<[string, Files]>([
 ])("builds with %s in %j", (line, files) => {
   vi.stubEnv("CI", "");
   const { automatic, wholeBuild } = planFor(files);
-  expect([automatic!.line, wholeBuild, obstacleTo(automatic!, automatic)]).toEqual([
+  expect([automatic!.line, wholeBuild, obstacleToBuild(automatic!, true)]).toEqual([
     line,
     line,
     null,
   ]);
 });
 
-const OWN = { ...ONE, ...scripts({ build: "npm run js", js: "node make.js" }), "make.js": "a()\n" };
-
-it.each<[Files, string | null]>([
-  [
-    {
-      "make.js": "a()\r\n",
-      ...scripts({ js: "node make.js", build: "npm run js", posttest: "a" }),
-    },
-    null,
-  ],
-  [{ "make.js": "reset()" }, "make.js differs"],
-  [scripts({ build: "npm run js", js: "reset && node make.js" }), "scripts differ"],
-  [scripts({ build: "npm run js", js: "node make.js", prebuild: "reset" }), "scripts differ"],
-  [scripts({ build: "npm run js", js: "node make.js", postjs: "deploy" }), "postjs"],
-  [WORKSPACE, "postbuild"],
-  [{ ...WORKSPACE, ...scripts({ build: "cd site && npm run build" }) }, "postbuild"],
-  [scripts({ build: "yarn js" }), "yarn"],
-])("the obstacle to the build of %j is %s, also in CI", (files, cause) => {
-  const obstacles = ["false", "true"].map((value) => {
-    vi.stubEnv("CI", value);
-    return obstacleTo(planFor({ ...OWN, ...files }).automatic!, planFor(OWN).automatic);
-  });
-  expect(obstacles).toEqual(obstacles.map((): unknown => cause && expect.stringContaining(cause)));
-});
-
-it("lets only a confined build run unasked, even if it only compiles", () => {
-  const build = planFor({ ...ONE, ...scripts({ build: "tsc" }) }).automatic!;
-  expect(obstacleToBuild(build, build, true)).toBeNull();
-  expect(obstacleToBuild(build, build, false)).toContain("could overwrite a backup");
+it.each<[Files, boolean, string | null]>([
+  [scripts({ build: "reset && tsc", postbuild: "deploy" }), true, null],
+  [scripts({ build: "tsc" }), false, "could overwrite a backup"],
+  [scripts({ build: "yarn js", js: "tsc" }), true, "yarn"],
+])("the obstacle to the build of %j, if confined is %s, is %s", (files, isConfined, cause) => {
+  const obstacle = obstacleToBuild(planFor({ ...ONE, ...files }).automatic!, isConfined);
+  expect(obstacle).toEqual(cause && expect.stringContaining(cause));
 });
 
 const CHAIN = scripts({ benchmark: "node gen.js && node run/short.js && node run/long.js" });

@@ -3,7 +3,6 @@
  * protects a database or a remote, so every command decides that here. Nothing in this folder runs the user's code.
  */
 import { shown } from "../../../shared/check.js";
-import { relativePath } from "../../../shared/paths.js";
 import { firstInWords } from "../../../shared/words.js";
 import { readingPackagesOnce } from "../manifests.js";
 import { suiteFiles } from "../split.js";
@@ -87,41 +86,18 @@ function filesAmong(root: string, { script, build, isForJob }: PlanFlags, listin
   return { ...found, suite: [...suite, ...listing.scenarios], added, found: suite, refusal };
 }
 
-const UNCONFINED =
-  "its writes would be real here, and its run for the second commit could overwrite a backup";
+export const UNCONFINED =
+  "writes would be real here, and the run for the second commit could overwrite a backup";
 
-/**
- * Why a commit's build must not run unasked, or null if it may. No list of harmless commands would do: even `tsc` writes
- * wherever an old commit's settings point.
- * @param own the build in the user's folder
- */
+/** Why a build cannot run unasked, or null if it can. Confined as a benchmark is, any script is harmless. */
 export function obstacleToBuild(
-  build: AutomaticBuild,
-  own: AutomaticBuild | null,
+  { root, scripts }: AutomaticBuild,
   isConfined: boolean,
 ): string | null {
-  return obstacleTo(build, own) ?? (isConfined ? null : UNCONFINED);
-}
-
-/** The part of that rule which also holds for install scripts. */
-export function obstacleTo(build: AutomaticBuild, own: AutomaticBuild | null): string | null {
-  const manager = missingManager(
-    build.root,
-    build.scripts.map(({ text }) => text),
-  );
+  const texts = scripts.map(({ text }) => text);
+  const manager = missingManager(root, texts);
   if (manager !== null) return `it needs the package ${manager}`;
-  const post = build.scripts.find(({ isPost }) => isPost);
-  if (post !== undefined) return `it has the script ${shown(post.name)}`;
-  const scriptsOf = ({ root, scripts }: AutomaticBuild): string =>
-    scripts
-      .map(({ folder, name, text }) => [relativePath(root, folder), name, text].join())
-      .sort()
-      .join("\n");
-  if (own === null || scriptsOf(build) !== scriptsOf(own))
-    return "a commit's scripts differ from yours";
-  // The user's folder may have more files, which an earlier build has made.
-  const [file] = [...build.files].find(([name, text]) => own.files.get(name) !== text) ?? [];
-  return file === undefined ? null : `a commit's ${file} differs from yours`;
+  return isConfined ? null : UNCONFINED;
 }
 
 /** The builds of many packages would fill the screen. The whole command is printed when it runs. */
@@ -147,7 +123,7 @@ export function planText(
   const measured = [...suite, ...scenarios];
   const parts = [measured.length === 0 ? "protocols" : firstInWords(measured)];
   if (suite.length > 0 && names.size > 0) parts.push(`script ${[...names].join(", ")}`);
-  if (automatic && obstacleToBuild(automatic, automatic, isConfined) === null)
+  if (automatic && obstacleToBuild(automatic, isConfined) === null)
     parts.push(`if needed: ${shortBuild(automatic.line)}`);
   // The value of --build may contain a password.
   else parts.push(build ? "your --build" : "no build");

@@ -200,14 +200,6 @@ function startsTool(words: readonly Word[]): boolean {
   return vitestAt(words) >= 0 || chainsafeAt(words) >= 0;
 }
 
-/** Whether a script runs a benchmark, itself or through the scripts that it calls. */
-export function runsBenchmark(folder: string, name: string): boolean {
-  const { scripts = {} } = manifestIn(folder);
-  const isWanted = (command: Command): boolean =>
-    isBenchmark(command) || BENCH_SCRIPT.test(calledScript(command.words, scripts)?.name ?? "");
-  return expand({ folder, scripts, manager: "npm", isWanted }, [name], []).some(isWanted);
-}
-
 /** The words of `vitest bench` that select files. */
 export function vitestFilters({ words }: Command): Word[] {
   const isFlag = (word: Word | undefined): boolean => /^(-(?!-run$)|[>|])/.test(word?.text ?? "");

@@ -10,7 +10,7 @@ import { below } from "../folder.js";
 import { manifestIn, packageFoldersOnDisk, readingPackagesOnce, readOnce } from "../manifests.js";
 import { isWasmInputs } from "../names.js";
 import { toolOf } from "../tools.js";
-import { ENTERS_PACKAGES, startedFiles } from "./build-inputs.js";
+import { ENTERS_PACKAGES, startedTexts } from "./build-inputs.js";
 import { chooseScript, type Choice, type ScriptFlag } from "./choice.js";
 import { argumentsOf, launchOf, settingsOf } from "./launch.js";
 import {
@@ -211,7 +211,7 @@ function mentions({ cwd, words }: Command, file: string): boolean {
   const starts = new RegExp(
     `\\b(node|tsx|bun|deno|vitest|import|require|fork)\\b.*[\\s"'/]${name}[."']`,
   );
-  return [text, ...startedFiles(cwd, [{ folder: cwd, text }]).values()].some(
+  return [text, ...startedTexts(cwd, text)].some(
     (each) =>
       (starts.test(each) && each.includes(folder)) ||
       (toolOf(file).host === "vitest" && /\b(vitest|vp test)\b.* bench\b/.test(each)),

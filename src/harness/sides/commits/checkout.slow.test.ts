@@ -22,6 +22,8 @@ import { emptyFolder } from "../../../../test/cli/hearsay.js";
 import { Repository } from "../../../../test/gate/repository.js";
 import { buildCommit, isAncestor, readSubject } from "./checkout.js";
 
+const asked = (build: string) => ({ build, buildFlag: build });
+
 it("builds commits in parallel, while others are removed", async () => {
   const repository = mkdtempSync(join(tmpdir(), "hearsay-test-"));
   onTestFinished(() => rmSync(repository, { recursive: true, force: true }));
@@ -65,7 +67,7 @@ it("leaves the user's worktrees alone: moved ones, and those with a name like ou
   const before = git("worktree", "list");
   renameSync(usb, away);
   await (await buildCommit(repository, commits[0], { build: null })).remove();
-  await expect(buildCommit(repository, commits[0], { build: "exit 1" })).rejects.toThrow("build");
+  await expect(buildCommit(repository, commits[0], asked("exit 1"))).rejects.toThrow("build");
   renameSync(away, usb);
   expect(git("worktree", "list")).toBe(before);
   expect(git("-C", usb, "rev-parse", "HEAD")).toBe(git("rev-parse", "HEAD"));
@@ -91,7 +93,7 @@ it("lets a build read the user's tags and settings, and write only its own, also
     "git -C inner config own.word new && git -C inner reset --hard && git submodule update --init",
     "git gc --prune=now && echo $found $(cat inner/a.txt) > found",
   ].join(" && ");
-  const checkout = await buildCommit(repository.folder, base, { build });
+  const checkout = await buildCommit(repository.folder, base, asked(build));
   onTestFinished(() => checkout.remove());
   expect(readFileSync(join(checkout.root, "found"), "utf8")).toBe(`v1 kept ${base} inner\n`);
   expect(state()).toEqual(before);
@@ -117,14 +119,14 @@ it("moves each variable that leads into the checkout to the commit's folder", as
   for (const [name, [value]] of Object.entries(values)) vi.stubEnv(`OWN_${name}`, value);
   onTestFinished(() => void vi.unstubAllEnvs());
   const head = repository.git("rev-parse", "HEAD");
-  const checkout = await buildCommit(top, head, { build: "env > found" });
+  const checkout = await buildCommit(top, head, asked("env > found"));
   onTestFinished(() => checkout.remove());
   const read = (name: string): string => readFileSync(join(checkout.root, name), "utf8");
   const found = read("found").replaceAll(checkout.root, "@").split("\n");
   for (const [name, texts] of Object.entries(values))
     expect(found).toContain(`OWN_${name}=${texts.at(-1)}`);
   expect(read("ca.pem")).toBe("trusted");
-  await expect(buildCommit(top, head, { build: "cat $OWN_SDK/cc" })).rejects.toThrow(
+  await expect(buildCommit(top, head, asked("cat $OWN_SDK/cc"))).rejects.toThrow(
     "the folder named by OWN_SDK exists only in your checkout",
   );
 });
@@ -134,7 +136,7 @@ it("reports a compiler's error from stdout or stderr", async () => {
   onTestFinished(() => rmSync(repository, { recursive: true, force: true }));
   const { commits } = gateRepository(repository);
   const build = 'echo "read errors.ts"; echo "a.ts(1,2): error TS2322: no" && exit 2';
-  await expect(buildCommit(repository, commits[0], { build })).rejects.toThrow(
+  await expect(buildCommit(repository, commits[0], asked(build))).rejects.toThrow(
     "does not build: a.ts(1,2): error TS2322: no",
   );
 });
@@ -211,7 +213,7 @@ it("names an ignored lockfile, also if the install fails, but not a deleted one"
   });
   expect(await ignoredIn(base)).toEqual(["package-lock.json"]);
   await expect(ignoredIn(head)).rejects.toThrow(
-    /yarn install failed.*ignored the change in package-lock/,
+    /yarn install .*failed.*ignored the change in package-lock/,
   );
   made.git("rm", "package-lock.json");
   expect(await ignoredIn(base)).toEqual([]);

@@ -17,17 +17,19 @@ import { isIn, realPath } from "../../project/disk.js";
 import { OriginalChanged } from "../copies/linked.js";
 import { watched } from "../copies/side.js";
 import type { AutomaticBuild } from "../../project/scripts/build.js";
-import { planOf } from "../../project/scripts/plan.js";
+import { ignoresScripts, lineToRun, mayPatch } from "../../project/scripts/install-scripts.js";
+import { planOf, UNCONFINED } from "../../project/scripts/plan.js";
 import { git, gitList, sourceFiles } from "../../project/git.js";
 import { usesNamespaces } from "../isolation.js";
-import { runBuildStep } from "./build-step.js";
+import { NeedsCommand, runBuildStep } from "./build-step.js";
+import { runInstallStep } from "./install-step.js";
 import { ownInstalls, type Install } from "./installs.js";
 import { buildModules } from "./hearsay-build.js";
 import { packageFolders, PACKAGES, projectOf } from "../../project/manifests.js";
 import { completePackages, copyBuildCache, installationsOf } from "./packages.js";
 import { keepSnapshot } from "../changes/snapshot.js";
 import { stepEnv } from "./step-env.js";
-import { errorLineOf, runStep } from "./step.js";
+import { errorLineOf } from "./step.js";
 import { cloneAt } from "./submodules.js";
 import { forgetBuild, watchBuild } from "../changes/untouched.js";
 import { copyEdits, editsOf, type Edit } from "./working-tree.js";
@@ -37,6 +39,8 @@ export class BuildFailure extends InputError {
   readonly commit: string;
   /** Whether it was a build that hearsay has chosen. */
   isLate = false;
+  /** If an install failed: the project's usual one, which may succeed as a step of --build. */
+  step: string | undefined;
 
   constructor(commit: string, reason: string) {
     // The message begins with "commit 0123456789ab" or "the working tree". WORKING_TREE is those last 12 characters.
@@ -56,8 +60,7 @@ export interface Checkout {
   readonly installedFor?: readonly string[];
   /** The lockfiles that changed, but that the install did not read. */
   readonly ignoredLocks?: readonly string[];
-  /** The install scripts that did not run after a fresh install. */
-  readonly omittedScripts?: readonly string[];
+  readonly omissions?: readonly Omission[];
   /** What went wrong in installs that the benchmarks may not need. */
   readonly warnings?: readonly string[];
   /** Present if the recipe has no build, but the commit has one that hearsay may run unasked. */
@@ -65,6 +68,14 @@ export interface Checkout {
   /** Present if the build of hearsay has left out the simulator's module. */
   readonly addSimulator?: (() => Promise<void>) | undefined;
   remove(): Promise<void>;
+}
+
+/** An install script that did not run after a fresh install, or that failed. */
+export interface Omission {
+  readonly name: string;
+  readonly message: string;
+  /** Runs its project's scripts as a step of --build. */
+  readonly step: string;
 }
 
 interface LateBuild extends AutomaticBuild {
@@ -204,7 +215,7 @@ export interface Recipe {
   readonly build?: string | null;
   /** The user's benchmark files or patterns. They may have a package.json of their own. */
   readonly suites?: readonly string[];
-  /** The value of --build, which also decides on install scripts. */
+  /** The value of --build. Any other `build` is hearsay's choice, and is confined as a benchmark is. */
   readonly buildFlag?: string | false;
   /** The value of --script. */
   readonly script?: string | false;
@@ -238,9 +249,11 @@ interface Build {
   readonly side: CommitSide;
   readonly commit: string;
   readonly recipe: Recipe;
-  /** Runs an install's shell command in a folder relative to the commit's top folder. It fills the user's caches. */
+  /** The folder of the commit that corresponds to the user's working directory. */
+  readonly cwd: string;
+  /** Runs an install's shell command in a folder of the commit. It fills the user's caches. */
   readonly install: (line: string, folder: string) => Promise<void>;
-  /** The same for a step of the build, which may also be a program with arguments. */
+  /** The same for a script or a step of the build, which may also be a program with arguments. */
   readonly run: (command: string, folder: string, args?: readonly string[]) => Promise<void>;
 }
 
@@ -279,34 +292,41 @@ export async function buildCommit(
   try {
     const emptySubmodules = await cloneAt(repository, root, start);
     if (commit === WORKING_TREE) await copyEdits(repository, root, recipe.isResult);
-    const { installs, ...planned } = await planInstalls(side, subfolder, commit, recipe);
+    // Unlike `root` here, a Checkout's root is not the top folder, but the one that matches the working directory.
+    const cwd = resolvePath(root, subfolder);
+    const installs = await planInstalls(side, subfolder, commit, recipe);
     await copyOtherPackages(side, installs);
 
     const { env, hint } = await envOfSteps(side, recipe);
     failureHint = hint;
-    const build: Build = { side, commit, recipe, ...stepsIn(side, env, () => signal) };
-    const warnings = [...planned.warnings, ...(await installPackages(build, installs))];
+    const build: Build = { side, commit, recipe, cwd, ...stepsIn(side, env, recipe, () => signal) };
+    const notes = await installPackages(build, installs);
     let addSimulator: Checkout["addSimulator"];
     const finish = async (line: Recipe["build"]): Promise<void> => {
       await side.startBuild(
-        typeof line !== "string" ? "none" : usesNamespaces() ? "settings" : "all",
+        typeof line !== "string" ? "none" : line === recipe.buildFlag ? "all" : "settings",
       );
-      if (typeof line === "string") await watchBuild(root, () => build.run(line, subfolder));
+      if (typeof line === "string") await watchBuild(root, () => build.run(line, cwd));
       if (isHearsayItself(recipe)) addSimulator = await buildHearsay(build);
       await side.endBuild();
       signal?.throwIfAborted();
       // Record the digests of the files now, before a benchmark can write any.
       forgetSnapshot = await keepSnapshot(root);
     };
-    // Unlike `root` here, a Checkout's root is not the top folder, but the one that matches the working directory.
-    const cwd = join(root, subfolder);
-    const late = prepareLateBuild(build, cwd, (line, lateSignal) => {
+    const late = prepareLateBuild(build, (line, lateSignal) => {
       signal = lateSignal;
       return finish(line).catch(fail);
     });
     await finish(recipe.build);
-    const notes = { emptySubmodules, ...planned, warnings };
-    return { root: cwd, commit, ...notes, ...late, addSimulator, remove };
+    return {
+      root: join(root, subfolder),
+      commit,
+      emptySubmodules,
+      ...notes,
+      ...late,
+      addSimulator,
+      remove,
+    };
   } catch (error) {
     return fail(error);
   }
@@ -316,18 +336,19 @@ export async function buildCommit(
 function stepsIn(
   side: CommitSide,
   env: NodeJS.ProcessEnv,
+  { buildFlag }: Recipe,
   signal: () => AbortSignal | undefined,
 ): Pick<Build, "install" | "run"> {
-  const inFolder = (folder: string, args?: readonly string[]) => ({
-    cwd: join(side.root, folder),
+  const inFolder = (cwd: string, args?: readonly string[]) => ({
+    cwd,
     env,
     args,
     signal: signal(),
   });
   return {
-    install: (line, folder) => watched(() => runStep(line, inFolder(folder))),
+    install: (line, folder) => watched(() => runInstallStep(side.root, line, inFolder(folder))),
     run: (command, folder, args) =>
-      watched(() => runBuildStep(side, command, inFolder(folder, args))),
+      watched(() => runBuildStep(side, command, inFolder(folder, args), command === buildFlag)),
   };
 }
 
@@ -362,8 +383,7 @@ async function openSide(
 
 /** Call it when the side is ready for a build. */
 function prepareLateBuild(
-  { side, recipe: { build, suites, script } }: Build,
-  cwd: string,
+  { side, cwd, recipe: { build, suites, script } }: Build,
   finish: (line: string, signal: AbortSignal) => Promise<void>,
 ): Pick<Checkout, "lateBuild"> {
   const planned = build === null ? planOf(cwd, { suite: suites, script }).automatic : null;
@@ -385,7 +405,7 @@ async function buildHearsay({
   run,
 }: Build): Promise<Checkout["addSimulator"]> {
   copyBuildCache(side);
-  const node = (args: readonly string[]) => run(process.execPath, ".", args);
+  const node = (args: readonly string[]) => run(process.execPath, side.root, args);
   const addSimulator = await buildModules(side.root, node, recipe.kernelFamily);
   if (!existsSync(join(side.root, "dist", "bench", "kernels.js"))) {
     throw new BuildFailure(commit, "does not produce dist/bench/kernels.js");
@@ -393,88 +413,83 @@ async function buildHearsay({
   return addSimulator;
 }
 
-/** Matches a shell command that installs packages, such as "npm ci && npm run build". */
-const INSTALLING = /\b(npm|pnpm|yarn|bun)\b[^&|;]* (ci|i|install)\b/;
-
-/** The projects that need a fresh install, and the notes on that. All others get a copy of the user's packages. */
-async function planInstalls(
+/** The projects that need a fresh install. All others get a copy of the user's packages. */
+function planInstalls(
   { repository, root }: CommitSide,
   subfolder: string,
   commit: string,
-  recipe: Recipe,
-) {
-  const { suites = [], beside = [] } = recipe;
+  { suites = [], beside = [], buildFlag }: Recipe,
+): Promise<Install[]> {
   const benches = [root, repository].flatMap((top) => suiteFiles(join(top, subfolder), suites));
-  const all = await ownInstalls({
+  return ownInstalls({
     repository,
     root,
+    cwd: resolvePath(root, subfolder),
     commits: [...new Set([commit, ...beside])],
     used: [".", ...benches].map((path) => posix.join(subfolder, path)),
-    buildInstalls: INSTALLING.test(recipe.build ?? ""),
-    flags: { suite: suites, script: recipe.script, build: recipe.buildFlag },
+    build: buildFlag || "",
   });
-  const installs = all.filter(({ cause, omitted }) => cause !== null || omitted === null);
-  return {
-    installs,
-    installedFor: installs.flatMap(({ cause }) => cause ?? []),
-    ignoredLocks: installs.flatMap(({ ignoredLocks = [] }) => ignoredLocks),
-    omittedScripts: installs.flatMap(({ omitted }) => omitted?.names ?? []),
-    warnings: all.flatMap(({ omitted }) => omitted?.warning ?? []),
-  };
 }
 
-/** @returns what went wrong in installs that the benchmarks may not need */
-async function installPackages(build: Build, installs: readonly Install[]): Promise<string[]> {
+async function installPackages(build: Build, installs: readonly Install[]) {
   const { side, commit, recipe } = build;
   const warnings: string[] = [];
-  const reportFailure = (failure: string, { isFatal }: { isFatal: boolean }): void => {
-    if (isFatal) throw new BuildFailure(commit, `does not build: ${failure}`);
-    warnings.push(failure);
-  };
-  const installedProjects: string[] = [];
-  // `line` is the install command, and `cause` the file that rules out a copy of the user's packages. It is null if
-  // the install runs only because pnpm and Yarn 2+ record where they installed. If that one fails, a copy will do.
-  // `isUsed` means that the project contains a benchmark or the working directory.
-  for (const { folder, line, scripts, isUsed, cause, ignoredLocks = [] } of installs) {
-    const canCopyInstead = cause === null;
-    const fallbackNote = canCopyInstead ? ", so your installed packages were copied" : "";
-    const failure = await tryCommand(build, line, folder, fallbackNote);
-    if (failure !== null) {
-      const reasons = [failure, ...ignoredLocks.map(ignoredLockWords)];
-      reportFailure(reasons.join("; "), { isFatal: isUsed && !canCopyInstead });
-    }
-    const fallsBackToCopy = failure !== null && canCopyInstead;
-    if (fallsBackToCopy) {
-      await removePackages(side, folder);
-      await side.addPackages(installationsOf(side, folder));
-    } else installedProjects.push(folder);
-    // hearsay's own repository does not run its install scripts.
-    if (isHearsayItself(recipe)) continue;
-    for (const script of scripts) {
-      const scriptFailure = await tryCommand(build, script.line, script.folder);
-      // Only a script that patches packages must succeed.
-      if (scriptFailure !== null)
-        reportFailure(scriptFailure, { isFatal: isUsed && script.patches });
-    }
+  const omissions: Omission[] = [];
+  for (const install of installs) {
+    const { folder, line, usual, isUsed, ignoredLocks } = install;
+    const failure = line && (await failureOf(build.install(line, join(side.root, folder))));
+    if (failure) {
+      const reasons = [`${usual} failed: ${failure}`, ...ignoredLocks.map(ignoredLockWords)];
+      const error = new BuildFailure(commit, `does not build: ${reasons.join("; ")}`);
+      if (isUsed) throw Object.assign(error, { step: usual });
+      warnings.push(reasons.join("; "));
+    } else if (!isHearsayItself(recipe)) omissions.push(...(await runScripts(build, install)));
   }
-  await completePackages(side, installedProjects);
-  return warnings;
+  const projects = installs.map(({ folder }) => folder);
+  await completePackages(side, projects);
+  const installedFor = installs.map(({ cause }) => cause);
+  const ignoredLocks = installs.flatMap((each) => each.ignoredLocks);
+  return { installedFor, ignoredLocks, warnings, omissions };
 }
 
-/** @returns null if the shell command succeeds, or else a message such as "npm ci in bench failed: …" */
-async function tryCommand(
-  { install }: Build,
-  command: string,
-  folder: string,
-  fallbackNote = "",
-): Promise<string | null> {
-  return install(command, folder).then(
+/**
+ * Runs a fresh install's scripts, if they may run.
+ * @throws NeedsCommand if the packages then lack a patch, or a change that the comparison must see
+ */
+async function runScripts(
+  { side, cwd, recipe, run }: Build,
+  { folder, scripts, scriptInput, isUsed }: Install,
+): Promise<Omission[]> {
+  const isIgnored = ignoresScripts(join(side.repository, folder));
+  const obstacle = [
+    isIgnored && "ignore-scripts is set",
+    recipe.buildFlag === false && "--no-build refuses it",
+    !usesNamespaces() && UNCONFINED,
+  ].find(Boolean);
+  const omissions: Omission[] = [];
+  for (const script of scripts) {
+    const failure = !obstacle && (await failureOf(run(lineToRun(cwd, [script]), cwd)));
+    if (!obstacle && !failure) continue;
+    const outcome = failure ? `failed: ${failure}` : `does not run, since ${obstacle}`;
+    const message = `the install script ${script.name} ${outcome}`;
+    const step = lineToRun(cwd, scripts);
+    if (isUsed && scriptInput !== undefined)
+      throw new NeedsCommand(`the change in ${scriptInput} would be missed: ${message}`, step);
+    // With that setting, the user's own packages have no patches either.
+    if (isUsed && !isIgnored && mayPatch(script.text))
+      throw new NeedsCommand(`the packages would lack their patches: ${message}`, step);
+    omissions.push({ name: script.name, message, step });
+  }
+  return omissions;
+}
+
+/** @returns null if the step succeeds, or else the line of its output that tells why not */
+function failureOf(step: Promise<void>): Promise<string | null> {
+  return step.then(
     () => null,
     (error: unknown) => {
       if (error instanceof OriginalChanged) throw error;
-      const withoutFlags = command.replace(/ --.*/, "");
-      const name = folder === "." ? withoutFlags : `${withoutFlags} in ${folder}`;
-      return `${name} failed${fallbackNote}: ${errorLineOf((error as Error).message)}`;
+      return errorLineOf((error as Error).message) || "no output";
     },
   );
 }

@@ -1,5 +1,5 @@
 /** Which changes make a commit install its own packages. Real git; nothing is installed. */
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it } from "vitest";
 import { Repository, type Files } from "../../../../test/gate/repository.js";
 import { ownInstalls } from "./installs.js";
 
@@ -15,6 +15,14 @@ const FIXED = {
 };
 const NESTED = { "bench/package.json": manifest(), "bench/node_modules/a/index.js": "" };
 
+function installsAfter(old: Files, newer: Files, build = "") {
+  const repository = new Repository(old);
+  const commits = [repository.commit(newer), repository.git("rev-parse", "HEAD~1")];
+  const { folder } = repository;
+  const plan = { repository: folder, root: folder, cwd: folder, commits, build };
+  return ownInstalls({ ...plan, used: [".", "bench/a.bench.js"] });
+}
+
 it.each<[string, Files, Files, string[]]>([
   [
     "a release",
@@ -26,8 +34,8 @@ it.each<[string, Files, Files, string[]]>([
   ["a lockfile", NPM, { "package-lock.json": lock("1", "2") }, ["package-lock.json: npm ci"]],
   ["a patch", NPM, { "patches/a+1.patch": "" }, ["patches/a+1.patch: npm ci"]],
   ["a setting", NPM, { ".npmrc": "omit=optional" }, [".npmrc: npm ci"]],
-  ["a new script", NPM, FIXED, ["package.json: npm ci, npm run postinstall"]],
-  ["what a script reads", FIXED, { "fixes/a.js": "" }, ["fixes/a.js: npm ci, npm run postinstall"]],
+  ["a new script", NPM, FIXED, ["package.json: npm ci, postinstall"]],
+  ["what a script reads", FIXED, { "fixes/a.js": "" }, ["fixes/a.js: npm ci, postinstall"]],
   ["a range without a lockfile", {}, { "package.json": manifest() }, ["package.json: npm install"]],
   [
     "Yarn 1",
@@ -52,78 +60,80 @@ it.each<[string, Files, Files, string[]]>([
     "the benches' lockfile",
     { ...NESTED, "bench/pnpm-lock.yaml": "" },
     { "bench/pnpm-lock.yaml": "a" },
-    ["bench/pnpm-lock.yaml: pnpm install --frozen-lockfile"],
+    ["bench/pnpm-lock.yaml: (cd bench && pnpm install --frozen-lockfile)"],
   ],
   [
     "benches that are not installed",
     { "bench/package.json": manifest() },
     {},
-    ["bench/package.json: npm install"],
+    ["bench/package.json: (cd bench && npm install)"],
   ],
   ["a fixture", { "test/package.json": manifest() }, { "test/yarn.lock": "" }, []],
 ])("after %s", async (_, old, newer, wanted) => {
-  const repository = new Repository(old);
-  const commits = [repository.commit(newer), repository.git("rev-parse", "HEAD~1")];
-  const { folder } = repository;
-  const plan = { repository: folder, root: folder, commits, buildInstalls: false };
-  const installs = await ownInstalls({ ...plan, used: [".", "bench/a.bench.js"] });
-  const lines = installs.map(({ cause, line, scripts }) => {
-    const all = [
-      line.replace(/ --(ignore-scripts|mode=skip-build).*/, ""),
-      ...scripts.map((one) => one.line),
-    ];
-    return `${cause}: ${all.join(", ")}`;
-  });
+  const installs = await installsAfter(old, newer);
+  const lines = installs.map(
+    ({ cause, usual, scripts }) =>
+      `${cause}: ${[usual, ...scripts.map(({ name }) => name)].join(", ")}`,
+  );
   expect(lines).toEqual(wanted);
   for (const { line } of installs) expect(line).toMatch(/--ignore-scripts|--mode=skip-build/);
 });
 
 const withScripts = (scripts: object): Files => ({ "package.json": manifest({ scripts }) });
 const UPGRADE = { "package-lock.json": lock("1", "2") };
-const PNPM = { "pnpm-lock.yaml": "", ...withScripts({ prepare: "npm run a", a: "reset" }) };
+const PATCH = { "patches/a.patch": "" };
 const MEMBER = {
   "package.json": manifest({ workspaces: ["a"] }),
   "a/package.json": json({ scripts: { postinstall: "reset" } }),
 };
 
-/** Whether they run by default, with --no-build, with --build, and in CI. */
-it.each<[string, Files, Files, boolean[]]>([
-  ["are yours", FIXED, UPGRADE, [true, false, true, true]],
-  ["are new", NPM, FIXED, [true, false, true, true]],
-  ["were removed", FIXED, NPM, [false, false, true, true]],
-  ["were a member's", MEMBER, { "a/package.json": "{}" }, [false, false, true, true]],
-  ["start an edited file", FIXED, { "fix.js": "" }, [false, false, true, true]],
-  ["are ignored", FIXED, { ".npmrc": "ignore-scripts = true\r\n" }, [false, false, false, false]],
-  ["pnpm runs", PNPM, {}, [true, false, true, true]],
+it.each<[string, Files, Files, string | undefined, string[]]>([
+  ["an upgrade", FIXED, UPGRADE, undefined, ["postinstall"]],
+  ["a file that they start", FIXED, { ...UPGRADE, "fix.js": "" }, "fix.js", ["postinstall"]],
+  ["a removed script", FIXED, NPM, "package.json", []],
+  ["a member's script", MEMBER, { "a/package.json": "{}" }, "a/package.json", []],
+  ["a patch", FIXED, { ...UPGRADE, ...PATCH }, "patches/a.patch", ["postinstall", "prepare"]],
   [
-    "call an edited script",
-    PNPM,
-    withScripts({ prepare: "npm run a", a: "" }),
-    [false, false, true, true],
+    "a patch that the manager applies",
+    withScripts({ prepare: "husky" }),
+    { ...PATCH, "pnpm-workspace.yaml": "patchedDependencies:\n  a: patches/a.patch" },
+    undefined,
+    [],
   ],
-])("decides on install scripts that %s", async (_, old, newer, wanted) => {
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const repository = new Repository(old);
-  const commits = [repository.commit(newer), repository.git("rev-parse", "HEAD~1")];
-  const { folder } = repository;
-  const plan = { repository: folder, root: folder, commits, buildInstalls: false, used: ["."] };
-  const allowed: boolean[] = [];
-  for (const [ci, build] of [[""], ["", false], ["", "make"], ["true"]] as const) {
-    vi.stubEnv("CI", ci);
-    const [install] = await ownInstalls({ ...plan, flags: { build } });
-    allowed.push(install!.omitted === null || install!.scripts.length > 0);
-  }
-  expect(allowed).toEqual(wanted);
+])("knows whether only install scripts can show %s", async (_, old, newer, input, names) => {
+  const [install] = await installsAfter(old, newer);
+  expect([install!.scriptInput, install!.scripts.map(({ name }) => name)]).toEqual([input, names]);
 });
 
-it("refuses to install packages without their patches", async () => {
-  const repository = new Repository({ ...NPM, ...withScripts({ postinstall: "patch-package" }) });
-  const commits = [repository.commit(UPGRADE), repository.git("rev-parse", "HEAD~1")];
-  const { folder } = repository;
-  const plan = { repository: folder, root: folder, commits, buildInstalls: false, used: ["."] };
-  await expect(ownInstalls({ ...plan, flags: { build: false } })).rejects.toThrow(
-    /patches.*--build/,
-  );
+it.each([
+  ["npm run build", true, 1],
+  ["npm run --if-present postinstall && make", true, 0],
+  ["npm ci && make", false, 0],
+  ["(cd . && yarn) && make", false, 0],
+  ["make && npm ci", true, 1],
+  ["npm ci --ignore-scripts", true, 1],
+  ["npm install -g tool && cargo install tool", true, 1],
+])("leaves to --build %j what that does", async (build, installs, scripts) => {
+  const [install] = await installsAfter(FIXED, UPGRADE, build);
+  expect([install!.line !== null, install!.scripts.length]).toEqual([installs, scripts]);
+});
+
+it.each<[string, Files, Files, string]>([
+  [
+    "a changed hook",
+    { "package.json": manifest(), "pnpm-lock.yaml": "" },
+    { ".pnpmfile.cjs": "" },
+    "pnpm install --frozen-lockfile",
+  ],
+  [
+    "a package from git with Yarn 2",
+    { "package.json": manifest(), "yarn.lock": "__metadata:" },
+    { "yarn.lock": '__metadata:\n  resolution: "a@https://example.invalid/a.git#commit=0123"' },
+    "yarn install --immutable",
+  ],
+])("leaves the install of %s to the user's command", async (_, old, newer, step) => {
+  await expect(installsAfter(old, newer)).rejects.toMatchObject({ step });
+  expect(await installsAfter(old, newer, step)).toMatchObject([{ line: null }]);
 });
 
 it.each<[string, object, Files, boolean]>([
@@ -132,10 +142,7 @@ it.each<[string, object, Files, boolean]>([
   ["the manager is declared", { packageManager: "npm@11" }, { "yarn.lock": "a" }, false],
   ["a setting changed", {}, { ".npmrc": "omit=optional" }, false],
 ])("with two lockfiles, of which one is ignored: %s", async (_, fields, newer, warns) => {
-  const repository = new Repository({ ...NPM, "package.json": manifest(fields), "yarn.lock": "" });
-  const commits = [repository.commit(newer), repository.git("rev-parse", "HEAD~1")];
-  const { folder } = repository;
-  const plan = { repository: folder, root: folder, commits, buildInstalls: false, used: ["."] };
-  const [install] = await ownInstalls(plan);
+  const old = { ...NPM, "package.json": manifest(fields), "yarn.lock": "" };
+  const [install] = await installsAfter(old, newer);
   expect(install!.ignoredLocks).toEqual(warns ? ["package-lock.json"] : []);
 });

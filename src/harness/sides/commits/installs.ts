@@ -3,8 +3,7 @@
  * the user's checkout. A copy will do only if the lockfile, patches, install scripts and package manager settings are
  * unchanged. The decision is made for each project: a folder with its own install, such as the root of a workspace.
  */
-import { existsSync } from "node:fs";
-import { readFile } from "node:fs/promises";
+import { existsSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { jsonIn } from "../../../shared/json.js";
 import { WORKING_TREE } from "../../../records/timing/record.js";
@@ -23,57 +22,73 @@ import {
   projectOf,
   type Manifest,
 } from "../../project/manifests.js";
-import { installScripts } from "../../project/scripts/install-scripts.js";
+import { reachedScripts, type Script } from "../../project/scripts/build-inputs.js";
+import { stepFrom } from "../../project/scripts/build.js";
+import {
+  foldersInstalledBy,
+  installScripts,
+  installScriptsIn,
+} from "../../project/scripts/install-scripts.js";
 import { managerOf } from "../../project/scripts/manager.js";
-import { omittedScripts, type OmittedScripts, type ScriptPlan } from "./omitted-scripts.js";
+import { NeedsCommand } from "./build-step.js";
+import { YARN_2 } from "./install-step.js";
 import { textAt } from "./text-at.js";
 import { editsOf } from "./working-tree.js";
 
-export interface InstallPlan extends ScriptPlan {
+export interface InstallPlan {
+  /** The top folder of the user's checkout. */
+  readonly repository: string;
+  /** The top folder into which the commit is checked out. */
+  readonly root: string;
+  /** The working directory there. */
+  readonly cwd: string;
+  /**
+   * All commits of the comparison. If any needs its own install, each gets one. A copy and a fresh install would not be
+   * comparable, because only the copy may have compiled add-ons or outdated packages.
+   */
+  readonly commits: readonly string[];
   /** The working directory and the benchmark files, below the top folder. */
   readonly used: readonly string[];
-  /** Whether the user's build command installs packages. */
-  readonly buildInstalls: boolean;
+  /** The value of --build, or "". */
+  readonly build: string;
 }
 
 export interface Install {
   /** Relative to the repository root. */
   readonly folder: string;
-  /** The shell command that installs the packages. */
-  readonly line: string;
-  /** The project's own install scripts, to run afterwards. `patches` means that one seems to patch packages. */
-  readonly scripts: readonly { folder: string; line: string; patches: boolean }[];
-  /**
-   * The file that makes the install necessary. Null for a reinstall of the user's own packages (see
-   * REINSTALL_COMMANDS), which a copy can replace if it fails.
-   */
-  readonly cause: string | null;
+  /** The shell command that installs the packages. Null if --build does. */
+  readonly line: string | null;
+  /** The project's usual install, as a step of --build. */
+  readonly usual: string;
+  /** The commit's install scripts that --build does not run. */
+  readonly scripts: readonly Script[];
+  /** The file that makes the install necessary. */
+  readonly cause: string;
+  /** A changed file that reaches the packages only through the scripts. */
+  readonly scriptInput: string | undefined;
   /** Whether the project contains a benchmark or the working directory. If not, a failed install is tolerated. */
   readonly isUsed: boolean;
   /** See `findIgnoredLocks`. */
-  readonly ignoredLocks?: readonly string[];
-  /** Set if the install scripts must not run. A reinstall would run them, so a copy replaces it. */
-  readonly omitted: OmittedScripts | null;
+  readonly ignoredLocks: readonly string[];
 }
 
-/** The install command of Yarn 2 and later, whose flags differ from those of Yarn 1. */
-const YARN_2 = "yarn install --immutable --mode=skip-build";
-/**
- * pnpm and Yarn 2+ record where they installed, so they reinstall even if nothing changed. This maps their usual
- * command to the one for that case. It keeps install scripts enabled, because the user has installed the same packages,
- * and the scripts may build add-ons.
- */
-const REINSTALL_COMMANDS: Readonly<Record<string, string>> = {
-  [YARN_2]: "yarn install --immutable",
-  "pnpm install --frozen-lockfile --ignore-scripts": "pnpm install --frozen-lockfile",
-};
 const COMMANDS_WITHOUT_LOCKFILE: Readonly<Record<string, string>> = {
   npm: "npm install --ignore-scripts --no-audit --no-fund --no-package-lock",
-  pnpm: "pnpm install --no-frozen-lockfile --ignore-scripts",
+  pnpm: "pnpm install --no-frozen-lockfile --ignore-scripts --ignore-pnpmfile",
 };
-const MANAGER_SETTINGS_FILE =
-  /^(\.npmrc|\.yarnrc(\.yml)?|\.pnpmfile\.[cm]js|pnpm-workspace\.yaml|bunfig\.toml)$/;
+const MANAGER_SETTINGS_FILE = /^(\.npmrc|\.yarnrc(\.yml)?|pnpm-workspace\.yaml|bunfig\.toml)$/;
+/** The code that a package manager loads from the project. */
+const HOOK_FILE = /^(\.pnpmfile\.[cm]js$|\.yarn\/plugins\/)/;
 const PATCH_FILE = /\.(patch|diff)$/;
+/** The files in which a project lists the patches that its package manager applies. */
+const PATCH_LISTS = ["package.json", "pnpm-workspace.yaml", "yarn.lock"];
+
+/** A changed file that rules out a copy of the user's packages. */
+interface Change {
+  readonly file: string;
+  /** What takes it to the packages. */
+  readonly through: "manager" | "hook" | "script";
+}
 
 interface Project {
   /** The top folder of the user's checkout. */
@@ -98,10 +113,10 @@ interface ComparedCommit {
 
 /**
  * Lists the installs that must run in the commit's folder. Other projects get a copy of the user's packages.
- * @throws InputError for a project with Plug'n'Play
+ * @throws InputError for a project with Plug'n'Play, or one whose install must run its code
  */
 export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
-  const { repository, root, used, buildInstalls } = plan;
+  const { repository, root, cwd, used, build } = plan;
   const membersByProject = Map.groupBy(await packageFolders(root), (folder) =>
     projectOf(root, folder),
   );
@@ -111,6 +126,10 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
       changed: await changedPaths(repository, commit),
     })),
   );
+  const installedByBuild = foldersInstalledBy(cwd, build);
+  const ofBuild = reachedScripts(cwd, [build]);
+  const isOfBuild = ({ folder, name }: Script): boolean =>
+    build.includes(name) && ofBuild.some((each) => each.folder === folder && each.name === name);
   const installs: Install[] = [];
   for (const [folder, members] of membersByProject) {
     const isUsed = used.some((path) => contains(folder, path));
@@ -121,25 +140,30 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
     const hasNothingToInstall = project.dependencies.length === 0 && project.locks.length === 0;
     if (hasNothingToInstall) continue;
 
-    // With a `cause`, the project needs its own install. Without one it gets a copy, unless its manager must reinstall.
-    let cause = await findChangedFile(project, commits);
-    if (cause === null && !buildInstalls && isLeftUninstalled(project)) {
-      cause = posix.join(folder, "package.json");
+    const changes = await findChanges(project, commits);
+    if (changes.length === 0 && !isLeftUninstalled(project)) continue;
+    const cause = changes[0]?.file ?? posix.join(folder, "package.json");
+    const line = installCommandOf(join(root, folder), project.locks);
+    const usual = stepFrom(cwd, { folder: join(root, folder), build: usualInstallOf(line) })!;
+    const ignoredLocks = isUsed ? await findIgnoredLocks(project, plan.commits, line) : [];
+    const inputs = changes.filter(({ through }) => through === "script").map(({ file }) => file);
+    const install = { folder, usual, cause, scriptInput: inputs[0], isUsed, ignoredLocks };
+    const folders = members.map((member) => join(root, member));
+    if (folders.some((each) => installedByBuild.includes(each))) {
+      installs.push({ ...install, line: null, scripts: [] });
+      continue;
     }
-    const line = await installCommandOf(join(root, folder), project.locks);
-    if (cause !== null) {
-      const omitted = await omittedScripts(plan, folder, true);
-      if (isUsed && omitted?.lacksPatches)
-        throw new InputError(`the packages would lack their patches: ${omitted.warning}`);
-      const scripts = omitted ? [] : scriptsToRun(root, members, line);
-      const ignoredLocks = isUsed ? await findIgnoredLocks(project, plan.commits, line) : [];
-      installs.push({ folder, line, scripts, cause, isUsed, ignoredLocks, omitted });
-    } else if (isUsed && project.isInstalled) {
-      const reinstallCommand = REINSTALL_COMMANDS[line];
-      if (reinstallCommand === undefined) continue;
-      const omitted = await omittedScripts(plan, folder, false);
-      installs.push({ folder, line: reinstallCommand, scripts: [], cause: null, isUsed, omitted });
+    const hook = changes.find(({ through }) => through === "hook");
+    // Yarn 2 has no setting against the scripts that pack such a package.
+    const hasGitPackage = line === YARN_2 && yarnLockIn(join(root, folder)).includes("#commit=");
+    if (hasGitPackage && !isUsed) continue;
+    if (isUsed && (hook || hasGitPackage)) {
+      const code = hook ? `the changed ${hook.file}` : "the scripts of a package from git";
+      throw new NeedsCommand(`the install would have to run ${code}`, usual);
     }
+    const hasPatches = inputs.some((file) => PATCH_FILE.test(file));
+    const scripts = installScriptsIn(folders, hasPatches).filter((each) => !isOfBuild(each));
+    installs.push({ ...install, line, scripts });
   }
   return installs;
 }
@@ -166,35 +190,19 @@ function isLeftUninstalled({ repository, folder, dependencies, isInstalled }: Pr
   return dependencies.some((name) => !isFound(repository, folder, name));
 }
 
-/** The install scripts of all members, run by the package manager that `installCommand` uses. */
-function scriptsToRun(
-  root: string,
-  members: readonly string[],
-  installCommand: string,
-): Install["scripts"] {
-  const [manager] = installCommand.split(" ");
-  return members.flatMap((member) =>
-    installScripts(manifestIn(join(root, member)), true).map(([name, text]) => ({
-      folder: member,
-      line: `${manager} run ${name}`,
-      patches: text.includes("patch"),
-    })),
-  );
-}
-
-/** @returns a file that some commit has changed, and that rules out a copy of the user's packages */
-async function findChangedFile(
+async function findChanges(
   project: Project,
   commits: readonly ComparedCommit[],
-): Promise<string | null> {
+): Promise<Change[]> {
+  const changes: Change[] = [];
   for (const compared of commits) {
     const lockfile = await changedLock(project, compared.commit);
-    if (lockfile !== null) return lockfile;
+    if (lockfile !== null) changes.push({ file: lockfile, through: "manager" });
     if (project.dependencies.length === 0) continue;
-    const installFile = await changedInstallFile(project, compared);
-    if (installFile !== null) return installFile;
+    for (const member of project.members)
+      changes.push(...(await changedInstallFiles(project, member, compared)));
   }
-  return null;
+  return changes;
 }
 
 /** @returns a lockfile of the commit that differs from the one in the user's working tree */
@@ -214,38 +222,44 @@ async function changedLock(
 }
 
 /**
- * Finds a changed package.json, settings file or patch that affects the install. These files are compared with HEAD and
- * not with the working tree, because CI jobs add their tokens to .npmrc.
+ * Finds the changed package.json, settings files and patches that affect a member's install. These files are compared
+ * with HEAD and not with the working tree, because CI jobs add their tokens to .npmrc.
  */
-async function changedInstallFile(
-  { repository, folder, members, locks }: Project,
+async function changedInstallFiles(
+  { repository, folder, locks }: Project,
+  member: string,
   { commit, changed }: ComparedCommit,
-): Promise<string | null> {
-  const hasLock = locks.length > 0;
-  for (const member of members) {
-    // First, compare those fields of the member's package.json that affect the install.
-    const file = posix.join(member, "package.json");
-    const installFieldsAt = async (revision: string): Promise<string> =>
-      installFieldsOf(parseManifest(await textAt(repository, revision, file)), hasLock);
-    let installFields: string;
-    if (changed.includes(file)) {
-      installFields = await installFieldsAt(commit);
-      if (installFields !== (await installFieldsAt("HEAD"))) return file;
-    } else {
-      installFields = installFieldsOf(manifestIn(join(repository, member)), hasLock);
-    }
-    // Then look for a changed settings file or patch, or a changed file that those fields mention.
-    const namedPaths = await pathsNamedIn(installFields, repository, member);
-    const found = changed.find((path) => {
-      const parent = posix.dirname(path);
-      const isSettings = parent === folder && MANAGER_SETTINGS_FILE.test(posix.basename(path));
-      const isInPatchFolder = contains(member, path) && /patch(es)?$/.test(parent);
-      const isAppliedPatch = PATCH_FILE.test(path) && (isInPatchFolder || namedPaths.has(parent));
-      return isSettings || isAppliedPatch || namedPaths.has(path);
-    });
-    if (found !== undefined) return found;
+): Promise<Change[]> {
+  const changes: Change[] = [];
+  const manifest = posix.join(member, "package.json");
+  const fieldsAt = async (revision: string) =>
+    installFieldsOf(parseManifest(await textAt(repository, revision, manifest)), locks.length > 0);
+  const isEdited = changed.includes(manifest);
+  const fields = await fieldsAt(isEdited ? commit : WORKING_TREE);
+  const ofHead = isEdited ? await fieldsAt("HEAD") : fields;
+  const named = { script: new Set<string>(), manager: new Set<string>() };
+  for (const through of ["script", "manager"] as const) {
+    if (fields[through] !== ofHead[through]) changes.push({ file: manifest, through });
+    named[through] = await pathsNamedIn(fields[through], repository, member);
   }
-  return null;
+  const isListed = async (patch: string): Promise<boolean> => {
+    const lists = [commit, "HEAD"].flatMap((revision) =>
+      PATCH_LISTS.map((name) => textAt(repository, revision, posix.join(folder, name))),
+    );
+    return (await Promise.all(lists)).some((text) => text?.includes(posix.basename(patch)));
+  };
+  for (const file of changed) {
+    const parent = posix.dirname(file);
+    const inProject = posix.relative(folder, file);
+    const isInPatchFolder = contains(member, file) && /patch(es)?$/.test(parent);
+    if (named.script.has(file)) changes.push({ file, through: "script" });
+    else if (HOOK_FILE.test(inProject)) changes.push({ file, through: "hook" });
+    else if (MANAGER_SETTINGS_FILE.test(inProject) || named.manager.has(file))
+      changes.push({ file, through: "manager" });
+    else if (PATCH_FILE.test(file) && (isInPatchFolder || named.script.has(parent)))
+      changes.push({ file, through: (await isListed(file)) ? "manager" : "script" });
+  }
+  return changes;
 }
 
 /**
@@ -275,31 +289,30 @@ async function pathsNamedIn(
   return paths;
 }
 
-/**
- * The fields of a package.json that affect the install, as JSON. With a lockfile these are only the install scripts,
- * because the lockfile reflects the others.
- */
-function installFieldsOf(manifest: Manifest, hasLock: boolean): string {
+/** The fields of a package.json that affect the install, as JSON. A lockfile reflects those that the manager reads. */
+function installFieldsOf(manifest: Manifest, hasLock: boolean) {
   const { overrides, resolutions, pnpm } = manifest;
-  const versionFields = [
-    Object.entries(dependenciesOf(manifest)).sort(),
-    overrides,
-    resolutions,
-    pnpm,
-  ];
-  return JSON.stringify([installScripts(manifest, true), hasLock ? [] : versionFields]);
+  const versions = [Object.entries(dependenciesOf(manifest)).sort(), overrides, resolutions, pnpm];
+  return {
+    script: JSON.stringify(installScripts(manifest)),
+    manager: JSON.stringify(hasLock ? [] : versions),
+  };
 }
 
+const yarnLockIn = (folder: string): string => readFileSync(join(folder, "yarn.lock"), "utf8");
+
 /** The install command for the manager's lockfile. If it has none, another lockfile still pins the packages. */
-async function installCommandOf(folder: string, locks: typeof LOCKFILES): Promise<string> {
+function installCommandOf(folder: string, locks: typeof LOCKFILES): string {
   const manager = managerOf(folder);
   const lock = locks.find(([, command]) => command.startsWith(`${manager} `)) ?? locks[0];
   if (lock === undefined) return COMMANDS_WITHOUT_LOCKFILE[manager === "pnpm" ? "pnpm" : "npm"]!;
   const [file, command] = lock;
-  const isYarn2 =
-    file === "yarn.lock" && (await readFile(join(folder, file))).includes("__metadata:");
-  return isYarn2 ? YARN_2 : command;
+  return file === "yarn.lock" && yarnLockIn(folder).includes("__metadata:") ? YARN_2 : command;
 }
+
+/** The same install, with the project's code. */
+const usualInstallOf = (line: string): string =>
+  line.replace(/.* && /, "").replace(/ --(ignore-scripts|mode).*/, "");
 
 /** The changed lockfiles of other managers. Unless the manager is declared, `line` is a guess, and may miss an upgrade. */
 async function findIgnoredLocks(

@@ -12,6 +12,7 @@ import {
   packageFolders,
   PACKAGES,
   projectOf,
+  readingPackagesOnce,
 } from "../../project/manifests.js";
 
 /** An old commit may run the head's benchmarks without having their benchmarking tool installed. */
@@ -20,7 +21,10 @@ const BENCH_TOOLS = [...TOOL_PACKAGES, "hearsay"];
 /** @param installed the projects that ran their own install. A project is a folder with one install. */
 export async function completePackages(side: CommitSide, installed: readonly string[]) {
   for (const project of installed) await addMissingTools(side, installationsOf(side, project));
-  for (const folder of await packageFolders(side.root)) linkFileDependencies(side.root, folder);
+  const folders = await packageFolders(side.root);
+  readingPackagesOnce(() => {
+    for (const folder of folders) linkOwnDependencies(side.root, folder, folders);
+  });
 }
 
 /** The user's node_modules folders that a project's install replaces. */
@@ -73,20 +77,27 @@ export function copyBuildCache({
 }
 
 /**
- * Links each `file:` dependency to its folder in the commit. Yarn and pnpm install a copy of such a folder, and that
- * copy has neither the commit's source nor its build.
+ * Links each `file:` and `workspace:` dependency to its folder in the commit. Yarn and pnpm may install a copy of such a
+ * folder, and that copy has neither the commit's source nor its build.
  */
-function linkFileDependencies(root: string, folder: string): void {
+function linkOwnDependencies(root: string, folder: string, folders: readonly string[]): void {
   for (const [name, range] of Object.entries(dependenciesOf(manifestIn(join(root, folder))))) {
     // Matches "file:PATH", and a bare relative path such as "../lib".
     const relativePath = /^(?:file:|(?=\.\.?(?:\/|$)))(.*)/.exec(range)?.[1];
-    if (relativePath === undefined) continue;
-    const source = resolve(root, folder, relativePath);
+    const member =
+      range.startsWith("workspace:") &&
+      folders.find(
+        (each) =>
+          manifestIn(join(root, each)).name === name &&
+          projectOf(root, each) === projectOf(root, folder),
+      );
+    if (relativePath === undefined && !member) continue;
+    const source = member ? resolve(root, member) : resolve(root, folder, relativePath!);
     if (below(root, source) === null || !isFolder(source)) continue;
     // The installed copy is in the package's own node_modules, or in that of its workspace's root.
     for (const holder of new Set([folder, projectOf(root, folder)])) {
       const link = join(root, holder, PACKAGES, name);
-      if (!existsSync(link)) continue;
+      if (!existsSync(link) || realpathSync(link) === realpathSync(source)) continue;
       // A parent folder may be a link to files outside the repository, which must not be removed.
       const isOutside = below(realpathSync(root), realpathSync(dirname(link))) === null;
       if (isOutside) continue;

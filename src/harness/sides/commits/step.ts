@@ -100,7 +100,7 @@ const OUTPUT_CHARS = 10_000;
  */
 export function errorLineOf(output: string): string {
   const lines = stripVTControlCharacters(output)
-    .replaceAll(/^npm notice.*\n?/gm, "")
+    .replaceAll(/^npm notice.*\n?|^npm error Lifecycle script[^]*/gm, "")
     .trim()
     .split("\n");
   return (lines.find((line) => /error\b|\bERR_PNPM/i.test(line)) ?? lines.at(-1) ?? "").trim();

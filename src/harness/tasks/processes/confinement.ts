@@ -162,6 +162,8 @@ export class Confinement {
     const line = failure.split("\n").find((each) => REFUSED[kind].test(each));
     // Node's advice names a flag that hearsay does not pass on.
     if (line !== undefined) return `access (${line.replace(/ Use --allow-.*/, "").trim()})`;
-    return kind === "isolated" && hasRefusedConnection(pid) ? "a connection" : undefined;
+    return kind === "isolated" && hasRefusedConnection(`/proc/${pid}/net/snmp`)
+      ? "a connection"
+      : undefined;
   }
 }

@@ -30,7 +30,10 @@ export function partlyUnmeasuredWords(rows: readonly TimingRow[]): string | null
 }
 
 function unloadedText({ files, count, build }: NonNullable<TimingRow["unmeasured"]>): string {
-  const advice = build === null ? "" : `. If that needs a build, add --build ${shellWord(build)}`;
+  const advice =
+    build === null
+      ? ""
+      : `. If that needs a build, add --build ${shellWord(build)}, which runs once for each commit`;
   return `no benchmark loads ${firstInWords(files, count)}${advice}`;
 }
 

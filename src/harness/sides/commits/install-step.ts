@@ -1,0 +1,68 @@
+/**
+ * Installs a commit's packages. The package manager needs the network and its cache, so it is not confined. Instead it
+ * runs none of the project's code: no script, also of a dependency from git, no hook, no plugin and no committed Yarn.
+ */
+import fs from "node:fs";
+import { join } from "node:path";
+import { dump, load } from "js-yaml";
+import { foldersUpFrom, isFile } from "../../../shared/paths.js";
+import { readTextFile } from "../../../shared/text/file.js";
+import { isIn } from "../../project/disk.js";
+import { runStep, type StepOptions } from "./step.js";
+
+/** The command of Yarn 2 and later. Its first part fails in Yarn 1, which would ignore these flags and the lockfile. */
+export const YARN_2 = "yarn workspaces list && yarn install --immutable --mode=skip-build";
+
+/** Variables win over the project's settings, and reach the installs that a manager starts for a dependency from git. */
+function variablesOf(line: string): NodeJS.ProcessEnv {
+  const common = {
+    npm_config_ignore_scripts: "true",
+    npm_config_git: "git",
+    YARN_IGNORE_PATH: "1",
+    // A project could name a folder outside the side.
+    pnpm_config_modules_dir: "node_modules",
+    pnpm_config_virtual_store_dir: "node_modules/.pnpm",
+  };
+  // Yarn 2 refuses a variable that it does not know.
+  return line === YARN_2 ? common : { ...common, YARN_IGNORE_SCRIPTS: "true" };
+}
+
+/** Each takes those settings out of its file that load code or name such a folder, and that no variable overrides. */
+const FILTERS: Readonly<Record<string, (text: string) => string>> = {
+  ".yarnrc.yml": (text) => {
+    const settings = Object.entries(load(text.trim() || "{}") ?? {});
+    const loadsCode = (name: string) => name === "plugins" || name === "enableConstraintsChecks";
+    return dump(Object.fromEntries(settings.filter(([name]) => !loadsCode(name))));
+  },
+  ".yarnrc": (text) => text.replaceAll(/^.*modules-folder.*$/gm, ""),
+  "bunfig.toml": (text) => text.replaceAll(/\bscanner(?=["']?\s*=)/g, "unused"),
+};
+
+/**
+ * As `runStep`.
+ * @param top the commit's top folder
+ */
+export async function runInstallStep(
+  top: string,
+  line: string,
+  options: StepOptions,
+): Promise<void> {
+  const filtered = foldersUpFrom(options.cwd)
+    .filter((folder) => isIn(top, folder))
+    .flatMap((folder) =>
+      Object.entries(FILTERS).map(([name, filter]) => ({ file: join(folder, name), filter })),
+    )
+    .filter(({ file }) => isFile(file))
+    .map(({ file, filter }) => ({ file, text: filter(readTextFile(file)) }));
+  // The file is moved, not overwritten, because it may be a link.
+  const aside = (file: string): string => `${file}.hearsay`;
+  for (const { file, text } of filtered) {
+    fs.renameSync(file, aside(file));
+    fs.writeFileSync(file, text);
+  }
+  try {
+    await runStep(line, { ...options, env: { ...options.env, ...variablesOf(line) } });
+  } finally {
+    for (const { file } of filtered) fs.renameSync(aside(file), file);
+  }
+}
