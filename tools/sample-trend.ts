@@ -74,7 +74,7 @@ async function measure(commit: string, store: string): Promise<void> {
     ...PLAN,
     command,
     name: commit,
-    look: Number(values.rounds),
+    roundsForVerdict: Number(values.rounds),
   });
   const header = {
     ...record.header,

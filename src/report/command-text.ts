@@ -10,7 +10,7 @@ const SCRIPT_CALL =
   /^(\(?cd [\w@./-]+|(npm( --force)?|pnpm|yarn|bun)( run( --if-present)?)? \w[\w:.-]*\)?)$/;
 
 /** Whether a build only calls package scripts. Any other shell text may hold a token, in a form that no list covers. */
-export function isPublicBuild(line: string): boolean {
+function isPublicBuild(line: string): boolean {
   return line.split("&&").every((command) => SCRIPT_CALL.test(command.trim()));
 }
 

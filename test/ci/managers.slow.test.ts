@@ -258,7 +258,8 @@ test.for([NPM, ...sample([...PNPMS, YARN_4, YARN_1, BUN], 1)])(
     needsIsolation(context);
     context.skip(manager === BUN && !findProgram(["bun"]), "bun is not installed");
     const home = emptyFolder();
-    const [harm, log] = [join(home, "harm.cjs"), join(home, "log")];
+    const harm = join(home, "harm.cjs");
+    const log = join(home, "log");
     const port = await logServer(log);
     fs.writeFileSync(
       harm,

@@ -513,3 +513,14 @@ describe("a project", () => {
     );
   });
 });
+
+it.for([
+  ["patch-package", "--build='npm run --if-present postinstall && npm run build'"],
+  ["husky", "--build='npm run build'"],
+])(
+  "gives a job, which may lack namespaces, the install script %s only if it patches",
+  ([postinstall, flag]) => {
+    const files = { ...NPM, "package.json": { ...USES, scripts: { postinstall, build: "tsc" } } };
+    expect(generate("github", files).read(".github/workflows/hearsay.yml")).toContain(flag);
+  },
+);

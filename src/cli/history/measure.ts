@@ -107,14 +107,14 @@ async function sessionFor(
 
 async function resultOf(measured: Measured | undefined, { state }: Session): Promise<Result> {
   if (measured === undefined || state.isInterrupted) return { exit: EXIT.interrupted };
-  const { record, file, key } = measured;
+  const { record, told, file, key } = measured;
   const accepted = await acceptedIn(record);
   const hasFailed =
     (await hasWrongResult([record])) || record.rows.some(({ status }) => status === "failed");
   return {
     written: [file],
     json: () => renderTimingRecord(record),
-    summary: () => `${renderTimingSummary(record, file, accepted)}\nadded to the history as ${key}`,
+    summary: () => `${renderTimingSummary(told, file, accepted)}\nadded to the history as ${key}`,
     exit: hasFailed ? EXIT.wrong : EXIT.fine,
   };
 }

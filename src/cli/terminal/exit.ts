@@ -3,6 +3,7 @@ import { getSystemErrorMap } from "node:util";
 import { CommanderError } from "commander";
 import { InputError, Interrupted, LimitReached, TrialFailure } from "../../shared/errors.js";
 import { pathLabel } from "../../shared/text/file.js";
+import { revealed } from "../../shared/terminal-only.js";
 import { printable } from "../../report/escape.js";
 
 export const EXIT = {
@@ -80,7 +81,7 @@ const LINE_CHARS_MAX = 1000;
  */
 function oneLine(text: string): string {
   const line = printable(
-    text
+    revealed(text)
       .slice(0, 8 * LINE_CHARS_MAX)
       .trim()
       .replace(/\s*\n\s*/g, " "),

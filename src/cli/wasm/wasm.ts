@@ -42,11 +42,11 @@ import { KERNEL_CASES } from "../../harness/tasks/wasm/messages.js";
 import { HOLD_MS } from "../../shared/statistics/steady.js";
 import { NS_PER_MS } from "../../shared/units.js";
 import { readRecords } from "../records/read.js";
-import { recordHead, recordTargets, recordResult } from "../frame/record.js";
+import { recordHead, recordTargets } from "../frame/record.js";
 import type { RecordFlags } from "../frame/command.js";
 import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
-import { wasmContent } from "../../report/documents/wasm/document.js";
+import { wasmResult } from "./result.js";
 import { earlyAnswer } from "../../report/documents/wasm/kernels-answer.js";
 
 /** The parsed flags. */
@@ -153,7 +153,7 @@ export async function runWasm(
     ...measured,
     size,
   });
-  return recordResult(record, targets, () => wasmContent([record]), context.stdout);
+  return wasmResult(record, targets, context);
 }
 
 type Measured = Pick<

@@ -40,7 +40,7 @@ import {
 } from "../tasks/suites/tools/tinybench-task.js";
 import type { TimedTask } from "../tasks/suites/timed.js";
 import { timeInOneProcess } from "./one-process.js";
-import { secretMask } from "../sides/copies/origins.js";
+import { published, revealed, withMarked } from "../../shared/terminal-only.js";
 
 export interface ProviderOptions {
   /**
@@ -127,10 +127,13 @@ export function providerOn(
     if (out === undefined || rows.length === 0) return;
     savedRows.push(...rows);
     const command = "vitest bench";
-    // `look` is the number of rounds after which a row is tested for a verdict. A single round never gives one.
+    // A single round never gives a verdict.
     const roundsForVerdict = Math.max(2, rounds);
-    const options = { id, command, name: command, seed, quads: QUADS, look: roundsForVerdict };
-    const record = recordOfRows(savedRows, options);
+    const options = { id, command, name: command, seed, roundsForVerdict };
+    const record = withMarked(recordOfRows(savedRows, options), (text) => {
+      noteOnce(revealed(text));
+      return published(text);
+    });
     replaceWhole(join(out, `vitest-${id}.jsonl`), renderTimingRecord(record));
   };
   return {
@@ -143,7 +146,8 @@ export function providerOn(
       saveRows(rows);
       // A row is "incorrect" if its two tasks return different results.
       const incorrectRow = rows.find(({ status }) => status === "incorrect");
-      if (incorrectRow !== undefined) throw new Error(`${incorrectRow.id}: ${incorrectRow.note}`);
+      if (incorrectRow !== undefined)
+        throw new Error(revealed(`${incorrectRow.id}: ${incorrectRow.note}`));
       return resultsOf(
         registrations.map(({ name }) => name),
         rows,
@@ -173,7 +177,7 @@ function timeInWorkingCopies(
     const protectsData = error instanceof OriginalChanged || error instanceof NoRoom;
     if (protectsData || error instanceof ReliantTask) throw error;
     if (error instanceof Stopped && isRefusal(error.stop))
-      throw new InputError(`${suite}: ${stopText(error.stop)}. ${REFUSAL_REMEDY}`);
+      throw new InputError(`${suite}: ${revealed(stopText(error.stop))}. ${REFUSAL_REMEDY}`);
     return warnOfFallback(suite, error.message);
   });
 }
@@ -243,14 +247,16 @@ async function refuseReliance(
     const detail = await reliance.of(source, signal);
     if (detail !== null)
       throw new ReliantTask(
-        `${source.variant} relies on an earlier task: ${detail}. Make its input in a hook, or at the top of the file`,
+        `${source.variant} relies on an earlier task: ${revealed(detail)}. Make its input in a hook, or at the top of the file`,
       );
   }
 }
 
 /** Warns that the tasks will be timed in Vitest's process instead. */
 function warnOfFallback(suite: string, reason: string): null {
-  console.warn(`hearsay: ${suite} is not timed in separate processes: ${reason.split("\n")[0]}`);
+  console.warn(
+    `hearsay: ${suite} is not timed in separate processes: ${revealed(reason).split("\n")[0]}`,
+  );
   return null;
 }
 
@@ -282,7 +288,7 @@ async function compareInVitestProcess(
   const rows: TimingRow[] = [];
   for (const other of others) {
     const row = rowOfPair(pairId(id, first.name, other.name), first, other, { seed, costMs });
-    const difference = await findDifference(first.results, other.results, secretMask());
+    const difference = await findDifference(first.results, other.results);
     if (difference === null) rows.push(row);
     else rows.push({ ...row, ...difference, status: "incorrect", rounds: [] });
   }

@@ -8,6 +8,7 @@ import { readEnvironment } from "../../records/environment.js";
 import { TIMING_SCHEMA, type TimingRecord, type TimingRow } from "../../records/timing/record.js";
 import { FIRST_TASK } from "../../records/timing/estimate.js";
 import { sha256 } from "../../shared/sha256.js";
+import { QUADS } from "../project/names.js";
 import { withVerdicts } from "../verdicts/verdicts.js";
 
 export interface RecordOptions {
@@ -18,18 +19,16 @@ export interface RecordOptions {
   /** The name of the suite that the tasks belong to. */
   readonly name: string;
   readonly seed: number;
-  /** The most quads per round. A quad is four timed blocks of calls to two tasks, in the order ABBA or BAAB. */
-  readonly quads: number;
-  /** The number of rounds after which a row is tested for a verdict. Sequential statistics calls that test a "look". */
-  readonly look: number;
+  /** A row with fewer rounds stays undecided. */
+  readonly roundsForVerdict: number;
 }
 
 /** The record has no canaries (control benchmarks), so it cannot show machine drift during the measurement. */
 export function recordOfRows(rows: readonly TimingRow[], options: RecordOptions): TimingRecord {
   const { id = randomUUID().slice(0, 8), status = "complete" } = options;
-  const { command, name, seed, quads, look } = options;
-  const looks = [look];
-  const config = JSON.stringify({ rows: rows.map((row) => row.id), looks, quads });
+  const { command, name, seed, roundsForVerdict } = options;
+  const looks = [roundsForVerdict];
+  const config = JSON.stringify({ rows: rows.map((row) => row.id), looks, quads: QUADS });
   return {
     header: {
       schema: TIMING_SCHEMA,
@@ -46,7 +45,7 @@ export function recordOfRows(rows: readonly TimingRow[], options: RecordOptions)
       environment: withoutPages(readEnvironment()),
       shard: { index: 1, count: 1 },
       looks,
-      quads,
+      quads: QUADS,
       rows: rows.length,
       canaries: [],
     },

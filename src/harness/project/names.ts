@@ -54,6 +54,15 @@ export function benchId(suite: string, path: readonly string[]): string {
   return [withoutEnding, ...path].join("/");
 }
 
+/**
+ * What precedes the "@" of a URL, and its parameter `password`. A password may contain "/" and "@". But in
+ * "http://host:4873/@scope/a" and "file:///app/node_modules/@scope/a", that sign belongs to the path.
+ */
+const LOGIN = /(?<=:\/\/)(?:[^\s"/:[]*:(?!\d+\/)[^\s"]*|[^\s"/]+)(?=@)|(?<=[?&]password=)[^\s"&]+/g;
+
+/** The name of a task or a group goes to records and comments, and may be made from a database's address. */
+export const withoutLogin = (name: string): string => name.replaceAll(LOGIN, "…");
+
 /** One value for each side of a comparison. */
 export type Sides<T> = Readonly<Record<"base" | "head", T>>;
 

@@ -258,9 +258,10 @@ test("the gate gives a flawed row no ratio, and warns of a result that only the 
     }),
   });
   repository.commit({ "lib.js": lib(5000, "c") });
-  const { rows } = await repository.gate("--base", "HEAD~1", "--count");
+  const { rows, stderr } = await repository.gate("--base", "HEAD~1", "--count");
+  expect(stderr).toContain("in call 1, result<text> changed from <text> to <text>");
   expect(rows["words"]!.flaws).toEqual([
-    { side: "head", kind: "result", detail: 'in call 1, result.all[1] changed from "b" to "c"' },
+    { side: "head", kind: "result", detail: "in call 1: see the run's log" },
   ]);
   expect(rows["dice"]!.flaws).toBeUndefined();
   expect(rows["work"]!.verdict).toMatchObject({

@@ -145,7 +145,7 @@ it("records its choices, and replaces no option", async (context) => {
   repository.commit({ "README.md": "" });
   await expect(repository.gate(...COUNT)).rejects.toThrow("npm run build did not create it");
   repository.commit({ "perf/a.js": 'import "tinybench"; throw new Error("broken");' });
-  await expect(repository.gate(...COUNT)).rejects.toThrow(/broken \(perf\/a\.js:1\)\n$/);
+  await expect(repository.gate(...COUNT)).rejects.toThrow(/broken \(Error at perf\/a\.js:1\)\n$/);
 });
 
 it("makes the same choices in bisect and history", async (context) => {

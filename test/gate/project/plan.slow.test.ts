@@ -154,7 +154,9 @@ it("names the source line of a load error, and the doubt about the script", asyn
     "a.bench.js": bench("./src/b.ts"),
     "src/b.ts": 'import { join } from "node:path";\nexport enum A { B }\n\njoin(import.meta.dir);',
   });
-  expect((await repository.hearsay(...GATE)).stderr).toMatch(/\(src\/b\.ts:4\).*uses bun/);
+  expect((await repository.hearsay(...GATE)).stderr).toMatch(
+    /\(TypeError at src\/b\.ts:4\).*uses bun/,
+  );
 });
 
 it("names the source line of a load error in a file for Vitest", async () => {
@@ -162,7 +164,7 @@ it("names the source line of a load error in a file for Vitest", async () => {
     "a.bench.ts": 'import "vitest";\nimport "./src/b";',
     "src/b.ts": 'interface A {\n  a: 1;\n}\n\nthrow new Error("no data");',
   });
-  expect((await repository.hearsay(...GATE)).stderr).toContain("no data (src/b.ts:5)");
+  expect((await repository.hearsay(...GATE)).stderr).toContain("no data (Error at src/b.ts:5)");
 });
 
 it("keeps the build of a benchmark's package in the flag that allows install scripts", async () => {
@@ -175,7 +177,9 @@ it("keeps the build of a benchmark's package in the flag that allows install scr
     },
     member(),
   );
-  expect((await repository.hearsay(...GATE)).stderr).toMatch(/not found.*--build .*postinstall\) && \(cd p && npm run build\)/);
+  expect((await repository.hearsay(...GATE)).stderr).toMatch(
+    /not found.*--build .*postinstall\) && \(cd p && npm run build\)/,
+  );
 });
 
 it("ends an unasked build with the budget", async (context) => {

@@ -146,27 +146,24 @@ it("names both flags for a build that is more than the usual scripts", async () 
   expect([code, stderr]).toEqual([2, expect.stringMatching(/--no-build.*--build .npm run build/)]);
 });
 
-it(
-  "asks for --build if only the base's build needs the network, and repeats that after a failure",
-  async (context) => {
-    needsIsolation(context);
-    let requests = 0;
-    const server = createServer((_, reply) => reply.end(String(requests++))).listen(0, "127.0.0.1");
-    onTestFinished(() => void server.close());
-    await once(server, "listening");
-    const build = `import fs from "node:fs";
+it("asks for --build if only the base's build needs the network, and repeats that after a failure", async (context) => {
+  needsIsolation(context);
+  let requests = 0;
+  const server = createServer((_, reply) => reply.end(String(requests++))).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const build = `import fs from "node:fs";
 const url = "http://127.0.0.1:${(server.address() as AddressInfo).port}";
 if (fs.readFileSync("main.js", "utf8").includes("COST = 1") && (await (await fetch(url)).text()) === "0")
   throw new Error("ECONNRESET");
 fs.copyFileSync("main.js", "index.js");`;
-    const repository = withBuild(
-      { build: "node build.js" },
-      { "build.js": build, "main.js": library(1) },
-    );
-    repository.commit({ "main.js": library(4) });
-    const refused = await repository.hearsay("gate", ...COUNT);
-    expect([refused.code, requests], refused.stderr).toEqual([2, 0]);
-    const { code, stderr } = await repository.follow(refused.stderr);
-    expect([code, requests], stderr).toEqual([1, 2]);
-  },
-);
+  const repository = withBuild(
+    { build: "node build.js" },
+    { "build.js": build, "main.js": library(1) },
+  );
+  repository.commit({ "main.js": library(4) });
+  const refused = await repository.hearsay("gate", ...COUNT);
+  expect([refused.code, requests], refused.stderr).toEqual([2, 0]);
+  const { code, stderr } = await repository.follow(refused.stderr);
+  expect([code, requests], stderr).toEqual([1, 2]);
+});

@@ -183,6 +183,14 @@ it.for(["SIGINT", "SIGKILL"] as const)("lets the file end after %s", async (sign
   await expect.poll(state, { timeout: 60_000 }).toEqual(KEPT);
 });
 
+it("lets the file end after a Ctrl-C that reaches it too, as on Windows", async () => {
+  const { repository, state } = projectOf(
+    'aside(); process.kill(process.pid, "SIGINT"); await sleep(20); await bench.run(); back();',
+  );
+  const { code, stderr } = await repository.hearsay(...BENCH, "--no-isolate");
+  expect([code, state()], stderr).toEqual([0, KEPT]);
+});
+
 it("names --no-isolate when a program says that its connection was refused", async (context) => {
   needsIsolation(context);
   const { repository } = projectOf('execSync("echo db.sock: Connection refused >&2; exit 1");');

@@ -10,6 +10,7 @@ import { hearsayHere } from "../../cli/in-process.js";
 import { projectWith, type Files } from "../project.js";
 import { withoutNamespaces } from "../repository.js";
 import { sample } from "../../sample.js";
+import { unmarked } from "../../marks.js";
 
 const IMPORTS = 'import fs from "node:fs"; import { Bench } from "tinybench";';
 const RUN = 'await new Bench().add("a", () => 1).run();';
@@ -262,9 +263,11 @@ it("a failure is a note only after the last task, and mitata's result has its fi
       const { layout, benchmarks: [{ alias, kind, baseline, runs, group: at }] } = await run();
       throw new Error([layout[at].name, alias, kind, baseline, runs[1].name, runs[1].args.n, runs[1].stats.avg > 0].join());`,
   });
-  expect(await notesOf(cwd, "limit.js")).toContain("its tasks (it called process.exit(1))");
-  await expect(notesOf(cwd, "between.js")).rejects.toThrow("cannot be loaded: broken");
-  expect(await notesOf(cwd, "mitata.js")).toContain("(g,of $n,args,true,of 2,2,true)");
+  expect(unmarked(await notesOf(cwd, "limit.js"))).toContain(
+    "its tasks (it called process.exit(1))",
+  );
+  await expect(notesOf(cwd, "between.js")).rejects.toThrow(/cannot be loaded: .broken/);
+  expect(unmarked(await notesOf(cwd, "mitata.js"))).toContain("(g,of $n,args,true,of 2,2,true)");
 });
 
 it.each([

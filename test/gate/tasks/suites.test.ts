@@ -19,6 +19,7 @@ import { tasksContent } from "../../../src/report/documents/tasks/document.js";
 import { terminalText } from "../../terminal.js";
 import { inPlace, Simulation } from "../simulated.js";
 import type { TimedTask } from "../../../src/harness/tasks/suites/timed.js";
+import { unmarked } from "../../marks.js";
 
 const root = mkdtempSync(join(tmpdir(), "hearsay-suites-"));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -109,8 +110,8 @@ describe.each([1, 2])("a file with %s rounds", (rounds) => {
     const { signal } = new AbortController();
     const plan = { root, rounds, seed: 1, signal, machine: world.machine, onStep: () => undefined };
     const rows = await timeBenches(benches, plan);
-    const options = { command: "", name: "a.bench.js", seed: 1, quads: 20, look: 2 };
-    const content = tasksContent([recordOfRows(rows, options)]);
+    const options = { command: "", name: "a.bench.js", seed: 1, roundsForVerdict: 2 };
+    const content = tasksContent([unmarked(recordOfRows(rows, options))]);
     expect(world.running).toBe(0);
     return { content, text: terminalText(content) };
   }
@@ -198,7 +199,7 @@ describe("the document of tasks", () => {
       }));
       return { ...row, tasks: { base: base!, head: head! } };
     });
-    const options = { command: "", name: "a.bench.js", seed: 1, quads: 20, look: 2 };
+    const options = { command: "", name: "a.bench.js", seed: 1, roundsForVerdict: 2 };
     const content = tasksContent([recordOfRows(rows, options)]);
     expect(content.aside?.[0]).toContain("the intervals are too narrow");
     return terminalText(content).replaceAll(/\s+/g, " ");

@@ -64,8 +64,12 @@ test.for([
 ] as const)("a failure names its side: %s", async ([words, base]) => {
   const made = new Repository({ "a.bench.js": BENCH, "lib.js": base });
   made.commit({ "lib.js": BROKEN });
-  const { code, rows } = await gate(made);
-  expect([code, rows["run"]!.note]).toEqual([4, `${words}: missing is not defined`]);
+  const { code, rows, stderr } = await gate(made);
+  expect([code, rows["run"]!.note]).toEqual([
+    4,
+    `${words}: see the run's log (ReferenceError at lib.js:1)`,
+  ]);
+  expect(stderr).toContain(`${words}: missing is not defined`);
 });
 
 const twoTasks = (rival: string): string => benchOf({ run: "() => lib.run()", rival });
@@ -131,8 +135,11 @@ test("a task that fails on both sides only in the head's file fails the gate", a
 test("a new benchmark file that the base cannot run names the cause", async () => {
   const made = new Repository({ "lib.js": loop(1) });
   made.commit({ "tool.js": "", "a.bench.js": `import "./tool.js";\n${BENCH}` });
-  const { code, rows } = await gate(made);
-  expect([code, rows["run"]!.note]).toEqual([0, expect.stringMatching(/Cannot find .*tool\.js/)]);
+  const { code, stderr } = await gate(made);
+  expect([code, stderr]).toEqual([
+    0,
+    expect.stringMatching(/does not run on the base: Cannot find .*tool\.js/),
+  ]);
 });
 
 test("a failure that only a whole round reaches names its side too", async (context) => {
@@ -170,8 +177,8 @@ test.for(
   const failingLate = (ms: number): string => failingIf("calls === 500", ms);
   const made = new Repository({ "a.bench.js": BENCH, "lib.js": failingLate(baseMs) });
   made.commit({ "lib.js": failingLate(headMs) });
-  const { code, rows } = await made.gate("--base", "HEAD~1");
-  expect([code, rows["run"]!.note]).toEqual([4, "both sides fail: full"]);
+  const { code, stderr } = await made.gate("--base", "HEAD~1");
+  expect([code, stderr]).toEqual([4, expect.stringContaining("both sides fail: full")]);
 });
 
 test.for(
@@ -190,8 +197,8 @@ test.for(
 )("a head that fails %s is no repair", async ([, base, head]) => {
   const made = new Repository({ "a.bench.js": BENCH, "lib.js": base });
   made.commit({ "lib.js": head });
-  const { code, rows } = await made.gate("--base", "HEAD~1");
-  expect([code, rows["run"]!.note]).toEqual([4, "both sides fail: full"]);
+  const { code, stderr } = await made.gate("--base", "HEAD~1");
+  expect([code, stderr]).toEqual([4, expect.stringContaining("both sides fail: full")]);
 });
 
 test("a failed clean-up gets a warning, and is no repair", async () => {
@@ -202,8 +209,8 @@ test("a failed clean-up gets a warning, and is no repair", async () => {
   const unclean = `${loop(1)}\nexport function close() { throw new Error("still open"); }`;
   const made = new Repository({ "a.bench.js": bench, "lib.js": BROKEN });
   made.commit({ "lib.js": unclean });
-  const { code, rows, stderr } = await made.gate("--base", "HEAD~1");
-  expect([code, rows["run"]!.note]).toEqual([4, "both sides fail: still open"]);
+  const { code, stderr } = await made.gate("--base", "HEAD~1");
+  expect([code, stderr]).toEqual([4, expect.stringContaining("both sides fail: still open")]);
   expect(stderr).toMatch(/the clean-up of run in a\.bench\.js fails: still open/);
 });
 
@@ -213,8 +220,8 @@ test("a clean-up that fails only in the head fails the gate", async () => {
   made.commit({
     "lib.js": `${loop(1)}\nexport function close() { throw new Error("still open"); }`,
   });
-  const { code, rows } = await made.gate("--base", "HEAD~1");
-  expect([code, rows["run"]!.note]).toEqual([4, expect.stringContaining("still open")]);
+  const { code, stderr } = await made.gate("--base", "HEAD~1");
+  expect([code, stderr]).toEqual([4, expect.stringMatching(/the base does not: .*still open/)]);
 });
 
 test("a broken base excuses no broken head", async (context) => {

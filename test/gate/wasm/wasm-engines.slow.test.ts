@@ -41,7 +41,7 @@ function measured(cwd: string, engines = ENGINES, folder = "f", env = {}) {
   const record = wasmRecordSchema.parse(JSON.parse(stdout));
   const { rows } = record.engines![0]!;
   expect(rows.map(({ version }) => version)).toEqual(engines.map(({ version }) => version));
-  return { code, rows, record };
+  return { code, rows, record, stderr };
 }
 
 it.each(sample(["bloom-dedup", "merkle-diff"], 1))("times %s", (kernel) => {
@@ -72,29 +72,31 @@ it.skipIf(BROWSERS.length === 0)("names the request that has failed in a browser
   const glue = `const bytes = await (await fetch("first.wasm")).arrayBuffer();
     export const { first } = (await WebAssembly.instantiate(bytes)).instance.exports;`;
   const cwd = functionProject("./glue.js", { files: { "f/glue.js": glue } });
-  for (const { reason } of measured(cwd, BROWSERS).rows)
-    expect(reason).toMatch(/^it requests first\.wasm.*-sEXPORT_ES6/);
+  const { rows, stderr } = measured(cwd, BROWSERS);
+  for (const { status } of rows) expect(status).toBe("failed");
+  expect(stderr).toMatch(/it requests first\.wasm.*-sEXPORT_ES6/);
 });
 
 it("loses only the row of an engine that crashes, or that lacks a Node module", () => {
   const [, wasm, files] = FORMS[3]!;
   const ts = 'if (globalThis.Bun) process.kill(process.pid, "SIGKILL")';
-  const { code, rows } = measured(functionProject(wasm, { files, ts }));
+  const { code, rows, stderr } = measured(functionProject(wasm, { files, ts }));
   const skipped = { status: "skipped", reason: "it needs node:fs" };
-  const bun = { status: "failed", reason: "its process ended (SIGKILL)" };
+  const bun = { status: "failed" };
+  expect(stderr.includes("its process ended (SIGKILL)")).toBe(
+    ENGINES.some(({ engine }) => engine === "bun"),
+  );
   const expected = { node: { status: "timed" }, bun, chromium: skipped, firefox: skipped };
   expect(rows).toMatchObject(ENGINES.map(({ engine }) => expected[engine]));
   expect(code).toBe(0);
 });
 
 it("compares results in each engine, modified arguments included", () => {
-  const { code, rows } = measured(
+  const { code, rows, stderr } = measured(
     functionProject("./first.wasm", { ts: "if (bytes[1] === 3) bytes[5] = 0" }),
   );
-  for (const row of rows) {
-    expect(row).toMatchObject({ status: "differs", points: [] });
-    expect(row.reason).toContain("changedArguments[0][5]: ts gives 0, wasm gives 3");
-  }
+  for (const row of rows) expect(row).toMatchObject({ status: "differs", points: [] });
+  expect(stderr).toContain("changedArguments[0][5]: ts gives 0, wasm gives 3");
   expect(code).toBe(4);
 });
 
@@ -108,8 +110,10 @@ it("names the likely cause of a difference, and the error of an import", () => {
   });
   const [digits] = measured(cwd, ENGINES.slice(0, 1), "digits").rows;
   expect(digits!.reason).toMatch(/64 of 64 inputs.*round the result in digest/);
-  for (const row of measured(cwd, ENGINES, "throws").rows)
-    expect(row).toMatchObject({ status: "failed", reason: "it cannot be loaded: no module" });
+  const { rows, stderr } = measured(cwd, ENGINES, "throws");
+  for (const row of rows)
+    expect(row).toMatchObject({ status: "failed", reason: "see the run's log" });
+  expect(stderr).toContain("it cannot be loaded: no module");
 });
 
 it("keeps a function's writes away from the project's large data", () => {
@@ -129,10 +133,10 @@ it.each(sample([undefined, "production"], 1))("gives all engines NODE_ENV=%s", (
   const cwd = projectWith([], {
     ".env": "NODE_ENV=dotenv",
     "f/wasm-inputs.ts": `export const name = "f", sizes = [1], input = () => [];
-      export const ts = () => String(process.env.NODE_ENV), wasm = () => "";`,
+      export const ts = () => Number(process.env.NODE_ENV === ${JSON.stringify(NODE_ENV)}), wasm = () => 1;`,
   });
   const { rows, record } = measured(cwd, ENGINES, "f", { NODE_ENV });
-  for (const { reason } of rows) expect(reason).toContain(`ts gives "${NODE_ENV}"`);
+  for (const row of rows) expect(row, row.reason).toMatchObject({ status: "timed" });
   expect(record.nodeEnv).toBe(NODE_ENV ?? null);
 });
 
@@ -160,8 +164,8 @@ it("finds an element that WASM does not write to a buffer that both sides share"
       export const name = "fill", sizes = [9], input = (size: number, seed: number) => [seed];
       export const ts = (value: number) => out.fill(value), wasm = (value: number) => out.fill(value, 0, 8);`,
   });
-  const { code, rows } = measured(cwd, ENGINES.slice(0, 1));
-  expect(rows[0]!.reason).toContain("at result[8]");
+  const { code, stderr } = measured(cwd, ENGINES.slice(0, 1));
+  expect(stderr).toContain("at result[8]");
   expect(code).toBe(4);
 });
 

@@ -9,7 +9,7 @@ import { SideFolder } from "../../project/folder.js";
 import type { SuiteTask } from "../../tasks/suites/task.js";
 import { uniform } from "../../verdicts/random.js";
 import { shortDigest } from "../../sides/changes/log.js";
-import { secretMask, shownMessage } from "../../sides/copies/origins.js";
+import { terminalOnly, valueText } from "../../../shared/terminal-only.js";
 import { spiedTask } from "./spy.js";
 
 /**
@@ -18,11 +18,9 @@ import { spiedTask } from "./spy.js";
  *     result          {ids}
  *     result.ids      a list of 1
  *     result.ids[0]   7
- *
- * `shown` replaces a text that has a secret. The short text may have only its start, which could not be masked later.
  */
 export type ResultSummary = readonly Part[];
-type Part = readonly [path: string, text: string, shown?: string];
+type Part = readonly [path: string, text: string];
 
 const PARTS_MAX = 200;
 const TEXT_CHARS_MAX = 30;
@@ -53,7 +51,7 @@ export async function resultsOfCalls(
       isCalling = true;
     },
     onResult(result) {
-      results.push(summarise(result, withoutCheckoutPath, secretMask()));
+      results.push(summarise(result, withoutCheckoutPath));
     },
   });
   try {
@@ -75,24 +73,22 @@ export function changedResult(
   head: readonly ResultSummary[],
 ): string | null {
   for (const [call, baseSummary] of base.entries()) {
-    const headParts = new Map(head[call]?.map(([path, ...texts]) => [path, texts]));
-    for (const [path, baseText, before = baseText] of baseSummary) {
-      const [headText, after = headText] = headParts.get(path) ?? [];
-      if (headText !== undefined && headText !== baseText)
-        return shownMessage(`in call ${call + 1}, ${path} changed from ${before} to ${after}`);
+    const headParts = new Map(head[call]);
+    for (const [path, before] of baseSummary) {
+      const after = headParts.get(path);
+      if (after === undefined || after === before) continue;
+      const part = `result${valueText(path.slice("result".length))}`;
+      const change = `, ${part} changed from ${valueText(before)} to ${valueText(after)}`;
+      return `in call ${call + 1}${terminalOnly(change)}`;
     }
   }
   return null;
 }
 
-/**
- * @param withoutCheckoutPath removes the checkout's path from a string, since it differs between base and head
- * @param mask takes secrets out of a string that may be shown
- */
+/** @param withoutCheckoutPath removes the checkout's path from a string, since it differs between base and head */
 export function summarise(
   result: unknown,
   withoutCheckoutPath: (text: string) => string,
-  mask = (text: string): string => text,
 ): ResultSummary {
   const queue = [{ path: "result", value: result }];
   const summary: Part[] = [];
@@ -100,10 +96,7 @@ export function summarise(
   for (const { path, value } of queue) {
     const neutral = typeof value === "string" ? withoutCheckoutPath(value) : value;
     const { text, children = [] } = describe(neutral);
-    const safe = mask(text);
-    summary.push(
-      safe === text ? [path, shortText(text)] : [path, shortText(text), shortText(safe)],
-    );
+    summary.push([path, shortText(text)]);
     for (const child of children) {
       if (queue.length === PARTS_MAX) break;
       queue.push({ path: path + child.pathSuffix, value: child.value });

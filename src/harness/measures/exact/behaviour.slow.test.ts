@@ -9,6 +9,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { timingRowSchema } from "../../../records/timing/record.js";
 import { behaviourRows } from "./behaviour.js";
 import { withVerdicts } from "../../verdicts/verdicts.js";
+import { terminalOnly } from "../../../shared/terminal-only.js";
 
 const root = mkdtempSync(join(tmpdir(), "hearsay-test-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -107,7 +108,7 @@ describe("behaviourRows", () => {
     const breaks = folder("g", { push: 5 }, { end: 'console.error("boom"); process.exit(4);' });
     const failed = await behaviourRows(works, breaks, undefined);
     expect(failed.map(({ status }) => status)).toEqual(Array(4).fill("failed"));
-    expect(failed[0]!.note).toBe("its command line failed: boom");
+    expect(failed[0]!.note).toBe(`its command line failed: ${terminalOnly("boom")}`);
     expect((await linesOf(breaks, works))[0]).toContain("missing-base");
     expect((await linesOf(breaks, breaks))[0]).toMatch(/^protocol\/none rounds failed/);
   });

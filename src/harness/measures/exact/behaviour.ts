@@ -20,6 +20,7 @@ import { isProgram } from "../../tasks/processes/messages.js";
 import { isHearsayRepository } from "../../tasks/suites/find.js";
 import { plainVerdict } from "../../verdicts/verdicts.js";
 import { isSelected } from "../../project/names.js";
+import { terminalOnly } from "../../../shared/terminal-only.js";
 import { shownMessage } from "../../sides/copies/origins.js";
 
 const execFileAsync = promisify(execFile);
@@ -263,7 +264,7 @@ async function runProtocols(
       shownMessage(stderr.trim() || message)
         .split("\n")
         .at(-1) ?? "";
-    return { byProtocol: new Map(), failure: `its command line failed: ${lastLine}` };
+    return { byProtocol: new Map(), failure: `its command line failed: ${terminalOnly(lastLine)}` };
   }
 }
 

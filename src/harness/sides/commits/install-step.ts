@@ -4,9 +4,9 @@
  */
 import fs from "node:fs";
 import { join } from "node:path";
-import { dump, load } from "js-yaml";
 import { foldersUpFrom, isFile } from "../../../shared/paths.js";
 import { readTextFile } from "../../../shared/text/file.js";
+import { parseYaml } from "../../../shared/text/yaml.js";
 import { isIn } from "../../project/disk.js";
 import { runStep, type StepOptions } from "./step.js";
 
@@ -30,9 +30,9 @@ function variablesOf(line: string): NodeJS.ProcessEnv {
 /** Each takes those settings out of its file that load code or name such a folder, and that no variable overrides. */
 const FILTERS: Readonly<Record<string, (text: string) => string>> = {
   ".yarnrc.yml": (text) => {
-    const settings = Object.entries(load(text.trim() || "{}") ?? {});
+    const settings = Object.entries(parseYaml(".yarnrc.yml", text).value ?? {});
     const loadsCode = (name: string) => name === "plugins" || name === "enableConstraintsChecks";
-    return dump(Object.fromEntries(settings.filter(([name]) => !loadsCode(name))));
+    return JSON.stringify(Object.fromEntries(settings.filter(([name]) => !loadsCode(name))));
   },
   ".yarnrc": (text) => text.replaceAll(/^.*modules-folder.*$/gm, ""),
   "bunfig.toml": (text) => text.replaceAll(/\bscanner(?=["']?\s*=)/g, "unused"),

@@ -123,10 +123,6 @@ export class CommitSide extends Side {
     );
   }
 
-  protected override envFiles(): readonly string[] {
-    return this.#envFiles;
-  }
-
   /** Copies packages, and points the commit's links at copies of their targets. Call it right after the checkout. */
   async fill(installations: readonly Installation[]): Promise<void> {
     const lister = new Lister([this.repository]);

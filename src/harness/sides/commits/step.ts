@@ -16,7 +16,7 @@ export interface StepOptions {
 
 /**
  * The step runs in a process group of its own, so that its compilers end with it.
- * @throws Error with its output, less its secrets
+ * @throws Error with its output
  */
 export async function runStep(program: string, options: StepOptions): Promise<void> {
   const { cwd, env, args, signal, graceMs } = options;
@@ -45,7 +45,8 @@ export async function runStep(program: string, options: StepOptions): Promise<vo
   let grace: NodeJS.Timeout | undefined;
   const stopStep = (): void => {
     if (graceMs === undefined) return killStep();
-    sendToStep("SIGINT");
+    // Windows can only kill a process, but there the console has passed Ctrl-C on.
+    if (process.platform !== "win32") sendToStep("SIGINT");
     grace = setTimeout(killStep, graceMs);
   };
   signal?.addEventListener("abort", stopStep);

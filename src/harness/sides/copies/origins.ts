@@ -1,7 +1,7 @@
 /** Maps the folder in which a side runs back to the user's original folders. */
 import { pathToFileURL } from "node:url";
+import { terminalOnly } from "../../../shared/terminal-only.js";
 import { isIn } from "../../project/disk.js";
-import { maskOf, type Variables } from "./masking.js";
 
 /** A project or other data of the user, and what replaces it for one side. */
 export interface CopiedTree {
@@ -26,8 +26,6 @@ export interface OpenCopy {
   /** Whether the side has links to data beyond the limit of a copy. */
   readonly hasLinkedData: boolean;
   readonly trees: readonly CopiedTree[];
-  /** The variables of the user's env files. */
-  readonly secrets: readonly Variables[];
   /** @param scripted the variables that the project's script adds */
   guard(scripted: NodeJS.ProcessEnv): Promise<SideGuard>;
 }
@@ -49,7 +47,7 @@ export async function guardOf(
   return openCopies.get(writableIn(root)?.[0] ?? "")?.guard(scripted);
 }
 
-/** Makes a message name the user's files instead of their copies, and variables instead of their secret values. */
+/** Makes a message name the user's files instead of their copies. */
 export function shownMessage(message: string): string {
   let text = message;
   for (const [mirror, { trees }] of openCopies) {
@@ -59,22 +57,25 @@ export function shownMessage(message: string): string {
     }
     text = text.replaceAll(mirror, "");
   }
-  return secretMask()(text);
-}
-
-/** Masks the environment's values, and those in the env files of the open sides. */
-export function secretMask(): (text: string) => string {
-  return maskOf([...openCopies.values()].flatMap(({ secrets }) => secrets));
+  return text;
 }
 
 /** The fields of a process's reply that hold messages. Other texts are names, paths and hashes, which must stay. */
-const MESSAGE_FIELD = /^(failure|cleanUpError|refusal|reason|notes|warnings|input)$/;
+const MESSAGE_FIELD = /^(refusal|notes|warnings|input)$/;
+/** These hold the message of an error, which may be the project's own. */
+const ERROR_FIELD = /^(failure|cleanUpError)$/;
 
-/** Applies `shownMessage` to every message in a process's reply, at any depth. It changes the reply. */
-export function withShownMessages<T>(reply: T, isMessage = false): T {
+/**
+ * Applies `shownMessage` to every message in a process's reply, at any depth. It changes the reply.
+ * @param isOfProject whether the process runs a project's code, whose errors no record may have
+ */
+export function withShownMessages<T>(reply: T, isOfProject: boolean, field = ""): T {
+  if (typeof reply === "string" && ERROR_FIELD.test(field))
+    return (isOfProject ? terminalOnly(shownMessage(reply)) : shownMessage(reply)) as T;
+  const isMessage = MESSAGE_FIELD.test(field);
   if (typeof reply === "string") return isMessage ? (shownMessage(reply) as T) : reply;
   if (typeof reply !== "object" || reply === null) return reply;
-  for (const field in reply)
-    reply[field] = withShownMessages(reply[field], isMessage || MESSAGE_FIELD.test(field));
+  for (const inner in reply)
+    reply[inner] = withShownMessages(reply[inner], isOfProject, isMessage ? field : inner);
   return reply;
 }

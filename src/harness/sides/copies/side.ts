@@ -19,14 +19,13 @@ import { isIn, realPath, remove, statsOf } from "../../project/disk.js";
 import { Edits, warnOfOriginals } from "./edits.js";
 import { neededData, NoRoom, ROOM_ADVICE } from "./left-out.js";
 import { LinkedOriginals } from "./linked.js";
-import type { Variables } from "./masking.js";
 import { Mirror, rootOf } from "./mirror.js";
 import { withLog } from "./neighbours.js";
 import { firstFew, labelsOf, warn, withSize } from "./notices.js";
 import { openCopies, type CopiedTree, type OpenCopy, type SideGuard } from "./origins.js";
 import { isProject } from "./projects.js";
 import { bytesOf, COPIED_BYTES_MAX, fit, leavesOf, type Data } from "./room.js";
-import { readEnvFiles, secretsIn } from "./secrets.js";
+import { secretsIn } from "./secrets.js";
 import { storeWithRoom, type CopyStore, type Slot } from "./store.js";
 import { isProgram, isStandIn, Lister, type Entry, type Listing } from "./tree.js";
 import { redirectValue, SYSTEM_VARIABLE } from "./variables.js";
@@ -77,7 +76,6 @@ export class Side implements OpenCopy {
   readonly #slot: Slot;
   readonly #mirror: Mirror;
   readonly #guards = new Map<string, Promise<SideGuard>>();
-  #secrets: Variables[] | undefined;
   #bytes = 0;
   #isSurrounded = false;
 
@@ -104,15 +102,6 @@ export class Side implements OpenCopy {
   get trees(): CopiedTree[] {
     const originals = new Set([...this.#mirror.tops, ...(this.plan.reachable ?? [])]);
     return [...originals].map((original) => ({ original, copy: this.copyOf(original) }));
-  }
-
-  get secrets(): readonly Variables[] {
-    return (this.#secrets ??= readEnvFiles(this.envFiles()));
-  }
-
-  /** The user's env files that the benchmarks get. */
-  protected envFiles(): readonly string[] {
-    return this.plan.reusable.flatMap(secretsIn);
   }
 
   copyOf(path: string): string {

@@ -3,6 +3,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { takeLoaderWarnings } from "../../../shared/loader/warnings.js";
 import { exit } from "../suites/script.js";
 import { hasReported, isInTurns, send } from "./guard.js";
+import { classAndPlace } from "./thrown.js";
+
+/** The fields of a request that loads a file. */
+interface Loading {
+  readonly root?: string | null;
+  readonly vite?: string | null;
+  readonly source?: Loading;
+  readonly loader?: Loading;
+}
 
 /** The time that a confined file gets to clean up. */
 const CLOSE_MS_MAX = 10_000;
@@ -40,10 +49,18 @@ export function answerRequests<Request extends { readonly ask: string }>(
   missingReply = missing;
   const finish = (): Promise<unknown> | undefined => restOfFile?.();
   let latest: Promise<void> = Promise.resolve();
-  process.on("message", (request: Request) => {
+  let root: string | undefined;
+  let usesVite = false;
+  const failureOf = (error: unknown) => ({
+    failure: String((error as Error | null)?.message ?? error),
+    thrown: classAndPlace(error, root, usesVite),
+  });
+  process.on("message", (request: Request & Loading) => {
+    root = (request.source ?? request).root ?? root;
+    usesVite ||= Boolean((request.loader ?? request).vite);
     const reply = request.ask === "close" ? answer(request).finally(finish) : answer(request);
     latest = reply
-      .catch((error: unknown) => ({ failure: String((error as Error | null)?.message ?? error) }))
+      .catch(failureOf)
       // A warning, such as for a tsconfig.json that cannot be read, may explain a failure.
       .then((fields) => send({ ...fields, warnings: takeLoaderWarnings() }));
   });

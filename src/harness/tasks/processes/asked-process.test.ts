@@ -7,7 +7,7 @@ import { AskedProcess, forkChild } from "./asked-process.js";
 import { collectingStops, type Stop } from "./stops.js";
 
 const MIRROR = "/mirror";
-const newCopy = () => ({ trees: [], secrets: [] }) as unknown as OpenCopy;
+const newCopy = () => ({ trees: [] }) as unknown as OpenCopy;
 
 it.for([
   ["is still open", (): void => undefined, ["a.bench.js"]],

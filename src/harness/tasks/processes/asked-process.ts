@@ -73,8 +73,10 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
     this.#suite = suite;
     this.#child = child;
     this.#confinement = Confinement.of(child);
-    // The child runs working copies of the user's files, but a message should name the originals, and no secret.
-    child.on("message", (sent: Reply & GuardNotice) => this.#receive(withShownMessages(sent)));
+    // The child runs working copies of the user's files, but a message should name the originals.
+    child.on("message", (sent: Reply & GuardNotice) =>
+      this.#receive(withShownMessages(sent, this.#confinement !== undefined)),
+    );
     child.on("error", (error) => this.#end(error));
     child.on("exit", (code, signal) => {
       const reason = `its process ended (${signal ?? `exit ${code}`})`;
@@ -122,7 +124,9 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
     else if (this.#child.connected) this.#child.disconnect();
   }
 
-  #receive(reply: Reply & GuardNotice & { readonly warnings?: Warnings }): void {
+  #receive(
+    reply: Reply & GuardNotice & { readonly warnings?: Warnings; readonly thrown?: string },
+  ): void {
     if (reply.unreached !== undefined) {
       this.#confinement!.unreached = reply.unreached;
       return;
@@ -138,8 +142,9 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
     if (reply.warnings !== undefined) announceWarnings(reply.warnings);
     const waiting = this.#waiting;
     this.#waiting = undefined;
-    if (reply.failure === undefined) waiting?.resolve(reply);
-    else waiting?.reject(new Error(reply.failure));
+    if (reply.failure === undefined) return waiting?.resolve(reply);
+    const thrown = reply.thrown === undefined ? "" : ` (${reply.thrown})`;
+    waiting?.reject(new Error(reply.failure.replace(/(?=\n|$)/, () => thrown)));
   }
 
   /** The request under way fails when the child replies or exits. */

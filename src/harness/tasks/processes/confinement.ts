@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { firstLineOf } from "../../../shared/errors.js";
+import { terminalOnly } from "../../../shared/terminal-only.js";
 import { namesIn, realPath, remove } from "../../project/disk.js";
 import { protection, type Protection } from "../../project/protection.js";
 import { markerOf } from "../../sides/copies/left-out.js";
@@ -116,7 +117,10 @@ export class Confinement {
       process.execPath,
       ...(this.#protection === "restricted" ? restrictions(folders, this.#isViteServer) : []),
     ];
-    const child = fork({ ...options, env, execPath, execArgv: [...args, ...options.execArgv!] });
+    // Windows ends any other child with its parent, as after a second Ctrl-C. This one must reach its file's end.
+    const detached = this.takesTurns || options.detached === true;
+    const execArgv = [...args, ...options.execArgv!];
+    const child = fork({ ...options, env, execPath, execArgv, detached });
     Confinement.#ofChild.set(child, this);
     return child.once("exit", (code) => {
       this.#hasEndedWell = code === 0;
@@ -158,10 +162,11 @@ export class Confinement {
   refused(pid: number, failure = ""): string | undefined {
     const kind = this.#protection;
     if (kind === "in turns") return undefined;
-    if (this.unreached.length > 0) return `a connection (${this.unreached[0]})`;
+    if (this.unreached.length > 0) return `a connection (${terminalOnly(this.unreached[0]!)})`;
     const line = failure.split("\n").find((each) => REFUSED[kind].test(each));
     // Node's advice names a flag that hearsay does not pass on.
-    if (line !== undefined) return `access (${line.replace(/ Use --allow-.*/, "").trim()})`;
+    if (line !== undefined)
+      return `access (${terminalOnly(line.replace(/ Use --allow-.*/, "").trim())})`;
     return kind === "isolated" && hasRefusedConnection(`/proc/${pid}/net/snmp`)
       ? "a connection"
       : undefined;

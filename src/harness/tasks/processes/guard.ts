@@ -8,6 +8,7 @@ import { createRequire, syncBuiltinESMExports } from "node:module";
 import type { Socket } from "node:net";
 import { BroadcastChannel, isMainThread } from "node:worker_threads";
 import { onServiceThread } from "../../../shared/service-thread.js";
+import { terminalOnly } from "../../../shared/terminal-only.js";
 import { interceptCalls, interceptFs } from "../../sides/copies/intercept.js";
 import type { SideGuard } from "../../sides/copies/origins.js";
 import { watchMissedFiles, watchPointers } from "../../sides/copies/reads.js";
@@ -43,6 +44,8 @@ const protection = process.env["HEARSAY_PROTECTION"] as Protection | undefined;
 export const isIsolated = protection === "isolated";
 /** Whether this process has the user's real data, so that its file must run to its end. */
 export const isInTurns = protection === "in turns";
+// Only the parent acts on Ctrl-C, which a Windows console sends to all of its processes.
+if (protection !== undefined) process.on("SIGINT", () => undefined);
 
 let sendToParent: ((message: object, done: () => void) => unknown) | undefined =
   process.send?.bind(process);
@@ -129,7 +132,10 @@ export function restrict({ isViteServer = false, keepsThreads = false } = {}): v
   for (const scope of ["net", "child"]) process.permission.drop(scope);
   if (!keepsThreads) process.permission.drop("worker");
   const refuse = (what: string, resource?: unknown): void =>
-    halt("access", typeof resource === "string" && resource ? `${what} (${resource})` : what);
+    halt(
+      "access",
+      typeof resource === "string" && resource ? `${what} (${terminalOnly(resource)})` : what,
+    );
   for (const [scope, what] of Object.entries(SCOPES))
     subscribe(`node:permission-model:${scope}`, (message) => {
       const { permission, resource } = message as { permission: string; resource: string };

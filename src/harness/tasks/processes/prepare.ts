@@ -7,7 +7,6 @@ import { findDifference, type SideResults } from "../suites/difference.js";
 import type { Sides } from "../../project/names.js";
 import type { Reply } from "./messages.js";
 import { onBoth, type Children, type Pair } from "./pair.js";
-import { secretMask } from "../../sides/copies/origins.js";
 
 interface Mismatch {
   readonly status: "incorrect" | "missing-base" | "missing-head";
@@ -104,5 +103,5 @@ function findTaskDifference(
     digests: replies[side].digests ?? [],
     show: async (call) => (await children[side].ask({ ask: "result", call })).result!,
   });
-  return findDifference(resultsOf("base", "the base"), resultsOf("head", "the head"), secretMask());
+  return findDifference(resultsOf("base", "the base"), resultsOf("head", "the head"));
 }

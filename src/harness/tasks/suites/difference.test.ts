@@ -3,9 +3,11 @@
  * both values.
  */
 import { expect, it } from "vitest";
+import { published, revealed } from "../../../shared/terminal-only.js";
 import { findDifference, KeptResults } from "./difference.js";
 import { shapeOf } from "./shape.js";
 import { usualDifference } from "./usual-differences.js";
+import { unmarked } from "../../../../test/marks.js";
 
 async function noteOf(a: readonly unknown[], b: readonly unknown[]): Promise<string | undefined> {
   const base = new KeptResults("a");
@@ -61,11 +63,11 @@ it.each<[unknown, unknown, string]>([
     ': a gives "1970-01-01T00:00:00.000Z", b gives "1970-01-01T00:00:00.001Z"',
   ],
 ])("%o differs from %o", async (a, b, text) => {
-  expect(await noteOf([a], [b])).toBe(`results differ${text}`);
+  expect(unmarked(await noteOf([a], [b]))).toBe(`results differ${text}`);
 });
 
 it("counts the distinct inputs of repeating calls that both sides made", async () => {
-  expect(await noteOf([1, 2, 3, 1, 2, 3, 1], [1, 5, 6, 1, 5, 6])).toBe(
+  expect(unmarked(await noteOf([1, 2, 3, 1, 2, 3, 1], [1, 5, 6, 1, 5, 6]))).toBe(
     "results differ for 2 of 3 inputs, first in call 2: a gives 2, b gives 5",
   );
   expect(await noteOf([1, 2, 3], [1, 2])).toBeUndefined();
@@ -109,12 +111,11 @@ it.each<[unknown, unknown, string | null]>([
   expect(found?.slice(0, start?.length) ?? null).toBe(start);
 });
 
-it("masks a text before it is shortened", async () => {
-  const secret = "k3y".repeat(100);
-  const base = new KeptResults("a");
-  const head = new KeptResults("b");
-  base.add({ urls: ["none"] });
-  head.add({ urls: [secret] });
-  const found = await findDifference(base, head, (text) => text.replace(secret, () => "$KEY"));
-  expect(found?.note).toContain('b gives "$KEY"');
+it("gives a log no text of results or inputs, and a record no value", async () => {
+  const [base, head] = ["a", "b"].map((name) => new KeptResults(name, () => "k3y"));
+  base!.add({ k3y: ["none"] });
+  head!.add({ k3y: ["k3y".repeat(100)] });
+  const { note } = (await findDifference(base!, head!))!;
+  expect(revealed(note)).toMatch(/input <text>, at result<text>: a gives <text>, b gives <text>/);
+  expect(published(note)).toBe("results differ: see the run's log");
 });

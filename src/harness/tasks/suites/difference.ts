@@ -3,6 +3,7 @@
  * process, so results are compared by their digests (hashes). Only the first two that differ are fetched in full.
  */
 import { deserialize, serialize } from "node:v8";
+import { terminalOnly, valueText } from "../../../shared/terminal-only.js";
 import { usualDifference } from "./usual-differences.js";
 import { digestOf, firstDifference, preview, shapeOf, weightOf, type Shape } from "./shape.js";
 
@@ -68,7 +69,7 @@ export class KeptResults implements SideResults {
 /** A short text of any value. */
 export function previewOf(value: unknown): string {
   try {
-    return preview(shapeOf(value));
+    return valueText(preview(shapeOf(value)));
   } catch {
     return `(${typeof value})`;
   }
@@ -92,13 +93,11 @@ interface Tally {
 /**
  * Describes the first difference in a note such as this:
  * "results differ for 2 of 8 calls, first in call 3, at result.rows[2]: the base gives 1, the head gives 2"
- * @param mask takes secrets out of each text of a result, before that is shortened
  * @returns null when all calls that both sides made have equal results
  */
 export async function findDifference(
   base: SideResults,
   head: SideResults,
-  mask = (text: string): string => text,
 ): Promise<ResultDifference | null> {
   const tally = tallyDifferences(base.digests, head.digests);
   if (tally === null) return null;
@@ -107,16 +106,15 @@ export async function findDifference(
   const baseResult = await base.show(call);
   const headResult = await head.show(call);
   const { path, baseText, headText, likelyCause } = compareResults(
-    decodeShape(baseResult, mask),
-    decodeShape(headResult, mask),
+    decodeShape(baseResult),
+    decodeShape(headResult),
     digests,
   );
-  const where = whereText(tally, baseResult.input ?? headResult.input, path);
+  const input = baseResult.input ?? headResult.input;
   const values = `${base.name} gives ${baseText}, ${head.name} gives ${headText}`;
-  return {
-    digests,
-    note: `results differ${where}: ${values}${likelyCause ? `. ${likelyCause}` : ""}`,
-  };
+  const details = terminalOnly(`${placeText(tally, input, path)}: ${values}`);
+  const cause = likelyCause ? `. ${likelyCause}` : "";
+  return { digests, note: `results differ${countText(tally, input !== null)}${details}${cause}` };
 }
 
 /** Compares the digests of the calls that both sides made. Null if all are equal. */
@@ -154,36 +152,29 @@ function compareResults(
   const digestTexts = [`digest ${digests.base}`, `digest ${digests.head}`] as const;
   const hasShapes = baseShape !== null && headShape !== null;
   const difference = hasShapes ? firstDifference(baseShape, headShape) : null;
-  const [baseText, headText] = difference?.values ?? digestTexts;
+  const [baseText, headText] = difference?.values.map(valueText) ?? digestTexts;
   const likelyCause = hasShapes ? usualDifference(baseShape, headShape) : null;
   return { path: difference?.path, baseText, headText, likelyCause };
 }
 
-function decodeShape({ shape }: ShownResult, mask: (text: string) => string): Shape | null {
-  const maskAll = (part: Shape): Shape => {
-    if (typeof part !== "object") return typeof part === "string" ? mask(part) : part;
-    const items = part.items instanceof Float64Array ? part.items : part.items.map(maskAll);
-    return { ...part, keys: part.keys.map(mask), items };
-  };
-  return shape === null ? null : maskAll(deserialize(Buffer.from(shape, "base64")) as Shape);
+function decodeShape({ shape }: ShownResult): Shape | null {
+  return shape === null ? null : (deserialize(Buffer.from(shape, "base64")) as Shape);
+}
+
+/** Such as " for 2 of 8 calls". */
+function countText({ differingCount, comparedCount, resultsRepeat }: Tally, hasInputs: boolean) {
+  const unit = resultsRepeat || hasInputs ? "inputs" : "calls";
+  return comparedCount === 1 ? "" : ` for ${differingCount} of ${comparedCount} ${unit}`;
 }
 
 /**
- * Such as " for 2 of 8 calls, first in call 3, at result.rows[2]".
- * @param callText describes the first differing call and its input, or is null if only its number is known
+ * Such as ", first in call 3, at result.rows[2]".
+ * @param input describes the first differing call and its input, or is null if only its number is known
  */
-function whereText(tally: Tally, callText: string | null, path: string | undefined): string {
-  const { firstDifferingCall, differingCount, comparedCount, resultsRepeat } = tally;
-  if (comparedCount === 1) return placeText(callText, path);
-  const unit = resultsRepeat || callText !== null ? "inputs" : "calls";
-  const place = placeText(callText ?? `call ${firstDifferingCall + 1}`, path);
-  return ` for ${differingCount} of ${comparedCount} ${unit}${place}`;
-}
-
-/** Such as ", first in call 3, at result.rows[2]". */
-function placeText(callText: string | null, path: string | undefined): string {
-  if (!callText) return path ? ` at result${path}` : "";
-  return path ? `, first in ${callText}, at result${path}` : `, first in ${callText}`;
+function placeText(tally: Tally, input: string | null, path: string | undefined): string {
+  const call = input ?? (tally.comparedCount === 1 ? "" : `call ${tally.firstDifferingCall + 1}`);
+  const place = path ? ` at result${valueText(path)}` : "";
+  return call ? `, first in ${call}${place && ","}${place}` : place;
 }
 
 /**

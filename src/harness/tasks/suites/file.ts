@@ -12,6 +12,7 @@ import { setSourceMapsSupport } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { setFlagsFromString } from "node:v8";
+import { terminalOnly } from "../../../shared/terminal-only.js";
 import { firstLineOf } from "../../../shared/errors.js";
 import { collectOnlyWhenFull } from "../timer/garbage.js";
 import { SourceError } from "../../../shared/loader/compile.js";
@@ -26,8 +27,7 @@ import type { Batch, Collector } from "./collector.js";
 import { collectMitata } from "./tools/mitata.js";
 import { collectNodeBench } from "./tools/node-bench.js";
 import { loadAsMain, preload } from "./modules.js";
-import { benchId, isWasmInputs } from "../../project/names.js";
-import { withPlace } from "./load-error.js";
+import { benchId, isWasmInputs, withoutLogin } from "../../project/names.js";
 import { exit, QUIET_MS, refuseSynchronousRun, Script } from "./script.js";
 import { collectBenchmarkJs } from "./tools/benchmark.js";
 import { OtherTool, refuseOtherTools, toolOf } from "../../project/tools.js";
@@ -86,7 +86,7 @@ export function listSuite(source: SuiteFile, loader: SuiteLoader): Promise<Listi
   // An error's stack then has the lines of the sources.
   setSourceMapsSupport(true);
   return listBenches(source, loader).catch((error: unknown) => {
-    if (!(error instanceof OtherTool)) throw withPlace(error, source.root);
+    if (!(error instanceof OtherTool)) throw error;
     return { benches: [], notes: [], neverEnds: false, refusal: error.message };
   });
 }
@@ -149,7 +149,8 @@ export function openBatch(
     },
     // Vitest knows a repeated group by its declared name, without the suffix. In turns, any test may restore data.
     wants: (path) =>
-      !isInTurns && [bench, bench.replace(REPEAT_SUFFIX, "")].includes(benchId(suite, path)),
+      !isInTurns &&
+      [bench, bench.replace(REPEAT_SUFFIX, "")].includes(benchId(suite, path.map(withoutLogin))),
     note: (line) => void notes.add(line),
   }).then(
     () => opened.resolve(null),
@@ -200,7 +201,7 @@ async function runFile(
   const mustEnd = isInTurns && toolOf(join(source.root, source.suite)).host === "node";
   if (mustEnd) refuseSynchronousRun(join(source.root, source.suite));
   const reallyExit = (failure: string | undefined): never => {
-    if (failure !== undefined) report("end", `it failed: ${failure}`);
+    if (failure !== undefined) report("end", `it failed: ${terminalOnly(failure)}`);
     else if (progress.isPaused) report("end", "it called process.exit() while a task was timed");
     return replyAndExit(listener.replyAtExit?.());
   };
@@ -216,7 +217,8 @@ async function runFile(
     if (script.beforeExit()) await waitForEnd(script, progress, listener, false);
   } catch (error) {
     script.end(true, noteLateFailure);
-    if (mustEnd && !isLinkError(error)) report("end", `it failed: ${firstLineOf(error)}`);
+    if (mustEnd && !isLinkError(error))
+      report("end", `it failed: ${terminalOnly(firstLineOf(error))}`);
     // An error after the last batch gets only a note: the file may have failed on its placeholder timings.
     const isAfterLastBatch =
       progress.touchesAfterBatch === script.touches &&
@@ -320,7 +322,7 @@ function isLinkError(error: unknown): boolean {
 }
 
 function lateFailureNote(error: unknown): string {
-  const reason = firstLineOf(error);
+  const reason = terminalOnly(firstLineOf(error));
   return `the file failed after running its tasks (${reason}). The cause may be the placeholder timings that hearsay gives it. Any tasks declared after the failure are left out.`;
 }
 
@@ -438,7 +440,9 @@ interface Group {
  */
 export function uniqueNames(): (batch: Batch) => Batch {
   const groupsByPath = new Map<string, Group>();
-  return ({ path, tasks }) => {
+  return (batch) => {
+    const path = batch.path.map(withoutLogin);
+    const tasks = batch.tasks.map((task) => ({ ...task, name: withoutLogin(task.name) }));
     const key = path.join("/");
     const latest = groupsByPath.get(key) ?? { number: 1, taskNames: new Set<string>() };
     const repeatsTask = tasks.some(({ name }) => latest.taskNames.has(name));

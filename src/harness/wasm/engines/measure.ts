@@ -3,6 +3,7 @@
  * function. They share it, because a browser takes longer to start than to measure one.
  */
 import type { EngineRow, FunctionInEngines } from "../../../records/wasm/record.js";
+import { terminalOnly } from "../../../shared/terminal-only.js";
 import { shownMessage } from "../../sides/copies/origins.js";
 import { childSeed, shuffled, uniform } from "../../verdicts/random.js";
 import type { FunctionSources } from "../../tasks/wasm/messages.js";
@@ -98,7 +99,11 @@ export function rowOf(
     if (missingNodeApi)
       return { ...rowWithoutResults, status: "skipped", reason: `it needs ${missingNodeApi}` };
     const reason = shownMessage(failure.reason).split("\n")[0]!.slice(0, REASON_CHARS_MAX);
-    return { ...rowWithoutResults, status: failure.status, reason };
+    return {
+      ...rowWithoutResults,
+      status: failure.status,
+      reason: failure.status === "failed" ? terminalOnly(reason) : reason,
+    };
   }
   const timed = outcomes.filter((outcome) => outcome.status === "timed");
   const points = sizes.flatMap((size) => {

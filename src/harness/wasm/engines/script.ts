@@ -4,6 +4,7 @@
  */
 import { fromHex } from "../../../shared/bytes.js";
 import { median } from "../../../shared/statistics/quantile.js";
+import { terminalOnly, valueText } from "../../../shared/terminal-only.js";
 import { firstDifference, shapeOf, type Shape } from "../../tasks/suites/shape.js";
 import { prepareTask } from "../../tasks/suites/task.js";
 import { usualDifference } from "../../tasks/suites/usual-differences.js";
@@ -92,7 +93,7 @@ async function measureFunction(pairs: Pair[], job: Job, host: EngineHost): Promi
     }
     const found = differences.filter((difference) => difference !== null);
     if (found.length > 0) {
-      const reason = `results differ for ${found.length} of ${differences.length} inputs, first in ${found[0]}`;
+      const reason = `results differ for ${found.length} of ${differences.length} inputs${found[0]}`;
       return { status: "differs", reason };
     }
     fewestInputsCompared = Math.min(fewestInputsCompared, differences.length);
@@ -156,10 +157,13 @@ async function differenceAt({ ts, wasm }: Pair, inputNumber: number): Promise<st
   }
   const found = firstDifference(shapes.ts, shapes.wasm);
   if (found === null) return null;
-  const place = found.path === "" ? "" : `, at result${found.path}`;
-  const values = `ts gives ${found.values[0]}, wasm gives ${found.values[1]}`;
+  const place = found.path === "" ? "" : `, at result${valueText(found.path)}`;
+  const values = `ts gives ${valueText(found.values[0])}, wasm gives ${valueText(found.values[1])}`;
   const likelyCause = usualDifference(shapes.ts!, shapes.wasm!);
-  return `${callText(ts, inputNumber)}${place}: ${values}${likelyCause ? `. ${likelyCause}` : ""}`;
+  return (
+    terminalOnly(`, first in ${callText(ts, inputNumber)}${place}: ${values}`) +
+    (likelyCause ? `. ${likelyCause}` : "")
+  );
 }
 
 /**

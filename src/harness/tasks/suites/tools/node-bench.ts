@@ -3,7 +3,7 @@
  * sample of each benchmark, and hearsay times the benchmark during that sample.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { isInCi } from "../../../project/ci.js";
+import { isInCi } from "../../../../shared/ci.js";
 import type { Batch, Collector } from "../collector.js";
 import { standIn } from "../modules.js";
 import { taskName, taskOf, type Body, type Context, type Identity } from "./node-bench-task.js";

@@ -5,7 +5,8 @@
  *
  * Vitest also says "task" for a file, a `describe` or a test. Here, such a `VitestTask` is called a node.
  */
-import { isInCi } from "../../../project/ci.js";
+import { terminalOnly } from "../../../../shared/terminal-only.js";
+import { isInCi } from "../../../../shared/ci.js";
 import { inspection } from "../../../project/inspection.js";
 import { isInTurns, report } from "../../processes/guard.js";
 import { endQuickStart } from "../../processes/quick-start.js";
@@ -210,11 +211,16 @@ class BenchRunner {
   checkErrors(node: VitestTask, path: readonly string[]): void {
     const [error] = node.result?.errors ?? [];
     if (error !== undefined) {
-      const message = [...path, error?.message?.split("\n")[0] ?? "it failed"].join(": ");
+      const message = terminalOnly(
+        [...path, error?.message?.split("\n")[0] ?? "it failed"].join(": "),
+      );
       // Hooks run after a failure, but the rest of a test does not.
       if (isInTurns && node.tasks === undefined) report("end", `it failed: ${message}`);
       if (!this.#hasRunBench(node))
-        throw Object.assign(new Error(message), { stack: error?.stack });
+        throw Object.assign(new Error(message), {
+          name: error?.name ?? "Error",
+          stack: error?.stack,
+        });
       this.#collector.note(`${message} (its later benchmarks are skipped)`);
     }
     for (const child of node.tasks ?? []) this.checkErrors(child, [...path, child.name]);

@@ -7,7 +7,13 @@ export interface VitestTask {
   /** Absent for a test. */
   readonly tasks?: readonly VitestTask[];
   result?:
-    | { readonly errors?: readonly { readonly message?: string; readonly stack?: string }[] }
+    | {
+        readonly errors?: readonly {
+          readonly name?: string;
+          readonly message?: string;
+          readonly stack?: string;
+        }[];
+      }
     | undefined;
 }
 
