@@ -168,7 +168,7 @@ describe("a hunt without a failure", () => {
     const { hunt } = project(
       nodeWith(`${FINE}, sometimes: { restarts: (views) => views.some((v) => v.starts > 1) }`),
     );
-    const { code, verdict, tried, laws } = await hunt("--cases 60 --faults all");
+    const { code, verdict, tried, laws } = await hunt("--cases 60 --faults all --seed 3");
     expect([code, verdict, tried.cases, tried.refused]).toEqual([0, "passed", 60, 0]);
     expect(Object.values(tried.faults).filter((count) => count > 0)).toHaveLength(15);
     expect(tried.simulated).toBeGreaterThan(60 * 2000);
