@@ -1,4 +1,4 @@
-/** Errors and warnings for misuse of the library: use after `dispose`, and unknown options. */
+/** Errors for misuse of the library: use after `dispose`, and unknown options. */
 import { meantName, shown } from "../shared/check.js";
 import { InputError } from "../shared/errors.js";
 
@@ -15,13 +15,11 @@ type Complete<T, Names extends readonly unknown[]> = [keyof T] extends [Names[nu
   ? unknown
   : never;
 
-const warned = new Set<string>();
-
 /**
- * Warns once about each unknown option. It does not throw, because earlier releases accepted such options.
- * @param callee the name to show in the warning, such as "BloomFilter" or "PeerSampler.round"
+ * Rejects an unknown option, because a misspelt one would silently leave its default in force.
+ * @param callee the name to show in the error, such as "BloomFilter" or "PeerSampler.round"
  */
-export function warnOfUnknown<T extends object, const Names extends readonly (keyof T & string)[]>(
+export function refuseUnknown<T extends object, const Names extends readonly (keyof T & string)[]>(
   callee: string,
   options: T,
   known: Names & Complete<T, Names>,
@@ -30,13 +28,6 @@ export function warnOfUnknown<T extends object, const Names extends readonly (ke
   for (const name in options) {
     if (names.includes(name) || options[name] === undefined) continue;
     const hint = meantName(name, names) || `; its options are ${names.join(", ")}`;
-    const message = `${callee} ignores the unknown option ${shown(name)}${hint}`;
-    if (!warned.has(message)) warn(message);
-    warned.add(message);
+    throw new InputError(`${callee} has no option ${shown(name)}${hint}`);
   }
-}
-
-function warn(message: string): void {
-  if (globalThis.process?.emitWarning === undefined) console.warn(message);
-  else process.emitWarning(message, { code: "HEARSAY_UNKNOWN_OPTION" });
 }

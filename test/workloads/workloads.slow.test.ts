@@ -383,14 +383,15 @@ it.each(sample(["run --trials 1", "hunt --cases 3 --seed 1"], 1))(
   },
 );
 
-it("lets a node keep a setting that is named like a newer parameter", async () => {
+it("refuses a node whose setting is named like a parameter of the workload", async () => {
   const node = `export default { start({ setting, serve }) {
-    if (setting("probeReads", 0) !== 0) throw new Error("got the workload's value");
+    setting("probeReads", 0);
     serve(() => import("./gossip.mjs"));
   } };`;
-  writeFileSync(join(folder, "older.node.mjs"), node);
-  const line = "older.node.mjs --workload broadcast --nodes 2 --time-limit 1 --trials 1";
-  expect(first(await recordOf(folder, line), "withoutProbes")).toBe(0);
+  writeFileSync(join(folder, "clash.node.mjs"), node);
+  const { code, stderr } = await hearsay("run clash.node.mjs --workload broadcast --nodes 2");
+  expect(code).toBe(2);
+  expect(stderr).toMatch(/probeReads is a parameter of the\sworkload/);
 });
 
 it("draws new partitions for each test of Maelstrom", async () => {

@@ -12,7 +12,7 @@ import { checkChoice, checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
 import { formatBytes } from "../../shared/units.js";
-import { warnOfUnknown } from "../misuse.js";
+import { refuseUnknown } from "../misuse.js";
 import { Filter } from "./filter.js";
 import { checkBody, pack, unpack } from "./packed.js";
 import {
@@ -60,7 +60,7 @@ export class BloomFilter extends Filter {
   /** @throws InputError naming the option, or when there is not enough memory */
   constructor(options: BloomFilterOptions) {
     super(options.backend ?? "wasm");
-    warnOfUnknown("BloomFilter", options, [
+    refuseUnknown("BloomFilter", options, [
       "items",
       "falsePositiveRate",
       "kind",

@@ -7,7 +7,7 @@
  */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
-import { warnOfUnknown } from "../misuse.js";
+import { refuseUnknown } from "../misuse.js";
 import { Filter } from "./filter.js";
 import { keyBuffer, type FilterKey, type FilterKeys } from "./keys.js";
 import { checkBody, pack, unpack } from "./packed.js";
@@ -34,7 +34,7 @@ export class CountingBloomFilter extends Filter {
 
   constructor(options: CountingBloomFilterOptions) {
     super(options.backend ?? "wasm");
-    warnOfUnknown("CountingBloomFilter", options, ["items", "falsePositiveRate", "backend"]);
+    refuseUnknown("CountingBloomFilter", options, ["items", "falsePositiveRate", "backend"]);
     this.items = checkNumber("items", options.items, ITEMS);
     const rate = checkNumber("falsePositiveRate", options.falsePositiveRate ?? 0.01, RATE);
     this.shape = shapeFor("classic", COUNTERS_MULTIPLE, this.items, rate);

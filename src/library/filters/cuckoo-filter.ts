@@ -9,7 +9,7 @@
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
-import { warnOfUnknown } from "../misuse.js";
+import { refuseUnknown } from "../misuse.js";
 import { Filter, HASH_BYTES } from "./filter.js";
 import { keyBuffer, type FilterKey, type FilterKeys } from "./keys.js";
 import { checkBody, pack, unpack } from "./packed.js";
@@ -57,7 +57,7 @@ export class CuckooFilter extends Filter {
   /** @throws InputError naming the option, or when there is not enough memory */
   constructor(options: CuckooFilterOptions) {
     super(options.backend ?? "wasm");
-    warnOfUnknown("CuckooFilter", options, ["items", "fingerprintBits", "backend"]);
+    refuseUnknown("CuckooFilter", options, ["items", "fingerprintBits", "backend"]);
     this.room = checkNumber("items", options.items, ITEMS);
     this.fingerprintBits = options.fingerprintBits ?? 8;
     if (this.fingerprintBits !== 8 && this.fingerprintBits !== 16) {

@@ -11,7 +11,7 @@ import { checkChoice, checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
 import { workspace, type Workspace } from "../../kernels/backend/workspace.js";
-import { throwDisposed, warnOfUnknown } from "../misuse.js";
+import { throwDisposed, refuseUnknown } from "../misuse.js";
 import { HASH_BYTES } from "./filter.js";
 import { keyBuffer, type FilterKey, type FilterKeys } from "./keys.js";
 import { checkBody, pack, unpack } from "./packed.js";
@@ -57,7 +57,7 @@ export class FixedFilter {
    * @throws InputError for a key of another type, no keys or more than 2^26, or when there is not enough memory
    */
   constructor(keys: FilterKeys | StoredTable, options: FixedFilterOptions = {}) {
-    warnOfUnknown("FixedFilter", options, ["kind", "backend"]);
+    refuseUnknown("FixedFilter", options, ["kind", "backend"]);
     this.#spaceUntilDisposed = workspace(options.backend ?? "wasm");
     this.#backend = this.#spaceUntilDisposed.backend;
     this.kind = checkChoice("kind", options.kind ?? "binary-fuse", KINDS);

@@ -5,7 +5,7 @@
  */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
-import { warnOfUnknown } from "../misuse.js";
+import { refuseUnknown } from "../misuse.js";
 import { Filter, HASH_BYTES } from "./filter.js";
 import { checkBody, pack, unpack } from "./packed.js";
 import { BLOCK_BITS, falsePositiveRate, RATE, shapeFor } from "./sizing.js";
@@ -41,7 +41,7 @@ export class RotatingBloomFilter extends Filter {
 
   constructor(options: RotatingBloomFilterOptions) {
     super(options.backend ?? "wasm");
-    warnOfUnknown("RotatingBloomFilter", options, ["items", "falsePositiveRate", "backend"]);
+    refuseUnknown("RotatingBloomFilter", options, ["items", "falsePositiveRate", "backend"]);
     this.items = checkNumber("items", options.items, ITEMS);
     this.#rate = checkNumber("falsePositiveRate", options.falsePositiveRate ?? 0.01, RATE);
     this.#blocks = shapeFor("split-block", BLOCK_BITS, this.items, this.#rate).bits / BLOCK_BITS;

@@ -5,7 +5,7 @@
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
 import { workspace, type Workspace } from "../../kernels/backend/workspace.js";
-import { throwDisposed, warnOfUnknown } from "../misuse.js";
+import { throwDisposed, refuseUnknown } from "../misuse.js";
 import { BloomFilter } from "./bloom-filter.js";
 import { HASH_BYTES } from "./filter.js";
 import { keyBuffer, type FilterKey, type FilterKeys, type KeyBuffer } from "./keys.js";
@@ -52,7 +52,7 @@ export class ScalableBloomFilter {
   #keysInLastSlice = 0;
 
   constructor(options: ScalableBloomFilterOptions = {}) {
-    warnOfUnknown("ScalableBloomFilter", options, ["items", "falsePositiveRate", "backend"]);
+    refuseUnknown("ScalableBloomFilter", options, ["items", "falsePositiveRate", "backend"]);
     this.#firstSliceItems = checkNumber("items", options.items ?? 1024, ITEMS);
     this.#rate = checkNumber("falsePositiveRate", options.falsePositiveRate ?? 0.01, RATE);
     this.#space = workspace(options.backend ?? "wasm");

@@ -5,7 +5,7 @@
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
 import { workspace, type Workspace } from "../../kernels/backend/workspace.js";
-import { throwDisposed, warnOfUnknown } from "../misuse.js";
+import { throwDisposed, refuseUnknown } from "../misuse.js";
 
 /** Pairs per kernel call. */
 const CHUNK = 8192;
@@ -36,7 +36,7 @@ export class SeenSet {
   #hasZero = false;
 
   constructor(options: { readonly backend?: BackendName } = {}) {
-    warnOfUnknown("SeenSet", options, ["backend"]);
+    refuseUnknown("SeenSet", options, ["backend"]);
     this.#workspaceIfOpen = workspace(options.backend ?? "wasm");
     this.#pairsAt = this.#workspace.allocate(this, CHUNK * PAIR_BYTES + CHUNK);
     this.#resultsAt = this.#pairsAt + CHUNK * PAIR_BYTES;

@@ -6,7 +6,7 @@
  */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
-import { warnOfUnknown } from "../misuse.js";
+import { refuseUnknown } from "../misuse.js";
 import { Filter } from "./filter.js";
 import { pack, unpack } from "./packed.js";
 
@@ -39,7 +39,7 @@ export class StableBloomFilter extends Filter {
 
   constructor(options: StableBloomFilterOptions) {
     super(options.backend ?? "wasm");
-    warnOfUnknown("StableBloomFilter", options, [
+    refuseUnknown("StableBloomFilter", options, [
       "cells",
       "probes",
       "most",

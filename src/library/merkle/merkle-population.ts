@@ -7,7 +7,7 @@ import { checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
 import { workspace, type Workspace } from "../../kernels/backend/workspace.js";
-import { throwDisposed, warnOfUnknown } from "../misuse.js";
+import { throwDisposed, refuseUnknown } from "../misuse.js";
 import { Forest } from "./forest.js";
 import {
   itemBuffer,
@@ -73,7 +73,7 @@ export class MerklePopulation {
    * @throws InputError naming the option, or when the memory would pass 4 GiB
    */
   constructor(options: MerklePopulationOptions) {
-    warnOfUnknown("MerklePopulation", options, [
+    refuseUnknown("MerklePopulation", options, [
       "nodes",
       "leaves",
       "fanout",

@@ -2,7 +2,7 @@
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
 import { workspace } from "../../kernels/backend/workspace.js";
-import { warnOfUnknown } from "../misuse.js";
+import { refuseUnknown } from "../misuse.js";
 
 /** The key of a random value. Equal keys give equal values, on both backends. */
 export interface DrawKey {
@@ -53,7 +53,7 @@ export function randomBelow(bound: number, node: number, key: DrawKey = {}): num
 }
 
 function checkKey(callee: string, key: DrawKey) {
-  warnOfUnknown(callee, key, ["seed", "purpose", "tick", "backend"]);
+  refuseUnknown(callee, key, ["seed", "purpose", "tick", "backend"]);
   const { seed = 1, purpose = 0, tick = 0, backend = "wasm" } = key;
   return {
     seed: checkNumber("seed", seed, { min: 0, max: WORD_MAX, integer: true }),

@@ -2,7 +2,7 @@
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
 import { workspace } from "../../kernels/backend/workspace.js";
-import { warnOfUnknown } from "../misuse.js";
+import { refuseUnknown } from "../misuse.js";
 import { bigintOf } from "../message.js";
 import {
   reconcile,
@@ -39,7 +39,7 @@ export interface ReconcileCurveRow {
 
 /** Reconciles sets of `items` random ids, by every method and number of differences. */
 export function reconcileCurve(options: ReconcileCurveOptions): ReconcileCurveRow[] {
-  warnOfUnknown("reconcileCurve", options, [
+  refuseUnknown("reconcileCurve", options, [
     "items",
     "differences",
     "methods",

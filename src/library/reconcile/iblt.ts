@@ -12,7 +12,7 @@ import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
 import { workspace, type Workspace } from "../../kernels/backend/workspace.js";
 import { xxh64Of } from "../hash-of.js";
-import { throwDisposed, warnOfUnknown } from "../misuse.js";
+import { throwDisposed, refuseUnknown } from "../misuse.js";
 import { cellsOf, CELL_BYTES, readCells, writeCells } from "./cells.js";
 import { idArray, inBlocks, type Difference, type Ids } from "./id-set.js";
 import { MessageReader, MessageWriter, unzigzag, zigzag } from "../message.js";
@@ -57,7 +57,7 @@ export class Iblt {
    * @throws InputError naming the option
    */
   constructor(options: IbltOptions) {
-    warnOfUnknown("Iblt", options, ["cells", "hashes", "seed", "backend"]);
+    refuseUnknown("Iblt", options, ["cells", "hashes", "seed", "backend"]);
     const { cells, hashes = 4, seed = 0, backend = "wasm" } = options;
     this.#spaceUntilDisposed = workspace(backend);
     this.backend = backend;

@@ -10,7 +10,7 @@
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
-import { throwDisposed, warnOfUnknown } from "../misuse.js";
+import { throwDisposed, refuseUnknown } from "../misuse.js";
 import { checkBits, ELEMENT_BYTES, Field, type FieldBits } from "./field.js";
 import { idArray, inBlocks, type Ids } from "./id-set.js";
 import { decodeSyndromes } from "./sketch-decoder.js";
@@ -41,7 +41,7 @@ export class PinSketch {
    * @throws InputError naming the option
    */
   constructor(options: PinSketchOptions) {
-    warnOfUnknown("PinSketch", options, ["capacity", "bits", "backend"]);
+    refuseUnknown("PinSketch", options, ["capacity", "bits", "backend"]);
     const { capacity, bits = 64, backend = "wasm" } = options;
     this.capacity = checkNumber("capacity", capacity, { min: 1, max: CAPACITY_MAX, integer: true });
     this.bits = checkBits(bits);

@@ -6,7 +6,7 @@ import { checkChoice, checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
 import { workspace } from "../../kernels/backend/workspace.js";
 import type { MerkleFanout } from "../merkle/shape.js";
-import { warnOfUnknown } from "../misuse.js";
+import { refuseUnknown } from "../misuse.js";
 import { Exchange } from "./exchange.js";
 import { checkBits, type FieldBits } from "./field.js";
 import { fullExchange } from "./full-exchange.js";
@@ -80,7 +80,7 @@ export interface Reconciliation extends Difference {
  * @throws InputError naming the id or the setting that cannot be used
  */
 export function reconcile(a: Ids, b: Ids, options: ReconcileOptions): Reconciliation {
-  warnOfUnknown("reconcile", options, [
+  refuseUnknown("reconcile", options, [
     "method",
     "backend",
     "checksumFirst",

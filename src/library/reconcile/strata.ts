@@ -8,7 +8,7 @@
  */
 import type { BackendName } from "../../kernels/backend/backend.js";
 import { workspace, type Workspace } from "../../kernels/backend/workspace.js";
-import { throwDisposed, warnOfUnknown } from "../misuse.js";
+import { throwDisposed, refuseUnknown } from "../misuse.js";
 import { Iblt } from "./iblt.js";
 import { idArray, wordsOf, type Ids } from "./id-set.js";
 import type { MessageReader, MessageWriter } from "../message.js";
@@ -33,7 +33,7 @@ export class StrataEstimator {
   readonly #holdsIds = new Uint8Array(STRATA);
 
   constructor(options: StrataOptions = {}) {
-    warnOfUnknown("StrataEstimator", options, ["seed", "backend"]);
+    refuseUnknown("StrataEstimator", options, ["seed", "backend"]);
     const { seed = 0, backend = "wasm" } = options;
     this.backend = backend;
     const table = { cells: STRATUM_CELLS, seed, backend };

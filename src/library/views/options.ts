@@ -1,7 +1,7 @@
 /** The options of the peer sampling service for each protocol: defaults, ranges and checks. */
 import { checkChoice, checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../kernels/backend/backend.js";
-import { warnOfUnknown } from "../misuse.js";
+import { refuseUnknown } from "../misuse.js";
 
 interface CommonOptions {
   /** Nodes at the start, 2 .. 2^26. */
@@ -128,10 +128,10 @@ export function checkOptions(options: PeerSamplingOptions): ViewSettings {
   const callee = `PeerSamplingService (${protocol})`;
   switch (options.protocol) {
     case "cyclon":
-      warnOfUnknown(callee, options, [...COMMON, "view", "shuffle", "joinWalk", "start"]);
+      refuseUnknown(callee, options, [...COMMON, "view", "shuffle", "joinWalk", "start"]);
       return { ...shared, ...cyclon(options) };
     case "framework":
-      warnOfUnknown(callee, options, [
+      refuseUnknown(callee, options, [
         ...COMMON,
         "view",
         "peerSelection",
@@ -143,17 +143,17 @@ export function checkOptions(options: PeerSamplingOptions): ViewSettings {
       ]);
       return { ...shared, ...framework(options) };
     case "newscast":
-      warnOfUnknown(callee, options, [...COMMON, "view", "start"]);
+      refuseUnknown(callee, options, [...COMMON, "view", "start"]);
       return {
         ...shared,
         ...initialView(options, { defaultSize: 20, sizeMin: 1 }),
         parameters: [],
       };
     case "scamp":
-      warnOfUnknown(callee, options, [...COMMON, "copies", "leaseRounds"]);
+      refuseUnknown(callee, options, [...COMMON, "copies", "leaseRounds"]);
       return { ...shared, ...scamp(options) };
     case "hyparview":
-      warnOfUnknown(callee, options, [
+      refuseUnknown(callee, options, [
         ...COMMON,
         "active",
         "passive",

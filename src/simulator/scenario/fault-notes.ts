@@ -1,5 +1,5 @@
 /**
- * Warns about faults that will not run exactly as written. Earlier releases accepted them, so they are not errors.
+ * Warns about faults that will not run exactly as written.
  *
  * A rolling restart is an outage that takes its nodes down in "batches", one after another. In a built environment, a
  * short one is split into one outage per batch, each with `partOf` set. A long one stays whole, with `batches` set.

@@ -23,7 +23,7 @@ import type { Law, LawState } from "../../../protocols/laws.js";
 import type { Protocol } from "../../../protocols/protocol.js";
 import { Beliefs } from "./beliefs.js";
 import { Clients } from "./clients/clients.js";
-import { loadOf, type Load } from "./clients/protocol.js";
+import type { Load } from "./clients/protocol.js";
 import { CALL } from "./deadline.js";
 import { askedNodes, Laws } from "./declared/laws.js";
 import { Calls } from "./calls.js";
@@ -123,7 +123,7 @@ export class ProgramHost {
     parameterValues: ReadonlyMap<string, number>,
   ): Clients {
     const engine = this.#engine;
-    const clientSettings = loadOf(engine.program, Object.fromEntries(parameterValues)) as Load;
+    const clientSettings = Object.fromEntries(parameterValues) as Load;
     return new Clients(
       {
         engine,

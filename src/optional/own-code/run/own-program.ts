@@ -21,7 +21,7 @@ import { WorkerPool } from "../../../workers/pool.js";
 import type { FinishedTrial } from "../../../workers/jobs.js";
 import { openNode } from "./own-node.js";
 import type { WorkloadChoice } from "./own-workload.js";
-import { HIDEABLE, loadParameters } from "../programs/clients/protocol.js";
+import { loadParameters } from "../programs/clients/protocol.js";
 import { smallScenario } from "../../../runs/own-protocol.js";
 import { TrialExecutor } from "../../../runs/trials.js";
 
@@ -212,10 +212,7 @@ function checkSettings({ file, settings, declared }: Program): void {
   const settingsMax = SETTINGS_MAX - workloadParameterNames.length;
   if (count > settingsMax)
     throw new InputError(`${file} can request at most ${settingsMax} settings, got ${count}`);
-  // The parameters in HIDEABLE are exceptions: a setting of the same name hides them.
-  const taken = workloadParameterNames.find(
-    (name) => Object.hasOwn(settings, name) && !(name in HIDEABLE),
-  );
+  const taken = workloadParameterNames.find((name) => Object.hasOwn(settings, name));
   if (taken !== undefined)
     throw new InputError(`${file}: ${taken} is a parameter of the workload; rename the setting`);
 }

@@ -12,7 +12,6 @@ import { Hangs, LimitReached, TrialFailure } from "../../../shared/errors.js";
 import type { ClientsOutput } from "../programs/clients/clients-output.js";
 import { NOT_LOCAL } from "../programs/clients/probe-client.js";
 import { canAffordProbes, TOO_COSTLY } from "../programs/clients/probes.js";
-import { loadOf } from "../programs/clients/protocol.js";
 import type { Scenario } from "../../../simulator/scenario/scenario.js";
 import type { FinishedTrial } from "../../../workers/jobs.js";
 import { measuresOfTime } from "../workloads/verdict.js";
@@ -59,8 +58,7 @@ async function probedCopy(
   repeat: Repeat,
 ): Promise<FinishedTrial | { readonly reason: string }> {
   const { liveNodes, values } = trial.output!.clients!.set!;
-  if (loadOf(protocol.program!, parameters)["probeReads"] === 0)
-    return { reason: "probeReads is off" };
+  if (parameters["probeReads"] === 0) return { reason: "probeReads is off" };
   if (liveNodes.length === 0) return { reason: "no node is up at the end" };
   if (!canAffordProbes(liveNodes.length, values)) return { reason: TOO_COSTLY };
   // The copy runs the same program, but without block counting (`watch`).

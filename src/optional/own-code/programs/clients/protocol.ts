@@ -5,7 +5,7 @@
  * In a set workload (`isSet`), such as `broadcast`, the clients add values to a replicated set and read it back.
  */
 import type { MeasureText } from "../../../../protocols/measure-text.js";
-import type { DeclaredWorkload, Program } from "../../../../protocols/program.js";
+import type { DeclaredWorkload } from "../../../../protocols/program.js";
 import type {
   Measures,
   Parameters,
@@ -61,26 +61,6 @@ export function loadParameters({
   isSet,
 }: DeclaredWorkload): Record<string, ParameterSpec> {
   return { ...LOAD, ...(hasTopology && { topology }), ...(isSet && { probeReads }) };
-}
-
-/**
- * A node's program can declare settings of its own, normally not under the name of a workload parameter. These names
- * are allowed, because programs written for hearsay 1.2.0 may use them. The setting then hides the parameter: a value
- * that the user gives goes to the program, and the workload uses the default.
- */
-export const HIDEABLE = {
-  firstNodeName: LOAD.firstNodeName,
-  strictReplies: LOAD.strictReplies,
-  probeReads,
-};
-
-/** The parameters for the workload, with hidden ones reset to their defaults. */
-export function loadOf({ settings }: Program, parameters: Parameters): Parameters {
-  const hidden = Object.entries(HIDEABLE).filter(([name]) => Object.hasOwn(settings, name));
-  return {
-    ...parameters,
-    ...Object.fromEntries(hidden.map(([name, spec]) => [name, spec.default])),
-  };
 }
 
 /**
