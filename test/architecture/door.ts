@@ -1,5 +1,6 @@
 /** Rules for the entries of the package: what an entry exports is promised for good. */
-import ts from "typescript";
+import * as ts from "typescript/ast";
+import { syntaxTree } from "../../tools/build/syntax-tree.ts";
 
 export interface Exports {
   readonly names: readonly string[];
@@ -9,7 +10,7 @@ export interface Exports {
 
 /** What a file exports from other files. */
 export function exportsOf(text: string): Exports {
-  const file = ts.createSourceFile("entry.ts", text, ts.ScriptTarget.Latest);
+  const file = syntaxTree("entry.ts", text);
   const names: string[] = [];
   const wholeFiles: string[] = [];
   for (const each of file.statements.filter(ts.isExportDeclaration)) {

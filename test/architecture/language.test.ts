@@ -42,7 +42,7 @@ function typeErrors(lib: string, bundled: readonly string[]): string[] {
   };
   mkdirSync(CACHE, { recursive: true });
   writeFileSync(project, JSON.stringify(settings));
-  const tsc = ["node_modules/typescript-7/bin/tsc", "-p", project, "--checkers", "1"];
+  const tsc = ["node_modules/typescript/bin/tsc", "-p", project, "--checkers", "1"];
   const { stdout, stderr, signal } = spawnSync(process.execPath, tsc, {
     cwd: root,
     encoding: "utf8",

@@ -1,10 +1,11 @@
 /**
- * Reads the imports, exports and size of each module from its syntax tree (TypeScript 6 API). It
+ * Reads the imports, exports and size of each module from its syntax tree. It
  * works on texts, so a test can check the rules on invented modules.
  */
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path/posix";
-import ts from "typescript";
+import * as ts from "typescript/ast";
+import { syntaxTree } from "../../tools/build/syntax-tree.ts";
 
 /** Path from the repository's root, with forward slashes, to the text of the module. */
 export type Sources = ReadonlyMap<string, string>;
@@ -66,7 +67,7 @@ export function readModules(sources: Sources): readonly Module[] {
 }
 
 function readModule(path: string, text: string, sources: Sources): Module {
-  const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true, ts.ScriptKind.TS);
+  const file = syntaxTree(path, text);
   const lineOf = (position: number): number =>
     file.getLineAndCharacterOfPosition(position).line + 1;
   const imports: Import[] = [];
@@ -82,7 +83,7 @@ function readModule(path: string, text: string, sources: Sources): Module {
       const lines = lineOf(node.getEnd()) - line + 1;
       if (lines > FUNCTION_LINES_MAX) longFunctions.push({ name: functionName(node), line, lines });
     }
-    ts.forEachChild(node, visit);
+    node.forEachChild(visit);
   };
   visit(file);
   return {
@@ -119,7 +120,7 @@ function importOf(node: ts.Node): { specifier: string; typeOnly: boolean } | und
 
 /** Text of a string literal; a computed specifier is shown as such and resolves to nothing. */
 function literal(node: ts.Node | undefined): string {
-  return node !== undefined && ts.isStringLiteralLike(node) ? node.text : "(computed)";
+  return node !== undefined && ts.isStringLiteralLikeNode(node) ? node.text : "(computed)";
 }
 
 /** The file a relative specifier means: "./x.js" is x.ts; AssemblyScript writes "./x". */
@@ -174,7 +175,7 @@ function defaultExports(file: ts.SourceFile): ts.Node[] {
 }
 
 function hasModifier(node: ts.Node, kind: ts.SyntaxKind): boolean {
-  return ts.canHaveModifiers(node) && (ts.getModifiers(node) ?? []).some((m) => m.kind === kind);
+  return (node.getModifiers() ?? []).some((m) => m.kind === kind);
 }
 
 type FunctionWithBody = ts.FunctionLikeDeclaration & { readonly body: ts.Node };
@@ -184,6 +185,6 @@ function isFunctionWithBody(node: ts.Node): node is FunctionWithBody {
 }
 
 function functionName(node: FunctionWithBody): string {
-  if (node.name !== undefined) return node.name.getText();
+  if ("name" in node && node.name !== undefined) return node.name.getText();
   return ts.isVariableDeclaration(node.parent) ? node.parent.name.getText() : "(anonymous)";
 }

@@ -5,7 +5,8 @@
  *   // @bits WORD, WORD                               masks in these words
  *   // @values                                        sizes, limits and codes
  */
-import ts from "typescript";
+import * as ts from "typescript/ast";
+import { syntaxTree } from "../../tools/build/syntax-tree.ts";
 import type { Sources } from "./modules.js";
 
 const BYTES: Readonly<Record<string, number>> = { u8: 1, i16: 2, u16: 2, u32: 4, f64: 8 };
@@ -141,7 +142,7 @@ function freeIndexes({ block, type, range: [first, end] }: Offset, all: readonly
 export function indexViolations(code: Sources, { constants, offsets }: MemoryMap): string[] {
   const found: string[] = [];
   for (const [path, text] of code) {
-    const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest);
+    const file = syntaxTree(path, text);
     const isViews = path.startsWith("assembly/views/");
     const isNear = (each: Constant): boolean => each.path.startsWith("assembly/views/") === isViews;
     const context = isViews ? "views" : "context";
@@ -171,7 +172,7 @@ export function indexViolations(code: Sources, { constants, offsets }: MemoryMap
         const { line } = file.getLineAndCharacterOfPosition(node.getStart(file));
         if (fault) found.push(`${path}:${line + 1}: ${fault}`);
       }
-      ts.forEachChild(node, visit);
+      node.forEachChild(visit);
     };
     visit(file);
   }

@@ -236,7 +236,7 @@ export const wrong = () => runProtocol("push", { nodes: true });`,
     );
     expect(run(process.execPath, "use.ts")).toEqual({ code: 0, text: "true\n" });
     link("@types/node");
-    const compiler = join(packageRoot, "node_modules/typescript-7/bin/tsc");
+    const compiler = join(packageRoot, "node_modules/typescript/bin/tsc");
     // Without skipLibCheck, tsc also finds a declaration that the package lacks.
     const entries = ["kernels", "protocol", "node", "steps", "vitest"];
     write("all.ts", entries.map((name) => `import type {} from "hearsay/${name}";`).join("\n"));

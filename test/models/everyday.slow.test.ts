@@ -117,7 +117,7 @@ it("has types with which an editor accepts the listed bodies", () => {
     join(folder, "tsconfig.json"),
     JSON.stringify({ compilerOptions, files: ["everyday-0/listed.ts"] }),
   );
-  const compiler = join(packageRoot, "node_modules", "typescript-7", "bin", "tsc");
+  const compiler = join(packageRoot, "node_modules", "typescript", "bin", "tsc");
   const { stdout, status } = spawnSync(process.execPath, [compiler, "-p", "."], {
     cwd: folder,
     encoding: "utf8",

@@ -50,7 +50,7 @@ beforeAll(() => {
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 it("have the types of AssemblyScript", () => {
-  node("node_modules/typescript-7/bin/tsc", "-p", "assembly", "--noEmit");
+  node("node_modules/typescript/bin/tsc", "-p", "assembly", "--noEmit");
 });
 
 it.each(sample(folders, 1))(

@@ -361,7 +361,7 @@ describe("the templates of hearsay new protocol", () => {
       JSON.stringify({ compilerOptions, include, exclude: ["**/*.test.ts"] }),
     );
     writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
-    const compiler = join(packageRoot, "node_modules", "typescript-7", "bin", "tsc");
+    const compiler = join(packageRoot, "node_modules", "typescript", "bin", "tsc");
     const { stdout } = spawnSync(process.execPath, [compiler, "-p", "."], {
       cwd: folder,
       encoding: "utf8",

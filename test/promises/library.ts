@@ -2,7 +2,14 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import ts from "typescript";
+import {
+  getCombinedModifierFlags,
+  ModifierFlags,
+  ScriptTarget,
+  type ParameterDeclaration,
+} from "typescript/ast";
+import * as ts from "typescript/sync";
+import { compiler } from "../../tools/build/syntax-tree.ts";
 import { artifact, packageRoot } from "../../src/shared/artifacts.js";
 
 /** The entries of the package, such as "hearsay/protocol", with the file that package.json names for this condition. */
@@ -31,33 +38,33 @@ export async function valueLines(): Promise<string[]> {
  */
 export function libraryLines(): string[] {
   const files = entries("types");
-  const program = ts.createProgram({
-    rootNames: files.map(({ file }) => file),
-    options: {
+  using program = compiler.createProgram(
+    files.map(({ file }) => file),
+    {
       module: ts.ModuleKind.NodeNext,
-      target: ts.ScriptTarget.ES2024,
+      target: ScriptTarget.ES2024,
       types: [],
       lib: ["lib.es2024.d.ts"],
       strict: true,
       skipLibCheck: true,
     },
-  });
-  const checker = program.getTypeChecker();
+  );
+  const { checker } = program.getProject();
   const firstEntries = new Map<string, string>();
   return files.flatMap(({ name, file }) => {
     const module = checker.getSymbolAtLocation(program.getSourceFile(file)!)!;
     return checker.getExportsOfModule(module).flatMap((symbol) => {
       const lines = exportLines(checker, symbol);
       const first = firstEntries.get(lines.join());
-      if (first !== undefined) return [`${name} ${symbol.getName()} is as in ${first}`];
+      if (first !== undefined) return [`${name} ${symbol.name} is as in ${first}`];
       firstEntries.set(lines.join(), name);
       return lines.map((line) => `${name} ${line}`);
     });
   });
 }
 
-function exportLines(checker: ts.TypeChecker, exported: ts.Symbol): string[] {
-  const name = exported.getName();
+function exportLines(checker: ts.Checker, exported: ts.Symbol): string[] {
+  const name = exported.name;
   const isAlias = (exported.flags & ts.SymbolFlags.Alias) !== 0;
   const symbol = isAlias ? checker.getAliasedSymbol(exported) : exported;
   const lines = [name];
@@ -65,8 +72,8 @@ function exportLines(checker: ts.TypeChecker, exported: ts.Symbol): string[] {
     const type = checker.getTypeOfSymbol(symbol);
     lines.push(...callLines(checker, name, type));
     if (type.getConstructSignatures().length > 0) {
-      const statics = declaredHere(type).filter((each) => each.getName() !== "prototype");
-      lines.push(...statics.map((each) => `${name}::${each.getName()}`));
+      const statics = declaredHere(type).filter((each) => each.name !== "prototype");
+      lines.push(...statics.map((each) => `${name}::${each.name}`));
     }
   }
   if ((symbol.flags & ts.SymbolFlags.Type) !== 0) {
@@ -75,17 +82,15 @@ function exportLines(checker: ts.TypeChecker, exported: ts.Symbol): string[] {
   return lines;
 }
 
-function memberLines(checker: ts.TypeChecker, name: string, type: ts.Type): string[] {
+function memberLines(checker: ts.Checker, name: string, type: ts.Type): string[] {
   const lines = partsOf(type).flatMap((part) => {
-    if (part.isStringLiteral()) return [`${name} = "${part.value}"`];
+    if (part.isStringLiteralType()) return [`${name} = "${part.value}"`];
     return declaredHere(part).flatMap((member) => {
-      const path = `${name}.${member.getName()}`;
-      if (name === "Protocol" && !PROTOCOL.includes(member.getName())) return [];
+      const path = `${name}.${member.name}`;
+      if (name === "Protocol" && !PROTOCOL.includes(member.name)) return [];
       // A program passes functions of other types, and does not call them. So more arguments do no
       // harm.
-      const called = part.isClass()
-        ? callLines(checker, path, checker.getTypeOfSymbol(member))
-        : [];
+      const called = isClass(part) ? callLines(checker, path, checker.getTypeOfSymbol(member)) : [];
       return [path, ...called];
     });
   });
@@ -93,21 +98,21 @@ function memberLines(checker: ts.TypeChecker, name: string, type: ts.Type): stri
 }
 
 /** The required arguments of a call, and the required fields of an object argument. */
-function callLines(checker: ts.TypeChecker, name: string, type: ts.Type): string[] {
+function callLines(checker: ts.Checker, name: string, type: ts.Type): string[] {
   const signature = [...type.getCallSignatures(), ...type.getConstructSignatures()][0];
-  return (signature?.parameters ?? []).flatMap((parameter, index) => {
+  return (signature?.getParameters() ?? []).flatMap((parameter, index) => {
     const place = `${name} needs ${index + 1}`;
     const parts = partsOf(checker.getNonNullableType(checker.getTypeOfSymbol(parameter)));
-    const fields = parts.some((part) => part.isClass())
+    const fields = parts.some((part) => isClass(part))
       ? []
       : parts
           .map((part) =>
             declaredHere(part)
               .filter(isNeeded)
-              .map((field) => field.getName()),
+              .map((field) => field.name),
           )
           .reduce((needed, more) => needed.filter((field) => more.includes(field)));
-    const declared = parameter.valueDeclaration as ts.ParameterDeclaration;
+    const declared = parameter.valueDeclaration!.resolve() as ParameterDeclaration;
     return [
       ...(checker.isOptionalParameter(declared) ? [] : [place]),
       ...fields.map((field) => `${place}.${field}`),
@@ -115,8 +120,11 @@ function callLines(checker: ts.TypeChecker, name: string, type: ts.Type): string
   });
 }
 
+const isClass = (type: ts.Type): boolean =>
+  type.isObjectType() && (type.objectFlags & ts.ObjectFlags.Class) !== 0;
+
 function partsOf(type: ts.Type): readonly ts.Type[] {
-  return type.isUnion() ? type.types : [type];
+  return type.isUnionType() ? type.getTypes() : [type];
 }
 
 /** Programs read only the fields that describe a protocol. The others are internal. */
@@ -127,14 +135,14 @@ const isNeeded = (field: ts.Symbol): boolean => (field.flags & ts.SymbolFlags.Op
 /** Public members, except built-in ones such as those of an array. */
 function declaredHere(type: ts.Type): ts.Symbol[] {
   const folder = artifact("types").replaceAll("\\", "/");
-  const hidden = ts.ModifierFlags.Private | ts.ModifierFlags.Protected;
+  const hidden = ModifierFlags.Private | ModifierFlags.Protected;
   return type.getProperties().filter((member) => {
-    const [declared] = member.declarations ?? [];
+    const declared = member.declarations[0]?.resolve();
     return (
       declared !== undefined &&
       declared.getSourceFile().fileName.startsWith(folder) &&
-      (ts.getCombinedModifierFlags(declared) & hidden) === 0 &&
-      !member.getName().startsWith("#")
+      (getCombinedModifierFlags(declared) & hidden) === 0 &&
+      !member.name.startsWith("#")
     );
   });
 }

@@ -22,8 +22,8 @@ const typesOf = (project: string, name: string): string =>
 /** The slowest checks come first. */
 const CHECKS: readonly Check[] = [
   ["lint", "oxlint", `bin/oxlint ${FOLDERS} --deny-warnings`],
-  ["types of TypeScript", "typescript-7", typesOf(".", "tsc")],
-  ["types of AssemblyScript", "typescript-7", typesOf("assembly", "assembly")],
+  ["types of TypeScript", "typescript", typesOf(".", "tsc")],
+  ["types of AssemblyScript", "typescript", typesOf("assembly", "assembly")],
   ["layers", "", "tools/build/check-layers.ts"],
   ["unused code", "knip", "bin/knip.js -c tools/build/knip.config.ts --no-gitignore --no-progress"],
   ["architecture", "vitest", "vitest.mjs run --project architecture --reporter=dot"],

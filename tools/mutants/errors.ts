@@ -1,5 +1,6 @@
 /** Small errors that can be put into a source, found in its syntax tree: each changes one place, like a typing mistake. */
-import ts from "typescript";
+import * as ts from "typescript/ast";
+import { syntaxTree } from "../build/syntax-tree.ts";
 
 export interface SmallError {
   /** Path from the root of the project. */
@@ -56,7 +57,7 @@ export function withError(source: string, { start, end, text }: SmallError): str
 
 /** All places of a file where a small error can be put in. */
 export function errorsIn(file: string, source: string): SmallError[] {
-  const tree = ts.createSourceFile(file, source, ts.ScriptTarget.Latest, true);
+  const tree = syntaxTree(file, source);
   const found: SmallError[] = [];
   const replace = (first: ts.Node, text: string, last = first): void => {
     const start = first.getStart(tree);
@@ -69,7 +70,7 @@ export function errorsIn(file: string, source: string): SmallError[] {
     // Memory that is freed late changes no result.
     if (ts.isExpressionStatement(node) && /\.dispose\(\);$/.test(node.getText())) return;
     alter(node, replace);
-    ts.forEachChild(node, visit);
+    node.forEachChild(visit);
   };
   visit(tree);
   return found;
@@ -88,7 +89,7 @@ function alter(node: ts.Node, replace: Replace): void {
         [node.left.getText(), node.right.getText()].includes(side.getText()),
       );
     const joinsText = [node.left, node.right].some(
-      (side) => ts.isStringLiteralLike(side) || ts.isTemplateExpression(side),
+      (side) => ts.isStringLiteralLikeNode(side) || ts.isTemplateExpression(side),
     );
     if (other !== undefined && !joinsText && !isExtreme) replace(node.operatorToken, other);
   }

@@ -3,7 +3,8 @@
  * a comparison: `a < b` and `a <= b` differ only when a equals b.
  */
 import { createHash } from "node:crypto";
-import ts from "typescript";
+import * as ts from "typescript/ast";
+import { syntaxTree } from "../build/syntax-tree.ts";
 
 export interface Probe {
   /** Stays the same while the function or class around the probe is unchanged. */
@@ -43,7 +44,7 @@ export function keyOf(text: string): number {
 }
 
 export function readSource(file: string, text: string): Source {
-  const tree = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true);
+  const tree = syntaxTree(file, text);
   const declarations = tree.statements.map((statement) => ({
     start: statement.getStart(),
     end: statement.end,
@@ -83,7 +84,7 @@ function probesOf(top: ts.Statement, salt: number): Probe[] {
       const before = `((${left.getText()}) == (${right.getText()}) && (${HIT}), `;
       add("limit", operatorToken, operatorToken.end, around(node, before, ")"));
     }
-    ts.forEachChild(node, visit);
+    node.forEachChild(visit);
   };
   visit(top);
   return probes;
@@ -127,7 +128,7 @@ function isComparison(node: ts.Node): node is ts.BinaryExpression {
 function isPure(node: ts.Node): boolean {
   if (ts.isCallExpression(node) && !PURE.test(node.expression.getText())) return false;
   if (/\+\+|--|\bawait\b|[^=!<>]=[^=]/.test(node.getText())) return false;
-  return ts.forEachChild(node, (child) => !isPure(child)) !== true;
+  return node.forEachChild((child) => !isPure(child)) !== true;
 }
 
 export function allProbes({ declarations }: Source): Probe[] {

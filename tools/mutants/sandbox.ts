@@ -19,7 +19,7 @@ import { moduleScript } from "../build/library.ts";
 import { isolatedEnv } from "../../src/shared/git-env.ts";
 
 const ASC = "node_modules/assemblyscript/bin/asc.js";
-const TSC = "node_modules/typescript-7/bin/tsc";
+const TSC = "node_modules/typescript/bin/tsc";
 /** Between the names of suites and tests, where vitest compares them with a pattern. */
 const BETWEEN = " > ";
 /** Every command and every test loads this file before it makes an instance. */
