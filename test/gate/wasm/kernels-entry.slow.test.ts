@@ -24,7 +24,7 @@ const FILES = {
     const keys = ["a", "é😀", "é😀\\ud800.".repeat(20), "long".repeat(9000)];
     const ids = (from) => BigUint64Array.from({ length: 50 }, (_, at) => BigInt(from + at));
     const all = ["wasm", "ts"].map((backend) => {
-      const filter = new k.BloomFilter({ items: 20, backend, unknown: 1 });
+      const filter = new k.BloomFilter({ items: 20, backend });
       new k.BloomFilter({ items: 1e7, backend }); // The memory grows.
       filter.addMany(keys);
       const trees = ["xxh64", "sha256"].map((hash) => {
