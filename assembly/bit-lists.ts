@@ -4,16 +4,16 @@
  * Appends base + bit for each set bit to the list that ends at `next`, and returns its new end. The number of bits is
  * unpredictable, so `atOnce` entries, 2 or 3, are written whether they exist or not.
  * @inline */
-export function appendBits(next: u32, base: u32, bits: u32, atOnce: u32): u32 {
-  const end = next + (popcnt(bits) << 2);
+export function appendBits<Bits extends number>(next: u32, base: u32, bits: Bits, atOnce: u32): u32 {
+  const end = next + (<u32>popcnt(bits) << 2);
   do {
-    store<u32>(next, base + ctz(bits));
-    bits &= bits - 1;
-    store<u32>(next, base + ctz(bits), 4);
-    bits &= bits - 1;
+    store<u32>(next, base + <u32>ctz(bits));
+    bits = <Bits>(bits & (bits - 1));
+    store<u32>(next, base + <u32>ctz(bits), 4);
+    bits = <Bits>(bits & (bits - 1));
     if (atOnce == 3) {
-      store<u32>(next, base + ctz(bits), 8);
-      bits &= bits - 1;
+      store<u32>(next, base + <u32>ctz(bits), 8);
+      bits = <Bits>(bits & (bits - 1));
     }
     next += 4 * atOnce;
   } while (bits != 0);

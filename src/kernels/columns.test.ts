@@ -77,4 +77,11 @@ describe.each(["wasm", "ts"] as const)("columns on %s", (name) => {
       expect([...words(columns[1], length)]).toEqual(kept.map((i) => i + 100));
     }
   });
+
+  it("finds the least word in any place, and reads none past the end", () => {
+    for (const [count, at] of grid(span(0, 9), span(0, 9))) {
+      words(columns[0], 10).fill(2 ** 31 + 5)[at] = 3;
+      expect(kernels.leastOf(columns[0], count, 7)).toBe(at < count ? 3 : 7);
+    }
+  });
 });

@@ -45,6 +45,15 @@ export function listFanout(
   return next - (columnsAt >>> 2);
 }
 
+/** The least of u32[count] and `bound`. */
+export function leastOf(wordsAt: number, count: number, bound: number): number {
+  const words = u32;
+  let least = bound >>> 0;
+  for (let at = wordsAt >>> 2, end = (at + count) | 0; at < end; at = (at + 1) | 0)
+    if (words[at]! < least) least = words[at]!;
+  return least;
+}
+
 /**
  * Unpacks u32[count] into two columns: the high 16 bits plus `base`, and the low 16 bits. For example, a message fits
  * in one word as its receiver's offset from the node `base`, and a 16-bit payload.

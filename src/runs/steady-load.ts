@@ -2,8 +2,7 @@
  * The load of replica-sync in a text of --run that sets no `updates`: writes go on until the first has spread, and then
  * for enough loaded rounds (loaded-rounds.ts). Its length follows from the settings alone, so every run has the same.
  */
-import { FILTERS } from "../protocols/replica-sync/state.js";
-import { bitsFor, filterOf } from "../protocols/shared/filters.js";
+import { bitsFor, filterOf, type FilterKind } from "../protocols/shared/filters.js";
 import { MAIN_ROUND } from "../shared/main-round.js";
 import { roundLength } from "../simulator/network/duration.js";
 import type { Latency } from "../simulator/network/network.js";
@@ -40,7 +39,11 @@ export function withSteadyLoad(scenario: Scenario, rounds = steadyRounds(scenari
   const updates = Math.min(protocol.parameters["updates"]!.max, Math.ceil(rate * rounds) + 1);
   const enough =
     settings?.parameters?.["filterBits"] === undefined
-      ? bitsFor(filterOf(FILTERS, given), updates, rate)
+      ? bitsFor(
+          filterOf(protocol.parameters["filter"]!.choices as FilterKind[], given),
+          updates,
+          rate,
+        )
       : 0;
   const planned = {
     ...scenario,

@@ -6,6 +6,7 @@ import { caveatsOf } from "./caveats.js";
 import { heavyLoss, idleSettings } from "./idle-settings.js";
 import type { NodeIncidents, TrialRecord } from "../records/run/record.js";
 import { isWithheldBy } from "../shared/withheld.js";
+import { crowdNotes } from "../simulator/engine/plan/crowd.js";
 import { leadSeries } from "../simulator/engine/results/lead-series.js";
 import type { Metrics, TrialCounts } from "../simulator/metrics/counts.js";
 import { conditionMetrics, flappingMeasures } from "../simulator/metrics/conditions.js";
@@ -315,6 +316,7 @@ function incidentFields(
     ...(result.output?.usesStreams === false ? [] : heavyLoss(scenario)),
     ...fullTableNotes(result),
     ...caveatsOf(scenario),
+    ...crowdNotes(scenario),
     ...(spanNote === undefined ? [] : [spanNote]),
   ];
   return {

@@ -120,7 +120,7 @@ async function measureGossipRounds(
   flags: BenchFlags,
   { progress, signal }: Watched,
 ): Promise<BenchRow[]> {
-  const { measureRound, planRounds } = await import("./whole-round.js");
+  const { measureRoundCell, planRounds } = await import("./whole-round.js");
   const machine = { cores: availableParallelism(), freeBytes: freeBytes() };
   const { cells, isShrunk } = planRounds(machine, flags.quick === true);
   if (isShrunk)
@@ -131,7 +131,7 @@ async function measureGossipRounds(
     // Here --rounds counts pairs of trials, one on each backend.
     const pairs = flags.rounds ?? cell.trials;
     const name = `whole round, ${formatCount(cell.nodes)} nodes, ${plural(cell.workers, "worker")}`;
-    const row = await measureRound({ ...cell, trials: pairs }, signal, (trial) => {
+    const row = await measureRoundCell({ ...cell, trials: pairs }, signal, (trial) => {
       const phase = trial === "warm-up" ? trial : `pair ${trial + 1} of ${pairs}`;
       progress.step(`${name}: ${phase}`, index, cells.length);
     });

@@ -74,7 +74,7 @@ export function roundScenario(cell: RoundCell): Promise<Scenario> {
  * Times one cell. Each trial gives one measurement: the mean time of its loaded rounds.
  * @returns undefined after an interrupt
  */
-export async function measureRound(
+export async function measureRoundCell(
   cell: RoundCell,
   signal: AbortSignal,
   onTrial: (trial: number | "warm-up") => void,

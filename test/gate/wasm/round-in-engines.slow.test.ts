@@ -5,7 +5,7 @@ import { expect, it, vi } from "vitest";
 import { ROUND_FILES } from "../../../src/cli/wasm/round/job.js";
 import {
   jobOf,
-  measureRound,
+  measureRoundInEngines,
   roundFiles,
   scenarioWith,
 } from "../../../src/cli/wasm/round/measure.js";
@@ -25,7 +25,7 @@ function planFor(engines: readonly Engine[], signal: AbortSignal) {
 }
 
 it("gives the digest of hearsay run in every engine", async ({ signal }) => {
-  const { rows } = await measureRound(NODES, planFor(ENGINES, signal));
+  const { rows } = await measureRoundInEngines(NODES, planFor(ENGINES, signal));
   const flags = `--nodes ${NODES} --set updates=4 --loss 0.1 --trials 1 --no-observe --no-report --json`;
   const { stdout } = hearsay(["run", "replica-sync", ...flags.split(" ")], { cwd: emptyFolder() });
   const { digest } = (JSON.parse(stdout) as RunRecord).arms[0]!.trials[0]!;
@@ -60,7 +60,7 @@ it("starts a process for each round", async ({ signal }) => {
     mode: 0o755,
   });
   const plan = { ...planFor([{ ...NODE, program }], signal), rounds: 2 };
-  const [row] = (await measureRound(1000, plan)).rows;
+  const [row] = (await measureRoundInEngines(1000, plan)).rows;
   expect([row!.processes, row!.points[0]!.ts.ns.length]).toEqual([2, 2]);
   expect(readFileSync(`${program}.starts`, "utf8")).toBe("\n\n");
 });
@@ -74,7 +74,7 @@ it("keeps the processes that had finished before an interrupt", async () => {
   writeFileSync(program, script, { mode: 0o755 });
   const stop = new AbortController();
   const plan = { ...planFor([{ ...NODE, program }, NODE], stop.signal), rounds: 6 };
-  const measured = measureRound(1000, plan);
+  const measured = measureRoundInEngines(1000, plan);
   await vi.waitUntil(() => existsSync(`${program}.hangs`), { timeout: 120_000 });
   stop.abort();
   expect((await measured).rows).toMatchObject([{ status: "timed", processes: 2 }]);
@@ -100,13 +100,17 @@ it("takes fewer nodes in an engine that cannot allocate the memory", async ({ si
     mkdir "$0.started" && limit=--wasm-max-mem-pages=100
     exec "${NODE.program}" $limit "$@"`;
   writeFileSync(program, script, { mode: 0o755 });
-  const { rows } = await measureRound(40_000, planFor([{ ...NODE, program }], signal));
+  const { rows } = await measureRoundInEngines(40_000, planFor([{ ...NODE, program }], signal));
   expect(rows).toMatchObject([{ status: "timed", points: [{ size: 30_000 }] }]);
   expect(rows[0]!.shrunkBecause).toMatch(/memory/i);
 });
 
 it("starts no engine when too little memory is free", async ({ signal }) => {
-  const { rows } = await measureRound(1e6, planFor([{ ...NODE, program: "none" }], signal), 1e8);
+  const { rows } = await measureRoundInEngines(
+    1e6,
+    planFor([{ ...NODE, program: "none" }], signal),
+    1e8,
+  );
   expect(rows).toMatchObject([
     { status: "failed", reason: expect.stringContaining("is free") as string },
   ]);

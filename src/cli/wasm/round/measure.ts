@@ -32,7 +32,7 @@ type Row = RoundInEngines["rows"][number];
  * @param load a user's scenario, or the nodes of the main round, which an engine that fails runs with fewer
  * @param free the bytes of memory that may be used
  */
-export async function measureRound(
+export async function measureRoundInEngines(
   load: Scenario | number,
   plan: EnginesPlan,
   free = freeBytes(),

@@ -81,20 +81,20 @@ export function baselineReport(record: RoundRecord, baseline: Baseline, all: rea
       : `Since ${since}, the time on ${label} has not clearly changed.`;
 
   const origin = `${capitalised(since)} is from ${originText(baseline, all, earlier)}.`;
-  const { commit } = baseline.environment;
   const load = record.combinations[most.timed.index]!.text;
-  const base = commit === null ? "COMMIT" : shortCommit(commit);
-  const advice =
-    load === null
-      ? "To confirm it, give each setting of the file one value, and pass it to hearsay gate --run."
-      : "To confirm it:";
-  const blocks: Block[] = [
-    ...table(changes),
-    text(`${origin} The change is unpaired, so it includes any drift of the machine. ${advice}`),
-  ];
-  if (load !== null)
-    blocks.push(text(commandText(["gate", "--base", base, "--run", load]), "command"));
+  const blocks = [...table(changes), ...confirmation(origin, load, baseline)];
   return { sentence, blocks, since };
+}
+
+/** The command of the gate that repeats the comparison with paired trials. */
+function confirmation(origin: string, load: string | null, { environment }: Baseline): Block[] {
+  const lead = `${origin} The change is unpaired, so it includes any drift of the machine. To confirm it`;
+  if (load === null)
+    return [
+      text(`${lead}, give each setting of the file one value, and pass it to hearsay gate --run.`),
+    ];
+  const base = environment.commit === null ? "COMMIT" : shortCommit(environment.commit);
+  return [text(`${lead}:`), text(commandText(["gate", "--base", base, "--run", load]), "command")];
 }
 
 /** "2027-01-09 12:00 UTC, with a busy machine" */
