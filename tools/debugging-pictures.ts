@@ -1,4 +1,4 @@
-/** The pictures of docs/debugging.md: the report of the case in its text, and Chrome's DevTools at a breakpoint in that case. */
+/** The pictures of docs/optional/debugging.md: the report of the case in its text, and Chrome's DevTools at a breakpoint in that case. */
 import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -25,7 +25,7 @@ function addressOf({ stderr }: ChildProcessWithoutNullStreams): Promise<URL> {
 
 hearsay("new node election --from election");
 // A hunt would find some other case than the text describes. A replay's report shows a failure in the same way.
-const guide = readFileSync(join(root, "docs", "debugging.md"), "utf8");
+const guide = readFileSync(join(root, "docs/optional/debugging.md"), "utf8");
 const repeat = /repeat: hearsay (.*)/.exec(guide)![1]!;
 console.log(hearsay(repeat));
 const replay = repeat.split(" ");

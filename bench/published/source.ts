@@ -82,7 +82,7 @@ export interface PublishedFile {
   readonly labels?: Readonly<Record<string, string>>;
   /** Parameters that the measurement lacks, each with the reason. A case that has one prints the reason as its note. */
   readonly unmodelled?: Readonly<Record<string, string>>;
-  /** Protocols that the cases compare with published figures or formulas; docs/model-validation.md lists them. */
+  /** Protocols that the cases compare with published figures or formulas; docs/simulate/validation.md lists them. */
   readonly models?: readonly string[];
   readonly cases: readonly PublishedCase[];
 }

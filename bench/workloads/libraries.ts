@@ -1,6 +1,6 @@
 /**
  * `node bench/workloads/libraries.ts [--write] [--nodes 25,100] [NAME ...]`: five libraries under the workload `broadcast`. --write puts
- * the table into docs/workloads.md. First: npm ci --ignore-scripts --prefix bench/workloads/libraries
+ * the table into docs/optional/workloads.md. First: npm ci --ignore-scripts --prefix bench/workloads/libraries
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -52,7 +52,7 @@ for (const nodes of values.nodes.split(",").map(Number)) {
   }
 }
 if (values.write === true) {
-  const page = join(root, "docs", "workloads.md");
+  const page = join(root, "docs", "optional", "workloads.md");
   const name = "node bench/workloads/libraries.ts --write";
   writeFileSync(page, withPart(readFileSync(page, "utf8"), name, rows.join("\n")));
 }

@@ -1,4 +1,4 @@
-// A leader election over UDP, as in Raft. It has a bug, which docs/debugging.md finds.
+// A leader election over UDP, as in Raft. It has a bug, which docs/optional/debugging.md finds.
 import assert from "node:assert/strict";
 import { createSocket } from "node:dgram";
 import { defineNode } from "hearsay/node";

@@ -27,8 +27,8 @@ function stepsFrom(file: string, found = new Map<string, string>()): Map<string,
 const codeOf = (id: string): string => [...stepsFrom(`${id}/steps.ts`).values()].join("\n");
 
 it("the examples of the docs need only their own folder and hearsay/protocol", () => {
-  const page = readFileSync(join(packageRoot, "docs/steps.md"), "utf8");
-  const links = page.matchAll(/\]\(\.\.\/src\/protocols\/([^/)]+)\/steps\.ts\)/g);
+  const page = readFileSync(join(packageRoot, "docs/simulate/steps.md"), "utf8");
+  const links = page.matchAll(/\]\(\.\.\/\.\.\/src\/protocols\/([^/)]+)\/steps\.ts\)/g);
   const examples = [...links].map(([, id]) => id!);
   expect(new Set(examples).size).toBeGreaterThanOrEqual(12);
   // `c` is the context of portable code.

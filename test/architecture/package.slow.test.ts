@@ -27,6 +27,7 @@ import { writeProgram } from "../ci/worlds.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { copyWritten } from "../promises/written.js";
 import { hasPostgres, postgresServer } from "../queue/postgres.js";
+import { withoutCodeBlocks } from "../../tools/site/pages.js";
 import { gitVariables } from "../git-environment.js";
 import { onlyInFull } from "../sample.js";
 
@@ -123,7 +124,7 @@ describe("the packed file", () => {
   });
 
   it("runs the library's first example in two processes, which end with equal keys", async () => {
-    write("replica.ts", /^```ts\n(.*?)^```$/ms.exec(read("docs/library.md"))![1]!);
+    write("replica.ts", /^```ts\n(.*?)^```$/ms.exec(read("docs/library/README.md"))![1]!);
     const sockets = [0, 1].map(() => createSocket("udp4").bind(0, "127.0.0.1"));
     await Promise.all(sockets.map((socket) => once(socket, "listening")));
     const ports = sockets.map((socket) => String(socket.address().port));
@@ -144,11 +145,15 @@ describe("the packed file", () => {
     expect(second).toBe(first);
   });
 
-  it("has every file that its README links to, except the sample of what the demo writes", () => {
-    const links = read("README.md").matchAll(/\]\(([^)#:]+)[)#]/g);
-    const paths = [...links].map(([, path]) => path!);
-    expect(paths).toContain("docs/README.md");
-    expect(paths.filter((path) => !existsSync(inPackage(path)))).toEqual(["reports/sample.html"]);
+  it("has every file that its pages link to", () => {
+    const targets = globSync("**/*.md", { cwd: inPackage("") }).flatMap((page) =>
+      [...withoutCodeBlocks(read(page)).matchAll(/\]\(([^)#:\s]+)[)#]/g)].map(([, path]) => ({
+        page,
+        file: join(dirname(page), path!),
+      })),
+    );
+    expect(targets.length).toBeGreaterThan(300);
+    expect(targets.filter(({ file }) => !existsSync(inPackage(file)))).toEqual([]);
   });
 
   it("has each page of the docs that its code names", () => {

@@ -29,7 +29,10 @@ function runExample(code: string): string[] {
 }
 
 describe("examples of the library", () => {
-  const pages = ["README.md", ...globSync("docs/kernels/*.md", { cwd: packageRoot }).sort()];
+  const pages = [
+    "README.md",
+    ...globSync("docs/{library,kernels}/!(README).md", { cwd: packageRoot }).sort(),
+  ];
 
   it("are found", () => expect(pages.length).toBeGreaterThan(4));
 
@@ -57,10 +60,12 @@ it("the README's speed-ups by engine are those of the measured table", () => {
 });
 
 it("the first hunt of the manual repeats with the lines that it shows", async () => {
-  const shown = codeBlocks("docs/hunt.md", "text").find((text) => text.includes("repeat: "))!;
+  const shown = codeBlocks("docs/optional/hunt.md", "text").find((text) =>
+    text.includes("repeat: "),
+  )!;
   const folder = emptyFolder();
   await hearsayHere(
-    words(commandsOf("docs/hunt.md").find((line) => line.startsWith("new node"))!),
+    words(commandsOf("docs/optional/hunt.md").find((line) => line.startsWith("new node"))!),
     folder,
   );
   const repeat = words(/repeat: hearsay (.*)/.exec(shown)![1]!);
@@ -99,7 +104,7 @@ describe("scenario files", () => {
 });
 
 // It simulates hundreds of trials, so only HEARSAY_FULL=1 runs it.
-it.each(sample(["docs/advise.md"], 0))("prints the lines that %s shows", async (page) => {
+it.each(sample(["docs/optional/advise.md"], 0))("prints the lines that %s shows", async (page) => {
   const folder = emptyFolder();
   const example = codeBlocks(page, "sh")[0]!;
   const [writing, command] = example.trim().split("npx hearsay ");
@@ -112,7 +117,7 @@ it.each(sample(["docs/advise.md"], 0))("prints the lines that %s shows", async (
 
 describe("the index of suites", () => {
   it("lists every built-in suite that asks a question", async () => {
-    const index = read("docs/suites/README.md");
+    const index = read("docs/simulate/suites.md");
     for (const name of builtinNames()) {
       const { title } = await loadBuiltin(name);
       const isListed = index.includes(`\`${name}\``) || index.includes(`run ${name}\n`);
@@ -121,7 +126,7 @@ describe("the index of suites", () => {
   });
 
   it("lists only suites that exist", () => {
-    const firstCells = read("docs/suites/README.md").match(/^\| `[^|]*/gm)!;
+    const firstCells = read("docs/simulate/suites.md").match(/^\| `[^|]*/gm)!;
     const names = firstCells.flatMap((cell) => cell.match(/(?<=`)[\w-]+(?=`)/g)!);
     expect(builtinNames()).toEqual(expect.arrayContaining(names));
   });

@@ -1,4 +1,4 @@
-/** Each answer in docs/suites/README.md is the first sentence of the page that its command writes. */
+/** Each answer in docs/simulate/suites.md is the first sentence of the page that its command writes. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -10,9 +10,9 @@ import { hearsayHere } from "../cli/in-process.js";
 import { isFull } from "../sample.js";
 import { expectGenerated, read } from "./generated.js";
 
-const PAGE = "docs/suites/README.md";
+const PAGE = "docs/simulate/suites.md";
 const MISSED =
-  "The command exits with 1, because some of its runs miss the [goal](../trials-and-goals.md#goals).";
+  "The command exits with 1, because some of its runs miss the [goal](trials-and-goals.md#goals).";
 const ENTITIES = { quot: '"', "#39": "'", lt: "<", gt: ">", amp: "&" };
 
 function answerIn(html: string): string {

@@ -120,7 +120,7 @@ function measureSections(measures: readonly Entry[]): string[] {
   return [
     'Lower is better, unless the brackets after a measure have "higher is better" or "neutral".',
     "A pair such as `messagesSketch` and `bytesSketch` counts what one node sends of one kind of message.",
-    "`…Lasting` and `…AfterFault` are [the times under a fault](../trials-and-goals.md#times-under-a-fault).",
+    "`…Lasting` and `…AfterFault` are [the times under a fault](../simulate/trials-and-goals.md#times-under-a-fault).",
     ...[...byModels].map(
       ([models, group]) => `## Measures ${models}\n\n${measureLines(group).join("\n")}`,
     ),

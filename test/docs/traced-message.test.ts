@@ -1,4 +1,4 @@
-/** The memory map and the traced message of docs/engine.md have the values of a real trial. */
+/** The memory map and the traced message of docs/contributing/engine.md have the values of a real trial. */
 import { expect, it } from "vitest";
 import * as CONTEXT from "../../assembly/runtime/layout/context.js";
 import * as MESSAGE from "../../assembly/runtime/layout/message.js";
@@ -24,7 +24,7 @@ const { plan, memory } = prepareTrial(settings);
 
 function expectBlock(name: string, lines: readonly string[]): void {
   const text = ["```text", ...lines, "```"].join("\n");
-  expectGenerated("docs/engine.md", (page) => withPart(page, `traced ${name}`, text));
+  expectGenerated("docs/contributing/engine.md", (page) => withPart(page, `traced ${name}`, text));
 }
 
 it("the memory map has the addresses of the plan", () => {

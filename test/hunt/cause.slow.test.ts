@@ -1,4 +1,4 @@
-/** The way from a failure to its cause and to a test, as docs/debugging.md describes it. */
+/** The way from a failure to its cause and to a test, as docs/optional/debugging.md describes it. */
 import { spawn, type ChildProcess } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import type { Debugger } from "node:inspector";
@@ -74,12 +74,12 @@ function started(args: readonly string[], cwd: string, env = {}): [ChildProcess,
   return [child, () => stripVTControlCharacters(text)];
 }
 
-it("docs/debugging.md shows what its commands print, and its fix mends its case", async () => {
+it("docs/optional/debugging.md shows what its commands print, and its fix mends its case", async () => {
   const cwd = emptyFolder();
-  const commands = commandsOf("docs/debugging.md");
+  const commands = commandsOf("docs/optional/debugging.md");
   const run = (part: RegExp) => hearsayHere(words(commands.find((line) => part.test(line))!), cwd);
   await run(/^new node/);
-  const page = readFileSync(join(packageRoot, "docs", "debugging.md"), "utf8");
+  const page = readFileSync(join(packageRoot, "docs/optional/debugging.md"), "utf8");
   const shown = [...page.matchAll(/^```text\n(.*?)\n```$/gms)].flatMap(([, text]) =>
     text!.split("\n"),
   );

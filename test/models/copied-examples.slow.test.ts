@@ -1,4 +1,4 @@
-/** The examples of docs/steps.md, copied out of the repository and run as protocols of a user. */
+/** The examples of docs/simulate/steps.md, copied out of the repository and run as protocols of a user. */
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,8 +7,8 @@ import { packageRoot } from "../../src/shared/artifacts.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { sample } from "../sample.js";
 
-const page = readFileSync(join(packageRoot, "docs/steps.md"), "utf8");
-const links = page.matchAll(/\]\(\.\.\/src\/protocols\/([^/)]+)\/steps\.ts\)/g);
+const page = readFileSync(join(packageRoot, "docs/simulate/steps.md"), "utf8");
+const links = page.matchAll(/\]\(\.\.\/\.\.\/src\/protocols\/([^/)]+)\/steps\.ts\)/g);
 const examples = [...new Set([...links].map(([, id]) => id!))];
 
 let root = "";

@@ -271,7 +271,7 @@ describe("the templates of hearsay new protocol", () => {
   const names = Object.keys(TEMPLATES);
   /** These are also compiled to WebAssembly, and their tests are run. */
   const tested = sample(names, 1);
-  const page = readFileSync(join(packageRoot, "docs", "your-protocols.md"), "utf8");
+  const page = readFileSync(join(packageRoot, "docs/simulate/your-protocols.md"), "utf8");
   const example = (file: string): string =>
     page.split(`\`\`\`ts\n// ${file}\n`)[1]!.split("```")[0]!;
   const exampleFolder = (name: string): string =>

@@ -148,7 +148,7 @@ node.bytes.push(1); node.bytes.push(node.b); node.bytes.unshift(8); node.bytes.s
   .trim()
   .split("\n");
 
-/** Where JavaScript has no such thing, or docs/steps.md names a difference: the result for the first input. */
+/** Where JavaScript has no such thing, or docs/simulate/steps.md names a difference: the result for the first input. */
 export const OWN: Readonly<Record<string, number>> = {
   "let hash = node.a; for (let k = 0; k < 3; k++) { hash *= 0x85ebca6b; hash ^= hash >>> 13; } return hash % 1000003;": 147385,
   "node.peer = nodes[0]; return (node.peer ? 1 : 0) + (!node.peer ? 2 : 0) + (node.peer || nodes[3]).id;": 1,

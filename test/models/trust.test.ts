@@ -114,9 +114,9 @@ ${causes.join("\n")}
 `;
 }
 
-it("docs/model-validation.md names each model under its level of trust", () => {
+it("docs/simulate/validation.md names each model under its level of trust", () => {
   const all = ids.map(trustOf);
-  const linkTo = (id: string): string => `[${id}](../src/protocols/${id}/README.md)`;
+  const linkTo = (id: string): string => `[${id}](../../src/protocols/${id}/README.md)`;
   const at = (wanted: keyof typeof LEVELS) => all.filter(({ level }) => level === wanted);
   const systems = at("system").map(({ id, trust, figures }) => {
     const system = trust.slice(`${LEVELS.system} (`.length, -1);
@@ -137,7 +137,7 @@ A comparison covers only its own figures. Each model's README names the release 
 
 ## Compared with the running system
 
-\`npm run fidelity\` measures the real program on one machine ([figures](real-system-validation.md)). Its release is often older than the one
+\`npm run fidelity\` measures the real program on one machine ([figures](../real-system-validation.md)). Its release is often older than the one
 that the model follows. Larger clusters were not measured.
 
 | model | system | \`validate\` sources |
@@ -146,7 +146,7 @@ ${systems.join("\n")}
 
 ## Compared with published figures or formulas
 
-\`npx hearsay validate SOURCE\` prints each figure next to ours, including those that disagree. Some [sources](../bench/oracle/README.md) are
+\`npx hearsay validate SOURCE\` prints each figure next to ours, including those that disagree. Some [sources](../../bench/oracle/README.md) are
 formulas that were derived from the rules.
 
 | model | \`validate\` sources |
@@ -158,7 +158,7 @@ ${published.join("\n")}
 ${others.join("\n")}
 
 ${fitsAndMisses()}`;
-  expectGenerated("docs/model-validation.md", (old) =>
+  expectGenerated("docs/simulate/validation.md", (old) =>
     withPart(old, "npm run docs", page.trimEnd()),
   );
 });

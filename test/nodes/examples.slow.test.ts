@@ -1,4 +1,4 @@
-/** Runs the examples of docs/typescript-nodes.md with their real packages, at small sizes. */
+/** Runs the examples of docs/optional/typescript-nodes.md with their real packages, at small sizes. */
 import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it, type TestContext } from "vitest";
@@ -11,7 +11,7 @@ import { onlyInFull } from "../sample.js";
 let installed: ReturnType<typeof installExamples>;
 beforeAll(() => void (installed = installExamples()), 150_000);
 
-const COMMANDS = commandsOf("docs/typescript-nodes.md");
+const COMMANDS = commandsOf("docs/optional/typescript-nodes.md");
 
 /** A folder with the packages, and the file that the page's `new node` writes for this example. */
 function folderOf(example: string, { skip }: TestContext): string {
@@ -44,7 +44,7 @@ it("swim finds a crash after its timeouts", async (context) => {
 it("gossipsub reaches all nodes in as many hops as the model, give or take one", async (context) => {
   onlyInFull(context);
   const cwd = folderOf("gossipsub", context);
-  const page = readFileSync(join(EXAMPLES, "../typescript-nodes.md"), "utf8");
+  const page = readFileSync(join(EXAMPLES, "../optional/typescript-nodes.md"), "utf8");
   writeFileSync(join(cwd, "beside.yaml"), /^```yaml\n(.*?)^```$/ms.exec(page)![1]!);
   const records = await recordOf<RunRecord[]>(cwd, `${runOf("beside.yaml")} --nodes 12 --trials 1`);
   const [library, model] = records.map((record) => valuesOf(record, "timeTo100")[0]!);

@@ -1,4 +1,4 @@
-/** The table of libraries in docs/node-apis.md. Each runs as its README uses it, with a server and three clients. */
+/** The table of libraries in docs/optional/node-apis.md. Each runs as its README uses it, with a server and three clients. */
 import { cpSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -8,7 +8,7 @@ import { isFull } from "../sample.js";
 import { EXAMPLES, recordOf, valuesOf } from "./project.js";
 
 const FOLDER = join(import.meta.dirname, "libraries");
-const PAGE = join(EXAMPLES, "../node-apis.md");
+const PAGE = join(EXAMPLES, "../optional/node-apis.md");
 const FILES = readdirSync(FOLDER).filter((name) => name.endsWith(".node.mjs"));
 
 it("the table has the versions that are tested", () => {

@@ -1,4 +1,4 @@
-/** Small uses of Node, in simulated nodes and in real Node. docs/node-apis.md lists what differs. */
+/** Small uses of Node, in simulated nodes and in real Node. docs/optional/node-apis.md lists what differs. */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

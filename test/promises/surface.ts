@@ -77,7 +77,7 @@ function contractLines(): string[] {
   const textOf = (...path: string[]): string => readFileSync(join(packageRoot, ...path), "utf8");
   // "later" counts as a name only inside code.
   const page = ["your-protocols.md", "portable-steps.md"]
-    .map((file) => textOf("docs", file))
+    .map((file) => textOf("docs", "simulate", file))
     .join("\n")
     .match(/```[^]*?```|`[^`\n]+`/g)!
     .join("\n");

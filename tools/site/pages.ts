@@ -73,10 +73,12 @@ interface SidebarGroup {
   readonly items: readonly { readonly text: string; readonly link: string }[];
 }
 
-/** A group for each section of docs/README.md, with the pages that it names first. */
+/** A group for each section of docs/README.md, with the pages that it names first, and one for CONTRIBUTING.md. */
 export function sidebar(): SidebarGroup[] {
   const seen = new Set<string>();
   const sections = readFileSync("docs/README.md", "utf8").split(/^## /m).slice(1);
+  const contributing = ["CONTRIBUTING.md", ...globSync("docs/contributing/*.md").sort()];
+  sections.push(`Contributing\n${contributing.map((file) => `](../${file})`).join("")}`);
   return sections.map((section, index) => {
     const items = [...section.matchAll(/\]\(([^)#]+\.md)\)/g)].flatMap(([, path]) => {
       const file = posix.join("docs", path!);

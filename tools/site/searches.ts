@@ -5,16 +5,16 @@ import { pathToFileURL } from "node:url";
 
 /** Each search, and the page that must be among its first three hits. */
 const SEARCHES: Readonly<Record<string, string>> = {
-  debugger: "docs/debugging",
-  breakpoint: "docs/debugging",
-  fuzz: "docs/hunt",
-  invariant: "docs/hunt",
-  linearizability: "docs/workloads",
-  "deterministic simulation testing": "docs/hunt",
-  WebSocket: "docs/node-apis",
-  Maelstrom: "docs/workloads",
+  debugger: "docs/optional/debugging",
+  breakpoint: "docs/optional/debugging",
+  fuzz: "docs/optional/hunt",
+  invariant: "docs/optional/hunt",
+  linearizability: "docs/optional/workloads",
+  "deterministic simulation testing": "docs/optional/hunt",
+  WebSocket: "docs/optional/node-apis",
+  Maelstrom: "docs/optional/workloads",
   regression: "docs/regression-gate",
-  "Bloom filter": "docs/kernels/filters",
+  "Bloom filter": "docs/library/filters",
 };
 const HITS = 3;
 

@@ -1,6 +1,6 @@
 /**
  * The source text of the protocols that `hearsay new protocol --from` writes. Each shows a message field, a timer and
- * a measure. docs/your-protocols.md describes the API that they use.
+ * a measure. docs/simulate/your-protocols.md describes the API that they use.
  *
  * A protocol has a declaration and steps. The declaration's `model` lists a node's state, the messages and the timers,
  * and hearsay generates "./model.js" from it. The steps are handlers: `onTurn` runs once per period, and `onX` runs

@@ -14,9 +14,10 @@ SCENARIO is one of these:
   - a built-in scenario (hearsay list scenarios)
   - a protocol with its defaults (hearsay list protocols)
   - the folder of your own protocol (hearsay new protocol NAME)
-  - your own node, in TypeScript (NAME.node.ts; docs/typescript-nodes.md)
-  - your own program, which runs as the nodes (node.wasm; docs/c-rust-go.md)
-  - with --workload, a Maelstrom program in JavaScript or Go (docs/workloads.md)
+  - your own node (NAME.node.ts; docs/optional/typescript-nodes.md)
+  - your own program for the nodes (node.wasm; docs/optional/c-rust-go.md)
+  - with --workload, a Maelstrom program in JavaScript or Go
+    (docs/optional/workloads.md)
   - a scenario file (.yaml, .json, .ts, .js)
 
 --latency takes a time (50ms), uniform:MIN:MAX, lognormal:MS:SIGMA, edge,

@@ -39,7 +39,7 @@ export function withCodeMeasurement(
   if (measurement !== "count") return scenarios;
   if (scenarios.every(({ protocol }) => !isTypeScriptNode(protocol.program)))
     throw new InputError(
-      "--count needs a TypeScript node (NAME.node.ts; docs/typescript-nodes.md)",
+      "--count needs a TypeScript node (NAME.node.ts; docs/optional/typescript-nodes.md)",
     );
   return scenarios.map((scenario) => {
     const { protocol } = scenario;

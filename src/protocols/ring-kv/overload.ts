@@ -4,7 +4,7 @@
  * "tracked" instances. The parameter `subjects` is the size of that sample.
  *
  * When receive queues overflow or packets are full, entries crowd each other out in bursts, which a sample cannot
- * reproduce (docs/model-validation.md has the errors). So a small ring then tracks every instance, and a larger one
+ * reproduce (docs/simulate/validation.md has the errors). So a small ring then tracks every instance, and a larger one
  * withholds what depends on the slowest entries.
  */
 import { TIMES, type Limitation, type LimitedRun } from "../limitations.js";

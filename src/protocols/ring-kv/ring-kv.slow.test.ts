@@ -98,7 +98,7 @@ describe("a ring", () => {
         all += last((await runTrial(setting, seed)).falseAlarms);
       return all / trials / subjects;
     };
-    // With a queue this short it raises about a third fewer; see docs/model-validation.md.
+    // With a queue this short it raises about a third fewer; see docs/simulate/validation.md.
     const ratio = (await alarms(4, 60)) / (await alarms(32, 15));
     expect(ratio).toBeGreaterThan(0.5);
     expect(ratio).toBeLessThan(1.2);

@@ -1,6 +1,6 @@
 /**
  * Liveness properties ("laws") shared by several models. `hearsay hunt` checks them under random faults; see
- * docs/hunt.md. A law is a named predicate on the `Cluster`, in which `up` lists the live nodes and
+ * docs/optional/hunt.md. A law is a named predicate on the `Cluster`, in which `up` lists the live nodes and
  * `member(3, "downs", 5)` reads `downs[5]` of node 3.
  *
  * A failure detector monitors only a sample of the cluster, the tracked nodes ("subjects"). Its `values` include:

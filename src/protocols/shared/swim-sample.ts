@@ -24,7 +24,7 @@ interface NewsSizes {
 
 /**
  * Updates are sent more often than needed, so they still reach everyone in time at this multiple of the packets' room.
- * With all of 1000 nodes tracked, false alarms set in between 1.6 and 2.1 (docs/model-validation.md).
+ * With all of 1000 nodes tracked, false alarms set in between 1.6 and 2.1 (docs/simulate/validation.md).
  */
 const BEARABLE_LOAD = 1.75;
 /** The last wrong verdict of a cluster is seldom about a node of a small sample. */

@@ -1,6 +1,6 @@
 /**
  * Reads a churn trace: a table of the recorded sessions of real hosts. Each row gives a host (in the column "node"),
- * and the times at which it came up and went down. docs/faults-and-links.md has the other column names and units.
+ * and the times at which it came up and went down. docs/simulate/faults-and-links.md has the other column names and units.
  *
  *     node,up_s,down_s
  *     alpha,0,3600

@@ -1,7 +1,7 @@
 /**
  * Reads a user's network from a file, such as the links of a real overlay. It reads edge lists with any usual
  * separator, header and order of columns, adjacency lists and matrices, Matrix Market, GraphML, GEXF, GML and JSON;
- * plain or compressed, in any usual encoding. docs/networks.md has the formats.
+ * plain or compressed, in any usual encoding. docs/simulate/networks.md has the formats.
  *
  * The file identifies nodes by any numbers or names, here called "ids". The simulator numbers its nodes from 0 without
  * gaps, so the ids are "compacted": 10, 500 and 42 become the nodes 0, 2 and 1.

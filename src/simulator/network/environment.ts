@@ -25,7 +25,7 @@ import type { Churn, Duration, Energy, Environment, Outage } from "./network.js"
 import { transportOf, type TransportSpec } from "./transport.js";
 import { outageText, partitionText } from "./fault-text.js";
 
-/** Settings of a user (src/simulator/settings/environment.ts, docs/faults-and-links.md). */
+/** Settings of a user (src/simulator/settings/environment.ts, docs/simulate/faults-and-links.md). */
 export interface EnvironmentSpec extends TransportSpec {
   readonly partitions?: readonly PartitionSpec[] | undefined;
   readonly outages?: readonly OutageSpec[] | undefined;

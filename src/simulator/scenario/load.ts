@@ -46,7 +46,7 @@ export const SCENARIO_EXTENSIONS = [
 
 /** The hint for a user who tries to run an ordinary script as a node. */
 export const SCRIPT_IS_NO_NODE =
-  "A script runs as a node only if its name ends in .node.ts (docs/typescript-nodes.md)";
+  "A script runs as a node only if its name ends in .node.ts (docs/optional/typescript-nodes.md)";
 
 /** true for the name of a JavaScript or TypeScript file. */
 export function isScript(name: string): boolean {

@@ -41,7 +41,7 @@ When one fails, it shrinks the case and prints a command that reproduces it.
 The network and clock flags of hearsay run work here too.
 
 The exit code is 4 for a failure, and 3 if the hunt is inconclusive, for example
-because there was no property to check. docs/debugging.md has an example.
+because there was no property to check. See docs/optional/debugging.md.
 
 Examples:
   hearsay hunt ./members.node.ts
@@ -55,7 +55,8 @@ The network and clock flags of hearsay run work here too. The exit code is 4 if
 the case fails, and 0 if it passes.
 
 Under a debugger, breakpoints bind in the source files of a TypeScript node,
-and simulated time stands still while the node is paused (docs/debugging.md).
+and simulated time stands still while the node is paused
+(docs/optional/debugging.md).
 
 Examples:
   hearsay replay ./members.node.ts --nodes 3 --crash 1@2s..3s --log

@@ -1,5 +1,5 @@
 /**
- * The cases, failures and result of a hunt, as `hearsay hunt --json` prints them. docs/hunt.md explains them.
+ * The cases, failures and result of a hunt, as `hearsay hunt --json` prints them. docs/optional/hunt.md explains them.
  * A hunt runs the code under test (the "subject") under random faults, and checks its properties ("laws"). A "kept"
  * case is an earlier failure that was saved to run first.
  */

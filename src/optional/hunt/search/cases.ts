@@ -15,7 +15,7 @@ import type { Space } from "./space.js";
 export const CHAIN_LENGTH = 6;
 
 /**
- * Chains rotate through three styles, because each finds bugs that the others miss (docs/hunt.md). "mixed" injects a
+ * Chains rotate through three styles, because each finds bugs that the others miss (docs/optional/hunt.md). "mixed" injects a
  * few faults of any kind. "pursuit" aims the same fault at each node that makes a certain state change. "storm" repeats
  * one kind of fault many times on a degraded network.
  */

@@ -1,4 +1,4 @@
-/** Types for a TypeScript node's default export and the context passed to its `start`. See docs/typescript-nodes.md. */
+/** Types for a TypeScript node's default export and the context passed to its `start`. See docs/optional/typescript-nodes.md. */
 import type { Workload } from "../workloads/workload.js";
 
 /** A store that survives a crash of its node. Values are copied as by `structuredClone`. */
@@ -42,7 +42,7 @@ export interface NodeContext {
   /** The listener is called if the rumor begins at this node. */
   readonly onRumor: (listener: () => unknown) => void;
   /**
-   * Starts serving a workload's requests (docs/workloads.md). Pass a handler per request type, or a function that
+   * Starts serving a workload's requests (docs/optional/workloads.md). Pass a handler per request type, or a function that
    * imports a Maelstrom program. Has no effect without a workload.
    */
   readonly serve: (server: NodeHandlers | (() => Promise<unknown>)) => void;

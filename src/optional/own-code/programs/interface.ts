@@ -1,5 +1,5 @@
 /**
- * Defines and validates the exports and imports of a WebAssembly node. docs/c-rust-go.md describes the functions, and
+ * Defines and validates the exports and imports of a WebAssembly node. docs/optional/c-rust-go.md describes the functions, and
  * the headers in assembly/programs declare them.
  */
 import type { NodeBundle, Program } from "../../../protocols/program.js";

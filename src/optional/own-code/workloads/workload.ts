@@ -1,4 +1,4 @@
-/** The types of a workload: a generator of client operations, and checkers for their history. See docs/workloads.md. */
+/** The types of a workload: a generator of client operations, and checkers for their history. See docs/optional/workloads.md. */
 
 /** The body of a request, as in Maelstrom's protocol, without its `msg_id`. */
 export interface WorkloadRequest {

@@ -3,7 +3,7 @@ import { NODES, SEED, TICK, drawBelow, getU32, threefry, toF64 } from "../../../
 
 /**
  * Uniform from 0 to below 1.
- * @param purpose separates the random numbers of one node and tick; see docs/engine.md
+ * @param purpose separates the random numbers of one node and tick; see docs/contributing/engine.md
  */
 export function coin(c: u32, purpose: u32, node: u32): f64 {
   return toF64(threefry(getU32(c, SEED), purpose, getU32(c, TICK), node)) / 4294967296.0;

@@ -7,7 +7,7 @@ import type { MaelstromFlags } from "./translate.js";
 const HELP = `
 The flags and their defaults are Maelstrom's. This prints the equivalent
 hearsay run command, and runs it. --bin is a JavaScript or TypeScript program,
-or the folder of a Go program (docs/workloads.md).
+or the folder of a Go program (docs/optional/workloads.md).
 
 Examples:
   hearsay maelstrom test -w echo --bin ./echo.js --node-count 1 --time-limit 10
