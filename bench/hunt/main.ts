@@ -1,15 +1,13 @@
 /**
- * `npm run hunt -- [NAME ...] [--seed N] [--cases N] [--write]`: how many cases `hearsay hunt` needs for each known bug,
- * and whether the same nodes pass without one. A name is a bug, or `bugs`, `libraries`, `fixed` or `sound`. `--write` puts
- * the tables of the first three parts into docs/hunt-results.md. Exit code 1: an aim was missed. The aims and the page
- * count cases, so they are the same on every machine. Only the terminal shows times.
+ * `npm run hunt -- [NAME ...] [--seed N] [--cases N]`: how many cases `hearsay hunt` needs for each known bug, and whether
+ * the same nodes pass without one. A name is a bug, or `bugs`, `libraries`, `fixed` or `sound`. Exit code 1: an aim was
+ * missed. The aims count cases, so they are the same on every machine. docs/optional/hunt.md has a summary.
  */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseArgs } from "node:util";
 import type { Failure, HuntResult } from "../../src/optional/hunt/records/record.js";
 import { root, runHearsay, temporaryFolder } from "../built.ts";
-import { withPart } from "../../tools/docs/generated.ts";
 import { BUGS, FIXED_BUGS, FIXED_FOLDER, LIBRARY_BUGS, type Bug, type FixedBug } from "./bugs.ts";
 
 const WORKERS = 2;
@@ -25,11 +23,8 @@ const { values: flags, positionals: names } = parseArgs({
   options: {
     seed: { type: "string", default: "1" },
     cases: { type: "string" },
-    write: { type: "boolean" },
   },
 });
-/** The lines of the page's tables. */
-const page: string[] = [];
 const out = temporaryFolder("hunt");
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
@@ -40,16 +35,9 @@ function hunt(file: string, ...more: string[]): HuntResult {
   ) as HuntResult;
 }
 
-function printRow(cells: readonly (string | number)[], note: string, time: string): void {
-  const [name, ...others] = [...cells, time].map(String);
+function printRow(...cells: readonly (string | number)[]): void {
+  const [name, ...others] = cells.map(String);
   console.log(name!.padEnd(26) + others.map((cell) => cell.padStart(11)).join(""));
-  page.push(`| ${[...cells, note].join(" | ")} |`);
-}
-
-function printHead(cells: readonly string[], note: string): void {
-  page.push("");
-  printRow(cells, note, "time");
-  page.push(`|---|${"--:|".repeat(cells.length - 1)}---|`);
 }
 
 const caseText = ({ repeat }: Failure): string => repeat.slice(2).join(" ");
@@ -67,13 +55,9 @@ function find(
   const result = hunt(file, "--cases", String(cases), "--fail-fast", ...more);
   const time = seconds(result.elapsedMs);
   const [failure] = result.failures;
-  if (failure === undefined) printRow([name, `> ${cases}`, "", ""], "not found", time);
+  if (failure === undefined) printRow(name, `> ${cases}`, "", "", time);
   else {
-    const shrunk = [failure.case.nodes, failure.case.faults.length];
-    const faults = caseText(failure).match(/--\S+ \S+@\S+/g) ?? [];
-    const cells = [name, failure.found.number, ...shrunk];
-    const law = failure.law.replaceAll("|", "\\|");
-    printRow(cells, `${faults.map((fault) => `\`${fault}\``).join(" ")}: ${law}`, time);
+    printRow(name, failure.found.number, failure.case.nodes, failure.case.faults.length, time);
     printFailure(failure);
   }
   return result;
@@ -84,11 +68,10 @@ function printAim(text: string, isMet: boolean): void {
   if (!isMet) process.exitCode = 1;
 }
 
-const HEAD = ["bug", "cases", "nodes", "faults"];
-const NOTE = "minimal schedule and violated property";
+const HEAD = ["bug", "cases", "nodes", "faults", "time"];
 
 function measureBugs(bugs: readonly Bug[]): void {
-  printHead(HEAD, NOTE);
+  printRow(...HEAD);
   // A node that throws, or a trial that hangs, is not the bug.
   const found = bugs.filter((bug) =>
     find(bug, BUDGET.own, "--set", `${bug.name}=1`).failures.some(({ kind }) =>
@@ -108,7 +91,7 @@ function hasPackages(folder: string): boolean {
 
 function measureLibraries(bugs: readonly Bug[]): void {
   if (!hasPackages("docs/nodes")) return;
-  printHead(HEAD, NOTE);
+  printRow(...HEAD);
   const found = bugs.filter((bug) =>
     find(bug, BUDGET.library).failures.some(({ law }) => law === bug.law),
   );
@@ -125,7 +108,7 @@ function versionOf(alias: string): string {
 function measureFixed(bugs: readonly FixedBug[]): void {
   if (!hasPackages(FIXED_FOLDER)) return;
   const fileOf = (name: string): string => `${FIXED_FOLDER}/${name}.node.ts`;
-  printHead(HEAD, NOTE);
+  printRow(...HEAD);
   const found = bugs.filter(({ name, alias = name, symptom }) =>
     find({ name: versionOf(`${alias}-bug`), file: fileOf(name) }, BUDGET.library).failures.some(
       ({ kind, law }) => kind !== "slow" && symptom.test(law),
@@ -152,26 +135,16 @@ function measurePasses(
   nodes: readonly Pick<Bug, "file" | "name">[],
   more: readonly string[],
 ): void {
-  printHead([title, "cases", "simulated"], "verdict");
+  printRow(title, "cases", "simulated", "time");
   const passed = nodes.filter(({ name, file }) => {
     const { verdict, failures, tried, elapsedMs } = hunt(file, ...more);
     const hours = `${(tried.simulated / 3.6e6).toFixed(1)} h`;
-    printRow([name, tried.cases, hours], verdict, seconds(elapsedMs));
+    printRow(name, tried.cases, hours, seconds(elapsedMs));
     console.log(`  ${verdict}`);
     failures.forEach(printFailure);
     return verdict === "passed";
   });
   printAim(`${passed.length} of ${nodes.length} passed`, passed.length === nodes.length);
-}
-
-/** Moves the tables that were printed since the last call into a part of the page. */
-function writePart(part: string): void {
-  const tables = page.splice(0);
-  if (flags.write !== true || tables.length === 0) return;
-  const file = join(root, "docs", "hunt-results.md");
-  const results = `${setting}.\n${tables.join("\n")}`;
-  const name = `npm run hunt -- ${part} --write`;
-  writeFileSync(file, withPart(readFileSync(file, "utf8"), name, results));
 }
 
 const known = [...PARTS, ...[...BUGS, ...LIBRARY_BUGS, ...FIXED_BUGS].map(({ name }) => name)];
@@ -180,22 +153,14 @@ if (unknown !== undefined) {
   console.error(`unknown group or bug ${unknown}; choose from ${known.join(", ")}`);
   process.exit(2);
 }
-if (flags.write === true && names.some((name) => !PARTS.includes(name))) {
-  console.error(`--write requires group names, not single bugs: ${PARTS.join(", ")}`);
-  process.exit(2);
-}
 const isChosen = (...any: string[]): boolean =>
   names.length === 0 || any.some((name) => names.includes(name));
 const own = BUGS.filter(({ name }) => isChosen("bugs", name));
 const ofLibraries = LIBRARY_BUGS.filter(({ name }) => isChosen("libraries", name));
 const fixed = FIXED_BUGS.filter(({ name }) => isChosen("fixed", name));
 
-const setting = `Seed ${flags.seed}, Node ${process.version}`;
-console.log(`${setting}\n`);
+console.log(`Seed ${flags.seed}, Node ${process.version}\n`);
 if (own.length > 0) measureBugs(own);
-writePart("bugs");
 if (ofLibraries.length > 0) measureLibraries(ofLibraries);
-writePart("libraries");
 if (fixed.length > 0) measureFixed(fixed);
-writePart("fixed");
 if (isChosen("sound")) measureSound();

@@ -1,7 +1,7 @@
 # What does anti-entropy cost per day against rumor mongering with back-up? Ten thousand nodes hold a
 # million keys. In the busy runs two updates are made in ten rounds, in the quiet ones one in a hundred,
 # each at a random node. With rounds of a second, bytesPerNodeRound times 86,400 is what a node sends in a
-# day. Figures and conclusions: docs/suites/streams.md
+# day. See docs/simulate/suites.md
 title: What does anti-entropy cost?
 answer: [bytesPerNodeRound, learnRounds99]
 scenarios:

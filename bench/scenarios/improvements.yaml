@@ -1,6 +1,6 @@
 # Which variant of gossip wins, on one Pareto chart: time to 99.9 %, bytes per node, residue? Plain
 # modes are compared with rumor mongering and its variants, all on 100,000 nodes without loss. See
-# docs/suites/rumors.md.
+# docs/simulate/suites.md.
 title: "Which improvement wins: time to 99.9 %, bytes per node, residue?"
 answer: [timeTo99_9, residue, bytesPerNode]
 scenarios:

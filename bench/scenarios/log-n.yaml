@@ -1,5 +1,5 @@
 # How do O(log N) rounds look from 1e2 to 1e8? The more nodes, the fewer trials: rounds vary by about
-# one whatever the size, and the cost of a trial grows with it. See docs/suites/rumors.md.
+# one whatever the size, and the cost of a trial grows with it. See docs/simulate/suites.md.
 title: "What do O(log N) rounds look like with {nodes} nodes?"
 answer: [timeTo100]
 scenarios:

@@ -1,6 +1,6 @@
 # What does 1, 5, 20 % loss do? Modes that continue until all know need more rounds and messages. A
 # mode that sends a fixed number of messages misses more nodes. A mode with feedback sends more
-# automatically. See docs/suites/faults.md.
+# automatically. See docs/simulate/suites.md.
 title: "What is the effect of 1, 5 and 20 % loss?"
 answer: [timeTo100, messagesPerNode]
 scenarios:

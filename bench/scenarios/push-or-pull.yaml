@@ -1,5 +1,5 @@
 # Push or pull at the end of an epidemic? Once nearly all nodes know the rumor, push multiplies those
-# that do not by 1/e in each round, pull squares their share. See docs/suites/rumors.md.
+# that do not by 1/e in each round, pull squares their share. See docs/simulate/suites.md.
 title: Push or pull at the end of an epidemic?
 answer: [timeTo100, messagesPerNode]
 scenarios:

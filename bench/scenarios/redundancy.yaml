@@ -1,6 +1,6 @@
 # How much redundancy does each 9 of reliability cost? Infect-and-die with more and more peers,
 # rumor mongering that stops later and later: messages sent against nodes missed, and how often no
-# node is missed. See docs/suites/rumors.md.
+# node is missed. See docs/simulate/suites.md.
 title: "How much redundancy does each 9 of reliability cost?"
 answer: [residue, messagesPerNode]
 scenarios:

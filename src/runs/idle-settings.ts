@@ -175,7 +175,7 @@ function idleWipe({ network }: TrialSettings, { output }: FinishedTrial): string
     : [];
 }
 
-/** A note if the loss exceeds the range validated against real TCP; see docs/real-system-validation.md. */
+/** A note if the loss exceeds the range validated against real TCP; see docs/simulate/validation.md. */
 export function heavyLoss(settings: TrialSettings): string[] {
   // The wait before the first resend is given as 0 if the trial simulates no resends.
   const neverResends = planResends(settings).first === 0;

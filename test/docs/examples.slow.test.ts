@@ -7,7 +7,7 @@ import { globSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { builtinNames, loadBuiltin } from "../../src/simulator/scenario/find.js";
+import { builtinNames } from "../../src/simulator/scenario/find.js";
 import { commandsOf, PAGES, words } from "../cli/examples.js";
 import { emptyFolder, hearsay } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
@@ -31,7 +31,7 @@ function runExample(code: string): string[] {
 describe("examples of the library", () => {
   const pages = [
     "README.md",
-    ...globSync("docs/{library,kernels}/!(README).md", { cwd: packageRoot }).sort(),
+    ...globSync("docs/library/!(README).md", { cwd: packageRoot }).sort(),
   ];
 
   it("are found", () => expect(pages.length).toBeGreaterThan(4));
@@ -115,19 +115,10 @@ it.each(sample(["docs/optional/advise.md"], 0))("prints the lines that %s shows"
   expect(stdout.split("\n")).toEqual(expect.arrayContaining(shown.split("\n")));
 });
 
-describe("the index of suites", () => {
-  it("lists every built-in suite that asks a question", async () => {
-    const index = read("docs/simulate/suites.md");
-    for (const name of builtinNames()) {
-      const { title } = await loadBuiltin(name);
-      const isListed = index.includes(`\`${name}\``) || index.includes(`run ${name}\n`);
-      if (title.includes("?")) expect(isListed, title).toBe(true);
-    }
-  });
-
-  it("lists only suites that exist", () => {
-    const firstCells = read("docs/simulate/suites.md").match(/^\| `[^|]*/gm)!;
-    const names = firstCells.flatMap((cell) => cell.match(/(?<=`)[\w-]+(?=`)/g)!);
-    expect(builtinNames()).toEqual(expect.arrayContaining(names));
-  });
+it("the pages of suites and systems name every built-in suite", () => {
+  const text = read("docs/simulate/suites.md") + read("docs/simulate/systems.md");
+  const isNamed = (name: string): boolean =>
+    text.includes(`\`${name}\``) || text.includes(`run ${name}\n`);
+  expect(builtinNames().filter((name) => !isNamed(name))).toEqual([]);
+  expect(builtinNames()).toEqual(expect.arrayContaining(text.match(/(?<=^\*\*`)[\w-]+/gm)!));
 });

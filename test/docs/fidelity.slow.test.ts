@@ -1,5 +1,5 @@
 /**
- * The column "model" of docs/real-system-validation.md has the results of the program. One run checks one section, and
+ * The column "model" of docs/simulate/validation.md has the results of the program. One run checks one section, and
  * HEARSAY_FULL=1 checks all.
  */
 import { expect, it } from "vitest";
@@ -16,7 +16,7 @@ import { partOf, withPart } from "../../tools/docs/generated.ts";
 import { isFull, sample } from "../sample.js";
 import { expectGenerated, read } from "./generated.js";
 
-const PAGE = "docs/real-system-validation.md";
+const PAGE = "docs/simulate/validation.md";
 /** As in `npm run fidelity`. */
 const SEEDS = 200;
 const ADVICE_TRIALS = 100;

@@ -28,7 +28,7 @@ it("has no broken link", () => {
 });
 
 it("links to every page of the docs from an index", () => {
-  const linked = ["docs/README.md", "docs/simulate/suites.md", "CONTRIBUTING.md"].flatMap((index) =>
+  const linked = ["docs/README.md", "CONTRIBUTING.md"].flatMap((index) =>
     [...read(index).matchAll(/\]\(([^)#]+)/g)].map(([, path]) => join(dirname(index), path!)),
   );
   const pages = find("docs/**/*.md").map((page) => join(page));

@@ -1,40 +1,24 @@
 /**
- * The tables of the docs have the results that their commands give. One run checks one fast command, and
- * HEARSAY_FULL=1 checks all.
+ * The tables of the docs have the results that their commands give. The author writes a table's head, below a comment with
+ * the command and the measure of each column:
+ *
+ *     <!-- generated: table run push,pull | timeTo99 messagesPerNode -->
  */
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, it } from "vitest";
-import { readRecords } from "../../src/cli/records/read.js";
-import { PAGES, words } from "../cli/examples.js";
-import { emptyFolder } from "../cli/hearsay.js";
-import { hearsayHere } from "../cli/in-process.js";
-import { isFull, sample } from "../sample.js";
+import { partOf, partsOf, withPart } from "../../tools/docs/generated.ts";
+import { PAGES } from "../cli/examples.js";
 import { expectGenerated, read } from "./generated.js";
-import { fillTables, findTables } from "./tables.js";
+import { formatRows, recordsOf } from "./tables.js";
 
-const cases = PAGES.flatMap((page) =>
-  [...Map.groupBy(findTables(read(page)), ({ command }) => command)].map(
-    ([command, tables]) => [command, page, tables.some(({ isSlow }) => isSlow)] as const,
-  ),
+const tables = PAGES.flatMap((page) =>
+  partsOf(read(page)).flatMap(([name]) => (name.startsWith("table ") ? [{ page, name }] : [])),
 );
-const fast = cases.filter(([, , isSlow]) => !isSlow);
 
-it("shows the reader the command of each table", () => {
-  expect(fast.length).toBeGreaterThan(5);
-  for (const [command, page] of cases) expect(read(page), page).toContain(`hearsay ${command}`);
+it.each(tables)("$page has the $name", async ({ page, name }) => {
+  const [command = "", columns = ""] = name.slice("table ".length).split(" | ");
+  expect(read(page)).toContain(`hearsay ${command}`);
+  const rows = formatRows({ command, measures: columns.split(" ") }, await recordsOf(command));
+  expectGenerated(page, (old) =>
+    withPart(old, name, [...partOf(old, name).split("\n", 2), rows].join("\n")),
+  );
 });
-
-it.each(isFull ? cases : sample(fast, 1))(
-  "hearsay %s gives the table of %s",
-  async (command, page) => {
-    const folder = emptyFolder();
-    const args = words(command);
-    const flags = ["--backend", "wasm", "--no-observe", "--no-report", "--json", "--quiet"];
-    const { code, stdout, stderr } = await hearsayHere([...args, ...flags], folder);
-    expect(code, stderr).toBe(0);
-    writeFileSync(join(folder, "all.json"), stdout);
-    const records = await readRecords(join(folder, "all.json"));
-    expectGenerated(page, (old) => fillTables(old, command, records));
-  },
-);

@@ -1,11 +1,8 @@
-/**
- * Tables of the docs whose rows come from the program. A comment is above each of them:
- *
- *     <!-- generated: table run raft | leaderBytesPerEntry bytesPerEntry | ^raft-(plain|gossip) -->
- *
- * It has the command, the measure of each column, and optionally a pattern for the names of the scenarios.
- * "slow table" marks a command that takes more than about 3 s. The author writes the head of the table.
- */
+/** The results of a command as rows of a Markdown table, with a column for each measure. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "vitest";
+import { readRecords } from "../../src/cli/records/read.js";
 import { findProtocol } from "../../src/protocols/registry.js";
 import type { TaggedRecord } from "../../src/cli/records/kinds.js";
 import {
@@ -16,58 +13,32 @@ import {
 import { someTrials, valueOf, valueText } from "../../src/report/documents/run/values.js";
 import type { Result } from "../../src/report/documents/paper/results.js";
 import { rangeTitle } from "../../src/simulator/scenario/ranges.js";
-import { partsOf, withPart } from "../../tools/docs/generated.ts";
+import { words } from "../cli/examples.js";
+import { emptyFolder } from "../cli/hearsay.js";
+import { hearsayHere } from "../cli/in-process.js";
 
-export interface DocTable {
-  /** Of its part of the page. */
-  readonly name: string;
-  readonly head: readonly string[];
-  readonly isSlow: boolean;
+interface Table {
   /** The command without the word "hearsay". */
   readonly command: string;
   readonly measures: readonly string[];
-  readonly scenarios: RegExp;
 }
 
-export function findTables(page: string): DocTable[] {
-  return partsOf(page).flatMap(([name, text]) => {
-    const [, slow, rest] = /^(slow )?table (.*)/.exec(name) ?? [];
-    if (rest === undefined) return [];
-    const [command = "", measures = "", scenarios = ""] = rest.split(" | ");
-    const columns = { head: text.split("\n", 2), measures: measures.split(" ") };
-    return {
-      name,
-      isSlow: slow !== undefined,
-      command,
-      ...columns,
-      scenarios: new RegExp(scenarios),
-    };
-  });
+export async function recordsOf(command: string): Promise<readonly TaggedRecord[]> {
+  const folder = emptyFolder();
+  const flags = ["--backend", "wasm", "--no-observe", "--no-report", "--json", "--quiet"];
+  const { code, stdout, stderr } = await hearsayHere([...words(command), ...flags], folder);
+  expect(code, stderr).toBe(0);
+  writeFileSync(join(folder, "all.json"), stdout);
+  return readRecords(join(folder, "all.json"));
 }
 
-/** The page with new rows in every table of this command. */
-export function fillTables(
-  page: string,
-  command: string,
-  records: readonly TaggedRecord[],
-): string {
-  const fill = (text: string, table: DocTable): string =>
-    withPart(text, table.name, [...table.head, formatRows(table, records)].join("\n"));
-  return findTables(page)
-    .filter((table) => table.command === command)
-    .reduce(fill, page);
-}
-
-function formatRows(
-  { command, measures, scenarios }: DocTable,
-  records: readonly TaggedRecord[],
-): string {
+export function formatRows({ command, measures }: Table, records: readonly TaggedRecord[]): string {
   const runs = records.flatMap((each) => (each.kind === "run" ? [each.record] : []));
   const sweeps = records.flatMap((each) => (each.kind === "sweep" ? [each.record] : []));
   const results = resultsOf(runs, sweeps, (field, protocol) =>
     rangeTitle(field, findProtocol(protocol)?.parameters ?? {}),
   );
-  const rows = results.all.filter(({ record }) => scenarios.test(record.scenario.name));
+  const rows = results.all;
   const missing = measures.find((name) => rows.every((row) => valueOf(row, name) === undefined));
   if (missing !== undefined) throw new Error(`${command}: no row has the measure ${missing}`);
   const swept = results.settings.slice(0, sweeps[0]?.settings.length);

@@ -1,4 +1,4 @@
-/** Relations between the answers of runs with different faults. docs/metamorphic-tests.md describes them. */
+/** Relations between the answers of runs with different faults. test/README.md describes them. */
 import type { Protocol } from "../../src/protocols/protocol.js";
 import type { Measure } from "../../src/simulator/metrics/common.js";
 import type { Settings } from "../trials.js";

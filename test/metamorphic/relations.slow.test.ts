@@ -1,6 +1,6 @@
 /**
  * A harmless change leaves the measures alone. Each run of the tests takes a sample of the models for each relation;
- * HEARSAY_FULL=1 takes all. docs/metamorphic-tests.md describes the relations.
+ * HEARSAY_FULL=1 takes all. docs/simulate/your-protocols.md describes the relations.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -17,7 +17,7 @@ const FAULTS = 6;
 /** Values of parameters, one of which is picked for each cluster. */
 export type Choices = (nodes: number) => Readonly<Record<string, readonly number[]>>;
 
-/** With time to decide all entries. At 20 % loss a connection stalls for minutes, as in Linux (docs/real-system-validation.md). */
+/** With time to decide all entries. At 20 % loss a connection stalls for minutes, as in Linux (docs/simulate/validation.md). */
 export function withTimeToDecide(options: InlineOptions): InlineOptions {
   return { ...options, maxRounds: 600 };
 }

@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { packageRoot } from "../../src/shared/artifacts.js";
 import { runProtocol } from "../../src/runs/run-protocol.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { isFull } from "../sample.js";
+import { MAJORITY } from "./example-protocols.js";
 
 let folder = "";
 
@@ -35,10 +35,7 @@ export function done(node: Node): bool { return node.age >= settings.from && nod
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), "hearsay-questions-"));
   process.env["XDG_CACHE_HOME"] = join(folder, "cache");
-  const page = readFileSync(join(packageRoot, "docs", "custom-measures.md"), "utf8");
-  const example = (file: string): string =>
-    page.split(`\`\`\`ts\n// my-majority/${file}\n`)[1]!.split("```")[0]!;
-  write("majority", example("protocol.ts"), example("steps.ts"));
+  write("majority", MAJORITY["protocol.ts"], MAJORITY["steps.ts"]);
   write("blink", BLINK, BLINK_STEPS);
 });
 
@@ -65,7 +62,7 @@ async function store(file: string, line: string): Promise<void> {
 const visible = (html: string): string =>
   html.replace(/<(script|style)\b.*?<\/\1>/gs, "").replace(/<[^>]*>/g, " ");
 
-describe("the example of the docs", () => {
+describe("a protocol with its own measures", () => {
   it("ends when its condition holds, with one digest on both backends and any workers", async () => {
     const path = join(folder, "majority");
     const given = { nodes: 140_000, trials: 1, observe: false, parameters: { red: 0.9 } };

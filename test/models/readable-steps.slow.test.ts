@@ -12,6 +12,7 @@ import { loadProtocol, loadSteps } from "../../src/runs/own-protocol.js";
 import { runProtocol } from "../../src/runs/run-protocol.js";
 import { openSuite } from "../../src/runs/suite.js";
 import { isFull, onlyInFull, sample } from "../sample.js";
+import { SEND_ONCE } from "./example-protocols.js";
 
 let folder = "";
 
@@ -274,13 +275,6 @@ describe("the templates of hearsay new protocol", () => {
   const page = readFileSync(join(packageRoot, "docs/simulate/your-protocols.md"), "utf8");
   const example = (file: string): string =>
     page.split(`\`\`\`ts\n// ${file}\n`)[1]!.split("```")[0]!;
-  const exampleFolder = (name: string): string =>
-    write(
-      name,
-      Object.fromEntries(
-        ["protocol.ts", "steps.ts"].map((file) => [file, example(`${name}/${file}`)]),
-      ),
-    );
 
   it.each(names)(
     "%s compiles, and its scenario file compares it with a built-in protocol",
@@ -315,11 +309,14 @@ describe("the templates of hearsay new protocol", () => {
     expect(stdout).toMatch(new RegExp(`pass ${tested.length}\\b`));
   });
 
-  it("are the first example of the docs; the second one loses messages on links", async () => {
+  it("are the example of the docs", () => {
     expect(example("my-rumor/protocol.ts")).toBe(TEMPLATES.rumor.declaration);
     expect(example("my-rumor/steps.ts")).toBe(TEMPLATES.rumor.steps);
+  });
+
+  it("lose messages on links", async () => {
     const network = { topology: "k-out", degree: 3, lossRatio: 0.5 } as const;
-    const { arms: variants } = await runProtocol(exampleFolder("send-once"), {
+    const { arms: variants } = await runProtocol(write("send-once", SEND_ONCE), {
       nodes: 1000,
       trials: 1,
       network,
@@ -332,7 +329,7 @@ describe("the templates of hearsay new protocol", () => {
   it.each<[string, Settings]>([
     ["a message takes many periods", { network: { latency: "constant", latencyMs: 2000 } }],
     ["the informed nodes are paused", { clock: { kind: "event" }, pause: ["0..9@1ms..3s"] }],
-  ])("do not end the second example early when %s", async (_, { network, ...settings }) => {
+  ])("do not end a protocol with links early when %s", async (_, { network, ...settings }) => {
     const ring = { ...network, topology: "ring", degree: 2 } as const;
     const given = { nodes: 10, network: ring, ...settings, ...CHEAPER };
     expect(await meansOf(join(folder, "send-once"), given, ["residue"])).toEqual([0]);

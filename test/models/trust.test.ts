@@ -20,7 +20,7 @@ const trustSchema = z.strictObject({
   /** The source of the model's rules. */
   basis: z.enum(["source code", "publication", "own design"]),
   leavesOut: z.string().min(1),
-  /** The running system and its size, as docs/real-system-validation.md has them. */
+  /** The running system and its size, as docs/simulate/validation.md has them. */
   comparedWith: z.string().min(1).optional(),
   /** What was fitted or chosen with a figure in view, in sentences. Fits to a published figure are in its case. */
   fitted: z.array(z.string()).optional(),
@@ -131,14 +131,13 @@ it("docs/simulate/validation.md names each model under its level of trust", () =
         .map(({ id }) => linkTo(id))
         .join(", ")}`,
   );
-  const page = `# Model validation
+  const page = `# Validation
 
 A comparison covers only its own figures. Each model's README names the release or paper that it follows, and what it leaves out.
 
 ## Compared with the running system
 
-\`npm run fidelity\` measures the real program on one machine ([figures](../real-system-validation.md)). Its release is often older than the one
-that the model follows. Larger clusters were not measured.
+The real program is often older than the release that the model follows, and larger clusters were not measured. [The figures](#real-against-model) are below.
 
 | model | system | \`validate\` sources |
 |---|---|---|

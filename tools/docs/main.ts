@@ -12,7 +12,6 @@ const TESTS = [
   "test/docs/traced-message",
   "test/docs/tables",
   "test/docs/fidelity",
-  "test/docs/questions",
   "test/models/trust",
 ];
 

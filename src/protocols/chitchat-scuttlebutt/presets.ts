@@ -1,4 +1,8 @@
-/** Presets for chitchat and Quickwit. docs/systems has the source of each value. */
+/**
+ * Presets for chitchat and Quickwit. From chitchat: `fanout` is GOSSIP_COUNT of server.rs, the detector has the defaults of
+ * failure_detector.rs, and `resets` is should_reset of state.rs. From Quickwit: the period is gossip_interval, and `graceRounds`
+ * is MARKED_FOR_DELETION_GRACE_PERIOD, which is 15 min since August 2026. The number of seeds is an assumption.
+ */
 import type { Preset, Presets } from "../../simulator/settings/preset.js";
 import { DATA_CENTRE } from "../shared/presets.js";
 

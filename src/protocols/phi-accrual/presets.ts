@@ -1,4 +1,7 @@
-/** Presets for Akka and Pekko. docs/systems has the source of each value. */
+/**
+ * Presets for Akka and Pekko, from `cluster.failure-detector` in reference.conf (0a8b8a5) and PhiAccrualFailureDetector.scala
+ * (17f8894) of apache/pekko. Akka's own source was not read. `longest` is the model's limit; Akka has none.
+ */
 import type { Preset, Presets } from "../../simulator/settings/preset.js";
 import { DATA_CENTRE } from "../shared/presets.js";
 

@@ -1,4 +1,4 @@
-/** Presets for Redis Cluster and Valkey. docs/systems has the source of each value. */
+/** Presets for Redis Cluster and Valkey. The timeout is the default of config.c. The replica and the latency are assumptions. */
 import type { Preset, Presets } from "../../simulator/settings/preset.js";
 import { DATA_CENTRE } from "../shared/presets.js";
 

@@ -1,4 +1,4 @@
-/** Decides whether the simulated TCP is too fast for a message; see docs/real-system-validation.md. */
+/** Decides whether the simulated TCP is too fast for a message; see docs/simulate/validation.md. */
 import type { Limitation } from "../limitations.js";
 import type { Protocol } from "../protocol.js";
 

@@ -1,6 +1,6 @@
 /**
  * Reads and writes the file of kept failures: regression cases that `hearsay hunt` runs first on the code under test
- * (the "subject"). docs/hunt-in-tests.md describes it.
+ * (the "subject"). docs/optional/hunt.md describes it.
  */
 import { dirname, extname, join, relative, resolve, sep } from "node:path";
 import { isDeepStrictEqual } from "node:util";

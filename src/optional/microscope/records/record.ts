@@ -1,7 +1,7 @@
 /**
  * The recording format of the microscope, which draws a small cluster's messages as a diagram. A recording lists all
  * events in time order, and can come from a simulated trial or from any program that sees the messages. The file is
- * JSON Lines: a heading, then one event per line. docs/microscope.md describes it.
+ * JSON Lines: a heading, then one event per line. docs/optional/debugging.md describes it.
  */
 import * as z from "zod";
 import { shown } from "../../../shared/check.js";

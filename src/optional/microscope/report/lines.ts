@@ -1,4 +1,4 @@
-/** Serialises a recording as JSON Lines, the format described in docs/microscope.md. */
+/** Serialises a recording as JSON Lines, the format described in docs/optional/debugging.md. */
 import type { Recording } from "../records/record.js";
 
 export function* recordingLines({ heading, events }: Recording): Generator<string> {
