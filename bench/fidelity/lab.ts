@@ -87,12 +87,6 @@ export class Lab {
     await this.#nft(host, `add element ip faults ports { ${port} timeout ${ms}ms }`);
   }
 
-  /** The same for the packets that reach a host from these peers. */
-  async cutPeers(host: number, peers: readonly number[], ms: number): Promise<void> {
-    const entries = peers.map((peer) => `${hostAddress(peer)} timeout ${ms}ms`);
-    await this.#nft(host, `add element ip faults peers { ${entries.join()} }`);
-  }
-
   /** The link of a host leads through two tap devices, between which wirefilter delays both directions. */
   async #connect(host: number, delayMs: number): Promise<void> {
     const name = `host-${host}`;
@@ -159,12 +153,10 @@ export class Lab {
 /** Packets are dropped as they arrive. A sender would notice a drop as they leave. */
 const RULES = `table ip faults {
   set ports { type inet_service; flags timeout; }
-  set peers { type ipv4_addr; flags timeout; }
   chain input {
     type filter hook input priority 0;
     iifname "wire" tcp dport @ports drop
     iifname "wire" tcp sport @ports drop
-    iifname "wire" ip saddr @peers drop
   }
 }`;
 

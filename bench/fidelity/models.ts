@@ -1,9 +1,8 @@
 /** Our models at the size and settings of the real systems: the same figures, over many seeds. */
 import type { Samples } from "./samples.js";
-import { findProtocol } from "../../src/protocols/registry.js";
 import { buildEnvironment } from "../../src/simulator/network/environment.js";
 import { PRESETS } from "../../src/simulator/scenario/presets.js";
-import { completeGraph, eventExecutor, inlineExecutor } from "../inline-trial.js";
+import { completeGraph, inlineExecutor } from "../inline-trial.js";
 import { sum } from "../../src/shared/statistics/sum.js";
 
 const TICK_MS = 1;
@@ -136,50 +135,6 @@ export async function modelCluster(
     }
   }
   return samples;
-}
-
-/** A client of the leader writes `entries` times. */
-export interface Writes {
-  readonly latencyMs: number;
-  readonly entries: number;
-  readonly everyMs: number;
-  readonly lossRatio: number;
-  /** One follower is cut off for `ms`, from each of these times on. */
-  readonly cuts?: { readonly ms: number; readonly from: readonly number[] };
-}
-
-/** Three members of etcd: the mean milliseconds from a request until it is decided, and until a member knows that. */
-export async function modelWrites(
-  { latencyMs, entries, everyMs, lossRatio, cuts }: Writes,
-  seeds: number,
-): Promise<Samples> {
-  const { parameters: declared } = findProtocol("raft-gossip")!;
-  const etcd = Object.fromEntries(
-    Object.entries(PRESETS["etcd"]!.parameters!).map(([name, value]) => [
-      name,
-      typeof value === "string" ? declared[name]!.choices!.indexOf(value) : Number(value),
-    ]),
-  );
-  const partitions = (cuts?.from ?? []).map((from) => ({
-    from: `${from} ms`,
-    until: `${from + cuts!.ms} ms`,
-    first: 1,
-  }));
-  const { runTrial } = await eventExecutor({
-    protocol: "raft-gossip",
-    nodes: 3,
-    parameters: { ...etcd, entries, entryInterval: everyMs },
-    environment: { partitions },
-    lossRatio,
-    latencyMs,
-    tickMs: TICK_MS,
-    periodMs: 1000,
-    maxRounds: (entries * everyMs) / 1000 + 60,
-  });
-  const trials = Array.from({ length: seeds }, (_, seed) => runTrial(seed + 1).series.measures);
-  const last = (name: string): number[] =>
-    trials.map((measures) => measures[name]!.at(-1)! * TICK_MS);
-  return { decision_ms: last("decisionTicks"), learned_ms: last("learnedTicks") };
 }
 
 function parametersOf(preset: string): Readonly<Record<string, number>> {

@@ -2,7 +2,6 @@
 import { adviceProofs } from "./advice.js";
 import { comparedCase, meansOf } from "./compare.js";
 import { etcd } from "./etcd.js";
-import { etcdFaults } from "./etcd-faults.js";
 import { findProgram, Fleet } from "./fleet.js";
 import { memberlist } from "./memberlist.js";
 import { modelCluster, modelDetection, modelEvents } from "./models.js";
@@ -83,7 +82,6 @@ export const systems: readonly FidelitySystem[] = [
   bittorrentDht,
   etcd,
   tcp,
-  etcdFaults,
   ...adviceProofs,
   ...stallProofs,
 ];

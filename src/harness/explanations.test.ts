@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { measured } from "../../test/report/states.js";
+import { measured } from "../../test/report/evidence-fixture.js";
 import { readForeign } from "../records/foreign/read.js";
 import { parseTimingRecord } from "../records/timing/record.js";
 import { diagnose, type Observed } from "./doctor/doctor.js";

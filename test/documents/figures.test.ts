@@ -18,7 +18,7 @@ import { formatValue, type Format as Unit } from "../../src/report/format.js";
 import { median } from "../../src/shared/statistics/quantile.js";
 import { mean } from "../../src/shared/statistics/sum.js";
 import { demoRecords, goalRecords, manyRecords, suiteRecords } from "../report/fixture.js";
-import { measured } from "../report/states.js";
+import { measured } from "../report/evidence-fixture.js";
 import { terminalText } from "../terminal.js";
 import { randomSweep, randomValidations, randomViews } from "./random-records.js";
 

@@ -26,7 +26,7 @@ import {
   partialRecord,
   suiteRecords,
 } from "../report/fixture.js";
-import { measured } from "../report/states.js";
+import { measured } from "../report/evidence-fixture.js";
 import { terminalText } from "../terminal.js";
 import { benchContent } from "../../src/report/documents/bench/document.js";
 import { validateContent } from "../../src/report/documents/validate/document.js";

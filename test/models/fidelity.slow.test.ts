@@ -98,7 +98,7 @@ describe("npm run fidelity", () => {
       for (const [args, text] of [
         [
           ["consul"],
-          "SYSTEM must be one of serf, memberlist, redis, gossipsub, bittorrent-dht, etcd, tcp, etcd-faults, advise-consul, advise-redis, advise-etcd, stalls-etcd, stalls-consul, got consul",
+          "SYSTEM must be one of serf, memberlist, redis, gossipsub, bittorrent-dht, etcd, tcp, advise-consul, advise-redis, advise-etcd, stalls-etcd, stalls-consul, got consul",
         ],
         [["--minutes", "0"], "--minutes must be above 0"],
         [["--fast"], "--fast"],
