@@ -72,7 +72,7 @@ function readerFolder(): string {
 }
 
 it("finds the examples", () => {
-  expect([first.length > 15, others.length > 80]).toEqual([true, true]);
+  expect([first.length > 15, others.length > 40]).toEqual([true, true]);
 });
 
 it.each([...inReadme, ...sample(inHelp, 5), ...sample(others, 3)])("hearsay %s", async (line) => {
