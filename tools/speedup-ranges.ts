@@ -1,24 +1,36 @@
 /** The speed-ups of several runs of the demo as ranges. */
 import type { Table } from "../bench/speed/table.ts";
+import type { Part } from "../src/records/round-parts.js";
 import type { RunRecord, TrialRecord } from "../src/records/run/record.js";
+import { inRounds } from "../src/shared/loaded.ts";
+
+/** The time of a loaded round in a trial, or of one of its parts. */
+type TimeOf = (trial: TrialRecord) => number;
+
+function partOf(part: Part): TimeOf {
+  return ({ partMsByRound, loaded }) => {
+    const times = inRounds(partMsByRound![part], loaded!);
+    return times.reduce((sum, ms) => sum + ms) / times.length;
+  };
+}
 
 /** The five parts of a round, in the order of the report's account. */
 export const PARTS = {
-  "peer sampling": ({ kernelMs }) => kernelMs!.sampling,
-  "Bloom dedup": ({ kernelMs }) => kernelMs!.dedup,
-  "Merkle diffing": ({ kernelMs }) => kernelMs!.merkleDiff,
-  "Merkle updating": ({ kernelMs }) => kernelMs!.merkleUpdate,
-  "model and messages": ({ kernelMs, elapsedMs }) =>
-    Object.values(kernelMs!).reduce((rest, ms) => rest - ms, elapsedMs),
-} satisfies Record<string, TimeOf>;
-const WHOLE: TimeOf = ({ elapsedMs }) => elapsedMs;
+  "peer sampling": partOf("sampling"),
+  "Bloom dedup": partOf("dedup"),
+  "Merkle diffing": partOf("merkleDiff"),
+  "Merkle updating": partOf("merkleUpdate"),
+  "model and messages": partOf("model"),
+};
+const WHOLE: TimeOf = ({ loaded }) => loaded!.roundMs!;
 
-type TimeOf = (trial: TrialRecord) => number;
+export function timesOf({ arms }: RunRecord, backend: "wasm" | "ts", timeOf = WHOLE): number[] {
+  return arms.find((each) => each.backend === backend)!.trials.map(timeOf);
+}
 
 /** The time of a round, as the geometric mean over the trials. */
-function meanMs({ arms }: RunRecord, backend: "wasm" | "ts", timeOf: TimeOf): number {
-  const { trials } = arms.find((each) => each.backend === backend)!;
-  const logs = trials.map((trial) => Math.log(timeOf(trial) / trial.rounds));
+function meanMs(record: RunRecord, backend: "wasm" | "ts", timeOf: TimeOf): number {
+  const logs = timesOf(record, backend, timeOf).map(Math.log);
   return Math.exp(logs.reduce((sum, log) => sum + log) / logs.length);
 }
 
@@ -74,35 +86,4 @@ export function kernelsTable(records: readonly RunRecord[]): Omit<Table, "captio
     head: ["within a round", ...kernels, "the whole round"],
     rows: [["speed-up", ...ranges]],
   };
-}
-
-/** A run is precise enough if its interval lies within this share of its speed-up. */
-const REACH_MAX = 0.1;
-
-/** Each run's interval of the whole round, and how many of them are narrow and contain the median of all runs. */
-export function intervalLines(
-  demos: readonly { readonly record: RunRecord; readonly seconds: number }[],
-): string[] {
-  const sorted = demos.map(({ record }) => speedupOf(record)).toSorted((a, b) => a - b);
-  const median = (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2;
-  const runs = demos.map(({ record, seconds }, index) => {
-    const { ratio, ci95, inLockstep } = record.comparison.speedup!;
-    const [low, high] = ci95 as [number, number];
-    // The interval is symmetric in logarithms, so its upper half is the longer one.
-    const reach = high / ratio - 1;
-    const holdsMedian = low <= median && median <= high;
-    const parts = [
-      `run ${index + 1}: ${ratio.toFixed(2)} (${low.toFixed(2)} to ${high.toFixed(2)})`,
-      `±${(100 * reach).toFixed(1)} %`,
-      `${holdsMedian ? "holds" : "misses"} the median`,
-      inLockstep ? "lockstep" : "whole trials",
-      `${seconds.toFixed(1)} s`,
-    ];
-    return { line: parts.join(", "), isGood: holdsMedian && reach <= REACH_MAX };
-  });
-  const good = runs.filter(({ isGood }) => isGood).length;
-  return [
-    ...runs.map(({ line }) => line),
-    `${good} of ${runs.length} intervals are within ±${100 * REACH_MAX} % and contain the median, ${median.toFixed(2)}.`,
-  ];
 }

@@ -33,7 +33,9 @@ function ofRun({ scenario, comparison, arms }: RunRecord): Named[] {
   const [wasm, ts] = ["wasm", "ts"].map(
     (name) => arms.find(({ backend }) => backend === name)!.trials,
   );
-  const parts = wasm![0]!.kernelMs === undefined ? [] : Object.entries(PARTS);
+  const parts = wasm!.every(({ loaded, partMsByRound }) => loaded && partMsByRound)
+    ? Object.entries(PARTS)
+    : [];
   return [
     [scenario.name, comparison.speedup],
     ...parts.map(([name, timeOf]): Named => [

@@ -8,13 +8,13 @@ import { count, inTurn, runsText, type Sizes, type Table } from "./table.ts";
 
 type MsPerRound = Record<"wasm" | "ts", number>;
 
-const NODES = [5e3, 2e4, 1e5, 1e6];
+const NODES = [5e3, 2e4, 1e5];
 const BACKENDS = { wasm: "WASM", ts: "TypeScript" } as const;
 const NS_PER_MS = 1e6;
 
 function msOfRun({ arms }: RunRecord, backend: keyof MsPerRound): number {
   const { trials } = arms.find((arm) => arm.backend === backend)!;
-  return median(trials.map(({ elapsedMs, rounds }) => elapsedMs / rounds));
+  return median(trials.map(({ loaded }) => loaded!.roundMs!));
 }
 
 function commandsFor(load: string, cwd: string): Record<string, () => MsPerRound> {
@@ -58,7 +58,7 @@ function commandsFor(load: string, cwd: string): Record<string, () => MsPerRound
 export function agreement({ nodes, pairs }: Sizes): Table {
   const cwd = temporaryFolder("agreement");
   const rows = (nodes === undefined ? NODES : [nodes]).flatMap((size) => {
-    const load = `replica-sync --nodes ${size} --set updates=4 --loss 0.1 --workers 1`;
+    const load = `replica-sync --nodes ${size} --set updates=32 --loss 0.1 --workers 1`;
     const commands = commandsFor(load, cwd);
     const turns = Array.from({ length: pairs }, (_, turn) => inTurn(turn, commands));
     return (["wasm", "ts"] as const).map((backend) => {

@@ -14,7 +14,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import type { RunRecord } from "../../src/records/run/record.js";
-import { intervalLines, kernelsTable, partsTable, speedupOf } from "../../tools/speedup-ranges.ts";
+import { kernelsTable, partsTable, speedupOf } from "../../tools/speedup-ranges.ts";
 import { root } from "../built.ts";
 import { thisSetUp } from "./page.ts";
 import { count, markdown, type Sizes, type Table } from "./table.ts";
@@ -50,13 +50,11 @@ function recordFile(out: string, name: string): string {
 }
 
 /** Every run writes to reports/, so that the command on the page is the usual one. */
-function runDemo(out: string): { out: string; record: RunRecord; seconds: number } {
-  const start = performance.now();
+function runDemo(out: string): { out: string; record: RunRecord } {
   hearsay("run", "demo");
-  const seconds = (performance.now() - start) / 1000;
   renameSync(join(folder, "reports"), join(folder, out));
   const record = JSON.parse(readFileSync(recordFile(out, NAMES[0]!), "utf8")) as RunRecord;
-  return { out, record, seconds };
+  return { out, record };
 }
 
 function writeSample(out: string): void {
@@ -81,7 +79,6 @@ export function demoRuns({ pairs: runs }: Sizes): Table {
   const { nodes } = records[0]!.scenario;
   if (records.some(({ scenario }) => scenario.nodes !== nodes))
     throw new Error("the runs have different sizes, because free memory changed");
-  console.log(`\n${intervalLines(demos).join("\n")}`);
   const sorted = demos.toSorted((a, b) => speedupOf(a.record) - speedupOf(b.record));
   const caption = `Ranges over ${runs} runs of \`npm start\` with ${count(nodes)} nodes.\nMeasured with ${thisSetUp()}.`;
   return {

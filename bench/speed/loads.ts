@@ -1,37 +1,33 @@
-/** The round of `replica-sync` under other loads than that of `npm start`: the shares of its parts, and WASM's speed-up. */
-import { MAIN_ROUND } from "../../src/shared/main-round.ts";
-import { roundMs, sharesOf } from "../../tools/speedup-ranges.ts";
-import { recordOf } from "./sides.ts";
-import { count, figure, withInterval, type Sizes, type Table } from "./table.ts";
+/** A loaded round of `replica-sync` under other loads than that of `npm start`: the shares of its parts, and WASM's speed-up. */
+import { roundMs, sharesOf, speedupOf, timesOf } from "../../tools/speedup-ranges.ts";
+import { steadyRunOf } from "./sides.ts";
+import { count, figure, loadRatioWithInterval, type Sizes, type Table } from "./table.ts";
 
-export const UPDATES = `--set updates=${MAIN_ROUND.parameters.updates}`;
-export const BURST = `${UPDATES} --loss ${MAIN_ROUND.network.lossRatio}`;
-/** The flags of each row. The README compares the first two. */
+/** The flags of each row. */
 const LOADS = {
-  "a burst of 4 updates, as in `npm start`": BURST,
-  "steady: 48 updates, one per round": "--set updates=48 --set filterBits=1024 --loss 0.1",
-  "partial views: Cyclon": `${BURST} --network cyclon`,
-  "large trees: 2,048 leaves": `${BURST} --set keys=4096 --set leaves=2048`,
-  "deep trees: 512 leaves, binary": `${BURST} --set keys=4096 --set leaves=512 --set treeFanout=2`,
-  "10 % of the nodes crash": `${BURST} --crash 10%@5`,
-  "a real network: `multi-dc`": `${UPDATES} --preset multi-dc`,
+  "one update a round, as in `npm start`": "--loss 0.1",
+  "four updates a round": "--loss 0.1 --set updatesPerRound=4",
+  "partial views: Cyclon": "--loss 0.1 --network cyclon",
+  "large trees: 2,048 leaves": "--loss 0.1 --set keys=4096 --set leaves=2048",
+  "deep trees: 512 leaves, binary":
+    "--loss 0.1 --set keys=4096 --set leaves=512 --set treeFanout=2",
+  "10 % of the nodes crash": "--loss 0.1 --crash 10%@5",
+  "a real network: `multi-dc`": "--preset multi-dc",
 };
 
 /** @throws Error when the digests of the backends differ */
-export function loads({ nodes = 1e5, pairs }: Sizes): Table {
-  const how = `--nodes ${nodes} --trials ${pairs} --workers 1 --backend both`;
+export async function loads({ nodes = 1e5, pairs }: Sizes): Promise<Table> {
+  const withInterval = await loadRatioWithInterval();
   const runs = Object.entries(LOADS).map(([name, flags]) => {
-    const record = recordOf("replica-sync", `${flags} ${how}`);
+    const record = steadyRunOf(`replica-sync --nodes ${nodes} --trials ${pairs} ${flags}`);
     if (!record.agreement.digestsEqual) throw new Error(`${name}: the digests differ`);
-    return { name, record, ms: roundMs(record, "wasm"), speedup: record.comparison.speedup! };
+    return { name, record };
   });
-  const ratios = runs.map(({ speedup }) => speedup.ratio);
+  const ratios = runs.map(({ record }) => speedupOf(record));
   const range = [Math.min(...ratios), Math.max(...ratios)].map((ratio) => ratio.toFixed(1));
-  // Two rows are not paired, so their ratio has only one digit.
-  const steadyFactor = Math.round(runs[1]!.ms / runs[0]!.ms);
   return {
     caption:
-      `replica-sync with ${count(nodes)} nodes and one worker.\n` +
+      `A loaded round of replica-sync with ${count(nodes)} nodes and one worker.\n` +
       `Shares of WASM's time in %, and the speed-up over ${pairs} pairs of trials with its 95 % interval.`,
     head: [
       "load",
@@ -43,14 +39,12 @@ export function loads({ nodes = 1e5, pairs }: Sizes): Table {
       "messages",
       "speed-up",
     ],
-    rows: runs.map(({ name, record, ms, speedup }) => [
+    rows: runs.map(({ name, record }) => [
       name,
-      figure([ms]),
+      figure([roundMs(record, "wasm")]),
       ...sharesOf(record).map(count),
-      withInterval(speedup),
+      withInterval(timesOf(record, "ts"), timesOf(record, "wasm")),
     ]),
-    summary:
-      `The demo sends only 4 updates, so many of its rounds are idle. Under steady load a round costs about ${steadyFactor} times as much.\n` +
-      `Across [${runs.length} loads of ${count(nodes)} nodes](docs/speed-results.md#other-loads), the speed-up ranges from **${range.join(" to ")}**.`,
+    summary: `Across [${runs.length} loads of ${count(nodes)} nodes](docs/speed-results.md#other-loads), the speed-up ranges from **${range.join(" to ")}**.`,
   };
 }

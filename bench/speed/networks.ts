@@ -1,9 +1,9 @@
 /** The main round with faults, zones, a graph, latency or a preset: what each costs on WASM, and what a second worker gains. */
 import { MAIN_ROUND } from "../../src/shared/main-round.ts";
-import { BURST, UPDATES } from "./loads.ts";
 import { recordOf } from "./sides.ts";
 import { count, figure, inTurn, ratio, runsText, type Sizes, type Table } from "./table.ts";
 
+const BURST = "--set updates=4";
 const NETWORKS = [
   "",
   "--crash 10%@5",
@@ -21,7 +21,9 @@ const NETWORKS = [
  * @throws Error when their digests differ
  */
 function secondsOf(flags: string, turn: number): { one: number; two: number } {
-  const load = flags.includes("--preset") ? UPDATES : BURST;
+  const load = flags.includes("--preset")
+    ? BURST
+    : `${BURST} --loss ${MAIN_ROUND.network.lossRatio}`;
   const trialWith = (workers: number) => () => {
     const how = `--trials 2 --seed ${turn + 1} --workers ${workers}`;
     return recordOf(MAIN_ROUND.protocol, `${load} ${flags} ${how}`).arms[0]!.trials[1]!;
@@ -40,7 +42,7 @@ export function realNetworks({ nodes = MAIN_ROUND.nodes, pairs }: Sizes): Table 
   const of = (row: number, side: "one" | "two"): number[] => turns.map((turn) => turn[row]![side]);
   return {
     caption:
-      `The trial of \`npm start\` with ${count(nodes)} nodes and further flags, on WASM. A preset has its own loss.\n` +
+      `A whole trial of replica-sync with ${count(nodes)} nodes, a burst of 4 updates and 10 % loss, on WASM. A preset has its own loss.\n` +
       `Seconds for the second trial of a process, without set-up (${runsText(pairs)}).`,
     head: ["flags", "one worker", "two workers", "one worker / two", "one worker / the first row"],
     rows: NETWORKS.map((flags, row) => [

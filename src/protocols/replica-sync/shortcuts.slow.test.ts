@@ -8,10 +8,11 @@ const PROTOCOL = "replica-sync";
 const UNUSED_STATE_LOSS = { from: 900, until: 901, share: 0.5, state: "lost" } as const;
 const COMPARED = ["repairedShare", "lostToFilter", "bytesPerNode", "coverage", "timeToEqual"];
 
-it.each<[string, Settings["parameters"], { from: number; until: number; share: number }[]]>([
+it.each<[string, Settings["parameters"], { from: number; until?: number; share: number }[]]>([
   ["overwritten keys", { keys: 5, updates: 130 }, []],
   ["a filter that forgets", { updates: 200, filter: "rotating", rotateRounds: 8 }, []],
   ["nodes that return with old updates", { updates: 200 }, [{ from: 3, until: 50, share: 0.3 }]],
+  ["nodes that never return", { updates: 200 }, [{ from: 9, share: 0.3 }]],
 ])("gives the same measures in planes as in rows, with %s", async (_, load, outages) => {
   const measuresWith = async (...more: (typeof UNUSED_STATE_LOSS)[]) => {
     const [trial] = await trialsOf({
@@ -22,7 +23,11 @@ it.each<[string, Settings["parameters"], { from: number; until: number; share: n
       environment: { outages: [...outages, ...more] },
       stop: { minRounds: 120, maxRounds: 120 },
     });
-    return { digest: trial!.digest, values: COMPARED.map((name) => trial!.metrics[name]) };
+    const { digest, metrics, series } = trial!;
+    return {
+      digest,
+      values: [...COMPARED.map((name) => metrics[name]), series.measures!["missingShare"]],
+    };
   };
   const planes = await measuresWith();
   const rows = await measuresWith(UNUSED_STATE_LOSS);
