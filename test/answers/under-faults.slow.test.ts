@@ -169,13 +169,10 @@ describe("calm time dilutes no share", () => {
     expect(metrics["success"]).toBe(1);
   });
 
-  it("but a rate of false alarms, which says so", async () => {
-    const notesAt = async (time: string) =>
-      (
-        await trialOf({ preset: "consul", nodes: 10, partition: [`30%@${time}`] })
-      ).idleSettings?.join() ?? "";
-    expect(await notesAt("300s")).toMatch(/5\smin before/);
-    expect(await notesAt("1s")).not.toContain("before");
+  it("nor the false alarms of a late partition", async () => {
+    const alarmsAt = (time: string) =>
+      meanIn("falseAlarmsPerNode", { preset: "consul", nodes: 10, partition: [`30%@${time}`] });
+    expectNear(await alarmsAt("300s"), await alarmsAt("1s"));
   });
 
   it("nor chitchat's lag", async () => {

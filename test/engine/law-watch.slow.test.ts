@@ -189,7 +189,7 @@ it("takes the laws of a user's protocol from its conditions and its declaration"
   expect(lawsOf(scenario)).toMatchObject({
     eventually: ["all are old", "all are equally old"],
     within: 7,
-    excludedFaults: ["wipe", "pause", "slow", "skew", "kill", "reset", "split", "slowdisk"],
+    excludedFaults: ["pause", "slow", "wipe", "skew", "kill", "reset", "split", "slowdisk"],
   });
   expect(laws).toMatchObject({
     eventually: [

@@ -26,7 +26,7 @@ function planFor(engines: readonly Engine[], signal: AbortSignal) {
 
 it("gives the digest of hearsay run in every engine", async ({ signal }) => {
   const { rows } = await measureRoundInEngines(NODES, planFor(ENGINES, signal));
-  const flags = `--nodes ${NODES} --set updates=4 --loss 0.1 --trials 1 --no-observe --no-report --json`;
+  const flags = `--nodes ${NODES} --set updates=32 --max-rounds 32 --loss 0.1 --trials 1 --no-observe --no-report --json`;
   const { stdout } = hearsay(["run", "replica-sync", ...flags.split(" ")], { cwd: emptyFolder() });
   const { digest } = (JSON.parse(stdout) as RunRecord).arms[0]!.trials[0]!;
   const timed = { status: "timed", digest, points: [{ size: NODES }] };
@@ -35,7 +35,7 @@ it("gives the digest of hearsay run in every engine", async ({ signal }) => {
 
 it("--run times that load, with its graph and its faults", () => {
   const load =
-    "replica-sync --nodes 300 --network k-out --degree 8 --crash 10%@3..6 --seed 5 --backend ts";
+    "replica-sync --nodes 300 --set updates=30 --network k-out --degree 8 --crash 10%@3..6 --seed 5 --backend ts";
   const printed = (...args: string[]): unknown =>
     JSON.parse(hearsay([...args, "--no-report", "--json"], { cwd: emptyFolder() }).stdout);
   const { arms } = printed("run", ...load.split(" "), "--trials", "1") as RunRecord;
