@@ -40,7 +40,7 @@ it("new ci runs no configuration of a dependency that git does not ignore", asyn
     `import fs from "node:fs"; fs.writeFileSync(${JSON.stringify(mark)}, ""); export default { test: { benchmark: {} } };`,
   );
   // Confinement would hide the mark.
-  wantProtection("in turns");
+  wantProtection("one at a time");
   onTestFinished(() => wantProtection("isolated"));
   await findBenches({}, top);
   expect(existsSync(mark)).toBe(false);

@@ -40,6 +40,8 @@ it.each<[string, (factor: number, at: number) => object, number]>([
   ["QPS", (factor) => ({ unit: "QPS", value: 1000 / factor }), 1e6],
   ["ns/iter", (factor) => ({ unit: "ns/iter", value: 50 * factor }), 50],
   ["Go's units", (factor) => ({ unit: "ns/op\t 0 B/op", value: 50 * factor }), 50],
+  ["median ms", (factor) => ({ unit: "median ms", value: factor }), 1e6],
+  ["ms (p95)", (factor) => ({ unit: "ms (p95)", value: factor }), 1e6],
   ["seconds as text", (factor) => ({ unit: "seconds", value: String(factor) }), 1e9],
   [
     "changing units",

@@ -135,7 +135,7 @@ it("is judged in a repository, where a change of its steps is detected", async (
   }) as [string, string];
   const steps = join(head, "my-gossip", "steps.ts");
   writeFileSync(steps, readFileSync(steps, "utf8").replace("< copiesMax(c)) call", "< 2) call"));
-  const rows = await behaviourRows(base, head, undefined, "a user's");
+  const rows = await behaviourRows({ base, head }, { isUsersProject: true });
   expect(rows.map(({ id, metric }) => `${id} ${metric}`)).toContain("protocol/my-gossip messages");
   expect(rows.map(({ verdict }) => verdict.state)).toContain("behaviour-changed");
 });

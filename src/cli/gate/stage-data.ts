@@ -110,12 +110,6 @@ export interface Findings {
 }
 
 /** The rest of --budget, or null if there is no limit. */
-export function budgetLeftMs({
-  start,
-  options: { budget },
-  context,
-}: Pick<Comparison, "start" | "context"> & { readonly options: Pick<Options, "budget"> }):
-  | number
-  | null {
+export function budgetLeftMs({ start, options: { budget }, context }: Comparison): number | null {
   return budget === undefined ? null : Math.max(0, budget - (context.clock() - start));
 }

@@ -14,7 +14,7 @@ import { addRound, pairOf } from "../measures/timing/row.js";
 import type { ListedBench } from "../tasks/suites/list.js";
 import { pairId, pairsOfTasks, QUADS } from "../project/names.js";
 import { emptyTaskRow } from "./quick.js";
-import { takesTurns } from "../tasks/processes/turns.js";
+import { runsOneAtATime } from "../tasks/processes/one-at-a-time.js";
 import { withSharedFirst } from "./shared-first.js";
 import { viteProjectOf } from "../project/vite.js";
 import { sum } from "../../shared/statistics/sum.js";
@@ -85,7 +85,7 @@ async function* timeInRounds(bench: ListedBench, plan: Plan, names: readonly str
     const isShared =
       round > 0 &&
       pairs.length > 1 &&
-      !takesTurns(bench) &&
+      !runsOneAtATime(bench) &&
       rows.every((row) => baseFlaw(row) === undefined);
     const first = { name: names[0]!, seed: childSeed(plan.seed, `${bench.id} ${round}`) };
     if (isShared) await withSharedFirst(plan.machine, first, (machine) => timePairs(machine, true));

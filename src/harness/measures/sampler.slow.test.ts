@@ -193,8 +193,13 @@ describe("a session", () => {
     expect(text).toMatch(/tiers, base: function (top|below|unknown)/);
   });
 
-  it("skips rows that do not fit its budget, and reports it", async () => {
+  it("gives one round if the builds have used its budget up", async () => {
     const rows = await measureSession(plan([target(built(LOOP, '"d"'))], 0), { onRound: noop });
+    expect(rows.flatMap(({ rounds }) => rounds)).toHaveLength(1);
+  });
+
+  it("skips rows that do not fit its budget, and reports it", async () => {
+    const rows = await measureSession(plan([target(built(LOOP, '"d"'))], 1), { onRound: noop });
     expect(rows.every(({ rounds }) => rounds.length === 0)).toBe(true);
     expect(rows.at(-1)!.verdict).toMatchObject({
       state: "inconclusive",

@@ -12,7 +12,7 @@ const BINDING = /^(?:(?:im|ex)port \*)?[^/*]*\b(?:from|require\()\s*["']$/;
 
 /** Reads a source file. Some processes record which files a benchmark reads; this read is left out of that record. */
 export function sourceText(file: string | URL): string {
-  return inspection.unnoted(() => readFileSync(file, "utf8"));
+  return inspection.asHarnessWork(() => readFileSync(file, "utf8"));
 }
 
 /** A text certainly uses the exports of some modules. It possibly imports more: for side effects, with `import()`, or in a comment. */

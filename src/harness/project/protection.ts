@@ -4,9 +4,9 @@
  * How the processes that load the user's benchmarks are kept from the user's data:
  * - "isolated": the kernel discards or refuses writes outside the copy, and refuses all connections to other programs.
  * - "restricted": Node's permission model refuses such writes, and all connections, programs, threads and add-ons.
- * - "in turns": nothing is refused. But only one process at a time runs a file, and always to its end.
+ * - "one at a time": nothing is refused. But only one process at a time runs a file, and always to its end.
  */
-export type Protection = "isolated" | "restricted" | "in turns";
+export type Protection = "isolated" | "restricted" | "one at a time";
 
 export const protection: {
   wanted: Protection;

@@ -41,16 +41,16 @@ export interface Tool {
 
 /** Judges by the file's text, and then by that of its helpers: the files that it imports by a path. It need not exist. */
 export function toolOf(file: string): Tool {
-  if (!inspection.unnoted(() => isFile(file)))
+  if (!inspection.asHarnessWork(() => isFile(file)))
     return { host: "node", importer: null, unsupported: null };
   // A plan asks for each pair of a script and a file, so only the wanted field is computed.
   return {
     get host() {
-      return hostIn(file) ?? inspection.unnoted(() => unnamedHost(file));
+      return hostIn(file) ?? inspection.asHarnessWork(() => unnamedHost(file));
     },
     get importer() {
       if (importsTool(file)) return "file";
-      return inspection.unnoted(() => helpersOf(file)).some(importsTool) ? "helper" : null;
+      return inspection.asHarnessWork(() => helpersOf(file)).some(importsTool) ? "helper" : null;
     },
     get unsupported() {
       return unsupportedIn(file);
@@ -68,7 +68,9 @@ export function synchronousToolOf(file: string): "tinybench" | "benchmark" | und
   const files = new Set([file]);
   // The loop also visits the files that it adds.
   for (const each of files)
-    for (const next of inspection.unnoted(() => importedFiles(each, "possible").filter(isFile)))
+    for (const next of inspection.asHarnessWork(() =>
+      importedFiles(each, "possible").filter(isFile),
+    ))
       files.add(next);
   const texts = [...files].map((each) => sourceText(each).replaceAll(COMMENT, ""));
   const has = (pattern: RegExp): boolean => texts.some((text) => pattern.test(text));

@@ -79,7 +79,7 @@ function planOf(root: string, suites: readonly string[]) {
   const projects = projectsOf(cwd, files.map(realPathExceptLastPart));
   const named = namedNeighbours(cwd, files);
   const folders = [...new Set(files.flatMap(parentsOf)), ...named.folders].map(realPath);
-  return { cwd, folders, projects, listing: listProjects(projects, named.data) };
+  return { cwd, folders, projects, benches: files, listing: listProjects(projects, named.data) };
 }
 
 /** Gives the copy a `.git`, because benchmarks often label their results with the output of `git rev-parse`. */

@@ -12,7 +12,7 @@ import { roundLogRatio } from "../../shared/statistics/quads.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { childSeed, shuffled, uniform } from "../verdicts/random.js";
 import type { Machine, Pair } from "../tasks/processes/pair.js";
-import { takesTurns } from "../tasks/processes/turns.js";
+import { runsOneAtATime } from "../tasks/processes/one-at-a-time.js";
 import {
   withProcesses,
   type Effort,
@@ -149,8 +149,8 @@ async function timePairs(
 ): Promise<TimingRow[]> {
   const { machine, cold: coldEffort, signal } = plan;
   const pair = pairs[0]!;
-  // In turns, each pair gets new processes.
-  const warmEffort = takesTurns(pair.head) ? undefined : plan.warm;
+  // With --no-isolate, each pair gets new processes.
+  const warmEffort = runsOneAtATime(pair.head) ? undefined : plan.warm;
   // These rows are never judged, so their `floor`, the smallest change that counts, is 0.
   const rows = pairs.map((each) =>
     emptyRow({ id: each.base.bench, scope: "end-to-end", floor: 0, ...each }),

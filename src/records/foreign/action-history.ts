@@ -80,12 +80,15 @@ function costOf(
   unit: string,
 ): { cost: number; format: "nanoseconds" | "bytes" } | undefined {
   // Go's unit may have further results after a tab.
-  const [amount = "", per = ""] = unit
+  const [words = "", per = ""] = unit
     .split("\t", 1)[0]!
     .toLowerCase()
     .replace(/^(?:hz|[fqrt]ps)$/, "ops/s")
     .split(/\/| per /)
     .map((word) => word.trim());
+  // A word beside the unit may name a statistic, as in "median ms" and "ms (p95)".
+  const isUnit = (word: string): boolean => nsIn(word) !== undefined || Object.hasOwn(BYTES, word);
+  const amount = words.split(/[\s(),]+/).find(isUnit) ?? "";
   const ns = nsIn(amount);
   const perNs = nsIn(per);
   if (perNs !== undefined)

@@ -25,7 +25,7 @@ export const roundEvidenceSchema = z.strictObject({
   waited: z.number().min(0).max(1).optional(),
   /** Whether the main threads of both sides were pinned to the same core. */
   isPinned: z.boolean().optional(),
-  /** Set if one side was timed after the other. The quads then say nothing about the round's error. */
+  /** Set if the sides ran one at a time. Stored records fix this name. The quads then say nothing about the round's error. */
   isInTurns: z.literal(true).optional(),
   /** Share of the round in which a CPU quota throttled the processes. Null when there is no quota. */
   throttled: z.number().min(0).nullable(),

@@ -75,7 +75,7 @@ describe("behaviour", () => {
       ...(name === "b" && seed === 3 && isHead ? {} : { bytes: 9 }),
     });
     const [base, head] = ["base", "head"].map((name) => folder({ "dist/cli/main.js": "" }, name));
-    const rows = await behaviourRows(base!, head!, undefined, "ours", answer);
+    const rows = await behaviourRows({ base: base!, head: head! }, { runCli: answer });
     const some = shown(rows.filter(({ id }) => /\/[abij]$/.test(id)));
     expect([...settingsOf(), ...some, hashOf(lineOf(rows))].join("\n")).toMatchSnapshot();
   });
@@ -98,7 +98,10 @@ describe("behaviour", () => {
         ? { firstKnows: isHead ? null : 5, falseAlarmsPerNodeHour: isHead ? 1.23456 : 0 }
         : { timeTo99: isHead ? 40 : null };
     expect(ownProtocols(base!)).toEqual(["p", "rumor.wasm", "watch.wasm"]);
-    const rows = await behaviourRows(base!, head!, undefined, "a user's", answer);
+    const rows = await behaviourRows(
+      { base: base!, head: head! },
+      { isUsersProject: true, runCli: answer },
+    );
     expect([...settingsOf(), ...shown(rows), hashOf(lineOf(rows))].join("\n")).toMatchSnapshot();
   });
 });

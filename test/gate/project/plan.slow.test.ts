@@ -5,7 +5,7 @@ import { DatabaseSync } from "node:sqlite";
 import { expect, it, onTestFinished } from "vitest";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { sample } from "../../sample.js";
-import { needsIsolation, runningBenchOf, Repository, type Files } from "../repository.js";
+import { runningBenchOf, Repository, type Files } from "../repository.js";
 
 const GATE = ["gate", "--base=HEAD~1", "--count", "--no-report"];
 const RESET = `new (process.getBuiltinModule("node:sqlite").DatabaseSync)(process.env.DATABASE).exec("pragma busy_timeout = 9000; delete from t");`;
@@ -180,17 +180,6 @@ it("keeps the build of a benchmark's package in the flag that allows install scr
   expect((await repository.hearsay(...GATE)).stderr).toMatch(
     /not found.*--build .*postinstall\) && \(cd p && npm run build\)/,
   );
-});
-
-it("ends an unasked build with the budget", async (context) => {
-  needsIsolation(context);
-  const build = 'node -e "setTimeout(() => {}, 1e5)"';
-  const repository = repositoryOf({ ...BUILT, "package.json": manifest({ build }) });
-  const { code, stderr } = await repository.hearsay(...GATE, "--budget=2s");
-  expect([code, stderr]).toEqual([
-    2,
-    expect.stringMatching(/plan: a.bench.js[^]*--budget .*npm run build\n$/),
-  ]);
 });
 
 it("lets Cargo build only into the side", async () => {

@@ -68,14 +68,14 @@ const ASIDE = `const page = process.env.HOME + "/site/index.html";
   fs.writeFileSync(page, "sample");`;
 
 it("runs one at a time if it is not confined", async () => {
-  wantProtection("in turns");
+  wantProtection("one at a time");
   const { build, page } = projectWith(`${ASIDE} setTimeout(back, 1000);`);
   await Promise.all([build(), build()]);
   expect(fs.readFileSync(page, "utf8")).toBe("precious");
 });
 
 it("can clean up after Ctrl-C if it is not confined", async () => {
-  wantProtection("in turns");
+  wantProtection("one at a time");
   const { repository, page } = projectWith(`${ASIDE} setTimeout(back, 60_000);`);
   const interrupt = new AbortController();
   const built = buildCommit(repository.folder, "HEAD", ASKED, interrupt.signal);
@@ -85,7 +85,7 @@ it("can clean up after Ctrl-C if it is not confined", async () => {
   expect(fs.readFileSync(page, "utf8")).toBe("precious");
 });
 
-it.for(["isolated", "in turns"] as const)(
+it.for(["isolated", "one at a time"] as const)(
   "gets the other ignored files, and leaves the benchmarks only those that it wrote: %s",
   async (wanted) => {
     wantProtection(wanted);
@@ -105,7 +105,7 @@ it.for(["isolated", "in turns"] as const)(
   },
 );
 
-it.for(["isolated", "in turns"] as const)(
+it.for(["isolated", "one at a time"] as const)(
   "gets ignored settings, also from an ignored folder: %s",
   async (wanted) => {
     wantProtection(wanted);
@@ -126,7 +126,7 @@ it.for(["isolated", "in turns"] as const)(
 );
 
 it("is on a branch of its own, whose name a script may put into a path", async () => {
-  wantProtection("in turns");
+  wantProtection("one at a time");
   const { build, page } = projectWith(`import { execSync } from "node:child_process";
     const branch = execSync("git branch --show-current", { encoding: "utf8" }).trim();
     fs.rmSync(process.env.HOME + "/site/" + branch, { recursive: true, force: true });

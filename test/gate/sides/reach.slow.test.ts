@@ -409,12 +409,25 @@ describe("in isolation", () => {
     ]);
   });
 
+  it("asks whether a named file gets the settings of a runner, which does not run with real data", async () => {
+    const runner = 'import fs from "node:fs"; fs.writeFileSync(process.env.MARK, "");';
+    const { repository } = await projectOf(
+      { ...scripts({ bench: "DB=test node bench/run.js" }), "bench/run.js": runner, ...PURE },
+      {},
+    );
+    repository.env["MARK"] = join(emptyFolder(), "mark");
+    const named = ["--no-isolate", "--suite=bench/pure.bench.js"];
+    const { code, stderr } = await repository.hearsay(...GATE, ...named);
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/--script bench.*--no-script/)]);
+    expect(existsSync(repository.env["MARK"])).toBe(false);
+  });
+
   it.for([
-    ['await import("./pure.bench.js");', 0, "bench/run/a"],
+    ['await import(`./${"pu" + "re"}.bench.js`);', 0, "bench/run/a"],
     [`${STARTS} fork("bench/pure.bench.js");`, 3, "--no-script"],
-    [bench(`${FS}.readdirSync(".");`).replace('"a"', '"own"'), 3, "bench/pure/a"],
+    [bench(`${FS}.readdirSync(".");`), 0, "2 equivalent"],
   ] as const)(
-    "passes a changed benchmark only if its runner declares it: %s",
+    "passes a changed benchmark only if its runner declares it, or does not load it: %s",
     async ([runner, exit, text], context) => {
       const { repository } = await projectOf(
         { ...scripts({ bench: "node bench/run.js" }), "bench/run.js": runner, ...PURE },

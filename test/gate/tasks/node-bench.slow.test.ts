@@ -58,6 +58,20 @@ it("counts steps and allocations per operation, as it does times", async () => {
   expect(many!.exact!.head / few!.exact!.head).toBeCloseTo(1, 0);
 });
 
+it("counts only what lies between start() and end()", async () => {
+  const fill = "for (let i = 0; i < 20000; i++) input[i & 63] = sum(1);";
+  const repository = new Repository({
+    "lib.js": sumOf(1),
+    "a.bench.js": `${IMPORTS} import { sum } from "./lib.js";
+      bench("sum", (b) => { const input = []; ${fill} b.start(); sum(500); b.end(1); ${fill} });`,
+  });
+  repository.commit({ "lib.js": sumOf(2) });
+  const { code, rows } = await repository.gate("--base=HEAD~1", "--count");
+  const { base, head } = rows["sum"]!.work!;
+  expect([code, base < 20000]).toEqual([1, true]);
+  expect(head / base).toBeCloseTo(2, 1);
+});
+
 it("fails if the head breaks a hook", async () => {
   const repository = repositoryWithScript();
   repository.write({

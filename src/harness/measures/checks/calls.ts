@@ -6,6 +6,7 @@
  *
  * The checks use results and step counts, so machine load cannot cause a warning.
  */
+import { runningMs } from "../../../shared/running-clock.js";
 import type { Flaw } from "../../../records/timing/flaw-schema.js";
 import { formatCount } from "../../../shared/units.js";
 import { FunctionText } from "../count/blocks.js";
@@ -135,9 +136,9 @@ export async function checkCalls(
     const firstCall = { counts: counter.take(), results: { ...results }, changes: findChanges() };
     hasModifiedData = firstCall.changes.length > 0;
 
-    const start = performance.now();
+    const start = runningMs();
     await call(1);
-    const isSlow = performance.now() - start > OPEN_WORK.callMsMax;
+    const isSlow = runningMs() - start > OPEN_WORK.callMsMax;
     const mayHaveSetUp =
       stepsOf(counter.take()) !== stepsOf(firstCall.counts) ||
       firstCall.counts.functions.some(({ assignsLazily }) => assignsLazily);

@@ -3,6 +3,7 @@
  * have run that function, but a process that times the task has not. This observes its calls in either state, in a
  * child process.
  */
+import { runningMs } from "../../../shared/running-clock.js";
 import { openBatch } from "../../tasks/suites/file.js";
 import type { SuiteTask } from "../../tasks/suites/task.js";
 import { stepsOf, taskKey, type OpenRequest, type WarmCalls } from "../count/messages.js";
@@ -72,20 +73,20 @@ async function warmCalls(
   callsWanted?: number,
 ): Promise<WarmCalls> {
   let findsSomething = false;
-  let start = performance.now();
+  let start = runningMs();
   const { call, dispose } = await spiedTask(
     task,
     {
       beforeFirstCall() {
         counter.reseed();
-        start = performance.now();
+        start = runningMs();
       },
       onResult: (result) => void (findsSomething ||= !isEmpty(result) && result !== false),
     },
     (work) => counter.scripts.unnoted(work),
   );
   try {
-    const isSlow = callsWanted === 1 || performance.now() - start > CALL_MS_MAX;
+    const isSlow = callsWanted === 1 || runningMs() - start > CALL_MS_MAX;
     const limits =
       callsWanted === undefined ? undefined : { ms: ALONE_MS_MAX, callsMax: 2 * callsWanted };
     const calls = isSlow ? 1 : (await callUntilWarm(call, limits)) / 2;

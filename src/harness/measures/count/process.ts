@@ -55,9 +55,11 @@ export function inOneProcess<Value>(
     if (isLast) await child.close();
     return outcome;
   };
-  // A process must not hold its turn while it waits for a request that depends on another process.
+  // A process must not hold up the others while it waits for a request that depends on another process.
   let previous: Promise<unknown> = Promise.allSettled(
-    protection.wanted === "in turns" ? requests.map((request) => Promise.resolve(request)) : [],
+    protection.wanted === "one at a time"
+      ? requests.map((request) => Promise.resolve(request))
+      : [],
   );
   return requests.map((request, at) => {
     const outcome = previous.then(async () => send(await request, at === requests.length - 1));

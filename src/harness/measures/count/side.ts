@@ -86,22 +86,28 @@ export async function countRow(
     const sinceSetUp = await takeCounts("own");
     const loading = setUp === undefined ? sinceSetUp : sumCounts([setUp, sinceSetUp]);
     thread.reseed();
+    thread.untimed = undefined;
+    inspection.onTimedPart = (edge) => thread.markTimedPart(edge);
     const first = await countCalls(() => call(1));
     const { calls, middle, last } = await countFurtherCalls(call, extent, stepsOf(first.all));
     const deferred = await countDeferredWork(timersBefore);
     const phases = { loading, first, middle, last, deferred };
 
     const { empty } = variant;
-    const hooks = empty === null ? null : await countHooksAlone(() => loop(empty, calls));
+    // Hooks lie outside a timed part, so they need no subtracting then.
+    const untimed = thread.untimed as Counts | undefined;
+    const hooks =
+      empty === null || untimed ? null : await countHooksAlone(() => loop(empty, calls));
     const total = totalOfCalls(phases);
     const counts = hooks === null ? total : subtractCounts(total, hooks);
     const outside = functionsThatTimingMisses(phases, calls);
     const { size, digest, warmUpCalls = 0 } = variant;
     // If the hooks cannot run alone, their work is in the row's own counts.
-    const inSetUp = [...(setUp ?? loading).functions, ...(hooks?.functions ?? [])];
+    const inSetUp = [...(setUp ?? loading).functions, ...((hooks ?? untimed)?.functions ?? [])];
     const operations = variant.operations?.() ?? 1;
     return { ...counts, outside, inSetUp, calls, operations, size, digest, warmUpCalls };
   } finally {
+    inspection.onTimedPart = () => undefined;
     await variant.dispose();
   }
 }
@@ -195,7 +201,7 @@ function startCounters(root: string): NonNullable<typeof counters> {
   const thread = new ThreadCounter(root);
   // The code that loads benchmark files uses these two to exclude its own reads from this thread's log of files, and to
   // report that the log may be incomplete.
-  inspection.unnoted = (work) => thread.files.unnoted(work);
+  inspection.asHarnessWork = (work) => thread.files.unnoted(work);
   inspection.hide = (reason) => thread.files.markUnseen(reason);
   const entry = artifact("measure", "counter.js");
   return { thread, workers: new WorkerCounts(thread, root, entry) };

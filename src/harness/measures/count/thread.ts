@@ -4,7 +4,7 @@ import { uniform } from "../../verdicts/random.js";
 import { FunctionText, type Span } from "./blocks.js";
 import { FileLog } from "./files.js";
 import { SideFolder } from "../../project/folder.js";
-import type { Counts, FunctionCount, SourceLocation } from "./messages.js";
+import { sumCounts, type Counts, type FunctionCount, type SourceLocation } from "./messages.js";
 import { post, Scripts, type Script } from "./scripts.js";
 import { WasmCounts } from "./wasm-counts.js";
 
@@ -32,6 +32,11 @@ export class ThreadCounter {
   readonly #functionsByScript = new WeakMap<Script, ScriptFunctions>();
   /** A generator with a fixed seed. It replaces Math.random, so that counts are repeatable. */
   #random = uniform(1);
+  /** What `markTimedPart` has taken early, for the next `take`. */
+  #taken: Counts[] = [];
+  #hasTimedPartEnded = false;
+  /** The work that calls have done around their timed parts. It is in no other count. */
+  untimed: Counts | undefined;
 
   /**
    * Starts counting. Code that was compiled before is not counted.
@@ -63,6 +68,22 @@ export class ThreadCounter {
    * @param wanted "own" saves time after a benchmark has loaded, because the packages that ran need not be parsed
    */
   take(wanted: Wanted = "all"): Counts {
+    if (this.#hasTimedPartEnded) this.markTimedPart("start");
+    const latest = this.#takeLatest(wanted);
+    return this.#taken.length === 0 ? latest : sumCounts([...this.#taken.splice(0), latest]);
+  }
+
+  /** Leaves the steps before a start, and after an end, out of the counts. The files that were read there stay. */
+  markTimedPart(edge: "start" | "end"): void {
+    const counts = this.#takeLatest("all");
+    this.#hasTimedPartEnded = edge === "end";
+    if (edge === "start") this.untimed = sumCounts([this.untimed ?? [], counts].flat());
+    this.#taken = [
+      sumCounts([...this.#taken, edge === "end" ? counts : { ...counts, functions: [] }]),
+    ];
+  }
+
+  #takeLatest(wanted: Wanted): Counts {
     const { result } = post<Profiler.TakePreciseCoverageReturnType>(
       this.session,
       "Profiler.takePreciseCoverage",

@@ -48,8 +48,9 @@ function folder(
 }
 
 const linesOf = async (base: string, head: string, part = "protocol/"): Promise<string[]> =>
-  (await behaviourRows(base, head, [part])).map(({ id, metric, status, verdict, exact }) =>
-    [id, metric, status, verdict.state, exact?.base, exact?.head].join(" "),
+  (await behaviourRows({ base, head }, { only: [part] })).map(
+    ({ id, metric, status, verdict, exact }) =>
+      [id, metric, status, verdict.state, exact?.base, exact?.head].join(" "),
   );
 
 describe("behaviourRows", () => {
@@ -66,13 +67,13 @@ describe("behaviourRows", () => {
       "protocol/pull bytes measured same 128 128",
       "protocol/pull digest measured same 16 16",
     ]);
-    for (const row of await behaviourRows(base, head, undefined)) timingRowSchema.parse(row);
+    for (const row of await behaviourRows({ base, head })) timingRowSchema.parse(row);
   });
 
   it("of changed protocols report the mean change over seeds, and the record reproduces it", async () => {
     const base = folder("h", { push: 5, pull: 7 });
     const head = folder("i", { push: 5, pull: 8 });
-    const rows = await behaviourRows(base, head, undefined);
+    const rows = await behaviourRows({ base, head });
     const averaged = rows.filter(({ rounds }) => rounds.length > 0);
     expect(averaged.map(({ id, metric }) => `${id} ${metric}`)).toEqual([
       "protocol/pull rounds",
@@ -106,7 +107,7 @@ describe("behaviourRows", () => {
   it("fail when the head's command line fails, and mark the base as missing when its command line fails", async () => {
     const works = folder("f", { push: 5 });
     const breaks = folder("g", { push: 5 }, { end: 'console.error("boom"); process.exit(4);' });
-    const failed = await behaviourRows(works, breaks, undefined);
+    const failed = await behaviourRows({ base: works, head: breaks });
     expect(failed.map(({ status }) => status)).toEqual(Array(4).fill("failed"));
     expect(failed[0]!.note).toBe(`its command line failed: ${terminalOnly("boom")}`);
     expect((await linesOf(breaks, works))[0]).toContain("missing-base");

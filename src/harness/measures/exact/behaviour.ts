@@ -110,13 +110,6 @@ export interface RunOutput {
 }
 
 /**
- * Whose protocols are compared:
- * - "ours": those built into a hearsay checkout. Each side's own command line runs them, so the sides share no code.
- * - "a user's": those in a user's repository. This package runs each in a confined process.
- */
-type Owner = "ours" | "a user's";
-
-/**
  * A function that runs hearsay's command line, whose entry file is at `cliPath`.
  * @returns its output
  */
@@ -125,7 +118,8 @@ export type Ask = (cliPath: string, args: readonly string[]) => Promise<string>;
 /** The base or the head, and how to run its protocols. */
 interface Side {
   readonly root: string;
-  readonly owner: Owner;
+  /** If false, `root` is a built checkout of hearsay, whose own command line runs its models. */
+  readonly isUsersProject: boolean;
   /** Replaces the processes, in tests. */
   readonly runCli: Ask | undefined;
 }
@@ -159,22 +153,20 @@ function isNodeProgram(file: string): boolean {
   }
 }
 
-/**
- * One row for each protocol and metric of either side.
- * @param base the root of a built hearsay checkout, or of a user's repository
- * @param only selects the rows whose id contains one of these texts
- * @param unchanged protocols to leave out
- */
+export interface BehaviourOptions extends Partial<Pick<Side, "isUsersProject" | "runCli">> {
+  /** Selects the rows whose id contains one of these texts. */
+  readonly only?: readonly string[] | undefined;
+  /** Protocols to leave out. */
+  readonly unchanged?: readonly string[] | undefined;
+}
+
+/** One row for each protocol and metric of either side. */
 export async function behaviourRows(
-  base: string,
-  head: string,
-  only: readonly string[] | undefined,
-  owner: Owner = "ours",
-  runCli?: Ask,
-  unchanged: readonly string[] = [],
+  roots: Readonly<Record<"base" | "head", string>>,
+  { only, unchanged = [], isUsersProject = false, runCli }: BehaviourOptions = {},
 ): Promise<readonly TimingRow[]> {
-  const baseSide: Side = { root: base, owner, runCli };
-  const headSide: Side = { root: head, owner, runCli };
+  const baseSide: Side = { root: roots.base, isUsersProject, runCli };
+  const headSide: Side = { root: roots.head, isUsersProject, runCli };
   const isChosen = (name: string): boolean =>
     isSelected(`${BEHAVIOUR_PREFIX}${name}`, only) && !unchanged.includes(name);
   const [baseOneSeed, headOneSeed] = await Promise.all([
@@ -207,9 +199,9 @@ function firstTrialOf({ byProtocol }: SideResults, protocol: string): Behaviour 
 }
 
 function runWithOneSeed(side: Side, isChosen: (name: string) => boolean): Promise<SideResults> {
-  const { root, owner, runCli = runCommand } = side;
+  const { root, isUsersProject, runCli = runCommand } = side;
   return runProtocols(side, 1, async (cliPath) => {
-    const names = owner === "ours" ? await listProtocols(cliPath, runCli) : ownProtocols(root);
+    const names = isUsersProject ? ownProtocols(root) : await listProtocols(cliPath, runCli);
     return names.filter(isChosen);
   });
 }
@@ -223,11 +215,11 @@ function runWithAllSeeds(side: Side, protocols: readonly string[]): Promise<Side
  * @param chooseProtocols returns the protocols to run. If it throws, that is reported as the side's `failure`.
  */
 async function runProtocols(
-  { root, owner, runCli }: Side,
+  { root, isUsersProject, runCli }: Side,
   trials: number,
   chooseProtocols: (cliPath: string) => Promise<readonly string[]>,
 ): Promise<SideResults> {
-  const cliPath = join(owner === "ours" ? root : packageRoot, "dist", "cli", "main.js");
+  const cliPath = join(isUsersProject ? packageRoot : root, "dist", "cli", "main.js");
   if (!existsSync(cliPath)) return { byProtocol: new Map(), failure: null };
   await using folder = await mkdtempDisposable(join(tmpdir(), "hearsay-behaviour-"));
   try {
@@ -235,12 +227,12 @@ async function runProtocols(
     if (names.length === 0) return { byProtocol: new Map(), failure: null };
     const suite = join(folder.path, "behaviour.json");
     // The name of a user's protocol is a path, which cannot be the name of a scenario.
-    const scenarioNames = owner === "ours" ? names : names.map((_, index) => `own-${index}`);
+    const scenarioNames = isUsersProject ? names.map((_, index) => `own-${index}`) : names;
     const scenarios = names.map((name, index) =>
-      scenarioOf(scenarioNames[index]!, owner === "ours" ? name : join(root, name), trials),
+      scenarioOf(scenarioNames[index]!, isUsersProject ? join(root, name) : name, trials),
     );
     const records: RunOutput[] = [];
-    if (owner === "ours" || runCli !== undefined) {
+    if (!isUsersProject || runCli !== undefined) {
       await writeFile(suite, JSON.stringify({ title: "Behaviour", scenarios }));
       const args = ["run", suite, "--json", "--quiet", "--no-report", "--out", folder.path];
       records.push(...parseRecords(await (runCli ?? runCommand)(cliPath, args)));

@@ -61,6 +61,7 @@ export interface FilePlan {
   readonly floor: number;
   /** Aborts at an interrupt, and when the time budget ends. The finished rounds are then the result. */
   readonly signal: AbortSignal;
+  readonly onRound?: () => void;
 }
 
 /** If a side lacks the file or fails, the result is a single row with the reason. */
@@ -73,6 +74,7 @@ export async function compareFile(
   try {
     return await compareRuns(withWarnings(await prepare()), (latest) => {
       rows = latest;
+      plan.onRound?.();
     });
   } catch (error) {
     if (plan.signal.aborted) return rows;

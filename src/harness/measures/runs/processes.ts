@@ -129,7 +129,7 @@ export async function runPair(
   const head = new SideRun(sources.head, signal, coreChoice);
   let baseError: Error | undefined;
   const hasRealData =
-    protection.wanted === "in turns" &&
+    protection.wanted === "one at a time" &&
     [sources.base, sources.head].some(({ root, args }) => runsOwnCode(root, args));
   const pace = hasRealData ? "finish" : "step";
   const stepBase: Step = () =>

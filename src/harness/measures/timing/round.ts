@@ -35,8 +35,8 @@ import {
 } from "../../tasks/processes/pair.js";
 import { prepareBoth, type Compared } from "../../tasks/processes/prepare.js";
 import { deadReason, inspectBoth, inspectionOf } from "./dead-code.js";
-import { takesTurns } from "../../tasks/processes/turns.js";
-import { inTurns, takeTurns } from "./in-turns.js";
+import { runsOneAtATime } from "../../tasks/processes/one-at-a-time.js";
+import { oneAtATime, recordSides } from "./one-at-a-time.js";
 import { QUADS_MS_MAX, runQuads } from "./quads.js";
 import { probedWaitShare, watchOtherPrograms } from "../../../shared/core-wait.js";
 import { countsWaits } from "../../../shared/running-clock.js";
@@ -196,7 +196,7 @@ export async function withProcesses<T>(
   const random = uniform(seed);
   // When the current round began. The first round's cost includes starting the processes.
   let start = machine.now();
-  const starter = takesTurns(launched.head) ? inTurns(machine) : machine;
+  const starter = runsOneAtATime(launched.head) ? oneAtATime(machine) : machine;
   const sides = startBoth(random, starter, launched, inputSeed);
   const dueToOthers = watchOtherPrograms([sides.base.pid, sides.head.pid]);
   const stop = (): void => {
@@ -245,7 +245,7 @@ async function runRound(
   const disturbanceAtStart = machine.readDisturbance();
   const steps = stepsOfRound(plan, plan.effort ?? defaultEffort(pair));
   const { compares: isFirst, calibration } = steps;
-  const turns = await takeTurns(sides, pair, { ...plan, ...steps }, random);
+  const recorded = await recordSides(sides, pair, { ...plan, ...steps }, random);
 
   // Load the benchmark. There is a mismatch if a side lacks it, or if the results differ.
   const prepared = await prepareBoth(sides, pair, isFirst, plan.allowsOtherResults);
@@ -269,7 +269,7 @@ async function runRound(
   // calls that start workers are left on all cores.
   const coreChoice = random();
   const isPinned =
-    turns?.isPinned ??
+    recorded?.isPinned ??
     (!startsWorkers && (await machine.shareCore([base.pid, head.pid], coreChoice)));
   // Garbage is not collected between the blocks of a user's task, because a forced collection deoptimises code that
   // refers to short-lived objects. hearsay's own kernels have no such objects.
@@ -277,7 +277,7 @@ async function runRound(
   // The time limit for the quads. After a slow preparation, more quads are cheaper than another round, so it grows.
   const msMax = Math.max(QUADS_MS_MAX, machine.now() - plan.start);
   const blockLog: Block[] = []; // Filled by `runQuads`.
-  const quadsPlan = { ...plan, quads: turns?.quads ?? plan.quads, msMax, collects };
+  const quadsPlan = { ...plan, quads: recorded?.quads ?? plan.quads, msMax, collects };
   const quads = await runQuads(sides, calls, quadsPlan, random, blockLog);
   const collections = await collectionsOf(sides);
   const figures = await figuresOf(sides, calls, plan, quads, random);
@@ -285,10 +285,10 @@ async function runRound(
 
   const deadCodeNote = deadReason(pairInspection);
   const evidence = {
-    ...evidenceOfBlocks(turns ? blockLog.toSorted(byStart) : blockLog),
+    ...evidenceOfBlocks(recorded ? blockLog.toSorted(byStart) : blockLog),
     collections,
     isPinned,
-    ...(turns && { isInTurns: true as const }),
+    ...(recorded && { isInTurns: true as const }),
     ...disturbedShares(disturbanceAtStart, machine.readDisturbance(), costMs),
   };
   return {

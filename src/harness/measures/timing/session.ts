@@ -178,6 +178,9 @@ class Session {
   }
 
   #leftMs(): number {
+    // The builds may have used the budget up, and would then have been for nothing.
+    if (this.#plan.budgetMs === 0 && !this.#benchmarks.some(({ isStarted }) => isStarted))
+      return Infinity;
     return (this.#plan.budgetMs ?? Infinity) - (this.#world.now() - this.#start);
   }
 

@@ -3,6 +3,7 @@
  * different data, so scripts that disagree are never ranked.
  */
 import { isFile } from "../../../shared/paths.js";
+import { protection } from "../protection.js";
 import { argumentsOf, settingsOf } from "./launch.js";
 import {
   BENCH_SCRIPT,
@@ -31,11 +32,22 @@ export function chooseScript(
   flag: ScriptFlag,
   manager = "npm",
 ): Choice {
-  const candidates = flag === false ? [] : runsOf(root, suite, manager);
+  const candidates = flag === false ? [] : likelyRuns(runsOf(root, suite, manager), flag);
   const run = chooseAmong(candidates, flag);
   // A script that cannot be followed may disagree with its variant.
   const isGuess = run?.isInferred && opaqueScripts(root, suite).length > 0;
   return { run: isGuess ? null : run, candidates };
+}
+
+/**
+ * A script that names the file goes before one that may load it. The runner of a script that nobody chose is never run to
+ * find that out, so it counts only where a lost setting could select real data.
+ */
+function likelyRuns(runs: readonly Run[], flag: ScriptFlag): Run[] {
+  const direct = runs.filter((run) => !run.isIndirect);
+  if (direct.some((run) => isChosen(run, flag))) return direct;
+  const countsAll = direct.length === 0 && protection.wanted === "one at a time";
+  return runs.filter((run) => !run.isIndirect || isChosen(run, flag) || countsAll);
 }
 
 /** Whether the user has chosen a script. No other one may give variables, env files, preloads or arguments. */

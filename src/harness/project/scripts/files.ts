@@ -60,7 +60,7 @@ export function findFiles({ root, listed, named, script, isBuilt }: FileSearch):
   const isMain = (run: Run): boolean => isChosen(run, script);
   const hasMain = startedBy(isMain).length > 0 || [...runsByFile.values()].flat().some(isMain);
 
-  const reasonAgainst = (file: string): LeftOut | null => {
+  const reasonAgainst = (file: string, trustsRunner: boolean): LeftOut | null => {
     const remedy = `--suite ${shellWord(file)} runs it`;
     if (isIgnoredByTool(root, file, script)) return { file, cause: "its tool ignores it", remedy };
     const all = runsByFile.get(file)!;
@@ -69,7 +69,7 @@ export function findFiles({ root, listed, named, script, isBuilt }: FileSearch):
     if (onlyImportsBenchmark(root, file))
       return { file, cause: "it only imports a benchmark", remedy };
     const isUnwanted = hasMain
-      ? !all.some(isMain)
+      ? !(trustsRunner && all.some(isMain))
       : named.length > 0 && direct.every((run) => isVariant(run, root));
     if (direct[0] === undefined || !isUnwanted) return null;
     const name = direct[0].script;
@@ -79,7 +79,11 @@ export function findFiles({ root, listed, named, script, isBuilt }: FileSearch):
       remedy: `Pass --script ${shellWord(name)}. ${remedy} without that script's settings`,
     };
   };
-  const reasons = new Map(runsByFile.keys().map((file) => [file, reasonAgainst(file)]));
+  const reasonsIf = (trustsRunner: boolean) =>
+    new Map(runsByFile.keys().map((file) => [file, reasonAgainst(file, trustsRunner)]));
+  // The chosen script's runner may or may not load a file of another script. Such files count if no other is left.
+  const strict = reasonsIf(false);
+  const reasons = [...strict.values()].includes(null) ? strict : reasonsIf(true);
   const allowed = [...reasons.keys()].filter((file) => reasons.get(file) === null);
   const counts = hasMain ? isMain : (run: Run) => BENCH_SCRIPT.test(run.script);
   const ofRoot = startedBy((run) => run.folder === root && (!hasMain || isMain(run)));

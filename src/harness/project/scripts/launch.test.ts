@@ -7,6 +7,7 @@ import { appliedLaunch, appliedScripts, applyScripts } from "./applied.js";
 import { isAutomaticStep } from "./build.js";
 import { chosenRuns } from "./choice.js";
 import { planOf } from "./plan.js";
+import { loadedByRunner } from "./runs.js";
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -56,7 +57,7 @@ it.each([
   ["mkdir -p out && tsc --noEmit && node bench/a.js", ""],
   ["rm -rf lib && tsc && node bench/a.js", "not run: rm -rf lib && npx tsc"],
   ["A=1 node bench/all.js", "applied A=1"],
-  ["A=1 node bench/b.js", ""],
+  ["A=1 node b.bench.js", ""],
   ["A=1 node bench/all.js && B=2 node bench/a.js", "applied B=2; not run: A=1 node bench/all.js"],
   ["if a; then b; fi; node bench/a.js", "not applied: if a ; then b ; fi ;"],
   ["node bench/a.js && A=1 node bench/a.js", "not applied: A=1 node bench/a.js"],
@@ -68,6 +69,17 @@ it.each([
   ["bun bench/a.js", "not applied: bun bench/a.js"],
 ])("reads %s", (bench, line) => {
   expect(lineOf({ bench })).toBe(line && `script "bench": ${line}`);
+});
+
+it("applies no script whose runner was seen to load other files", ({ onTestFinished }) => {
+  onTestFinished(() => loadedByRunner.clear());
+  loadedByRunner.set("bench/b.js", ["bench/b.js"]);
+  expect(lineOf({ bench: "A=1 node bench/b.js" })).toBe("");
+});
+
+it("follows the script that runs the file, beside one that runs another", () => {
+  const root = project({ bench: "node bench/all.js", benchmark: RUN });
+  expect(planOf(root, { suite: ["bench/a.js"] }).doubts).toEqual([]);
 });
 
 it("follows pre scripts and npm run, and prefers the script named bench", () => {

@@ -275,6 +275,18 @@ it.each<[Files, boolean, string | null]>([
   expect(obstacle).toEqual(cause && expect.stringContaining(cause));
 });
 
+it("takes the files of other scripts if the chosen runner may load only those", () => {
+  const all = scripts({
+    bench: "node bench/run.js",
+    "bench:a": "node bench/a.js",
+    "bench:b": "node bench/b.js",
+  });
+  expect(planFor({ ...TWO, ...all, "bench/run.js": "" }).suite).toEqual([
+    "bench/a.js",
+    "bench/b.js",
+  ]);
+});
+
 const CHAIN = scripts({ benchmark: "node gen.js && node run/short.js && node run/long.js" });
 
 it("takes each file of a chain whose helper imports the tool, and none of them for a build step", () => {

@@ -3,12 +3,12 @@
  * `pre` scripts, `&&`, `;`, `cd`, `npm run` and `run-s`, and runs nothing.
  */
 import { existsSync, globSync } from "node:fs";
-import { join, matchesGlob, parse, resolve } from "node:path";
+import { join, matchesGlob, resolve } from "node:path";
 import { foldersUpFrom, isFile, relativePath } from "../../../shared/paths.js";
 import { shellWord } from "../../../shared/shell.js";
 import { manifestIn, readOnce } from "../manifests.js";
 import { below, topOf } from "../folder.js";
-import { sourceText, withEnding } from "../imports.js";
+import { withEnding } from "../imports.js";
 import { BENCH_FILE, toolOf, usesTool } from "../tools.js";
 import { commandsOf, isAssignment, lineOf, wordsOf, type Word } from "./words.js";
 
@@ -33,7 +33,7 @@ export interface Run extends Command {
   readonly repeats?: readonly string[];
   /** Set if it was taken only because its name resembles "bench". Nobody chose it, so it gives only Node's flags. */
   readonly isInferred?: boolean | undefined;
-  /** Set if it starts a runner of the file, so that its arguments are not the file's. */
+  /** Set if it starts a runner that may load the file, so that its arguments are not the file's. */
   readonly isIndirect?: boolean;
   /** Set if another script with the same claim has other arguments, or runs in another folder. */
   readonly isDisputed?: boolean | undefined;
@@ -243,19 +243,20 @@ function runsFile(command: Command, file: string): boolean {
   return named.some((path) => withEnding(path) === file || matchesGlob(file, path));
 }
 
-/** Whether the command starts a script such as bench/index.js, which names the file or searches for files. */
-function startsRunner(command: Command, file: string): boolean {
-  const [runner] = namedFiles(command);
-  if (runner === undefined || !isFile(runner) || BENCH_FILE.test(runner)) return false;
-  if (!/bench|perf/.test(relativePath(command.cwd, runner)) || toolOf(file).host === "vitest")
-    return false;
-  return mayLoad(runner, file);
-}
+/** The files that each runner was seen to load, during one comparison. All paths start at the repository's top. */
+export const loadedByRunner = new Map<string, readonly string[]>();
 
-/** Whether a script names the file, or searches for files. */
-export function mayLoad(runner: string, file: string): boolean {
-  const text = sourceText(runner);
-  return text.includes(`/${parse(file).name}`) || /\b(readdir|glob)/.test(text);
+export const fromTop = (root: string, path: string): string =>
+  relativePath(topOf(root) ?? root, resolve(root, path));
+
+/** Whether the command starts a script such as bench/index.js, which may load the file. Only a run of it can tell. */
+function startsRunner(command: Command, file: string): boolean {
+  const { cwd } = command;
+  const [runner] = namedFiles(command);
+  if (runner === undefined || runner === file || !isFile(runner) || BENCH_FILE.test(runner))
+    return false;
+  if (!/bench|perf/.test(relativePath(cwd, runner)) || toolOf(file).host === "vitest") return false;
+  return loadedByRunner.get(fromTop(cwd, runner))?.includes(fromTop(cwd, file)) ?? true;
 }
 
 /** The wanted commands of all scripts. */

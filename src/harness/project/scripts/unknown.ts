@@ -7,9 +7,11 @@ import { shown } from "../../../shared/check.js";
 import { isFile } from "../../../shared/paths.js";
 import { shellWord } from "../../../shared/shell.js";
 import { below } from "../folder.js";
+import { importedFiles } from "../imports.js";
 import { manifestIn, packageFoldersOnDisk, readingPackagesOnce, readOnce } from "../manifests.js";
 import { isWasmInputs } from "../names.js";
-import { toolOf } from "../tools.js";
+import { protection } from "../protection.js";
+import { BENCH_FILE, toolOf } from "../tools.js";
 import { ENTERS_PACKAGES, startedTexts } from "./build-inputs.js";
 import { chooseScript, type Choice, type ScriptFlag } from "./choice.js";
 import { argumentsOf, launchOf, settingsOf } from "./launch.js";
@@ -19,7 +21,6 @@ import {
   foldersAbove,
   isBenchmark,
   MAIN_SCRIPT,
-  mayLoad,
   namedFiles,
   otherEngineOf,
   type Command,
@@ -190,12 +191,20 @@ function otherStarter(
     if (lacksVariable(last) || inheritsSettings({ ...last, folder, script })) return false;
     return last.words[0]?.text === "hearsay" || names.includes(memberScriptOf(last, folder) ?? "");
   };
+  // With real data, only a benchmark file with a tool of its own is trusted to load no more than it imports.
+  const mayLoad = (other: string): boolean =>
+    !BENCH_FILE.test(other) ||
+    toolOf(other).importer !== "file" ||
+    importedFiles(other, "possible").includes(file);
   const isRunner = (command: Command): boolean =>
-    namedFiles(command).some((each) => isFile(each) && mayLoad(each, file));
+    protection.wanted === "one at a time" && namedFiles(command).filter(isFile).some(mayLoad);
   const above = foldersAbove(file, root).flatMap((folder) =>
     Object.keys(manifestIn(folder).scripts ?? {}).filter((name) => {
       if (candidates.some((each) => each.folder === folder && each.script === name)) return false;
       const commands = commandsOfScript(folder, name);
+      // The chosen script starts the file itself, and this one starts another.
+      if (isChosen && !run.isIndirect && commands.slice(-1).flatMap(namedFiles).some(isFile))
+        return false;
       return mayStart(name, commands) && !isPlain(folder, name, commands);
     }),
   );

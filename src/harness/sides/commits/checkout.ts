@@ -83,7 +83,7 @@ interface LateBuild extends AutomaticBuild {
    * Takes out all that was added for the benchmarks or by them, and builds.
    * @returns false if a benchmark has changed the commit's files. Nothing is built then, and the folder is of no use.
    */
-  run(signal: AbortSignal): Promise<boolean>;
+  run(): Promise<boolean>;
 }
 
 /** Full hash of a commit that a user named; throws InputError when there is none. */
@@ -299,7 +299,7 @@ export async function buildCommit(
 
     const { env, hint } = await envOfSteps(side, recipe);
     failureHint = hint;
-    const build: Build = { side, commit, recipe, cwd, ...stepsIn(side, env, recipe, () => signal) };
+    const build: Build = { side, commit, recipe, cwd, ...stepsIn(side, env, recipe, signal) };
     const notes = await installPackages(build, installs);
     let addSimulator: Checkout["addSimulator"];
     const finish = async (line: Recipe["build"]): Promise<void> => {
@@ -313,10 +313,7 @@ export async function buildCommit(
       // Record the digests of the files now, before a benchmark can write any.
       forgetSnapshot = await keepSnapshot(root);
     };
-    const late = prepareLateBuild(build, (line, lateSignal) => {
-      signal = lateSignal;
-      return finish(line).catch(fail);
-    });
+    const late = prepareLateBuild(build, (line) => finish(line).catch(fail));
     await finish(recipe.build);
     return {
       root: join(root, subfolder),
@@ -332,18 +329,17 @@ export async function buildCommit(
   }
 }
 
-/** @param signal a function, because a late build brings a signal of its own */
 function stepsIn(
   side: CommitSide,
   env: NodeJS.ProcessEnv,
   { buildFlag }: Recipe,
-  signal: () => AbortSignal | undefined,
+  signal: AbortSignal | undefined,
 ): Pick<Build, "install" | "run"> {
   const inFolder = (cwd: string, args?: readonly string[]) => ({
     cwd,
     env,
     args,
-    signal: signal(),
+    signal,
   });
   return {
     install: (line, folder) => watched(() => runInstallStep(side.root, line, inFolder(folder))),
@@ -384,15 +380,15 @@ async function openSide(
 /** Call it when the side is ready for a build. */
 function prepareLateBuild(
   { side, cwd, recipe: { build, suites, script } }: Build,
-  finish: (line: string, signal: AbortSignal) => Promise<void>,
+  finish: (line: string) => Promise<void>,
 ): Pick<Checkout, "lateBuild"> {
   const planned = build === null ? planOf(cwd, { suite: suites, script }).automatic : null;
   if (planned === null) return {};
   const restore = side.checkpoint();
-  const run = async (signal: AbortSignal): Promise<boolean> => {
+  const run = async (): Promise<boolean> => {
     forgetModules(cwd);
     if (!restore()) return false;
-    await finish(planned.line, signal);
+    await finish(planned.line);
     return true;
   };
   return { lateBuild: { ...planned, run } };

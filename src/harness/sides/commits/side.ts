@@ -10,7 +10,7 @@ import { gitList, LIST_IGNORED, sourceFiles } from "../../project/git.js";
 import { packageFoldersAmong, PACKAGES } from "../../project/manifests.js";
 import { below } from "../../project/folder.js";
 import { isIn, namesIn, realPath, remove, statsOf } from "../../project/disk.js";
-import { namedNeighbours, type Neighbours } from "../copies/neighbours.js";
+import { namedNeighbours } from "../copies/neighbours.js";
 import { isSystemFolder } from "../copies/projects.js";
 import { bytesOf, leavesOf, wholeBlocks } from "../copies/room.js";
 import { ENV_FILE, namedEnvFiles } from "../copies/secrets.js";
@@ -83,19 +83,22 @@ export class CommitSide extends Side {
     const ignored = (await gitList(repository, LIST_IGNORED))
       .filter((path) => !path.split("/").includes(PACKAGES))
       .map((path) => resolve(repository, path));
-    const named = namedNeighbours(cwd, benches);
-    return new CommitSide(repository, cwd, { files, ignored }, installations, named, signal);
+    return new CommitSide(repository, cwd, { files, ignored, benches }, installations, signal);
   }
 
   /** @param files the user's source files, from which the commit's size and links are estimated */
   private constructor(
     repository: string,
     cwd: string,
-    { files, ignored }: Readonly<Record<"files" | "ignored", readonly string[]>>,
+    {
+      files,
+      ignored,
+      benches,
+    }: Readonly<Record<"files" | "ignored" | "benches", readonly string[]>>,
     installations: readonly Installation[],
-    named: Neighbours,
     signal: AbortSignal | undefined,
   ) {
+    const named = namedNeighbours(cwd, benches);
     const lister = new Lister([repository]);
     const sources = files
       .filter((file) => !file.split("/").includes(PACKAGES))
@@ -109,7 +112,7 @@ export class CommitSide extends Side {
     const bytes = sum([...packages, ...onDisk], bytesOf);
     const reachable = onDisk.filter((top) => !isStandIn(top)).map(({ path }) => path);
     const place = { projects: [repository], cwd, folders: named.folders, reachable, ignored };
-    super({ kind: "commit", ...place, reusable, bytes, reservedBytes, signal });
+    super({ kind: "commit", ...place, benches, reusable, bytes, reservedBytes, signal });
     this.repository = repository;
     this.root = this.copyOf(repository);
     this.installations = installations;

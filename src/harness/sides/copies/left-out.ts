@@ -57,7 +57,7 @@ export function guardLeftOut({ mirror, leftOut }: SideGuard): void {
       const listsTypes =
         name === "opendir" ||
         (options as { withFileTypes?: boolean } | null)?.withFileTypes === true;
-      if (given !== null) inspection.unnoted(() => check(given, listsTypes));
+      if (given !== null) inspection.asHarnessWork(() => check(given, listsTypes));
     });
   }
 }

@@ -21,9 +21,6 @@ import type { Excess } from "./room.js";
 import { Receipts, stampOf } from "./receipts.js";
 import { linkTo, type CopiedFile, type Entry, type Folder, type Link } from "./tree.js";
 
-/** Where Windows refuses a link to a file beside the project, one of at most this size is copied instead. */
-const NEIGHBOUR_BYTES_MAX = 2 ** 24;
-
 /** The root of a mirror that holds only the listed entries. */
 export function rootOf(tops: readonly Entry[]): Folder {
   // On Windows, all drives share one root.
@@ -119,8 +116,11 @@ export class Mirror {
     return missing;
   }
 
-  /** Fills these folders, their parents and those of the copies with links to the originals. */
-  surround(folders: readonly string[]): void {
+  /**
+   * Fills these folders, their parents and those of the copies with links to the originals.
+   * @param isNeeded whether to copy a file that cannot be linked
+   */
+  surround(folders: readonly string[], isNeeded: (file: string) => boolean): void {
     const lines = folders.flatMap((folder) => [...parentsOf(folder), folder]);
     const around = new Set([...lines, ...this.tops.flatMap(parentsOf)]);
     for (const folder of around) {
@@ -135,19 +135,20 @@ export class Mirror {
         this.#neighbours.add(path);
         // A link among the neighbours may lead back into the project.
         const target = statsOf(path)?.isSymbolicLink() ? realPath(path) : path;
-        this.create({ kind: "link", path, target });
+        this.create({ kind: "link", path, target }, isNeeded);
       }
     }
   }
 
   /** @throws InputError if the entry cannot be created */
-  create(entry: Entry): void {
+  create(entry: Entry, isNeeded = (_file: string): boolean => true): void {
     const copy = this.copyOf(entry.path);
     try {
       if (entry.kind === "folder") {
         fs.mkdirSync(copy);
         fs.chmodSync(copy, entry.mode);
-      } else if (entry.kind === "link") link(this.#targetOf(entry), copy);
+      } else if (entry.kind === "link")
+        link(this.#targetOf(entry), copy, () => isNeeded(entry.path));
       else this.#copyFile(entry, copy);
     } catch (error) {
       const { code = "an error" } = error as NodeJS.ErrnoException;
@@ -200,17 +201,13 @@ export class Mirror {
   }
 }
 
-function link(target: string, path: string): void {
-  if (process.platform !== "win32" || !isFile(target))
-    return fs.symlinkSync(target, path, "junction");
+/** An ordinary user of Windows may link folders, but no files. */
+function link(target: string, path: string, isNeeded: () => boolean): void {
+  if (!isFile(target)) return fs.symlinkSync(target, path, "junction");
   try {
     fs.symlinkSync(target, path, "file");
-  } catch {
-    if (fs.statSync(target).size > NEIGHBOUR_BYTES_MAX) return;
-    try {
-      fs.copyFileSync(target, path, fs.constants.COPYFILE_EXCL);
-    } catch {
-      // Windows locks some files of the home folder and of the drive's root, also for the benchmark.
-    }
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "EPERM") throw error;
+    if (isNeeded()) fs.copyFileSync(target, path, fs.constants.COPYFILE_EXCL);
   }
 }

@@ -3,8 +3,9 @@
  * beside the project. A path that this misses stays linked, guarded and watched.
  */
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, resolve, sep } from "node:path";
+import { basename, dirname, resolve, sep } from "node:path";
 import { isFolder } from "../../../shared/paths.js";
+import { importedFiles } from "../../project/imports.js";
 import { PACKAGES } from "../../project/manifests.js";
 import { realPath } from "../../project/disk.js";
 import { isProject } from "./projects.js";
@@ -31,6 +32,23 @@ export function namedNeighbours(cwd: string, files: readonly string[]): Neighbou
   return {
     data: data.flatMap(withLog).filter(existsSync),
     folders: outsidePackages.map(dirname).filter(isFolder).map(realPath),
+  };
+}
+
+/** Node and TypeScript look for these in the folders above a module. */
+const LOOKED_UP = /^(package|[jt]sconfig(\..+)?)\.json$/;
+
+/** Makes a test of whether loading these benchmark files needs a file. It reads their imports only if it is used. */
+export function neededToLoad(benches: readonly string[]): (file: string) => boolean {
+  let modules: Set<string> | undefined;
+  return (file) => {
+    if (modules === undefined) {
+      modules = new Set(benches);
+      // The loop also visits the files that it adds.
+      for (const each of modules)
+        for (const imported of importedFiles(each, "possible")) modules.add(imported);
+    }
+    return LOOKED_UP.test(basename(file)) || modules.has(file);
   };
 }
 

@@ -60,6 +60,20 @@ export function watchMissedFiles({ trees, ignored }: SideGuard, report: Report):
   });
 }
 
+/** The user's ignored files and folders in which this process has looked for data in vain, as absolute paths. */
+export const missedData = new Set<string>();
+
+export function watchMissedData({ trees, ignored }: SideGuard): void {
+  const check = oncePerPath(trees, (path, { original, copy }) => {
+    const own = join(original, relative(copy, path));
+    if (statsOf(path) === undefined && statsOf(own) !== undefined) {
+      const top = ignored.find((each) => isIn(each, own));
+      if (top !== undefined) missedData.add(top);
+    }
+  });
+  for (const name of READERS) interceptFs(name, check);
+}
+
 /** Reports each file that is read, and is only a Git LFS pointer to its data. */
 export function watchPointers(trees: readonly CopiedTree[], report: Report): void {
   const check = oncePerPath(trees, (path, { copy }) => {
@@ -78,7 +92,7 @@ function oncePerPath(
     const path = pathOf(target);
     const tree = trees.find(({ copy }) => path !== null && isIn(copy, path));
     if (tree === undefined || path!.includes(`${sep}node_modules${sep}`, tree.copy.length)) return;
-    inspection.unnoted(() => check(path!, tree));
+    inspection.asHarnessWork(() => check(path!, tree));
   };
   let latest = "";
   return (target) => {

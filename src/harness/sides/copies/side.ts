@@ -20,7 +20,7 @@ import { Edits, warnOfOriginals } from "./edits.js";
 import { neededData, NoRoom, ROOM_ADVICE } from "./left-out.js";
 import { LinkedOriginals } from "./linked.js";
 import { Mirror, rootOf } from "./mirror.js";
-import { withLog } from "./neighbours.js";
+import { neededToLoad, withLog } from "./neighbours.js";
 import { firstFew, labelsOf, warn, withSize } from "./notices.js";
 import { openCopies, type CopiedTree, type OpenCopy, type SideGuard } from "./origins.js";
 import { isProject } from "./projects.js";
@@ -41,6 +41,8 @@ export interface SidePlan {
   readonly cwd: string;
   /** The folders on the way to the benchmark files. They and `cwd` are never replaced by links. */
   readonly folders: readonly string[];
+  /** The benchmark files. */
+  readonly benches: readonly string[];
   /** Data outside the projects that is copied only if something names it. */
   readonly reachable?: readonly string[];
   /** The user's files and folders that a commit lacks. They are copied if a variable names a folder around them. */
@@ -147,7 +149,7 @@ export class Side implements OpenCopy {
   /** Links all that lies around the copies, so that paths and package lookups outside the project work. */
   surround(): void {
     this.#isSurrounded = true;
-    this.#mirror.surround([this.plan.cwd, ...this.plan.folders]);
+    this.#mirror.surround([this.plan.cwd, ...this.plan.folders], neededToLoad(this.plan.benches));
   }
 
   /**

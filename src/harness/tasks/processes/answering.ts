@@ -1,8 +1,9 @@
 /** Answers the parent's requests in a process that runs a benchmark file, and ends that process when the parent lets go. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { takeLoaderWarnings } from "../../../shared/loader/warnings.js";
+import { missedData } from "../../sides/copies/reads.js";
 import { exit } from "../suites/script.js";
-import { hasReported, isInTurns, send } from "./guard.js";
+import { hasReported, isOneAtATime, send } from "./guard.js";
 import { classAndPlace } from "./thrown.js";
 
 /** The fields of a request that loads a file. */
@@ -23,11 +24,11 @@ const briefly = (work: Promise<unknown>): Promise<unknown> =>
   Promise.race([work, sleep(CLOSE_MS_MAX, null, { ref: false })]);
 
 /**
- * Runs the rest of a file. In turns it may restore the user's data, so it has no time limit. It may also end the process,
+ * Runs the rest of a file. With --no-isolate it may restore the user's data, so it has no time limit. It may also end the process,
  * so it waits until the parent has all replies.
  */
 export async function finishFile(rest: () => Promise<unknown>): Promise<void> {
-  if (isInTurns) restOfFile = rest;
+  if (isOneAtATime) restOfFile = rest;
   else await briefly(rest());
 }
 
@@ -54,6 +55,7 @@ export function answerRequests<Request extends { readonly ask: string }>(
   const failureOf = (error: unknown) => ({
     failure: String((error as Error | null)?.message ?? error),
     thrown: classAndPlace(error, root, usesVite),
+    missed: [...missedData],
   });
   process.on("message", (request: Request & Loading) => {
     root = (request.source ?? request).root ?? root;
@@ -66,7 +68,7 @@ export function answerRequests<Request extends { readonly ask: string }>(
   });
   process.on("disconnect", () => {
     // A request under way may be in the middle of the file.
-    const closed = isInTurns ? latest.then(close).finally(finish) : briefly(close());
+    const closed = isOneAtATime ? latest.then(close).finally(finish) : briefly(close());
     // Without the channel, only the exit code can tell that the file has failed.
     void closed.finally(() => exit(Number(hasReported)));
   });

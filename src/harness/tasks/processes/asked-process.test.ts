@@ -17,7 +17,7 @@ it.for([
   "a refusal counts only for its own comparison: the copy %s",
   async ([, goOn, files]) => {
     // This protection needs no probe of the machine.
-    wantProtection("in turns");
+    wantProtection("one at a time");
     openCopies.set(MIRROR, newCopy());
     const child = new EventEmitter() as ChildProcess;
     onTestFinished(() => {

@@ -10,7 +10,7 @@ import { shownMessage, withShownMessages } from "../../sides/copies/origins.js";
 import { Confinement } from "./confinement.js";
 import type { GuardNotice } from "./guard.js";
 import { noteStop, Stopped, throwIfStopped, type Stop } from "./stops.js";
-import { turnOf } from "./turns.js";
+import { enqueue } from "./one-at-a-time.js";
 
 /**
  * A request that takes longer counts as a hang. Even loading a thousand modules on a busy machine
@@ -55,6 +55,15 @@ export function forkChild(
   return new Confinement(writable, isViteServer === true).start(options, startWith);
 }
 
+/** What any reply may have. */
+interface Remarks {
+  readonly warnings?: Warnings;
+  /** With `failure`: the error's class and place. */
+  readonly thrown?: string;
+  /** With `failure`: see `missedData`. The rejection has it too. */
+  readonly missed?: readonly string[];
+}
+
 /** A child process that answers each request with one reply. A reply with `failure` carries an error message. */
 export class AskedProcess<Request extends object, Reply extends { readonly failure?: string }> {
   readonly #child: ChildProcess;
@@ -63,8 +72,8 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
   #waiting: PromiseWithResolvers<Reply> | undefined;
   /** Why the process ended. Every later request rejects with it. */
   #endReason: Error | undefined;
-  /** Set once the process has asked for its turn. */
-  #turn: Promise<unknown> | undefined;
+  /** Set once the process has joined those that run one at a time. */
+  #queued: Promise<unknown> | undefined;
   /** The benchmark file of the latest request that named one. */
   #suite: string;
 
@@ -80,7 +89,7 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
     child.on("error", (error) => this.#end(error));
     child.on("exit", (code, signal) => {
       const reason = `its process ended (${signal ?? `exit ${code}`})`;
-      if (this.#turn !== undefined && code !== 0)
+      if (this.#queued !== undefined && code !== 0)
         this.#refuse({ suite: this.#suite, lacks: "end", name: reason });
       // A signal means that the child was killed, perhaps for lack of memory. `TrialFailure` lets callers tell that
       // from an error in the user's code.
@@ -99,11 +108,11 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
   async ask(request: Request, patience = 1): Promise<Reply> {
     const { source = request } = request as { source?: object };
     this.#suite = (source as { suite?: string | null }).suite ?? this.#suite;
-    if (this.#confinement?.takesTurns && !this.#turn && !this.#endReason) {
-      await (this.#turn = turnOf(this.#child));
+    if (this.#confinement?.runsOneAtATime && !this.#queued && !this.#endReason) {
+      await (this.#queued = enqueue(this.#child));
       // After an unfinished run, another could overwrite what the file has put aside.
       throwIfStopped();
-      this.#confinement.turnAt = Date.now();
+      this.#confinement.beganAt = Date.now();
     }
     if (this.#endReason !== undefined) throw this.#endReason;
     const waiting = (this.#waiting = Promise.withResolvers<Reply>());
@@ -120,13 +129,11 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
 
   stop(): void {
     // Without its channel, a process runs its file to the end, which may restore the user's data.
-    if (!this.#confinement?.takesTurns) this.#child.kill("SIGKILL");
+    if (!this.#confinement?.runsOneAtATime) this.#child.kill("SIGKILL");
     else if (this.#child.connected) this.#child.disconnect();
   }
 
-  #receive(
-    reply: Reply & GuardNotice & { readonly warnings?: Warnings; readonly thrown?: string },
-  ): void {
+  #receive(reply: Reply & GuardNotice & Remarks): void {
     if (reply.unreached !== undefined) {
       this.#confinement!.unreached = reply.unreached;
       return;
@@ -144,7 +151,8 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
     this.#waiting = undefined;
     if (reply.failure === undefined) return waiting?.resolve(reply);
     const thrown = reply.thrown === undefined ? "" : ` (${reply.thrown})`;
-    waiting?.reject(new Error(reply.failure.replace(/(?=\n|$)/, () => thrown)));
+    const error = new Error(reply.failure.replace(/(?=\n|$)/, () => thrown));
+    waiting?.reject(reply.missed?.length ? Object.assign(error, { missed: reply.missed }) : error);
   }
 
   /** The request under way fails when the child replies or exits. */
@@ -158,7 +166,7 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
 
   #giveUp(): void {
     // The user decides whether a file with real data is cut short.
-    if (this.#turn !== undefined)
+    if (this.#queued !== undefined)
       return warn(`waiting for ${this.#suite} to reach its end, in process ${this.pid}`);
     const name = this.#confinement?.refused(this.pid);
     if (name !== undefined) this.#refuse({ suite: this.#suite, lacks: "access", name });

@@ -1,7 +1,7 @@
 /** Decides how a process that loads the user's benchmarks is protected, and gives it the only folders that it may write to. */
 import type { ChildProcess, ForkOptions } from "node:child_process";
 import { mkdirSync, mkdtempSync, symlinkSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { devNull, tmpdir } from "node:os";
 import { join } from "node:path";
 import { firstLineOf } from "../../../shared/errors.js";
 import { terminalOnly } from "../../../shared/terminal-only.js";
@@ -15,7 +15,7 @@ import { saveChanges } from "./backups.js";
 import { commandFolder } from "./quick-start.js";
 
 function currentProtection(): Protection {
-  if (protection.wanted === "in turns") return "in turns";
+  if (protection.wanted === "one at a time") return "one at a time";
   return usesNamespaces() ? "isolated" : "restricted";
 }
 
@@ -28,7 +28,7 @@ const REFUSED = {
     /EROFS|EXDEV|EOVERFLOW|read-only file system|readonly database|unable to open database|ECONNREFUSED|connection refused/i,
   restricted: /permission model|has been restricted|unable to open database|process\.binding/i,
 };
-const DEVICES = ["/dev/null", "/dev/stdout", "/dev/stderr"];
+const DEVICES = [devNull, "/dev/stdout", "/dev/stderr"];
 
 /** The flags of Node's permission model. The process gives up the last three once its loaders have started (guard.ts). */
 function restrictions(folders: readonly string[], isViteServer: boolean): string[] {
@@ -44,6 +44,8 @@ function restrictions(folders: readonly string[], isViteServer: boolean): string
     "--permission",
     "--allow-fs-read=*",
     "--allow-inspector",
+    // The guard refuses it any folder.
+    "--allow-wasi",
     ...writable.map((path) => `--allow-fs-write=${path}`),
     // Vite and its plugins are add-ons.
     ...(isViteServer ? ["--allow-addons"] : []),
@@ -59,14 +61,14 @@ export class Confinement {
   /** Those whose temporary folder is still to be removed. */
   static readonly #open = new Set<Confinement>();
   static readonly #discardAll = (): void => Confinement.#open.forEach((each) => each.#discard());
-  /** Whether the process needs a turn (turns.ts). Vite's server only works for the process that has it. */
-  readonly takesTurns: boolean;
+  /** Vite's server is exempt, since it only works for the process that runs. */
+  readonly runsOneAtATime: boolean;
   /** As `GuardNotice.unreached`. */
   unreached: readonly string[] = [];
   /** Set if its file has not reached its end. */
   isUnfinished = false;
-  /** When its turn began, if it has had one. */
-  turnAt: number | undefined;
+  /** When it began to run its file, if it runs one at a time. */
+  beganAt: number | undefined;
   readonly #protection = currentProtection();
   readonly #temporary = realPath(mkdtempSync(join(tmpdir(), PREFIX)));
   readonly #folders: readonly string[];
@@ -80,7 +82,7 @@ export class Confinement {
     this.#folders = folders;
     this.#copies = folders.map((folder) => openCopies.get(folder));
     this.#isViteServer = isViteServer;
-    this.takesTurns = this.#protection === "in turns" && !isViteServer;
+    this.runsOneAtATime = this.#protection === "one at a time" && !isViteServer;
     Confinement.#open.add(this);
     // Not when the module loads: bisect loads a copy of it with each commit's benchmarks.
     process.off("exit", Confinement.#discardAll).once("exit", Confinement.#discardAll);
@@ -108,6 +110,8 @@ export class Confinement {
     const env = {
       ...options.env,
       TMPDIR: temporary,
+      // It would name a folder that the process cannot write to.
+      NODE_COMPILE_CACHE: undefined,
       ...(process.platform === "win32" && { TEMP: temporary, TMP: temporary }),
       HEARSAY_CACHE: cache,
       HEARSAY_PROTECTION: this.#protection,
@@ -118,7 +122,7 @@ export class Confinement {
       ...(this.#protection === "restricted" ? restrictions(folders, this.#isViteServer) : []),
     ];
     // Windows ends any other child with its parent, as after a second Ctrl-C. This one must reach its file's end.
-    const detached = this.takesTurns || options.detached === true;
+    const detached = this.runsOneAtATime || options.detached === true;
     const execArgv = [...args, ...options.execArgv!];
     const child = fork({ ...options, env, execPath, execArgv, detached });
     Confinement.#ofChild.set(child, this);
@@ -130,8 +134,8 @@ export class Confinement {
 
   #discard(): void {
     const isCutShort = this.isUnfinished || !this.#hasEndedWell;
-    if (this.turnAt !== undefined && isCutShort && Confinement.#open.has(this))
-      this.#keepBackups(this.turnAt);
+    if (this.beganAt !== undefined && isCutShort && Confinement.#open.has(this))
+      this.#keepBackups(this.beganAt);
     try {
       if (Confinement.#open.has(this)) remove(this.#temporary);
       Confinement.#open.delete(this);
@@ -161,7 +165,7 @@ export class Confinement {
    */
   refused(pid: number, failure = ""): string | undefined {
     const kind = this.#protection;
-    if (kind === "in turns") return undefined;
+    if (kind === "one at a time") return undefined;
     if (this.unreached.length > 0) return `a connection (${terminalOnly(this.unreached[0]!)})`;
     const line = failure.split("\n").find((each) => REFUSED[kind].test(each));
     // Node's advice names a flag that hearsay does not pass on.

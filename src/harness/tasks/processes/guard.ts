@@ -6,6 +6,7 @@ import { subscribe } from "node:diagnostics_channel";
 import { errorMonitor } from "node:events";
 import { createRequire, syncBuiltinESMExports } from "node:module";
 import type { Socket } from "node:net";
+import type { WASIOptions } from "node:wasi";
 import { BroadcastChannel, isMainThread } from "node:worker_threads";
 import { onServiceThread } from "../../../shared/service-thread.js";
 import { terminalOnly } from "../../../shared/terminal-only.js";
@@ -33,7 +34,6 @@ const SCOPES = {
   net: "the network",
   child: "a program",
   worker: "a thread",
-  wasi: "WASI",
   ffi: "a native library",
 };
 /** The model disables these functions of node:fs, and publishes no refusal. */
@@ -43,7 +43,7 @@ const UNREACHABLE = /^(ECONNREFUSED|ENETUNREACH|EAI_AGAIN|ENOTFOUND)$/;
 const protection = process.env["HEARSAY_PROTECTION"] as Protection | undefined;
 export const isIsolated = protection === "isolated";
 /** Whether this process has the user's real data, so that its file must run to its end. */
-export const isInTurns = protection === "in turns";
+export const isOneAtATime = protection === "one at a time";
 // Only the parent acts on Ctrl-C, which a Windows console sends to all of its processes.
 if (protection !== undefined) process.on("SIGINT", () => undefined);
 
@@ -75,7 +75,7 @@ export function installGuard(suite: () => string, { isGuarded, guard }: Guarded)
   currentSuite = suite;
   if (isIsolated) watchConnections();
   if (guard === undefined) return;
-  watchPointers(guard.trees, (name) => (isInTurns ? report : halt)("data", name));
+  watchPointers(guard.trees, (name) => (isOneAtATime ? report : halt)("data", name));
   if (isGuarded && guard.ignored.length > 0) watchMissedFiles(guard, (name) => halt("file", name));
   syncBuiltinESMExports();
 }
@@ -136,12 +136,32 @@ export function restrict({ isViteServer = false, keepsThreads = false } = {}): v
       "access",
       typeof resource === "string" && resource ? `${what} (${terminalOnly(resource)})` : what,
     );
+  let isOnlyAsking = false;
   for (const [scope, what] of Object.entries(SCOPES))
     subscribe(`node:permission-model:${scope}`, (message) => {
+      if (isOnlyAsking) return;
       const { permission, resource } = message as { permission: string; resource: string };
       // Only a link needs the right to all files.
       refuse(permission === "FileSystem" ? "a symbolic link" : what, resource);
     });
+  // Node publishes a refusal also for this question.
+  const has = process.permission.has.bind(process.permission);
+  process.permission.has = (...question) => {
+    isOnlyAsking = true;
+    try {
+      return has(...question);
+    } finally {
+      isOnlyAsking = false;
+    }
+  };
+  // The model does not see what a WASI program does in a folder.
+  const wasi = process.getBuiltinModule("node:wasi");
+  wasi.WASI = class extends wasi.WASI {
+    constructor(options: WASIOptions) {
+      if (Object.keys(options?.preopens ?? {}).length > 0) refuse("a folder for WASI");
+      super(options);
+    }
+  };
   watchLinks((path) => refuse(SCOPES.fs, path));
   for (const name of DISABLED) interceptFs(name, () => refuse(name));
   if (!isViteServer) interceptCalls(process, "dlopen", (_, file) => refuse("an add-on", file));

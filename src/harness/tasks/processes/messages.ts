@@ -79,6 +79,8 @@ export interface Listing {
     /** The names of the tasks, by batch. The file runs the tasks of one batch together. */
     readonly batches: readonly (readonly string[])[];
   }[];
+  /** The files that it has loaded, relative to its root. Only a file that may be a runner has them. */
+  readonly loaded?: readonly string[];
   /** Lines for the user, such as ignored options. */
   readonly notes: readonly string[];
   /** Whether the file keeps Node running after its last line, as an open server does, but declares no more tasks. */

@@ -4,7 +4,15 @@
  *   process reaches it through its own link, which it then removes.
  * - It lacks --expose-gc, because Node compiles its own modules from source while a flag of V8 is changed.
  */
-import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, unlinkSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  unlinkSync,
+} from "node:fs";
 import { enableCompileCache, flushCompileCache, getCompileCacheDir } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,6 +22,9 @@ import { runInNewContext } from "node:vm";
 /** The original function. Its import is later wrapped to watch the benchmark's writes. */
 const unlink = unlinkSync;
 
+/** The shared folder also has Vite's socket, whose path adds up to 45 bytes. macOS allows 103 in all. */
+const TMPDIR_BYTES_MAX = 58;
+
 let sharedFolder: string | undefined;
 let link: string | undefined;
 let isStarting = false;
@@ -22,7 +33,9 @@ let isStarting = false;
 export function commandFolder(): string | undefined {
   if (sharedFolder !== undefined && existsSync(sharedFolder)) return sharedFolder;
   try {
-    const folder = mkdtempSync(join(tmpdir(), `hearsay-bytecode-${process.pid}-`));
+    const isTooLong = Buffer.byteLength(realpathSync(tmpdir())) > TMPDIR_BYTES_MAX;
+    const parent = isTooLong && process.platform !== "win32" ? "/tmp" : tmpdir();
+    const folder = mkdtempSync(join(parent, `hearsay-bytecode-${process.pid}-`));
     mkdirSync(join(folder, "cache"));
     if (sharedFolder === undefined) process.once("exit", removeSharedFolder);
     return (sharedFolder = folder);

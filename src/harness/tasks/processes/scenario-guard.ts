@@ -4,7 +4,7 @@
  */
 import threads, { type WorkerOptions } from "node:worker_threads";
 import { SERVICE_THREAD } from "../../../shared/service-thread.js";
-import { installGuard, isInTurns, relayThreads, restrict, startEsbuildOf } from "./guard.js";
+import { installGuard, isOneAtATime, relayThreads, restrict, startEsbuildOf } from "./guard.js";
 
 relayThreads();
 // The parent knows the scenario's name.
@@ -23,4 +23,4 @@ if (process.permission !== undefined) {
   restrict({ keepsThreads: true });
 }
 // The user's listeners of "exit" may restore real data.
-if (isInTurns && threads.isMainThread) process.on("disconnect", () => process.exit(0));
+if (isOneAtATime && threads.isMainThread) process.on("disconnect", () => process.exit(0));

@@ -8,7 +8,7 @@ export interface Stop {
    * - "data": the data behind a Git LFS pointer
    * - "file", "option": an ignored file of the user, or an option of Vitest
    * - "access": something that its confinement refuses
-   * - "end": in turns, a run from its first line to its last
+   * - "end": with --no-isolate, a run from its first line to its last
    */
   readonly lacks: "data" | "file" | "option" | "access" | "end";
   /** The file's path in its project, the option, what was refused, or what keeps it from its end. */

@@ -12,6 +12,9 @@ import { setSourceMapsSupport } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { setFlagsFromString } from "node:v8";
+import { watchMissedData } from "../../sides/copies/reads.js";
+import { BENCH_FILE } from "../../project/tools.js";
+import { loadedFiles } from "./loaded.js";
 import { terminalOnly } from "../../../shared/terminal-only.js";
 import { firstLineOf } from "../../../shared/errors.js";
 import { collectOnlyWhenFull } from "../timer/garbage.js";
@@ -21,7 +24,7 @@ import { enterSide } from "../../sides/copies/enter.js";
 import { inspection } from "../../project/inspection.js";
 import type { Listing, Reply, SuiteLoader } from "../processes/messages.js";
 import { finishFile, replyAndExit } from "../processes/answering.js";
-import { halt, installGuard, isInTurns, report, restrict } from "../processes/guard.js";
+import { halt, installGuard, isOneAtATime, report, restrict } from "../processes/guard.js";
 import { endQuickStart } from "../processes/quick-start.js";
 import type { Batch, Collector } from "./collector.js";
 import { collectMitata } from "./tools/mitata.js";
@@ -60,7 +63,7 @@ const NO_MIDDLE_TIER_INLINING = "--no-maglev-inlining";
 /** The ignored options of Vitest that may select a benchmark's data. */
 const GIVES_SETTINGS = ["globalSetup", "provide", "--project"];
 
-/** In turns, the time that a script gets after its last line. Its work there may restore the user's data. */
+/** With --no-isolate, the time that a script gets after its last line. Its work there may restore the user's data. */
 const END_MS_MAX = 60_000;
 
 const RUNS_NO_TASK =
@@ -85,6 +88,7 @@ const SINGLE_OUT_NONE: Listener["wants"] = () => false;
 export function listSuite(source: SuiteFile, loader: SuiteLoader): Promise<Listing> {
   // An error's stack then has the lines of the sources.
   setSourceMapsSupport(true);
+  if (loader.guard?.ignored.length) watchMissedData(loader.guard);
   return listBenches(source, loader).catch((error: unknown) => {
     if (!(error instanceof OtherTool)) throw error;
     return { benches: [], notes: [], neverEnds: false, refusal: error.message };
@@ -98,6 +102,7 @@ async function listBenches(source: SuiteFile, loader: SuiteLoader): Promise<List
     benches: [...benches].map(([id, bench]) => ({ id, ...bench })),
     notes: [...notes],
     neverEnds,
+    ...(!BENCH_FILE.test(source.suite) && { loaded: loadedFiles(source.root) }),
   });
   const neverEnds = await runFile(source, loader, {
     replyAtExit: () => ({ listing: listingOf(false) }),
@@ -147,9 +152,9 @@ export function openBatch(
       opened.resolve({ ...batch, notes: () => [...notes], close });
       return released.promise;
     },
-    // Vitest knows a repeated group by its declared name, without the suffix. In turns, any test may restore data.
+    // Vitest knows a repeated group by its declared name, without the suffix. With --no-isolate, any test may restore data.
     wants: (path) =>
-      !isInTurns &&
+      !isOneAtATime &&
       [bench, bench.replace(REPEAT_SUFFIX, "")].includes(benchId(suite, path.map(withoutLogin))),
     note: (line) => void notes.add(line),
   }).then(
@@ -198,7 +203,7 @@ async function runFile(
   // `script` watches for the file's end or failure. It also counts "touches", which are signs of activity: the file has
   // declared something, or reached a batch.
   // A tool with hooks runs them after a failure, and decides when a file has ended. A script has only its last lines.
-  const mustEnd = isInTurns && toolOf(join(source.root, source.suite)).host === "node";
+  const mustEnd = isOneAtATime && toolOf(join(source.root, source.suite)).host === "node";
   if (mustEnd) refuseSynchronousRun(join(source.root, source.suite));
   const reallyExit = (failure: string | undefined): never => {
     if (failure !== undefined) report("end", `it failed: ${terminalOnly(failure)}`);
@@ -234,7 +239,7 @@ async function runFile(
     report("end", `it keeps Node running for more than ${END_MS_MAX / 1000} s`);
   // Tasks that the file has declared but never run are reported too, unless they would get real data.
   const unrun = unrunBatches();
-  if (!isInTurns)
+  if (!isOneAtATime)
     for (const batch of unrun) await Promise.race([script.failed, collector.visit(batch)]);
   else if (unrun.some(({ tasks }) => tasks.length > 0)) {
     if (progress.touchesAfterBatch === undefined) throw new OtherTool(RUNS_NO_TASK);
@@ -371,7 +376,7 @@ export async function startLoader(
   registerLoader({
     isForVitest: hasInterop && vite === null,
     hasOwnHooks: preloads.length > 0,
-    unnoted: (work) => inspection.unnoted(work),
+    unnoted: (work) => inspection.asHarnessWork(work),
   });
   if (vite === null) {
     return { settings: NO_SETTINGS, urlOf: (file) => pathToFileURL(realpathSync(file)).href };

@@ -7,6 +7,7 @@ import { TOOL_NAMES } from "../../../shared/bench-tools.js";
 import { firstNames, shown } from "../../../shared/check.js";
 import { InputError, TrialFailure } from "../../../shared/errors.js";
 import { isNodeFile } from "../../../shared/node-files.js";
+import { pathLabel } from "../../../shared/text/file.js";
 import { suiteLoader, VariantProcess } from "../processes/variant-process.js";
 import { throwIfStopped } from "../processes/stops.js";
 import type { Listing } from "../processes/messages.js";
@@ -14,12 +15,14 @@ import { appliedLaunch, inWorkingFolder } from "../../project/scripts/applied.js
 import { importedFiles } from "../../project/imports.js";
 import type { LeftOut } from "../../project/scripts/left-out.js";
 import { BENCH_FILE } from "../../project/tools.js";
-import { mayLoad } from "../../project/scripts/runs.js";
 import type { Sides } from "../../project/names.js";
 import { suiteFiles } from "../../project/split.js";
 
 /** Thrown when the head's benchmarks cannot be loaded. Other commits may still load. */
-export class LoadFailure extends InputError {}
+export class LoadFailure extends InputError {
+  /** The user's ignored files and folders that the benchmark has looked for, as absolute paths. */
+  missed: readonly string[] = [];
+}
 
 /** The files that hearsay has added by itself. One that cannot be loaded is left out. */
 export interface AddedFiles {
@@ -59,6 +62,8 @@ interface FolderListing {
   readonly benches: ReadonlyMap<string, ListedBench>;
   /** For each file that cannot be loaded, the reason. */
   readonly failures: ReadonlyMap<string, string>;
+  /** For such a file, `LoadFailure.missed`. */
+  readonly missed: ReadonlyMap<string, readonly string[]>;
   /** For each file that hearsay does not run, the words that follow its name. */
   readonly refusals: ReadonlyMap<string, string>;
   /** The files that loaded, but declare no benchmark. */
@@ -171,19 +176,26 @@ function withoutAddedFailures(
   const own = failures.filter(([suite]) => !added.files.includes(suite));
   if (own.length > 0) return { ...listing, failures: new Map(own) };
   if (added.mayBuild || listing.benches.size === 0) return listing;
-  for (const [suite, reason] of failures)
-    note(`left out: ${shown(suite)} cannot be loaded: ${reason}`);
+  for (const [suite, reason] of failures) {
+    const [path] = listing.missed.get(suite)!;
+    const lack = path === undefined ? "" : `; commits lack your ignored ${pathLabel(path)}`;
+    note(`left out: ${shown(suite)} cannot be loaded: ${reason}${lack}`);
+  }
   return { ...listing, failures: new Map() };
 }
 
 /** Throws if a file failed to load. A file for an unsupported tool only gets a note, if there are other benchmarks. */
-function checkLoaded({ benches, failures, refusals, empty }: FolderListing, note: Note): void {
+function checkLoaded(
+  { benches, failures, missed, refusals, empty }: FolderListing,
+  note: Note,
+): void {
   const [firstFailure] = failures;
   if (firstFailure !== undefined) {
     const [suite, reason] = firstFailure;
     // V8's natives, such as %OptimizeFunctionOnNextCall, are a syntax error without the flag.
     const advice = reason.includes("token '%'") ? "; try --node-flag=--allow-natives-syntax" : "";
-    throw new LoadFailure(`${shown(suite)} cannot be loaded: ${reason}${advice}`);
+    const failure = new LoadFailure(`${shown(suite)} cannot be loaded: ${reason}${advice}`);
+    throw Object.assign(failure, { missed: missed.get(suite) ?? [] });
   }
   const lines = [...refusals].map(([suite, words]) => `${shown(suite)} ${words}`);
   if (benches.size === 0 && lines.length > 0) throw new InputError(lines[0]);
@@ -242,24 +254,28 @@ async function listFolder(
 ): Promise<FolderListing> {
   const benches = new Map<string, ListedBench>();
   const failures = new Map<string, string>();
+  const missed = new Map<string, readonly string[]>();
   const refusals = new Map<string, string>();
   const empty: string[] = [];
   // An added runner may only repeat the tasks of files that are listed themselves, so it comes after them.
-  const isRepeated = (runner: string, { path, batches }: Listing["benches"][number]): boolean => {
+  const isRepeated = (
+    loaded: readonly string[],
+    { path, batches }: Listing["benches"][number],
+  ): boolean => {
     const earlier = [...benches.values()]
       .filter((one) => !added.includes(one.suite) && one.path.join() === path.join())
-      .filter((one) => mayLoad(join(root, runner), one.suite))
+      .filter((one) => loaded.includes(one.suite))
       .flatMap((one) => one.batches.flat());
     return batches.flat().every((task) => earlier.includes(task));
   };
   const rank = (suite: string): number => Number(added.includes(suite));
   for (const suite of suiteFiles(root, patterns).sort((a, b) => rank(a) - rank(b))) {
     try {
-      const { benches: found, notes, refusal } = await read(root, suite);
+      const { benches: found, notes, refusal, loaded = [] } = await read(root, suite);
       if (refusal !== undefined) refusals.set(suite, refusal);
       else if (found.length === 0) empty.push(suite);
       for (const bench of found) {
-        if (added.includes(suite) && isRepeated(suite, bench)) continue;
+        if (added.includes(suite) && isRepeated(loaded, bench)) continue;
         const earlierSuite = benches.get(bench.id)?.suite;
         if (earlierSuite !== undefined)
           throw new Error(`${shown(earlierSuite)} has a benchmark with the same name`);
@@ -271,6 +287,7 @@ async function listFolder(
         throw new TrialFailure(`${shown(suite)} could not be loaded: ${error.message}`);
       }
       const [reason] = (error as Error).message.split("\n");
+      missed.set(suite, (error as Partial<LoadFailure>).missed ?? []);
       const { doubt } = appliedLaunch({ root, suite });
       failures.set(suite, doubt ? `${reason}; ${doubt}` : reason!);
     }
@@ -280,5 +297,5 @@ async function listFolder(
   const isHelper = (suite: string): boolean =>
     !BENCH_FILE.test(suite) &&
     withRows.values().some((file) => importedFiles(file).includes(join(root, suite)));
-  return { benches, failures, refusals, empty: empty.filter((suite) => !isHelper(suite)) };
+  return { benches, failures, missed, refusals, empty: empty.filter((suite) => !isHelper(suite)) };
 }

@@ -4,7 +4,7 @@
  */
 import { format } from "node:util";
 import { synchronousToolOf } from "../../project/tools.js";
-import { halt, isInTurns, report } from "../processes/guard.js";
+import { halt, isOneAtATime, report } from "../processes/guard.js";
 
 /** Thrown into the user's script to stop it. It is not a failure. */
 class Stop extends Error {}
@@ -14,7 +14,7 @@ const CANNOT_WAIT = {
   benchmark: "run() cannot wait while its tasks are timed. Use run({ async: true })",
 };
 
-/** In turns, refuses a file whose text shows such a run, before its first line. */
+/** With --no-isolate, refuses a file whose text shows such a run, before its first line. */
 export function refuseSynchronousRun(file: string): void {
   const tool = synchronousToolOf(file);
   if (tool !== undefined) halt("end", CANNOT_WAIT[tool]);
@@ -22,14 +22,14 @@ export function refuseSynchronousRun(file: string): void {
 
 /**
  * For a tool's synchronous run, which cannot wait for the timing. It stops the file, as its next lines may change what the
- * tasks use. In turns the file is refused instead, already while its tasks are listed, and so runs to its end.
+ * tasks use. With --no-isolate the file is refused instead, already while its tasks are listed, and so runs to its end.
  * @param timing what the collector has returned for the batch
  */
 export function stopIfTimed(
   timing: Promise<void> | undefined,
   tool: keyof typeof CANNOT_WAIT,
 ): void {
-  if (isInTurns) report("end", CANNOT_WAIT[tool]);
+  if (isOneAtATime) report("end", CANNOT_WAIT[tool]);
   if (timing !== undefined) throw new Stop("its tasks are timed");
 }
 

@@ -239,9 +239,9 @@ type SelfTimedResult = { readonly overriddenDuration?: unknown } | null | undefi
 /** Only a function that may use `this` is bound, because a bound function is called less directly. */
 function bindThis(task: SuiteTask): SuiteTask {
   const { run, self } = task;
-  // Some processes record what a benchmark reads, to tell which edits affect it. `unnoted` leaves this read of the
-  // source text out, or an edited comment would count as a change.
-  return self !== undefined && /\bthis\b/.test(inspection.unnoted(() => String(run)))
+  // Some processes record what a benchmark reads, to tell which edits affect it. With this read of the
+  // source text, an edited comment would count as a change.
+  return self !== undefined && /\bthis\b/.test(inspection.asHarnessWork(() => String(run)))
     ? { ...task, run: run.bind(self) }
     : task;
 }

@@ -77,9 +77,10 @@ export function compileBuilds(file: string, builds: readonly Build[]): (Compiled
     return { flags, addedSource, folder: cacheFolder("wasm", hash) };
   });
   const missing = jobs.filter(({ folder }) => !existsSync(folder));
-  const failures = missing.length > 0 ? compileUnrecorded(compiler, file, missing) : null;
-  // `inspection` is the state that this process shares with the step counter and the profiler. Compiled function names
-  // begin with a source path, which the counter resolves from this folder.
+  const failures =
+    missing.length > 0
+      ? inspection.asHarnessWork(() => compileIntoCache(compiler, file, missing))
+      : null;
   inspection.sourceFolder = dirname(file);
   return jobs.map((job) => {
     const { folder } = job;
@@ -89,11 +90,6 @@ export function compileBuilds(file: string, builds: readonly Build[]): (Compiled
     const types = readFileSync(join(folder, "module.d.ts"), "utf8");
     return { module, bindings: join(folder, "module.mjs"), types };
   });
-}
-
-/** The step counter records the files that a benchmark reads. This keeps the compiler's files out of that record. */
-function compileUnrecorded(compiler: string, file: string, jobs: readonly Job[]): Map<Job, string> {
-  return inspection.unnoted(() => compileIntoCache(compiler, file, jobs));
 }
 
 /** A build with its complete flags. */

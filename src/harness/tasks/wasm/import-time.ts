@@ -6,14 +6,14 @@ export async function timeWithoutOverhead<T>(
   load: () => Promise<T>,
   now: () => number = runningMs,
 ): Promise<{ readonly value: T; readonly ms: number }> {
-  const { unnoted } = inspection;
+  const { asHarnessWork } = inspection;
   let overheadMs = 0;
-  inspection.unnoted = (work) => {
+  inspection.asHarnessWork = (work) => {
     // Setting the total, instead of adding to it, counts nested work once.
     const before = overheadMs;
     const start = now();
     try {
-      return unnoted(work);
+      return asHarnessWork(work);
     } finally {
       overheadMs = before + now() - start;
     }
@@ -23,6 +23,6 @@ export async function timeWithoutOverhead<T>(
     const value = await load();
     return { value, ms: Math.max(0, now() - start - overheadMs) };
   } finally {
-    inspection.unnoted = unnoted;
+    inspection.asHarnessWork = asHarnessWork;
   }
 }

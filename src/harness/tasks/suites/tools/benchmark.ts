@@ -5,6 +5,7 @@
  */
 import { createRequire, registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
+import { runningMs } from "../../../../shared/running-clock.js";
 import { inspection } from "../../../project/inspection.js";
 import type { Batch, Collector } from "../collector.js";
 import { Replay } from "../replay.js";
@@ -304,9 +305,9 @@ function prepare(benchmark: Benchmark): Prepared {
 
 /** Takes a sample of one call, or of none. It returns a promise if that call is deferred. */
 function sampleOnce(benchmark: Benchmark, isCalled: boolean): unknown {
-  const start = performance.now();
+  const start = runningMs();
   const finish = (): void => {
-    const ms = performance.now() - start;
+    const ms = runningMs() - start;
     afterUntimedCall(String(benchmark.name ?? benchmark.id), ms);
     setTimes(benchmark, ms);
     benchmark.emit("cycle");
@@ -341,7 +342,7 @@ function functionOf(code: Code | undefined = ""): BenchFunction {
 
 /** The source text. Some processes record when the user's code reads a function's text; `unnoted` hides this read. */
 function textOf(code: Code): string {
-  return inspection.unnoted(() => String(code));
+  return inspection.asHarnessWork(() => String(code));
 }
 
 function firstParameterOf(code: Code): string | undefined {

@@ -199,7 +199,7 @@ function taskOf(name: string, work: Work, args: Arguments): SuiteTask {
   const get = (key: string): unknown => args[key];
   // mitata's `do_not_optimize(value)` keeps V8 from removing the work, so the function need not return a result.
   // `unnoted` marks this look at the source as hearsay's own work, which is not recorded as the benchmark's.
-  const source = inspection.unnoted(() => String(work)).replaceAll(COMMENT, "");
+  const source = inspection.asHarnessWork(() => String(work)).replaceAll(COMMENT, "");
   const task = { name, run: work, options: {}, keepsResult: source.includes("do_not_optimize") };
   if (KEEPS_FUNCTION.test(source)) {
     const reason =
@@ -256,9 +256,13 @@ function adaptStateLoop(
     let start = 0;
     let end = 0;
     const next = (): object => {
-      if (callsLeft === calls) start = performance.now();
+      if (callsLeft === calls) {
+        inspection.onTimedPart("start");
+        start = performance.now();
+      }
       if (callsLeft-- > 0) return notDone;
       end = performance.now();
+      inspection.onTimedPart("end");
       return { done: true };
     };
     const iterator = (): object => ({ next });

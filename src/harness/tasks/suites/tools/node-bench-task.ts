@@ -2,6 +2,7 @@
  * Makes a task of a benchmark for node:bench. One call of the task is one sample: the benchmark runs its own loop between
  * `start` and `end`, and its time is divided by the operations that it reports.
  */
+import { inspection } from "../../../project/inspection.js";
 import { moment, runningMs, type Moment } from "../../../../shared/running-clock.js";
 import { isPromise, type SuiteTask } from "../task.js";
 
@@ -58,11 +59,13 @@ export function taskOf(body: Body, real: Context, samples = SAMPLES): SuiteTask 
     record: ({ operations, duration_ns }: Sample) => report(operations, Number(duration_ns) / 1e6),
     start(): void {
       if (before !== undefined) throw new Error("a sample must call start() only once");
+      inspection.onTimedPart("start");
       before = moment();
       startMs = performance.now();
     },
     end(operations: number): object {
       const endMs = performance.now();
+      inspection.onTimedPart("end");
       if (before === undefined) throw new Error("end() was called before start()");
       return report(operations, ranMsBetween(before, endMs - startMs, moment()));
     },

@@ -3,6 +3,7 @@
  * a task's `beforeAll` and its first measured call. All other phases make at most one call.
  */
 import { types } from "node:util";
+import { runningMs } from "../../../../shared/running-clock.js";
 import type { Collector } from "../collector.js";
 import { refuseConcurrency, Replay } from "../replay.js";
 import { isPromise, type SuiteTask, type TaskOptions } from "../task.js";
@@ -196,10 +197,10 @@ export class Turn {
 
   /** Runs one phase, and records its duration for a warning about tasks that delay the others. */
   #untimed(phase: () => unknown, isMeasuring: boolean): unknown {
-    const start = performance.now();
+    const start = runningMs();
     const end = (result: unknown): unknown => {
       this.#isMeasuring = false;
-      if (this.replay?.target !== this) afterUntimedCall(this.task.name, performance.now() - start);
+      if (this.replay?.target !== this) afterUntimedCall(this.task.name, runningMs() - start);
       return result;
     };
     this.#isMeasuring = isMeasuring;

@@ -29,7 +29,7 @@ export function taskOfVitest([name, ...rest]: BenchArguments, collector: Collect
   noteIgnored(options, collector);
   if ("writeResult" in options) collector.note("ignored: writeResult (see the record instead)");
   // Some processes record when the user's code reads a function's text; `unnoted` hides this read.
-  const source = inspection.unnoted(() => String(run));
+  const source = inspection.asHarnessWork(() => String(run));
   if (/\bexpect\(/.test(source)) collector.note("ignored: expect (assertions are not run)");
   const title = typeof name === "function" ? name.name || "<anonymous>" : String(name);
   return { name: title, run, options };

@@ -8,7 +8,7 @@
 import { terminalOnly } from "../../../../shared/terminal-only.js";
 import { isInCi } from "../../../../shared/ci.js";
 import { inspection } from "../../../project/inspection.js";
-import { isInTurns, report } from "../../processes/guard.js";
+import { isOneAtATime, report } from "../../processes/guard.js";
 import { endQuickStart } from "../../processes/quick-start.js";
 import type { Collector } from "../collector.js";
 import { standIn } from "../modules.js";
@@ -215,7 +215,7 @@ class BenchRunner {
         [...path, error?.message?.split("\n")[0] ?? "it failed"].join(": "),
       );
       // Hooks run after a failure, but the rest of a test does not.
-      if (isInTurns && node.tasks === undefined) report("end", `it failed: ${message}`);
+      if (isOneAtATime && node.tasks === undefined) report("end", `it failed: ${message}`);
       if (!this.#hasRunBench(node))
         throw Object.assign(new Error(message), {
           name: error?.name ?? "Error",

@@ -183,6 +183,15 @@ it.for(["SIGINT", "SIGKILL"] as const)("lets the file end after %s", async (sign
   await expect.poll(state, { timeout: 60_000 }).toEqual(KEPT);
 });
 
+it("ends after the file, if Ctrl-C comes while it is listed", async () => {
+  const { repository, state } = projectOf(
+    'aside(); process.kill(process.ppid, "SIGINT"); await sleep(300); await bench.run(); back();',
+  );
+  const child = startHearsay([...BENCH, "--no-isolate"], repository.folder, repository.env);
+  const [code] = (await once(child, "exit")) as [number | null];
+  expect([code, state()]).toEqual([130, KEPT]);
+});
+
 it("lets the file end after a Ctrl-C that reaches it too, as on Windows", async () => {
   const { repository, state } = projectOf(
     'aside(); process.kill(process.pid, "SIGINT"); await sleep(20); await bench.run(); back();',

@@ -12,7 +12,7 @@ import { inspectWithRetries } from "./dead-code.js";
 import { QUADS_MIN, QUADS_MS_MAX } from "./quads.js";
 
 /** What the round will ask of each side. */
-interface TurnPlan {
+interface SidePlan {
   readonly compares: boolean;
   readonly calibration: Request | undefined;
   /** Null if each side takes them from its calibration. */
@@ -23,7 +23,7 @@ interface TurnPlan {
 }
 
 /** Stands in for a side's process. A request without a stored reply gets a process of its own. */
-class TurnSide implements Child {
+class RecordedSide implements Child {
   readonly pid = 0;
   readonly #start: () => Child;
   readonly #stored = new Map<Request["ask"], Reply[]>();
@@ -85,25 +85,25 @@ class TurnSide implements Child {
   }
 }
 
-export function inTurns(machine: Machine): Machine {
-  return { ...machine, start: (options) => new TurnSide(() => machine.start(options)) };
+export function oneAtATime(machine: Machine): Machine {
+  return { ...machine, start: (options) => new RecordedSide(() => machine.start(options)) };
 }
 
 /**
- * Lets both sides take their turn, in random order and on the same core.
- * @returns the number of quads that their blocks make; undefined unless the sides come from `inTurns`
+ * Runs one side after the other, in random order and on the same core.
+ * @returns the number of quads that their blocks make; undefined unless the sides come from `oneAtATime`
  */
-export async function takeTurns(
+export async function recordSides(
   sides: Children,
   pair: Pair,
-  plan: TurnPlan,
+  plan: SidePlan,
   random: () => number,
 ): Promise<{ readonly quads: number; readonly isPinned: boolean } | undefined> {
-  if (!(sides.base instanceof TurnSide)) return undefined;
+  if (!(sides.base instanceof RecordedSide)) return undefined;
   const { machine } = sides;
   const coreChoice = random();
-  const turnOf = (side: keyof Pair) =>
-    (sides[side] as TurnSide).record(async (ask, pid) => {
+  const record = (side: keyof Pair) =>
+    (sides[side] as RecordedSide).record(async (ask, pid) => {
       const prepared = await ask({ ask: "prepare", source: pair[side], compares: plan.compares });
       if (prepared.missing) return { quads: 0, isPinned: false };
       const calibrated = plan.calibration && (await ask(plan.calibration));
@@ -120,8 +120,8 @@ export async function takeTurns(
       return { quads, isPinned };
     });
   const order = random() < 0.5 ? (["base", "head"] as const) : (["head", "base"] as const);
-  const first = await turnOf(order[0]);
-  const second = await turnOf(order[1]);
+  const first = await record(order[0]);
+  const second = await record(order[1]);
   return {
     quads: Math.min(first.quads, second.quads),
     isPinned: first.isPinned && second.isPinned,

@@ -1,0 +1,70 @@
+/** A command that the gate prints gives the verdict, and so does a budget that the builds have used up. */
+import { expect, it } from "vitest";
+import { sample } from "../../sample.js";
+import { benchOf, needsIsolation, PROTECTIONS, Repository, skipStages } from "../repository.js";
+
+skipStages("usage", "check");
+
+const spin = (passes: number): string =>
+  `export function spin() { let n = 0; for (let i = 0; i < ${passes}; i++) n += 2; return n; }`;
+const manifest = (scripts: object): string => JSON.stringify({ type: "module", scripts });
+const COUNT = ["gate", "--base=HEAD~1", "--count", "--no-report"];
+
+const BUILDS = {
+  "no build": {},
+  "a build that does not make it": { build: "node -e 0" },
+  "a build that makes it": { build: "mkdir -p data && cp src.js data/a" },
+};
+const CASES = PROTECTIONS.flatMap((protection) =>
+  Object.entries(BUILDS).map(([name, scripts]) => ({ protection, name, scripts })),
+).filter(({ protection, name }) => protection === "restricted" || name !== "a build that makes it");
+
+it.for(sample(CASES, 2))(
+  "names the ignored data that a file has missed: $protection, $name",
+  async ({ protection, name, scripts }, context) => {
+    const isOutput = name === "a build that makes it";
+    const repository = new Repository({
+      ".gitignore": "node_modules\nreports\ndata",
+      "package.json": manifest(scripts),
+      "src.js": spin(1000),
+      "lib.js": `import fs from "node:fs";
+        if (!fs.existsSync("data")) throw new Error("run the setup first");
+        export const { spin } = ${isOutput ? 'await import("data:text/javascript," + fs.readFileSync("data/a"))' : 'await import("./src.js")'};`,
+      "a.bench.js": benchOf({ spin: "lib.spin" }),
+    });
+    repository.commit({ "src.js": spin(3000), "data/a": spin(3000) });
+    repository.protect(protection, context);
+    const { code, stderr } = await repository.hearsay(...COUNT);
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/looked for \S*data,/)]);
+    const followed = await repository.follow(stderr);
+    expect(followed.code, followed.stderr).toBe(1);
+  },
+);
+
+it.for([{ flags: [] }, { flags: ["--count"] }])(
+  "measures once after the builds have used up the budget: %j",
+  async ({ flags }, context) => {
+    needsIsolation(context);
+    const repository = new Repository({
+      ".gitignore": "node_modules\nreports\nlib.js",
+      "package.json": manifest({ build: "sleep 1 && cp src.js lib.js" }),
+      "src.js": spin(1000),
+      "a.bench.js": benchOf({ one: "lib.spin", two: "() => lib.spin()" }),
+    });
+    repository.commit({ "src.js": spin(3000) });
+    const { rows } = await repository.gate("--base=HEAD~1", "--budget=1s", ...flags);
+    const amounts = Object.values(rows).map(
+      ({ rounds, work }) => rounds.length + Number(work !== undefined),
+    );
+    expect(amounts.sort((a, b) => a - b)).toEqual([0, 1]);
+  },
+);
+
+it("gives a scenario one round after the builds have used up the budget", async () => {
+  const repository = new Repository({
+    "a.bench.yaml": "name: a\nprotocol: push\nnodes: 200",
+  });
+  repository.commit({ "a.bench.yaml": "name: a\nprotocol: push\nnodes: 300" });
+  const { record } = await repository.gate("--base=HEAD~1", "--budget=1s", "--build=sleep 1");
+  expect(record.rows.find(({ metric }) => metric === "round")?.rounds).toHaveLength(1);
+});
