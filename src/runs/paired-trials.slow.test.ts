@@ -51,7 +51,9 @@ it("stands still in a pause, and frees its threads when it is aborted there", as
   let shownRound = 0;
   const watch = (round: number): void => void (shownRound = round);
   const step = inSteps(async (onPause) => {
-    await executor.runTrial("wasm", 1, watch, stop.signal, { roundsPerTurn: 3, onPause });
+    await executor.runTrial("wasm", 1, watch, stop.signal, {
+      pacing: { roundsPerTurn: 3, onPause },
+    });
   });
   expect([await step(), await step()]).toEqual(["timed", "timed"]);
   await sleep(250);
@@ -69,4 +71,13 @@ it("fails, and keeps no trial, when the threads of one side die", async () => {
   await pool.close();
   expect(await failure).toContain("a worker died");
   expect(kept).toEqual([]);
+});
+
+it("ends a warm-up at its round limit, and the next trial is whole again", async () => {
+  const { executor } = await open({});
+  const run = (maxRounds?: number) =>
+    executor.runTrial("wasm", 1, () => undefined, undefined, { maxRounds });
+  const whole = await run();
+  expect((await run(4)).rounds).toBe(4);
+  expect((await run()).digest).toBe(whole.digest);
 });

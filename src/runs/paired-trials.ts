@@ -11,11 +11,14 @@ import type { BackendName, Scenario } from "../simulator/scenario/scenario.js";
 import type { FinishedTrial } from "../workers/jobs.js";
 import { WorkerPool } from "../workers/pool.js";
 import { withCountedLoad } from "./counted-load.js";
-import { TrialExecutor } from "./trials.js";
+import { type TrialOptions, TrialExecutor } from "./trials.js";
 import type { TrialProgress } from "./types.js";
 
 /** The share of free memory that the second backend may use. The rest is for an extra trial that traces messages. */
 const FREE_SHARE_MAX = 0.5;
+
+/** After so long a trial on the first backend, a share of its rounds is enough to compile the code of the second. */
+const LONG_TRIAL = { ms: 2000, share: 0.4 };
 
 interface PairHooks {
   readonly onProgress?: (progress: Omit<TrialProgress, "trials">) => void;
@@ -73,7 +76,12 @@ export class PairedTrials {
         timesRounds,
       });
     }
-    await this.#warmUpBackend(second, length);
+    const isLong = warmUpResult.elapsedMs > LONG_TRIAL.ms;
+    await this.#warmUpBackend(
+      second,
+      length,
+      isLong ? Math.ceil(LONG_TRIAL.share * warmUpResult.rounds) : undefined,
+    );
   }
 
   /** @param trial counts from 0, and is added to the scenario's seed */
@@ -83,7 +91,7 @@ export class PairedTrials {
     // The order alternates (A B, B A, …), so that neither backend gains from going first.
     const order = trial % 2 === 0 ? backends : backends.toReversed();
     const runOn = async (backend: BackendName, signal?: AbortSignal, pacing?: Pacing) => {
-      const result = await this.#runTrial(backend, { trial }, signal, pacing);
+      const result = await this.#runTrial(backend, { trial }, signal, { pacing });
       onResult(backend, withCountedLoad(this.#scenario, result, counted), this.#executor(backend));
     };
     const roundsPerTurn = this.#roundsPerTurn;
@@ -125,6 +133,7 @@ export class PairedTrials {
   async #warmUpBackend(
     backend: BackendName,
     length: "one trial" | "until settled",
+    maxRounds?: number,
   ): Promise<FinishedTrial> {
     const { trials, network, protocol } = this.#scenario;
     // Warm up with every trial's seed: a new seed may take new branches, and V8 would then compile during a timed trial.
@@ -133,8 +142,10 @@ export class PairedTrials {
     const seeds = (network.graphs ?? protocol.program) === undefined ? trials : 1;
     let count = 0;
     const runTrial = () =>
-      this.#runTrial(backend, { trial: count++ % seeds, isWarmUp: true }, this.#hooks.signal);
-    if (length === "one trial") return runTrial();
+      this.#runTrial(backend, { trial: count++ % seeds, isWarmUp: true }, this.#hooks.signal, {
+        maxRounds,
+      });
+    if (length === "one trial" || maxRounds !== undefined) return runTrial();
     return (await warmUpTrials(runTrial, backend, () => performance.now())).last;
   }
 
@@ -142,16 +153,16 @@ export class PairedTrials {
     backend: BackendName,
     { trial, isWarmUp }: Pick<TrialProgress, "trial" | "isWarmUp">,
     signal: AbortSignal | undefined,
-    pacing?: Pacing,
+    options: TrialOptions,
   ): Promise<FinishedTrial> {
     const { seed, backends } = this.#scenario;
     const watch = (round: number, coverage: number): void => {
       const progress = { backend, trial, round, coverage, ...(isWarmUp && { isWarmUp, trial: 0 }) };
       // `pacing` is set in lockstep, where both backends advance together and only the first reports progress.
-      if (pacing === undefined) this.#hooks.onProgress?.(progress);
+      if (options.pacing === undefined) this.#hooks.onProgress?.(progress);
       else if (backend === backends[0] && signal?.aborted !== true)
         this.#hooks.onProgress?.({ ...progress, isInLockstep: true });
     };
-    return this.#executor(backend).runTrial(backend, (seed + trial) >>> 0, watch, signal, pacing);
+    return this.#executor(backend).runTrial(backend, (seed + trial) >>> 0, watch, signal, options);
   }
 }

@@ -13,6 +13,7 @@ import {
 import { BrokenLaw, Hangs, LimitReached, TrialFailure } from "../shared/errors.js";
 import { memoryShortage } from "../shared/free-memory.js";
 import { compileWasm } from "../kernels/backend/wasm.js";
+import { withLength } from "../simulator/scenario/length.js";
 import type { Pacing } from "../shared/lockstep.js";
 import { networkOfTrial } from "../simulator/network/graphs.js";
 import type { CallWatch } from "../optional/own-code/programs/deadline.js";
@@ -88,6 +89,13 @@ export function failedTrialOf(error: unknown): FailedTrial | undefined {
   return { ...error.trial!, scenario, at };
 }
 
+export interface TrialOptions {
+  /** Pauses the trial at intervals, so that two trials can take turns. */
+  readonly pacing?: Pacing | undefined;
+  /** Ends a warm-up early. */
+  readonly maxRounds?: number | undefined;
+}
+
 export class TrialExecutor {
   readonly timesRounds: boolean;
   readonly #scenario: Scenario;
@@ -146,14 +154,13 @@ export class TrialExecutor {
   /**
    * Runs one trial. If it runs out of room for messages, it starts again with a larger memory.
    * @param onProgress called while the trial runs
-   * @param pacing pauses the trial at intervals, so that two trials can take turns
    */
   async runTrial(
     backend: BackendName,
     seed: number,
     onProgress: ProgressListener,
     signal?: AbortSignal,
-    pacing?: Pacing,
+    { pacing, maxRounds }: TrialOptions = {},
   ): Promise<FinishedTrial> {
     const trial = await withCapacity((capacity) => {
       if (capacity > this.#capacity) {
@@ -162,7 +169,7 @@ export class TrialExecutor {
       }
       this.#capacity = capacity;
       this.#prepared = prepareGraph(this.#prepared, seed);
-      return this.#runOnce(backend, seed, onProgress, signal, pacing);
+      return this.#runOnce(backend, seed, onProgress, signal, { pacing, maxRounds });
     }, this.#capacity);
     // The measures of a traced trial are not used, so it needs no second run.
     if (this.#settings.observe || this.#ignoresResults) return trial;
@@ -170,7 +177,7 @@ export class TrialExecutor {
     const { withSpreadTimes } = await import("../optional/own-code/run/probed-trial.js");
     // To measure how fast values spread, `withSpreadTimes` may repeat the trial with a program that probes the nodes.
     return withSpreadTimes(this.#scenario, trial, (probingProgram) =>
-      this.#runOnce(backend, seed, onProgress, signal, undefined, probingProgram),
+      this.#runOnce(backend, seed, onProgress, signal, {}, probingProgram),
     );
   }
 
@@ -197,8 +204,8 @@ export class TrialExecutor {
     backend: BackendName,
     seed: number,
     onProgress: ProgressListener,
-    signal?: AbortSignal,
-    pacing?: Pacing,
+    signal: AbortSignal | undefined,
+    { pacing, maxRounds }: TrialOptions,
     program = this.#scenario.protocol.program,
   ): Promise<FinishedTrial> {
     const { settings, plan, memory } = this.#prepared;
@@ -210,7 +217,7 @@ export class TrialExecutor {
       const { origin, reachable } = pickOrigin(settings.network, seed);
       const job = {
         backend,
-        plan,
+        plan: maxRounds === undefined ? plan : { ...plan, stop: withLength(plan.stop, maxRounds) },
         memory,
         module: compileWasm(),
         seed,

@@ -1,6 +1,6 @@
 /** Writes the entries of the accept file that would let a failed gate pass. */
 import { allowsOtherResults, isExcused, percentOf, slowdownOf, type Accepted } from "./accept.js";
-import { isPartTime } from "./scenario-times.js";
+import { isPartTime, isWholeTime, timesBeside } from "./scenario-times.js";
 import { rowName, type TimingRow } from "./record.js";
 
 /** The next run measures again, so a limit is this many times the change, plus some percentage points. */
@@ -26,7 +26,14 @@ export function acceptAdvice(
 ): AcceptAdvice | undefined {
   const changed = rows.filter((row) => row.hasOtherResults && !allowsOtherResults(accepted, row));
   // The next run may confirm a row that only looks slower in this one.
-  const slower = rows.filter((row) => slowdownOf(row) !== null && !isExcused(accepted, row));
+  const unexcused = rows.filter((row) => slowdownOf(row) !== null && !isExcused(accepted, row));
+  // A kernel's entry also covers what it adds to its round.
+  const slower = unexcused.filter(
+    (row) =>
+      !isWholeTime(row) ||
+      row.verdict.state === "regressed" ||
+      !timesBeside(row, unexcused).some(isPartTime),
+  );
   if (changed.length === 0 && !slower.some(({ verdict }) => verdict.state === "regressed"))
     return undefined;
   const indent = /^ *(?=- )/m.exec(file.text)?.[0] ?? "  ";

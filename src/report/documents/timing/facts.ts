@@ -5,6 +5,7 @@
  */
 import { estimateOf, isOfSteps } from "../../../records/timing/estimate.js";
 import { resultFlaw } from "../../../records/timing/flaws.js";
+import { isPartTime } from "../../../records/timing/scenario-times.js";
 import { isOfScenario, type TimingRow, type VerdictState } from "../../../records/timing/record.js";
 import { USAGE_METRICS, type UsageName } from "../../../records/timing/usage.js";
 import { asSentence, formatValue } from "../../format.js";
@@ -22,6 +23,7 @@ import {
 } from "./rows.js";
 import { suspectsOf, type Suspect } from "./suspects.js";
 import { grownUsage } from "./usage.js";
+import { partNameOf } from "./parts.js";
 import { causeWords } from "./work.js";
 
 const VERDICTS: Readonly<Partial<Record<VerdictState, Verdict>>> = {
@@ -58,7 +60,9 @@ function suspectFact({ name, row, change, ci95, isTime }: Suspect): Fact {
 }
 
 /** A confirmed change. Its note reads like "1.2 µs → 3.1 µs; accepted; more work in mix (hash.js:12)". */
-function changeFact({ name, row, isAccepted }: Measured): Fact {
+function changeFact(measured: Measured): Fact {
+  const { row, isAccepted } = measured;
+  const name = isPartTime(row) ? `${partNameOf(measured)} in ${row.id}` : measured.name;
   const notes = [sidesText(row), isAccepted && "accepted", causeWords({ row })];
   const { delta, ci95 } = estimateOf(row);
   // A speed-up is not called better if the head returns a different value than the base.

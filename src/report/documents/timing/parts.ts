@@ -44,7 +44,9 @@ export function partTables(all: readonly Measured[]): Table[] {
       [...parts, round, ...trial],
       [[title, partNameOf], ...cellsOf("Base", "Head", "Change", "95 % interval", "Verdict")],
     );
-    return withShort(table, Object.fromEntries(table.columns.map((one) => [one.title, one.title])));
+    // With the head's time, a line would not fit into 80 columns.
+    const shown = table.columns.filter((one) => one.title !== "Head");
+    return withShort(table, Object.fromEntries(shown.map((one) => [one.title, one.title])));
   });
 }
 

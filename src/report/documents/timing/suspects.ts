@@ -1,13 +1,18 @@
 /** Suspects are undecided benchmarks that look slower. They may not fail the run, so every format highlights them. */
+import { isPartTime, isWholeTime } from "../../../records/timing/scenario-times.js";
 import { suspicionOf, type Suspicion } from "../../../records/timing/suspects.js";
 import { plural } from "../../format.js";
+import { judgedRows } from "./listed.js";
 import { changeText, type Measured } from "./rows.js";
 
 export interface Suspect extends Measured, Suspicion {}
 
 /** The suspects, the largest slowdown first. */
 export function suspectsOf(all: readonly Measured[]): readonly Suspect[] {
+  // A scenario is one benchmark, and has one listed time.
+  const listed = new Set(judgedRows(all));
   return all
+    .filter((one) => listed.has(one) || !(isWholeTime(one.row) || isPartTime(one.row)))
     .flatMap((measured) => {
       const suspicion = suspicionOf(measured.row);
       return suspicion === null ? [] : [{ ...measured, ...suspicion }];
