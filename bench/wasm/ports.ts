@@ -1,5 +1,5 @@
 /**
- * Eight usual kinds of function, for the table of docs/your-function.md. Each source is valid TypeScript and valid AssemblyScript,
+ * Eight usual kinds of function, for docs/your-function.md. Each source is valid TypeScript and valid AssemblyScript,
  * so the port is direct: both sides are the same text.
  */
 import type { Ratio } from "../../src/records/wasm/record.js";

@@ -126,7 +126,7 @@ describe("C and Rust", () => {
     const folder = stored();
     cpSync(join(packageRoot, "docs/filters"), folder, { recursive: true });
     const [link, ...commands] = /```sh\n(LINK=[^`]*)/
-      .exec(read("docs/your-filter.md"))![1]!
+      .exec(read("docs/your-kernel.md"))![1]!
       .split(/(?<!\\)\n/);
     const command = commands.find((each) => each.startsWith(tool))!;
     const built = spawnSync("sh", ["-c", `${link}\n${command}`], { cwd: folder, encoding: "utf8" });

@@ -13,7 +13,7 @@ import { read } from "../docs/generated.js";
 export function projectWith(files: Readonly<Record<string, string | Uint8Array>> = {}): string {
   const folder = emptyFolder();
   symlinkSync(join(packageRoot, "assembly"), join(folder, "assembly"), "junction");
-  for (const [, name, text] of read("docs/your-filter.md").matchAll(/```js\n\/\/ (\S+)\n([^`]*)/g))
+  for (const [, name, text] of read("docs/your-kernel.md").matchAll(/```js\n\/\/ (\S+)\n([^`]*)/g))
     writeFileSync(join(folder, name!), text!);
   for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content);
   return folder;

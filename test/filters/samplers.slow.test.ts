@@ -9,7 +9,7 @@ import { sample } from "../sample.js";
 import { digestsOf, EXACT, hearsay, meanIn, projectWith, recordOf } from "./project.js";
 
 const ONCE = "--trials 1 --backend wasm";
-const ZONED = /```js\n([^`]*)/.exec(read("docs/your-sampler.md"))![1]!;
+const ZONED = /```js\n(\/\/ zoned[^`]*)/.exec(read("docs/your-kernel.md"))![1]!;
 const SAME_START = `let next;
   export const create = (nodes) => { next = new Uint32Array(nodes); };
   export const peers = (node, count) => Array.from({ length: count }, () => next[node]++ % next.length);`;
@@ -210,7 +210,7 @@ describe("a sampler in AssemblyScript", () => {
       return list;
     }
     export function clear(node: i32): void { next[node] = 0; }`;
-  const IN_MANUAL = /```ts\n([^`]*)/.exec(read("docs/your-sampler.md"))![1]!;
+  const IN_MANUAL = /```ts\n([^`]*)/.exec(read("docs/your-kernel.md"))![1]!;
 
   it.for([
     ["have the same outcome", TWIN],

@@ -1,6 +1,6 @@
 /**
  * How often the trend finds a change, and how often it reports a false one, in simulated series with the noise of
- * reports/sample-trend. HEARSAY_FULL=1 runs more series, and prints the table of docs/history.md.
+ * reports/sample-trend. HEARSAY_FULL=1 runs more series, and prints the figures of docs/history.md.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

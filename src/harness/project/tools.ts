@@ -26,7 +26,7 @@ const COMMENT = /(?<=^|\s)(\/\/.*|\/\*[^]*?\*\/)/g;
 const TEST_CALL = /(^|[^.\w])(describe|suite|test|it|bench)(\.\w+)*\(/;
 
 export const OTHER_TOOL_ADVICE =
-  "see node_modules/hearsay/docs/your-benchmarks.md#other-tools for a ten-line replacement";
+  "see node_modules/hearsay/docs/your-benchmarks.md#other-tools for a replacement";
 
 const TEST_RUNNER = "a test runner's describe() and it()";
 

@@ -10,7 +10,7 @@ import { KINDS, WasmModule } from "../../../shared/wasm/module.js";
 import { refusal } from "./exports.js";
 
 export const STACK_POINTER = "__stack_pointer";
-export const SEE_BUILD_LINES = "docs/your-filter.md has the build commands";
+export const SEE_BUILD_LINES = "docs/your-kernel.md has the build commands";
 
 /** What rustc gives a module by default. */
 const STACK_BYTES = 2 ** 20;
