@@ -3,6 +3,7 @@
  * begin when its first write has spread, and end with its last write. They follow from counts, never from this machine's
  * times. With too few of them the load is a "burst", which has totals but no rates. Periodic traffic lasts throughout.
  */
+import type { Series } from "../protocols/protocol.js";
 import { isRumorModel } from "../protocols/shared/kinds.js";
 import type { TrialRecord } from "../records/run/record.js";
 import { mean, sum } from "../shared/statistics/sum.js";
@@ -69,15 +70,16 @@ function loadedSpanOf(
 ): Span | null | undefined {
   if (isRumorModel(scenario.protocol)) return null;
   const perRound = unitsPerRound(scenario);
-  const stream = streamOf(scenario, (name) => {
-    const measure = measuresOf(scenario).find((each) => each.name === name)!;
+  const rounds = trial.series.time.map(
+    (time) => (time - trial.series.time[startUpSteps]!) / perRound,
+  );
+  const stream = streamOf(scenario, (time) => {
+    if (typeof time !== "string") return rounds[time(trial.series.measures as Series)] ?? Infinity;
+    const measure = measuresOf(scenario).find(({ name }) => name === time)!;
     const value = valueOf(measure, trial, scenario) ?? Infinity;
     return measure.unit === "ms" ? value / perRound : value;
   });
   if (stream === undefined) return undefined;
-  const rounds = trial.series.time.map(
-    (time) => (time - trial.series.time[startUpSteps]!) / perRound,
-  );
   const until = rounds.findLastIndex((round) => round <= stream.lastWrite + EPSILON);
   // A part of an interval would count either a whole write or none.
   const intervals = Math.floor((rounds[until]! - stream.spread) / stream.interval + EPSILON);

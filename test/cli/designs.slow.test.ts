@@ -5,7 +5,6 @@ import { describe, expect, it } from "vitest";
 import { sweepRecordSchema } from "../../src/records/sweep/record.js";
 import { upgradeSweep } from "../../src/records/upgrade/sweep.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
-import { mean } from "../../src/shared/statistics/sum.js";
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
 
@@ -56,9 +55,10 @@ it("compares designs that differ in one setting, and gives each its whole price"
   expect(column("memoryBytesPerNode")).toEqual(
     [64, 64, 256].flatMap((filter) => trees.map((tree) => filter + tree)),
   );
-  const { bytesPerNode, rounds } = record.runs[0]!.trialValues!;
-  const perRound = bytesPerNode!.map((bytes, at) => bytes! / rounds![at]!);
-  expect(column("bytesPerNodeRound")[0]).toBeCloseTo(mean(perRound));
+  // A loaded round has one write, and so a sixteenth of the trial's traffic, less that of the rounds after the last.
+  const share = (column("bytesPerNodeRound")[0] as number) / (column("bytesPerNode")[0] as number);
+  expect(16 * share).toBeGreaterThan(0.8);
+  expect(16 * share).toBeLessThan(1.1);
 });
 
 it("prints the change of each part when two designs are reported", async () => {
@@ -68,7 +68,7 @@ it("prints the change of each part when two designs are reported", async () => {
     writeFileSync(join(cwd, `${filter}.json`), (await hearsayHere(line.split(" "), cwd)).stdout);
   }
   const { stdout } = await hearsayHere(["report", "exact.json", "rotating.json"], cwd);
-  expect(stdout).toMatch(/Time of a round( +[\d-]{10} [\d:]{5,8}){2} +Change\nWASM\n/);
+  expect(stdout).toMatch(/Time of a trial( +[\d-]{10} [\d:]{5,8}){2} +Change\nWASM\n/);
   expect(stdout.match(/Bloom dedup.* %/g)).toHaveLength(1);
 });
 

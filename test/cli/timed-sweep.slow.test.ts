@@ -30,6 +30,7 @@ it("times each number of workers on both backends, and reports what it measured"
       const elapsedMs = { wasm: summarize(wasmMs[at]!), ts: summarize([300, 300]) };
       const speedup = { ratio: 3 + at, ci95: [2, 5] as [number, number], rounds: 3 };
       run.timing = { workers: at + 1, memoryBytes: 2 ** 20, elapsedMs, speedup };
+      run.trialValues!["elapsedMs"] = wasmMs[at]!;
     }
     return sweepContent([record]);
   };
@@ -122,7 +123,7 @@ it("runs a suite's different sweeps, each with the time of its kernel beside the
     const { facts = [], chart, csv } = sweepContent([record]);
     expect(facts.slice(0, 2).map(({ measure }) => measure)).toEqual([outcomes[0], times[0]]);
     expect(chart!.model).toMatchObject({ kind: "scatter", id: "answer" });
-    expect(csv().columns).toEqual(expect.arrayContaining(["elapsedMsPerRound", ...times]));
+    expect(csv().columns).toEqual(expect.arrayContaining(["elapsedMs", ...times]));
     for (const { trialValues } of record.runs) {
       expect(Math.min(...(trialValues![times[0]!] as number[]))).toBeGreaterThan(0);
     }

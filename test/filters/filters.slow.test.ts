@@ -370,7 +370,7 @@ it("one file has no speed-up against itself", async () => {
   const line = "run replica-sync --nodes 200 --trials 2 --no-report --set filter=./exact.mjs";
   const { stdout } = await hearsay(projectWith({ "exact.mjs": EXACT }), line);
   expect(stdout).toMatch(/dedup .* same file\n/);
-  expect(stdout).toMatch(/whole round .*×/);
+  expect(stdout).toMatch(/whole trial .*×/);
 });
 
 it("a sweep's page leads with its table, which marks gains and costs against the first value", async () => {

@@ -4,6 +4,7 @@ import { protocols } from "../../src/protocols/registry.js";
 import { answerOfRun } from "../../src/simulator/metrics/answer.js";
 import type { Measure } from "../../src/simulator/metrics/common.js";
 import { measuresOf } from "../../src/simulator/metrics/measures.js";
+import { totalOf } from "../../src/simulator/metrics/totals.js";
 import { rawTrialRecord } from "../../src/runs/trial-record.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { settingsOf } from "../answers/small-runs.js";
@@ -98,12 +99,16 @@ async function outcomeOf(protocol: Protocol, settings: Settings): Promise<Outcom
   });
   // A model's rules must keep the relations even where it withholds a measure.
   const trials = (await runAll(scenario)).map((result) => rawTrialRecord(scenario, result));
-  const answer = answerOfRun(scenario);
+  const estimate = (name: string) => estimateOf(trials.map(({ metrics }) => metrics[name]));
+  // As in a report, a burst is answered with a total in place of the rate.
+  const answer = answerOfRun(scenario).map(
+    (name) => (estimate(name).mean === null && totalOf(name)) || name,
+  );
   return {
     scenario,
     answer: measuresOf(scenario).filter(({ name }) => answer.includes(name)),
     rounds: Math.ceil(Math.max(...trials.map(({ rounds }) => rounds))),
-    estimate: (name) => estimateOf(trials.map(({ metrics }) => metrics[name])),
+    estimate,
   };
 }
 

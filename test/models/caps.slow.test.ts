@@ -19,9 +19,9 @@ async function outcomeOf(id: string, settings: Settings) {
     ...settings.network,
   };
   const record = await recordOf({ protocol: id, nodes: 40, trials: 1, ...settings, network });
-  const { digest, metrics, overflows = [] } = record.arms[0]!.trials[0]!;
+  const { digest, metrics, series, overflows = [] } = record.arms[0]!.trials[0]!;
   const isNoted = runContent([record]).answer.startsWith("Model limitation");
-  return { digest, metrics, caps: overflows.map(({ cap }) => cap), isNoted };
+  return { digest, metrics, series, caps: overflows.map(({ cap }) => cap), isNoted };
 }
 
 const set = (parameters: NonNullable<Settings["parameters"]>, more: Settings = {}): Settings => ({
@@ -165,7 +165,9 @@ describe("a window follows from the work", () => {
   it("anti-entropy has all the traffic of a stream with rare exchanges", async () => {
     const parameters = { method: "merkle", updatesPerRound: 4, every: 10 };
     const { metrics, caps } = await outcomeOf("anti-entropy", set(parameters, { nodes: 200 }));
-    expect([metrics["bytesPerNodeRound"]! / 1740, caps]).toEqual([expect.closeTo(1, 1), []]);
+    // Each node gets 4 updates of 256 bytes in a round. The whole trial sends 1,740 bytes in each of its 160 rounds.
+    const shares = [metrics["updateBytesPerNodeRound"]! / 1024, metrics["bytesPerNode"]! / 278_400];
+    expect([...shares, caps]).toEqual([expect.closeTo(1, 1), expect.closeTo(1, 1), []]);
   });
 
   it.each<[string, Settings]>([
@@ -198,11 +200,11 @@ describe("anti-entropy says what it counts", () => {
     ["rows", "push", 916.5],
     ["rows", "push-pull", 1833],
   ])("a leaf that costs its %s, by %s, is %d kB of updates", async (leafCost, direction, kB) => {
-    const { metrics } = await outcomeOf(
+    const { metrics, series } = await outcomeOf(
       "anti-entropy",
       set({ ...tree, leafCost, direction }, { nodes: 2, stop: { maxRounds: 1 } }),
     );
-    expect(metrics["updateBytesPerNodeRound"]).toBeCloseTo(1000 * kB, -2);
+    expect(series.measures!["updateBytesPerNode"]!.at(-1)).toBeCloseTo(1000 * kB, -2);
     expect(metrics["overStreamedShare"]).toBeGreaterThan(0.999);
   });
 

@@ -51,8 +51,8 @@ describe("Consul's catalog", () => {
   it("has the traffic of Serf", async () => {
     const size = { nodes: 200, stop: { maxRounds: 120 }, ...COARSE };
     const idle = { ...catalog, ...size, parameters: { changes: 1 } };
-    const serf = await valueOf("bytesPerNodeSecond", { preset: "consul-lan", ...size });
-    expectBetween((await valueOf("bytesPerNodeSecond", idle)) / serf, 0.97, 1.05);
+    const serf = await valueOf("bytesPerNode", { preset: "consul-lan", ...size });
+    expectBetween((await valueOf("bytesPerNode", idle)) / serf, 0.97, 1.05);
   });
 
   it("registers the changes of a partition soon after it", async () => {
@@ -160,8 +160,7 @@ it.each(
   const { trials } = arms[0]!;
   const mean = (name: string): number =>
     trials.reduce((sum, { metrics }) => sum + metrics[name]!, 0) / trials.length;
-  const nodeHours = fault.nodes / 60;
-  expectBetween(mean("falseAlarmsPerNodeHour") * nodeHours, 0.8 * verdicts, 1.2 * verdicts);
+  expectBetween(mean("falseAlarmsPerNode") * fault.nodes, 0.8 * verdicts, 1.2 * verdicts);
   expectBetween(mean("bytesPerNodeSecond"), 0.8 * bytes, 1.2 * bytes);
 });
 
@@ -256,7 +255,7 @@ it.each<[string, Settings, Settings, Settings]>([
     {},
   ],
   [
-    "falseAlarmsPerNodeHour",
+    "falseAlarmsPerNode",
     { preset: "consul-lan", nodes: 120, ...few },
     { partition: ["0..39@10s..18s"] },
     { partition: ["0..39@10s..20s"] },

@@ -89,7 +89,7 @@ describe("etcd's clock", () => {
 describe("Akka answers the waiting requests when it resumes", () => {
   const akka = { preset: "akka", nodes: 5, trials: 20, stop: { maxRounds: 90 } };
   const alarms = async (settings: Settings) =>
-    (await answerOf({ ...akka, ...settings })).mean("falseAlarmsPerNodeHour");
+    (await answerOf({ ...akka, ...settings })).mean("falseAlarmsPerNode");
 
   // Phi reaches 8 after a silence of 4.52 s, and the last reply is at most 1 s older than the pause.
   it.each<[string, Settings]>([

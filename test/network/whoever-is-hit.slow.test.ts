@@ -59,8 +59,8 @@ describe.each(DETECTORS)("%s", (protocol, own) => {
     "counts one false alarm at each observer of a long pause of node %i",
     async (first) => {
       const paused = settings({ first, until: "100 s", effect: "pause" }, 50);
-      const [rate = NaN] = await valuesOf("falseAlarmsPerNodeHour", paused);
-      expect((rate * NODES * 50) / 3600).toBeCloseTo(NODES - 1, 6);
+      const [alarms = NaN] = await valuesOf("falseAlarmsPerNode", paused);
+      expect(alarms * NODES).toBeCloseTo(NODES - 1, 6);
     },
   );
 });
@@ -72,7 +72,8 @@ it("an agent that is paused five times in 150 s causes 119 false alarms per node
   const settings = {
     preset: "consul-lan",
     nodes: NODES,
-    stop: { maxRounds: 150 },
+    // The rate counts from the first pause.
+    stop: { maxRounds: 160 },
     environment: { outages },
   };
   expect((await valuesOf("falseAlarmsPerNodeHour", settings))[0]).toBeCloseTo(118.8, 6);
@@ -92,8 +93,8 @@ it.each([0.01, 0.3, 0.99])(
       environment,
       stop: { maxRounds: 36 },
     };
-    const [rate = NaN] = await valuesOf("falseAlarmsPerNodeHour", settings);
-    expect((rate * NODES * 36) / 3600).toBeCloseTo(2 * share * (1 - share) * NODES ** 2, 6);
+    const [alarms = NaN] = await valuesOf("falseAlarmsPerNode", settings);
+    expect(alarms * NODES).toBeCloseTo(2 * share * (1 - share) * NODES ** 2, 6);
   },
 );
 

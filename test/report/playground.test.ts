@@ -144,7 +144,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await expect.poll(() => page.evaluate(widths)).toBe(5);
     expect(await axeViolations(page)).toEqual([]);
     // With few nodes a kernel can take less than one step of the clock of the browser, and has no ratio.
-    expect(await open(`${CARDS[5]!.address}&nodes=20000&trials=2`)).toMatch(/^[\da-f]{16}$/);
+    expect(await open(`${CARDS[5]!.address}&nodes=5000&trials=5`)).toMatch(/^[\da-f]{16}$/);
     expect(await sentence()).toMatch(/WASM.* runs a gossip round /);
     expect(await page.textContent(".pg-stage .race")).toMatch(
       /Peer sampling.*Bloom dedup.*Merkle diffing/s,

@@ -36,6 +36,11 @@ describe("the ratio of two series of times", () => {
     },
   );
 
+  it("finds a part that did not run faster than one that did", () => {
+    expect(isSurelyFaster([0, 0, 0, 0], base.ms, 2)).toBe(true);
+    expect(isSurelyFaster([0, 0, 0, 0], [0, 0, 0, 0], 2)).toBe(false);
+  });
+
   it("needs more evidence among more candidates", () => {
     const isFaster = (candidates: number) => isSurelyFaster([90, 93, 88, 91], base.ms, candidates);
     expect([isFaster(2), isFaster(30)]).toEqual([true, false]);

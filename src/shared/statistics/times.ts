@@ -19,6 +19,8 @@ export interface TimeRatio extends PairedRatio {
  * did not take turns also differ by their process, and by the drift of the machine.
  */
 const FLOORS = { paired: 0.02, unpaired: 0.05 };
+/** Stands for the time of a part that did not run, since 0 has no logarithm. */
+const TINY_MS = 1e-6;
 
 /**
  * How many times as long as `base` the `times` took, over the seeds that both have.
@@ -62,5 +64,8 @@ export function isSurelyFaster(
   risk = 0.05,
 ): boolean {
   const level = 1 - (2 * risk) / (candidates * (candidates - 1));
-  return timeRatio({ ms: times }, { ms: others }, "paired", level)?.verdict === "faster";
+  const positive = (ms: Times["ms"]): Times => ({
+    ms: ms.map((each) => (each === 0 ? TINY_MS : each)),
+  });
+  return timeRatio(positive(times), positive(others), "paired", level)?.verdict === "faster";
 }

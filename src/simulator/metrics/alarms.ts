@@ -21,7 +21,7 @@ export function alarmMetrics(
 ): Metrics {
   if (run.protocol.measures?.named?.["falseAlarmsPerNode"] === undefined) return {};
   const tracked = trackedCount(run);
-  const isOneTime = hasOneTimeFault(run);
+  const isOneTime = hasOneTimeFault(run, series.time.at(-1));
   // The calm time before a lasting fault would dilute its rate.
   const step = series.time.findLastIndex((time) => time <= causeStart(run));
   const isLate = step > 0 && step < series.time.length - 1 && run.clock.kind === "event";

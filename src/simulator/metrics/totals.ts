@@ -3,6 +3,7 @@
  * and a total takes its place in answers, tables and the advice on a goal.
  */
 import { isRumorModel } from "../../protocols/shared/kinds.js";
+import { inClockUnit } from "../network/duration.js";
 import type { MeasuredRun } from "./common.js";
 
 export const ALARM_TOTALS: Readonly<Record<string, string>> = {
@@ -35,10 +36,14 @@ export function whyNoRate(rate: string): string | undefined {
   return TOTALS.has(rate) ? `${cause} has no rate; use ${totalOf(rate)}` : undefined;
 }
 
-/** A partition, or an outage that ends and does not repeat. */
-export function hasOneTimeFault({ network }: MeasuredRun): boolean {
+/**
+ * A partition, or an outage that ends and does not repeat.
+ * @param end of the trial, in the clock's unit. A fault that begins later has not happened
+ */
+export function hasOneTimeFault({ network, clock }: MeasuredRun, end = Infinity): boolean {
   const { outages = [], partitions = [] } = network.environment ?? {};
-  return partitions.length > 0 || outages.some(({ until, every }) => until !== null && !every);
+  const ending = outages.filter(({ until, every }) => until !== null && !every);
+  return [...partitions, ...ending].some(({ from }) => !from || inClockUnit(from, clock) < end);
 }
 
 /** The total in place of a rate that the settings alone rule out. Whether a stream has one shows only in its trials. */

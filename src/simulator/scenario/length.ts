@@ -11,7 +11,7 @@
 import { checkTime } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { sum } from "../../shared/statistics/sum.js";
-import type { Protocol, Stream, TimedRun } from "../../protocols/protocol.js";
+import type { Protocol, RoundsOf, Stream, TimedRun } from "../../protocols/protocol.js";
 import { lastSpan } from "../network/batches.js";
 import { roundLength } from "../network/duration.js";
 import type { Duration, Network, Outage } from "../network/network.js";
@@ -258,10 +258,7 @@ export function lawRounds(planned: Planned): { within: number; from: number } {
 }
 
 /** The model's stream of writes, if it has one. Its rounds count from the end of the model's start-up time. */
-export function streamOf(
-  planned: Planned,
-  roundsOf: (measure: string) => number,
-): Stream | undefined {
+export function streamOf(planned: Planned, roundsOf: RoundsOf): Stream | undefined {
   return planned.protocol.timing?.stream?.(timedRun(planned, undefined), roundsOf);
 }
 

@@ -57,7 +57,7 @@ export const CARDS: readonly Card[] = [
   {
     title: "WASM against TypeScript",
     text: "Peer sampling, Bloom dedup and Merkle diffing, timed on this device.",
-    address: "replica-sync&nodes=50000&set=updates=4&loss=0.1&backend=both",
+    address: "replica-sync&nodes=20000&set=updates=24&loss=0.1&backend=both",
   },
 ];
 

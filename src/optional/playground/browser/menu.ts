@@ -27,7 +27,7 @@ export const MENU: Readonly<
     ["Anti-entropy", "anti-entropy&nodes=500"],
     ["Dynamo", "dynamo-kv&nodes=20"],
     ["Scuttlebutt, as in Quickwit", "chitchat&nodes=30"],
-    ["WASM against TypeScript", "replica-sync&nodes=50000&set=updates=4&loss=0.1&backend=both"],
+    ["WASM against TypeScript", "replica-sync&nodes=20000&set=updates=24&loss=0.1&backend=both"],
   ],
   "Peer-to-peer networks": [
     ["An Ethereum block", "ethereum-consensus&nodes=1000&latency=cities"],

@@ -1,6 +1,7 @@
 /** Runs a scenario's trials on this thread, reusing one WASM memory. The first trial can be traced for animation. */
 import type { Film, Messages } from "../browser/jobs.js";
 import type { Backend } from "../../../kernels/backend/backend.js";
+import { isTimed } from "../../../runs/timing.js";
 import { PROGRESS_COVERAGE } from "../../../simulator/engine/control.js";
 import { runInline } from "../../../simulator/engine/inline.js";
 import type { TrialPlan } from "../../../simulator/engine/plan/plan.js";
@@ -51,10 +52,11 @@ export class Trials {
 
   /** Runs a trial on the fastest path, as the command line does. */
   run(name: BackendName, seed: number): Promise<TrialResult> {
+    const timesRounds = isTimed(this.#scenario);
     return withCapacity(async (capacity) => {
       const prepared = this.#prepare(seed, { capacity, isTraced: false });
       const backend = await this.#backend(name, prepared);
-      return runInline({ ...prepared, backend }, seed, { now });
+      return runInline({ ...prepared, backend }, seed, { now, timesRounds });
     }, this.#capacity);
   }
 

@@ -19,6 +19,7 @@ import type { LinesModel } from "../../chart.js";
 import type { ReportContent } from "../../content.js";
 import { renderPage } from "../../formats/render-page.js";
 import { accountOf } from "../round/account.js";
+import { wholeTimes } from "../round/parts.js";
 import { runContent } from "./document.js";
 import { timedRoundOf } from "./kernels.js";
 import { prepareRuns } from "./runs.js";
@@ -118,10 +119,13 @@ it("pairs trials by seed if an interrupted run lacks one", () => {
 });
 
 it("writes the same figures into the docs", () => {
-  const record = withTrials((trial, index) => ({
-    ...trial,
-    elapsedMs: trial.elapsedMs * 2 ** index,
-  }));
+  // The parts' shares differ between the trials, so the kind of mean matters.
+  const record = withTrials((trial, index) => {
+    const parts = trial.partMsByRound!;
+    const partMsByRound = { ...parts, model: parts.model.map((ms) => ms * 2 ** index) };
+    const roundMs = sum(wholeTimes(partMsByRound).slice(4, 7)) / 3;
+    return { ...trial, partMsByRound, loaded: { from: 4, until: 7, bytesPerNode: 1, roundMs } };
+  });
   const cells = accountIn(record).map(({ ms }) => ms.map((each) => each.toFixed(1)));
   expect(partsTable([record]).rows.map((row) => [row[1], row[3]])).toEqual(cells);
 });
