@@ -12,6 +12,7 @@ import { writeCi } from "../../src/cli/new/ci.js";
 import { manifestIn } from "../../src/harness/project/manifests.js";
 import { wantProtection } from "../../src/harness/project/protection.js";
 import { buildCommit } from "../../src/harness/sides/commits/checkout.js";
+import { runInstallStep } from "../../src/harness/sides/commits/install-step.js";
 import { findProgram } from "../../src/shared/paths.js";
 import { logServer } from "../gate/log-server.js";
 import { artifact, packageRoot } from "../../src/shared/artifacts.js";
@@ -321,6 +322,71 @@ test.for([NPM, ...sample([...PNPMS, YARN_4, YARN_1, BUN], 1)])(
     expect(fs.readFileSync(log, "utf8")).toBe("");
   },
 );
+
+/** Settings that make a manager itself write to the user's folder `DATA`. */
+const OUTSIDE: readonly Manager[] = [
+  {
+    ...YARN_1,
+    files: {
+      ".yarnrc":
+        'disable-self-update-check true\nyarn-offline-mirror "DATA"\nyarn-offline-mirror-pruning true',
+    },
+  },
+  {
+    ...YARN_4,
+    files: {
+      "yarn.lock": "",
+      ".yarnrc.yml": "nodeLinker: node-modules\ninstallStatePath: DATA/own.tgz",
+    },
+  },
+  { ...PNPMS[1]!, files: { "pnpm-workspace.yaml": "lockfileDir: DATA" } },
+];
+
+test.for(OUTSIDE)(
+  "the settings of $title change no folder of the user",
+  async (manager, { skip, onTestFinished }) => {
+    if ("failure" in installed)
+      return skip(`the managers could not be installed: ${installed.failure}`);
+    const home = emptyFolder();
+    const data = emptyFolder();
+    const repository = new Repository({ ".gitignore": "node_modules\n.yarn" });
+    fs.rmSync(join(repository.folder, "node_modules"), { recursive: true });
+    for (const [name, text] of Object.entries(manager.files))
+      repository.write({ [name]: String(text).replace("DATA", data) });
+    const shell = shellOf(manager, installed.modules, repository, home);
+    for (const version of ["1.0.0", "2.0.0"]) {
+      repository.write({
+        [`dep-${version}.tgz`]: packed({ name: "dep", version }, {}),
+        "package.json": json({ dependencies: { dep: `file:dep-${version}.tgz` } }),
+      });
+      const install = await shell(`${manager.name} install`);
+      expect(install.code, install.text).toBe(0);
+      repository.commit({});
+    }
+    fs.writeFileSync(join(data, "own.tgz"), "the only copy");
+    const before = contentOf(data);
+
+    onTestFinished(() => void vi.unstubAllEnvs());
+    for (const name of ["HOME", "XDG_CACHE_HOME"]) vi.stubEnv(name, home);
+    vi.stubEnv("PATH", `${home}:${process.env["PATH"]}`);
+    const built = buildCommit(repository.folder, "HEAD~1", { build: null });
+    if (manager.name === "pnpm") await expect(built).rejects.toThrow("outside the repository");
+    else await (await built).remove();
+    expect(contentOf(data)).toEqual(before);
+  },
+);
+
+test("pnpm 10, which reads only the variables of npm, also gets the side's own folders", async () => {
+  const cwd = emptyFolder();
+  writeProgram(cwd, "pnpm", 'echo "$npm_config_modules_dir $npm_config_virtual_store_dir" > seen');
+  await runInstallStep(cwd, "pnpm install", {
+    cwd,
+    env: { PATH: cwd },
+    args: undefined,
+    signal: undefined,
+  });
+  expect(fs.readFileSync(join(cwd, "seen"), "utf8")).toBe("node_modules node_modules/.pnpm\n");
+});
 
 test("Plug'n'Play is refused before anything is built", async () => {
   const repository = workspaceOf(YARN_4);

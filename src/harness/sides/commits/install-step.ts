@@ -3,7 +3,7 @@
  * runs none of the project's code: no script, also of a dependency from git, no hook, no plugin and no committed Yarn.
  */
 import fs from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { foldersUpFrom, isFile } from "../../../shared/paths.js";
 import { readTextFile } from "../../../shared/text/file.js";
 import { parseYaml } from "../../../shared/text/yaml.js";
@@ -19,24 +19,47 @@ function variablesOf(line: string): NodeJS.ProcessEnv {
     npm_config_ignore_scripts: "true",
     npm_config_git: "git",
     YARN_IGNORE_PATH: "1",
-    // A project could name a folder outside the side.
+    // A project could name a folder outside the side. Up to version 10, pnpm reads the variables of npm.
     pnpm_config_modules_dir: "node_modules",
     pnpm_config_virtual_store_dir: "node_modules/.pnpm",
+    ...(line.startsWith("pnpm") && {
+      npm_config_modules_dir: "node_modules",
+      npm_config_virtual_store_dir: "node_modules/.pnpm",
+    }),
   };
   // Yarn 2 refuses a variable that it does not know.
-  return line === YARN_2 ? common : { ...common, YARN_IGNORE_SCRIPTS: "true" };
+  if (line === YARN_2) return common;
+  // Pruning would delete from the user's mirror every package that this commit lacks.
+  return { ...common, YARN_IGNORE_SCRIPTS: "true", YARN_YARN_OFFLINE_MIRROR_PRUNING: "false" };
 }
+
+const YARN_2_DROPPED = [
+  "plugins",
+  "enableConstraintsChecks",
+  "installStatePath",
+  "pnpmStoreFolder",
+];
+const LOCKFILE_FOLDER = /^[^#;\n]*\b(lockfile-?dir\w*)["']?\s*[:=]\s*["']?([^\s"']+)/im;
 
 /** Each takes those settings out of its file that load code or name such a folder, and that no variable overrides. */
 const FILTERS: Readonly<Record<string, (text: string) => string>> = {
   ".yarnrc.yml": (text) => {
     const settings = Object.entries(parseYaml(".yarnrc.yml", text).value ?? {});
-    const loadsCode = (name: string) => name === "plugins" || name === "enableConstraintsChecks";
-    return JSON.stringify(Object.fromEntries(settings.filter(([name]) => !loadsCode(name))));
+    const kept = settings.filter(([name]) => !YARN_2_DROPPED.includes(name));
+    return JSON.stringify(Object.fromEntries(kept));
   },
   ".yarnrc": (text) => text.replaceAll(/^.*modules-folder.*$/gm, ""),
   "bunfig.toml": (text) => text.replaceAll(/\bscanner(?=["']?\s*=)/g, "unused"),
 };
+
+/** pnpm installs beside its lockfile. That setting cannot be dropped, because the versions would be lost with it. */
+function checkLockfileFolder(top: string, folder: string): void {
+  for (const file of [".npmrc", "pnpm-workspace.yaml"].map((name) => join(folder, name))) {
+    const [, name, path] = (isFile(file) && LOCKFILE_FOLDER.exec(readTextFile(file))) || [];
+    if (path !== undefined && (/^[~$]/.test(path) || !isIn(top, resolve(folder, path))))
+      throw new Error(`${name} would make it write outside the repository`);
+  }
+}
 
 /**
  * As `runStep`.
@@ -47,8 +70,9 @@ export async function runInstallStep(
   line: string,
   options: StepOptions,
 ): Promise<void> {
-  const filtered = foldersUpFrom(options.cwd)
-    .filter((folder) => isIn(top, folder))
+  const folders = foldersUpFrom(options.cwd).filter((folder) => isIn(top, folder));
+  if (line.startsWith("pnpm")) for (const folder of folders) checkLockfileFolder(top, folder);
+  const filtered = folders
     .flatMap((folder) =>
       Object.entries(FILTERS).map(([name, filter]) => ({ file: join(folder, name), filter })),
     )

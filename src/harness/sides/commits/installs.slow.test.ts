@@ -131,6 +131,12 @@ it.each<[string, Files, Files, string]>([
     { "yarn.lock": '__metadata:\n  resolution: "a@https://example.invalid/a.git#commit=0123"' },
     "yarn install --immutable",
   ],
+  [
+    "a generated package with Yarn 2",
+    { "package.json": manifest(), "yarn.lock": "__metadata:" },
+    { "yarn.lock": '__metadata:\n  resolution: "@s/a@exec:./make.js#./make.js::hash=0123"' },
+    "yarn install --immutable",
+  ],
 ])("leaves the install of %s to the user's command", async (_, old, newer, step) => {
   await expect(installsAfter(old, newer)).rejects.toMatchObject({ step });
   expect(await installsAfter(old, newer, step)).toMatchObject([{ line: null }]);

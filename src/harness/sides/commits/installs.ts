@@ -79,6 +79,8 @@ const COMMANDS_WITHOUT_LOCKFILE: Readonly<Record<string, string>> = {
 const MANAGER_SETTINGS_FILE = /^(\.npmrc|\.yarnrc(\.yml)?|pnpm-workspace\.yaml|bunfig\.toml)$/;
 /** The code that a package manager loads from the project. */
 const HOOK_FILE = /^(\.pnpmfile\.[cm]js$|\.yarn\/plugins\/)/;
+/** A package from git or from a generator, in yarn.lock. Yarn 2 runs their scripts even if it skips the builds. */
+const MADE_BY_SCRIPT = /^ +resolution: "(@?[^@]+)@(?:exec:|.*[#&]commit=)/m;
 const PATCH_FILE = /\.(patch|diff)$/;
 /** The files in which a project lists the patches that its package manager applies. */
 const PATCH_LISTS = ["package.json", "pnpm-workspace.yaml", "yarn.lock"];
@@ -154,11 +156,10 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
       continue;
     }
     const hook = changes.find(({ through }) => through === "hook");
-    // Yarn 2 has no setting against the scripts that pack such a package.
-    const hasGitPackage = line === YARN_2 && yarnLockIn(join(root, folder)).includes("#commit=");
-    if (hasGitPackage && !isUsed) continue;
-    if (isUsed && (hook || hasGitPackage)) {
-      const code = hook ? `the changed ${hook.file}` : "the scripts of a package from git";
+    const made = line === YARN_2 && MADE_BY_SCRIPT.exec(yarnLockIn(join(root, folder)))?.[1];
+    if (made && !isUsed) continue;
+    if (isUsed && (hook || made)) {
+      const code = hook ? `the changed ${hook.file}` : `the scripts that make the package ${made}`;
       throw new NeedsCommand(`the install would have to run ${code}`, usual);
     }
     const hasPatches = inputs.some((file) => PATCH_FILE.test(file));
