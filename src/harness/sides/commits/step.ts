@@ -96,13 +96,14 @@ function killGroupIfOrphaned(group: number | undefined): () => void {
 const OUTPUT_CHARS = 10_000;
 
 /**
- * The first output line that mentions an error, ignoring file names such as errors.js. The last line is only a fallback,
- * because Node ends with its version and compilers with an error count.
+ * The first output line that mentions an error, ignoring file names such as errors.js, and quoted code such as
+ * `new Error(`. The last line is only a fallback, because Node ends with its version and compilers with an error count.
  */
 export function errorLineOf(output: string): string {
   const lines = stripVTControlCharacters(output)
     .replaceAll(/^npm notice.*\n?|^npm error Lifecycle script[^]*/gm, "")
     .trim()
     .split("\n");
-  return (lines.find((line) => /error\b|\bERR_PNPM/i.test(line)) ?? lines.at(-1) ?? "").trim();
+  const error = lines.find((line) => /error\b(?!\()|\bERR_PNPM/i.test(line));
+  return (error ?? lines.at(-1)!).trim();
 }
