@@ -56,7 +56,7 @@ export async function findUnloadedEdits(
   const inputs = changes.buildInputs(isBench);
   // AssemblyScript that is loaded as TypeScript may be the source of a module too.
   const unbuilt = inputs.filter((file) => !loaded.has(file) || isNativeSource(file));
-  if (mayBuild && unbuilt.length > 0) throw needsBuild(unbuilt);
+  if (mayBuild && unbuilt.length > 0) throw needsBuild(unbuilt, compared);
 
   // A row that was not counted, or that starts another process, may load any file.
   const isComplete = compared.every(({ use }) => use?.isComplete) && uses.length > 0;
@@ -82,7 +82,7 @@ export async function findUnloadedEdits(
   if (isBuilt && files.every(isNativeSource) && output.some((file) => file.endsWith(".wasm")))
     return { unloaded: { ...unloaded, isModuleUnchanged: true } };
   const isPartial = files.length < edits.length || changedCode.length > 0;
-  if (hasMoreSteps && !isPartial) throw needsBuild(files);
+  if (hasMoreSteps && !isPartial) throw needsBuild(files, compared);
   // A selection of benchmarks is expected to miss a part of the change.
   const isSelection =
     comparison.options.only !== undefined || comparison.options.shard !== undefined;
@@ -96,8 +96,13 @@ export async function findUnloadedEdits(
   return { unloaded, unmeasured };
 }
 
-function needsBuild(files: readonly string[]): NeedsBuild {
-  return new NeedsBuild(printable(`no benchmark loads the changed ${firstInWords(files)}`));
+function needsBuild(files: readonly string[], targets: readonly Target[]): NeedsBuild {
+  const counted = targets.filter(({ use }) => use !== undefined).length;
+  const subject =
+    counted === targets.length
+      ? "no benchmark"
+      : `only ${counted} of ${targets.length} benchmarks could be counted, and none of those`;
+  return new NeedsBuild(printable(`${subject} loads the changed ${firstInWords(files)}`));
 }
 
 /** The scenarios, clusters and programs of the comparison, as arguments of `hearsay run`. */

@@ -119,6 +119,24 @@ it.for(["lib/main.js", "main.txt"])(
   },
 );
 
+it("does not claim that a benchmark which the budget left uncounted misses the edit", async (context) => {
+  needsIsolation(context);
+  const repository = withBuild(
+    { build: "true" },
+    {
+      "0.bench.js": benchOf({ run: "lib.run" }, "./other.js"),
+      "other.js": library(1),
+      "a.bench.js": benchOf(
+        { run: "() => new Promise((done) => setTimeout(done, 2000))" },
+        "./index.js",
+      ),
+    },
+  );
+  repository.commit({ "index.js": library(4) });
+  const { stderr } = await repository.hearsay("gate", ...COUNT, "--budget", "1s");
+  expect(stderr).toMatch(/only [01] of 2 benchmarks could be counted, and none of those loads/);
+});
+
 it("does not pass --strict without a build, whatever the language of the source", async () => {
   const repository = withBuild({}, { "src/index.jst": library(1) });
   repository.commit({ "src/index.jst": library(4), "src/README.md": "a" });
