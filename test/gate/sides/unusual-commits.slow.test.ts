@@ -45,6 +45,14 @@ test("a file that git ignores is named as the cause", async () => {
       export const run = () => JSON.parse(text);`,
   });
   const { code, stderr } = await repository.hearsay("gate", "--base", "HEAD");
-  expect(stderr).toContain('your folder has "data.json", but the commit does not');
+  expect(stderr).toMatch(/looked for \S*data\.json, which git ignores/);
+  expect(code).toBe(2);
+});
+
+test("a module that was never committed is named as the cause", async () => {
+  const repository = new Repository({ "a.bench.js": BENCH, "lib.js": 'export * from "./new.js";' });
+  repository.write({ "new.js": "export const run = () => 1;" });
+  const { code, stderr } = await repository.hearsay("gate", "--base", "HEAD");
+  expect(stderr).toContain('your folder has "new.js", but the commit does not');
   expect(code).toBe(2);
 });
