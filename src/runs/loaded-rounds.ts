@@ -14,6 +14,7 @@ import { inRounds } from "../shared/loaded.js";
 import { hasOneTimeFault } from "../simulator/metrics/totals.js";
 import { trafficMetrics } from "../simulator/metrics/traffic.js";
 import { roundLength } from "../simulator/network/duration.js";
+import { EFFECTS } from "../simulator/settings/faults.js";
 import { streamOf } from "../simulator/scenario/length.js";
 import type { Scenario } from "../simulator/scenario/scenario.js";
 
@@ -48,16 +49,27 @@ export function loadOf(
     bytesOver(loadedSpan, scenario, counts) + growthOver(loadedSpan, trial, ["viewBytesPerNode"]);
   const times = inRounds(trial.roundMs ?? [], { from, until });
   const roundMs = times.length > 0 && { roundMs: mean(times) };
-  return { metrics, loaded: { from, until, bytesPerNode: bytes / (until - from), ...roundMs } };
+  const liveShare = liveShareOver(loadedSpan, counts);
+  const bytesPerNode = bytes / (until - from) / liveShare;
+  return { metrics, loaded: { from, until, bytesPerNode, liveShare, ...roundMs } };
+}
+
+/** Rates are those of a live node. Nodes that are gone would lower them more, the longer a trial lasts. */
+function liveShareOver([from, until]: Span, { live, nodes }: TrialCounts): number {
+  return live === undefined ? 1 : mean(live.slice(from, until)) / nodes;
 }
 
 /** A round in the unit of a series' times. */
 const unitsPerRound = ({ clock }: Scenario): number =>
   clock.kind === "event" ? roundLength(clock) : 1;
 
-/** The whole trial, but not the calm after the model has reacted to a fault that happens once. */
+/** The whole trial, but not the calm after the model has reacted to a crash, or to a fault that happens once. */
 function periodicSpan(scenario: Scenario, time: readonly number[], startUpSteps: number): Span {
-  const rounds = hasOneTimeFault(scenario) ? scenario.stop.neededRounds : undefined;
+  const { outages = [] } = scenario.network.environment ?? {};
+  const hasCrash = outages.some(
+    ({ until, effect }) => until === null && EFFECTS[effect].stopsNodes,
+  );
+  const rounds = hasCrash || hasOneTimeFault(scenario) ? scenario.stop.neededRounds : undefined;
   const end = time[startUpSteps]! + (rounds ?? Infinity) * unitsPerRound(scenario);
   return [startUpSteps, time.findLastIndex((each) => each <= end + EPSILON)];
 }
@@ -102,7 +114,8 @@ function ratesOver(
   const { time } = trial.series;
   const { streamRates = {}, named } = scenario.protocol.measures ?? {};
   const rate = (totalOver: (span: Span) => number, length: number): number | null =>
-    span && (length * totalOver(span)) / (time[span[1]]! - time[span[0]]!);
+    span &&
+    (length * totalOver(span)) / (time[span[1]]! - time[span[0]]!) / liveShareOver(span, counts);
   const own = Object.entries(streamRates).map(([name, series]) => {
     const length = named![name]!.unit === "bytes/s" ? MS_PER_S : unitsPerRound(scenario);
     return [name, rate((over) => growthOver(over, trial, series), length)] as const;

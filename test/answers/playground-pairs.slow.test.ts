@@ -78,6 +78,7 @@ describe("a pinned run", () => {
 
   it.each([
     ["ethereum-consensus", "gossipsub-v1.1", /messageBytes: 100000 → 1024;.* degree: 25 → 8;/],
+    ["push", "push-pull&coverage=0.5", /coverage that ends a trial: 1 → 0.5/],
     ["push", "push-sum", /main measure: time until 99.% know → time until 99.% have an estimate/],
   ])("lists how %s differs from %s", async (pinned, current, listed) => {
     const before = await play(`${pinned}&nodes=50`);

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Protocol } from "../../src/protocols/protocol.js";
 import { measuresOf } from "../../src/simulator/metrics/measures.js";
 import { sample } from "../sample.js";
-import type { Settings } from "../trials.js";
+import { valuesOf, type Settings } from "../trials.js";
 import { VARIANTS, type Outcome } from "./workloads.js";
 
 const TOLERANCE = 0.1;
@@ -67,4 +67,34 @@ describe.each(Object.entries(CHANGES))("%s changes no rate", (name, change) => {
     const changed = changedRates(usual, longer);
     expect(changed, changed.join()).toEqual([]);
   });
+});
+
+it("nodes that are gone do not lower the rate of a live one", async () => {
+  // Without trees, each live node passes each of 15 updates a second on to 8 peers, in 308 bytes.
+  const parameters = {
+    updates: 90,
+    updatesPerRound: 3,
+    fanout: 8,
+    compareEvery: 0,
+    filter: "exact",
+  };
+  const [rate] = await valuesOf("bytesPerNodeSecond", {
+    protocol: "replica-sync",
+    nodes: 700,
+    parameters,
+    network: { latency: "constant", latencyMs: 20 },
+    crash: ["50%@1"],
+  });
+  expect(rate! / (15 * 8 * 308)).toBeCloseTo(1, 1);
+});
+
+it("the calm after a large crash does not lower a detector's traffic", async () => {
+  const rateAfter = (rounds: number) =>
+    valuesOf("bytesPerNodeSecond", {
+      protocol: "swim-basic",
+      nodes: 32,
+      crash: ["50%@5s"],
+      ...lasting(rounds),
+    });
+  expect(await rateAfter(600)).toEqual(await rateAfter(120));
 });

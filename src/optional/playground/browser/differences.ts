@@ -39,6 +39,7 @@ function conditionsOf(run: Run, measures: readonly string[]) {
     ),
     ["nodes", nodes],
     ["clock", clock.kind],
+    ["the coverage that ends a trial", scenario.stop?.coverage ?? 1],
     ...networkSettings(scenario),
     ...measures.map(
       (name) => [`the meaning of ${name}`, definitionOf(record, name).meaning] as const,

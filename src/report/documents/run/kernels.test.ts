@@ -124,7 +124,11 @@ it("writes the same figures into the docs", () => {
     const parts = trial.partMsByRound!;
     const partMsByRound = { ...parts, model: parts.model.map((ms) => ms * 2 ** index) };
     const roundMs = sum(wholeTimes(partMsByRound).slice(4, 7)) / 3;
-    return { ...trial, partMsByRound, loaded: { from: 4, until: 7, bytesPerNode: 1, roundMs } };
+    return {
+      ...trial,
+      partMsByRound,
+      loaded: { from: 4, until: 7, bytesPerNode: 1, liveShare: 1, roundMs },
+    };
   });
   const cells = accountIn(record).map(({ ms }) => ms.map((each) => each.toFixed(1)));
   expect(partsTable([record]).rows.map((row) => [row[1], row[3]])).toEqual(cells);

@@ -20,16 +20,20 @@ function costOf(timed: Timed) {
   const periodMs = fileRoundMs(record.scenario.clock);
   const loaded = trials.flatMap((trial) => trial.loaded ?? []);
   const total = meanOf(timed, "bytesPerNode");
+  const rate = meanOf(timed, "bytesPerNodeSecond");
+  const liveShare = span === "loaded round" ? mean(loaded, (each) => each.liveShare) : 1;
   const bytes = {
     "loaded round": () => mean(loaded, ({ bytesPerNode }) => bytesPerNode),
-    "mean round": () => total! / meanOf(timed, "rounds")!,
+    "mean round": () =>
+      rate === null ? total! / meanOf(timed, "rounds")! : (rate * periodMs) / MS_PER_S,
     trial: () => total! + (meanOf(timed, "viewBytesPerNode") ?? 0),
   }[span];
   const perSecond = span === "trial" ? 1 : MS_PER_S / periodMs;
   const kernels = pieces.filter((piece) => piece !== "model" && piece !== "whole");
   // A kernel's time is the mean of the workers, which run at the same time.
   const kernelNs =
-    (sum(kernels, (part) => meanNs(timed, part)) * timed.variant!.workers) / nodesOf(timed);
+    (sum(kernels, (part) => meanNs(timed, part)) * timed.variant!.workers) /
+    (liveShare * nodesOf(timed));
   const memory = ["filterBytesPerNode", "treeBytesPerNode"].map(
     (name) => meanOf(timed, name) ?? NaN,
   );
