@@ -49,14 +49,15 @@ export function loadOf(
     bytesOver(loadedSpan, scenario, counts) + growthOver(loadedSpan, trial, ["viewBytesPerNode"]);
   const times = inRounds(trial.roundMs ?? [], { from, until });
   const roundMs = times.length > 0 && { roundMs: mean(times) };
-  const liveShare = liveShareOver(loadedSpan, counts);
+  const liveShare = liveShareOver(loadedSpan, trial);
   const bytesPerNode = bytes / (until - from) / liveShare;
   return { metrics, loaded: { from, until, bytesPerNode, liveShare, ...roundMs } };
 }
 
-/** Rates are those of a live node. Nodes that are gone would lower them more, the longer a trial lasts. */
-function liveShareOver([from, until]: Span, { live, nodes }: TrialCounts): number {
-  return live === undefined ? 1 : mean(live.slice(from, until)) / nodes;
+/** Rates are those of a node that is up. The others would lower them by how much of the trial they miss. */
+function liveShareOver([from, until]: Span, { series }: Trial): number {
+  const live = series.measures?.["live"];
+  return live === undefined ? 1 : mean(live.slice(from + 1, until + 1), Number) / live[0]!;
 }
 
 /** A round in the unit of a series' times. */
@@ -115,7 +116,7 @@ function ratesOver(
   const { streamRates = {}, named } = scenario.protocol.measures ?? {};
   const rate = (totalOver: (span: Span) => number, length: number): number | null =>
     span &&
-    (length * totalOver(span)) / (time[span[1]]! - time[span[0]]!) / liveShareOver(span, counts);
+    (length * totalOver(span)) / (time[span[1]]! - time[span[0]]!) / liveShareOver(span, trial);
   const own = Object.entries(streamRates).map(([name, series]) => {
     const length = named![name]!.unit === "bytes/s" ? MS_PER_S : unitsPerRound(scenario);
     return [name, rate((over) => growthOver(over, trial, series), length)] as const;

@@ -69,24 +69,27 @@ describe.each(Object.entries(CHANGES))("%s changes no rate", (name, change) => {
   });
 });
 
-it("nodes that are gone do not lower the rate of a live one", async () => {
-  // Without trees, each live node passes each of 15 updates a second on to 8 peers, in 308 bytes.
-  const parameters = {
-    updates: 90,
-    updatesPerRound: 3,
-    fanout: 8,
-    compareEvery: 0,
-    filter: "exact",
-  };
-  const [rate] = await valuesOf("bytesPerNodeSecond", {
-    protocol: "replica-sync",
-    nodes: 700,
-    parameters,
-    network: { latency: "constant", latencyMs: 20 },
-    crash: ["50%@1"],
-  });
-  expect(rate! / (15 * 8 * 308)).toBeCloseTo(1, 1);
-});
+it.each(["50%@1", "50%@1..150"])(
+  "a crash of %s does not lower the rate of a node that is up",
+  async (crash) => {
+    // Without trees, each live node passes each of 15 updates a second on to 8 peers, in 308 bytes.
+    const parameters = {
+      updates: 90,
+      updatesPerRound: 3,
+      fanout: 8,
+      compareEvery: 0,
+      filter: "exact",
+    };
+    const [rate] = await valuesOf("bytesPerNodeSecond", {
+      protocol: "replica-sync",
+      nodes: 700,
+      parameters,
+      network: { latency: "constant", latencyMs: 20 },
+      crash: [crash],
+    });
+    expect(rate! / (15 * 8 * 308)).toBeCloseTo(1, 1);
+  },
+);
 
 it("the calm after a large crash does not lower a detector's traffic", async () => {
   const rateAfter = (rounds: number) =>
