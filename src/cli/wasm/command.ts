@@ -41,7 +41,7 @@ Examples:
   hearsay wasm ./my-function --quick --why
   hearsay wasm ./my-function --engine all
   hearsay wasm --engine all
-  hearsay wasm --engine all --run "replica-sync --nodes 2e5 --set updates=16"
+  hearsay wasm --engine all --run "replica-sync --nodes 2e5"
   hearsay wasm
   hearsay wasm --only boundary --quick
   hearsay wasm --only size --against old.wasm --no-report
