@@ -227,7 +227,10 @@ test.for(MANAGERS)(
 
 /** Each way in which a manager starts code of the project. `HARM` stands for the file that does the damage. */
 const HOOKS: Readonly<Record<string, Files>> = {
-  npm: { ".npmrc": "git=./git.sh", "git.sh": '#!/bin/sh\nnode HARM; exec git "$@"' },
+  npm: {
+    ".npmrc": "git=./git.sh\nnode-options=--require HARM",
+    "git.sh": '#!/bin/sh\nnode HARM; exec git "$@"',
+  },
   pnpm: {
     "pnpm-workspace.yaml": "dangerouslyAllowAllBuilds: true",
     ".pnpmfile.cjs":
@@ -325,6 +328,7 @@ test.for([NPM, ...sample([...PNPMS, YARN_4, YARN_1, BUN], 1)])(
 
 /** Settings that make a manager itself write to the user's folder `DATA`. */
 const OUTSIDE: readonly Manager[] = [
+  { ...NPM, files: { ".npmrc": "logs-dir=DATA\nlogs-max=1" } },
   {
     ...YARN_1,
     files: {
@@ -386,6 +390,15 @@ test("pnpm 10, which reads only the variables of npm, also gets the side's own f
     signal: undefined,
   });
   expect(fs.readFileSync(join(cwd, "seen"), "utf8")).toBe("node_modules node_modules/.pnpm\n");
+});
+
+test("installs of Yarn 1 share its cache in turn, also after one has failed", async () => {
+  const cwd = emptyFolder();
+  writeProgram(cwd, "yarn", "echo start >> seen; sleep 0.2; echo end >> seen; exit 1");
+  const env = { PATH: `${cwd}:${process.env["PATH"]}` };
+  const options = { cwd, env, args: undefined, signal: undefined };
+  await Promise.allSettled([1, 2].map(() => runInstallStep(cwd, "yarn install", options)));
+  expect(fs.readFileSync(join(cwd, "seen"), "utf8")).toBe("start\nend\nstart\nend\n");
 });
 
 test("Plug'n'Play is refused before anything is built", async () => {

@@ -48,6 +48,7 @@ const FILTERS: Readonly<Record<string, (text: string) => string>> = {
     const kept = settings.filter(([name]) => !YARN_2_DROPPED.includes(name));
     return JSON.stringify(Object.fromEntries(kept));
   },
+  ".npmrc": (text) => text.replaceAll(/^\s*(logs-dir|node-options)\b.*$/gm, ""),
   ".yarnrc": (text) => text.replaceAll(/^.*modules-folder.*$/gm, ""),
   "bunfig.toml": (text) => text.replaceAll(/\bscanner(?=["']?\s*=)/g, "unused"),
 };
@@ -59,6 +60,15 @@ function checkLockfileFolder(top: string, folder: string): void {
     if (path !== undefined && (/^[~$]/.test(path) || !isIn(top, resolve(folder, path))))
       throw new Error(`${name} would make it write outside the repository`);
   }
+}
+
+/** Two installs of Yarn 1 that fetch the same package damage its cache, so each waits for the last. */
+let lastOfYarn1: Promise<unknown> = Promise.resolve();
+
+function inTurn(run: () => Promise<void>): Promise<void> {
+  const done = lastOfYarn1.then(run);
+  lastOfYarn1 = done.catch(() => undefined);
+  return done;
 }
 
 /**
@@ -84,8 +94,9 @@ export async function runInstallStep(
     fs.renameSync(file, aside(file));
     fs.writeFileSync(file, text);
   }
+  const run = () => runStep(line, { ...options, env: { ...options.env, ...variablesOf(line) } });
   try {
-    await runStep(line, { ...options, env: { ...options.env, ...variablesOf(line) } });
+    await (line.startsWith("yarn install") ? inTurn(run) : run());
   } finally {
     for (const { file } of filtered) fs.renameSync(aside(file), file);
   }
