@@ -61,10 +61,11 @@ it("counts the false alarms of one partition per node, in a trial of any length"
 });
 
 it("keeps the rates of periodic traffic and steady loss, also after a crash", async () => {
-  const trial = await trialOf(swim(100, { network: { lossRatio: 0.2 }, crash: ["3@5s"] }));
+  const trial = await trialOf(swim(60, { network: { lossRatio: 0.2 }, crash: ["3@5s"] }));
   expect(trial).not.toHaveProperty("loaded");
   expect(trial.metrics["falseAlarmsPerNodeHour"]).toBeGreaterThan(0);
-  expect(trial.metrics["bytesPerNodeSecond"]).toBeCloseTo(trial.metrics["bytesPerNode"]! / 100, 0);
+  const nodeSeconds = 40 * 5 + 39 * 55;
+  expect(trial.metrics["bytesPerNodeSecond"]).toBeCloseTo(trial.metrics["bytes"]! / nodeSeconds, 0);
 });
 
 it.each<[string, Settings]>([

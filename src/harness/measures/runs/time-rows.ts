@@ -11,11 +11,6 @@ import { noteRow, timedRounds, trialPairs, type FilePlan, type Round } from "./c
 import type { Trial } from "./messages.js";
 import type { RunPair } from "./processes.js";
 
-/**
- * The least floor of a kernel. A part of a round varies more than the whole, and an edit of other code moves it by some
- * per cent. docs/statistical-method.md has the false alarms at each floor.
- */
-const KERNEL_FLOOR = 0.05;
 /** A kernel that takes this many times as long fails, whatever the other parts have gained. */
 const ALWAYS_FAILS = 2;
 /** The kernel that a parameter's file replaces, where their names differ. */
@@ -33,10 +28,9 @@ export interface TimePlan extends FilePlan {
 /** A time before its first round. */
 export function timeRow(plan: TimePlan, metric = ROUND_METRIC, per = "round"): TimingRow {
   const isWhole = metric === ROUND_METRIC || metric === TRIAL_METRIC;
-  const floor = Math.max(plan.floorOf(metric), isWhole ? 0 : KERNEL_FLOOR);
   const label = `${isWhole ? "" : `${metric} `}time per ${per}`;
   return {
-    ...noteRow({ id: plan.id, floor }),
+    ...noteRow({ id: plan.id, floor: plan.floorOf(metric) }),
     kind: "wall",
     metric,
     label,
