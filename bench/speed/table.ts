@@ -72,7 +72,7 @@ export async function loadRatioWithInterval(): Promise<typeof ratio> {
   };
 }
 
-export function withInterval(found: {
+function withInterval(found: {
   ratio: number;
   ci95: readonly [number | null, number | null];
 }): string {
