@@ -60,6 +60,34 @@ it("counts the false alarms of one partition per node, in a trial of any length"
   expect(long["falseAlarmsPerNode"]).toBe(short["falseAlarmsPerNode"]);
 });
 
+it("counts the false alarms of the nodes that are up", async () => {
+  // Each of 10 and of 20 live nodes holds all on the other side dead.
+  const faults = { crash: ["30..39@5s"], partition: ["0..9@60s..120s"] };
+  const { metrics } = await trialOf(swim(130, faults));
+  expect(metrics["falseAlarmsPerNode"]).toBeCloseTo((2 * 10 * 20) / 30);
+});
+
+it.each([700, 1300])(
+  "counts the false alarms of a pair from the first pause, in %i s",
+  async (s) => {
+    // 7 of the 8 × 7 pairs raise an alarm in each of 30 pauses an hour.
+    const outages = [
+      { from: "5 s", first: 8, count: 8 },
+      { from: "100 s", until: "150 s", every: "120 s", first: 3, effect: "pause" as const },
+    ];
+    const cluster = { protocol: "cassandra-gossip", nodes: 16, environment: { outages } };
+    const { metrics } = await trialOf(swim(s, cluster));
+    expect(metrics["falseDownsPerPairHour"]).toBeCloseTo((30 * 7) / (8 * 7), 1);
+  },
+);
+
+it("stores who was up while a burst flowed, whatever happens after it", async () => {
+  const shareWith = async (crash: string) =>
+    (await trialOf({ ...stream(40), crash: [crash], stop: { minRounds: 200 } })).liveShare ?? 1;
+  expect(await shareWith("50%@0")).toBeCloseTo(0.5);
+  expect(await shareWith("50%@199")).toBeCloseTo(1);
+});
+
 it("keeps the rates of periodic traffic and steady loss, also after a crash", async () => {
   const trial = await trialOf(swim(60, { network: { lossRatio: 0.2 }, crash: ["3@5s"] }));
   expect(trial).not.toHaveProperty("loaded");

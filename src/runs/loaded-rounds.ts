@@ -11,10 +11,10 @@ import { MS_PER_S } from "../shared/units.js";
 import type { Metrics, TrialCounts } from "../simulator/metrics/counts.js";
 import { measuresOf, valueOf, type MeasuredTrial } from "../simulator/metrics/measures.js";
 import { inRounds } from "../shared/loaded.js";
-import { hasOneTimeFault } from "../simulator/metrics/totals.js";
+import { liveShareDuring } from "../simulator/metrics/live-share.js";
+import { hasOneTimeFault, isLastingCrash } from "../simulator/metrics/totals.js";
 import { trafficMetrics } from "../simulator/metrics/traffic.js";
 import { roundLength } from "../simulator/network/duration.js";
-import { EFFECTS } from "../simulator/settings/faults.js";
 import { streamOf } from "../simulator/scenario/length.js";
 import type { Scenario } from "../simulator/scenario/scenario.js";
 
@@ -35,12 +35,17 @@ export function loadOf(
   trial: Trial,
   counts: TrialCounts,
   startUpSteps: number,
-): Pick<TrialRecord, "loaded" | "metrics"> {
+): Pick<TrialRecord, "loaded" | "liveShare" | "metrics"> {
   const { time } = trial.series;
   const loadedSpan = loadedSpanOf(scenario, trial, startUpSteps);
   const span = loadedSpan === undefined ? periodicSpan(scenario, time, startUpSteps) : loadedSpan;
   const metrics = ratesOver(span, scenario, trial, counts);
-  if (!loadedSpan) return { metrics, ...(loadedSpan === null && { loaded: null }) };
+  // A burst is over long before its trial, so what counts is who is up while it flows.
+  const liveShare = span
+    ? liveShareOver(span, trial)
+    : liveShareDuring(trial.series, (point) => bytesOver([point - 1, point], scenario, counts));
+  const ofAnyLoad = { metrics, ...(liveShare < 1 && { liveShare }) };
+  if (!loadedSpan) return { ...ofAnyLoad, ...(loadedSpan === null && { loaded: null }) };
   const [from, until] = loadedSpan.map((step) => time[step]! / unitsPerRound(scenario)) as [
     number,
     number,
@@ -49,15 +54,12 @@ export function loadOf(
     bytesOver(loadedSpan, scenario, counts) + growthOver(loadedSpan, trial, ["viewBytesPerNode"]);
   const times = inRounds(trial.roundMs ?? [], { from, until });
   const roundMs = times.length > 0 && { roundMs: mean(times) };
-  const liveShare = liveShareOver(loadedSpan, trial);
   const bytesPerNode = bytes / (until - from) / liveShare;
-  return { metrics, loaded: { from, until, bytesPerNode, liveShare, ...roundMs } };
+  return { ...ofAnyLoad, loaded: { from, until, bytesPerNode, ...roundMs } };
 }
 
-/** Rates are those of a node that is up. The others would lower them by how much of the trial they miss. */
 function liveShareOver([from, until]: Span, { series }: Trial): number {
-  const live = series.measures?.["live"];
-  return live === undefined ? 1 : mean(live.slice(from + 1, until + 1), Number) / live[0]!;
+  return liveShareDuring(series, (point) => Number(point > from && point <= until));
 }
 
 /** A round in the unit of a series' times. */
@@ -67,9 +69,7 @@ const unitsPerRound = ({ clock }: Scenario): number =>
 /** The whole trial, but not the calm after the model has reacted to a crash, or to a fault that happens once. */
 function periodicSpan(scenario: Scenario, time: readonly number[], startUpSteps: number): Span {
   const { outages = [] } = scenario.network.environment ?? {};
-  const hasCrash = outages.some(
-    ({ until, effect }) => until === null && EFFECTS[effect].stopsNodes,
-  );
+  const hasCrash = outages.some(isLastingCrash);
   const rounds = hasCrash || hasOneTimeFault(scenario) ? scenario.stop.neededRounds : undefined;
   const end = time[startUpSteps]! + (rounds ?? Infinity) * unitsPerRound(scenario);
   return [startUpSteps, time.findLastIndex((each) => each <= end + EPSILON)];

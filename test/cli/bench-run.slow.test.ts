@@ -187,6 +187,13 @@ it("times a burst as a whole, and misses a goal on its rate", async () => {
   expect(await textOf(goal)).toContain("missed, a burst has no rate; use bytesPerNode");
 });
 
+it("says what a node that is up pays for a burst", async () => {
+  // Each live node passes 3 updates on to 16 peers, in 308 bytes.
+  const burst = `${LOAD} --set updates=3 --set filter=exact --set fanout=16 --set compareEvery=0`;
+  const text = await textOf(["bench", "--run", `${burst} --crash 50%@0`]);
+  expect(Number(/a node sends ([\d.]+) KiB/.exec(text)![1])).toBeCloseTo((3 * 16 * 308) / 1024, 0);
+});
+
 it("shows what a full filter loses, and the setting that mends it", async () => {
   const load = `${LOAD} --set updatesPerRound=20 --set filterBits=512 --set filter=split-block,exact`;
   const text = await textOf(["bench", "--run", load]);

@@ -4,14 +4,15 @@
  */
 import { DETECTOR_MEASURES } from "../../protocols/shared/detector.js";
 import { growthAfter } from "../../protocols/shared/measure.js";
+import { sum } from "../../shared/statistics/sum.js";
 import { MS_PER_HOUR } from "../../shared/units.js";
 import { inClockUnit } from "../network/duration.js";
-import { EFFECTS } from "../settings/faults.js";
 import type { MeasuredRun } from "./common.js";
 import type { Series } from "./conditions.js";
 import type { Metrics } from "./counts.js";
+import { liveShareDuring } from "./live-share.js";
 import { trackedCount, trackedUptimeHours, type TrialSetting } from "./measures.js";
-import { ALARM_TOTALS, hasOneTimeFault } from "./totals.js";
+import { ALARM_TOTALS, hasOneTimeFault, isLastingCrash } from "./totals.js";
 
 /** Returns no values for other models. */
 export function alarmMetrics(
@@ -28,22 +29,37 @@ export function alarmMetrics(
   const metrics: Metrics = {};
   for (const [rate, total] of Object.entries(ALARM_TOTALS)) {
     const from = DETECTOR_MEASURES[rate]?.from;
-    if (from !== undefined) metrics[total] = (raw[from] ?? NaN) / tracked;
+    if (from !== undefined)
+      metrics[total] = (raw[from] ?? NaN) / tracked / liveShareOf(from, series);
     if (isOneTime && (rate in raw || (from !== undefined && run.clock.kind === "event")))
       metrics[rate] = null;
     else if (isLate && from !== undefined) {
       const hours = trackedUptimeHours({ series, isWeighted: true }, tracked, step);
       metrics[rate] = growthAfter(step, series.measures[from]) / hours;
       metrics["alarmHours"] = (series.time.at(-1)! - series.time[step]!) / MS_PER_HOUR;
-    }
+    } else if (isLate && raw[rate]) metrics[rate] = raw[rate] * pairRateFactor(step, series);
   }
   return metrics;
+}
+
+/** The share of the nodes that are up while this running total grows. */
+function liveShareOf(name: string, series: Series): number {
+  const totals = series.measures[name] ?? [];
+  return liveShareDuring(series, (point) => totals[point]! - totals[point - 1]!);
+}
+
+/** The false alarms of a pair of nodes after this step, as a multiple of their rate over the whole trial. */
+function pairRateFactor(step: number, { measures }: Series): number {
+  const { falseAlarms = [], pairsUp = [] } = measures;
+  const rateAfter = (from: number): number =>
+    growthAfter(from, falseAlarms) / sum(pairsUp.slice(from + 1));
+  return rateAfter(step) / rateAfter(0);
 }
 
 /** When the first fault begins that can cause alarms for as long as it lasts; 0 without one. A crash causes none. */
 function causeStart({ network, clock }: MeasuredRun): number {
   const starts = (network.environment?.outages ?? [])
-    .filter(({ effect, until }) => until !== null || !EFFECTS[effect].stopsNodes)
+    .filter((outage) => !isLastingCrash(outage))
     .map(({ from = { ms: 0 } }) => inClockUnit(from, clock));
   return starts.length === 0 ? 0 : Math.min(...starts);
 }

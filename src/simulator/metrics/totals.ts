@@ -4,7 +4,8 @@
  */
 import { isRumorModel } from "../../protocols/shared/kinds.js";
 import { inClockUnit } from "../network/duration.js";
-import type { MeasuredRun } from "./common.js";
+import { EFFECTS, type Effect } from "../settings/faults.js";
+import type { Fault, MeasuredRun } from "./common.js";
 
 export const ALARM_TOTALS: Readonly<Record<string, string>> = {
   falseAlarmsPerNodeHour: "falseAlarmsPerNode",
@@ -45,6 +46,10 @@ export function hasOneTimeFault({ network, clock }: MeasuredRun, end = Infinity)
   const ending = outages.filter(({ until, every }) => until !== null && !every);
   return [...partitions, ...ending].some(({ from }) => !from || inClockUnit(from, clock) < end);
 }
+
+/** An outage that stops its nodes for good. */
+export const isLastingCrash = ({ until, effect }: Fault & { readonly effect: Effect }): boolean =>
+  until === null && EFFECTS[effect].stopsNodes;
 
 /** The total in place of a rate that the settings alone rule out. Whether a stream has one shows only in its trials. */
 export function rateOrTotal(run: MeasuredRun, name: string): string {

@@ -126,7 +126,7 @@ it("times both sides over the base's loaded rounds, and judges the whole trial t
     return {
       elapsedMs: sum(model),
       kernelMs: { dedup: 0 },
-      loaded: { from, until: 4, bytesPerNode: 1, liveShare: 1 },
+      loaded: { from, until: 4, bytesPerNode: 1 },
       partMsByRound: { sampling: none, dedup: none, merkleDiff: none, merkleUpdate: none, model },
     };
   };

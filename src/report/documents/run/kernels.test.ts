@@ -127,7 +127,7 @@ it("writes the same figures into the docs", () => {
     return {
       ...trial,
       partMsByRound,
-      loaded: { from: 4, until: 7, bytesPerNode: 1, liveShare: 1, roundMs },
+      loaded: { from: 4, until: 7, bytesPerNode: 1, roundMs },
     };
   });
   const cells = accountIn(record).map(({ ms }) => ms.map((each) => each.toFixed(1)));

@@ -21,12 +21,12 @@ function costOf(timed: Timed) {
   const loaded = trials.flatMap((trial) => trial.loaded ?? []);
   const total = meanOf(timed, "bytesPerNode");
   const rate = meanOf(timed, "bytesPerNodeSecond");
-  const liveShare = span === "loaded round" ? mean(loaded, (each) => each.liveShare) : 1;
+  const liveShare = mean(trials, (trial) => trial.liveShare ?? 1);
   const bytes = {
     "loaded round": () => mean(loaded, ({ bytesPerNode }) => bytesPerNode),
     "mean round": () =>
-      rate === null ? total! / meanOf(timed, "rounds")! : (rate * periodMs) / MS_PER_S,
-    trial: () => total! + (meanOf(timed, "viewBytesPerNode") ?? 0),
+      rate === null ? total! / meanOf(timed, "rounds")! / liveShare : (rate * periodMs) / MS_PER_S,
+    trial: () => (total! + (meanOf(timed, "viewBytesPerNode") ?? 0)) / liveShare,
   }[span];
   const perSecond = span === "trial" ? 1 : MS_PER_S / periodMs;
   const kernels = pieces.filter((piece) => piece !== "model" && piece !== "whole");
