@@ -49,6 +49,8 @@ export interface Evidence extends Progress {
   readonly id: string;
   /** Rounds of the confirmation; empty when there was none. */
   readonly confirmRounds: readonly number[];
+  /** Whether a call is a trial of the simulator, which has its own test for a clear change. */
+  readonly isTrial?: boolean;
   /** Replaces the usual significance level of the test for a trial. */
   readonly trialLevel?: number | undefined;
 }

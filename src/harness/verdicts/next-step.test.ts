@@ -8,7 +8,7 @@ it.each<[string, number[], Partial<Progress>, quick: Step, exact: Step]>([
   ["an unedited row", [1], { agreesWithCounts: true }, "pass-unedited", "pass-unedited"],
   ["three close rounds", [-1, 0, 1], {}, "pass-within-tolerance", "measure"],
   ["a tenth more steps", [-1, 0, 1], { workGrowth: 0.1 }, "measure", "measure"],
-  ["a trial", [-1, 0, 1], { isTrial: true }, "measure", "measure"],
+  ["the floor of a trial", [-1, 0, 1], { floor: 0.05 }, "measure", "measure"],
   ["5 % is not ruled out", [-3, 0, 3], {}, "measure", "measure"],
   ["a steady 3 %", [2.9, 3, 3.1], {}, "measure", "measure"],
   ["just below the floor", [1.2, 1.8, 2.4], {}, "measure", "measure"],

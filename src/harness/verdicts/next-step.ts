@@ -21,8 +21,6 @@ export interface Progress {
   readonly rounds: readonly number[];
   /** The smallest change that counts: 0.02 is 2 %. */
   readonly floor: number;
-  /** Whether a call is a trial of a million nodes. It has its own test for a clear change, and no tolerance. */
-  readonly isTrial?: boolean;
   /** Whether the row ran no edited code, and its rounds agree with its equal counts. */
   readonly agreesWithCounts?: boolean;
   /** ln(head / base) of its counted steps. A row that has grown by more than the tolerance gets none. */
@@ -57,7 +55,7 @@ export function nextStep(row: Progress, { looks, tolerance = 0 }: StoppingRule):
   if (isLook && isEarly && pWithin(estimate, floor) <= SETTLED_P) return "pass-within-floor";
 
   const hasGrown = (row.workGrowth ?? 0) > Math.log1p(tolerance);
-  const isTolerant = tolerance > row.floor && row.isTrial !== true && !hasGrown;
+  const isTolerant = tolerance > row.floor && !hasGrown;
   const bound = isTolerant ? Math.log1p(tolerance) : floor;
   const { roundsMin, level } = TOLERANCE_TEST;
   // Before the first full look, an estimate just below the floor may still become a regression.

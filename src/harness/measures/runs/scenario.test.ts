@@ -32,7 +32,7 @@ function rowsFor(base: Edit, head: Edit, affordableRounds = Infinity, confirmsOn
     sources: { base: { root: "", args: [] }, head: { root: "", args: [] } },
     seed: 1,
     floor: 0,
-    floorOf: () => 0,
+    floorOf: () => 0.02,
     signal: new AbortController().signal,
     rule: { seed: 1, looks: [4, 8, 14, 20], clearLevel: clearLevelOf(TIMED_ROWS_MAX) },
     scenarioCount: 1,
@@ -89,6 +89,8 @@ it.each([
   ["a third longer", 4, 101, "regressed", "regressed"],
   ["a third longer, which the model gains", 4, 100, "advisory", "passed"],
   ["twice as long, which the model gains", 6.1, 100, "regressed", "regressed"],
+  ["3 % longer", 3.09, 100.09, "regressed", "regressed"],
+  ["1 % longer", 3.03, 100.03, "equivalent", "passed"],
   ["as long", 3, 100, "equivalent", "passed"],
 ])("judges a small kernel that takes %s", async (_, sampling, elapsedMs, state, ending) => {
   const rows = await samplingRows(sampling, elapsedMs);
