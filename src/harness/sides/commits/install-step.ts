@@ -65,7 +65,7 @@ function checkLockfileFolder(top: string, folder: string): void {
 /** Two installs of Yarn 1 that fetch the same package damage its cache, so each waits for the last. */
 let lastOfYarn1: Promise<unknown> = Promise.resolve();
 
-function inTurn(run: () => Promise<void>): Promise<void> {
+function afterLastOfYarn1(run: () => Promise<void>): Promise<void> {
   const done = lastOfYarn1.then(run);
   lastOfYarn1 = done.catch(() => undefined);
   return done;
@@ -96,7 +96,7 @@ export async function runInstallStep(
   }
   const run = () => runStep(line, { ...options, env: { ...options.env, ...variablesOf(line) } });
   try {
-    await (line.startsWith("yarn install") ? inTurn(run) : run());
+    await (line.startsWith("yarn install") ? afterLastOfYarn1(run) : run());
   } finally {
     for (const { file } of filtered) fs.renameSync(aside(file), file);
   }
