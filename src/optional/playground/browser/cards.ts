@@ -5,6 +5,7 @@
 import { parseAddress } from "../../../report/playground/address.js";
 import { make, prefersReducedMotion } from "../../../browser/dom.js";
 import type { Reply } from "./jobs.js";
+import { WASM_COMPARISON } from "./menu.js";
 import { Painter } from "./painter.js";
 import { placeholderRace } from "./race.js";
 import { isEnd, Runner } from "./runner.js";
@@ -57,7 +58,7 @@ export const CARDS: readonly Card[] = [
   {
     title: "WASM against TypeScript",
     text: "Peer sampling, Bloom dedup and Merkle diffing, timed on this device.",
-    address: "replica-sync&nodes=20000&set=updates=24&loss=0.1&backend=both",
+    address: WASM_COMPARISON,
   },
 ];
 

@@ -1,5 +1,8 @@
 /** The featured runs in the playground's menu. All other models are available through its search box. */
 
+/** The address that times WASM against TypeScript. The start page shows it too. */
+export const WASM_COMPARISON = "replica-sync&nodes=20000&set=updates=24&loss=0.1&backend=both";
+
 /** Menu entries by group. Each address is a URL fragment for a run that takes only seconds. */
 export const MENU: Readonly<
   Record<string, readonly (readonly [title: string, address: string])[]>
@@ -27,7 +30,7 @@ export const MENU: Readonly<
     ["Anti-entropy", "anti-entropy&nodes=500"],
     ["Dynamo", "dynamo-kv&nodes=20"],
     ["Scuttlebutt, as in Quickwit", "chitchat&nodes=30"],
-    ["WASM against TypeScript", "replica-sync&nodes=20000&set=updates=24&loss=0.1&backend=both"],
+    ["WASM against TypeScript", WASM_COMPARISON],
   ],
   "Peer-to-peer networks": [
     ["An Ethereum block", "ethereum-consensus&nodes=1000&latency=cities"],
