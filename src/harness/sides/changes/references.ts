@@ -8,12 +8,13 @@ import type { SideFolder } from "../../project/folder.js";
 import { importKey, MODULE } from "./log.js";
 
 /**
- * A relative path in quotes, as the group `path`. Two more groups describe its surroundings:
+ * A relative path in quotes, as the group `path`. Three more groups describe its surroundings:
+ * - `load` matches if the path is imported or required.
  * - `call` matches if the path follows a parenthesis, as in import("./a.js").
  * - `open` matches if the path is open-ended, as in "./locales/" + name and `./locales/${name}`.
  */
 const QUOTED_PATH =
-  /(?<call>\(\s*)?["'`](?<path>\.\.?(?:\/[^"'`$\n]*)?)(?:(?<open>\$\{|["'`]\s*\+)|["'`])/g;
+  /(?<load>\b(?:require|import|from)\s*)?(?<call>\(\s*)?["'`](?<path>\.\.?(?:\/[^"'`$\n]*)?)(?:(?<open>\$\{|["'`]\s*\+)|["'`])/g;
 /** A call of import() or require() with anything but a relative path. It has a `name` unless that is computed. */
 const OTHER_CALL =
   /(?<![.$\w]|function\s)(?:import|(?:__)?require)\s*\(\s*(?![\s)]|["'`]\.)(?:["'`](?<name>[^"'`$\n]+)["'`]\s*[,)])?/g;
@@ -111,14 +112,19 @@ export class References {
 
   /** Finds the files that a match of QUOTED_PATH in `script` may stand for. */
   #ofPath(match: RegExpMatchArray, script: string): Reference {
-    const { call, path = "", open } = match.groups!;
+    const { load, call, path = "", open } = match.groups!;
     const isInCall = call !== undefined;
     // The path from the top of the repository. The top itself becomes "", with which every path starts.
     const target = posix.join(posix.dirname(script), path).replace(/^\.\/$/, "");
     // An open-ended path may mean any file that starts with it.
     if (open !== undefined && path.includes("/"))
       return { isInCall, files: this.#startingWith(target) };
-    return { isInCall, files: this.#byStem.get(stemOf(target)) ?? [] };
+    // The folder of a package stands for its entry, as in require("..").
+    const manifest = posix.join(target, "package.json");
+    const isPackage = load !== undefined && this.#allFiles.has(manifest);
+    const main = isPackage && (mappingIn(this.#textOf(manifest) ?? "")?.["main"] ?? "index");
+    const paths = typeof main === "string" ? [target, posix.join(target, main)] : [target];
+    return { isInCall, files: paths.flatMap((each) => this.#byStem.get(stemOf(each)) ?? []) };
   }
 
   /** An installed package stands for no file of the repository, and a workspace package for all its scripts. */

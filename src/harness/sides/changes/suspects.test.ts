@@ -90,6 +90,8 @@ it("suspects code and documents that the row may load in a later call", async ()
 it.each([
   ['import("#rare")', ["src/rare.js"]],
   ['require("member")', ["member/a.js"]],
+  ['require("..")', ["src/other.js"]],
+  ['path.split("..")', []],
   ['import("@/alias")', ["member/a.js", "src/other.js", "src/rare.js"]],
   ["require(name)", ["member/a.js", "src/other.js", "src/rare.js"]],
   ['require("installed/a"), import("node:fs"), require("loaded")', []],
@@ -97,7 +99,10 @@ it.each([
 ])("suspects what %s may load", async (call, wanted) => {
   const side = (text: string): string => {
     const folder = folderWith({
-      "package.json": JSON.stringify({ imports: { "#*": { default: "./src/*.js" } } }),
+      "package.json": JSON.stringify({
+        main: "src/other.js",
+        imports: { "#*": { default: "./src/*.js" } },
+      }),
       "src/a.js": call,
       "node_modules/installed/a.js": "",
       ...all(["member/a.js", "src/rare.js", "src/other.js", "test/a.js", "README.md"], text),
