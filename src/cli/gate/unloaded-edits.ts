@@ -1,11 +1,12 @@
 /**
  * Finds the changed files that no benchmark loads. They may be the input of a build, so they lead to one if the project
- * has one. Otherwise the answer names them.
+ * has one. If a benchmark that cannot be loaded may reach them, the gate ends. Otherwise the answer names them.
  */
+import { join } from "node:path";
 import type { FileUse } from "../../harness/sides/changes/log.js";
 import { ownProtocols } from "../../harness/measures/exact/behaviour.js";
 import type { Target } from "../../harness/measures/timing/row.js";
-import { isBinary, isCodeFile, isNativeSource } from "../../harness/project/built.js";
+import { isBinary, isCodeFile, isNativeSource, isSourceCode } from "../../harness/project/built.js";
 import type { Sides } from "../../harness/project/names.js";
 import { planOf } from "../../harness/project/scripts/plan.js";
 import { pathsNamedBy, scenarioArguments } from "../../harness/project/simulated-files.js";
@@ -94,6 +95,40 @@ export async function findUnloadedEdits(
     ...(isPartial && { isPartial }),
   };
   return { unloaded, unmeasured };
+}
+
+/**
+ * A file that was left out must not hide a change that only it could have measured.
+ * @param targets they carry the edits that they have missed
+ * @throws LoadFailure with that file's error
+ */
+export async function checkFailedLoads(
+  targets: readonly Target[],
+  comparison: Comparison,
+): Promise<void> {
+  const { leftOut, sides, options } = comparison;
+  const failed = leftOut.filter(({ failure }) => failure !== undefined);
+  if (failed.length === 0 || options.only !== undefined || options.shard !== undefined) return;
+  const changes = await changesIn(comparison);
+  const isBench = isBenchmarkOf(failed.map(({ file }) => file));
+  const loaded = new Set(targets.flatMap(({ use }) => [...(use?.loaded ?? [])]));
+  const missed = new Set(targets.flatMap(({ known }) => known?.unmeasured?.files ?? []));
+  const edits = changes
+    .edited()
+    .filter((edit) => isSourceCode(edit) || isCodeFile(edit))
+    .filter((edit) => changes.isProjectFile(edit, isBench));
+  for (const { file, failure } of failed) {
+    const { reached, mayLoadAnyScript } = changes.reachedFrom([join(sides.head.root, file)]);
+    const hidden = edits.filter((edit) =>
+      reached.has(edit)
+        ? missed.has(edit) || !loaded.has(edit)
+        : missed.has(edit) && mayLoadAnyScript,
+    );
+    if (hidden.length === 0) continue;
+    const lack = `no other benchmark was seen to run changed code in ${firstInWords(hidden)}`;
+    failure!.message = `${printable(lack)}, and ${failure!.message}`;
+    throw failure!;
+  }
 }
 
 function needsBuild(files: readonly string[], targets: readonly Target[]): NeedsBuild {

@@ -1,7 +1,14 @@
 /** A command that the gate prints gives the verdict, and so does a budget that the builds have used up. */
 import { expect, it } from "vitest";
 import { sample } from "../../sample.js";
-import { benchOf, needsIsolation, PROTECTIONS, Repository, skipStages } from "../repository.js";
+import {
+  benchOf,
+  needsIsolation,
+  PROTECTIONS,
+  Repository,
+  skipStages,
+  withoutNamespaces,
+} from "../repository.js";
 
 skipStages("usage", "check");
 
@@ -67,4 +74,35 @@ it("gives a scenario one round after the builds have used up the budget", async 
   repository.commit({ "a.bench.yaml": "name: a\nprotocol: push\nnodes: 300" });
   const { record } = await repository.gate("--base=HEAD~1", "--budget=1s", "--build=sleep 1");
   expect(record.rows.find(({ metric }) => metric === "round")?.rounds).toHaveLength(1);
+});
+
+it("gives no verdict on a change that only a file which cannot be loaded reaches", async () => {
+  const inThread = (input: string): string => `const { Bench } = require("tinybench");
+    const { spin } = require("..");
+    new Bench().add(${input}.name, spin);`;
+  const repository = new Repository({
+    "package.json": JSON.stringify({
+      type: "module",
+      main: "lib.js",
+      scripts: { bench: "node bench/all.cjs" },
+    }),
+    "lib.js": spin(1000),
+    "unused.js": spin(1000),
+    "bench/all.cjs": `const { Worker } = require("node:worker_threads");
+      new Worker(__dirname + "/thread.cjs", { workerData: { name: "spin" } });`,
+    "bench/thread.cjs": inThread('require("node:worker_threads").workerData'),
+    "bench/other.js": benchOf({ join: "() => lib.join('a', 'b')" }, "node:path"),
+  });
+  Object.assign(repository.env, withoutNamespaces());
+  repository.commit({ "unused.js": spin(3000) });
+  expect((await repository.hearsay(...COUNT)).code).toBe(0);
+
+  repository.commit({ "lib.js": spin(3000) });
+  const { code, stderr } = await repository.hearsay(...COUNT);
+  const cause = /in lib\.js, and "bench\/thread\.cjs" cannot be loaded: .*TypeError.*other input/;
+  expect([code, stderr]).toEqual([2, expect.stringMatching(cause)]);
+
+  repository.commit({ "bench/thread.cjs": inThread('{ name: "spin" }') });
+  const followed = await repository.hearsay(...COUNT, "--base=HEAD~2", "--no-script");
+  expect(followed.code, followed.stderr).toBe(1);
 });

@@ -10,6 +10,8 @@ export interface LeftOut {
   readonly isRefused?: true | undefined;
   /** How to run it. */
   readonly remedy?: string;
+  /** Set if it cannot be loaded. A gate that needs the file ends with this error. */
+  readonly failure?: Error | undefined;
 }
 
 export const NO_FILE_LEFT = "no benchmark is left to measure";

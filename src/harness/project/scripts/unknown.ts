@@ -44,7 +44,9 @@ export interface UnknownLaunch {
   readonly choices?: readonly string[];
 }
 
-const BY_HAND = "Set its variables in your shell, and pass --no-script";
+/** A program that starts the file may also give it arguments, messages or a thread's data. */
+const BY_HAND =
+  "Set its variables in your shell, write any other input into the file, and pass --no-script";
 const OMITS = "--no-script omits all settings of scripts";
 /** Such a command may change the variables of later ones. So may one whose name only a shell knows. */
 const CHANGES_VARIABLES =

@@ -24,7 +24,7 @@ export class LoadFailure extends InputError {
   missed: readonly string[] = [];
 }
 
-/** The files that hearsay has added by itself. One that cannot be loaded is left out. */
+/** The files that hearsay has added by itself. One that cannot be loaded is left out, unless a gate needs it. */
 export interface AddedFiles {
   readonly files: readonly string[];
   /** Set while a build is still possible. It may supply what a file lacks, so any failure to load then counts. */
@@ -60,10 +60,8 @@ type Note = (line: string) => void;
 
 interface FolderListing {
   readonly benches: ReadonlyMap<string, ListedBench>;
-  /** For each file that cannot be loaded, the reason. */
-  readonly failures: ReadonlyMap<string, string>;
-  /** For such a file, `LoadFailure.missed`. */
-  readonly missed: ReadonlyMap<string, readonly string[]>;
+  /** For each file that cannot be loaded, the error. */
+  readonly failures: ReadonlyMap<string, LoadFailure>;
   /** For each file that hearsay does not run, the words that follow its name. */
   readonly refusals: ReadonlyMap<string, string>;
   /** The files that loaded, but declare no benchmark. */
@@ -91,9 +89,9 @@ export async function declaredSuites(
   const { head: headList, base: baseList } = await listBoth({ base, head }, patterns, read, added);
   checkLoaded(withoutAddedFailures(headList, added, note), note);
   if (added.mayBuild && baseList.failures.size > 0) checkLoaded(baseList, note);
-  for (const [suite, reason] of baseList.failures) {
+  for (const [suite, { cause }] of baseList.failures) {
     if (!headList.failures.has(suite))
-      note(`${shown(suite)} cannot be loaded in the base: ${reason}`);
+      note(`${shown(suite)} cannot be loaded in the base: ${cause as string}`);
   }
   const lines = [...headList.benches.values()].flatMap(({ suite, notes }) =>
     notes.map((line) => `${shown(suite)}: ${line}`),
@@ -110,7 +108,9 @@ export async function declaredSuites(
     [headList.refusals.keys(), "hearsay does not support its tool or its set-up"],
     [headList.empty, EMPTY],
   ] as const;
-  for (const [files, cause] of causes) for (const file of files) added.onLeftOut?.({ file, cause });
+  for (const [files, cause] of causes)
+    for (const file of files)
+      added.onLeftOut?.({ file, cause, failure: headList.failures.get(file) });
   return [...ids].map((id): DeclaredBenchmark => {
     const inBase = baseList.benches.get(id);
     const inHead = headList.benches.get(id);
@@ -172,31 +172,21 @@ function withoutAddedFailures(
   added: AddedFiles,
   note: Note,
 ): FolderListing {
-  const failures = [...listing.failures];
-  const own = failures.filter(([suite]) => !added.files.includes(suite));
+  const own = [...listing.failures].filter(([suite]) => !added.files.includes(suite));
   if (own.length > 0) return { ...listing, failures: new Map(own) };
   if (added.mayBuild || listing.benches.size === 0) return listing;
-  for (const [suite, reason] of failures) {
-    const [path] = listing.missed.get(suite)!;
+  for (const { message, missed } of listing.failures.values()) {
+    const [path] = missed;
     const lack = path === undefined ? "" : `; commits lack your ignored ${pathLabel(path)}`;
-    note(`left out: ${shown(suite)} cannot be loaded: ${reason}${lack}`);
+    note(`left out: ${message}${lack}`);
   }
   return { ...listing, failures: new Map() };
 }
 
 /** Throws if a file failed to load. A file for an unsupported tool only gets a note, if there are other benchmarks. */
-function checkLoaded(
-  { benches, failures, missed, refusals, empty }: FolderListing,
-  note: Note,
-): void {
-  const [firstFailure] = failures;
-  if (firstFailure !== undefined) {
-    const [suite, reason] = firstFailure;
-    // V8's natives, such as %OptimizeFunctionOnNextCall, are a syntax error without the flag.
-    const advice = reason.includes("token '%'") ? "; try --node-flag=--allow-natives-syntax" : "";
-    const failure = new LoadFailure(`${shown(suite)} cannot be loaded: ${reason}${advice}`);
-    throw Object.assign(failure, { missed: missed.get(suite) ?? [] });
-  }
+function checkLoaded({ benches, failures, refusals, empty }: FolderListing, note: Note): void {
+  const [firstFailure] = failures.values();
+  if (firstFailure !== undefined) throw firstFailure;
   const lines = [...refusals].map(([suite, words]) => `${shown(suite)} ${words}`);
   if (benches.size === 0 && lines.length > 0) throw new InputError(lines[0]);
   for (const line of lines) note(`left out: ${line}`);
@@ -253,8 +243,7 @@ async function listFolder(
   added: readonly string[] = [],
 ): Promise<FolderListing> {
   const benches = new Map<string, ListedBench>();
-  const failures = new Map<string, string>();
-  const missed = new Map<string, readonly string[]>();
+  const failures = new Map<string, LoadFailure>();
   const refusals = new Map<string, string>();
   const empty: string[] = [];
   // An added runner may only repeat the tasks of files that are listed themselves, so it comes after them.
@@ -286,10 +275,7 @@ async function listFolder(
       if (error instanceof TrialFailure) {
         throw new TrialFailure(`${shown(suite)} could not be loaded: ${error.message}`);
       }
-      const [reason] = (error as Error).message.split("\n");
-      missed.set(suite, (error as Partial<LoadFailure>).missed ?? []);
-      const { doubt } = appliedLaunch({ root, suite });
-      failures.set(suite, doubt ? `${reason}; ${doubt}` : reason!);
+      failures.set(suite, failureOf(root, suite, error as Partial<LoadFailure>));
     }
   }
   throwIfStopped();
@@ -297,5 +283,15 @@ async function listFolder(
   const isHelper = (suite: string): boolean =>
     !BENCH_FILE.test(suite) &&
     withRows.values().some((file) => importedFiles(file).includes(join(root, suite)));
-  return { benches, failures, missed, refusals, empty: empty.filter((suite) => !isHelper(suite)) };
+  return { benches, failures, refusals, empty: empty.filter((suite) => !isHelper(suite)) };
+}
+
+/** Its `cause` is the message without the file's name. */
+function failureOf(root: string, suite: string, error: Partial<LoadFailure>): LoadFailure {
+  const [reason = ""] = error.message!.split("\n");
+  // V8's natives, such as %OptimizeFunctionOnNextCall, are a syntax error without the flag.
+  const advice = reason.includes("token '%'") && "try --node-flag=--allow-natives-syntax";
+  const cause = [reason, appliedLaunch({ root, suite }).doubt, advice].filter(Boolean).join("; ");
+  const failure = new LoadFailure(`${shown(suite)} cannot be loaded: ${cause}`);
+  return Object.assign(failure, { cause, missed: error.missed ?? [] });
 }
