@@ -126,7 +126,11 @@ describe("bad names", () => {
 
   it("records of two kinds make a report with a section each, but no CSV", async () => {
     const cwd = emptyFolder();
-    const records = Object.values(COMMANDS).map((args) => ran(...args, ...JSON_ALONE).stdout);
+    const records = Object.values(COMMANDS).map((args) => {
+      const reports = join(ran(...args).cwd, "reports");
+      const name = readdirSync(reports).find((each) => each.endsWith(".json"))!;
+      return readFileSync(join(reports, name), "utf8");
+    });
     writeFileSync(join(cwd, "both.json"), `[${records.join(",")}]`);
     const { stdout } = await hearsayHere(["report", "both.json", "--md"], cwd);
     expect(stdout).toMatch(/^# 2 reports\n/);

@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { benchOf, Repository } from "../repository.js";
+import { benchOf, Repository, skipStages } from "../repository.js";
+
+skipStages("check");
 
 const lib = (passes: number): string => `import { size } from "./bench/size.js";
 export function spin() { let n = 0; for (let i = 0; i < ${passes} * size; i++) n ^= i; return n; }`;
