@@ -130,7 +130,7 @@ async function linesOf(protocol: Protocol, nodes: number): Promise<string[]> {
 const FILE = "first-sentences.txt";
 const texts: string[] = [];
 
-it.each(sample(protocols, 5).map((protocol) => [protocol.id, protocol] as const))(
+it.each(sample(protocols, 2).map((protocol) => [protocol.id, protocol] as const))(
   "%s",
   async (id, protocol) => {
     const text = [id, ...(await linesOf(protocol, 3)), ...(await linesOf(protocol, 100)), ""].join(

@@ -4,8 +4,9 @@ import { MENU } from "../../src/optional/playground/browser/menu.js";
 import { parseAddress } from "../../src/report/playground/address.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
+import { sample } from "../sample.js";
 
-it.each(Object.values(MENU).flat())("%s has an answer", async (_, address) => {
+it.each(sample(Object.values(MENU).flat(), 6))("%s has an answer", async (_, address) => {
   const { name, flags } = parseAddress(address);
   const words = flags.flatMap(([flag, value]) => [`--${flag}`, value]);
   const { code, stdout } = await hearsayHere(

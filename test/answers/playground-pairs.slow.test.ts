@@ -25,16 +25,19 @@ async function play(address: string) {
   return { film, record };
 }
 
-it.each(Object.values(MENU).flat())("%s draws a node down while it is down", async (_, address) => {
-  const small = `${address.replace(/&(crash|backend)=[^&]*/g, "")}&nodes=16`;
-  const isInMs =
-    (await (await readCommand(parseAddress(small))).resolved.build()).clock.kind === "event";
-  const [from, until, unit] = isInMs ? [2000, 7000, "ms"] : [2, 7, ""];
-  const { film } = await play(`${small}&crash=3@${from}${unit}..${until}${unit}`);
-  const isDown = film.states.map((states) => states[3] === STATE.down);
-  const changes = film.times.filter((_time, at) => isDown[at] !== (isDown[at - 1] ?? false));
-  expect(changes).toEqual([from, until]);
-});
+it.each(sample(Object.values(MENU).flat(), 6))(
+  "%s draws a node down while it is down",
+  async (_, address) => {
+    const small = `${address.replace(/&(crash|backend)=[^&]*/g, "")}&nodes=16`;
+    const isInMs =
+      (await (await readCommand(parseAddress(small))).resolved.build()).clock.kind === "event";
+    const [from, until, unit] = isInMs ? [2000, 7000, "ms"] : [2, 7, ""];
+    const { film } = await play(`${small}&crash=3@${from}${unit}..${until}${unit}`);
+    const isDown = film.states.map((states) => states[3] === STATE.down);
+    const changes = film.times.filter((_time, at) => isDown[at] !== (isDown[at - 1] ?? false));
+    expect(changes).toEqual([from, until]);
+  },
+);
 
 describe("a pinned run", () => {
   const RUMORS = ["push", "pull", "push-pull", "flood", "rumor-mongering"];

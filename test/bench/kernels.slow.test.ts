@@ -16,6 +16,7 @@ import { rowOf } from "../../bench/kernels/row.js";
 import { kernelBenches } from "../../bench/kernels/suite.js";
 import { workspace } from "../../src/kernels/backend/workspace.js";
 import { addGuards } from "../models/transcript.js";
+import { sample } from "../sample.js";
 
 /** The minimum number of distinct inputs in a call. An id, a key or a leaf has at most 16 bytes. */
 const INPUTS_MIN = 64;
@@ -105,7 +106,12 @@ describe("benches of kernels", () => {
     expect(arms).toHaveLength(3);
   });
 
-  it.each(kernelBenches.map((bench) => [bench.id, bench] as const))("%s", async (_, bench) => {
+  it.each(
+    sample(
+      kernelBenches.map((bench) => [bench.id, bench] as const),
+      30,
+    ),
+  )("%s", async (_, bench) => {
     const row = await measureRow(bench, bench.sizes[0]!, { ...UNTIMED, natives });
     expect(benchRowSchema.parse(row)).toEqual(row);
     // The branch predictor would learn a repeated input. A batch is one operation over many inputs.

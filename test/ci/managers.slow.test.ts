@@ -77,7 +77,7 @@ const PNPMS = [11, 12].map((major): Manager => ({
 }));
 const MANAGERS: readonly Manager[] = [
   { title: "npm", name: "npm", range: "*", files: {} },
-  ...sample([...PNPMS, YARN_4, YARN_1], 1),
+  ...sample([...PNPMS, YARN_4, YARN_1], 0),
 ];
 
 /** A compiler with bad habits. It needs the file that its install script makes, as a native add-on does. */

@@ -20,6 +20,7 @@ import { runGitlab, runGitlabPipeline } from "./gitlab.js";
 import { runWorkflow, type Event, type World } from "./runner.js";
 import { startService, TOKEN } from "./services.js";
 import { installStub, makeWorld, writeProgram, type WorldSettings } from "./worlds.js";
+import { sample } from "../sample.js";
 
 type Files = Readonly<Record<string, string | object>>;
 
@@ -99,7 +100,7 @@ async function results(world: World, workflow: Workflow): Promise<Record<string,
 }
 
 describe("GitHub", () => {
-  it.each([{}, { action: "owner/hearsay@v1" }])(
+  it.each(sample([{}, { action: "owner/hearsay@v1" }], 1))(
     "installs, builds and comments in a pnpm workspace: %j",
     async (flags) => {
       const name = "hearsay-packages-my-lib";
@@ -128,7 +129,7 @@ describe("GitHub", () => {
     },
   );
 
-  it.each([{}, { action: "owner/hearsay@v1" }])(
+  it.each(sample([{}, { action: "owner/hearsay@v1" }], 1))(
     "passes --run and --no-isolate on as text: %j",
     async (flags) => {
       const run = ["replica-sync --nodes 1e5", `./a --set name="it's: #$(touch pwned)" \\ \`x\``];

@@ -323,19 +323,24 @@ describe("hearsay/vitest", () => {
 });
 
 describe("bad input", () => {
-  it.each([
-    ["bench gone.bench.js", /"gone.bench.js" matches no file/],
-    ["compare . . --suite /x.bench.js", /--suite must be a relative path/],
-    ["compare . . --suite throws.js", /"throws.js" cannot be loaded: no luck/],
-    [
-      "compare . b --suite x.bench.js",
-      /two folders or two tasks, but "." is a folder and "b" is not/,
-    ],
-    [
-      "compare a z --suite x.bench.js",
-      /no benchmark has both of the tasks "a" and "z"; the available tasks are "a", "b"/,
-    ],
-  ])("%s", (command, message) => {
+  it.each(
+    sample(
+      [
+        ["bench gone.bench.js", /"gone.bench.js" matches no file/],
+        ["compare . . --suite /x.bench.js", /--suite must be a relative path/],
+        ["compare . . --suite throws.js", /"throws.js" cannot be loaded: no luck/],
+        [
+          "compare . b --suite x.bench.js",
+          /two folders or two tasks, but "." is a folder and "b" is not/,
+        ],
+        [
+          "compare a z --suite x.bench.js",
+          /no benchmark has both of the tasks "a" and "z"; the available tasks are "a", "b"/,
+        ],
+      ],
+      2,
+    ),
+  )("%s", (command, message) => {
     const cwd = project({
       "throws.js": "throw new Error('no luck');",
       "x.bench.js": `import { Bench } from "tinybench"; new Bench().add("a", () => 1).add("b", () => 1);`,

@@ -6,6 +6,7 @@ import { protocols } from "../../src/protocols/registry.js";
 import { withCapacity } from "../../src/simulator/engine/plan/prepare.js";
 import { scenarioOf } from "../../src/simulator/scenario/resolve.js";
 import { checkedBackend } from "./checked-backend.js";
+import { sample } from "../sample.js";
 
 const runChecked = await checkedBackend();
 
@@ -33,16 +34,18 @@ async function harsh(protocol: string): Promise<InlineOptions> {
   };
 }
 
-it.each(protocols.map(({ id }) => id))(
-  "%s stays within its memory under loss, a partition and crashes",
-  async (id) => {
-    const options = await harsh(id);
-    const { rounds } = await withCapacity((capacity) =>
-      Promise.resolve(runChecked({ ...options, capacity }, 1)),
-    );
-    expect(rounds).toBeGreaterThan(0);
-  },
-);
+it.each(
+  sample(
+    protocols.map(({ id }) => id),
+    12,
+  ),
+)("%s stays within its memory under loss, a partition and crashes", async (id) => {
+  const options = await harsh(id);
+  const { rounds } = await withCapacity((capacity) =>
+    Promise.resolve(runChecked({ ...options, capacity }, 1)),
+  );
+  expect(rounds).toBeGreaterThan(0);
+});
 
 it("finds a list whose length is left over from an earlier message", async () => {
   const entries = "assembly/runtime/stages/entries.ts";

@@ -11,6 +11,7 @@ import { compileWasm, wasmBackend } from "../../src/kernels/backend/wasm.js";
 import { createMemory } from "../../src/shared/memory/memory.js";
 import { findProtocol, protocols } from "../../src/protocols/registry.js";
 import { smallExecutor } from "./small-trial.js";
+import { sample } from "../sample.js";
 
 const NODES = 60;
 /** When about half of the nodes know the rumor. */
@@ -42,7 +43,7 @@ function runPush(
 }
 
 describe("the digest", () => {
-  it.each(protocols)(
+  it.each(sample(protocols, 12))(
     "$id: changes with the seed, and is equal for the same seed",
     async (protocol) => {
       const executor = await smallExecutor(protocol, { network: { lossRatio: 0.1 } });

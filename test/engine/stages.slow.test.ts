@@ -17,6 +17,7 @@ import { runScenario } from "../../src/runs/run-scenario.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { readCases, scenarioOf } from "../cases/run-case.js";
 import { smallScenario } from "./small-trial.js";
+import { sample } from "../sample.js";
 
 const module = compileWasm();
 
@@ -261,7 +262,12 @@ describe("short tables and steady nodes", () => {
 });
 
 // Steps that write the words of a message after their next message would differ here.
-it.each(protocols.map(({ id }) => id))("%s gives the same in batches", async (id) => {
+it.each(
+  sample(
+    protocols.map(({ id }) => id),
+    12,
+  ),
+)("%s gives the same in batches", async (id) => {
   for (const each of readCases(id).slice(0, 2)) {
     const scenario = { ...(await scenarioOf(id, each)), observe: true };
     expect(outcome(await run(scenario, "wasm"))).toEqual(outcome(await run(scenario, "plain")));

@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import type { SweepRecord } from "../../src/records/sweep/record.js";
 import { hearsay } from "../cli/hearsay.js";
 import { digestsOf, EXACT, meanIn, projectWith, recordOf } from "./project.js";
+import { sample } from "../sample.js";
 
 const RUN = "--nodes 60 --max-rounds 14 --trials 2 --backend wasm";
 
@@ -21,15 +22,18 @@ it("every clock and timer advances by 200 ms in a round", async () => {
   const expected = await run(byClock("200 * round"));
   expect(meanIn(expected, "acceptedAgain")).toBeGreaterThan(0);
   expect(JSON.stringify(expected)).toContain("a round lasts 200 ms");
-  for (const source of [
-    byClock("now()", "const { now } = Date;"),
-    byClock("new Date()"),
-    byClock("performance.now()"),
-    byClock("1000 * process.uptime()"),
-    byClock("Number(hrtime.bigint()) / 1e6", 'import { hrtime } from "node:process";'),
-    BY_INTERVAL,
-    EXACT.replace(".add(id)", ".add(id) && setTimeout(() => sets[node].delete(id), 400)"),
-  ])
+  for (const source of sample(
+    [
+      byClock("now()", "const { now } = Date;"),
+      byClock("new Date()"),
+      byClock("performance.now()"),
+      byClock("1000 * process.uptime()"),
+      byClock("Number(hrtime.bigint()) / 1e6", 'import { hrtime } from "node:process";'),
+      BY_INTERVAL,
+      EXACT.replace(".add(id)", ".add(id) && setTimeout(() => sets[node].delete(id), 400)"),
+    ],
+    3,
+  ))
     expect(digestsOf(await run(source)), source).toEqual(digestsOf(expected));
 });
 
@@ -68,10 +72,15 @@ it("an interval from the import fires only in trials", () => {
   expect(code).toBe(0);
 });
 
-it.each([
-  ["mjs", "export default"],
-  ["cjs", "module.exports ="],
-])("the files of a sweep share neither timers nor a module in .%s", async (type, exporting) => {
+it.each(
+  sample(
+    [
+      ["mjs", "export default"],
+      ["cjs", "module.exports ="],
+    ],
+    1,
+  ),
+)("the files of a sweep share neither timers nor a module in .%s", async (type, exporting) => {
   const source = byClock("clock.ms", `import clock from "./clock.${type}"; clock.step += 100;`);
   const cwd = projectWith({
     [`clock.${type}`]: `const clock = { ms: 0, step: 0 }; ${exporting} clock;

@@ -81,7 +81,7 @@ describe("the load", () => {
     }
   });
 
-  it.for(["push", "push --latency 20ms", "replica-sync", "replica-sync --latency 20ms"])(
+  it.for(sample(["push", "push --latency 20ms", "replica-sync", "replica-sync --latency 20ms"], 1))(
     "of uniform peers is that of chance, on any backend and workers, and changes no digest: %s",
     async (model) => {
       const run = async (flags: string) => {
@@ -102,13 +102,18 @@ describe("the load", () => {
     },
   );
 
-  it.for([
-    "run replica-sync --set sampling=network,./s.mjs",
-    "tune replica-sync --set sampling=network,./s.mjs --least bytesPerNode",
-    "run replica-sync --network scale-free --selection uniform,degree",
-    "run push-pull --network scale-free --selection uniform,degree",
-    "run pair.yaml",
-  ])("is in the headline, and nothing is marked as better: %s", async (line) => {
+  it.for(
+    sample(
+      [
+        "run replica-sync --set sampling=network,./s.mjs",
+        "tune replica-sync --set sampling=network,./s.mjs --least bytesPerNode",
+        "run replica-sync --network scale-free --selection uniform,degree",
+        "run push-pull --network scale-free --selection uniform,degree",
+        "run pair.yaml",
+      ],
+      2,
+    ),
+  )("is in the headline, and nothing is marked as better: %s", async (line) => {
     const folder = projectWith({
       "s.mjs": SAME_START,
       "pair.yaml": `name: pair
@@ -133,7 +138,7 @@ scenarios:
 });
 
 describe("a sampler file", () => {
-  it.for(["--loss 0.1 --crash 20%@3..6", "--latency 20ms --crash 20%@600ms..1s"])(
+  it.for(sample(["--loss 0.1 --crash 20%@3..6", "--latency 20ms --crash 20%@600ms..1s"], 1))(
     "runs with a filter, zones and faults, alike on both backends: %s",
     async (flags) => {
       const folder = projectWith({

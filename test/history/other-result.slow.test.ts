@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import { benchOf, Repository, skipStages } from "../gate/repository.js";
 import { filesOf } from "./team.js";
+import { sample } from "../sample.js";
 
 skipStages("usage", "check");
 
@@ -25,12 +26,17 @@ it.each([
   },
 );
 
-it.each([
-  ["other", 4, []],
-  ["a/parse", 0, []],
-  ["other", 4, ["--push", "HEAD~"]],
-  ["a/parse", 0, ["--push", "HEAD~"]],
-])(
+it.each(
+  sample(
+    [
+      ["other", 4, []],
+      ["a/parse", 0, []],
+      ["other", 4, ["--push", "HEAD~"]],
+      ["a/parse", 0, ["--push", "HEAD~"]],
+    ],
+    2,
+  ),
+)(
   "another result than a named reference's, with an accept entry for %s, exits with %i (%j)",
   async (benchmark, exit, push) => {
     const bench = {

@@ -13,7 +13,7 @@ describe.each(names)("%s", (name) => {
   // Samples of one size are equal, so each relation begins at another variant.
   const first = 3 * names.indexOf(name);
   const turned = [...variants.slice(first), ...variants.slice(0, first)];
-  const chosen = sample(turned, name === "a shifted fault" ? 1 : 4);
+  const chosen = sample(turned, name === "a shifted fault" ? 1 : 2);
 
   it.each(chosen.map((variant) => [variant.label, variant] as const))(
     "%s",

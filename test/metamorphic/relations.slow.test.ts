@@ -31,7 +31,7 @@ describe.each(
     .filter(({ id }) => isFull || relation !== intervals || !COSTLY.includes(id));
   // Samples of one size are equal, so each relation begins at another model.
   const turned = [...fitting.slice(index), ...fitting.slice(0, index)];
-  const chosen = sample(turned, relation === intervals || relation === finerTick ? 1 : 4);
+  const chosen = sample(turned, relation === intervals || relation === finerTick ? 1 : 2);
   it.each(chosen.map((protocol) => [protocol.id, protocol] as const))("%s", (__, protocol) =>
     expectRelation(relation, protocol),
   );

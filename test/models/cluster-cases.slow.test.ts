@@ -101,14 +101,19 @@ describe("SWIM with a sample of tracked nodes, and with all of them", () => {
   const ALARMS = "falseAlarmsPerNodeHour";
 
   // The figures that must be printed. Any other may be withheld.
-  it.each<[Partial<PlainSwim>, string[]]>([
-    [{ crashed: 100 }, [BYTES, ALARMS]],
-    [{ lossRatio: 0.01 }, [BYTES, ALARMS]],
-    [{ lossRatio: 0.05 }, [ALARMS]],
-    [{ lossRatio: 0.1 }, [BYTES]],
-    [{ cutOff: 333 }, [BYTES]],
-    [{ cutOff: 3 }, [BYTES]],
-  ])("agree within a fifth for %j", async (faults, printed) => {
+  it.each(
+    sample<[Partial<PlainSwim>, string[]]>(
+      [
+        [{ crashed: 100 }, [BYTES, ALARMS]],
+        [{ lossRatio: 0.01 }, [BYTES, ALARMS]],
+        [{ lossRatio: 0.05 }, [ALARMS]],
+        [{ lossRatio: 0.1 }, [BYTES]],
+        [{ cutOff: 333 }, [BYTES]],
+        [{ cutOff: 3 }, [BYTES]],
+      ],
+      2,
+    ),
+  )("agree within a fifth for %j", async (faults, printed) => {
     const cluster = { ...calm, ...faults };
     const { periods, suspicionPeriods, lossRatio, crashed, cutOff } = cluster;
     const { metrics } = await trialOf({

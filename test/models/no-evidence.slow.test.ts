@@ -54,7 +54,7 @@ async function outcomeOf(protocol: Protocol, settings: Partial<ScenarioSettings>
   return { metrics: trial.metrics, measures, met };
 }
 
-describe.each(protocols)("$id", (protocol) => {
+describe.each(sample(protocols, 15))("$id", (protocol) => {
   it("has no time and no figure per delivery when every node is isolated", async () => {
     const partition = [1, 2, 3, 4, 5].map((node) => `${node}@0`);
     const { metrics, measures, met } = await outcomeOf(protocol, { nodes: 6, partition });
@@ -162,7 +162,7 @@ it.each(
         "of the heartbeats never reach all nodes",
       ],
     ],
-    3,
+    2,
   ),
 )("says why %s is not met", async (goal, settings, reason) => {
   const content = await runOf({ ...settings, goals: [goal] });

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { sum } from "../../src/shared/statistics/sum.js";
 import { recordOf, scenarioOf, type Settings } from "../answers/inline.js";
+import { sample } from "../sample.js";
 
 const trialsOf = async (settings: Settings) => (await recordOf(settings)).arms[0]!.trials;
 const trialOf = async (settings: Settings) => (await trialsOf({ ...settings, trials: 1 }))[0]!;
@@ -14,17 +15,22 @@ function expectNear(value: number, expected: number, tolerance: number): void {
   expect(Math.abs(value / expected - 1), `${value} against ${expected}`).toBeLessThan(tolerance);
 }
 
-it.each<Settings>([
-  { protocol: "cassandra-gossip", trials: 8 },
-  { preset: "quickwit", trials: 16 },
-  { preset: "akka", trials: 8 },
-  { protocol: "phi-accrual", trials: 12 },
-  { protocol: "redis-cluster", trials: 8 },
-  { protocol: "ring-kv", trials: 8 },
-  { protocol: "swim-basic", trials: 100 },
-  { preset: "consul-lan", trials: 60 },
-  { protocol: "metallb-memberlist", trials: 60 },
-])("%j notices a crash at time 0 as soon as a later one", async (cluster) => {
+it.each(
+  sample<Settings>(
+    [
+      { protocol: "cassandra-gossip", trials: 8 },
+      { preset: "quickwit", trials: 16 },
+      { preset: "akka", trials: 8 },
+      { protocol: "phi-accrual", trials: 12 },
+      { protocol: "redis-cluster", trials: 8 },
+      { protocol: "ring-kv", trials: 8 },
+      { protocol: "swim-basic", trials: 100 },
+      { preset: "consul-lan", trials: 60 },
+      { protocol: "metallb-memberlist", trials: 60 },
+    ],
+    2,
+  ),
+)("%j notices a crash at time 0 as soon as a later one", async (cluster) => {
   const timeOf = (at: number) => meanOf("allKnow", { ...cluster, nodes: 10, crash: [`1@${at}s`] });
   expectNear(await timeOf(0), await timeOf(30), 0.08);
 });

@@ -1,3 +1,3 @@
 import { reproduces } from "./reproduces.js";
 
-reproduces("reductions", "quick", 10);
+reproduces("reductions", "quick", 5);

@@ -9,13 +9,13 @@ import { isFull, sample } from "../sample.js";
 
 /**
  * One test per case; a case that is for reference only has none, unless its source shows them.
- * @param count size of the sample, for a source whose cases take seconds each
+ * @param count size of the sample. The nightly run has every case
  * @param isWanted chooses cases by their parameters
  */
 export function reproduces(
   id: string,
   usual: Effort = "normal",
-  count = Infinity,
+  count = 3,
   isWanted: (parameters: Readonly<Record<string, unknown>>) => boolean = () => true,
 ): void {
   const effort = isFull ? "full" : usual;

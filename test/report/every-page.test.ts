@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findChromium, launch, openFile, setFolds } from "./browser.js";
 import { disagreements, readCharts } from "./chart-parts.js";
 import { PAGE_KINDS, writePage } from "./every-page.js";
+import { sample } from "../sample.js";
 
 const executable = findChromium();
 if (executable === undefined)
@@ -70,7 +71,7 @@ function printFaults(paper: typeof PAPER): string[] {
   );
 }
 
-describe.skipIf(executable === undefined).each(PAGE_KINDS)("%s", (kind) => {
+describe.skipIf(executable === undefined).each(sample(PAGE_KINDS, 8))("%s", (kind) => {
   let page: Page;
   let folder: string;
   beforeAll(async () => {

@@ -82,7 +82,7 @@ const files = {
 const CHECKED = [
   "demo",
   "hostile",
-  ...sample(["many", "suite", "pair", "partial", "empty"], 2),
+  ...sample(["many", "suite", "pair", "partial", "empty"], 1),
 ] as const;
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -158,14 +158,17 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     },
   );
 
-  it.each(["demo", "partial"] as const)("axe finds nothing in the %s page", async (name) => {
-    const { page } = await shown(name);
-    await setFolds(page, true);
-    for (const colorScheme of ["light", "dark"] as const) {
-      await page.emulateMedia({ colorScheme });
-      expect(await axeViolations(page), colorScheme).toEqual([]);
-    }
-  });
+  it.each(sample(["demo", "partial"] as const, 1))(
+    "axe finds nothing in the %s page",
+    async (name) => {
+      const { page } = await shown(name);
+      await setFolds(page, true);
+      for (const colorScheme of ["light", "dark"] as const) {
+        await page.emulateMedia({ colorScheme });
+        expect(await axeViolations(page), colorScheme).toEqual([]);
+      }
+    },
+  );
 
   it.each(["demo", "suite", "pair"] as const)(
     "shows question, answer and first chart on the first screen of the %s page",

@@ -188,7 +188,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
   const untimed = Object.values(MENU)
     .flat()
     .filter(([, address]) => !address.includes("backend"));
-  it.each([["loss", "push&nodes=2000&loss=0.2"] as const, ...sample(untimed, 2)])(
+  it.each([["loss", "push&nodes=2000&loss=0.2"] as const, ...sample(untimed, 0)])(
     "has the figures of the command that it prints: %s",
     async (_, address) => {
       await open(address);
@@ -223,15 +223,20 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     );
   });
 
-  it.each([
-    "push&nodes=1",
-    "psuh",
-    "push&set=fanot=2",
-    "push&loss=<b>1</b>",
-    "push&network=a.csv",
-    "push&node=5",
-    "push&fanout=3",
-  ])("has the message of the terminal for %s", async (address) => {
+  it.each(
+    sample(
+      [
+        "push&nodes=1",
+        "psuh",
+        "push&set=fanot=2",
+        "push&loss=<b>1</b>",
+        "push&network=a.csv",
+        "push&node=5",
+        "push&fanout=3",
+      ],
+      3,
+    ),
+  )("has the message of the terminal for %s", async (address) => {
     const { stderr } = await hearsay(runOf(address));
     expect(await open(address)).toBe(stderr.trim().replace(/\s+/g, " "));
   });
@@ -246,19 +251,18 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await page.getByRole("button", { name: title, exact: true }).click();
   };
 
-  it.each(["pull --nodes 100 -loss 0.5", "pull --set fanout=2 fanout=3", "pull --nodes"])(
-    "refuses the typed command %s as the terminal does, and runs the next one",
-    async (args) => {
-      await open("push&nodes=20&trials=1");
-      await type(`hearsay run ${args}`);
-      expect(await page.getAttribute(".pg", "data-state")).toBe("failed");
-      expect((await hearsay(`run ${args}`)).stderr).toContain(await sentence());
-      expect(await hash()).toBe("push&nodes=20&trials=1");
-      await type("npx hearsay run --json pull --nodes=30 --trials 1");
-      expect(await hash()).toBe("pull&nodes=30&trials=1");
-      expect(await page.textContent(".pg-digest code")).toMatch(/^[\da-f]{16}$/);
-    },
-  );
+  it.each(
+    sample(["pull --nodes 100 -loss 0.5", "pull --set fanout=2 fanout=3", "pull --nodes"], 1),
+  )("refuses the typed command %s as the terminal does, and runs the next one", async (args) => {
+    await open("push&nodes=20&trials=1");
+    await type(`hearsay run ${args}`);
+    expect(await page.getAttribute(".pg", "data-state")).toBe("failed");
+    expect((await hearsay(`run ${args}`)).stderr).toContain(await sentence());
+    expect(await hash()).toBe("push&nodes=20&trials=1");
+    await type("npx hearsay run --json pull --nodes=30 --trials 1");
+    expect(await hash()).toBe("pull&nodes=30&trials=1");
+    expect(await page.textContent(".pg-digest code")).toMatch(/^[\da-f]{16}$/);
+  });
 
   it("keeps the conditions when the menu changes the protocol", async () => {
     await open("etcd&nodes=5&crash=0@1s&trials=1");
@@ -317,27 +321,40 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await hash()).toBe("push&nodes=2000&crash=0@2..5&crash=0@9&trials=1");
   });
 
-  it.each([
-    ["pull&vs=push&vs=set=fanout=3", /from push with fanout 3 to pull with fanout 1 /],
-    [
-      "push&crash=3@1&vs=crash=3@2",
-      /from node 3 down after 2\srounds to node 3 down after 1\sround /,
-    ],
-    [
-      "push&loss=0.5&crash=3@1&vs=loss=&vs=crash=",
-      /0\s% loss and no fault to 50\s% loss and node 3/,
-    ],
-    ["push&latency=10&period=1s&loss=0.1&vs=period=2s&vs=loss=", /period 2\ss to .*period 1\ss/],
-  ])("names all that differs in the headline of %s", async (address, headline) => {
+  it.each(
+    sample(
+      [
+        ["pull&vs=push&vs=set=fanout=3", /from push with fanout 3 to pull with fanout 1 /],
+        [
+          "push&crash=3@1&vs=crash=3@2",
+          /from node 3 down after 2\srounds to node 3 down after 1\sround /,
+        ],
+        [
+          "push&loss=0.5&crash=3@1&vs=loss=&vs=crash=",
+          /0\s% loss and no fault to 50\s% loss and node 3/,
+        ],
+        [
+          "push&latency=10&period=1s&loss=0.1&vs=period=2s&vs=loss=",
+          /period 2\ss to .*period 1\ss/,
+        ],
+      ],
+      1,
+    ),
+  )("names all that differs in the headline of %s", async (address, headline) => {
     await open(`${address}&nodes=200`);
     expect(await sentence()).toMatch(headline);
   });
 
-  it.each([
-    ["etcd&nodes=5&crash=0@1s&crash=1@1s&crash=2@1s", "990ms", "1s"],
-    ["cometbft&nodes=3&crash=0@100ms", "90ms", "100ms"],
-    ["push&nodes=20&crash=0@3&partition=50%@0&max-rounds=2000", "2", "3"],
-  ])("draws a node down from its crash on, in the long trial of %s", async (run, before, from) => {
+  it.each(
+    sample(
+      [
+        ["etcd&nodes=5&crash=0@1s&crash=1@1s&crash=2@1s", "990ms", "1s"],
+        ["cometbft&nodes=3&crash=0@100ms", "90ms", "100ms"],
+        ["push&nodes=20&crash=0@3&partition=50%@0&max-rounds=2000", "2", "3"],
+      ],
+      1,
+    ),
+  )("draws a node down from its crash on, in the long trial of %s", async (run, before, from) => {
     const hintAt = async (moment: string): Promise<string | null> => {
       await open(`${run}&trials=1&at=${moment}`);
       await page.locator(".pg-canvas canvas").blur();

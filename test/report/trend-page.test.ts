@@ -20,6 +20,7 @@ import {
 } from "./browser.js";
 import { HOSTILE_TEXTS, lcg } from "./fixture.js";
 import { trendPage } from "./trend-fixture.js";
+import { sample } from "../sample.js";
 
 describe("trendContent", () => {
   it("reports what changed, where, and how to find the commit", () => {
@@ -226,29 +227,34 @@ describe.skipIf(executable === undefined)("the page", () => {
     );
   });
 
-  it.each([360, 1440])("draws one chart per row with its table at %i px", async (width) => {
-    const file = join(folder, "trend.html");
-    writeFileSync(
-      file,
-      trendPage(["bloom/insert/wasm", "merkle/build/wasm", "random/words/ts"], 40),
-    );
-    const { page, requests, complaints } = await openFile(browser, file, {
-      viewport: { width, height: 900 },
-      colorScheme: width === 360 ? "dark" : "light",
-    });
-    const canvases = await drawnCanvases(page);
-    const ids = ["trend", "figure"].flatMap((name) => [1, 2, 3].map((place) => `${name}-${place}`));
-    expect(canvases.map(({ id }) => id)).toEqual(ids);
-    for (const canvas of canvases) {
-      expect(canvas).toMatchObject({ isInside: true });
-      expect(canvas.drawnShare, canvas.id).toBeGreaterThan(0.004);
-      expect(await page.locator(`#${canvas.id}-data tbody tr`).count()).toBe(
-        canvas.id.startsWith("trend") ? 40 : 41,
+  it.each(sample([360, 1440], 1))(
+    "draws one chart per row with its table at %i px",
+    async (width) => {
+      const file = join(folder, "trend.html");
+      writeFileSync(
+        file,
+        trendPage(["bloom/insert/wasm", "merkle/build/wasm", "random/words/ts"], 40),
       );
-    }
-    expect(await sidewaysPixels(page)).toBe(0);
-    expect(await axeViolations(page)).toEqual([]);
-    expect([...requests, ...complaints]).toEqual([]);
-    await page.context().close();
-  });
+      const { page, requests, complaints } = await openFile(browser, file, {
+        viewport: { width, height: 900 },
+        colorScheme: width === 360 ? "dark" : "light",
+      });
+      const canvases = await drawnCanvases(page);
+      const ids = ["trend", "figure"].flatMap((name) =>
+        [1, 2, 3].map((place) => `${name}-${place}`),
+      );
+      expect(canvases.map(({ id }) => id)).toEqual(ids);
+      for (const canvas of canvases) {
+        expect(canvas).toMatchObject({ isInside: true });
+        expect(canvas.drawnShare, canvas.id).toBeGreaterThan(0.004);
+        expect(await page.locator(`#${canvas.id}-data tbody tr`).count()).toBe(
+          canvas.id.startsWith("trend") ? 40 : 41,
+        );
+      }
+      expect(await sidewaysPixels(page)).toBe(0);
+      expect(await axeViolations(page)).toEqual([]);
+      expect([...requests, ...complaints]).toEqual([]);
+      await page.context().close();
+    },
+  );
 });

@@ -32,7 +32,7 @@ import { renderPage } from "../../src/report/formats/render-page.js";
 import { partsOf } from "../../src/report/documents/wasm/parts.js";
 import { htmlFaults } from "./valid-html.js";
 import { axeViolations, drawnCanvases, findChromium, launch, openFile, sidewaysPixels } from "./browser.js"; // prettier-ignore
-import { isFull } from "../sample.js";
+import { isFull, sample } from "../sample.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-wasm-"));
 /** Each sample of each start is a process. */
@@ -276,10 +276,15 @@ describe("the page", () => {
   });
   afterAll(() => browser?.close());
 
-  it.skipIf(executable === undefined).each([
-    [360, "dark"],
-    [1280, "light"],
-  ] as const)("draws its charts at %i px, %s", async (width, colorScheme) => {
+  it.skipIf(executable === undefined).each(
+    sample(
+      [
+        [360, "dark"],
+        [1280, "light"],
+      ] as const,
+      1,
+    ),
+  )("draws its charts at %i px, %s", async (width, colorScheme) => {
     const file = join(folder, "wasm-all.html");
     const { page, requests, complaints } = await openFile(browser, file, {
       viewport: { width, height: 900 },

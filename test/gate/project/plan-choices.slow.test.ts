@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { packageRoot } from "../../../src/shared/artifacts.js";
-import { onlyInFull } from "../../sample.js";
+import { onlyInFull, sample } from "../../sample.js";
 import {
   benchOf,
   keepStages,
@@ -85,10 +85,15 @@ it("in CI, does not pass changed code whose script it cannot follow", async () =
   expect((await row("--no-script")).flaws).toBeUndefined();
 });
 
-it.for([
-  ["left.txt", 1],
-  ["notes.txt", 3],
-] as const)(
+it.for(
+  sample(
+    [
+      ["left.txt", 1],
+      ["notes.txt", 3],
+    ] as const,
+    1,
+  ),
+)(
   "builds without what the first attempt got or wrote, such as %s",
   async ([written, checkouts], context) => {
     needsIsolation(context);

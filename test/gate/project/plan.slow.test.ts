@@ -92,7 +92,7 @@ function repositoryOf(base: Files, head: Files = {}): Repository {
   return repository;
 }
 
-it.each(sample(CASES, 3))("does not run %s", async (_, base, head, exitCode, flag) => {
+it.each(sample(CASES, 2))("does not run %s", async (_, base, head, exitCode, flag) => {
   const repository = repositoryOf(base, head);
   const database = new DatabaseSync(repository.env["DATABASE"]!);
   onTestFinished(() => database.close());

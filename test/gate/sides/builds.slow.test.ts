@@ -81,14 +81,14 @@ async function gate({ files, source, output, versions }: Kind, state: string) {
 const casesOf = (...states: string[]) =>
   KINDS.flatMap((kind) => states.map((state) => ({ ...kind, state })));
 
-it.each(sample(casesOf("--no-build", "--build=exit 0"), 4))(
+it.each(sample(casesOf("--no-build", "--build=exit 0"), 2))(
   "a stale $kind is undecided with $state",
   async (each) => {
     expect(await gate(each, each.state)).toEqual({ code: 3, isStale: true, build: undefined });
   },
 );
 
-it.for(sample(casesOf("ignored", "committed", "--build=npm run build"), 3))(
+it.for(sample(casesOf("ignored", "committed", "--build=npm run build"), 1))(
   "a $kind measures the change: $state",
   async (each, context) => {
     const chosen = each.state.startsWith("--") ? undefined : "npm run build";
@@ -109,7 +109,7 @@ const withBuild = (scripts: object, more: Files = {}): Repository =>
     ...more,
   });
 
-it.for(["lib/main.js", "main.txt"])(
+it.for(sample(["lib/main.js", "main.txt"], 1))(
   "builds for %s, whatever its output is called",
   async (source, context) => {
     needsIsolation(context);

@@ -536,7 +536,7 @@ describe("a run that differs from the project's own", () => {
       scripts({ bench: `DB=test node ${FILE}` }),
     ],
   ];
-  it.for(sample(DIFFERENT, 4))("reaches no server: %s", async ([cause, files, head], context) => {
+  it.for(sample(DIFFERENT, 2))("reaches no server: %s", async ([cause, files, head], context) => {
     const { repository, cleared } = await projectOf(files, head);
     const { code, stderr } = await repository.hearsay(...GATE, "--no-isolate");
     expect([code, cleared()], stderr).toEqual([2, []]);

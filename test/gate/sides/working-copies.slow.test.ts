@@ -224,10 +224,19 @@ it("a write does not reach a workspace's installed package", async () => {
   expect(notes).toBe("");
 });
 
-it.each([
-  ["data beyond the limit", "dump.bin", /warning: .* no room for .*dump\.bin \(5 GiB\)/],
-  ["an installed package", "node_modules/installed/saved", /linked, not copied: .*node_modules/],
-])(
+it.each(
+  sample(
+    [
+      ["data beyond the limit", "dump.bin", /warning: .* no room for .*dump\.bin \(5 GiB\)/],
+      [
+        "an installed package",
+        "node_modules/installed/saved",
+        /linked, not copied: .*node_modules/,
+      ],
+    ],
+    1,
+  ),
+)(
   "%s is named, and a program that changes it fails the command with --no-isolate",
   async (_, file, notice) => {
     const cwd = projectWith(["tinybench"], {

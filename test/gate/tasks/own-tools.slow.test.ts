@@ -75,16 +75,16 @@ const sorted = (states: Iterable<State>): State[] =>
   [...states].sort((a, b) => a.task.localeCompare(b.task));
 
 it.for([
-  ["tinybench@2", 8],
-  ["tinybench", 10],
-  ["vitest@4", 3],
-  ["vitest", 3],
-  ["benchmark", 6],
-  ["mitata", 3],
-  ["node:bench", 4],
+  ["tinybench@2", 40],
+  ["tinybench", 50],
+  ["vitest@4", 15],
+  ["vitest", 15],
+  ["benchmark", 30],
+  ["mitata", 15],
+  ["node:bench", 20],
 ] as const)("%s", async ([tool, count]) => {
   const random = new Random(`${testSeed} ${tool}`);
-  const files = times(isFull ? 5 * count : count, (at) => `case-${at}.bench.js`);
+  const files = times(isFull ? count : 1, (at) => `case-${at}.bench.js`);
   const texts = Object.fromEntries(files.map((file) => [file, generatedSuite(tool, file, random)]));
   texts[RELIANT] = reliantSuite(tool, RELIANT, random);
   files.push(RELIANT);

@@ -86,10 +86,15 @@ test("a task that already fails in the base gets a warning, and fails only --str
   expect((await gate(made, "--strict")).code).toBe(3);
 });
 
-test.for([
-  ["another shard's task runs", "() => lib.run()", 0],
-  ["no task runs", "() => lib.gone()", 4],
-] as const)("a shard leaves its old failures to the merge: %s", async ([, run, merged]) => {
+test.for(
+  sample(
+    [
+      ["another shard's task runs", "() => lib.run()", 0],
+      ["no task runs", "() => lib.gone()", 4],
+    ] as const,
+    1,
+  ),
+)("a shard leaves its old failures to the merge: %s", async ([, run, merged]) => {
   const made = new Repository({
     "a.bench.js": benchOf({ run }),
     "b.bench.js": benchOf({ rival: THROWS }),
@@ -108,7 +113,7 @@ test.for([
   expect(code, stderr).toBe(merged);
 });
 
-test.for(PROTECTIONS)(
+test.for(sample(PROTECTIONS, 1))(
   "%s, a refusal on both sides is no old failure",
   async (protection, context) => {
     await using server = createServer((_, reply) => reply.end()).listen(0, "127.0.0.1");

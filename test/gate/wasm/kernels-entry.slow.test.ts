@@ -18,6 +18,7 @@ import { ENTRIES } from "../../../tools/build/bundles.ts";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { ENGINES } from "../engines.js";
 import { projectWith } from "../project.js";
+import { sample } from "../../sample.js";
 
 const FILES = {
   "work.js": `import * as k from "hearsay/kernels";
@@ -124,7 +125,7 @@ it("bundles one Bloom filter into 65 KB gzipped, which runs outside the project"
   expect(output(emptyFolder(), [outfile])).toBe("true");
 });
 
-it.each(["esbuild", "vite"])(
+it.each(sample(["esbuild", "vite"], 1))(
   "gives the same bytes in every engine, with %s for browsers",
   async (bundler) => {
     const cwd = project();

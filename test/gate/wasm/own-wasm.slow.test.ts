@@ -46,16 +46,21 @@ function compared(...given: Parameters<typeof functionProject>) {
   return hearsay(["wasm", "f", "--only", "size", ...ONCE], { cwd });
 }
 
-it.each([...sample(FORMS, 1), ...sample(PACKAGES, 2)])("takes %s", (_, wasm, files) => {
+it.each([...sample(FORMS, 1), ...sample(PACKAGES, 1)])("takes %s", (_, wasm, files) => {
   const { code, stdout, stderr } = compared(wasm, { files });
   expect(code, stderr).toBe(0);
   expect(wasmRecordSchema.parse(JSON.parse(stdout)).size!.module.rawBytes).toBe(MODULE.length);
 });
 
-it.each([
-  ["require", "", 0],
-  ["import, if the inputs file has started that", 'import { start } from "two"; start();', 1],
-])("takes a package's entry for %s", (_, prologue, result) => {
+it.each(
+  sample(
+    [
+      ["require", "", 0],
+      ["import, if the inputs file has started that", 'import { start } from "two"; start();', 1],
+    ],
+    1,
+  ),
+)("takes a package's entry for %s", (_, prologue, result) => {
   const exports = { import: "./index.mjs", require: "./index.cjs" };
   const cwd = projectWith([], {
     "node_modules/two/package.json": JSON.stringify({ exports }),
@@ -218,10 +223,15 @@ it.each([
   expect(wasmRecordSchema.parse(JSON.parse(stdout)).function!.memory!.growthBytes! > 0).toBe(leaks);
 });
 
-it.each([
-  [1, "", "afterCall"],
-  [2, "__wbg_hasher_free", "free()"],
-])("finds a leak that only size %i has, in a module with the name “%s”", (size, name, remedy) => {
+it.each(
+  sample(
+    [
+      [1, "", "afterCall"],
+      [2, "__wbg_hasher_free", "free()"],
+    ],
+    1,
+  ),
+)("finds a leak that only size %i has, in a module with the name “%s”", (size, name, remedy) => {
   const customSection = [0, name.length + 1, name.length, ...Buffer.from(name)];
   const cwd = projectWith([], {
     "f/glue.js": `const module = new WebAssembly.Module(Uint8Array.of(${[...MODULE, ...customSection].join()}));
