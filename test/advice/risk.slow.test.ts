@@ -145,7 +145,8 @@ it("misses a pause that causes an alarm in a few of a hundred trials", async () 
   expect(content.goals[0]!.at).toMatch(/^\d+ alarms? in \d+ pauses$/);
 });
 
-it("weighs needless elections against the time of a real one", async () => {
+it("weighs needless elections against the time of a real one", async (context) => {
+  onlyInFull(context);
   writeFileSync(
     join(folder, "madeup.csv"),
     "host,pause_ms\nmadeup-1,300\nmadeup-1,2500\nmadeup-2,2600\n",
@@ -235,7 +236,8 @@ it.each(
   expect(ms > 3500 && ms < 6500).toBe(cause === undefined || cause.endsWith("majority"));
 });
 
-it("names the host and the failover in the terminal, and exits with 0 without --check", async () => {
+it("names the host and the failover in the terminal, and exits with 0 without --check", async (context) => {
+  onlyInFull(context);
   writeFileSync(join(folder, "nodes.txt"), clusterNodes(shardsOf("13 12 32")));
   const flags = ["--trials", "2", "--zones", "3", "-o", join(folder, "out")];
   const { code, stdout } = await hearsayHere(["advise", "nodes.txt", ...flags], folder);

@@ -8,7 +8,7 @@ import { runJob } from "../../src/optional/playground/worker/job.js";
 import { readCommand } from "../../src/optional/playground/worker/read.js";
 import { useModules } from "../../src/optional/playground/worker/stand-ins/wasm.js";
 import { parseAddress } from "../../src/report/playground/address.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 
 useModules({ kernels: compileWasm(), own: {} });
 const MODELS = Object.values(MENU)
@@ -47,9 +47,10 @@ describe("a pinned run", () => {
     ["nodes=16", [RUMORS, ["swim-basic", "redis-cluster"]]],
     ["nodes=16&latency=cities&crash=3@2s", [RUMORS, DETECTORS]],
   ];
-  it.each(sample(CONDITIONS, 1))(
+  it.for(CONDITIONS)(
     "with %s gives a verdict only among models that do the same work",
-    async (flags, groups) => {
+    async ([flags, groups], context) => {
+      onlyInFull(context);
       const records = [];
       for (const name of MODELS) records.push((await play(`${name}&${flags}`)).record);
       const compared = [];

@@ -142,7 +142,8 @@ describe.skipIf(process.platform !== "linux")("on Linux, the installed package",
     expect([code, text]).toEqual([0, expect.stringMatching(/^16,384 .*\d×/m)]);
   });
 
-  it("names an inlined function in a profile", () => {
+  it("names an inlined function in a profile", (context) => {
+    onlyInFull(context);
     const { run } = projectOf({
       "hash.js": `export function hash(bytes) {
           let sum = 7;
@@ -180,7 +181,8 @@ describe.skipIf(process.platform !== "linux")("on Linux, the installed package",
     expect(text).not.toMatch(/goes on|left out/);
   });
 
-  it("has only ways that reach the database under plain Node", () => {
+  it("has only ways that reach the database under plain Node", (context) => {
+    onlyInFull(context);
     const harmless = Object.entries(WAYS).filter(([, code]) => {
       const { run, isReached } = projectOf({ ".env": "", "way.js": HEAD + code });
       run(`${WEB_WORKERS} node way.js`);

@@ -189,7 +189,8 @@ describe("the packed file", () => {
 
   it.runIf(hasPostgres("the queue of the packed file"))(
     "has a queue that needs only pg",
-    async () => {
+    async (context) => {
+      onlyInFull(context);
       const server = await postgresServer();
       onTestFinished(() => server.remove());
       const queue = `--queue ${await server.database()}`;
@@ -264,7 +265,8 @@ export const wrong = () => runProtocol("push", { nodes: true });`,
     expect([arms.length, agreement.digestsEqual]).toEqual([2, true]);
   });
 
-  it("runs a node, and finds its bug from a test of vitest", () => {
+  it("runs a node, and finds its bug from a test of vitest", (context) => {
+    onlyInFull(context);
     link("vitest");
     expect(hearsay("new node counts").code).toBe(0);
     const ran = hearsay("run ./counts.node.ts --nodes 3 --trials 1 --no-report");

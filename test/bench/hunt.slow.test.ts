@@ -5,7 +5,7 @@ import type { HuntResult } from "../../src/optional/hunt/records/record.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { sample, testSeed } from "../sample.js";
+import { onlyInFull, sample, testSeed } from "../sample.js";
 
 /** @param line a command and its flags */
 async function check(file: string, line: string): Promise<HuntResult> {
@@ -37,7 +37,8 @@ it.each(sample([RAFT, SWIM, CRDT], 1))("%s keeps its laws without a switch", asy
 /** A hunt finds each of these within a few cases. */
 const EASY = ["deadNotContacted", "oldTimerKills", "gapSkipped"];
 
-it.each(sample(EASY, 1))("a hunt finds %s", async (name) => {
+it.for(EASY)("a hunt finds %s", async (name, context) => {
+  onlyInFull(context);
   const { file } = BUGS.find((bug) => bug.name === name)!;
   const result = await check(file, `hunt --cases 300 --seed 1 --fail-fast --set ${name}=1`);
   expect(result.failures).toMatchObject([{ repeats: true, isSmallest: true }]);

@@ -26,7 +26,7 @@ import { runGitlab, runGitlabPipeline } from "./gitlab.js";
 import { runAction, runWorkflow, type JobRun, type World } from "./runner.js";
 import { startService, TOKEN, type Service } from "./services.js";
 import { installStub, makeWorld, pullRequestEvent } from "./worlds.js";
-import { isFull, sample } from "../sample.js";
+import { isFull, onlyInFull, sample } from "../sample.js";
 
 const action = readYaml("action.yml") as Action;
 const workflow = readYaml("test/ci/shards.yml") as Workflow;
@@ -168,7 +168,8 @@ describe("a pull request on GitHub", () => {
     expect(log).not.toContain(TOKEN);
   });
 
-  it("fails where results differ, and reports it", async () => {
+  it("fails where results differ, and reports it", async (context) => {
+    onlyInFull(context);
     const { world } = makeWorld({ head: { digest: "other" } });
     const run = await runAction(world, { ...CHEAP, only: "one" });
     expect(run.result, run.log).toBe("failure");

@@ -9,7 +9,7 @@ import { parseTimingRecord, type TimingRecord } from "../../src/records/timing/r
 import { declaredSuites } from "../../src/harness/tasks/suites/list.js";
 import { projectWith } from "../gate/project.js";
 import { emptyFolder, hearsay } from "./hearsay.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 import { gitVariables } from "../git-environment.js";
 
 const QUICK = ["--rounds", "2", "--quads", "2", "--out", "out", "--no-report"];
@@ -208,7 +208,8 @@ describe("suites", () => {
     );
   });
 
-  it("whose results differ are not timed", () => {
+  it("whose results differ are not timed", (context) => {
+    onlyInFull(context);
     const suite = `import { Bench } from "tinybench";
       new Bench().add("a", () => 1, { digest: (r) => r }).add("b", () => 2, { digest: (r) => r });`;
     const cwd = project({ "x.bench.js": suite });

@@ -30,7 +30,8 @@ function blockRate(blockWords: number): number {
   return rate;
 }
 
-it("the built-in kernel as a file gives the built-in's digest and rate, on both backends and two workers", async () => {
+it("the built-in kernel as a file gives the built-in's digest and rate, on both backends and two workers", async (context) => {
+  onlyInFull(context);
   const folder = projectWith({
     "same.as.ts": `import { populationAddHashes } from "./assembly/kernels/bloom";
       export function addUnseen(rows: u32, bytes: u32, nodes: u32, ids: u32, count: u32, unseen: u32): void {
@@ -248,7 +249,8 @@ describe("a filter with its own state", () => {
     expect(await bytes("fixed.mjs")).toBeNull();
   });
 
-  it("has unknown memory if it fills a package's WebAssembly memory, which need not grow", async () => {
+  it("has unknown memory if it fills a package's WebAssembly memory, which need not grow", async (context) => {
+    onlyInFull(context);
     const writing = (at: string): string =>
       `import { words } from "./package.mjs"; ${EXACT.replace(".add(id)", `.add((words[${at}] = id))`)}`;
     const folder = projectWith({
@@ -290,7 +292,8 @@ describe("a filter with its own state", () => {
     expect([code, stderr]).toEqual([2, expect.stringMatching(/unknown for .*exact\.mjs/)]);
   });
 
-  it("gets the same random numbers for a seed, on both backends", async () => {
+  it("gets the same random numbers for a seed, on both backends", async (context) => {
+    onlyInFull(context);
     const folder = projectWith({
       "drops.mjs": EXACT.replace(
         "Boolean(sets[node].add(id))",
@@ -318,7 +321,8 @@ describe("without a false positive", () => {
     expect(stdout.replace(/\s+/g, " ")).toMatch(/exact\.mjs, the filters take too little memory/);
   });
 
-  it("the headline and the first chart take the first measure that differs", async () => {
+  it("the headline and the first chart take the first measure that differs", async (context) => {
+    onlyInFull(context);
     const cwd = projectWith({
       "brief.mjs": `${EXACT.replace("create(nodes) {", "$& setInterval(forget, 600);")}
         const forget = () => sets.forEach((set) => set.clear());`,

@@ -2,16 +2,17 @@
 import { expect, it } from "vitest";
 import { benchOf, Repository, skipStages } from "../gate/repository.js";
 import { filesOf } from "./team.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 
 skipStages("usage", "check");
 
-it.each([
+it.for([
   [8000, 1],
   [2000, 0],
-])(
+] as const)(
   "a push with another result and %i turns in place of 2,000 exits with %i",
-  async (turns, exit) => {
+  async ([turns, exit], context) => {
+    if (exit === 0) onlyInFull(context);
     const bench = {
       "a.bench.js": benchOf({ parse: "() => lib.parse(), { digest: (all) => all }" }),
     };

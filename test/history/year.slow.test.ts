@@ -169,7 +169,8 @@ it("warns again of a slowdown that comes back, unless its push accepts it", asyn
   ]);
 });
 
-it("leaves a reference in which a benchmark crashes", async () => {
+it("leaves a reference in which a benchmark crashes", async (context) => {
+  onlyInFull(context);
   const files = filesOf({ parse: { turns: 1000 }, scan: { turns: 1000 } });
   const crashing = String(files["lib.js"]).replace("return 1; }", 'throw new Error("broken"); }');
   const team = new Team({ ...files, "lib.js": crashing });

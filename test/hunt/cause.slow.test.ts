@@ -74,7 +74,8 @@ function started(args: readonly string[], cwd: string, env = {}): [ChildProcess,
   return [child, () => stripVTControlCharacters(text)];
 }
 
-it("docs/optional/debugging.md shows what its commands print, and its fix mends its case", async () => {
+it("docs/optional/debugging.md shows what its commands print, and its fix mends its case", async (context) => {
+  onlyInFull(context);
   const cwd = emptyFolder();
   const commands = commandsOf("docs/optional/debugging.md");
   const run = (part: RegExp) => hearsayHere(words(commands.find((line) => part.test(line))!), cwd);

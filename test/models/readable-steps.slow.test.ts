@@ -271,7 +271,7 @@ export function up(node: Node): u32 { return 1; }`;
 describe("the templates of hearsay new protocol", () => {
   const names = Object.keys(TEMPLATES);
   /** These are also compiled to WebAssembly, and their tests are run. */
-  const tested = sample(names, 1);
+  const tested = sample(names, 0);
   const page = readFileSync(join(packageRoot, "docs/simulate/your-protocols.md"), "utf8");
   const example = (file: string): string =>
     page.split(`\`\`\`ts\n// ${file}\n`)[1]!.split("```")[0]!;
@@ -289,7 +289,8 @@ describe("the templates of hearsay new protocol", () => {
     },
   );
 
-  it("have tests that pass, by the command of the README", () => {
+  it("have tests that pass, by the command of the README", (context) => {
+    onlyInFull(context);
     const readme = readFileSync(join(folder, "my-rumor", "README.md"), "utf8");
     const command = /^npx -c "(.*)"$/m
       .exec(readme)![1]!
@@ -457,7 +458,8 @@ it("takes no private function for a hook", async (context) => {
   expect(await digestWith("hook-names", names, {})).toEqual([digest, digest]);
 });
 
-it("delivers the messages of onStart and of the first turns in one order, with any number of workers", async () => {
+it("delivers the messages of onStart and of the first turns in one order, with any number of workers", async (context) => {
+  onlyInFull(context);
   // With a gauge, all nodes start before the first tick.
   const path = write("first-messages", {
     "protocol.ts": declaration(

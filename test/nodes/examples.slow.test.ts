@@ -1,20 +1,18 @@
 /** Runs the examples of docs/optional/typescript-nodes.md with their real packages, at small sizes. */
 import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, expect, it, type TestContext } from "vitest";
+import { expect, it, type TestContext } from "vitest";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { commandsOf, words } from "../cli/examples.js";
 import { emptyFolder, hearsay } from "../cli/hearsay.js";
 import { EXAMPLES, installExamples, recordOf, valuesOf } from "./project.js";
 import { onlyInFull } from "../sample.js";
 
-let installed: ReturnType<typeof installExamples>;
-beforeAll(() => void (installed = installExamples()), 150_000);
-
 const COMMANDS = commandsOf("docs/optional/typescript-nodes.md");
 
 /** A folder with the packages, and the file that the page's `new node` writes for this example. */
 function folderOf(example: string, { skip }: TestContext): string {
+  const installed = installExamples();
   if ("failure" in installed) return skip(`npm ci of docs/nodes failed: ${installed.failure}`);
   const cwd = emptyFolder();
   symlinkSync(installed.modules, join(cwd, "node_modules"), "junction");
@@ -29,6 +27,7 @@ function runOf(file: string): string {
 }
 
 it("swim finds a crash after its timeouts", async (context) => {
+  onlyInFull(context);
   const small = "--nodes 18 --trials 1 --max-rounds 45";
   const record = await recordOf(
     folderOf("swim", context),
@@ -53,6 +52,7 @@ it("gossipsub reaches all nodes in as many hops as the model, give or take one",
 });
 
 it("Yjs has one text after a partition, and not during it", async (context) => {
+  onlyInFull(context);
   const record = await recordOf(folderOf("yjs", context), `${runOf("./text.node.ts")} --trials 2`);
   for (const ms of valuesOf(record, "allHaveTheFinalText")) expect(ms).toBeGreaterThan(30_000);
   expect(valuesOf(record, "allHaveTheFinalTextAfterFault")).not.toContain(null);

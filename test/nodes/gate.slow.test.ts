@@ -60,7 +60,8 @@ it("fails a commit that loses a cork(), although the payload stays the same", as
   expect(code).toBe(1);
 });
 
-it("passes a commit that changes nothing in the cluster, and has compared each measure", async () => {
+it("passes a commit that changes nothing in the cluster, and has compared each measure", async (context) => {
+  onlyInFull(context);
   const { code, record } = await repository({ "notes.txt": "" }).gate(...FLAGS.slice(1));
   const rows = record.rows.filter(({ kind }) => kind === "cluster");
   expect(Object.fromEntries(rows.map(({ metric, verdict }) => [metric, verdict.state]))).toEqual({

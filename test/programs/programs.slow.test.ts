@@ -13,6 +13,7 @@ import { runProtocol } from "../../src/runs/run-protocol.js";
 import { runScenario } from "../../src/runs/run-scenario.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import { hearsayHere } from "../cli/in-process.js";
+import { onlyInFull } from "../sample.js";
 
 const file = (name: string): string => join(import.meta.dirname, `${name}.wasm`);
 const digests = ({ arms: variants }: RunRecord): string[] =>
@@ -91,7 +92,8 @@ it("replays the calls of a node without the trial, to time a message", async () 
   }
 });
 
-it("gives the same digest in C, Rust, Go and TypeScript", async () => {
+it("gives the same digest in C, Rust, Go and TypeScript", async (context) => {
+  onlyInFull(context);
   const written = await hearsayHere(["new", "program", "ts", "--from", "typescript"], folder);
   expect(written.stdout).toContain("asc node.ts -O --runtime incremental -o node.wasm");
   const compiler = createRequire(import.meta.url).resolve("assemblyscript/package.json");
@@ -156,7 +158,8 @@ describe("faults", () => {
     );
   });
 
-  it("are found by check, which prints the simplest case and repeats it", async () => {
+  it("are found by check, which prints the simplest case and repeats it", async (context) => {
+    onlyInFull(context);
     const fine = await hearsayHere(["check", file("watch"), "--cases", "3", "--seed", "3"], folder);
     expect(fine).toMatchObject({ code: 0, stderr: "" });
     const { code, stderr } = await hearsayHere(

@@ -33,7 +33,7 @@ import {
   suiteRecords,
   withLargePicture,
 } from "./fixture.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 import { kernelRecords } from "./kernel-fixture.js";
 import { csvText } from "../../src/report/formats/csv.js";
 import { runCsv } from "../../src/report/documents/run/exports/csv.js";
@@ -273,7 +273,8 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await step()).toBe(paused + 1);
   });
 
-  it("is reached by keyboard: charts read their points, the slider moves the picture", async () => {
+  it("is reached by keyboard: charts read their points, the slider moves the picture", async (context) => {
+    onlyInFull(context);
     const { page } = await shown("demo");
     await setFolds(page, true);
     const reached = new Set<string>();

@@ -29,7 +29,7 @@ import {
   sidewaysPixels,
   type Watched,
 } from "./browser.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 import { factTiles } from "../../src/report/facts.js";
 import { unescape } from "../../src/report/escape.js";
 
@@ -264,7 +264,8 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await page.textContent(".pg-digest code")).toMatch(/^[\da-f]{16}$/);
   });
 
-  it("keeps the conditions when the menu changes the protocol", async () => {
+  it("keeps the conditions when the menu changes the protocol", async (context) => {
+    onlyInFull(context);
     await open("etcd&nodes=5&crash=0@1s&trials=1");
     await choose("Push");
     await settled();
@@ -279,7 +280,8 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await sentence()).toMatch(/going from push to pull /i);
   });
 
-  it("leaves behind only the crashes that the chosen model cannot have", async () => {
+  it("leaves behind only the crashes that the chosen model cannot have", async (context) => {
+    onlyInFull(context);
     await open("swim-basic&nodes=20&trials=1");
     await type("hearsay run swim-basic --nodes 21 --loss 0.1 --crash 7@2s --trials 2");
     await choose("Push");
@@ -531,7 +533,8 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await report.page.context().close();
   });
 
-  it("starts a report's large run with fewer nodes, and with its sliders", async () => {
+  it("starts a report's large run with fewer nodes, and with its sliders", async (context) => {
+    onlyInFull(context);
     const record = await recordOf("replica-sync&nodes=100&trials=1");
     const large = {
       ...record,

@@ -27,7 +27,7 @@ import {
 import { HOSTILE_TEXTS } from "./fixture.js";
 import { timingRecord } from "./timing-fixture.js";
 import { htmlFaults } from "./valid-html.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 
 const GENERATED_AT = "2026-03-14T09:20:00.000Z";
 const PAGE_BYTES_MAX = 2_000_000;
@@ -152,7 +152,8 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     }
   });
 
-  it("walks rows by keyboard, and shows another row in detail", async () => {
+  it("walks rows by keyboard, and shows another row in detail", async (context) => {
+    onlyInFull(context);
     const { page } = await keepOpen(browser, files.large);
     await page.focus('canvas[data-chart="forest-1"]');
     await page.keyboard.press("ArrowDown");

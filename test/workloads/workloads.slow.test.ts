@@ -10,7 +10,7 @@ import { isolatedEnv } from "../../src/shared/git-env.js";
 import { words } from "../cli/examples.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { countedRecordOf, recordOf, valuesOf } from "../nodes/project.js";
-import { isFull, sample } from "../sample.js";
+import { isFull, onlyInFull, sample } from "../sample.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-workloads-"));
 cpSync(join(import.meta.dirname, "programs"), folder, { recursive: true });
@@ -161,7 +161,8 @@ describe("run", () => {
     ]);
   });
 
-  it("sweeps the load, and judges goals", async () => {
+  it("sweeps the load, and judges goals", async (context) => {
+    onlyInFull(context);
     const line = `run ${small("echo", "echo")} --rate 5,50 --time-limit 2 --trials 2 --no-report`;
     expect((await hearsay(`${line} --goal "operations >= 5"`)).code).toBe(0);
     expect((await hearsay(`${line} --goal "operations >= 500"`)).code).toBe(1);
@@ -270,7 +271,8 @@ describe("the time of spreading", () => {
     expect(text).toContain(reason);
   });
 
-  it.each(sample(["read-repair", "direct"], 1))("changes no count of %s", (program) => {
+  it.for(["read-repair", "direct"])("changes no count of %s", (program, context) => {
+    onlyInFull(context);
     const counts = (more: string) => {
       const record = countedRecordOf(folder, line(program, more));
       expect(first(record, "workPerNode")).toBeGreaterThan(0);
@@ -294,16 +296,12 @@ describe("hunt", () => {
     expect(failures[0]!.repeat.join(" ")).toContain(own);
   });
 
-  it.each(
-    sample(
-      [
-        ["a lost write", small("send-once", "broadcast"), "no value is lost"],
-        ["a stale read", "raft.mjs --workload lin-kv --arg stale", "each key is linearizable"],
-        ["a duplicate id", `${small("counted", "unique-ids")} --faults crash`, "no id comes twice"],
-      ],
-      1,
-    ),
-  )("finds %s, shrinks it, and repeats it", async (_, line, law) => {
+  it.for([
+    ["a lost write", small("send-once", "broadcast"), "no value is lost"],
+    ["a stale read", "raft.mjs --workload lin-kv --arg stale", "each key is linearizable"],
+    ["a duplicate id", `${small("counted", "unique-ids")} --faults crash`, "no id comes twice"],
+  ] as const)("finds %s, shrinks it, and repeats it", async ([, line, law], context) => {
+    onlyInFull(context);
     const [failure] = (await hunt(`${line} --cases 200 --fail-fast`)).failures;
     expect(failure).toMatchObject({ law, repeats: true, isSmallest: true });
     const { faults, settings } = failure!.case;
@@ -341,7 +339,8 @@ describe("hunt", () => {
   });
 });
 
-it("takes a line of Maelstrom", async () => {
+it("takes a line of Maelstrom", async (context) => {
+  onlyInFull(context);
   const test =
     "maelstrom test -w echo --bin small.mjs --node-count 1 --time-limit 3 --availability total";
   const { code, stderr } = await hearsay(`${test} echo`);

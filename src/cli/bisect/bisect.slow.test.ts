@@ -9,6 +9,7 @@ import { benchOf, Repository } from "../../../test/gate/repository.js";
 import { measureStep } from "./bisect.js";
 import { createContext } from "../frame/context.js";
 import { SYSTEM } from "../frame/host.js";
+import { onlyInFull } from "../../../test/sample.js";
 
 describe("a commit of a bisection", () => {
   const here = process.cwd();
@@ -53,7 +54,8 @@ describe("a commit of a bisection", () => {
   });
 });
 
-it("finds the commit at which a size passes half of its small growth, and skips one that does not build", async () => {
+it("finds the commit at which a size passes half of its small growth, and skips one that does not build", async (context) => {
+  onlyInFull(context);
   const cwd = emptyFolder();
   const { git } = gateRepository(cwd);
   const commit = (name: string, bytes: number | null): void => {

@@ -4,7 +4,7 @@ import { completeGraph, inlineExecutor, type InlineOptions } from "../../../benc
 import { falsePositiveRate } from "../../library/filters/sizing.js";
 import { mean } from "../../shared/statistics/sum.js";
 import { buildEnvironment } from "../../simulator/network/environment.js";
-import { sample } from "../../../test/sample.js";
+import { onlyInFull, sample } from "../../../test/sample.js";
 
 const EXACT = 0;
 const CLASSIC = 2;
@@ -42,7 +42,8 @@ describe.each(sample(SALTS, 1))("falsePositiveRate with %s salt", (_, salt) => {
     expect(await ratioOf(rule, 10, 0.0366)).toBeCloseTo(1, 1);
   });
 
-  it("is that of two full generations, and does not grow with their number", async () => {
+  it("is that of two full generations, and does not grow with their number", async (context) => {
+    onlyInFull(context);
     const rule = { filter: ROTATING, filterBits: 512, rotateRounds: 100, rumorsPerRound: 0.2 };
     // A generation has 20 rumors, or 21 if one is still spreading when it begins.
     const ratio = await ratioOf({ ...rule, rumors: 400 }, 60, 2 * splitBlockRate(256, 20));

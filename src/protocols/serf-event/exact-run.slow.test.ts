@@ -105,7 +105,8 @@ describe("serf-event and an exact run agree in", () => {
     const pair = await both({ ...base, transmitLimit: 2 });
     expectAgreement(pair, ({ deliveredShare }) => deliveredShare);
   });
-  it("times, queues and copies of 60 events when three fit into a packet", async () => {
+  it("times, queues and copies of 60 events when three fit into a packet", async (context) => {
+    onlyInFull(context);
     const events = { events: 60, eventIntervalMs: 20, eventBytes: 400 };
     const pair = await both({ ...base, ...events, untilMs: 12_000 });
     expectAgreement(pair, (run) => Math.round(meanSpread(run) / 100));

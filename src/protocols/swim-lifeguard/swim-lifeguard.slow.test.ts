@@ -5,6 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { eventExecutor, type InlineExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
+import { onlyInFull } from "../../../test/sample.js";
 
 const TICKS = 100;
 const STEPS_PER_PERIOD = 10;
@@ -114,7 +115,8 @@ describe("false alarms", () => {
     expect(last(measures.falseAlarms)).toBeGreaterThan(50);
   });
 
-  it("are fewer with Lifeguard when some nodes are slow", async () => {
+  it("are fewer with Lifeguard when some nodes are slow", async (context) => {
+    onlyInFull(context);
     const slow = { from: 3, until: 11, every: 8.3, share: 0.25, effect: "pause" } as const;
     const rest = { environment: { outages: [slow] }, nodes: 128, maxRounds: 100 };
     const plain = {

@@ -143,7 +143,8 @@ test("unequal and unfinished calls are told from ordinary ones", async () => {
   );
 });
 
-test("bench gives no time for a task that relies on an earlier one, and does not blame the optimiser", async () => {
+test("bench gives no time for a task that relies on an earlier one, and does not blame the optimiser", async (context) => {
+  onlyInFull(context);
   const tasks = { set: TASKS["set"]![1], iterate: "() => lib.sum(lib.store.values())" };
   const cwd = projectWith(["tinybench"], { "lib.js": LIB, "a.bench.js": benchOf(tasks) });
   const { stdout } = await hearsayHere(["bench", "a.bench.js", "--quick", "--no-report"], cwd);

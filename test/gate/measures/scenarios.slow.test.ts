@@ -94,7 +94,8 @@ it("runs the head's scenario on both sides, so a lighter load hides nothing", as
   );
 });
 
-it("fails a much slower filter with only three rounds", async () => {
+it("fails a much slower filter with only three rounds", async (context) => {
+  onlyInFull(context);
   const { code, record } = await edited(settings(256, 40)).gate("--rounds", "3");
   expect([code, regressedIn(record)]).toEqual([1, expect.arrayContaining(["dedup"])]);
   const clock = countsWaits ? "running" : undefined;

@@ -133,6 +133,7 @@ const UNBUILT = {
 };
 
 it("records its choices, and replaces no option", async (context) => {
+  onlyInFull(context);
   needsIsolation(context);
   const repository = slowed(UNBUILT);
   const { code, record } = await repository.gate(...COUNT);

@@ -122,7 +122,8 @@ it("lets each side run its own benchmark file if that imports only data", async 
   expect((await repository.gate(...COUNT)).rows["run"]!.verdict.state).toBe("regressed");
 });
 
-it("finds the tasks of a CommonJS tinybench that is required", async () => {
+it("finds the tasks of a CommonJS tinybench that is required", async (context) => {
+  onlyInFull(context);
   const repository = new Repository({
     "old/node_modules/tinybench/index.js": readFileSync(
       join(packageRoot, "tools/vitest-4/node_modules/tinybench/dist/index.cjs"),

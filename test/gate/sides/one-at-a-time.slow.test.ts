@@ -99,7 +99,8 @@ it.for(
   expect([result.code, state()], result.stderr).toEqual([0, KEPT]);
 });
 
-it("gates a file that ends with process.exit, and has a task that the base lacks", async () => {
+it("gates a file that ends with process.exit, and has a task that the base lacks", async (context) => {
+  onlyInFull(context);
   const { repository, state } = projectOf(
     `if ((await import("./lib.js")).isNew) bench.add("c", () => work()); ${RESTORES} process.exit();`,
   );

@@ -119,6 +119,7 @@ describe.each(PROTECTIONS)("%s", (protection) => {
   });
 
   it("fails for a file that catches a refusal, and measures the others", async (context) => {
+    if (protection === "restricted") onlyInFull(context);
     const ownServer = `const { once } = await import("node:events"), net = await import("node:net");
       const server = net.createServer((each) => each.end()).listen(0).unref();
       await once(net.connect(server.address().port).resume(), "close");`;
@@ -141,6 +142,7 @@ describe.each(PROTECTIONS)("%s", (protection) => {
   });
 
   it("keeps notes that a benchmark would save and restore", async (context) => {
+    if (protection === "isolated") onlyInFull(context);
     const notes = "process.env.LOG";
     const { repository, cleared } = await projectOf({
       [FILE]: bench(`const fs = ${FS};\nfs.copyFileSync(${notes}, ${notes} + ".bak");
@@ -154,6 +156,7 @@ describe.each(PROTECTIONS)("%s", (protection) => {
   });
 
   it("gives the benchmarks of both sides the ignored env files, and the build too", async (context) => {
+    if (protection === "restricted") onlyInFull(context);
     const { repository } = await projectOf({
       ".gitignore": "node_modules\n.env*\nlocal*\n.dev.vars",
       ...Object.fromEntries(
@@ -185,6 +188,7 @@ describe.each(PROTECTIONS)("%s", (protection) => {
   });
 
   it("passes on the variables of Vitest's configuration", async (context) => {
+    if (protection === "restricted") onlyInFull(context);
     const { repository, cleared } = await projectOf({
       "vitest.config.js": `process.env.DB = "test";\nexport default {};`,
       [FILE]: inVitest('if (process.env.DB !== "test") throw new Error("no setting");'),
@@ -206,6 +210,7 @@ describe.each(PROTECTIONS)("%s", (protection) => {
   });
 
   it("keeps the data from a timed write whose path has become a link", async (context) => {
+    if (protection === "isolated") onlyInFull(context);
     const relink = `(fs.rmSync("out"), fs.symlinkSync(process.env.LOG, "out"))`;
     const task = `() => { if ("HEARSAY_PADDING" in process.env && ++calls === 200) ${relink}; fs.appendFileSync("out", "dev"); }`;
     const { repository, cleared } = await projectOf({
@@ -220,6 +225,7 @@ describe.each(PROTECTIONS)("%s", (protection) => {
   });
 
   it("compiles TypeScript, and runs a file with several tasks that writes to its own folders", async (context) => {
+    if (protection === "isolated") onlyInFull(context);
     const { repository } = await projectOf({
       "kind.ts": "export enum Kind { A }",
       [FILE]: `${bench(`import "../kind.ts"; import fs from "node:fs"; import os from "node:os"; ${SQLITE}
@@ -429,6 +435,7 @@ describe("in isolation", () => {
   ] as const)(
     "passes a changed benchmark only if its runner declares it, or does not load it: %s",
     async ([runner, exit, text], context) => {
+      if (exit === 0) onlyInFull(context);
       const { repository } = await projectOf(
         { ...scripts({ bench: "node bench/run.js" }), "bench/run.js": runner, ...PURE },
         { "lib.js": `${String(lib(100)["lib.js"])}\nexport const unused = () => 1;` },
@@ -599,7 +606,8 @@ describe("real servers", () => {
 
   it.runIf(hasPostgres("the guard with PostgreSQL"))(
     "keeps the rows of PostgreSQL, and reaches its test database with --no-isolate",
-    async () => {
+    async (context) => {
+      onlyInFull(context);
       const server = await postgresServer();
       onTestFinished(() => server.remove());
       const urls = [await server.database(), await server.database()];

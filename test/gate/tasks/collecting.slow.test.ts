@@ -7,6 +7,7 @@ import { VariantProcess } from "../../../src/harness/tasks/processes/variant-pro
 import type { Reply } from "../../../src/harness/tasks/processes/messages.js";
 import { listedBenches } from "../../../src/harness/tasks/suites/list.js";
 import { projectWith, type Files } from "../project.js";
+import { onlyInFull } from "../../sample.js";
 
 /** "file > group > task", sorted. */
 async function listed(cwd: string): Promise<string[]> {
@@ -56,7 +57,8 @@ const SHARED: Files = {
 };
 
 describe("vitest lists the same tasks", () => {
-  it("in version 4", async () => {
+  it("in version 4", async (context) => {
+    onlyInFull(context);
     const head = `import { bench as real, describe, test } from "vitest";
       const once = { time: 0, iterations: 1, warmupTime: 0, warmupIterations: 0 };
       const bench = (name, declare = real) => declare(name, () => 1, once);`;

@@ -6,6 +6,7 @@ import { tasksOf } from "../../../src/report/documents/tasks/times.js";
 import { hearsayHere } from "../../cli/in-process.js";
 import { projectWith } from "../project.js";
 import { keepStages, Repository, skipStages } from "../repository.js";
+import { onlyInFull } from "../../sample.js";
 
 skipStages("usage", "check");
 
@@ -72,7 +73,8 @@ it("counts only what lies between start() and end()", async () => {
   expect(head / base).toBeCloseTo(2, 1);
 });
 
-it("fails if the head breaks a hook", async () => {
+it("fails if the head breaks a hook", async (context) => {
+  onlyInFull(context);
   const repository = repositoryWithScript();
   repository.write({
     "lib.js": sumOf(1).replace("let total", `if (n === 1) throw new Error("too small"); let total`),

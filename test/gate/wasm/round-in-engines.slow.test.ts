@@ -54,7 +54,9 @@ it.each<[RegExp, ...string[]]>([
   expect([code, stderr]).toEqual([2, expect.stringMatching(message)]);
 });
 
-it("starts a process for each round", async ({ signal }) => {
+it("starts a process for each round", async (context) => {
+  onlyInFull(context);
+  const { signal } = context;
   const program = join(emptyFolder(), "counted-node");
   writeFileSync(program, `#!/bin/sh\necho >> "$0.starts"\nexec "${NODE.program}" "$@"`, {
     mode: 0o755,

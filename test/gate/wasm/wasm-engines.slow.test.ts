@@ -22,7 +22,7 @@ import {
   pressCtrlC,
   startHearsay,
 } from "../../cli/hearsay.js";
-import { sample } from "../../sample.js";
+import { onlyInFull, sample } from "../../sample.js";
 import { ENGINES } from "../engines.js";
 import { projectWith } from "../project.js";
 import { FORMS, functionProject, PACKAGES } from "./wasm-forms.js";
@@ -63,7 +63,8 @@ it.skipIf(BROWSERS.length === 0).each(sample(FORMS.slice(0, 3), 1))(
   },
 );
 
-it.each(sample(PACKAGES, 1))("takes a package with %s in every engine", (_, wasm, files) => {
+it.for(PACKAGES)("takes a package with %s in every engine", ([, wasm, files], context) => {
+  onlyInFull(context);
   for (const row of measured(functionProject(wasm, { files })).rows)
     expect(row, row.reason).toMatchObject({ status: "timed", inputs: 64 });
 });
@@ -100,7 +101,8 @@ it("compares results in each engine, modified arguments included", () => {
   expect(code).toBe(4);
 });
 
-it("names the likely cause of a difference, and the error of an import", () => {
+it("names the likely cause of a difference, and the error of an import", (context) => {
+  onlyInFull(context);
   const inputs = `export const name = "f", sizes = [1], input = (size: number, seed: number) => [seed];
     export const ts = () => 0.3`;
   const cwd = projectWith([], {
