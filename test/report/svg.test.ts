@@ -7,7 +7,6 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { renderReport } from "../../src/report/documents/run/page.js";
 import { findChromium, launch, openFile, setFolds } from "./browser.js";
 import { askingForSpeed, demoRecords, manyRecords, suiteRecords } from "./fixture.js";
-import { sample } from "../sample.js";
 
 const executable = findChromium();
 if (executable === undefined) {
@@ -25,16 +24,11 @@ describe.skipIf(executable === undefined)("charts as SVG", () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it.each(
-    sample(
-      [
-        ["demo", () => demoRecords(400, 3)],
-        ["suite", suiteRecords],
-        ["many", () => manyRecords(14)],
-      ] as const,
-      1,
-    ),
-  )("of the %s page", async (name, records) => {
+  it.each([
+    ["demo", () => demoRecords(400, 3)],
+    ["suite", suiteRecords],
+    ["many", () => manyRecords(14)],
+  ] as const)("of the %s page", async (name, records) => {
     const file = join(folder, `${name}.html`);
     writeFileSync(
       file,
