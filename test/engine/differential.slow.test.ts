@@ -15,7 +15,7 @@ import { span } from "../random.js";
 import { sample, testSeed } from "../sample.js";
 
 describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`, () => {
-  it.each(sample(span(0, 39), 3))("case %i", async (index) => {
+  it.each(sample(span(0, 39), 6))("case %i", async (index) => {
     await expectEqualBackends(await randomCase(index));
   });
 

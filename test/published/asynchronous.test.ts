@@ -1,3 +1,3 @@
 import { reproduces } from "./reproduces.js";
 
-reproduces("async-rumor-complete-graph", "quick");
+reproduces("async-rumor-complete-graph", "quick", Infinity);

@@ -60,7 +60,7 @@ async function projectOf(shape: Shape) {
   return { repository, run, takeLog };
 }
 
-it.for(sample(shapesOf(testSeed), 1))(
+it.for(sample(shapesOf(testSeed), 3))(
   "keeps to the project's commands: %j",
   async (shape, context) => {
     const { manager, script, value, hasPlainBench } = shape;
