@@ -12,10 +12,10 @@ import type { Metrics, TrialCounts } from "../simulator/metrics/counts.js";
 import { measuresOf, valueOf, type MeasuredTrial } from "../simulator/metrics/measures.js";
 import { inRounds } from "../shared/loaded.js";
 import { liveShareDuring } from "../simulator/metrics/live-share.js";
-import { hasOneTimeFault, isLastingCrash } from "../simulator/metrics/totals.js";
+import { hasOneTimeFault, isLastingCrash, withFaultsBefore } from "../simulator/metrics/totals.js";
 import { trafficMetrics } from "../simulator/metrics/traffic.js";
 import { roundLength } from "../simulator/network/duration.js";
-import { streamOf } from "../simulator/scenario/length.js";
+import { neededRoundsOf, streamOf } from "../simulator/scenario/length.js";
 import type { Scenario } from "../simulator/scenario/scenario.js";
 
 const LOADED_ROUNDS_MIN = 5;
@@ -68,10 +68,10 @@ const unitsPerRound = ({ clock }: Scenario): number =>
 
 /** The whole trial, but not the calm after the model has reacted to a crash, or to a fault that happens once. */
 function periodicSpan(scenario: Scenario, time: readonly number[], startUpSteps: number): Span {
-  const { outages = [] } = scenario.network.environment ?? {};
-  const hasCrash = outages.some(isLastingCrash);
-  const rounds = hasCrash || hasOneTimeFault(scenario) ? scenario.stop.neededRounds : undefined;
-  const end = time[startUpSteps]! + (rounds ?? Infinity) * unitsPerRound(scenario);
+  const happened = withFaultsBefore(scenario, time.at(-1)!);
+  const hasCrash = happened.network.environment?.outages.some(isLastingCrash);
+  const rounds = hasCrash || hasOneTimeFault(happened) ? neededRoundsOf(happened) : Infinity;
+  const end = time[startUpSteps]! + rounds * unitsPerRound(scenario);
   return [startUpSteps, time.findLastIndex((each) => each <= end + EPSILON)];
 }
 

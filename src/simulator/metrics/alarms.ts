@@ -12,7 +12,7 @@ import type { Series } from "./conditions.js";
 import type { Metrics } from "./counts.js";
 import { liveShareDuring } from "./live-share.js";
 import { trackedCount, trackedUptimeHours, type TrialSetting } from "./measures.js";
-import { ALARM_TOTALS, hasOneTimeFault, isLastingCrash } from "./totals.js";
+import { ALARM_TOTALS, hasOneTimeFault, isLastingCrash, withFaultsBefore } from "./totals.js";
 
 /** Returns no values for other models. */
 export function alarmMetrics(
@@ -22,7 +22,7 @@ export function alarmMetrics(
 ): Metrics {
   if (run.protocol.measures?.named?.["falseAlarmsPerNode"] === undefined) return {};
   const tracked = trackedCount(run);
-  const isOneTime = hasOneTimeFault(run, series.time.at(-1));
+  const isOneTime = hasOneTimeFault(withFaultsBefore(run, series.time.at(-1)!));
   // The calm time before a lasting fault would dilute its rate.
   const step = series.time.findLastIndex((time) => time <= causeStart(run));
   const isLate = step > 0 && step < series.time.length - 1 && run.clock.kind === "event";

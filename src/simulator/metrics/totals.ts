@@ -37,19 +37,25 @@ export function whyNoRate(rate: string): string | undefined {
   return TOTALS.has(rate) ? `${cause} has no rate; use ${totalOf(rate)}` : undefined;
 }
 
-/**
- * A partition, or an outage that ends and does not repeat.
- * @param end of the trial, in the clock's unit. A fault that begins later has not happened
- */
-export function hasOneTimeFault({ network, clock }: MeasuredRun, end = Infinity): boolean {
+/** @param end of the trial, in the clock's unit. A fault that begins later has not happened, and is dropped */
+export function withFaultsBefore<Run extends MeasuredRun>(run: Run, end: number): Run {
+  const { network, clock } = run;
+  if (network.environment === undefined) return run;
+  const { outages, partitions } = network.environment;
+  const hasBegun = ({ from }: Fault): boolean => !from || inClockUnit(from, clock) < end;
+  const faults = { outages: outages.filter(hasBegun), partitions: partitions?.filter(hasBegun) };
+  return { ...run, network: { ...network, environment: { ...network.environment, ...faults } } };
+}
+
+/** A partition, or an outage that ends and does not repeat. */
+export function hasOneTimeFault({ network }: MeasuredRun): boolean {
   const { outages = [], partitions = [] } = network.environment ?? {};
-  const ending = outages.filter(({ until, every }) => until !== null && !every);
-  return [...partitions, ...ending].some(({ from }) => !from || inClockUnit(from, clock) < end);
+  return partitions.length > 0 || outages.some(({ until, every }) => until !== null && !every);
 }
 
 /** An outage that stops its nodes for good. */
 export const isLastingCrash = ({ until, effect }: Fault & { readonly effect: Effect }): boolean =>
-  until === null && EFFECTS[effect].stopsNodes;
+  until === null && EFFECTS[effect].stopsNodes === true;
 
 /** The total in place of a rate that the settings alone rule out. Whether a stream has one shows only in its trials. */
 export function rateOrTotal(run: MeasuredRun, name: string): string {

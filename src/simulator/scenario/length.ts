@@ -140,6 +140,10 @@ function timelineOf(planned: Planned): Timeline {
   };
 }
 
+/** The rounds by which the model has reacted to all events and work. */
+export const neededRoundsOf = (planned: Planned): number =>
+  clampRounds(planned, timelineEnd(timelineOf(planned)));
+
 /**
  * Decides when trials may and must end. The rule has four lengths:
  * - `minRounds`: no trial ends earlier, so that none misses an event.
@@ -159,7 +163,7 @@ export function stopRuleOf(
   const hasDefaultLimit = given.maxRounds === undefined;
   const timeline = timelineOf(planned);
 
-  const neededRounds = clampRounds(planned, timelineEnd(timeline));
+  const neededRounds = neededRoundsOf(planned);
   const falseAlarmRounds = timeline.events === undefined ? falseAlarmSearchRounds(planned) : 0;
   const defaultLimit = Math.max(
     userMinRounds,
