@@ -7,7 +7,7 @@ export const testSeed = Number(process.env["HEARSAY_TEST_SEED"] ?? 1) >>> 0;
 
 export const isFull = process.env["HEARSAY_FULL"] === "1";
 
-/** Skips a long test, unless HEARSAY_FULL=1. A cheaper test of the same mechanism must run without it. */
+/** Skips a long test, unless HEARSAY_FULL=1. CONTRIBUTING.md says which tests must run without it. */
 export function onlyInFull(context: TestContext): void {
   context.skip(!isFull, "it is long; HEARSAY_FULL=1 runs it");
 }

@@ -8,6 +8,7 @@ import { describe, expect, it } from "vitest";
 import * as CONTEXT from "../../assembly/runtime/layout/context.js";
 import { binomialZ, chiSquareZ, uniformZ } from "../../test/chi-square.js";
 import { workspace } from "../../test/engine/workspace.js";
+import { onlyInFull } from "../../test/sample.js";
 
 const SEED = 20260501;
 const Z_LIMIT = 5.6;
@@ -180,7 +181,8 @@ function failures(words: Uint32Array): string[] {
 }
 
 describe(`words of the generator (seed ${SEED})`, () => {
-  it.each(Object.entries(SOURCES))("%s", (_, words) => {
+  it.for(Object.entries(SOURCES))("%s", ([, words], context) => {
+    onlyInFull(context);
     expect(failures(words())).toEqual([]);
   });
 

@@ -6,6 +6,7 @@ import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { binomialZ, uniformZ, Z_MAX } from "../../test/chi-square.js";
 import { workspace } from "../../test/engine/workspace.js";
+import { onlyInFull } from "../../test/sample.js";
 
 /**
  * Known answers of Random123 (tests/kat_vectors, threefry2x32 with 13 rounds): counter, key, words.
@@ -102,26 +103,30 @@ describe.each(["wasm", "ts"] as const)("random on %s", (backend) => {
   });
 
   // Plain multiply-shift gives some values one word more than others; those are counted.
-  it.each([1e9, 3e9, 3 * 2 ** 30, 2 ** 32 - 1])("integers below %d favour no value", (bound) => {
-    const samples = 40_000;
-    const buckets = new Uint32Array(1000);
-    let favoured = 0;
-    let favouredByPlain = 0;
-    for (let node = 0; node < samples; node++) {
-      const value = kernels.drawBelow(12, 1, 3, node, bound) >>> 0;
-      expect(value).toBeLessThan(bound);
-      buckets[Math.floor((value / bound) * 1000)]!++;
-      favoured += isFavoured(value, bound);
-      const plain = (BigInt(kernels.threefry(12, 1, 3, node) >>> 0) * BigInt(bound)) >> 32n;
-      favouredByPlain += isFavoured(Number(plain), bound);
-    }
-    const share = (2 ** 32 % bound) / bound;
-    expect(Math.abs(uniformZ(buckets))).toBeLessThan(Z_MAX);
-    expect(Math.abs(binomialZ(favoured, samples, share))).toBeLessThan(Z_MAX);
-    // At 2^32 - 1 the bias is too small to be seen; elsewhere the count must find it.
-    if (bound < 2 ** 32 - 1)
-      expect(binomialZ(favouredByPlain, samples, share)).toBeGreaterThan(Z_MAX);
-  });
+  it.for([1e9, 3e9, 3 * 2 ** 30, 2 ** 32 - 1])(
+    "integers below %d favour no value",
+    (bound, context) => {
+      onlyInFull(context);
+      const samples = 40_000;
+      const buckets = new Uint32Array(1000);
+      let favoured = 0;
+      let favouredByPlain = 0;
+      for (let node = 0; node < samples; node++) {
+        const value = kernels.drawBelow(12, 1, 3, node, bound) >>> 0;
+        expect(value).toBeLessThan(bound);
+        buckets[Math.floor((value / bound) * 1000)]!++;
+        favoured += isFavoured(value, bound);
+        const plain = (BigInt(kernels.threefry(12, 1, 3, node) >>> 0) * BigInt(bound)) >> 32n;
+        favouredByPlain += isFavoured(Number(plain), bound);
+      }
+      const share = (2 ** 32 % bound) / bound;
+      expect(Math.abs(uniformZ(buckets))).toBeLessThan(Z_MAX);
+      expect(Math.abs(binomialZ(favoured, samples, share))).toBeLessThan(Z_MAX);
+      // At 2^32 - 1 the bias is too small to be seen; elsewhere the count must find it.
+      if (bound < 2 ** 32 - 1)
+        expect(binomialZ(favouredByPlain, samples, share)).toBeGreaterThan(Z_MAX);
+    },
+  );
 });
 
 it("peers of a block are equal on both backends where a quarter of all words is rejected", () => {

@@ -115,7 +115,8 @@ it.each(
   },
 );
 
-it("proves an advised timeout with a margin, on new seeds, at the same traffic", async () => {
+it("proves an advised timeout with a margin, on new seeds, at the same traffic", async (context) => {
+  onlyInFull(context);
   const { answers, change, content } = await advise(
     "etcd.yaml",
     ETCD,
@@ -136,7 +137,8 @@ it("proves an advised timeout with a margin, on new seeds, at the same traffic",
   expect(content.chart?.model.id).toBe("pauses");
 });
 
-it("misses a pause that causes an alarm in a few of a hundred trials", async () => {
+it("misses a pause that causes an alarm in a few of a hundred trials", async (context) => {
+  onlyInFull(context);
   const flags = ["--nodes", "3", "--longest-pause", "900ms", "--check"];
   const { code, answers, content } = await advise("etcd.yaml", ETCD, ...flags);
   expect(code).toBe(1);
@@ -164,7 +166,8 @@ it("weighs needless elections against the time of a real one", async (context) =
   expect(content.chart?.model.id).toBe("trade-off");
 });
 
-it("gives no value for stalls whose length a histogram does not show", async () => {
+it("gives no value for stalls whose length a histogram does not show", async (context) => {
+  onlyInFull(context);
   writeFileSync(
     join(folder, "metrics"),
     'a_seconds_bucket{le="0.5"} 90\na_seconds_bucket{le="+Inf"} 92\n',
@@ -177,7 +180,8 @@ it("gives no value for stalls whose length a histogram does not show", async () 
   });
 });
 
-it("does not blame the budget for a goal that lacks only trials", async () => {
+it("does not blame the budget for a goal that lacks only trials", async (context) => {
+  onlyInFull(context);
   const question = {
     configuration: readConfiguration([{ name: "etcd.yaml", text: ETCD }], { nodes: 3 }),
     goals: ["p99(leaderlessMs) <= 60 s"],
@@ -210,17 +214,13 @@ it("finds the zone with two of four masters, though it is not the first", async 
   expect(content.facts!.find(({ name }) => name.startsWith("Loss"))).not.toHaveProperty("note");
 });
 
-it.each(
-  sample(
-    [
-      ["12 23 31", 0, undefined],
-      ["13 12 32", 1, "only 1 of 3 masters is up, which is not a majority"],
-      ["11 23 32", 1, "a master and all its replicas are down"],
-      ["123 2 31", 1, "a master and all its replicas are down"],
-    ],
-    1,
-  ),
-)("simulates the worst host of the layout %s", async (shards, exit, cause) => {
+it.for([
+  ["12 23 31", 0, undefined],
+  ["13 12 32", 1, "only 1 of 3 masters is up, which is not a majority"],
+  ["11 23 32", 1, "a master and all its replicas are down"],
+  ["123 2 31", 1, "a master and all its replicas are down"],
+] as const)("simulates the worst host of the layout %s", async ([shards, exit, cause], context) => {
+  onlyInFull(context);
   const text = clusterNodes(shardsOf(shards));
   const found = await advise("nodes.txt", text, "--check", "--hosts", "3");
   const [loss, ...others] = found.answers.losses!;

@@ -5,7 +5,7 @@ import type { HuntResult } from "../../src/optional/hunt/records/record.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { onlyInFull, sample, testSeed } from "../sample.js";
+import { onlyInFull, testSeed } from "../sample.js";
 
 /** @param line a command and its flags */
 async function check(file: string, line: string): Promise<HuntResult> {
@@ -17,9 +17,10 @@ async function check(file: string, line: string): Promise<HuntResult> {
 
 const lawsOf = ({ failures }: HuntResult): string[] => failures.map(({ law }) => law);
 
-it.each(sample(BUGS, 1))(
+it.for(BUGS)(
   "$name breaks its law, and needs both its switch and its faults",
-  async ({ file, name, law, schedule }) => {
+  async ({ file, name, law, schedule }, context) => {
+    onlyInFull(context);
     const replay = `replay ${PROOF_FLAGS} ${schedule}`;
     expect(lawsOf(await check(file, `${replay} --set ${name}=1`))).toEqual([law]);
     expect(lawsOf(await check(file, replay))).toEqual([]);
@@ -28,7 +29,8 @@ it.each(sample(BUGS, 1))(
   },
 );
 
-it.each(sample([RAFT, SWIM, CRDT], 1))("%s keeps its laws without a switch", async (file) => {
+it.for([RAFT, SWIM, CRDT])("%s keeps its laws without a switch", async (file, context) => {
+  onlyInFull(context);
   const result = await check(file, "hunt --cases 18 --seed 1");
   expect(lawsOf(result)).toEqual([]);
   expect(result.tried.cases).toBe(18);

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { gateRepository } from "./gate-repository.js";
 import { emptyFolder, hearsay, leftProcesses, startHearsay } from "./hearsay.js";
+import { onlyInFull } from "../sample.js";
 
 const GATE = [
   "gate",
@@ -107,7 +108,8 @@ describe("Ctrl-C", () => {
     expect(readFileSync(join(cwd, "out", record!), "utf8")).toContain('"status":"partial"');
   });
 
-  it("is not needed for cleanup: a finished gate and a failed build leave nothing behind", () => {
+  it("is not needed for cleanup: a finished gate and a failed build leave nothing behind", (context) => {
+    onlyInFull(context);
     const cwd = emptyFolder();
     const tmp = emptyFolder();
     const { git } = gateRepository(cwd, { digest: "other" });

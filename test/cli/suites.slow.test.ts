@@ -219,9 +219,10 @@ describe("suites", () => {
     expect(row).toMatchObject({ id: "x/b-over-a", status: "incorrect", rounds: [] });
   });
 
-  it.each(sample([[[]], [["--quick"]]], 1))(
+  it.for([[[]], [["--quick"]]] as const)(
     "whose task throws exit with 4, and the other tasks are timed: %j",
-    (flags) => {
+    ([flags], context) => {
+      onlyInFull(context);
       const suite = `import { Bench } from "tinybench";
       const fails = () => { throw new Error("no luck"); };
       new Bench({ name: "one" }).add("a", fails);
@@ -241,7 +242,8 @@ describe("suites", () => {
     },
   );
 
-  it("forget the types that earlier benches have shown to a shared function", () => {
+  it("forget the types that earlier benches have shown to a shared function", (context) => {
+    onlyInFull(context);
     // Without its bytecode a function has no feedback, and V8 no longer counts it as interpreted.
     const suite = `import { setFlagsFromString } from "node:v8"; import { Bench } from "tinybench";
       setFlagsFromString("--allow-natives-syntax");

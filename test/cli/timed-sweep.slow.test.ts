@@ -10,6 +10,7 @@ import { PairedTrials } from "../../src/runs/paired-trials.js";
 import { terminalText } from "../terminal.js";
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
+import { onlyInFull } from "../sample.js";
 
 const hearsay = (line: string) => hearsayHere(line.split(" "), emptyFolder());
 
@@ -105,7 +106,8 @@ it.each([
   expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
 });
 
-it("runs a suite's different sweeps, each with the time of its kernel beside the outcome", async () => {
+it("runs a suite's different sweeps, each with the time of its kernel beside the outcome", async (context) => {
+  onlyInFull(context);
   const { code, stdout, stderr } = await hearsay(
     "run kernel-designs --nodes 200 --trials 3 --json --no-report",
   );

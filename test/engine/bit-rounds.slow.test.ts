@@ -35,7 +35,8 @@ export function onCopy(node: Node, m: Copy): void { node.inform(m.hops); }`,
 const PUSH = "bitRounds: { push: true, pull: false },";
 const MESSAGE = "the steps give a different result from the fast path that bitRounds declares";
 
-it("suggests bitRounds for a protocol that is a plain push", async () => {
+it("suggests bitRounds for a protocol that is a plain push", async (context) => {
+  onlyInFull(context);
   const { code, stdout } = await check("plain", "", "true");
   expect(code).toBe(0);
   expect(stdout).toContain(`\n  ${PUSH}`);

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { GoalRecord, RunRecord } from "../../src/records/run/record.js";
 import { runProtocol } from "../../src/runs/run-protocol.js";
+import { onlyInFull } from "../sample.js";
 
 type Settings = NonNullable<Parameters<typeof runProtocol>[1]>;
 
@@ -26,7 +27,8 @@ describe("a silence under churn", () => {
       },
     }) as Settings;
 
-  it("does not end a rumor whose nodes will return, and the default length goes on", async () => {
+  it("does not end a rumor whose nodes will return, and the default length goes on", async (context) => {
+    onlyInFull(context);
     const { trials, mean } = await run("push", { preset: "lpwan-iot", nodes: 1000, trials: 6 });
     expect(mean("residue")).toBe(0);
     expect(mean("timeTo100")! / 3_600_000).toBeGreaterThan(15);
@@ -100,7 +102,8 @@ describe("the length of a trial", () => {
     expect(trials[0]).toMatchObject({ stopped: "round-limit", rounds: 1000 });
   });
 
-  it("has time for the second election of a Redis Cluster, or gives no time for the last master", async () => {
+  it("has time for the second election of a Redis Cluster, or gives no time for the last master", async (context) => {
+    onlyInFull(context);
     const settings = {
       nodes: 60,
       parameters: { nodeTimeout: 1000 },

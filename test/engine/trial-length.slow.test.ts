@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { roundsToTry } from "../../src/records/run/trial-end.js";
 import { scenarioRecord } from "../../src/runs/run-scenario.js";
 import { meanOf, scenarioOf, trialsOf, valuesOf, type Settings } from "../trials.js";
+import { onlyInFull } from "../sample.js";
 
 const SECOND = 1000;
 const MINUTE = 60_000;
@@ -108,7 +109,8 @@ it("keeps some points of a long series, and measures all of them", async () => {
   expect(messages.reduce((sum, count) => sum + count)).toBe(long!.metrics["messages"]);
 });
 
-it("picks a new phase of the heartbeat in each trial", async () => {
+it("picks a new phase of the heartbeat in each trial", async (context) => {
+  onlyInFull(context);
   const settings = { preset: "mimir", nodes: 3, parameters: HELM, crash: ["1@230s"] };
   const minutes = (await valuesOf("allKnow", settings, 60)).map((ms) => ms / MINUTE);
   // Uniform from 8 to 10 min: the mean of 60 has a standard error of 0.075.

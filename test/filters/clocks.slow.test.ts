@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { SweepRecord } from "../../src/records/sweep/record.js";
 import { hearsay } from "../cli/hearsay.js";
 import { digestsOf, EXACT, meanIn, projectWith, recordOf } from "./project.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 
 const RUN = "--nodes 60 --max-rounds 14 --trials 2 --backend wasm";
 
@@ -18,7 +18,8 @@ const BY_INTERVAL = byClock("time", "let time = 0; setInterval(() => (time += 50
 const run = (source: string, flags = RUN) =>
   recordOf(projectWith({ "mine.mjs": source }), `${flags} --set filter=./mine.mjs`);
 
-it("every clock and timer advances by 200 ms in a round", async () => {
+it("every clock and timer advances by 200 ms in a round", async (context) => {
+  onlyInFull(context);
   const expected = await run(byClock("200 * round"));
   expect(meanIn(expected, "acceptedAgain")).toBeGreaterThan(0);
   expect(JSON.stringify(expected)).toContain("a round lasts 200 ms");
@@ -72,24 +73,23 @@ it("an interval from the import fires only in trials", () => {
   expect(code).toBe(0);
 });
 
-it.each(
-  sample(
-    [
-      ["mjs", "export default"],
-      ["cjs", "module.exports ="],
-    ],
-    1,
-  ),
-)("the files of a sweep share neither timers nor a module in .%s", async (type, exporting) => {
-  const source = byClock("clock.ms", `import clock from "./clock.${type}"; clock.step += 100;`);
-  const cwd = projectWith({
-    [`clock.${type}`]: `const clock = { ms: 0, step: 0 }; ${exporting} clock;
+it.for([
+  ["mjs", "export default"],
+  ["cjs", "module.exports ="],
+] as const)(
+  "the files of a sweep share neither timers nor a module in .%s",
+  async ([type, exporting], context) => {
+    onlyInFull(context);
+    const source = byClock("clock.ms", `import clock from "./clock.${type}"; clock.step += 100;`);
+    const cwd = projectWith({
+      [`clock.${type}`]: `const clock = { ms: 0, step: 0 }; ${exporting} clock;
       setInterval(() => (clock.ms += Math.round(clock.step * Math.random())), 50);`,
-    "one.mjs": source,
-    "two.mjs": source,
-  });
-  const line = `run replica-sync ${RUN} --no-report --json --set filter=./one.mjs,./two.mjs`;
-  const { runs } = JSON.parse(hearsay(line.split(" "), { cwd }).stdout) as SweepRecord;
-  const alone = meanIn(await recordOf(cwd, `${RUN} --set filter=./two.mjs`), "acceptedAgain");
-  expect(runs.map(({ summary }) => summary["acceptedAgain"]!.mean)).toEqual([alone, alone]);
-});
+      "one.mjs": source,
+      "two.mjs": source,
+    });
+    const line = `run replica-sync ${RUN} --no-report --json --set filter=./one.mjs,./two.mjs`;
+    const { runs } = JSON.parse(hearsay(line.split(" "), { cwd }).stdout) as SweepRecord;
+    const alone = meanIn(await recordOf(cwd, `${RUN} --set filter=./two.mjs`), "acceptedAgain");
+    expect(runs.map(({ summary }) => summary["acceptedAgain"]!.mean)).toEqual([alone, alone]);
+  },
+);

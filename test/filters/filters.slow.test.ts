@@ -12,7 +12,7 @@ import { runScenario } from "../../src/runs/run-protocol.js";
 import { read } from "../docs/generated.js";
 import { digestsOf, EXACT, hearsay, meanIn, projectWith, recordOf } from "./project.js";
 import { loadFilter } from "../../src/optional/own-code/filters/load.js";
-import { onlyInFull, sample } from "../sample.js";
+import { onlyInFull } from "../sample.js";
 
 /** With 12 peers, nearly every filter gets all 64 ids. */
 const FULL = "--set updates=64 --set updatesPerRound=16 --set fanout=12 --set compareEvery=0";
@@ -98,7 +98,8 @@ describe("C and Rust", () => {
     expect(meanIn(full, "falsePositiveRate")! / blockRate(8)).toBeCloseTo(1, 1);
   });
 
-  it("keep their static data when they take turns with other filters in one memory", async () => {
+  it("keep their static data when they take turns with other filters in one memory", async (context) => {
+    onlyInFull(context);
     const folder = stored();
     const line = `run replica-sync --nodes 300 ${FULL} --trials 3 --json --no-report`;
     const { stdout } = await hearsay(
@@ -146,9 +147,10 @@ describe("a filter with its own state", () => {
     );
   };
 
-  it.each(sample(["", " --latency 20ms"], 1))(
+  it.for(["", " --latency 20ms"])(
     "is emptied in a crash, as the built-in exact set is%s",
-    async (clock) => {
+    async (clock, context) => {
+      onlyInFull(context);
       const folder = projectWith({
         "exact.mjs": `${EXACT}export const clear = (node) => sets[node].clear();`,
         "kept.mjs": `${EXACT}export const clear = () => {};`,
@@ -173,7 +175,8 @@ describe("a filter with its own state", () => {
     },
   );
 
-  it("that forgets too early accepts duplicates again, and sends more", async () => {
+  it("that forgets too early accepts duplicates again, and sends more", async (context) => {
+    onlyInFull(context);
     const folder = projectWith({
       "by-time.mjs": EXACT.replace(
         ".add(id)",
@@ -187,7 +190,8 @@ describe("a filter with its own state", () => {
     expect(bytes).toBeGreaterThan(exactBytes!);
   });
 
-  it("is measured when it is fullest, also if it is empty at the end", async () => {
+  it("is measured when it is fullest, also if it is empty at the end", async (context) => {
+    onlyInFull(context);
     // Up to 64 ids of 12 bits, in a buffer of 1 KiB that is dropped after round 12.
     const folder = projectWith({
       "brief.mjs": `let rows = [];
@@ -226,7 +230,8 @@ describe("a filter with its own state", () => {
     expect(digestsOf(last)).toEqual(digestsOf(both).slice(1));
   });
 
-  it("gets the same salt from the clocks in every import", async () => {
+  it("gets the same salt from the clocks in every import", async (context) => {
+    onlyInFull(context);
     const salted = `const clocks = [Date.now(), +new Date(), performance.now(), ...process.hrtime(), process.hrtime.bigint(), process.uptime()];
       const salt = [...clocks.join()].reduce((hash, digit) => Math.imul(hash, 31) + digit.charCodeAt(0), 0) | 1;
       ${EXACT.replaceAll("(id)", "(Math.imul(id, salt) >>> 26)")}`;
@@ -370,14 +375,16 @@ it("the starter runs in a CommonJS package, as npm init makes it", async () => {
   expect(code, stderr).toBe(0);
 });
 
-it("one file has no speed-up against itself", async () => {
+it("one file has no speed-up against itself", async (context) => {
+  onlyInFull(context);
   const line = "run replica-sync --nodes 200 --trials 2 --no-report --set filter=./exact.mjs";
   const { stdout } = await hearsay(projectWith({ "exact.mjs": EXACT }), line);
   expect(stdout).toMatch(/dedup .* same file\n/);
   expect(stdout).toMatch(/whole trial .*×/);
 });
 
-it("a sweep's page leads with its table, which marks gains and costs against the first value", async () => {
+it("a sweep's page leads with its table, which marks gains and costs against the first value", async (context) => {
+  onlyInFull(context);
   const folder = projectWith({ "exact.mjs": EXACT });
   const filters = "--set filter=split-block,rotating,./exact.mjs";
   await hearsay(folder, `run replica-sync --nodes 400 ${FULL} --trials 3 --out out ${filters}`);

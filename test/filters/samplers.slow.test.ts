@@ -5,7 +5,7 @@ import type { RunRecord } from "../../src/records/run/record.js";
 import { seededStream } from "../../src/shared/seeded.js";
 import { runScenario } from "../../src/runs/run-protocol.js";
 import { read } from "../docs/generated.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 import { digestsOf, EXACT, hearsay, meanIn, projectWith, recordOf } from "./project.js";
 
 const ONCE = "--trials 1 --backend wasm";
@@ -222,7 +222,8 @@ describe("a sampler in AssemblyScript", () => {
     ["choose different peers", IN_MANUAL.replace("seed", "Math.random")],
   ])(
     "is compared with its twin in the headline, under zones and crashes: they %s",
-    async ([words, source]) => {
+    async ([words, source], context) => {
+      onlyInFull(context);
       const script = `const seed = () => Math.random(), i32 = Math.trunc;\n${TWIN}`;
       const { stdout, stderr } = await hearsay(
         projectWith({ "s.as.ts": source!, "s.ts": script }),

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { benchOf, Repository, skipStages } from "../gate/repository.js";
 import { filesOf } from "./team.js";
-import { onlyInFull, sample } from "../sample.js";
+import { onlyInFull } from "../sample.js";
 
 skipStages("usage", "check");
 
@@ -27,19 +27,15 @@ it.for([
   },
 );
 
-it.each(
-  sample(
-    [
-      ["other", 4, []],
-      ["a/parse", 0, []],
-      ["other", 4, ["--push", "HEAD~"]],
-      ["a/parse", 0, ["--push", "HEAD~"]],
-    ],
-    2,
-  ),
-)(
+it.for([
+  ["other", 4, []],
+  ["a/parse", 0, []],
+  ["other", 4, ["--push", "HEAD~"]],
+  ["a/parse", 0, ["--push", "HEAD~"]],
+] as const)(
   "another result than a named reference's, with an accept entry for %s, exits with %i (%j)",
-  async (benchmark, exit, push) => {
+  async ([benchmark, exit, push], context) => {
+    onlyInFull(context);
     const bench = {
       "a.bench.js": benchOf({ parse: "() => lib.parse(), { digest: (all) => all }" }),
     };

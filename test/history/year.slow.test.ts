@@ -126,7 +126,8 @@ it("names the slowdowns of a year, and nothing else", async (context) => {
   expect(new Set(counted)).toEqual(new Set(planted.map(([, at]) => at)));
 });
 
-it("fails a slow push on request, on GitLab too, and follows a tag", async () => {
+it("fails a slow push on request, on GitLab too, and follows a tag", async (context) => {
+  onlyInFull(context);
   const team = new Team(filesOf({ parse: { turns: 1000 } }));
   const { repository } = team;
   const pushed = async (service: "github" | "gitlab", files: Files): Promise<Job> => {
@@ -183,7 +184,8 @@ it("leaves a reference in which a benchmark crashes", async (context) => {
   expect(repaired!.log).toMatch(/cannot run a\/parse, so \w+ is the reference now/);
 });
 
-it("moves a reference that nobody has named, and anchor leaves one that is gone", async () => {
+it("moves a reference that nobody has named, and anchor leaves one that is gone", async (context) => {
+  onlyInFull(context);
   const parse = { turns: 1000 };
   const team = new Team(filesOf({ parse }));
   const { repository } = team;

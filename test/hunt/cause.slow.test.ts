@@ -95,7 +95,8 @@ it("docs/optional/debugging.md shows what its commands print, and its fix mends 
 });
 
 describe("a replay", () => {
-  it("prints the log or all events, with names for addresses, and keeps its case once", async () => {
+  it("prints the log or all events, with names for addresses, and keeps its case once", async (context) => {
+    onlyInFull(context);
     const { cwd, run } = project(nodeWith(ONCE));
     const first = await run(`replay ./a.node.ts ${CASE} --log --keep --microscope`);
     expect(first.code).toBe(4);
@@ -247,7 +248,8 @@ describe("a law that asserts", () => {
     ]);
   });
 
-  it("is only false in eventually, and a law that returns nothing is no pass", async () => {
+  it("is only false in eventually, and a law that returns nothing is no pass", async (context) => {
+    onlyInFull(context);
     const head = 'import assert from "node:assert";';
     const late = 'eventually: { once(views) { assert.ok(views[1]?.starts === 1, "twice"); } }';
     expect(await project(nodeWith(late, head)).failures()).toMatchObject([
@@ -261,7 +263,8 @@ describe("a law that asserts", () => {
 });
 
 describe("a failure outside a hunt", () => {
-  it("of run has its own log, and a line that repeats it", async () => {
+  it("of run has its own log, and a line that repeats it", async (context) => {
+    onlyInFull(context);
     const { run } = project(nodeWith(ONCE));
     const { code, stderr } = await run(
       `run ./a.node.ts ${CASE} --seed 8 --preset lan-dc --log --no-report`,
@@ -274,16 +277,12 @@ describe("a failure outside a hunt", () => {
     expect([again.code, log(again.stdout)]).toEqual([4, log(stderr)]);
   });
 
-  it.each(
-    sample(
-      [
-        "run ./a.node.ts --max-rounds 20 --trials 1",
-        "run ./a.node.ts --max-rounds 20 --nodes 2,3",
-        "check ./a.node.ts --seed 1 --cases 1",
-      ],
-      1,
-    ),
-  )("is repeated later than a hunt would look: %s", async (line) => {
+  it.for([
+    "run ./a.node.ts --max-rounds 20 --trials 1",
+    "run ./a.node.ts --max-rounds 20 --nodes 2,3",
+    "check ./a.node.ts --seed 1 --cases 1",
+  ])("is repeated later than a hunt would look: %s", async (line, context) => {
+    onlyInFull(context);
     const { run } = project(nodeWith("always: { young: () => performance.now() < 15_000 }"));
     const { stderr } = await run(`${line} --no-report`);
     const repeat = repeatIn(stderr);

@@ -7,7 +7,7 @@ import { argumentsOf } from "../../src/report/command-text.js";
 import { words } from "../cli/examples.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 
 /** Each node greets all others twice a second. `starts` counts its starts, and `up` is its age in ms. */
 const nodeWith = (laws: string, start = ""): string => `import { createSocket } from "node:dgram";
@@ -151,7 +151,8 @@ describe("a failure", () => {
     ]);
   });
 
-  it("is also an endless loop", async () => {
+  it("is also an endless loop", async (context) => {
+    onlyInFull(context);
     const { hunt } = project(nodeWith(FINE, "if (starts > 1) for (;;);"));
     const { code, failures } = await hunt("--cases 20 --faults crash --nodes 2", {
       HEARSAY_CALL_SECONDS: "0.3",
@@ -164,7 +165,8 @@ describe("a failure", () => {
 });
 
 describe("a hunt without a failure", () => {
-  it("says what it tried, with every kind of fault", async () => {
+  it("says what it tried, with every kind of fault", async (context) => {
+    onlyInFull(context);
     const { hunt } = project(
       nodeWith(`${FINE}, sometimes: { restarts: (views) => views.some((v) => v.starts > 1) }`),
     );

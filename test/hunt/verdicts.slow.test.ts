@@ -7,7 +7,7 @@ import { hunt } from "../../src/optional/hunt/search/hunt.js";
 import { withKeptFirst } from "../../src/optional/hunt/search/kept-first.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 
 function project(text: string) {
   const cwd = emptyFolder();
@@ -124,7 +124,8 @@ describe("the faults of sockets and files", () => {
 });
 
 describe("a law of liveness", () => {
-  it("that must stay true fails in a reconnect loop, and only there", async () => {
+  it("that must stay true fails in a reconnect loop, and only there", async (context) => {
+    onlyInFull(context);
     const laws = `eventuallyAlways: ${ONLINE}`;
     const { code, failures } = await project(client(laws, LOOP)).json(
       "hunt",
@@ -142,7 +143,8 @@ describe("a law of liveness", () => {
     );
   });
 
-  it("that is lost again and again leaves the hunt undecided, unless that happens without faults too", async () => {
+  it("that is lost again and again leaves the hunt undecided, unless that happens without faults too", async (context) => {
+    onlyInFull(context);
     const { json, run } = project(client(`eventually: ${ONLINE}`, LOOP));
     const { code, doubts } = await json("hunt", "--cases 10 --faults reset");
     expect([code, doubts]).toMatchObject([3, [{ kind: "lost again", law: "all are online" }]]);

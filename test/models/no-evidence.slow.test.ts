@@ -11,7 +11,7 @@ import { trialRecord } from "../../src/runs/trial-record.js";
 import type { ScenarioSettings } from "../../src/simulator/scenario/schema.js";
 import { plain, runOf } from "../answers/inline.js";
 import { executorOf, smallScenario } from "../engine/small-trial.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 
 /** A node needs no peer to notify, to send its first announcement, or to announce an address. */
 const LOCAL = [
@@ -194,7 +194,8 @@ it("meets no goal on the last failover while a Redis shard is lost", async () =>
   expect(await metAfter(["10@1s", "0..1@1s"])).toEqual([]);
 });
 
-it("does not call a time better that leaves out half of the work", async () => {
+it("does not call a time better that leaves out half of the work", async (context) => {
+  onlyInFull(context);
   const cutOff = { protocol: "kad-dht", nodes: 30, partition: ["50%@0s"], stop: { maxRounds: 15 } };
   const { answer, facts } = await runOf(
     ...[1, 3].map((alpha) => ({ ...cutOff, trials: 3, parameters: { alpha } })),

@@ -316,7 +316,8 @@ describe("a crash at time 0", () => {
 });
 
 // In the first minute a lookup asks about one dead node, and waits for its timeout. Later the tables have dropped them.
-it("the lookups that hearsay adds after a crash do not dilute a DHT's stall", async () => {
+it("the lookups that hearsay adds after a crash do not dilute a DHT's stall", async (context) => {
+  onlyInFull(context);
   const settings = { protocol: "kad-dht", nodes: 30, trials: 3, parameters: { alpha: 1 } };
   for (const at of ["0s", "10s", "5min"]) {
     const { mean } = await answerOf({ ...settings, crash: [`50%@${at}`] });

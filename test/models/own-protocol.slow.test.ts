@@ -87,7 +87,8 @@ describe("a protocol in the portable form", () => {
     expect(coverages).toEqual([1, 1]);
   });
 
-  it("keeps the general laws and its own, and only durable state survives a restart", async () => {
+  it("keeps the general laws and its own, and only durable state survives a restart", async (context) => {
+    onlyInFull(context);
     const kept = await checkProtocol(await loadProtocol(own), { seed: 1, cases: 8 });
     expect(kept.cases).toBe(8);
     const law = changed(

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runProtocol } from "../../src/runs/run-protocol.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { isFull } from "../sample.js";
+import { isFull, onlyInFull } from "../sample.js";
 import { MAJORITY } from "./example-protocols.js";
 
 let folder = "";
@@ -141,12 +141,13 @@ describe("a protocol with its own measures", () => {
 describe("a condition reads as what it is", () => {
   const run = (flags: string) => hearsay(`run ./blink --nodes 10 ${SMALL} ${flags}`.trim());
 
-  it.each([
+  it.for([
     ["", `${WORDS} after 3 rounds.`],
     ["--set from=0", `“${WORDS}” holds from the start.`],
     ["--set to=5", `${WORDS} after 3 rounds, but this does not last.`],
     ["--set from=99", `“${WORDS}” is not reached within 60 rounds.`],
-  ])("with %j", async (flags, words) => {
+  ] as const)("with %j", async ([flags, words], context) => {
+    onlyInFull(context);
     expect((await run(flags)).text).toContain(words);
   });
 
@@ -191,7 +192,8 @@ describe("a condition reads as what it is", () => {
   });
 });
 
-it("a condition with sameAs is compared with a built-in protocol", async () => {
+it("a condition with sameAs is compared with a built-in protocol", async (context) => {
+  onlyInFull(context);
   const declaration = `import { defineProtocol, fanout } from "hearsay/protocol";
 export default defineProtocol({ summary: "a test", parameters: { fanout },
   model: { measuredAs: "own", node: { isRed: "bool" }, messages: { paint: {} },

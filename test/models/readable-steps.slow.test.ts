@@ -244,7 +244,8 @@ export function up(node: Node): u32 { return 1; }`;
   const measured = async (settings: Settings, ...names: string[]) =>
     meansOf(own, { nodes: 4, network, ...settings }, names);
 
-  it("drops the timers of a node that has restarted, clears its state, and starts it again", async () => {
+  it("drops the timers of a node that has restarted, clears its state, and starts it again", async (context) => {
+    onlyInFull(context);
     const outages = [{ from: "1 s", until: "1.5 s", share: 0.5, state: "lost" as const }];
     // The pause delays the old timers by more than the time of the restart.
     const settings = { environment: { outages }, pause: ["0..3@1.9s..5s"] };
@@ -276,9 +277,11 @@ describe("the templates of hearsay new protocol", () => {
   const example = (file: string): string =>
     page.split(`\`\`\`ts\n// ${file}\n`)[1]!.split("```")[0]!;
 
-  it.each(names)(
+  it.for(names)(
     "%s compiles, and its scenario file compares it with a built-in protocol",
-    async (from) => {
+    async (from, context) => {
+      // The test for an editor, below, needs this folder.
+      if (from !== "election") onlyInFull(context);
       writeProtocol(join(folder, `my-${from}`), from);
       const load = tested.includes(from) ? loadProtocol : loadSteps;
       const { scenarios } = await openSuite(join(folder, `my-${from}`, "compare.yaml"), [], load);

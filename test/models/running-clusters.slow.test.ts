@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { sum } from "../../src/shared/statistics/sum.js";
 import { recordOf, scenarioOf, type Settings } from "../answers/inline.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 
 const trialsOf = async (settings: Settings) => (await recordOf(settings)).arms[0]!.trials;
 const trialOf = async (settings: Settings) => (await trialsOf({ ...settings, trials: 1 }))[0]!;
@@ -46,7 +46,8 @@ describe("a phi accrual detector", () => {
     }
   });
 
-  it("raises as many alarms for an early pause as for a late one", async () => {
+  it("raises as many alarms for an early pause as for a late one", async (context) => {
+    onlyInFull(context);
     const three = { protocol: "cassandra-gossip", nodes: 3, trials: 30 };
     const alarms = (at: number) =>
       meanOf("falseAlarms", { ...three, pause: [`1@${at}s..${at + 18}s`] });
@@ -117,7 +118,8 @@ describe("SWIM", () => {
     expectNear(await timeOf(255), await timeOf(0), 0.15);
   });
 
-  it("withholds nothing when 60 of 200 nodes are cut off", async () => {
+  it("withholds nothing when 60 of 200 nodes are cut off", async (context) => {
+    onlyInFull(context);
     const cut = { preset: "consul-lan", nodes: 200, partition: ["30%@10s..20s"] };
     const { metrics, unsure } = await trialOf(cut);
     expect(unsure).toBeUndefined();

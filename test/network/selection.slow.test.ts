@@ -15,7 +15,7 @@ import { selectionOf } from "../../src/simulator/network/selection.js";
 import { binomialTail } from "../chi-square.js";
 import type { NetworkValues } from "../../src/simulator/settings/table.js";
 import { mean, sum } from "../../src/shared/statistics/sum.js";
-import { sample, testSeed } from "../sample.js";
+import { onlyInFull, sample, testSeed } from "../sample.js";
 
 /**
  * The smallest probability of a count that passes. Tails are exact, because some peers are expected less than once. With
@@ -206,7 +206,8 @@ describe(`the law of each selection (HEARSAY_TEST_SEED=${testSeed})`, () => {
     await expectLaw(leaves, 5, [0.25, 0.25, 0.25, 0.25, 0, 0, 0, 0]);
   });
 
-  it("spatial: d^-rho on a ring and on a torus", async () => {
+  it("spatial: d^-rho on a ring and on a torus", async (context) => {
+    onlyInFull(context);
     const ring = await buildNetwork({ ...ROUNDS, selection: "spatial", rho: 1.5 }, 31, 1);
     const torus = { selection: "spatial", space: "torus", rho: 2, rowNodes: 6 } as const;
     const flat = await buildNetwork({ ...ROUNDS, ...torus }, 30, 1);

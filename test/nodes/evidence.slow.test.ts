@@ -8,7 +8,7 @@ import { words } from "../cli/examples.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { valuesOf } from "./project.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 
 /** Runs commands on one node file. */
 function project<Result = RunRecord>(source: string) {
@@ -34,7 +34,8 @@ const HUNT = "hunt --cases 2 --seed 1 --workers 1 --faults loss";
 describe("nodes that restart together", () => {
   const OLDEST = join(import.meta.dirname, "../promises/written/oldest-leads.node.mjs.txt");
 
-  it("have different start times, so the oldest leads", async () => {
+  it("have different start times, so the oldest leads", async (context) => {
+    onlyInFull(context);
     const run = project(readFileSync(OLDEST, "utf8"));
     const { result } = await run("run --crash 0..2@5s..7s --trials 20");
     for (const ms of valuesOf(result, "oneLeaderAfterFault")) expect(ms).toBe(600);
@@ -101,7 +102,8 @@ describe("a condition that holds at the end", () => {
     for (const ms of valuesOf(result, "upLasting")) expect(ms).toBeGreaterThan(500);
   });
 
-  it("fails a hunt in a crash loop, but not after one late exit", async () => {
+  it("fails a hunt in a crash loop, but not after one late exit", async (context) => {
+    onlyInFull(context);
     const { code, result } = await project<HuntResult>(nodeWith(exitAfter(3000), KEYS))(HUNT);
     expect(result.failures).toMatchObject([
       { kind: "throws", isLoop: true, repeats: true, case: { nodes: 2, faults: [] } },

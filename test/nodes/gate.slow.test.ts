@@ -76,7 +76,8 @@ it("passes a commit that changes nothing in the cluster, and has compared each m
   expect(code).toBe(0);
 });
 
-it("fails a commit whose nodes die, although they send less", async () => {
+it("fails a commit whose nodes die, although they send less", async (context) => {
+  onlyInFull(context);
   const dying = 'export const BYTES = 72; setTimeout(() => { throw new Error("late"); }, 12_000);';
   const { code, stdout } = await repository({ "lib.js": dying }).hearsay(...FLAGS);
   expect(stdout.replace(/\s+/g, " ")).toContain(

@@ -6,7 +6,7 @@ import { check } from "../../src/optional/hunt/check.js";
 import { words } from "../cli/examples.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 
 /** Nothing is replicated, so the nodes agree only when one is left. */
 const nodeWith = (code: string, keys = ""): string => `import { resolve4 } from "node:dns";
@@ -36,9 +36,10 @@ async function hearsayOn(node: string, line: string) {
   return { code, text: (stdout + stderr).replace(/\s+/g, " ") };
 }
 
-it.each(sample(["", "--loss 0,1%"], 1))(
+it.for(["", "--loss 0,1%"])(
   "misses every goal after a death, and answers with the death (%s)",
-  async (sweep) => {
+  async (sweep, context) => {
+    onlyInFull(context);
     const line = `run --trials 2 --no-report --goal "min(agreedLasting) <= 5 s" ${sweep}`;
     const { code, text } = await hearsayOn(nodeWith(DIES, AGREED), line);
     expect(text).toMatch(/Node 1 died after [^:]+: Error: cannot sync at \S*a\.node\.mjs:4/);

@@ -6,7 +6,7 @@ import { runNodes } from "../../bench/nodes/trial.js";
 import { words } from "../cli/examples.js";
 import { emptyFolder, hearsay } from "../cli/hearsay.js";
 import { recordOf } from "./project.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 
 function folderWith(text: string): string {
   const cwd = emptyFolder();
@@ -72,7 +72,8 @@ it("a hunt that runs out of memory reports no failure", () => {
   ]);
 });
 
-it("a loop that waits for a clock is refused, but as many readings at two times are not", async () => {
+it("a loop that waits for a clock is refused, but as many readings at two times are not", async (context) => {
+  onlyInFull(context);
   const start = `({ id }) => {
     const read = [Date.now, () => performance.now(), Date.now][id];
     const readOften = () => { for (let n = 0; n < 6e6; n++) read(); console.log("done"); };

@@ -8,7 +8,7 @@ import { words } from "../cli/examples.js";
 import { emptyFolder, type Outcome } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { countedRecordOf, recordOf, valuesOf } from "./project.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 
 function folderWith(files: Readonly<Record<string, string>>): string {
   const cwd = emptyFolder();
@@ -188,7 +188,8 @@ describe("the work of the code", () => {
     }
     export default { nodes: 2, within: 2, start() { globalThis.sum = spin(${times}); } };`;
 
-  it("is counted exactly, in each trial of a thread", () => {
+  it("is counted exactly, in each trial of a thread", (context) => {
+    onlyInFull(context);
     const cwd = folderWith({ "a.node.ts": busy(100_000), "b.node.ts": busy(300_000) });
     const [few, many] = ["a", "b"].map((name) =>
       valuesOf(countedRecordOf(cwd, `./${name}.node.ts --trials 3`), "workPerNode"),
@@ -197,7 +198,8 @@ describe("the work of the code", () => {
     expect(many).toEqual(few!.map((count) => count! + 200_000));
   });
 
-  it("is profiled by the functions of the user's files", async () => {
+  it("is profiled by the functions of the user's files", async (context) => {
+    onlyInFull(context);
     const record = await recordOf(
       folderWith({ "a.node.ts": busy(1e7) }),
       "./a.node.ts --profile --trials 1",

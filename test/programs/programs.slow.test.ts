@@ -83,7 +83,8 @@ it("keeps streams ordered and complete despite loss, and closes them when their 
   expect(mean(record, "messages")).toBeGreaterThan(6500);
 });
 
-it("replays the calls of a node without the trial, to time a message", async () => {
+it("replays the calls of a node without the trial, to time a message", async (context) => {
+  onlyInFull(context);
   for (const name of ["watch", "node", "rust"]) {
     const { replay, messages } = await recordReplay(file(name));
     expect(messages).toBeGreaterThan(500);
@@ -111,7 +112,8 @@ it("gives the same digest in C, Rust, Go and TypeScript", async (context) => {
   expect(new Set(left).size).toBe(1);
 });
 
-it("mixes programs in one network, by share and from a time on", async () => {
+it("mixes programs in one network, by share and from a time on", async (context) => {
+  onlyInFull(context);
   const run = async (...flags: string[]): Promise<RunRecord> => {
     const given = ["--nodes", "40", "--trials", "1", "--json", "--quiet", "--no-report", ...flags];
     const { stdout, stderr } = await hearsayHere(["run", file("watch"), ...given], folder);

@@ -10,7 +10,7 @@ import { LOAD_MEASURES } from "../../src/simulator/metrics/common.js";
 import { QueueDatabase } from "../../src/optional/queue/jobs/database.js";
 import { emptyFolder, hearsay, startHearsay } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { onlyInFull, sample } from "../sample.js";
+import { onlyInFull } from "../sample.js";
 import {
   hasPostgres,
   PASSWORD,
@@ -248,23 +248,19 @@ describe.skipIf(!isThere)("a queue of runs", () => {
   const node = join(import.meta.dirname, "../../docs/nodes/starter.node.ts");
   const program = join(import.meta.dirname, "../workloads/programs/small.mjs");
   const workload = join(program, "../rising.workload.ts");
-  it.each(
-    sample(
-      [
-        [
-          "a TypeScript node, also one that is mixed in,",
-          "starter-mixed",
-          [node, "--mix", `${node}@2s..4s`, "--set", "fanout=1,2", "--max-rounds", "6"],
-        ],
-        [
-          "a program with its argument and its workload",
-          "small",
-          [program, "--arg", "counted", "--workload", workload, "--rate", "5,10"],
-        ],
-      ],
-      1,
-    ),
-  )("transfers %s as a bundle", async (_, name, subject) => {
+  it.for([
+    [
+      "a TypeScript node, also one that is mixed in,",
+      "starter-mixed",
+      [node, "--mix", `${node}@2s..4s`, "--set", "fanout=1,2", "--max-rounds", "6"],
+    ],
+    [
+      "a program with its argument and its workload",
+      "small",
+      [program, "--arg", "counted", "--workload", workload, "--rate", "5,10"],
+    ],
+  ] as const)("transfers %s as a bundle", async ([, name, subject], context) => {
+    onlyInFull(context);
     const sweep = ["run", ...subject];
     const rest = ["--nodes", "5", "--trials", "1", "--quiet"];
     expect(run(...sweep, ...rest, "--out", "alone")).toMatchObject({ code: 0, stderr: "" });
@@ -279,7 +275,8 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     expect(new Set(alone).size).toBe(2);
   });
 
-  it("refuses a runner of another version by name, and shows, cancels and retries", async () => {
+  it("refuses a runner of another version by name, and shows, cancels and retries", async (context) => {
+    onlyInFull(context);
     const database = await QueueDatabase.open(url, {
       name: "sender",
       engine: "9.9.9-00000000",
@@ -361,7 +358,8 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     expect([code, text]).toEqual([130, expect.stringContaining("cancelled in the queue")]);
   });
 
-  it("puts back files that the queue has lost while their trials wait", async () => {
+  it("puts back files that the queue has lost while their trials wait", async (context) => {
+    onlyInFull(context);
     writeFileSync(join(folder, "links.txt"), LINKS.join("\n"));
     const queued = start(
       "run",

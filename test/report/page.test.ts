@@ -183,7 +183,8 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     },
   );
 
-  it("opens the demo with five pairs of bars, and a picture that plays, on one screen", async () => {
+  it("opens the demo with five pairs of bars, and a picture that plays, on one screen", async (context) => {
+    onlyInFull(context);
     const { page, complaints } = await openFile(browser, written("kernels.html", kernelRecords()), {
       viewport: LAPTOP,
     });
@@ -198,7 +199,8 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await page.context().close();
   });
 
-  it("follows the reader's dark mode, and prints in light", async () => {
+  it("follows the reader's dark mode, and prints in light", async (context) => {
+    onlyInFull(context);
     const { page } = await shown("demo");
     const light = await canvasText(page, "coverage-round");
     const printed = async (): Promise<string> => {
@@ -395,7 +397,8 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(complaints).toEqual([]);
   });
 
-  it("stays under 4 MB with four pictures of a million nodes, and opens at once", async () => {
+  it("stays under 4 MB with four pictures of a million nodes, and opens at once", async (context) => {
+    onlyInFull(context);
     const records = demoRecords(20_000, 1).map((record) => withLargePicture(record, 1_000_000));
     const million = written("million.html", records);
     const bytes = readFileSync(million).length;

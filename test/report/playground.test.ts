@@ -347,24 +347,23 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await sentence()).toMatch(headline);
   });
 
-  it.each(
-    sample(
-      [
-        ["etcd&nodes=5&crash=0@1s&crash=1@1s&crash=2@1s", "990ms", "1s"],
-        ["cometbft&nodes=3&crash=0@100ms", "90ms", "100ms"],
-        ["push&nodes=20&crash=0@3&partition=50%@0&max-rounds=2000", "2", "3"],
-      ],
-      1,
-    ),
-  )("draws a node down from its crash on, in the long trial of %s", async (run, before, from) => {
-    const hintAt = async (moment: string): Promise<string | null> => {
-      await open(`${run}&trials=1&at=${moment}`);
-      await page.locator(".pg-canvas canvas").blur();
-      await page.press(".pg-canvas canvas", "ArrowRight");
-      return page.textContent(".pg-caption .pg-hint");
-    };
-    expect([await hintAt(before), await hintAt(from)]).toEqual(["Crash node 0", "Down: node 0"]);
-  });
+  it.for([
+    ["etcd&nodes=5&crash=0@1s&crash=1@1s&crash=2@1s", "990ms", "1s"],
+    ["cometbft&nodes=3&crash=0@100ms", "90ms", "100ms"],
+    ["push&nodes=20&crash=0@3&partition=50%@0&max-rounds=2000", "2", "3"],
+  ] as const)(
+    "draws a node down from its crash on, in the long trial of %s",
+    async ([run, before, from], context) => {
+      onlyInFull(context);
+      const hintAt = async (moment: string): Promise<string | null> => {
+        await open(`${run}&trials=1&at=${moment}`);
+        await page.locator(".pg-canvas canvas").blur();
+        await page.press(".pg-canvas canvas", "ArrowRight");
+        return page.textContent(".pg-caption .pg-hint");
+      };
+      expect([await hintAt(before), await hintAt(from)]).toEqual(["Crash node 0", "Down: node 0"]);
+    },
+  );
 
   it("keeps a range of crashes within a smaller network", async () => {
     await open("push&nodes=100&crash=40..60@2&trials=1");
@@ -433,7 +432,8 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await page.textContent(".pg-caption")).toBe(caption);
   });
 
-  it("keeps a crash within a smaller network, and the picture after a wrong value", async () => {
+  it("keeps a crash within a smaller network, and the picture after a wrong value", async (context) => {
+    onlyInFull(context);
     await open("swim-basic&nodes=20&crash=17@2s&trials=1");
     await page.press('.pg-slider [name="nodes"]', "ArrowLeft");
     await settled();
@@ -514,7 +514,8 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     ]);
   });
 
-  it("marks faults on the axis of time, and draws no line of zeros", async () => {
+  it("marks faults on the axis of time, and draws no line of zeros", async (context) => {
+    onlyInFull(context);
     await open("consul-lan&nodes=20&crash=1@2s&trials=1");
     expect(await page.locator(".pg-plot .faults span").allTextContents()).toEqual(["node 1 down"]);
     await open("kad-dht&nodes=12&trials=1");

@@ -19,7 +19,7 @@ import { renderReport } from "../../src/report/documents/run/page.js";
 import { axeViolations, findChromium, launch, openFile, sidewaysPixels } from "./browser.js";
 import { makeRecord } from "./fixture.js";
 import { observedTrial } from "./observed-trial.js";
-import { sample } from "../sample.js";
+import { onlyInFull } from "../sample.js";
 
 const NODES = 2000;
 const ROUNDS = { kind: "round", tickMs: 0, periodTicks: 1, timer: "periodic" } as const;
@@ -177,27 +177,25 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await page.context().close();
   });
 
-  it.each(sample([360, 1440], 1))(
-    "the map gives each node its own pixel at %i px",
-    async (width) => {
-      const { page, complaints } = await openFile(browser, file, {
-        viewport: { width, height: 900 },
-        colorScheme: width === 360 ? "dark" : "light",
-      });
-      await page.selectOption("#picture-layout", "map");
-      await expect.poll(() => page.$eval("#losses-canvas", ratioOf)).toBeCloseTo(2.05, 1);
-      const { steps } = observed.picture!;
-      const counts = countLosses("it", observed.losses!, observed.picture!);
-      for (const step of [Math.round(steps * 0.7), steps]) {
-        await page.fill("#picture-step", String(step));
-        expect(await pixelsOf(page, [213, 94, 0])).toBe(counts.down[step]);
-      }
-      expect(await sidewaysPixels(page)).toBe(0);
-      expect(await axeViolations(page)).toEqual([]);
-      expect(complaints).toEqual([]);
-      await page.context().close();
-    },
-  );
+  it.for([360, 1440])("the map gives each node its own pixel at %i px", async (width, context) => {
+    onlyInFull(context);
+    const { page, complaints } = await openFile(browser, file, {
+      viewport: { width, height: 900 },
+      colorScheme: width === 360 ? "dark" : "light",
+    });
+    await page.selectOption("#picture-layout", "map");
+    await expect.poll(() => page.$eval("#losses-canvas", ratioOf)).toBeCloseTo(2.05, 1);
+    const { steps } = observed.picture!;
+    const counts = countLosses("it", observed.losses!, observed.picture!);
+    for (const step of [Math.round(steps * 0.7), steps]) {
+      await page.fill("#picture-step", String(step));
+      expect(await pixelsOf(page, [213, 94, 0])).toBe(counts.down[step]);
+    }
+    expect(await sidewaysPixels(page)).toBe(0);
+    expect(await axeViolations(page)).toEqual([]);
+    expect(complaints).toEqual([]);
+    await page.context().close();
+  });
 });
 
 function valueOf(element: Element): string {

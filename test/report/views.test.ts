@@ -20,7 +20,7 @@ import {
   sidewaysPixels,
 } from "./browser.js";
 import { demoRecords } from "./fixture.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-views-"));
 const SETTINGS = ["--nodes", "400", "--rounds", "12", "--heal", "10", "--trials", "2"];
@@ -157,7 +157,8 @@ describe.skipIf(executable === undefined)("the page", () => {
     await page.context().close();
   });
 
-  it("of runs and overlays draws the charts of both, and offers both for download", async () => {
+  it("of runs and overlays draws the charts of both, and offers both for download", async (context) => {
+    onlyInFull(context);
     const file = join(folder, "mixed.html");
     const runs = demoRecords(300, 2);
     writeFileSync(file, renderReport(runs, { generatedAt: record.createdAt, views: [record] }));

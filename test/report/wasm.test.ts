@@ -32,7 +32,7 @@ import { renderPage } from "../../src/report/formats/render-page.js";
 import { partsOf } from "../../src/report/documents/wasm/parts.js";
 import { htmlFaults } from "./valid-html.js";
 import { axeViolations, drawnCanvases, findChromium, launch, openFile, sidewaysPixels } from "./browser.js"; // prettier-ignore
-import { isFull, sample } from "../sample.js";
+import { isFull, onlyInFull, sample } from "../sample.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-wasm-"));
 /** Each sample of each start is a process. */
@@ -192,7 +192,8 @@ describe("the record", () => {
 });
 
 describe("sizes", () => {
-  it("against another module and against a record name the functions that changed", async () => {
+  it("against another module and against a record name the functions that changed", async (context) => {
+    onlyInFull(context);
     const place = join(folder, "sizes");
     const old = join(folder, "old.wasm");
     copyFileSync(artifact("hearsay.named.wasm"), old);

@@ -81,7 +81,8 @@ describe("run", () => {
     expect([code, stdout]).toEqual([exitCode, expect.stringContaining(verdict)]);
   });
 
-  it("names the subject of a table that breaks a law", async () => {
+  it("names the subject of a table that breaks a law", async (context) => {
+    onlyInFull(context);
     const { code, stdout, stderr } = await hearsay(
       "run gossip.mjs,small.mjs --workload broadcast --arg send-once --partition 0@3s..5s --trials 1",
     );
@@ -105,7 +106,8 @@ describe("run", () => {
     expect([code, stdout]).toEqual([3, expect.stringContaining("Undecided under")]);
   });
 
-  it("counts the requests to a node that is down or paused", async () => {
+  it("counts the requests to a node that is down or paused", async (context) => {
+    onlyInFull(context);
     const line = "counter.node.ts --workload pn-counter --rate 100 --time-limit 8 --trials 1";
     const crashed = await recordOf(folder, `${line} --crash 1@2s..6s`);
     expect(first(crashed, "availability")).toBeCloseTo(1 - 1 / 8, 1);
@@ -114,7 +116,8 @@ describe("run", () => {
     expect(paused.arms[0]!.trials[0]!.lowerBounds).toEqual(["answerMsMax"]);
   });
 
-  it("begins the load when all nodes are set up", async () => {
+  it("begins the load when all nodes are set up", async (context) => {
+    onlyInFull(context);
     const load = "--time-limit 2 --trials 1";
     const slow = await recordOf(folder, `${small("slow-init", "echo")} ${load}`);
     const quick = await recordOf(folder, `${small("echo", "echo")} ${load}`);
@@ -139,15 +142,11 @@ describe("run", () => {
     expect([code, stderr]).toEqual([4, expect.stringContaining("no id comes twice")]);
   });
 
-  it.each(
-    sample(
-      [
-        ["refused final ids, and ids from the process or the message", small("busy", "unique-ids")],
-        ["a final request that succeeds when it is repeated", small("flaky", "echo")],
-      ],
-      1,
-    ),
-  )("passes %s", async (_, line) => {
+  it.for([
+    ["refused final ids, and ids from the process or the message", small("busy", "unique-ids")],
+    ["a final request that succeeds when it is repeated", small("flaky", "echo")],
+  ] as const)("passes %s", async ([, line], context) => {
+    onlyInFull(context);
     const { code, stderr } = await hearsay(`run ${line} --time-limit 1 --trials 1 --no-report`);
     expect(code, stderr).toBe(0);
   });

@@ -15,7 +15,8 @@ describe("a commit of a bisection", () => {
   const here = process.cwd();
   afterEach(() => process.chdir(here));
 
-  it("that does not build, or whose benches cannot be loaded, is skipped with its reason", async () => {
+  it("that does not build, or whose benches cannot be loaded, is skipped with its reason", async (context) => {
+    onlyInFull(context);
     vi.spyOn(process.stderr, "write").mockReturnValue(true);
     onTestFinished(() => void vi.restoreAllMocks());
     const made = new Repository({

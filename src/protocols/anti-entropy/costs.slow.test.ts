@@ -5,7 +5,7 @@ import { expectedCosts } from "../../../test/published/merkle-costs.js";
 import { differingSets } from "../../library/reconcile/curve.js";
 import { reconcile, type ReconcileOptions } from "../../library/reconcile/reconcile.js";
 import { METHODS } from "./protocol.js";
-import { sample } from "../../../test/sample.js";
+import { onlyInFull, sample } from "../../../test/sample.js";
 import { mean } from "../../shared/statistics/sum.js";
 
 interface Cost {
@@ -102,7 +102,8 @@ const TOLERANCE = 0.025;
 const RATELESS_TOLERANCE = 0.05;
 
 describe.each(SETTINGS)("%s %j", (method, options, parameters) => {
-  it.each(KEYS)("costs as much as the real reconciler, with %i keys", async (keys) => {
+  it.for(KEYS)("costs as much as the real reconciler, with %i keys", async (keys, context) => {
+    onlyInFull(context);
     for (const difference of sample(DIFFERENCES, keys > 2000 ? 1 : 3)) {
       // Sketches of many elements take long to decode.
       if (method === "pinsketch" && difference > 100) continue;

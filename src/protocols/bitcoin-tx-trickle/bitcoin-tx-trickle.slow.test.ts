@@ -10,6 +10,7 @@ import { buildCsr } from "../../simulator/network/csr.js";
 import { buildEnvironment } from "../../simulator/network/environment.js";
 import type { Csr, Network } from "../../simulator/network/network.js";
 import { reachableOverlay } from "../../simulator/network/topology.js";
+import { onlyInFull } from "../../../test/sample.js";
 
 const clock = { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" } as const;
 
@@ -43,12 +44,13 @@ describe("two nodes", () => {
   const edge = { nodes: 2, sources: Uint32Array.of(0), targets: Uint32Array.of(1) };
   const pair = buildCsr(edge, { symmetric: true });
 
-  it.each([
+  it.for([
     ["dialler", 0, 2000, 2150],
     ["dialled", 1, 5000, 150],
   ] as const)(
     "from the %s node, a transaction takes one clock interval, the wait and three latencies",
-    async (_, origin, clockMs, rest) => {
+    async ([, origin, clockMs, rest], context) => {
+      onlyInFull(context);
       const { runTrial } = await executor(pair, 50);
       const times = Array.from(
         { length: 600 },

@@ -304,7 +304,8 @@ describe("failure reports", () => {
 });
 
 describe("tracked subjects", () => {
-  it("are detected as fast, and with as many pings, as with a cell for every node", async () => {
+  it("are detected as fast, and with as many pings, as with a cell for every node", async (context) => {
+    onlyInFull(context);
     const trialsWith = async (columns: number): Promise<{ times: number[]; rate: number }> => {
       const parameters = { subjects: 16, columns };
       const trial = await executor({ nodes: 64, seconds: 80, environment: crash, parameters });

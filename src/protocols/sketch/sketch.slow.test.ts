@@ -4,6 +4,7 @@ import { completeGraph, inlineExecutor, type InlineOptions } from "../../../benc
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildEnvironment } from "../../simulator/network/environment.js";
 import { mean } from "../../shared/statistics/sum.js";
+import { onlyInFull } from "../../../test/sample.js";
 
 const NODES = 1000;
 type Rule = Readonly<Record<string, number>>;
@@ -26,12 +27,13 @@ async function runTrial(
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
 
 describe("the estimate", () => {
-  it.each([
+  it.for([
     [{ variates: 8 }, 1500],
     [{ variates: 32 }, 500],
     [{ variates: 32, aggregate: 1, initial: 2 }, 500],
     [{ variates: 32, aggregate: 1 }, 500],
-  ] as const)("%j is unbiased, its error 1 / sqrt(variates - 2)", async (rule, runs) => {
+  ] as const)("%j is unbiased, its error 1 / sqrt(variates - 2)", async ([rule, runs], context) => {
+    onlyInFull(context);
     const results = await runTrial(rule, runs, { nodes: 150 });
     const errors = results.map((result) => last(result, "errorRelative"));
     const deviation = 1 / Math.sqrt(rule.variates - 2);

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { benchOf, Repository, skipStages } from "../repository.js";
+import { onlyInFull } from "../../sample.js";
 
 skipStages("check");
 
@@ -7,7 +8,8 @@ const lib = (passes: number): string => `import { size } from "./bench/size.js";
 export function spin() { let n = 0; for (let i = 0; i < ${passes} * size; i++) n ^= i; return n; }`;
 const input = (size: number) => ({ "bench/size.js": `export const size = ${size};` });
 
-test("a trend blames the commit that changed the code, and not those that enlarged the input", async () => {
+test("a trend blames the commit that changed the code, and not those that enlarged the input", async (context) => {
+  onlyInFull(context);
   const repository = new Repository({
     "lib.js": lib(1),
     "a.bench.js": benchOf({ spin: "lib.spin" }),

@@ -147,7 +147,8 @@ it("a comment inside the function of a task leaves it the same work", async () =
   expect((await repository.gate(...COUNT)).rows["mix"]!.verdict.reason).toBe("same-work");
 });
 
-it("names changed functions that run only in the first calls, or after the call", async () => {
+it("names changed functions that run only in the first calls, or after the call", async (context) => {
+  onlyInFull(context);
   const lib = (passes: number, isLater: boolean): string => {
     const later = (by: string): string => (isLater ? `${by}(moved)` : "moved()");
     return `${spin("miss", passes)}${spin("warm", passes)}${spin("moved", 100)}${spin("build", passes)}
@@ -196,7 +197,8 @@ export const batch = () => void (timer ??= setTimeout(flush, 100)).refresh();
 const library = (work: string): string =>
   `let calls = 0;\nexport function write(n) {\n  for (let i = ${work}; i > 0; i--) n ^= i;\n  return n;\n}\n`;
 
-it("runs a changed bench file on both sides, follows a renamed task, and finds rare calls", async () => {
+it("runs a changed bench file on both sides, follows a renamed task, and finds rare calls", async (context) => {
+  onlyInFull(context);
   const tasks = { write: "() => lib.write(1000)", old: "() => lib.write(50)" };
   const repository = new Repository({ "lib.js": library("n"), "a.bench.js": benchOf(tasks) });
   const halved = { write: "() => lib.write(500)", young: tasks.old };
@@ -246,7 +248,8 @@ it("measures the working tree with its submodules, and writes profiles", async (
   expect(committed.rows["mix"]!.verdict.reason).toBe("same-work");
 });
 
-it("takes none of its own results for an edit", async () => {
+it("takes none of its own results for an edit", async (context) => {
+  onlyInFull(context);
   const repository = new Repository({
     "lib.js": spin("mix", 1000),
     "a.bench.js": benchOf({ mix: "lib.mix" }),
@@ -263,7 +266,8 @@ it("takes none of its own results for an edit", async () => {
   expect(code, stderr).toBe(0);
 });
 
-it("says first that the base has moved on, and takes the merge base for three dots", async () => {
+it("says first that the base has moved on, and takes the merge base for three dots", async (context) => {
+  onlyInFull(context);
   const repository = new Repository({
     "lib.js": spin("mix", 1000),
     "a.bench.js": benchOf({ mix: "lib.mix" }),

@@ -118,7 +118,8 @@ const TASKS: Readonly<Record<string, readonly [kind: string | false, run: string
   "small callback": [false, "() => (process.nextTick(() => 0), lib.list(100))"],
 };
 
-test("unequal and unfinished calls are told from ordinary ones", async () => {
+test("unequal and unfinished calls are told from ordinary ones", async (context) => {
+  onlyInFull(context);
   // Each ordinary task needs a process of its own. Later tasks use what "make a list" and "set" leave.
   const ordinary = Object.keys(TASKS).filter(
     (name) => TASKS[name]![0] === false && !["make a list", "set"].includes(name),
@@ -164,7 +165,8 @@ let at = 0;
 await new Bench({ name: "write" }).add("add", () => lib.add(at++ % 100)).run();
 await new Bench({ name: "read" }).add("search", lib.search).run();`;
 
-test("a task that relies on an earlier Bench does not pass, and regresses by its work", async () => {
+test("a task that relies on an earlier Bench does not pass, and regresses by its work", async (context) => {
+  onlyInFull(context);
   const repository = new Repository({ "lib.js": storeOf(1), "a.bench.js": TWO_BENCHES });
   repository.commit({ "lib.js": storeOf(3) });
   const { code, rows } = await repository.gate("--base", "HEAD~1");
@@ -218,7 +220,8 @@ test("a task relies on an earlier one if it does less work after it, or fails wi
   ]);
 });
 
-test("bench counts the calls of a full cache", async () => {
+test("bench counts the calls of a full cache", async (context) => {
+  onlyInFull(context);
   const cwd = projectWith(["tinybench"], {
     "lib.js": `${LIB}\nlet at = 0;\nexport const next = () => cached(2000 + (at++ & 63));`,
     "a.bench.js": benchOf({ memo: "() => lib.next()" }),
@@ -228,7 +231,8 @@ test("bench counts the calls of a full cache", async () => {
   expect(counted!.steps).toBeLessThan(100);
 });
 
-test("bench takes folders, a name and flags for Node, and gives a flawed task no ratio", async () => {
+test("bench takes folders, a name and flags for Node, and gives a flawed task no ratio", async (context) => {
+  onlyInFull(context);
   const cwd = projectWith(["tinybench"], {
     "lib.js": `${LIB}\n%NeverOptimizeFunction(sum);`,
     "in/a.bench.js": benchOf(

@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import { unmeasuredWords } from "../../../src/report/documents/timing/unmeasured.js";
 import { benchOf, Repository, skipStages } from "../repository.js";
+import { onlyInFull } from "../../sample.js";
 
 skipStages("usage", "check");
 
@@ -31,7 +32,8 @@ it.each([
   expect([code, unmeasuredWords([record])]).toEqual([exit, words]);
 });
 
-it("names the edit in the shard that misses it, but not for both shards", async () => {
+it("names the edit in the shard that misses it, but not for both shards", async (context) => {
+  onlyInFull(context);
   const gate = gateOf(lib(200));
   const shards = [await gate("--shard=1/2"), await gate("--shard=2/2")];
   const missing = shards.filter(({ record }) => unmeasuredWords([record])?.includes("lib.js"));
@@ -39,7 +41,8 @@ it("names the edit in the shard that misses it, but not for both shards", async 
   expect(unmeasuredWords(shards.map(({ record }) => record))).toBeNull();
 });
 
-it("takes every value of a repeated --only, and refuses one that matches nothing", async () => {
+it("takes every value of a repeated --only, and refuses one that matches nothing", async (context) => {
+  onlyInFull(context);
   const gate = gateOf(lib(200));
   const { code, rows } = await gate("--only=edited", "--only=other");
   expect([code, Object.keys(rows)]).toEqual([1, ["edited", "other"]]);

@@ -83,7 +83,8 @@ it("the generated job passes a harmless commit, and fails each worse kernel", as
   }
 });
 
-it("runs the head's scenario on both sides, so a lighter load hides nothing", async () => {
+it("runs the head's scenario on both sides, so a lighter load hides nothing", async (context) => {
+  onlyInFull(context);
   const lighter = { "round.bench.yaml": SCENARIO.replace("16", "8") };
   const { record } = await edited({ ...lighter, ...settings(128) }).gate("--rounds", "2");
   expect(regressedIn(record)).toContain("falsePositiveRate");
@@ -102,13 +103,15 @@ it("fails a much slower filter with only three rounds", async (context) => {
   expect(record.rows.find(({ metric }) => metric === "round")!.rounds[0]!.clock).toBe(clock);
 });
 
-it("compares the two files if the scenario switches to one that the base has too", async () => {
+it("compares the two files if the scenario switches to one that the base has too", async (context) => {
+  onlyInFull(context);
   const made = new Repository({ ...FILES, "leaky.js": FILTER.replace("% BITS", "% 64") });
   made.write({ "round.bench.yaml": SCENARIO.replace("filter.js", "leaky.js") });
   expect(regressedIn((await made.gate("--rounds", "2")).record)).toContain("falsePositiveRate");
 });
 
-it("fails a sampler that only recovers more slowly from a fault", async () => {
+it("fails a sampler that only recovers more slowly from a fault", async (context) => {
+  onlyInFull(context);
   const waiting = (calls: number): Files => ({
     "sampler.js": `let waits;
       export const create = (nodes) => void (waits = Array(nodes).fill(0));

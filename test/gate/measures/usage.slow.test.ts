@@ -98,7 +98,8 @@ test("bisect adds up memory that grows in small steps", async (context) => {
   expect(JSON.parse(stdout)).toMatchObject({ suspects: [repository.git("rev-parse", "HEAD~2")] });
 });
 
-test("allocated bytes leave out the unused ends of V8's pages", async () => {
+test("allocated bytes leave out the unused ends of V8's pages", async (context) => {
+  onlyInFull(context);
   // A page of 256 KiB holds three arrays of 10,800 elements, and two of 11,000 or 16,000.
   const lib = (slight: number, large: number): string => `
     export const slight = () => new Array(${slight}).fill(1).indexOf(2);
@@ -114,7 +115,8 @@ test("allocated bytes leave out the unused ends of V8's pages", async () => {
   expect([slight!.verdict.state, large!.verdict.state]).toEqual(["equivalent", "regressed"]);
 });
 
-test("random inputs are equal on both sides", async () => {
+test("random inputs are equal on both sides", async (context) => {
+  onlyInFull(context);
   const lib = (name: string): string => `const size = 1000 + Math.floor(Math.random() * 100_000);
     export const run = (${name} = size) => new Uint8Array(${name}).indexOf(1);`;
   const repository = new Repository({
@@ -128,6 +130,7 @@ test("random inputs are equal on both sides", async () => {
 });
 
 test("base and head take turns to start first", async (context) => {
+  onlyInFull(context);
   context.skip(process.platform !== "linux", "needs process ids that rise");
   const folder = mkdtempSync(join(tmpdir(), "hearsay-starts-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -1,6 +1,6 @@
 /** A command that the gate prints gives the verdict, and so does a budget that the builds have used up. */
 import { expect, it } from "vitest";
-import { sample } from "../../sample.js";
+import { onlyInFull, sample } from "../../sample.js";
 import {
   benchOf,
   needsIsolation,
@@ -51,6 +51,7 @@ it.for(sample(CASES, 2))(
 it.for([{ flags: [] }, { flags: ["--count"] }])(
   "measures once after the builds have used up the budget: %j",
   async ({ flags }, context) => {
+    onlyInFull(context);
     needsIsolation(context);
     const repository = new Repository({
       ".gitignore": "node_modules\nreports\nlib.js",

@@ -38,6 +38,7 @@ function slowed(files: Files, source = "src/a.js", passes = "100"): Repository {
 }
 
 it("adds the scripts' files with their arguments, repeats no row, and only warns of one that fails", async (context) => {
+  onlyInFull(context);
   needsIsolation(context);
   const repository = slowed(
     {
@@ -174,6 +175,7 @@ it("makes the same choices in bisect and history", async (context) => {
 });
 
 it("builds a package's stale output, and runs its benchmark in its folder", async (context) => {
+  onlyInFull(context);
   needsIsolation(context);
   keepStages("check");
   const repository = slowed(
@@ -190,7 +192,8 @@ it("builds a package's stale output, and runs its benchmark in its folder", asyn
   expect([code, rows["run"]!.flaws]).toEqual([1, undefined]);
 });
 
-it("runs ChainSafe's benchmarks with their hooks and setup files, without that tool", async () => {
+it("runs ChainSafe's benchmarks with their hooks and setup files, without that tool", async (context) => {
+  onlyInFull(context);
   keepStages("check");
   const repository = slowed({
     "package.json": manifest({
@@ -241,7 +244,8 @@ it("imports JSON and text without Vite, and sees a change of the text", async ()
   ]);
 });
 
-it("skips unchanged rows despite CodSpeed's plugin", async () => {
+it("skips unchanged rows despite CodSpeed's plugin", async (context) => {
+  onlyInFull(context);
   const repository = new Repository({
     "node_modules/plugin/index.js": `exports.config = () => ({ test: { globalSetup: ["a.js"], execArgv: ["--no-opt"] } });`,
     "node_modules/plugin/package.json": "{}",

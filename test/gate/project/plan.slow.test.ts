@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, it, onTestFinished } from "vitest";
 import { emptyFolder } from "../../cli/hearsay.js";
-import { sample } from "../../sample.js";
+import { onlyInFull, sample } from "../../sample.js";
 import { runningBenchOf, Repository, type Files } from "../repository.js";
 
 const GATE = ["gate", "--base=HEAD~1", "--count", "--no-report"];
@@ -106,7 +106,8 @@ it.each(sample(CASES, 2))("does not run %s", async (_, base, head, exitCode, fla
   expect(rowCount()).toBe(0);
 });
 
-it("measures the tasks of a helper, and names each file without rows in the record and the comment", async () => {
+it("measures the tasks of a helper, and names each file without rows in the record and the comment", async (context) => {
+  onlyInFull(context);
   const repository = repositoryOf(
     {
       "package.json": manifest({ "bench:db": "DB=test node db.bench.js" }),

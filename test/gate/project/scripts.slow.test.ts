@@ -41,7 +41,8 @@ it("applies the script's conditions, preload and env file, and keeps the file's 
   expect([stdout.includes('"tasks"'), stdout.includes("secret")]).toEqual([true, false]);
 });
 
-it("runs Vitest's benchmarks with the script's configuration and variables", async () => {
+it("runs Vitest's benchmarks with the script's configuration and variables", async (context) => {
+  onlyInFull(context);
   const repository = new Repository({
     "package.json": manifest({ scripts: { bench: "N=100 vitest bench -c config/bench.js" } }),
     "config/bench.js": "export default { test: { env: { PASSES: process.env.N } } };",
@@ -55,7 +56,8 @@ it("runs Vitest's benchmarks with the script's configuration and variables", asy
   expect(exact!.head - exact!.base).toBe(8 * 100);
 });
 
-it("refuses output that the script would have built again, and does not run that step", async () => {
+it("refuses output that the script would have built again, and does not run that step", async (context) => {
+  onlyInFull(context);
   const build = "node -e \"fs.copyFileSync('src/a.js', 'lib/a.js')\"";
   const repository = new Repository({
     "package.json": manifest({
@@ -82,7 +84,8 @@ it("refuses output that the script would have built again, and does not run that
   expect(workflow).toContain("npm run make");
 });
 
-it("names changed sources that no row loads, which fails --strict", async () => {
+it("names changed sources that no row loads, which fails --strict", async (context) => {
+  onlyInFull(context);
   const repository = new Repository({
     "src/a.js": spin(100),
     "src/b.js": spin(100),
@@ -101,7 +104,8 @@ it("names changed sources that no row loads, which fails --strict", async () => 
   expect((await repository.gate(...COUNT, "--strict", "--build=exit 0")).code).toBe(0);
 });
 
-it("makes the calls of warmupIterations, and names edited code that still does not run", async () => {
+it("makes the calls of warmupIterations, and names edited code that still does not run", async (context) => {
+  onlyInFull(context);
   const lib = (passes: number): string =>
     `let calls = 0;\nexport const task = () => ++calls > 2e7 && run();\n${spin(passes)}`;
   const bench = benchOf({ task: "lib.task" });
@@ -115,7 +119,8 @@ it("makes the calls of warmupIterations, and names edited code that still does n
   expect((await repository.gate(...COUNT)).rows["task"]!.verdict.state).toBe("regressed");
 });
 
-it("lets each side run its own benchmark file if that imports only data", async () => {
+it("lets each side run its own benchmark file if that imports only data", async (context) => {
+  onlyInFull(context);
   const bench = (passes: number) => `${benchOf({ run: "run" }, "./data.js")}${spin(passes)}`;
   const repository = new Repository({ "bench/data.js": "", "bench/a.bench.js": bench(100) });
   repository.commit({ "bench/a.bench.js": bench(200) });

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { unmeasuredWords } from "../../../src/report/documents/timing/unmeasured.js";
-import { sample } from "../../sample.js";
+import { onlyInFull, sample } from "../../sample.js";
 import { benchOf, needsIsolation, Repository, skipStages, type Files } from "../repository.js";
 
 skipStages("usage", "check");
@@ -109,9 +109,10 @@ const withBuild = (scripts: object, more: Files = {}): Repository =>
     ...more,
   });
 
-it.for(sample(["lib/main.js", "main.txt"], 1))(
+it.for(["lib/main.js", "main.txt"])(
   "builds for %s, whatever its output is called",
   async (source, context) => {
+    onlyInFull(context);
     needsIsolation(context);
     const repository = withBuild({ build: copy(source, "index.js") }, { [source]: library(1) });
     repository.commit({ [source]: library(4) });
@@ -120,6 +121,7 @@ it.for(sample(["lib/main.js", "main.txt"], 1))(
 );
 
 it("does not claim that a benchmark which the budget left uncounted misses the edit", async (context) => {
+  onlyInFull(context);
   needsIsolation(context);
   const repository = withBuild(
     { build: "true" },
@@ -148,6 +150,7 @@ it("does not pass --strict without a build, whatever the language of the source"
 });
 
 it("does not build if the benchmarks load every edit but tests and documents", async (context) => {
+  onlyInFull(context);
   needsIsolation(context);
   const repository = withBuild({ build: "exit 1" });
   repository.commit({ "index.js": library(4), "README.md": "a", "test/a.js": "a()" });
@@ -156,7 +159,8 @@ it("does not build if the benchmarks load every edit but tests and documents", a
   await expect(repository.gate(...COUNT)).rejects.toThrow("does not build");
 });
 
-it("names both flags for a build that is more than the usual scripts", async () => {
+it("names both flags for a build that is more than the usual scripts", async (context) => {
+  onlyInFull(context);
   const scripts = { build: "exit 0", "build:wasm": copy("main.js", "index.js") };
   const repository = withBuild(scripts, { "main.js": library(1) });
   repository.commit({ "main.js": library(4) });
@@ -165,6 +169,7 @@ it("names both flags for a build that is more than the usual scripts", async () 
 });
 
 it("asks for --build if only the base's build needs the network, and repeats that after a failure", async (context) => {
+  onlyInFull(context);
   needsIsolation(context);
   let requests = 0;
   const server = createServer((_, reply) => reply.end(String(requests++))).listen(0, "127.0.0.1");

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { PROTECTIONS, Repository } from "../repository.js";
+import { onlyInFull } from "../../sample.js";
 
 const SCENARIO =
   "{ name: a, protocol: replica-sync, nodes: 50, stop: { maxRounds: 9 }, parameters: { updates: 2, filter: ./filter.js } }";
@@ -45,13 +46,15 @@ it("confines a thread that has flags of its own", async (context) => {
 });
 
 it("refuses nothing that hearsay itself needs", async (context) => {
+  onlyInFull(context);
   const { repository } = projectOf('fs.writeFileSync("in-the-copy", "");');
   repository.protect("restricted", context);
   const { record } = await repository.gate(...GATE.slice(1, 3));
   expect([...new Set(record.rows.map(({ status }) => status))]).toEqual(["measured"]);
 });
 
-it("runs one process at a time with --no-isolate, and lets it exit", async () => {
+it("runs one process at a time with --no-isolate, and lets it exit", async (context) => {
+  onlyInFull(context);
   const { repository, read } = projectOf(`if (threads.isMainThread) {
       fs.appendFileSync(DATA, "(");
       process.on("exit", () => fs.appendFileSync(DATA, ")"));

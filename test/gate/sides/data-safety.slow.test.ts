@@ -221,7 +221,7 @@ describe.each(Object.entries(COMMANDS))("%s", (command, line) => {
 
   it.for(protections)("keeps the originals, and runs: %s", async (protection, context) => {
     const isIsolated = protection === "isolated";
-    if (command === "calibrate") onlyInFull(context);
+    if (/bisect|calibrate|compare|history/.test(command)) onlyInFull(context);
     if (isIsolated) needsIsolation(context);
     else if (!/bench|gate|wasm/.test(command)) onlyInFull(context);
     const withoutProgram: Record<string, Ways[string]> = { ...TO_A_COPY };

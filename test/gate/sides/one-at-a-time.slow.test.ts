@@ -8,7 +8,7 @@ import { parseTimingRecord } from "../../../src/records/timing/record.js";
 import { packageRoot } from "../../../src/shared/artifacts.js";
 import { emptyFolder, startHearsay } from "../../cli/hearsay.js";
 import { needsIsolation, Repository } from "../repository.js";
-import { onlyInFull, sample } from "../../sample.js";
+import { onlyInFull } from "../../sample.js";
 
 const BENCH = ["bench", "a.bench.js", "--quick", "--no-report"];
 const START = `import { Bench } from "tinybench";
@@ -71,29 +71,25 @@ it("calls the file's listeners of exit", async () => {
   expect([(await repository.hearsay(...BENCH, "--no-isolate")).code, state()]).toEqual([0, KEPT]);
 });
 
-it.for(
-  sample(
-    [
-      [
-        "process.exit runs no catch block",
-        "aside(); bench.run().then(() => { back(); process.exit(); }).catch(back);",
-      ],
-      [
-        "a listener of exit may exit",
-        'aside(); process.on("exit", () => { back(); process.exit(); }); await bench.run();',
-      ],
-      [
-        "beforeExit comes at the end, and its work is awaited",
-        'aside(); process.once("beforeExit", () => sleep(200).then(back)); bench.run();',
-      ],
-      [
-        "a task that the file does not run is not called",
-        `${RESTORES} new Bench().add("c", aside).add("d", aside);`,
-      ],
-    ],
-    2,
-  ),
-)("ends a file as Node does: %s", async ([, code]) => {
+it.for([
+  [
+    "process.exit runs no catch block",
+    "aside(); bench.run().then(() => { back(); process.exit(); }).catch(back);",
+  ],
+  [
+    "a listener of exit may exit",
+    'aside(); process.on("exit", () => { back(); process.exit(); }); await bench.run();',
+  ],
+  [
+    "beforeExit comes at the end, and its work is awaited",
+    'aside(); process.once("beforeExit", () => sleep(200).then(back)); bench.run();',
+  ],
+  [
+    "a task that the file does not run is not called",
+    `${RESTORES} new Bench().add("c", aside).add("d", aside);`,
+  ],
+] as const)("ends a file as Node does: %s", async ([, code], context) => {
+  onlyInFull(context);
   const { repository, state } = projectOf(code);
   const result = await repository.hearsay(...BENCH, "--no-isolate");
   expect([result.code, state()], result.stderr).toEqual([0, KEPT]);
@@ -123,7 +119,8 @@ it.for([
     2,
     { data: "sample", unclosed: "(", backups: ["mine"] },
   ],
-] as const)("%s of a Vitest file", async ([, last, code, expected]) => {
+] as const)("%s of a Vitest file", async ([, last, code, expected], context) => {
+  onlyInFull(context);
   const { repository, state } = projectOf(`import { test } from "vitest";
     aside();
     test("read", ({ bench }) => bench.compare(bench("a", () => work()), bench("b", () => work())));
@@ -198,7 +195,8 @@ it("ends after the file, if Ctrl-C comes while it is listed", async () => {
   expect([code, state()]).toEqual([130, KEPT]);
 });
 
-it("lets the file end after a Ctrl-C that reaches it too, as on Windows", async () => {
+it("lets the file end after a Ctrl-C that reaches it too, as on Windows", async (context) => {
+  onlyInFull(context);
   const { repository, state } = projectOf(
     'aside(); process.kill(process.pid, "SIGINT"); await sleep(20); await bench.run(); back();',
   );

@@ -49,7 +49,8 @@ it("gives a verdict, and copies only those files beside the project that it need
   expect(code, text).toBe(1);
 });
 
-it("refuses nothing that reaches no data", () => {
+it("refuses nothing that reaches no data", (context) => {
+  onlyInFull(context);
   const harmless = `import fs from "node:fs";
     import { enableCompileCache } from "node:module";
     import { WASI } from "node:wasi";
@@ -69,6 +70,7 @@ it("refuses nothing that reaches no data", () => {
 });
 
 it("loads a file for Vitest with a long TMPDIR", (context) => {
+  onlyInFull(context);
   context.skip(process.platform === "win32", "a pipe has no folder");
   const repository = new Repository({
     "a.bench.js": `import { test } from "vitest";

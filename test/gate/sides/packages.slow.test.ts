@@ -3,7 +3,7 @@ import { execSync } from "node:child_process";
 import { readFileSync, renameSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { sample } from "../../sample.js";
+import { onlyInFull } from "../../sample.js";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { logServer } from "../log-server.js";
 import {
@@ -60,9 +60,10 @@ it("applies the patches of each commit to packages of its own, and leaves the us
   );
 });
 
-it.for(sample(PROTECTIONS, 1))(
+it.for(PROTECTIONS)(
   "lets no patch pass unseen if its script cannot run, and advises a --build that runs it: %s",
   async (protection, context) => {
+    onlyInFull(context);
     const port = await logServer(join(emptyFolder(), "log"));
     const repository = patchedProject(
       `import net from "node:net"; net.connect(${port}, "127.0.0.1").end("a").resume();`,
@@ -75,6 +76,7 @@ it.for(sample(PROTECTIONS, 1))(
 );
 
 it("compares commits whose install script fails in both, but not in only one", async (context) => {
+  onlyInFull(context);
   needsIsolation(context);
   const repository = patchedProject('if (!fs.existsSync("ready")) process.exit(1);');
   const gate = () => repository.gate("--base", "HEAD~1", "--count", "--only", "spin");
@@ -86,7 +88,8 @@ it("compares commits whose install script fails in both, but not in only one", a
   await expect(gate()).rejects.toThrow(/only one.*--build/s);
 });
 
-it("runs benches with a package.json of their own, also if the library was installed as a copy", async () => {
+it("runs benches with a package.json of their own, also if the library was installed as a copy", async (context) => {
+  onlyInFull(context);
   const repository = new Repository({
     "package.json": manifest("top"),
     "index.js": spin(1000),
@@ -122,9 +125,10 @@ it("takes a workspace's package from the commit, also if it was installed as a c
   expect(await counted(repository)).toEqual([2, "core/index.js"]);
 });
 
-it.each(sample(["js", "cjs"], 1))(
+it.for(["js", "cjs"])(
   "gives an installed plugin (.%s) the workspace's package of the commit",
-  async (ending) => {
+  async (ending, context) => {
+    onlyInFull(context);
     const repository = new Repository({
       "package.json": json({ type: "module", workspaces: ["packages/*"] }),
       "packages/core/package.json": manifest("core"),

@@ -188,7 +188,7 @@ describe.each(PROTECTIONS)("%s", (protection) => {
   });
 
   it("passes on the variables of Vitest's configuration", async (context) => {
-    if (protection === "restricted") onlyInFull(context);
+    onlyInFull(context);
     const { repository, cleared } = await projectOf({
       "vitest.config.js": `process.env.DB = "test";\nexport default {};`,
       [FILE]: inVitest('if (process.env.DB !== "test") throw new Error("no setting");'),
@@ -225,7 +225,7 @@ describe.each(PROTECTIONS)("%s", (protection) => {
   });
 
   it("compiles TypeScript, and runs a file with several tasks that writes to its own folders", async (context) => {
-    if (protection === "isolated") onlyInFull(context);
+    onlyInFull(context);
     const { repository } = await projectOf({
       "kind.ts": "export enum Kind { A }",
       [FILE]: `${bench(`import "../kind.ts"; import fs from "node:fs"; import os from "node:os"; ${SQLITE}
@@ -247,6 +247,7 @@ describe.each(PROTECTIONS)("%s", (protection) => {
 
 describe("in isolation", () => {
   it("runs a file that keeps to itself, and leaves no temporary folder", async (context) => {
+    onlyInFull(context);
     const setUp = `import { execSync } from "node:child_process";
       import fs from "node:fs"; import http from "node:http"; import os from "node:os";
       import dgram from "node:dgram"; import { once } from "node:events"; import net from "node:net";
@@ -286,6 +287,7 @@ describe("in isolation", () => {
   });
 
   it("runs Vitest's global setup, with its server and its values", async (context) => {
+    onlyInFull(context);
     const { repository, cleared } = await projectOf({
       "vitest.config.js": 'export default { test: { globalSetup: "./set-up.ts" } };',
       "set-up.ts": `import http from "node:http"; import { once } from "node:events";
@@ -474,7 +476,8 @@ describe("without namespaces", () => {
   });
 });
 
-it("builds ignored output that a found file looks for, with --no-isolate", async () => {
+it("builds ignored output that a found file looks for, with --no-isolate", async (context) => {
+  onlyInFull(context);
   const { repository } = await projectOf({
     "local.js": "",
     [FILE]: bench('import "../local.js";'),
@@ -650,7 +653,8 @@ describe("Git LFS", () => {
   const WORDS = Array.from({ length: 500 }, (_, at) => at).join("\n");
   const id = createHash("sha256").update(WORDS).digest("hex");
 
-  it("uses the fetched data, and gives no verdict for a file that reads a pointer", async () => {
+  it("uses the fetched data, and gives no verdict for a file that reads a pointer", async (context) => {
+    onlyInFull(context);
     const read =
       'import fs from "node:fs";\nimport { unique } from "../unique.js";\nconst words = fs.readFileSync("words.txt", "utf8").split("\\n");';
     const { repository } = await projectOf(

@@ -1,12 +1,14 @@
 /** Commits and projects that ended without a verdict, or with a wrong cause. */
 import { expect, test } from "vitest";
 import { benchOf, Repository, skipStages } from "../repository.js";
+import { onlyInFull } from "../../sample.js";
 
 skipStages("usage", "check");
 
 const BENCH = benchOf({ run: "() => lib.run()" });
 
-test("a head that is far slower is counted with fewer calls on both sides", async () => {
+test("a head that is far slower is counted with fewer calls on both sides", async (context) => {
+  onlyInFull(context);
   const lib = (rounds: number): string => `import { pbkdf2Sync } from "node:crypto";
     export const run = () => pbkdf2Sync("a", "b", ${rounds}, 32, "sha256")[0];`;
   const repository = new Repository({ "a.bench.js": BENCH, "lib.js": lib(1) });

@@ -98,7 +98,8 @@ describe("vitest lists the same tasks", () => {
     expect(await listed(cwd)).toEqual(names.sort());
   });
 
-  it("in version 5", async () => {
+  it("in version 5", async (context) => {
+    onlyInFull(context);
     const cwd = projectWith(["vitest", "happy-dom"], {
       ...SHARED,
       "vitest.config.js": 'export default { test: { benchmark: { provider: "./provider.js" } } };',

@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { declaredSuites } from "../../../src/harness/tasks/suites/list.js";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { EXACT } from "../../filters/project.js";
-import { sample } from "../../sample.js";
+import { onlyInFull, sample } from "../../sample.js";
 import { benchOf, keepStages, Repository, skipStages, type Files } from "../repository.js";
 
 skipStages("usage", "check");
@@ -215,7 +215,8 @@ it("names the user's line of an error in a compiled file", async () => {
   expect(stderr).toContain("s.ts:5: create failed: no");
 });
 
-it("counts the steps of plain JavaScript at the user's line, and leaves nothing in the user's cache", async () => {
+it("counts the steps of plain JavaScript at the user's line, and leaves nothing in the user's cache", async (context) => {
+  onlyInFull(context);
   keepStages("usage", "check");
   const cache = emptyFolder();
   vi.stubEnv("XDG_CACHE_HOME", cache);
@@ -264,7 +265,8 @@ it.for(["head", "base"] as const)("a %s that cannot be loaded asks for the build
   ).rejects.toThrow("run is not a function");
 });
 
-it("runs the files of @dapplion/benchmark with Mocha's globals", async () => {
+it("runs the files of @dapplion/benchmark with Mocha's globals", async (context) => {
+  onlyInFull(context);
   keepStages("check");
   const lib = (passes: number): Files => ({
     "a.ts": `export function run() { let n = 0; for (let i = 0; i < ${passes}; i++) n += 2; return n > 0; }`,

@@ -42,7 +42,8 @@ it("finds a slowdown in each file that the script's patterns name", async () => 
   ]);
 });
 
-it("counts steps and allocations per operation, as it does times", async () => {
+it("counts steps and allocations per operation, as it does times", async (context) => {
+  onlyInFull(context);
   keepStages("usage");
   const sampleOf = (operations: number): string =>
     `bench("of ${operations}", (b) => { b.start(); for (let i = 0; i < ${operations}; i++) kept[i & 7] = list(); b.end(${operations}); });`;
@@ -59,7 +60,8 @@ it("counts steps and allocations per operation, as it does times", async () => {
   expect(many!.exact!.head / few!.exact!.head).toBeCloseTo(1, 0);
 });
 
-it("counts only what lies between start() and end()", async () => {
+it("counts only what lies between start() and end()", async (context) => {
+  onlyInFull(context);
   const fill = "for (let i = 0; i < 20000; i++) input[i & 63] = sum(1);";
   const repository = new Repository({
     "lib.js": sumOf(1),
@@ -83,7 +85,8 @@ it("fails if the head breaks a hook", async (context) => {
   expect([code, stdout]).toEqual([4, expect.stringContaining("too small")]);
 });
 
-it("gives a recorded time as it is, per operation", async () => {
+it("gives a recorded time as it is, per operation", async (context) => {
+  onlyInFull(context);
   const cwd = projectWith([], {
     "a.bench.js": `${IMPORTS}
       bench("timed", (b) => { b.start(); b.end(JSON.stringify(process.versions).length && 1); });

@@ -7,7 +7,7 @@ import { callFlaws } from "../../../src/harness/measures/checks/pair.js";
 import { VariantProcess } from "../../../src/harness/tasks/processes/variant-process.js";
 import { listedBenches } from "../../../src/harness/tasks/suites/list.js";
 import { Random, times } from "../../random.js";
-import { isFull, testSeed } from "../../sample.js";
+import { isFull, onlyInFull, testSeed } from "../../sample.js";
 import { projectWith } from "../project.js";
 import { generatedSuite, reliantSuite } from "./generated-suites.js";
 
@@ -82,7 +82,8 @@ it.for([
   ["benchmark", 30],
   ["mitata", 15],
   ["node:bench", 20],
-] as const)("%s", async ([tool, count]) => {
+] as const)("%s", async ([tool, count], context) => {
+  if (tool !== "tinybench") onlyInFull(context);
   const random = new Random(`${testSeed} ${tool}`);
   const files = times(isFull ? count : 1, (at) => `case-${at}.bench.js`);
   const texts = Object.fromEntries(files.map((file) => [file, generatedSuite(tool, file, random)]));

@@ -42,16 +42,12 @@ test("a smaller sample hides no slowdown", async () => {
   expect([code, rows["run"]!.bench]).toEqual([1, { sharedInputs: ["size.json"] }]);
 });
 
-test.for(
-  sample(
-    [
-      ["task", BROKEN, []],
-      ["import", "syntax error", []],
-      ["build", "syntax error", ["--build", "node lib.js"]],
-    ] as const,
-    1,
-  ),
-)("the repair of the base's %s is undecided", async ([, lib, flags]) => {
+test.for([
+  ["task", BROKEN, []],
+  ["import", "syntax error", []],
+  ["build", "syntax error", ["--build", "node lib.js"]],
+] as const)("the repair of the base's %s is undecided", async ([, lib, flags], context) => {
+  onlyInFull(context);
   const made = new Repository({ "a.bench.js": BENCH, "lib.js": lib });
   made.commit({ "lib.js": loop(1) });
   const { code, rows } = await gate(made, "--strict", ...flags);
@@ -86,32 +82,31 @@ test("a task that already fails in the base gets a warning, and fails only --str
   expect((await gate(made, "--strict")).code).toBe(3);
 });
 
-test.for(
-  sample(
-    [
-      ["another shard's task runs", "() => lib.run()", 0],
-      ["no task runs", "() => lib.gone()", 4],
-    ] as const,
-    1,
-  ),
-)("a shard leaves its old failures to the merge: %s", async ([, run, merged]) => {
-  const made = new Repository({
-    "a.bench.js": benchOf({ run }),
-    "b.bench.js": benchOf({ rival: THROWS }),
-    "lib.js": loop(1),
-  });
-  made.commit({ "README.md": "new" });
-  const folder = emptyFolder();
-  const files = [];
-  for (const index of [1, 2]) {
-    const { code, record } = await gate(made, "--shard", `${index}/2`);
-    expect(code).toBe(0);
-    files.push(join(folder, `${index}.jsonl`));
-    writeFileSync(files.at(-1)!, renderTimingRecord(record));
-  }
-  const { code, stderr } = await made.hearsay("merge", ...files, "-o", join(folder, "all.jsonl"));
-  expect(code, stderr).toBe(merged);
-});
+test.for([
+  ["another shard's task runs", "() => lib.run()", 0],
+  ["no task runs", "() => lib.gone()", 4],
+] as const)(
+  "a shard leaves its old failures to the merge: %s",
+  async ([, run, merged], context) => {
+    onlyInFull(context);
+    const made = new Repository({
+      "a.bench.js": benchOf({ run }),
+      "b.bench.js": benchOf({ rival: THROWS }),
+      "lib.js": loop(1),
+    });
+    made.commit({ "README.md": "new" });
+    const folder = emptyFolder();
+    const files = [];
+    for (const index of [1, 2]) {
+      const { code, record } = await gate(made, "--shard", `${index}/2`);
+      expect(code).toBe(0);
+      files.push(join(folder, `${index}.jsonl`));
+      writeFileSync(files.at(-1)!, renderTimingRecord(record));
+    }
+    const { code, stderr } = await made.hearsay("merge", ...files, "-o", join(folder, "all.jsonl"));
+    expect(code, stderr).toBe(merged);
+  },
+);
 
 test.for(sample(PROTECTIONS, 1))(
   "%s, a refusal on both sides is no old failure",
@@ -170,43 +165,39 @@ export function run() {
   return 1;
 }`;
 
-test.for(
-  sample(
-    [
-      ["head", 0.01, 3],
-      ["base", 3, 0.01],
-    ] as const,
-    1,
-  ),
-)("a slower %s shares a late failure of the other side", async ([, baseMs, headMs]) => {
-  const failingLate = (ms: number): string => failingIf("calls === 500", ms);
-  const made = new Repository({ "a.bench.js": BENCH, "lib.js": failingLate(baseMs) });
-  made.commit({ "lib.js": failingLate(headMs) });
-  const { code, stderr } = await made.gate("--base", "HEAD~1");
-  expect([code, stderr]).toEqual([4, expect.stringContaining("both sides fail: full")]);
-});
+test.for([
+  ["head", 0.01, 3],
+  ["base", 3, 0.01],
+] as const)(
+  "a slower %s shares a late failure of the other side",
+  async ([, baseMs, headMs], context) => {
+    onlyInFull(context);
+    const failingLate = (ms: number): string => failingIf("calls === 500", ms);
+    const made = new Repository({ "a.bench.js": BENCH, "lib.js": failingLate(baseMs) });
+    made.commit({ "lib.js": failingLate(headMs) });
+    const { code, stderr } = await made.gate("--base", "HEAD~1");
+    expect([code, stderr]).toEqual([4, expect.stringContaining("both sides fail: full")]);
+  },
+);
 
-test.for(
-  sample(
-    [
-      ["after the base", BROKEN, failingIf("calls === 700", 1)],
-      ["after five times the calls", failingIf("calls === 100", 5), failingIf("calls === 500", 5)],
-      [
-        "with time, and is much faster",
-        failingIf("performance.now() - start > 600", 30),
-        failingIf("performance.now() - start > 3000", 0.01),
-      ],
-    ] as const,
-    1,
-  ),
-)("a head that fails %s is no repair", async ([, base, head]) => {
+test.for([
+  ["after the base", BROKEN, failingIf("calls === 700", 1)],
+  ["after five times the calls", failingIf("calls === 100", 5), failingIf("calls === 500", 5)],
+  [
+    "with time, and is much faster",
+    failingIf("performance.now() - start > 600", 30),
+    failingIf("performance.now() - start > 3000", 0.01),
+  ],
+] as const)("a head that fails %s is no repair", async ([, base, head], context) => {
+  onlyInFull(context);
   const made = new Repository({ "a.bench.js": BENCH, "lib.js": base });
   made.commit({ "lib.js": head });
   const { code, stderr } = await made.gate("--base", "HEAD~1");
   expect([code, stderr]).toEqual([4, expect.stringContaining("both sides fail: full")]);
 });
 
-test("a failed clean-up gets a warning, and is no repair", async () => {
+test("a failed clean-up gets a warning, and is no repair", async (context) => {
+  onlyInFull(context);
   // After the warm-up, the same error would already fail the task, as in the next test.
   const bench = benchOf({
     run: '() => lib.run(), { afterAll: (mode) => mode === "run" && lib.close?.() }',
@@ -219,7 +210,8 @@ test("a failed clean-up gets a warning, and is no repair", async () => {
   expect(stderr).toMatch(/the clean-up of run in a\.bench\.js fails: still open/);
 });
 
-test("a clean-up that fails only in the head fails the gate", async () => {
+test("a clean-up that fails only in the head fails the gate", async (context) => {
+  onlyInFull(context);
   const bench = benchOf({ run: "() => lib.run(), { afterAll: () => lib.close?.() }" });
   const made = new Repository({ "a.bench.js": bench, "lib.js": loop(1) });
   made.commit({

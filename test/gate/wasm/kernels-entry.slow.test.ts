@@ -18,7 +18,7 @@ import { ENTRIES } from "../../../tools/build/bundles.ts";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { ENGINES } from "../engines.js";
 import { projectWith } from "../project.js";
-import { sample } from "../../sample.js";
+import { onlyInFull, sample } from "../../sample.js";
 
 const FILES = {
   "work.js": `import * as k from "hearsay/kernels";
@@ -111,9 +111,10 @@ it("has one workspace in all bundles, because the TypeScript kernels are bound t
   expect([...owners]).toEqual(["library-classes.js"]);
 });
 
-it.each(ENGINES.filter(({ engine }) => !isBrowser(engine)))(
+it.for(ENGINES.filter(({ engine }) => !isBrowser(engine)))(
   "reuses the memory of dropped filters in $engine",
-  ({ program }) => {
+  ({ program }, context) => {
+    onlyInFull(context);
     expect(Number(output(project(), ["drops.js"], program))).toBeLessThan(700e6);
   },
 );

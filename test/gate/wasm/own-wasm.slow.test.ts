@@ -9,7 +9,7 @@ import { listedBenches } from "../../../src/harness/tasks/suites/list.js";
 import { wasmRecordSchema } from "../../../src/records/wasm/record.js";
 import { wasmContent } from "../../../src/report/documents/wasm/document.js";
 import { hearsay } from "../../cli/hearsay.js";
-import { sample } from "../../sample.js";
+import { onlyInFull, sample } from "../../sample.js";
 import { terminalText } from "../../terminal.js";
 import { projectWith } from "../project.js";
 import { FORMS, functionProject, MODULE, PACKAGES } from "./wasm-forms.js";
@@ -79,7 +79,8 @@ const SPIN = Buffer.from(
   "hex",
 );
 
-it("recognises in a profile a module that was fetched from a data URL", () => {
+it("recognises in a profile a module that was fetched from a data URL", (context) => {
+  onlyInFull(context);
   const url = `data:application/wasm;base64,${SPIN.toString("base64")}`;
   const cwd = projectWith([], {
     "f/glue.js": `export const { spin } = (await WebAssembly.instantiateStreaming(fetch("${url}"))).instance.exports;`,
@@ -125,7 +126,8 @@ it.each(sample(FAILURES, 2))("%s gives an error of one line", (_, args, exit, me
   expect([code, stderr]).toEqual([exit, expect.stringMatching(message)]);
 });
 
-it("compares a stateful function from the same state, and times the first call at the largest size", () => {
+it("compares a stateful function from the same state, and times the first call at the largest size", (context) => {
+  onlyInFull(context);
   const cwd = projectWith([], {
     "f/wasm-inputs.ts": `export const name = "next", sizes = [1, 2];
       const counter = (firstMs, calls = 0) => (size) => {
@@ -155,7 +157,8 @@ const IN_TABLE = Buffer.from(
   "hex",
 );
 
-it("sees calls through a table and into JavaScript, in a module that its first call fetches", () => {
+it("sees calls through a table and into JavaScript, in a module that its first call fetches", (context) => {
+  onlyInFull(context);
   const cwd = projectWith([], {
     "f/total.wasm": IN_TABLE,
     "f/item.js": "export const item = (n) => n;",
@@ -223,26 +226,25 @@ it.each([
   expect(wasmRecordSchema.parse(JSON.parse(stdout)).function!.memory!.growthBytes! > 0).toBe(leaks);
 });
 
-it.each(
-  sample(
-    [
-      [1, "", "afterCall"],
-      [2, "__wbg_hasher_free", "free()"],
-    ],
-    1,
-  ),
-)("finds a leak that only size %i has, in a module with the name “%s”", (size, name, remedy) => {
-  const customSection = [0, name.length + 1, name.length, ...Buffer.from(name)];
-  const cwd = projectWith([], {
-    "f/glue.js": `const module = new WebAssembly.Module(Uint8Array.of(${[...MODULE, ...customSection].join()}));
+it.for([
+  [1, "", "afterCall"],
+  [2, "__wbg_hasher_free", "free()"],
+] as const)(
+  "finds a leak that only size %i has, in a module with the name “%s”",
+  ([size, name, remedy], context) => {
+    onlyInFull(context);
+    const customSection = [0, name.length + 1, name.length, ...Buffer.from(name)];
+    const cwd = projectWith([], {
+      "f/glue.js": `const module = new WebAssembly.Module(Uint8Array.of(${[...MODULE, ...customSection].join()}));
       const { memory, first } = new WebAssembly.Instance(module).exports;
       export function f(size) { memory.grow(size === ${size} ? 1 : 0); new Uint8Array(memory.buffer)[1] = 1; first(0, 1); return 0; }`,
-    "f/wasm-inputs.ts": `export const name = "f", ts = () => 0, wasm = "./glue.js", sizes = [1, 2, 3], input = (size) => [size];`,
-  });
-  const { code, stdout, stderr } = hearsay(["wasm", "f", "--only", "memory", ...ONCE], { cwd });
-  expect(code, stderr).toBe(0);
-  const { memory, notes } = wasmRecordSchema.parse(JSON.parse(stdout)).function!;
-  expect(memory!.growthBytes).toBe(2 ** 16);
-  expect(notes).toEqual([expect.stringContaining(`at size ${size},`)]);
-  expect(notes[0]).toContain(remedy);
-});
+      "f/wasm-inputs.ts": `export const name = "f", ts = () => 0, wasm = "./glue.js", sizes = [1, 2, 3], input = (size) => [size];`,
+    });
+    const { code, stdout, stderr } = hearsay(["wasm", "f", "--only", "memory", ...ONCE], { cwd });
+    expect(code, stderr).toBe(0);
+    const { memory, notes } = wasmRecordSchema.parse(JSON.parse(stdout)).function!;
+    expect(memory!.growthBytes).toBe(2 ** 16);
+    expect(notes).toEqual([expect.stringContaining(`at size ${size},`)]);
+    expect(notes[0]).toContain(remedy);
+  },
+);

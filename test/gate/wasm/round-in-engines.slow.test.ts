@@ -33,7 +33,8 @@ it("gives the digest of hearsay run in every engine", async ({ signal }) => {
   expect(rows).toMatchObject(ENGINES.map(({ engine }) => ({ engine, ...timed })));
 });
 
-it("--run times that load, with its graph and its faults", () => {
+it("--run times that load, with its graph and its faults", (context) => {
+  onlyInFull(context);
   const load =
     "replica-sync --nodes 300 --set updates=30 --network k-out --degree 8 --crash 10%@3..6 --seed 5 --backend ts";
   const printed = (...args: string[]): unknown =>
@@ -67,7 +68,8 @@ it("starts a process for each round", async (context) => {
   expect(readFileSync(`${program}.starts`, "utf8")).toBe("\n\n");
 });
 
-it("keeps the processes that had finished before an interrupt", async () => {
+it("keeps the processes that had finished before an interrupt", async (context) => {
+  onlyInFull(context);
   const program = join(emptyFolder(), "third-hangs");
   const script = `#!/bin/sh
     echo >> "$0.starts"
@@ -95,7 +97,9 @@ it("finds a backend whose digest differs", async ({ signal }) => {
   ]);
 });
 
-it("takes fewer nodes in an engine that cannot allocate the memory", async ({ signal }) => {
+it("takes fewer nodes in an engine that cannot allocate the memory", async (context) => {
+  onlyInFull(context);
+  const { signal } = context;
   // The memory of a trial depends on the cores, so only the first start gets a limit, of 100 pages.
   const program = join(emptyFolder(), "small-node");
   const script = `#!/bin/sh

@@ -78,7 +78,8 @@ it.skipIf(BROWSERS.length === 0)("names the request that has failed in a browser
   expect(stderr).toMatch(/it requests first\.wasm.*-sEXPORT_ES6/);
 });
 
-it("loses only the row of an engine that crashes, or that lacks a Node module", () => {
+it("loses only the row of an engine that crashes, or that lacks a Node module", (context) => {
+  onlyInFull(context);
   const [, wasm, files] = FORMS[3]!;
   const ts = 'if (globalThis.Bun) process.kill(process.pid, "SIGKILL")';
   const { code, rows, stderr } = measured(functionProject(wasm, { files, ts }));
@@ -131,7 +132,8 @@ it("keeps a function's writes away from the project's large data", () => {
   expect(statSync(join(cwd, "data/large")).size).toBe(bytes);
 });
 
-it.each(sample([undefined, "production"], 1))("gives all engines NODE_ENV=%s", (NODE_ENV) => {
+it.for([undefined, "production"])("gives all engines NODE_ENV=%s", (NODE_ENV, context) => {
+  onlyInFull(context);
   const cwd = projectWith([], {
     ".env": "NODE_ENV=dotenv",
     "f/wasm-inputs.ts": `export const name = "f", sizes = [1], input = () => [];
@@ -249,26 +251,30 @@ it.each(BROWSERS)("ends $engine after kill -9, and sweeps its folder later", asy
   expect(leftFolders(TMPDIR)).toEqual([]);
 });
 
-it.for(ENGINES.filter(({ engine }) => engine === "bun"))("records Bun as the runtime", (bun) => {
-  const cwd = emptyFolder();
-  writeFileSync(
-    join(cwd, "a.ts"),
-    'enum P { a = "push" }\nexport default { name: "a", protocol: P.a };',
-  );
-  const args = [
-    artifact("cli/main.js"),
-    ..."run a.ts --nodes 99 --trials 1 --no-report --json".split(" "),
-  ];
-  const printed = execFileSync(bun.program, args, { cwd, stdio: "pipe" });
-  const { environment } = JSON.parse(String(printed)) as { environment: Environment };
-  expect(environment).toMatchObject({ node: "", v8: "", bun: bun.version });
-  expect(machineLine(environment)).toMatch(/^Bun \d/);
-  // Bun lacks module hooks, which the commands that time a user's code need.
-  const options = { cwd: emptyFolder(), encoding: "utf8" } as const;
-  const refused = spawnSync(bun.program, [args[0]!, "bench", "nothing"], options);
-  expect(refused.stderr).toMatch(/^hearsay: this command needs Node.*\n$/);
-  expect(refused.status).toBe(2);
-});
+it.for(ENGINES.filter(({ engine }) => engine === "bun"))(
+  "records Bun as the runtime",
+  (bun, context) => {
+    onlyInFull(context);
+    const cwd = emptyFolder();
+    writeFileSync(
+      join(cwd, "a.ts"),
+      'enum P { a = "push" }\nexport default { name: "a", protocol: P.a };',
+    );
+    const args = [
+      artifact("cli/main.js"),
+      ..."run a.ts --nodes 99 --trials 1 --no-report --json".split(" "),
+    ];
+    const printed = execFileSync(bun.program, args, { cwd, stdio: "pipe" });
+    const { environment } = JSON.parse(String(printed)) as { environment: Environment };
+    expect(environment).toMatchObject({ node: "", v8: "", bun: bun.version });
+    expect(machineLine(environment)).toMatch(/^Bun \d/);
+    // Bun lacks module hooks, which the commands that time a user's code need.
+    const options = { cwd: emptyFolder(), encoding: "utf8" } as const;
+    const refused = spawnSync(bun.program, [args[0]!, "bench", "nothing"], options);
+    expect(refused.stderr).toMatch(/^hearsay: this command needs Node.*\n$/);
+    expect(refused.status).toBe(2);
+  },
+);
 
 it.each([
   [["bun"], "bun was not found: install it, or pass its path to --engine"],

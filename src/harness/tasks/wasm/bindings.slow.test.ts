@@ -10,6 +10,7 @@ import type { WasmInputs } from "./declaration.js";
 import { taskOf } from "./inputs.js";
 import { findSide } from "./side.js";
 import { inputsOfVariant } from "./changes.js";
+import { onlyInFull } from "../../../../test/sample.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-bindings-"));
 vi.stubEnv("XDG_CACHE_HOME", folder);
@@ -103,7 +104,8 @@ it.each(["double", "doubleAt"])(
   },
 );
 
-it("a variant that resets the heap gives equal results, and so does the advice that is followed", async () => {
+it("a variant that resets the heap gives equal results, and so does the advice that is followed", async (context) => {
+  onlyInFull(context);
   const written = inputsOf("range", () => [new Int32Array(2 ** 14).fill(3)]);
   const digestsOf = async (inputs: WasmInputs): Promise<readonly string[]> => {
     const results = new KeptResults("");

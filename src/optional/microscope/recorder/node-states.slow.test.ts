@@ -9,6 +9,7 @@ import { StateCursor, traceOf } from "../report/trace.js";
 import { loadProgram } from "../../own-code/run/own-program.js";
 import { resolveScenario } from "../../../simulator/scenario/resolve.js";
 import { recordEnd } from "./record-trial.js";
+import { onlyInFull } from "../../../../test/sample.js";
 
 /** Node 0 sends to node 1 each `periodMs`. The law breaks when node 1 has got `last` messages. */
 async function recorded(view: string, periodMs: number, last: number): Promise<Recording> {
@@ -64,7 +65,8 @@ it("does not split a view whose keys would stand for nodes", async () => {
   ]);
 });
 
-it("drops the beginning of a long trial, and not its failure", async () => {
+it("drops the beginning of a long trial, and not its failure", async (context) => {
+  onlyInFull(context);
   const recording = await recorded("{ got, id }", 1, 30_000);
   expect(recording.heading.from).toBeGreaterThan(0);
   expect(recording.events.length).toBeLessThan(41_000);

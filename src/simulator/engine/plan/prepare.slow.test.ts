@@ -12,6 +12,7 @@ import { reserveBytes } from "./reserve.js";
 import { writeNetwork } from "../memory/network-memory.js";
 import { planTrial } from "./plan.js";
 import { prepareTrial, withCapacity } from "./prepare.js";
+import { onlyInFull } from "../../../../test/sample.js";
 
 describe("the capacity for messages", () => {
   // Each node sends to all its neighbours in one round, and the declaration expects next to nothing.
@@ -69,7 +70,8 @@ describe("the capacity for messages", () => {
     expect(capacities).toEqual([1, 16]);
   });
 
-  it("is a part of what the protocol states, where all of it would not fit into memory", async () => {
+  it("is a part of what the protocol states, where all of it would not fit into memory", async (context) => {
+    onlyInFull(context);
     const blocks = { nodes: 1_000_000, network: { degree: 20 }, observe: false } as const;
     const { protocol, ...settings } = await smallScenario(findProtocol("gossipsub")!, blocks);
     const plan = planTrial({ ...settings, protocol });
