@@ -47,12 +47,7 @@ export async function findUnloadedEdits(
   const changes = await changesIn(comparison);
   const isBench = isBenchmarkIn(comparison);
   const compared = targets.filter(({ known }) => known?.status === undefined);
-  const uses = [
-    ...compared.flatMap(({ use }) => use ?? []),
-    ...simulations(comparison).map((args) =>
-      useOfSimulated(changes, comparison.sides.head.root, args),
-    ),
-  ];
+  const uses = usesOf(compared, changes, comparison);
   const loaded = new Set(uses.flatMap((use) => [...use.loaded]));
   const inputs = changes.buildInputs(isBench);
   // AssemblyScript that is loaded as TypeScript may be the source of a module too.
@@ -84,10 +79,7 @@ export async function findUnloadedEdits(
     return { unloaded: { ...unloaded, isModuleUnchanged: true } };
   const isPartial = files.length < edits.length || changedCode.length > 0;
   if (hasMoreSteps && !isPartial) throw needsBuild(files, compared);
-  // A selection of benchmarks is expected to miss a part of the change.
-  const isSelection =
-    comparison.options.only !== undefined || comparison.options.shard !== undefined;
-  if (isPartial && (isBuilt || isSelection)) return { unloaded };
+  if (isPartial && (isBuilt || isSelection(comparison))) return { unloaded };
   const unmeasured = {
     ...unloaded,
     build: isBuilt ? null : publicBuild(comparison),
@@ -95,6 +87,19 @@ export async function findUnloadedEdits(
     ...(isPartial && { isPartial }),
   };
   return { unloaded, unmeasured };
+}
+
+/** A selection of benchmarks is expected to miss a part of the change. */
+const isSelection = ({ options }: Comparison): boolean =>
+  options.only !== undefined || options.shard !== undefined;
+
+/** What these benchmarks load, and the scenarios and clusters. */
+function usesOf(targets: readonly Target[], changes: Changes, comparison: Comparison): FileUse[] {
+  const { root } = comparison.sides.head;
+  return [
+    ...targets.flatMap(({ use }) => use ?? []),
+    ...simulations(comparison).map((args) => useOfSimulated(changes, root, args)),
+  ];
 }
 
 /**
@@ -106,23 +111,21 @@ export async function checkFailedLoads(
   targets: readonly Target[],
   comparison: Comparison,
 ): Promise<void> {
-  const { leftOut, sides, options } = comparison;
+  const { leftOut, sides } = comparison;
   const failed = leftOut.filter(({ failure }) => failure !== undefined);
-  if (failed.length === 0 || options.only !== undefined || options.shard !== undefined) return;
+  if (failed.length === 0 || isSelection(comparison)) return;
   const changes = await changesIn(comparison);
   const isBench = isBenchmarkOf(failed.map(({ file }) => file));
-  const loaded = new Set(targets.flatMap(({ use }) => [...(use?.loaded ?? [])]));
+  const loaded = new Set(usesOf(targets, changes, comparison).flatMap((use) => [...use.loaded]));
   const missed = new Set(targets.flatMap(({ known }) => known?.unmeasured?.files ?? []));
   const edits = changes
     .edited()
     .filter((edit) => isSourceCode(edit) || isCodeFile(edit))
     .filter((edit) => changes.isProjectFile(edit, isBench));
   for (const { file, failure } of failed) {
-    const { reached, mayLoadAnyScript } = changes.reachedFrom([join(sides.head.root, file)]);
-    const hidden = edits.filter((edit) =>
-      reached.has(edit)
-        ? missed.has(edit) || !loaded.has(edit)
-        : missed.has(edit) && mayLoadAnyScript,
+    const { reached } = changes.reachedFrom([join(sides.head.root, file)]);
+    const hidden = edits.filter(
+      (edit) => reached.has(edit) && (missed.has(edit) || !loaded.has(edit)),
     );
     if (hidden.length === 0) continue;
     const lack = `no other benchmark was seen to run changed code in ${firstInWords(hidden)}`;

@@ -92,6 +92,7 @@ it("gives no verdict on a change that only a file which cannot be loaded reaches
     "bench/all.cjs": `const { Worker } = require("node:worker_threads");
       new Worker(__dirname + "/thread.cjs", { workerData: { name: "spin" } });`,
     "bench/thread.cjs": inThread('require("node:worker_threads").workerData'),
+    "bench/rival.js": 'import "tinybench";\nimport "not-installed";',
     "bench/other.js": benchOf({ join: "() => lib.join('a', 'b')" }, "node:path"),
   });
   Object.assign(repository.env, withoutNamespaces());
