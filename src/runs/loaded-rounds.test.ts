@@ -88,6 +88,15 @@ it("stores who was up while a burst flowed, whatever happens after it", async ()
   expect(await shareWith("50%@199")).toBeCloseTo(1);
 });
 
+it("gives the total of a node that is up throughout, if others crash on the way", async () => {
+  const totalWith = async (crash: string[]) => {
+    const { metrics, liveShare = 1 } = await trialOf(swim(40, { protocol: "push-sum", crash }));
+    return metrics["bytesPerNode"]! / liveShare;
+  };
+  for (const crash of ["90%@0", "90%@1", "90%@20", "50%@10..30"])
+    expect((await totalWith([crash])) / (await totalWith([]))).toBeCloseTo(1);
+});
+
 it("keeps the rates of periodic traffic and steady loss, also after a crash", async () => {
   const trial = await trialOf(swim(60, { network: { lossRatio: 0.2 }, crash: ["3@5s"] }));
   expect(trial).not.toHaveProperty("loaded");

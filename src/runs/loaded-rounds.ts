@@ -11,7 +11,7 @@ import { MS_PER_S } from "../shared/units.js";
 import type { Metrics, TrialCounts } from "../simulator/metrics/counts.js";
 import { measuresOf, valueOf, type MeasuredTrial } from "../simulator/metrics/measures.js";
 import { inRounds } from "../shared/loaded.js";
-import { liveShareDuring } from "../simulator/metrics/live-share.js";
+import { liveShareDuring, liveShareOver, liveSharesOf } from "../simulator/metrics/live-share.js";
 import { hasOneTimeFault, isLastingCrash, withFaultsBefore } from "../simulator/metrics/totals.js";
 import { trafficMetrics } from "../simulator/metrics/traffic.js";
 import { roundLength } from "../simulator/network/duration.js";
@@ -40,10 +40,10 @@ export function loadOf(
   const loadedSpan = loadedSpanOf(scenario, trial, startUpSteps);
   const span = loadedSpan === undefined ? periodicSpan(scenario, time, startUpSteps) : loadedSpan;
   const metrics = ratesOver(span, scenario, trial, counts);
-  // A burst is over long before its trial, so what counts is who is up while it flows.
-  const liveShare = span
-    ? liveShareOver(span, trial)
-    : liveShareDuring(trial.series, (point) => bytesOver([point - 1, point], scenario, counts));
+  const shares = liveSharesOf(scenario, trial.series);
+  const liveShare = loadedSpan
+    ? liveShareOver(loadedSpan, shares)
+    : liveShareDuring(shares, (point) => bytesOver([point - 1, point], scenario, counts));
   const ofAnyLoad = { metrics, ...(liveShare < 1 && { liveShare }) };
   if (!loadedSpan) return { ...ofAnyLoad, ...(loadedSpan === null && { loaded: null }) };
   const [from, until] = loadedSpan.map((step) => time[step]! / unitsPerRound(scenario)) as [
@@ -56,10 +56,6 @@ export function loadOf(
   const roundMs = times.length > 0 && { roundMs: mean(times) };
   const bytesPerNode = bytes / (until - from) / liveShare;
   return { ...ofAnyLoad, loaded: { from, until, bytesPerNode, ...roundMs } };
-}
-
-function liveShareOver([from, until]: Span, { series }: Trial): number {
-  return liveShareDuring(series, (point) => Number(point > from && point <= until));
 }
 
 /** A round in the unit of a series' times. */
@@ -114,9 +110,10 @@ function ratesOver(
 ): Metrics {
   const { time } = trial.series;
   const { streamRates = {}, named } = scenario.protocol.measures ?? {};
+  const shares = liveSharesOf(scenario, trial.series);
   const rate = (totalOver: (span: Span) => number, length: number): number | null =>
     span &&
-    (length * totalOver(span)) / (time[span[1]]! - time[span[0]]!) / liveShareOver(span, trial);
+    (length * totalOver(span)) / (time[span[1]]! - time[span[0]]!) / liveShareOver(span, shares);
   const own = Object.entries(streamRates).map(([name, series]) => {
     const length = named![name]!.unit === "bytes/s" ? MS_PER_S : unitsPerRound(scenario);
     return [name, rate((over) => growthOver(over, trial, series), length)] as const;

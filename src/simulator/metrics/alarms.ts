@@ -10,7 +10,7 @@ import { inClockUnit } from "../network/duration.js";
 import type { MeasuredRun } from "./common.js";
 import type { Series } from "./conditions.js";
 import type { Metrics } from "./counts.js";
-import { liveShareDuring } from "./live-share.js";
+import { liveShareDuring, liveSharesOf } from "./live-share.js";
 import { trackedCount, trackedUptimeHours, type TrialSetting } from "./measures.js";
 import { ALARM_TOTALS, hasOneTimeFault, isLastingCrash, withFaultsBefore } from "./totals.js";
 
@@ -30,29 +30,30 @@ export function alarmMetrics(
   for (const [rate, total] of Object.entries(ALARM_TOTALS)) {
     const from = DETECTOR_MEASURES[rate]?.from;
     if (from !== undefined)
-      metrics[total] = (raw[from] ?? NaN) / tracked / liveShareOf(from, series);
+      metrics[total] = (raw[from] ?? NaN) / tracked / liveShareOf(from, run, series);
     if (isOneTime && (rate in raw || (from !== undefined && run.clock.kind === "event")))
       metrics[rate] = null;
     else if (isLate && from !== undefined) {
       const hours = trackedUptimeHours({ series, isWeighted: true }, tracked, step);
       metrics[rate] = growthAfter(step, series.measures[from]) / hours;
       metrics["alarmHours"] = (series.time.at(-1)! - series.time[step]!) / MS_PER_HOUR;
-    } else if (isLate && raw[rate]) metrics[rate] = raw[rate] * pairRateFactor(step, series);
+    } else if (isLate && raw[rate]) metrics[rate] = raw[rate] * lateFactor(rate, step, series);
   }
   return metrics;
 }
 
 /** The share of the nodes that are up while this running total grows. */
-function liveShareOf(name: string, series: Series): number {
+function liveShareOf(name: string, run: MeasuredRun, series: Series): number {
   const totals = series.measures[name] ?? [];
-  return liveShareDuring(series, (point) => totals[point]! - totals[point - 1]!);
+  return liveShareDuring(liveSharesOf(run, series), (point) => totals[point]! - totals[point - 1]!);
 }
 
-/** The false alarms of a pair of nodes after this step, as a multiple of their rate over the whole trial. */
-function pairRateFactor(step: number, { measures }: Series): number {
-  const { falseAlarms = [], pairsUp = [] } = measures;
-  const rateAfter = (from: number): number =>
-    growthAfter(from, falseAlarms) / sum(pairsUp.slice(from + 1));
+/** The false alarms per pair of nodes, or per arrival, after this step, as a multiple of that rate over the whole trial. */
+function lateFactor(rate: string, step: number, { measures }: Series): number {
+  const { falseAlarms, pairsUp = [], arrivals } = measures;
+  const chancesAfter = (from: number): number =>
+    rate === "falseDownsPerArrival" ? growthAfter(from, arrivals) : sum(pairsUp.slice(from + 1));
+  const rateAfter = (from: number): number => growthAfter(from, falseAlarms) / chancesAfter(from);
   return rateAfter(step) / rateAfter(0);
 }
 
