@@ -6,7 +6,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { gateRepository } from "./gate-repository.js";
 import { emptyFolder, hearsay, leftProcesses, startHearsay } from "./hearsay.js";
-import { onlyInFull } from "../sample.js";
 
 const GATE = [
   "gate",
@@ -108,8 +107,7 @@ describe("Ctrl-C", () => {
     expect(readFileSync(join(cwd, "out", record!), "utf8")).toContain('"status":"partial"');
   });
 
-  it("is not needed for cleanup: a finished gate and a failed build leave nothing behind", (context) => {
-    onlyInFull(context);
+  it("is not needed for cleanup: a finished gate and a failed build leave nothing behind", () => {
     const cwd = emptyFolder();
     const tmp = emptyFolder();
     const { git } = gateRepository(cwd, { digest: "other" });

@@ -120,14 +120,7 @@ const TASKS: Readonly<Record<string, readonly [kind: string | false, run: string
 
 test("unequal and unfinished calls are told from ordinary ones", async (context) => {
   onlyInFull(context);
-  // Each ordinary task needs a process of its own. Later tasks use what "make a list" and "set" leave.
-  const ordinary = Object.keys(TASKS).filter(
-    (name) => TASKS[name]![0] === false && !["make a list", "set"].includes(name),
-  );
-  const chosen = sample(ordinary, 6);
-  const entries = Object.entries(TASKS).filter(
-    ([name]) => !ordinary.includes(name) || chosen.includes(name),
-  );
+  const entries = Object.entries(TASKS);
   const bench = benchOf(Object.fromEntries(entries.map(([name, [, run]]) => [name, run])));
   const root = projectWith(["tinybench"], { "lib.js": LIB, "a.bench.js": bench });
   const sources = entries.map(([variant]) => ({

@@ -54,7 +54,6 @@ it("refuses nothing that hearsay itself needs", async (context) => {
 });
 
 it("runs one process at a time with --no-isolate, and lets it exit", async (context) => {
-  onlyInFull(context);
   const { repository, read } = projectOf(`if (threads.isMainThread) {
       fs.appendFileSync(DATA, "(");
       process.on("exit", () => fs.appendFileSync(DATA, ")"));

@@ -88,8 +88,7 @@ it.for([
     "a task that the file does not run is not called",
     `${RESTORES} new Bench().add("c", aside).add("d", aside);`,
   ],
-] as const)("ends a file as Node does: %s", async ([, code], context) => {
-  onlyInFull(context);
+] as const)("ends a file as Node does: %s", async ([, code]) => {
   const { repository, state } = projectOf(code);
   const result = await repository.hearsay(...BENCH, "--no-isolate");
   expect([result.code, state()], result.stderr).toEqual([0, KEPT]);
@@ -119,8 +118,7 @@ it.for([
     2,
     { data: "sample", unclosed: "(", backups: ["mine"] },
   ],
-] as const)("%s of a Vitest file", async ([, last, code, expected], context) => {
-  onlyInFull(context);
+] as const)("%s of a Vitest file", async ([, last, code, expected]) => {
   const { repository, state } = projectOf(`import { test } from "vitest";
     aside();
     test("read", ({ bench }) => bench.compare(bench("a", () => work()), bench("b", () => work())));

@@ -50,7 +50,6 @@ it("gives a verdict, and copies only those files beside the project that it need
 });
 
 it("refuses nothing that reaches no data", (context) => {
-  onlyInFull(context);
   const harmless = `import fs from "node:fs";
     import { enableCompileCache } from "node:module";
     import { WASI } from "node:wasi";

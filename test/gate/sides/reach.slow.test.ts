@@ -247,7 +247,6 @@ describe.each(PROTECTIONS)("%s", (protection) => {
 
 describe("in isolation", () => {
   it("runs a file that keeps to itself, and leaves no temporary folder", async (context) => {
-    onlyInFull(context);
     const setUp = `import { execSync } from "node:child_process";
       import fs from "node:fs"; import http from "node:http"; import os from "node:os";
       import dgram from "node:dgram"; import { once } from "node:events"; import net from "node:net";

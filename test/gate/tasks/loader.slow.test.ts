@@ -216,7 +216,6 @@ it("names the user's line of an error in a compiled file", async () => {
 });
 
 it("counts the steps of plain JavaScript at the user's line, and leaves nothing in the user's cache", async (context) => {
-  onlyInFull(context);
   keepStages("usage", "check");
   const cache = emptyFolder();
   vi.stubEnv("XDG_CACHE_HOME", cache);

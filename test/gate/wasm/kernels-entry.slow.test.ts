@@ -18,7 +18,7 @@ import { ENTRIES } from "../../../tools/build/bundles.ts";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { ENGINES } from "../engines.js";
 import { projectWith } from "../project.js";
-import { onlyInFull, sample } from "../../sample.js";
+import { sample } from "../../sample.js";
 
 const FILES = {
   "work.js": `import * as k from "hearsay/kernels";
@@ -113,8 +113,7 @@ it("has one workspace in all bundles, because the TypeScript kernels are bound t
 
 it.for(ENGINES.filter(({ engine }) => !isBrowser(engine)))(
   "reuses the memory of dropped filters in $engine",
-  ({ program }, context) => {
-    onlyInFull(context);
+  ({ program }) => {
     expect(Number(output(project(), ["drops.js"], program))).toBeLessThan(700e6);
   },
 );
