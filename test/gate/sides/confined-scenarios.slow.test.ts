@@ -53,7 +53,7 @@ it("refuses nothing that hearsay itself needs", async (context) => {
   expect([...new Set(record.rows.map(({ status }) => status))]).toEqual(["measured"]);
 });
 
-it("runs one process at a time with --no-isolate, and lets it exit", async (context) => {
+it("runs one process at a time with --no-isolate, and lets it exit", async () => {
   const { repository, read } = projectOf(`if (threads.isMainThread) {
       fs.appendFileSync(DATA, "(");
       process.on("exit", () => fs.appendFileSync(DATA, ")"));

@@ -49,7 +49,7 @@ it("gives a verdict, and copies only those files beside the project that it need
   expect(code, text).toBe(1);
 });
 
-it("refuses nothing that reaches no data", (context) => {
+it("refuses nothing that reaches no data", () => {
   const harmless = `import fs from "node:fs";
     import { enableCompileCache } from "node:module";
     import { WASI } from "node:wasi";

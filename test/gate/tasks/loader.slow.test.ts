@@ -215,7 +215,7 @@ it("names the user's line of an error in a compiled file", async () => {
   expect(stderr).toContain("s.ts:5: create failed: no");
 });
 
-it("counts the steps of plain JavaScript at the user's line, and leaves nothing in the user's cache", async (context) => {
+it("counts the steps of plain JavaScript at the user's line, and leaves nothing in the user's cache", async () => {
   keepStages("usage", "check");
   const cache = emptyFolder();
   vi.stubEnv("XDG_CACHE_HOME", cache);
