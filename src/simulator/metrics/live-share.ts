@@ -34,6 +34,7 @@ export function liveShareDuring(
   shares: readonly number[],
   amountIn: (point: number) => number,
 ): number {
+  if (shares.every((share) => share === 1)) return 1;
   const steps = shares.flatMap((share, point) =>
     point > 0 && share > 0 ? { share, amount: amountIn(point) } : [],
   );
