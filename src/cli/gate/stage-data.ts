@@ -113,3 +113,8 @@ export interface Findings {
 export function budgetLeftMs({ start, options: { budget }, context }: Comparison): number | null {
   return budget === undefined ? null : Math.max(0, budget - (context.clock() - start));
 }
+
+/** A selection of benchmarks is expected to miss a part of the change. */
+export function isSelection({ only, shard }: Options): boolean {
+  return only !== undefined || shard !== undefined;
+}

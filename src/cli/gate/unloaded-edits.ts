@@ -1,12 +1,11 @@
 /**
  * Finds the changed files that no benchmark loads. They may be the input of a build, so they lead to one if the project
- * has one. If a benchmark that cannot be loaded may reach them, the gate ends. Otherwise the answer names them.
+ * has one. Otherwise the answer names them.
  */
-import { join } from "node:path";
 import type { FileUse } from "../../harness/sides/changes/log.js";
 import { ownProtocols } from "../../harness/measures/exact/behaviour.js";
 import type { Target } from "../../harness/measures/timing/row.js";
-import { isBinary, isCodeFile, isNativeSource, isSourceCode } from "../../harness/project/built.js";
+import { isBinary, isCodeFile, isNativeSource } from "../../harness/project/built.js";
 import type { Sides } from "../../harness/project/names.js";
 import { planOf } from "../../harness/project/scripts/plan.js";
 import { pathsNamedBy, scenarioArguments } from "../../harness/project/simulated-files.js";
@@ -18,7 +17,7 @@ import { FILES_MAX, type RowWork } from "../../records/timing/work.js";
 import { printable } from "../../report/escape.js";
 import { firstInWords } from "../../shared/words.js";
 import { clusterFiles } from "./exact.js";
-import type { Comparison } from "./stage-data.js";
+import { isSelection, type Comparison } from "./stage-data.js";
 
 /** A build that has not run may turn a changed file into one that the benchmarks load. */
 export class NeedsBuild extends LoadFailure {}
@@ -79,7 +78,7 @@ export async function findUnloadedEdits(
     return { unloaded: { ...unloaded, isModuleUnchanged: true } };
   const isPartial = files.length < edits.length || changedCode.length > 0;
   if (hasMoreSteps && !isPartial) throw needsBuild(files, compared);
-  if (isPartial && (isBuilt || isSelection(comparison))) return { unloaded };
+  if (isPartial && (isBuilt || isSelection(comparison.options))) return { unloaded };
   const unmeasured = {
     ...unloaded,
     build: isBuilt ? null : publicBuild(comparison),
@@ -89,10 +88,6 @@ export async function findUnloadedEdits(
   return { unloaded, unmeasured };
 }
 
-/** A selection of benchmarks is expected to miss a part of the change. */
-const isSelection = ({ options }: Comparison): boolean =>
-  options.only !== undefined || options.shard !== undefined;
-
 /** What these benchmarks load, and the scenarios and clusters. */
 function usesOf(targets: readonly Target[], changes: Changes, comparison: Comparison): FileUse[] {
   const { root } = comparison.sides.head;
@@ -100,38 +95,6 @@ function usesOf(targets: readonly Target[], changes: Changes, comparison: Compar
     ...targets.flatMap(({ use }) => use ?? []),
     ...simulations(comparison).map((args) => useOfSimulated(changes, root, args)),
   ];
-}
-
-/**
- * A file that was left out must not hide a change that only it could have measured.
- * @param targets they carry the edits that they have missed
- * @throws LoadFailure with that file's error
- */
-export async function checkFailedLoads(
-  targets: readonly Target[],
-  comparison: Comparison,
-): Promise<void> {
-  const { leftOut, sides } = comparison;
-  const failed = leftOut.filter(({ failure }) => failure !== undefined);
-  if (failed.length === 0 || isSelection(comparison)) return;
-  const changes = await changesIn(comparison);
-  const isBench = isBenchmarkOf(failed.map(({ file }) => file));
-  const loaded = new Set(usesOf(targets, changes, comparison).flatMap((use) => [...use.loaded]));
-  const missed = new Set(targets.flatMap(({ known }) => known?.unmeasured?.files ?? []));
-  const edits = changes
-    .edited()
-    .filter((edit) => isSourceCode(edit) || isCodeFile(edit))
-    .filter((edit) => changes.isProjectFile(edit, isBench));
-  for (const { file, failure } of failed) {
-    const { reached } = changes.reachedFrom([join(sides.head.root, file)]);
-    const hidden = edits.filter(
-      (edit) => reached.has(edit) && (missed.has(edit) || !loaded.has(edit)),
-    );
-    if (hidden.length === 0) continue;
-    const lack = `no other benchmark was seen to run changed code in ${firstInWords(hidden)}`;
-    failure!.message = `${printable(lack)}, and ${failure!.message}`;
-    throw failure!;
-  }
 }
 
 function needsBuild(files: readonly string[], targets: readonly Target[]): NeedsBuild {

@@ -77,7 +77,7 @@ it("gives a scenario one round after the builds have used up the budget", async 
   expect(record.rows.find(({ metric }) => metric === "round")?.rounds).toHaveLength(1);
 });
 
-it("gives no verdict on a change that only a file which cannot be loaded reaches", async () => {
+it("passes no change of code while a file cannot be loaded", async () => {
   const inThread = (input: string): string => `const { Bench } = require("tinybench");
     const { spin } = require("..");
     new Bench().add(${input}.name, spin);`;
@@ -88,7 +88,6 @@ it("gives no verdict on a change that only a file which cannot be loaded reaches
       scripts: { bench: "node bench/all.cjs" },
     }),
     "lib.js": spin(1000),
-    "unused.js": spin(1000),
     "bench/all.cjs": `const { Worker } = require("node:worker_threads");
       new Worker(__dirname + "/thread.cjs", { workerData: { name: "spin" } });`,
     "bench/thread.cjs": inThread('require("node:worker_threads").workerData'),
@@ -96,15 +95,53 @@ it("gives no verdict on a change that only a file which cannot be loaded reaches
     "bench/other.js": benchOf({ join: "() => lib.join('a', 'b')" }, "node:path"),
   });
   Object.assign(repository.env, withoutNamespaces());
-  repository.commit({ "unused.js": spin(3000) });
+  repository.commit({ "README.md": "New words.", "test/a.js": spin(1) });
   expect((await repository.hearsay(...COUNT)).code).toBe(0);
 
   repository.commit({ "lib.js": spin(3000) });
   const { code, stderr } = await repository.hearsay(...COUNT);
-  const cause = /in lib\.js, and "bench\/thread\.cjs" cannot be loaded: .*TypeError.*other input/;
+  const cause = /"bench\/thread\.cjs" cannot be loaded: .*TypeError.*other input.*\n.*of lib\.js/;
   expect([code, stderr]).toEqual([2, expect.stringMatching(cause)]);
 
   repository.commit({ "bench/thread.cjs": inThread('{ name: "spin" }') });
   const followed = await repository.hearsay(...COUNT, "--base=HEAD~2", "--no-script");
+  expect(followed.code, followed.stderr).toBe(1);
+});
+
+const LIB = 'export { spin as a } from "./a.js";\nexport { spin as b } from "./b.js";';
+
+/** bench/a.js works, and runs an edit. Only bench/b.js, which cannot be loaded, would show that b.js is slower. */
+function withHiddenSlowdown(benchOfB: string): Repository {
+  const repository = new Repository({
+    ".gitignore": "node_modules\nreports\ndata\nout",
+    "lib.js": LIB,
+    "a.js": spin(1000),
+    "b.js": spin(1000),
+    "bench/a.js": benchOf({ a: "lib.a" }, "../lib.js"),
+    "bench/b.js": benchOfB,
+  });
+  repository.commit({ "a.js": spin(1001), "b.js": spin(3000) });
+  return repository;
+}
+
+it.for([
+  { cause: "a missing package", from: "../lib.js", first: 'import "rival";', flags: [] },
+  { cause: "output of an unknown build", from: "../out/b.js", first: "", flags: ["--shard=1/1"] },
+])("lets no other benchmark stand in for a file that fails on $cause", async (row) => {
+  const repository = withHiddenSlowdown(row.first + benchOf({ b: "lib.b" }, row.from));
+  const { code, stdout, stderr } = await repository.hearsay(...COUNT, ...row.flags);
+  const answer = /\n\nNot measured, which fails the run: bench\/b\.js \(it cannot be loaded\)/;
+  expect([code, stdout], stderr).toEqual([2, expect.stringMatching(answer)]);
+  const followed = await repository.follow(/.*--suite.*/.exec(stderr)![0]);
+  expect(followed.code, followed.stderr).toBe(0);
+});
+
+it("advises how to give ignored data to a file that was left out", async () => {
+  const read = 'import fs from "node:fs";\nfs.readFileSync("data/a");\n';
+  const repository = withHiddenSlowdown(read + benchOf({ b: "lib.b" }, "../lib.js"));
+  repository.write({ "data/a": "a" });
+  const { code, stderr } = await repository.hearsay(...COUNT);
+  expect(code, stderr).toBe(2);
+  const followed = await repository.follow(/.*BENCH_DATA.*/.exec(stderr)![0]);
   expect(followed.code, followed.stderr).toBe(1);
 });

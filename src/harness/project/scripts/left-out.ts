@@ -6,12 +6,12 @@ export interface LeftOut {
   readonly cause: string;
   /** Set if it should have been measured, but its data was missing. */
   readonly isInconclusive?: true | undefined;
-  /** Set if it was refused. The command then fails. */
+  /** Set if it was refused, or if a gate needs it. The command then fails. */
   readonly isRefused?: true | undefined;
   /** How to run it. */
   readonly remedy?: string;
-  /** Set if it cannot be loaded. A gate that needs the file ends with this error. */
-  readonly failure?: Error | undefined;
+  /** Set if it cannot be loaded, with the ignored paths that it has looked for. */
+  readonly failure?: { readonly missed: readonly string[] } | undefined;
 }
 
 export const NO_FILE_LEFT = "no benchmark is left to measure";

@@ -24,7 +24,7 @@ export class LoadFailure extends InputError {
   missed: readonly string[] = [];
 }
 
-/** The files that hearsay has added by itself. One that cannot be loaded is left out, unless a gate needs it. */
+/** The files that hearsay has added by itself. One that cannot be loaded is left out. */
 export interface AddedFiles {
   readonly files: readonly string[];
   /** Set while a build is still possible. It may supply what a file lacks, so any failure to load then counts. */

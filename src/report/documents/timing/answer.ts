@@ -185,13 +185,21 @@ function withWarnings(findings: readonly string[], headers: readonly TimingHeade
   return [...new Set(ahead), ...findings, ...new Set(omissions)];
 }
 
-/** The files that were not measured, and the install scripts that did not run. */
-function omissionWords({ leftOut = [], omittedScripts }: TimingHeader): string[] {
-  const causes = new Set(leftOut.map(({ cause }) => cause));
-  const cause = causes.size === 1 ? ` (${leftOut[0]!.cause})` : "";
-  const files = firstInWords(leftOut.map(({ file }) => file));
+/** Names the files without rows: either those that fail the run, or the others. */
+function leftOutWords({ leftOut = [] }: TimingHeader, failing: boolean): string[] {
+  const files = leftOut.filter(({ isRefused = false }) => isRefused === failing);
+  if (files.length === 0) return [];
+  const lead = failing ? "not measured, which fails the run" : "not measured";
+  const causes = new Set(files.map(({ cause }) => cause));
+  const cause = causes.size === 1 ? ` (${files[0]!.cause})` : "";
+  return [`${lead}: ${firstInWords(files.map(({ file }) => file))}${cause}`];
+}
+
+/** The files that were not measured but do not fail the run, and the install scripts that did not run. */
+function omissionWords(header: TimingHeader): string[] {
+  const { omittedScripts } = header;
   return [
-    ...(leftOut.length > 0 ? [`not measured: ${files}${cause}`] : []),
+    ...leftOutWords(header, false),
     ...(omittedScripts
       ? [`packages were installed without your ${firstInWords(omittedScripts)}`]
       : []),
@@ -260,6 +268,7 @@ function findingsOf(
   if (!areSlowdownsAccepted) findings.push(orCount(changeWords(slower, "slower", all)));
   findings.push(
     ...growthWords(rows, "regressed").map(orCount),
+    ...new Set(records.flatMap(({ header }) => leftOutWords(header, true))),
     hasSuspectOutcome ? clusterWords(rows) : null,
     all.some(failsRun) ? orCount(suspectWords(all)) : suspectWords(all),
     unmeasured,

@@ -114,7 +114,7 @@ const RUN_FAILURES: Readonly<Partial<Record<Ending, CaseResult>>> = {
     "failure",
     "a benchmark was inconclusive or the noise check failed (--strict, --fail-on-suspect)",
   ],
-  refused: ["error", "a benchmark file was refused, and not measured"],
+  refused: ["error", "a benchmark file could not run"],
   missing: ["failure", "the head lacks a benchmark (--require-all)"],
 };
 

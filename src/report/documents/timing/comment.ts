@@ -68,7 +68,7 @@ const ENDINGS: Readonly<Record<Ending, string>> = {
   wrong: "✗ Wrong results, or nothing measured",
   interrupted: "△ Cut short",
   regressed: "▲ Regression",
-  refused: "✗ A benchmark file was refused",
+  refused: "✗ A benchmark file could not run",
   missing: "✗ The head lacks a benchmark",
   undecided: "? Undecided",
   passed: "✓ No regression found",
