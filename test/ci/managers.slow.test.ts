@@ -25,7 +25,7 @@ import {
   type Files,
 } from "../gate/repository.js";
 import { installLocked } from "../install.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 import type { Workflow } from "./documents.js";
 import { execute } from "./runner.js";
 import { writeProgram } from "./worlds.js";
@@ -75,10 +75,8 @@ const PNPMS = [11, 12].map((major): Manager => ({
   program: `pnpm-${major}/bin/pnpm.mjs`,
   ...PNPM,
 }));
-const MANAGERS: readonly Manager[] = [
-  { title: "npm", name: "npm", range: "*", files: {} },
-  ...sample([...PNPMS, YARN_4, YARN_1], 0),
-];
+const NPM: Manager = { title: "npm", name: "npm", range: "*", files: {} };
+const MANAGERS: readonly Manager[] = [NPM, ...PNPMS, YARN_4, YARN_1];
 
 /** A compiler with bad habits. It needs the file that its install script makes, as a native add-on does. */
 const COMPILER = `#!/usr/bin/env node
@@ -199,9 +197,10 @@ function contentOf(folder: string): string[] {
 
 test.for(MANAGERS)(
   "the job runs twice with $title, and leaves the checkout as it was",
-  async (manager, { skip }) => {
+  async (manager, context) => {
+    if (manager !== NPM) onlyInFull(context);
     if ("failure" in installed)
-      return skip(`the managers could not be installed: ${installed.failure}`);
+      return context.skip(`the managers could not be installed: ${installed.failure}`);
     const repository = workspaceOf(manager);
     const shell = shellOf(manager, installed.modules, repository);
     const install = await shell(`${manager.name} install`);
@@ -252,8 +251,6 @@ const HOOKS: Readonly<Record<string, Files>> = {
   },
 };
 const BUN: Manager = { title: "Bun", name: "bun", range: "*", files: {} };
-const NPM = MANAGERS[0]!;
-
 test.for([NPM, ...sample([...PNPMS, YARN_4, YARN_1, BUN], 1)])(
   "an install with $title changes no data, with or without namespaces",
   async (manager, context) => {

@@ -11,7 +11,7 @@ import { builtinNames } from "../../src/simulator/scenario/find.js";
 import { commandsOf, PAGES, words } from "../cli/examples.js";
 import { emptyFolder, hearsay } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { sample } from "../sample.js";
+import { onlyInFull, sample } from "../sample.js";
 import { read } from "./generated.js";
 
 function codeBlocks(page: string, language: string): string[] {
@@ -103,8 +103,10 @@ describe("scenario files", () => {
   });
 });
 
-// It simulates hundreds of trials, so only HEARSAY_FULL=1 runs it.
-it.each(sample(["docs/optional/advise.md"], 0))("prints the lines that %s shows", async (page) => {
+it("prints the lines that the page of advise shows", async (context) => {
+  // It simulates hundreds of trials.
+  onlyInFull(context);
+  const page = "docs/optional/advise.md";
   const folder = emptyFolder();
   const example = codeBlocks(page, "sh")[0]!;
   const [writing, command] = example.trim().split("npx hearsay ");

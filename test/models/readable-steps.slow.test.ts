@@ -11,7 +11,7 @@ import { checkProtocol } from "../../src/optional/hunt/search/mild.js";
 import { loadProtocol, loadSteps } from "../../src/runs/own-protocol.js";
 import { runProtocol } from "../../src/runs/run-protocol.js";
 import { openSuite } from "../../src/runs/suite.js";
-import { isFull, onlyInFull, sample } from "../sample.js";
+import { isFull, onlyInFull } from "../sample.js";
 import { SEND_ONCE } from "./example-protocols.js";
 
 let folder = "";
@@ -272,7 +272,7 @@ export function up(node: Node): u32 { return 1; }`;
 describe("the templates of hearsay new protocol", () => {
   const names = Object.keys(TEMPLATES);
   /** These are also compiled to WebAssembly, and their tests are run. */
-  const tested = sample(names, 0);
+  const tested = isFull ? names : [];
   const page = readFileSync(join(packageRoot, "docs/simulate/your-protocols.md"), "utf8");
   const example = (file: string): string =>
     page.split(`\`\`\`ts\n// ${file}\n`)[1]!.split("```")[0]!;

@@ -188,9 +188,10 @@ describe.skipIf(executable === undefined)("in a browser", () => {
   const untimed = Object.values(MENU)
     .flat()
     .filter(([, address]) => !address.includes("backend"));
-  it.each([["loss", "push&nodes=2000&loss=0.2"] as const, ...sample(untimed, 0)])(
+  it.for([["loss", "push&nodes=2000&loss=0.2"] as const, ...untimed])(
     "has the figures of the command that it prints: %s",
-    async (_, address) => {
+    async ([name, address], context) => {
+      if (name !== "loss") onlyInFull(context);
       await open(address);
       const line = (await page.textContent(".pg-command"))!.slice("hearsay ".length);
       const record = JSON.parse((await hearsay(`${line} --json --no-report`)).stdout) as RunRecord;

@@ -399,7 +399,8 @@ it("draws new partitions for each test of Maelstrom", async () => {
   expect(stderr).toContain("2 of 2 tests passed");
 });
 
-it.each(sample(["gate"], 0))("%s sees more messages for an operation", async () => {
+it("gate sees more messages for an operation", async (context) => {
+  onlyInFull(context);
   const git = (line: string) =>
     execFileSync("git", words(line), { cwd: folder, env: isolatedEnv() });
   const commit = () =>

@@ -141,8 +141,8 @@ function timelineOf(planned: Planned): Timeline {
 }
 
 /** The rounds by which the model has reacted to all events and work. */
-export const neededRoundsOf = (planned: Planned): number =>
-  clampRounds(planned, timelineEnd(timelineOf(planned)));
+export const neededRoundsOf = (planned: Planned, timeline = timelineOf(planned)): number =>
+  clampRounds(planned, timelineEnd(timeline));
 
 /**
  * Decides when trials may and must end. The rule has four lengths:
@@ -163,7 +163,7 @@ export function stopRuleOf(
   const hasDefaultLimit = given.maxRounds === undefined;
   const timeline = timelineOf(planned);
 
-  const neededRounds = neededRoundsOf(planned);
+  const neededRounds = neededRoundsOf(planned, timeline);
   const falseAlarmRounds = timeline.events === undefined ? falseAlarmSearchRounds(planned) : 0;
   const defaultLimit = Math.max(
     userMinRounds,
