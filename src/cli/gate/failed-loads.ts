@@ -1,6 +1,6 @@
 /** Keeps a benchmark that does not load from hiding a slowdown. */
 import type { LeftOut } from "../../harness/project/scripts/left-out.js";
-import { Changes, isBenchmarkOf } from "../../harness/sides/changes/suspects.js";
+import { BENCH_PART, Changes, isBenchmarkOf } from "../../harness/sides/changes/suspects.js";
 import { commandText } from "../../report/command-text.js";
 import { printable } from "../../report/escape.js";
 import { firstInWords } from "../../shared/words.js";
@@ -19,7 +19,8 @@ export async function refusingFailedLoads(
 ): Promise<readonly LeftOut[]> {
   const failed = leftOut.filter(({ failure }) => failure !== undefined);
   if (failed.length === 0) return leftOut;
-  const edits = (await Changes.between(base.root, head.root)).buildInputs(isBenchmarkOf(suite));
+  const changes = await Changes.between(base.root, head.root);
+  const edits = changes.buildInputs(isBenchmarkOf(suite)).filter((file) => !BENCH_PART.test(file));
   if (edits.length === 0) return leftOut;
 
   const missed = failed.flatMap(({ failure }) => failure!.missed);

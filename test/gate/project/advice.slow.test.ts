@@ -95,7 +95,11 @@ it("passes no change of code while a file cannot be loaded", async () => {
     "bench/other.js": benchOf({ join: "() => lib.join('a', 'b')" }, "node:path"),
   });
   Object.assign(repository.env, withoutNamespaces());
-  repository.commit({ "README.md": "New words.", "test/a.js": spin(1) });
+  repository.commit({
+    "README.md": "New words.",
+    "test/a.js": spin(1),
+    "bench/inputs.js": spin(1),
+  });
   expect((await repository.hearsay(...COUNT)).code).toBe(0);
 
   repository.commit({ "lib.js": spin(3000) });
@@ -136,12 +140,29 @@ it.for([
   expect(followed.code, followed.stderr).toBe(0);
 });
 
-it("advises how to give ignored data to a file that was left out", async () => {
-  const read = 'import fs from "node:fs";\nfs.readFileSync("data/a");\n';
-  const repository = withHiddenSlowdown(read + benchOf({ b: "lib.b" }, "../lib.js"));
+const READ = 'process.getBuiltinModule("node:fs").readFileSync("data/a")';
+const B = benchOf({ b: "lib.b" }, "../lib.js");
+const around = (start: string, end: string): string =>
+  B.replace(/new Bench.*/, (tasks) => `${start} ${tasks} ${end}`);
+
+it.for([
+  { place: "its first line", text: around(`${READ};`, "") },
+  { place: "a try block", text: around(`try { ${READ};`, "} catch {}") },
+  { place: "a task", text: benchOf({ b: `() => ${READ} && lib.b()` }, "../lib.js") },
+])("advises how to give ignored data to a file that misses it in $place", async ({ text }) => {
+  const repository = withHiddenSlowdown(text);
   repository.write({ "data/a": "a" });
   const { code, stderr } = await repository.hearsay(...COUNT);
   expect(code, stderr).toBe(2);
   const followed = await repository.follow(/.*BENCH_DATA.*/.exec(stderr)![0]);
   expect(followed.code, followed.stderr).toBe(1);
+});
+
+it("takes a file that only prints its error for one that does not load", async () => {
+  const text = around(
+    'async function main() { await import("rival");',
+    "}\nmain().catch(console.error);",
+  );
+  const { code, stderr } = await withHiddenSlowdown(text).hearsay(...COUNT);
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/cannot be loaded: .*'rival'/)]);
 });

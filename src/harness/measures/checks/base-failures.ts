@@ -1,5 +1,6 @@
 /** Finds the side on which a benchmark fails. One that already fails in the base is not the head's fault. */
 import type { TimingRow } from "../../../records/timing/record.js";
+import { shown } from "../../../shared/check.js";
 import { firstLineOf } from "../../../shared/errors.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import type { Sides } from "../../project/names.js";
@@ -7,6 +8,7 @@ import type { VariantSource } from "../../tasks/processes/messages.js";
 import type { Pair } from "../../tasks/processes/pair.js";
 import { Stopped } from "../../tasks/processes/stops.js";
 import { VariantProcess } from "../../tasks/processes/variant-process.js";
+import { LoadFailure } from "../../tasks/suites/list.js";
 import { measureRound } from "../timing/round.js";
 import { emptyRow, type Target } from "../timing/row.js";
 
@@ -27,24 +29,33 @@ const TRIAL_ROUND = { seed: 0, confirms: false, quads: 8, calls: null, probedBlo
 /** Why a side fails. Null if it does not, and undefined if that is unknown, as when it lacks the benchmark. */
 type Failure = string | null | undefined;
 
+interface Failures extends Sides<Failure> {
+  /** The ignored data that the head has looked for, if any. */
+  readonly missed?: readonly string[] | undefined;
+}
+
 interface Extent {
   readonly calls: number;
   readonly ms: number;
 }
 
 /** The extent is what the side has survived. */
-interface Attempt extends Extent {
+interface Attempt extends Extent, Pick<Failures, "missed"> {
   readonly failure: Failure;
   readonly cleanUpError?: string | undefined;
 }
 
 const UNKNOWN: Sides<Failure> = { base: undefined, head: undefined };
 
-/** Runs each side of a failed row alone. So a failure that both cause together, as with a shared lock, stays an error. */
+/**
+ * Runs each side of a failed row alone. So a failure that both cause together, as with a shared lock, stays an error.
+ * @throws LoadFailure with `needsData`, if a task fails on both sides because commits lack the user's ignored data
+ */
 export async function withBaseFailures(
   rows: readonly TimingRow[],
   targets: readonly Target[],
   signal: AbortSignal,
+  needsData: boolean,
 ): Promise<readonly TimingRow[]> {
   const reasons = new Map<string, string>();
   const notes = new Map<string, string>();
@@ -54,7 +65,7 @@ export async function withBaseFailures(
     const failed = rows.find((row) => row.id === id && row.status === "failed");
     if (failed === undefined) continue;
     const failuresOf = head.isTrial ? trialFailures : callFailures;
-    const { base: inBase, head: inHead } = await failuresOf(target, signal);
+    const { base: inBase, head: inHead, missed } = await failuresOf(target, signal);
     // Ctrl-C makes every process fail.
     if (signal.aborted || inBase === undefined) continue;
     if (inHead === undefined) {
@@ -63,6 +74,8 @@ export async function withBaseFailures(
       if (inBase !== null) reasons.set(id, inBase);
     } else if (inBase === null) {
       notes.set(id, `the head fails, and the base does not: ${failed.note}`);
+    } else if (needsData && missed !== undefined) {
+      throw Object.assign(new LoadFailure(`${shown(id)} fails: ${inHead}`), { missed });
     } else {
       // The row may have the base's error, which the head has repaired.
       notes.set(id, `both sides fail: ${failed.note?.includes(inHead) ? failed.note : inHead}`);
@@ -84,7 +97,7 @@ function runsOwnFile({ base, known }: Target): boolean {
   return typeof base.suite === "string" && (shared ?? sharedInputs) === undefined;
 }
 
-async function trialFailures(pair: Pair, signal: AbortSignal): Promise<Sides<Failure>> {
+async function trialFailures(pair: Pair, signal: AbortSignal): Promise<Failures> {
   const inRound = (source: VariantSource): Promise<Failure> =>
     measureRound({ base: source, head: source }, { ...TRIAL_ROUND, signal }).then(
       () => null,
@@ -97,7 +110,7 @@ async function trialFailures(pair: Pair, signal: AbortSignal): Promise<Sides<Fai
 }
 
 /** A failure may come with the calls, with time or at random. So a side is not sound just because the other fails first. */
-async function callFailures(pair: Pair, signal: AbortSignal): Promise<Sides<Failure>> {
+async function callFailures(pair: Pair, signal: AbortSignal): Promise<Failures> {
   for (const ms of ATTEMPTS_MS) {
     const run = (side: keyof Pair, minimum: Extent) => callAlone(pair[side], minimum, signal);
     const attempts = {
@@ -127,7 +140,7 @@ async function callFailures(pair: Pair, signal: AbortSignal): Promise<Sides<Fail
     const { base, head } = attempts;
     // A head that cannot clean up is no repair.
     const cleanUpError = base.failure && head.failure === null ? head.cleanUpError : undefined;
-    return { base: base.failure, head: cleanUpError ?? head.failure };
+    return { base: base.failure, head: cleanUpError ?? head.failure, missed: head.missed };
   }
   return { base: null, head: null };
 }
@@ -148,7 +161,10 @@ async function callAlone(
   const stop = (): void => child.stop();
   signal.addEventListener("abort", stop);
   try {
-    const { missing } = await child.ask({ ask: "prepare", source });
+    const { missing } = await child.ask({
+      ask: "prepare",
+      source: { ...source, watchesData: true },
+    });
     if (missing) return { ...survived, failure: undefined };
     const start = performance.now();
     for (let calls = 1; !reaches(survived, minimum) && survived.ms < CATCH_UP_MS;) {
@@ -160,7 +176,8 @@ async function callAlone(
     }
     return { ...survived, failure: null, cleanUpError: await child.cleanUp() };
   } catch (error) {
-    return { ...survived, failure: error instanceof Stopped ? undefined : firstLineOf(error) };
+    const failure = error instanceof Stopped ? undefined : firstLineOf(error);
+    return { ...survived, failure, missed: (error as Partial<LoadFailure>).missed };
   } finally {
     await child.close();
     signal.removeEventListener("abort", stop);

@@ -44,6 +44,8 @@ export interface VariantSource {
   readonly nodeFlags?: readonly string[] | undefined;
   /** Whether a task first makes the calls that its `warmupIterations` asks for. */
   readonly warmsUp?: boolean;
+  /** Whether a failure names the ignored data that the task has missed. That slows its reads. */
+  readonly watchesData?: boolean;
 }
 
 /** Whether the file is a node program: a WASM module that is instantiated once per simulated node. */

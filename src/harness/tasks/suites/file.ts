@@ -12,7 +12,7 @@ import { setSourceMapsSupport } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { setFlagsFromString } from "node:v8";
-import { watchMissedData } from "../../sides/copies/reads.js";
+import { missedData, watchMissedData } from "../../sides/copies/reads.js";
 import { BENCH_FILE } from "../../project/tools.js";
 import { loadedFiles } from "./loaded.js";
 import { terminalOnly } from "../../../shared/terminal-only.js";
@@ -22,7 +22,7 @@ import { SourceError } from "../../../shared/loader/compile.js";
 import { importScript, registerLoader } from "../../../shared/loader/hooks.js";
 import { enterSide } from "../../sides/copies/enter.js";
 import { inspection } from "../../project/inspection.js";
-import type { Listing, Reply, SuiteLoader } from "../processes/messages.js";
+import type { Listing, Reply, SuiteLoader, VariantSource } from "../processes/messages.js";
 import { finishFile, replyAndExit } from "../processes/answering.js";
 import { halt, installGuard, isOneAtATime, report, restrict } from "../processes/guard.js";
 import { endQuickStart } from "../processes/quick-start.js";
@@ -79,6 +79,8 @@ const REPEAT_SUFFIX = /[ /]\(\d+\)$/;
 type Listener = Omit<Collector, "touch"> & {
   /** The reply to the parent if the file ends the process. */
   readonly replyAtExit?: () => Reply;
+  /** Set if the file must not end without a task after a sign of failure. */
+  readonly expectsTask?: true;
 };
 
 /** If no group is singled out, all groups run. */
@@ -106,6 +108,7 @@ async function listBenches(source: SuiteFile, loader: SuiteLoader): Promise<List
   });
   const neverEnds = await runFile(source, loader, {
     replyAtExit: () => ({ listing: listingOf(false) }),
+    expectsTask: true,
     visit({ path, tasks }) {
       for (const line of costlyTaskNotes()) notes.add(line);
       const id = benchId(source.suite, path);
@@ -123,9 +126,10 @@ async function listBenches(source: SuiteFile, loader: SuiteLoader): Promise<List
  * @returns null when the file does not declare it
  */
 export function openBatch(
-  source: SuiteFile & { readonly bench: string; readonly variant: string },
+  source: SuiteFile & Pick<VariantSource, "bench" | "variant" | "watchesData">,
   loader: SuiteLoader,
 ): Promise<OpenBatch | null> {
+  if (source.watchesData && loader.guard) watchMissedData(loader.guard);
   const { suite, bench, variant } = source;
   const opened = Promise.withResolvers<OpenBatch | null>();
   const released = Promise.withResolvers<void>();
@@ -246,6 +250,11 @@ async function runFile(
     listener.note("with --no-isolate, tasks that the file does not run are left out");
   }
   script.end(false, noteLateFailure);
+  // Many scripts end with `main().catch(console.error)`, or skip their tasks if the input is missing.
+  if (listener.expectsTask && progress.touchesAfterBatch === undefined) {
+    if (script.printedError) throw script.printedError;
+    if (process.exitCode || missedData.size > 0) throw new Error("it declares no benchmark");
+  }
   return neverEnds;
 }
 

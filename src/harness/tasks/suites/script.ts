@@ -46,6 +46,8 @@ export class Script {
   touches = 0;
   /** The latest answer of `idle`. */
   isIdle = false;
+  /** The latest error that the script has passed to `console.error`. */
+  printedError: Error | undefined;
   readonly #quietMs: number;
   /** Resolves when the script calls `process.exit`. */
   readonly #exited: Promise<void>;
@@ -76,6 +78,7 @@ export class Script {
     let lastErrorSuffix = "";
     console.error = (...parts: unknown[]): void => {
       this.#hasEnded ||= parts.some((part) => part instanceof Stop);
+      if (!this.#hasEnded) this.printedError = parts.find(Error.isError) ?? this.printedError;
       const messages = parts.map((part) => (part instanceof Error ? part.message : part));
       lastErrorSuffix = `: ${format(...messages)}`;
     };
