@@ -4,6 +4,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { devNull } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { isSameWork } from "../../../src/records/timing/work.js";
 import { artifact, packageRoot } from "../../../src/shared/artifacts.js";
 import { emptyFolder } from "../../cli/hearsay.js";
 import { onlyInFull } from "../../sample.js";
@@ -66,6 +67,24 @@ it("refuses nothing that reaches no data", () => {
   const { code, text } = hearsay(repository, "bench a.bench.js --quick", { NODE_COMPILE_CACHE });
   expect(code, text).toBe(0);
   expect(hearsay(repository, "bench b.bench.js --quick", {}).text).toContain("a folder for WASI");
+});
+
+it("times nothing for an edit of documents, or for committed reports", async () => {
+  const repository = new Repository({
+    "package.json": JSON.stringify({ type: "module", scripts: { build: "node -e 0" } }),
+    "a.bench.js": benchOf({ spin: "lib.spin" }),
+    "lib.js": spin(1000),
+  });
+  Object.assign(repository.env, withoutNamespaces());
+  repository.write({
+    "README.md": "a",
+    "reports/gate-0123abcd.html": "",
+    "reports/index.html": "",
+  });
+  repository.git("add", "reports");
+  repository.commit({});
+  const { code, rows } = await repository.gate("--base=HEAD~1");
+  expect([code, isSameWork(rows["spin"]!.work), rows["spin"]!.rounds]).toEqual([0, true, []]);
 });
 
 it("loads a file for Vitest with a long TMPDIR", (context) => {

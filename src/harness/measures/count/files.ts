@@ -224,6 +224,7 @@ export class FileLog {
   }
 
   #noteModule(url: string): void {
+    if (this.#isPaused) return;
     const file = fileOf(url);
     if (NATIVE_READERS.includes(url)) this.markUnseen(`uses ${url}`);
     else this.note(file, MODULE.test(file ?? "") ? "presence" : "content");

@@ -27,7 +27,7 @@ export interface FileSearch {
 
 export interface FoundFiles {
   readonly suite: readonly string[];
-  /** Those of `suite` that are only left out, with a warning, if they cannot be loaded. */
+  /** Those of `suite` whose failure to load does not keep the others from being measured. */
   readonly added: readonly string[];
   /** The other files that look like benchmarks. */
   readonly leftOut: readonly LeftOut[];

@@ -10,8 +10,8 @@ export interface LeftOut {
   readonly isRefused?: true | undefined;
   /** How to run it. */
   readonly remedy?: string;
-  /** Set if it cannot be loaded, with the ignored paths that it has looked for. */
-  readonly failure?: { readonly missed: readonly string[] } | undefined;
+  /** Set if it cannot be loaded: the ignored paths that it has looked for, if any. */
+  readonly missed?: readonly string[] | undefined;
 }
 
 export const NO_FILE_LEFT = "no benchmark is left to measure";

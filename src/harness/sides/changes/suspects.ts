@@ -28,7 +28,8 @@ const DOCUMENTS = [
   // By-products of builds, and results of hearsay that lie in the working tree.
   endings("[cm]?[jt]s\\.map css\\.map wasm\\.map tsbuildinfo"),
   /^(dist\/compiler\.key|lowered\/key)$/,
-  /(^|\/)(gate|compare|calibrate|bisect|history|bench|run|wasm|floors)-[0-9a-f]{8,12}(\.jsonl?|-profiles\/.*)$/,
+  /(^|\/)(gate|compare|calibrate|bisect|history|bench|run|wasm|floors)-[0-9a-f]{8,12}(\.jsonl?|\.html|-profiles\/.*)$/,
+  /(^|\/)reports\/index\.html$/,
 ];
 const isDocument = (file: string): boolean => DOCUMENTS.some((kind) => kind.test(file));
 /**

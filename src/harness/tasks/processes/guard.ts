@@ -13,6 +13,7 @@ import { terminalOnly } from "../../../shared/terminal-only.js";
 import { interceptCalls, interceptFs } from "../../sides/copies/intercept.js";
 import type { SideGuard } from "../../sides/copies/origins.js";
 import { watchMissedFiles, watchPointers } from "../../sides/copies/reads.js";
+import { inspection } from "../../project/inspection.js";
 import type { Protection } from "../../project/protection.js";
 import { watchLinks } from "./links.js";
 import type { Stop } from "./stops.js";
@@ -155,7 +156,7 @@ export function restrict({ isViteServer = false, keepsThreads = false } = {}): v
     }
   };
   // The model does not see what a WASI program does in a folder.
-  const wasi = process.getBuiltinModule("node:wasi");
+  const wasi = inspection.asHarnessWork(() => process.getBuiltinModule("node:wasi"));
   wasi.WASI = class extends wasi.WASI {
     constructor(options: WASIOptions) {
       if (Object.keys(options?.preopens ?? {}).length > 0) refuse("a folder for WASI");

@@ -110,7 +110,7 @@ export async function declaredSuites(
   ] as const;
   for (const [files, cause] of causes)
     for (const file of files)
-      added.onLeftOut?.({ file, cause, failure: headList.failures.get(file) });
+      added.onLeftOut?.({ file, cause, missed: headList.failures.get(file)?.missed });
   return [...ids].map((id): DeclaredBenchmark => {
     const inBase = baseList.benches.get(id);
     const inHead = headList.benches.get(id);

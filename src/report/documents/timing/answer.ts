@@ -186,7 +186,7 @@ function withWarnings(findings: readonly string[], headers: readonly TimingHeade
 }
 
 /** Names the files without rows: either those that fail the run, or the others. */
-function leftOutWords({ leftOut = [] }: TimingHeader, failing: boolean): string[] {
+export function leftOutWords({ leftOut = [] }: TimingHeader, failing: boolean): string[] {
   const files = leftOut.filter(({ isRefused = false }) => isRefused === failing);
   if (files.length === 0) return [];
   const lead = failing ? "not measured, which fails the run" : "not measured";

@@ -9,6 +9,7 @@ import { formatValue } from "../../format.js";
 import { acceptedText, allowsOtherResults } from "../../../records/timing/accept.js";
 import { endingOf, type Ending, type TimingOptions } from "../../../records/timing/ending.js";
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
+import { leftOutWords } from "./answer.js";
 import { clusterText } from "./clusters.js";
 import { isPartOfFile } from "./listings.js";
 import { changeText, intervalText } from "./rows.js";
@@ -128,5 +129,7 @@ function runCase(
   const ending = endingOf(record, options);
   const unreportedFailure = hasFailedCase ? undefined : RUN_FAILURES[ending];
   const [outcome, message] = unreportedFailure ?? ["passed", ""];
-  return { suite: "run", name: record.header.purpose, seconds: 0, outcome, message };
+  const files = outcome === "passed" ? [] : leftOutWords(record.header, true);
+  const text = [message, ...files].join("; ");
+  return { suite: "run", name: record.header.purpose, seconds: 0, outcome, message: text };
 }
