@@ -190,6 +190,11 @@ it("a task runs at its own place in the file, which cleans up afterwards", async
   expect(readFileSync(join(cwd, "log"), "utf8")).toBe("outer inner timed undo end ");
 });
 
+it("names the import that a file for Vitest 4 lacks", async () => {
+  const cwd = projectWith(["vitest@4"], { "a.bench.js": 'import "vitest"; import "./dist/a.js";' });
+  await expect(listed(cwd)).rejects.toThrow(/cannot be loaded: .*dist\/a\.js/);
+});
+
 it("Vitest 4 runs the hooks of a describe only with CodSpeed's plugin", async () => {
   const file = `import { beforeAll, bench, describe } from "vitest"; let state = "not prepared";
     describe("d", () => { beforeAll(() => { state = "prepared"; }); bench("t", () => { throw new Error(state); }); });`;

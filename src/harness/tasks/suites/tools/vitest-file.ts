@@ -269,7 +269,7 @@ class BenchRunner {
 
   /** Before version 5, `vitest bench` runs only the hooks around the whole file. */
   #dropUnusedHooks(group: VitestTask, isFile: boolean): void {
-    for (const [kind, hooks] of Object.entries(this.#vitest.getHooks!(group))) {
+    for (const [kind, hooks] of Object.entries(this.#vitest.getHooks!(group) ?? {})) {
       if (hooks.length === 0 || (isFile && kind.endsWith("All"))) continue;
       hooks.length = 0;
       const place = isFile ? "" : " in a describe";

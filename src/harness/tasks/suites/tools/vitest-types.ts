@@ -27,8 +27,8 @@ export interface VitestRuntime {
     readonly test: Declare & Readonly<Record<"skip" | "only" | "todo", Declare>>;
     readonly vi: { isFakeTimers(): boolean };
   };
-  /** The hooks of a file or `describe`, by their kind. Present before version 5. */
-  readonly getHooks?: ((group: VitestTask) => Record<string, unknown[]>) | undefined;
+  /** The hooks of a file or `describe`, by their kind. Present before version 5. A file that has failed to load has none. */
+  readonly getHooks?: ((group: VitestTask) => Record<string, unknown[]> | undefined) | undefined;
   /** @param runner a `VitestRunner`, vitest's interface for custom runners */
   startTests(files: readonly string[], runner: object): Promise<readonly VitestTask[]>;
 }
