@@ -149,10 +149,11 @@ test("a failure that only a whole round reaches names its side too", async (cont
   const made = new Repository({ "a.bench.js": BENCH, "lib.js": limited(0) });
   made.commit({ "lib.js": limited(1) });
   const { code, rows } = await made.gate("--base", "HEAD~1");
-  expect([code, rows["run"]!.note]).toEqual([4, "the head fails, and the base does not: full"]);
+  const error = "see the run's log (Error at lib.js:2)";
+  expect([code, rows["run"]!.note]).toEqual([4, `the head fails, and the base does not: ${error}`]);
   made.commit({ "lib.js": limited(0) });
   const repair = await made.gate("--base", "HEAD~1");
-  expect([repair.code, repair.rows["run"]!.note]).toEqual([0, "the base fails: full"]);
+  expect([repair.code, repair.rows["run"]!.note]).toEqual([0, `the base fails: ${error}`]);
 });
 
 /** A task that takes `ms`, and fails once `condition` holds. */
