@@ -44,6 +44,12 @@ describe("split and merge", () => {
     expect(renderTimingRecord(merged(splitRecord(again, 2)))).toBe(text);
   });
 
+  it("keep a refused file that only a later part has", () => {
+    const [first, second] = splitRecord(whole, 2);
+    const leftOut = [{ file: "a.js", cause: "it lacks ignored data", isRefused: true as const }];
+    expect(merged([first!, withHeader(second!, { leftOut })]).header.leftOut).toEqual(leftOut);
+  });
+
   it("keep rows of one benchmark and several metrics in their places", () => {
     const twice = whole.rows.map((row) => ({ ...row, metric: "cpu" }));
     const rows = [...whole.rows, ...twice];

@@ -28,8 +28,15 @@ export function mergeParts(parts: readonly Part[]): TimingRecord {
   const rows = joinInPlanOrder(plan, shards);
   const { plan: _, ...rest } = first;
   const commonId = commonValue(ordered, ({ id }) => id);
+  // A refusal may come with a task that only one shard has run.
+  const files = Map.groupBy(
+    ordered.flatMap(({ record }) => record.header.leftOut ?? []),
+    ({ file }) => file,
+  );
+  const leftOut = [...files.values()].map((all) => all.find((one) => one.isRefused) ?? all[0]!);
   const header: TimingHeader = {
     ...rest,
+    ...(leftOut.length > 0 && { leftOut }),
     id: commonId ?? joinedId(ordered),
     createdAt: ordered.map(({ record }) => record.header.createdAt).toSorted()[0]!,
     command: commonValue(ordered, ({ command }) => command) ?? withoutShard(first.command),

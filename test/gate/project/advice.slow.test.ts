@@ -141,6 +141,7 @@ it.for([
 });
 
 const READ = 'process.getBuiltinModule("node:fs").readFileSync("data/a")';
+const GLOB = 'process.getBuiltinModule("node:fs").globSync("data/*")';
 const B = benchOf({ b: "lib.b" }, "../lib.js");
 const around = (start: string, end: string): string =>
   B.replace(/new Bench.*/, (tasks) => `${start} ${tasks} ${end}`);
@@ -148,6 +149,14 @@ const around = (start: string, end: string): string =>
 it.for([
   { place: "its first line", text: around(`${READ};`, "") },
   { place: "a try block", text: around(`try { ${READ};`, "} catch {}") },
+  {
+    place: "a later suite",
+    text: around(`await new Bench({ name: "a" }).add("a", lib.a).run(); ${READ};`, ""),
+  },
+  {
+    place: "a pattern",
+    text: benchOf({ b: "() => files.map(lib.b)" }, "../lib.js") + `const files = ${GLOB};`,
+  },
   { place: "a task", text: benchOf({ b: `() => ${READ} && lib.b()` }, "../lib.js") },
 ])("advises how to give ignored data to a file that misses it in $place", async ({ text }) => {
   const repository = withHiddenSlowdown(text);
@@ -165,4 +174,12 @@ it("takes a file that only prints its error for one that does not load", async (
   );
   const { code, stderr } = await withHiddenSlowdown(text).hearsay(...COUNT);
   expect([code, stderr]).toEqual([2, expect.stringMatching(/cannot be loaded: .*'rival'/)]);
+});
+
+it("takes an ignored folder that a file creates for no input", async () => {
+  const create = 'import fs from "node:fs"; if (!fs.existsSync("out")) fs.mkdirSync("out");';
+  const repository = withHiddenSlowdown(create + B);
+  repository.commit({ "a.js": spin(1002), "out/times.json": "[]" });
+  const { code, stderr } = await repository.hearsay(...COUNT);
+  expect(code, stderr).toBe(0);
 });

@@ -1,14 +1,13 @@
 /** Finds the side on which a benchmark fails. One that already fails in the base is not the head's fault. */
 import type { TimingRow } from "../../../records/timing/record.js";
-import { shown } from "../../../shared/check.js";
 import { firstLineOf } from "../../../shared/errors.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import type { Sides } from "../../project/names.js";
+import { LACKS_DATA, type Gap } from "../../project/scripts/left-out.js";
 import type { VariantSource } from "../../tasks/processes/messages.js";
 import type { Pair } from "../../tasks/processes/pair.js";
 import { Stopped } from "../../tasks/processes/stops.js";
 import { VariantProcess } from "../../tasks/processes/variant-process.js";
-import { LoadFailure } from "../../tasks/suites/list.js";
 import { measureRound } from "../timing/round.js";
 import { emptyRow, type Target } from "../timing/row.js";
 
@@ -49,13 +48,13 @@ const UNKNOWN: Sides<Failure> = { base: undefined, head: undefined };
 
 /**
  * Runs each side of a failed row alone. So a failure that both cause together, as with a shared lock, stays an error.
- * @throws LoadFailure with `needsData`, if a task fails on both sides because commits lack the user's ignored data
+ * @param onGap gets the file of a task that fails on both sides, and has missed ignored data
  */
 export async function withBaseFailures(
   rows: readonly TimingRow[],
   targets: readonly Target[],
   signal: AbortSignal,
-  needsData: boolean,
+  onGap: (gap: Gap) => void,
 ): Promise<readonly TimingRow[]> {
   const reasons = new Map<string, string>();
   const notes = new Map<string, string>();
@@ -74,12 +73,11 @@ export async function withBaseFailures(
       if (inBase !== null) reasons.set(id, inBase);
     } else if (inBase === null) {
       notes.set(id, `the head fails, and the base does not: ${failed.note}`);
-    } else if (needsData && missed !== undefined) {
-      throw Object.assign(new LoadFailure(`${shown(id)} fails: ${inHead}`), { missed });
     } else {
       // The row may have the base's error, which the head has repaired.
       notes.set(id, `both sides fail: ${failed.note?.includes(inHead) ? failed.note : inHead}`);
       if (runsOwnFile(target)) oldFailures.add(id);
+      if (missed !== undefined) onGap({ file: head.suite!, cause: LACKS_DATA, missed });
     }
   }
   return rows.map((row) => {
@@ -177,7 +175,7 @@ async function callAlone(
     return { ...survived, failure: null, cleanUpError: await child.cleanUp() };
   } catch (error) {
     const failure = error instanceof Stopped ? undefined : firstLineOf(error);
-    return { ...survived, failure, missed: (error as Partial<LoadFailure>).missed };
+    return { ...survived, failure, missed: (error as Partial<Gap>).missed };
   } finally {
     await child.close();
     signal.removeEventListener("abort", stop);

@@ -10,9 +10,15 @@ export interface LeftOut {
   readonly isRefused?: true | undefined;
   /** How to run it. */
   readonly remedy?: string;
-  /** Set if it cannot be loaded: the ignored paths that it has looked for, if any. */
-  readonly missed?: readonly string[] | undefined;
 }
+
+/** A file that cannot be loaded, or that may leave out some work for lack of the user's ignored data. */
+export interface Gap extends Pick<LeftOut, "file" | "cause"> {
+  /** The absolute paths of that data, if any. */
+  readonly missed: readonly string[];
+}
+
+export const LACKS_DATA = "it lacks ignored data";
 
 export const NO_FILE_LEFT = "no benchmark is left to measure";
 

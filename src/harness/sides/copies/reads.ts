@@ -1,6 +1,6 @@
 /** Notices the reads of this thread that give a benchmark something else than the user's own run gets. */
 import { registerHooks } from "node:module";
-import { isAbsolute, join, relative, sep } from "node:path";
+import { isAbsolute, join, relative, resolve, sep } from "node:path";
 import { isFile } from "../../../shared/paths.js";
 import { isIn, namesIn, statsOf } from "../../project/disk.js";
 import { withEnding } from "../../project/imports.js";
@@ -60,18 +60,35 @@ export function watchMissedFiles({ trees, ignored }: SideGuard, report: Report):
   });
 }
 
-/** The user's ignored files and folders in which this process has looked for data in vain, as absolute paths. */
-export const missedData = new Set<string>();
+/** Each path that was missing in the copy -> the user's ignored file or folder that has it. */
+const missedPaths = new Map<string, string>();
+
+/**
+ * The user's ignored files and folders in which this process has looked for data in vain, as absolute paths. What it has
+ * then made by itself, such as a folder for its results, is no input.
+ */
+export function missedData(): string[] {
+  const lacking = inspection.asHarnessWork(() =>
+    [...missedPaths].filter(([path]) => !statsOf(path)),
+  );
+  return [...new Set(lacking.map(([, top]) => top))];
+}
 
 export function watchMissedData({ trees, ignored }: SideGuard): void {
   const check = oncePerPath(trees, (path, { original, copy }) => {
     const own = join(original, relative(copy, path));
     if (statsOf(path) === undefined && statsOf(own) !== undefined) {
       const top = ignored.find((each) => isIn(each, own));
-      if (top !== undefined) missedData.add(top);
+      if (top !== undefined) missedPaths.set(path, top);
     }
   });
   for (const name of READERS) interceptFs(name, check);
+  // A pattern begins with the folder in which it searches.
+  interceptFs("glob", (patterns, options) => {
+    const folder = pathOf((options as { cwd?: unknown } | undefined)?.cwd ?? ".")!;
+    for (const pattern of [patterns].flat())
+      check(resolve(folder, String(pattern).replace(/[^/]*[*?[{(].*/, "")));
+  });
 }
 
 /** Reports each file that is read, and is only a Git LFS pointer to its data. */

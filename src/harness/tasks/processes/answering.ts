@@ -55,7 +55,7 @@ export function answerRequests<Request extends { readonly ask: string }>(
   const failureOf = (error: unknown) => ({
     failure: String((error as Error | null)?.message ?? error),
     thrown: classAndPlace(error, root, usesVite),
-    missed: [...missedData],
+    missed: missedData(),
   });
   process.on("message", (request: Request & Loading) => {
     root = (request.source ?? request).root ?? root;

@@ -83,6 +83,8 @@ export interface Listing {
   }[];
   /** The files that it has loaded, relative to its root. Only a file that may be a runner has them. */
   readonly loaded?: readonly string[];
+  /** See `missedData`. */
+  readonly missed?: readonly string[];
   /** Lines for the user, such as ignored options. */
   readonly notes: readonly string[];
   /** Whether the file keeps Node running after its last line, as an open server does, but declares no more tasks. */

@@ -104,6 +104,7 @@ async function listBenches(source: SuiteFile, loader: SuiteLoader): Promise<List
     benches: [...benches].map(([id, bench]) => ({ id, ...bench })),
     notes: [...notes],
     neverEnds,
+    missed: missedData(),
     ...(!BENCH_FILE.test(source.suite) && { loaded: loadedFiles(source.root) }),
   });
   const neverEnds = await runFile(source, loader, {
@@ -250,10 +251,10 @@ async function runFile(
     listener.note("with --no-isolate, tasks that the file does not run are left out");
   }
   script.end(false, noteLateFailure);
-  // Many scripts end with `main().catch(console.error)`, or skip their tasks if the input is missing.
+  // Many scripts end with `main().catch(console.error)`.
   if (listener.expectsTask && progress.touchesAfterBatch === undefined) {
     if (script.printedError) throw script.printedError;
-    if (process.exitCode || missedData.size > 0) throw new Error("it declares no benchmark");
+    if (process.exitCode) throw new Error(`it set the exit code ${process.exitCode}`);
   }
   return neverEnds;
 }

@@ -13,7 +13,7 @@ import { throwIfStopped } from "../processes/stops.js";
 import type { Listing } from "../processes/messages.js";
 import { appliedLaunch, inWorkingFolder } from "../../project/scripts/applied.js";
 import { importedFiles } from "../../project/imports.js";
-import type { LeftOut } from "../../project/scripts/left-out.js";
+import { LACKS_DATA, type Gap, type LeftOut } from "../../project/scripts/left-out.js";
 import { BENCH_FILE } from "../../project/tools.js";
 import type { Sides } from "../../project/names.js";
 import { suiteFiles } from "../../project/split.js";
@@ -31,6 +31,8 @@ export interface AddedFiles {
   readonly mayBuild?: boolean | undefined;
   /** Gets each file of the head that gives no rows, whoever chose it. */
   readonly onLeftOut?: ((file: LeftOut) => void) | undefined;
+  /** Gets each file of the head that does not run in full. */
+  readonly onGap?: ((gap: Gap) => void) | undefined;
 }
 
 /** A benchmark that the base or the head declares. */
@@ -54,6 +56,7 @@ export type ListedBench = Listing["benches"][number] & {
   readonly notes: readonly string[];
 };
 
+const UNLOADABLE = "it cannot be loaded";
 const EMPTY = "it declares no benchmark, or skips all";
 
 type Note = (line: string) => void;
@@ -66,6 +69,7 @@ interface FolderListing {
   readonly refusals: ReadonlyMap<string, string>;
   /** The files that loaded, but declare no benchmark. */
   readonly empty: readonly string[];
+  readonly gaps: readonly Gap[];
 }
 
 /**
@@ -98,19 +102,18 @@ export async function declaredSuites(
   );
   for (const line of new Set(lines)) note(line);
   const ids = new Set([...headList.benches.keys(), ...baseList.benches.keys()]);
-  if (ids.size === 0) throw noBench(patterns);
+  if (ids.size === 0) throw noBench(patterns, headList);
   const absent = patterns.filter((pattern) =>
     [head, base].every((root) => suiteFiles(root, [pattern]).length === 0),
   );
   const causes = [
     [absent, "there is no such file"],
-    [headList.failures.keys(), "it cannot be loaded"],
+    [headList.failures.keys(), UNLOADABLE],
     [headList.refusals.keys(), "hearsay does not support its tool or its set-up"],
     [headList.empty, EMPTY],
   ] as const;
-  for (const [files, cause] of causes)
-    for (const file of files)
-      added.onLeftOut?.({ file, cause, missed: headList.failures.get(file)?.missed });
+  for (const [files, cause] of causes) for (const file of files) added.onLeftOut?.({ file, cause });
+  for (const gap of headList.gaps) added.onGap?.(gap);
   return [...ids].map((id): DeclaredBenchmark => {
     const inBase = baseList.benches.get(id);
     const inHead = headList.benches.get(id);
@@ -138,7 +141,7 @@ export async function listedBenches(
   checkPatterns([root], patterns, note);
   const listed = await listFolder(root, patterns, read);
   checkLoaded(listed, note);
-  if (listed.benches.size === 0) throw noBench(patterns);
+  if (listed.benches.size === 0) throw noBench(patterns, listed);
   return [...listed.benches.values()];
 }
 
@@ -194,7 +197,9 @@ function checkLoaded({ benches, failures, refusals, empty }: FolderListing, note
     note(`left out: ${firstNames(empty.map(shown))}: ${EMPTY}`);
 }
 
-function noBench(patterns: readonly string[]): InputError {
+function noBench(patterns: readonly string[], { gaps: [gap] }: FolderListing): InputError {
+  if (gap !== undefined)
+    return Object.assign(new LoadFailure(`${shown(gap.file)}: ${EMPTY}`), { missed: gap.missed });
   return new InputError(
     `no benchmark for ${TOOL_NAMES} is declared, or all are skipped; if a script loads and runs the benchmarks, pass that script. Loaded: ${firstNames(patterns.map(shown))}`,
   );
@@ -246,6 +251,7 @@ async function listFolder(
   const failures = new Map<string, LoadFailure>();
   const refusals = new Map<string, string>();
   const empty: string[] = [];
+  const gaps: Gap[] = [];
   // An added runner may only repeat the tasks of files that are listed themselves, so it comes after them.
   const isRepeated = (
     loaded: readonly string[],
@@ -260,7 +266,8 @@ async function listFolder(
   const rank = (suite: string): number => Number(added.includes(suite));
   for (const suite of suiteFiles(root, patterns).sort((a, b) => rank(a) - rank(b))) {
     try {
-      const { benches: found, notes, refusal, loaded = [] } = await read(root, suite);
+      const { benches: found, notes, refusal, loaded = [], missed = [] } = await read(root, suite);
+      if (missed.length > 0) gaps.push({ file: suite, cause: LACKS_DATA, missed });
       if (refusal !== undefined) refusals.set(suite, refusal);
       else if (found.length === 0) empty.push(suite);
       for (const bench of found) {
@@ -275,7 +282,9 @@ async function listFolder(
       if (error instanceof TrialFailure) {
         throw new TrialFailure(`${shown(suite)} could not be loaded: ${error.message}`);
       }
-      failures.set(suite, failureOf(root, suite, error as Partial<LoadFailure>));
+      const failure = failureOf(root, suite, error as Partial<LoadFailure>);
+      failures.set(suite, failure);
+      gaps.push({ file: suite, cause: UNLOADABLE, missed: failure.missed });
     }
   }
   throwIfStopped();
@@ -283,7 +292,14 @@ async function listFolder(
   const isHelper = (suite: string): boolean =>
     !BENCH_FILE.test(suite) &&
     withRows.values().some((file) => importedFiles(file).includes(join(root, suite)));
-  return { benches, failures, refusals, empty: empty.filter((suite) => !isHelper(suite)) };
+  return {
+    benches,
+    failures,
+    refusals,
+    empty: empty.filter((suite) => !isHelper(suite)),
+    // The benchmark that imports a helper runs it, and shows what it lacks.
+    gaps: gaps.filter(({ file }) => withRows.has(join(root, file)) || !isHelper(file)),
+  };
 }
 
 /** Its `cause` is the message without the file's name. */
