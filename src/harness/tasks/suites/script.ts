@@ -78,7 +78,8 @@ export class Script {
     let lastErrorSuffix = "";
     console.error = (...parts: unknown[]): void => {
       this.#hasEnded ||= parts.some((part) => part instanceof Stop);
-      if (!this.#hasEnded) this.printedError = parts.find(Error.isError) ?? this.printedError;
+      const error = parts.find((part) => part instanceof Error);
+      if (error !== undefined && !this.#hasEnded) this.printedError = error;
       const messages = parts.map((part) => (part instanceof Error ? part.message : part));
       lastErrorSuffix = `: ${format(...messages)}`;
     };

@@ -250,8 +250,7 @@ function findingsOf(
   const hasSuspectOutcome = !hasFailedCluster && rows.some(({ looksWorse }) => looksWorse);
   const nonClusterRows = all.filter(({ row }) => row.kind !== "cluster");
   const wrong = nonClusterRows.filter(isWrong);
-  const canaries = records.flatMap(({ header }) => header.canaries);
-  const unstableCanary = canaries.find(({ stable }) => !stable);
+  const unstableCanary = unstableCanaryOf(records);
   const foundNoChange = judged.length > 0 && slower.length + faster.length === 0;
   const isTooNoisy = unstableCanary !== undefined && foundNoChange;
   // A suspect is an undecided benchmark that looks slower.
@@ -302,6 +301,10 @@ function findingsOf(
   const idsOf = (some: readonly TimingRow[]): string => firstInWords(some.map(({ id }) => id));
   findings.push(...warningNotes(rows, ({ warnings = [] }) => warnings, idsOf));
   return findings.filter((finding) => typeof finding === "string");
+}
+
+function unstableCanaryOf(records: readonly TimingRecord[]) {
+  return records.flatMap(({ header }) => header.canaries).find(({ stable }) => !stable);
 }
 
 function wrongResultWords([first, ...others]: readonly Measured[]): string | null {
