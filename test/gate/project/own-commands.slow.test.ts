@@ -79,8 +79,8 @@ it.for(sample(shapesOf(testSeed), 3))(
     }
     const { code, stderr } = await repository.hearsay(...gate);
     const ofGate = takeLog();
-    // The named build also runs in the base, which still has the script.
-    const asked = shape.install === "removed" ? [...own, "seed default"] : own;
+    // The named build also runs in the base, which still has the old script.
+    const asked = flag === RUN_SCRIPT ? [...own, "seed default"] : own;
     expect(asked, stderr).toEqual(expect.arrayContaining(ofGate));
     // Vitest's configuration applies to its files, whichever script runs them.
     const isOfScript = shape.way !== "configuration's code";
